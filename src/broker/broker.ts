@@ -48,7 +48,7 @@ import type {
 import { METADATA_PARTITION } from './metadata/metadata-partition.ts';
 import { LocalReplicas } from './replicas/local-replica-request-handler.ts';
 import { PartitionPlacements } from './leaders/partition-replica-lookup.ts';
-import { receiptOfNothing, type PartitionService } from './replicas/leader-produce-and-fetch.ts';
+import { emptyReceipt, type PartitionService } from './replicas/leader-produce-and-fetch.ts';
 import type { ProducerIds } from './metadata/producer-id-block-allocator.ts';
 import {
   handleBrokerQuery,
@@ -118,20 +118,20 @@ const OWN_CHANGE_MS_MAX = 1000;
 export class Broker implements LocalBroker {
   readonly own: LocalReplicas;
   readonly streamService: StreamService;
-  readonly answering: OperationContext;
+  readonly context: OperationContext;
   private readonly options: BrokerOptions;
   private readonly modules: BrokerModules;
   private readonly proxies: LeaderProxies;
-  private readonly places: PartitionPlacements;
-  private readonly parts: PartialBatches;
+  private readonly placements: PartitionPlacements;
+  private readonly partialBatches: PartialBatches;
 
   constructor(options: BrokerOptions, modules: BrokerModules) {
     this.options = options;
     this.modules = modules;
     this.streamService = modules.streamService;
-    this.places = new PartitionPlacements(modules);
-    this.parts = new PartialBatches(modules.clock);
-    this.answering = this.operationContext();
+    this.placements = new PartitionPlacements(modules);
+    this.partialBatches = new PartialBatches(modules.clock);
+    this.context = this.operationContext();
     const { peers } = modules.host;
     this.proxies = new LeaderProxies({
       onOpened: (listener) => peers.onOpened(listener),
@@ -139,7 +139,7 @@ export class Broker implements LocalBroker {
     });
     this.own = new LocalReplicas(options, {
       ...modules,
-      places: this.places,
+      places: this.placements,
       deleteEverywhere: (request) => this.deleteRecords(request),
     });
   }
@@ -163,16 +163,16 @@ export class Broker implements LocalBroker {
       changeMetadata: (change) => admin.change(change),
       changeEntries: (change) => admin.changeEntries(change),
       changeEntriesFrom: (...change) => admin.changeEntriesFrom(...change),
-      locate: (tp) => this.places.locate(tp),
+      locate: (tp) => this.placements.locate(tp),
       replicaOf: (tp) => this.own.replicaOf(tp),
       describeReplica: (tp) => this.own.describeReplica(tp),
       deleteRecords: (request) => this.deleteRecords(request),
       transaction: (request) => this.transaction(request),
       importRecords: (request) => this.importRecords(request),
       queryLeader: async (tp, query, request) =>
-        this.askBroker(await this.findLeader(this.places.locate(tp).id, tp), query, request),
+        this.askBroker(await this.findLeader(this.placements.locate(tp).id, tp), query, request),
       queryEach: (query, requested, brokers = metadata.image.brokers.map(({ nodeId }) => nodeId)) =>
-        queryEach(this.answering, brokers, query, requested),
+        queryEach(this.context, brokers, query, requested),
     };
   }
 
@@ -193,7 +193,7 @@ export class Broker implements LocalBroker {
     share: (call) => this.modules.shares.handleForwarded(call),
     callEnded: async (call) => this.modules.groups.forwardedCallEnded(call),
     deleteRecords: (tp, before) => this.own.deleteRecordsHere(tp, before),
-    question: (request) => handleBrokerQuery(this.answering, request),
+    question: (request) => handleBrokerQuery(this.context, request),
     entries: (id, stretch) => entriesHere(this.modules.host, id, stretch),
   };
 
@@ -235,7 +235,7 @@ export class Broker implements LocalBroker {
   private describeTopic(name: string): api.TopicDescription {
     const topic = this.modules.metadata.image.topic(name);
     if (topic === undefined) {
-      const { errorName, message } = this.places.noSuchTopic(name);
+      const { errorName, message } = this.placements.noSuchTopic(name);
       return { name, error: { name: errorName, message }, partitions: [] };
     }
     const partitions = topic.partitions.map((replicas, partition) => {
@@ -269,7 +269,7 @@ export class Broker implements LocalBroker {
     if (request.ifEndOffset !== undefined) {
       requireLevel(metadata.image, CONDITIONAL_APPEND_LEVEL, 'Conditional appends work');
     }
-    const { id } = this.places.locate(request);
+    const { id } = this.placements.locate(request);
     const receivedMs = request.trace === true ? clock.monotonic() : undefined;
     const leader = lookup.known(id) ?? (await this.findLeader(id, request));
     // Do not await after this point: the suspended function would keep the batch in memory until
@@ -282,11 +282,11 @@ export class Broker implements LocalBroker {
     if (request.acks !== 0) return remote.produce(request);
     // With acks=0, return immediately, without waiting for the request to be forwarded.
     remote.produce(request).catch(() => undefined);
-    return receiptOfNothing(term(0));
+    return emptyReceipt(term(0));
   }
 
   private async importRecords(request: ImportRequest): Promise<void> {
-    const leader = await this.findLeader(this.places.locate(request).id, request);
+    const leader = await this.findLeader(this.placements.locate(request).id, request);
     if (leader === this.options.self) return this.importHere(request);
     return this.remote(leader, IMPORT_MS_MAX).importRecords(request);
   }
@@ -295,18 +295,22 @@ export class Broker implements LocalBroker {
     const { metadata, clock, archive } = this.modules;
     const replica = this.own.replicaOf(request);
     archive()?.throttleImport(replica);
-    return importBatches(replica, request, { image: metadata.image, clock, parts: this.parts });
+    return importBatches(replica, request, {
+      image: metadata.image,
+      clock,
+      parts: this.partialBatches,
+    });
   }
 
   async fetch(request: api.FetchRequest): Promise<api.FetchResult> {
-    const { id } = this.places.locate(request);
+    const { id } = this.placements.locate(request);
     const leader = this.modules.lookup.known(id) ?? (await this.findLeader(id, request));
     if (leader !== this.options.self) return this.remote(leader, request.waitMsMax).fetch(request);
     return this.own.fetch(request);
   }
 
   async listOffsets(request: api.ListOffsetsRequest): Promise<api.ListedOffset> {
-    const { id } = this.places.locate(request);
+    const { id } = this.placements.locate(request);
     const leader = await this.findLeader(id, request);
     if (leader !== this.options.self)
       return this.remote(leader, DESCRIBE_MS_MAX).listOffsets(request);
@@ -352,14 +356,14 @@ export class Broker implements LocalBroker {
 
   changeTopicConfig(name: string, decide: TopicConfigDecision): Promise<void> {
     const { metadata, settings, admin } = this.modules;
-    return retryUntilAccepted(`The configs of ${name} change`, this.answering.caughtUp, () => {
+    return retryUntilAccepted(`The configs of ${name} change`, this.context.caughtUp, () => {
       const changes = decide(settings.describe(name));
       return admin.alterTopicConfigFrom(name, changes, metadata.image.topic(name)!.configs);
     });
   }
 
   async describePartition(tp: TopicPartition): Promise<api.PartitionDescription> {
-    const { id, replicas } = this.places.locate(tp);
+    const { id, replicas } = this.placements.locate(tp);
     const row = this.modules.host.leadership.get(partitionKey(id));
     // Query the leader first, because its response matters most. This broker limits its pending
     // requests to other brokers, so the later queries might be rejected.
@@ -400,7 +404,7 @@ export class Broker implements LocalBroker {
   }
 
   async transferLeadership(tp: TopicPartition, to: NodeId): Promise<void> {
-    const { id, replicas } = this.places.locate(tp);
+    const { id, replicas } = this.placements.locate(tp);
     if (!replicas.includes(to)) {
       throw new BrokerError(
         'INVALID_REPLICA_ASSIGNMENT',
@@ -416,7 +420,7 @@ export class Broker implements LocalBroker {
 
   private async transferHere(tp: TopicPartition, to: NodeId): Promise<void> {
     await this.own.transferLeadership(tp, to);
-    await this.awaitLeader(this.places.locate(tp).id, to, tp);
+    await this.awaitLeader(this.placements.locate(tp).id, to, tp);
     // Notify the new leader that it was chosen explicitly, so that the preferred leader rebalance
     // (preferred-leader-rebalance.ts) does not move the leadership away from it again.
     if (to !== this.options.self) {
@@ -462,7 +466,7 @@ export class Broker implements LocalBroker {
   private async stateOf(nodeId: NodeId): Promise<BrokerState | undefined> {
     const { clock } = this.modules;
     const askedMs = clock.now();
-    const load = await askBroker(this.answering, nodeId, ownLoad, {}).catch(() => undefined);
+    const load = await askBroker(this.context, nodeId, ownLoad, {}).catch(() => undefined);
     if (load === undefined) return undefined;
     const { obstacle, uncompacted, archive, timeMs, pendingGrowths, setAside, overdue } = load;
     if (timeMs === undefined) return { obstacle, uncompacted };
@@ -482,7 +486,7 @@ export class Broker implements LocalBroker {
     operation: AdminOperation<Request, Answer>,
     request: Request,
   ): Promise<Answer> {
-    return definitionOf(operation).execute(this.answering, request);
+    return definitionOf(operation).execute(this.context, request);
   }
 
   askBroker<Requested, Own>(
@@ -490,7 +494,7 @@ export class Broker implements LocalBroker {
     query: AdminQuery<Requested, Own>,
     requested: Requested,
   ): Promise<Own> {
-    return askBroker(this.answering, to, query, requested);
+    return askBroker(this.context, to, query, requested);
   }
 
   initProducerId(): Promise<api.ProducerIdentity> {
@@ -552,7 +556,7 @@ export class Broker implements LocalBroker {
 
   async deleteRecords(request: DeleteRecordsRequest): Promise<Offset> {
     rejectWriteToInternalTopic(request.topic);
-    const { id, replicas } = this.places.locate(request);
+    const { id, replicas } = this.placements.locate(request);
     this.modules.settings.rejectDeletion(id.topicId, request.topic);
     const { self } = this.options;
     const { peers } = this.modules.host;

@@ -393,7 +393,7 @@ export class BrokerNode {
       broker,
       image: () => this.metadata.image,
       queryCut: (request, brokers) =>
-        broker.answering.queryEach(cutQueryFor(request), request, brokers),
+        broker.context.queryEach(cutQueryFor(request), request, brokers),
       querySettings: (nodeId) => broker.ask(brokerSettings, { nodeId }),
       queryLoads: () => broker.ask(listLoads, {}),
     });

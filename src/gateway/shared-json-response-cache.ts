@@ -17,7 +17,7 @@ export interface Viewer {
   readonly broker: BrokerApi;
   readonly access: Access;
   readonly principal: Principal;
-  readonly way: ClientRoute;
+  readonly clientRoute: ClientRoute;
 }
 
 /** Provides views, which are the JSON responses of the HTTP API. */
@@ -75,7 +75,7 @@ export class SharedViews {
    */
   getView(path: string, viewer: Viewer, ageMsMax: number): Promise<View> {
     const { name: user, host, shownBy, grants } = viewer.principal;
-    const { listener, pathPrefix } = viewer.way;
+    const { listener, pathPrefix } = viewer.clientRoute;
     const name = this.source.nameOf(path);
     const key = JSON.stringify([name, user, host, shownBy, grants, listener, pathPrefix]);
     const known = this.latest.get(key);

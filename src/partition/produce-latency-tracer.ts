@@ -96,7 +96,7 @@ export class BatchTrace {
       await committed;
       await this.others();
     } catch (error) {
-      throw error instanceof BrokerError ? this.explained(error) : error;
+      throw error instanceof BrokerError ? this.withTraceDetails(error) : error;
     } finally {
       this.isAnswered = true;
     }
@@ -144,7 +144,7 @@ export class BatchTrace {
     await withTimeout(this.clock, LATE_MS_MAX, this.complete, () => undefined);
   }
 
-  private explained(error: BrokerError): BrokerError {
+  private withTraceDetails(error: BrokerError): BrokerError {
     const trace = this.show();
     const explainedError = new BrokerError(
       error.errorName,

@@ -34,12 +34,12 @@ interface AwaitedBatch {
   readonly mayRepeat: boolean;
 }
 
-interface Wait {
+interface AckConditions {
   readonly deadlineMs: number;
   readonly replicasMin: number;
 }
 
-interface PendingAck extends AwaitedBatch, Wait {
+interface PendingAck extends AwaitedBatch, AckConditions {
   readonly committed: () => void;
   readonly refused: (error: BrokerError) => void;
 }
@@ -95,7 +95,7 @@ export class PendingAcks {
    * until at least `wait.replicasMin` replicas have synced the batch. Resolves immediately if
    * `wait` is undefined. Rejects with a BrokerError.
    */
-  wait(batch: AwaitedBatch, wait: Wait | undefined): Promise<void> {
+  wait(batch: AwaitedBatch, wait: AckConditions | undefined): Promise<void> {
     if (wait === undefined) return Promise.resolve();
     const { end, term, mayRepeat } = batch;
     const { deadlineMs, replicasMin } = wait;
@@ -169,9 +169,9 @@ export class PendingAcks {
    * current leader. A non-idempotent batch keeps waiting, because a retry could write it twice.
    */
   ticked(isLeader: boolean, commitIndex: Position): void {
-    const learns = isLeader || !isSamePosition(commitIndex, this.commitAtTick);
+    const isProgressing = isLeader || !isSamePosition(commitIndex, this.commitAtTick);
     this.commitAtTick = commitIndex;
-    this.ticksWithoutCommit = learns ? 0 : this.ticksWithoutCommit + 1;
+    this.ticksWithoutCommit = isProgressing ? 0 : this.ticksWithoutCommit + 1;
     if (this.ticksWithoutCommit >= this.ticksWithoutCommitMax) this.quorumUnreachable();
   }
 

@@ -20,12 +20,12 @@ import type { Replica } from './replica.ts';
 import { abortedAmong } from './transactions/find-aborted-batches.ts';
 import { archiveTooSlow, isDownloading, readableStart, REMOTE_WAIT_MS } from './remote-log.ts';
 
-export interface Wanted extends Isolation {
+export interface ReadRequest extends Isolation {
   readonly offset: number;
   readonly bytesMax: number;
 }
 
-export interface Read extends Wanted {
+export interface WaitingRead extends ReadRequest {
   readonly bytesMin: number;
   /**
    * The time, on the monotonic clock, at which the read stops waiting and responds with the records
@@ -73,7 +73,7 @@ const READS_MAX = 3;
  */
 export async function readCommitted(
   replica: Replica,
-  read: Read,
+  read: WaitingRead,
   monotonic: () => number,
 ): Promise<ReadBatches> {
   const epoch = replica.raft.currentTerm;
@@ -103,7 +103,7 @@ export async function readCommitted(
  */
 async function untilDownloaded(
   replica: Replica,
-  read: Read,
+  read: WaitingRead,
   monotonic: () => number,
 ): Promise<boolean> {
   const isLongPoll = read.bytesMin > 0 && read.deadlineMs > monotonic();
@@ -152,29 +152,33 @@ export function endFor(
  * Returns the records that are committed now. Throws a BrokerError, for example if the replica is
  * not the leader or is not ready yet. Archived records that are still being downloaded are left out.
  */
-export async function readNow(replica: Replica, wanted: Wanted, reads = 1): Promise<ReadBatches> {
+export async function readNow(
+  replica: Replica,
+  request: ReadRequest,
+  reads = 1,
+): Promise<ReadBatches> {
   // Confirm leadership before reporting an offset as out of range. This broker may have been
   // deposed without noticing, and may lack records that the new leader has committed. A wrong error
   // could make the reader reset its position.
-  if (wanted.offset > replica.logEndOffset) await replica.confirmLeadership();
+  if (request.offset > replica.logEndOffset) await replica.confirmLeadership();
   refuseUnlessServing(replica);
-  const from = offsetInLog(replica, wanted.offset);
+  const from = offsetInLog(replica, request.offset);
   const state = withoutRecords(replica);
   if (from < replica.log.logStartOffset) {
-    return { ...state, batches: replica.remoteLog!.read(from, wanted.bytesMax) };
+    return { ...state, batches: replica.remoteLog!.read(from, request.bytesMax) };
   }
-  const before = endFor(state, wanted);
+  const before = endFor(state, request);
   let batches: readonly Uint8Array[] = [];
   try {
-    if (from < before) batches = await recordsBetween(replica, wanted, before);
+    if (from < before) batches = await recordsBetween(replica, request, before);
   } catch (error) {
     // Retention may have deleted the segment during the read.
     const isFault = error instanceof LogDamage || error instanceof DiskFault;
-    if (isFault && from < replica.log.logStartOffset) return readNow(replica, wanted, reads);
+    if (isFault && from < replica.log.logStartOffset) return readNow(replica, request, reads);
     const isGone = error instanceof LogDamage && error.kind === 'gone';
-    const mayWork = isGone ? reads < READS_MAX : reads === 1 && (await isRepaired(replica, error));
-    if (!mayWork) throw explained(replica, error);
-    return readNow(replica, wanted, reads + 1);
+    const mayRetry = isGone ? reads < READS_MAX : reads === 1 && (await isRepaired(replica, error));
+    if (!mayRetry) throw toStorageError(replica, error);
+    return readNow(replica, request, reads + 1);
   }
   refuseUnlessServing(replica);
   const logStartOffset = readableStart(replica);
@@ -206,11 +210,11 @@ export function hasMoved(replica: Replica, after: Offset): boolean {
  */
 export async function readKnownCommitted(
   replica: Replica,
-  wanted: Wanted,
+  request: ReadRequest,
 ): Promise<ReadBatches | undefined> {
   const state = withoutRecords(replica);
-  const before = endFor(state, wanted);
-  const { offset: from } = wanted;
+  const before = endFor(state, request);
+  const { offset: from } = request;
   if (replica.faultReason !== undefined || from < replica.log.logStartOffset || from >= before) {
     return undefined;
   }
@@ -220,7 +224,7 @@ export async function readKnownCommitted(
   const isTableAhead = replica.producers?.isTrueAt(replica.commitIndex) === false;
   if (isTableAhead && !replica.producers.transactions.isEmpty) return undefined;
   try {
-    const batches = await recordsBetween(replica, wanted, before);
+    const batches = await recordsBetween(replica, request, before);
     return { ...state, batches, logStartOffset: readableStart(replica) };
   } catch (error) {
     void isRepaired(replica, error);
@@ -239,32 +243,34 @@ export async function readKnownCommitted(
  */
 async function recordsBetween(
   replica: Replica,
-  wanted: Wanted,
+  request: ReadRequest,
   before: Offset,
 ): Promise<readonly Uint8Array[]> {
   const { log, raft } = replica;
-  const { bytesMax, takesMarkers = false } = wanted;
-  const from = offset(wanted.offset);
+  const { bytesMax, takesMarkers = false } = request;
+  const from = offset(request.offset);
   const { cleanEnd } = replica.compaction;
   let found = await log.readBatches(from, before, bytesMax);
   for (let hiddenBytes = 0; found.length > 0;) {
-    const looked = wanted.readUncommitted ? NOTHING_HIDDEN : abortedAmong(replica, found, cleanEnd);
-    const aborted = looked instanceof Promise ? await looked : looked;
-    const isShown = (batch: Uint8Array): boolean =>
+    const abortedOrPending = request.readUncommitted
+      ? NOTHING_HIDDEN
+      : abortedAmong(replica, found, cleanEnd);
+    const aborted = abortedOrPending instanceof Promise ? await abortedOrPending : abortedOrPending;
+    const isVisible = (batch: Uint8Array): boolean =>
       hasRecordsFrom(batch, from) &&
       !aborted.has(batch) &&
       (takesMarkers || !isTransactionMarker(batch));
-    if (found.every(isShown)) return fitting(found, bytesMax);
+    if (found.every(isVisible)) return batchesWithin(found, bytesMax);
     const last = found.at(-1)!;
-    const shown = found.filter(isShown);
-    if (shown.length > 0) {
-      const batches = fitting(shown, bytesMax);
+    const visible = found.filter(isVisible);
+    if (visible.length > 0) {
+      const batches = batchesWithin(visible, bytesMax);
       // If the last batch is a transaction marker that is hidden from this reader, append an empty
       // batch that advances the reader past the marker. Otherwise the reader would need an extra
       // fetch for each transaction.
       const endsWithMarker = !takesMarkers && isTransactionMarker(last);
-      return endsWithMarker && batches.length === shown.length
-        ? [...shown, headerAt(last)]
+      return endsWithMarker && batches.length === visible.length
+        ? [...visible, headerAt(last)]
         : batches;
     }
     hiddenBytes += sizeOf(found);
@@ -286,7 +292,10 @@ function headerAt(last: Uint8Array): Uint8Array {
  * Returns as many batches from the start of the list as fit in `bytesMax`. The first batch is
  * always included, regardless of its size.
  */
-export function fitting(batches: readonly Uint8Array[], bytesMax: number): readonly Uint8Array[] {
+export function batchesWithin(
+  batches: readonly Uint8Array[],
+  bytesMax: number,
+): readonly Uint8Array[] {
   let left = bytesMax;
   const end = batches.findIndex((batch, at) => (left -= batch.length) < 0 && at > 0);
   return end === -1 ? batches : batches.slice(0, end);
@@ -299,9 +308,9 @@ export function sizeOf(batches: readonly Uint8Array[]): number {
 }
 
 /** Returns true if there are more records for the reader than fit into the response. */
-export function isCutShort(result: ReadBatches, wanted: Omit<Wanted, 'bytesMax'>): boolean {
+export function isCutShort(result: ReadBatches, request: Omit<ReadRequest, 'bytesMax'>): boolean {
   const last = result.batches.at(-1);
-  return (last === undefined ? wanted.offset : endOffsetOf(last)) < endFor(result, wanted);
+  return (last === undefined ? request.offset : endOffsetOf(last)) < endFor(result, request);
 }
 
 /**
@@ -327,17 +336,17 @@ function refuseUnlessServing(replica: Replica): void {
  * Throws OFFSET_OUT_OF_RANGE unless the offset is within the log. As in Kafka, a reader may wait at
  * an offset between the high watermark and the log end.
  */
-function offsetInLog(replica: Replica, wanted: number): Offset {
+function offsetInLog(replica: Replica, request: number): Offset {
   const start = readableStart(replica);
   const end = replica.logEndOffset;
-  if (!Number.isSafeInteger(wanted) || wanted < start || wanted > end) {
+  if (!Number.isSafeInteger(request) || request < start || request > end) {
     throw new BrokerError(
       'OFFSET_OUT_OF_RANGE',
-      `Offset ${wanted} is not in ${replica.options.name}, which has offsets ${start} to ${end}.`,
+      `Offset ${request} is not in ${replica.options.name}, which has offsets ${start} to ${end}.`,
       { startOffset: start, endOffset: end },
     );
   }
-  return offset(wanted);
+  return offset(request);
 }
 
 /**
@@ -363,7 +372,7 @@ export async function findCommitted(
     } catch (error) {
       const isGone = error instanceof LogDamage && error.kind === 'gone';
       if (isGone && replica.log.logStartOffset !== logStartOffset) continue;
-      if (!mayRepair || !(await isRepaired(replica, error))) throw explained(replica, error);
+      if (!mayRepair || !(await isRepaired(replica, error))) throw toStorageError(replica, error);
       mayRepair = false;
     }
   }
@@ -377,7 +386,7 @@ async function isRepaired({ repairs }: Replica, error: unknown): Promise<boolean
   return error instanceof LogDamage && error.kind === 'damaged' && repairs.found(error);
 }
 
-function explained(replica: Replica, error: unknown): unknown {
+function toStorageError(replica: Replica, error: unknown): unknown {
   if (!(error instanceof LogDamage) && !(error instanceof DiskFault)) return error;
   return new BrokerError(
     'KAFKA_STORAGE_ERROR',

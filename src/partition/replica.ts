@@ -81,7 +81,7 @@ export class Replica {
   private fault: string | undefined;
   hasDamagedLog = false;
   private stopped = false;
-  private inSyncShown = '';
+  private reportedInSync = '';
   /**
    * The callback that resumes this replica's Raft ticks. It is set only while the replica is idle
    * and the host has stopped ticking it (host/idle-replica-quiescence.ts).
@@ -250,7 +250,7 @@ export class Replica {
       // Raft entries yet.
       if (this.isLeader) this.producers?.settle(this.commitIndex);
     } catch (error) {
-      return this.caught(error);
+      return this.handleError(error);
     }
     // Skip scheduling for a periodic input without effects. Most have none, and a broker can have
     // many partitions.
@@ -446,7 +446,7 @@ export class Replica {
       void this.producers?.storeCheckpoint(this.commitIndex);
     await this.log.close({ willBeDeleted });
     this.acks.abandon();
-    this.refuseWaiting(new BrokerError('NOT_LEADER_OR_FOLLOWER'));
+    this.rejectWaiting(new BrokerError('NOT_LEADER_OR_FOLLOWER'));
   }
 
   /**
@@ -489,7 +489,7 @@ export class Replica {
       this.traces.observe(this);
       this.acks.settle(this);
     } catch (error) {
-      this.caught(error);
+      this.handleError(error);
     }
   }
 
@@ -585,8 +585,8 @@ export class Replica {
 
   private watchInSync(): void {
     const shown = this.inSyncReplicas().join(',');
-    if (shown === this.inSyncShown) return;
-    this.inSyncShown = shown;
+    if (shown === this.reportedInSync) return;
+    this.reportedInSync = shown;
     this.modules.leadershipChanged(this);
   }
 
@@ -608,7 +608,7 @@ export class Replica {
     return this.isLeader ? this.raft.votersSyncedAt(end) : undefined;
   }
 
-  private caught(error: unknown): void {
+  private handleError(error: unknown): void {
     if (error instanceof InvariantViolation) this.fail(`an invariant is broken: ${error.message}`);
     else throw error;
   }
@@ -641,12 +641,12 @@ export class Replica {
     this.waiters.wakeAll();
     this.reads.refuseAll();
     this.acks.abandon();
-    this.refuseWaiting(storageError(this));
+    this.rejectWaiting(storageError(this));
     this.modules.leadershipChanged(this);
     this.modules.stateMachine?.activeChanged?.();
   }
 
-  private refuseWaiting(error: BrokerError): void {
+  private rejectWaiting(error: BrokerError): void {
     this.appliedWaiters.refuseAll(error);
     this.transfers.refuseAll(error);
   }

@@ -3,11 +3,15 @@
  * together, so it is enough to share a read while it is in progress. Each poll still checks its
  * own permissions, epoch and limits.
  */
-import { readNow, type ReadBatches, type Wanted } from './read-records-below-high-watermark.ts';
+import {
+  readNow,
+  type ReadBatches,
+  type ReadRequest,
+} from './read-records-below-high-watermark.ts';
 import type { Replica } from './replica.ts';
 
 interface SharedRead {
-  readonly wanted: Wanted;
+  readonly wanted: ReadRequest;
   /** The state of the partition when the read began. A later reader must not get an older one. */
   readonly highWatermark: number;
   readonly logStartOffset: number;
@@ -20,7 +24,7 @@ const SHARED_READS_MAX = 8;
 const readsInProgress = new WeakMap<Replica, SharedRead[]>();
 
 /** Returns what `readNow` would. */
-export function readShared(replica: Replica, wanted: Wanted): Promise<ReadBatches> {
+export function readShared(replica: Replica, wanted: ReadRequest): Promise<ReadBatches> {
   let reads = readsInProgress.get(replica);
   if (reads === undefined) readsInProgress.set(replica, (reads = []));
   const { highWatermark } = replica;
@@ -43,7 +47,7 @@ export function readShared(replica: Replica, wanted: Wanted): Promise<ReadBatche
   return result;
 }
 
-function isSame(a: Wanted, b: Wanted): boolean {
+function isSame(a: ReadRequest, b: ReadRequest): boolean {
   return (
     a.offset === b.offset &&
     a.bytesMax === b.bytesMax &&

@@ -51,7 +51,7 @@ export interface BatchLimits {
 }
 
 /** The range of a batch's record timestamps. */
-interface Times {
+interface TimestampRange {
   readonly min: number;
   readonly max: number;
 }
@@ -95,25 +95,28 @@ function checkFrame(bytes: Uint8Array, bytesMax: number): void {
     throw new BrokerError('UNSUPPORTED_FOR_MESSAGE_FORMAT');
   }
   if (bytes.length < BATCH_HEADER_BYTES) {
-    throw refuse(`A record batch has at least 61 bytes; this one has ${bytes.length}`);
+    throw invalidRecord(`A record batch has at least 61 bytes; this one has ${bytes.length}`);
   }
-  const claimed = batchSizeAt(bytes);
-  if (claimed < BATCH_HEADER_BYTES) {
-    throw new BrokerError('CORRUPT_MESSAGE', `The record batch declares ${claimed} bytes.`);
+  const declaredBytes = batchSizeAt(bytes);
+  if (declaredBytes < BATCH_HEADER_BYTES) {
+    throw new BrokerError('CORRUPT_MESSAGE', `The record batch declares ${declaredBytes} bytes.`);
   }
-  if (claimed > bytes.length) {
+  if (declaredBytes > bytes.length) {
     // Kafka also returns INVALID_RECORD here. CORRUPT_MESSAGE would make producers resend the same
     // batch repeatedly.
-    throw refuse(`The record batch declares ${claimed} bytes, but ${bytes.length} were sent`);
+    throw invalidRecord(
+      `The record batch declares ${declaredBytes} bytes, but ${bytes.length} were sent`,
+    );
   }
-  if (claimed < bytes.length) {
-    throw refuse('A produce request must have exactly one record batch per partition');
+  if (declaredBytes < bytes.length) {
+    throw invalidRecord('A produce request must have exactly one record batch per partition');
   }
 }
 
 function checkAttributes(header: BatchHeader): void {
   const { attributes } = header;
-  if ((attributes & CONTROL_BIT) !== 0) throw refuse('Clients may not write control batches');
+  if ((attributes & CONTROL_BIT) !== 0)
+    throw invalidRecord('Clients may not write control batches');
   if ((attributes & LOG_APPEND_TIME_BIT) !== 0) {
     throw new BrokerError(
       'INVALID_TIMESTAMP',
@@ -121,19 +124,19 @@ function checkAttributes(header: BatchHeader): void {
     );
   }
   const known = COMPRESSION_MASK | LOG_APPEND_TIME_BIT | TRANSACTIONAL_BIT | CONTROL_BIT;
-  if ((attributes & ~known) !== 0) throw refuse('The batch has unknown attributes');
+  if ((attributes & ~known) !== 0) throw invalidRecord('The batch has unknown attributes');
   if (compressionName(attributes & COMPRESSION_MASK) === undefined) {
-    throw refuse(`Compression ${attributes & COMPRESSION_MASK} is unknown`);
+    throw invalidRecord(`Compression ${attributes & COMPRESSION_MASK} is unknown`);
   }
   if ((attributes & TRANSACTIONAL_BIT) !== 0 && header.producerId === NONE) {
-    throw refuse('A transactional batch needs a producer id');
+    throw invalidRecord('A transactional batch needs a producer id');
   }
 }
 
 function checkCount(header: BatchHeader): void {
-  if (header.recordsCount <= 0) throw refuse(`The batch has ${header.recordsCount} records`);
+  if (header.recordsCount <= 0) throw invalidRecord(`The batch has ${header.recordsCount} records`);
   if (header.lastOffsetDelta !== header.recordsCount - 1) {
-    throw refuse(
+    throw invalidRecord(
       `The batch has ${header.recordsCount} records but its last offset delta is ${header.lastOffsetDelta}`,
     );
   }
@@ -143,10 +146,10 @@ function checkProducer(header: BatchHeader): void {
   const { producerId, producerEpoch, baseSequence } = header;
   if (producerId === NONE) return;
   if (producerId < 0 || !Number.isSafeInteger(producerId)) {
-    throw refuse('The producer id is out of range');
+    throw invalidRecord('The producer id is out of range');
   }
-  if (producerEpoch < 0) throw refuse(`Producer ${producerId} has epoch ${producerEpoch}`);
-  if (baseSequence < 0) throw refuse(`Producer ${producerId} has sequence ${baseSequence}`);
+  if (producerEpoch < 0) throw invalidRecord(`Producer ${producerId} has epoch ${producerEpoch}`);
+  if (baseSequence < 0) throw invalidRecord(`Producer ${producerId} has sequence ${baseSequence}`);
 }
 
 function checkSafeTimestamps(header: BatchHeader): void {
@@ -169,7 +172,7 @@ function walkRecords(
   bytes: Uint8Array,
   header: BatchHeader,
   { allowance, needsKeys = false }: BatchLimits,
-): Times {
+): TimestampRange {
   const withoutKey: number[] = [];
   const isCompressed = (header.attributes & COMPRESSION_MASK) !== 0;
   const allowed = needsKeys ? allowance?.wholeBytesMax : allowance?.bytesMax;
@@ -182,17 +185,18 @@ function walkRecords(
       : openRecords(bytes, bytesMax);
     for (let i = 0; cursor.next(); i += 1) {
       if (cursor.offsetDelta !== i) {
-        throw refuse(`Record ${i} of the batch has offset delta ${cursor.offsetDelta}`);
+        throw invalidRecord(`Record ${i} of the batch has offset delta ${cursor.offsetDelta}`);
       }
       if (needsKeys && cursor.keyLength < 0) withoutKey.push(i);
       if (cursor.timestampDelta < minDelta) minDelta = cursor.timestampDelta;
       if (cursor.timestampDelta > maxDelta) maxDelta = cursor.timestampDelta;
     }
   } catch (error) {
-    const isUnseen = error instanceof TooManyBytes || error instanceof CodecMissing;
-    if (isUnseen && needsKeys) throw uncheckedKeysError(bytesMax);
-    if (isUnseen) return timesFromHeader(header);
-    if (error instanceof MalformedBytes) throw refuse(`The batch is malformed: ${error.message}`);
+    const isUnreadable = error instanceof TooManyBytes || error instanceof CodecMissing;
+    if (isUnreadable && needsKeys) throw uncheckedKeysError(bytesMax);
+    if (isUnreadable) return timesFromHeader(header);
+    if (error instanceof MalformedBytes)
+      throw invalidRecord(`The batch is malformed: ${error.message}`);
     throw error;
   }
   if (withoutKey.length > 0) throw keysMissing(withoutKey);
@@ -200,7 +204,7 @@ function walkRecords(
 }
 
 function keysMissing(records: readonly number[]): BrokerError {
-  const error = refuse(
+  const error = invalidRecord(
     `Record ${records[0]} of the batch has no key, which each record of a compacted topic needs`,
   );
   error.faultyRecords = records.slice(0, FAULTY_RECORDS_MAX);
@@ -245,11 +249,15 @@ function decompressed(
  * Returns the timestamp range of a batch whose records are not parsed. Older releases of sarama
  * omit the max timestamp, so the maximum is raised to at least the first record's timestamp.
  */
-function timesFromHeader({ baseTimestamp, maxTimestamp }: BatchHeader): Times {
+function timesFromHeader({ baseTimestamp, maxTimestamp }: BatchHeader): TimestampRange {
   return { min: baseTimestamp, max: Math.max(baseTimestamp, maxTimestamp) };
 }
 
-function timesOf({ baseTimestamp }: BatchHeader, minDelta: number, maxDelta: number): Times {
+function timesOf(
+  { baseTimestamp }: BatchHeader,
+  minDelta: number,
+  maxDelta: number,
+): TimestampRange {
   const min = baseTimestamp + minDelta;
   const max = baseTimestamp + maxDelta;
   if (min < NONE || max > Number.MAX_SAFE_INTEGER) {
@@ -276,6 +284,6 @@ function checkTimestamp(timestampMs: number, limits: BatchLimits): void {
   }
 }
 
-function refuse(sentence: string): BrokerError {
+function invalidRecord(sentence: string): BrokerError {
   return new BrokerError('INVALID_RECORD', `${sentence}.`);
 }

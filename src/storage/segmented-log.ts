@@ -90,7 +90,7 @@ export class SegmentedLog implements Log {
   private isSettleDue = false;
   private onIdle: (() => void) | undefined;
   private closing: Promise<void> | undefined;
-  private readonly recent: RecentEntries;
+  private readonly tailCache: RecentEntries;
   private readonly queue = new ChangeQueue();
   private readonly cached: CacheMember = { release: () => this.releaseRecent() };
 
@@ -135,10 +135,10 @@ export class SegmentedLog implements Log {
     this.outline.moveBase(this.start.base);
     this.last = later(this.files.end, this.start.base.position);
     const pool = options.pool ?? new SlabPool({ slabBytes: 0, bytesMax: 0 });
-    this.recent = new RecentEntries(this.last, pool);
+    this.tailCache = new RecentEntries(this.last, pool);
     this.loadJournaledEntries();
     const reader = new LogReader(this.files, identity);
-    this.view = new LogView(this.recent, this.files, { ...options, reader, pool });
+    this.view = new LogView(this.tailCache, this.files, { ...options, reader, pool });
     this.synced = this.last;
     const runExclusive = (step: () => Promise<void>): Promise<void> =>
       this.changeLayout(() => this.space.unlessLacking(step), BEFORE_OTHERS);
@@ -148,7 +148,7 @@ export class SegmentedLog implements Log {
       indexIntervalBytes,
       settings: () => this.settings,
       synced: () => this.synced,
-      swapped: (end) => this.recent.dropThrough(end),
+      swapped: (end) => this.tailCache.dropThrough(end),
       runOutsideQueue: (step) => this.runOutsideQueue(step),
       inOrder: (step) => this.work(() => this.space.unlessLacking(step)),
       compacted: recovered.compacted,
@@ -231,7 +231,7 @@ export class SegmentedLog implements Log {
   private trackEntry(entry: LogEntry): LogEntry {
     this.outline.add(entry);
     this.last = entry.end;
-    return this.recent.add(entry);
+    return this.tailCache.add(entry);
   }
 
   /**
@@ -307,7 +307,7 @@ export class SegmentedLog implements Log {
     invariant(isAtOrBefore(this.base.position, to), 'a log is not cut below its base');
     invariant(isBefore(to, this.last), 'a log is cut before its end');
     this.outline.truncate(to);
-    this.recent.truncate(to);
+    this.tailCache.truncate(to);
     this.last = to;
     this.syncedTo(earlier(this.synced, to));
     this.queue.cut(to, this.writer.end);
@@ -321,7 +321,7 @@ export class SegmentedLog implements Log {
     this.rewriter.reset();
     this.start = { base, logStartOffset, state };
     this.outline = new LogOutline(base);
-    this.recent.restart(base.position);
+    this.tailCache.restart(base.position);
     this.last = base.position;
     this.syncedTo(base.position);
     this.queue.reset(this.start);
@@ -504,7 +504,7 @@ export class SegmentedLog implements Log {
     if (resets !== this.writer.resets) return;
     this.start = start;
     this.outline.moveBase(base);
-    this.recent.dropThrough(base.position);
+    this.tailCache.dropThrough(base.position);
     this.listener?.baseMoved(base, logStartOffset);
     await this.files.dropBelowBase();
   }
@@ -594,13 +594,13 @@ export class SegmentedLog implements Log {
    * entries are evicted from memory immediately, which leaves the cache to the logs that have some.
    */
   private onWrittenToFiles(): void {
-    if (!this.recent.hasReader(this.tailCacheBytes)) this.keepRecent(0);
+    if (!this.tailCache.hasReader(this.tailCacheBytes)) this.keepRecent(0);
     this.options.cacheBudget?.loosened(this.cached);
   }
 
   private keepRecent(bytesMax: number): void {
-    if (this.recent.bytes > bytesMax) this.recent.evict(bytesMax, this.readableEnd);
-    this.options.cacheBudget?.update(this.cached, this.recent.bytes);
+    if (this.tailCache.bytes > bytesMax) this.tailCache.evict(bytesMax, this.readableEnd);
+    this.options.cacheBudget?.update(this.cached, this.tailCache.bytes);
   }
 
   private get tailCacheBytes(): number {
@@ -609,7 +609,7 @@ export class SegmentedLog implements Log {
 
   private syncedTo(position: Position): void {
     this.synced = position;
-    this.unsynced = isSamePosition(position, this.last) ? 0 : this.recent.bytesAfter(position);
+    this.unsynced = isSamePosition(position, this.last) ? 0 : this.tailCache.bytesAfter(position);
   }
 
   /**
@@ -622,8 +622,8 @@ export class SegmentedLog implements Log {
   }
 
   private releaseRecent(): number {
-    this.recent.evict(0, this.readableEnd);
-    return this.recent.bytes;
+    this.tailCache.evict(0, this.readableEnd);
+    return this.tailCache.bytes;
   }
 
   private fail(error: unknown): void {
@@ -653,7 +653,7 @@ export class SegmentedLog implements Log {
       await this.files.lock.released();
       this.journal?.detach();
       this.options.cacheBudget?.forget(this.cached);
-      this.recent.unpool();
+      this.tailCache.unpool();
       this.view.close();
       await this.files.close();
     }

@@ -84,9 +84,9 @@ export const BROKER_MUTANTS: Mutants = {
     edits: [
       {
         file: 'partition/read-records-below-high-watermark.ts',
-        search: 'if (from < before) batches = await recordsBetween(replica, wanted, before);',
+        search: 'if (from < before) batches = await recordsBetween(replica, request, before);',
         replace:
-          'if (from < replica.logEndOffset) batches = await recordsBetween(replica, wanted, replica.logEndOffset);',
+          'if (from < replica.logEndOffset) batches = await recordsBetween(replica, request, replica.logEndOffset);',
       },
     ],
     finders: [swarm(20)],
@@ -257,7 +257,7 @@ export const BROKER_MUTANTS: Mutants = {
     edits: [
       {
         file: 'partition/read-records-below-high-watermark.ts',
-        search: 'if (wanted.offset > replica.logEndOffset) await replica.confirmLeadership();',
+        search: 'if (request.offset > replica.logEndOffset) await replica.confirmLeadership();',
         replace: '',
       },
     ],
@@ -344,7 +344,7 @@ export const BROKER_MUTANTS: Mutants = {
     edits: [
       {
         file: 'broker/replicas/multi-partition-reads.ts',
-        search: 'if (hasMoved(replica!, after)) return this.happened(cursor);',
+        search: 'if (hasMoved(replica!, after)) return this.onChange(cursor);',
         replace: '',
       },
     ],

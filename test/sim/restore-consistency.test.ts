@@ -106,8 +106,8 @@ test('commits continue if the controller never ends its pause', () =>
     const producer = await world.use((one) => ScriptedProducer.start(one, 'writer'));
     await producer.send({ topic: 'orders', partition: 0 }, 'tea');
     await world.sleep(2000);
-    const { answering } = world.broker as Broker;
-    const queryCut = (request: CutRequest) => answering.queryEach(cutQueryFor(request), request);
+    const { context } = world.broker as Broker;
+    const queryCut = (request: CutRequest) => context.queryEach(cutQueryFor(request), request);
     for (const step of ['track', 'pause'] as const) await queryCut({ step, id: 'a' });
     const pausedMs = world.nowMs;
     await producer.end('commit');

@@ -112,7 +112,7 @@ export class ArchiveWorld extends RetryingClient implements World {
   }
 
   get image(): MetadataImage {
-    return (this.broker as Broker).answering.image();
+    return (this.broker as Broker).context.image();
   }
 
   sleep(ms: number): Promise<void> {

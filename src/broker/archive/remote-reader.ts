@@ -6,7 +6,7 @@ import { messageOf } from '../../base/error-message.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { offset, type Offset } from '../../model/branded-id-and-offset-types.ts';
 import { position } from '../../model/log-position.ts';
-import { fitting } from '../../partition/read-records-below-high-watermark.ts';
+import { batchesWithin } from '../../partition/read-records-below-high-watermark.ts';
 import { archiveTooSlow, REMOTE_WAIT_MS, type RemoteLog } from '../../partition/remote-log.ts';
 import type { Replica } from '../../partition/replica.ts';
 import type { Clock } from '../../platform/clock.ts';
@@ -96,7 +96,7 @@ export class RemoteReader implements RemoteLog {
   }
 
   read(from: number, bytesMax: number): readonly Uint8Array[] {
-    const found = this.explained(() => this.find({ from }));
+    const found = this.withStorageErrors(() => this.find({ from }));
     if (found === PENDING) return [];
     if (found === undefined) return [this.endOfArchive()];
     const { batches } = found;
@@ -105,7 +105,7 @@ export class RemoteReader implements RemoteLog {
     const result =
       first === -1
         ? [emptyBatchBefore(block.to, leaderEpochAt(batches.at(-1)!))]
-        : fitting(batches.slice(first), bytesMax);
+        : batchesWithin(batches.slice(first), bytesMax);
     if (endOffsetOf(result.at(-1)!) === block.to) this.caches.blocks.unpin(keyOf(found));
     this.prefetch(block.to);
     return result;
@@ -262,7 +262,7 @@ export class RemoteReader implements RemoteLog {
   private async waitFor<Value>(attempt: () => Value | Pending): Promise<Value> {
     const deadlineMs = this.clock.monotonic() + REMOTE_WAIT_MS;
     for (;;) {
-      const value = this.explained(attempt);
+      const value = this.withStorageErrors(attempt);
       if (value !== PENDING) return value;
       const leftMs = deadlineMs - this.clock.monotonic();
       if (leftMs <= 0) throw archiveTooSlow(this.replica);
@@ -270,7 +270,7 @@ export class RemoteReader implements RemoteLog {
     }
   }
 
-  private explained<Value>(attempt: () => Value): Value {
+  private withStorageErrors<Value>(attempt: () => Value): Value {
     try {
       return attempt();
     } catch (error) {

@@ -87,14 +87,14 @@ export function serviceLimitsOf({ fetchMaxBytes }: BrokerConfig): PartitionServi
 }
 
 /** A batch that has passed validation. */
-interface Checked {
+interface ValidatedBatch {
   readonly header: BatchHeader;
   readonly trace: BatchTrace | undefined;
   readonly transactionalId?: string;
 }
 
 /** An appended batch, without its bytes, and the data needed for the produce response. */
-interface Written {
+interface AppendResult {
   readonly appended: Appended;
   readonly lastOffsetDelta: number;
   readonly acks: ProduceRequest['acks'];
@@ -155,7 +155,7 @@ export class PartitionService {
     rules: WriteRules,
     request: ProduceRequest,
     receivedMs: number | undefined,
-  ): Promise<Written> {
+  ): Promise<AppendResult> {
     const { records } = request;
     const { self, id } = replica.options;
     const trace = request.trace ? new BatchTrace(self.nodeId, this.clock, receivedMs) : undefined;
@@ -177,8 +177,8 @@ export class PartitionService {
     replica: Replica,
     rules: WriteRules,
     request: ProduceRequest,
-    { header, trace, transactionalId }: Checked,
-  ): Promise<Written> {
+    { header, trace, transactionalId }: ValidatedBatch,
+  ): Promise<AppendResult> {
     const { records, acks } = request;
     const nowMs = this.clock.now();
     if (acks === -1) rejectWhenTooFewInSync(replica, rules.minInSyncReplicas);
@@ -465,16 +465,16 @@ function batchLimits(
   };
 }
 
-async function confirmed(replica: Replica, written: Written): Promise<ProduceReceipt> {
+async function confirmed(replica: Replica, written: AppendResult): Promise<ProduceReceipt> {
   const { appended, trace } = written;
   await (trace === undefined ? appended.committed : trace.follow(appended.committed));
   const receipt = receiptOf(replica, written);
   return trace === undefined ? receipt : { ...receipt, trace: trace.show() };
 }
 
-function receiptOf(replica: Replica, sent: Written): ProduceReceipt {
+function receiptOf(replica: Replica, sent: AppendResult): ProduceReceipt {
   const { appended } = sent;
-  if (sent.acks === 0) return receiptOfNothing(appended.leaderEpoch);
+  if (sent.acks === 0) return emptyReceipt(appended.leaderEpoch);
   return {
     baseOffset: appended.baseOffset,
     lastOffset: offset(appended.baseOffset + sent.lastOffsetDelta),
@@ -489,7 +489,7 @@ function receiptOf(replica: Replica, sent: Written): ProduceReceipt {
  * Builds the produce result for acks=0. That setting guarantees nothing, so the offsets in the
  * result are meaningless.
  */
-export function receiptOfNothing(leaderEpoch: ProduceReceipt['leaderEpoch']): ProduceReceipt {
+export function emptyReceipt(leaderEpoch: ProduceReceipt['leaderEpoch']): ProduceReceipt {
   return {
     baseOffset: offset(0),
     lastOffset: offset(0),

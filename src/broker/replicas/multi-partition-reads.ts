@@ -83,11 +83,11 @@ class Cursor implements FollowedPartition, Waiter {
   /** True while the cursor is in the `visited` list of the current poll. */
   isVisited = false;
   private waitsAt: Replica | undefined;
-  private readonly happened: (cursor: Cursor) => void;
+  private readonly onChange: (cursor: Cursor) => void;
 
-  constructor(read: PartitionRead, happened: (cursor: Cursor) => void) {
+  constructor(read: PartitionRead, onChange: (cursor: Cursor) => void) {
     this.read = read;
-    this.happened = happened;
+    this.onChange = onChange;
   }
 
   get isReader(): boolean {
@@ -110,7 +110,7 @@ class Cursor implements FollowedPartition, Waiter {
 
   wake(): void {
     this.waitsAt = undefined;
-    this.happened(this);
+    this.onChange(this);
   }
 
   /** The records belong to the response from now on. The next read may come much later, or never. */
@@ -167,7 +167,7 @@ export class MultiPartitionReads implements PersistentReader {
   private isStopped = false;
   /** Set while the read in progress is part of a shared poll. */
   private member: Member | undefined = undefined;
-  private readonly happened = (cursor: Cursor): void => {
+  private readonly onChange = (cursor: Cursor): void => {
     this.markDue(cursor);
     this.wake?.();
   };
@@ -178,7 +178,7 @@ export class MultiPartitionReads implements PersistentReader {
   }
 
   follow(read: PartitionRead): Cursor {
-    const cursor = new Cursor(read, this.happened);
+    const cursor = new Cursor(read, this.onChange);
     this.cursors.add(cursor);
     this.markDue(cursor);
     return cursor;
@@ -294,7 +294,7 @@ export class MultiPartitionReads implements PersistentReader {
     }
     if (cursors.some(({ replica }) => replica?.isServing === false)) await untilAllServe(cursors);
     const behind = cursors.filter((cursor) => {
-      const outcome = foundAtOnce(cursor);
+      const outcome = readWithoutWaiting(cursor);
       if (outcome !== undefined) this.found(cursor, outcome, poll);
       return outcome === undefined;
     });
@@ -345,7 +345,7 @@ export class MultiPartitionReads implements PersistentReader {
     const { replica, read } = cursor;
     const after = awaitedOffset(outcome, read.offset);
     if (this.isStopped || !this.cursors.has(cursor)) return;
-    if (hasMoved(replica!, after)) return this.happened(cursor);
+    if (hasMoved(replica!, after)) return this.onChange(cursor);
     cursor.waitFor(after);
   }
 
@@ -405,7 +405,7 @@ function hasMore({ replica, read }: Cursor, result: ReadBatches): boolean {
  * Returns the result for a partition if it is known without reading the log, or undefined if there
  * are records to read.
  */
-function foundAtOnce(cursor: Cursor): ReadOutcome | undefined {
+function readWithoutWaiting(cursor: Cursor): ReadOutcome | undefined {
   const { replica, read, outcome } = cursor;
   if (replica === undefined) return outcome;
   try {
@@ -432,7 +432,7 @@ async function readOne(
       replica!,
       bytesMax === read.bytesMax ? read : { ...read, bytesMax },
     );
-    return isFirst ? result : { ...result, batches: fitting(result.batches, room) };
+    return isFirst ? result : { ...result, batches: wholeBatchesWithin(result.batches, room) };
   } catch (error) {
     return rejection(error);
   }
@@ -443,7 +443,7 @@ function rejection(error: unknown): BrokerError {
   throw error;
 }
 
-function fitting(batches: readonly Uint8Array[], room: number): readonly Uint8Array[] {
+function wholeBatchesWithin(batches: readonly Uint8Array[], room: number): readonly Uint8Array[] {
   let left = room;
   const end = batches.findIndex((batch) => (left -= batch.length) < 0);
   return end === -1 ? batches : batches.slice(0, end);

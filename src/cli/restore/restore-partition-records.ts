@@ -8,7 +8,7 @@ import type { BatchPart } from '../../broker/archive/partial-batches.ts';
 import { offsetAfterRestore, STREAMS_CONFIG } from '../../metadata/durable-stream-topics.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
-import { fitting } from '../../partition/read-records-below-high-watermark.ts';
+import { batchesWithin } from '../../partition/read-records-below-high-watermark.ts';
 import { baseOffsetAt, recordsCountAt } from '../../record/batch-header.ts';
 import { joinBatches } from '../../record/join-and-split-batches.ts';
 import { endOffsetOf } from '../../storage/reading/find-record-by-timestamp.ts';
@@ -132,7 +132,7 @@ async function copyObjects(reader: PartitionReader, target: Target): Promise<boo
         await append([], to);
         continue;
       }
-      const batches = fitting(all.slice(next), REQUEST_BYTES);
+      const batches = batchesWithin(all.slice(next), REQUEST_BYTES);
       if (baseOffsetAt(batches[0]!) < logEnd()) {
         throw new CliError(
           `${name} ends in the middle of an archived batch, so the archive has changed since the restore began.`,

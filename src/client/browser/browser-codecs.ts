@@ -18,16 +18,16 @@ interface Writer {
 }
 
 const gzipCodec: CompressionCodec = {
-  compress: ({ buffer }) => readInput(buffer, new CompressionStream('gzip'), Infinity),
+  compress: ({ buffer }) => pipeThroughCodec(buffer, new CompressionStream('gzip'), Infinity),
   decompress: (bytes, bytesMax = Infinity) =>
-    readInput(bytes, new DecompressionStream('gzip'), bytesMax),
+    pipeThroughCodec(bytes, new DecompressionStream('gzip'), bytesMax),
 };
 
 export function installBrowserCodecs(): void {
   CompressionCodecs[CompressionTypes.GZIP] ??= () => gzipCodec;
 }
 
-async function readInput(
+async function pipeThroughCodec(
   bytes: Uint8Array,
   { readable, writable }: Through,
   bytesMax: number,

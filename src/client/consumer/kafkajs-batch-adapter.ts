@@ -113,7 +113,7 @@ function* recordsOf(bytes: Uint8Array): Generator<RecordView, void, undefined> {
   try {
     yield* intactRecords(bytes);
   } catch (error) {
-    throw explained(error);
+    throw toClientError(error);
   }
 }
 
@@ -127,7 +127,7 @@ function decodeInto(messages: KafkaMessage[], bytes: Bytes, from: number): void 
       if (record.offset >= from) messages.push(toMessage(record));
     }
   } catch (error) {
-    throw explained(error);
+    throw toClientError(error);
   }
 }
 
@@ -136,7 +136,7 @@ function intactRecords(bytes: Uint8Array): Generator<RecordView, void, undefined
   return iterateRecords(bytes);
 }
 
-function explained(error: unknown): unknown {
+function toClientError(error: unknown): unknown {
   return error instanceof MalformedBytes ? unreadableBatch(error.message, error) : error;
 }
 

@@ -107,7 +107,7 @@ export class PartitionQueue {
   private readonly sent: OutboxBatch[] = [];
   private readonly lifetime = new AbortController();
   private state: 'sending' | 'settling' | 'working' | 'closed' = 'sending';
-  private unanswered = 0;
+  private awaitingResponse = 0;
   /**
    * The connection that the in-flight batches were sent on. Until their responses arrive, new
    * batches must use the same connection, or they could reach the broker out of order.
@@ -153,14 +153,14 @@ export class PartitionQueue {
     // Defer to a microtask, so that all records added synchronously share a batch.
     void Promise.resolve().then(() => {
       this.isScheduled = false;
-      this.readInput();
+      this.sendReadyBatches();
     });
   }
 
   /** Sends the queued records without waiting for more. */
   flush(): void {
     this.queue.flush();
-    this.readInput();
+    this.sendReadyBatches();
   }
 
   /** Fails everything that is queued or in flight. */
@@ -205,19 +205,19 @@ export class PartitionQueue {
     for (const batch of due) {
       const cause = batch.error ?? this.lastError ?? classify.timedOut(options.deadlineMs);
       const isOpen = batch.hasUnknownOutcome || batch.isAwaitingResponse;
-      const saysSo = cause === this.lastError && classify.isOutcomeUnknown(cause);
-      const last = isOpen && !saysSo ? outcomeUnknown(cause) : cause;
+      const reportsUnknownOutcome = cause === this.lastError && classify.isOutcomeUnknown(cause);
+      const last = isOpen && !reportsUnknownOutcome ? outcomeUnknown(cause) : cause;
       const error = classify.expired(last, Math.max(batch.failedAttempts - 1, 0));
       if (!batch.isAwaitingResponse) batch.refuse(error);
       this.settle(batch, { kind: 'failed', error });
     }
   }
 
-  private readInput(): void {
+  private sendReadyBatches(): void {
     this.watchDeadline();
     while (this.state === 'sending' && this.canSendHead()) {
       const connection = this.route();
-      if (this.unanswered > 0 && connection !== this.connection) return;
+      if (this.awaitingResponse > 0 && connection !== this.connection) return;
       const batch = this.queue.shift()!;
       this.sent.push(batch);
       if (this.options.hasNoQueueTimeout === true) {
@@ -226,7 +226,7 @@ export class PartitionQueue {
       this.options.observer?.left(this.partition, batch);
       const { compression, isIdempotent } = batch.options;
       const isReady = compression === 0 && (this.sequencer.isReady || !isIdempotent);
-      if (connection === undefined || !isReady) return void this.work();
+      if (connection === undefined || !isReady) return void this.retryFailed();
       this.transmit(batch, connection);
     }
   }
@@ -255,14 +255,14 @@ export class PartitionQueue {
   private armLinger(waitMs: number): void {
     this.linger ??= this.options.cluster.options.platform.clock.setTimer(waitMs, () => {
       this.linger = undefined;
-      this.readInput();
+      this.sendReadyBatches();
     });
   }
 
   private transmit(batch: OutboxBatch, connection: FlotillaConnection): void {
     this.seal(batch);
     this.connection = connection;
-    this.unanswered += 1;
+    this.awaitingResponse += 1;
     batch.isAwaitingResponse = true;
     batch.sentAt = this.options.cluster.options.platform.clock.monotonic();
     const { topic, partition } = this;
@@ -275,8 +275,8 @@ export class PartitionQueue {
         about: showTopicPartition(this),
       })
       .then(
-        (receipt) => this.answered(batch, receipt),
-        (error: Error) => this.answered(batch, error),
+        (receipt) => this.handleResponse(batch, receipt),
+        (error: Error) => this.handleResponse(batch, error),
       );
   }
 
@@ -287,8 +287,8 @@ export class PartitionQueue {
     batch.isSealed = true;
   }
 
-  private answered(batch: OutboxBatch, response: ProduceReceipt | Error): void {
-    this.unanswered -= 1;
+  private handleResponse(batch: OutboxBatch, response: ProduceReceipt | Error): void {
+    this.awaitingResponse -= 1;
     batch.isAwaitingResponse = false;
     if (this.state === 'closed') return;
     if (!(response instanceof Error)) this.written(batch, response);
@@ -298,8 +298,8 @@ export class PartitionQueue {
       this.noteFailure(batch, response);
       if (this.state === 'sending') this.state = 'settling';
     }
-    if (this.state === 'settling' && this.unanswered === 0) void this.work();
-    else this.readInput();
+    if (this.state === 'settling' && this.awaitingResponse === 0) void this.retryFailed();
+    else this.sendReadyBatches();
   }
 
   private written(batch: OutboxBatch, receipt: ProduceReceipt | undefined): void {
@@ -330,29 +330,29 @@ export class PartitionQueue {
    * Resends the failed batches. Also sends the batches that could not be sent right away, because
    * they needed a connection, a producer id or compression first.
    */
-  private async work(): Promise<void> {
+  private async retryFailed(): Promise<void> {
     this.state = 'working';
     for (;;) {
       if (this.hasFailed()) {
-        if (this.unanswered > 0) break;
+        if (this.awaitingResponse > 0) break;
         await this.dropFailed();
       }
       const batches = this.nextToSend();
       if (this.lifetime.signal.aborted || batches.length === 0) break;
       this.watchDeadline();
-      const wasBusy = this.unanswered > 0;
+      const wasBusy = this.awaitingResponse > 0;
       const connection = await this.prepare(batches);
       if (this.lifetime.signal.aborted) return;
       if (connection === undefined || (wasBusy && this.hasFailed())) continue;
       if (batches.some(({ isSettled }) => isSettled)) continue;
-      if (this.unanswered > 0 && connection !== this.connection) break;
+      if (this.awaitingResponse > 0 && connection !== this.connection) break;
       for (const batch of batches) this.transmit(batch, connection);
       break;
     }
     if (this.lifetime.signal.aborted) return;
     const isDone = this.sent.every(({ isAwaitingResponse }) => isAwaitingResponse);
     this.state = isDone ? 'sending' : 'settling';
-    this.readInput();
+    this.sendReadyBatches();
   }
 
   private hasFailed(): boolean {
@@ -368,7 +368,7 @@ export class PartitionQueue {
     const waiting = start < 0 ? [] : this.sent.slice(start);
     const refusedAt = waiting.findIndex(({ isRefused }) => isRefused);
     const inFlightMax = waiting[0]?.options.isIdempotent ? this.options.maxInFlight : 1;
-    const capacity = Math.max(inFlightMax - this.unanswered, 0);
+    const capacity = Math.max(inFlightMax - this.awaitingResponse, 0);
     return waiting.slice(0, refusedAt < 0 ? capacity : Math.min(refusedAt, capacity));
   }
 
@@ -412,7 +412,7 @@ export class PartitionQueue {
 
   /** Removes permanently failed batches from the front. Requires that nothing is in flight. */
   private async dropFailed(): Promise<void> {
-    invariant(this.unanswered === 0, 'a batch in flight has no result yet');
+    invariant(this.awaitingResponse === 0, 'a batch in flight has no result yet');
     for (let head = this.sent[0]; head !== undefined; head = this.sent[0]) {
       this.handleFailure(head);
       if (!head.isRefused) return;

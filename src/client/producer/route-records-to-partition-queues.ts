@@ -24,9 +24,9 @@ import { SendBuffer } from './buffer-memory-limiter.ts';
 import { type Queued, SendQueue } from './per-topic-send-queue.ts';
 import { throwWithCallers } from './send-errors.ts';
 
-type Assignment = ReadonlyMap<number, readonly NewRecord[]>;
+type RecordsByPartition = ReadonlyMap<number, readonly NewRecord[]>;
 
-interface Sending extends Queued {
+interface SendRequest extends Queued {
   readonly topic: string;
   readonly messages: readonly Message[];
   readonly records: readonly NewRecord[];
@@ -36,7 +36,7 @@ interface Sending extends Queued {
 }
 
 /** Constructor options for a `RecordSender` that sends the records of one transaction. */
-interface Given {
+interface SharedParts {
   readonly buffer: SendBuffer;
   readonly accumulator: Pick<RecordAccumulatorOptions, 'identify'>;
 }
@@ -51,7 +51,7 @@ export class RecordSender {
   readonly partitioner: Partitioner;
   private readonly accumulator: RecordAccumulator;
   /** A queue for each topic that has waiting sends. */
-  private readonly queues = new Map<string, SendQueue<Sending>>();
+  private readonly queues = new Map<string, SendQueue<SendRequest>>();
   private readonly deliveries = new Set<Delivery>();
   /** Aborted by `close`. */
   private lifetime = new AbortController();
@@ -60,7 +60,7 @@ export class RecordSender {
     cluster: Cluster,
     settings: ProducerSettings,
     partitioner: Partitioner,
-    given?: Given,
+    given?: SharedParts,
   ) {
     this.cluster = cluster;
     this.settings = settings;
@@ -121,7 +121,7 @@ export class RecordSender {
   }
 
   /** Encodes the messages for a send. Throws if a message is invalid. */
-  prepare(topic: string, messages: readonly Message[], options: SendOptions): Sending {
+  prepare(topic: string, messages: readonly Message[], options: SendOptions): SendRequest {
     const { clock } = this.cluster.options.platform;
     const nowMs = clock.now();
     const records = messages.map((message) => encodeMessage(message, nowMs));
@@ -131,7 +131,7 @@ export class RecordSender {
     return { topic, messages, records, bytes, options, startedMs, bufferDeadlineMs };
   }
 
-  sendPrepared(sending: Sending, signal?: AbortSignal): Promise<RecordMetadata[]> {
+  sendPrepared(sending: SendRequest, signal?: AbortSignal): Promise<RecordMetadata[]> {
     const { topic, messages } = sending;
     if (messages.length === 0) return Promise.resolve([]);
     try {
@@ -183,7 +183,7 @@ export class RecordSender {
    * Enqueues the records immediately if possible. Returns undefined if the send has to wait for
    * earlier sends, topic metadata or buffer space.
    */
-  private sendAtOnce(sending: Sending): Delivery | undefined {
+  private sendAtOnce(sending: SendRequest): Delivery | undefined {
     const { topic, bytes } = sending;
     if (this.queues.has(topic)) return undefined;
     const partitions = this.cluster.topics.fresh(topic);
@@ -193,10 +193,10 @@ export class RecordSender {
     return this.dispatch(sending, assignment);
   }
 
-  private queue(topic: string): SendQueue<Sending> {
+  private queue(topic: string): SendQueue<SendRequest> {
     const known = this.queues.get(topic);
     if (known !== undefined) return known;
-    const queue = new SendQueue<Sending>({
+    const queue = new SendQueue<SendRequest>({
       clock: this.cluster.options.platform.clock,
       buffer: this.buffer,
       findPartitions: () => this.awaitPartitions(topic),
@@ -208,7 +208,7 @@ export class RecordSender {
     return queue;
   }
 
-  private async dispatchTo(sending: Sending, known: PartitionMetadata[]): Promise<Delivery> {
+  private async dispatchTo(sending: SendRequest, known: PartitionMetadata[]): Promise<Delivery> {
     const { topic } = sending;
     let partitions = known;
     let assignment = this.assign(sending, partitions);
@@ -225,7 +225,7 @@ export class RecordSender {
   }
 
   /** Settles like `work`, or rejects at the send's delivery deadline. */
-  inTime<T>({ startedMs }: Pick<Sending, 'startedMs'>, work: Promise<T>): Promise<T> {
+  inTime<T>({ startedMs }: Pick<SendRequest, 'startedMs'>, work: Promise<T>): Promise<T> {
     const { clock } = this.cluster.options.platform;
     const { deadlineMs } = this.settings;
     if (deadlineMs === Infinity) return work;
@@ -266,7 +266,7 @@ export class RecordSender {
     return unlessAborted(requested, signal);
   }
 
-  private assign(sending: Sending, partitionMetadata: PartitionMetadata[]): Assignment {
+  private assign(sending: SendRequest, partitionMetadata: PartitionMetadata[]): RecordsByPartition {
     const { topic, messages, records } = sending;
     const assignment = new Map<number, NewRecord[]>();
     for (const [i, message] of messages.entries()) {
@@ -279,7 +279,7 @@ export class RecordSender {
     return assignment;
   }
 
-  private dispatch(sending: Sending, assignment: Assignment): Delivery {
+  private dispatch(sending: SendRequest, assignment: RecordsByPartition): Delivery {
     const { topic, bytes, options, startedMs } = sending;
     const isTraced = options.isTraced === true;
     const delivery = new Delivery({ topic, bytes, isTraced, startedMs }, this);
@@ -297,7 +297,10 @@ export class RecordSender {
   }
 }
 
-function isKnown(assignment: Assignment, partitions: readonly PartitionMetadata[]): boolean {
+function isKnown(
+  assignment: RecordsByPartition,
+  partitions: readonly PartitionMetadata[],
+): boolean {
   return [...assignment.keys()].every((partition) => has(partitions, partition));
 }
 
@@ -313,7 +316,7 @@ function has(partitions: readonly PartitionMetadata[], partition: number): boole
 
 function unknownPartitions(
   topic: string,
-  assignment: Assignment,
+  assignment: RecordsByPartition,
   partitions: readonly PartitionMetadata[],
 ): KafkaJSStaleTopicMetadataAssignment {
   const unknown = [...assignment.keys()].filter((partition) => !has(partitions, partition));

@@ -13,7 +13,7 @@ const FETCH_BYTES_MAX = 8 * 1024 * 1024;
 const RECORDS_MAX = 10_000;
 const WAIT_MS_MAX = 5000;
 
-export interface Wanted {
+export interface FetchLimits {
   readonly recordsMax: number;
   readonly aheadMax: number;
   readonly fetchNumber: number;
@@ -45,7 +45,7 @@ export class Fetcher {
    * Sends one share fetch request and returns its response. Returns undefined if `release` was
    * called before the response arrived, in which case the broker has taken the records back.
    */
-  async fetch(wanted: Wanted): Promise<FetchResponse | undefined> {
+  async fetch(wanted: FetchLimits): Promise<FetchResponse | undefined> {
     const { recordsMax, aheadMax, fetchNumber, firstLostFetch } = wanted;
     const { cluster, groupId, memberId, topics } = this.context;
     const request = {

@@ -30,7 +30,7 @@ const TEXT = 'text/plain; charset=utf-8';
 const METRICS = 'text/plain; version=0.0.4; charset=utf-8';
 
 const ROUTES: ReadonlyMap<string, Route> = new Map<string, Route>([
-  ['/', ({ way }) => frontPage(way)],
+  ['/', ({ clientRoute }) => frontPage(clientRoute)],
   ['/livez', () => ({ status: 200, type: TEXT, body: 'ok\n' })],
   ['/readyz', ({ readiness }) => readinessResponse(readiness())],
   [
@@ -47,12 +47,12 @@ const ROUTES: ReadonlyMap<string, Route> = new Map<string, Route>([
   ],
   [
     '/v1/cluster',
-    async ({ broker, way }) => {
+    async ({ broker, clientRoute }) => {
       const [cluster, health] = await Promise.all([
         broker.describeCluster(),
         broker.clusterHealth(),
       ]);
-      return json(200, { ...clusterThrough(cluster, way), health });
+      return json(200, { ...clusterThrough(cluster, clientRoute), health });
     },
   ],
   [
@@ -86,9 +86,11 @@ const ROUTES: ReadonlyMap<string, Route> = new Map<string, Route>([
   ],
   [
     '/v1/brokers',
-    async ({ broker, way }) => {
+    async ({ broker, clientRoute }) => {
       const brokers = await brokersAtWork(broker);
-      return json(200, { brokers: brokers.map((one) => ({ ...one, ...brokerThrough(one, way) })) });
+      return json(200, {
+        brokers: brokers.map((one) => ({ ...one, ...brokerThrough(one, clientRoute) })),
+      });
     },
   ],
   ['/v1/moves', async ({ broker }) => json(200, await movesNow(broker))],

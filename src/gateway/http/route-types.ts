@@ -26,7 +26,7 @@ export interface RouteModules {
    * The listener on which the request arrived, and the path prefix that a proxy added to its URL,
    * if any.
    */
-  readonly way: ClientRoute;
+  readonly clientRoute: ClientRoute;
   /** The query string, without the question mark. */
   readonly query?: string;
   readonly acceptsGzip?: boolean;

@@ -13,7 +13,7 @@ export function viewsOf(modules: ViewModules): ViewSource {
       const counting = queryThatCounts(path, query);
       return counting === '' ? path : `${path}?${counting}`;
     },
-    show: async (name, { broker, access, way }) => {
+    show: async (name, { broker, access, clientRoute }) => {
       const { path, query } = partsOf(name);
       const route = path.startsWith('/v1/') ? findRoute(path) : undefined;
       if (route === undefined) {
@@ -29,7 +29,7 @@ export function viewsOf(modules: ViewModules): ViewSource {
         schemas,
         broker,
         access,
-        way,
+        clientRoute,
         query,
       });
       return String(body);

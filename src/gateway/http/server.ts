@@ -452,7 +452,15 @@ async function handleHttpRequest(
   };
   const query = (request.url ?? '').slice(path.length + 1);
   const acceptsGzip = takesGzip(String(request.headers['accept-encoding']));
-  return route({ ...options, ...probes, broker, access, way: listenerContext, query, acceptsGzip });
+  return route({
+    ...options,
+    ...probes,
+    broker,
+    access,
+    clientRoute: listenerContext,
+    query,
+    acceptsGzip,
+  });
 }
 
 /** `gzip;q=0` means that the client does not accept gzip. */

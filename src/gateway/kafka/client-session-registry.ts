@@ -66,7 +66,7 @@ export class KafkaSessions {
       meter: createKafkaMeter(meter),
       limits,
       pendingLogins: new PendingLogins(limits.pendingLoginsMax),
-      refusals: new RejectionLog(modules),
+      rejections: new RejectionLog(modules),
       fetches: new SharedFetches(new LocalReads(modules.broker, modules.clock), modules.clock),
       budget: new ByteBudget(options.bytesInFlightOfAllMax),
       memory,
@@ -122,7 +122,7 @@ export class KafkaSessions {
       this.accept(connection, route, this.addresses.enter(host));
       return;
     }
-    this.modules.refusals.tell(rejection, { remote: host, reason: rejection });
+    this.modules.rejections.tell(rejection, { remote: host, reason: rejection });
     rejectConnection(connection, rejection);
   }
 

@@ -76,7 +76,7 @@ export interface KafkaSessionModules {
   readonly logger: Logger;
   readonly meter: KafkaMeter;
   readonly limits: KafkaLimits;
-  /** The fields from `fetches` through `refusals` are shared by all sessions of a gateway. */
+  /** The fields from `fetches` through `rejections` are shared by all sessions of a gateway. */
   readonly fetches: SharedFetches;
   readonly budget: ByteBudget;
   readonly memory: ResponseMemory;
@@ -85,7 +85,7 @@ export interface KafkaSessionModules {
   readonly lateRequests: LateRequests;
   readonly pendingLogins: PendingLogins;
   /** Logs rejected requests. */
-  readonly refusals: Pick<RejectionLog, 'tell'>;
+  readonly rejections: Pick<RejectionLog, 'tell'>;
   readonly autoCreatesTopics: boolean;
   readonly diskSpace?: CallContext['diskSpace'] | undefined;
 }
@@ -143,7 +143,7 @@ export class KafkaSession implements ConnectionHandlers {
   private readonly fetchSession: ClientFetchSession;
   private readonly transactions: ConnectionTransactions;
   private readonly recognizer = new ClientRecognizer();
-  private readonly gone = new AbortController();
+  private readonly disconnected = new AbortController();
   private readonly leaving = new AbortController();
   private state: 'open' | 'draining' | 'ended' = 'open';
   private drainReason = STOPPING;
@@ -201,7 +201,7 @@ export class KafkaSession implements ConnectionHandlers {
     this.retried = new RetriedRequests({
       broker: this.access.broker,
       clock,
-      gone: this.gone.signal,
+      gone: this.disconnected.signal,
     });
     const { rights } = this.access;
     // All sessions use the same `SharedFetches` object, but their clients have different
@@ -279,7 +279,7 @@ export class KafkaSession implements ConnectionHandlers {
     const { message: reason } = why;
     if (this.login.isUnauthenticated) {
       // Rate-limit this log message, because any unauthenticated client can trigger it repeatedly.
-      return this.modules.refusals.tell(`${remote.host} ${reason}`, {
+      return this.modules.rejections.tell(`${remote.host} ${reason}`, {
         remote: remote.host,
         reason,
       });
@@ -474,7 +474,7 @@ export class KafkaSession implements ConnectionHandlers {
       shareSessions: this.modules.shareSessions,
       transactions: this.transactions,
       now: () => this.modules.clock.now(),
-      gone: this.gone.signal,
+      gone: this.disconnected.signal,
       leaving: this.leaving.signal,
       openReservation,
     };
@@ -548,7 +548,7 @@ export class KafkaSession implements ConnectionHandlers {
   private release(how?: ConnectionEnd): void {
     this.endPendingLogin();
     this.leaving.abort();
-    this.gone.abort(how);
+    this.disconnected.abort(how);
     this.idleTimeout.stop();
     this.login.stop();
     this.reads.stop();

@@ -39,13 +39,13 @@ export interface OperationContext {
    * The listener that the client connected to, and the path prefix that a proxy added, if any. They
    * determine which broker addresses the responses advertise.
    */
-  readonly way?: ClientRoute | undefined;
+  readonly clientRoute?: ClientRoute | undefined;
   /** Waits briefly for the latest cluster metadata. Never rejects. */
   readonly catchUp?: (() => Promise<void>) | undefined;
 }
 
 /** The chunks of a response frame. */
-export type Answer = readonly Uint8Array[];
+export type ResponseChunks = readonly Uint8Array[];
 
 /**
  * Executes one request. It calls the BrokerApi synchronously, before its first `await`, so that the
@@ -57,7 +57,7 @@ export async function handleOperation(
   operation: Operation,
   frame: ClientFrame,
   context: OperationContext,
-): Promise<Answer> {
+): Promise<ResponseChunks> {
   switch (operation) {
     case 'produce':
       return write(broker, frame, context.limits);
@@ -76,7 +76,9 @@ export async function handleOperation(
     case 'describeCluster': {
       const cluster = await broker.describeCluster();
       return encodeResponse(frame.correlationId, {
-        describeCluster: responses.clusterDescription.toWire(clusterThrough(cluster, context.way)),
+        describeCluster: responses.clusterDescription.toWire(
+          clusterThrough(cluster, context.clientRoute),
+        ),
       });
     }
     case 'describePartition': {
@@ -111,7 +113,7 @@ export async function handleOperation(
       const coordinator = await broker.findCoordinator(frame.findCoordinator!.groupId ?? '');
       return encodeResponse(frame.correlationId, {
         findCoordinator: responses.brokerDescription.toWire(
-          brokerThrough(coordinator, context.way),
+          brokerThrough(coordinator, context.clientRoute),
         ),
       });
     }
@@ -138,7 +140,11 @@ export async function handleOperation(
  * Handles a produce request. The `then` callback must not reference `frame`, so that the frame can
  * be garbage-collected as soon as the log has the batch.
  */
-function write(broker: BrokerApi, frame: ClientFrame, limits: SessionLimits): Promise<Answer> {
+function write(
+  broker: BrokerApi,
+  frame: ClientFrame,
+  limits: SessionLimits,
+): Promise<ResponseChunks> {
   const { correlationId } = frame;
   const produce = frame.produce!;
   const timeoutMs = produce.timeoutMs || limits.produceTimeoutMs;
@@ -183,7 +189,7 @@ async function aboutTopics(
   operation: TopicOperation,
   frame: ClientFrame,
   context: OperationContext,
-): Promise<Answer> {
+): Promise<ResponseChunks> {
   switch (operation) {
     case 'describeTopics': {
       const names = requests.describeTopicsRequest.fromWire(frame.describeTopics!);
@@ -223,6 +229,6 @@ async function aboutTopics(
   }
 }
 
-export function errorFrame(correlationId: number, error: BrokerError): Answer {
+export function errorFrame(correlationId: number, error: BrokerError): ResponseChunks {
   return encodeResponse(correlationId, { error: responses.errorResponse.toWire(error) });
 }

@@ -1,18 +1,18 @@
 /** Computes how much of its client's quota a request uses. */
 import type { RequestKind } from '../../protocol/client-frame.ts';
 import type { Used } from '../quota-throttle.ts';
-import type { Answer } from './execute-request.ts';
+import type { ResponseChunks } from './execute-request.ts';
 
 export function usedBy(
   kind: RequestKind,
   bytes: number,
-  { chunks, takenMs }: { readonly chunks: Answer; readonly takenMs: number },
+  { chunks, takenMs }: { readonly chunks: ResponseChunks; readonly takenMs: number },
 ): Used {
   if (kind === 'produce') return { request_percentage: takenMs, producer_byte_rate: bytes };
   if (kind !== 'fetch') return { request_percentage: takenMs };
   return { request_percentage: takenMs, consumer_byte_rate: sizeOf(chunks) };
 }
 
-export function sizeOf(chunks: Answer): number {
+export function sizeOf(chunks: ResponseChunks): number {
   return chunks.reduce((sum, chunk) => sum + chunk.length, 0);
 }

@@ -20,7 +20,7 @@ import { encodeResponse, type ClientFrame } from '../../protocol/client-frame.ts
 import type { ConnectionGuard } from '../../platform/connection-guard.ts';
 import type { flotilla } from '../../protocol/generated/flotilla.js';
 import type { Allowance, SessionLimits } from './limits.ts';
-import type { Answer } from './execute-request.ts';
+import type { ResponseChunks } from './execute-request.ts';
 import { ReadPosition } from './subscription-position.ts';
 import type { FanOut } from './coalesce-subscription-fetches.ts';
 import { SubscriptionReads } from './authorize-subscription-fetches.ts';
@@ -56,7 +56,7 @@ export interface SubscriptionSession {
    * called when there is space, or the client is disconnected as a slow reader.
    */
   awaitCapacity(): void;
-  push(frame: Answer, batches: readonly Uint8Array[]): void;
+  push(frame: ResponseChunks, batches: readonly Uint8Array[]): void;
   stalled(id: number, cause: unknown, stalledMs: number): void;
   ended(id: number, cause: unknown, nextOffset: Offset): void;
 }
@@ -91,7 +91,10 @@ export class Subscriptions implements SubscriptionOutput {
    * Creates a subscription and returns the encoded response. On failure, the promise rejects with a
    * BrokerError and no subscription is created.
    */
-  async subscribe(id: number, wire: flotilla.v1.SubscribeRequest.$Properties): Promise<Answer> {
+  async subscribe(
+    id: number,
+    wire: flotilla.v1.SubscribeRequest.$Properties,
+  ): Promise<ResponseChunks> {
     const { partition, keyPrefix, ...wanted } = subscribeRequest.fromWire(wire);
     const { access, allowance, broker, clock, fanOut, limits } = this.modules;
     if (this.active.size >= limits.subscriptionsMax || !allowance.take()) {

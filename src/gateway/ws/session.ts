@@ -54,7 +54,7 @@ import { STRAIGHT, type ClientRoute } from '../advertised-broker-addresses.ts';
 import { CLOSE } from '../websocket-close-codes.ts';
 import { brokerFor } from '../console-read-only-mode.ts';
 import { Login } from './login.ts';
-import { errorFrame, handleOperation, type Answer } from './execute-request.ts';
+import { errorFrame, handleOperation, type ResponseChunks } from './execute-request.ts';
 import { asBrokerError, isOfLogin, NO_LOGIN, REFUSALS } from './session-errors.ts';
 import { Outbox } from '../send-queue.ts';
 import { SessionAccess } from '../session-authorization.ts';
@@ -105,7 +105,7 @@ export interface SessionModules {
    * The name of the listener that the client connected to, and the URL path prefix that a proxy
    * added, if any. They determine which broker addresses the client is given.
    */
-  readonly way?: ClientRoute;
+  readonly clientRoute?: ClientRoute;
   /** Authenticates the listener's clients. Undefined if the listener requires no login. */
   readonly authentication?: Authentication | undefined;
   /** True if the connection uses TLS. */
@@ -145,8 +145,8 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
   private readonly subscriptions: Subscriptions;
   private readonly watches: Watches;
   private readonly shares: ShareCalls;
-  private readonly gone = new AbortController();
-  private readonly held = new BoundedQueue<ClientMessage>(HELD_FRAMES_MAX);
+  private readonly disconnected = new AbortController();
+  private readonly pendingFrames = new BoundedQueue<ClientMessage>(HELD_FRAMES_MAX);
   private state: 'greeting' | 'open' | 'draining' | 'ended' = 'greeting';
   private isPaused = false;
   private clientName = '';
@@ -170,7 +170,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
     const clock = this.guard.clock(modules.clock);
     const { budget, limits, isEncrypted = false } = modules;
     this.inFlight = new InFlight(limits, { clock, budget, relieved: this.proceed });
-    const { listener = UNNAMED_LISTENER.http } = modules.way ?? {};
+    const { listener = UNNAMED_LISTENER.http } = modules.clientRoute ?? {};
     const { remote, certifiedName } = connection;
     const client = initialPrincipal({ host: remote.host, door: 'http', listener }, certifiedName);
     const known = modules.principal ?? (certifiedName === undefined ? undefined : client);
@@ -195,16 +195,16 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
     );
     const { broker, rights } = this.access;
     this.subscriptions = new Subscriptions({ ...modules, clock, broker, access: rights }, this);
-    const { way = STRAIGHT, views } = modules;
+    const { clientRoute = STRAIGHT, views } = modules;
     const viewer = () => ({
       broker,
-      way,
+      clientRoute,
       access: this.access.rights,
       principal: this.access.principal,
     });
     this.watches = new Watches({ clock, limits, views, viewer }, this);
     this.shares = new ShareCalls({
-      signal: this.gone.signal,
+      signal: this.disconnected.signal,
       host: remote.host,
       waitMsMax: limits.waitMsMax,
       fetchShare: (bytes) => this.inFlight.fetchShare(bytes, this.outbox.unsentBytes),
@@ -223,7 +223,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
 
   /** Aborted when the session has ended, for whatever reason. */
   get lifetime(): AbortSignal {
-    return this.gone.signal;
+    return this.disconnected.signal;
   }
 
   frame(frame: Uint8Array): void {
@@ -300,13 +300,13 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
     if (!this.throttle.isWaiting) this.outbox.awaitCapacity();
   }
 
-  push(frame: Answer, batches: readonly Uint8Array[]): void {
+  push(frame: ResponseChunks, batches: readonly Uint8Array[]): void {
     this.modules.meter.pushed(batches.reduce((sum, batch) => sum + recordsCountAt(batch), 0));
     this.chargeRead(frame);
     this.send(frame);
   }
 
-  chargeRead(frame: Answer): void {
+  chargeRead(frame: ResponseChunks): void {
     this.throttle.use(this.clientName, { consumer_byte_rate: sizeOf(frame) });
   }
 
@@ -333,7 +333,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
     return isCharged ? this.hasCapacityWith(0) : this.outbox.hasCapacityWith(0);
   }
 
-  sendView(frame: Answer): void {
+  sendView(frame: ResponseChunks): void {
     this.send(frame);
   }
 
@@ -351,7 +351,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
     if (this.state === 'ended') return;
     this.modules.meter.received(message.size);
     if (!this.isPaused && !this.isFull()) return this.read(message);
-    if (this.held.offer(message)) this.updateFlow();
+    if (this.pendingFrames.offer(message)) this.updateFlow();
     else this.end(CLOSE.tryAgainLater, 'too many requests at once');
   }
 
@@ -389,7 +389,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
     let countsAs = kind;
     let isScheduling = false;
     let partition: TopicPartition | undefined;
-    let response: Promise<Answer>;
+    let response: Promise<ResponseChunks>;
     const startedMs = this.modules.clock.monotonic();
     try {
       const frame = decodeRequest(kind, message, this.modules.limits);
@@ -432,8 +432,8 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
   private dispatch(
     kind: Exclude<RequestKind, 'addCredit' | 'share'>,
     frame: ClientFrame,
-  ): Promise<Answer> {
-    const { limits, way } = this.modules;
+  ): Promise<ResponseChunks> {
+    const { limits, clientRoute } = this.modules;
     switch (kind) {
       case 'hello':
         return this.handleHello(frame);
@@ -455,7 +455,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
           limits,
           signal: this.lifetime,
           host,
-          way,
+          clientRoute,
           catchUp: this.catchUp,
         });
       }
@@ -480,7 +480,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
     return bytesMax;
   }
 
-  private async handleHello(frame: ClientFrame): Promise<Answer> {
+  private async handleHello(frame: ClientFrame): Promise<ResponseChunks> {
     checkVersion(frame);
     this.state = 'open';
     const { clientName, clientVersion, tellOnTheWay } = frame.hello!;
@@ -496,7 +496,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
     return encodeResponse(frame.correlationId, { hello: await this.describeBroker() });
   }
 
-  private async authenticate(frame: ClientFrame): Promise<Answer> {
+  private async authenticate(frame: ClientFrame): Promise<ResponseChunks> {
     const data = await this.login.authenticate(frame.authenticate!);
     const authenticate = this.login.isOver
       ? { data, hello: await this.describeBroker() }
@@ -532,14 +532,14 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
     this.stopWhenDrained();
   }
 
-  private succeed(kind: RequestKind, correlationId: number, response: Answer): void {
+  private succeed(kind: RequestKind, correlationId: number, response: ResponseChunks): void {
     this.send(response);
     if (kind === 'subscribe') this.subscriptions.run(correlationId);
     if (kind === 'watch') this.watches.run(correlationId);
   }
 
   private stopWhenDrained(): void {
-    const isIdle = this.inFlight.promised === 0 && this.held.size === 0;
+    const isIdle = this.inFlight.promised === 0 && this.pendingFrames.size === 0;
     if (this.state === 'draining' && isIdle && !this.shares.mayHoldRecords) this.stop();
   }
 
@@ -549,7 +549,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
     if (this.login.isUnauthenticated && isOfLogin(kind)) this.end(CLOSE.policy, 'the login failed');
   }
 
-  private send(response: Answer): void {
+  private send(response: ResponseChunks): void {
     this.hasSent = true;
     const bytes = this.sendsProgressNotices ? sizeOf(response) : 0;
     if (bytes >= PROGRESS_NOTICE_BYTES_MIN)
@@ -563,7 +563,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
    */
   private resumeReading(): void {
     while (this.state !== 'ended' && !this.isFull()) {
-      const message = this.held.poll();
+      const message = this.pendingFrames.poll();
       if (message === undefined) break;
       this.read(message);
     }
@@ -576,7 +576,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
 
   private updateFlow(): void {
     if (this.state === 'ended') return;
-    const shouldPause = this.held.size > 0 || this.isFull();
+    const shouldPause = this.pendingFrames.size > 0 || this.isFull();
     if (shouldPause && this.modules.budget.isExhausted) this.modules.budget.wait(this.proceed);
     if (shouldPause && this.inFlight.isFull) this.inFlight.watch();
     if (shouldPause) this.busy();
@@ -598,7 +598,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
   private leave(how?: ConnectionEnd): void {
     this.state = 'ended';
     this.endPendingLogin();
-    this.gone.abort(how);
+    this.disconnected.abort(how);
     this.helloTimer.cancel();
     this.noticeTimer?.cancel();
     this.login.stop();
@@ -607,7 +607,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
     this.subscriptions.stop();
     this.watches.stop();
     this.modules.budget.cancel(this.proceed);
-    while (this.held.poll() !== undefined);
+    while (this.pendingFrames.poll() !== undefined);
   }
 }
 

@@ -8,7 +8,7 @@ import { BrokerError } from '../../model/errors.ts';
 import { encodeResponse } from '../../protocol/client-frame.ts';
 import { decodeShareRequest, encodeShareResponse } from '../../api/share/codec.ts';
 import { memberKey, type ShareRequest } from '../../api/share/requests.ts';
-import type { Answer } from './execute-request.ts';
+import type { ResponseChunks } from './execute-request.ts';
 
 interface ShareSession {
   readonly signal: AbortSignal;
@@ -61,7 +61,7 @@ export class ShareCalls {
     broker: BrokerApi & Partial<ShareApi>,
     correlationId: number,
     request: ShareRequest,
-  ): Promise<Answer> {
+  ): Promise<ResponseChunks> {
     if (broker.share === undefined) throw new BrokerError('UNSUPPORTED_VERSION');
     const response = await broker.share(request, { signal: this.session.signal });
     if (request.kind === 'release') this.holders.delete(memberKey(request));

@@ -6,7 +6,7 @@ import type { FetchResult } from '../../api/broker-api.ts';
 import { recordsHeader, type ReadState } from '../../api/wire/partition-subscription-codec.ts';
 import type { Continuity } from '../../model/offset-gaps-in-fetch-results.ts';
 import { subscribedRecordsEncoder } from '../../protocol/client-frame.ts';
-import type { Answer } from './execute-request.ts';
+import type { ResponseChunks } from './execute-request.ts';
 
 /**
  * The maximum number of frames that are cached for one fetch result. The cache holds one frame per
@@ -17,8 +17,8 @@ const FRAMES_MAX = 64;
 
 export class PushFrames {
   private result: FetchResult | undefined;
-  private encoder: ((id: number) => Answer) | undefined;
-  private frames = new Map<number, Answer>();
+  private encoder: ((id: number) => ResponseChunks) | undefined;
+  private frames = new Map<number, ResponseChunks>();
 
   /**
    * `batches` are the batches of `result` that fit within the subscription's flow-control credit.
@@ -28,7 +28,7 @@ export class PushFrames {
     result: FetchResult,
     continuity: Continuity,
     batches: FetchResult['batches'],
-  ): Answer {
+  ): ResponseChunks {
     if (continuity.kind !== 'contiguous' || batches !== result.batches) {
       return encoderOf(result, continuity, batches)(id);
     }

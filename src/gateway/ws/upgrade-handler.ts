@@ -392,9 +392,9 @@ export class WebSocketGateway {
     const { kafka } = this;
     if (kafka === undefined || protocol !== KAFKA_SUBPROTOCOL) {
       const { listener, pathPrefix, authentication, isEncrypted, principal } = acceptedClient;
-      const way = { listener, pathPrefix };
+      const clientRoute = { listener, pathPrefix };
       return new Session(
-        { ...this.modules, way, authentication, isEncrypted, principal },
+        { ...this.modules, clientRoute, authentication, isEncrypted, principal },
         connection,
       );
     }

@@ -14,7 +14,7 @@ import type { SharedViews, Viewer } from '../shared-json-response-cache.ts';
 import { isStreamDataView } from '../durable-stream-urls-for-console.ts';
 import type { View } from '../diff-json-responses.ts';
 import type { SessionLimits } from './limits.ts';
-import type { Answer } from './execute-request.ts';
+import type { ResponseChunks } from './execute-request.ts';
 
 /**
  * The part of a WebSocket session that is needed to push updates of a subscribed HTTP endpoint,
@@ -24,9 +24,9 @@ export interface WatchingSession {
   readonly guard: ConnectionGuard;
   /** A quota holds back only the views that are charged to it, so that the console stays live. */
   canSendView(isCharged: boolean): boolean;
-  sendView(frame: Answer): void;
+  sendView(frame: ResponseChunks): void;
   /** Counts a frame against the client's read quota. */
-  chargeRead(frame: Answer): void;
+  chargeRead(frame: ResponseChunks): void;
   /** Logs the error, and returns a version that is safe to send to the client. */
   note(kind: 'watch', cause: unknown): BrokerError;
 }
@@ -75,7 +75,7 @@ export class Watches {
    * Subscribes the client to a view, and returns a response that contains the whole view. On
    * failure, rejects with a BrokerError and creates no subscription.
    */
-  async watch(id: number, request: flotilla.v1.WatchRequest.$Properties): Promise<Answer> {
+  async watch(id: number, request: flotilla.v1.WatchRequest.$Properties): Promise<ResponseChunks> {
     const { limits } = this.modules;
     const path = request.path ?? '';
     if (path.length > PATH_CHARACTERS_MAX) {

@@ -171,7 +171,7 @@ const ROUTES = {
   readiness: () => ['no leader'],
   access: accessOf(ALLOW_ALL, () => anonymous({ host: '', door: 'http', listener: '' })),
   metricsText: () => Promise.resolve('x 1\n'),
-  way: { listener: 'HTTP', pathPrefix: '' },
+  clientRoute: { listener: 'HTTP', pathPrefix: '' },
 };
 
 export const httpPath: Target = {

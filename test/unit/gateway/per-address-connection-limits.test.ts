@@ -51,14 +51,14 @@ it('the Kafka listener rejects connections over the limit and logs this once', (
     { broker: localBroker(), clock, logger, meter: silentMeter },
   );
   const connections = Array.from({ length: 5 }, () => new RecordingConnection());
-  const way = { nodeOf: byAddress('X'), listener: 'X' };
-  for (const connection of connections) sessions.admit(connection, way);
+  const clientRoute = { nodeOf: byAddress('X'), listener: 'X' };
+  for (const connection of connections) sessions.admit(connection, clientRoute);
   expect(connections.map(({ closes }) => closes.length)).toEqual([0, 0, 1, 1, 1]);
   expect(logger.warnings.map(({ fields }) => fields)).toMatchObject([
     { remote: 'client', reason: 'There are 2 connections from your address, the maximum.' },
   ]);
   connections[0]!.close('done');
   const next = new RecordingConnection();
-  sessions.admit(next, way);
+  sessions.admit(next, clientRoute);
   expect(next.closes).toEqual([]);
 });

@@ -9,7 +9,7 @@ import type { CallContext, Handler } from '../handler-types.ts';
 import { NO_ERROR } from '../error-codes.ts';
 import { addToTransaction, transactionError } from '../transaction-routing-and-errors.ts';
 
-type Wanted = RequestBody<'AddPartitionsToTxn'>['transactions'][number];
+type RequestedTransaction = RequestBody<'AddPartitionsToTxn'>['transactions'][number];
 type Results = NonNullable<ResponseDraft<'AddPartitionsToTxn'>['resultsByTopicV3AndBelow']>;
 
 const FENCED_FROM = 2;
@@ -34,7 +34,7 @@ export const addPartitionsToTxn: Handler<'AddPartitionsToTxn'> = async ({ versio
 };
 
 async function add(
-  { topics, verifyOnly, ...producer }: Wanted,
+  { topics, verifyOnly, ...producer }: RequestedTransaction,
   version: number,
   at: CallContext,
 ): Promise<Results> {

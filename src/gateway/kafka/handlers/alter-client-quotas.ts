@@ -12,7 +12,7 @@ import type { Handler } from '../handler-types.ts';
 import { adminError, NO_ERROR, type Rejection } from '../error-codes.ts';
 import { quotaEntityOf } from '../quota-entities.ts';
 
-type Wanted = RequestBody<'AlterClientQuotas'>['entries'][number];
+type RequestedEntry = RequestBody<'AlterClientQuotas'>['entries'][number];
 
 const DONE = { errorCode: NO_ERROR, errorMessage: null };
 
@@ -44,7 +44,7 @@ export const alterClientQuotas: Handler<'AlterClientQuotas'> = async (
   }
 };
 
-function changeOf({ entity, ops }: Wanted): QuotaChange {
+function changeOf({ entity, ops }: RequestedEntry): QuotaChange {
   const limits = ops.map(({ key, value, remove }) => {
     if (isQuotaLimit(key)) {
       if (!remove && key.endsWith('_byte_rate') && !Number.isInteger(value)) {

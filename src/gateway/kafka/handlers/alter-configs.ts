@@ -17,7 +17,7 @@ import {
 } from '../config-request-constants-and-checks.ts';
 import { adminError, NO_ERROR } from '../error-codes.ts';
 
-type Wanted = RequestBody<'AlterConfigs'>['resources'][number];
+type RequestedResource = RequestBody<'AlterConfigs'>['resources'][number];
 
 export const alterConfigs: Handler<'AlterConfigs'> = async ({ body }, { broker, access }) => {
   const { resources, validateOnly } = body;
@@ -44,7 +44,7 @@ export const alterConfigs: Handler<'AlterConfigs'> = async ({ body }, { broker, 
 };
 
 function changesOf(
-  { configs }: Wanted,
+  { configs }: RequestedResource,
   before: readonly ConfigEntry[],
 ): Record<string, string | null> {
   const own = before.filter(({ source }) => source === 'topic');

@@ -11,7 +11,7 @@ import { CONFIG_SOURCES } from '../config-request-constants-and-checks.ts';
 import { adminError, NO_ERROR } from '../error-codes.ts';
 import { isNamedTwice, onceEach } from '../deduplicate-topic-names.ts';
 
-type Wanted = RequestBody<'CreateTopics'>['topics'][number];
+type RequestedTopic = RequestBody<'CreateTopics'>['topics'][number];
 type Created = ResponseDraft<'CreateTopics'>['topics'][number];
 
 /** Selects the broker's default partition count or replication factor. */
@@ -41,7 +41,7 @@ export const createTopics: Handler<'CreateTopics'> = async ({ version, body }, a
   return { topics: await Promise.all(created) };
 };
 
-function requestOf(wanted: Wanted, validateOnly: boolean): CreateTopicRequest {
+function requestOf(wanted: RequestedTopic, validateOnly: boolean): CreateTopicRequest {
   const { name, numPartitions, replicationFactor, assignments, configs } = wanted;
   return {
     name,
@@ -57,7 +57,7 @@ function requestOf(wanted: Wanted, validateOnly: boolean): CreateTopicRequest {
 }
 
 /** The assignments may be in any order, but must cover each partition from 0 exactly once. */
-function placedBy(assignments: Wanted['assignments']): PlacedByHand[] {
+function placedBy(assignments: RequestedTopic['assignments']): PlacedByHand[] {
   return assignments
     .toSorted((a, b) => a.partitionIndex - b.partitionIndex)
     .map(({ partitionIndex, brokerIds }, at) => {

@@ -6,7 +6,7 @@ import { adminError, NO_ERROR } from '../error-codes.ts';
 import { isNamedTwice, onceEach } from '../deduplicate-topic-names.ts';
 import { isNameHidden, NO_ID, unknownTopicId, withoutName } from '../topic-id-lookup-and-errors.ts';
 
-type Wanted = RequestBody<'DeleteTopics'>['topics'][number];
+type RequestedTopic = RequestBody<'DeleteTopics'>['topics'][number];
 type Deleted = ResponseDraft<'DeleteTopics'>['responses'][number];
 
 export const deleteTopics: Handler<'DeleteTopics'> = async ({ version, body }, at) => {
@@ -20,7 +20,7 @@ export const deleteTopics: Handler<'DeleteTopics'> = async ({ version, body }, a
 };
 
 async function remove(
-  { name, topicId }: Wanted,
+  { name, topicId }: RequestedTopic,
   { broker, access }: CallContext,
   isTwice: boolean,
 ): Promise<Deleted> {

@@ -27,7 +27,7 @@ import {
 } from '../config-request-constants-and-checks.ts';
 import { adminError, NO_ERROR } from '../error-codes.ts';
 
-type Wanted = RequestBody<'DescribeConfigs'>['resources'][number];
+type RequestedResource = RequestBody<'DescribeConfigs'>['resources'][number];
 type Described = ResponseDraft<'DescribeConfigs'>['results'][number];
 
 /** Kafka's ConfigType. */
@@ -61,7 +61,7 @@ export const describeConfigs: Handler<'DescribeConfigs'> = async ({ body }, at) 
 };
 
 async function describe(
-  { resourceType, resourceName, configurationKeys }: Wanted,
+  { resourceType, resourceName, configurationKeys }: RequestedResource,
   { includeSynonyms, includeDocumentation }: RequestBody<'DescribeConfigs'>,
   at: CallContext,
 ): Promise<Described> {

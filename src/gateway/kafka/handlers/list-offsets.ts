@@ -17,7 +17,7 @@ import type { CallContext, Handler } from '../handler-types.ts';
 import { NO_ERROR, partitionError } from '../error-codes.ts';
 import { isForwarded } from '../kafkajs-leader-change-workaround.ts';
 
-type Wanted = RequestBody<'ListOffsets'>['topics'][number]['partitions'][number];
+type RequestedPartition = RequestBody<'ListOffsets'>['topics'][number]['partitions'][number];
 type Found = ResponseDraft<'ListOffsets'>['topics'][number]['partitions'][number];
 
 const READ_COMMITTED = 1;
@@ -56,7 +56,7 @@ interface RequestContext {
 
 async function find(
   tp: TopicPartition,
-  { partitionIndex, timestamp, currentLeaderEpoch }: Wanted,
+  { partitionIndex, timestamp, currentLeaderEpoch }: RequestedPartition,
   { at: { broker, retried }, isForAny, version, readCommitted }: RequestContext,
 ): Promise<Found> {
   try {

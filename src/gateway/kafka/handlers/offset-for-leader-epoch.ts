@@ -7,7 +7,8 @@ import type { TopicPartition } from '../../../model/topic-partition.ts';
 import type { CallContext, Handler } from '../handler-types.ts';
 import { NO_ERROR, partitionError } from '../error-codes.ts';
 
-type Wanted = RequestBody<'OffsetForLeaderEpoch'>['topics'][number]['partitions'][number];
+type RequestedPartition =
+  RequestBody<'OffsetForLeaderEpoch'>['topics'][number]['partitions'][number];
 type Ended = ResponseDraft<'OffsetForLeaderEpoch'>['topics'][number]['partitions'][number];
 
 export const offsetForLeaderEpoch: Handler<'OffsetForLeaderEpoch'> = async ({ body }, at) => {
@@ -22,7 +23,7 @@ export const offsetForLeaderEpoch: Handler<'OffsetForLeaderEpoch'> = async ({ bo
 
 async function endOf(
   tp: TopicPartition,
-  { currentLeaderEpoch, leaderEpoch }: Wanted,
+  { currentLeaderEpoch, leaderEpoch }: RequestedPartition,
   { broker }: CallContext,
 ): Promise<Ended> {
   const { partition } = tp;

@@ -33,7 +33,7 @@ type TopicData = RequestBody<'Produce'>['topicData'][number];
 type TopicOutcome = ResponseDraft<'Produce'>['responses'][number];
 type PartitionOutcome = TopicOutcome['partitionResponses'][number];
 
-interface Writing {
+interface ProduceContext {
   readonly at: CallContext;
   readonly version: number;
   readonly acks: number;
@@ -55,8 +55,8 @@ export const produce: Handler<'Produce'> = async ({ version, body }, at) => {
           reusesSequences: at.workarounds.reusesSequences === true,
         };
   if (transaction?.reusesSequences) rejectStaleConnection(topicData, at);
-  const writing = { at, version, acks, timeoutMs, hints, transaction };
-  const responses = await Promise.all(topicData.map((topic) => writeTopic(topic, writing)));
+  const produceContext = { at, version, acks, timeoutMs, hints, transaction };
+  const responses = await Promise.all(topicData.map((topic) => writeTopic(topic, produceContext)));
   if (acks !== 0) return { responses, nodeEndpoints: hints.endpoints };
   for (const { partitionResponses } of responses) {
     const failed = partitionResponses.find(({ errorCode }) => errorCode !== NO_ERROR);
@@ -85,10 +85,10 @@ function rejectStaleConnection(
   throw new Disconnect(reason, CLOSE.tryAgainLater);
 }
 
-async function writeTopic(topic: TopicData, writing: Writing): Promise<TopicOutcome> {
-  const { at, version } = writing;
+async function writeTopic(topic: TopicData, produceContext: ProduceContext): Promise<TopicOutcome> {
+  const { at, version } = produceContext;
   const name = version >= IDS_FROM ? at.broker.own.topicName(topic.topicId) : topic.name;
-  const partitionResponses = topic.partitionData.map((data) => write(name, data, writing));
+  const partitionResponses = topic.partitionData.map((data) => write(name, data, produceContext));
   return {
     name: topic.name,
     topicId: topic.topicId,
@@ -103,7 +103,7 @@ async function writeTopic(topic: TopicData, writing: Writing): Promise<TopicOutc
 function startWrite(
   topic: string,
   data: { readonly index: number; records: Uint8Array | null },
-  { at, version, acks, timeoutMs, transaction }: Writing,
+  { at, version, acks, timeoutMs, transaction }: ProduceContext,
 ): Promise<ProduceReceipt> {
   if (!isAcks(acks)) throw new BrokerError('INVALID_REQUIRED_ACKS');
   const records = data.records ?? NO_BYTES;
@@ -126,13 +126,13 @@ function startWrite(
 async function write(
   topic: string | undefined,
   data: TopicData['partitionData'][number],
-  writing: Writing,
+  produceContext: ProduceContext,
 ): Promise<PartitionOutcome> {
-  const { at, version, hints } = writing;
+  const { at, version, hints } = produceContext;
   const { index: partition } = data;
   try {
     if (topic === undefined) throw unknownTopicId();
-    const receipt = await startWrite(topic, data, writing);
+    const receipt = await startWrite(topic, data, produceContext);
     return {
       index: partition,
       errorCode: NO_ERROR,

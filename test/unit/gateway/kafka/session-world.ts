@@ -129,7 +129,7 @@ export class SessionWorld {
         lateRequests,
         fetches: new SharedFetches(broker, this.clock),
         pendingLogins: new PendingLogins(1_000_000),
-        refusals: new RejectionLog(this),
+        rejections: new RejectionLog(this),
         autoCreatesTopics: true,
         diskSpace: () => Promise.resolve({ size: 100, available: 40 }),
         ...(hasByteQuota && { quotas: byteQuota(CLIENT_ID, this.clock) }),
