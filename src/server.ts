@@ -39,8 +39,8 @@ import { installRecordCodecs } from './nodejs/compression-codecs.ts';
 import { cachedDiskSpace, diskSpace, observeDiskSpace } from './nodejs/disk-space.ts';
 import { createLogger } from './nodejs/logger.ts';
 import { withinOpenFiles } from './nodejs/file-descriptor-limit.ts';
-import { LoopLag } from './nodejs/event-loop-lag.ts';
-import { type MetricDescription, PromMeter } from './nodejs/prometheus-meter.ts';
+import { EventLoopLag } from './nodejs/event-loop-lag.ts';
+import { type MetricDescription, PrometheusMeter } from './nodejs/prometheus-meter.ts';
 import { useNativeCrc32c } from './nodejs/native-crc32c.ts';
 import { NodeRandom } from './nodejs/random.ts';
 import { packageVersion } from './nodejs/package-version.ts';
@@ -134,9 +134,9 @@ async function open(
   // forwarded to another broker.
   const frameBytesMax = config.peerFrameMaxBytes + PEER_HEADER_BYTES_MAX;
   const kafkaFrameBudget = frameBudgetOf(config);
-  const loopLag = new LoopLag();
+  const loopLag = new EventLoopLag();
   const clock = new NodeClock((ms) => loopLag.noteLate(ms));
-  const meter = new PromMeter({ loopLag });
+  const meter = new PrometheusMeter({ loopLag });
   observeDiskSpace(meter, config.dataDir);
   const tls = await openTls(config, { clock, logger, meter });
   const peerNetwork = new TcpNetwork({
@@ -230,7 +230,7 @@ export async function openTls(
 }
 
 export interface BrokerModules extends BrokerNodeModules {
-  readonly meter: PromMeter;
+  readonly meter: PrometheusMeter;
   /** Needed for listeners with TLS. */
   readonly tls?: BrokerTls | undefined;
   /**
@@ -393,7 +393,7 @@ function lazyBrokerProbe(node: BrokerNode): () => Promise<readonly string[]> {
   let probe: Promise<{ reasons(): Promise<readonly string[]> }> | undefined;
   return async () => {
     probe ??= import('./broker/cluster-formation/broker-readiness-probe.ts').then(
-      ({ BrokerProbe }) => new BrokerProbe(node.memberParts),
+      ({ ReadinessProbe }) => new ReadinessProbe(node.memberParts),
     );
     return (await probe).reasons();
   };

@@ -2,7 +2,7 @@
  * Limits how many tasks run at once. The other tasks wait in a FIFO queue, which is unbounded, so
  * callers must limit how many they submit.
  */
-export class TaskPool {
+export class ConcurrencyLimiter {
   private free: number;
   private readonly waiting: (() => void)[] = [];
 

@@ -10,7 +10,7 @@ import { backoffMs } from '../platform/sleep-timeout-backoff.ts';
 import type { Clock, Timer } from '../platform/clock.ts';
 import type { Random } from '../platform/random.ts';
 import { ObjectStoreError } from '../platform/object-store.ts';
-import type { TaskPool } from './concurrency-limiter.ts';
+import type { ConcurrencyLimiter } from './concurrency-limiter.ts';
 
 export interface Download<Value> {
   readonly key: string;
@@ -25,7 +25,7 @@ export interface Download<Value> {
 export interface DownloadCacheModules {
   readonly clock: Clock;
   readonly random: Pick<Random, 'integer'>;
-  readonly pool: TaskPool;
+  readonly pool: ConcurrencyLimiter;
   readonly failed: (error: unknown) => void;
 }
 

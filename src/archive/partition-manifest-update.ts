@@ -50,7 +50,7 @@ const GAPS_MAX = 16;
 
 type Fields = { -readonly [Name in keyof Omit<Head, 'version' | 'entries'>]: Head[Name] };
 
-export class HeadUpdate {
+export class ManifestUpdate {
   readonly next: Fields;
   readonly base: StoredHead;
   /** Why this update drops records or objects. Unless it is empty, the outgoing head is retained. */

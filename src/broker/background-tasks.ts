@@ -1,5 +1,5 @@
 /** The broker's background tasks. Each task is explained in its own file. */
-import type { Host } from '../host/multi-raft-host.ts';
+import type { MultiRaftHost } from '../host/multi-raft-host.ts';
 import type { MetadataImage } from '../metadata/image.ts';
 import { formatOfLevel, JOURNAL_LEVEL } from '../metadata/metadata-feature-level.ts';
 import type { NodeId } from '../model/branded-id-and-offset-types.ts';
@@ -9,14 +9,17 @@ import {
   type DeletionSpreadModules,
 } from './replicas/delete-records-propagation.ts';
 import {
-  LeaderBalance,
+  LeaderBalancer,
   type LeaderBalanceModules,
 } from './reassignments/preferred-leader-rebalance.ts';
-import { MetadataMembers } from './metadata/raft-membership-reconciler.ts';
-import { PartitionMoves } from './reassignments/reassignment-executor.ts';
-import { ReplicaRenewal, type ReplicaRenewalModules } from './replicas/replace-damaged-replicas.ts';
+import { QuorumReconciler } from './metadata/raft-membership-reconciler.ts';
+import { ReassignmentExecutor } from './reassignments/reassignment-executor.ts';
+import {
+  ReplicaReplacer,
+  type ReplicaRenewalModules,
+} from './replicas/replace-damaged-replicas.ts';
 import { copyRateOf } from './reassignments/replication-throttle-rate.ts';
-import { AutomaticMoves } from './reassignments/automatic-reassignments.ts';
+import { AutomaticReassignments } from './reassignments/automatic-reassignments.ts';
 import type { ClusterContext } from './context.ts';
 
 export interface BackgroundTasksModules extends ClusterContext {
@@ -27,18 +30,18 @@ export interface BackgroundTasksModules extends ClusterContext {
 }
 
 export class BackgroundTasks {
-  readonly balance: LeaderBalance;
-  readonly automatic: AutomaticMoves;
+  readonly balance: LeaderBalancer;
+  readonly automatic: AutomaticReassignments;
   private readonly deletions: DeletionPropagation;
-  private readonly moves: PartitionMoves;
-  private readonly members: MetadataMembers;
-  private readonly renewal: ReplicaRenewal;
+  private readonly moves: ReassignmentExecutor;
+  private readonly members: QuorumReconciler;
+  private readonly renewal: ReplicaReplacer;
   private readonly modules: BackgroundTasksModules;
 
   constructor(modules: BackgroundTasksModules) {
     const { self, config, host, admin, image } = modules;
     this.modules = modules;
-    this.balance = new LeaderBalance(
+    this.balance = new LeaderBalancer(
       { self, checkIntervalMs: 1000 * config.leaderImbalanceCheckIntervalSeconds },
       {
         ...modules,
@@ -56,18 +59,18 @@ export class BackgroundTasks {
       },
     );
     this.deletions = new DeletionPropagation(modules);
-    this.moves = new PartitionMoves({
+    this.moves = new ReassignmentExecutor({
       ...modules,
       caughtUp: () => modules.metadataCaughtUp(),
       defaultRate: () => copyRateOf(modules.image(), self, config),
       complete: (reached) => admin.completeMoves(reached),
     });
-    this.members = new MetadataMembers({ ...modules, votersMax: config.metadataVoters });
-    this.renewal = new ReplicaRenewal({
+    this.members = new QuorumReconciler({ ...modules, votersMax: config.metadataVoters });
+    this.renewal = new ReplicaReplacer({
       ...modules,
       renew: (tp, reason) => admin.renewReplica(tp, self, reason),
     });
-    this.automatic = new AutomaticMoves({
+    this.automatic = new AutomaticReassignments({
       ...modules,
       isAutomatic: config.autoBalance,
       change: (plan) => admin.changeAsPlanned(plan),
@@ -111,7 +114,7 @@ export class BackgroundTasks {
  * tried.
  */
 function anotherLeader(
-  host: Host,
+  host: MultiRaftHost,
   id: PartitionId,
   unable: ReadonlySet<NodeId>,
 ): NodeId | undefined {

@@ -38,7 +38,7 @@ import { entriesHere } from './replicas/fetch-copies-of-damaged-entries.ts';
 import { RemoteBroker, type ForwardedOperations } from './forwarded-request-codec.ts';
 import { clusterHealthOf, type BrokerState } from './diagnostics/health/compute-cluster-health.ts';
 import type { GroupRouter } from './groups/group-router.ts';
-import type { LeaderBalance } from './reassignments/preferred-leader-rebalance.ts';
+import type { LeaderBalancer } from './reassignments/preferred-leader-rebalance.ts';
 import { LeaderProxies } from './leaders/detect-peer-forwarding-support.ts';
 import type {
   DeleteRecordsRequest,
@@ -49,7 +49,7 @@ import { METADATA_PARTITION } from './metadata/metadata-partition.ts';
 import { LocalReplicas } from './replicas/local-replica-request-handler.ts';
 import { PartitionPlacements } from './leaders/partition-replica-lookup.ts';
 import { emptyReceipt, type PartitionService } from './replicas/leader-produce-and-fetch.ts';
-import type { ProducerIds } from './metadata/producer-id-block-allocator.ts';
+import type { ProducerIdAllocator } from './metadata/producer-id-block-allocator.ts';
 import {
   handleBrokerQuery,
   askBroker,
@@ -100,8 +100,8 @@ export interface BrokerModules extends ClusterContext {
   readonly archive: OperationContext['archive'];
   readonly streams: OperationContext['streams'];
   readonly streamService: StreamService;
-  readonly producerIds: ProducerIds;
-  readonly balance: LeaderBalance;
+  readonly producerIds: ProducerIdAllocator;
+  readonly balance: LeaderBalancer;
   readonly pendingGrowths: OperationContext['pendingGrowths'];
   readonly authorizer: AclAuthorizer;
   readonly history: BrokerHistory;

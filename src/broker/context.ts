@@ -1,5 +1,5 @@
 import type { BrokerConfig } from '../config/resolved-config.ts';
-import type { Host } from '../host/multi-raft-host.ts';
+import type { MultiRaftHost } from '../host/multi-raft-host.ts';
 import type { NodeId } from '../model/branded-id-and-offset-types.ts';
 import type { Clock } from '../platform/clock.ts';
 import type { Logger } from '../platform/logger.ts';
@@ -9,11 +9,11 @@ import type { AskBroker } from './broker-query.ts';
 import type { ClusterTime } from './cluster-time.ts';
 import type { LeaderLookup } from './leaders/leader-lookup.ts';
 import type { LimitMonitor } from './limit-monitor.ts';
-import type { MetadataAdmin } from './metadata/controller-client.ts';
+import type { ControllerClient } from './metadata/controller-client.ts';
 import type { TopicSettings } from './metadata/effective-topic-settings.ts';
 import type { MetadataPartition } from './metadata/metadata-partition.ts';
 import type { LocalBroker } from './non-forwarding-broker-api.ts';
-import type { ProducerIds } from './metadata/producer-id-block-allocator.ts';
+import type { ProducerIdAllocator } from './metadata/producer-id-block-allocator.ts';
 import type { TopicPartition } from '../model/topic-partition.ts';
 import type { Replica } from '../partition/replica.ts';
 
@@ -25,10 +25,10 @@ export interface ClusterContext {
   readonly meter: Meter;
   readonly config: BrokerConfig;
   readonly self: NodeId;
-  readonly host: Host;
+  readonly host: MultiRaftHost;
   readonly metadata: MetadataPartition;
   readonly lookup: LeaderLookup;
-  readonly admin: MetadataAdmin;
+  readonly admin: ControllerClient;
   readonly settings: TopicSettings;
   readonly limits: LimitMonitor;
   readonly clusterTime: ClusterTime;
@@ -45,7 +45,7 @@ export interface ClusterContext {
    * not count toward the age of a record or a committed offset.
    */
   readonly skippedSince: (dateMs: number) => number;
-  readonly takeProducerId: ProducerIds['take'];
+  readonly takeProducerId: ProducerIdAllocator['take'];
   readonly askBroker: AskBroker;
   /** Finds this broker's replica. Throws a BrokerError if it has none. */
   readonly replicaOf: (tp: TopicPartition) => Replica;

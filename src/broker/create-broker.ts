@@ -6,7 +6,7 @@
 import { METADATA_TOPIC, type PartitionKey } from '../model/topic-partition.ts';
 import { BrokerError } from '../model/errors.ts';
 import type { BrokerConfig } from '../config/resolved-config.ts';
-import { Host, type HostLimits } from '../host/multi-raft-host.ts';
+import { MultiRaftHost, type HostLimits } from '../host/multi-raft-host.ts';
 import { exclusion } from '../host/peers/detect-stale-or-duplicate-broker.ts';
 import type { MetadataContext } from '../metadata/controller-handler-types.ts';
 import type { ReplicaWatcher } from '../partition/replica-options.ts';
@@ -19,14 +19,14 @@ import type { Random } from '../platform/random.ts';
 import type { MetaProperties } from '../storage/meta-properties.ts';
 import { StorageRefused } from '../storage/unusable-directory-error.ts';
 import { linkIsFull, handleForwarded } from './forwarded-request-codec.ts';
-import { Assignment } from './replicas/replica-reconciler.ts';
+import { ReplicaReconciler } from './replicas/replica-reconciler.ts';
 import { Audit } from './access-control/audit.ts';
 import { authorizerFor, type AclAuthorizer } from './access-control/acl/acl-authorizer.ts';
 import { BackgroundTasks } from './background-tasks.ts';
 import { Broker } from './broker.ts';
 import { fencedBrokers, isFenced } from '../metadata/fenced-brokers.ts';
 import { imageOfLog } from './metadata/find-broker-addresses-at-startup.ts';
-import { LogCleaning } from './replicas/retention-and-compaction.ts';
+import { LogCleanup } from './replicas/retention-and-compaction.ts';
 import { DeletedLeaderships } from './leaders/prune-deleted-topics-from-leader-map.ts';
 import { fetchFromOtherReplicas } from './replicas/fetch-copies-of-damaged-entries.ts';
 import type { Endpoint } from './advertised-addresses.ts';
@@ -41,7 +41,7 @@ import { BrokerHistory } from './diagnostics/history/broker-event-history.ts';
 import { hostOptions } from './replicas/derive-raft-options-from-config.ts';
 import type { GroupRouter } from './groups/group-router.ts';
 import { LeaderLookup } from './leaders/leader-lookup.ts';
-import { MetadataAdmin } from './metadata/controller-client.ts';
+import { ControllerClient } from './metadata/controller-client.ts';
 import {
   METADATA_LOG,
   METADATA_PARTITION,
@@ -62,10 +62,10 @@ import type { ProgramView } from './admin-operations/operation-context.ts';
 import { TopicSettings } from './metadata/effective-topic-settings.ts';
 import { MetadataUsers } from './access-control/users/look-up-credentials-in-metadata.ts';
 import { Registration } from './metadata/broker-registration.ts';
-import { WantedPartitions } from './replicas/assigned-partitions.ts';
+import { AssignedPartitions } from './replicas/assigned-partitions.ts';
 import { ClientQuotas } from './access-control/quotas/client-quotas.ts';
 import { RecentTraffic } from './diagnostics/traffic/per-second-traffic-counters.ts';
-import { ProducerIds } from './metadata/producer-id-block-allocator.ts';
+import { ProducerIdAllocator } from './metadata/producer-id-block-allocator.ts';
 import { ownLoad, listLoads } from './admin-operations/report-load-per-broker.ts';
 import { ClusterTime } from './cluster-time.ts';
 import { Schedulers } from './scheduled-records/run-schedulers-on-partition-leaders.ts';
@@ -126,7 +126,7 @@ const SWAP_INTERVAL_MS = 1000;
 const HOUSEKEEPING_MS = 10_000;
 
 interface BrokerNodeParts {
-  readonly host: Host;
+  readonly host: MultiRaftHost;
   readonly history: BrokerHistory;
   readonly traffic: RecentTraffic;
   readonly skippedTime: ClockJumps;
@@ -150,12 +150,12 @@ export class BrokerNode {
   private readonly config: BrokerConfig;
   private readonly meta: MetaProperties;
   private readonly modules: BrokerNodeModules;
-  private readonly host: Host;
+  private readonly host: MultiRaftHost;
   private readonly metadata: MetadataPartition;
-  private readonly admin: MetadataAdmin;
+  private readonly admin: ControllerClient;
   private readonly settings: TopicSettings;
-  private readonly wanted: WantedPartitions;
-  private readonly assignment: Assignment;
+  private readonly wanted: AssignedPartitions;
+  private readonly assignment: ReplicaReconciler;
   private readonly lookup: LeaderLookup;
   private readonly groups: GroupRouter;
   private readonly transactions: TransactionRouter;
@@ -166,7 +166,7 @@ export class BrokerNode {
     (await this.transactions.route({ ...query, kind: 'admit' })).transactionNumber;
   private readonly history: BrokerHistory;
   private readonly skippedTime: ClockJumps;
-  private readonly cleaning: LogCleaning;
+  private readonly cleaning: LogCleanup;
   private readonly archive: ArchiveHost | undefined;
   private readonly registration: Registration;
   private readonly limits: LimitMonitor;
@@ -207,7 +207,7 @@ export class BrokerNode {
       config.allowStaleLogins ? this.metadata.storedImage : this.metadata.image;
     this.authorizer = authorizerFor(config, accessImage, this.audit);
     this.settings = new TopicSettings(this.metadata, config);
-    this.admin = new MetadataAdmin(
+    this.admin = new ControllerClient(
       {
         self: meta.nodeId,
         leaderWaitMs: 2 * config.raftElectionTimeoutMaxMs,
@@ -215,18 +215,18 @@ export class BrokerNode {
       },
       { metadata: this.metadata, lookup: this.lookup, host, random: modules.random },
     );
-    this.wanted = new WantedPartitions(meta.nodeId, {
+    this.wanted = new AssignedPartitions(meta.nodeId, {
       topics: () => this.metadata.image.topics,
       logSettings: (topicId) => this.settings.logSettings(topicId),
       groupState: (id, replica) => this.groups.runtime.stateMachine(id, replica),
       transactionState: (id, replica) => this.transactions.runtime.stateMachine(id, replica),
     });
-    this.assignment = new Assignment(host, modules, {
+    this.assignment = new ReplicaReconciler(host, modules, {
       wanted: () => this.wanted.all,
       metadata: () => this.metadata.span,
       hasTopic: (topicId) => this.metadata.image.topicById(topicId) !== undefined,
     });
-    const producerIds = new ProducerIds(() => this.admin.allocateProducerIds());
+    const producerIds = new ProducerIdAllocator(() => this.admin.allocateProducerIds());
     const catchUp = new MetadataCatchUp(meta.nodeId, config.raftElectionTimeoutMaxMs, {
       clock,
       host,
@@ -310,7 +310,7 @@ export class BrokerNode {
         this.assignment.caughtUp();
       },
     });
-    this.cleaning = new LogCleaning(config, swapIntervalMs, {
+    this.cleaning = new LogCleanup(config, swapIntervalMs, {
       ...modules,
       host,
       skippedTime,
@@ -444,7 +444,7 @@ export class BrokerNode {
     const { swapIntervalMs = SWAP_INTERVAL_MS } = limits;
     const streamTuning = { ...STREAM_TUNING, ...limits.streams };
     const parts = { history, traffic, skippedTime, swapIntervalMs, streamTuning };
-    const host = await Host.start(options, { ...modules, observer, watcher });
+    const host = await MultiRaftHost.start(options, { ...modules, observer, watcher });
     try {
       observeHost(modules.meter, host);
       history.record('broker-started');
@@ -517,7 +517,7 @@ export class BrokerNode {
     return this.host.peers.address;
   }
 
-  get replicas(): Host {
+  get replicas(): MultiRaftHost {
     return this.host;
   }
 

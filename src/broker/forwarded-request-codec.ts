@@ -12,7 +12,7 @@ import { position } from '../model/log-position.ts';
 import type { PartitionId, TopicPartition } from '../model/topic-partition.ts';
 import { guarded } from '../protocol/client-frame.ts';
 import { flotilla } from '../protocol/generated/peer.js';
-import type { Answer, Peers } from '../host/peers/peer-connections.ts';
+import type { Answer, PeerConnections } from '../host/peers/peer-connections.ts';
 import type {
   FetchRequest,
   FetchResult,
@@ -105,11 +105,11 @@ const NO_BYTES = new Uint8Array();
 
 /** Implements `ForwardedOperations` by sending each call to one peer broker. */
 export class RemoteBroker implements ForwardedOperations {
-  private readonly peers: Pick<Peers, 'forward'>;
+  private readonly peers: Pick<PeerConnections, 'forward'>;
   private readonly peer: NodeId;
   private readonly timeoutMs: number;
 
-  constructor(peers: Pick<Peers, 'forward'>, peer: NodeId, timeoutMs: number) {
+  constructor(peers: Pick<PeerConnections, 'forward'>, peer: NodeId, timeoutMs: number) {
     this.peers = peers;
     this.peer = peer;
     this.timeoutMs = timeoutMs;

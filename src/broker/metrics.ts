@@ -4,7 +4,7 @@
  */
 import type { CompactionView } from '../api/views/topics.ts';
 import type { ReplicaObserver } from '../partition/replica.ts';
-import type { Host } from '../host/multi-raft-host.ts';
+import type { MultiRaftHost } from '../host/multi-raft-host.ts';
 import type { MetadataImage } from '../metadata/image.ts';
 import { isOwnTopic, partitionKey } from '../model/topic-partition.ts';
 import { compactionOf } from './admin-operations/compaction-status.ts';
@@ -108,7 +108,7 @@ export function observeFetches(meter: Meter, traffic: RecentTraffic): FetchObser
 }
 
 /** Registers the per-partition gauges, whose values are read at scrape time. */
-export function observeHost(meter: Meter, host: Host): void {
+export function observeHost(meter: Meter, host: MultiRaftHost): void {
   const perPartition = (value: (replica: Replica) => number) => (): GaugeSample[] =>
     [...host.allReplicas()].map((replica) => ({
       labels: labelsOf(replica.options.name),
@@ -166,7 +166,7 @@ export function observeHost(meter: Meter, host: Host): void {
 }
 
 /** Reported only for compacted partitions, by every broker that has a replica. */
-function observeCompaction(meter: Meter, host: Host): void {
+function observeCompaction(meter: Meter, host: MultiRaftHost): void {
   const perPartition = (value: (view: CompactionView) => number | undefined) => (): GaugeSample[] =>
     [...host.allReplicas()].flatMap((replica) => {
       const view = compactionOf(replica);
@@ -220,7 +220,7 @@ function labelsOf(name: string): Readonly<Record<string, string>> {
  */
 export function observeUnhealthyPartitions(
   meter: Meter,
-  host: Host,
+  host: MultiRaftHost,
   image: () => MetadataImage,
 ): void {
   const count = (name: string, help: string, read: () => number): void =>

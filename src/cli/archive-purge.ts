@@ -5,12 +5,12 @@ import { countOf } from '../base/format-units.ts';
 import { deletedTopicOf } from '../metadata/archive-owner-and-restore-status.ts';
 import type { ObjectStore } from '../platform/object-store.ts';
 import { CliError } from './cli-error.ts';
-import type { ArchiveSource } from './restore/archive-reader.ts';
+import type { ArchiveReader } from './restore/archive-reader.ts';
 
 /** Purges the topic `name` and the deleted topics that had this name. Yields each step. */
 export async function* purgeArchive(
   store: ObjectStore,
-  source: ArchiveSource,
+  source: ArchiveReader,
   name: string,
 ): AsyncGenerator<{ readonly objects: number; readonly text: string }> {
   const [newest, ...older] = await source.catalogs();

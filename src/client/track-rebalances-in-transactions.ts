@@ -4,7 +4,7 @@
  */
 import type { MemberIdentity } from '../api/group/requests.ts';
 import type { TopicPartition } from '../model/topic-partition.ts';
-import type { Committer } from './consumer/offset-committer.ts';
+import type { OffsetCommitter } from './consumer/offset-committer.ts';
 import type { Positions } from './consumer/processed-and-committed-offsets.ts';
 
 export interface LocalMembers {
@@ -52,7 +52,7 @@ export interface LocalMember {
 export interface MemberSession {
   readonly identity: MemberIdentity;
   readonly positions: Pick<Positions, 'lend' | 'takeBack'>;
-  readonly committer: Pick<Committer, 'settled' | 'soon'>;
+  readonly committer: Pick<OffsetCommitter, 'settled' | 'soon'>;
   /**
    * True if open transactions can still send offsets for the member's other partitions after a
    * revocation. This is safe if the revoked partitions had no running handlers and no uncommitted

@@ -5,11 +5,11 @@ import { changeBetween, type Json } from '../base/json-diff.ts';
  * as text, because parsed objects take several times as much memory and a snapshot can be kept for
  * a long time. The text is parsed only to compute a diff.
  */
-export class View {
+export class ViewSnapshot {
   readonly json: string;
   private parsed: WeakRef<object> | undefined;
   /** Caches the JSON diff from each earlier snapshot to this one. */
-  private readonly changes = new WeakMap<View, string>();
+  private readonly changes = new WeakMap<ViewSnapshot, string>();
 
   constructor(json: string) {
     this.json = json;
@@ -20,7 +20,7 @@ export class View {
    * would be longer than this snapshot, the whole snapshot is returned. The result is cached, so
    * clients that have the same `before` share one computation.
    */
-  changeSince(before: View): string {
+  changeSince(before: ViewSnapshot): string {
     const known = this.changes.get(before);
     if (known !== undefined) return known;
     const { json } = this;

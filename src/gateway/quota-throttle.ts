@@ -25,7 +25,7 @@ const REPORTED_MS_MAX = 2 ** 31 - 1;
 
 export type Used = Partial<Readonly<Record<QuotaLimit, number>>>;
 
-export class Throttle {
+export class QuotaThrottle {
   private readonly modules: ThrottleModules;
   private readonly client: ThrottledClient;
   private timer: Timer | undefined;

@@ -5,7 +5,7 @@
  */
 import type { Clock } from '../platform/clock.ts';
 import type { Connection } from '../platform/network.ts';
-import { SlowReaderWatch } from './slow-reader-detector.ts';
+import { SlowReaderDetector } from './slow-reader-detector.ts';
 
 export interface OutboxLimits {
   /**
@@ -47,7 +47,7 @@ type OutgoingConnection = Pick<Connection, 'send' | 'bufferedBytes' | 'takenByte
   readonly isBackedUp?: boolean;
 };
 
-export class Outbox {
+export class SendQueue {
   private readonly connection: OutgoingConnection;
   private readonly clock: Clock;
   private readonly limits: OutboxLimits;
@@ -57,7 +57,7 @@ export class Outbox {
   private heldBytes = 0;
   private passedBytes = 0;
   private congested = false;
-  private readonly stall: SlowReaderWatch;
+  private readonly stall: SlowReaderDetector;
   /**
    * The time at which the current backlog of unsent data began. Undefined once everything has been
    * written to the network.
@@ -74,7 +74,7 @@ export class Outbox {
     this.clock = clock;
     this.limits = limits;
     this.owner = owner;
-    this.stall = new SlowReaderWatch(clock, {
+    this.stall = new SlowReaderDetector(clock, {
       takenBytes: () => connection.takenBytes ?? this.passedBytes - connection.bufferedBytes,
       giveUp: (reason) => owner.giveUp(reason),
     });

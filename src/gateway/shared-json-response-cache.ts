@@ -9,7 +9,7 @@ import { BrokerError } from '../model/errors.ts';
 import type { Principal } from '../model/principal.ts';
 import type { Clock, Timer } from '../platform/clock.ts';
 import type { ClientRoute } from './advertised-broker-addresses.ts';
-import { View } from './diff-json-responses.ts';
+import { ViewSnapshot } from './diff-json-responses.ts';
 
 /** A client that watches a view, which is the JSON response of an HTTP API path. */
 export interface Viewer {
@@ -37,14 +37,14 @@ export interface ViewSource {
  */
 interface Latest {
   readonly sinceMs: number;
-  readonly view: Promise<View>;
+  readonly view: Promise<ViewSnapshot>;
   /** The timer that evicts the view from the cache. Undefined while the view is being computed. */
   forget: Timer | undefined;
   /**
    * The JSON response, once the `view` promise has resolved. Undefined while that promise is
    * pending, or if it was rejected.
    */
-  kept: View | undefined;
+  kept: ViewSnapshot | undefined;
 }
 
 const VIEW_CHARACTERS_MAX = 8 * 1024 * 1024;
@@ -61,7 +61,7 @@ export class SharedViews {
    * The reference count of each view: the number of clients that watch it, plus one while it is
    * cached in `latest`.
    */
-  private readonly holders = new Map<View, number>();
+  private readonly holders = new Map<ViewSnapshot, number>();
   private characters = 0;
 
   constructor(source: ViewSource, clock: Clock) {
@@ -73,7 +73,7 @@ export class SharedViews {
    * Returns the JSON response (the view) for an HTTP API path. Uses the cached response if it is at
    * most `ageMsMax` old, and otherwise computes a new one.
    */
-  getView(path: string, viewer: Viewer, ageMsMax: number): Promise<View> {
+  getView(path: string, viewer: Viewer, ageMsMax: number): Promise<ViewSnapshot> {
     const { name: user, host, shownBy, grants } = viewer.principal;
     const { listener, pathPrefix } = viewer.clientRoute;
     const name = this.source.nameOf(path);
@@ -88,7 +88,7 @@ export class SharedViews {
       kept: undefined,
     };
     this.latest.set(key, latest);
-    const settled = (kept?: View): void => this.settled(key, { latest, known, kept });
+    const settled = (kept?: ViewSnapshot): void => this.settled(key, { latest, known, kept });
     latest.view.then(settled, () => settled());
     return latest.view;
   }
@@ -100,7 +100,7 @@ export class SharedViews {
    * Throws a BrokerError if the cache is full. A response that another client is already keeping is
    * always accepted, because it needs no extra memory.
    */
-  keep(view: View): void {
+  keep(view: ViewSnapshot): void {
     const isOnlyLatest = (this.holders.get(view) ?? 0) <= 1;
     if (isOnlyLatest && this.characters > CHARACTERS_MAX) {
       throw new BrokerError(
@@ -115,20 +115,20 @@ export class SharedViews {
    * Moves one reference from the cached response `before` to `after`. A response is dropped when
    * its reference count reaches zero.
    */
-  replace(before: View, after: View): void {
+  replace(before: ViewSnapshot, after: ViewSnapshot): void {
     if (before === after) return;
     this.hold(after);
     this.letGo(before);
   }
 
-  letGo(view: View): void {
+  letGo(view: ViewSnapshot): void {
     const count = this.holders.get(view) ?? 0;
     if (count > 1) return void this.holders.set(view, count - 1);
     this.holders.delete(view);
     this.characters -= view.json.length;
   }
 
-  private hold(view: View): void {
+  private hold(view: ViewSnapshot): void {
     const count = this.holders.get(view) ?? 0;
     if (count === 0) this.characters += view.json.length;
     this.holders.set(view, count + 1);
@@ -144,7 +144,11 @@ export class SharedViews {
 
   private settled(
     key: string,
-    { latest, known, kept }: { latest: Latest; known: Latest | undefined; kept: View | undefined },
+    {
+      latest,
+      known,
+      kept,
+    }: { latest: Latest; known: Latest | undefined; kept: ViewSnapshot | undefined },
   ): void {
     if (kept !== undefined) this.hold(kept);
     latest.kept = kept;
@@ -155,10 +159,14 @@ export class SharedViews {
     if (known?.kept !== undefined) this.letGo(known.kept);
   }
 
-  private async compute(name: string, viewer: Viewer, before: View | undefined): Promise<View> {
+  private async compute(
+    name: string,
+    viewer: Viewer,
+    before: ViewSnapshot | undefined,
+  ): Promise<ViewSnapshot> {
     const json = (await this.source.show(name, viewer)).trimEnd();
     if (json === before?.json) return before;
-    if (json.length <= VIEW_CHARACTERS_MAX) return new View(json);
+    if (json.length <= VIEW_CHARACTERS_MAX) return new ViewSnapshot(json);
     throw new BrokerError(
       'MESSAGE_TOO_LARGE',
       `This view has ${json.length} characters; at most ${VIEW_CHARACTERS_MAX} can be watched. Ask for it over HTTP.`,

@@ -16,7 +16,7 @@ interface WatchedReader {
   giveUp(reason: string): void;
 }
 
-export class SlowReaderWatch {
+export class SlowReaderDetector {
   private readonly clock: Clock;
   private readonly reader: WatchedReader;
   private timer: Timer | undefined;

@@ -15,7 +15,7 @@ import { invariant, unreachable } from '../base/invariant.ts';
 import { BrokerError } from '../model/errors.ts';
 import type { TopicPartition } from '../model/topic-partition.ts';
 import type { TransactionMarker } from '../model/transaction-types.ts';
-import { Alarms } from './deadline-queue.ts';
+import { DeadlineQueue } from './deadline-queue.ts';
 import { commitInTransaction, commitOffsets, type AdmittedCommit } from './commit-offsets.ts';
 import { deleteGroups } from './delete-groups.ts';
 import { deleteOffsets } from './delete-offsets.ts';
@@ -44,7 +44,7 @@ import { clientGone } from './rebalance.ts';
 import type { GroupRequest, GroupRequestOf, MemberSigns } from '../api/group/requests.ts';
 import { restoreGroups } from './restore-groups-on-failover.ts';
 import type { GroupSettings } from './coordinator-settings.ts';
-import { ShareGroups } from './share/share-group-coordinator.ts';
+import { ShareGroupCoordinator } from './share/share-group-coordinator.ts';
 import type { ShareGroupContext } from './share/coordinator-request-context.ts';
 import { assignedPartitions } from './decode-member-metadata.ts';
 import { syncGroup } from './sync-group.ts';
@@ -136,7 +136,7 @@ export class GroupCoordinator {
   private tasks: Task[] = [];
   private retentionCheckAtMs: number;
   private topicsCheckAtMs = Number.POSITIVE_INFINITY;
-  private readonly alarms = new Alarms();
+  private readonly alarms = new DeadlineQueue();
 
   constructor(options: CoordinatorOptions) {
     const { image, settings, randomId, addedAtMs, nowMs } = options;
@@ -162,7 +162,7 @@ export class GroupCoordinator {
       held: new Map(),
       cluster: options.consumers,
       isMetadataCurrent: !options.mayLagBehind,
-      shares: new ShareGroups(ahead.shares, nowMs, options.shares),
+      shares: new ShareGroupCoordinator(ahead.shares, nowMs, options.shares),
     };
     this.retentionCheckAtMs = nowMs + settings.offsetsRetentionCheckMs;
     for (const group of groups.values()) this.alarms.set(group);

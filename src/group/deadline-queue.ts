@@ -11,7 +11,7 @@ import { TimeQueue } from '../base/time-ordered-heap.ts';
  */
 const STALE_MIN = 1000;
 
-export class Alarms {
+export class DeadlineQueue {
   private queue = new TimeQueue<string>();
   /**
    * The time of each group's current queue entry, by group id. Any other queue entries of that

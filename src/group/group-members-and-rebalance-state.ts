@@ -16,7 +16,7 @@ import { BrokerError } from '../model/errors.ts';
 import { withoutSubscription, type Member } from './classic-group-member.ts';
 import { ExpiredMembers } from './recently-expired-members.ts';
 import type { ConsumerGroup } from './consumer-protocol/consumer-group-state.ts';
-import { selectProtocol, Supporters } from './select-assignment-protocol.ts';
+import { selectProtocol, ProtocolSupport } from './select-assignment-protocol.ts';
 import { memberRecordBytes, type RecordedGeneration } from './consumer-offsets-record-codec.ts';
 import type { GroupProtocol, MemberIdentity } from '../api/group/requests.ts';
 
@@ -75,7 +75,7 @@ export class Group {
   private readonly pending = new Map<string, number>();
   private readonly tally: MemberTally;
   private wakeAt = Number.POSITIVE_INFINITY;
-  private readonly supporters = new Supporters();
+  private readonly supporters = new ProtocolSupport();
   private memberBytes = 0;
   private neededMemberBytes = 0;
   /**

@@ -7,7 +7,7 @@ import { areSameBytes } from '../base/bytes.ts';
  * Counts how many members support each protocol. The counts are kept incrementally, because every
  * join needs them and a group may have a thousand members.
  */
-export class Supporters {
+export class ProtocolSupport {
   private readonly counts = new Map<string, number>();
   private members = 0;
 
@@ -33,7 +33,7 @@ export class Supporters {
  */
 export function selectProtocol(
   members: readonly Member[],
-  supporters: Supporters,
+  supporters: ProtocolSupport,
 ): string | undefined {
   const votes = new Map<string, number>();
   for (const { protocols } of members) {

@@ -11,7 +11,7 @@ interface Unopened {
   readonly isLost: boolean;
 }
 
-export class Failures {
+export class FailedReplicas {
   private readonly replicas: ReadonlyMap<PartitionKey, Replica>;
   private readonly unopened = new Map<PartitionKey, Unopened>();
 

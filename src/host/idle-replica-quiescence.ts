@@ -56,7 +56,7 @@ interface Follower {
   answeredAt: number;
 }
 
-export class Heartbeats {
+export class IdleHeartbeats {
   private readonly options: HeartbeatsOptions;
   private readonly modules: HeartbeatsModules;
   /**

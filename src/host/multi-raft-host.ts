@@ -14,9 +14,9 @@ import type { Disk } from '../platform/disk.ts';
 import type { Logger } from '../platform/logger.ts';
 import type { Network } from '../platform/network.ts';
 import type { Random } from '../platform/random.ts';
-import { Backlog } from '../partition/unsynced-bytes-limit.ts';
+import { UnsyncedBacklog } from '../partition/unsynced-bytes-limit.ts';
 import { Replica, type ReplicaObserver } from '../partition/replica.ts';
-import type { GatheredEntries } from '../partition/collect-entries-for-log-repair.ts';
+import type { RepairEntries } from '../partition/collect-entries-for-log-repair.ts';
 import type { ReplicaWatcher } from '../partition/replica-options.ts';
 import { successorOf } from '../partition/choose-leadership-transfer-target.ts';
 import { EndOfTurnQueue } from '../partition/deferred-task-queue.ts';
@@ -25,26 +25,26 @@ import type { HardStateStore } from '../storage/hard-state.ts';
 import { LogDamage, type LogSettings } from '../storage/log.ts';
 import type { SlabUsage } from '../storage/memory/slab-pool.ts';
 import type { DescriptorRetryDisk } from '../storage/disk/retry-on-too-many-open-files.ts';
-import type { Reserve } from '../storage/disk/reserved-space.ts';
+import type { ReservedSpace } from '../storage/disk/reserved-space.ts';
 import { openBrokerFiles, type BrokerFiles } from './files/open-broker-storage.ts';
-import { CleanEnds, type Placement } from './poll-replica-compaction-progress.ts';
-import { Failures } from './failed-replicas.ts';
+import { CompactionPoller, type Placement } from './poll-replica-compaction-progress.ts';
+import { FailedReplicas } from './failed-replicas.ts';
 import type { Refusal } from './peers/handshake.ts';
 import type { MetadataView } from './peers/accept-peers-missing-from-metadata.ts';
-import { Heartbeats } from './idle-replica-quiescence.ts';
+import { IdleHeartbeats } from './idle-replica-quiescence.ts';
 import { MessageTap } from './capture-raft-messages-for-console.ts';
 import { EarlyMessages } from './buffer-early-raft-messages.ts';
 import type { HostOptions, PartitionSpec } from './multi-raft-options.ts';
 import { LeadershipTable, leadershipOf } from './leadership-table.ts';
 import { deliver } from './deliver-raft-message.ts';
 import { raftItem, type PartitionItem, type RaftItem } from './wire/inter-broker-message-types.ts';
-import { Peers } from './peers/peer-connections.ts';
+import { PeerConnections } from './peers/peer-connections.ts';
 import type { ReplicaFiles, ReplicaName } from './files/replica-directory-lifecycle.ts';
 import type { OpenedLog } from './replica-log-factory.ts';
 import { replicaOptions } from './derive-replica-options.ts';
-import { Reopening } from './reopen-failed-replicas.ts';
+import { ReplicaReopener } from './reopen-failed-replicas.ts';
 import { Ticker } from './raft-tick-timer.ts';
-import type { TimeMarks } from './files/update-broker-start-history.ts';
+import type { StartHistoryUpdater } from './files/update-broker-start-history.ts';
 import type { RemoteLog } from '../partition/remote-log.ts';
 
 export type { HostLimits, HostOptions, PartitionSpec } from './multi-raft-options.ts';
@@ -90,16 +90,16 @@ const STOP_TIMEOUT_MS = 5000;
  */
 const ROWS_MAX = 10_000;
 
-export class Host {
+export class MultiRaftHost {
   readonly leadership = new LeadershipTable();
-  readonly peers: Peers;
+  readonly peers: PeerConnections;
   /** Captures the Raft messages that this broker sends, for users who are watching a partition. */
   readonly messages: MessageTap;
   /**
    * Fetches log entries from the replicas on other brokers, to repair a damaged range of a local
    * log.
    */
-  fetchFromOtherReplicas: (replica: Replica, gathered: GatheredEntries) => Promise<void> = () =>
+  fetchFromOtherReplicas: (replica: Replica, gathered: RepairEntries) => Promise<void> = () =>
     Promise.reject(new Error('no request handler is set yet'));
   /**
    * Returns the archived part of a replica's log, if it has one. Set by the broker layer, which
@@ -113,18 +113,18 @@ export class Host {
   private readonly disk: DescriptorRetryDisk;
   private readonly hardState: HardStateStore;
   private readonly files: ReplicaFiles;
-  private readonly reserve: Reserve;
+  private readonly reserve: ReservedSpace;
   private readonly replicas = new Map<PartitionKey, Replica>();
-  readonly failures = new Failures(this.replicas);
-  readonly reopening: Reopening;
+  readonly failures = new FailedReplicas(this.replicas);
+  readonly reopening: ReplicaReopener;
   readonly setAside: BrokerFiles['setAside'];
   private readonly early = new EarlyMessages();
-  private readonly heartbeats: Heartbeats;
-  private readonly cleanEnds: CleanEnds;
-  private readonly backlog: Backlog;
+  private readonly heartbeats: IdleHeartbeats;
+  private readonly cleanEnds: CompactionPoller;
+  private readonly backlog: UnsyncedBacklog;
   private readonly turn = new EndOfTurnQueue();
   private readonly peerListeners = new Set<() => void>();
-  private readonly marks: TimeMarks;
+  private readonly marks: StartHistoryUpdater;
   /**
    * Resolves with the reason when this broker must no longer take part in the cluster. By then it
    * has stopped talking to other brokers, and the caller must stop it.
@@ -140,7 +140,7 @@ export class Host {
     this.options = options;
     this.modules = modules;
     this.disk = opened.disk;
-    this.reopening = new Reopening({
+    this.reopening = new ReplicaReopener({
       ...modules,
       hardState: opened.hardState,
       failures: this.failures,
@@ -163,8 +163,8 @@ export class Host {
       tick: (isHeartbeatDue) => this.tick(isHeartbeatDue),
       isBusy: () => this.heartbeats.hasAwake,
     });
-    this.backlog = new Backlog(options.limits.unsyncedBytesMax);
-    this.heartbeats = new Heartbeats(options, {
+    this.backlog = new UnsyncedBacklog(options.limits.unsyncedBytesMax);
+    this.heartbeats = new IdleHeartbeats(options, {
       ticks: () => this.ticker.ticks,
       wake: () => this.ticker.wake(),
       replica: (key) => this.replicas.get(key),
@@ -175,7 +175,7 @@ export class Host {
         this.messages.sent(key, to, message, this.peers.isConnected(to));
       },
     });
-    this.cleanEnds = new CleanEnds(this.cleanEndsMs, {
+    this.cleanEnds = new CompactionPoller(this.cleanEndsMs, {
       ...modules,
       replicas: () => this.replicas.values(),
       replica: (key) => this.replicas.get(key),
@@ -187,7 +187,7 @@ export class Host {
     const sinceMs = Math.floor(modules.clock.now());
     let exclude!: (refusal: Refusal) => void;
     this.excluded = new Promise((resolve) => (exclude = resolve));
-    this.peers = new Peers(
+    this.peers = new PeerConnections(
       {
         self: { ...options.self, clusterId, formatId, sinceMs, takesPieces: true },
         bufferedBytesMax: peerBufferedBytesMax,
@@ -224,9 +224,9 @@ export class Host {
    * Opens the broker-wide files and starts listening. Ticks start with `run`, once the first
    * partitions are open.
    */
-  static async start(options: HostOptions, modules: HostModules): Promise<Host> {
+  static async start(options: HostOptions, modules: HostModules): Promise<MultiRaftHost> {
     const opened = await openBrokerFiles(options, modules);
-    const host = new Host(options, modules, opened);
+    const host = new MultiRaftHost(options, modules, opened);
     // When the disk becomes full, wake the idle replicas. Otherwise they would not notice that they
     // cannot accept records, and would not hand over leadership.
     opened.reserve.onFull(() => {

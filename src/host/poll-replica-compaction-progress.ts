@@ -114,7 +114,7 @@ interface Ledger {
   isRaising: boolean;
 }
 
-export class CleanEnds {
+export class CompactionPoller {
   private readonly intervalMs: number;
   private readonly modules: CleanEndsModules;
   private readonly ledgers = new Map<PartitionKey, Ledger>();

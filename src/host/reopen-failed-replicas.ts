@@ -15,14 +15,14 @@ import { DiskFault } from '../platform/disk.ts';
 import type { Logger } from '../platform/logger.ts';
 import type { HardStateStore } from '../storage/hard-state.ts';
 import type { LogSettings } from '../storage/log.ts';
-import type { Failures } from './failed-replicas.ts';
+import type { FailedReplicas } from './failed-replicas.ts';
 import type { PartitionSpec } from './multi-raft-options.ts';
 
 export interface ReopeningModules {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly hardState: HardStateStore;
-  readonly failures: Failures;
+  readonly failures: FailedReplicas;
   /**
    * Opens a replica. Its state machine has already applied the log up to the position `applied`.
    */
@@ -45,7 +45,7 @@ interface Attempt {
   timer: Timer | undefined;
 }
 
-export class Reopening {
+export class ReplicaReopener {
   private readonly modules: ReopeningModules;
   /** The options with which to reopen each partition. They include its latest log settings. */
   private readonly specs = new Map<PartitionKey, PartitionSpec>();

@@ -12,7 +12,7 @@ import { SlabPool } from '../storage/memory/slab-pool.ts';
 import { CacheBudget } from '../storage/reading/log-cache-memory-limit.ts';
 import { FlushScheduler } from '../storage/disk/flush-scheduler.ts';
 import { JOURNAL, Journal } from '../storage/journal/shared-write-ahead-journal.ts';
-import { ReadHandles } from '../storage/reading/file-handle-cache.ts';
+import { FileHandleCache } from '../storage/reading/file-handle-cache.ts';
 import type { SpaceReserve } from '../storage/disk/free-space-waiter.ts';
 import { encodePartitionIdentity } from '../storage/segments/segment-block-header.ts';
 import { SegmentedLog } from '../storage/segmented-log.ts';
@@ -71,13 +71,13 @@ export interface OpenedLog {
  */
 const READ_FILES_MAX = 256;
 
-export class ReplicaLogs {
+export class ReplicaLogFactory {
   readonly journal: Journal;
   readonly pool: SlabPool;
   private readonly options: HostOptions;
   private readonly modules: ReplicaLogsModules;
   private readonly flush: FlushScheduler;
-  private readonly readHandles: ReadHandles;
+  private readonly readHandles: FileHandleCache;
   private readonly cacheBudget: CacheBudget;
   private readonly indexCache: CacheBudget;
 
@@ -94,14 +94,14 @@ export class ReplicaLogs {
     this.cacheBudget = new CacheBudget(options.limits.cacheBytesMax);
     this.pool = new SlabPool(options.limits.slabs);
     this.indexCache = new CacheBudget(options.limits.indexCacheBytesMax);
-    this.readHandles = new ReadHandles(modules.disk, READ_FILES_MAX);
+    this.readHandles = new FileHandleCache(modules.disk, READ_FILES_MAX);
   }
 
   static async open(
     options: HostOptions,
     modules: ReplicaLogsModules,
     { directory, hasBounds }: JournalLocation,
-  ): Promise<ReplicaLogs> {
+  ): Promise<ReplicaLogFactory> {
     const { clock, synced, reserve } = modules;
     const flush = new FlushScheduler(options.flushConcurrency, {
       clock,
@@ -115,7 +115,7 @@ export class ReplicaLogs {
       hasBounds,
       fileBytes: Math.ceil(options.journalBytes / 2),
     });
-    return new ReplicaLogs(options, modules, flush, journal);
+    return new ReplicaLogFactory(options, modules, flush, journal);
   }
 
   /**

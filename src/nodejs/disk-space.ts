@@ -1,10 +1,10 @@
 import { statfs } from 'node:fs/promises';
 import type { StatsFs } from 'node:fs';
 import type { GaugeSample } from '../platform/metrics.ts';
-import type { PromMeter } from './prometheus-meter.ts';
+import type { PrometheusMeter } from './prometheus-meter.ts';
 
 /** Measures the file system of the data directory. */
-export function observeDiskSpace(meter: PromMeter, directory: string): void {
+export function observeDiskSpace(meter: PrometheusMeter, directory: string): void {
   meter.gauge(
     'flotilla_disk_available_bytes',
     'Free space available to the broker on the disk that holds the data directory.',

@@ -19,7 +19,7 @@ const FIGURES: readonly (readonly [string, string, (lags: RecordableHistogram) =
   ['p99', 'The 99th percentile of the recorded event loop delays.', (lags) => lags.percentile(99)],
 ];
 
-export class LoopLag {
+export class EventLoopLag {
   private readonly lags = createHistogram();
 
   /** Records that a timer fired `ms` late. */

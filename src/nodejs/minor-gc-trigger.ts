@@ -34,7 +34,7 @@ const CHECK_BYTES = COLLECT_BYTES / 8;
 const CHECK_MS_MIN = 5;
 const CHECK_MS_MAX = 500;
 
-export class MinorGc {
+export class MinorGcTrigger {
   private readonly modules: MinorGcModules;
   private before = 0;
   /**
@@ -74,7 +74,7 @@ export class MinorGc {
 
 /** Starts triggering minor collections periodically, for the lifetime of this thread. */
 export function startMinorGc(): void {
-  const batches = new MinorGc({
+  const batches = new MinorGcTrigger({
     heldBytes: () => getHeapStatistics().external_memory,
     isMarking: watchMarking(),
     collectYoung: () => garbageCollector()({ type: 'minor' }),

@@ -1,7 +1,7 @@
 import { collectDefaultMetrics, Registry } from 'prom-client';
 import { invariant } from '../base/invariant.ts';
 import type { Counter, GaugeSample, Histogram, Meter } from '../platform/metrics.ts';
-import { LoopLag } from './event-loop-lag.ts';
+import { EventLoopLag } from './event-loop-lag.ts';
 
 const NAME = /^[a-z][a-z0-9_]*$/;
 /**
@@ -23,21 +23,23 @@ export interface MetricDescription {
  * twice by name returns the same instance. A gauge can be registered only once, together with the
  * callback that reads its value.
  */
-export class PromMeter implements Meter {
+export class PrometheusMeter implements Meter {
   private readonly registry = new Registry();
   private readonly counters = new Map<string, Sums>();
   private readonly histograms = new Map<string, Buckets>();
   private readonly gauges = new Map<string, Gauge>();
   private readonly descriptions: MetricDescription[] = [];
-  private readonly loopLag: LoopLag | undefined;
+  private readonly loopLag: EventLoopLag | undefined;
 
   /**
    * Enables the process metrics (heap, CPU, garbage collection) unless `processMetrics` is false.
    * They start observers that keep running until the process exits.
    */
-  constructor(options: { readonly processMetrics?: boolean; readonly loopLag?: LoopLag } = {}) {
+  constructor(
+    options: { readonly processMetrics?: boolean; readonly loopLag?: EventLoopLag } = {},
+  ) {
     if (options.processMetrics === false) return;
-    this.loopLag = options.loopLag ?? new LoopLag();
+    this.loopLag = options.loopLag ?? new EventLoopLag();
     const { registry } = this;
     collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: NEVER_MS });
     for (const { name } of registry.getMetricsAsArray()) {

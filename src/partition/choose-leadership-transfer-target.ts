@@ -1,11 +1,11 @@
 /** Chooses the follower that should take over leadership from this replica. */
 import type { NodeId } from '../model/branded-id-and-offset-types.ts';
-import type { Raft } from '../raft/raft-node.ts';
+import type { RaftNode } from '../raft/raft-node.ts';
 import type { ReplicaOptions } from './replica-options.ts';
 
 /** Picks the follower that is closest to the log end. Returns undefined if none is reachable. */
 export function successorOf(
-  { raft, options }: { readonly raft: Raft; readonly options: ReplicaOptions },
+  { raft, options }: { readonly raft: RaftNode; readonly options: ReplicaOptions },
   isConnected: (broker: NodeId) => boolean = () => true,
 ): NodeId | undefined {
   const { electionTicksMax } = options.raft;

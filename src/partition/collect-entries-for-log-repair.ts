@@ -6,7 +6,7 @@ import type { LogEntry } from '../model/log-entry.ts';
 import { isBefore, showPosition } from '../model/log-position.ts';
 import type { LogRange } from '../storage/log.ts';
 
-export class GatheredEntries {
+export class RepairEntries {
   readonly range: LogRange;
   /** The collected entries, keyed by the log position at which each entry begins. */
   private readonly entries = new Map<string, LogEntry>();

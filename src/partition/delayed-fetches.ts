@@ -30,7 +30,7 @@ export interface Waiter {
  */
 export const WAKES_PER_TURN = 256;
 
-export class HighWatermarkWaiters {
+export class DelayedFetches {
   private readonly waiting = new Set<Waiter>();
   private readonly clock: Clock;
   private readonly waitersMax: number;

@@ -29,7 +29,7 @@ import {
 import { steadyWallClock } from './wall-clock-without-jumps.ts';
 import { ReplicatedDeletion } from './apply-delete-records-on-follower.ts';
 import { decodeProducerTable, encodeProducerTable } from './producer-table-codec.ts';
-import { Admissions } from './transactions/producer-verification-state.ts';
+import { ProducerVerifications } from './transactions/producer-verification-state.ts';
 import {
   neededMarkers,
   openIn,
@@ -70,7 +70,7 @@ const LOAD_BYTES = 1 << 20;
 const UNCOMMITTED_MAX_AT_LOAD = 1_000_000;
 
 export class Producers {
-  readonly admissions = new Admissions(() => this.transactions);
+  readonly admissions = new ProducerVerifications(() => this.transactions);
   /**
    * The log start offset that the latest DeleteRecords request set. It is kept only in memory, so
    * it is undefined after a restart.

@@ -1,6 +1,6 @@
 /** Kafka's in-sync replicas, as the leader of a partition sees them. */
 import type { NodeId } from '../model/branded-id-and-offset-types.ts';
-import type { FollowerView, Raft } from '../raft/raft-node.ts';
+import type { FollowerView, RaftNode } from '../raft/raft-node.ts';
 import type { ReplicaOptions } from './replica-options.ts';
 
 type FollowerStatus = Pick<
@@ -30,7 +30,7 @@ export function isInSync(follower: FollowerStatus, options: ReplicaOptions): boo
  * voter.
  */
 export function inSyncReplicas(
-  raft: Pick<Raft, 'isVoter' | 'followers'>,
+  raft: Pick<RaftNode, 'isVoter' | 'followers'>,
   options: ReplicaOptions,
 ): readonly NodeId[] {
   const inSync = raft.isVoter ? [options.self.nodeId] : [];
@@ -43,6 +43,6 @@ export function inSyncReplicas(
  * Counts the in-sync replicas without building the list, because a leader checks the count for
  * every batch.
  */
-export function countInSync(raft: Raft, options: ReplicaOptions): number {
+export function countInSync(raft: RaftNode, options: ReplicaOptions): number {
   return (raft.isVoter ? 1 : 0) + raft.countFollowers((follower) => isInSync(follower, options));
 }

@@ -1,7 +1,7 @@
 /** The errors with which a replica rejects requests. */
 import { BrokerError } from '../model/errors.ts';
 import type { Offset } from '../model/branded-id-and-offset-types.ts';
-import type { Uncommitted } from './track-uncommitted-batches.ts';
+import type { UncommittedBatches } from './track-uncommitted-batches.ts';
 
 interface AppendContext {
   readonly options: { readonly name: string };
@@ -47,7 +47,7 @@ export function requireEndOffset(
 
 /** The error with which `append` would currently reject this many bytes, if any. */
 export function refusalOfAppend(
-  replica: AppendContext & { readonly uncommitted: Pick<Uncommitted, 'refuseBeyondBound'> },
+  replica: AppendContext & { readonly uncommitted: Pick<UncommittedBatches, 'refuseBeyondBound'> },
   bytes: number,
 ): BrokerError | undefined {
   try {

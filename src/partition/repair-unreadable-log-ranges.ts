@@ -10,13 +10,13 @@ import { Backoff } from '../platform/sleep-timeout-backoff.ts';
 import type { Clock, Timer } from '../platform/clock.ts';
 import type { Logger } from '../platform/logger.ts';
 import type { Log, LogDamage, LogRange } from '../storage/log.ts';
-import { GatheredEntries } from './collect-entries-for-log-repair.ts';
+import { RepairEntries } from './collect-entries-for-log-repair.ts';
 
 /**
  * Fetches the missing entries from the other replicas. Rejects if they cannot currently supply all
  * of them.
  */
-export type FetchFromOtherReplicas = (gathered: GatheredEntries) => Promise<void>;
+export type FetchFromOtherReplicas = (gathered: RepairEntries) => Promise<void>;
 
 export interface RepairModules {
   readonly log: Pick<Log, 'repairer' | 'base'>;
@@ -129,7 +129,7 @@ export class ReplicaRepair {
 
   private async fetch(range: LogRange): Promise<readonly LogEntry[]> {
     const { log, restoring, rewriting, fetchFromOtherReplicas } = this.modules;
-    const gathered = new GatheredEntries(range);
+    const gathered = new RepairEntries(range);
     gathered.add(await log.repairer.readableOf(range));
     await restoring(range.from);
     await fetchFromOtherReplicas(gathered);

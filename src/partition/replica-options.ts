@@ -14,7 +14,7 @@ import type { Message } from '../raft/messages.ts';
 import type { RaftOptions } from '../raft/options.ts';
 import type { HardStateStore } from '../storage/hard-state.ts';
 import type { Log } from '../storage/log.ts';
-import type { Backlog } from './unsynced-bytes-limit.ts';
+import type { UnsyncedBacklog } from './unsynced-bytes-limit.ts';
 import type { FetchFromOtherReplicas } from './repair-unreadable-log-ranges.ts';
 import type { Producers } from './idempotent-producer-state.ts';
 import type { StateMachine } from './state-machine-driver.ts';
@@ -47,7 +47,7 @@ export interface ReplicaOptions {
 
 export interface ReplicaModules<Self> {
   readonly log: Log;
-  readonly backlog?: Backlog;
+  readonly backlog?: UnsyncedBacklog;
   readonly turn: EndOfTurnQueue;
   readonly hardState: HardStateStore;
   readonly clock: Clock;

@@ -21,7 +21,7 @@ import { isAtOrBefore, isBefore, later, position, type Position } from '../model
 import { partitionKey, type PartitionKey } from '../model/topic-partition.ts';
 import type { Effect, RoleName } from '../raft/effects.ts';
 import type { Input } from '../raft/input-events.ts';
-import { Raft } from '../raft/raft-node.ts';
+import { RaftNode } from '../raft/raft-node.ts';
 import { stampBatch } from '../record/batch-header.ts';
 import type { Log } from '../storage/log.ts';
 import type { Append, Appended } from './append-request-types.ts';
@@ -45,12 +45,12 @@ import {
 } from './rejection-errors.ts';
 import { NEVER_VOTED, type ReplicaModules, type ReplicaOptions } from './replica-options.ts';
 import { SetAside } from './set-aside.ts';
-import { Applier } from './state-machine-driver.ts';
+import { StateMachineDriver } from './state-machine-driver.ts';
 import { successorOf } from './choose-leadership-transfer-target.ts';
-import { Uncommitted } from './track-uncommitted-batches.ts';
+import { UncommittedBatches } from './track-uncommitted-batches.ts';
 import { canAcceptEntries } from './follower-disk-backpressure.ts';
 import { highWatermark, logEndOffset } from './log-position-to-kafka-offset.ts';
-import { HighWatermarkWaiters } from './delayed-fetches.ts';
+import { DelayedFetches } from './delayed-fetches.ts';
 import type { RemoteLog } from './remote-log.ts';
 
 export type { ReplicaObserver, ReplicaOptions } from './replica-options.ts';
@@ -59,8 +59,8 @@ export class Replica {
   readonly key: PartitionKey;
   readonly options: ReplicaOptions;
   readonly log: Log;
-  readonly raft: Raft;
-  readonly waiters: HighWatermarkWaiters;
+  readonly raft: RaftNode;
+  readonly waiters: DelayedFetches;
   private readonly modules: ReplicaModules<Replica>;
   private readonly acks: PendingAcks;
   private readonly reads = new PendingReads();
@@ -68,11 +68,11 @@ export class Replica {
   private readonly sender: EntrySender;
   private readonly index: RaftLogIndex;
   private readonly setAside: SetAside;
-  private readonly applier: Applier | undefined;
+  private readonly applier: StateMachineDriver | undefined;
   private readonly appliedWaiters = new AppliedWaiters();
   private readonly transfers = new PendingTransfers();
   private readonly traces = new BatchTraces();
-  readonly uncommitted: Uncommitted;
+  readonly uncommitted: UncommittedBatches;
   readonly producers: Producers | undefined;
   readonly compaction = new CompactionProgress();
   private effectsScheduled = false;
@@ -94,9 +94,9 @@ export class Replica {
     this.log = modules.log;
     this.producers = modules.producers;
     this.key = partitionKey(options.id);
-    this.uncommitted = new Uncommitted(options.uncommittedBytesMax, modules);
+    this.uncommitted = new UncommittedBatches(options.uncommittedBytesMax, modules);
     this.acks = new PendingAcks(options.raft.electionTicksMax);
-    this.waiters = new HighWatermarkWaiters(modules.clock, options.waitersMax);
+    this.waiters = new DelayedFetches(modules.clock, options.waitersMax);
     const hardState = modules.hardState.read(this.key) ?? NEVER_VOTED;
     this.index = new RaftLogIndex({
       log: modules.log,
@@ -104,7 +104,7 @@ export class Replica {
       loaded: (deferred) => this.indexLoaded(deferred),
       failed: (reason) => this.fail(reason),
     });
-    this.raft = new Raft(
+    this.raft = new RaftNode(
       { ...options.raft, self: options.self },
       { hardState, log: modules.log.recovered },
       this.index,
@@ -151,10 +151,10 @@ export class Replica {
     modules.watcher?.opened(this);
   }
 
-  private makeApplier(): Applier | undefined {
+  private makeApplier(): StateMachineDriver | undefined {
     const { log, stateMachine, applied: before } = this.modules;
     if (stateMachine === undefined) return undefined;
-    return new Applier(
+    return new StateMachineDriver(
       {
         log,
         stateMachine,

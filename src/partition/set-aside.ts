@@ -13,7 +13,7 @@ import { RECOVERY_TERMS } from '../model/recovery-term.ts';
 import type { Clock } from '../platform/clock.ts';
 import type { Logger } from '../platform/logger.ts';
 import type { Message } from '../raft/messages.ts';
-import type { Raft } from '../raft/raft-node.ts';
+import type { RaftNode } from '../raft/raft-node.ts';
 
 export interface SetAsideModules {
   readonly clock: Clock;
@@ -22,7 +22,7 @@ export interface SetAsideModules {
   readonly setAside?: (from: Position, term: Term) => Promise<void>;
 }
 
-type LogView = Pick<Raft, 'base' | 'commitIndex' | 'lastPosition' | 'termAt'>;
+type LogView = Pick<RaftNode, 'base' | 'commitIndex' | 'lastPosition' | 'termAt'>;
 
 const RETRY_MS = 10_000;
 

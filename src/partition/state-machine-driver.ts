@@ -45,7 +45,7 @@ export interface ApplierModules {
 
 const APPLY_BYTES = 1 << 20;
 
-export class Applier {
+export class StateMachineDriver {
   private readonly modules: ApplierModules;
   private readonly snapshotEveryBytes: number;
   private appliedPosition: Position;

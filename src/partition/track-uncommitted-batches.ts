@@ -10,7 +10,7 @@ import { BrokerError } from '../model/errors.ts';
 import { isAtOrBefore, type Position } from '../model/log-position.ts';
 import type { Clock } from '../platform/clock.ts';
 import type { Log } from '../storage/log.ts';
-import type { Backlog } from './unsynced-bytes-limit.ts';
+import type { UnsyncedBacklog } from './unsynced-bytes-limit.ts';
 
 /**
  * The time from a batch's append to its commit, in seconds. The phases are consecutive and add up
@@ -36,7 +36,7 @@ interface UncommittedBatch {
 
 interface UncommittedModules {
   readonly log: Pick<Log, 'unsyncedBytes'>;
-  readonly backlog?: Backlog;
+  readonly backlog?: UnsyncedBacklog;
   readonly clock: Pick<Clock, 'monotonic'>;
   readonly observer: { committedAfter(phases: CommitPhases): void };
 }
@@ -44,7 +44,7 @@ interface UncommittedModules {
 /** A partition is busy if it holds more than this share of the broker's limit on unsynced bytes. */
 const BUSY_SHARE = 1 / 1024;
 
-export class Uncommitted {
+export class UncommittedBatches {
   private batches: UncommittedBatch[] = [];
   private total = 0;
   /**
@@ -110,7 +110,7 @@ export class Uncommitted {
    * A partition that has itself filled the backlog is throttled early. The broker then stays below
    * the point at which it refuses entries, and has space left for its quiet partitions.
    */
-  private backlogLimit({ bytesMax }: Backlog): number {
+  private backlogLimit({ bytesMax }: UnsyncedBacklog): number {
     return this.bytes > bytesMax * BUSY_SHARE ? bytesMax / 4 : bytesMax;
   }
 

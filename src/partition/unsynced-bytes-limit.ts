@@ -15,7 +15,7 @@ interface Writer {
   readonly faultReason: string | undefined;
 }
 
-export class Backlog {
+export class UnsyncedBacklog {
   /** Leaders reject appends above this limit. */
   readonly bytesMax: number;
   /** The size measured at the last tick, plus the bytes appended since. */

@@ -82,7 +82,7 @@ export type { FollowerView, RaftDescription } from './raft-state-to-plain-object
 export type { MembershipBlocker } from './membership.ts';
 export type { RaftOptions, TraceEvent } from './options.ts';
 
-export class Raft {
+export class RaftNode {
   private readonly state: RaftState;
 
   /**

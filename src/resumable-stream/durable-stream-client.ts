@@ -5,7 +5,7 @@
  * The stream contains JSON messages. Strings are chunks of text, and objects are control messages.
  * A writer first appends a `Claim` control message, which makes it the stream's only writer.
  */
-import type { BrokerRequest, BrokerResponse, Brokers } from './http-client-with-failover.ts';
+import type { BrokerRequest, BrokerResponse, FailoverClient } from './http-client-with-failover.ts';
 import { ResumableStreamError } from './types.ts';
 
 export interface Claim {
@@ -53,9 +53,9 @@ const JSON_TYPE = { 'content-type': 'application/json' };
 
 export class RemoteStream {
   readonly name: string;
-  private readonly brokers: Brokers;
+  private readonly brokers: FailoverClient;
 
-  constructor(brokers: Brokers, name: string) {
+  constructor(brokers: FailoverClient, name: string) {
     // A proxy can resolve such segments before the broker sees them, and so reach another stream.
     if (/\p{Cs}|(?:^|\/)\.{0,2}(?:\/|$)/u.test(name)) {
       const message = `The stream name ${JSON.stringify(name)} has invalid Unicode, or an empty, "." or ".." segment.`;

@@ -40,7 +40,7 @@ export interface BrokerResponse {
   readonly body: string;
 }
 
-export class Brokers {
+export class FailoverClient {
   private readonly urls: readonly string[];
   private readonly getToken: () => string | undefined | Promise<string>;
   private readonly retryTimeoutMs: number;

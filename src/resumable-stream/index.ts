@@ -6,7 +6,7 @@
  * never sees text that a crash could lose, and it can always resume after the last character that
  * it received.
  */
-import { Brokers } from './http-client-with-failover.ts';
+import { FailoverClient } from './http-client-with-failover.ts';
 import { readStream, readText } from './reader.ts';
 import { RemoteStream, type Append, type Claim, type Head } from './durable-stream-client.ts';
 import {
@@ -55,7 +55,7 @@ export function createResumableStreamContext(
     throw new RangeError(`ttlSeconds must be a positive integer, but it is ${ttl}.`);
   }
   if (options.retryTimeoutMs !== undefined) timeoutOf('retryTimeoutMs', options.retryTimeoutMs);
-  const brokers = new Brokers(options);
+  const brokers = new FailoverClient(options);
   const streamOf = (streamId: string): RemoteStream =>
     new RemoteStream(brokers, `${keyPrefix || 'resumable-stream'}/${streamId}`);
 

@@ -1,7 +1,7 @@
 /** Decodes values in Avro's binary encoding with their writer schema. */
 import { ByteReader, MalformedBytes } from '../base/byte-reader.ts';
 import { shownAvroBytes, shownAvroInteger } from './avro-logical-types.ts';
-import { Bounds } from './decoding-limits.ts';
+import { DecodingLimits } from './decoding-limits.ts';
 import type { AvroComplex, AvroSchema, AvroType } from './registry-schema-types.ts';
 import {
   length,
@@ -14,7 +14,7 @@ import {
   zigzag,
 } from './varint-and-number-decoding.ts';
 
-type Read = (reader: ByteReader, bounds: Bounds) => Shown;
+type Read = (reader: ByteReader, bounds: DecodingLimits) => Shown;
 
 const known = new WeakMap<AvroSchema, Read>();
 
@@ -26,7 +26,7 @@ export function readAvro(schema: AvroSchema, payload: Uint8Array): Shown {
     known.set(schema, read);
   }
   const reader = new ByteReader(payload);
-  const shown = read(reader, new Bounds(payload.length));
+  const shown = read(reader, new DecodingLimits(payload.length));
   if (reader.remaining > 0) malformed(`${reader.remaining} bytes follow the end of the value`);
   return shown;
 }

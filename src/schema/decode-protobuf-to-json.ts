@@ -8,7 +8,7 @@
  * they fit exactly, and bytes are shown in hex.
  */
 import { ByteReader, MalformedBytes } from '../base/byte-reader.ts';
-import { Bounds } from './decoding-limits.ts';
+import { DecodingLimits } from './decoding-limits.ts';
 import { KNOWN_TYPES } from './protobuf-well-known-types-json.ts';
 import {
   FIXED32,
@@ -45,7 +45,7 @@ export function readProtobuf(
   let best: { readonly shown: Shown; readonly unknownFields: number } | undefined;
   let failure: unknown;
   for (const name of candidates) {
-    const reader = new MessageReader(schema, new Bounds(payload.length));
+    const reader = new MessageReader(schema, new DecodingLimits(payload.length));
     try {
       const message = reader.message(name, [payload]);
       if (candidates.length === 1) return message;
@@ -92,9 +92,9 @@ const ZERO = new Uint8Array(8);
 class MessageReader {
   unknownFields = 0;
   private readonly schema: ProtobufSchema;
-  private readonly bounds: Bounds;
+  private readonly bounds: DecodingLimits;
 
-  constructor(schema: ProtobufSchema, bounds: Bounds) {
+  constructor(schema: ProtobufSchema, bounds: DecodingLimits) {
     this.schema = schema;
     this.bounds = bounds;
   }

@@ -31,7 +31,7 @@ const CHARACTERS_PER_BYTE_MAX = 256;
 const PUNCTUATION = 4;
 const DEPTH_MAX = 256;
 
-export class Bounds {
+export class DecodingLimits {
   private readonly charactersMax: number;
   private partsLeft: number;
   private characters = 0;

@@ -1,6 +1,6 @@
 /** Protobuf's wire format, which needs no schema: a message is a sequence of tagged fields. */
 import { ByteReader, MalformedBytes } from '../base/byte-reader.ts';
-import type { Bounds } from './decoding-limits.ts';
+import type { DecodingLimits } from './decoding-limits.ts';
 import { length, varint } from './varint-and-number-decoding.ts';
 
 export const VARINT = 0;
@@ -17,7 +17,7 @@ export interface WireField {
   readonly bytes: Uint8Array;
 }
 
-export function wireFieldsIn(message: Uint8Array, bounds: Bounds): WireField[] {
+export function wireFieldsIn(message: Uint8Array, bounds: DecodingLimits): WireField[] {
   const reader = new ByteReader(message);
 
   const readTag = (): readonly [number: number, wireType: number] => {

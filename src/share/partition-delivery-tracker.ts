@@ -117,7 +117,7 @@ export interface Unfinished extends Attempts {
 
 type Entry = { -readonly [Field in keyof Unfinished]: Unfinished[Field] } & {
   /**
-   * The version of the delivery state (`Delivery.version`) that includes the outcome of this
+   * The version of the delivery state (`DeliveryTracker.version`) that includes the outcome of this
    * record's last delivery attempt. The coordinator must store that version before the record can
    * be redelivered or written to the dead-letter topic.
    */
@@ -131,7 +131,7 @@ type Entry = { -readonly [Field in keyof Unfinished]: Unfinished[Field] } & {
  */
 const NO_FETCH = -1;
 
-export class Delivery {
+export class DeliveryTracker {
   /** The offset at which new deliveries continue. No record at or after it has been delivered. */
   nextOffset: number;
   /** The version of this delivery state. It increases with each change that has to be stored. */

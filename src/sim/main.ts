@@ -12,8 +12,8 @@
  */
 import { Command, InvalidArgumentError } from 'commander';
 import { codeIdentity } from './seed-runner/git-revision-and-source-hash.ts';
-import { Figures, showJournal } from './seed-runner/summarize-seed-results.ts';
-import { Journal, readJournal, type SeedResult } from './seed-runner/seed-results-file.ts';
+import { SeedSummary, showJournal } from './seed-runner/summarize-seed-results.ts';
+import { ResultsFile, readJournal, type SeedResult } from './seed-runner/seed-results-file.ts';
 import { useNativeChecksum } from './seed-runner/install-native-crc32c.ts';
 import { runSeed } from './seed-runner/run-one-seed.ts';
 import { isWorker, runSeeds, serveSeeds } from './seed-runner/seed-worker-pool.ts';
@@ -79,9 +79,9 @@ function showFailure(seed: number, commit: string, failure: string): string {
 
 async function runRange({ first, last }: SeedBounds, options: Options): Promise<boolean> {
   const identity = codeIdentity(program);
-  const journal = new Journal(options.journal, identity);
+  const journal = new ResultsFile(options.journal, identity);
   const known = journal.known();
-  const figures = new Figures();
+  const figures = new SeedSummary();
   const note = (result: SeedResult): void => {
     figures.add(result);
     const { outcome, seed } = result;

@@ -2,7 +2,7 @@
  * Persists a value that changes often. Each write stores the whole value, and changes that are made
  * during a write go into the next one. If a write fails, the next call to `store` tries again.
  */
-export class LatestState {
+export class CoalescingStateWriter {
   private readonly write: () => Promise<void>;
   private changes = 0;
   private changesStored = 0;

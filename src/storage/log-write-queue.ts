@@ -41,7 +41,7 @@ export function entryBytesOf(entry: LogEntry): number {
   return entry.kind === 'batch' ? entry.bytes.length : MARKER_BYTES;
 }
 
-export class ChangeQueue {
+export class LogWriteQueue {
   private changes: LogChange[] = [];
 
   get isEmpty(): boolean {

@@ -8,7 +8,7 @@ import type { Term } from '../model/branded-id-and-offset-types.ts';
 import { isMarker } from '../model/compaction-gap-entry.ts';
 import type { LogEntry } from '../model/log-entry.ts';
 import { isBefore, type Position } from '../model/log-position.ts';
-import { entryBytesOf, type ChangeQueue, type DirectoryWork } from './log-write-queue.ts';
+import { entryBytesOf, type LogWriteQueue, type DirectoryWork } from './log-write-queue.ts';
 import type { FlushScheduler } from './disk/flush-scheduler.ts';
 import type { EntrySource, JournalMember } from './journal/entries-for-one-partition.ts';
 import type { LogStart } from './log-checkpoint-and-marker-files.ts';
@@ -32,7 +32,7 @@ const SETTLE_LAG_MAX = 4;
 
 export interface LogWriterModules {
   readonly files: SegmentFiles;
-  readonly queue: ChangeQueue;
+  readonly queue: LogWriteQueue;
   readonly space: SpaceWaiter;
   readonly flush: FlushScheduler;
   readonly journal: JournalMember | undefined;
@@ -358,7 +358,7 @@ function bytesOfFirstMarkers(entries: readonly LogEntry[]): number {
  * Whether `queued` is still the append at the front of the queue. A truncation or a reset may have
  * removed it in the meantime.
  */
-function isFirst({ first }: ChangeQueue, queued: readonly LogEntry[]): boolean {
+function isFirst({ first }: LogWriteQueue, queued: readonly LogEntry[]): boolean {
   return first?.kind === 'append' && first.entries === queued;
 }
 

@@ -4,7 +4,7 @@
  */
 import { isOutOfSpace } from './disk/free-space-waiter.ts';
 
-export class LayoutLock {
+export class SegmentDeletionLock {
   private holder: Promise<unknown> | undefined;
   private failure: { readonly error: unknown } | undefined;
 

@@ -9,7 +9,7 @@ import type { FlushScheduler } from './disk/flush-scheduler.ts';
 import type { Journal } from './journal/shared-write-ahead-journal.ts';
 import type { LogSettings } from './log.ts';
 import type { SlabPool } from './memory/slab-pool.ts';
-import type { ReadHandles } from './reading/file-handle-cache.ts';
+import type { FileHandleCache } from './reading/file-handle-cache.ts';
 import type { SpaceReserve } from './disk/free-space-waiter.ts';
 
 export interface SegmentedLogOptions {
@@ -64,7 +64,7 @@ export interface SegmentedLogOptions {
    * A cache of open file handles that all logs of a broker share. If undefined, the log keeps a
    * small cache of its own.
    */
-  readonly readHandles?: ReadHandles;
+  readonly readHandles?: FileHandleCache;
 }
 
 /**

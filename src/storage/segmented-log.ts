@@ -26,7 +26,7 @@ import {
 } from '../model/log-position.ts';
 import { CacheBudget, type CacheMember } from './reading/log-cache-memory-limit.ts';
 import {
-  ChangeQueue,
+  LogWriteQueue,
   entryBytesOf,
   type DirectoryWork,
   type LogChange,
@@ -42,8 +42,8 @@ import { LogWriter } from './log-writer.ts';
 import { LogDamage, type Log, type LogListener, type LogSettings, type Retention } from './log.ts';
 import { LogRepairer } from './recovery/repair-log-from-replica.ts';
 import { listOrMakeDirectory } from './recovery/finish-log-reset-or-segment-rewrite.ts';
-import { ReadHandles } from './reading/file-handle-cache.ts';
-import { RecentEntries } from './reading/log-tail-cache.ts';
+import { FileHandleCache } from './reading/file-handle-cache.ts';
+import { LogTailCache } from './reading/log-tail-cache.ts';
 import { recoverDirectory, type RecoveredDirectory } from './recovery/recover-partition-log.ts';
 import { segmentsBelow, segmentsToDrop } from './retention.ts';
 import { encodePartitionIdentity } from './segments/segment-block-header.ts';
@@ -90,8 +90,8 @@ export class SegmentedLog implements Log {
   private isSettleDue = false;
   private onIdle: (() => void) | undefined;
   private closing: Promise<void> | undefined;
-  private readonly tailCache: RecentEntries;
-  private readonly queue = new ChangeQueue();
+  private readonly tailCache: LogTailCache;
+  private readonly queue = new LogWriteQueue();
   private readonly cached: CacheMember = { release: () => this.releaseRecent() };
 
   private readonly options: SegmentedLogOptions;
@@ -114,7 +114,7 @@ export class SegmentedLog implements Log {
       ...options,
       lacking: () => this.listener?.isOutOfSpace?.(),
     });
-    const handles = options.readHandles ?? new ReadHandles(disk, OWN_READ_HANDLES);
+    const handles = options.readHandles ?? new FileHandleCache(disk, OWN_READ_HANDLES);
     this.options = options;
     this.settings = options.settings;
     this.outline = recovered.outline.clone();
@@ -135,7 +135,7 @@ export class SegmentedLog implements Log {
     this.outline.moveBase(this.start.base);
     this.last = later(this.files.end, this.start.base.position);
     const pool = options.pool ?? new SlabPool({ slabBytes: 0, bytesMax: 0 });
-    this.tailCache = new RecentEntries(this.last, pool);
+    this.tailCache = new LogTailCache(this.last, pool);
     this.loadJournaledEntries();
     const reader = new LogReader(this.files, identity);
     this.view = new LogView(this.tailCache, this.files, { ...options, reader, pool });

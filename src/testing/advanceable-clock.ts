@@ -17,7 +17,7 @@ interface Waiting {
   timer: Timer;
 }
 
-export class DrivenClock implements Clock {
+export class AdvanceableClock implements Clock {
   private readonly real = new NodeClock();
   private readonly waiting = new Set<Waiting>();
   private aheadMs = 0;

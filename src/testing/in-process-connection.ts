@@ -28,10 +28,10 @@ const BUFFERED_BYTES_MAX = 136 * 1024 * 1024;
  * One end of a connection. Received chunks are buffered here, and delivered in a later turn of the
  * event loop, as from a socket.
  */
-export class LocalConnection implements Connection {
+export class InProcessConnection implements Connection {
   readonly node: number;
   readonly remote: Address;
-  private peer: LocalConnection | undefined;
+  private peer: InProcessConnection | undefined;
   private handlers: ConnectionHandlers | undefined;
   private arrivals: Arrival[] = [];
   private arrivedBytes = 0;
@@ -47,7 +47,7 @@ export class LocalConnection implements Connection {
     this.remote = options.remote;
   }
 
-  join(peer: LocalConnection): void {
+  join(peer: InProcessConnection): void {
     this.peer = peer;
   }
 

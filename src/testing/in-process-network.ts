@@ -11,7 +11,7 @@ import {
   type Network,
 } from '../platform/network.ts';
 import { never, type Lifetime } from '../sim/simulated-process-lifetime.ts';
-import { LocalConnection } from './in-process-connection.ts';
+import { InProcessConnection } from './in-process-connection.ts';
 
 const HOST = '127.0.0.1';
 /**
@@ -32,9 +32,9 @@ interface Caller {
   readonly incarnation: Lifetime;
 }
 
-export class LocalNetwork {
+export class InProcessNetwork {
   private readonly endpoints = new Map<number, Endpoint>();
-  private readonly connections = new Set<LocalConnection>();
+  private readonly connections = new Set<InProcessConnection>();
   private readonly cuts = new Set<string>();
   private readonly waiting = new Set<() => void>();
   private lastPort = FIRST_FREE_PORT;
@@ -132,7 +132,7 @@ export class LocalNetwork {
     caller: Caller,
     endpoint: Endpoint,
     at: Address,
-  ): [LocalConnection, LocalConnection] {
+  ): [InProcessConnection, InProcessConnection] {
     const near = this.makeEnd(caller, at, endpoint.node);
     const far = this.makeEnd(endpoint, { host: HOST, port: this.nextPort() }, caller.node);
     near.join(far);
@@ -140,8 +140,8 @@ export class LocalNetwork {
     return [near, far];
   }
 
-  private makeEnd({ node }: Caller, remote: Address, from: number): LocalConnection {
-    const connection: LocalConnection = new LocalConnection({
+  private makeEnd({ node }: Caller, remote: Address, from: number): InProcessConnection {
+    const connection: InProcessConnection = new InProcessConnection({
       node,
       remote,
       isCut: () => this.isCut(from, node),

@@ -1,7 +1,7 @@
-import type { BrokerSlot, TestBroker } from './restartable-broker.ts';
+import type { RestartableBroker, TestBroker } from './restartable-broker.ts';
 import { ClusterControls, type ClientEnvironment } from './cluster-fault-and-time-controls.ts';
-import type { DrivenClock } from './advanceable-clock.ts';
-import type { LocalNetwork } from './in-process-network.ts';
+import type { AdvanceableClock } from './advanceable-clock.ts';
+import type { InProcessNetwork } from './in-process-network.ts';
 import { NodeClock } from '../nodejs/clock.ts';
 import { TestingError } from './api-misuse-error.ts';
 
@@ -9,10 +9,10 @@ import { TestingError } from './api-misuse-error.ts';
 export interface TestClusterModules {
   readonly clusterId: string;
   readonly seed: number;
-  readonly slots: readonly BrokerSlot[];
-  readonly network: LocalNetwork;
+  readonly slots: readonly RestartableBroker[];
+  readonly network: InProcessNetwork;
   /** The clock of the brokers and of the clients from `kafka()`. */
-  readonly clock: DrivenClock;
+  readonly clock: AdvanceableClock;
   /** Removes the files of the cluster. */
   readonly removeStorage: () => Promise<void>;
 }
@@ -26,8 +26,8 @@ export class TestCluster extends ClusterControls implements AsyncDisposable {
   /** The seed of the brokers' random numbers. Pass it to startCluster to reproduce them. */
   readonly seed: number;
   readonly brokers: readonly TestBroker[];
-  private readonly slots: readonly BrokerSlot[];
-  private readonly driven: DrivenClock;
+  private readonly slots: readonly RestartableBroker[];
+  private readonly driven: AdvanceableClock;
   private readonly removeStorage: () => Promise<void>;
   private disposing: Promise<void> | undefined;
 

@@ -5,7 +5,7 @@ import type { Address } from '../platform/network.ts';
  * The port of one broker. It stays open between a kill and a restart, because another program could take it otherwise.
  * While the broker is down, new connections are reset.
  */
-export class HeldPort {
+export class ReservedPort {
   readonly address: Address;
   private readonly server: Server;
   private readonly sockets = new Set<Socket>();
@@ -21,14 +21,14 @@ export class HeldPort {
     server.on('error', () => undefined);
   }
 
-  static open(host: string): Promise<HeldPort> {
+  static open(host: string): Promise<ReservedPort> {
     // HTTP needs half-open connections to respond to a client that has closed its side.
     const server = createServer({ allowHalfOpen: true, noDelay: true });
     return new Promise((resolve, reject) => {
       server.once('error', reject);
       server.listen({ host, port: 0 }, () => {
         server.off('error', reject);
-        resolve(new HeldPort(server));
+        resolve(new ReservedPort(server));
       });
     });
   }

@@ -1,7 +1,7 @@
 import type { BrokerConfig } from '../config/resolved-config.ts';
 import { cachedDiskSpace } from '../nodejs/disk-space.ts';
 import { NodeDisk } from '../nodejs/disk.ts';
-import { PromMeter } from '../nodejs/prometheus-meter.ts';
+import { PrometheusMeter } from '../nodejs/prometheus-meter.ts';
 import type { BrokerNode } from '../broker/create-broker.ts';
 import { packageVersion } from '../nodejs/package-version.ts';
 import type { Disk } from '../platform/disk.ts';
@@ -19,10 +19,10 @@ import {
 import { formatDirectory, type MetaProperties } from '../storage/meta-properties.ts';
 import { TcpNetwork } from '../transport/tcp-network.ts';
 import type { Slot } from './fault-injection-interfaces.ts';
-import type { DrivenClock } from './advanceable-clock.ts';
-import type { HeldPort } from './reserved-port.ts';
+import type { AdvanceableClock } from './advanceable-clock.ts';
+import type { ReservedPort } from './reserved-port.ts';
 import { Incarnation } from './simulate-broker-kill.ts';
-import type { LocalNetwork } from './in-process-network.ts';
+import type { InProcessNetwork } from './in-process-network.ts';
 import { TestingError } from './api-misuse-error.ts';
 
 /** One broker of a test cluster. */
@@ -41,8 +41,8 @@ export interface TestBroker {
  * can take them. @internal
  */
 export interface BrokerPorts {
-  readonly http: HeldPort;
-  readonly kafka: HeldPort;
+  readonly http: ReservedPort;
+  readonly kafka: ReservedPort;
 }
 
 /** The disk of a broker. @internal */
@@ -62,8 +62,8 @@ export interface BrokerSlotOptions {
   readonly ports: BrokerPorts;
   /** This field and the ones below are reused each time the broker restarts. */
   readonly storage: BrokerStorage;
-  readonly clock: DrivenClock;
-  readonly network: LocalNetwork;
+  readonly clock: AdvanceableClock;
+  readonly network: InProcessNetwork;
   readonly random: Random;
   readonly logger: Logger;
 }
@@ -78,7 +78,7 @@ interface Running {
  * Represents one broker id in the test cluster across restarts. Each start creates a new broker
  * instance. @internal
  */
-export class BrokerSlot implements TestBroker, Slot {
+export class RestartableBroker implements TestBroker, Slot {
   readonly id: number;
   readonly httpPort: number;
   readonly url: string;
@@ -180,7 +180,7 @@ export class BrokerSlot implements TestBroker, Slot {
     await Promise.all(this.ports.map((port) => port.close()));
   }
 
-  private get ports(): readonly HeldPort[] {
+  private get ports(): readonly ReservedPort[] {
     const { http, kafka } = this.options.ports;
     return [http, kafka];
   }
@@ -200,7 +200,7 @@ export class BrokerSlot implements TestBroker, Slot {
     const disk = incarnation.disk(this.options.storage.disk);
     if (!this.isFormatted) await formatDirectory(disk, config.dataDir, meta);
     this.isFormatted = true;
-    const meter = new PromMeter({ processMetrics: false });
+    const meter = new PrometheusMeter({ processMetrics: false });
     const kafkaFrameBudget = frameBudgetOf(config);
     const kafkaOptions = kafkaConnectionOptions(config, kafkaFrameBudget);
     const opened = await openBroker(config, meta, {
@@ -243,7 +243,7 @@ export class BrokerSlot implements TestBroker, Slot {
  * Makes the broker's listener take its connections from `port`, which stays open across restarts,
  * instead of opening a port itself.
  */
-function socketsOf(port: HeldPort, network: TcpNetwork): Pick<Network, 'listen'> {
+function socketsOf(port: ReservedPort, network: TcpNetwork): Pick<Network, 'listen'> {
   return {
     listen: async (_, accept) => {
       port.attach((socket) => accept(network.connectionOn(socket)));

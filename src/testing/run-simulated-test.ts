@@ -12,7 +12,7 @@ import {
   type ClusterOptions,
 } from './start-cluster-options.ts';
 import { SimulatedCluster } from './simulated-cluster.ts';
-import { SimulatedSlot } from './simulated-broker.ts';
+import { SimulatedBroker } from './simulated-broker.ts';
 import { TestingError } from './api-misuse-error.ts';
 import { knownOptions, PLAIN } from '../model/options.ts';
 
@@ -72,7 +72,7 @@ async function runOnce(
     brokers: brokerCountOf(options),
     settings: settingsOf(options),
   });
-  const slots = brokers.ids.map((id) => new SimulatedSlot(id, { simulation, cluster: brokers }));
+  const slots = brokers.ids.map((id) => new SimulatedBroker(id, { simulation, cluster: brokers }));
   const cluster = new SimulatedCluster({ simulation, slots, seed });
   const work = async (): Promise<void> => {
     await Promise.all(slots.map((slot) => slot.start()));

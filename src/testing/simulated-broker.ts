@@ -14,7 +14,7 @@ const DRAIN_MS = 200;
  * Controls one simulated broker and its gateway across restarts. Each start creates a new broker
  * instance.
  */
-export class SimulatedSlot implements Slot {
+export class SimulatedBroker implements Slot {
   readonly id: number;
   readonly url: string;
   private readonly simulation: Simulation;

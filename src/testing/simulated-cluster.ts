@@ -5,7 +5,7 @@ import { hostOf } from '../sim/cluster.ts';
 import type { Simulation } from '../sim/simulation.ts';
 import { ClusterControls, type ClientEnvironment } from './cluster-fault-and-time-controls.ts';
 import { millisecondsOf, type Duration } from './parse-duration.ts';
-import { GATEWAY_PORT, type SimulatedSlot } from './simulated-broker.ts';
+import { GATEWAY_PORT, type SimulatedBroker } from './simulated-broker.ts';
 import { TestingError } from './api-misuse-error.ts';
 import { until } from './poll-until.ts';
 
@@ -14,7 +14,7 @@ const CLIENT = 'client';
 /** @internal */
 export interface SimulatedClusterModules {
   readonly simulation: Simulation;
-  readonly slots: readonly SimulatedSlot[];
+  readonly slots: readonly SimulatedBroker[];
   readonly seed: number;
 }
 
@@ -111,7 +111,7 @@ async function connectTo(simulation: Simulation, url: string): Promise<Connectio
   }
 }
 
-function linksOf({ network }: Simulation, slots: readonly SimulatedSlot[]) {
+function linksOf({ network }: Simulation, slots: readonly SimulatedBroker[]) {
   return {
     cut: (from: number, to: number) => network.cut(hostOf(from), hostOf(to)),
     isCut: (from: number, to: number) => network.link(hostOf(from), hostOf(to)).isCut,

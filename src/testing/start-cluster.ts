@@ -14,12 +14,12 @@ import { SimDisk } from '../sim/disk.ts';
 import { traceLogger } from '../sim/trace-logger-and-no-op-metrics.ts';
 import { SimRandom } from '../sim/sim-random.ts';
 import { FORMAT_VERSION, type MetaProperties } from '../storage/meta-properties.ts';
-import { BrokerSlot, type BrokerPorts, type BrokerStorage } from './restartable-broker.ts';
+import { RestartableBroker, type BrokerPorts, type BrokerStorage } from './restartable-broker.ts';
 import { TestCluster } from './real-clock-test-cluster.ts';
-import { DrivenClock } from './advanceable-clock.ts';
-import { HeldPort } from './reserved-port.ts';
+import { AdvanceableClock } from './advanceable-clock.ts';
+import { ReservedPort } from './reserved-port.ts';
 import { rejectUnknownOptions } from './reject-unknown-options.ts';
-import { LocalNetwork } from './in-process-network.ts';
+import { InProcessNetwork } from './in-process-network.ts';
 import {
   brokerCountOf,
   configOf,
@@ -48,20 +48,20 @@ export async function startCluster(options: ClusterOptions = {}): Promise<TestCl
   const logger = loggerOf(options);
   await installNatives(logger);
   const storage = await openStorage(options, seed);
-  const network = new LocalNetwork();
-  const clock = new DrivenClock();
+  const network = new InProcessNetwork();
+  const clock = new AdvanceableClock();
   const ids = new SimRandom(seed, 'ids');
   const metas = metasOf(brokerCountOf(options), ids);
   const ports: BrokerPorts[] = [];
   let cluster: TestCluster | undefined;
   try {
     for (const _ of metas) {
-      ports.push({ http: await HeldPort.open(HOST), kafka: await HeldPort.open(HOST) });
+      ports.push({ http: await ReservedPort.open(HOST), kafka: await ReservedPort.open(HOST) });
     }
     const slots = metas.map((meta, at) => {
       const id = meta.nodeId;
       const ofBroker = storage.of(id);
-      return new BrokerSlot({
+      return new RestartableBroker({
         config: configOf(options, id, ofBroker.dataDir),
         meta,
         storage: ofBroker,
@@ -150,7 +150,7 @@ function metasOf(count: number, random: Random): MetaProperties[] {
 }
 
 /** Waits until every broker is registered, so that new topics can place replicas on all of them. */
-async function untilJoined(slots: readonly BrokerSlot[]): Promise<void> {
+async function untilJoined(slots: readonly RestartableBroker[]): Promise<void> {
   const hasJoined = await until(new NodeClock(), READY_MS_MAX, async () => {
     for (const { node } of slots) {
       if (node === undefined || node.readiness().length > 0) return undefined;
@@ -168,6 +168,6 @@ async function untilJoined(slots: readonly BrokerSlot[]): Promise<void> {
   );
 }
 
-async function createTopics({ node }: BrokerSlot, topics: readonly Topic[]): Promise<void> {
+async function createTopics({ node }: RestartableBroker, topics: readonly Topic[]): Promise<void> {
   await Promise.all(topics.map((topic) => node!.broker.createTopic(topic)));
 }

@@ -10,7 +10,7 @@ import { principalNameOf } from './certificate-subject-to-principal.ts';
 import { PeerNetwork } from './inter-broker-mutual-tls.ts';
 import { ServerTls } from './tls-cert-reload-and-client-auth.ts';
 import type { TcpNetwork } from './tcp-network.ts';
-import { TlsFiles } from './pem-file-watcher.ts';
+import { PemFileWatcher } from './pem-file-watcher.ts';
 
 export interface BrokerTlsModules {
   readonly logger: Logger;
@@ -23,10 +23,10 @@ export interface BrokerTlsModules {
 
 export class BrokerTls {
   private readonly config: BrokerConfig;
-  private readonly files: TlsFiles;
+  private readonly files: PemFileWatcher;
   private readonly modules: BrokerTlsModules;
 
-  private constructor(config: BrokerConfig, files: TlsFiles, modules: BrokerTlsModules) {
+  private constructor(config: BrokerConfig, files: PemFileWatcher, modules: BrokerTlsModules) {
     this.config = config;
     this.files = files;
     this.modules = modules;
@@ -44,7 +44,7 @@ export class BrokerTls {
     if (certificate === undefined || key === undefined) return undefined;
     const isForPeers = config.peerSsl !== 'off';
     const examine = isForPeers ? examinerOf(config) : undefined;
-    const files = await TlsFiles.open(
+    const files = await PemFileWatcher.open(
       { certificate, key, ca },
       { ...modules, examine, isForPeers },
     );

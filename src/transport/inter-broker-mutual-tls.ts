@@ -15,7 +15,7 @@ import { NetworkFault, type Address, type Connection, type Network } from '../pl
 import { isFor } from './verify-broker-certificate.ts';
 import type { ServerTls } from './tls-cert-reload-and-client-auth.ts';
 import { faultOf, listenOn, SOCKET_OPTIONS, type TcpNetwork } from './tcp-network.ts';
-import type { TlsFiles } from './pem-file-watcher.ts';
+import type { PemFileWatcher } from './pem-file-watcher.ts';
 
 export interface PeerNetworkModules {
   /**
@@ -24,7 +24,7 @@ export interface PeerNetworkModules {
    */
   readonly plain: TcpNetwork;
   readonly tls: ServerTls;
-  readonly files: TlsFiles;
+  readonly files: PemFileWatcher;
   readonly logger: Logger;
   /**
    * True if the setting `peer.ssl.names` lists the names that identify brokers. In that case, the

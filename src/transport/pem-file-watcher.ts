@@ -52,7 +52,7 @@ const EXPIRY_WARNING_MS = 14 * 24 * 3600 * 1000;
 const EXPIRY_WARNING_FRACTION = 0.2;
 const WARN_INTERVAL_MS = 24 * 3600 * 1000;
 
-export class TlsFiles {
+export class PemFileWatcher {
   /** The certificate, private key and trusted CAs that are currently in use. */
   material: TlsMaterial;
   private readonly paths: TlsPaths;
@@ -84,10 +84,10 @@ export class TlsFiles {
     paths: TlsPaths,
     modules: TlsFilesModules,
     pollMs = POLL_MS,
-  ): Promise<TlsFiles> {
+  ): Promise<PemFileWatcher> {
     const material = await read(paths);
     check(paths, material, modules);
-    const files = new TlsFiles(paths, material, modules);
+    const files = new PemFileWatcher(paths, material, modules);
     files.schedule(pollMs);
     return files;
   }

@@ -7,7 +7,7 @@ import type { Socket } from 'node:net';
 import type { Server, TlsOptions, TLSSocket } from 'node:tls';
 import { ANONYMOUS } from '../model/principal.ts';
 import { handshakeFault, type Caller } from '../model/tls-errors.ts';
-import type { TlsFiles } from './pem-file-watcher.ts';
+import type { PemFileWatcher } from './pem-file-watcher.ts';
 
 export interface ServerTlsOptions {
   readonly caller: Caller;
@@ -44,11 +44,11 @@ const USER_CHARACTERS_MAX = 1000;
 type Wrapped = TLSSocket & { readonly _parent?: Socket };
 
 export class ServerTls {
-  private readonly files: TlsFiles;
+  private readonly files: PemFileWatcher;
   private readonly policy: ServerTlsOptions;
   private readonly users = new WeakMap<Socket, string>();
 
-  constructor(files: TlsFiles, policy: ServerTlsOptions) {
+  constructor(files: PemFileWatcher, policy: ServerTlsOptions) {
     this.files = files;
     this.policy = policy;
   }

@@ -9,7 +9,7 @@ import { decodeResponse } from '../../src/protocol/kafka/request-response-frame-
 import { BatchBuilder } from '../../src/record/batch-builder.ts';
 import { batchSizeAt, replaceRecords } from '../../src/record/batch-header.ts';
 import { startCluster, type TestCluster } from '../../src/testing/index.ts';
-import type { BrokerSlot } from '../../src/testing/restartable-broker.ts';
+import type { RestartableBroker } from '../../src/testing/restartable-broker.ts';
 import { TcpNetwork } from '../../src/transport/tcp-network.ts';
 import { goldenBytes } from '../support/golden-bytes.ts';
 import { KafkaClient } from '../support/kafka-client.ts';
@@ -395,7 +395,7 @@ describe('a broker that stops', () => {
     const id = await otherThanLeader(0);
     await using client = await KafkaClient.connect(cluster.brokers[id - 1]!.kafkaAddress);
     const led = await ledBy(id);
-    const { broker } = (cluster.brokers[id - 1] as BrokerSlot).node!;
+    const { broker } = (cluster.brokers[id - 1] as RestartableBroker).node!;
     const read = vi.spyOn(broker.own, 'read');
     const waiting = client.ask('Fetch', 4, {
       maxWaitMs: LONGER_THAN_TEST_MS,

@@ -49,7 +49,7 @@ import { BrokerError } from '../../src/model/errors.ts';
 import { nodeId, uuid } from '../../src/model/branded-id-and-offset-types.ts';
 import { REQUEST_KINDS, type RequestKind } from '../../src/protocol/client-frame.ts';
 import type { ShareRequestKind } from '../../src/api/share/requests.ts';
-import type { BrokerSlot } from '../../src/testing/restartable-broker.ts';
+import type { RestartableBroker } from '../../src/testing/restartable-broker.ts';
 import { acl } from '../unit/broker/acl/acls.ts';
 import { oneRecord } from './one-record.ts';
 import {
@@ -435,7 +435,7 @@ describe('a WebSocket client without permissions', () => {
   // the wait at 60 s, which is shorter than the test timeout.
   it('has its fetches and share fetches rejected before they start to wait for records', async () => {
     await using ownCluster = await startStrictCluster();
-    const { broker } = (ownCluster.brokers[0] as BrokerSlot).node!;
+    const { broker } = (ownCluster.brokers[0] as RestartableBroker).node!;
     const fetch = vi.spyOn(broker, 'fetch');
     const share = vi.spyOn(broker, 'share');
     const connection = await ownCluster.client();

@@ -4,8 +4,8 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { createAcls } from '../../src/broker/admin-operation-registry.ts';
 import { deferred } from '../../src/client/deferred.ts';
-import { DrivenClock } from '../../src/testing/advanceable-clock.ts';
-import type { BrokerSlot } from '../../src/testing/restartable-broker.ts';
+import { AdvanceableClock } from '../../src/testing/advanceable-clock.ts';
+import type { RestartableBroker } from '../../src/testing/restartable-broker.ts';
 import { startCluster } from '../../src/testing/index.ts';
 import { acl } from '../unit/broker/acl/acls.ts';
 import { eventually } from '../support/eventually.ts';
@@ -14,9 +14,9 @@ import { eventually } from '../support/eventually.ts';
 function countTimers(delayMs: number): { started: number; fired: number } {
   const counts = { started: 0, fired: 0 };
   // oxlint-disable-next-line typescript/unbound-method -- Both calls below pass `this`.
-  const { setTimer } = DrivenClock.prototype;
-  const spy = vi.spyOn(DrivenClock.prototype, 'setTimer');
-  spy.mockImplementation(function (this: DrivenClock, ms, fire) {
+  const { setTimer } = AdvanceableClock.prototype;
+  const spy = vi.spyOn(AdvanceableClock.prototype, 'setTimer');
+  spy.mockImplementation(function (this: AdvanceableClock, ms, fire) {
     if (ms !== delayMs) return setTimer.call(this, ms, fire);
     counts.started += 1;
     return setTimer.call(this, ms, () => {
@@ -65,7 +65,7 @@ it('a share consumer fails with an error that names each ACL missing for its dea
   await using cluster = await startCluster({ brokers: 1, topics: { jobs: 1 }, config });
   // Create the ACLs through the in-process broker object, whose calls are not subject to
   // authorization.
-  const { broker } = (cluster.brokers[0] as BrokerSlot).node!;
+  const { broker } = (cluster.brokers[0] as RestartableBroker).node!;
   const allow = (what: string) => broker.ask(createAcls, [acl(`allow User:ANONYMOUS ${what}`)]);
   const start = async (options = {}): Promise<void> => {
     await using worker = cluster.kafka().shareConsumer({ groupId: 'workers', ...options });

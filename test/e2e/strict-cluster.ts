@@ -5,7 +5,7 @@
 import type { BrokerApi } from '../../src/api/broker-api.ts';
 import type { Uuid } from '../../src/model/branded-id-and-offset-types.ts';
 import { startCluster, type TestCluster } from '../../src/testing/index.ts';
-import type { BrokerSlot } from '../../src/testing/restartable-broker.ts';
+import type { RestartableBroker } from '../../src/testing/restartable-broker.ts';
 
 export interface Names {
   readonly topic: string;
@@ -26,7 +26,7 @@ export async function startStrictCluster(): Promise<StrictCluster> {
     config: { 'anonymous.access': 'acl' },
   });
   // Call the broker object directly, which bypasses the permission checks.
-  const broker: BrokerApi = (cluster.brokers[0] as BrokerSlot).node!.broker;
+  const broker: BrokerApi = (cluster.brokers[0] as RestartableBroker).node!.broker;
   const offset = { topic: HIDDEN.topic, partition: 0, offset: 0, metadata: '' };
   const groupId = HIDDEN.group;
   const member = { memberId: '', generationId: -1 };

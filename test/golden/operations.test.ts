@@ -63,7 +63,7 @@ import {
 import { describeSelf } from '../../src/broker/admin-operations/describe-local-broker.ts';
 import * as operations from '../../src/broker/admin-operation-registry.ts';
 import type { Operation } from '../../src/broker/admin-operations/define-admin-operation.ts';
-import type { Peers } from '../../src/host/peers/peer-connections.ts';
+import type { PeerConnections } from '../../src/host/peers/peer-connections.ts';
 import type { Acl } from '../../src/model/acl.ts';
 import { nodeId, uuid } from '../../src/model/branded-id-and-offset-types.ts';
 import { flotilla } from '../../src/protocol/generated/cluster.js';
@@ -645,7 +645,7 @@ async function playClient({ ask, answer }: Case<Broker, Answer>): Promise<string
 async function playPeer({ ask, answer }: Case<RemoteBroker, PeerResponse>): Promise<string[]> {
   const answered = peer.peer.v1.ForwardResponse.encode(answer).finish();
   let asked = new Uint8Array();
-  const peers: Pick<Peers, 'forward'> = {
+  const peers: Pick<PeerConnections, 'forward'> = {
     forward: async (_to, { body }) => {
       asked = body.slice();
       return { body: answered, payloads: [] };

@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { invariant } from '../../src/base/invariant.ts';
-import type { Raft } from '../../src/raft/raft-node.ts';
+import type { RaftNode } from '../../src/raft/raft-node.ts';
 import type { KnownFault } from '../support/known-faults.ts';
 
 export interface PlantedBug {
@@ -220,12 +220,12 @@ export const PLANTED_BUGS: Readonly<Record<string, PlantedBug>> = {
 const SOURCES = fileURLToPath(new URL('../../src', import.meta.url));
 
 /**
- * Inserts the bug into a temporary copy of src/raft, and calls `use` with the `Raft` class from
+ * Inserts the bug into a temporary copy of src/raft, and calls `use` with the `RaftNode` class from
  * that copy.
  */
 export async function withPlanted<T>(
   { file, search, replace }: PlantedBug,
-  use: (core: typeof Raft) => T,
+  use: (core: typeof RaftNode) => T,
 ): Promise<T> {
   const directory = mkdtempSync(join(tmpdir(), 'flotilla-planted-'));
   try {
@@ -239,7 +239,7 @@ export async function withPlanted<T>(
     invariant(parts.length === 2, `${file} has "${search}" once`);
     writeFileSync(path, parts.join(replace));
     const core = (await import(pathToFileURL(join(directory, 'raft/raft-node.ts')).href)) as {
-      readonly Raft: typeof Raft;
+      readonly Raft: typeof RaftNode;
     };
     return use(core.Raft);
   } finally {

@@ -13,7 +13,7 @@
  * counterexample.
  */
 import { InvariantViolation } from '../../src/base/invariant.ts';
-import { Raft } from '../../src/raft/raft-node.ts';
+import { RaftNode } from '../../src/raft/raft-node.ts';
 import { packBudget, spend, type Bounds } from './bounds.ts';
 import { Canonical } from './canonical.ts';
 import { Covered } from './visited-states.ts';
@@ -28,7 +28,7 @@ export interface SearchOptions {
   readonly statesMax?: number;
   readonly secondsMax?: number;
   /** The Raft implementation to check. Defaults to the production one. */
-  readonly core?: typeof Raft;
+  readonly core?: typeof RaftNode;
   /**
    * If true, symmetry is the only reduction that the search uses. Comparing the result with a
    * normal search verifies that the other reductions lose no states.
@@ -263,6 +263,6 @@ const DEFAULTS = {
   order: 'depth-first',
   statesMax: Infinity,
   secondsMax: Infinity,
-  core: Raft,
+  core: RaftNode,
   isPlain: false,
 } as const;

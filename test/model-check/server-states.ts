@@ -5,7 +5,7 @@
  */
 import { InvariantViolation } from '../../src/base/invariant.ts';
 import type { Message } from '../../src/raft/messages.ts';
-import type { Raft } from '../../src/raft/raft-node.ts';
+import type { RaftNode } from '../../src/raft/raft-node.ts';
 import type { Bounds } from './bounds.ts';
 import type { HistoryEvent } from './histories.ts';
 import { Numbering } from './numbering.ts';
@@ -47,7 +47,7 @@ export class ServerStates {
   private readonly logs = new Numbering<undefined>();
   private readonly codes = new Numbering<undefined>();
 
-  constructor(bounds: Bounds, core: typeof Raft) {
+  constructor(bounds: Bounds, core: typeof RaftNode) {
     this.bounds = bounds;
     this.model = new ServerModel(bounds, core);
   }

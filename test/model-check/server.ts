@@ -11,7 +11,7 @@ import type { Effect } from '../../src/raft/effects.ts';
 import type { Input } from '../../src/raft/input-events.ts';
 import { checkState, checkStep } from '../../src/raft/invariants.ts';
 import type { Message } from '../../src/raft/messages.ts';
-import type { Raft } from '../../src/raft/raft-node.ts';
+import type { RaftNode } from '../../src/raft/raft-node.ts';
 import { RaftDisk } from '../support/raft-disk.ts';
 import { checkConfiguration, RaftProperties } from '../support/raft-properties.ts';
 import { replicaOf, voters } from '../support/raft-world.ts';
@@ -21,7 +21,7 @@ import { cloneGraph } from './clone.ts';
 export interface ModelServer {
   readonly id: number;
   readonly disk: RaftDisk;
-  raft: Raft;
+  raft: RaftNode;
 }
 
 /** The actions that a server can take spontaneously. */
@@ -83,9 +83,9 @@ export const SPENDING_OF: Readonly<Partial<Record<Action['kind'], Spending>>> = 
 export class ServerModel {
   private readonly bounds: Bounds;
   /** The class to check: the production core, or one with a planted bug. */
-  private readonly core: typeof Raft;
+  private readonly core: typeof RaftNode;
 
-  constructor(bounds: Bounds, core: typeof Raft) {
+  constructor(bounds: Bounds, core: typeof RaftNode) {
     this.bounds = bounds;
     this.core = core;
   }
@@ -179,7 +179,7 @@ export class ServerModel {
     return act.outcome();
   }
 
-  private recovered(id: number, disk: RaftDisk): Raft {
+  private recovered(id: number, disk: RaftDisk): RaftNode {
     const options = {
       self: replicaOf(id),
       drawElectionTicks: drawNone,
@@ -268,7 +268,10 @@ class Act {
  */
 const PROMISES = new RaftProperties(new Map(), true);
 
-function proposalOf(raft: Raft, offsetCount: number): { offsetCount: number; bytes: Uint8Array } {
+function proposalOf(
+  raft: RaftNode,
+  offsetCount: number,
+): { offsetCount: number; bytes: Uint8Array } {
   // The label identifies the proposal by its term and offsets. It needs no server id, because each
   // term has only one leader.
   const label = `t${raft.currentTerm}@${raft.lastPosition.nextOffset}+${offsetCount}`;
@@ -287,7 +290,7 @@ function drawNone(): number {
  * Every follower is treated as if it had not heard from its leader for a long time. This turns off
  * leader stickiness, which can only prevent elections.
  */
-function forgetTime(raft: Raft): void {
+function forgetTime(raft: RaftNode): void {
   const { state } = raft as unknown as Counting;
   state.electionTicks = LONG_TICKS;
   state.electionTicksElapsed = 0;
@@ -307,7 +310,7 @@ function forgetTime(raft: Raft): void {
 }
 
 /** Marks all peers as silent, so that CheckQuorum fails. */
-function silenceAllPeers(raft: Raft): void {
+function silenceAllPeers(raft: RaftNode): void {
   const { role } = (raft as unknown as Counting).state;
   role.ticksAsLeader = LONG_TICKS;
   for (const peer of role.peers!.values()) peer.ticksSinceContact = LONG_TICKS;

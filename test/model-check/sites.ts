@@ -8,7 +8,7 @@
  * Each distinct site gets a number, and its possible next steps are computed only once. The state
  * of the whole cluster is then just a few numbers.
  */
-import type { Raft } from '../../src/raft/raft-node.ts';
+import type { RaftNode } from '../../src/raft/raft-node.ts';
 import type { Bounds, Spending } from './bounds.ts';
 import { ServerStates, renamedFrom } from './server-states.ts';
 import { Numbering } from './numbering.ts';
@@ -83,7 +83,7 @@ export class Sites {
    */
   private readonly isPlain: boolean;
 
-  constructor(bounds: Bounds, core: typeof Raft, isPlain: boolean) {
+  constructor(bounds: Bounds, core: typeof RaftNode, isPlain: boolean) {
     this.locals = new ServerStates(bounds, core);
     this.isPlain = isPlain;
   }

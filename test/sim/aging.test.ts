@@ -8,7 +8,7 @@ import { movePartitions } from '../../src/broker/admin-operation-registry.ts';
 import { MetricsText } from '../../src/cli/doctor/parse-prometheus-metrics.ts';
 import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
 import { GROUPS_TOPIC } from '../../src/model/topic-partition.ts';
-import { PromMeter } from '../../src/nodejs/prometheus-meter.ts';
+import { PrometheusMeter } from '../../src/nodejs/prometheus-meter.ts';
 import { commitOf, errorOf, joinAndSync, persistently } from '../support/group-member.ts';
 import { producedBatch } from '../support/producer-batches.ts';
 import { batchOf, inWorld, leaderOf, pause, readAll, type World } from '../support/sim-broker.ts';
@@ -28,10 +28,10 @@ function watched(
   settings: Readonly<Record<string, unknown>>,
   script: (world: Watched) => Promise<void>,
 ): Promise<void> {
-  const meters = new Map<number, PromMeter>();
+  const meters = new Map<number, PrometheusMeter>();
   const lines: string[] = [];
-  const meterOf = (id: number): PromMeter =>
-    meters.set(id, new PromMeter({ processMetrics: false })).get(id)!;
+  const meterOf = (id: number): PrometheusMeter =>
+    meters.set(id, new PrometheusMeter({ processMetrics: false })).get(id)!;
   const onLogLine = (line: string): void => void lines.push(line);
   const options = { brokers, settings, meterOf, onLogLine, virtualMsMax: 20 * MINUTE_MS };
   return inWorld(options, async (world) => {

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { prometheusRules } from '../../src/cli/generate/prometheus-rules.ts';
-import { PromMeter } from '../../src/nodejs/prometheus-meter.ts';
+import { PrometheusMeter } from '../../src/nodejs/prometheus-meter.ts';
 import { hostOf } from '../../src/sim/cluster.ts';
 import { withArchive, type ArchiveWorld } from '../support/archive-world.ts';
 
@@ -20,7 +20,7 @@ const SETTINGS = {
 
 class Scraper {
   /** A target without a meter does not respond. */
-  readonly targets = new Map<number, PromMeter | undefined>();
+  readonly targets = new Map<number, PrometheusMeter | undefined>();
   private readonly scrapes: Map<string, string>[] = [];
 
   async scrape(world: ArchiveWorld, minutes: number): Promise<void> {
@@ -74,8 +74,8 @@ function withScraper(
   script: (world: ArchiveWorld, scraper: Scraper) => Promise<void>,
 ): Promise<void> {
   const scraper = new Scraper();
-  const meterOf = (id: number): PromMeter => {
-    const meter = new PromMeter({ processMetrics: false });
+  const meterOf = (id: number): PrometheusMeter => {
+    const meter = new PrometheusMeter({ processMetrics: false });
     scraper.targets.set(id, meter);
     return meter;
   };

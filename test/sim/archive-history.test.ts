@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import { movePartitions, resetArchive } from '../../src/broker/admin-operation-registry.ts';
 import { purgeArchive } from '../../src/cli/archive-purge.ts';
-import { ArchiveSource } from '../../src/cli/restore/archive-reader.ts';
+import { ArchiveReader } from '../../src/cli/restore/archive-reader.ts';
 import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
 import { hostOf } from '../../src/sim/cluster.ts';
 import { orphansIn } from '../support/archive-scenario.ts';
@@ -136,7 +136,7 @@ test('`archive purge` erases trimmed records and deleted topics at once, and not
     const store = world.bucket.store();
     const purge = async (name: string): Promise<string> => {
       let output = '';
-      for await (const { text } of purgeArchive(store, await ArchiveSource.find(store), name))
+      for await (const { text } of purgeArchive(store, await ArchiveReader.find(store), name))
         output += text;
       return output;
     };

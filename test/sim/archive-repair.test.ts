@@ -2,7 +2,7 @@
 // loses objects. Unless a test is about the sweep, sweeps are as rare as in production.
 import { expect, test } from 'vitest';
 import { repairArchive, resetBucket } from '../../src/broker/admin-operation-registry.ts';
-import { ArchiveSource } from '../../src/cli/restore/archive-reader.ts';
+import { ArchiveReader } from '../../src/cli/restore/archive-reader.ts';
 import { checkArchive } from '../../src/cli/restore/verify-archive-checksums.ts';
 import { describeRepair } from '../../src/cli/archive-repair-text.ts';
 import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
@@ -115,7 +115,7 @@ test('health reports a bucket that also refuses the objects that are uploaded ag
 test('`archive check` fails for a partition that is far behind the catalogs', () =>
   withArchive({}, async (world) => {
     const problem = async () =>
-      (await checkArchive(await ArchiveSource.find(world.bucket.store()), 'orders')).partitions[0]!
+      (await checkArchive(await ArchiveReader.find(world.bucket.store()), 'orders')).partitions[0]!
         .problem;
     await archive(world, {});
     const prefix = await world.prefix('orders');
@@ -267,7 +267,7 @@ test('uploads continue after a gap, which the head records', () =>
     expect(await reasonsOf(world)).toBe('');
     expect(world.logLines.filter((line) => line.includes('archive-gap'))).toHaveLength(1);
     const { partitions } = await checkArchive(
-      await ArchiveSource.find(world.bucket.store()),
+      await ArchiveReader.find(world.bucket.store()),
       'orders',
     );
     expect(partitions).toMatchObject([{ gaps }]);

@@ -8,7 +8,7 @@ import { METADATA_PARTITION } from '../../src/broker/metadata/metadata-partition
 import * as operations from '../../src/broker/admin-operation-registry.ts';
 import { viewGroup } from '../../src/broker/diagnostics/groups/describe-group-with-lag.ts';
 import { resolveRange } from '../../src/cli/consume/resolve-offset-range.ts';
-import { ArchiveSource } from '../../src/cli/restore/archive-reader.ts';
+import { ArchiveReader } from '../../src/cli/restore/archive-reader.ts';
 import { checkArchive } from '../../src/cli/restore/verify-archive-checksums.ts';
 import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
 import { partitionKey } from '../../src/model/topic-partition.ts';
@@ -648,7 +648,7 @@ describe('a tiered topic', () => {
           failsWith('KAFKA_STORAGE_ERROR'),
         );
         const { partitions } = await checkArchive(
-          await ArchiveSource.find(world.bucket.store()),
+          await ArchiveReader.find(world.bucket.store()),
           'orders',
         );
         expect(partitions[0]!.problem).toContain(`${key} is ${damage}`);

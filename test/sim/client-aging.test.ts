@@ -4,7 +4,7 @@
 import { expect, it } from 'vitest';
 import { createConsumerContext } from '../../src/client/consumer/consumer-context.ts';
 import { FlotillaConsumer } from '../../src/client/consumer/consumer.ts';
-import { OwnPartitions } from '../../src/client/consumer/manual-assignment.ts';
+import { ManualAssignment } from '../../src/client/consumer/manual-assignment.ts';
 import { groupOwnership } from '../../src/client/consumer/select-group-protocol.ts';
 import { type ClientContext, createParts } from '../../src/client/client-context.ts';
 import { producerSettings } from '../../src/client/producer/producer-settings.ts';
@@ -58,7 +58,7 @@ it('with ten times the deleted topics, a producer and pattern consumers hold at 
         const config = { ...own, metadataMaxAge: 1000, heartbeatInterval: 500 };
         const context = createConsumerContext(contextIn(world), config);
         const consumer = new FlotillaConsumer(context, config, (options) =>
-          own.groupId ? groupOwnership(options) : new OwnPartitions(options),
+          own.groupId ? groupOwnership(options) : new ManualAssignment(options),
         );
         await consumer.connect();
         await consumer.subscribe({ topics: [/^temp-/], fromBeginning: true });

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { SipHash } from '../../src/base/sip-hash.ts';
 import { offset } from '../../src/model/branded-id-and-offset-types.ts';
 import { CompactionPass } from '../../src/partition/compaction/compaction-pass.ts';
-import { CopyRate } from '../../src/partition/compaction/compaction-throttle.ts';
+import { CompactionThrottle } from '../../src/partition/compaction/compaction-throttle.ts';
 import { hostOf } from '../../src/sim/cluster.ts';
 import { BatchBuilder } from '../../src/record/batch-builder.ts';
 import {
@@ -208,7 +208,7 @@ test('a log is not marked as compacted if a repair from another replica begins d
     const modules = {
       clock,
       hash: new SipHash(new Uint8Array(16)),
-      rate: new CopyRate(1e9, clock),
+      rate: new CompactionThrottle(1e9, clock),
     };
     let looks = 0;
     const shouldContinue = (): boolean => {

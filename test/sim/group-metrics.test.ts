@@ -4,7 +4,7 @@
 import { expect, test } from 'vitest';
 import { viewGroup } from '../../src/broker/diagnostics/groups/describe-group-with-lag.ts';
 import { encodeMemberAssignment } from '../../src/client/consumer/member-metadata-and-assignment-codec.ts';
-import { PromMeter } from '../../src/nodejs/prometheus-meter.ts';
+import { PrometheusMeter } from '../../src/nodejs/prometheus-meter.ts';
 import {
   commitOf,
   committedOffset,
@@ -29,10 +29,10 @@ function measured(
   settings: Readonly<Record<string, unknown>>,
   script: (world: Measured) => Promise<void>,
 ): Promise<void> {
-  const meters = new Map<number, PromMeter>();
+  const meters = new Map<number, PrometheusMeter>();
   const logLines: string[] = [];
-  const meterOf = (id: number): PromMeter => {
-    const meter = new PromMeter({ processMetrics: false });
+  const meterOf = (id: number): PrometheusMeter => {
+    const meter = new PrometheusMeter({ processMetrics: false });
     meters.set(id, meter);
     return meter;
   };

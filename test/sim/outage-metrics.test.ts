@@ -2,13 +2,13 @@
 // Method: simulated brokers with the real meter.
 import { expect, test } from 'vitest';
 import { alertRules } from '../../src/cli/generate/prometheus-rules.ts';
-import { PromMeter } from '../../src/nodejs/prometheus-meter.ts';
+import { PrometheusMeter } from '../../src/nodejs/prometheus-meter.ts';
 import { inWorld, pause } from '../support/sim-broker.ts';
 
 test.each([1, 2, 3])('broker %i reports the outage when the other two are down', (survivor) => {
-  const meters = new Map<number, PromMeter>();
-  const meterOf = (id: number): PromMeter => {
-    meters.set(id, new PromMeter({ processMetrics: false }));
+  const meters = new Map<number, PrometheusMeter>();
+  const meterOf = (id: number): PrometheusMeter => {
+    meters.set(id, new PrometheusMeter({ processMetrics: false }));
     return meters.get(id)!;
   };
   const gauges = async (id: number) => {

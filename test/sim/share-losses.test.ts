@@ -5,7 +5,7 @@
 import { gzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
 import { explanationOf } from '../../src/broker/diagnostics/groups/collect-diagnosis-input.ts';
-import { PromMeter } from '../../src/nodejs/prometheus-meter.ts';
+import { PrometheusMeter } from '../../src/nodejs/prometheus-meter.ts';
 import { installRecordCodecs } from '../../src/nodejs/compression-codecs.ts';
 import { BATCH_HEADER_BYTES, replaceRecords } from '../../src/record/batch-header.ts';
 import { errorOf } from '../support/group-member.ts';
@@ -28,7 +28,7 @@ interface Watched {
 }
 
 function watching(script: (queue: ShareStage, stage: Stage, watched: Watched) => Promise<void>) {
-  const meter = new PromMeter({ processMetrics: false });
+  const meter = new PrometheusMeter({ processMetrics: false });
   const lines: string[] = [];
   const settings = { 'default.replication.factor': 1, 'log.cleaner.backoff.ms': 200 };
   const options = {

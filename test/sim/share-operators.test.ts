@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { explanationOf } from '../../src/broker/diagnostics/groups/collect-diagnosis-input.ts';
 import type { Finding } from '../../src/api/views/group-diagnostic-finding.ts';
 import { viewGroup } from '../../src/broker/diagnostics/groups/describe-group-with-lag.ts';
-import { PromMeter } from '../../src/nodejs/prometheus-meter.ts';
+import { PrometheusMeter } from '../../src/nodejs/prometheus-meter.ts';
 import { groupsOf, stuckGroupChecks } from '../../src/cli/doctor/group-checks.ts';
 import { LETTERS, numbered, onShareStage, QUEUE } from '../support/share-stage.ts';
 import { A, type Stage } from '../support/transaction-stage.ts';
@@ -17,7 +17,7 @@ async function findings(stage: Stage, groupId = QUEUE): Promise<Record<string, F
 }
 
 it('the lag of a share group includes only unfinished records, even if the start offset does not advance', () => {
-  const meters = [1, 2, 3].map(() => new PromMeter({ processMetrics: false }));
+  const meters = [1, 2, 3].map(() => new PrometheusMeter({ processMetrics: false }));
   return onShareStage({ meterOf: (id) => meters[id - 1]! }, async (queue, stage) => {
     await queue.add(numbered(10));
     const member = await queue.join('ann');

@@ -4,7 +4,7 @@
 // Method: three simulated hosts with one Raft group whose state machine takes a snapshot every few
 // records. The power fails while the snapshot is being installed.
 import { expect, test } from 'vitest';
-import type { Host } from '../../src/host/multi-raft-host.ts';
+import type { MultiRaftHost } from '../../src/host/multi-raft-host.ts';
 import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
 import { partitionKey } from '../../src/model/topic-partition.ts';
 import type { Replica } from '../../src/partition/replica.ts';
@@ -41,7 +41,7 @@ class Journal implements StateMachine {
 }
 
 interface Member {
-  readonly host: Host;
+  readonly host: MultiRaftHost;
   readonly journal: Journal;
 }
 

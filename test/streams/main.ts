@@ -12,7 +12,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setBrokerState } from '../../src/broker/admin-operations/set-broker-decommission-status.ts';
 import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
-import type { BrokerSlot } from '../../src/testing/restartable-broker.ts';
+import type { RestartableBroker } from '../../src/testing/restartable-broker.ts';
 import { startCluster } from '../../src/testing/index.ts';
 import { addAcls, startListener } from '../support/http-data.ts';
 
@@ -35,7 +35,7 @@ const cluster = await startCluster({
   // Long election timeouts keep the leaders in place on a busy machine.
   config: { 'raft.election.timeout.min.ms': 2000, 'raft.election.timeout.max.ms': 3000 },
 });
-const { broker } = (cluster.brokers[0] as BrokerSlot).node!;
+const { broker } = (cluster.brokers[0] as RestartableBroker).node!;
 const baseUrl = cluster.urls[DRAINED - 1]!.replace('ws:', 'http:');
 
 /** The leader and the leader epoch of each partition of the streams topic. */

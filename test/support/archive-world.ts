@@ -6,7 +6,7 @@ import { Archiver } from '../../src/broker/archive/archiver.ts';
 import type { ArchiveLimits } from '../../src/broker/archive/archiver-limits-and-dependencies.ts';
 import type { Broker } from '../../src/broker/broker.ts';
 import type { LocalBroker } from '../../src/broker/non-forwarding-broker-api.ts';
-import { ArchiveSource } from '../../src/cli/restore/archive-reader.ts';
+import { ArchiveReader } from '../../src/cli/restore/archive-reader.ts';
 import type { RestoreJob } from '../../src/cli/restore/restore-context.ts';
 import { restore } from '../../src/cli/restore/restore-cluster-from-archive.ts';
 import type { RestoreRequest } from '../../src/cli/restore/restore-plan.ts';
@@ -212,7 +212,7 @@ export class ArchiveWorld extends RetryingClient implements World {
 
   async restoreJob(use = this.useGateway, sourceId?: string): Promise<RestoreJob> {
     const { clusterId } = await this.broker.describeCluster();
-    const source = await ArchiveSource.find(this.bucket.store(), sourceId, clusterId);
+    const source = await ArchiveReader.find(this.bucket.store(), sourceId, clusterId);
     const warn = (sentence: string): void => void this.warnings.push(sentence);
     return { source, use, warn, now: () => this.nowMs, progress: () => undefined };
   }

@@ -17,7 +17,7 @@ import {
 import { hostOf, SimCluster } from '../../src/sim/cluster.ts';
 import type { SimRandom } from '../../src/sim/sim-random.ts';
 import { Simulation } from '../../src/sim/simulation.ts';
-import { Fleet } from '../../src/sim/randomized-runs/broker-lifecycle.ts';
+import { BrokerLifecycle } from '../../src/sim/randomized-runs/broker-lifecycle.ts';
 import { commitOf, joinRequest } from './group-member.ts';
 import { pause } from './sim-broker.ts';
 import { settle } from './settle.ts';
@@ -57,7 +57,7 @@ export class GroupSwarm {
   readonly simulation: Simulation;
   private readonly random: SimRandom;
   private readonly cluster: SimCluster;
-  private readonly fleet: Fleet;
+  private readonly fleet: BrokerLifecycle;
   private readonly ledgers: GroupLedger[] = [];
   private readonly monotone = new GroupOffsetMonotone(new Tally('GroupOffsetMonotone'));
   private readonly generations = new Map<number, Generation>();
@@ -84,7 +84,7 @@ export class GroupSwarm {
       },
       limits: { host: { snapshotEveryBytes } },
     });
-    this.fleet = new Fleet(this.simulation, this.cluster);
+    this.fleet = new BrokerLifecycle(this.simulation, this.cluster);
   }
 
   /** Runs the simulation. If a check fails, rejects with the error of the first failed check. */

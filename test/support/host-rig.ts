@@ -1,8 +1,12 @@
 /**
- * Starts a `Host`, the component that runs a broker's replicas, in the simulator without the rest
- * of the broker. Tests use it for the code in `broker/` that depends on a `Host`.
+ * Starts a `MultiRaftHost`, the component that runs a broker's replicas, in the simulator without the rest
+ * of the broker. Tests use it for the code in `broker/` that depends on a `MultiRaftHost`.
  */
-import { Host, type PartitionSpec, type HostLimits } from '../../src/host/multi-raft-host.ts';
+import {
+  MultiRaftHost,
+  type PartitionSpec,
+  type HostLimits,
+} from '../../src/host/multi-raft-host.ts';
 import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
 import type { ReplicaId } from '../../src/model/log-entry.ts';
 import type { PartitionId } from '../../src/model/topic-partition.ts';
@@ -37,7 +41,7 @@ export async function startHost(
   id: number,
   limits: Partial<HostLimits> = {},
   metadataPartition?: PartitionId,
-): Promise<Host> {
+): Promise<MultiRaftHost> {
   const name = hostOf(id);
   const disk = simulation.disk(name);
   await disk.makeDirectory(DATA);
@@ -46,7 +50,7 @@ export async function startHost(
     const ids = { clusterId: CLUSTER_ID, formatId: idOf('F', id), ...replicaIdOf(id) };
     await formatDirectory(disk, DATA, { formatVersion: FORMAT_VERSION, voters, ...ids });
   }
-  const host = await Host.start(
+  const host = await MultiRaftHost.start(
     {
       self: replicaIdOf(id),
       clusterId: CLUSTER_ID,
@@ -101,7 +105,7 @@ export async function startHost(
 }
 
 /** Gives the brokers each other's addresses. The broker with the lower id dials. */
-export function introduce(host: Host, ids: readonly number[]): void {
+export function introduce(host: MultiRaftHost, ids: readonly number[]): void {
   host.peers.set(
     ids.map((id) => ({ ...replicaIdOf(id), address: { host: hostOf(id), port: PEER_PORT } })),
   );

@@ -8,9 +8,9 @@ import {
   type HttpGateway,
   type HttpGatewayOptions,
 } from '../../src/gateway/http/server.ts';
-import type { BrokerSlot } from '../../src/testing/restartable-broker.ts';
+import type { RestartableBroker } from '../../src/testing/restartable-broker.ts';
 import type { TestCluster } from '../../src/testing/real-clock-test-cluster.ts';
-import { DrivenClock } from '../../src/testing/advanceable-clock.ts';
+import { AdvanceableClock } from '../../src/testing/advanceable-clock.ts';
 import { acl } from '../unit/broker/acl/acls.ts';
 import { recordingLogger, silentMeter } from '../unit/gateway/broker.ts';
 import { authenticationOf, type KnownToken } from './known-clients.ts';
@@ -20,7 +20,7 @@ export function httpUrlOf(cluster: TestCluster, id = 1): string {
 }
 
 export function nodeOf(cluster: TestCluster, id = 1): BrokerNode {
-  return (cluster.brokers[id - 1] as BrokerSlot).node!;
+  return (cluster.brokers[id - 1] as RestartableBroker).node!;
 }
 
 export async function addAcls(cluster: TestCluster, ...lines: string[]): Promise<void> {
@@ -33,7 +33,7 @@ export interface TestListener extends AsyncDisposable {
   readonly url: string;
   readonly gateway: HttpGateway;
   /** Drives the listener's timeouts, but not those of the broker. */
-  readonly clock: DrivenClock;
+  readonly clock: AdvanceableClock;
 }
 
 /** Starts an extra HTTP listener on broker 1. With `tokens`, it requires a login. */
@@ -42,7 +42,7 @@ export async function startListener(
   { tokens, ...options }: Partial<HttpGatewayOptions> & { tokens?: Record<string, KnownToken> },
 ): Promise<TestListener> {
   const { broker, authorizer, quotas, streams } = nodeOf(cluster);
-  const clock = new DrivenClock();
+  const clock = new AdvanceableClock();
   const gateway = await startHttpGateway({
     listeners: [{ host: '127.0.0.1', port: 0, protocol: tokens ? 'SASL_PLAINTEXT' : 'PLAINTEXT' }],
     broker,

@@ -26,7 +26,7 @@ import {
   type LogListener,
   type LogSettings,
 } from '../../src/storage/log.ts';
-import { RecentEntries } from '../../src/storage/reading/log-tail-cache.ts';
+import { LogTailCache } from '../../src/storage/reading/log-tail-cache.ts';
 import { LogOutline } from '../../src/storage/raft-term-and-membership-history.ts';
 import { testPool } from './slabs.ts';
 
@@ -65,14 +65,14 @@ export class MemoryLog implements Log {
   private isClosed = false;
   private isSyncDue = false;
   private isResetting = false;
-  private readonly entries: RecentEntries;
+  private readonly entries: LogTailCache;
   private readonly isSyncedByHand: boolean;
 
   constructor(options: MemoryLogOptions) {
     this.start = newLogStart(options.bootstrap);
     this.synced = this.start.base.position;
     this.outline = new LogOutline(this.start.base);
-    this.entries = new RecentEntries(this.start.base.position, testPool());
+    this.entries = new LogTailCache(this.start.base.position, testPool());
     this.isSyncedByHand = options.isSyncedByHand ?? false;
     this.recovered = {
       base: this.start.base,

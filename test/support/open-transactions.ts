@@ -4,7 +4,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { BrokerApi } from '../../src/api/broker-api.ts';
 import type { TopicPartition } from '../../src/model/topic-partition.ts';
-import type { BrokerSlot } from '../../src/testing/restartable-broker.ts';
+import type { RestartableBroker } from '../../src/testing/restartable-broker.ts';
 import { startCluster, type TestCluster } from '../../src/testing/index.ts';
 import { persistently } from './group-member.ts';
 import { batchOf } from './sim-broker.ts';
@@ -40,7 +40,7 @@ export async function startWithTransactions(transactionalId: string): Promise<Te
       'group.initial.rebalance.delay.ms': 0,
     },
   });
-  const { broker } = (cluster.brokers[0] as BrokerSlot).node!;
+  const { broker } = (cluster.brokers[0] as RestartableBroker).node!;
   const plain = (tp: TopicPartition) =>
     broker.produce({ ...tp, acks: -1, timeoutMs: 60_000, records: batchOf('plain') });
   const producer = await producerOf(broker, transactionalId);

@@ -6,7 +6,7 @@ import type { LogEntry } from '../../src/model/log-entry.ts';
 import { showPosition, type Position } from '../../src/model/log-position.ts';
 import type { Effect } from '../../src/raft/effects.ts';
 import type { Message } from '../../src/raft/messages.ts';
-import type { Raft } from '../../src/raft/raft-node.ts';
+import type { RaftNode } from '../../src/raft/raft-node.ts';
 import type { LogContent } from './raft-disk.ts';
 
 export function showMessage(message: Message): string {
@@ -82,7 +82,7 @@ export function showLog({ base, entries }: LogContent): string {
   return [from, ...entries.map((entry) => showEntry(entry))].join(' | ');
 }
 
-export function showState(raft: Raft): string {
+export function showState(raft: RaftNode): string {
   const { role, currentTerm, votedFor, leader, commitIndex, durable, lastPosition } = raft;
   const head =
     `${role} term ${currentTerm} vote ${votedFor ?? 'none'} leader ${leader ?? 'none'} ` +

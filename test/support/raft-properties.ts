@@ -16,7 +16,7 @@ import {
 } from '../../src/model/log-position.ts';
 import type { Effect } from '../../src/raft/effects.ts';
 import type { Message } from '../../src/raft/messages.ts';
-import type { Raft } from '../../src/raft/raft-node.ts';
+import type { RaftNode } from '../../src/raft/raft-node.ts';
 import { isQuorum } from '../../src/raft/quorum.ts';
 import { Tally } from '../../src/sim/checkers/checker-base-class.ts';
 import { ElectionSafety } from '../../src/sim/checkers/election-safety.ts';
@@ -159,7 +159,7 @@ export class RaftProperties {
  * truncation. Call this only after all effects of a step have run, because until then the Raft core
  * can be ahead of the log.
  */
-export function checkConfiguration(raft: Raft, disk: RaftDisk): void {
+export function checkConfiguration(raft: RaftNode, disk: RaftDisk): void {
   const isInForce = raft.configuration === disk.configuration;
   const isResetting = raft.describe().resettingTo !== undefined;
   invariant(isInForce || isResetting, 'the latest configuration in the log is in force');

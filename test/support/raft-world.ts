@@ -13,7 +13,7 @@ import type { Input } from '../../src/raft/input-events.ts';
 import { checkState, checkStep } from '../../src/raft/invariants.ts';
 import type { Message } from '../../src/raft/messages.ts';
 import { membersOf } from '../../src/raft/quorum.ts';
-import { Raft, type RaftOptions, type TraceEvent } from '../../src/raft/raft-node.ts';
+import { RaftNode, type RaftOptions, type TraceEvent } from '../../src/raft/raft-node.ts';
 import { RaftDisk, termAt, type LogContent } from './raft-disk.ts';
 import { checkConfiguration, RaftProperties } from './raft-properties.ts';
 
@@ -21,7 +21,7 @@ export interface RaftServer {
   readonly id: number;
   readonly disk: RaftDisk;
   /** Undefined while the server is down. */
-  raft: Raft | undefined;
+  raft: RaftNode | undefined;
   isLogHeld: boolean;
   isHardStateHeld: boolean;
   /** The outputs that this server's Raft core has emitted since the server last started. */
@@ -105,7 +105,7 @@ export class RaftWorld {
     return server;
   }
 
-  raft(id: number): Raft {
+  raft(id: number): RaftNode {
     const { raft } = this.server(id);
     invariant(raft !== undefined, `server ${id} is up`);
     return raft;
@@ -123,7 +123,7 @@ export class RaftWorld {
     const { disk } = server;
     const { onTrace } = this.options;
     server.effects.length = 0;
-    server.raft = new Raft(
+    server.raft = new RaftNode(
       {
         ...this.options.raft,
         self: replicaOf(id),

@@ -5,7 +5,7 @@
  */
 import { addressesOf, voterHostOf } from '../../src/broker/advertised-addresses.ts';
 import { admitBrokers } from '../../src/broker/cluster-formation/admit-new-brokers.ts';
-import { BrokerProbe } from '../../src/broker/cluster-formation/broker-readiness-probe.ts';
+import { ReadinessProbe } from '../../src/broker/cluster-formation/broker-readiness-probe.ts';
 import type { EmptyBrokerModules } from '../../src/broker/cluster-formation/peer-listener-before-joining.ts';
 import { formatFromSeeds } from '../../src/broker/cluster-formation/format-empty-data-directory.ts';
 import { replacePredecessors } from '../../src/broker/cluster-formation/replace-wiped-broker.ts';
@@ -34,7 +34,7 @@ export interface Pod {
   /** Undefined while the disk is empty. */
   meta?: MetaProperties | undefined;
   node?: BrokerNode | undefined;
-  probe?: BrokerProbe | undefined;
+  probe?: ReadinessProbe | undefined;
   /** Why the pod has not formatted its disk, or why its broker has exited. */
   reasons: readonly string[];
   /** Called for each disk operation and each connection attempt. */
@@ -165,7 +165,7 @@ export class SeededPods {
     node.register(addressesOf(config, voterHostOf(config, meta)));
     admitBrokers(node.memberParts);
     replacePredecessors(node.memberParts);
-    Object.assign(pod, { node, probe: new BrokerProbe(node.memberParts), reasons: [] });
+    Object.assign(pod, { node, probe: new ReadinessProbe(node.memberParts), reasons: [] });
     const { message } = await node.excluded;
     this.kill(pod);
     pod.reasons = [message];

@@ -8,7 +8,7 @@ import { listMoves } from '../../src/broker/admin-operation-registry.ts';
 import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
 import { partitionKey, type PartitionId } from '../../src/model/topic-partition.ts';
 import { CompactionPass } from '../../src/partition/compaction/compaction-pass.ts';
-import { CopyRate } from '../../src/partition/compaction/compaction-throttle.ts';
+import { CompactionThrottle } from '../../src/partition/compaction/compaction-throttle.ts';
 import type { Replica } from '../../src/partition/replica.ts';
 import type { Clock } from '../../src/platform/clock.ts';
 import { BatchBuilder } from '../../src/record/batch-builder.ts';
@@ -178,7 +178,7 @@ async function compact(replica: Replica, clock: Clock): Promise<void> {
   await log.rewriter.closeOpen();
   const options = { memoryBytes: 1 << 20, deleteRetentionMs: 0, batchBytesMax: 1 << 20 };
   const hash = new SipHash(new Uint8Array(SIP_KEY_BYTES));
-  const rate = new CopyRate(Infinity, clock);
+  const rate = new CompactionThrottle(Infinity, clock);
   const modules = { clock, hash, rate, shouldContinue: () => true };
   expect(await new CompactionPass(replica, options, modules).run(log.rewriter.closed)).toBe(true);
 }

@@ -4,7 +4,7 @@
  */
 import type { BrokerApi, ShareApi } from '../../api/broker-api.ts';
 import type { BrokerConfig } from '../../config/resolved-config.ts';
-import type { Host } from '../../host/multi-raft-host.ts';
+import type { MultiRaftHost } from '../../host/multi-raft-host.ts';
 import type { EntriesChange, EntryBefore } from '../../metadata/generic-key-value-store.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import type { Growth } from '../../metadata/internal-topic-growth.ts';
@@ -22,7 +22,7 @@ import type {
 } from '../../api/transaction/requests.ts';
 import type { AclAuthorizer } from '../access-control/acl/acl-authorizer.ts';
 import type { HistoryReader } from '../diagnostics/history/search-partition-or-group-events.ts';
-import type { LeaderTerms } from '../diagnostics/history/leadership-change-tracker.ts';
+import type { LeaderChangeTracker } from '../diagnostics/history/leadership-change-tracker.ts';
 import type { SchedulerHost } from '../scheduled-records/scheduled-record-request-types.ts';
 import type { RecentTraffic } from '../diagnostics/traffic/per-second-traffic-counters.ts';
 import type { BrokerResult } from './per-broker-query-result.ts';
@@ -38,10 +38,10 @@ export interface OperationContext extends StreamWriteContext {
   readonly config: BrokerConfig;
   readonly clock: Clock;
   readonly randomBytes: (length: number) => Uint8Array;
-  readonly host: Host;
+  readonly host: MultiRaftHost;
   readonly authorizer: Pick<AclAuthorizer, 'acls' | 'explain'>;
   readonly history: Pick<HistoryReader, 'read'>;
-  readonly leaderTerms: Pick<LeaderTerms, 'of'>;
+  readonly leaderTerms: Pick<LeaderChangeTracker, 'of'>;
   readonly traffic: Pick<RecentTraffic, 'latest'>;
   readonly program: ProgramView | undefined;
   readonly scheduling: SchedulerHost;

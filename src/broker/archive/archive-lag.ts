@@ -5,15 +5,15 @@
 import type { Replica } from '../../partition/replica.ts';
 import { BacklogAge } from './upload-backlog-age.ts';
 import type { ArchiveContext } from './archiver-limits-and-dependencies.ts';
-import type { PartitionHead } from './partition-manifest-cache.ts';
+import type { ManifestCache } from './partition-manifest-cache.ts';
 
 export class ArchiveLag {
   private readonly replica: Replica;
-  private readonly head: PartitionHead;
+  private readonly head: ManifestCache;
   private readonly context: ArchiveContext;
   private readonly backlog = new BacklogAge();
 
-  constructor(replica: Replica, head: PartitionHead, context: ArchiveContext) {
+  constructor(replica: Replica, head: ManifestCache, context: ArchiveContext) {
     this.replica = replica;
     this.head = head;
     this.context = context;

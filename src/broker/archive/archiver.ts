@@ -6,7 +6,7 @@
 import { DownloadCache } from '../../archive/download-cache.ts';
 import { bytesOf } from '../../archive/partition-manifest.ts';
 import { ArchiveDamage } from '../../archive/read-and-write-archived-partitions.ts';
-import { mapConcurrently, TaskPool } from '../../archive/concurrency-limiter.ts';
+import { mapConcurrently, ConcurrencyLimiter } from '../../archive/concurrency-limiter.ts';
 import { messageOf } from '../../base/error-message.ts';
 import { shellOperand } from '../../base/shell-quoting.ts';
 import { showDuration } from '../../base/format-units.ts';
@@ -33,7 +33,7 @@ import { DeleteDelay } from './delete-delay.ts';
 import { purgeDeletedTopics } from './deleted-topic-cleanup.ts';
 import { dropArchivedSegments, exceedsRetention } from './local-retention.ts';
 import { registerArchiveMetrics } from './metrics.ts';
-import { HeadConflict, PartitionHead } from './partition-manifest-cache.ts';
+import { HeadConflict, ManifestCache } from './partition-manifest-cache.ts';
 import { PartitionUploader } from './partition-uploader.ts';
 import { PeriodicTask } from './periodic-task.ts';
 import { RemoteReader, storageError, type ReadCaches } from './remote-reader.ts';
@@ -46,7 +46,7 @@ import type {
 } from '../../api/archive-status.ts';
 
 interface Partition {
-  readonly head: PartitionHead;
+  readonly head: ManifestCache;
   readonly reader: RemoteReader;
   readonly lag: ArchiveLag;
   readonly hold: CompactionHold;
@@ -120,7 +120,7 @@ export class Archiver implements ArchiveHost {
     this.bucket = new BucketCheck(context);
     const downloads = {
       ...modules,
-      pool: new TaskPool(limits.downloadsMax),
+      pool: new ConcurrencyLimiter(limits.downloadsMax),
       failed: (error: unknown) => failed('archive-download-failed', error),
     };
     this.caches = {
@@ -375,7 +375,7 @@ export class Archiver implements ArchiveHost {
   private partitionOf(replica: Replica): Partition {
     let partition = this.partitions.get(replica);
     if (partition === undefined) {
-      const head = new PartitionHead(replica, this.bucket, this.context);
+      const head = new ManifestCache(replica, this.bucket, this.context);
       partition = {
         head,
         reader: new RemoteReader(replica, head, this.caches, this.context.clock),

@@ -10,7 +10,7 @@ import type {
   ReadStep,
 } from './cut-messages.ts';
 import { readJson, textIn, type BrokerQuery } from '../broker-query.ts';
-import type { Host } from '../../host/multi-raft-host.ts';
+import type { MultiRaftHost } from '../../host/multi-raft-host.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 
 /** The steps of a cut in a transaction coordinator. */
@@ -29,7 +29,7 @@ interface CutShard {
 }
 
 interface CutContext {
-  readonly host: Host;
+  readonly host: MultiRaftHost;
   readonly image: () => MetadataImage;
   readonly transactions: { readonly runtime: { readonly shards: readonly CutShard[] } };
 }

@@ -9,7 +9,7 @@ import { ObjectStoreError, StoreMisconfigured } from '../../platform/object-stor
 import type { Retention, SegmentView } from '../../storage/log.ts';
 import type { ArchiveContext } from './archiver-limits-and-dependencies.ts';
 import { segmentsOf } from './read-log-for-upload.ts';
-import type { PartitionHead } from './partition-manifest-cache.ts';
+import type { ManifestCache } from './partition-manifest-cache.ts';
 
 /**
  * A log position is a pair (offset, ordinal). Raft's own entries take up no offset, so the ordinal
@@ -54,7 +54,7 @@ export function exceedsRetention(...query: Parameters<typeof expiredSegments>): 
  */
 export async function dropArchivedSegments(
   replica: Replica,
-  partitionHead: PartitionHead,
+  partitionHead: ManifestCache,
   local: Retention,
   context: ArchiveContext,
 ): Promise<void> {

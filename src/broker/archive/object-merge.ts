@@ -2,11 +2,11 @@
 import { mapConcurrently } from '../../archive/concurrency-limiter.ts';
 import { planMerges, type MergeLimits } from '../../archive/merge-plan.ts';
 import { ObjectBuilder } from '../../archive/object-format.ts';
-import type { HeadUpdate } from '../../archive/partition-manifest-update.ts';
+import type { ManifestUpdate } from '../../archive/partition-manifest-update.ts';
 import type { ObjectRef } from '../../archive/partition-manifest.ts';
 import type { Retention } from '../../storage/log.ts';
 import type { ArchiveContext } from './archiver-limits-and-dependencies.ts';
-import type { PartitionHead } from './partition-manifest-cache.ts';
+import type { ManifestCache } from './partition-manifest-cache.ts';
 
 /** Merging may delay the expiry of a record by this fraction of the retention. */
 const RETENTION_SHARE_MAX = 1 / 8;
@@ -15,9 +15,9 @@ const PERIOD_MS_MAX = 7 * 86_400_000;
 const DOWNLOADS_AT_ONCE = 4;
 
 export async function mergeObjects(
-  update: HeadUpdate,
+  update: ManifestUpdate,
   retention: Retention,
-  { head, context }: { readonly head: PartitionHead; readonly context: ArchiveContext },
+  { head, context }: { readonly head: ManifestCache; readonly context: ArchiveContext },
 ): Promise<void> {
   const { blockBytes, mergeBytes, objectBytes } = context.limits;
   let bytes = 0;
@@ -47,8 +47,8 @@ function limitsOf({ retentionMs, retentionBytes }: Retention, mergeBytes: number
  */
 async function download(
   run: readonly ObjectRef[],
-  { base }: HeadUpdate,
-  head: PartitionHead,
+  { base }: ManifestUpdate,
+  head: ManifestCache,
 ): Promise<Uint8Array[] | undefined> {
   if (run.some(({ name }) => head.suspects.has(name))) return undefined;
   return mapConcurrently(run, DOWNLOADS_AT_ONCE, (object) =>

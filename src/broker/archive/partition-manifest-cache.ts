@@ -3,7 +3,7 @@
  * store and lists the partition's archived objects. A replica uses the same cached copy for
  * uploads, reads and local retention.
  */
-import { HeadUpdate } from '../../archive/partition-manifest-update.ts';
+import { ManifestUpdate } from '../../archive/partition-manifest-update.ts';
 import {
   bytesOf,
   type BatchChecksum,
@@ -33,7 +33,7 @@ export class HeadConflict extends ObjectStoreError {
   }
 }
 
-export class PartitionHead {
+export class ManifestCache {
   readonly stored: StoredPartition;
   /**
    * Set when the bucket may hold objects that the partition's manifest (head) does not list. The
@@ -126,10 +126,10 @@ export class PartitionHead {
     this.isInDoubt = true;
   }
 
-  update(base: StoredHead): HeadUpdate {
+  update(base: StoredHead): ManifestUpdate {
     const { random, limits, deleteDelay } = this.context;
     const { pageObjects } = limits;
-    return new HeadUpdate(base, {
+    return new ManifestUpdate(base, {
       stored: this.stored,
       random,
       pageObjects,
@@ -148,7 +148,7 @@ export class PartitionHead {
     this.hasWrittenMarker = true;
   }
 
-  async commit(update: HeadUpdate): Promise<StoredHead> {
+  async commit(update: ManifestUpdate): Promise<StoredHead> {
     const written = await this.write(() => update.commit());
     const { causes, retainedAtMs, base } = update;
     const gap = written.head.gaps?.at(-1);

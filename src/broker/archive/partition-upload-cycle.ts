@@ -2,7 +2,7 @@
  * One upload round of a partition leader: applies retention to the partition's archive in the
  * object store, and then uploads the new records.
  */
-import type { HeadUpdate } from '../../archive/partition-manifest-update.ts';
+import type { ManifestUpdate } from '../../archive/partition-manifest-update.ts';
 import { bytesOf, type Head, type ObjectRef } from '../../archive/partition-manifest.ts';
 import {
   ArchiveDamage,
@@ -20,12 +20,12 @@ import { readLogPart, segmentsOf, type LogPart } from './read-log-for-upload.ts'
 import { exceedsRetention } from './local-retention.ts';
 import type { DropSchedule } from './drop-schedule.ts';
 import { mergeObjects } from './object-merge.ts';
-import type { PartitionHead } from './partition-manifest-cache.ts';
+import type { ManifestCache } from './partition-manifest-cache.ts';
 import type { TopicCleanup } from './shared-cleanup.ts';
 
 export interface RoundModules {
   readonly replica: Replica;
-  readonly head: PartitionHead;
+  readonly head: ManifestCache;
   readonly backlog: BacklogAge;
   readonly drops: DropSchedule;
   readonly context: ArchiveContext;
@@ -105,7 +105,7 @@ async function requireSameHistory(
 
 async function applyRetention(
   base: Head,
-  update: HeadUpdate,
+  update: ManifestUpdate,
   modules: RoundModules,
 ): Promise<void> {
   const { replica, context } = modules;
@@ -144,7 +144,7 @@ async function requireNoOtherCopy(end: number, { replica, context }: RoundModule
  * Drops from a plain backup what retention has deleted from the logs. The leader's log alone proves
  * nothing, because its broker may have, or may once have had, a shorter retention than the others.
  */
-async function followLogs(update: HeadUpdate, modules: RoundModules): Promise<void> {
+async function followLogs(update: ManifestUpdate, modules: RoundModules): Promise<void> {
   const { replica, context } = modules;
   const { logStartOffset } = replica.log;
   if (update.next.start >= logStartOffset || update.entries.length === 0) return;
@@ -179,7 +179,7 @@ function defaultsDiffer(): BrokerError {
 
 /** Drops the expired objects that end at or before `limit`. */
 async function dropExpired(
-  update: HeadUpdate,
+  update: ManifestUpdate,
   limit: number,
   { replica, context }: RoundModules,
 ): Promise<void> {
@@ -216,7 +216,7 @@ async function dropExpired(
 }
 
 async function upload(
-  update: HeadUpdate,
+  update: ManifestUpdate,
   isCompacted: boolean,
   modules: RoundModules,
 ): Promise<boolean> {
@@ -249,14 +249,14 @@ async function upload(
 }
 
 /** False if this broker's log may lack archived records that the other brokers keep. */
-export async function mayReplace(update: HeadUpdate, modules: RoundModules): Promise<boolean> {
+export async function mayReplace(update: ManifestUpdate, modules: RoundModules): Promise<boolean> {
   const shared = await sharedCleanup(modules);
   if (shared?.isCompacted !== true) return false;
   return shared.isOwnRetention || update.next.start >= modules.replica.log.logStartOffset;
 }
 
 export async function replaceAll(
-  update: HeadUpdate,
+  update: ManifestUpdate,
   before: number,
   modules: RoundModules,
 ): Promise<void> {
@@ -301,7 +301,7 @@ async function backfill(
 
 /** Uploads a range below the end of the archive that no entry covers. */
 export async function uploadRange(
-  update: HeadUpdate,
+  update: ManifestUpdate,
   { from, before }: { readonly from: number; readonly before: number },
   { replica, context }: RoundModules,
 ): Promise<void> {
@@ -316,7 +316,7 @@ export async function uploadRange(
 }
 
 async function append(
-  update: HeadUpdate,
+  update: ManifestUpdate,
   { builder, end, lastBatch }: LogPart,
   { replica, context }: RoundModules,
 ): Promise<void> {

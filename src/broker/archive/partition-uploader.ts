@@ -18,7 +18,7 @@ import { estimateBytes } from './read-log-for-upload.ts';
 import { expiredSegments } from './local-retention.ts';
 import { planReset, repairHead } from './head-repair.ts';
 import { repairObjects } from './object-repair.ts';
-import type { PartitionHead } from './partition-manifest-cache.ts';
+import type { ManifestCache } from './partition-manifest-cache.ts';
 import { retryDelayMs } from './periodic-task.ts';
 import { RepairableDamage, runRound, type RoundModules } from './partition-upload-cycle.ts';
 
@@ -40,7 +40,7 @@ export class PartitionUploader {
     | undefined;
   /** Describes archived records that cannot be read, and that the log cannot replace. */
   unreadable: string | undefined;
-  private readonly head: PartitionHead;
+  private readonly head: ManifestCache;
   private readonly context: ArchiveContext;
   private readonly lag: ArchiveLag;
   /**
@@ -61,7 +61,7 @@ export class PartitionUploader {
   private sweepAtMs: number;
   private repairAtMs = -Infinity;
 
-  constructor(replica: Replica, head: PartitionHead, lag: ArchiveLag, context: ArchiveContext) {
+  constructor(replica: Replica, head: ManifestCache, lag: ArchiveLag, context: ArchiveContext) {
     this.replica = replica;
     this.term = replica.raft.currentTerm;
     this.head = head;

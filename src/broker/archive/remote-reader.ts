@@ -17,7 +17,7 @@ import {
   findTimestampIn,
   type FoundTimestamp,
 } from '../../storage/reading/find-record-by-timestamp.ts';
-import { HeadConflict, type PartitionHead } from './partition-manifest-cache.ts';
+import { HeadConflict, type ManifestCache } from './partition-manifest-cache.ts';
 
 export interface ReadCaches {
   readonly blocks: DownloadCache<readonly Uint8Array[]>;
@@ -60,12 +60,12 @@ const NEVER = offset(Number.MAX_SAFE_INTEGER);
 
 export class RemoteReader implements RemoteLog {
   private readonly replica: Replica;
-  private readonly head: PartitionHead;
+  private readonly head: ManifestCache;
   private readonly caches: ReadCaches;
   private readonly clock: Clock;
   private readonly wakeReaders = (): void => this.replica.waiters.wakeReaders();
 
-  constructor(replica: Replica, head: PartitionHead, caches: ReadCaches, clock: Clock) {
+  constructor(replica: Replica, head: ManifestCache, caches: ReadCaches, clock: Clock) {
     this.replica = replica;
     this.head = head;
     this.caches = caches;

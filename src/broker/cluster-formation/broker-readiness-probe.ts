@@ -60,7 +60,7 @@ interface Target {
   readonly atMs: number;
 }
 
-export class BrokerProbe {
+export class ReadinessProbe {
   private readonly parts: MemberParts;
   private readonly targets = new Map<PartitionKey, Target>();
   private leaderlessSinceMs = new Map<PartitionKey, number>();

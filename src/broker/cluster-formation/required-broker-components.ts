@@ -1,10 +1,10 @@
 import type { BrokerApi } from '../../api/broker-api.ts';
 import type { BrokerConfig } from '../../config/resolved-config.ts';
-import type { Host } from '../../host/multi-raft-host.ts';
+import type { MultiRaftHost } from '../../host/multi-raft-host.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { Logger } from '../../platform/logger.ts';
 import type { MetaProperties } from '../../storage/meta-properties.ts';
-import type { MetadataAdmin } from '../metadata/controller-client.ts';
+import type { ControllerClient } from '../metadata/controller-client.ts';
 import type { MetadataPartition } from '../metadata/metadata-partition.ts';
 
 /**
@@ -16,8 +16,8 @@ export interface MemberParts {
   readonly meta: MetaProperties;
   readonly clock: Clock;
   readonly logger: Logger;
-  readonly host: Host;
-  readonly admin: MetadataAdmin;
+  readonly host: MultiRaftHost;
+  readonly admin: ControllerClient;
   readonly metadata: Pick<MetadataPartition, 'image'>;
   readonly broker: Pick<BrokerApi, 'listOffsets'>;
   /**

@@ -4,7 +4,7 @@
  * shard, but only the leader's shard acts as the coordinator for the keys that hash to that
  * partition.
  */
-import type { Host } from '../../host/multi-raft-host.ts';
+import type { MultiRaftHost } from '../../host/multi-raft-host.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { NodeId, Uuid } from '../../model/branded-id-and-offset-types.ts';
 import type { ReplicaId } from '../../model/log-entry.ts';
@@ -31,7 +31,7 @@ export interface CoordinatorRuntimeOptions {
 }
 
 export interface CoordinatorRuntimeModules<Shard> {
-  readonly host: Host;
+  readonly host: MultiRaftHost;
   readonly lookup: LeaderLookup;
   readonly topic: StateTopic;
   readonly createShard: (partition: PartitionId) => Shard;

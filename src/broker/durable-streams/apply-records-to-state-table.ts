@@ -9,7 +9,7 @@ import type { Uuid } from '../../model/branded-id-and-offset-types.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
 import { Backoff, Condition } from '../../platform/sleep-timeout-backoff.ts';
 import { baseOffsetAt } from '../../record/batch-header.ts';
-import { LocalReads } from '../replicas/local-replica-reader.ts';
+import { LocalReplicaReader } from '../replicas/local-replica-reader.ts';
 import type { StreamModules } from './dependencies-and-tuning-options.ts';
 import type { StreamRow } from './stream-state-transitions.ts';
 import { StreamTable, type StreamWatcher } from './stream-state-table.ts';
@@ -51,7 +51,7 @@ export class StreamPartition {
    */
   isLoaded = false;
   isStopped = false;
-  private readonly reads: LocalReads;
+  private readonly reads: LocalReplicaReader;
   private readonly progress: Condition;
   private readonly leaderChange: Condition;
   /** Notified when a request starts to wait for new records. */
@@ -72,7 +72,7 @@ export class StreamPartition {
   constructor(id: StreamPartitionId, modules: StreamModules, isNearlyFull: () => boolean) {
     this.id = id;
     this.modules = modules;
-    this.reads = new LocalReads(modules.broker(), modules.clock);
+    this.reads = new LocalReplicaReader(modules.broker(), modules.clock);
     this.progress = new Condition(modules.clock);
     this.leaderChange = new Condition(modules.clock);
     this.demand = new Condition(modules.clock);

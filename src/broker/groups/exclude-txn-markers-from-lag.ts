@@ -4,7 +4,7 @@
  * aborted records after that record still take up offsets, so the group would otherwise appear to
  * lag forever.
  */
-import type { Host } from '../../host/multi-raft-host.ts';
+import type { MultiRaftHost } from '../../host/multi-raft-host.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import {
   partitionKey,
@@ -17,7 +17,7 @@ import type { BrokerApi } from '../../api/broker-api.ts';
 
 export interface EmptyTailsModules {
   readonly clock: Clock;
-  readonly host: Host;
+  readonly host: MultiRaftHost;
   readonly metadata: { readonly image: MetadataImage };
   /** Queries the partition leader, which may be another broker. */
   readonly listOffsets: BrokerApi['listOffsets'];

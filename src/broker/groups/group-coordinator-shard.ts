@@ -7,7 +7,7 @@ import type { Uuid } from '../../model/branded-id-and-offset-types.ts';
 import { partitionKey, type PartitionId } from '../../model/topic-partition.ts';
 import { GroupImage } from '../../group/consumer-offsets-image.ts';
 import type { PartitionAge } from '../../group/coordinator-state-and-pending-changes.ts';
-import type { Host } from '../../host/multi-raft-host.ts';
+import type { MultiRaftHost } from '../../host/multi-raft-host.ts';
 import type { Replica } from '../../partition/replica.ts';
 import { Condition } from '../../platform/sleep-timeout-backoff.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
@@ -24,7 +24,7 @@ import {
 export interface GroupShardModules {
   readonly clock: Clock;
   readonly random: Random;
-  readonly host: Host;
+  readonly host: MultiRaftHost;
   readonly logger: Logger;
   readonly observer: GroupObserver;
   /** Resolves when this broker has all metadata that was committed before the call. */

@@ -3,7 +3,7 @@ import { showTopicPartition, type TopicPartition } from '../../model/topic-parti
 import type { Clock } from '../../platform/clock.ts';
 import type { LogEnds } from '../replicas/high-watermark-and-log-start-cache.ts';
 import type { EmptyTails } from './exclude-txn-markers-from-lag.ts';
-import { EndTimes } from './record-age-estimator.ts';
+import { RecordAgeEstimator } from './record-age-estimator.ts';
 import type { GroupRouter } from './group-router.ts';
 import { lagAt, sharePositionsOf, type Delivered } from './share-group-lag.ts';
 import {
@@ -48,7 +48,7 @@ export class GroupLagView {
   private readonly logs: LogEnds;
   private readonly tails: Pick<EmptyTails, 'lag'>;
   private readonly clock: Clock;
-  private readonly times = new EndTimes(SHOWN_MAX);
+  private readonly times = new RecordAgeEstimator(SHOWN_MAX);
   private lags: GroupLags | undefined;
 
   constructor(groups: GroupRouter, { logs, tails, clock, partitionCountOf }: GroupLagModules) {

@@ -10,7 +10,7 @@ interface Sample {
 
 const SAMPLES_MAX = 32;
 
-export class EndTimes {
+export class RecordAgeEstimator {
   private readonly logs = new Map<string, Sample[]>();
   private readonly logsMax: number;
 

@@ -3,7 +3,7 @@
  * Also detects when the broker has caught up with everything that was committed before it started.
  */
 import type { BrokerConfig } from '../../config/resolved-config.ts';
-import type { Peers } from '../../host/peers/peer-connections.ts';
+import type { PeerConnections } from '../../host/peers/peer-connections.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import {
   formatOfLevel,
@@ -14,15 +14,15 @@ import { isSameRegistration } from '../../metadata/register-broker.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
 import type { MetaProperties } from '../../storage/meta-properties.ts';
 import type { Endpoint } from '../advertised-addresses.ts';
-import type { MetadataAdmin } from './controller-client.ts';
+import type { ControllerClient } from './controller-client.ts';
 
 const RETRY_MS = 100;
 const REGISTER_INTERVAL_MS = 5000;
 
 export interface RegistrationModules {
   readonly clock: Clock;
-  readonly peers: Pick<Peers, 'address' | 'announce'>;
-  readonly admin: Pick<MetadataAdmin, 'raiseLevel' | 'registerBroker'>;
+  readonly peers: Pick<PeerConnections, 'address' | 'announce'>;
+  readonly admin: Pick<ControllerClient, 'raiseLevel' | 'registerBroker'>;
   readonly image: () => MetadataImage;
   /**
    * Waits for this broker's metadata to catch up. Rejects if the metadata partition has no leader,

@@ -6,7 +6,7 @@
 import { uuidToText } from '../../base/kafka-uuid-base64url.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { uuid, type NodeId } from '../../model/branded-id-and-offset-types.ts';
-import type { Host } from '../../host/multi-raft-host.ts';
+import type { MultiRaftHost } from '../../host/multi-raft-host.ts';
 import type { BrokerRegistration, ProducerIdBlock } from '../../metadata/broker-and-topic-types.ts';
 import type { EntriesChange, EntryBefore } from '../../metadata/generic-key-value-store.ts';
 import type { ReachedTarget } from '../../metadata/broker-and-reassignment-requests.ts';
@@ -48,13 +48,13 @@ export interface MetadataAdminOptions {
 export interface MetadataAdminModules {
   readonly metadata: MetadataPartition;
   readonly lookup: LeaderLookup;
-  readonly host: Host;
+  readonly host: MultiRaftHost;
   readonly random: Random;
 }
 
 const CHANGE_MS_MAX = 15_000;
 
-export class MetadataAdmin {
+export class ControllerClient {
   private readonly options: MetadataAdminOptions;
   private readonly modules: MetadataAdminModules;
 

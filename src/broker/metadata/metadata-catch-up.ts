@@ -6,7 +6,7 @@ import { BrokerError } from '../../model/errors.ts';
 import type { NodeId, Offset } from '../../model/branded-id-and-offset-types.ts';
 import { position } from '../../model/log-position.ts';
 import { partitionKey, METADATA_TOPIC } from '../../model/topic-partition.ts';
-import type { Host } from '../../host/multi-raft-host.ts';
+import type { MultiRaftHost } from '../../host/multi-raft-host.ts';
 import type { Replica } from '../../partition/replica.ts';
 import { highWatermark } from '../../partition/log-position-to-kafka-offset.ts';
 import { withTimeout } from '../../platform/sleep-timeout-backoff.ts';
@@ -17,7 +17,7 @@ import { METADATA_PARTITION } from './metadata-partition.ts';
 
 export interface MetadataCatchUpModules {
   readonly clock: Clock;
-  readonly host: Host;
+  readonly host: MultiRaftHost;
   readonly lookup: LeaderLookup;
 }
 

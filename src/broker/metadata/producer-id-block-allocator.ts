@@ -5,7 +5,7 @@
 import type { ProducerIdBlock } from '../../metadata/broker-and-topic-types.ts';
 import type { ProducerIdentity } from '../../api/broker-api.ts';
 
-export class ProducerIds {
+export class ProducerIdAllocator {
   private readonly allocate: () => Promise<ProducerIdBlock>;
   private next = 0;
   private end = 0;

@@ -3,7 +3,7 @@
  * `metadata.voters` of them vote. After each membership change, the leader computes the next one
  * from the current state, so a new leader can simply continue.
  */
-import type { Host } from '../../host/multi-raft-host.ts';
+import type { MultiRaftHost } from '../../host/multi-raft-host.ts';
 import type { BrokerRegistration } from '../../metadata/broker-and-topic-types.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import type { NodeId } from '../../model/branded-id-and-offset-types.ts';
@@ -17,7 +17,7 @@ import { wantedVoters, type MetadataBroker } from './metadata-voters.ts';
 
 export interface MetadataMembersModules {
   readonly clock: Clock;
-  readonly host: Host;
+  readonly host: MultiRaftHost;
   readonly image: () => MetadataImage;
   /** The maximum number of voters (the `metadata.voters` setting). */
   readonly votersMax: number;
@@ -38,7 +38,7 @@ const REMOVAL_NOTICE_CHECKS = 10;
 const LOST_MS = 60_000;
 
 /** Changes the voters and learners of the metadata partition while this broker is its leader. */
-export class MetadataMembers {
+export class QuorumReconciler {
   private readonly modules: MetadataMembersModules;
   /** When this broker first noticed that each broker was unreachable. */
   private readonly awaySinceMs = new Map<NodeId, number>();

@@ -11,7 +11,7 @@
  * Third, it adds replicas to internal topics that were created while the cluster was smaller.
  */
 import { messageOf } from '../../base/error-message.ts';
-import type { Host } from '../../host/multi-raft-host.ts';
+import type { MultiRaftHost } from '../../host/multi-raft-host.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import {
   configuredFactorOf,
@@ -31,7 +31,7 @@ import { METADATA_PARTITION } from '../metadata/metadata-partition.ts';
 export interface AutomaticMovesModules {
   readonly clock: Clock;
   readonly logger: Logger;
-  readonly host: Pick<Host, 'peers' | 'replica'>;
+  readonly host: Pick<MultiRaftHost, 'peers' | 'replica'>;
   readonly image: () => MetadataImage;
   /** The `auto.balance` setting. */
   readonly isAutomatic: boolean;
@@ -66,7 +66,7 @@ interface Presence {
   readonly sinceMs: number;
 }
 
-export class AutomaticMoves {
+export class AutomaticReassignments {
   private readonly modules: AutomaticMovesModules;
   private readonly presences = new Map<NodeId, Presence>();
   /**

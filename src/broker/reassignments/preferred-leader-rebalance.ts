@@ -59,7 +59,7 @@ interface Move {
 const AT_ONCE = 5;
 const BETWEEN_ROUNDS_MS = 250;
 
-export class LeaderBalance {
+export class LeaderBalancer {
   /**
    * The brokers that were not able to lead partitions when this broker last checked with them
    * (`canLead`).

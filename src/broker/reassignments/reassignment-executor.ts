@@ -12,18 +12,18 @@ import type { PartitionMove } from '../../metadata/broker-and-topic-types.ts';
 import type { CopyRate } from '../../model/replication-throttle-rate.ts';
 import type { Membership, ReplicaId } from '../../model/log-entry.ts';
 import { partitionKey, type PartitionId } from '../../model/topic-partition.ts';
-import type { Host } from '../../host/multi-raft-host.ts';
+import type { MultiRaftHost } from '../../host/multi-raft-host.ts';
 import { nextMembership } from '../../partition/next-membership-change.ts';
 import type { Replica } from '../../partition/replica.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
 import type { Logger } from '../../platform/logger.ts';
 import { isSameReplica } from '../../raft/quorum.ts';
-import { CopyThrottle, type Copy } from './replication-throttle.ts';
+import { ReplicationThrottle, type Copy } from './replication-throttle.ts';
 
 export interface PartitionMovesModules {
   readonly clock: Clock;
   readonly logger: Logger;
-  readonly host: Host;
+  readonly host: MultiRaftHost;
   readonly image: () => MetadataImage;
   /**
    * Resolves when this broker's metadata contains everything that was committed before the call.
@@ -48,9 +48,9 @@ const COPIED_AT_ONCE = 10;
  */
 const NEW_LEARNER_GRACE_MS = 5000;
 
-export class PartitionMoves {
+export class ReassignmentExecutor {
   private readonly modules: PartitionMovesModules;
-  private readonly pace: CopyThrottle;
+  private readonly pace: ReplicationThrottle;
   private timer: Timer | undefined;
   /** When this broker last proposed a membership change for each partition. */
   private readonly steppedAtMs = new WeakMap<Replica, number>();
@@ -59,7 +59,7 @@ export class PartitionMoves {
 
   constructor(modules: PartitionMovesModules) {
     this.modules = modules;
-    this.pace = new CopyThrottle(modules.clock);
+    this.pace = new ReplicationThrottle(modules.clock);
     modules.host.leadership.onChange(({ id }) => {
       const move = modules.image().move(id.topicId, id.partition);
       const replica = move && modules.host.replica(partitionKey(id));

@@ -23,7 +23,7 @@ const REFILL_INTERVAL_MS = 20;
  */
 const LATE_MS_MAX = 200;
 
-export class CopyThrottle {
+export class ReplicationThrottle {
   private readonly clock: Clock;
   private copies: readonly Copy[] = [];
   private timer: Timer | undefined;

@@ -1,5 +1,5 @@
 /** What the broker that runs a recovery asks of each surviving broker. */
-import type { Host } from '../../host/multi-raft-host.ts';
+import type { MultiRaftHost } from '../../host/multi-raft-host.ts';
 import type { NodeId, Term } from '../../model/branded-id-and-offset-types.ts';
 import type { ReplicaId } from '../../model/log-entry.ts';
 import { isSamePosition } from '../../model/log-position.ts';
@@ -60,7 +60,10 @@ export const recoveryQuery: AdminQuery<RecoveryQuery, RecoveryAnswer> = {
   },
 };
 
-function force(host: Host, { id, last, term, voters, endOffsetMin }: ForcedLeader): boolean {
+function force(
+  host: MultiRaftHost,
+  { id, last, term, voters, endOffsetMin }: ForcedLeader,
+): boolean {
   const replica = host.replica(partitionKey(id));
   if (replica === undefined || replica.role === 'failed') return false;
   const { raft } = replica;
@@ -72,7 +75,7 @@ function force(host: Host, { id, last, term, voters, endOffsetMin }: ForcedLeade
   return true;
 }
 
-function describe(host: Host, id: PartitionId): LocalReplica {
+function describe(host: MultiRaftHost, id: PartitionId): LocalReplica {
   const key = partitionKey(id);
   const replica = host.replica(key);
   const reason = host.failures.ofOpening(key) ?? replica?.faultReason;

@@ -25,7 +25,7 @@ export interface WantedPartitionsModules {
   readonly transactionState: (partition: PartitionId, replica: ReplicaId) => StateMachine;
 }
 
-export class WantedPartitions {
+export class AssignedPartitions {
   private readonly self: NodeId;
   private readonly modules: WantedPartitionsModules;
   /**

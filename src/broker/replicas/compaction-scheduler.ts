@@ -12,7 +12,7 @@ import {
   type CompactionNeed,
   type CompactionSettings,
 } from '../../partition/compaction/compaction-priority.ts';
-import { CopyRate } from '../../partition/compaction/compaction-throttle.ts';
+import { CompactionThrottle } from '../../partition/compaction/compaction-throttle.ts';
 import type { Replica } from '../../partition/replica.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
 import type { Logger } from '../../platform/logger.ts';
@@ -78,11 +78,11 @@ interface Candidate {
   readonly need: CompactionNeed;
 }
 
-export class Compaction {
+export class CompactionScheduler {
   private readonly options: CompactionOptions;
   private readonly modules: CompactionModules;
   private readonly known = new WeakMap<Replica, Known>();
-  private readonly rate: CopyRate;
+  private readonly rate: CompactionThrottle;
   private hash: SipHash | undefined;
   private timer: Timer | undefined;
   private stopped = false;
@@ -90,7 +90,7 @@ export class Compaction {
   constructor(options: CompactionOptions, modules: CompactionModules) {
     this.options = options;
     this.modules = modules;
-    this.rate = new CopyRate(options.bytesPerSecond, modules.clock);
+    this.rate = new CompactionThrottle(options.bytesPerSecond, modules.clock);
   }
 
   start(): void {

@@ -9,7 +9,7 @@
  * Deletions by retention are not propagated, because each replica applies retention by its own
  * clock.
  */
-import type { Host } from '../../host/multi-raft-host.ts';
+import type { MultiRaftHost } from '../../host/multi-raft-host.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { NodeId, Offset, Uuid } from '../../model/branded-id-and-offset-types.ts';
@@ -25,7 +25,7 @@ import type { Logger } from '../../platform/logger.ts';
 export interface DeletionSpreadModules {
   readonly clock: Clock;
   readonly logger: Logger;
-  readonly host: Host;
+  readonly host: MultiRaftHost;
   readonly image: () => MetadataImage;
   /**
    * Asks another broker to delete its replica's records below the offset `before`. Returns that

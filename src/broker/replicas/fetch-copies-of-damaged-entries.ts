@@ -6,8 +6,8 @@ import { BrokerError } from '../../model/errors.ts';
 import type { LogEntry } from '../../model/log-entry.ts';
 import { isAtOrBefore, isBefore } from '../../model/log-position.ts';
 import { partitionKey, type PartitionId } from '../../model/topic-partition.ts';
-import type { Host } from '../../host/multi-raft-host.ts';
-import type { GatheredEntries } from '../../partition/collect-entries-for-log-repair.ts';
+import type { MultiRaftHost } from '../../host/multi-raft-host.ts';
+import type { RepairEntries } from '../../partition/collect-entries-for-log-repair.ts';
 import type { Replica } from '../../partition/replica.ts';
 import { membersOf } from '../../raft/quorum.ts';
 import { LogDamage, type LogRange } from '../../storage/log.ts';
@@ -20,9 +20,9 @@ const REQUEST_MS_MAX = 5000;
  * OFFSET_OUT_OF_RANGE if every other replica has deleted them.
  */
 export async function fetchFromOtherReplicas(
-  { peers }: Host,
+  { peers }: MultiRaftHost,
   { raft, options }: Replica,
-  gathered: GatheredEntries,
+  gathered: RepairEntries,
 ): Promise<void> {
   const others = membersOf(raft.configuration).filter(({ nodeId }) => nodeId !== raft.self.nodeId);
   let fault: unknown = new BrokerError('KAFKA_STORAGE_ERROR', 'No other replica can read it.');
@@ -47,7 +47,7 @@ export async function fetchFromOtherReplicas(
  * replica can be a leader or a follower.
  */
 export async function entriesHere(
-  host: Host,
+  host: MultiRaftHost,
   id: PartitionId,
   { from, to }: LogRange,
 ): Promise<readonly LogEntry[]> {

@@ -11,7 +11,7 @@ import {
   showTopicPartition,
   type TopicPartition,
 } from '../../model/topic-partition.ts';
-import type { Host } from '../../host/multi-raft-host.ts';
+import type { MultiRaftHost } from '../../host/multi-raft-host.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import type { Clock } from '../../platform/clock.ts';
 import { readableStart } from '../../partition/remote-log.ts';
@@ -21,7 +21,7 @@ export type LogEnd = 'earliest' | 'latest';
 
 export interface LogEndsModules {
   readonly clock: Clock;
-  readonly host: Host;
+  readonly host: MultiRaftHost;
   readonly metadata: { readonly image: MetadataImage };
   /** Queries the partition leader, which may be another broker. */
   readonly offsetAt: (tp: TopicPartition, end: LogEnd) => Promise<number | undefined>;

@@ -13,7 +13,7 @@ import type { Clock } from '../../platform/clock.ts';
  */
 const OWN_MS_MAX = 500;
 
-export class LocalReads {
+export class LocalReplicaReader {
   private readonly broker: LocalBroker;
   private readonly clock: Clock;
   /** Partitions with a local read that has timed out and is still running. */

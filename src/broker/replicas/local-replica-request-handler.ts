@@ -3,7 +3,7 @@
  * other brokers that forward them, and from Kafka clients, which find the leader themselves.
  * Nothing in this file forwards requests to other brokers.
  */
-import type { Host } from '../../host/multi-raft-host.ts';
+import type { MultiRaftHost } from '../../host/multi-raft-host.ts';
 import { rejectWriteToStreams } from '../../metadata/durable-stream-topics.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { NodeId, Offset, Uuid } from '../../model/branded-id-and-offset-types.ts';
@@ -48,7 +48,7 @@ import type {
   PersistentReader,
 } from '../non-forwarding-broker-api.ts';
 import { METADATA_PARTITION, type MetadataPartition } from '../metadata/metadata-partition.ts';
-import type { LeaderBalance } from '../reassignments/preferred-leader-rebalance.ts';
+import type { LeaderBalancer } from '../reassignments/preferred-leader-rebalance.ts';
 import type { PartitionPlacements } from '../leaders/partition-replica-lookup.ts';
 import type { PartitionService } from './leader-produce-and-fetch.ts';
 import type { TopicSettings } from '../metadata/effective-topic-settings.ts';
@@ -77,12 +77,12 @@ export interface LocalReplicasOptions {
 }
 
 export interface LocalReplicasModules {
-  readonly host: Host;
+  readonly host: MultiRaftHost;
   readonly metadata: MetadataPartition;
   readonly places: PartitionPlacements;
   readonly partitions: PartitionService;
   readonly settings: TopicSettings;
-  readonly balance: LeaderBalance;
+  readonly balance: LeaderBalancer;
   readonly groups: GroupRouter;
   readonly transactions: TransactionRouter;
   readonly shares: ShareRouter;

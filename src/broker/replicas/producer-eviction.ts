@@ -6,14 +6,14 @@
  * producers. None evicts a producer that may still be retrying a batch, so a new leader recognizes
  * the same retries as the old one.
  */
-import type { Host } from '../../host/multi-raft-host.ts';
+import type { MultiRaftHost } from '../../host/multi-raft-host.ts';
 import { PRODUCERS_MAX } from '../../partition/idempotent-producer-state-table.ts';
 import type { Producers } from '../../partition/idempotent-producer-state.ts';
 import type { Meter } from '../../platform/metrics.ts';
 import type { LimitMonitor } from '../limit-monitor.ts';
 
 export interface ProducerEvictionModules {
-  readonly host: Pick<Host, 'allReplicas'>;
+  readonly host: Pick<MultiRaftHost, 'allReplicas'>;
   readonly meter: Meter;
   readonly limits: LimitMonitor;
 }

@@ -17,7 +17,7 @@ import type { Disk } from '../../platform/disk.ts';
 import type { Logger } from '../../platform/logger.ts';
 import { decodeCheckedText, encodeCheckedText } from '../../storage/disk/checksummed-text-file.ts';
 import { readWholeFile, replaceFile } from '../../storage/disk/checksummed-binary-file.ts';
-import { LatestState } from '../../storage/coalescing-state-writer.ts';
+import { CoalescingStateWriter } from '../../storage/coalescing-state-writer.ts';
 
 export const CLOCK_FILE = 'clock';
 const HEADER = 'flotilla-clock 1';
@@ -58,14 +58,14 @@ export class ClockJumps {
   private dateMs: number;
   private monotonicMs: number;
   private storedMs = Number.NEGATIVE_INFINITY;
-  private readonly state: LatestState;
+  private readonly state: CoalescingStateWriter;
 
   private constructor(directory: string, file: ClockFile, modules: SkippedTimeModules) {
     this.modules = modules;
     this.skips = file.skips;
     this.dateMs = file.dateMs;
     this.monotonicMs = modules.clock.monotonic();
-    this.state = new LatestState(() => {
+    this.state = new CoalescingStateWriter(() => {
       const { dateMs, skips } = this;
       return replaceFile(modules.disk, directory, CLOCK_FILE, encodeClock({ dateMs, skips }));
     });

@@ -5,7 +5,7 @@
  * caught up (reassignment-executor.ts).
  */
 import { messageOf } from '../../base/error-message.ts';
-import type { Host } from '../../host/multi-raft-host.ts';
+import type { MultiRaftHost } from '../../host/multi-raft-host.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import { REASON_LENGTH_MAX } from '../../metadata/reassign-partitions.ts';
 import type { NodeId } from '../../model/branded-id-and-offset-types.ts';
@@ -24,7 +24,7 @@ export interface ReplicaRenewalModules {
   readonly self: NodeId;
   readonly clock: Clock;
   readonly logger: Logger;
-  readonly host: Host;
+  readonly host: MultiRaftHost;
   readonly image: () => MetadataImage;
   /**
    * Asks the partition leader for the state of the replicas. The leader first confirms that it is
@@ -41,7 +41,7 @@ const CHECK_INTERVAL_MS = 5000;
  */
 const RENEW_INTERVAL_MS_MIN = 10 * 60_000;
 
-export class ReplicaRenewal {
+export class ReplicaReplacer {
   private readonly modules: ReplicaRenewalModules;
   private readonly renewedAtMs = new Map<PartitionKey, number>();
   private timer: Timer | undefined;

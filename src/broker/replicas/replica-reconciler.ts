@@ -7,7 +7,7 @@ import { messageOf } from '../../base/error-message.ts';
 import { partitionKey, type PartitionId, type PartitionKey } from '../../model/topic-partition.ts';
 import type { Uuid } from '../../model/branded-id-and-offset-types.ts';
 import type { ReplicaId } from '../../model/log-entry.ts';
-import type { PartitionSpec, Host } from '../../host/multi-raft-host.ts';
+import type { PartitionSpec, MultiRaftHost } from '../../host/multi-raft-host.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
 import type { Logger } from '../../platform/logger.ts';
 import { isOutOfSpace } from '../../storage/disk/free-space-waiter.ts';
@@ -46,8 +46,8 @@ export interface MetadataSpan {
   readonly end: number;
 }
 
-export class Assignment {
-  private readonly host: Host;
+export class ReplicaReconciler {
+  private readonly host: MultiRaftHost;
   private readonly clock: Clock;
   private readonly logger: Logger;
   /** The replicas that this broker should have now, in a stable order. */
@@ -63,7 +63,7 @@ export class Assignment {
   private stopped = false;
 
   constructor(
-    host: Host,
+    host: MultiRaftHost,
     { clock, logger }: AssignmentModules,
     image: {
       readonly wanted: () => ReadonlyMap<PartitionKey, PartitionSpec>;

@@ -1,22 +1,22 @@
 /** Retention and compaction for the replicas of this broker. */
 import type { BrokerConfig } from '../../config/resolved-config.ts';
-import type { Host } from '../../host/multi-raft-host.ts';
+import type { MultiRaftHost } from '../../host/multi-raft-host.ts';
 import type { Replica } from '../../partition/replica.ts';
 import type { TopicSettings } from '../metadata/effective-topic-settings.ts';
-import { Compaction, type CompactionModules } from './compaction-scheduler.ts';
+import { CompactionScheduler, type CompactionModules } from './compaction-scheduler.ts';
 import { Retention } from './retention.ts';
 
 export interface LogCleaningModules extends Omit<
   CompactionModules,
   'replicas' | 'settingsOf' | 'metadataCaughtUp'
 > {
-  readonly host: Host;
+  readonly host: MultiRaftHost;
   readonly settings: TopicSettings;
 }
 
-export class LogCleaning {
+export class LogCleanup {
   private readonly retention: Retention;
-  private readonly compaction: Compaction;
+  private readonly compaction: CompactionScheduler;
 
   constructor(config: BrokerConfig, swapIntervalMs: number, modules: LogCleaningModules) {
     const { host, settings } = modules;
@@ -32,7 +32,7 @@ export class LogCleaning {
       settingsOf: (replica) =>
         isOpen(replica) ? settings.logRetention(replica.options.id.topicId) : undefined,
     });
-    this.compaction = new Compaction(
+    this.compaction = new CompactionScheduler(
       {
         backoffMs: config.logCleanerBackoffMs,
         memoryBytes: config.logCleanerDedupeBufferSize,

@@ -92,7 +92,7 @@ export class Retention {
       const settings = settingsOf(replica);
       if (settings === undefined) continue;
       // Apply the current settings to the log before deleting anything. Replica reconciliation (the
-      // `Assignment` class) also applies changed settings, but it handles one replica at a time and
+      // `ReplicaReconciler` class) also applies changed settings, but it handles one replica at a time and
       // may not have reached this one yet.
       replica.log.configure(settings);
       try {

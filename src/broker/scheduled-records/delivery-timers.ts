@@ -6,7 +6,7 @@ import { messageOf } from '../../base/error-message.ts';
 import type { MetadataImage } from '../../metadata/image.ts';
 import type { Uuid } from '../../model/branded-id-and-offset-types.ts';
 import type { Timer } from '../../platform/clock.ts';
-import { Delivery, type DeliveryModules } from './due-record-delivery.ts';
+import { DueRecordDelivery, type DeliveryModules } from './due-record-delivery.ts';
 import type { SchedulerLog } from './scheduler-log.ts';
 import type { SchedulerState, Target } from './scheduler-state.ts';
 
@@ -51,7 +51,7 @@ export class Dispatcher {
   private readonly log: SchedulerLog;
   private readonly state: SchedulerState;
   private readonly modules: DispatcherModules;
-  private readonly delivery: Delivery;
+  private readonly delivery: DueRecordDelivery;
   private readonly progress = new Map<Target, Progress>();
   /**
    * The deliveries that are waiting because too many are in progress. There is at most one per
@@ -64,7 +64,7 @@ export class Dispatcher {
     this.log = log;
     this.state = state;
     this.modules = modules;
-    this.delivery = new Delivery(log, state, modules, (target) => this.wake(target));
+    this.delivery = new DueRecordDelivery(log, state, modules, (target) => this.wake(target));
   }
 
   /**

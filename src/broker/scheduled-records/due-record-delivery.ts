@@ -75,7 +75,7 @@ const CLAIM_BYTES = 256 * 1024;
 const POSTPONE_MS = 60_000;
 const LOGGED_IDS_MAX = 10;
 
-export class Delivery {
+export class DueRecordDelivery {
   private readonly log: SchedulerLog;
   private readonly state: SchedulerState;
   private readonly modules: DeliveryModules;

@@ -3,13 +3,13 @@
  * then new ones.
  */
 import type { OpenBatch } from '../../record/slice-record-batch.ts';
-import type { Delivery, Lease } from '../../share/partition-delivery-tracker.ts';
+import type { DeliveryTracker, Lease } from '../../share/partition-delivery-tracker.ts';
 import type { FetchBudget } from '../../share/records-per-fetch-limit.ts';
 import type { AcquiredRecords } from '../../api/share/requests.ts';
 import type { BatchReader } from './batch-cache.ts';
 
 export interface Acquisition {
-  readonly delivery: Delivery;
+  readonly delivery: DeliveryTracker;
   readonly reader: BatchReader;
   readonly budget: FetchBudget;
   readonly lease: Lease;

@@ -17,7 +17,7 @@ import { sendDeadLetters } from './dead-letter-sender.ts';
 import { RecentBatches } from './batch-cache.ts';
 import { remoteLeader } from './forward-to-partition-leader.ts';
 import { ShareRouter, type ShareRouterModules } from './share-group-request-router.ts';
-import { StateWrites } from './delivery-state-persister.ts';
+import { StatePersister } from './delivery-state-persister.ts';
 import type { ClusterContext } from '../context.ts';
 
 export function createShares(
@@ -35,7 +35,7 @@ export function createShares(
     configOf,
     level: () => metadata.image.level,
     callCoordinator: coordinators.anywhere,
-    writes: new StateWrites(clock, coordinators.anywhere),
+    writes: new StatePersister(clock, coordinators.anywhere),
     recent: new RecentBatches(),
     nextStamp: () => (stamp += 1),
     sendDeadLetters: (topic, from, records) => sendDeadLetters(post, topic, { from, records }),

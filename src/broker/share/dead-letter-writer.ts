@@ -14,14 +14,14 @@ import { BatchBuilder, type NewRecord } from '../../record/batch-builder.ts';
 import { BATCH_HEADER_BYTES, replaceRecords } from '../../record/batch-header.ts';
 import { CodecMissing, compressAgainInBackground, GZIP } from '../../record/compression.ts';
 import type { RecordView } from '../../record/iterate-records.ts';
-import type { Delivery, Unfinished } from '../../share/partition-delivery-tracker.ts';
+import type { DeliveryTracker, Unfinished } from '../../share/partition-delivery-tracker.ts';
 import { DEAD_LETTER_HEADERS } from '../../api/share/requests.ts';
 import { reasonFor } from '../../share/persisted-delivery-state.ts';
 
 export interface LetterSource extends TopicPartition {
   readonly groupId: string;
   readonly clock: Clock;
-  readonly delivery: Delivery;
+  readonly delivery: DeliveryTracker;
   readonly isOpen: () => boolean;
   readonly destination: () => Promise<GroupConfig['share']['deadLetters']>;
   /** Returns undefined if the log no longer has the record. */
@@ -41,7 +41,7 @@ const RETRY_BACKOFF = { initialMs: 100, maxMs: 5000 };
 const OWN_HEADERS: ReadonlySet<string> = new Set(Object.values(DEAD_LETTER_HEADERS));
 const encoder = new TextEncoder();
 
-export class DeadLetters {
+export class DeadLetterWriter {
   /** Why the last dead letter could not be written, as a sentence. */
   obstacle: string | undefined;
   private readonly source: LetterSource;

@@ -44,7 +44,7 @@ const WRITE_BYTES_MAX = 128 * 1024;
 const KEY_BYTES = 900;
 const RETRY_MS = 100;
 
-export class StateWrites {
+export class StatePersister {
   private readonly clock: Clock;
   private readonly ask: CallCoordinator;
   /**

@@ -1,6 +1,6 @@
 /** Adds the partition leader's live state to a share group's stored progress, for operators. */
 import type { Replica } from '../../partition/replica.ts';
-import type { Delivery } from '../../share/partition-delivery-tracker.ts';
+import type { DeliveryTracker } from '../../share/partition-delivery-tracker.ts';
 import {
   RECORD_RANGES_SHOWN_MAX,
   type PartitionProgress,
@@ -36,7 +36,7 @@ export function measured(
   return { ...progress, records: recordsOf(open.delivery, nowMs), obstacle: open.obstacle };
 }
 
-function recordsOf(delivery: Delivery, nowMs: number): UnfinishedRecords[] {
+function recordsOf(delivery: DeliveryTracker, nowMs: number): UnfinishedRecords[] {
   const ranges: UnfinishedRecords[] = [];
   for (const [offset, record] of delivery.unfinished) {
     const { state, attempts } = record;

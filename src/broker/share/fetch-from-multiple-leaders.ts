@@ -56,7 +56,7 @@ const WAIT_AT_LEADER_MS = 10_000;
 const AFTER_ERROR_MS = 200;
 const RELEASE_TRIES = 10;
 
-export class Worker {
+export class ShareFetchSession {
   readonly id: WorkerId;
   private readonly modules: WorkerModules;
   /**

@@ -22,7 +22,7 @@ const WAVE_MS = 5;
  * At first, only 2 consumers are woken. A woken consumer might never fetch, so more are woken every
  * `WAVE_MS` for as long as records remain available: 8, then 32, and so on.
  */
-export class Readers {
+export class FetchWaitQueue {
   private readonly clock: Clock;
   private readonly readers = new Set<Reader>();
   private nextWave: Timer | undefined;

@@ -172,7 +172,7 @@ export class LeaderPartitions implements ShareLeader {
     if (partitions.some((partition) => partition.hasRecordsFor(fetcher))) return sleep(clock, 1);
     const changed = new Condition(clock);
     const woken = changed.wait({ timeoutMs: waitMsMax });
-    // `wake` calls `stop` synchronously, to remove this worker from the wait queue (`Readers`)
+    // `wake` calls `stop` synchronously, to remove this worker from the wait queue (`FetchWaitQueue`)
     // right away. The queue wakes only a few workers at a time. If this worker stayed in the queue,
     // it could be woken twice while another worker keeps waiting.
     const stop = (): void => {

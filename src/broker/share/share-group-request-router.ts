@@ -31,7 +31,7 @@ import type { CoordinatorAccess } from './share-coordinator-client.ts';
 import type { LeaderPartitions } from './leader-side-share-partitions.ts';
 import { handleLeaderCall } from './forward-to-partition-leader.ts';
 import { problemOf } from './inter-broker-request-types.ts';
-import { Worker, type WorkerModules } from './fetch-from-multiple-leaders.ts';
+import { ShareFetchSession, type WorkerModules } from './fetch-from-multiple-leaders.ts';
 
 export interface ShareRouterModules extends WorkerModules {
   readonly self: NodeId;
@@ -59,7 +59,7 @@ const LOCK_MS_MAX = 86_400_000;
 
 export class ShareRouter {
   private readonly modules: ShareRouterModules;
-  private readonly connections = new WeakMap<AbortSignal, Map<string, Worker>>();
+  private readonly connections = new WeakMap<AbortSignal, Map<string, ShareFetchSession>>();
   private workerCount = 0;
   private nextIdleCheckMs = 0;
 
@@ -245,7 +245,7 @@ export class ShareRouter {
     return responses;
   }
 
-  private workerOf(member: ShareMember, signal: AbortSignal | undefined): Worker {
+  private workerOf(member: ShareMember, signal: AbortSignal | undefined): ShareFetchSession {
     if (signal === undefined || signal.aborted) {
       throw new BrokerError('NETWORK_EXCEPTION', 'The connection of this member has ended.');
     }
@@ -259,7 +259,7 @@ export class ShareRouter {
       );
     }
     this.workerCount += 1;
-    const worker = new Worker(
+    const worker = new ShareFetchSession(
       { broker: this.modules.self, worker: this.workerCount },
       this.modules,
     );
@@ -267,8 +267,8 @@ export class ShareRouter {
     return worker;
   }
 
-  private watch(signal: AbortSignal): Map<string, Worker> {
-    const workers = new Map<string, Worker>();
+  private watch(signal: AbortSignal): Map<string, ShareFetchSession> {
+    const workers = new Map<string, ShareFetchSession>();
     this.connections.set(signal, workers);
     const end = (): void => {
       const isSilent = signal.reason === 'silent';

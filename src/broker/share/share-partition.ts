@@ -21,7 +21,7 @@ import type { Logger } from '../../platform/logger.ts';
 import type { RecordView } from '../../record/iterate-records.ts';
 import type { Opened } from '../../share/coordinator-rpc-codec.ts';
 import {
-  Delivery,
+  DeliveryTracker,
   type DeliveryRules,
   type Detachment,
   type Ending,
@@ -41,15 +41,15 @@ import {
   type StoredDelivery,
 } from '../../share/persisted-delivery-state.ts';
 import { acquire, type FetchedRecords } from './acquire-records.ts';
-import { DeadLetters } from './dead-letter-writer.ts';
+import { DeadLetterWriter } from './dead-letter-writer.ts';
 import { BatchReader, type RecentBatches } from './batch-cache.ts';
 import type {
   CallCoordinator,
   PreparedWrite,
-  StateWrites,
+  StatePersister,
   Writer,
 } from './delivery-state-persister.ts';
-import { Readers } from './fetch-wait-queue.ts';
+import { FetchWaitQueue } from './fetch-wait-queue.ts';
 import { readableStart, archiveTooSlow, confirmedStart } from '../../partition/remote-log.ts';
 import { LeaderTerm } from '../leader-term.ts';
 import { findCommitted } from '../../partition/read-records-below-high-watermark.ts';
@@ -68,7 +68,7 @@ export interface SharePartitionModules {
   readonly configOf: (groupId: string) => GroupConfig['share'];
   readonly metadataCaughtUp: () => Promise<void>;
   readonly callCoordinator: CallCoordinator;
-  readonly writes: StateWrites;
+  readonly writes: StatePersister;
   readonly recent: RecentBatches;
   /**
    * Returns the next value of a counter. The values serve as logical timestamps for ordering events
@@ -119,7 +119,7 @@ export class SharePartition implements Writer {
   readonly place: SharePartitionKey;
   readonly groupId: string;
   /** The delivery state of the partition's records. Undefined while the partition is opening. */
-  delivery: Delivery | undefined;
+  delivery: DeliveryTracker | undefined;
   /** The error with which the coordinator rejected the request to open this share partition. */
   refusal: BrokerError | undefined;
   usedAtMs: number;
@@ -127,9 +127,9 @@ export class SharePartition implements Writer {
   private readonly term: LeaderTerm;
   private readonly modules: SharePartitionModules;
   private readonly reader: BatchReader;
-  private readonly readers: Readers;
+  private readonly readers: FetchWaitQueue;
   private readonly storedChanged: Condition;
-  private letters: DeadLetters | undefined;
+  private letters: DeadLetterWriter | undefined;
   private token = '';
   /**
    * The logical time (from `nextStamp`) at which the coordinator last confirmed this leader's
@@ -164,7 +164,7 @@ export class SharePartition implements Writer {
     this.term = new LeaderTerm(replica);
     this.modules = modules;
     this.reader = new BatchReader(replica, modules.recent);
-    this.readers = new Readers(modules.clock);
+    this.readers = new FetchWaitQueue(modules.clock);
     this.storedChanged = new Condition(modules.clock);
     this.usedAtMs = modules.clock.monotonic();
     void this.open();
@@ -401,7 +401,7 @@ export class SharePartition implements Writer {
       const hasDelays = stored.paged !== undefined || stored.writtenAtMs !== undefined;
       const { earliestMs } = hasDelays ? await clusterTime.read() : clusterTime.estimate();
       if (this.term.isClosed) return;
-      const delivery = new Delivery(
+      const delivery = new DeliveryTracker(
         stored,
         {
           // A delay is stored with the latest time and loaded with the earliest, so it never shrinks.
@@ -441,9 +441,9 @@ export class SharePartition implements Writer {
     return this.modules.configOf(this.groupId);
   }
 
-  private lettersOf(delivery: Delivery): DeadLetters {
+  private lettersOf(delivery: DeliveryTracker): DeadLetterWriter {
     const { modules, place } = this;
-    return new DeadLetters({
+    return new DeadLetterWriter({
       ...place,
       delivery,
       clock: modules.clock,

@@ -2,7 +2,7 @@
  * Writes transaction markers to partitions. If another broker leads the partition, the marker is
  * forwarded to that broker.
  */
-import type { Host } from '../../host/multi-raft-host.ts';
+import type { MultiRaftHost } from '../../host/multi-raft-host.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { NodeId } from '../../model/branded-id-and-offset-types.ts';
 import {
@@ -39,7 +39,7 @@ export interface MarkerSenderOptions {
 
 export interface MarkerSenderModules {
   readonly clock: Clock;
-  readonly host: Host;
+  readonly host: MultiRaftHost;
   readonly lookup: LeaderLookup;
   readonly metadata: MetadataPartition;
   readonly metadataCaughtUp: () => Promise<void>;

@@ -2,7 +2,7 @@
  * The coordinator state for one partition of `__transaction_state`. Every replica rebuilds this
  * state from the log. The leader also runs the active coordinator.
  */
-import type { Host } from '../../host/multi-raft-host.ts';
+import type { MultiRaftHost } from '../../host/multi-raft-host.ts';
 import { partitionKey, type PartitionId } from '../../model/topic-partition.ts';
 import { iterateRecords } from '../../record/iterate-records.ts';
 import { TransactionImage } from '../../transaction/transaction-state-image.ts';
@@ -24,7 +24,7 @@ export class TransactionShard implements CoordinatorShard {
   constructor(
     id: PartitionId,
     options: ActiveTransactionCoordinatorOptions,
-    modules: ActiveTransactionCoordinatorModules & { readonly host: Host },
+    modules: ActiveTransactionCoordinatorModules & { readonly host: MultiRaftHost },
   ) {
     this.id = id;
     this.leadership = new CoordinatorLeadership({

@@ -4,7 +4,7 @@ import { NodeClock } from '../../nodejs/clock.ts';
 import { resolveBrokerUrls } from '../connect/broker-urls.ts';
 import { CliError } from '../cli-error.ts';
 import { NoBrokerReachable } from '../connect/cluster-client.ts';
-import { Connector, isLoginRejected } from '../connect/connection-factory.ts';
+import { ConnectionFactory, isLoginRejected } from '../connect/connection-factory.ts';
 import { interruption } from '../shutdown-signals.ts';
 import type { LoginFlags } from '../connect/read-credentials.ts';
 import { printNotice, writeOutput } from '../output/non-blocking-stdout-writer.ts';
@@ -132,13 +132,13 @@ export function benchOptions(
  */
 export async function nodeModules(flags: LoginFlags = {}): Promise<ConsumeModules & BenchModules> {
   await installNatives();
-  const connector = new Connector(flags);
+  const connector = new ConnectionFactory(flags);
   const connect = (urls: readonly string[]) => connectWith(connector, urls);
   return { connect, clock: new NodeClock(), describeMachine, progress: printNotice };
 }
 
 async function connectWith(
-  connector: Connector,
+  connector: ConnectionFactory,
   urls: readonly string[],
 ): Promise<FlotillaConnection> {
   try {

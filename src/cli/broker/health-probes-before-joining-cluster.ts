@@ -10,7 +10,7 @@ import { isEncrypted } from '../../model/security-protocol.ts';
 import { NodeClock } from '../../nodejs/clock.ts';
 import { NodeDisk } from '../../nodejs/disk.ts';
 import { createLogger } from '../../nodejs/logger.ts';
-import { PromMeter } from '../../nodejs/prometheus-meter.ts';
+import { PrometheusMeter } from '../../nodejs/prometheus-meter.ts';
 import { NodeRandom } from '../../nodejs/random.ts';
 import { Backoff } from '../../platform/sleep-timeout-backoff.ts';
 import { openTls } from '../../server.ts';
@@ -31,7 +31,7 @@ export async function whileEmpty<T>(
 ): Promise<T> {
   const logger = createLogger({ level: config.logLevel, pretty: process.stdout.isTTY });
   const clock = new NodeClock();
-  const meter = new PromMeter({ processMetrics: false });
+  const meter = new PrometheusMeter({ processMetrics: false });
   const tls = await openTls(config, { clock, logger, meter });
   const plain = new TcpNetwork({
     frameBytesMax: FRAME_BYTES_MAX,

@@ -26,7 +26,7 @@ import {
 } from '../../storage/meta-properties.ts';
 import { CliError } from '../cli-error.ts';
 import { isBrokerError } from '../connect/cluster-client.ts';
-import { Connector } from '../connect/connection-factory.ts';
+import { ConnectionFactory } from '../connect/connection-factory.ts';
 import { tlsOptions } from '../connect/tls.ts';
 import { hasJoined, storedRack } from '../local-brokers/data-directories.ts';
 import { newId } from '../generate-kafka-uuid.ts';
@@ -122,7 +122,7 @@ async function checkMember(config: BrokerConfig, urls: readonly string[]): Promi
 
 async function connectOnce(urls: readonly string[]) {
   const { connectAny } = await import('../../client/connection/connect-from-nodejs.ts');
-  const login = await new Connector().login();
+  const login = await new ConnectionFactory().login();
   const signal = AbortSignal.timeout(MEMBER_CHECK_TIMEOUT_MS);
   return connectAny(urls, { ...login, ssl: tlsOptions(), signal });
 }

@@ -31,7 +31,7 @@ import {
   type FormatOption,
   type ReadingOptions,
 } from '../output-format-and-request-retries.ts';
-import { ArchiveSource } from '../restore/archive-reader.ts';
+import { ArchiveReader } from '../restore/archive-reader.ts';
 import {
   checkArchive,
   isBehind,
@@ -139,7 +139,7 @@ async function check(
   options: SourceOptions & Pick<ReadingOptions, 'format'> & { readonly topic?: string },
 ): Promise<void> {
   const { catalogMs, partitions } = await withStore(options, async (store) =>
-    checkArchive(await ArchiveSource.find(store, options.clusterId), options.topic),
+    checkArchive(await ArchiveReader.find(store, options.clusterId), options.topic),
   );
   await printRows(options.format, CHECK_COLUMNS, partitions);
   for (const partition of partitions) {
@@ -241,7 +241,7 @@ async function purge(
   );
   let objects = 0;
   const erase = async (store: ObjectStore): Promise<void> => {
-    const source = await ArchiveSource.find(store, options.clusterId);
+    const source = await ArchiveReader.find(store, options.clusterId);
     for await (const step of purgeArchive(store, source, topic)) {
       objects += step.objects;
       await printStep(options, step.text);

@@ -9,7 +9,7 @@ import { withCluster } from '../connect/broker-urls.ts';
 import { mayReadAgain, retrying, retryingAtStart } from '../connect/cluster-client.ts';
 import { printNotice } from '../output/non-blocking-stdout-writer.ts';
 import { renderTable, type Column } from '../output/table.ts';
-import { ArchiveSource } from '../restore/archive-reader.ts';
+import { ArchiveReader } from '../restore/archive-reader.ts';
 import type { RestoreJob } from '../restore/restore-context.ts';
 import { restore, type RestoreSummary } from '../restore/restore-cluster-from-archive.ts';
 import {
@@ -117,7 +117,7 @@ async function run(options: RestoreOptions): Promise<void> {
       );
       const ignored = topic === undefined ? clusterId : undefined;
       const job: RestoreJob = {
-        source: await ArchiveSource.find(store, options.clusterId, ignored),
+        source: await ArchiveReader.find(store, options.clusterId, ignored),
         // Every request of a restore is safe to repeat.
         use: (call) =>
           retrying(() => client.use((broker) => call(broker as BrokerApi & ShareApi)), {

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { InvalidArgumentError, type Command } from 'commander';
 import { CliError } from '../cli-error.ts';
 import { ClusterClient, NoBrokerReachable } from './cluster-client.ts';
-import { Connector } from './connection-factory.ts';
+import { ConnectionFactory } from './connection-factory.ts';
 import { DATA_DIRECTORY_DEFAULT } from '../dev/broker-list-file.ts';
 import { readRunningDev } from '../dev/running-cluster-discovery-file.ts';
 import { findKafkaPort } from '../detect-kafka-listener.ts';
@@ -83,10 +83,10 @@ function parseEnvironment(text: string): string[] {
 /** Provides a client for the duration of one command. */
 export async function withCluster<T>(
   option: BrokerOption,
-  use: (client: ClusterClient, connector: Connector) => Promise<T>,
+  use: (client: ClusterClient, connector: ConnectionFactory) => Promise<T>,
 ): Promise<T> {
   const { urls, areOfDev } = resolveBrokerUrls(option);
-  const connector = new Connector(option);
+  const connector = new ConnectionFactory(option);
   const client = new ClusterClient(urls, connector.connect);
   try {
     return await use(client, connector);

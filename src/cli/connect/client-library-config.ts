@@ -1,6 +1,6 @@
 import type { KafkaConfig } from '../../client/types/config.ts';
 import type { ClusterClient } from './cluster-client.ts';
-import type { Connector } from './connection-factory.ts';
+import type { ConnectionFactory } from './connection-factory.ts';
 import { tlsOptions } from './tls.ts';
 
 /**
@@ -9,7 +9,7 @@ import { tlsOptions } from './tls.ts';
  */
 export async function kafkaConfig(
   { urls }: ClusterClient,
-  connector: Connector,
+  connector: ConnectionFactory,
   clientId: string,
 ): Promise<KafkaConfig> {
   const [{ socketsWith }, { logLevel }] = await Promise.all([

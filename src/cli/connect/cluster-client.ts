@@ -9,7 +9,7 @@ import type { BrokerApi } from '../../api/broker-api.ts';
 import type { BrokerError } from '../../model/errors.ts';
 import { backoffMs } from '../../platform/sleep-timeout-backoff.ts';
 import { CliError } from '../cli-error.ts';
-import { Connector, isLoginRejected } from './connection-factory.ts';
+import { ConnectionFactory, isLoginRejected } from './connection-factory.ts';
 import { tlsFaultIn } from './tls.ts';
 
 /** The part of a connection that this file needs. */
@@ -64,7 +64,7 @@ export class ClusterClient {
   /** Index of the URL that is tried first. */
   private first = 0;
 
-  constructor(urls: readonly string[], connect: Connect = new Connector().connect) {
+  constructor(urls: readonly string[], connect: Connect = new ConnectionFactory().connect) {
     this.urls = urls;
     this.connect = connect;
   }

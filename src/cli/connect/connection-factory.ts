@@ -4,7 +4,7 @@ import { loginsOf, type LoginFlags } from './read-credentials.ts';
 import { tlsOptions } from './tls.ts';
 
 /** Opens all connections of a command, with the same login. */
-export class Connector {
+export class ConnectionFactory {
   private readonly flags: LoginFlags;
   private logins: readonly LoginOptions[] | undefined;
 

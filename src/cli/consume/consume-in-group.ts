@@ -13,7 +13,7 @@ import {
   retrying,
   retryingAtStart,
 } from '../connect/cluster-client.ts';
-import type { Connector } from '../connect/connection-factory.ts';
+import type { ConnectionFactory } from '../connect/connection-factory.ts';
 import { orAborted, unlessInterrupted } from '../shutdown-signals.ts';
 import { kafkaConfig } from '../connect/client-library-config.ts';
 import { LAST_WRITE_MS } from '../timeouts-for-stalled-commands.ts';
@@ -36,7 +36,7 @@ export interface GroupConsumeOptions {
 
 export interface GroupConsumeRun {
   readonly client: ClusterClient;
-  readonly connector: Connector;
+  readonly connector: ConnectionFactory;
   readonly topic: string;
   readonly options: GroupConsumeOptions;
   readonly interrupted: AbortSignal;

@@ -4,7 +4,7 @@ import { onAbort } from '../../base/abort-signal-listeners.ts';
 import { countOf, showBytes } from '../../base/format-units.ts';
 import { systemClock } from '../../client/system-clock.ts';
 import { withTimeout } from '../../platform/sleep-timeout-backoff.ts';
-import type { Connector } from '../connect/connection-factory.ts';
+import type { ConnectionFactory } from '../connect/connection-factory.ts';
 import { kafkaConfig } from '../connect/client-library-config.ts';
 import { installNatives } from '../load-compression-codecs-and-crc32c.ts';
 import {
@@ -48,7 +48,7 @@ export interface ConsumeOptions {
 
 export interface ConsumeRun {
   readonly client: ClusterClient;
-  readonly connector: Connector;
+  readonly connector: ConnectionFactory;
   readonly topic: string;
   readonly options: ConsumeOptions;
   readonly interrupted: AbortSignal;

@@ -10,7 +10,7 @@ import {
   type DeadLetter,
   type DeadLetterQueue,
 } from '../../client/dead-letters/list-dead-letters.ts';
-import { LetterRecords } from '../../client/dead-letters/read-dead-letter-records.ts';
+import { DeadLetterReader } from '../../client/dead-letters/read-dead-letter-records.ts';
 import {
   discard,
   putBack,
@@ -38,7 +38,7 @@ export class ShareGroupLetters implements DeadLetterTopic<DeadLetter> {
   }
 
   async recordOf(broker: BrokerApi, letter: DeadLetter): Promise<RecordView | undefined> {
-    const stored = await new LetterRecords(broker, decompressed).of(letter);
+    const stored = await new DeadLetterReader(broker, decompressed).of(letter);
     return stored && { ...stored, headers: headersOfRecord(stored) };
   }
 

@@ -9,7 +9,7 @@ import { brokerUrl } from '../../client/connection/broker-url.ts';
 import { METADATA_TOPIC } from '../../model/topic-partition.ts';
 import { packageVersion } from '../../nodejs/package-version.ts';
 import type { ClusterClient } from '../connect/cluster-client.ts';
-import type { Connector } from '../connect/connection-factory.ts';
+import type { ConnectionFactory } from '../connect/connection-factory.ts';
 import { renderJson } from '../output/table.ts';
 import { isSecretName } from './redact.ts';
 
@@ -23,7 +23,7 @@ export interface BundledFile {
 
 export interface BundleSources {
   readonly client: ClusterClient;
-  readonly connector: Connector;
+  readonly connector: ConnectionFactory;
   readonly scheme: 'ws' | 'wss';
   /** The description of the cluster, or undefined if no broker responded. */
   readonly cluster: ClusterDescription | undefined;
@@ -115,7 +115,7 @@ async function readHistories(broker: BrokerApi): Promise<unknown> {
   return histories;
 }
 
-async function readBroker(url: string, connector: Connector): Promise<string> {
+async function readBroker(url: string, connector: ConnectionFactory): Promise<string> {
   const connection = await connector.connect([url]);
   try {
     const { metrics, settings, ...self } = await connection.ask(describeSelf, { metrics: METRICS });

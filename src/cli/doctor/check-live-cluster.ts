@@ -18,7 +18,7 @@ import { systemClock } from '../../client/system-clock.ts';
 import { withTimeout } from '../../platform/sleep-timeout-backoff.ts';
 import { resolveBrokerUrls, withCluster, type BrokerOption } from '../connect/broker-urls.ts';
 import { mayReadAgain, retrying, retryingAtStart } from '../connect/cluster-client.ts';
-import type { Connector } from '../connect/connection-factory.ts';
+import type { ConnectionFactory } from '../connect/connection-factory.ts';
 import { findKafkaPort } from '../detect-kafka-listener.ts';
 import { readUpgradeState } from '../rolling-upgrade-progress.ts';
 import { brokerChecks, NEEDED_METRICS, type QueriedBroker } from './per-broker-checks.ts';
@@ -81,7 +81,7 @@ function healthChecks({ reasons, commands = [] }: ClusterHealth): Check[] {
 interface ClusterContext {
   readonly cluster: ClusterDescription;
   readonly scheme: 'ws' | 'wss';
-  readonly connector: Connector;
+  readonly connector: ConnectionFactory;
 }
 
 /**
@@ -112,7 +112,7 @@ async function examineBroker(
   }
 }
 
-async function ask(url: string, connector: Connector): Promise<QueriedBroker> {
+async function ask(url: string, connector: ConnectionFactory): Promise<QueriedBroker> {
   const connection = await connector.connect([url]);
   try {
     const askedMs = Date.now();

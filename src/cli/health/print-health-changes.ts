@@ -12,7 +12,7 @@ import {
   retrying,
   retryingAtStart,
 } from '../connect/cluster-client.ts';
-import type { Connector } from '../connect/connection-factory.ts';
+import type { ConnectionFactory } from '../connect/connection-factory.ts';
 import { orAborted, unlessInterrupted } from '../shutdown-signals.ts';
 import { withCommandName } from '../output/rewrite-npx-in-suggested-commands.ts';
 import type { ReadingOptions } from '../output-format-and-request-retries.ts';
@@ -63,11 +63,11 @@ async function checkHealth(broker: BrokerApi, scheme: 'ws' | 'wss'): Promise<See
 }
 
 class HealthSource {
-  private readonly connector: Connector;
+  private readonly connector: ConnectionFactory;
   private urls: readonly string[];
   private client: ClusterClient | undefined;
 
-  constructor(connector: Connector, urls: readonly string[]) {
+  constructor(connector: ConnectionFactory, urls: readonly string[]) {
     this.connector = connector;
     this.urls = [...new Set(urls)];
   }

@@ -25,7 +25,7 @@ import {
   readInput,
   type ReadInputOptions,
 } from './read-records-from-stdin.ts';
-import { StallWatch } from './stall-detector.ts';
+import { StallDetector } from './stall-detector.ts';
 import { TraceReport } from './print-latency-traces.ts';
 import type { RecordHeader } from '../../record/iterate-records.ts';
 
@@ -116,7 +116,7 @@ export async function runProduce(run: ProduceRun): Promise<number> {
   await unlessInterrupted(producer.connect(interrupted), interrupted);
   const startedAt = performance.now();
   const stopProgress = showProgress(report);
-  const watch = new StallWatch({ topic, report, interrupted, printNotice: printAboveProgress });
+  const watch = new StallDetector({ topic, report, interrupted, printNotice: printAboveProgress });
   try {
     const pumping: ReadInputOptions = {
       input: run.input,

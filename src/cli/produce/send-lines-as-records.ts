@@ -12,7 +12,7 @@ import {
   KafkaJSNumberOfRetriesExceeded,
   KafkaJSProtocolError,
 } from '../../client/errors.ts';
-import type { OutboxBatch, SendOptions } from '../../client/producer/producer-batch.ts';
+import type { ProducerBatch, SendOptions } from '../../client/producer/producer-batch.ts';
 import type {
   PartitionQueueObserver,
   SettledBatch,
@@ -167,7 +167,7 @@ export class LineProducer implements PartitionQueueObserver {
     await this.open?.close();
   }
 
-  left(partition: number, { recordsCount }: OutboxBatch): void {
+  left(partition: number, { recordsCount }: ProducerBatch): void {
     this.options.report.sending(recordsCount);
     this.fillNext(partition);
   }
@@ -194,7 +194,7 @@ export class LineProducer implements PartitionQueueObserver {
    * Handles a batch that failed. If the broker rejected the batch because of its contents, the
    * command reports that and continues with the next batch. Any other failure stops the command.
    */
-  private notWritten(partition: number, batch: OutboxBatch, error: Error): void {
+  private notWritten(partition: number, batch: ProducerBatch, error: Error): void {
     if (this.failure !== undefined) return;
     const { topic, report } = this.options;
     const { recordsCount: recordCount, hasUnknownOutcome } = batch;
@@ -284,7 +284,7 @@ function hasSequence(acks: Acks): boolean {
  * Returns the first and last input line numbers of a batch. The `instanceof` check always passes,
  * because this command adds all records through a LineGroup.
  */
-function linesOf({ parts }: OutboxBatch): readonly [first: number, last: number] {
+function linesOf({ parts }: ProducerBatch): readonly [first: number, last: number] {
   const lines = parts.flatMap((part) =>
     part.owner instanceof LineGroup ? part.owner.linesOf(part) : [],
   );

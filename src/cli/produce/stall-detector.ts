@@ -31,7 +31,7 @@ const CHECK_INTERVAL_MS = 250;
  */
 const LAST_BATCH_MS_MAX = 3_000;
 
-export class StallWatch {
+export class StallDetector {
   /**
    * Rejects if the user has interrupted the command and the remaining records are no longer being
    * acknowledged.

@@ -15,7 +15,7 @@ import type { PartitionId } from '../../model/topic-partition.ts';
 import type { ObjectStore } from '../../platform/object-store.ts';
 import { CliError } from '../cli-error.ts';
 
-export class ArchiveSource {
+export class ArchiveReader {
   readonly clusterId: string;
   private readonly store: ObjectStore;
 
@@ -31,12 +31,12 @@ export class ArchiveSource {
    * A cluster that is being restored often writes its own archive to the URL that it restores from.
    * Pass its id as `ignored` to skip that archive, unless it is the only one.
    */
-  static async find(store: ObjectStore, wanted?: string, ignored?: string): Promise<ArchiveSource> {
+  static async find(store: ObjectStore, wanted?: string, ignored?: string): Promise<ArchiveReader> {
     const all = await clustersIn(store);
     const candidates = all.filter((id) =>
       wanted === undefined ? id !== ignored || all.length === 1 : id === wanted,
     );
-    if (candidates.length === 1) return new ArchiveSource(store, candidates[0]!);
+    if (candidates.length === 1) return new ArchiveReader(store, candidates[0]!);
     if (all.length === 0) {
       throw new CliError(
         `There is no archive at ${store.url}.`,

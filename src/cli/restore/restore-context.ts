@@ -3,10 +3,10 @@ import type { BrokerApi, ShareApi } from '../../api/broker-api.ts';
 import type { Head } from '../../archive/partition-manifest.ts';
 import type { Topic } from '../../metadata/broker-and-topic-types.ts';
 import type { Uuid } from '../../model/branded-id-and-offset-types.ts';
-import type { ArchiveSource } from './archive-reader.ts';
+import type { ArchiveReader } from './archive-reader.ts';
 
 export interface RestoreJob {
-  readonly source: ArchiveSource;
+  readonly source: ArchiveReader;
   /** Runs a call on the target cluster, and retries it after transient errors. */
   readonly use: <T>(call: (broker: BrokerApi & ShareApi) => Promise<T>) => Promise<T>;
   /** Reports something that could not be restored exactly. */

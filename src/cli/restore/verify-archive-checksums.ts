@@ -8,7 +8,7 @@ import {
 import { mapConcurrently } from '../../archive/concurrency-limiter.ts';
 import { isArchivedTopic } from '../../metadata/archive-owner-and-restore-status.ts';
 import { CliError } from '../cli-error.ts';
-import type { ArchiveSource } from './archive-reader.ts';
+import type { ArchiveReader } from './archive-reader.ts';
 
 export interface CheckedPartition {
   readonly topic: string;
@@ -32,7 +32,7 @@ const LAG_MS_MIN = 60_000;
 const BEHIND = 'uploads are behind';
 
 export async function checkArchive(
-  source: ArchiveSource,
+  source: ArchiveReader,
   topicName: string | undefined,
 ): Promise<{ readonly catalogMs: number; readonly partitions: readonly CheckedPartition[] }> {
   const catalogs = await source.catalogs();
@@ -68,7 +68,7 @@ export function isBehind({ problem }: CheckedPartition): boolean {
 }
 
 /** Returns the high watermarks that a healthy archive had reached when the newest catalog was written. */
-async function readDueEnds(source: ArchiveSource, catalogs: readonly CatalogRef[]) {
+async function readDueEnds(source: ArchiveReader, catalogs: readonly CatalogRef[]) {
   for (const ref of catalogs.slice(CATALOGS_BEHIND_MAX)) {
     if (catalogs[0]!.timeMs - ref.timeMs < LAG_MS_MIN) continue;
     try {

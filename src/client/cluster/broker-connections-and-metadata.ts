@@ -41,14 +41,14 @@ import type { ClientStatus } from '../types/instrumentation-events.ts';
 import type { LoginOptions } from '../types/authentication-options.ts';
 import { isLoginRejected } from '../login/is-authentication-error.ts';
 import { BrokerList } from './broker-address-list.ts';
-import { InFlight } from './in-flight-request-counter.ts';
+import { InFlightCounter } from './in-flight-request-counter.ts';
 import { type ApiName, RequestObserver, type RequestListeners } from './request-event-emitter.ts';
 import type { LeaderRoutes } from './leader-routes.ts';
 import { returnToPreferred } from './preferred-broker.ts';
 import { SilentBrokerFailover } from './silent-broker-failover.ts';
 import { StatusFeed } from './connection-status.ts';
 import { TopicCache } from './topic-cache.ts';
-import { BrokerHealth } from './isolated-broker-detector.ts';
+import { IsolatedBrokerDetector } from './isolated-broker-detector.ts';
 
 export interface ClusterOptions {
   readonly platform: ClientPlatform;
@@ -156,8 +156,8 @@ export class Cluster {
   private shortLivedConnections = 0;
   /** When `current` was established. */
   private connectedMs = -Infinity;
-  private readonly brokerHealth = new BrokerHealth();
-  readonly inFlight = new InFlight();
+  private readonly brokerHealth = new IsolatedBrokerDetector();
+  readonly inFlight = new InFlightCounter();
 
   constructor(options: ClusterOptions) {
     this.options = options;

@@ -15,7 +15,7 @@ interface Waiting {
 /** One more than a single partition may have in flight. */
 const BUSY_PRODUCES = 6;
 
-export class InFlight {
+export class InFlightCounter {
   private readonly connections = new Map<FlotillaConnection, Waiting>();
   private produces = 0;
   /** The number of Produce requests sent since `BUSY_PRODUCES` were in flight. */

@@ -40,7 +40,7 @@ const FROM_MEMORY: readonly ApiName[] = ['Metadata'];
  */
 const ALL = '';
 
-export class BrokerHealth {
+export class IsolatedBrokerDetector {
   /**
    * The time at which requests started failing, by partition. Requests that are not for a specific
    * partition use the key `ALL`.

@@ -15,7 +15,7 @@ import type { TopicPartition } from '../../model/topic-partition.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
 import { brokerUrl, schemeOf } from '../connection/broker-url.ts';
 import type { FlotillaConnection } from '../connection/open-connection.ts';
-import { PartitionMap } from '../consumer/topic-partition-map.ts';
+import { TopicPartitionMap } from '../consumer/topic-partition-map.ts';
 import type { Logger } from '../types/config.ts';
 
 /** A client is busy from this many batches within a second. Other clients keep one connection. */
@@ -54,7 +54,7 @@ interface KnownTopic {
 
 export class LeaderRoutes {
   private readonly host: RouteHost;
-  private readonly routes = new PartitionMap<Link>();
+  private readonly routes = new TopicPartitionMap<Link>();
   /** The value is undefined while the client is connecting. */
   private readonly links = new Map<NodeId, Link | undefined>();
   /** Includes the connections that have lost their routes and are about to be closed. */

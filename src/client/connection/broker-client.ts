@@ -44,12 +44,16 @@ import {
 } from '../../protocol/client-frame.ts';
 import { installed } from '../lazy-loaded-group-codec.ts';
 import { helloFromWire, type ServerHello } from './handshake-response.ts';
-import { Liveness, type SilenceListener, transferMs } from './dead-connection-detector.ts';
+import {
+  DeadConnectionDetector,
+  type SilenceListener,
+  transferMs,
+} from './dead-connection-detector.ts';
 import { PendingRequests } from './pending-requests.ts';
 import type { AskShare } from '../share/send-share-group-request.ts';
 import { splitBatches } from './split-fetched-record-batches.ts';
 import type { SubscribeOptions, Subscription } from './partition-subscription.ts';
-import { Subscriptions } from './subscription-registry.ts';
+import { SubscriptionRegistry } from './subscription-registry.ts';
 import type { TransactionCodec } from '../transaction-protocol-codec.ts';
 import { Views, type Watch, type WatchOptions } from '../watch-http-api-endpoints.ts';
 
@@ -98,9 +102,9 @@ export class BrokerClient implements api.BrokerApi {
   private readonly connection: Connection;
   private readonly options: BrokerClientOptions;
   private readonly pending: PendingRequests;
-  private readonly subscriptions: Subscriptions;
+  private readonly subscriptions: SubscriptionRegistry;
   private readonly views: Views;
-  private readonly liveness: Liveness;
+  private readonly liveness: DeadConnectionDetector;
   /** Resolves when the underlying connection has closed. */
   private readonly gone: Promise<void>;
   private readonly drainListeners = new Set<(withinMs: number) => void>();
@@ -118,7 +122,7 @@ export class BrokerClient implements api.BrokerApi {
       clock,
       (id) => this.subscriptions.has(id) || this.views.has(id),
     );
-    this.subscriptions = new Subscriptions({
+    this.subscriptions = new SubscriptionRegistry({
       subscribe: (subscribe) => {
         if (this.serverHello?.features.includes('subscriptions') === false) throw noSubscriptions();
         return this.send('subscribe', { subscribe }, options.requestTimeoutMs);
@@ -142,7 +146,7 @@ export class BrokerClient implements api.BrokerApi {
       });
     });
     const answerMs = Math.min(PROBE_MS_MAX, options.requestTimeoutMs);
-    this.liveness = new Liveness(clock, {
+    this.liveness = new DeadConnectionDetector(clock, {
       silenceMs: options.silenceMsMax,
       answerMs,
       probe: () => this.describeCluster().catch(() => undefined),

@@ -49,7 +49,7 @@ export function transferMs(bytes: number): number {
   return bytes / RATE_MIN;
 }
 
-export class Liveness {
+export class DeadConnectionDetector {
   private readonly clock: Clock;
   private readonly options: LivenessOptions;
   private listener: SilenceListener | undefined;

@@ -12,7 +12,7 @@ import { BrokerClient } from './broker-client.ts';
 import type { SilenceListener } from './dead-connection-detector.ts';
 import type { ServerHello } from './handshake-response.ts';
 import { isLoginRejected } from '../login/is-authentication-error.ts';
-import type { Login, LoginSettings } from '../login/connection-authenticator.ts';
+import type { Authenticator, LoginSettings } from '../login/connection-authenticator.ts';
 import type { AskShare } from '../share/send-share-group-request.ts';
 import type { SubscribeOptions, Subscription } from './partition-subscription.ts';
 import type { TransactionCodec } from '../transaction-protocol-codec.ts';
@@ -60,7 +60,7 @@ export type TimedConnectOptions = ConnectOptions & {
    * The object that performs the login. If undefined, it is created from the credentials in these
    * options.
    */
-  readonly login?: Login | undefined;
+  readonly login?: Authenticator | undefined;
 };
 
 export interface FlotillaConnection extends BrokerApi, ShareApi {
@@ -154,9 +154,9 @@ export function hasLogin({ sasl, getToken }: LoginOptions): boolean {
 /**
  * Imports the login code on demand, so that applications that do not authenticate never load it.
  */
-export async function prepareLogin(options: LoginSettings): Promise<Login> {
-  const { Login } = await import('../login/connection-authenticator.ts');
-  return Login.prepare(options);
+export async function prepareLogin(options: LoginSettings): Promise<Authenticator> {
+  const { Authenticator } = await import('../login/connection-authenticator.ts');
+  return Authenticator.prepare(options);
 }
 
 /**

@@ -38,7 +38,7 @@ interface Active {
 
 const NO_BYTES = new Uint8Array();
 
-export class Subscriptions {
+export class SubscriptionRegistry {
   private readonly requests: SubscriptionRequests;
   private readonly active = new Map<number, Active>();
 

@@ -40,7 +40,7 @@ export interface RunnerHost {
   uncommittedOffsets(): Offsets;
 }
 
-export class BatchRunner {
+export class EachBatchInvoker {
   private readonly context: ConsumerContext;
   private readonly config: RunConfig;
   private readonly host: RunnerHost;

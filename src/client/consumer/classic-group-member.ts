@@ -16,7 +16,7 @@ import {
   type Generation,
   type MemberEffect,
   type MemberInput,
-  Membership,
+  ClassicMembership,
   type MembershipOptions,
 } from './classic-membership-state-machine.ts';
 import type { LeaveRequest } from './group-membership-base-class.ts';
@@ -38,17 +38,17 @@ export interface GroupMemberOptions extends MembershipOptions {
 
 const API_NAMES = { join: 'JoinGroup', sync: 'SyncGroup', heartbeat: 'Heartbeat' } as const;
 
-export class GroupMember {
+export class ClassicMember {
   readonly protocol = 'classic';
   private readonly context: ConsumerContext;
   private readonly options: GroupMemberOptions;
-  private readonly membership: Membership;
+  private readonly membership: ClassicMembership;
   private timer: Timer | undefined;
 
   constructor(context: ConsumerContext, options: GroupMemberOptions) {
     this.context = context;
     this.options = options;
-    this.membership = new Membership(options);
+    this.membership = new ClassicMembership(options);
   }
 
   /** The group generation to send with offset commits. Undefined if commits cannot be sent now. */

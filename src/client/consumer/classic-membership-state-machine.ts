@@ -117,7 +117,7 @@ const HEARTBEAT_RETRY_MS = 1000;
 
 const GENERATION_OVER: ReadonlySet<string> = new Set(['ILLEGAL_GENERATION', 'UNKNOWN_MEMBER_ID']);
 
-export class Membership {
+export class ClassicMembership {
   /** Empty until the coordinator has assigned an id. */
   memberId: string;
   private readonly options: MembershipOptions;

@@ -20,7 +20,7 @@ import { PartitionAssigners } from './partition-assignors.ts';
 import { asKafkaJSError } from './consumer-context.ts';
 import type { PartitionStart } from './owned-partitions.ts';
 import { typeOf } from './kafka-error-name.ts';
-import { GroupMember } from './classic-group-member.ts';
+import { ClassicMember } from './classic-group-member.ts';
 import { revokeTimeoutMs } from './fetch-and-commit-offsets.ts';
 import {
   type ActiveSession,
@@ -48,7 +48,7 @@ const MEMBER_ERRORS = new Set([
 ]);
 
 export class ClassicOwnership extends GroupOwnership<Session> {
-  protected readonly member: GroupMember;
+  protected readonly member: ClassicMember;
   private readonly assigners: readonly Assigner[];
   /** The generation whose committed offsets are being fetched. */
   private adopting: Generation | undefined;
@@ -64,7 +64,7 @@ export class ClassicOwnership extends GroupOwnership<Session> {
     this.assigners = partitionAssigners.map((create) =>
       create({ cluster: known, groupId: this.groupId, logger }),
     );
-    this.member = new GroupMember(context, {
+    this.member = new ClassicMember(context, {
       ...membershipOptions(options),
       memberId: host.memberIds.classic,
       lease: host.lease,

@@ -11,16 +11,16 @@ import { KafkaJSNonRetriableError } from '../errors.ts';
 import { optionalNumber } from '../parse-numbers.ts';
 import type { ConsumerConfig } from '../types/consumer.ts';
 import type { Offsets } from '../types/producer.ts';
-import { BatchRunner, type RunConfig, type RunnerHost } from './batch-handler-invoker.ts';
+import { EachBatchInvoker, type RunConfig, type RunnerHost } from './batch-handler-invoker.ts';
 import type { ConsumerContext } from './consumer-context.ts';
-import { Consumption, type PartitionStart } from './owned-partitions.ts';
+import { OwnedPartitions, type PartitionStart } from './owned-partitions.ts';
 import { commitsOf } from './validate-offset-arguments.ts';
 import type { CreateOwnership, MemberIds, Ownership } from './partition-assignment-interface.ts';
 import type { FeedStart } from './partition-fetcher.ts';
-import type { PartitionMap } from './topic-partition-map.ts';
+import type { TopicPartitionMap } from './topic-partition-map.ts';
 import { PartitionWorker, type Worker, type WorkerOptions } from './partition-worker.ts';
 import type { PausedPartitions } from './paused-partitions.ts';
-import type { Retries } from './retries/retry-topic-router.ts';
+import type { RetryTopicRouter } from './retries/retry-topic-router.ts';
 import { SessionLease } from './session-lease.ts';
 import { ShutdownDeadline } from './shutdown-deadline.ts';
 import { isByRecord, retryTopicsOf } from './validate-run-options.ts';
@@ -39,12 +39,12 @@ export interface RunOptions {
   /** The paused partitions. All pauses are cleared when the consumer stops or crashes. */
   readonly paused: PausedPartitions;
   /** Seeks made while the consumer has no partitions. They apply to its next assignment. */
-  readonly seeks: PartitionMap<FeedStart>;
+  readonly seeks: TopicPartitionMap<FeedStart>;
   /**
    * The message handlers that are still running, by partition. This includes handlers that were
    * started before the consumer last stopped or crashed.
    */
-  readonly handlers: PartitionMap<Set<Promise<void>>>;
+  readonly handlers: TopicPartitionMap<Set<Promise<void>>>;
   readonly memberIds: MemberIds;
   /** Resolves when no `for await` loop over `consumer.stream()` is processing a batch. */
   readonly looping: () => Promise<void>;
@@ -59,7 +59,7 @@ export class ConsumerRun {
   private readonly lease: SessionLease;
   private readonly deadline: ShutdownDeadline;
   private createWorker: (options: WorkerOptions, partition: PartitionStart) => Worker;
-  private retries: Retries | undefined;
+  private retries: RetryTopicRouter | undefined;
   private isRunning = true;
   private isCheckingTopics = false;
   private timer: Timer | undefined;
@@ -83,7 +83,7 @@ export class ConsumerRun {
       commit: (offsets, worker) => this.commit(offsets, worker),
       uncommittedOffsets: () => this.ownership.uncommittedOffsets(),
     };
-    const runner = new BatchRunner(context, run, this.runnerHost);
+    const runner = new EachBatchInvoker(context, run, this.runnerHost);
     this.createWorker = (worker, { start }) =>
       new PartitionWorker(worker, start, (batch, from) => runner.run(batch, from));
     this.ownership = options.createOwnership({
@@ -157,7 +157,7 @@ export class ConsumerRun {
   private async prepare(): Promise<void> {
     const { context, config, run, topics } = this.options;
     if (!isByRecord(run)) return topics.setOwn([]);
-    const { createRecordWorkers, Retries: NewRetries } =
+    const { createRecordWorkers, RetryTopicRouter: NewRetries } =
       await import('./lazy-loaded-consumer-features.ts');
     const wanted = run.retryLater && retryTopicsOf(run.retryLater, config.groupId);
     if (wanted) this.retries = new NewRetries(context, wanted);
@@ -186,9 +186,9 @@ export class ConsumerRun {
     if (!this.ownership.consumption?.has(worker)) throw protocolError('REBALANCE_IN_PROGRESS');
   }
 
-  private consume(partitions: readonly PartitionStart[], progressed: () => void): Consumption {
+  private consume(partitions: readonly PartitionStart[], progressed: () => void): OwnedPartitions {
     const { context, config, topics, paused, handlers } = this.options;
-    return new Consumption(
+    return new OwnedPartitions(
       context,
       {
         concurrency: this.concurrency,

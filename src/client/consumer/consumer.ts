@@ -23,7 +23,7 @@ import type { PartitionStart } from './owned-partitions.ts';
 import { commitsOf, partitionOf, startOf } from './validate-offset-arguments.ts';
 import type { CreateOwnership, MemberIds } from './partition-assignment-interface.ts';
 import type { FeedStart } from './partition-fetcher.ts';
-import { groupByTopic, PartitionMap } from './topic-partition-map.ts';
+import { groupByTopic, TopicPartitionMap } from './topic-partition-map.ts';
 import { PausedPartitions } from './paused-partitions.ts';
 import { checkRun } from './validate-run-options.ts';
 import { SubscribedTopics } from './subscribed-topics.ts';
@@ -43,8 +43,8 @@ export class FlotillaConsumer {
   private readonly topics: SubscribedTopics;
   /** The paused partitions. Stopping the consumer clears all pauses. */
   private pauses = new PausedPartitions();
-  private readonly seeks = new PartitionMap<FeedStart>();
-  private readonly handlers = new PartitionMap<Set<Promise<void>>>();
+  private readonly seeks = new TopicPartitionMap<FeedStart>();
+  private readonly handlers = new TopicPartitionMap<Set<Promise<void>>>();
   private readonly memberIds: MemberIds = {};
   /** The consumer's config, and its latest subscription. */
   private readonly given = new Map<KnownOptions, object>();

@@ -3,7 +3,7 @@ import type { ClientContext } from '../client-context.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 import type { Consumer, ConsumerConfig } from '../types/consumer.ts';
 import { assembleConsumer } from './build-consumer.ts';
-import { OwnPartitions } from './manual-assignment.ts';
+import { ManualAssignment } from './manual-assignment.ts';
 
 export function createGrouplessConsumer(
   client: ClientContext,
@@ -14,5 +14,5 @@ export function createGrouplessConsumer(
       'This build does not support consumer groups; use flotilla/client.',
     );
   }
-  return assembleConsumer(client, config, (options) => new OwnPartitions(options));
+  return assembleConsumer(client, config, (options) => new ManualAssignment(options));
 }

@@ -11,17 +11,17 @@ import {
   type RunnerHost,
 } from './batch-handler-invoker.ts';
 import type { PartitionStart } from './owned-partitions.ts';
-import { PartitionMap } from './topic-partition-map.ts';
+import { TopicPartitionMap } from './topic-partition-map.ts';
 import type { WorkerOptions } from './partition-worker.ts';
 import { type RecordHandler, RecordWorker } from './handle-records-in-order-per-key.ts';
-import type { Retries } from './retries/retry-topic-router.ts';
+import type { RetryTopicRouter } from './retries/retry-topic-router.ts';
 
 export interface RecordHandlerOptions {
   readonly context: ConsumerContext;
   readonly run: RunConfig;
   readonly host: RunnerHost;
   /** Moves failed records to retry topics. Undefined unless the application uses `retryLater`. */
-  readonly retries: Retries | undefined;
+  readonly retries: RetryTopicRouter | undefined;
 }
 
 export function createRecordWorkers(
@@ -32,7 +32,7 @@ export function createRecordWorkers(
   // fails too, the worker retries the record itself. Those retries are unlimited, because the
   // record must not be lost.
   const rules = options.retries === undefined ? {} : { retriesMax: Infinity };
-  const last = new PartitionMap<RecordWorker>();
+  const last = new TopicPartitionMap<RecordWorker>();
   let pruneAt = 0;
   return (basics, { start, note }) => {
     if (last.size >= pruneAt) {

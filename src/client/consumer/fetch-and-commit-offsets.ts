@@ -8,12 +8,12 @@ import type { FlotillaConnection } from '../connection/open-connection.ts';
 import { KafkaJSError } from '../errors.ts';
 import { optionalDuration, optionalNumber } from '../parse-numbers.ts';
 import type { Offsets } from '../types/producer.ts';
-import { Committer, type CommitterOptions } from './offset-committer.ts';
+import { OffsetCommitter, type CommitterOptions } from './offset-committer.ts';
 import type { ConsumerSettings } from './consumer-context.ts';
 import type { PartitionStart } from './owned-partitions.ts';
 import { typeOf } from './kafka-error-name.ts';
 import type { OwnershipOptions } from './partition-assignment-interface.ts';
-import { groupByTopic, PartitionMap } from './topic-partition-map.ts';
+import { groupByTopic, TopicPartitionMap } from './topic-partition-map.ts';
 import type { Positions } from './processed-and-committed-offsets.ts';
 
 /**
@@ -58,7 +58,7 @@ export class GroupOffsets {
   async fetch(partitions: TopicPartition[], isWanted: () => boolean): Promise<PartitionStart[]> {
     if (partitions.length === 0) return [];
     const offsets = await this.stableOffsets(partitions, isWanted);
-    const byPartition = new PartitionMap<CommittedOffset>();
+    const byPartition = new TopicPartitionMap<CommittedOffset>();
     for (const committed of offsets) byPartition.set(committed, committed);
     return partitions.map((tp) => {
       const { offset, leaderEpoch, metadata: note = '' } = byPartition.get(tp) ?? {};
@@ -97,11 +97,11 @@ export class GroupOffsets {
   committer(
     positions: Positions,
     { commit, failed }: Pick<CommitterOptions, 'commit' | 'failed'>,
-  ): Committer {
+  ): OffsetCommitter {
     // The default applies only to `undefined`. As in kafkajs, `autoCommit: null` means false.
     const { autoCommit = true, autoCommitInterval } = this.options.run;
     const isExplicit = (autoCommitInterval ?? this.threshold) !== undefined;
-    return new Committer({
+    return new OffsetCommitter({
       clock: this.options.context.platform.clock,
       positions,
       isAutomatic: autoCommit,
@@ -208,7 +208,7 @@ export function revokeTimeoutMs({ rebalanceTimeout, heartbeatInterval }: Consume
 }
 
 export function topicsOf(offsets: readonly OffsetToCommit[]): Offsets['topics'] {
-  const byPartition = new PartitionMap<string>();
+  const byPartition = new TopicPartitionMap<string>();
   for (const committed of offsets) byPartition.set(committed, String(committed.offset));
   return groupByTopic(offsets).map(({ topic, partitions }) => ({
     topic,

@@ -15,9 +15,9 @@ import type { LocalMember, MemberSession } from '../track-rebalances-in-transact
 import { RETRIES } from '../retry.ts';
 import type { Assignment } from '../types/consumer.ts';
 import type { Offsets } from '../types/producer.ts';
-import type { Committer } from './offset-committer.ts';
+import type { OffsetCommitter } from './offset-committer.ts';
 import type { ConsumerContext } from './consumer-context.ts';
-import type { Consumption } from './owned-partitions.ts';
+import type { OwnedPartitions } from './owned-partitions.ts';
 import { GroupOffsets, topicsOf } from './fetch-and-commit-offsets.ts';
 import type {
   MemberIds,
@@ -29,8 +29,8 @@ import { isByRecord } from './validate-run-options.ts';
 import type { TopicsChange } from './subscribed-topics.ts';
 
 export interface ActiveSession extends MemberSession {
-  readonly consumption: Consumption;
-  readonly committer: Committer;
+  readonly consumption: OwnedPartitions;
+  readonly committer: OffsetCommitter;
 }
 
 /** Sends the request that leaves the group. */
@@ -84,7 +84,7 @@ export abstract class GroupOwnership<Session extends ActiveSession>
     this.offsets = new GroupOffsets(options);
   }
 
-  get consumption(): Consumption | undefined {
+  get consumption(): OwnedPartitions | undefined {
     return this.session?.consumption;
   }
 

@@ -10,10 +10,10 @@ import type { TopicPartition } from '../../model/topic-partition.ts';
 import type { Timer } from '../../platform/clock.ts';
 import type { KafkaMessage } from '../types/consumer.ts';
 import { retryAfter } from './handler-failure-policy.ts';
-import { FinishedRecords } from './out-of-order-offset-tracker.ts';
+import { OffsetTracker } from './out-of-order-offset-tracker.ts';
 import { KafkaBatch } from './kafkajs-batch-adapter.ts';
-import { KeyOrder } from './key-ordered-queue.ts';
-import type { FeedLink, FeedStart, PartitionFeed, TakenBatches } from './partition-fetcher.ts';
+import { KeyOrderedQueue } from './key-ordered-queue.ts';
+import type { FeedLink, FeedStart, PartitionFetcher, TakenBatches } from './partition-fetcher.ts';
 import type { Worker, WorkerOptions } from './partition-worker.ts';
 
 export interface RecordHandler {
@@ -35,7 +35,7 @@ export interface RecordHandler {
 }
 
 /**
- * A batch taken from the partition's fetch buffer (`PartitionFeed`), with the number of its
+ * A batch taken from the partition's fetch buffer (`PartitionFetcher`), with the number of its
  * unfinished records.
  */
 interface OpenBatch {
@@ -105,14 +105,14 @@ export class RecordWorker implements Worker {
   readonly isUrgent: boolean;
   private readonly options: WorkerOptions;
   private readonly handler: RecordHandler;
-  private feed: PartitionFeed;
+  private feed: PartitionFetcher;
   private link: FeedLink | undefined;
   /**
    * Tracks which records are finished. Undefined until the first batch arrives, because the start
    * offset is not known before then.
    */
-  private records: FinishedRecords | undefined;
-  private readonly order = new KeyOrder<Job>();
+  private records: OffsetTracker | undefined;
+  private readonly order = new KeyOrderedQueue<Job>();
   /**
    * The calls to the application's handler, by record offset. When this worker replaces an earlier
    * one for the same partition, it takes over that worker's unfinished calls.
@@ -157,7 +157,7 @@ export class RecordWorker implements Worker {
     this.tp = options.tp;
     this.isUrgent = handler.isUrgent(this.tp.topic);
     this.feed = this.openFeed(start);
-    if (typeof start === 'object') this.follow(new FinishedRecords(start, note));
+    if (typeof start === 'object') this.follow(new OffsetTracker(start, note));
   }
 
   get isReady(): boolean {
@@ -217,7 +217,7 @@ export class RecordWorker implements Worker {
     this.isStopped = true;
     // If a seek is pending, treat its target as the processed offset, so that the next consumer of
     // the partition starts there.
-    if (typeof this.seekTo === 'object') this.follow(new FinishedRecords(this.seekTo));
+    if (typeof this.seekTo === 'object') this.follow(new OffsetTracker(this.seekTo));
     this.forget();
     this.feed.close();
   }
@@ -325,7 +325,7 @@ export class RecordWorker implements Worker {
       return this.cannotRead(taken, error);
     }
     this.unreadable = 0;
-    const records = this.records ?? this.follow(new FinishedRecords({ offset: from }));
+    const records = this.records ?? this.follow(new OffsetTracker({ offset: from }));
     const end = batch.endOffset;
     const epoch = batch.leaderEpochBefore(end);
     records.enter(from, epoch);
@@ -353,7 +353,7 @@ export class RecordWorker implements Worker {
     if (messages.length === 0) this.options.progressed();
   }
 
-  private follow(records: FinishedRecords): FinishedRecords {
+  private follow(records: OffsetTracker): OffsetTracker {
     this.records = records;
     this.options.positions.follow(this.tp, records);
     return records;
@@ -442,14 +442,14 @@ export class RecordWorker implements Worker {
     this.seekTo = undefined;
     this.opening = undefined;
     this.records = undefined;
-    if (typeof start === 'object') this.follow(new FinishedRecords(start));
+    if (typeof start === 'object') this.follow(new OffsetTracker(start));
     this.feed.close();
     this.feed = this.openFeed(start);
     this.feed.attach(this.link);
     this.options.progressed();
   }
 
-  private openFeed(start: FeedStart): PartitionFeed {
+  private openFeed(start: FeedStart): PartitionFetcher {
     return this.options.openFeed(start, () => this.wake());
   }
 }

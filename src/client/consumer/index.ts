@@ -4,7 +4,7 @@ import { installGroupCodec } from '../preload-consumer-group-codec.ts';
 import type { Consumer, ConsumerConfig } from '../types/consumer.ts';
 import { assembleConsumer } from './build-consumer.ts';
 import { checkProtocol, groupOwnership } from './select-group-protocol.ts';
-import { OwnPartitions } from './manual-assignment.ts';
+import { ManualAssignment } from './manual-assignment.ts';
 
 export { createAssignerProtocol, PartitionAssigners } from './partition-assignors.ts';
 
@@ -14,6 +14,6 @@ installGroupCodec();
 export function createConsumer(client: ClientContext, config: ConsumerConfig = {}): Consumer {
   checkProtocol(config);
   return assembleConsumer(client, config, (options) =>
-    config.groupId === undefined ? new OwnPartitions(options) : groupOwnership(options),
+    config.groupId === undefined ? new ManualAssignment(options) : groupOwnership(options),
   );
 }

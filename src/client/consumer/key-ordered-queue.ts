@@ -7,7 +7,7 @@ interface Keyed {
   readonly key: string | undefined;
 }
 
-export class KeyOrder<Job extends Keyed> {
+export class KeyOrderedQueue<Job extends Keyed> {
   /**
    * The jobs that are ready to start, at most one per key. They are sorted by descending offset, so
    * the next job to run is at the end.

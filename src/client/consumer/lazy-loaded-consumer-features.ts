@@ -4,4 +4,4 @@
  * import takes real time and the simulation runs on a virtual clock.
  */
 export { createRecordWorkers } from './each-message-invoker.ts';
-export { Retries } from './retries/retry-topic-router.ts';
+export { RetryTopicRouter } from './retries/retry-topic-router.ts';

@@ -1,17 +1,17 @@
 /** A consumer without a group. It chooses its own partitions, and its offsets are not stored. */
 import { KafkaJSNonRetriableError } from '../errors.ts';
 import type { Offsets } from '../types/producer.ts';
-import type { Consumption, PartitionStart } from './owned-partitions.ts';
+import type { OwnedPartitions, PartitionStart } from './owned-partitions.ts';
 import type {
   Ownership,
   OwnershipHost,
   OwnershipOptions,
 } from './partition-assignment-interface.ts';
-import { PartitionMap } from './topic-partition-map.ts';
+import { TopicPartitionMap } from './topic-partition-map.ts';
 
-export class OwnPartitions implements Ownership {
+export class ManualAssignment implements Ownership {
   private readonly host: OwnershipHost;
-  consumption: Consumption | undefined;
+  consumption: OwnedPartitions | undefined;
 
   constructor({ host }: OwnershipOptions) {
     this.host = host;
@@ -44,7 +44,7 @@ export class OwnPartitions implements Ownership {
     const deleted = consumption.partitions.filter(({ topic }) => !host.topics.has(topic));
     void consumption.release(deleted, 0);
     consumption.remove(deleted);
-    const known = new PartitionMap<true>();
+    const known = new TopicPartitionMap<true>();
     for (const tp of consumption.partitions) known.set(tp, true);
     const added = host.topics.partitions.filter((tp) => !known.has(tp));
     const starts: PartitionStart[] = added.map((tp) => ({ tp, start: 'earliest' }));

@@ -24,7 +24,7 @@ export interface CommitterOptions {
   readonly failed: (error: unknown) => void;
 }
 
-export class Committer {
+export class OffsetCommitter {
   private readonly options: CommitterOptions;
   private last: Promise<void> = Promise.resolve();
   private queued: Promise<void> | undefined;

@@ -26,7 +26,7 @@ interface Range {
 const NOTE_LENGTH_MAX = 4000;
 const NOTE = /^finished (\d+)\/(\d+):((?: \d+\+\d+)*)$/;
 
-export class FinishedRecords {
+export class OffsetTracker {
   /** Records that were read but not finished, in log order. */
   private readonly unfinished = new Set<number>();
   /** All offsets below this one have been read. */

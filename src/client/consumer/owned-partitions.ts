@@ -11,8 +11,8 @@ import type { Timer } from '../../platform/clock.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import { deferred } from '../deferred.ts';
 import { asKafkaJSError, type ConsumerContext } from './consumer-context.ts';
-import { PartitionFeed, type FeedStart } from './partition-fetcher.ts';
-import { PartitionMap } from './topic-partition-map.ts';
+import { PartitionFetcher, type FeedStart } from './partition-fetcher.ts';
+import { TopicPartitionMap } from './topic-partition-map.ts';
 import type { Worker, WorkerOptions } from './partition-worker.ts';
 import { Positions } from './processed-and-committed-offsets.ts';
 
@@ -40,7 +40,7 @@ export interface ConsumptionOptions {
    * The handlers that are running on each partition. A handler left over from an earlier group
    * generation blocks its partition until the handler finishes.
    */
-  readonly running: PartitionMap<Set<Promise<void>>>;
+  readonly running: TopicPartitionMap<Set<Promise<void>>>;
   /**
    * Returns the handlers that other consumers in this process are still running on the partition.
    * The partition's new owner must wait for these handlers too.
@@ -80,12 +80,12 @@ const CREDIT_RECORDS = 100_000;
  */
 const REJECTED_MS_MAX = 5000;
 
-export class Consumption {
+export class OwnedPartitions {
   readonly positions = new Positions();
   private readonly context: ConsumerContext;
   private readonly options: ConsumptionOptions;
   private readonly waitTimers = new Set<Timer>();
-  private readonly workers = new PartitionMap<Worker>();
+  private readonly workers = new TopicPartitionMap<Worker>();
   private readonly queue = new Set<Worker>();
   private readonly urgent = new Set<Worker>();
   private readonly handling = new Set<Promise<void>>();
@@ -265,13 +265,13 @@ export class Consumption {
     tp: TopicPartition,
     start: FeedStart,
     { creditBytes, readable }: { creditBytes: number; readable: () => void },
-  ): PartitionFeed {
+  ): PartitionFetcher {
     const { context, options } = this;
     const { emitter, logger, platform, cluster } = context;
     const about = showTopicPartition(tp);
     const nodeId = (): number => cluster.connectionFor(tp)?.hello.nodeId ?? -1;
     let waitingSinceMs = platform.clock.monotonic();
-    return new PartitionFeed(
+    return new PartitionFetcher(
       {
         tp,
         start,

@@ -8,7 +8,7 @@ import type { ConsumerConfig } from '../types/consumer.ts';
 import type { Offsets } from '../types/producer.ts';
 import type { RunConfig } from './batch-handler-invoker.ts';
 import type { ConsumerContext } from './consumer-context.ts';
-import type { Consumption, PartitionStart } from './owned-partitions.ts';
+import type { OwnedPartitions, PartitionStart } from './owned-partitions.ts';
 import type { FeedStart } from './partition-fetcher.ts';
 import type { SessionLease } from './session-lease.ts';
 import type { ShutdownDeadline } from './shutdown-deadline.ts';
@@ -39,7 +39,7 @@ export interface OwnershipHost {
    */
   dropSeeks(): void;
   /** Starts consuming. `progressed` is called when there may be something to commit. */
-  consume(partitions: readonly PartitionStart[], progressed: () => void): Consumption;
+  consume(partitions: readonly PartitionStart[], progressed: () => void): OwnedPartitions;
   /**
    * The calls of the application's handler that are still running for a partition. This includes
    * calls that started under an earlier assignment and that the consumer has stopped waiting for.
@@ -55,7 +55,7 @@ export interface OwnershipHost {
 
 export interface Ownership {
   /** The object that fetches and processes the partitions that this consumer currently owns. */
-  readonly consumption: Consumption | undefined;
+  readonly consumption: OwnedPartitions | undefined;
   /** Resolves after the first assignment, or when it is clear that none will come. */
   start(): Promise<void>;
   /** Waits for the handlers, commits, and releases the partitions. Never rejects. */

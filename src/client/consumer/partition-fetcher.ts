@@ -65,7 +65,7 @@ export interface FeedOptions {
   readonly backOffMs: (retry: number) => number;
 }
 
-/** The subset of a broker connection that `PartitionFeed` uses. */
+/** The subset of a broker connection that `PartitionFetcher` uses. */
 export interface FeedLink {
   subscribe(options: SubscribeOptions): Subscription;
 }
@@ -123,7 +123,7 @@ type State =
  */
 const FIRST_LOSS_MS = 20;
 
-export class PartitionFeed {
+export class PartitionFetcher {
   private readonly options: FeedOptions;
   private readonly listener: FeedListener;
   private state: State = { kind: 'detached' };

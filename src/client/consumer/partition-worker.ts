@@ -8,7 +8,7 @@ import type { Clock, Timer } from '../../platform/clock.ts';
 import type { Bytes } from '../types/bytes.ts';
 import { retryAfter, type RetryRules } from './handler-failure-policy.ts';
 import { KafkaBatch } from './kafkajs-batch-adapter.ts';
-import type { FeedLink, FeedStart, PartitionFeed } from './partition-fetcher.ts';
+import type { FeedLink, FeedStart, PartitionFetcher } from './partition-fetcher.ts';
 import type { Positions } from './processed-and-committed-offsets.ts';
 
 /** Delivers the records of one partition to the application. */
@@ -36,7 +36,7 @@ export interface Worker {
 }
 
 /**
- * The options that the consumer (`Consumption` in owned-partitions.ts) passes to each partition's
+ * The options that the consumer (`OwnedPartitions` in owned-partitions.ts) passes to each partition's
  * worker.
  */
 export interface WorkerOptions extends RetryRules {
@@ -52,7 +52,7 @@ export interface WorkerOptions extends RetryRules {
    * Creates the feed (the subscription that supplies the partition's records). The new feed is not
    * attached to a connection yet.
    */
-  readonly openFeed: (start: FeedStart, readable: () => void) => PartitionFeed;
+  readonly openFeed: (start: FeedStart, readable: () => void) => PartitionFetcher;
   /** The maximum amount of buffered data to deliver as one batch. */
   readonly batchBytesMax: () => number;
   /** Notifies the consumer that this worker is ready, so that it can call `process`. */
@@ -76,7 +76,7 @@ export class PartitionWorker implements Worker {
   readonly isUrgent = false;
   private readonly options: WorkerOptions;
   private readonly handle: HandleBatch;
-  private feed: PartitionFeed;
+  private feed: PartitionFetcher;
   private link: FeedLink | undefined;
   private batch: KafkaBatch | undefined;
   /** The offset of the next record to process, while there is a batch. */
@@ -237,7 +237,7 @@ export class PartitionWorker implements Worker {
     this.feed.attach(this.link);
   }
 
-  private openFeed(start: FeedStart): PartitionFeed {
+  private openFeed(start: FeedStart): PartitionFetcher {
     return this.options.openFeed(start, () => this.wake());
   }
 }

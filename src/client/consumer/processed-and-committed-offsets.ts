@@ -1,8 +1,8 @@
 /** Tracks the processed offset and the committed offset of each partition. */
 import type { OffsetToCommit } from '../../api/group/requests.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
-import type { FinishedRecords } from './out-of-order-offset-tracker.ts';
-import { PartitionMap } from './topic-partition-map.ts';
+import type { OffsetTracker } from './out-of-order-offset-tracker.ts';
+import { TopicPartitionMap } from './topic-partition-map.ts';
 
 interface Entry {
   readonly tp: TopicPartition;
@@ -25,7 +25,7 @@ interface Entry {
    * of order. It tracks which records have finished, and the offset to commit then comes from here
    * instead of from `resolved`.
    */
-  records: FinishedRecords | undefined;
+  records: OffsetTracker | undefined;
   /**
    * These two fields describe the last offset commit:
    *
@@ -62,7 +62,7 @@ interface Entry {
 }
 
 export class Positions {
-  private readonly entries = new PartitionMap<Entry>();
+  private readonly entries = new TopicPartitionMap<Entry>();
 
   add(tp: TopicPartition, committed: number | undefined, note = ''): void {
     this.entries.set(tp, {
@@ -109,7 +109,7 @@ export class Positions {
    * tracker knows which records the application has finished. From then on, the offset to commit
    * comes from the tracker.
    */
-  follow(tp: TopicPartition, records: FinishedRecords): void {
+  follow(tp: TopicPartition, records: OffsetTracker): void {
     const entry = this.entries.get(tp);
     if (entry) Object.assign(entry, { records, noted: 0, noting: 0 });
   }
@@ -118,7 +118,7 @@ export class Positions {
    * True if `records` is still the tracker of finished records for this partition. The tracker is
    * discarded when the consumer resets to the earliest or latest offset.
    */
-  isFollowing(tp: TopicPartition, records: FinishedRecords | undefined): boolean {
+  isFollowing(tp: TopicPartition, records: OffsetTracker | undefined): boolean {
     return this.entries.get(tp)?.records === records;
   }
 

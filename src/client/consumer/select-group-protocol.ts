@@ -5,7 +5,7 @@ import { KafkaJSNonRetriableError } from '../errors.ts';
 import type { ConsumerConfig } from '../types/consumer.ts';
 import type { Offsets } from '../types/producer.ts';
 import { ClassicOwnership } from './classic-protocol-rebalance-loop.ts';
-import type { Consumption } from './owned-partitions.ts';
+import type { OwnedPartitions } from './owned-partitions.ts';
 import { IncrementalOwnership } from './consumer-protocol/assignment-reconciler.ts';
 import type { Ownership, OwnershipOptions } from './partition-assignment-interface.ts';
 import type { TopicsChange } from './subscribed-topics.ts';
@@ -40,7 +40,7 @@ class NewOrClassic implements Ownership {
     });
   }
 
-  get consumption(): Consumption | undefined {
+  get consumption(): OwnedPartitions | undefined {
     return this.current.consumption;
   }
 

@@ -1,7 +1,7 @@
 import type { TopicPartition } from '../../model/topic-partition.ts';
 
 /** Values by topic and partition. */
-export class PartitionMap<Value> {
+export class TopicPartitionMap<Value> {
   private readonly entries = new Map<string, { readonly tp: TopicPartition; value: Value }>();
   /** Caches the last lookup, because consecutive messages belong to the same partition. */
   private last: { readonly tp: TopicPartition; readonly value: Value | undefined } | undefined;

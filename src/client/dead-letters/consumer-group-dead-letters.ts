@@ -19,7 +19,7 @@ import {
   type RetryFacts,
   toHeaders,
 } from '../consumer/retries/retry-headers.ts';
-import { Batches } from './produce-records-in-order.ts';
+import { OrderedBatches } from './produce-records-in-order.ts';
 import { partitionCountOf, recordsOf, type Reader } from './scan-partition-records.ts';
 
 /**
@@ -140,7 +140,7 @@ export async function retryParked(
   groupId?: string,
 ): Promise<void> {
   const partitions = new Map<string, number>();
-  const retried = new Batches();
+  const retried = new OrderedBatches();
   for (const record of records) {
     const { facts, id, key, value, headers } = record;
     const { retryIn: _, ...others } = facts;
@@ -164,7 +164,7 @@ export async function deleteParked(
   broker: Pick<Writer, 'produce'>,
   records: readonly ParkedRecord[],
 ): Promise<void> {
-  const deleted = new Batches();
+  const deleted = new OrderedBatches();
   for (const { id, place } of records) {
     deleted.add(place, { key: encoder.encode(id), value: null, timestampMs: Date.now() });
   }

@@ -15,7 +15,7 @@ const WRITE_TIMEOUT_MS = 30_000;
 const BATCH_BYTES_MAX = 512 * 1024;
 
 /** Packs each partition's records into as few batches as the size limit allows. */
-export class Batches {
+export class OrderedBatches {
   private readonly latest = new Map<string, BatchBuilder>();
   private readonly all: { readonly tp: TopicPartition; readonly builder: BatchBuilder }[] = [];
 

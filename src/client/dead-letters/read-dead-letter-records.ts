@@ -39,7 +39,7 @@ const GONE: ReadonlySet<string> = new Set(['OFFSET_OUT_OF_RANGE', 'UNKNOWN_TOPIC
  * Looks up the records of dead letters. Callers should go in offset order, so that one fetch serves
  * many dead letters.
  */
-export class LetterRecords {
+export class DeadLetterReader {
   private readonly broker: Reader;
   private readonly decompress: ScanOptions['decompress'];
   private readonly ends = new Map<string, number>();

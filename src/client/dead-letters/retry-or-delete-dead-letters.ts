@@ -9,9 +9,9 @@
 import type { BrokerApi } from '../../api/broker-api.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
 import type { RecordView } from '../../record/iterate-records.ts';
-import { Batches, sizeOf } from './produce-records-in-order.ts';
+import { OrderedBatches, sizeOf } from './produce-records-in-order.ts';
 import type { Reader } from './scan-partition-records.ts';
-import { LetterRecords } from './read-dead-letter-records.ts';
+import { DeadLetterReader } from './read-dead-letter-records.ts';
 import {
   headersOfRecord,
   PUT_BACK_HEADER,
@@ -63,12 +63,12 @@ export async function* putBack(
   { groupId, decompress, trustsCopies = false, now = Date.now }: DeadLetterQueue,
   letters: readonly DeadLetter[],
 ): AsyncGenerator<Step, void, undefined> {
-  const records = new LetterRecords(broker, decompress);
+  const records = new DeadLetterReader(broker, decompress);
   const mark = { key: PUT_BACK_HEADER, value: encoder.encode(groupId) };
   for (const some of stepsOf(letters)) {
     for (let at = 0; at < some.length;) {
       const step = emptyStep();
-      const batches = new Batches();
+      const batches = new OrderedBatches();
       for (let bytes = 0; at < some.length && bytes < STEP_BYTES_MAX; at += 1) {
         const letter = some[at]!;
         const record = await recordToPutBack(records, letter, trustsCopies);
@@ -88,7 +88,7 @@ export async function* putBack(
 }
 
 async function recordToPutBack(
-  records: LetterRecords,
+  records: DeadLetterReader,
   letter: DeadLetter,
   trustsCopies: boolean,
 ): Promise<RecordView | Exclude<keyof Step, 'settled'>> {
@@ -143,7 +143,7 @@ async function writeReceipt(
   if (letters.length === 0) return;
   const { topic, partition, offset } = letters[0]!.place;
   const offsets = letters.flatMap(({ place, repeats }) => [place.offset, ...repeats]);
-  const receipt = new Batches();
+  const receipt = new OrderedBatches();
   receipt.add(
     { topic, partition },
     {

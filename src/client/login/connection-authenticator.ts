@@ -30,7 +30,7 @@ const THRESHOLD_MS = 10_000;
 const RENEW_MS_MIN = 1000;
 const NO_BYTES = new Uint8Array();
 
-export class Login {
+export class Authenticator {
   private readonly settings: LoginSettings;
   private readonly first: Mechanism;
 
@@ -39,8 +39,8 @@ export class Login {
     this.first = first;
   }
 
-  static async prepare(settings: LoginSettings): Promise<Login> {
-    return new Login(settings, await mechanismOf(settings));
+  static async prepare(settings: LoginSettings): Promise<Authenticator> {
+    return new Authenticator(settings, await mechanismOf(settings));
   }
 
   /**

@@ -8,7 +8,7 @@
 const BYTES_MIN = 16 * 1024;
 const SPARES_MAX = 32;
 
-export class SpareBuffers {
+export class BufferPool {
   private readonly spares: WeakRef<Uint8Array>[] = [];
 
   /**

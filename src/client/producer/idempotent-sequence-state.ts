@@ -7,7 +7,7 @@ import {
   SEQUENCE_COUNT,
   stampProducer,
 } from '../../record/batch-header.ts';
-import type { OutboxBatch } from './producer-batch.ts';
+import type { ProducerBatch } from './producer-batch.ts';
 
 export class Sequencer {
   private readonly identify: (spentId: number | undefined) => Promise<ProducerIdentity>;
@@ -35,7 +35,7 @@ export class Sequencer {
   }
 
   /** Stamps the batch with the producer identity and the next sequence number. */
-  seal(batch: OutboxBatch): void {
+  seal(batch: ProducerBatch): void {
     invariant(this.identity !== undefined, 'a batch with a sequence has a producer');
     const producer = { ...this.identity, baseSequence: this.nextSequence };
     this.nextSequence = (this.nextSequence + batch.recordsCount) % SEQUENCE_COUNT;
@@ -48,7 +48,7 @@ export class Sequencer {
    * Rewinds the next sequence number to that of `batch`, which must not have been written to any
    * log.
    */
-  rewindTo(batch: OutboxBatch): void {
+  rewindTo(batch: ProducerBatch): void {
     this.nextSequence = baseSequenceAt(batch.bytes!);
   }
 

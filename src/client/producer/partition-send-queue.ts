@@ -31,10 +31,10 @@ import { FlotillaOutcomeUnknown, KafkaJSNumberOfRetriesExceeded } from '../error
 import type { FlotillaConnection } from '../connection/open-connection.ts';
 import { JitteredBackoff, isRetriable, type RetrySettings } from '../retry.ts';
 import { BatchQueue } from './unsent-batch-queue.ts';
-import type { OutboxBatch, SendOptions } from './producer-batch.ts';
+import type { ProducerBatch, SendOptions } from './producer-batch.ts';
 import type { Outcome, SliceOwner } from './batch-result-callback-types.ts';
 import { Sequencer } from './idempotent-sequence-state.ts';
-import type { SpareBuffers } from './buffer-pool.ts';
+import type { BufferPool } from './buffer-pool.ts';
 import { splitBatch } from './split-batch.ts';
 import * as classify from './classify-error.ts';
 
@@ -44,7 +44,7 @@ import * as classify from './classify-error.ts';
  */
 export interface PartitionQueueObserver {
   /** Called when the batch stops accepting records and is about to be sent. */
-  left(partition: number, batch: OutboxBatch): void;
+  left(partition: number, batch: ProducerBatch): void;
   /** Called when an attempt fails. The batch may still be retried. */
   failed(error: Error): void;
   /**
@@ -56,7 +56,7 @@ export interface PartitionQueueObserver {
 
 export interface SettledBatch {
   readonly partition: number;
-  readonly batch: OutboxBatch;
+  readonly batch: ProducerBatch;
   readonly outcome: Outcome;
   /** The time since the batch was last sent. */
   readonly tookMs: number;
@@ -85,7 +85,7 @@ export interface PartitionQueueOptions {
   /** Refreshes the topic's metadata, and creates the topic if automatic creation is allowed. */
   readonly refreshTopic: (topic: string) => Promise<unknown>;
   readonly observer?: PartitionQueueObserver;
-  readonly spares?: SpareBuffers;
+  readonly spares?: BufferPool;
 }
 
 /**
@@ -104,7 +104,7 @@ export class PartitionQueue {
    * The batches that have left the queue, in sending order. Each is in flight, has failed, or is
    * waiting for a connection, a producer id or compression.
    */
-  private readonly sent: OutboxBatch[] = [];
+  private readonly sent: ProducerBatch[] = [];
   private readonly lifetime = new AbortController();
   private state: 'sending' | 'settling' | 'working' | 'closed' = 'sending';
   private awaitingResponse = 0;
@@ -259,7 +259,7 @@ export class PartitionQueue {
     });
   }
 
-  private transmit(batch: OutboxBatch, connection: FlotillaConnection): void {
+  private transmit(batch: ProducerBatch, connection: FlotillaConnection): void {
     this.seal(batch);
     this.connection = connection;
     this.awaitingResponse += 1;
@@ -280,14 +280,14 @@ export class PartitionQueue {
       );
   }
 
-  private seal(batch: OutboxBatch): void {
+  private seal(batch: ProducerBatch): void {
     if (batch.isSealed) return;
     if (batch.options.isIdempotent) return this.sequencer.seal(batch);
     if (batch.bytes === undefined) batch.finish();
     batch.isSealed = true;
   }
 
-  private handleResponse(batch: OutboxBatch, response: ProduceReceipt | Error): void {
+  private handleResponse(batch: ProducerBatch, response: ProduceReceipt | Error): void {
     this.awaitingResponse -= 1;
     batch.isAwaitingResponse = false;
     if (this.state === 'closed') return;
@@ -302,7 +302,7 @@ export class PartitionQueue {
     else this.sendReadyBatches();
   }
 
-  private written(batch: OutboxBatch, receipt: ProduceReceipt | undefined): void {
+  private written(batch: ProducerBatch, receipt: ProduceReceipt | undefined): void {
     this.sent.splice(this.sent.indexOf(batch), 1);
     this.backoff = this.newBackoff();
     this.lastError = undefined;
@@ -311,7 +311,7 @@ export class PartitionQueue {
     this.settle(batch, { kind: 'written', receipt });
   }
 
-  private settle(batch: OutboxBatch, outcome: Outcome): void {
+  private settle(batch: ProducerBatch, outcome: Outcome): void {
     if (batch.isSettled) return;
     const { cluster, observer } = this.options;
     const tookMs = cluster.options.platform.clock.monotonic() - batch.sentAt;
@@ -319,7 +319,7 @@ export class PartitionQueue {
     batch.settle(outcome);
   }
 
-  private noteFailure(batch: OutboxBatch, error: Error): void {
+  private noteFailure(batch: ProducerBatch, error: Error): void {
     this.options.observer?.failed(error);
     batch.error = this.lastError = error;
     batch.failedAttempts += 1;
@@ -363,7 +363,7 @@ export class PartitionQueue {
    * The batches to send next. The list stops before the first permanently failed batch, because
    * later batches must wait until that one is dropped.
    */
-  private nextToSend(): OutboxBatch[] {
+  private nextToSend(): ProducerBatch[] {
     const start = this.sent.findIndex(({ isAwaitingResponse }) => !isAwaitingResponse);
     const waiting = start < 0 ? [] : this.sent.slice(start);
     const refusedAt = waiting.findIndex(({ isRefused }) => isRefused);
@@ -377,7 +377,9 @@ export class PartitionQueue {
    * for the retry backoff, connects, obtains a producer id and compresses the batches. If any step
    * fails, it stores the error in the first batch and returns undefined.
    */
-  private async prepare(batches: readonly OutboxBatch[]): Promise<FlotillaConnection | undefined> {
+  private async prepare(
+    batches: readonly ProducerBatch[],
+  ): Promise<FlotillaConnection | undefined> {
     const first = batches[0]!;
     const { cluster, compress } = this.options;
     try {
@@ -426,7 +428,7 @@ export class PartitionQueue {
     }
   }
 
-  private handleFailure(head: OutboxBatch): void {
+  private handleFailure(head: ProducerBatch): void {
     const { error, failedAttempts } = head;
     if (error === undefined) return;
     if (head.isRefused) {
@@ -475,7 +477,7 @@ export class PartitionQueue {
    * Splits a batch that the broker rejected as too large. Returns an empty list if the batch failed
    * for another reason or cannot be split.
    */
-  private async partsOf(batch: OutboxBatch): Promise<OutboxBatch[]> {
+  private async partsOf(batch: ProducerBatch): Promise<ProducerBatch[]> {
     const isTooLarge = classify.typeOf(batch.error) === 'MESSAGE_TOO_LARGE';
     if (!isTooLarge || batch.hasUnknownOutcome || batch.isSettled) return [];
     if (batch.recordsCount < 2) return [];
@@ -491,7 +493,7 @@ export class PartitionQueue {
    * Starts a new producer epoch for the remaining batches, because the batch `failed` leaves a gap
    * in the sequence numbers.
    */
-  private startNewEpochAfter(failed: OutboxBatch): void {
+  private startNewEpochAfter(failed: ProducerBatch): void {
     this.sequencer.startNewEpoch();
     for (const batch of this.sent.splice(0)) {
       if (failed.hasUnknownOutcome && batch.hasUnknownOutcome) {
@@ -513,14 +515,14 @@ export class PartitionQueue {
    * Otherwise, `dropped` leaves a gap in the sequence numbers, so the producer id is discarded. A
    * transaction cannot switch to a new producer id, so the remaining batches will fail.
    */
-  private continueInTransaction(dropped: OutboxBatch, wasSplit: boolean): void {
+  private continueInTransaction(dropped: ProducerBatch, wasSplit: boolean): void {
     if (wasSplit) this.sequencer.rewindTo(dropped);
     else this.sequencer.startNewProducer();
     for (const batch of this.sent) this.startAgain(batch);
   }
 
   /** Resets a batch so that it is sent again, unless the batch has been permanently rejected. */
-  private startAgain(batch: OutboxBatch): void {
+  private startAgain(batch: ProducerBatch): void {
     if (!batch.isRefused) batch.startAgain();
   }
 

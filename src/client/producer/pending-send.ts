@@ -10,14 +10,14 @@ export interface DeliveryOptions {
   readonly startedMs: number;
 }
 
-export class Delivery implements SliceOwner {
+export class PendingSend implements SliceOwner {
   readonly options: DeliveryOptions;
   /**
    * Resolves with the metadata for each partition that was written to, in the order of the
    * `addPartition` calls.
    */
   readonly promise: Promise<RecordMetadata[]>;
-  private readonly owner: { ended(delivery: Delivery): void };
+  private readonly owner: { ended(delivery: PendingSend): void };
   private readonly metadata: RecordMetadata[] = [];
   private resolve!: (metadata: RecordMetadata[]) => void;
   private reject!: (error: Error) => void;
@@ -25,7 +25,7 @@ export class Delivery implements SliceOwner {
   private openParts = 0;
   private error: Error | undefined;
 
-  constructor(options: DeliveryOptions, owner: { ended(delivery: Delivery): void }) {
+  constructor(options: DeliveryOptions, owner: { ended(delivery: PendingSend): void }) {
     this.options = options;
     this.owner = owner;
     this.promise = new Promise((resolve, reject) => {

@@ -7,7 +7,7 @@ import type { Clock } from '../../platform/clock.ts';
 import { type Deferred, deferred } from '../deferred.ts';
 import { throwIfAborted, unlessAborted } from '../retry.ts';
 import type { PartitionMetadata } from '../types/producer.ts';
-import type { Delivery } from './pending-send.ts';
+import type { PendingSend } from './pending-send.ts';
 import type { SendBuffer } from './buffer-memory-limiter.ts';
 
 export interface Queued {
@@ -24,10 +24,10 @@ export interface SendQueueOptions<Sending extends Queued> {
   /** Settles like `work`, or rejects at the send's delivery deadline. */
   readonly inTime: <T>(sending: Sending, work: Promise<T>) => Promise<T>;
   /**
-   * Dispatches a queued send, or throws. The returned `Delivery` tracks the outcome of the send,
+   * Dispatches a queued send, or throws. The returned `PendingSend` tracks the outcome of the send,
    * and takes over the buffer space that was reserved for the send.
    */
-  readonly dispatch: (sending: Sending, partitions: PartitionMetadata[]) => Promise<Delivery>;
+  readonly dispatch: (sending: Sending, partitions: PartitionMetadata[]) => Promise<PendingSend>;
   /** Called when the queue becomes empty. */
   readonly emptied: () => void;
 }
@@ -37,7 +37,7 @@ interface Waiting<Sending> {
   readonly signal: AbortSignal | undefined;
   /** Resolves when the send has buffer space and the partitions are known. */
   readonly ready: Promise<PartitionMetadata[]>;
-  readonly outcome: Deferred<Delivery>;
+  readonly outcome: Deferred<PendingSend>;
 }
 
 /**
@@ -57,8 +57,8 @@ export class SendQueue<Sending extends Queued> {
     this.options = options;
   }
 
-  add(sending: Sending, signal: AbortSignal | undefined): Promise<Delivery> {
-    const outcome = deferred<Delivery>();
+  add(sending: Sending, signal: AbortSignal | undefined): Promise<PendingSend> {
+    const outcome = deferred<PendingSend>();
     const one = { sending, signal, ready: this.prepare(sending, signal), outcome };
     this.waiting.add(one);
     // Reject right away instead of in queue order, so that a failed send does not hold on to its

@@ -11,7 +11,7 @@ import type { BatchProducer } from '../../record/batch-header.ts';
 import type { CompressionTypes } from '../kafkajs-enums.ts';
 import type { RecordMetadata } from '../types/producer.ts';
 import type { Outcome, BatchSlice, SliceOwner } from './batch-result-callback-types.ts';
-import type { SpareBuffers } from './buffer-pool.ts';
+import type { BufferPool } from './buffer-pool.ts';
 
 /** The options that all records of a batch share. */
 export interface SendOptions {
@@ -31,7 +31,7 @@ export interface SendOptions {
   readonly transaction?: TransactionClaim;
 }
 
-export class OutboxBatch {
+export class ProducerBatch {
   readonly options: SendOptions;
   readonly openedAt: number;
   /** The size up to which the batch accepts records. A single record may be larger. */
@@ -64,7 +64,7 @@ export class OutboxBatch {
   isSettled = false;
   private builder: BatchBuilder | undefined;
   private count = 0;
-  private readonly spares: SpareBuffers | undefined;
+  private readonly spares: BufferPool | undefined;
   /** The buffer that was most recently taken from `spares`, the pool of reusable buffers. */
   private buffer: Uint8Array | undefined;
 
@@ -75,9 +75,9 @@ export class OutboxBatch {
       bytesMax,
       capacityBytes,
       spares,
-    }: Pick<OutboxBatch, 'openedAt' | 'bytesMax'> & {
+    }: Pick<ProducerBatch, 'openedAt' | 'bytesMax'> & {
       readonly capacityBytes: number;
-      readonly spares?: SpareBuffers | undefined;
+      readonly spares?: BufferPool | undefined;
     },
   ) {
     this.options = options;

@@ -6,7 +6,7 @@ import { KafkaJSNonRetriableError } from '../errors.ts';
 import { clientEvents } from '../instrumentation-events.ts';
 import type { Abortable } from '../types/config.ts';
 import type { Producer, ProducerConfig, ProducerEvents, Transaction } from '../types/producer.ts';
-import { CheckedSender } from './validate-and-send-messages.ts';
+import { ValidatingSender } from './validate-and-send-messages.ts';
 import { bytesInside } from './convert-message-to-record.ts';
 import { defaultPartitioner, type Partitioner } from './partitioners.ts';
 import { type ProducerSettings, producerSettings } from './producer-settings.ts';
@@ -72,7 +72,7 @@ class FlotillaProducer {
   readonly settings: ProducerSettings;
   readonly parts: ClientParts<'producer', object>;
   readonly sender: RecordSender;
-  readonly checked: CheckedSender;
+  readonly checked: ValidatingSender;
   private readonly hasDefaultPartitioner: boolean;
   private readonly transactions: Transactions | undefined;
   /** Calls of `schedule` and `cancelScheduled` that have not ended. */
@@ -102,7 +102,7 @@ class FlotillaProducer {
       checker: context.checker,
       checkState: () => this.checkState(),
     };
-    this.checked = new CheckedSender(sending);
+    this.checked = new ValidatingSender(sending);
     const { transactionalId } = settings;
     if (transactionalId === undefined) return;
     const { members } = context;

@@ -1,7 +1,7 @@
 /** One producer's partition queues, and the producer id that they share. */
 import type { ProducerIdentity } from '../../api/broker-api.ts';
 import { type PartitionQueueOptions, PartitionQueue } from './partition-send-queue.ts';
-import { SpareBuffers } from './buffer-pool.ts';
+import { BufferPool } from './buffer-pool.ts';
 
 /**
  * The same options as for a partition queue, except that `identify`, the callback that supplies the
@@ -20,7 +20,7 @@ export class RecordAccumulator {
   private pruneAt: number;
 
   constructor(options: RecordAccumulatorOptions) {
-    const spares = new SpareBuffers();
+    const spares = new BufferPool();
     this.options = { identify: (spentId) => this.identify(spentId), spares, ...options };
     // A transaction cannot change its producer id, so it keeps its queues until it ends.
     this.pruneAt = options.identify ? Infinity : PRUNE_TOPICS_MIN;

@@ -14,7 +14,7 @@ import { isRetriable, pauseBefore, retry, throwIfAborted, unlessAborted } from '
 import type { Message, PartitionMetadata, RecordMetadata } from '../types/producer.ts';
 import { bytesMaxOf } from './unsent-batch-queue.ts';
 import { expired, isTransient, timedOut } from './classify-error.ts';
-import { Delivery } from './pending-send.ts';
+import { PendingSend } from './pending-send.ts';
 import { encodeMessage } from './convert-message-to-record.ts';
 import { RecordAccumulator, type RecordAccumulatorOptions } from './record-accumulator.ts';
 import type { SendOptions } from './producer-batch.ts';
@@ -52,7 +52,7 @@ export class RecordSender {
   private readonly accumulator: RecordAccumulator;
   /** A queue for each topic that has waiting sends. */
   private readonly queues = new Map<string, SendQueue<SendRequest>>();
-  private readonly deliveries = new Set<Delivery>();
+  private readonly deliveries = new Set<PendingSend>();
   /** Aborted by `close`. */
   private lifetime = new AbortController();
 
@@ -148,7 +148,7 @@ export class RecordSender {
   }
 
   private sendAbortable(
-    delivery: Delivery | Promise<Delivery>,
+    delivery: PendingSend | Promise<PendingSend>,
     signal?: AbortSignal,
   ): Promise<RecordMetadata[]> {
     const sent = Promise.resolve(delivery).then(({ promise }) => promise);
@@ -183,7 +183,7 @@ export class RecordSender {
    * Enqueues the records immediately if possible. Returns undefined if the send has to wait for
    * earlier sends, topic metadata or buffer space.
    */
-  private sendAtOnce(sending: SendRequest): Delivery | undefined {
+  private sendAtOnce(sending: SendRequest): PendingSend | undefined {
     const { topic, bytes } = sending;
     if (this.queues.has(topic)) return undefined;
     const partitions = this.cluster.topics.fresh(topic);
@@ -208,7 +208,7 @@ export class RecordSender {
     return queue;
   }
 
-  private async dispatchTo(sending: SendRequest, known: PartitionMetadata[]): Promise<Delivery> {
+  private async dispatchTo(sending: SendRequest, known: PartitionMetadata[]): Promise<PendingSend> {
     const { topic } = sending;
     let partitions = known;
     let assignment = this.assign(sending, partitions);
@@ -279,10 +279,10 @@ export class RecordSender {
     return assignment;
   }
 
-  private dispatch(sending: SendRequest, assignment: RecordsByPartition): Delivery {
+  private dispatch(sending: SendRequest, assignment: RecordsByPartition): PendingSend {
     const { topic, bytes, options, startedMs } = sending;
     const isTraced = options.isTraced === true;
-    const delivery = new Delivery({ topic, bytes, isTraced, startedMs }, this);
+    const delivery = new PendingSend({ topic, bytes, isTraced, startedMs }, this);
     this.deliveries.add(delivery);
     for (const [partition, records] of assignment) {
       this.accumulator.to(topic, partition).add(records, options, delivery);
@@ -291,7 +291,7 @@ export class RecordSender {
   }
 
   /** Called when a delivery has succeeded or failed, to release its buffer space. */
-  ended(delivery: Delivery): void {
+  ended(delivery: PendingSend): void {
     this.deliveries.delete(delivery);
     this.buffer.release(delivery.options.bytes);
   }

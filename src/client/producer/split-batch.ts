@@ -3,18 +3,18 @@
  * half that is still too large is split again.
  */
 import { iterateRecords } from '../../record/iterate-records.ts';
-import { OutboxBatch } from './producer-batch.ts';
+import { ProducerBatch } from './producer-batch.ts';
 import type { BatchSlice } from './batch-result-callback-types.ts';
 
 /**
  * Splits a batch, which must have at least two records, in two. `plain` is the batch's uncompressed
  * bytes.
  */
-export function splitBatch(batch: OutboxBatch, plain: Uint8Array): OutboxBatch[] {
+export function splitBatch(batch: ProducerBatch, plain: Uint8Array): ProducerBatch[] {
   const records = [...iterateRecords(plain)];
   return halvesOf(batch.parts, records.length).map((parts) => {
     const { options, openedAt, bytesMax, isTraced } = batch;
-    const own = new OutboxBatch(options, { openedAt, bytesMax, capacityBytes: 0 });
+    const own = new ProducerBatch(options, { openedAt, bytesMax, capacityBytes: 0 });
     own.isTraced = isTraced;
     own.timedFrom = batch.timedFrom;
     for (const part of parts) {

@@ -6,9 +6,9 @@ import type { Clock } from '../../platform/clock.ts';
 import { type NewRecord, recordBytesMax } from '../../record/batch-builder.ts';
 import { BATCH_HEADER_BYTES } from '../../record/batch-header.ts';
 import type { RecordMetadata } from '../types/producer.ts';
-import { OutboxBatch, type SendOptions } from './producer-batch.ts';
+import { ProducerBatch, type SendOptions } from './producer-batch.ts';
 import type { SliceOwner } from './batch-result-callback-types.ts';
-import type { SpareBuffers } from './buffer-pool.ts';
+import type { BufferPool } from './buffer-pool.ts';
 
 export interface BatchQueueOptions {
   readonly clock: Clock;
@@ -19,7 +19,7 @@ export interface BatchQueueOptions {
   readonly inFlight: () => number;
   /** True if other partitions keep the brokers busy. */
   readonly isBusy: () => boolean;
-  readonly spares?: SpareBuffers;
+  readonly spares?: BufferPool;
 }
 
 const CAPACITY_BYTES_MIN = 1024;
@@ -50,7 +50,7 @@ export function bytesMaxOf(records: readonly NewRecord[]): number {
 export class BatchQueue {
   private readonly partition: number;
   private readonly options: BatchQueueOptions;
-  private readonly batches: OutboxBatch[] = [];
+  private readonly batches: ProducerBatch[] = [];
   private batchBytesMax: number;
   private isFlushing = false;
   /** The size of the last batch sent, used to estimate the next one. */
@@ -62,7 +62,7 @@ export class BatchQueue {
     this.batchBytesMax = options.batchBytes;
   }
 
-  get head(): OutboxBatch | undefined {
+  get head(): ProducerBatch | undefined {
     return this.batches[0];
   }
 
@@ -95,12 +95,12 @@ export class BatchQueue {
    * A batch expires with its oldest record. During an outage, later records go into a new batch, so
    * that they lose at most a tenth of their delivery timeout.
    */
-  private isOld({ timedFrom }: OutboxBatch, { startedMs = 0 }: SliceOwner): boolean {
+  private isOld({ timedFrom }: ProducerBatch, { startedMs = 0 }: SliceOwner): boolean {
     const { lingerMs, deadlineMs = Infinity } = this.options;
     return startedMs - timedFrom > Math.max(lingerMs, deadlineMs / 10);
   }
 
-  shift(): OutboxBatch | undefined {
+  shift(): ProducerBatch | undefined {
     const batch = this.batches.shift();
     const { sizeBytes = 0, bytesMax = 0 } = batch ?? {};
     // The next batch's buffer is sized from `lastBytes`. The first batches of a burst have a
@@ -112,7 +112,7 @@ export class BatchQueue {
     return batch;
   }
 
-  takeAll(): OutboxBatch[] {
+  takeAll(): ProducerBatch[] {
     return this.batches.splice(0);
   }
 
@@ -150,7 +150,7 @@ export class BatchQueue {
    * Opens a batch for the records from index `first` on. The buffer is sized for them up front,
    * because growing it copies data and creates garbage.
    */
-  private open(options: SendOptions, records: readonly NewRecord[], first: number): OutboxBatch {
+  private open(options: SendOptions, records: readonly NewRecord[], first: number): ProducerBatch {
     const { clock, lingerMs, inFlight, spares } = this.options;
     const isFirst = lingerMs === 0 && inFlight() + this.batches.length < FIRST_BATCHES;
     const bytesMax = Math.min(
@@ -165,7 +165,7 @@ export class BatchQueue {
     }
     const expected = Math.max(bytes + BATCH_HEADER_BYTES, this.lastBytes, CAPACITY_BYTES_MIN);
     const capacityBytes = expected * 2 > bytesMax ? bytesMax : expected;
-    const batch = new OutboxBatch(options, {
+    const batch = new ProducerBatch(options, {
       openedAt: clock.monotonic(),
       bytesMax,
       capacityBytes,

@@ -30,7 +30,7 @@ export interface CheckedSenderOptions {
 const TIMEOUT_MS = 30_000;
 const KNOWN_COMPRESSIONS: ReadonlySet<unknown> = new Set(Object.values(CompressionTypes));
 
-export class CheckedSender {
+export class ValidatingSender {
   private readonly options: CheckedSenderOptions;
 
   constructor(options: CheckedSenderOptions) {

@@ -55,7 +55,7 @@ const IN_FLIGHT_MAX = 3;
 const ENTRIES_MAX = 500;
 const NO_LEADER: ReadonlySet<string> = new Set(['LEADER_NOT_AVAILABLE', 'NOT_LEADER_OR_FOLLOWER']);
 
-export class Acknowledgements {
+export class AcknowledgementSender {
   private readonly context: MemberContext;
   private readonly onBacklogReduced: () => void;
   private readonly open = new Set<Entry>();

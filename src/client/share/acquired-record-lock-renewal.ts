@@ -13,10 +13,10 @@ import {
 } from '../../api/share/requests.ts';
 import { reasonOf } from '../consumer/handler-failure-policy.ts';
 import { KafkaJSError } from '../errors.ts';
-import { Acknowledgements, keyOf, type Disposition } from './acknowledgement-sender.ts';
+import { AcknowledgementSender, keyOf, type Disposition } from './acknowledgement-sender.ts';
 import { acquiredIn } from './extract-acquired-records.ts';
 import { LOCK_MARGIN_MS, lockMsOf, type MemberContext } from './consumer-settings-and-state.ts';
-import { Delivery, retryOf, UNSTARTED, type DeliveryHost } from './acquired-record.ts';
+import { AcquiredRecord, retryOf, UNSTARTED, type DeliveryHost } from './acquired-record.ts';
 
 const GAP: Disposition = { type: 'gap' };
 const RENEW: Disposition = { type: 'renew' };
@@ -38,7 +38,7 @@ const UNRENEWED_MS_MAX = LOCK_GRACE_MS - 3 * RENEW_EVERY_MS;
 const BLOCKED_MS = 1000;
 
 export interface Fetched {
-  readonly deliveries: readonly Delivery[];
+  readonly deliveries: readonly AcquiredRecord[];
   /** The handler timeout for these records. */
   readonly timeoutMs: number;
   /** The error that the broker returned for one of the fetched partitions, if any. */
@@ -48,7 +48,7 @@ export interface Fetched {
 interface Held {
   readonly partition: SharedPartition;
   readonly offset: number;
-  readonly delivery: Delivery;
+  readonly delivery: AcquiredRecord;
   /** The number of the last fetch that delivered the record. */
   fetchNumber: number;
   /**
@@ -69,7 +69,7 @@ interface Held {
 export class AcquiredRecords {
   private readonly context: MemberContext;
   private readonly host: DeliveryHost;
-  private readonly acknowledgements: Acknowledgements;
+  private readonly acknowledgements: AcknowledgementSender;
   /**
    * `returns` queues the releases of records that no handler has started on. `renewals` queues lock
    * renewals.
@@ -77,8 +77,8 @@ export class AcquiredRecords {
    * The `acknowledgements` queue is blocked while the coordinator is unavailable. These two kinds
    * of request do not need the coordinator, so they have separate queues.
    */
-  private readonly returns: Acknowledgements;
-  private readonly renewals: Acknowledgements;
+  private readonly returns: AcknowledgementSender;
+  private readonly renewals: AcknowledgementSender;
   /** The records that are not acknowledged yet, by partition and offset. */
   private readonly held = new Map<string, Held>();
   private readonly changed: () => void;
@@ -93,9 +93,9 @@ export class AcquiredRecords {
     this.context = context;
     this.host = host;
     this.changed = changed;
-    this.acknowledgements = new Acknowledgements(context, changed);
-    this.returns = new Acknowledgements(context, changed);
-    this.renewals = new Acknowledgements(context, () => undefined);
+    this.acknowledgements = new AcknowledgementSender(context, changed);
+    this.returns = new AcknowledgementSender(context, changed);
+    this.renewals = new AcknowledgementSender(context, () => undefined);
   }
 
   /**
@@ -111,7 +111,7 @@ export class AcquiredRecords {
   }
 
   async receive({ lockMs, partitions }: FetchResponse, fetchNumber: number): Promise<Fetched> {
-    const deliveries: Delivery[] = [];
+    const deliveries: AcquiredRecord[] = [];
     for (const fetched of partitions) await this.receivePartition(fetched, fetchNumber, deliveries);
     if (this.held.size > 0) this.renewLater();
     const problems = partitions.flatMap(({ error }) => error ?? []);
@@ -149,7 +149,7 @@ export class AcquiredRecords {
   private async receivePartition(
     fetched: FetchedPartition,
     fetchNumber: number,
-    deliveries: Delivery[],
+    deliveries: AcquiredRecord[],
   ): Promise<void> {
     const { context, host } = this;
     const { topic, partition, topicId } = fetched;
@@ -183,7 +183,7 @@ export class AcquiredRecords {
         const held: Held = {
           partition: place,
           offset,
-          delivery: new Delivery(context, host, arrival),
+          delivery: new AcquiredRecord(context, host, arrival),
           fetchNumber,
           isRenewable: !isSuspect,
           renewingSinceMs: undefined,
@@ -202,7 +202,7 @@ export class AcquiredRecords {
   }
 
   private send(
-    queue: Acknowledgements,
+    queue: AcknowledgementSender,
     entry: {
       partition: SharedPartition;
       offset: number;

@@ -30,15 +30,15 @@ interface Arrival extends TopicPartition {
 }
 
 /**
- * Lets a `Delivery` check whether the share consumer is stopping, and extend its own processing
+ * Lets a `AcquiredRecord` check whether the share consumer is stopping, and extend its own processing
  * timeout.
  */
 export interface DeliveryHost {
   isStopping(): boolean;
-  extend(delivery: Delivery, ms: number): void;
+  extend(delivery: AcquiredRecord, ms: number): void;
 }
 
-export class Delivery {
+export class AcquiredRecord {
   readonly message: SharedMessage;
   /** Called when the record is acknowledged or its lock is lost. */
   onOver: (() => void) | undefined;

@@ -1,7 +1,7 @@
 /** The two ways for an application to receive records: with a handler, or in a loop. */
 import { type Deferred, deferred } from '../deferred.ts';
 import type { SharedMessage } from '../types/share-consumer-and-group-types.ts';
-import { ACCEPT, type Delivery } from './acquired-record.ts';
+import { ACCEPT, type AcquiredRecord } from './acquired-record.ts';
 
 export interface Receiver {
   /** How many records the receiver can accept now. */
@@ -13,13 +13,13 @@ export interface Receiver {
    */
   readonly isEager: boolean;
   /** The receiver calls `ended` when the application is done with the record. */
-  take(delivery: Delivery, ended: () => void): void;
+  take(delivery: AcquiredRecord, ended: () => void): void;
   /** Called when the worker stops. */
   end(): void;
 }
 
 export function handlerReceiver(handler: (message: SharedMessage) => unknown): Receiver {
-  const handle = async (delivery: Delivery): Promise<void> => {
+  const handle = async (delivery: AcquiredRecord): Promise<void> => {
     try {
       await handler(delivery.message);
       void delivery.decide(ACCEPT);
@@ -58,7 +58,7 @@ export class LoopReceiver implements Receiver {
     return step.promise;
   }
 
-  take(delivery: Delivery, ended: () => void): void {
+  take(delivery: AcquiredRecord, ended: () => void): void {
     delivery.onOver = ended;
     this.waiting.shift()!.resolve({ done: false, value: delivery.message });
   }

@@ -10,8 +10,8 @@ import type { FlotillaConnection } from '../connection/open-connection.ts';
 import { isRetriable } from '../retry.ts';
 import { askShare } from './send-share-group-request.ts';
 import { type MemberContext, pauseMs } from './consumer-settings-and-state.ts';
-import { Deadlines } from './processing-timeouts.ts';
-import { type Delivery, UNSTARTED } from './acquired-record.ts';
+import { ProcessingTimeouts } from './processing-timeouts.ts';
+import { type AcquiredRecord, UNSTARTED } from './acquired-record.ts';
 import { Fetcher } from './fetcher.ts';
 import { setUpGroup } from './set-up-dead-letter-topic.ts';
 import { type Fetched, AcquiredRecords } from './acquired-record-lock-renewal.ts';
@@ -48,24 +48,24 @@ export class ShareRun {
   private readonly receiver: Receiver;
   private readonly membership: ShareMembership;
   private readonly acquiredRecords: AcquiredRecords;
-  private readonly deadlines: Deadlines;
+  private readonly deadlines: ProcessingTimeouts;
   private readonly limiter: RateLimiter | undefined;
   /**
    * The deliveries that occupy one of the `concurrency` slots, until they are finished or time out.
    */
-  private readonly slots = new Set<Delivery>();
+  private readonly slots = new Set<AcquiredRecord>();
   /**
    * The deliveries that occupy one of the `concurrency` slots but have not been passed to the
    * application yet.
    */
-  private readonly waiting: Delivery[] = [];
+  private readonly waiting: AcquiredRecord[] = [];
   /** The prefetched deliveries that are waiting for one of the `concurrency` slots. */
   private readonly prefetched: PrefetchBuffer;
   /**
    * A job that may have crashed earlier workers and is now on its last delivery attempt. No other
    * job runs at the same time, so that another crash can be attributed to this job.
    */
-  private suspect: { readonly delivery: Delivery; isStarting: boolean } | undefined;
+  private suspect: { readonly delivery: AcquiredRecord; isStarting: boolean } | undefined;
   private wasBlocked = false;
   /**
    * How long a handler may run. This is the `handlerTimeout` option, or less if the broker granted
@@ -89,10 +89,12 @@ export class ShareRun {
     this.context = context;
     this.receiver = receiver;
     this.membership = new ShareMembership(context);
-    this.deadlines = new Deadlines(platform.clock, (delivery, ms) => this.expire(delivery, ms));
+    this.deadlines = new ProcessingTimeouts(platform.clock, (delivery, ms) =>
+      this.expire(delivery, ms),
+    );
     const host = {
       isStopping: () => this.isStopping,
-      extend: (delivery: Delivery, ms: number) => this.deadlines.extend(delivery, ms),
+      extend: (delivery: AcquiredRecord, ms: number) => this.deadlines.extend(delivery, ms),
     };
     this.acquiredRecords = new AcquiredRecords(context, host, () => this.wake());
     const parts = { membership: this.membership, proceed: () => this.proceed() };
@@ -349,7 +351,7 @@ export class ShareRun {
     this.prefetched.add(deliveries.slice(capacity));
   }
 
-  private assignSlots(deliveries: readonly Delivery[]): void {
+  private assignSlots(deliveries: readonly AcquiredRecord[]): void {
     for (const delivery of deliveries) {
       this.slots.add(delivery);
       this.waiting.push(delivery);
@@ -360,17 +362,17 @@ export class ShareRun {
    * Fails a delivery whose handler has timed out, and frees its concurrency slot, because a handler
    * that never ends must not block the worker.
    */
-  private expire(delivery: Delivery, afterMs: number): void {
+  private expire(delivery: AcquiredRecord, afterMs: number): void {
     delivery.timeOut(new KafkaJSError(`The record was not handled within ${afterMs} ms.`));
     this.freeSlot(delivery);
   }
 
-  private ended(delivery: Delivery): void {
+  private ended(delivery: AcquiredRecord): void {
     this.prefetched.jobTook(this.deadlines.end(delivery));
     this.freeSlot(delivery);
   }
 
-  private freeSlot(delivery: Delivery): void {
+  private freeSlot(delivery: AcquiredRecord): void {
     this.deadlines.end(delivery);
     if (this.slots.delete(delivery)) this.wake();
   }

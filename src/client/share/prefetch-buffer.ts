@@ -5,7 +5,7 @@
  * shortly, and records that wait too long are released.
  */
 import type { Clock, Timer } from '../../platform/clock.ts';
-import type { Delivery } from './acquired-record.ts';
+import type { AcquiredRecord } from './acquired-record.ts';
 
 /**
  * Records are prefetched only if the last job took less than this time. The prefetch count is
@@ -17,7 +17,7 @@ const BUFFERED_MS_MAX = 100;
 export class PrefetchBuffer {
   private readonly clock: Clock;
   private readonly sizeMax: number;
-  private deliveries: Delivery[] = [];
+  private deliveries: AcquiredRecord[] = [];
   /**
    * Used to measure how fast the buffer drains. Undefined while the buffer is empty.
    *
@@ -42,7 +42,7 @@ export class PrefetchBuffer {
     this.wasQuick = ms < QUICK_MS;
   }
 
-  add(deliveries: readonly Delivery[]): void {
+  add(deliveries: readonly AcquiredRecord[]): void {
     if (deliveries.length === 0) return;
     const { clock } = this;
     this.deliveries = this.deliveries.concat(deliveries);
@@ -58,7 +58,7 @@ export class PrefetchBuffer {
    * Removes and returns up to `count` prefetched records. It returns fewer only if the buffer runs
    * empty.
    */
-  take(count: number): Delivery[] {
+  take(count: number): AcquiredRecord[] {
     const { filled } = this;
     if (filled === undefined) return [];
     const ms = this.clock.monotonic() - filled.atMs;

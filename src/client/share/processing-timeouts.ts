@@ -3,26 +3,29 @@
  * share a timer.
  */
 import type { Clock, Timer } from '../../platform/clock.ts';
-import type { Delivery } from './acquired-record.ts';
+import type { AcquiredRecord } from './acquired-record.ts';
 
 interface Deadline {
   readonly atMs: number;
-  readonly open: Set<Delivery>;
+  readonly open: Set<AcquiredRecord>;
   readonly timer: Timer;
 }
 
-export class Deadlines {
+export class ProcessingTimeouts {
   private readonly clock: Clock;
-  private readonly expired: (delivery: Delivery, afterMs: number) => void;
-  private readonly running = new Map<Delivery, { readonly sinceMs: number; deadline: Deadline }>();
+  private readonly expired: (delivery: AcquiredRecord, afterMs: number) => void;
+  private readonly running = new Map<
+    AcquiredRecord,
+    { readonly sinceMs: number; deadline: Deadline }
+  >();
   private latest: Deadline | undefined;
 
-  constructor(clock: Clock, expired: (delivery: Delivery, afterMs: number) => void) {
+  constructor(clock: Clock, expired: (delivery: AcquiredRecord, afterMs: number) => void) {
     this.clock = clock;
     this.expired = expired;
   }
 
-  start(delivery: Delivery, timeoutMs: number): void {
+  start(delivery: AcquiredRecord, timeoutMs: number): void {
     const sinceMs = this.clock.monotonic();
     const deadline = this.deadlineAt(sinceMs + timeoutMs);
     deadline.open.add(delivery);
@@ -30,7 +33,7 @@ export class Deadlines {
   }
 
   /** Moves the job's deadline to at least `ms` from now. */
-  extend(delivery: Delivery, ms: number): void {
+  extend(delivery: AcquiredRecord, ms: number): void {
     const job = this.running.get(delivery);
     const atMs = this.clock.monotonic() + ms;
     if (job === undefined || atMs <= job.deadline.atMs) return;
@@ -40,7 +43,7 @@ export class Deadlines {
   }
 
   /** Returns how long the job ran, or Infinity if it had already timed out. */
-  end(delivery: Delivery): number {
+  end(delivery: AcquiredRecord): number {
     const job = this.running.get(delivery);
     if (job === undefined) return Infinity;
     this.running.delete(delivery);
@@ -51,14 +54,14 @@ export class Deadlines {
   private deadlineAt(wantedMs: number): Deadline {
     const atMs = Math.ceil(wantedMs);
     if (this.latest?.atMs === atMs && this.latest.open.size > 0) return this.latest;
-    const open = new Set<Delivery>();
+    const open = new Set<AcquiredRecord>();
     const timer = this.clock.setTimer(atMs - this.clock.monotonic(), () => {
       for (const delivery of [...open]) this.expired(delivery, Math.floor(this.end(delivery)));
     });
     return (this.latest = { atMs, open, timer });
   }
 
-  private leave(delivery: Delivery, { open, timer }: Deadline): void {
+  private leave(delivery: AcquiredRecord, { open, timer }: Deadline): void {
     open.delete(delivery);
     if (open.size === 0) timer.cancel();
   }

@@ -1,6 +1,6 @@
 /**
  * Reads all partitions of a topic in parallel, without a group: first the existing records, then
- * new ones. Each partition is read by a `PartitionFeed`, a subscription that survives reconnects.
+ * new ones. Each partition is read by a `PartitionFetcher`, a subscription that survives reconnects.
  * The caller pulls batches, so memory use stays within the subscriptions' flow-control limits.
  */
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
@@ -13,7 +13,7 @@ import {
   type FeedLink,
   type FeedListener,
   type Gap,
-  PartitionFeed,
+  PartitionFetcher,
 } from '../consumer/partition-fetcher.ts';
 import { type ClientContext, createParts } from '../client-context.ts';
 import { type Deferred, deferred } from '../deferred.ts';
@@ -26,7 +26,7 @@ import type { WantedRecords } from './read-options.ts';
 
 interface PartitionState {
   readonly tp: TopicPartition;
-  readonly feed: PartitionFeed;
+  readonly feed: PartitionFetcher;
   /** The partition's end offset (exclusive) when reading started. */
   readonly end: number;
 }
@@ -226,7 +226,7 @@ export class TopicReader {
     const tp = { topic: this.topic, partition };
     const { context } = this;
     const { clock, random } = context.platform;
-    const feed = new PartitionFeed(
+    const feed = new PartitionFetcher(
       {
         tp,
         start,

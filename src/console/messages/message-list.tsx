@@ -7,7 +7,7 @@ import { Empty, Loading } from '../components/loading-and-empty-states.tsx';
 import { UserText } from '../components/untrusted-text.tsx';
 import { parameter, setParameter } from '../router.ts';
 import { bytes as sizeOf, count } from '../format-values.ts';
-import type { Feed } from './paging-search-and-live-tail-state.ts';
+import type { MessageFeed } from './paging-search-and-live-tail-state.ts';
 import { MessageDetail } from './message-detail.tsx';
 import type { ProduceTarget } from './produce-dialog.tsx';
 import type { Direction } from './reader/partition-cursor.ts';
@@ -23,7 +23,7 @@ export function MessageList({
   isNewestFirst,
   hasNewer,
 }: {
-  readonly feed: Feed;
+  readonly feed: MessageFeed;
   readonly target: ProduceTarget;
   /** These replace the Value column, unless the list is empty. */
   readonly columns: readonly FieldColumn[];
@@ -89,7 +89,7 @@ function idOf({ partition, offset }: Row): string {
   return `${partition}:${offset}`;
 }
 
-function nothingIn(feed: Feed): string {
+function nothingIn(feed: MessageFeed): string {
   if (feed.activity.value.kind === 'live') return 'Waiting for the next record.';
   return parameter('search') === undefined
     ? 'There are no records here.'
@@ -101,7 +101,7 @@ function More({
   direction,
   hasNewer,
 }: {
-  readonly feed: Feed;
+  readonly feed: MessageFeed;
   readonly hasNewer: boolean;
   readonly direction: Direction;
 }) {

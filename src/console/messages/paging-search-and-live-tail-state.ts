@@ -38,7 +38,7 @@ const LIVE_ROWS_MAX = 500;
 /** Maximum number of new rows per quarter-second update. More would be too fast to read. */
 const LIVE_ROWS_AT_ONCE = 50;
 
-export class Feed {
+export class MessageFeed {
   /** The records that the table currently shows, oldest first. */
   readonly rows = signal<readonly Row[]>([]);
   readonly activity = signal<Activity>({ kind: 'idle' });

@@ -5,13 +5,13 @@
 import { countOf } from '../../base/format-units.ts';
 import { Button } from '../components/button.tsx';
 import { count, dateTime } from '../format-values.ts';
-import type { Feed } from './paging-search-and-live-tail-state.ts';
+import type { MessageFeed } from './paging-search-and-live-tail-state.ts';
 
 export function ReadingState({
   feed,
   isFiltered,
 }: {
-  readonly feed: Feed;
+  readonly feed: MessageFeed;
   readonly isFiltered: boolean;
 }) {
   const activity = feed.activity.value.kind;
@@ -23,7 +23,7 @@ export function ReadingState({
   );
 }
 
-function textOf(feed: Feed, isFiltered: boolean): string {
+function textOf(feed: MessageFeed, isFiltered: boolean): string {
   const shown = feed.rows.value.length;
   const skipped = feed.skipped.value;
   const activity = feed.activity.value.kind;

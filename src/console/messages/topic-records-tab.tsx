@@ -11,7 +11,7 @@ import { parameter, setParameter } from '../router.ts';
 import { fetchSchemaById } from './fetch-schema.ts';
 import { addDecodeNotice, clearDecodeNotices, DecodeNotices } from './schema-decode-warnings.tsx';
 import { ExportButton } from './export-button.tsx';
-import { Feed } from './paging-search-and-live-tail-state.ts';
+import { MessageFeed } from './paging-search-and-live-tail-state.ts';
 import { FilterError, type FieldColumn } from './filter/parsed-filter-types.ts';
 import { matcherOf } from './filter/compile-to-predicate.ts';
 import { parseColumns, parseFilter } from './filter/parse-filter.ts';
@@ -36,7 +36,7 @@ interface MessagesProps extends ProduceTarget {
 export function Messages({ topic, partitionCount, allowed, endOffsets }: MessagesProps) {
   const feed = useMemo(() => {
     installSchemas({ fetchSchema: fetchSchemaById, notify: addDecodeNotice });
-    return new Feed(topic, whenConnected);
+    return new MessageFeed(topic, whenConnected);
   }, [topic]);
   const filterError = useSignal<FilterError | undefined>(undefined);
   const positionError = useSignal<string | undefined>(undefined);

@@ -7,11 +7,11 @@ import { useLayoutEffect, useMemo } from 'preact/hooks';
 import type { RaftGroup } from '../../api/views/raft-group-live-state.ts';
 import type { MessagePicture } from '../raft-diagram/diagram-model.ts';
 import { RingView } from '../raft-diagram/raft-node-ring-diagram.tsx';
-import { Flights } from './message-animation.ts';
+import { MessageAnimation } from './message-animation.ts';
 import { pictureOfGroup } from './build-diagram-from-replica-states.ts';
 
 export function LiveRing({ group }: { readonly group: RaftGroup }) {
-  const flights = useMemo(() => new Flights(), []);
+  const flights = useMemo(() => new MessageAnimation(), []);
   const messages = useSignal<readonly MessagePicture[]>([]);
   useLayoutEffect(() => {
     if (matchMedia('(prefers-reduced-motion: reduce)').matches) return undefined;

@@ -26,7 +26,7 @@ interface Flight {
   readonly picture: Omit<MessagePicture, 'share'>;
 }
 
-export class Flights {
+export class MessageAnimation {
   private flights: Flight[] = [];
   /** The latest message of each sender. */
   private readonly latest = new Map<number, SeenMessage>();

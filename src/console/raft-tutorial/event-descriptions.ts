@@ -1,7 +1,7 @@
 /** Describes what a server just did, for the event list next to the diagram. */
 import type { Effect } from '../../raft/effects.ts';
-import type { StoredLog } from './simulated-raft-log.ts';
-import type { Raft } from '../../raft/raft-node.ts';
+import type { SimulatedLog } from './simulated-raft-log.ts';
+import type { RaftNode } from '../../raft/raft-node.ts';
 
 /**
  * Describes an effect that changes a server's role, log or commit index. Returns undefined for
@@ -13,7 +13,7 @@ export function sentenceOf(
     id,
     log,
     raft,
-  }: { readonly id: number; readonly log: StoredLog; readonly raft: Raft | undefined },
+  }: { readonly id: number; readonly log: SimulatedLog; readonly raft: RaftNode | undefined },
 ): string | undefined {
   switch (effect.kind) {
     case 'role-changed':

@@ -7,8 +7,8 @@ import type { Decision, DecisionAt } from './simulation-action-types.ts';
 import { frameOf, pictureAt, type Frame } from './simulation-snapshot.ts';
 import type { TimelineFrame, LogEvent, Timeline } from './playback-types.ts';
 import type { Scenario } from './scenario-and-chapter-types.ts';
-import { Script } from './scenario-script-runner.ts';
-import { World } from './simulated-cluster.ts';
+import { ScenarioScript } from './scenario-script-runner.ts';
+import { SimulatedCluster } from './simulated-cluster.ts';
 
 interface Kept extends Frame {
   readonly hasMoved: boolean;
@@ -27,7 +27,7 @@ export const TICKS_PER_SECOND = 25;
 const TICKS_MAX = 15_000;
 const EVENTS_SHOWN = 8;
 
-export class Run implements Timeline {
+export class ScenarioRun implements Timeline {
   readonly ticksPerSecond = TICKS_PER_SECOND;
   readonly scenario: Scenario;
   /** The tick at which the user took over from the script. */
@@ -37,8 +37,8 @@ export class Run implements Timeline {
    * reproduces the run.
    */
   own: readonly DecisionAt[] = [];
-  private world: World;
-  private script: Script | undefined;
+  private world: SimulatedCluster;
+  private script: ScenarioScript | undefined;
   private frames: Kept[] = [];
   private recentEvents: LogEvent[] = [];
   private decisions: DecisionAt[] = [];
@@ -46,8 +46,8 @@ export class Run implements Timeline {
 
   constructor(scenario: Scenario) {
     this.scenario = scenario;
-    this.world = new World(scenario.setup);
-    this.script = new Script(scenario.chapters);
+    this.world = new SimulatedCluster(scenario.setup);
+    this.script = new ScenarioScript(scenario.chapters);
     this.follow();
     while (!this.script.isOver && this.end < TICKS_MAX) this.advance();
   }
@@ -128,7 +128,7 @@ export class Run implements Timeline {
 
   private goBackTo(at: number, decisions: readonly DecisionAt[]): void {
     if (at === this.end) return;
-    this.world = new World(this.scenario.setup);
+    this.world = new SimulatedCluster(this.scenario.setup);
     this.recentEvents = this.recentEvents.filter((recentEvents) => recentEvents.at <= at);
     this.frames = this.frames.slice(0, at + 1);
     this.decisions = [...decisions];

@@ -9,7 +9,7 @@ import { Controls } from './playback-controls.tsx';
 import type { Decision, DecisionAt } from './simulation-action-types.ts';
 import { EventList } from './event-list.tsx';
 import { Playback } from './playback-state.ts';
-import { Run } from './rewindable-scenario-timeline.ts';
+import { ScenarioRun } from './rewindable-scenario-timeline.ts';
 import type { Scenario } from './scenario-and-chapter-types.ts';
 import { usePlaying, useRest, useShortcuts } from './playback-hooks.ts';
 
@@ -28,7 +28,7 @@ export interface ScenarioPlayerProps {
 export function ScenarioPlayer(props: ScenarioPlayerProps): JSX.Element {
   const { scenario, start, onRest, next } = props;
   const first = useMemo(() => {
-    const begun = new Run(scenario);
+    const begun = new ScenarioRun(scenario);
     begun.repeat(props.changes);
     return begun;
   }, [scenario]);
@@ -51,7 +51,7 @@ export function ScenarioPlayer(props: ScenarioPlayerProps): JSX.Element {
   return (
     <div class="learn">
       <Story scenario={scenario} chapter={chapter} playback={playback} next={next}>
-        <Button onClick={() => (run.value = new Run(scenario))}>
+        <Button onClick={() => (run.value = new ScenarioRun(scenario))}>
           {scenario.chapters.length === 0 ? 'Restart' : 'Back to the scenario'}
         </Button>
       </Story>

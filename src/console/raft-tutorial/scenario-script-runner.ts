@@ -5,11 +5,11 @@
  */
 import type { Decision } from './simulation-action-types.ts';
 import type { Chapter } from './scenario-and-chapter-types.ts';
-import type { World } from './simulated-cluster.ts';
+import type { SimulatedCluster } from './simulated-cluster.ts';
 
 const REST_TICKS = 20;
 
-export class Script {
+export class ScenarioScript {
   /** The current chapter. Undefined if the scenario has no chapters. */
   chapter: number | undefined;
   isOver: boolean;
@@ -23,7 +23,7 @@ export class Script {
     this.isOver = chapters.length === 0;
   }
 
-  follow(world: World): readonly Decision[] {
+  follow(world: SimulatedCluster): readonly Decision[] {
     const chapter = this.chapters[this.chapter ?? -1];
     if (chapter === undefined || this.isOver) return [];
     if (!this.isBegun) {

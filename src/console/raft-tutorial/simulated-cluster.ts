@@ -10,7 +10,7 @@ import { isVoter, membersOf } from '../../raft/quorum.ts';
 import type { Message } from '../../raft/messages.ts';
 import type { Decision } from './simulation-action-types.ts';
 import { contentOf, type MessageContent } from './describe-raft-message.ts';
-import { Server, type ServerStart } from './simulated-raft-node.ts';
+import { SimulatedNode, type ServerStart } from './simulated-raft-node.ts';
 import { TIMES } from './raft-timeouts.ts';
 
 export interface Setup {
@@ -46,8 +46,8 @@ const TICKS_PER_PLACE = 3;
 /** How long a lost message stays visible. */
 const FADING_TICKS = 10;
 
-export class World {
-  readonly servers: ReadonlyMap<number, Server>;
+export class SimulatedCluster {
+  readonly servers: ReadonlyMap<number, SimulatedNode>;
   time = 0;
   isGuided: boolean;
   flights: readonly Flight[] = [];
@@ -77,17 +77,20 @@ export class World {
       report: (sentence: string) => this.recentEvents.push(sentence),
     };
     this.servers = new Map(
-      ids.map((id) => [id, new Server(replicaOf(id), configuration, setup.start?.[id], modules)]),
+      ids.map((id) => [
+        id,
+        new SimulatedNode(replicaOf(id), configuration, setup.start?.[id], modules),
+      ]),
     );
   }
 
   /** The server that leads the latest term. */
-  get leader(): Server | undefined {
+  get leader(): SimulatedNode | undefined {
     const leaders = [...this.servers.values()].filter(({ raft }) => raft?.role === 'leader');
     return leaders.sort((a, b) => b.raft!.currentTerm - a.raft!.currentTerm)[0];
   }
 
-  server(id: number): Server {
+  server(id: number): SimulatedNode {
     return this.servers.get(id)!;
   }
 

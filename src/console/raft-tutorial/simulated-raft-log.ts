@@ -19,7 +19,7 @@ import type { LogIndex } from '../../raft/log-index-interface.ts';
  */
 export const ENTRY_BYTES = 64;
 
-export class StoredLog implements LogIndex {
+export class SimulatedLog implements LogIndex {
   entries: readonly LogEntry[];
   private readonly base: LogBase;
 

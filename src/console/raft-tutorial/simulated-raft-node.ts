@@ -11,9 +11,9 @@ import { afterBatch, ORIGIN } from '../../model/log-position.ts';
 import type { Effect } from '../../raft/effects.ts';
 import type { Input } from '../../raft/input-events.ts';
 import type { Message } from '../../raft/messages.ts';
-import { Raft } from '../../raft/raft-node.ts';
+import { RaftNode } from '../../raft/raft-node.ts';
 import { sentenceOf } from './event-descriptions.ts';
-import { ENTRY_BYTES, StoredLog } from './simulated-raft-log.ts';
+import { ENTRY_BYTES, SimulatedLog } from './simulated-raft-log.ts';
 import { TIMES } from './raft-timeouts.ts';
 
 /** The stored state that a restarted server begins with. */
@@ -36,11 +36,11 @@ export interface ServerModules {
   report(sentence: string): void;
 }
 
-export class Server {
+export class SimulatedNode {
   readonly id: number;
-  readonly log: StoredLog;
+  readonly log: SimulatedLog;
   /** The server's Raft core. Undefined while the server is stopped. */
-  raft: Raft | undefined;
+  raft: RaftNode | undefined;
   hardState: HardState;
   /** Counts state changes. A tick that only advances the timer does not count. */
   changes = 0;
@@ -56,7 +56,7 @@ export class Server {
     this.id = self.nodeId;
     this.self = self;
     this.modules = modules;
-    this.log = new StoredLog(configuration, entriesOf(start?.log ?? [], modules));
+    this.log = new SimulatedLog(configuration, entriesOf(start?.log ?? [], modules));
     this.hardState = {
       currentTerm: term(start?.term ?? 0),
       votedFor: start?.vote === undefined ? undefined : nodeId(start.vote),
@@ -74,7 +74,7 @@ export class Server {
     if (this.raft !== undefined) return;
     this.changes += 1;
     const { modules } = this;
-    this.raft = new Raft(
+    this.raft = new RaftNode(
       {
         ...TIMES,
         self: this.self,

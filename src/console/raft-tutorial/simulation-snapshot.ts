@@ -1,7 +1,7 @@
 /** A snapshot of the simulation at one tick, for drawing. */
 import type { Configuration, LogEntry } from '../../model/log-entry.ts';
 import type { Position } from '../../model/log-position.ts';
-import type { Raft } from '../../raft/raft-node.ts';
+import type { RaftNode } from '../../raft/raft-node.ts';
 import type {
   LogPicture,
   MessagePicture,
@@ -9,8 +9,8 @@ import type {
   RaftPicture,
   ServerPicture,
 } from '../raft-diagram/diagram-model.ts';
-import type { Server } from './simulated-raft-node.ts';
-import type { Flight, World } from './simulated-cluster.ts';
+import type { SimulatedNode } from './simulated-raft-node.ts';
+import type { Flight, SimulatedCluster } from './simulated-cluster.ts';
 
 export interface Frame {
   readonly servers: readonly ServerPicture[];
@@ -20,10 +20,10 @@ export interface Frame {
    */
   readonly timers: readonly (number | undefined)[];
   readonly flights: readonly Flight[];
-  readonly cuts: World['cuts'];
+  readonly cuts: SimulatedCluster['cuts'];
 }
 
-export function frameOf(world: World): Frame {
+export function frameOf(world: SimulatedCluster): Frame {
   const { configuration } = world;
   const servers = [...world.servers.values()];
   return {
@@ -50,13 +50,13 @@ interface KeptPicture {
   readonly picture: ServerPicture;
 }
 
-const kept = new WeakMap<Server, KeptPicture>();
+const kept = new WeakMap<SimulatedNode, KeptPicture>();
 
 /**
  * Caches the diagram data of each server, because an animation frame is built for every tick and
  * servers rarely change.
  */
-function keptPicture(server: Server, configuration: Configuration): ServerPicture {
+function keptPicture(server: SimulatedNode, configuration: Configuration): ServerPicture {
   const { changes } = server;
   const known = kept.get(server);
   if (known?.changes === changes && known.configuration === configuration) return known.picture;
@@ -65,7 +65,7 @@ function keptPicture(server: Server, configuration: Configuration): ServerPictur
   return picture;
 }
 
-function timerOf({ raft }: Server): number | undefined {
+function timerOf({ raft }: SimulatedNode): number | undefined {
   if (raft === undefined || raft.role === 'leader') return undefined;
   const { ticksElapsed, ticks } = raft.election();
   return Math.min(1, ticksElapsed / ticks);
@@ -79,7 +79,7 @@ function messagePicture(flight: Flight, time: number): MessagePicture {
   return { id, kind, from, to, term: message.term, share, label, text, isReply, isLost };
 }
 
-function serverPicture(server: Server, configuration: Configuration): ServerPicture {
+function serverPicture(server: SimulatedNode, configuration: Configuration): ServerPicture {
   const { id, raft, hardState, log } = server;
   const vote = (raft ?? hardState).votedFor;
   const note = noteOf(id, configuration);
@@ -98,7 +98,7 @@ function serverPicture(server: Server, configuration: Configuration): ServerPict
   };
 }
 
-function roleOf(id: number, raft: Raft, { learners }: Configuration): PictureRole {
+function roleOf(id: number, raft: RaftNode, { learners }: Configuration): PictureRole {
   const isLearner = learners.some(({ nodeId }) => nodeId === id);
   return raft.role === 'follower' && isLearner ? 'learner' : raft.role;
 }
@@ -117,14 +117,14 @@ function noteOf(id: number, { voters, oldVoters, learners }: Configuration): str
   return isIn(voters) || isIn(learners) ? undefined : 'not a member';
 }
 
-function followersOf(raft: Raft, log: Server['log']): ServerPicture['followers'] {
+function followersOf(raft: RaftNode, log: SimulatedNode['log']): ServerPicture['followers'] {
   const index = (position: Position): number => log.indexOf(position) ?? 0;
   return raft
     .followers()
     .map(({ nodeId, match, next }) => ({ id: nodeId, match: index(match), next: index(next) }));
 }
 
-function logPicture({ raft, log }: Server): LogPicture {
+function logPicture({ raft, log }: SimulatedNode): LogPicture {
   return {
     start: 0,
     commit: raft === undefined ? undefined : log.indexOf(raft.commitIndex),

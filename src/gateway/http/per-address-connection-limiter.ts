@@ -7,7 +7,7 @@ import type { Socket } from 'node:net';
 import type { AddressLimits } from '../per-address-connection-limits.ts';
 import type { RejectionLog } from '../rejected-client-logger.ts';
 
-export class AddressBounds {
+export class AddressLimiter {
   private readonly limits: AddressLimits;
   private readonly rejections: RejectionLog;
   private readonly counted = new WeakMap<Socket, () => void>();

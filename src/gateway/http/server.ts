@@ -48,12 +48,12 @@ import { SESSION_LIMITS, type SessionLimits } from '../ws/limits.ts';
 import { ByteBudget } from '../in-flight-bytes-limit.ts';
 import { createSessionMeter } from '../ws/session-metrics.ts';
 import { AddressLimits } from '../per-address-connection-limits.ts';
-import { AddressBounds } from './per-address-connection-limiter.ts';
+import { AddressLimiter } from './per-address-connection-limiter.ts';
 import { handleLogin, LOGIN_PATH } from './login-route.ts';
 import { challengesOf } from '../authenticate-http-request.ts';
-import { DataServer } from './request-handling/request-dispatcher.ts';
+import { RequestDispatcher } from './request-handling/request-dispatcher.ts';
 import { LONG_QUEUE_MS_MAX } from './request-handling/request-quota.ts';
-import { RequestBodies, type BodyLimits } from './request-handling/request-body-reader.ts';
+import { BodyReader, type BodyLimits } from './request-handling/request-body-reader.ts';
 import { authenticate, checkHost, principalWithoutLogin } from './host-check-and-authentication.ts';
 import { errorResponse, httpError, type HttpResponse } from './response-builders.ts';
 import {
@@ -206,18 +206,18 @@ export async function startHttpGateway(options: HttpGatewayOptions): Promise<Htt
     httpReaders: (): number => data.readers,
   });
   const { fanOut, allowance } = gateway;
-  const data = new DataServer({
+  const data = new RequestDispatcher({
     ...options,
     apis: [
       topicsApi({ ...options, streamsTopic: options.streams?.topic, fanOut, allowance }),
       ...(options.streams ? [streamsApi(options.streams)] : []),
     ],
-    bodies: new RequestBodies(budget, options.clock, limits),
+    bodies: new BodyReader(budget, options.clock, limits),
     limits,
     webSockets: () => gateway.connections,
     rejections: refusals,
   });
-  const addresses = new AddressBounds(new AddressLimits(limits, options.clock), refusals);
+  const addresses = new AddressLimiter(new AddressLimits(limits, options.clock), refusals);
   for (const { server, policy, tls } of opened) {
     const usual: ListenerContext = { ...policy, pathPrefix: '', certifiedName: undefined };
     const listenerContextOf = (request: IncomingMessage): ListenerContext => {

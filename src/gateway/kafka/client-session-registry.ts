@@ -22,7 +22,7 @@ import { FetchSessions } from './fetch-session-cache.ts';
 import { LateRequests } from './reject-stale-transaction-requests.ts';
 import { KAFKA_LIMITS, type KafkaLimits } from './limits.ts';
 import { createKafkaMeter } from './listener-metrics.ts';
-import { LocalReads } from '../../broker/replicas/local-replica-reader.ts';
+import { LocalReplicaReader } from '../../broker/replicas/local-replica-reader.ts';
 import { KafkaSession, type KafkaClientRoute, type KafkaSessionModules } from './session.ts';
 import { ShareSessions } from './share-sessions.ts';
 
@@ -67,7 +67,10 @@ export class KafkaSessions {
       limits,
       pendingLogins: new PendingLogins(limits.pendingLoginsMax),
       rejections: new RejectionLog(modules),
-      fetches: new SharedFetches(new LocalReads(modules.broker, modules.clock), modules.clock),
+      fetches: new SharedFetches(
+        new LocalReplicaReader(modules.broker, modules.clock),
+        modules.clock,
+      ),
       budget: new ByteBudget(options.bytesInFlightOfAllMax),
       memory,
       fetchSessions,

@@ -9,7 +9,7 @@ import type { ClientFetchSession } from './fetch-session-cache.ts';
 import type { RetriedRequests } from './retry-after-leader-change.ts';
 import type { ConnectionTransactions } from './reject-stale-transaction-requests.ts';
 import type { KafkaLimits } from './limits.ts';
-import type { Login } from './sasl-authentication.ts';
+import type { SaslAuthenticator } from './sasl-authentication.ts';
 import type { ReadAhead } from './fetch-read-ahead.ts';
 import type { ShareSessions } from './share-sessions.ts';
 
@@ -43,7 +43,7 @@ export interface CallContext {
   readonly client: ClientFacts;
   /** The workarounds for known client bugs that apply to this request. */
   readonly workarounds: Workarounds;
-  readonly login: Login;
+  readonly login: SaslAuthenticator;
   /** The APIs that the listener advertises. */
   readonly served: readonly ApiName[];
   /** Returns the address that this client should use for a given broker. */

@@ -8,7 +8,7 @@ import type { ConnectionGuard } from '../../platform/connection-guard.ts';
 import type { Tunnel } from '../../host/peers/proxied-client-connection.ts';
 import { CLOSE } from '../websocket-close-codes.ts';
 import type { SessionConnection } from '../session-connection-type.ts';
-import { SlowReaderWatch } from '../slow-reader-detector.ts';
+import { SlowReaderDetector } from '../slow-reader-detector.ts';
 
 export interface RelayOptions {
   readonly stallMsMax: number;
@@ -25,7 +25,7 @@ export class Relay {
   private readonly client: SessionConnection;
   private readonly tunnel: Tunnel;
   private readonly stallMsMax: number;
-  private readonly stall: SlowReaderWatch;
+  private readonly stall: SlowReaderDetector;
 
   constructor(
     client: SessionConnection,
@@ -34,7 +34,7 @@ export class Relay {
   ) {
     this.client = client;
     this.tunnel = tunnel;
-    this.stall = new SlowReaderWatch(guard.clock(clock), {
+    this.stall = new SlowReaderDetector(guard.clock(clock), {
       // This number must grow as long as the client keeps reading. If the connection has no
       // `takenBytes` counter, use the negative of its send buffer size. That works because the
       // relay adds nothing to the buffer while the client is behind. For example, when the buffer

@@ -14,7 +14,7 @@ interface Slot {
   heldBytes: number;
 }
 
-export class Replies {
+export class ResponseQueue {
   private readonly send: (chunks: Chunks) => void;
   private readonly slots: Slot[] = [];
   private held = 0;

@@ -54,7 +54,7 @@ const UNAUTHENTICATED_SHARE: ReadonlySet<ApiName> = new Set<ApiName>([
 ]);
 const EMPTY = new Uint8Array(0);
 
-export class Login {
+export class SaslAuthenticator {
   private readonly client: ClientOrigin;
   private readonly modules: LoginModules;
   private attempt: Attempt | undefined;

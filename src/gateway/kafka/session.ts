@@ -35,14 +35,14 @@ import { canonicalAddress } from '../../model/ip-address.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import type { ByteBudget } from '../in-flight-bytes-limit.ts';
 import { CLOSE } from '../websocket-close-codes.ts';
-import { Outbox } from '../send-queue.ts';
+import { SendQueue } from '../send-queue.ts';
 import type { RejectionLog } from '../rejected-client-logger.ts';
 import { connectionEndOf, type ConnectionEnd } from '../classify-disconnect-reason.ts';
 import type { SessionConnection } from '../session-connection-type.ts';
 import type { SharedFetches } from '../fetch-coalescing.ts';
 import type { PendingLogins } from '../unauthenticated-connection-limiter.ts';
 import { SessionAccess } from '../session-authorization.ts';
-import { Throttle } from '../quota-throttle.ts';
+import { QuotaThrottle } from '../quota-throttle.ts';
 import {
   ConnectionMemory,
   type ResponseMemory,
@@ -56,11 +56,11 @@ import { LoginExpired } from './errors-that-close-the-connection.ts';
 import { ClientFetchSession, type FetchSessions } from './fetch-session-cache.ts';
 import { RetriedRequests } from './retry-after-leader-change.ts';
 import type { KafkaLimits } from './limits.ts';
-import { Login } from './sasl-authentication.ts';
+import { SaslAuthenticator } from './sasl-authentication.ts';
 import type { KafkaMeter } from './listener-metrics.ts';
 import { ReadAhead } from './fetch-read-ahead.ts';
 import type { ConnectionTransactions, LateRequests } from './reject-stale-transaction-requests.ts';
-import { Replies } from './response-queue.ts';
+import { ResponseQueue } from './response-queue.ts';
 import { hasAcknowledgements } from './share-acknowledgements.ts';
 import type { ShareSessions } from './share-sessions.ts';
 import { IdleTimeout } from './idle-timeout.ts';
@@ -131,11 +131,11 @@ export class KafkaSession implements ConnectionHandlers {
   private readonly connection: SessionConnection;
   private readonly nodeOf: Naming;
   private readonly access: SessionAccess<LocalBroker>;
-  private readonly login: Login;
+  private readonly login: SaslAuthenticator;
   private endPendingLogin: () => void = () => undefined;
-  private readonly throttle: Throttle;
-  private readonly outbox: Outbox;
-  private readonly replies: Replies;
+  private readonly throttle: QuotaThrottle;
+  private readonly outbox: SendQueue;
+  private readonly replies: ResponseQueue;
   private readonly responses: ConnectionMemory;
   private readonly client: ClientFacts;
   private readonly retried: RetriedRequests;
@@ -179,7 +179,7 @@ export class KafkaSession implements ConnectionHandlers {
     const origin = { host: remote.host, door: 'kafka', listener } as const;
     this.access = new SessionAccess(modules, initialPrincipal(origin, certifiedName), guarded);
     const logins = authentication && audited(authentication, modules.authorizer?.audit);
-    this.login = new Login(
+    this.login = new SaslAuthenticator(
       { ...origin, isEncrypted },
       {
         clock,
@@ -189,7 +189,7 @@ export class KafkaSession implements ConnectionHandlers {
         removed: guard.wrap(() => this.end('the user was removed', CLOSE.loginExpired)),
       },
     );
-    this.throttle = new Throttle(
+    this.throttle = new QuotaThrottle(
       { ...modules, clock },
       {
         principal: () => this.access.principal,
@@ -226,11 +226,11 @@ export class KafkaSession implements ConnectionHandlers {
       user: () => this.access.principal.name,
     });
     const outboxLimits = { ...limits, pushBytesMax: 0 };
-    this.outbox = new Outbox(connection, clock, outboxLimits, {
+    this.outbox = new SendQueue(connection, clock, outboxLimits, {
       giveUp: (reason) => this.end(reason, CLOSE.tryAgainLater),
       tookToSend: (seconds) => modules.meter.tookToSend(seconds),
     });
-    this.replies = new Replies((chunks) => this.send(chunks));
+    this.replies = new ResponseQueue((chunks) => this.send(chunks));
     this.responses = new ConnectionMemory({
       clock,
       limits,

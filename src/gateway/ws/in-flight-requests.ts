@@ -56,7 +56,7 @@ const STUCK_MS = 1500;
  */
 const REQUESTS_OF_ALL_KINDS = 4;
 
-export class InFlight {
+export class InFlightRequests {
   private readonly limits: SessionLimits;
   private readonly modules: InFlightModules;
   private readonly requests = new Map<number, Request>();

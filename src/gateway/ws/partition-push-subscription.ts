@@ -34,7 +34,7 @@ import { recordsCountAt } from '../../record/batch-header.ts';
 import type { FetchReceiver } from './coalesce-subscription-fetches.ts';
 import { readStateOf } from './subscription-frame-encoder.ts';
 import type { ReadPosition } from './subscription-position.ts';
-import { Stall } from './subscription-stall-tracker.ts';
+import { StallTracker } from './subscription-stall-tracker.ts';
 
 /** A subscription's interface to the connection and to the session's other subscriptions. */
 export interface SubscriptionOutput {
@@ -154,7 +154,7 @@ export class Subscription implements FetchReceiver {
    * Tracks how long the leader has been unresponsive. Undefined unless the client asked to be
    * notified of such stalls.
    */
-  private readonly stall: Stall | undefined;
+  private readonly stall: StallTracker | undefined;
   private polledAtMs = 0;
   private backoffMs = BACKOFF_MS_MIN;
   private backoffTimer: Timer | undefined;
@@ -174,7 +174,7 @@ export class Subscription implements FetchReceiver {
     this.id = id;
     this.from = wanted.from;
     this.credit = { ...wanted.credit };
-    this.stall = wanted.tellStalls ? new Stall() : undefined;
+    this.stall = wanted.tellStalls ? new StallTracker() : undefined;
     this.position = position;
     this.clock = modules.clock;
     this.output = modules.output;

@@ -47,7 +47,7 @@ import {
 import { recordsCountAt } from '../../record/batch-header.ts';
 import { checkVersion, introduction } from './handshake-response.ts';
 import { decodeRequest } from './decode-request.ts';
-import { InFlight } from './in-flight-requests.ts';
+import { InFlightRequests } from './in-flight-requests.ts';
 import { type Allowance, type SessionLimits } from './limits.ts';
 import type { ByteBudget } from '../in-flight-bytes-limit.ts';
 import { STRAIGHT, type ClientRoute } from '../advertised-broker-addresses.ts';
@@ -56,10 +56,10 @@ import { brokerFor } from '../console-read-only-mode.ts';
 import { Login } from './login.ts';
 import { errorFrame, handleOperation, type ResponseChunks } from './execute-request.ts';
 import { asBrokerError, isOfLogin, NO_LOGIN, REFUSALS } from './session-errors.ts';
-import { Outbox } from '../send-queue.ts';
+import { SendQueue } from '../send-queue.ts';
 import { SessionAccess } from '../session-authorization.ts';
 import { ShareCalls } from './share-group-requests.ts';
-import { Throttle } from '../quota-throttle.ts';
+import { QuotaThrottle } from '../quota-throttle.ts';
 import type { SessionMeter } from './session-metrics.ts';
 import type { FanOut } from './coalesce-subscription-fetches.ts';
 import type { SharedViews } from '../shared-json-response-cache.ts';
@@ -139,9 +139,9 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
   private readonly connection: SessionConnection;
   private readonly access: SessionAccess<BrokerApi>;
   private readonly login: Login;
-  private readonly throttle: Throttle;
-  private readonly outbox: Outbox;
-  private readonly inFlight: InFlight;
+  private readonly throttle: QuotaThrottle;
+  private readonly outbox: SendQueue;
+  private readonly inFlight: InFlightRequests;
   private readonly subscriptions: Subscriptions;
   private readonly watches: Watches;
   private readonly shares: ShareCalls;
@@ -169,7 +169,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
     );
     const clock = this.guard.clock(modules.clock);
     const { budget, limits, isEncrypted = false } = modules;
-    this.inFlight = new InFlight(limits, { clock, budget, relieved: this.proceed });
+    this.inFlight = new InFlightRequests(limits, { clock, budget, relieved: this.proceed });
     const { listener = UNNAMED_LISTENER.http } = modules.clientRoute ?? {};
     const { remote, certifiedName } = connection;
     const client = initialPrincipal({ host: remote.host, door: 'http', listener }, certifiedName);
@@ -186,7 +186,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
       },
       known,
     );
-    this.throttle = new Throttle(
+    this.throttle = new QuotaThrottle(
       { ...modules, clock },
       {
         principal: () => this.access.principal,
@@ -209,7 +209,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
       waitMsMax: limits.waitMsMax,
       fetchShare: (bytes) => this.inFlight.fetchShare(bytes, this.outbox.unsentBytes),
     });
-    this.outbox = new Outbox(connection, clock, limits, {
+    this.outbox = new SendQueue(connection, clock, limits, {
       giveUp: (reason) => this.end(CLOSE.tryAgainLater, reason),
       tookToSend: (seconds) => modules.meter.tookToSend(seconds),
     });

@@ -11,7 +11,7 @@
 const FIRST_MS = 2000;
 const PAUSE_MS_MAX = 32_000;
 
-export class Stall {
+export class StallTracker {
   private isReported = false;
   private sinceMs: number | undefined;
   private reportAfterMs = FIRST_MS;

@@ -12,7 +12,7 @@ import { encodeResponse } from '../../protocol/client-frame.ts';
 import type { flotilla } from '../../protocol/generated/flotilla.js';
 import type { SharedViews, Viewer } from '../shared-json-response-cache.ts';
 import { isStreamDataView } from '../durable-stream-urls-for-console.ts';
-import type { View } from '../diff-json-responses.ts';
+import type { ViewSnapshot } from '../diff-json-responses.ts';
 import type { SessionLimits } from './limits.ts';
 import type { ResponseChunks } from './execute-request.ts';
 
@@ -43,7 +43,7 @@ interface Watch {
   readonly path: string;
   readonly intervalMs: number;
   /** The version of the view that was last sent to the client. */
-  view: View | undefined;
+  view: ViewSnapshot | undefined;
   /** The last error that was sent to the client in place of a view update. */
   error: string | undefined;
   timer: Timer | undefined;
@@ -134,7 +134,7 @@ export class Watches {
     for (const id of [...this.active.keys()]) this.unwatch(id);
   }
 
-  private check({ path, intervalMs }: Watch): Promise<View> {
+  private check({ path, intervalMs }: Watch): Promise<ViewSnapshot> {
     const { views, viewer } = this.modules;
     if (views === undefined) {
       const sentence = 'This listener has no views to watch.';
@@ -168,7 +168,7 @@ export class Watches {
     if (this.active.get(id) === watch) this.wait(id, watch, busyMs);
   }
 
-  private notify(id: number, watch: Watch, view: View): void {
+  private notify(id: number, watch: Watch, view: ViewSnapshot): void {
     const before = watch.view!;
     this.modules.views!.replace(before, view);
     watch.view = view;

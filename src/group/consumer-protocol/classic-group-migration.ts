@@ -7,7 +7,7 @@ import { BrokerError } from '../../model/errors.ts';
 import type { PartitionKey } from '../../model/topic-partition.ts';
 import type { Group } from '../group-members-and-rebalance-state.ts';
 import { Member } from '../classic-group-member.ts';
-import { Supporters } from '../select-assignment-protocol.ts';
+import { ProtocolSupport } from '../select-assignment-protocol.ts';
 import { rebalance } from '../rebalance.ts';
 import {
   encodeGenerationKey,
@@ -214,7 +214,7 @@ export function downgradeIfDue(step: CoordinatorStep, group: ConsumerGroup): boo
     return false;
   if (cluster.migrationPolicy !== 'bidirectional' && cluster.migrationPolicy !== 'downgrade')
     return false;
-  const supporters = new Supporters();
+  const supporters = new ProtocolSupport();
   for (const { profile } of members) supporters.count(profile.classicProtocols!, 1);
   const protocolName = members[0]!.profile.classicProtocols!.find(({ name }) =>
     supporters.haveInCommon(name),

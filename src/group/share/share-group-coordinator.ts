@@ -12,7 +12,7 @@ import {
 } from '../../share/coordinator-rpc-codec.ts';
 import { RateWindow } from '../../api/share/sliding-window-rate-limit.ts';
 import type { HeartbeatRequest } from '../../api/share/requests.ts';
-import { Alarms } from '../deadline-queue.ts';
+import { DeadlineQueue } from '../deadline-queue.ts';
 import type { GroupDescription, GroupListing, MemberSigns } from '../../api/group/requests.ts';
 import type { OtherGroups, CoordinatorStep } from '../coordinator-state-and-pending-changes.ts';
 import type { ShareImage } from './share-group-state-image.ts';
@@ -35,7 +35,7 @@ const NOWHERE: ShareGroupContext = {
   timesOf: () => ({ sessionTimeoutMs: 0, heartbeatIntervalMs: 0 }),
 };
 
-export class ShareGroups implements OtherGroups {
+export class ShareGroupCoordinator implements OtherGroups {
   private readonly image: ShareImage;
   private readonly clusterContext: ShareGroupContext;
   /** The membership of each group that has members. */
@@ -45,7 +45,7 @@ export class ShareGroups implements OtherGroups {
    * workers does not reset their rate limit.
    */
   private readonly rates = new Map<string, RateWindow>();
-  private readonly alarms = new Alarms();
+  private readonly alarms = new DeadlineQueue();
   private readonly deletedTopics: { readonly groupId: string; readonly topic: string }[] = [];
 
   /**

@@ -22,7 +22,7 @@ import type { Disk } from '../../platform/disk.ts';
 import type { Random } from '../../platform/random.ts';
 import { decodeCheckedText, encodeCheckedText } from '../../storage/disk/checksummed-text-file.ts';
 import { readWholeFile, replaceFile } from '../../storage/disk/checksummed-binary-file.ts';
-import { LatestState } from '../../storage/coalescing-state-writer.ts';
+import { CoalescingStateWriter } from '../../storage/coalescing-state-writer.ts';
 import { isOutOfSpace } from '../../storage/disk/free-space-waiter.ts';
 import { StorageRefused } from '../../storage/unusable-directory-error.ts';
 
@@ -97,7 +97,7 @@ export class StartHistory {
   private beginning: Promise<StartMark> | undefined;
   private drawn: StartMark | undefined;
   private readonly drawId: () => Uuid;
-  private readonly state = new LatestState(() => this.write());
+  private readonly state = new CoalescingStateWriter(() => this.write());
 
   private constructor(disk: Disk, directory: string, random: Random, file: StartsFile) {
     this.disk = disk;

@@ -18,7 +18,7 @@ import { StorageRefused } from '../../storage/unusable-directory-error.ts';
 import type { HostOptions, PartitionSpec } from '../multi-raft-options.ts';
 import { namesIn, removeTree } from './partition-directory.ts';
 import {
-  ReplicaLogs,
+  ReplicaLogFactory,
   type JournalLocation,
   type LogLocation,
   type ReplicaLogsModules,
@@ -36,7 +36,7 @@ export class ThreadJournals {
   private readonly disk: Disk;
   private readonly logger: Logger;
   private readonly format: DirectoryFormat;
-  private readonly opened: ReplicaLogs[] = [];
+  private readonly opened: ReplicaLogFactory[] = [];
 
   private constructor(data: string, modules: ReplicaLogsModules, format: DirectoryFormat) {
     this.data = data;
@@ -59,7 +59,7 @@ export class ThreadJournals {
     const needed: string[] = [];
     await journals.removeUnnamed();
     for (const name of format.journals) {
-      const logs = await ReplicaLogs.open(options, modules, journalDirectory(data, name));
+      const logs = await ReplicaLogFactory.open(options, modules, journalDirectory(data, name));
       if (logs.journal.unopened.length > 0) journals.opened.push(logs);
       else await logs.journal.close();
       if (await journals.hasFiles(name)) needed.push(name);
@@ -71,7 +71,7 @@ export class ThreadJournals {
 
   /**
    * Moves the partition's entries from the old per-thread journals into the partition's own files
-   * (see `ReplicaLogs.handOver`).
+   * (see `ReplicaLogFactory.handOver`).
    */
   async handOver(spec: PartitionSpec, place: LogLocation, logger: Logger): Promise<void> {
     for (const logs of this.opened) await logs.handOver(spec, place, logger);

@@ -6,7 +6,7 @@ import type { Random } from '../../platform/random.ts';
 import type { HardStateStore } from '../../storage/hard-state.ts';
 import { openHardStateStore } from '../../storage/hard-state-store.ts';
 import { DescriptorRetryDisk } from '../../storage/disk/retry-on-too-many-open-files.ts';
-import { Reserve } from '../../storage/disk/reserved-space.ts';
+import { ReservedSpace } from '../../storage/disk/reserved-space.ts';
 import type { HostOptions } from '../multi-raft-options.ts';
 import { removeDeletedDirectories } from './partition-directory.ts';
 import { PeerIdentities } from '../peers/known-directory-ids-of-peers.ts';
@@ -15,17 +15,17 @@ import { SetAsideLogs } from './set-aside-logs.ts';
 import { ReplicaFiles } from './replica-directory-lifecycle.ts';
 import { ReplicaMarks } from './removed-replica-marker-files.ts';
 import { StartHistory } from './broker-start-history.ts';
-import { TimeMarks } from './update-broker-start-history.ts';
+import { StartHistoryUpdater } from './update-broker-start-history.ts';
 
 export interface BrokerFiles {
   readonly disk: DescriptorRetryDisk;
-  readonly reserve: Reserve;
+  readonly reserve: ReservedSpace;
   readonly hardState: HardStateStore;
   readonly identities: PeerIdentities;
   readonly removed: RemovedPeers;
   readonly setAside: SetAsideLogs;
   readonly starts: StartHistory;
-  readonly timeMarks: TimeMarks;
+  readonly timeMarks: StartHistoryUpdater;
   readonly files: ReplicaFiles;
   /** Counts the completed syncs of all logs and the journal. */
   readonly syncs: { readonly count: number };
@@ -45,7 +45,7 @@ export async function openBrokerFiles(
 ): Promise<BrokerFiles> {
   const { data: directory, reserveBytes: bytes } = options;
   const disk = new DescriptorRetryDisk(modules.disk, modules);
-  const reserve = await Reserve.open({ ...modules, disk, directory, bytes });
+  const reserve = await ReservedSpace.open({ ...modules, disk, directory, bytes });
   try {
     return { disk, reserve, ...(await openWith(reserve, options, { ...modules, disk })) };
   } catch (error) {
@@ -60,7 +60,7 @@ export async function openBrokerFiles(
  * never learn which data it can delete.
  */
 async function openWith(
-  reserve: Reserve,
+  reserve: ReservedSpace,
   options: HostOptions,
   modules: BrokerFilesModules,
 ): Promise<Omit<BrokerFiles, 'disk' | 'reserve'>> {
@@ -69,7 +69,7 @@ async function openWith(
   const disk = reserve.priorityDisk;
   await removeDeletedDirectories(disk, data);
   const starts = await StartHistory.open(disk, data, random);
-  const timeMarks = new TimeMarks(starts, modules);
+  const timeMarks = new StartHistoryUpdater(starts, modules);
   const hardState = await openHardStateStore({
     disk,
     clock,

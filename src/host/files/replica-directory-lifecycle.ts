@@ -13,10 +13,10 @@ import { DirectoryFormat } from '../../storage/data-directory-format-version.ts'
 import type { HardStateStore } from '../../storage/hard-state.ts';
 import { TombstonedPartitions } from './tombstoned-partitions.ts';
 import type { HostOptions, PartitionSpec } from '../multi-raft-options.ts';
-import { Leftovers } from './stray-partitions.ts';
+import { StrayPartitions } from './stray-partitions.ts';
 import { PartitionDirectories, requireLog } from './partition-directory.ts';
 import {
-  ReplicaLogs,
+  ReplicaLogFactory,
   type LogLocation,
   type OpenedLog,
   type ReplicaLogsModules,
@@ -35,25 +35,25 @@ interface SharedFiles {
    * there are any.
    */
   readonly threadJournals: ThreadJournals | undefined;
-  readonly logs: ReplicaLogs;
+  readonly logs: ReplicaLogFactory;
   readonly format: DirectoryFormat;
   /**
    * Finds the files of partitions that are no longer assigned to this broker. Undefined if the data
    * directory's format is older than version 2, because the search needs bookkeeping files that old
    * releases do not update.
    */
-  readonly leftovers: Leftovers | undefined;
+  readonly leftovers: StrayPartitions | undefined;
 }
 
 export class ReplicaFiles {
   private readonly options: HostOptions;
   private readonly modules: ReplicaFilesModules;
-  private readonly logs: ReplicaLogs;
+  private readonly logs: ReplicaLogFactory;
   private readonly threadJournals: ThreadJournals | undefined;
   private readonly format: DirectoryFormat;
   private readonly directories: PartitionDirectories;
   private readonly tombstoned: TombstonedPartitions;
-  private readonly leftovers: Leftovers | undefined;
+  private readonly leftovers: StrayPartitions | undefined;
 
   private constructor(
     options: HostOptions,
@@ -76,13 +76,13 @@ export class ReplicaFiles {
     const disk = modules.reserve.priorityDisk;
     const format = await DirectoryFormat.open(options.data, { ...modules, disk });
     const home = { directory: options.data, hasBounds: format.isExact };
-    const logs = await ReplicaLogs.open(options, modules, home);
+    const logs = await ReplicaLogFactory.open(options, modules, home);
     format.prepare(() => logs.journal.keepBounds());
     const threadJournals =
       format.journals.length > 0 ? await ThreadJournals.open(options, modules, format) : undefined;
     const hasTakenPart = (key: PartitionKey): boolean => modules.hardState.read(key) !== undefined;
     const leftovers = format.isExact
-      ? await Leftovers.open(options.data, { ...modules, hasTakenPart })
+      ? await StrayPartitions.open(options.data, { ...modules, hasTakenPart })
       : undefined;
     return new ReplicaFiles(options, modules, { logs, threadJournals, format, leftovers });
   }

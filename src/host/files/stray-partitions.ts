@@ -68,7 +68,7 @@ const BY_TOPIC = /^(.+)-(\d+)$/;
  */
 const BY_ID = /^(?:~(.{22})-(\d+)|(.{22})-(\d+)\.stray)$/;
 
-export class Leftovers {
+export class StrayPartitions {
   private readonly data: string;
   private readonly modules: LeftoversModules;
   /**
@@ -88,9 +88,9 @@ export class Leftovers {
   }
 
   /** Call this before any partition is opened. */
-  static async open(data: string, modules: LeftoversModules): Promise<Leftovers> {
+  static async open(data: string, modules: LeftoversModules): Promise<StrayPartitions> {
     const { disk } = modules;
-    const leftovers = new Leftovers(data, modules, await readUnclaimed(disk, data));
+    const leftovers = new StrayPartitions(data, modules, await readUnclaimed(disk, data));
     if (leftovers.unclaimed !== undefined) return leftovers;
     const names = (await disk.list(data)).map(({ name }) => name);
     if (!names.some((name) => BY_TOPIC.test(name) || BY_ID.test(name))) await leftovers.spare([]);

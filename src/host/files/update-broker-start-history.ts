@@ -7,7 +7,7 @@
 import type { NodeId } from '../../model/branded-id-and-offset-types.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
 import type { Logger } from '../../platform/logger.ts';
-import type { Peers } from '../peers/peer-connections.ts';
+import type { PeerConnections } from '../peers/peer-connections.ts';
 import type { StartHistory, StartMark } from './broker-start-history.ts';
 
 /**
@@ -17,7 +17,7 @@ import type { StartHistory, StartMark } from './broker-start-history.ts';
  */
 const MARK_MS = 10_000;
 
-export class TimeMarks {
+export class StartHistoryUpdater {
   private readonly starts: StartHistory;
   private readonly clock: Clock;
   private readonly logger: Logger;
@@ -41,7 +41,7 @@ export class TimeMarks {
     this.hasWritten = true;
   }
 
-  run(peers: Peers): void {
+  run(peers: PeerConnections): void {
     this.timer = this.clock.setTimer(MARK_MS, () => {
       this.run(peers);
       if (this.hasWritten && peers.hasOpenLink) void this.mark(peers);
@@ -63,7 +63,7 @@ export class TimeMarks {
     this.starts.remember(from, seen).catch((error: unknown) => this.notStored(error));
   }
 
-  private async mark(peers: Peers): Promise<void> {
+  private async mark(peers: PeerConnections): Promise<void> {
     this.hasWritten = false;
     try {
       peers.broadcast({ kind: 'start-mark', mark: await this.starts.markTime() });

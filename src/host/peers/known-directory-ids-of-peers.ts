@@ -16,7 +16,7 @@ import {
 import type { Disk } from '../../platform/disk.ts';
 import { decodeCheckedText, encodeCheckedText } from '../../storage/disk/checksummed-text-file.ts';
 import { readWholeFile, replaceFile } from '../../storage/disk/checksummed-binary-file.ts';
-import { LatestState } from '../../storage/coalescing-state-writer.ts';
+import { CoalescingStateWriter } from '../../storage/coalescing-state-writer.ts';
 import { StorageRefused } from '../../storage/unusable-directory-error.ts';
 
 export interface PeerIdentity {
@@ -43,7 +43,7 @@ export class PeerIdentities {
   private readonly known = new Map<NodeId, PeerIdentity>();
   private readonly disk: Disk;
   private readonly path: string;
-  private readonly state = new LatestState(() => this.write());
+  private readonly state = new CoalescingStateWriter(() => this.write());
 
   private constructor(disk: Disk, path: string) {
     this.disk = disk;

@@ -100,7 +100,7 @@ const SHOWN_REFUSALS_MAX = 100;
  */
 const SILENT_MS_MAX = 2000;
 
-export class Peers {
+export class PeerConnections {
   private readonly options: PeersOptions;
   private readonly modules: PeersModules;
   private readonly handshake: HandshakeModules;

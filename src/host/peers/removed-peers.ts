@@ -5,7 +5,7 @@
  */
 import { NODE_ID_MAX, nodeId, type NodeId } from '../../model/branded-id-and-offset-types.ts';
 import type { Disk } from '../../platform/disk.ts';
-import { LatestState } from '../../storage/coalescing-state-writer.ts';
+import { CoalescingStateWriter } from '../../storage/coalescing-state-writer.ts';
 import { readWholeFile, replaceFile } from '../../storage/disk/checksummed-binary-file.ts';
 import { decodeCheckedText, encodeCheckedText } from '../../storage/disk/checksummed-text-file.ts';
 
@@ -14,11 +14,11 @@ const HEADER = 'flotilla-removed 1';
 
 export class RemovedPeers {
   private readonly ids: Set<NodeId>;
-  private readonly state: LatestState;
+  private readonly state: CoalescingStateWriter;
 
   private constructor(disk: Disk, directory: string, ids: readonly NodeId[]) {
     this.ids = new Set(ids);
-    this.state = new LatestState(() =>
+    this.state = new CoalescingStateWriter(() =>
       replaceFile(disk, directory, FILE, encodeCheckedText([HEADER, ...[...this.ids].map(String)])),
     );
   }

@@ -20,8 +20,8 @@ import type { Compacted, SegmentView } from '../../storage/log.ts';
 import { isOutOfSpace } from '../../storage/disk/free-space-waiter.ts';
 import type { Replica } from '../replica.ts';
 import { abortedAmong } from '../transactions/find-aborted-batches.ts';
-import type { CopyRate } from './compaction-throttle.ts';
-import { keysIn, NewestOffsets } from './offset-map.ts';
+import type { CompactionThrottle } from './compaction-throttle.ts';
+import { keysIn, OffsetMap } from './offset-map.ts';
 
 export interface PassOptions {
   /** The memory budget for the map from each key to its newest offset. */
@@ -33,7 +33,7 @@ export interface PassOptions {
 export interface PassModules {
   readonly clock: Clock;
   readonly hash: KeyedHash;
-  readonly rate: CopyRate;
+  readonly rate: CompactionThrottle;
   /**
    * Returns how far the wall clock has jumped forward since `dateMs`, in milliseconds (see
    * `ClockJumps`). That time does not count toward the age of a record.
@@ -109,7 +109,7 @@ export class CompactionPass {
     const isFromCleanEnd = end.nextOffset - cleanEnd <= keysMax;
     const from = Math.max(isFromCleanEnd ? cleanEnd : passedTo, log.logStartOffset);
     const keysWanted = Math.max(end.nextOffset - from, 1);
-    const newest = new NewestOffsets(Math.min(keysMax, keysWanted), this.modules.hash);
+    const newest = new OffsetMap(Math.min(keysMax, keysWanted), this.modules.hash);
     const before = await this.findNewest(newest, from, end);
     if (before === undefined) return false;
     // Compaction can remove a transaction marker only if both of these conditions hold:
@@ -163,7 +163,7 @@ export class CompactionPass {
    * stop.
    */
   private async findNewest(
-    newest: NewestOffsets,
+    newest: OffsetMap,
     from: number,
     to: Position,
   ): Promise<number | undefined> {

@@ -34,7 +34,7 @@ const CREDIT_MS_MAX = 20;
  */
 const TURN_MS = 0.1;
 
-export class CopyRate {
+export class CompactionThrottle {
   private readonly bytesPerSecond: number;
   private readonly clock: Clock;
   private isWorking = false;

@@ -14,7 +14,7 @@ export function keysIn(bytes: number): number {
   return Math.max(1, Math.floor((bytes / KEY_BYTES) * FILLED_MAX));
 }
 
-export class NewestOffsets {
+export class OffsetMap {
   private readonly hash: KeyedHash;
   private readonly slotCount: number;
   private readonly words: Uint32Array;

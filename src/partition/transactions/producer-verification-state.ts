@@ -18,7 +18,7 @@ export interface Writer extends ProducerIdentity {
  */
 const ADMITTED_MAX = 10_000;
 
-export class Admissions {
+export class ProducerVerifications {
   private readonly table: () => TransactionTable;
   private readonly admitted = new Map<number, Writer>();
 

@@ -13,7 +13,7 @@ export interface CheckCount {
 
 export type CheckCounts = Readonly<Record<string, CheckCount>>;
 
-export class Tallies {
+export class CoverageCounts {
   private readonly tallies: Tally[] = [];
   private readonly notDue = new Set<string>();
 

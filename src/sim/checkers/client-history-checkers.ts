@@ -4,10 +4,10 @@ import { GroupDeliversAll } from './group-receives-every-record.ts';
 import { HighWatermarkMonotone } from './high-watermark-never-decreases.ts';
 import { NoDuplicate, type Origin } from './no-duplicate-or-reordered-records.ts';
 import { NoPhantomRead } from './no-phantom-read.ts';
-import { NoServeCorrupt } from './fetched-batches-have-valid-crc.ts';
+import { ValidCrc } from './fetched-batches-have-valid-crc.ts';
 import { OffsetDense } from './no-offset-gaps.ts';
 import { OffsetStable } from './value-at-offset-never-changes.ts';
-import type { Tallies } from './checker-coverage-counts.ts';
+import type { CoverageCounts } from './checker-coverage-counts.ts';
 
 export class HistoryCheckers {
   readonly ackedNeverLost: AckedNeverLost;
@@ -16,11 +16,11 @@ export class HistoryCheckers {
   readonly noPhantomRead: NoPhantomRead;
   readonly noDuplicate: NoDuplicate;
   readonly highWatermark: HighWatermarkMonotone;
-  readonly noServeCorrupt: NoServeCorrupt;
+  readonly noServeCorrupt: ValidCrc;
   readonly groupDeliversAll: GroupDeliversAll;
 
   constructor(
-    tallies: Tallies,
+    tallies: CoverageCounts,
     options: {
       readonly partition: string;
       readonly mayLosePrefix: boolean;
@@ -35,6 +35,6 @@ export class HistoryCheckers {
     this.noDuplicate = new NoDuplicate(tallies.of('NoDuplicate'), options);
     this.highWatermark = new HighWatermarkMonotone(tallies.of('HighWatermarkMonotone'), partition);
     this.groupDeliversAll = new GroupDeliversAll(tallies.of('GroupDeliversAll'), options);
-    this.noServeCorrupt = new NoServeCorrupt(tallies.of('NoServeCorrupt'));
+    this.noServeCorrupt = new ValidCrc(tallies.of('ValidCrc'));
   }
 }

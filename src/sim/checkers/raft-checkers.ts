@@ -9,7 +9,7 @@ import { LogMatching } from './log-matching.ts';
 import { MonotonicState } from './raft-state-never-rolls-back.ts';
 import { StateMachineSafety } from './state-machine-safety.ts';
 import { SyncedDisks, type SyncedDisksOptions } from './fsynced-log-contents-tracker.ts';
-import type { Tallies } from './checker-coverage-counts.ts';
+import type { CoverageCounts } from './checker-coverage-counts.ts';
 
 export class RaftCheckers {
   readonly electionSafety: ElectionSafety;
@@ -22,7 +22,7 @@ export class RaftCheckers {
   readonly durableBeforeCommit: DurableBeforeCommit;
   readonly disks: SyncedDisks;
 
-  constructor(tallies: Tallies, disks: Omit<SyncedDisksOptions, 'matching'>) {
+  constructor(tallies: CoverageCounts, disks: Omit<SyncedDisksOptions, 'matching'>) {
     const committed = new Map<string, CommittedRuns>();
     this.electionSafety = new ElectionSafety(tallies.of('ElectionSafety'));
     this.leaderAppendOnly = new LeaderAppendOnly(tallies.of('LeaderAppendOnly'));

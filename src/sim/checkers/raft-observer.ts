@@ -33,7 +33,7 @@ interface Seen {
   last: Position;
 }
 
-export class RaftWatch {
+export class RaftObserver {
   private readonly options: RaftWatchOptions;
 
   constructor(options: RaftWatchOptions) {

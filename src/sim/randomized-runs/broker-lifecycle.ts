@@ -31,7 +31,7 @@ export interface BrokerStart {
 
 type BrokerState = 'up' | 'starting' | 'stopping' | 'down';
 
-export class Fleet {
+export class BrokerLifecycle {
   private readonly simulation: Simulation;
   private readonly cluster: SimCluster;
   private readonly states = new Map<number, BrokerState>();

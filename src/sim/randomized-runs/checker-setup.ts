@@ -18,10 +18,10 @@ import { LivenessAfterHeal } from '../checkers/liveness-after-heal.ts';
 import { ProgressDuringFault } from '../checkers/progress-during-fault.ts';
 import { RackSpread } from '../checkers/replicas-are-spread-across-racks.ts';
 import { RaftCheckers } from '../checkers/raft-checkers.ts';
-import { RaftWatch } from '../checkers/raft-observer.ts';
+import { RaftObserver } from '../checkers/raft-observer.ts';
 import type { WatchedPartition } from '../checkers/fsynced-log-contents-tracker.ts';
 import { ShareCheckers } from '../checkers/shares/share-group-checkers.ts';
-import { Tallies } from '../checkers/checker-coverage-counts.ts';
+import { CoverageCounts } from '../checkers/checker-coverage-counts.ts';
 import { TransactionCheckers } from '../checkers/transactions/transaction-checkers.ts';
 import { DATA_DIRECTORY, hostOf } from '../cluster.ts';
 import type { Simulation } from '../simulation.ts';
@@ -37,9 +37,9 @@ import { BALANCES, LETTERS, OUTPUTS, RECONFIGURED, TABLE, TOPIC } from './derive
 const REPLICAS = 3;
 
 export class SwarmChecks {
-  readonly tallies = new Tallies();
+  readonly tallies = new CoverageCounts();
   readonly raft: RaftCheckers;
-  readonly watch: RaftWatch;
+  readonly watch: RaftObserver;
   readonly durableBeforeAck: DurableBeforeAck;
   readonly byteEqualLogs: ByteEqualLogs;
   readonly boundedQueues: BoundedQueues;
@@ -86,7 +86,7 @@ export class SwarmChecks {
       GROUPS_TOPIC,
       TRANSACTIONS_TOPIC,
     ]);
-    this.watch = new RaftWatch({
+    this.watch = new RaftObserver({
       checkers: this.raft,
       isDeletable: (topic) => !lasting.has(topic),
       broken,

@@ -29,7 +29,7 @@ const CUT_CHANCE = 0.02;
 const CONNECTS_MAX = 500;
 
 /** One application on a machine of its own. */
-export class Application {
+export class ClientWorkload {
   readonly kafka: Kafka;
   private readonly world: SwarmWorld;
   private readonly host: string;
@@ -74,7 +74,7 @@ export class Application {
 export async function produceForEver(world: SwarmWorld, number: number): Promise<void> {
   const name = `producer-${number}`;
   const random = world.simulation.random(`swarm/${name}`);
-  const application = new Application(world, name);
+  const application = new ClientWorkload(world, name);
   const producer = application.kafka.producer({
     allowAutoTopicCreation: false,
     batchBytes: random.integer(300, 3000),
@@ -144,7 +144,7 @@ function checkClientError(error: unknown): void {
 export async function consumeForEver(world: SwarmWorld, number: number): Promise<void> {
   const random = world.simulation.random(`swarm/consumer-${number}`);
   while (!world.isOver) {
-    const application = new Application(world, `consumer-${number}`);
+    const application = new ClientWorkload(world, `consumer-${number}`);
     const stopped = await consume(world, application);
     const untilMs = world.simulation.now + world.pace * random.integer(2000, 15_000);
     while (!world.isOver && world.simulation.now < untilMs) {
@@ -158,7 +158,7 @@ export async function consumeForEver(world: SwarmWorld, number: number): Promise
 }
 
 /** Starts a consumer, and returns a function that makes it leave. */
-async function consume(world: SwarmWorld, { kafka }: Application): Promise<() => Promise<void>> {
+async function consume(world: SwarmWorld, { kafka }: ClientWorkload): Promise<() => Promise<void>> {
   const consumer = kafka.consumer({
     groupId: GROUP,
     // Use the classic protocol so that saved seeds still reproduce their runs. groups/consumer-group-workload.ts
@@ -200,7 +200,7 @@ async function consume(world: SwarmWorld, { kafka }: Application): Promise<() =>
 /** Runs a final consumer that reads all records that the earlier group members left unread. */
 export async function catchUp(world: SwarmWorld, msMax: number): Promise<void> {
   const { histories, simulation, checks } = world;
-  const application = new Application(world, 'last-consumer');
+  const application = new ClientWorkload(world, 'last-consumer');
   const stop = await consume(world, application);
   const startedMs = simulation.now;
   for (;;) {

@@ -19,7 +19,7 @@ import { Simulation, type SimulationOptions } from '../simulation.ts';
 import { SwarmChecks } from './checker-setup.ts';
 import { startClients } from './start-client-workload.ts';
 import { injectOne, USUAL_KINDS } from './faults.ts';
-import { Fleet, type BrokerStart } from './broker-lifecycle.ts';
+import { BrokerLifecycle, type BrokerStart } from './broker-lifecycle.ts';
 import { consumerSettings, createConsumerTopic } from './groups/consumer-group-workload.ts';
 import { healMajority } from './check-progress-with-minority-down.ts';
 import { noChanges } from './membership-change-counts.ts';
@@ -250,7 +250,7 @@ async function begin(
   const world: SwarmWorld = {
     plan,
     simulation,
-    fleet: new Fleet(simulation, cluster, (id) => startOf(checks, id, onBroken)),
+    fleet: new BrokerLifecycle(simulation, cluster, (id) => startOf(checks, id, onBroken)),
     checks,
     topicId: undefined,
     histories: [],

@@ -2,7 +2,7 @@
 import { BrokerError } from '../../model/errors.ts';
 import type { Uuid } from '../../model/branded-id-and-offset-types.ts';
 import type { Simulation } from '../simulation.ts';
-import type { Fleet } from './broker-lifecycle.ts';
+import type { BrokerLifecycle } from './broker-lifecycle.ts';
 import { GuaranteeViolation } from '../checkers/checker-base-class.ts';
 import type { CommitLedger } from '../checkers/committed-offset-never-decreases.ts';
 import type { WatchedPartition } from '../checkers/fsynced-log-contents-tracker.ts';
@@ -15,7 +15,7 @@ import type { Scenario, ScenarioFaults } from './scenarios/fault-scenario-interf
 export interface SwarmWorld {
   readonly plan: SwarmPlan;
   readonly simulation: Simulation;
-  readonly fleet: Fleet;
+  readonly fleet: BrokerLifecycle;
   readonly checks: SwarmChecks;
   /** The id of `TOPIC`, once it exists. */
   topicId: Uuid | undefined;

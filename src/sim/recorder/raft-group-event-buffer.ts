@@ -2,7 +2,7 @@ import type { NodeId } from '../../model/branded-id-and-offset-types.ts';
 import type { PartitionKey } from '../../model/topic-partition.ts';
 import type { Effect } from '../../raft/effects.ts';
 import type { Message } from '../../raft/messages.ts';
-import type { Raft } from '../../raft/raft-node.ts';
+import type { RaftNode } from '../../raft/raft-node.ts';
 import type {
   LightMessage,
   RecordedEvent,
@@ -49,7 +49,7 @@ export class RecordedGroup {
   }
 
   /** Records the state of a server if it has changed. */
-  saw(server: number, raft: Raft): void {
+  saw(server: number, raft: RaftNode): void {
     const known = this.latest.get(server);
     const state = stateOf(server, raft, known);
     if (state === known) return;
@@ -115,7 +115,7 @@ export class RecordedGroup {
  * Returns the server's current state, or `known` itself if nothing has changed. Most steps of a
  * server change nothing that is recorded.
  */
-function stateOf(server: number, raft: Raft, known: RecordedState | undefined): RecordedState {
+function stateOf(server: number, raft: RaftNode, known: RecordedState | undefined): RecordedState {
   const followers = raft.followers().map(({ nodeId, match, next }) => ({
     id: nodeId,
     match: match.nextOffset,

@@ -20,7 +20,7 @@ export interface SeedResult {
 
 export interface JournalLine extends CodeIdentity, SeedResult {}
 
-export class Journal {
+export class ResultsFile {
   private readonly path: string | undefined;
   private readonly identity: CodeIdentity;
 

@@ -9,7 +9,7 @@ import type { JournalLine, SeedResult } from './seed-results-file.ts';
  */
 const SEEDS_TO_SEE = 10;
 
-export class Figures {
+export class SeedSummary {
   failures = 0;
   private total: SwarmSummary = NOTHING;
   private cpuMs = 0;
@@ -73,7 +73,7 @@ export function showJournal(lines: readonly JournalLine[]): string {
 }
 
 function showCode(lines: readonly JournalLine[]): string {
-  const figures = new Figures();
+  const figures = new SeedSummary();
   const latest = new Map(lines.map((line) => [line.seed, line]));
   for (const line of latest.values()) figures.add(line);
   const commits = [...new Set(lines.map(({ commit }) => commit))].join(', ');

@@ -38,7 +38,7 @@ export interface ReserveOptions {
   readonly bytes: number;
 }
 
-export class Reserve implements PriorityReserve {
+export class ReservedSpace implements PriorityReserve {
   /**
    * The `Disk` for priority operations, which are the ones needed to free space. An operation that
    * runs out of space is retried after the reserve file has been emptied.
@@ -67,14 +67,14 @@ export class Reserve implements PriorityReserve {
     if (this.full || this.heldBytes < options.bytes) this.scheduleCheck();
   }
 
-  static async open(options: ReserveOptions): Promise<Reserve> {
+  static async open(options: ReserveOptions): Promise<ReservedSpace> {
     const { disk, directory, bytes } = options;
     const path = `${directory}/${RESERVE}`;
     if (bytes === 0) await removeIfThere(disk, path);
     const size = await sizeOf(disk, path);
     // Shrink the file if the configured reserve size has been lowered.
     if (size > bytes) await resize(disk, path, bytes);
-    return new Reserve(options, Math.min(size, bytes));
+    return new ReservedSpace(options, Math.min(size, bytes));
   }
 
   /**

@@ -14,7 +14,7 @@
 import type { Disk } from '../../platform/disk.ts';
 import { decodeCheckedText, encodeCheckedText } from '../disk/checksummed-text-file.ts';
 import { readWholeFile, replaceFile } from '../disk/checksummed-binary-file.ts';
-import { LatestState } from '../coalescing-state-writer.ts';
+import { CoalescingStateWriter } from '../coalescing-state-writer.ts';
 
 export const JOURNAL_FILES = 'journal-files';
 const HEADER = 'flotilla-journal 1';
@@ -68,7 +68,7 @@ export class BoundsFile {
   private readonly data: string;
   private bounds: JournalBounds;
   private isMade = false;
-  private readonly state = new LatestState(() => this.write());
+  private readonly state = new CoalescingStateWriter(() => this.write());
 
   constructor(disk: Disk, data: string, bounds: JournalBounds) {
     this.disk = disk;

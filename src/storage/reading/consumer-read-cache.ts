@@ -8,7 +8,7 @@ import type { Offset } from '../../model/branded-id-and-offset-types.ts';
 import { baseOffsetAt } from '../../record/batch-header.ts';
 import { copyAll, type PooledBytes, type SlabPool } from '../memory/slab-pool.ts';
 import type { CacheBudget, CacheMember } from './log-cache-memory-limit.ts';
-import type { ReadGate } from './read-write-lock.ts';
+import type { ReadWriteLock } from './read-write-lock.ts';
 import type { BatchRange } from './log-tail-cache.ts';
 
 /**
@@ -25,7 +25,7 @@ interface SharedRead {
   /** The read in flight, and then its cached result, which `drop` releases. */
   batches: Promise<Batches> | readonly PooledBytes[];
   /**
-   * The value of `ReadGate.generation` when this read finished. If the current value differs, the
+   * The value of `ReadWriteLock.generation` when this read finished. If the current value differs, the
    * segment files have changed and the cached result is stale. Undefined while the read is in
    * flight.
    */
@@ -33,7 +33,7 @@ interface SharedRead {
   bytes: number;
 }
 
-export class SharedReads {
+export class ReadCache {
   /** The cached disk reads, keyed by start offset, oldest first. */
   private readonly reads = new Map<Offset, SharedRead>();
   /**
@@ -48,11 +48,11 @@ export class SharedReads {
   private isClosed = false;
   private readonly cached: CacheMember = { release: () => this.release() };
 
-  private readonly files: Pick<ReadGate, 'generation'>;
+  private readonly files: Pick<ReadWriteLock, 'generation'>;
   private readonly pool: SlabPool;
   private readonly budget: CacheBudget | undefined;
 
-  constructor(files: Pick<ReadGate, 'generation'>, pool: SlabPool, budget?: CacheBudget) {
+  constructor(files: Pick<ReadWriteLock, 'generation'>, pool: SlabPool, budget?: CacheBudget) {
     this.pool = pool;
     this.files = files;
     this.budget = budget;

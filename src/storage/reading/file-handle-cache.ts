@@ -12,7 +12,7 @@ interface Handle {
   isForgotten: boolean;
 }
 
-export class ReadHandles {
+export class FileHandleCache {
   /** The open files by path, least recently used first. */
   private readonly handles = new Map<string, Handle>();
 

@@ -33,7 +33,7 @@ const ENTRY_OVERHEAD_BYTES = 512;
 
 type TailEntry = Exclude<LogEntry, { kind: 'batch' }> | PooledEntry;
 
-export class RecentEntries {
+export class LogTailCache {
   /**
    * `entries[head]` is the oldest entry that is kept. The slots before it are removed periodically,
    * in bulk.

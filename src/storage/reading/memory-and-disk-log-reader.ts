@@ -6,10 +6,10 @@ import type { SlabPool } from '../memory/slab-pool.ts';
 import type { CacheBudget } from './log-cache-memory-limit.ts';
 import { endOffsetOf } from './find-record-by-timestamp.ts';
 import type { LogReader } from './segment-file-reader.ts';
-import type { BatchRange, RecentEntries } from './log-tail-cache.ts';
+import type { BatchRange, LogTailCache } from './log-tail-cache.ts';
 import type { SegmentFiles } from '../segments/segment-files.ts';
 import type { Segment } from '../segments/segment.ts';
-import { SharedReads } from './consumer-read-cache.ts';
+import { ReadCache } from './consumer-read-cache.ts';
 
 export interface LogViewModules {
   readonly reader: LogReader;
@@ -18,20 +18,20 @@ export interface LogViewModules {
 }
 
 export class LogView {
-  private readonly recent: RecentEntries;
+  private readonly recent: LogTailCache;
   private readonly files: SegmentFiles;
   private readonly reader: LogReader;
-  private readonly shared: SharedReads;
+  private readonly shared: ReadCache;
 
   constructor(
-    recent: RecentEntries,
+    recent: LogTailCache,
     files: SegmentFiles,
     { reader, pool, cacheBudget }: LogViewModules,
   ) {
     this.recent = recent;
     this.files = files;
     this.reader = reader;
-    this.shared = new SharedReads(files.gate, pool, cacheBudget);
+    this.shared = new ReadCache(files.gate, pool, cacheBudget);
   }
 
   close(): void {

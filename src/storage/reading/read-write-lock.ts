@@ -3,7 +3,7 @@
  * files, such as a truncation. Only one such change runs at a time.
  */
 
-export class ReadGate {
+export class ReadWriteLock {
   /**
    * Incremented whenever bytes may be removed from the segment files. If it changes during a read,
    * the read must be repeated.

@@ -42,11 +42,11 @@ import {
   type LogStart,
 } from '../log-checkpoint-and-marker-files.ts';
 import type { JournalMember } from '../journal/entries-for-one-partition.ts';
-import { LayoutLock } from '../segment-deletion-lock.ts';
+import { SegmentDeletionLock } from '../segment-deletion-lock.ts';
 import type { Compacted, LogSettings, LogRange } from '../log.ts';
 import type { NewestSegment } from './newest-segment-marker-file.ts';
-import { ReadGate } from '../reading/read-write-lock.ts';
-import type { ReadHandles } from '../reading/file-handle-cache.ts';
+import { ReadWriteLock } from '../reading/read-write-lock.ts';
+import type { FileHandleCache } from '../reading/file-handle-cache.ts';
 import { isOutOfSpace, type SpaceWaiter } from '../disk/free-space-waiter.ts';
 import { SEAL_BYTES } from './segment-block-header.ts';
 import {
@@ -71,7 +71,7 @@ export interface SegmentFilesModules extends SegmentIndexesModules {
    */
   readonly priorityDisk: Disk;
   readonly clock: Clock;
-  readonly handles: ReadHandles;
+  readonly handles: FileHandleCache;
   readonly flush: Pick<FlushScheduler, 'hasClientWrites'>;
   readonly space: SpaceWaiter;
   /**
@@ -98,13 +98,13 @@ export class SegmentFiles {
    * rolled.
    */
   segments: Segment[];
-  readonly gate = new ReadGate();
+  readonly gate = new ReadWriteLock();
   readonly indexes: SegmentIndexes;
   /**
    * Serializes all changes to the segment files except appends. The caller must hold this lock,
    * unless it calls `cut` or `startOver`, which acquire the lock themselves.
    */
-  readonly lock = new LayoutLock();
+  readonly lock = new SegmentDeletionLock();
 
   /**
    * An index of the Raft terms and configurations in the segment files. It begins at the first

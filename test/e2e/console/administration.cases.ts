@@ -14,7 +14,7 @@ import { toBatch } from '../../../src/client/core.ts';
 import { iterateRecords } from '../../../src/record/iterate-records.ts';
 import { credentialOf } from '../../../src/security/scram-password-hashing.ts';
 import { startCluster, type TestCluster } from '../../../src/testing/index.ts';
-import type { BrokerSlot } from '../../../src/testing/restartable-broker.ts';
+import type { RestartableBroker } from '../../../src/testing/restartable-broker.ts';
 import { persistently } from '../../support/group-member.ts';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ConsoleCases } from './console.test.ts';
@@ -198,7 +198,7 @@ export const cases: ConsoleCases = (rig) => {
       config: { 'console.writes': true, 'anonymous.access': 'acl' },
     });
     // Call the broker object directly, which bypasses the permission checks.
-    const broker = (strict.brokers[0] as BrokerSlot).node!.broker;
+    const broker = (strict.brokers[0] as RestartableBroker).node!.broker;
     await broker.ask(createAcls, [
       {
         principal: 'User:ANONYMOUS',

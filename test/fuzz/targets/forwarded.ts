@@ -9,7 +9,7 @@ import {
   type ForwardedOperations,
 } from '../../../src/broker/forwarded-request-codec.ts';
 import type { ReplicaState } from '../../../src/api/broker-api.ts';
-import type { Peers } from '../../../src/host/peers/peer-connections.ts';
+import type { PeerConnections } from '../../../src/host/peers/peer-connections.ts';
 import { BrokerError } from '../../../src/model/errors.ts';
 import { nodeId, offset, term, uuid } from '../../../src/model/branded-id-and-offset-types.ts';
 import { flotilla } from '../../../src/protocol/generated/peer.js';
@@ -99,7 +99,7 @@ export const forwardResponse: Target = {
   seeds: () => frameSeeds('peer', 'flotilla.peer.v1', 'ForwardResponse'),
   run: async (input) => {
     const answer = { body: input, payloads: [simpleBatch(1)] };
-    const peers = { forward: async () => answer } as unknown as Peers;
+    const peers = { forward: async () => answer } as unknown as PeerConnections;
     const remote = new RemoteBroker(peers, nodeId(2), 1000);
     const verdicts: Verdict[] = [];
     for (const ask of QUESTIONS) verdicts.push(await judged(ask(remote)));

@@ -2,7 +2,7 @@
 // Method: two writers race to update the same manifest, and the cleanup runs before and after one
 // of them commits.
 import { expect, test } from 'vitest';
-import { HeadUpdate } from '../../../src/archive/partition-manifest-update.ts';
+import { ManifestUpdate } from '../../../src/archive/partition-manifest-update.ts';
 import { EMPTY_HEAD, type Head } from '../../../src/archive/partition-manifest.ts';
 import { ObjectBuilder } from '../../../src/archive/object-format.ts';
 import { StoredPartition } from '../../../src/archive/read-and-write-archived-partitions.ts';
@@ -27,7 +27,7 @@ test('archive cleanup keeps the objects of a manifest update that is in progress
     for (const name of garbage) await stored.deleteObject(name);
   };
   const base = (await stored.writeHead({ ...EMPTY_HEAD, version: 1 }, undefined))!;
-  const [winner, loser] = [new HeadUpdate(base, modules), new HeadUpdate(base, modules)];
+  const [winner, loser] = [new ManifestUpdate(base, modules), new ManifestUpdate(base, modules)];
   for (const update of [winner, loser]) {
     const builder = new ObjectBuilder(1000);
     builder.add(loggedBatch({ offset: 0, sequence: 0 }));

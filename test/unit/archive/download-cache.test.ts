@@ -2,7 +2,7 @@
 // Method: 100 readers of different blocks, on a simulated clock.
 import { expect, test } from 'vitest';
 import { DownloadCache } from '../../../src/archive/download-cache.ts';
-import { TaskPool } from '../../../src/archive/concurrency-limiter.ts';
+import { ConcurrencyLimiter } from '../../../src/archive/concurrency-limiter.ts';
 import { sleep } from '../../../src/platform/sleep-timeout-backoff.ts';
 import { simulatedWorld } from '../../support/worlds.ts';
 
@@ -11,7 +11,7 @@ test('100 slow readers of different blocks cause only one download each, and the
   const modules = {
     clock,
     random: simulation.random('cache'),
-    pool: new TaskPool(8),
+    pool: new ConcurrencyLimiter(8),
     failed: () => undefined,
   };
   const cache = new DownloadCache<number>(10, modules);

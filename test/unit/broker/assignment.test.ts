@@ -2,8 +2,8 @@
 // metadata changes.
 // Method: a simulated host. The test changes the wanted replicas.
 import { describe, expect, test } from 'vitest';
-import { Assignment } from '../../../src/broker/replicas/replica-reconciler.ts';
-import type { PartitionSpec, Host } from '../../../src/host/multi-raft-host.ts';
+import { ReplicaReconciler } from '../../../src/broker/replicas/replica-reconciler.ts';
+import type { PartitionSpec, MultiRaftHost } from '../../../src/host/multi-raft-host.ts';
 import { nodeId, type Uuid } from '../../../src/model/branded-id-and-offset-types.ts';
 import { replicaOfGeneration } from '../../../src/model/directory-id-of-recreated-replica.ts';
 import { partitionKey, type PartitionKey } from '../../../src/model/topic-partition.ts';
@@ -14,9 +14,9 @@ import { hostOf } from '../../support/peer-rig.ts';
 import { simulatedWorld, sleep } from '../../support/worlds.ts';
 
 interface Rig {
-  readonly host: Host;
+  readonly host: MultiRaftHost;
   readonly disk: SimDisk;
-  readonly assignment: Assignment;
+  readonly assignment: ReplicaReconciler;
   readonly want: (...specs: PartitionSpec[]) => void;
   /**
    * Topics that still exist in the metadata although their partitions have moved off this broker.
@@ -38,8 +38,8 @@ async function play(script: (rig: Rig) => Promise<void>): Promise<void> {
     let wanted = new Map<PartitionKey, PartitionSpec>();
     const living = new Set<Uuid>();
     let start = 0;
-    const assign = (): Assignment =>
-      new Assignment(
+    const assign = (): ReplicaReconciler =>
+      new ReplicaReconciler(
         host,
         { clock, logger: SILENT },
         {

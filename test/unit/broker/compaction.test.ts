@@ -3,7 +3,7 @@
 // Method: fake logs and a manual clock. The compaction pass is mocked, so it only records which
 // segments it was given, and the logs stay dirty.
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { Compaction } from '../../../src/broker/replicas/compaction-scheduler.ts';
+import { CompactionScheduler } from '../../../src/broker/replicas/compaction-scheduler.ts';
 import { offset } from '../../../src/model/branded-id-and-offset-types.ts';
 import { position } from '../../../src/model/log-position.ts';
 import type { CompactionProgress } from '../../../src/partition/compaction-progress-across-replicas.ts';
@@ -57,7 +57,7 @@ function start(...replicas: readonly FakeReplica[]) {
   const run = vi.spyOn(CompactionPass.prototype, 'run').mockResolvedValue(false);
   onTestFinished(() => run.mockRestore());
   const metadataCaughtUp = vi.fn(async (): Promise<void> => undefined);
-  new Compaction(
+  new CompactionScheduler(
     { backoffMs: 1000, memoryBytes: 1e6, bytesPerSecond: Infinity, swapIntervalMs: 2000 },
     {
       clock,

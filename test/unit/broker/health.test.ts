@@ -8,7 +8,7 @@ import {
   type HealthQueries,
 } from '../../../src/broker/diagnostics/health/compute-cluster-health.ts';
 import { METADATA_PARTITION } from '../../../src/broker/metadata/metadata-partition.ts';
-import type { Host } from '../../../src/host/multi-raft-host.ts';
+import type { MultiRaftHost } from '../../../src/host/multi-raft-host.ts';
 import { MetadataImage } from '../../../src/metadata/image.ts';
 import { encodeSnapshot } from '../../../src/metadata/metadata-snapshot-codec.ts';
 import { nodeId, term } from '../../../src/model/branded-id-and-offset-types.ts';
@@ -43,14 +43,14 @@ function imageOf(partitionCount: number): MetadataImage {
   );
 }
 
-function learn(host: Host, partition: number, inSync: readonly number[]): void {
+function learn(host: MultiRaftHost, partition: number, inSync: readonly number[]): void {
   const id = { topicId: TOPIC_ID, partition };
   const row = { id, term: term(1), leader: nodeId(1), inSync: inSync.map(nodeId) };
   host.leadership.learn(row);
 }
 
 async function play(
-  script: (host: Host, other: Host, clock: Clock) => Promise<void>,
+  script: (host: MultiRaftHost, other: MultiRaftHost, clock: Clock) => Promise<void>,
 ): Promise<void> {
   const { simulation, clock } = simulatedWorld();
   const work = async (): Promise<void> => {

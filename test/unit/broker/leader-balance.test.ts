@@ -4,7 +4,7 @@
 // Method: broker 1 leads partitions whose preferred leader is broker 2. The clock is simulated, and
 // each transfer takes 100 ms.
 import { describe, expect, it } from 'vitest';
-import { LeaderBalance } from '../../../src/broker/reassignments/preferred-leader-rebalance.ts';
+import { LeaderBalancer } from '../../../src/broker/reassignments/preferred-leader-rebalance.ts';
 import { BrokerError } from '../../../src/model/errors.ts';
 import { nodeId, term, type NodeId } from '../../../src/model/branded-id-and-offset-types.ts';
 import type { Clock } from '../../../src/platform/clock.ts';
@@ -42,7 +42,7 @@ class Led {
 
 interface Rig {
   readonly clock: Clock;
-  readonly balance: LeaderBalance;
+  readonly balance: LeaderBalancer;
   readonly led: readonly Led[];
   /** When each transfer to broker 2 began, in ms since the start. */
   readonly begunMs: number[];
@@ -78,7 +78,7 @@ function rig(given: Given = {}): Rig {
     one.isServing = false;
   };
   const led = Array.from({ length: partitions }, (_, partition) => new Led(partition, transfer));
-  const balance = new LeaderBalance(
+  const balance = new LeaderBalancer(
     { self: SELF, checkIntervalMs: CHECK_MS },
     {
       clock,

@@ -2,8 +2,8 @@
 // that would slow down its startup.
 // Method: use a `MetadataImage` that counts how often its topic list is read.
 import { expect, test } from 'vitest';
-import { PartitionMoves } from '../../../src/broker/reassignments/reassignment-executor.ts';
-import type { Host } from '../../../src/host/multi-raft-host.ts';
+import { ReassignmentExecutor } from '../../../src/broker/reassignments/reassignment-executor.ts';
+import type { MultiRaftHost } from '../../../src/host/multi-raft-host.ts';
 import { MetadataImage } from '../../../src/metadata/image.ts';
 import { SILENT } from '../../support/log-entries.ts';
 import { simulatedWorld, sleep } from '../../support/worlds.ts';
@@ -20,10 +20,10 @@ class CountingImage extends MetadataImage {
 test('a burst of 1,000 metadata changes causes only a few checks for partition reassignments', async () => {
   const { simulation, clock } = simulatedWorld();
   const image = new CountingImage();
-  const moves = new PartitionMoves({
+  const moves = new ReassignmentExecutor({
     clock,
     logger: SILENT,
-    host: { leadership: { onChange: () => () => undefined } } as unknown as Host,
+    host: { leadership: { onChange: () => () => undefined } } as unknown as MultiRaftHost,
     image: () => image,
     caughtUp: () => Promise.resolve(),
     defaultRate: () => 0,

@@ -2,7 +2,7 @@
 // up.
 // Method: the block allocator, with a controller that responds or fails when the test says so.
 import { expect, test } from 'vitest';
-import { ProducerIds } from '../../../src/broker/metadata/producer-id-block-allocator.ts';
+import { ProducerIdAllocator } from '../../../src/broker/metadata/producer-id-block-allocator.ts';
 import type { ProducerIdBlock } from '../../../src/metadata/broker-and-topic-types.ts';
 import { BrokerError } from '../../../src/model/errors.ts';
 import { nodeId } from '../../../src/model/branded-id-and-offset-types.ts';
@@ -11,14 +11,14 @@ function blockOf(first: number, count: number): ProducerIdBlock {
   return { brokerId: nodeId(1), first, count };
 }
 
-async function take(ids: ProducerIds, count: number): Promise<number[]> {
+async function take(ids: ProducerIdAllocator, count: number): Promise<number[]> {
   const taken = await Promise.all(Array.from({ length: count }, () => ids.take()));
   return taken.map(({ producerId }) => producerId);
 }
 
 test('concurrent callers share blocks of producer ids, and each id is issued once', async () => {
   let asked = 0;
-  const ids = new ProducerIds(async () => {
+  const ids = new ProducerIdAllocator(async () => {
     asked += 1;
     return blockOf(asked * 100, 3);
   });
@@ -32,7 +32,7 @@ test('callers that wait for a producer id fail if the controller does not respon
     () => Promise.reject(new BrokerError('NOT_CONTROLLER')),
     () => Promise.resolve(blockOf(0, 10)),
   ];
-  const ids = new ProducerIds(() => answers.shift()!());
+  const ids = new ProducerIdAllocator(() => answers.shift()!());
   await expect(take(ids, 2)).rejects.toThrow(BrokerError);
   expect(await ids.take()).toEqual({ producerId: 0, producerEpoch: 0 });
 });

@@ -4,7 +4,7 @@
 // Method: a simulated broker with a metadata replica. After each disk operation, the test checks
 // what would survive a power failure.
 import { expect, test } from 'vitest';
-import { Assignment } from '../../../src/broker/replicas/replica-reconciler.ts';
+import { ReplicaReconciler } from '../../../src/broker/replicas/replica-reconciler.ts';
 import {
   METADATA_PARTITION,
   MetadataPartition,
@@ -40,7 +40,7 @@ test('a broker keeps its Raft vote for a deleted partition until it has stored a
       const replica = (await host.addReplica({ ...spec, stateMachine: metadata }))!;
       metadata.attach(replica);
       let wanted = new Map<PartitionKey, PartitionSpec>();
-      const assignment = new Assignment(
+      const assignment = new ReplicaReconciler(
         host,
         { clock, logger: SILENT },
         {

@@ -1,7 +1,7 @@
 // Goal: a small metadata change is cheap, regardless of the number of partitions.
 // Method: changes one topic in a real metadata image, and checks which topics are recomputed.
 import { expect, it } from 'vitest';
-import { WantedPartitions } from '../../../src/broker/replicas/assigned-partitions.ts';
+import { AssignedPartitions } from '../../../src/broker/replicas/assigned-partitions.ts';
 import { nodeId } from '../../../src/model/branded-id-and-offset-types.ts';
 import { partitionKey } from '../../../src/model/topic-partition.ts';
 import { idOf, Metadata } from '../metadata/samples.ts';
@@ -16,7 +16,7 @@ it('the set of partitions that a broker should host is recomputed only for the t
     metadata.handle({ kind: 'create-topic', topicId: idOf(id), name: `t${id}`, placed });
   }
   const asked: string[] = [];
-  const wanted = new WantedPartitions(nodeId(1), {
+  const wanted = new AssignedPartitions(nodeId(1), {
     topics: () => metadata.image.topics,
     logSettings: (topicId) => {
       asked.push(metadata.image.topicById(topicId)!.name);

@@ -9,7 +9,7 @@ import type { KafkaConfig } from '../../../src/client/types/config.ts';
 import { Session } from '../../../src/gateway/ws/session.ts';
 import { nodeId } from '../../../src/model/branded-id-and-offset-types.ts';
 import type { Connection } from '../../../src/platform/network.ts';
-import { LocalConnection } from '../../../src/testing/in-process-connection.ts';
+import { InProcessConnection } from '../../../src/testing/in-process-connection.ts';
 import { brokerWith, CLUSTER_ID, recordingLogger } from '../gateway/broker.ts';
 import { sessionModules } from '../gateway/session-modules.ts';
 import type { MemoryBroker } from './memory-broker.ts';
@@ -43,7 +43,7 @@ export function contextFor(memory: MemoryBroker): ClientContext {
   return contextOf(kafkaOf(memory), nodePlatform);
 }
 
-function makeEnd(): LocalConnection {
+function makeEnd(): InProcessConnection {
   const remote = { host: 'memory', port: 1 };
-  return new LocalConnection({ node: 1, remote, isCut: () => false, gone: () => undefined });
+  return new InProcessConnection({ node: 1, remote, isCut: () => false, gone: () => undefined });
 }

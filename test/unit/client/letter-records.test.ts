@@ -2,7 +2,7 @@
 // the original record in the source topic.
 // Method: a fake partition in which some offsets have been removed.
 import { expect, test, vi } from 'vitest';
-import { LetterRecords } from '../../../src/client/dead-letters/read-dead-letter-records.ts';
+import { DeadLetterReader } from '../../../src/client/dead-letters/read-dead-letter-records.ts';
 import {
   fingerprintOf,
   type DeadLetter,
@@ -40,7 +40,7 @@ function source(error?: ErrorName) {
     if (error !== undefined) throw new BrokerError(error);
     return { offset: at.kind === 'latest' ? END : OFFSETS[0] };
   };
-  const records = new LetterRecords({ fetch, listOffsets } as unknown as Reader, undefined);
+  const records = new DeadLetterReader({ fetch, listOffsets } as unknown as Reader, undefined);
   const find = async (letter: DeadLetter) => {
     const original = await records.originalOf(letter);
     return typeof original === 'string' ? original : original.offset;

@@ -2,7 +2,7 @@
 // Method: fake timers, and a `fetch` or an `append` that responds as late as a throttling broker.
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { Append } from '../../../src/resumable-stream/durable-stream-client.ts';
-import { Brokers, timers } from '../../../src/resumable-stream/http-client-with-failover.ts';
+import { FailoverClient, timers } from '../../../src/resumable-stream/http-client-with-failover.ts';
 import { writeStream } from '../../../src/resumable-stream/writer.ts';
 import { sleep } from '../../../src/platform/sleep-timeout-backoff.ts';
 
@@ -14,7 +14,7 @@ afterEach(() => {
 
 async function statusFrom(respond: (url: string, init: RequestInit) => Promise<Response>) {
   vi.stubGlobal('fetch', respond);
-  const brokers = new Brokers({ waitUntil: null, brokers: ['127.0.0.1:1', '127.0.0.1:2'] });
+  const brokers = new FailoverClient({ waitUntil: null, brokers: ['127.0.0.1:1', '127.0.0.1:2'] });
   const sent = brokers.send('/', { method: 'GET' }).then(({ status }) => status, String);
   await vi.runAllTimersAsync();
   return sent;

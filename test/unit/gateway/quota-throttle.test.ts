@@ -1,7 +1,7 @@
 // Goal: responses to a client that exceeds its quota are delayed, but never dropped.
 // Method: a quota of 1,000 bytes per second, and a manual clock.
 import { beforeEach, expect, it } from 'vitest';
-import { Throttle } from '../../../src/gateway/quota-throttle.ts';
+import { QuotaThrottle } from '../../../src/gateway/quota-throttle.ts';
 import { anonymous } from '../../../src/model/principal.ts';
 import { byteQuota } from './byte-quota.ts';
 import { ManualClock } from './recording-connection.ts';
@@ -9,7 +9,7 @@ import { ManualClock } from './recording-connection.ts';
 const produced = (bytes: number) => ({ producer_byte_rate: bytes });
 
 let clock: ManualClock;
-let throttle: Throttle;
+let throttle: QuotaThrottle;
 let seen: string[];
 
 beforeEach(() => {
@@ -17,7 +17,7 @@ beforeEach(() => {
   seen = [];
   const quotas = byteQuota('app', clock);
   const principal = anonymous({ host: '', door: 'kafka', listener: '' });
-  throttle = new Throttle(
+  throttle = new QuotaThrottle(
     { clock, quotas },
     { principal: () => principal, proceed: () => void seen.push('proceed') },
   );

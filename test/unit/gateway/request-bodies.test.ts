@@ -3,7 +3,7 @@
 import { IncomingMessage, ServerResponse } from 'node:http';
 import { Socket } from 'node:net';
 import { expect, it } from 'vitest';
-import { RequestBodies } from '../../../src/gateway/http/request-handling/request-body-reader.ts';
+import { BodyReader } from '../../../src/gateway/http/request-handling/request-body-reader.ts';
 import { ByteBudget } from '../../../src/gateway/in-flight-bytes-limit.ts';
 import { ManualClock } from './recording-connection.ts';
 
@@ -12,6 +12,6 @@ it('reads all chunks of a body that arrived early, for example during the login'
   request.headers = { 'content-length': '9' };
   for (const chunk of ['green ', 'tea']) request.push(Buffer.from(chunk));
   const limits = { frameBytesMax: 100, bytesInFlightOfAllMax: 100, bodyMsMax: 1000 };
-  const bodies = new RequestBodies(new ByteBudget(100), new ManualClock(), limits);
+  const bodies = new BodyReader(new ByteBudget(100), new ManualClock(), limits);
   expect(String(await bodies.receive(new ServerResponse(request), 100))).toBe('green tea');
 });

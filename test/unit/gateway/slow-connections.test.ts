@@ -5,7 +5,7 @@ import { connect, type Socket } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
 import { systemClock } from '../../../src/client/system-clock.ts';
 import { startHttpGateway, type HttpGateway } from '../../../src/gateway/http/server.ts';
-import { Outbox } from '../../../src/gateway/send-queue.ts';
+import { SendQueue } from '../../../src/gateway/send-queue.ts';
 import { SESSION_LIMITS } from '../../../src/gateway/ws/limits.ts';
 import type { Clock } from '../../../src/platform/clock.ts';
 import {
@@ -130,7 +130,7 @@ describe('a slow reader', () => {
       [] as string[],
     ];
     const owner = { giveUp: (why: string) => void ended.push(why), tookToSend: () => undefined };
-    const outbox = new Outbox(connection, clock, SESSION_LIMITS, owner);
+    const outbox = new SendQueue(connection, clock, SESSION_LIMITS, owner);
     connection.hasRoom = false;
     connection.bufferedBytes = 10_000_000;
     outbox.send([new Uint8Array(10_000_000)]);

@@ -8,7 +8,7 @@ import { Duplex } from 'node:stream';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { WebSocketServer, type WebSocket } from 'ws';
-import { Outbox } from '../../../src/gateway/send-queue.ts';
+import { SendQueue } from '../../../src/gateway/send-queue.ts';
 import { SESSION_LIMITS } from '../../../src/gateway/ws/limits.ts';
 import { ServerConnection } from '../../../src/gateway/ws/server-side-connection.ts';
 import { encodeResponse } from '../../../src/protocol/client-frame.ts';
@@ -57,7 +57,7 @@ async function connect() {
   );
   const connection = new ServerConnection(socket, line, { host: '', port: 0 });
   const owner = { giveUp: () => expect.unreachable(), tookToSend: () => {} };
-  const outbox = new Outbox(connection, new ManualClock(), SESSION_LIMITS, owner);
+  const outbox = new SendQueue(connection, new ManualClock(), SESSION_LIMITS, owner);
   connection.handle({ frame: () => {}, closed: () => {}, drained: () => outbox.drained() });
   const answer = (): void => void outbox.send(encodeResponse(1, { produce: { baseOffset: 7 } }));
   const answerWhile = async (mayProceed: () => boolean): Promise<void> => {

@@ -2,7 +2,7 @@
 // groups. Method: comparison with a model that scans all groups.
 import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { Alarms } from '../../../src/group/deadline-queue.ts';
+import { DeadlineQueue } from '../../../src/group/deadline-queue.ts';
 
 const step = fc.oneof(
   fc.record({ id: fc.constantFrom('a', 'b', 'c', 'd'), wakeAtMs: fc.nat(50) }),
@@ -13,7 +13,7 @@ const step = fc.oneof(
 it('the deadline queue returns the group with the earliest deadline, and does not return that group again until it has a new deadline', () => {
   fc.assert(
     fc.property(fc.array(step, { maxLength: 100 }), (steps) => {
-      const alarms = new Alarms();
+      const alarms = new DeadlineQueue();
       const model = new Map<string, number>();
       for (const one of steps) {
         if ('wakeAtMs' in one) {
@@ -36,7 +36,7 @@ it('the deadline queue returns the group with the earliest deadline, and does no
 });
 
 it('the deadline queue does not accumulate an entry for every group that ever existed', () => {
-  const alarms = new Alarms();
+  const alarms = new DeadlineQueue();
   for (let n = 0; n < 10_000; n += 1) {
     alarms.set({ id: `g${n}`, wakeAtMs: 1_800_000 });
     alarms.clear(`g${n}`);

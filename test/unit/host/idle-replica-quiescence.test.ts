@@ -5,8 +5,8 @@
 // broker 1 sends.
 import { expect, test } from 'vitest';
 import { IDLE_HEARTBEAT_BYTES } from '../../../src/host/wire/idle-raft-group-heartbeat-codec.ts';
-import { Heartbeats } from '../../../src/host/idle-replica-quiescence.ts';
-import type { Host } from '../../../src/host/multi-raft-host.ts';
+import { IdleHeartbeats } from '../../../src/host/idle-replica-quiescence.ts';
+import type { MultiRaftHost } from '../../../src/host/multi-raft-host.ts';
 import type { PeerItem } from '../../../src/host/wire/inter-broker-message-types.ts';
 import { nodeId, term } from '../../../src/model/branded-id-and-offset-types.ts';
 import { ORIGIN } from '../../../src/model/log-position.ts';
@@ -38,7 +38,7 @@ const PRE_VOTE: Message = {
 interface Trio {
   readonly simulation: Simulation;
   readonly clock: Clock;
-  readonly hosts: readonly Host[];
+  readonly hosts: readonly MultiRaftHost[];
   /** What broker 1 has sent since this list was last cleared. */
   readonly said: PeerItem[];
 }
@@ -53,7 +53,7 @@ function play(script: (trio: Trio) => Promise<void>): Promise<void> {
     const hosts = await Promise.all(IDS.map((id) => startHost(simulation, id)));
     for (const host of hosts) introduce(host, IDS);
     for (const host of hosts) await Promise.all(SPECS.map((spec) => host.addReplica(spec)));
-    const [first] = hosts as [Host];
+    const [first] = hosts as [MultiRaftHost];
     await until(clock, () => SPECS.every(({ id }) => first.replica(partitionKey(id))?.isServing));
     await sleep(clock, 500);
     const said: PeerItem[] = [];
@@ -117,7 +117,7 @@ test('an idle replica receives no Raft clock ticks, and its timers are up to dat
 
 test('a broker delays its response to an idle heartbeat until the next heartbeat round or the next heartbeat from that peer', async () => {
   const sent: (readonly [number, PeerItem])[] = [];
-  const heartbeats = new Heartbeats(
+  const heartbeats = new IdleHeartbeats(
     { heartbeatTicks: HEARTBEAT_TICKS, electionTicksMin: 30 },
     {
       ticks: () => 1,

@@ -3,7 +3,7 @@
 // Method: three simulated brokers. The test sets how far each replica is compacted (its "clean
 // end").
 import { expect, test } from 'vitest';
-import type { Host } from '../../../src/host/multi-raft-host.ts';
+import type { MultiRaftHost } from '../../../src/host/multi-raft-host.ts';
 import type { PeerItem } from '../../../src/host/wire/inter-broker-message-types.ts';
 import { nodeId, offset } from '../../../src/model/branded-id-and-offset-types.ts';
 import { partitionKey } from '../../../src/model/topic-partition.ts';
@@ -20,7 +20,7 @@ const SOON_MS = 1000;
 
 interface Trio {
   readonly clock: Clock;
-  readonly hosts: readonly Host[];
+  readonly hosts: readonly MultiRaftHost[];
   readonly at: (id: number) => CompactionProgress;
   readonly clean: (...ends: readonly number[]) => void;
   /** The offset that all replicas have compacted up to, according to each replica. */
@@ -62,7 +62,7 @@ function play(script: (trio: Trio) => Promise<void>, voters = IDS): Promise<void
  * From now on, records each request in which the host asks a peer how far its replica has been
  * compacted.
  */
-function listen({ peers }: Host): PeerItem[] {
+function listen({ peers }: MultiRaftHost): PeerItem[] {
   const said: PeerItem[] = [];
   const send = peers.send.bind(peers);
   peers.send = (to, item) => {

@@ -7,9 +7,9 @@ import { afterAll, afterEach, describe, expect, it } from 'vitest';
 import { crc32c, crc32cPure, installNativeCrc32c } from '../../../src/base/crc32c.ts';
 import { NodeClock } from '../../../src/nodejs/clock.ts';
 import { createLogger } from '../../../src/nodejs/logger.ts';
-import { LoopLag } from '../../../src/nodejs/event-loop-lag.ts';
+import { EventLoopLag } from '../../../src/nodejs/event-loop-lag.ts';
 import type { Logger } from '../../../src/platform/logger.ts';
-import { PromMeter } from '../../../src/nodejs/prometheus-meter.ts';
+import { PrometheusMeter } from '../../../src/nodejs/prometheus-meter.ts';
 import { useNativeCrc32c } from '../../../src/nodejs/native-crc32c.ts';
 import { connectionsWithin, openFilesMax } from '../../../src/nodejs/file-descriptor-limit.ts';
 import { NodeRandom } from '../../../src/nodejs/random.ts';
@@ -117,9 +117,9 @@ describe('the logger', () => {
   });
 });
 
-describe('PromMeter', () => {
+describe('PrometheusMeter', () => {
   it('renders counters, histograms and gauges in the text format', async () => {
-    const meter = new PromMeter({ processMetrics: false });
+    const meter = new PrometheusMeter({ processMetrics: false });
     meter.counter('flotilla_records_in_total', 'Records.', ['topic']).add(2, { topic: 'demo' });
     meter.counter('flotilla_records_in_total', 'Records.', ['topic']).add(1, { topic: 'demo' });
     meter.counter('flotilla_elections_total', 'Elections.').add(1);
@@ -139,7 +139,7 @@ describe('PromMeter', () => {
   });
 
   it('does not share metrics with other instances, and can include process metrics', async () => {
-    const [one, two] = [new PromMeter(), new PromMeter()];
+    const [one, two] = [new PrometheusMeter(), new PrometheusMeter()];
     one.counter('flotilla_elections_total', 'Elections.').add(5);
     expect(await two.metricsText()).not.toContain('flotilla_elections_total');
     const text = await two.metricsText();
@@ -153,9 +153,9 @@ describe('PromMeter', () => {
   });
 
   it('reports event loop lag', async () => {
-    const loopLag = new LoopLag();
+    const loopLag = new EventLoopLag();
     const clock = new NodeClock((ms) => loopLag.noteLate(ms));
-    const meter = new PromMeter({ loopLag });
+    const meter = new PrometheusMeter({ loopLag });
     const fired = new Promise<void>((resolve) => void clock.setTimer(1, resolve));
     const busyUntilMs = performance.now() + 50;
     while (performance.now() < busyUntilMs);
@@ -173,7 +173,7 @@ describe('PromMeter', () => {
   });
 
   it('rejects names that violate Prometheus conventions', () => {
-    const meter = new PromMeter({ processMetrics: false });
+    const meter = new PrometheusMeter({ processMetrics: false });
     expect(() => meter.counter('elections', 'No unit.')).toThrow('_total');
     expect(() => meter.histogram('latency_ms', 'Not seconds.', [1])).toThrow('_seconds');
     expect(() => meter.gauge('things_total', 'Not a counter.', [], () => [])).toThrow('_total');

@@ -6,7 +6,7 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
-import { MinorGc } from '../../../src/nodejs/minor-gc-trigger.ts';
+import { MinorGcTrigger } from '../../../src/nodejs/minor-gc-trigger.ts';
 
 const MIB = 1024 * 1024;
 const MODULE = new URL('../../../src/nodejs/minor-gc-trigger.ts', import.meta.url).href;
@@ -17,7 +17,7 @@ function check(
 ): { collected: number[]; waitsMs: number[] } {
   const collected: number[] = [];
   const waitsMs: number[] = [];
-  const batches = new MinorGc({
+  const batches = new MinorGcTrigger({
     heldBytes: () => heldMib[waitsMs.length]! * MIB,
     isMarking: () => markingAt.includes(waitsMs.length),
     collectYoung: () => collected.push(waitsMs.length),

@@ -2,7 +2,7 @@
 // counts toward its throttling pauses.
 // Method: a fake clock that the test advances.
 import { expect, it } from 'vitest';
-import { CopyRate } from '../../../src/partition/compaction/compaction-throttle.ts';
+import { CompactionThrottle } from '../../../src/partition/compaction/compaction-throttle.ts';
 
 /**
  * Simulates a throttled compaction pass of 1,000 steps, each of which works for 0.125 ms. Every
@@ -17,7 +17,7 @@ async function pass(
     nowMs += ms;
     if (ms > 0) sliceMs = 0;
   };
-  const rate = new CopyRate(Infinity, {
+  const rate = new CompactionThrottle(Infinity, {
     now: () => nowMs,
     monotonic: () => nowMs,
     setTimer: (delayMs, fire) => {
@@ -61,7 +61,7 @@ it.each([
   'compaction pauses after it exceeds its I/O rate limit (%s)',
   async (_what, cancelledAtMs, expectedMs) => {
     let nowMs = 0;
-    const rate = new CopyRate(1000, {
+    const rate = new CompactionThrottle(1000, {
       now: () => nowMs,
       monotonic: () => nowMs,
       setTimer: (delayMs, fire) => {

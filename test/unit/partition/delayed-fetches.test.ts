@@ -1,7 +1,7 @@
 // Goal: a commit wakes every long poll that is due, but only a limited number in each turn of the event loop.
 import { expect, test } from 'vitest';
 import { offset } from '../../../src/model/branded-id-and-offset-types.ts';
-import { HighWatermarkWaiters, WAKES_PER_TURN } from '../../../src/partition/delayed-fetches.ts';
+import { DelayedFetches, WAKES_PER_TURN } from '../../../src/partition/delayed-fetches.ts';
 import { simulatedWorld, sleep } from '../../support/worlds.ts';
 
 const COUNT = 1000;
@@ -12,7 +12,7 @@ const COUNT = 1000;
  */
 function waitingReaders() {
   const { simulation, clock } = simulatedWorld();
-  const waiters = new HighWatermarkWaiters(clock, COUNT);
+  const waiters = new DelayedFetches(clock, COUNT);
   const woken: number[] = [];
   for (let n = 0; n < COUNT; n += 1) {
     waiters.enter({ after: offset(n % 2), isReader: true, wake: () => void woken.push(n) });

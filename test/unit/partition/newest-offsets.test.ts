@@ -1,7 +1,7 @@
 // Goal: the key map never loses a key or confuses two keys, and reports when it is full.
 import { expect, it } from 'vitest';
 import { SipHash } from '../../../src/base/sip-hash.ts';
-import { KEY_BYTES, keysIn, NewestOffsets } from '../../../src/partition/compaction/offset-map.ts';
+import { KEY_BYTES, keysIn, OffsetMap } from '../../../src/partition/compaction/offset-map.ts';
 import { SimRandom } from '../../../src/sim/sim-random.ts';
 
 const hash = new SipHash(new SimRandom(5, 'hash').bytes(16));
@@ -10,7 +10,7 @@ const keyOf = (n: number): Uint8Array => new TextEncoder().encode(`key ${n}`);
 it('the compaction offset map keeps the newest offset of each key until the map is full', () => {
   const keysMax = keysIn(1000 * KEY_BYTES);
   expect(keysMax).toBe(900);
-  const map = new NewestOffsets(keysMax, hash);
+  const map = new OffsetMap(keysMax, hash);
   const random = new SimRandom(6, 'keys');
   const model = new Map<number, number>();
   for (let offset = 2 ** 40; ; offset += 1) {
@@ -28,7 +28,7 @@ it('the compaction offset map keeps the newest offset of each key until the map 
 });
 
 it('a compaction offset map with room for one key stores the first key and rejects the second', () => {
-  const map = new NewestOffsets(keysIn(1), hash);
+  const map = new OffsetMap(keysIn(1), hash);
   const key = Uint8Array.of(1, 2, 3);
   expect([map.get(key, 0, 3), map.set(key, 0, 3, 0), map.set(key, 0, 2, 1)]).toEqual([
     ...[undefined, true, false],

@@ -5,7 +5,10 @@ import { describe, expect, test } from 'vitest';
 import { offset, term } from '../../../src/model/branded-id-and-offset-types.ts';
 import type { LogBase } from '../../../src/model/log-entry.ts';
 import { position, type Position } from '../../../src/model/log-position.ts';
-import { Applier, type StateMachine } from '../../../src/partition/state-machine-driver.ts';
+import {
+  StateMachineDriver,
+  type StateMachine,
+} from '../../../src/partition/state-machine-driver.ts';
 import { iterateRecords } from '../../../src/record/iterate-records.ts';
 import { SimDisk } from '../../../src/sim/disk.ts';
 import { SimRandom } from '../../../src/sim/sim-random.ts';
@@ -51,7 +54,7 @@ function applierOn(log: Log, snapshotEveryBytes = Infinity) {
   const journal = new Journal();
   const positions: Position[] = [];
   const failures: string[] = [];
-  const applier = new Applier(
+  const applier = new StateMachineDriver(
     {
       log,
       stateMachine: journal,

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { offset } from '../../../src/model/branded-id-and-offset-types.ts';
 import { position } from '../../../src/model/log-position.ts';
 import {
-  Uncommitted,
+  UncommittedBatches,
   type CommitPhases,
 } from '../../../src/partition/track-uncommitted-batches.ts';
 
@@ -12,7 +12,7 @@ function measured() {
   const seen: CommitPhases[] = [];
   const clock = { nowMs: 0, monotonic: () => clock.nowMs };
   const committedAfter = (phases: CommitPhases) => void seen.push(phases);
-  const batches = new Uncommitted(100, {
+  const batches = new UncommittedBatches(100, {
     clock,
     observer: { committedAfter },
     log: { unsyncedBytes: 0 },

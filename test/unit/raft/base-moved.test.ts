@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { nodeId, term, uuid } from '../../../src/model/branded-id-and-offset-types.ts';
 import type { Configuration, LogBase } from '../../../src/model/log-entry.ts';
 import { ORIGIN, position } from '../../../src/model/log-position.ts';
-import { Raft } from '../../../src/raft/raft-node.ts';
+import { RaftNode } from '../../../src/raft/raft-node.ts';
 
 const DIRECTORY = uuid('AAAAAAAAAAAAAAAAAAAAAQ');
 const voters = [1, 2, 3].map((id) => ({ nodeId: nodeId(id), directoryId: DIRECTORY }));
@@ -29,7 +29,7 @@ describe('a new log start that results from retention', () => {
     };
     const hardState = { currentTerm: term(1), votedFor: undefined };
     const options = { self: voters[0]!, drawElectionTicks: () => 40 };
-    const raft = new Raft(options, { hardState, log }, NO_INDEX);
+    const raft = new RaftNode(options, { hardState, log }, NO_INDEX);
     const heartbeat = {
       kind: 'append-entries',
       term: term(1),

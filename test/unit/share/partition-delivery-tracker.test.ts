@@ -6,7 +6,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { BrokerError } from '../../../src/model/errors.ts';
 import {
-  Delivery,
+  DeliveryTracker,
   type DeliveryModules,
   type Lease,
 } from '../../../src/share/partition-delivery-tracker.ts';
@@ -58,7 +58,7 @@ const step = fc.oneof(
 
 class Pair {
   nowMs = 0;
-  delivery = new Delivery(
+  delivery = new DeliveryTracker(
     { nextOffset: 0, unfinished: [] },
     modules(() => this.nowMs),
   );
@@ -131,7 +131,7 @@ class Pair {
 
   reopen(): void {
     const stored = this.store();
-    this.delivery = new Delivery(
+    this.delivery = new DeliveryTracker(
       stored,
       modules(() => this.nowMs),
     );
@@ -216,13 +216,13 @@ test('when retention advances the log start, the delivery tracker drops only the
       reason: undefined,
     },
   ];
-  const delivery = new Delivery({ nextOffset: 3, unfinished }, modules());
+  const delivery = new DeliveryTracker({ nextOffset: 3, unfinished }, modules());
   delivery.beginAt(1);
   expect(Array.from(delivery.retries(), ([offset]) => offset)).toEqual([1, 2]);
 });
 
 test("releasing the records of one fetch leaves the records of the member's earlier fetches acquired", () => {
-  const delivery = new Delivery({ nextOffset: 0, unfinished: [] }, modules());
+  const delivery = new DeliveryTracker({ nextOffset: 0, unfinished: [] }, modules());
   const holder = HOLDERS[0]!;
   for (const serial of [1, 2]) delivery.acquire(serial - 1, { holder, serial, lockMs: LOCK_MS }, 0);
   delivery.takeBack(holder, 2);
@@ -237,10 +237,10 @@ test('delays that were stored without pages move to pages only once the cluster 
   const unfinished = [{ firstOffset: 0, lastOffset: 99, ...failure, dueInMs: 500 }];
   const old = { nextOffset: 100, unfinished, writtenAtMs: 1 };
   const rules = () => ({ ...RULES, hasPages: false });
-  const before = new Delivery(old, { ...modules(() => 1), rules }).toStored();
+  const before = new DeliveryTracker(old, { ...modules(() => 1), rules }).toStored();
   expect([encodeDelivery(before), encodePages(before)]).toEqual([encodeDelivery(old), []]);
 
-  const after = new Delivery(
+  const after = new DeliveryTracker(
     old,
     modules(() => 1),
   ).toStored();

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
-import { StateWrites, type Writer } from '../../../src/broker/share/delivery-state-persister.ts';
+import { StatePersister, type Writer } from '../../../src/broker/share/delivery-state-persister.ts';
 import { uuid } from '../../../src/model/branded-id-and-offset-types.ts';
 import { Simulation } from '../../../src/sim/simulation.ts';
 import { settle } from '../../support/settle.ts';
 
 test('each partition in a batched write of share group state gets its own result', async () => {
   const clock = new Simulation({ seed: 1, settle }).clock('broker');
-  const writes = new StateWrites(clock, async () => ({
+  const writes = new StatePersister(clock, async () => ({
     kind: 'write',
     isTaken: [true, false],
     isFull: false,

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { showJournal } from '../../../src/sim/seed-runner/summarize-seed-results.ts';
 import {
-  Journal,
+  ResultsFile,
   readJournal,
   type SeedResult,
 } from '../../../src/sim/seed-runner/seed-results-file.ts';
@@ -35,31 +35,31 @@ function kept(seed: number, more: Partial<SeedResult> = {}): SeedResult {
 describe('the journal of simulation results', () => {
   it('still has the outcomes of both passed and failed seeds after it is reopened', () => {
     const path = newPath();
-    const journal = new Journal(path, HERE);
+    const journal = new ResultsFile(path, HERE);
     journal.add(kept(1));
     journal.add(kept(2, { outcome: { failure: 'at=5ms: lost' } }));
-    const known = new Journal(path, HERE).known();
+    const known = new ResultsFile(path, HERE).known();
     expect([...known.keys()]).toEqual([1, 2]);
     expect(known.get(2)?.outcome).toEqual({ failure: 'at=5ms: lost' });
   });
 
   it('ignores results that were recorded with a different version of the code or of Node', () => {
     const path = newPath();
-    new Journal(path, { ...HERE, code: 'other' }).add(kept(1));
-    new Journal(path, { ...HERE, node: 22 }).add(kept(2));
-    new Journal(path, { ...HERE, commit: 'only the documents differ' }).add(kept(3));
-    expect([...new Journal(path, HERE).known().keys()]).toEqual([3]);
+    new ResultsFile(path, { ...HERE, code: 'other' }).add(kept(1));
+    new ResultsFile(path, { ...HERE, node: 22 }).add(kept(2));
+    new ResultsFile(path, { ...HERE, commit: 'only the documents differ' }).add(kept(3));
+    expect([...new ResultsFile(path, HERE).known().keys()]).toEqual([3]);
   });
 
   it('skips a line that is incomplete because the process was killed while writing it', () => {
     const path = newPath();
-    new Journal(path, HERE).add(kept(1));
+    new ResultsFile(path, HERE).add(kept(1));
     appendFileSync(path, '{"seed":2,"comm');
     expect(readJournal(path).map(({ seed }) => seed)).toEqual([1]);
   });
 
   it('records nothing if no file path is configured', () => {
-    const journal = new Journal(undefined, HERE);
+    const journal = new ResultsFile(undefined, HERE);
     journal.add(kept(1));
     expect(journal.known().size).toBe(0);
   });
@@ -68,12 +68,12 @@ describe('the journal of simulation results', () => {
 describe('the summary of simulation results', () => {
   it('counts a repeated seed only once, and reports each version of the code separately', () => {
     const path = newPath();
-    const journal = new Journal(path, HERE);
+    const journal = new ResultsFile(path, HERE);
     journal.add(kept(1));
     journal.add(kept(1));
     journal.add(kept(2, { repeatCpuMs: 900 }));
     journal.add(kept(7, { outcome: { failure: 'at=5ms: lost' } }));
-    new Journal(path, { ...HERE, code: 'other' }).add(kept(1));
+    new ResultsFile(path, { ...HERE, code: 'other' }).add(kept(1));
     const [own, other] = showJournal(readJournal(path)).split('code other');
     expect(own).toContain('code c0de Node 20, commit abc1234, seeds 1..2, 7:');
     expect(own).toContain('2 seeds passed, 1 failed; 0.03 simulated hours');

@@ -3,11 +3,11 @@
 // test chooses.
 import { expect, it, vi } from 'vitest';
 import { DiskFault } from '../../../src/platform/disk.ts';
-import { LayoutLock } from '../../../src/storage/segment-deletion-lock.ts';
+import { SegmentDeletionLock } from '../../../src/storage/segment-deletion-lock.ts';
 import { settle } from '../gateway/recording-connection.ts';
 
 it("the lock on a log's files runs queued operations one at a time, and is released after the last one", async () => {
-  const lock = new LayoutLock();
+  const lock = new SegmentDeletionLock();
   const events: string[] = [];
   for (const name of ['a', 'b', 'c']) {
     void lock.run(async () => {
@@ -21,7 +21,7 @@ it("the lock on a log's files runs queued operations one at a time, and is relea
 });
 
 it("once an operation fails while holding the lock on a log's files, all queued and future operations are rejected", async () => {
-  const lock = new LayoutLock();
+  const lock = new SegmentDeletionLock();
   const error = new Error('I/O error');
   const change = vi.fn(async () => undefined);
   const results = await Promise.allSettled([
@@ -34,7 +34,7 @@ it("once an operation fails while holding the lock on a log's files, all queued 
 });
 
 it("after an operation fails with a full disk, the lock on a log's files still runs the next operation", async () => {
-  const lock = new LayoutLock();
+  const lock = new SegmentDeletionLock();
   const full = new DiskFault('no-space', '/data', 'The disk is full.');
   await expect(lock.run(() => Promise.reject(full))).rejects.toBe(full);
   expect(await lock.run(async () => 'deleted')).toBe('deleted');

@@ -9,7 +9,7 @@ import { SimDisk } from '../../../src/sim/disk.ts';
 import { CacheBudget } from '../../../src/storage/reading/log-cache-memory-limit.ts';
 import { endOffsetOf } from '../../../src/storage/reading/find-record-by-timestamp.ts';
 import { FlushScheduler } from '../../../src/storage/disk/flush-scheduler.ts';
-import { Reserve } from '../../../src/storage/disk/reserved-space.ts';
+import { ReservedSpace } from '../../../src/storage/disk/reserved-space.ts';
 import { SegmentedLog, type SegmentedLogOptions } from '../../../src/storage/segmented-log.ts';
 import { EntryMaker, GROUP, SETTINGS, SILENT } from '../../support/log-entries.ts';
 import { LogRecorder } from '../../support/log-recorder.ts';
@@ -309,7 +309,7 @@ describe('a full disk', () => {
     const disk = new SimDisk();
     await disk.makeDirectory('/data');
     const shared = { disk, clock: FAKE_CLOCK, logger: SILENT };
-    const reserve = await Reserve.open({ ...shared, directory: '/data', bytes: 2000 });
+    const reserve = await ReservedSpace.open({ ...shared, directory: '/data', bytes: 2000 });
     const { log, recorder, maker } = await open(disk, { settings: SMALL, reserve });
     log.append(maker.batches(8, { valueBytes: 300 }));
     await recorder.synced();

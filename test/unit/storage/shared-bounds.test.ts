@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { SimDisk } from '../../../src/sim/disk.ts';
 import { CacheBudget } from '../../../src/storage/reading/log-cache-memory-limit.ts';
 import { FlushScheduler } from '../../../src/storage/disk/flush-scheduler.ts';
-import { ReadHandles } from '../../../src/storage/reading/file-handle-cache.ts';
+import { FileHandleCache } from '../../../src/storage/reading/file-handle-cache.ts';
 import { FAKE_CLOCK } from '../../support/log-rig.ts';
 
 describe('FlushScheduler', () => {
@@ -54,7 +54,7 @@ describe('FlushScheduler', () => {
   });
 });
 
-describe('ReadHandles', () => {
+describe('FileHandleCache', () => {
   it('keeps files open up to its limit, and reopens evicted ones', async () => {
     const disk = new SimDisk();
     await disk.makeDirectory('/d');
@@ -71,7 +71,7 @@ describe('ReadHandles', () => {
         return typeof value === 'function' ? value.bind(target) : value;
       },
     });
-    const handles = new ReadHandles(counting, 2);
+    const handles = new FileHandleCache(counting, 2);
     const read = (name: string): Promise<Uint8Array> =>
       handles.use(`/d/${name}`, (file) => file.read(0, 9));
     for (const name of ['a', 'b', 'a', 'b', 'a'])

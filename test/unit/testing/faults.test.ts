@@ -1,8 +1,8 @@
 // Goal: the fault injection and the adjustable clock of flotilla/testing work as documented.
-// Method: inject each fault into a cluster from `startCluster`, and test `DrivenClock` in
+// Method: inject each fault into a cluster from `startCluster`, and test `AdvanceableClock` in
 // isolation.
 import { describe, expect, it } from 'vitest';
-import { DrivenClock } from '../../../src/testing/advanceable-clock.ts';
+import { AdvanceableClock } from '../../../src/testing/advanceable-clock.ts';
 import { millisecondsOf, type Duration } from '../../../src/testing/parse-duration.ts';
 import { startCluster, type TestCluster } from '../../../src/testing/index.ts';
 import { produceText, readText } from '../../support/text-records.ts';
@@ -157,9 +157,9 @@ describe('advancing the clock', () => {
   });
 });
 
-describe('DrivenClock, a real-time clock that a test can advance', () => {
+describe('AdvanceableClock, a real-time clock that a test can advance', () => {
   it('fires each due timer once, in order, when it is advanced', async () => {
-    const clock = new DrivenClock();
+    const clock = new AdvanceableClock();
     const fired: string[] = [];
     clock.setTimer(2 * HOUR_MS, () => fired.push('second'));
     clock.setTimer(HOUR_MS, () => {

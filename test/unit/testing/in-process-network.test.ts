@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Network } from '../../../src/platform/network.ts';
 import { Lifetime } from '../../../src/sim/simulated-process-lifetime.ts';
-import { LocalNetwork } from '../../../src/testing/in-process-network.ts';
+import { InProcessNetwork } from '../../../src/testing/in-process-network.ts';
 import {
   connectPair,
   RecordingEndpoint,
@@ -17,9 +17,9 @@ import { settle } from '../../support/settle.ts';
 const HOST = '127.0.0.1';
 const [SERVER, CLIENT] = [1, 2];
 
-describe('LocalNetwork', () => {
+describe('InProcessNetwork', () => {
   networkCases(() => {
-    const network = new LocalNetwork();
+    const network = new InProcessNetwork();
     const server = network.of(SERVER, new Lifetime());
     const client = network.of(CLIENT, new Lifetime());
     return { ...realWorld(), server, client, host: HOST };
@@ -27,7 +27,7 @@ describe('LocalNetwork', () => {
 });
 
 interface Links {
-  readonly network: LocalNetwork;
+  readonly network: InProcessNetwork;
   readonly server: Network;
   readonly client: Network;
   readonly serverLifetime: Lifetime;
@@ -35,7 +35,7 @@ interface Links {
 }
 
 function makeLinks(): Links {
-  const network = new LocalNetwork();
+  const network = new InProcessNetwork();
   const [serverLifetime, clientLifetime] = [new Lifetime(), new Lifetime()];
   return {
     network,

@@ -3,12 +3,12 @@
 import { expect, it } from 'vitest';
 import { hostOf, SimCluster } from '../../../src/sim/cluster.ts';
 import { Simulation } from '../../../src/sim/simulation.ts';
-import { GATEWAY_PORT, SimulatedSlot } from '../../../src/testing/simulated-broker.ts';
+import { GATEWAY_PORT, SimulatedBroker } from '../../../src/testing/simulated-broker.ts';
 import { settle } from '../../support/settle.ts';
 
 it('a failed start leaves the broker down, and the next start works', async () => {
   const simulation = new Simulation({ seed: 1, settle });
-  const slot = new SimulatedSlot(1, {
+  const slot = new SimulatedBroker(1, {
     simulation,
     cluster: new SimCluster(simulation, { brokers: 1 }),
   });

@@ -4,7 +4,11 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it, vi } from 'vitest';
-import { TlsFiles, TlsFilesFault, type TlsPaths } from '../../../src/transport/pem-file-watcher.ts';
+import {
+  PemFileWatcher,
+  TlsFilesFault,
+  type TlsPaths,
+} from '../../../src/transport/pem-file-watcher.ts';
 import { TestAuthority, validFor } from '../../support/certificates.ts';
 import { recordingLogger } from '../../support/recording-logger.ts';
 
@@ -52,7 +56,7 @@ describe('startup fails with a message that names the file', () => {
       /locked.key has a passphrase/,
     ],
   ])('if a certificate, key or CA file is unusable (here: %s)', async (_, part, sentence) => {
-    const opening = TlsFiles.open({ ...good, ...part }, recordingLogger());
+    const opening = PemFileWatcher.open({ ...good, ...part }, recordingLogger());
     await expect(opening).rejects.toThrow(TlsFilesFault);
     await expect(opening).rejects.toThrow(sentence);
   });
@@ -62,8 +66,8 @@ it('a peer certificate that the trusted CAs did not sign is rejected', async () 
   const foreign = new TestAuthority('Foreign authority');
   const modules = { ...recordingLogger(), isForPeers: true };
   const paths = pathsOf('peer');
-  (await TlsFiles.open(paths, modules)).close();
-  const opening = TlsFiles.open({ ...paths, ca: foreign.caFile }, modules);
+  (await PemFileWatcher.open(paths, modules)).close();
+  const opening = PemFileWatcher.open({ ...paths, ca: foreign.caFile }, modules);
   await expect(opening).rejects.toThrow(/peer.pem does not come from an authority \(CA\) in /);
   foreign[Symbol.dispose]();
 });
@@ -71,7 +75,7 @@ it('a peer certificate that the trusted CAs did not sign is rejected', async () 
 it('a certificate is reported in the log if it has expired, is not valid yet, or expires soon', async () => {
   const told = async (fromNowMs: number): Promise<string[]> => {
     const { logger, events } = recordingLogger();
-    const files = await TlsFiles.open(pathsOf('dated', validFor(fromNowMs)), { logger });
+    const files = await PemFileWatcher.open(pathsOf('dated', validFor(fromNowMs)), { logger });
     files.close();
     return events.map(({ event }) => event);
   };
@@ -84,7 +88,7 @@ it('a certificate is reported in the log if it has expired, is not valid yet, or
 it('the old certificate and key stay in use until both new files are completely written', async () => {
   const paths = pathsOf('renewed');
   const { logger, events } = recordingLogger();
-  const files = await TlsFiles.open(paths, { logger }, POLL_MS);
+  const files = await PemFileWatcher.open(paths, { logger }, POLL_MS);
   const before = files.material;
   const happened = (event: string) =>
     expect.poll(() => events.map((one) => one.event)).toContain(event);
@@ -110,7 +114,7 @@ it('the old certificate and key stay in use until both new files are completely 
 it('a certificate that is installed before its validity period begins is used as soon as it becomes valid', async () => {
   const paths = pathsOf('early');
   const { logger, events } = recordingLogger();
-  const files = await TlsFiles.open(paths, { logger }, POLL_MS);
+  const files = await PemFileWatcher.open(paths, { logger }, POLL_MS);
   const before = files.material;
   const { certificate } = authority.issue('early', validFor(DAY_MS));
   await expect

@@ -13,7 +13,7 @@ import {
   type ServerTlsOptions,
 } from '../../../src/transport/tls-cert-reload-and-client-auth.ts';
 import { TcpNetwork } from '../../../src/transport/tcp-network.ts';
-import { TlsFiles } from '../../../src/transport/pem-file-watcher.ts';
+import { PemFileWatcher } from '../../../src/transport/pem-file-watcher.ts';
 import { TestAuthority } from '../../support/certificates.ts';
 import { recordingLogger } from '../../support/recording-logger.ts';
 import { entriesOf } from '../broker/acl/acls.ts';
@@ -30,7 +30,10 @@ async function listen(
   accept: (connection: Connection) => void = () => undefined,
 ) {
   const { certificateFile: certificate, keyFile: key } = authority.issue('broker');
-  const files = await TlsFiles.open({ certificate, key, ca: authority.caFile }, recordingLogger());
+  const files = await PemFileWatcher.open(
+    { certificate, key, ca: authority.caFile },
+    recordingLogger(),
+  );
   const refused = (): void => undefined;
   const tls = new ServerTls(files, { caller: 'client', clientAuth: 'none', refused, ...policy });
   const network = new TcpNetwork({ tls, connectionsMax: CONNECTIONS_MAX });

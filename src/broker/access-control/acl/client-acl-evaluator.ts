@@ -36,7 +36,7 @@ interface OfResource {
   readonly remembered: Map<string, number>;
 }
 
-export class ClientRules {
+export class AclEvaluator {
   private readonly byResource = new Map<AclResource, OfResource>();
 
   /** `acls` are the ACLs that apply to this client. */

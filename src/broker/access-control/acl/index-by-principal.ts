@@ -3,7 +3,7 @@ import { showUser, WILDCARD, type Acl } from '../../../model/acl.ts';
 import { ACL_KIND, aclOfKey } from './store-acls-in-metadata.ts';
 import { canonicalAddress } from '../../../model/ip-address.ts';
 import type { Principal } from '../../../model/principal.ts';
-import { ClientRules } from './client-acl-evaluator.ts';
+import { AclEvaluator } from './client-acl-evaluator.ts';
 
 /** The part of the metadata image from which the ACLs are read. */
 export interface EntrySource {
@@ -30,12 +30,12 @@ export class AclRules {
    */
   private acls: ReadonlyMap<string, Acl> = new Map();
   private byPrincipal = new Map<string, Acl[]>();
-  private readonly clients = new Map<string, ClientRules>();
+  private readonly clients = new Map<string, AclEvaluator>();
   /**
    * A faster cache in front of `clients`. Its key is the `Client` object itself, so a lookup does
    * not have to build a string key.
    */
-  private ofPrincipals = new WeakMap<Client, ClientRules>();
+  private ofPrincipals = new WeakMap<Client, AclEvaluator>();
   /** True if any ACL names a host. Only then does a decision depend on the client's address. */
   private haveHosts = false;
 
@@ -43,7 +43,7 @@ export class AclRules {
     this.source = source;
   }
 
-  of(client: Client): ClientRules {
+  of(client: Client): AclEvaluator {
     this.refresh();
     let rules = this.ofPrincipals.get(client);
     if (rules === undefined) {
@@ -53,12 +53,12 @@ export class AclRules {
     return rules;
   }
 
-  private find({ name, host }: Client): ClientRules {
+  private find({ name, host }: Client): AclEvaluator {
     const key = this.haveHosts ? `${host} ${name}` : name;
     let rules = this.clients.get(key);
     if (rules === undefined) {
       if (this.clients.size >= CLIENTS_MAX) this.clients.clear();
-      rules = new ClientRules(this.about(name, host));
+      rules = new AclEvaluator(this.about(name, host));
       this.clients.set(key, rules);
     }
     return rules;

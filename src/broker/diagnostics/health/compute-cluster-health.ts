@@ -14,7 +14,7 @@ import {
   showTopicPartition,
   type TopicPartition,
 } from '../../../model/topic-partition.ts';
-import type { Host } from '../../../host/multi-raft-host.ts';
+import type { MultiRaftHost } from '../../../host/multi-raft-host.ts';
 import type { MetadataImage } from '../../../metadata/image.ts';
 import type { Growth } from '../../../metadata/internal-topic-growth.ts';
 import type { ClusterHealth } from '../../../api/broker-api.ts';
@@ -87,7 +87,7 @@ export interface BrokerState {
 
 export async function clusterHealthOf(
   image: MetadataImage,
-  host: Host,
+  host: MultiRaftHost,
   questions: HealthQueries,
 ): Promise<ClusterHealth> {
   const { brokers } = image;
@@ -359,7 +359,7 @@ function rackReasons(image: MetadataImage): Reason[] {
 /** Explains why brokers are unreachable, and how to bring each of them back. */
 export function absenceReasons(
   away: readonly Pick<BrokerRegistration, 'nodeId' | 'host'>[],
-  peers: Pick<Host['peers'], 'absences' | 'insecurityOf' | 'isRemoved' | 'unanswered'>,
+  peers: Pick<MultiRaftHost['peers'], 'absences' | 'insecurityOf' | 'isRemoved' | 'unanswered'>,
   { startOf }: { readonly startOf: (nodeId: NodeId) => string },
 ): Reason[] {
   const reasons: Reason[] = [];

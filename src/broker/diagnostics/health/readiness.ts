@@ -1,16 +1,16 @@
 /**
  * Lists the reasons why a broker is not ready, one sentence each. The list is empty if it is ready.
  */
-import type { Host } from '../../../host/multi-raft-host.ts';
+import type { MultiRaftHost } from '../../../host/multi-raft-host.ts';
 import { partitionKey } from '../../../model/topic-partition.ts';
 import type { LeaderLookup } from '../../leaders/leader-lookup.ts';
 import { METADATA_PARTITION } from '../../metadata/metadata-partition.ts';
-import type { WantedPartitions } from '../../replicas/assigned-partitions.ts';
+import type { AssignedPartitions } from '../../replicas/assigned-partitions.ts';
 
 export interface ReadinessModules {
-  readonly host: Host;
+  readonly host: MultiRaftHost;
   readonly lookup: Pick<LeaderLookup, 'known'>;
-  readonly wanted: Pick<WantedPartitions, 'all'>;
+  readonly wanted: Pick<AssignedPartitions, 'all'>;
   readonly isRegistered: boolean;
   /** True if this broker connects to other brokers without TLS. */
   readonly callsPlain: boolean;

@@ -1,6 +1,6 @@
 /** Finds and describes partitions that have no leader or are under-replicated. */
 import { shellOperand } from '../../../base/shell-quoting.ts';
-import type { Host } from '../../../host/multi-raft-host.ts';
+import type { MultiRaftHost } from '../../../host/multi-raft-host.ts';
 import type { MetadataImage } from '../../../metadata/image.ts';
 import type { NodeId } from '../../../model/branded-id-and-offset-types.ts';
 import {
@@ -90,10 +90,10 @@ function plainReason({ tp, missing, replicaCount }: UnhealthyPartition): Reason 
 /** Explains why a partition is being moved or repaired, and how far that has progressed. */
 export class Moves {
   private readonly image: MetadataImage;
-  private readonly host: Host;
+  private readonly host: MultiRaftHost;
   private readonly questions: ReplicaQueries;
 
-  constructor(image: MetadataImage, host: Host, questions: ReplicaQueries) {
+  constructor(image: MetadataImage, host: MultiRaftHost, questions: ReplicaQueries) {
     this.image = image;
     this.host = host;
     this.questions = questions;
@@ -133,7 +133,10 @@ export interface UnhealthyPartition {
 }
 
 /** Returns the partitions that have no leader, or fewer replicas in sync than they should. */
-export function unhealthyPartitions(image: MetadataImage, host: Host): UnhealthyPartition[] {
+export function unhealthyPartitions(
+  image: MetadataImage,
+  host: MultiRaftHost,
+): UnhealthyPartition[] {
   const found: UnhealthyPartition[] = [];
   for (const topic of image.topics) {
     for (const [partition, replicas] of topic.partitions.entries()) {

@@ -14,7 +14,7 @@ import {
 } from '../../../storage/event-history-files.ts';
 import { encodeEvent } from './history-event-codec.ts';
 import { HistoryReader } from './search-partition-or-group-events.ts';
-import { ReplicaEvents } from './replica-event-recorder.ts';
+import { ReplicaEventRecorder } from './replica-event-recorder.ts';
 
 export interface BrokerHistoryModules extends EventFilesModules {
   readonly watcher?: ReplicaWatcher<Replica> | undefined;
@@ -23,7 +23,7 @@ export interface BrokerHistoryModules extends EventFilesModules {
 export class BrokerHistory {
   readonly partitions: EventFiles;
   readonly groups: EventFiles;
-  readonly replicas: ReplicaEvents;
+  readonly replicas: ReplicaEventRecorder;
   readonly reader: HistoryReader;
   private readonly modules: BrokerHistoryModules;
 
@@ -33,7 +33,7 @@ export class BrokerHistory {
     this.groups = new EventFiles({ directory, name: GROUP_HISTORY }, modules);
     this.reader = new HistoryReader(this);
     const { clock, watcher: next } = modules;
-    this.replicas = new ReplicaEvents({ clock, files: this.partitions, next });
+    this.replicas = new ReplicaEventRecorder({ clock, files: this.partitions, next });
   }
 
   /** Records an event that concerns the whole broker. */

@@ -11,7 +11,7 @@ import {
   steppedDown,
 } from './leader-change-reasons.ts';
 
-export class LeaderTerms {
+export class LeaderChangeTracker {
   private readonly clock: Clock;
   /**
    * For each partition that this broker does not lead, the reason why its last leader lost

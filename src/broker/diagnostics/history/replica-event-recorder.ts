@@ -13,7 +13,7 @@ import type { Effect } from '../../../raft/effects.ts';
 import type { Message } from '../../../raft/messages.ts';
 import type { EventFiles } from '../../../storage/event-history-files.ts';
 import { encodeEvent } from './history-event-codec.ts';
-import { LeaderTerms } from './leadership-change-tracker.ts';
+import { LeaderChangeTracker } from './leadership-change-tracker.ts';
 
 export interface ReplicaEventsModules {
   readonly clock: Clock;
@@ -24,7 +24,7 @@ export interface ReplicaEventsModules {
 
 type Details = Omit<HistoryEvent, 'atMs' | 'partition'>;
 
-export class ReplicaEvents implements ReplicaWatcher<Replica> {
+export class ReplicaEventRecorder implements ReplicaWatcher<Replica> {
   private readonly modules: ReplicaEventsModules;
   /**
    * The last role change that was recorded for each partition, used to skip duplicates. A replica
@@ -32,11 +32,11 @@ export class ReplicaEvents implements ReplicaWatcher<Replica> {
    * event.
    */
   private readonly roles = new Map<PartitionKey, string>();
-  readonly leaderTerms: LeaderTerms;
+  readonly leaderTerms: LeaderChangeTracker;
 
   constructor(modules: ReplicaEventsModules) {
     this.modules = modules;
-    this.leaderTerms = new LeaderTerms(modules.clock);
+    this.leaderTerms = new LeaderChangeTracker(modules.clock);
   }
 
   opened(replica: Replica): void {

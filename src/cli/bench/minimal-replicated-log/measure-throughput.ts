@@ -6,7 +6,7 @@ import {
   summarize,
   type LatencySummary,
 } from '../throughput-latency-summary.ts';
-import { Ceil, type CeilShape } from './start-leader-and-followers.ts';
+import { Pipeline, type CeilShape } from './start-leader-and-followers.ts';
 
 export interface CeilReport extends Omit<CeilShape, 'directory'> {
   readonly inFlight: number;
@@ -56,7 +56,7 @@ export async function measureCeil(
 }
 
 async function run(shape: CeilShape, load: LoadOptions, clock: Clock) {
-  const ceil = await Ceil.start(shape);
+  const ceil = await Pipeline.start(shape);
   try {
     const { batches: _, ...endless } = load;
     await runLoad({ ...endless, durationMs: WARMUP_MS }, clock, ceil.send);

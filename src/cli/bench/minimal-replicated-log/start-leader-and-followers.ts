@@ -36,7 +36,7 @@ export interface CeilShape {
 const FRAMES = 8;
 const OVER = 'the baseline pipeline exited before it responded';
 
-export class Ceil {
+export class Pipeline {
   private readonly replicas: readonly ChildProcess[];
   private readonly directory: string;
   private readonly frames: readonly Buffer[];
@@ -52,12 +52,12 @@ export class Ceil {
     this.frames = Array.from({ length: FRAMES }, (_, i) => makeFrame(payload(batchBytes, i)));
   }
 
-  static async start(shape: CeilShape): Promise<Ceil> {
+  static async start(shape: CeilShape): Promise<Pipeline> {
     const directory = await mkdtemp(join(shape.directory ?? tmpdir(), 'flotilla-ceil-'));
     const replicas = Array.from({ length: shape.replicas }, () =>
       forkScript(import.meta.url, 'replica'),
     );
-    const ceil = new Ceil(replicas, directory, shape.batchBytes);
+    const ceil = new Pipeline(replicas, directory, shape.batchBytes);
     try {
       await ceil.connect(shape);
       return ceil;

@@ -17,7 +17,7 @@ import {
   membershipOptions,
 } from '../group-membership-base-class.ts';
 import type { OwnershipOptions } from '../partition-assignment-interface.ts';
-import { groupByTopic, PartitionMap } from '../topic-partition-map.ts';
+import { groupByTopic, TopicPartitionMap } from '../topic-partition-map.ts';
 import type { TopicsChange } from '../subscribed-topics.ts';
 import { IncrementalMember, type OwnerEffect } from './send-heartbeats.ts';
 import type { Grant } from './membership-state-machine.ts';
@@ -31,7 +31,7 @@ interface Session extends ActiveSession {
    * The partitions that are being read, or whose offsets are being fetched. A `Grant` represents
    * one period of ownership, so a partition that is revoked and reassigned gets a new one.
    */
-  readonly grants: PartitionMap<Grant>;
+  readonly grants: TopicPartitionMap<Grant>;
   /** True once the member has received its whole target assignment. */
   hasSettled: boolean;
   /** True once an assignment has been reported to the application. */
@@ -124,7 +124,7 @@ export class IncrementalOwnership extends GroupOwnership<Session> {
     const session: Session = {
       consumption,
       positions,
-      grants: new PartitionMap(),
+      grants: new TopicPartitionMap(),
       hasSettled: false,
       isReported: false,
       committer: this.offsets.committer(positions, {
@@ -205,7 +205,7 @@ export class IncrementalOwnership extends GroupOwnership<Session> {
   private fenceTransactions(session: Session, revoked: readonly Grant[], isIdle: boolean): void {
     const isPartialRevocation =
       isIdle && !revoked.some((tp) => session.consumption.positions.isUncommitted(tp));
-    const partitions = new PartitionMap<true>();
+    const partitions = new TopicPartitionMap<true>();
     for (const tp of revoked) partitions.set(tp, true);
     const past = {
       ...session,

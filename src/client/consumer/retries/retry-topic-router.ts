@@ -52,7 +52,7 @@ const CLOSE_MS_MAX = 1000;
 const PLAIN_BYTES_MAX = 64 * 1024;
 const { GZIP } = CompressionTypes;
 
-export class Retries {
+export class RetryTopicRouter {
   private readonly context: ConsumerContext;
   private readonly options: WantedTopics;
   private readonly producer: Producer;

@@ -12,7 +12,7 @@ import { showTopicPartition, type TopicPartition } from '../../../model/topic-pa
 import type { ProducerIdentity, TransactionClaim } from '../../../model/transaction-types.ts';
 import { checkName } from '../../admin/validate-arguments.ts';
 import { commitsOf } from '../../consumer/validate-offset-arguments.ts';
-import { PartitionMap } from '../../consumer/topic-partition-map.ts';
+import { TopicPartitionMap } from '../../consumer/topic-partition-map.ts';
 import { protocolError } from '../../map-broker-errors-to-kafkajs.ts';
 import { KafkaJSNonRetriableError } from '../../errors.ts';
 import type {
@@ -21,10 +21,10 @@ import type {
   MemberSession,
 } from '../../track-rebalances-in-transactions.ts';
 import type { Offsets } from '../../types/producer.ts';
-import type { CoordinatorLink } from './coordinator-client.ts';
+import type { CoordinatorClient } from './coordinator-client.ts';
 
-export class SentOffsets {
-  private readonly link: CoordinatorLink;
+export class OffsetCommits {
+  private readonly link: CoordinatorClient;
   private readonly transaction: TransactionClaim & ProducerIdentity;
   /**
    * Maps each group membership (session) to its consumer. It includes every session that this
@@ -33,7 +33,7 @@ export class SentOffsets {
    */
   private readonly history = new Map<MemberSession, LocalMember>();
   private readonly members: LocalMembers;
-  private readonly lent = new Map<MemberSession, PartitionMap<OffsetToCommit>>();
+  private readonly lent = new Map<MemberSession, TopicPartitionMap<OffsetToCommit>>();
   /**
    * Serializes the offset commits, so that a retry cannot overwrite the offsets of a later call.
    */
@@ -41,7 +41,7 @@ export class SentOffsets {
   private hasEnded = false;
 
   constructor(
-    link: CoordinatorLink,
+    link: CoordinatorClient,
     transaction: TransactionClaim & ProducerIdentity,
     members: LocalMembers,
   ) {
@@ -126,7 +126,7 @@ export class SentOffsets {
   }
 
   private borrow(session: MemberSession, offset: OffsetToCommit): void {
-    const offsets = this.lent.get(session) ?? new PartitionMap<OffsetToCommit>();
+    const offsets = this.lent.get(session) ?? new TopicPartitionMap<OffsetToCommit>();
     this.lent.set(session, offsets);
     offsets.set(offset, offset);
     session.positions.lend(offset, this);

@@ -14,7 +14,7 @@ import { isRetriable, retry, throwIfAborted } from '../../retry.ts';
 import type { ProducerSettings } from '../producer-settings.ts';
 import { expired, timedOut, typeOf } from '../classify-error.ts';
 
-export class CoordinatorLink {
+export class CoordinatorClient {
   readonly transactionalId: string;
   private readonly cluster: Cluster;
   private readonly settings: ProducerSettings;

@@ -4,7 +4,7 @@ import type { Cluster } from '../../cluster/broker-connections-and-metadata.ts';
 import { deferred } from '../../deferred.ts';
 import { KafkaJSNonRetriableError } from '../../errors.ts';
 import type { Transaction } from '../../types/producer.ts';
-import { CoordinatorLink } from './coordinator-client.ts';
+import { CoordinatorClient } from './coordinator-client.ts';
 import { OpenTransaction, type TransactionOptions } from './transaction-state-machine.ts';
 
 export interface TransactionsOptions extends TransactionOptions {
@@ -14,7 +14,7 @@ export interface TransactionsOptions extends TransactionOptions {
 
 export class Transactions {
   private readonly options: TransactionsOptions;
-  private readonly link: CoordinatorLink;
+  private readonly link: CoordinatorClient;
   private last: OpenTransaction | undefined;
   private isBeginning = false;
   /** Resolves when all calls of `run` so far have ended. */
@@ -25,7 +25,7 @@ export class Transactions {
 
   constructor(options: TransactionsOptions) {
     this.options = options;
-    this.link = new CoordinatorLink(options.cluster, options.settings, options.transactionalId);
+    this.link = new CoordinatorClient(options.cluster, options.settings, options.transactionalId);
   }
 
   async begin(): Promise<Transaction> {

@@ -11,10 +11,10 @@ import type { ProducerIdentity } from '../../../model/transaction-types.ts';
 import { FlotillaOutcomeUnknown, KafkaJSNonRetriableError } from '../../errors.ts';
 import type { LocalMembers } from '../../track-rebalances-in-transactions.ts';
 import type { Transaction } from '../../types/producer.ts';
-import { CheckedSender, type CheckedSenderOptions } from '../validate-and-send-messages.ts';
+import { ValidatingSender, type CheckedSenderOptions } from '../validate-and-send-messages.ts';
 import type { RecordSender } from '../route-records-to-partition-queues.ts';
-import type { CoordinatorLink } from './coordinator-client.ts';
-import { SentOffsets } from './consumer-offset-commits.ts';
+import type { CoordinatorClient } from './coordinator-client.ts';
+import { OffsetCommits } from './consumer-offset-commits.ts';
 import { throwWithCallers } from '../send-errors.ts';
 
 export interface TransactionOptions extends CheckedSenderOptions {
@@ -31,20 +31,20 @@ export class OpenTransaction {
   state: 'open' | 'committing' | 'in-doubt' | 'ended' = 'open';
   /** Resolves when all `commit` and `abort` calls so far have succeeded or failed. */
   settled: Promise<unknown> = Promise.resolve();
-  private readonly link: CoordinatorLink;
-  private readonly offsets: SentOffsets;
+  private readonly link: CoordinatorClient;
+  private readonly offsets: OffsetCommits;
   private readonly inFlight = new Set<Promise<void>>();
   /** The error that prevents a commit. */
   private failure: Error | undefined;
   /** The error that left the commit's outcome unknown. */
   private ambiguousError: Error | undefined;
 
-  constructor(link: CoordinatorLink, identity: ProducerIdentity, options: TransactionOptions) {
+  constructor(link: CoordinatorClient, identity: ProducerIdentity, options: TransactionOptions) {
     const transaction = { transactionalId: link.transactionalId, addsPartition: true };
     this.link = link;
     this.sender = options.sender.inEpoch(identity, () => link.use());
-    this.offsets = new SentOffsets(link, { ...transaction, ...identity }, options.members);
-    const checked = new CheckedSender({ ...options, sender: this.sender, transaction });
+    this.offsets = new OffsetCommits(link, { ...transaction, ...identity }, options.members);
+    const checked = new ValidatingSender({ ...options, sender: this.sender, transaction });
     this.methods = {
       send: (record) => this.track(() => checked.send(record)),
       sendBatch: (batch) => this.track(() => checked.sendBatch(batch)),

@@ -1,6 +1,6 @@
 import { between, type Decision } from '../simulation-action-types.ts';
 import type { Chapter, Scenario } from '../scenario-and-chapter-types.ts';
-import type { World } from '../simulated-cluster.ts';
+import type { SimulatedCluster } from '../simulated-cluster.ts';
 import { areCaughtUp, campaign, committed, isLeader, termsOf } from './raft-state-predicates.ts';
 
 const OTHERS = [2, 3, 4, 5];
@@ -116,7 +116,11 @@ export const figure8Saved: Scenario = {
   ],
 };
 
-function cutOnce(world: World, id: number, others: readonly number[]): ReturnType<typeof between> {
+function cutOnce(
+  world: SimulatedCluster,
+  id: number,
+  others: readonly number[],
+): ReturnType<typeof between> {
   const isCut = (other: number): boolean =>
     world.cuts.some((cut) => cut.includes(id) && cut.includes(other));
   return between(
@@ -130,11 +134,11 @@ function cutOnce(world: World, id: number, others: readonly number[]): ReturnTyp
  * Drops all messages in flight when server 5 restarts, so that it receives nothing that was sent
  * before its restart.
  */
-function lose(world: World): readonly Decision[] {
+function lose(world: SimulatedCluster): readonly Decision[] {
   return world.flights.map(({ id }) => ({ kind: 'drop', message: id }));
 }
 
-function matchOf(world: World, id: number): number {
+function matchOf(world: SimulatedCluster, id: number): number {
   const follower = world.leader?.raft?.followers().find(({ nodeId }) => nodeId === id);
   return follower === undefined ? 0 : (world.leader!.log.indexOf(follower.match) ?? 0);
 }

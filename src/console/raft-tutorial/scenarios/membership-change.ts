@@ -1,5 +1,5 @@
 import type { Scenario } from '../scenario-and-chapter-types.ts';
-import type { World } from '../simulated-cluster.ts';
+import type { SimulatedCluster } from '../simulated-cluster.ts';
 import { areCaughtUp, campaign, isLeader } from './raft-state-predicates.ts';
 
 const OLD = [1, 2, 3];
@@ -49,7 +49,7 @@ export const membership: Scenario = {
   ],
 };
 
-function isConfiguration(world: World, kind: 'new'): boolean {
+function isConfiguration(world: SimulatedCluster, kind: 'new'): boolean {
   const { oldVoters, voters } = world.configuration;
   return kind === 'new' && oldVoters === undefined && voters.some(({ nodeId }) => nodeId === 5);
 }

@@ -16,7 +16,7 @@ import { SessionAccess } from '../../session-authorization.ts';
 import type { ListenerContext } from '../../ws/upgrade-handler.ts';
 import type { HttpHeaders } from '../response-builders.ts';
 import { browserHeaders, CACHE_CONTROL } from './cors-and-security-headers.ts';
-import { ENDED, type RequestBodies } from './request-body-reader.ts';
+import { ENDED, type BodyReader } from './request-body-reader.ts';
 import { RequestQuota, type QuotaModules } from './request-quota.ts';
 import { EVENT_STREAM, KEEP_ALIVE_COMMENT } from './server-sent-events.ts';
 import { watchSlowReader } from './slow-reader.ts';
@@ -29,13 +29,13 @@ export interface DataCallModules extends QuotaModules {
   readonly broker: BrokerApi;
   readonly authorizer?: Authorizer | undefined;
   readonly clock: Clock;
-  readonly bodies: RequestBodies;
+  readonly bodies: BodyReader;
   readonly limits: { readonly stallMsMax: number; readonly pingMs: number };
   /**
    * Counts a long-lived read request against `connections.max`, or throws if that limit is reached.
    * Returns a function that releases the slot.
    */
-  readonly admitReader: (call: DataCall) => () => void;
+  readonly admitReader: (call: AuthenticatedRequest) => () => void;
 }
 
 export interface HttpExchange {
@@ -51,7 +51,7 @@ export function pathOf({ url = '' }: IncomingMessage): string {
   return queryAt === -1 ? url : url.slice(0, queryAt);
 }
 
-export class DataCall {
+export class AuthenticatedRequest {
   readonly headers: IncomingHttpHeaders;
   readonly listener: ListenerContext;
   readonly clock: Clock;

@@ -30,7 +30,7 @@ const CHUNKS_MAX = 1024;
  */
 export const ENDED = new HttpError(499, 'CONNECTION_CLOSED', 'The connection is closed.');
 
-export class RequestBodies {
+export class BodyReader {
   private readonly budget: ByteBudget;
   private readonly clock: Clock;
   private readonly limits: BodyLimits;

@@ -19,7 +19,7 @@ import {
 } from './cors-and-security-headers.ts';
 import type { DataApi, DataRoute } from './route-handler-types.ts';
 import {
-  DataCall,
+  AuthenticatedRequest,
   pathOf,
   type DataCallModules,
   type HttpExchange,
@@ -48,10 +48,10 @@ const PIPELINED_MAX = 32;
 
 const STOPPING = new HttpError(503, 'BROKER_STOPPING', 'The broker is stopping; try another one.');
 
-export class DataServer {
+export class RequestDispatcher {
   private readonly modules: DataServerModules & DataCallModules;
   private readonly requests: Counter;
-  private readonly activeReaders = new Set<DataCall>();
+  private readonly activeReaders = new Set<AuthenticatedRequest>();
   private readonly pipelined = new WeakMap<Socket, number>();
   private readonly completed: Condition;
   private readonly shutdown: Condition;
@@ -147,14 +147,18 @@ export class DataServer {
       this.inFlight -= 1;
       this.completed.notifyAll();
     });
-    let call: DataCall | undefined;
+    let call: AuthenticatedRequest | undefined;
     try {
       checkBrowserRequest(request, listener, rejections);
       checkHost(request, listener, rejections);
       const handler = route.methods.get(request.method ?? '');
       if (handler === undefined) return this.respond(exchange, otherMethod(route, request));
       if (this.isStopping) throw STOPPING;
-      call = new DataCall(this.modules, exchange, await authenticate(request, listener));
+      call = new AuthenticatedRequest(
+        this.modules,
+        exchange,
+        await authenticate(request, listener),
+      );
       const reply = await handler(call);
       if (reply === undefined) response.end();
       else this.respond(exchange, reply);
@@ -189,7 +193,7 @@ export class DataServer {
     response.once('close', watchSlowReader(response, clock, limits.stallMsMax));
   }
 
-  private admitReader(call: DataCall): () => void {
+  private admitReader(call: AuthenticatedRequest): () => void {
     const { limits, webSockets, rejections } = this.modules;
     if (this.isStopping) throw STOPPING;
     const connections = this.readers + webSockets();

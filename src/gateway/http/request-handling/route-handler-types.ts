@@ -1,9 +1,9 @@
 /** The types shared by the two HTTP APIs that read and write data: topics and durable streams. */
-import type { DataCall } from './authenticated-request.ts';
+import type { AuthenticatedRequest } from './authenticated-request.ts';
 import type { HttpResponse } from '../response-builders.ts';
 
 /** Resolves with undefined if the handler has streamed the response itself. */
-export type DataHandler = (call: DataCall) => Promise<HttpResponse | undefined>;
+export type DataHandler = (call: AuthenticatedRequest) => Promise<HttpResponse | undefined>;
 
 export interface DataRoute {
   /** The `api` label of the request metric. */

@@ -3,7 +3,7 @@ import type { ServerResponse } from 'node:http';
 import { takenBytesOf, type WritingSocket } from '../../../base/socket-write-progress.ts';
 import type { Clock } from '../../../platform/clock.ts';
 import { PUSH_TIMEOUT_FACTOR } from '../../send-queue.ts';
-import { SlowReaderWatch } from '../../slow-reader-detector.ts';
+import { SlowReaderDetector } from '../../slow-reader-detector.ts';
 
 /** Applies the limit for WebSocket subscribers, until the returned function is called. */
 export function watchSlowReader(
@@ -11,7 +11,7 @@ export function watchSlowReader(
   clock: Clock,
   stallMsMax: number,
 ): () => void {
-  const watch = new SlowReaderWatch(clock, {
+  const watch = new SlowReaderDetector(clock, {
     takenBytes: () => takenBytesOf(response.req.socket as WritingSocket),
     giveUp: () => response.destroy(),
   });

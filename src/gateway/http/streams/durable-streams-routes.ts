@@ -11,7 +11,7 @@ import {
   type StreamService,
 } from '../../../broker/durable-streams/durable-streams-interface.ts';
 import type { DataApi, DataHandler, DataRoute } from '../request-handling/route-handler-types.ts';
-import type { DataCall } from '../request-handling/authenticated-request.ts';
+import type { AuthenticatedRequest } from '../request-handling/authenticated-request.ts';
 import { LONG_QUEUE_MS_MAX } from '../request-handling/request-quota.ts';
 import {
   HttpError,
@@ -34,7 +34,10 @@ import { keyFilter, keyNotAllowed } from '../../../record/filter-batch-by-key.ts
 const STREAM_PREFIX = /^\/(?:v1\/stream|streams)\//;
 const LIST_PATH = '/v1/streams';
 
-type StreamHandler = (call: DataCall, target: StreamTarget) => Promise<HttpResponse | undefined>;
+type StreamHandler = (
+  call: AuthenticatedRequest,
+  target: StreamTarget,
+) => Promise<HttpResponse | undefined>;
 
 const HANDLERS: readonly [method: string, needs: 'read' | 'write', StreamHandler][] = [
   ['GET', 'read', readStream],
@@ -66,7 +69,7 @@ export function streamsApi(streams: StreamService): DataApi {
 }
 
 function checkAccess(
-  { access }: DataCall,
+  { access }: AuthenticatedRequest,
   operation: 'read' | 'write',
   topic: string,
   name: string,
@@ -77,7 +80,7 @@ function checkAccess(
   throw keyNotAllowed(topic, allowed);
 }
 
-function createStream(call: DataCall, target: StreamTarget): Promise<HttpResponse> {
+function createStream(call: AuthenticatedRequest, target: StreamTarget): Promise<HttpResponse> {
   const { streams, name, path, authorize } = target;
   const options = parseCreateHeaders(call.headers);
   const mustBeNew = call.headers['if-none-match'] === '*';
@@ -105,7 +108,7 @@ function createStream(call: DataCall, target: StreamTarget): Promise<HttpRespons
  * drops a batch that gets 429, and the Yjs provider gives up connecting. A client that does retry
  * can ask for a shorter wait with `Prefer: wait=SECONDS` (RFC 7240).
  */
-function longQueueMs({ headers }: DataCall): number {
+function longQueueMs({ headers }: AuthenticatedRequest): number {
   const seconds = /(?:^|,)\s*wait=(\d+)/i.exec(String(headers['prefer'] ?? ''))?.[1];
   return Math.min(1000 * Number(seconds ?? Infinity), LONG_QUEUE_MS_MAX);
 }
@@ -118,7 +121,7 @@ function alreadyExists(): HttpError {
  * Builds the Location header for a new stream. The Durable Streams Protocol requires an absolute
  * URL in that header.
  */
-function urlOf({ headers, listener }: DataCall, path: string): string {
+function urlOf({ headers, listener }: AuthenticatedRequest, path: string): string {
   // It is safe to accept X-Forwarded-Proto from anyone, because a forged value affects only the
   // response to that sender.
   const isHttps = listener.isEncrypted || /^https\b/i.test(String(headers['x-forwarded-proto']));
@@ -127,7 +130,7 @@ function urlOf({ headers, listener }: DataCall, path: string): string {
   return origin + listener.pathPrefix + path;
 }
 
-function appendToStream(call: DataCall, target: StreamTarget): Promise<HttpResponse> {
+function appendToStream(call: AuthenticatedRequest, target: StreamTarget): Promise<HttpResponse> {
   const { streams, name, authorize } = target;
   const { contentType, close, producer, streamSeq, ifPosition } = parseAppendHeaders(call.headers);
   const append = (body: Buffer): Promise<HttpResponse> => {
@@ -154,14 +157,20 @@ function appendToStream(call: DataCall, target: StreamTarget): Promise<HttpRespo
   return call.withBody(Infinity, append, producer && longQueueMs(call));
 }
 
-async function deleteStream(call: DataCall, target: StreamTarget): Promise<HttpResponse> {
+async function deleteStream(
+  call: AuthenticatedRequest,
+  target: StreamTarget,
+): Promise<HttpResponse> {
   call.quota.check('producer_byte_rate');
   await call.quota.throttle('producer_byte_rate', Buffer.byteLength(target.name));
   await target.streams.delete(target.name);
   return noContent();
 }
 
-async function describeStream(_call: DataCall, target: StreamTarget): Promise<HttpResponse> {
+async function describeStream(
+  _call: AuthenticatedRequest,
+  target: StreamTarget,
+): Promise<HttpResponse> {
   const stream = await target.streams.head(target.name);
   return { status: 200, type: stream.contentType, body: '', headers: headersOf(stream) };
 }
@@ -181,7 +190,10 @@ function headersOf(stream: StreamInfo): HttpHeaders {
  * Lists the streams. As with the topic list, a client without read permission gets an empty list
  * instead of an error.
  */
-async function listStreams(call: DataCall, streams: StreamService): Promise<HttpResponse> {
+async function listStreams(
+  call: AuthenticatedRequest,
+  streams: StreamService,
+): Promise<HttpResponse> {
   const { access, query } = call;
   const { topic } = streams;
   if (!access.allows('read', topicOf({ topic }))) return json(200, { streams: [], total: 0 });

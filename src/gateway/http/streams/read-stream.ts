@@ -8,7 +8,7 @@ import {
 } from '../../../broker/durable-streams/durable-streams-interface.ts';
 import { charsetOf, isText } from '../../../broker/durable-streams/text.ts';
 import { BrokerError } from '../../../model/errors.ts';
-import type { DataCall } from '../request-handling/authenticated-request.ts';
+import type { AuthenticatedRequest } from '../request-handling/authenticated-request.ts';
 import { EVENT_STREAM, namedEvent } from '../request-handling/server-sent-events.ts';
 import {
   invalidRequest,
@@ -44,7 +44,7 @@ export interface StreamTarget {
 }
 
 export async function readStream(
-  call: DataCall,
+  call: AuthenticatedRequest,
   { streams, name, authorize }: StreamTarget,
 ): Promise<HttpResponse | undefined> {
   const { from, live, cursor } = parseReadQuery(call.query);
@@ -79,7 +79,7 @@ function headersOf({ next, isUpToDate, isClosed }: StreamPage): HttpHeaders {
 }
 
 async function pageResponse(
-  call: DataCall,
+  call: AuthenticatedRequest,
   { contentType: type, body, start, next, isUpToDate, isClosed }: StreamPage,
   pageHeaders: HttpHeaders,
   isCacheable: boolean,
@@ -101,13 +101,13 @@ async function pageResponse(
  * cache cannot serve an old response. Its value is the number of the current time interval, or
  * `previous + 1` if that is greater.
  */
-function nextCursor({ clock }: DataCall, previous: number): string {
+function nextCursor({ clock }: AuthenticatedRequest, previous: number): string {
   const interval = Math.floor((clock.now() - CURSOR_EPOCH_MS) / CURSOR_INTERVAL_MS);
   return String(Math.max(interval, previous + 1));
 }
 
 async function sendEvents(
-  call: DataCall,
+  call: AuthenticatedRequest,
   reader: StreamReader,
   cursor: number,
   authorize: () => void,

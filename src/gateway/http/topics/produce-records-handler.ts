@@ -6,7 +6,7 @@ import { BrokerError } from '../../../model/errors.ts';
 import { BatchBuilder } from '../../../record/batch-builder.ts';
 import { partitionForKey } from '../../../record/murmur2.ts';
 import type { JsonRecord } from '../../parse-json-record-line.ts';
-import type { DataCall } from '../request-handling/authenticated-request.ts';
+import type { AuthenticatedRequest } from '../request-handling/authenticated-request.ts';
 import { json, statusOf, type HttpResponse } from '../response-builders.ts';
 import { parseRecords, parseWriteOptions } from './parse-request.ts';
 import {
@@ -36,7 +36,7 @@ export interface WriteModules extends LookupModules {
 type Placement = readonly [partition: number, index: number];
 
 export async function writeRecords(
-  call: DataCall,
+  call: AuthenticatedRequest,
   topic: string,
   modules: WriteModules,
 ): Promise<HttpResponse> {
@@ -58,7 +58,7 @@ export async function writeRecords(
 }
 
 async function findOrCreateTopic(
-  call: DataCall,
+  call: AuthenticatedRequest,
   topic: string,
   modules: WriteModules,
 ): Promise<TopicDescription> {
@@ -115,7 +115,7 @@ function buildBatches(
  * includes the offsets of the records that were written.
  */
 async function produce(
-  call: DataCall,
+  call: AuthenticatedRequest,
   topic: string,
   requests: readonly ProduceRequest[],
   placements: readonly Placement[],

@@ -24,7 +24,7 @@ import type { FanOut } from '../../ws/coalesce-subscription-fetches.ts';
 import type { Allowance } from '../../ws/limits.ts';
 import { ReadPosition } from '../../ws/subscription-position.ts';
 import { SubscriptionReads } from '../../ws/authorize-subscription-fetches.ts';
-import type { DataCall } from '../request-handling/authenticated-request.ts';
+import type { AuthenticatedRequest } from '../request-handling/authenticated-request.ts';
 import { EVENT_STREAM, namedEvent } from '../request-handling/server-sent-events.ts';
 import { HttpError, invalidRequest, noContent, type HttpResponse } from '../response-builders.ts';
 import { parseReadOptions, type ReadOptions, type Since } from './parse-request.ts';
@@ -76,7 +76,7 @@ const RECONNECT_MS = 1000;
 const FROM_BEGINNING: Since = { kind: 'offsets', offsets: new Map() };
 
 export async function readRecords(
-  call: DataCall,
+  call: AuthenticatedRequest,
   topic: string,
   modules: ReadModules,
 ): Promise<HttpResponse | undefined> {
@@ -107,7 +107,7 @@ export async function readRecords(
 
 class TopicReader {
   readonly sendsEvents: boolean;
-  private readonly call: DataCall;
+  private readonly call: AuthenticatedRequest;
   private readonly topic: string;
   private readonly options: ReadOptions;
   private readonly modules: ReadModules;
@@ -120,7 +120,12 @@ class TopicReader {
   private queued = 0;
   private queue: Promise<unknown> = Promise.resolve();
 
-  constructor(call: DataCall, topic: string, options: ReadOptions, modules: ReadModules) {
+  constructor(
+    call: AuthenticatedRequest,
+    topic: string,
+    options: ReadOptions,
+    modules: ReadModules,
+  ) {
     this.call = call;
     this.topic = topic;
     this.options = options;

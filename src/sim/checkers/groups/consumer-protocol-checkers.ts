@@ -1,5 +1,5 @@
 /** The checkers of groups with the new consumer protocol. */
-import type { Tallies } from '../checker-coverage-counts.ts';
+import type { CoverageCounts } from '../checker-coverage-counts.ts';
 import { GroupConverges } from './group-converges.ts';
 import { OneOwnerPerEpoch } from './one-owner-per-epoch.ts';
 import { OnlyOwnersCommit } from './only-partition-owners-commit-offsets.ts';
@@ -9,7 +9,7 @@ export class ConsumerCheckers {
   readonly onlyOwnersCommit: OnlyOwnersCommit;
   readonly converges: GroupConverges;
 
-  constructor(tallies: Tallies, isDue: boolean) {
+  constructor(tallies: CoverageCounts, isDue: boolean) {
     const tallyOf = (checker: string) => {
       if (!isDue) tallies.excuse(checker);
       return tallies.of(checker);

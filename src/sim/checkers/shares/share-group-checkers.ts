@@ -1,6 +1,6 @@
 /** The checkers of share groups, and the delivery history that they keep for each record. */
 import { Checker } from '../checker-base-class.ts';
-import type { Tallies } from '../checker-coverage-counts.ts';
+import type { CoverageCounts } from '../checker-coverage-counts.ts';
 
 /**
  * The time of a request or response, and the partition's Raft term at that time.
@@ -151,7 +151,7 @@ export class ShareCheckers {
   private readonly attemptsNeverFall: AttemptsNeverFall;
   private readonly histories = new Map<string, JobHistory>();
 
-  constructor(tallies: Tallies, hasShareGroup: boolean) {
+  constructor(tallies: CoverageCounts, hasShareGroup: boolean) {
     const tallyOf = (checker: string) => {
       if (!hasShareGroup) tallies.excuse(checker);
       return tallies.of(checker);

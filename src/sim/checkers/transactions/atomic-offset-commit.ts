@@ -6,17 +6,17 @@
  * response is marked as unstable.
  */
 import { Checker, type Tally } from '../checker-base-class.ts';
-import { isCommitted, mayBeCommitted, type TransactionLedger } from './transaction-history.ts';
+import { isCommitted, mayBeCommitted, type TransactionHistory } from './transaction-history.ts';
 
 interface Fetched {
   readonly offset: number | undefined;
   readonly isUnstable?: true;
 }
 
-export class OffsetsAgree extends Checker {
-  private readonly ledger: TransactionLedger;
+export class AtomicOffsetCommit extends Checker {
+  private readonly ledger: TransactionHistory;
 
-  constructor(tally: Tally, ledger: TransactionLedger) {
+  constructor(tally: Tally, ledger: TransactionHistory) {
     super(tally);
     this.ledger = ledger;
   }

@@ -5,12 +5,12 @@
  */
 import { Checker, type Tally } from '../checker-base-class.ts';
 import type { KeyedRecord } from '../compaction-keeps-last-values.ts';
-import { isCommitted, mayBeCommitted, type TransactionLedger } from './transaction-history.ts';
+import { isCommitted, mayBeCommitted, type TransactionHistory } from './transaction-history.ts';
 
 export class CommittedLastValues extends Checker {
-  private readonly ledger: TransactionLedger;
+  private readonly ledger: TransactionHistory;
 
-  constructor(tally: Tally, ledger: TransactionLedger) {
+  constructor(tally: Tally, ledger: TransactionHistory) {
     super(tally);
     this.ledger = ledger;
   }

@@ -11,7 +11,7 @@ import { Checker } from '../checker-base-class.ts';
  */
 const STABLE_MS_MAX = 15_000;
 
-export class StableOffsetMoves extends Checker {
+export class StableOffsetAdvances extends Checker {
   /**
    * Called `waitedMs` after the last producer stopped. `problem` describes what is still open or
    * pending, and is undefined if nothing is.

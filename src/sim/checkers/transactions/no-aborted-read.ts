@@ -6,12 +6,12 @@
  */
 import { Checker, type Tally } from '../checker-base-class.ts';
 import type { CommittedRead } from './transaction-atomicity.ts';
-import type { TransactionLedger } from './transaction-history.ts';
+import type { TransactionHistory } from './transaction-history.ts';
 
 export class NoAbortedRead extends Checker {
-  private readonly ledger: TransactionLedger;
+  private readonly ledger: TransactionHistory;
 
-  constructor(tally: Tally, ledger: TransactionLedger) {
+  constructor(tally: Tally, ledger: TransactionHistory) {
     super(tally);
     this.ledger = ledger;
   }

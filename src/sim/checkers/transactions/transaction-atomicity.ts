@@ -6,7 +6,7 @@
  */
 import { Checker, type Tally } from '../checker-base-class.ts';
 import type { KeyedRecord } from '../compaction-keeps-last-values.ts';
-import type { LedgerEntry, TransactionLedger } from './transaction-history.ts';
+import type { LedgerEntry, TransactionHistory } from './transaction-history.ts';
 
 /** One response to a read_committed reader. */
 export interface CommittedRead {
@@ -22,10 +22,10 @@ export interface CommittedRead {
   readonly isCompacted: boolean;
 }
 
-export class AllOrNothing extends Checker {
-  private readonly ledger: TransactionLedger;
+export class TransactionAtomicity extends Checker {
+  private readonly ledger: TransactionHistory;
 
-  constructor(tally: Tally, ledger: TransactionLedger) {
+  constructor(tally: Tally, ledger: TransactionHistory) {
     super(tally);
     this.ledger = ledger;
   }

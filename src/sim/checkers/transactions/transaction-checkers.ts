@@ -2,24 +2,24 @@
  * The invariant checkers for transactions, and the record of all transactions (the ledger) that
  * they share.
  */
-import type { Tallies } from '../checker-coverage-counts.ts';
-import { AllOrNothing, type CommittedRead } from './transaction-atomicity.ts';
+import type { CoverageCounts } from '../checker-coverage-counts.ts';
+import { TransactionAtomicity, type CommittedRead } from './transaction-atomicity.ts';
 import { CommittedLastValues } from './compaction-keeps-committed-values.ts';
-import { TransactionLedger } from './transaction-history.ts';
+import { TransactionHistory } from './transaction-history.ts';
 import { NoAbortedRead } from './no-aborted-read.ts';
-import { OffsetsAgree } from './atomic-offset-commit.ts';
-import { StableOffsetMoves } from './last-stable-offset-advances.ts';
+import { AtomicOffsetCommit } from './atomic-offset-commit.ts';
+import { StableOffsetAdvances } from './last-stable-offset-advances.ts';
 
 export class TransactionCheckers {
-  readonly ledger = new TransactionLedger();
-  readonly allOrNothing: AllOrNothing;
-  readonly stableOffsetMoves: StableOffsetMoves;
-  readonly offsetsAgree: OffsetsAgree;
+  readonly ledger = new TransactionHistory();
+  readonly allOrNothing: TransactionAtomicity;
+  readonly stableOffsetMoves: StableOffsetAdvances;
+  readonly offsetsAgree: AtomicOffsetCommit;
   readonly lastValues: CommittedLastValues;
   private readonly noAbortedRead: NoAbortedRead;
 
   constructor(
-    tallies: Tallies,
+    tallies: CoverageCounts,
     run: { readonly hasTransactions: boolean; readonly hasCompaction: boolean },
   ) {
     const tallyOf = (checker: string, isDue = run.hasTransactions) => {
@@ -27,10 +27,10 @@ export class TransactionCheckers {
       return tallies.of(checker);
     };
     const { ledger } = this;
-    this.allOrNothing = new AllOrNothing(tallyOf('AllOrNothing'), ledger);
+    this.allOrNothing = new TransactionAtomicity(tallyOf('TransactionAtomicity'), ledger);
     this.noAbortedRead = new NoAbortedRead(tallyOf('NoAbortedRead'), ledger);
-    this.stableOffsetMoves = new StableOffsetMoves(tallyOf('StableOffsetMoves'));
-    this.offsetsAgree = new OffsetsAgree(tallyOf('OffsetsAgree'), ledger);
+    this.stableOffsetMoves = new StableOffsetAdvances(tallyOf('StableOffsetAdvances'));
+    this.offsetsAgree = new AtomicOffsetCommit(tallyOf('AtomicOffsetCommit'), ledger);
     const hasBoth = run.hasTransactions && run.hasCompaction;
     this.lastValues = new CommittedLastValues(tallyOf('CommittedLastValues', hasBoth), ledger);
   }

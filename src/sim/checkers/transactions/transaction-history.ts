@@ -38,7 +38,7 @@ export interface LedgerRecord {
  */
 const FIRST_SERIAL = 1;
 
-export class TransactionLedger {
+export class TransactionHistory {
   readonly entries: LedgerEntry[] = [];
   private readonly partitions = new Map<string, Map<number, LedgerRecord>>();
   private readonly groups = new Map<string, LedgerEntry[]>();

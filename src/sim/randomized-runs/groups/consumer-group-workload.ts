@@ -17,7 +17,7 @@ import {
 } from '../shared-simulation-state.ts';
 import { ClassicMember } from './classic-member.ts';
 import { GROUP, HEARTBEAT_MS, SESSION_MS, type SwarmMember } from './group-member-base-class.ts';
-import { ModernMember } from './consumer-protocol-member.ts';
+import { ConsumerProtocolMember } from './consumer-protocol-member.ts';
 
 /** The group's second topic. It gets a new partition during the run, but no records. */
 const SECOND_TOPIC = `${TOPIC}-late`;
@@ -87,7 +87,7 @@ async function fillForEver(stage: Stage, slot: number): Promise<void> {
     const setting = { world, random, name: `member-${slot}-${number}`, instanceId, topics };
     const isClassicEra = Math.floor(simulation.now / ERA_MS) % 2 === 0;
     const isClassic = stage.isMixed && random.chance(isClassicEra ? 0.95 : 0.3);
-    const member = isClassic ? new ClassicMember(setting) : new ModernMember(setting);
+    const member = isClassic ? new ClassicMember(setting) : new ConsumerProtocolMember(setting);
     stage.members[slot] = member;
     const endMs = simulation.now + random.integer(...MEMBER_LIFETIME_MS);
     while (!stage.isOver && !member.isFenced && (world.isRepairing || simulation.now < endMs)) {

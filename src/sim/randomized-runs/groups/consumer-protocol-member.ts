@@ -25,7 +25,7 @@ import {
 const LOST_ASSIGNMENT_CHANCE = 0.3;
 const LOST_RESPONSE_CHANCE = 0.1;
 
-export class ModernMember extends SwarmMember {
+export class ConsumerProtocolMember extends SwarmMember {
   private assignment: readonly AssignedTopic[] = [];
   private sendsNext: 'all' | 'owned' | 'nothing' = 'all';
   /**

@@ -4,7 +4,7 @@
  */
 import { hostOf } from '../../cluster.ts';
 import type { SimRandom } from '../../sim-random.ts';
-import { Application } from '../real-client-library-workload.ts';
+import { ClientWorkload } from '../real-client-library-workload.ts';
 import { noteBroken, type SwarmWorld } from '../shared-simulation-state.ts';
 import type { Scenario } from './fault-scenario-interface.ts';
 import { SteadyClients } from './steady-clients.ts';
@@ -107,7 +107,7 @@ async function slowLinks({ world, clients, random }: Stage): Promise<void> {
 }
 
 async function burst(world: SwarmWorld, number: number, bytes: number): Promise<void> {
-  const producer = new Application(world, `burst-${number}`).kafka.producer();
+  const producer = new ClientWorkload(world, `burst-${number}`).kafka.producer();
   await producer.connect();
   const messages = [{ value: new Uint8Array(BURST_BATCH_BYTES) }];
   const length = Math.ceil(bytes / BURST_BATCH_BYTES);

@@ -4,7 +4,7 @@
  */
 import type { Consumer } from '../../../client/types/consumer.ts';
 import { TOPIC } from '../derive-plan-from-seed.ts';
-import { acknowledged, Application } from '../real-client-library-workload.ts';
+import { acknowledged, ClientWorkload } from '../real-client-library-workload.ts';
 import { noteBroken, pause, type SwarmWorld } from '../shared-simulation-state.ts';
 import { producerValue } from '../unique-record-values.ts';
 
@@ -78,7 +78,7 @@ export class SteadyClients {
     const { world } = this;
     const { simulation } = world;
     const random = simulation.random(`swarm/steady-producer-${number}`);
-    const producer = new Application(world, `producer-${number}`).kafka.producer();
+    const producer = new ClientWorkload(world, `producer-${number}`).kafka.producer();
     await producer.connect();
     for (let n = 0; this.isWriting; n += 1) {
       const partition = n % world.plan.partitions;
@@ -102,7 +102,7 @@ export class SteadyClients {
   }
 
   private async consume(number: number): Promise<Consumer> {
-    const { kafka } = new Application(this.world, `consumer-${number}`);
+    const { kafka } = new ClientWorkload(this.world, `consumer-${number}`);
     const consumer = kafka.consumer({ groupId: 'steady' });
     await consumer.connect();
     await consumer.subscribe({ topics: [TOPIC], fromBeginning: true });

@@ -18,7 +18,7 @@ import type { SimRandom } from '../../sim-random.ts';
 import type { TableRecord } from '../write-then-tombstone-record-keys.ts';
 import { BALANCES } from '../derive-plan-from-seed.ts';
 import { pause, type SwarmWorld } from '../shared-simulation-state.ts';
-import { Caller, type Call, type Result } from './send-and-retry-producer-requests.ts';
+import { RetryingCaller, type Call, type Result } from './send-and-retry-producer-requests.ts';
 import { BALANCES_PARTITION, INPUT, OUTPUT_PARTITIONS } from './topic-and-broker-setup.ts';
 
 const TIMEOUT_MS = [400, 3000] as const;
@@ -40,7 +40,7 @@ const CHANCES = {
 export class SwarmProducer {
   private readonly world: SwarmWorld;
   private readonly random: SimRandom;
-  private readonly caller: Caller;
+  private readonly caller: RetryingCaller;
   private readonly transactionalId: string;
   private readonly protocol: 1 | 2;
   private readonly timeoutMs: number;
@@ -52,7 +52,7 @@ export class SwarmProducer {
   constructor(world: SwarmWorld, transactionalId: string, random: SimRandom) {
     this.world = world;
     this.random = random;
-    this.caller = new Caller(world, random);
+    this.caller = new RetryingCaller(world, random);
     this.transactionalId = transactionalId;
     this.protocol = random.chance(0.5) ? 1 : 2;
     this.timeoutMs = random.integer(...TIMEOUT_MS);

@@ -44,7 +44,7 @@ const TOO_LATE: readonly ErrorName[] = [
 /** After these errors, the request may still be in flight between two brokers. */
 const MAY_COME_LATE: readonly ErrorName[] = ['NETWORK_EXCEPTION', 'REQUEST_TIMED_OUT'];
 
-export class Caller {
+export class RetryingCaller {
   /** True if an earlier attempt may still arrive. */
   hasStragglers = false;
   private readonly world: SwarmWorld;

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { ClusterClient } from '../../../../src/cli/connect/cluster-client.ts';
-import { Connector } from '../../../../src/cli/connect/connection-factory.ts';
+import { ConnectionFactory } from '../../../../src/cli/connect/connection-factory.ts';
 import { loginsOf } from '../../../../src/cli/connect/read-credentials.ts';
 import { systemClock } from '../../../../src/client/system-clock.ts';
 import { startHttpGateway } from '../../../../src/gateway/http/server.ts';
@@ -81,9 +81,11 @@ it("the CLI connects with a valid token, and reports the broker's error message 
     logger: recordingLogger(),
     meter: silentMeter,
   });
-  const ask = async (flags: ConstructorParameters<typeof Connector>[0]): Promise<unknown> => {
+  const ask = async (
+    flags: ConstructorParameters<typeof ConnectionFactory>[0],
+  ): Promise<unknown> => {
     const urls = [`ws://127.0.0.1:${gateway.address.port}`];
-    const client = new ClusterClient(urls, new Connector(flags).connect);
+    const client = new ClusterClient(urls, new ConnectionFactory(flags).connect);
     try {
       return await client.use((broker) => broker.describeTopics());
     } finally {

@@ -1,16 +1,16 @@
 // Tests when a client switches away from a broker that responds but is cut off from its cluster.
 // Method: feeds in responses with their times, one by one.
 import { expect, it } from 'vitest';
-import { BrokerHealth } from '../../../../src/client/cluster/isolated-broker-detector.ts';
+import { IsolatedBrokerDetector } from '../../../../src/client/cluster/isolated-broker-detector.ts';
 import { KafkaJSConnectionError } from '../../../../src/client/errors.ts';
 import { protocolError } from '../../../../src/client/map-broker-errors-to-kafkajs.ts';
 import type { ErrorName } from '../../../../src/model/errors.ts';
 
-const failed = (brokerHealth: BrokerHealth, name: ErrorName, startedMs: number): void =>
+const failed = (brokerHealth: IsolatedBrokerDetector, name: ErrorName, startedMs: number): void =>
   brokerHealth.failed(protocolError(name), { startedMs });
 
 it('the client considers a broker unhealthy if it reports no leader for longer than an election takes', () => {
-  const brokerHealth = new BrokerHealth();
+  const brokerHealth = new IsolatedBrokerDetector();
   failed(brokerHealth, 'LEADER_NOT_AVAILABLE', 100);
   failed(brokerHealth, 'COORDINATOR_NOT_AVAILABLE', 900);
   expect(brokerHealth.isLost(2099)).toBe(false);
@@ -18,13 +18,13 @@ it('the client considers a broker unhealthy if it reports no leader for longer t
 });
 
 it('when a write times out, the client considers the broker to have been failing since that write was sent', () => {
-  const brokerHealth = new BrokerHealth();
+  const brokerHealth = new IsolatedBrokerDetector();
   failed(brokerHealth, 'REQUEST_TIMED_OUT', 0);
   expect(brokerHealth.isLost(30_000)).toBe(true);
 });
 
 it("a broker's failure state is cleared by a successful Produce request, but not by a successful Metadata request", () => {
-  const brokerHealth = new BrokerHealth();
+  const brokerHealth = new IsolatedBrokerDetector();
   failed(brokerHealth, 'LEADER_NOT_AVAILABLE', 0);
   brokerHealth.succeeded('Metadata');
   expect(brokerHealth.isLost(5000)).toBe(true);
@@ -33,7 +33,7 @@ it("a broker's failure state is cleared by a successful Produce request, but not
 });
 
 it('the client does not consider a broker isolated from the cluster because of unrelated errors, such as an unknown topic or a closed connection', () => {
-  const brokerHealth = new BrokerHealth();
+  const brokerHealth = new IsolatedBrokerDetector();
   failed(brokerHealth, 'UNKNOWN_TOPIC_OR_PARTITION', 0);
   failed(brokerHealth, 'NOT_ENOUGH_REPLICAS', 0);
   brokerHealth.failed(new KafkaJSConnectionError('gone', {}), { startedMs: 0 });
@@ -44,7 +44,7 @@ const PARTITION = 't/0';
 const OTHER = 't/1';
 
 it('the client still considers its broker isolated after a request succeeds for a partition other than the one that failed', () => {
-  const brokerHealth = new BrokerHealth();
+  const brokerHealth = new IsolatedBrokerDetector();
   brokerHealth.failed(protocolError('LEADER_NOT_AVAILABLE'), { startedMs: 0, about: PARTITION });
   brokerHealth.succeeded('Produce', OTHER);
   expect(brokerHealth.isLost(2000)).toBe(true);
@@ -53,7 +53,7 @@ it('the client still considers its broker isolated after a request succeeds for 
 });
 
 it('the delay before the client switches brokers doubles with each broker tried, until a request succeeds', () => {
-  const brokerHealth = new BrokerHealth();
+  const brokerHealth = new IsolatedBrokerDetector();
   const failing = (startedMs: number): void =>
     brokerHealth.failed(protocolError('LEADER_NOT_AVAILABLE'), { startedMs, about: PARTITION });
   failing(0);
@@ -69,7 +69,7 @@ it('the delay before the client switches brokers doubles with each broker tried,
 });
 
 it('after the client switches brokers, failed requests to the old broker do not count against the new one', () => {
-  const brokerHealth = new BrokerHealth();
+  const brokerHealth = new IsolatedBrokerDetector();
   let timesLeft = 0;
   for (let partition = 0; partition < 5; partition += 1) {
     const asked = { startedMs: 0, about: `t/${partition}` };
@@ -85,7 +85,7 @@ it('after the client switches brokers, failed requests to the old broker do not 
 });
 
 it('the backoff between broker switches is reset if the client has no failures for a minute after a switch', () => {
-  const brokerHealth = new BrokerHealth();
+  const brokerHealth = new IsolatedBrokerDetector();
   const failing = (about: string, startedMs: number): void =>
     brokerHealth.failed(protocolError('LEADER_NOT_AVAILABLE'), { startedMs, about });
   failing(PARTITION, 0);

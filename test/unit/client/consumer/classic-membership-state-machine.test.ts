@@ -2,7 +2,7 @@
 // compare the effects.
 import { describe, expect, it } from 'vitest';
 import {
-  Membership,
+  ClassicMembership,
   type MemberEffect,
   type MemberInput,
   type MembershipOptions,
@@ -24,10 +24,10 @@ const OPTIONS: MembershipOptions = {
 
 class Rig {
   nowMs = 1000;
-  readonly machine: Membership;
+  readonly machine: ClassicMembership;
 
   constructor(options: Partial<MembershipOptions> = {}) {
-    this.machine = new Membership({ ...OPTIONS, ...options });
+    this.machine = new ClassicMembership({ ...OPTIONS, ...options });
   }
 
   step(input: MemberInput): readonly MemberEffect[] {

@@ -1,6 +1,6 @@
 // Concurrent processing of one partition's records, over a scripted connection.
 import { expect, it } from 'vitest';
-import { PartitionFeed } from '../../../../src/client/consumer/partition-fetcher.ts';
+import { PartitionFetcher } from '../../../../src/client/consumer/partition-fetcher.ts';
 import type { Worker } from '../../../../src/client/consumer/partition-worker.ts';
 import { Positions } from '../../../../src/client/consumer/processed-and-committed-offsets.ts';
 import { RecordWorker } from '../../../../src/client/consumer/handle-records-in-order-per-key.ts';
@@ -33,7 +33,7 @@ it('a failed record is still retried after a log truncation removes only the rec
       backOffMs: () => 1000,
       batchBytesMax: () => 1e6,
       openFeed: (start, readable) =>
-        new PartitionFeed(
+        new PartitionFetcher(
           {
             tp,
             start,

@@ -7,7 +7,7 @@ import { describe, expect, it } from 'vitest';
 import {
   type FeedOptions,
   type Gap,
-  PartitionFeed,
+  PartitionFetcher,
   type TakenBatches,
 } from '../../../../src/client/consumer/partition-fetcher.ts';
 import { CONTIGUOUS } from '../../../../src/model/offset-gaps-in-fetch-results.ts';
@@ -32,7 +32,7 @@ class Rig {
   readonly failures: string[] = [];
   readonly sim = new Simulation({ seed: 1, settle });
   readonly clock = this.sim.clock('reader');
-  readonly feed: PartitionFeed;
+  readonly feed: PartitionFetcher;
   link: ScriptedLink;
   readables = 0;
 
@@ -48,7 +48,7 @@ class Rig {
       backOffMs: (retry) => retry * 10,
       ...options,
     };
-    this.feed = new PartitionFeed(feedOptions, {
+    this.feed = new PartitionFetcher(feedOptions, {
       started: () => undefined,
       readable: () => void (this.readables += 1),
       received: () => undefined,

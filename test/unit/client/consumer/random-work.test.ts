@@ -2,7 +2,7 @@
 // tests check that no record is lost, that records with the same key are processed in order, and
 // that no offset commit marks an unfinished record as finished.
 import { afterEach, describe, expect, it } from 'vitest';
-import { FinishedRecords } from '../../../../src/client/consumer/out-of-order-offset-tracker.ts';
+import { OffsetTracker } from '../../../../src/client/consumer/out-of-order-offset-tracker.ts';
 import { isRetryHeader } from '../../../../src/client/consumer/retries/retry-headers.ts';
 import type { Consumer, ConsumerRunConfig } from '../../../../src/client/types.ts';
 import type { GroupRequest } from '../../../../src/api/group/requests.ts';
@@ -84,7 +84,7 @@ class Work {
     const waiting = handedOver();
     for (const { topic, partition, offset, metadata } of request.offsets) {
       if (topic !== 't') continue;
-      const note = new FinishedRecords({ offset }, metadata);
+      const note = new OffsetTracker({ offset }, metadata);
       for (let at = 0; at < world.broker.topics.get('t')![partition]!.end; at += 1) {
         const record = `${partition}/${at}`;
         if (at >= offset && note.read(at)) continue;

@@ -2,8 +2,8 @@
 // batch waits for the response to the previous batch, so that it can collect more records.
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { BatchQueue } from '../../../../src/client/producer/unsent-batch-queue.ts';
-import { Delivery } from '../../../../src/client/producer/pending-send.ts';
-import { SpareBuffers } from '../../../../src/client/producer/buffer-pool.ts';
+import { PendingSend } from '../../../../src/client/producer/pending-send.ts';
+import { BufferPool } from '../../../../src/client/producer/buffer-pool.ts';
 
 const KIB = 1024;
 const SHAPE = { acks: -1, timeoutMs: 1000, compression: 0, isIdempotent: true } as const;
@@ -17,11 +17,14 @@ function makeQueue(inFlight = () => 0): { queue: BatchQueue; add: (count: number
     lingerMs: 0,
     batchBytes: 256 * KIB,
     inFlight,
-    spares: new SpareBuffers(),
+    spares: new BufferPool(),
   });
   const record = { key: null, value: new Uint8Array(KIB), timestampMs: 1 };
   const add = (count: number): void => {
-    const delivery = new Delivery({ topic: 'a', bytes: 0, isTraced: false, startedMs: 0 }, OWNER);
+    const delivery = new PendingSend(
+      { topic: 'a', bytes: 0, isTraced: false, startedMs: 0 },
+      OWNER,
+    );
     delivery.promise.catch(() => undefined);
     queue.add(
       Array.from({ length: count }, () => record),
@@ -76,7 +79,7 @@ test.each([
 );
 
 test('the initial buffer of a new batch is sized from the previous batch', () => {
-  const take = vi.spyOn(SpareBuffers.prototype, 'take');
+  const take = vi.spyOn(BufferPool.prototype, 'take');
   onTestFinished(() => take.mockRestore());
   const buffersFor = ({ queue, add }: ReturnType<typeof makeQueue>, count: number): number => {
     take.mockClear();
@@ -107,7 +110,7 @@ test('the next batch still gets a large buffer after an idle producer sends one 
 });
 
 test('a large pooled buffer is not used for a small batch, and is never handed out to two batches at once', () => {
-  const spares = new SpareBuffers();
+  const spares = new BufferPool();
   const large = new Uint8Array(1024 * KIB);
   spares.giveBack(large);
   expect(spares.take(100 * KIB).length).toBe(100 * KIB);

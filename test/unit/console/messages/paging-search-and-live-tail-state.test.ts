@@ -5,7 +5,7 @@ import type { FlotillaConnection } from '../../../../src/client/connection/conne
 import { matcherOf } from '../../../../src/console/messages/filter/compile-to-predicate.ts';
 import { parseFilter } from '../../../../src/console/messages/filter/parse-filter.ts';
 import type { Source } from '../../../../src/console/messages/reader/broker-fetch-interface.ts';
-import { Feed } from '../../../../src/console/messages/paging-search-and-live-tail-state.ts';
+import { MessageFeed } from '../../../../src/console/messages/paging-search-and-live-tail-state.ts';
 import { BrokerError } from '../../../../src/model/errors.ts';
 import { startCluster, type TestCluster } from '../../../../src/testing/index.ts';
 
@@ -29,10 +29,10 @@ const search = (text: string, partitions = [0]) => ({
 });
 
 /**
- * Creates a `Feed` whose first call to `method` is delayed until the promise from `before()`
+ * Creates a `MessageFeed` whose first call to `method` is delayed until the promise from `before()`
  * resolves. If that promise rejects, the call fails.
  */
-function feedWith(method: 'fetch' | 'listOffsets', before: () => Promise<void>): Feed {
+function feedWith(method: 'fetch' | 'listOffsets', before: () => Promise<void>): MessageFeed {
   let calls = 0;
   const delay = async (name: string): Promise<void> => {
     if (name === method && (calls += 1) === 1) await before();
@@ -42,7 +42,7 @@ function feedWith(method: 'fetch' | 'listOffsets', before: () => Promise<void>):
     listOffsets: (request) => delay('listOffsets').then(() => client.listOffsets(request)),
     subscribe: (...args) => client.subscribe(...args),
   };
-  return new Feed('orders', () => Promise.resolve(source));
+  return new MessageFeed('orders', () => Promise.resolve(source));
 }
 
 it.each(['listOffsets', 'fetch'] as const)(

@@ -6,7 +6,7 @@ import type {
   RaftServer,
   SeenMessage,
 } from '../../../../src/api/views/raft-group-live-state.ts';
-import { Flights } from '../../../../src/console/raft-live/message-animation.ts';
+import { MessageAnimation } from '../../../../src/console/raft-live/message-animation.ts';
 import { headlineOf } from '../../../../src/console/raft-live/describe-current-partition-leader.ts';
 import { pictureOfGroup } from '../../../../src/console/raft-live/build-diagram-from-replica-states.ts';
 import { listedMessages } from '../../../../src/console/raft-live/describe-live-raft-message.ts';
@@ -89,7 +89,7 @@ function beat(sequence: number, atMs: number): SeenMessage {
 }
 
 test('each Raft message is animated once, and messages that are too old are not animated', () => {
-  const flights = new Flights();
+  const flights = new MessageAnimation();
   flights.add([beat(1, 1000), beat(2, 9000)], 0);
   expect(flights.at(300)).toHaveLength(1);
   expect(flights.at(2000)).toEqual([]);
@@ -113,7 +113,7 @@ test('the message list collapses repeats and omits idle heartbeats', () => {
 });
 
 test('the animation shows only a small sample when a thousand Raft messages arrive at once', () => {
-  const flights = new Flights();
+  const flights = new MessageAnimation();
   flights.add(
     Array.from({ length: 1000 }, (_, at) => beat(at, at)),
     0,

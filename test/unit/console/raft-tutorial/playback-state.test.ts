@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { Playback } from '../../../../src/console/raft-tutorial/playback-state.ts';
-import { Run } from '../../../../src/console/raft-tutorial/rewindable-scenario-timeline.ts';
+import { ScenarioRun } from '../../../../src/console/raft-tutorial/rewindable-scenario-timeline.ts';
 import { SCENARIOS } from '../../../../src/console/raft-tutorial/scenarios/scenarios.ts';
 
 function open(id: string, time = 0): Playback {
-  return new Playback(new Run(SCENARIOS.find((story) => story.id === id)!), time);
+  return new Playback(new ScenarioRun(SCENARIOS.find((story) => story.id === id)!), time);
 }
 
 describe('the playback of a scenario', () => {
@@ -42,7 +42,7 @@ describe('the playback of a scenario', () => {
 
   it('immediately shows the effect of a user action, such as stopping a server', () => {
     const playback = open('election', 80);
-    const run = playback.timeline as Run;
+    const run = playback.timeline as ScenarioRun;
     expect(playback.moment.value.picture.servers[0]!.role).not.toBe('stopped');
     run.decide(80, { kind: 'stop', server: 1 });
     playback.changed();

@@ -1,19 +1,19 @@
 import { describe, expect, it } from 'vitest';
 import type { Decision } from '../../../../src/console/raft-tutorial/simulation-action-types.ts';
-import { Run } from '../../../../src/console/raft-tutorial/rewindable-scenario-timeline.ts';
+import { ScenarioRun } from '../../../../src/console/raft-tutorial/rewindable-scenario-timeline.ts';
 import { SCENARIOS } from '../../../../src/console/raft-tutorial/scenarios/scenarios.ts';
 
-function newRun(id: string): Run {
-  return new Run(SCENARIOS.find((story) => story.id === id)!);
+function newRun(id: string): ScenarioRun {
+  return new ScenarioRun(SCENARIOS.find((story) => story.id === id)!);
 }
 
 /** Returns the state of the scenario at every tick from 0 through `until`. */
-function shown(run: Run, until: number): unknown[] {
+function shown(run: ScenarioRun, until: number): unknown[] {
   return Array.from({ length: until + 1 }, (_, time) => run.at(time));
 }
 
 /** Runs the tutorial's `playground` scenario long enough for a leader to be elected. */
-function elected(): { run: Run; leader: number } {
+function elected(): { run: ScenarioRun; leader: number } {
   const run = newRun('playground');
   run.extend(300);
   const leader = run.at(run.end).picture.servers.find(({ role }) => role === 'leader');

@@ -1,16 +1,16 @@
 // Goal: each scenario of the Raft tutorial ends as its text describes. Method: runs the scenario on
 // the production Raft core and checks the final state.
 import { describe, expect, it } from 'vitest';
-import { Run } from '../../../../src/console/raft-tutorial/rewindable-scenario-timeline.ts';
+import { ScenarioRun } from '../../../../src/console/raft-tutorial/rewindable-scenario-timeline.ts';
 import { SCENARIOS } from '../../../../src/console/raft-tutorial/scenarios/scenarios.ts';
 import type {
   RaftPicture,
   ServerPicture,
 } from '../../../../src/console/raft-diagram/diagram-model.ts';
 
-const runs = new Map(SCENARIOS.map((story) => [story.id, new Run(story)]));
+const runs = new Map(SCENARIOS.map((story) => [story.id, new ScenarioRun(story)]));
 
-function runOf(id: string): Run {
+function runOf(id: string): ScenarioRun {
   return runs.get(id)!;
 }
 
@@ -28,7 +28,7 @@ function termsOf(server: ServerPicture): number[] {
 }
 
 /** Returns the diagram data for every tick from `from` to `to`, inclusive. */
-function between(run: Run, from: number, to: number): RaftPicture[] {
+function between(run: ScenarioRun, from: number, to: number): RaftPicture[] {
   return Array.from({ length: to - from + 1 }, (_, i) => run.at(from + i).picture);
 }
 

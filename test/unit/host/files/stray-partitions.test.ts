@@ -1,7 +1,7 @@
 // Goal: the cleanup of stray partitions never deletes files that might still be needed.
 // Method: runs the startup check for stray partitions against directories on a simulated disk.
 import { expect, it } from 'vitest';
-import { Leftovers } from '../../../../src/host/files/stray-partitions.ts';
+import { StrayPartitions } from '../../../../src/host/files/stray-partitions.ts';
 import { PartitionDirectories } from '../../../../src/host/files/partition-directory.ts';
 import { uuid } from '../../../../src/model/branded-id-and-offset-types.ts';
 import type { PartitionId } from '../../../../src/model/topic-partition.ts';
@@ -20,7 +20,7 @@ it("the stray partition cleanup keeps an unknown topic's directory if an assigne
   await (await disk.open(`${directory}/0.log`, 'write')).close();
   const look = async () => {
     const modules = { disk, logger: SILENT, hasTakenPart: () => true };
-    const leftovers = await Leftovers.open('/data', modules);
+    const leftovers = await StrayPartitions.open('/data', modules);
     const isKnown = ({ topicId }: PartitionId): boolean => topicId === WANTED.topicId;
     const { left } = await leftovers.find(isKnown, new Set(['orders-0']));
     expect(leftovers.spares(UNKNOWN)).toBe(true);
@@ -37,7 +37,7 @@ it('the cleanup of stray partitions keeps a directory whose partition.metadata f
   const disk = new SimDisk();
   await disk.makeDirectory('/data');
   const modules = { disk, logger: SILENT, hasTakenPart: () => true };
-  const leftovers = await Leftovers.open('/data', modules);
+  const leftovers = await StrayPartitions.open('/data', modules);
   await disk.makeDirectory('/data/orders-before-0');
   const text = `version: 0\ntopic_id: ${UNKNOWN.topicId}\n`;
   const bytes = new TextEncoder().encode(text);

@@ -1,7 +1,7 @@
 // Goal: operators are warned about unreachable broker addresses, and only about those. Method:
 // connected hosts that are given each other's addresses, running for minutes of virtual time.
 import { expect, test } from 'vitest';
-import type { Host } from '../../../../src/host/multi-raft-host.ts';
+import type { MultiRaftHost } from '../../../../src/host/multi-raft-host.ts';
 import { introduce, replicaIdOf, startHost } from '../../../support/host-rig.ts';
 import { hostOf, PEER_PORT } from '../../../support/peer-rig.ts';
 import { simulatedWorld, sleep, until } from '../../../support/worlds.ts';
@@ -17,7 +17,7 @@ const WRONG_PORT = 9999;
 async function unansweredWith(portOf: (id: number) => number): Promise<string[][]> {
   const { simulation, clock } = simulatedWorld();
   const work = async (): Promise<string[][]> => {
-    const hosts: Host[] = [];
+    const hosts: MultiRaftHost[] = [];
     for (const id of IDS) hosts.push(await startHost(simulation, id));
     for (const host of hosts) introduce(host, IDS);
     await until(clock, () => hosts.every((host) => IDS.every((id) => isConnected(host, id))));
@@ -36,7 +36,7 @@ async function unansweredWith(portOf: (id: number) => number): Promise<string[][
   return simulation.run(work(), 600_000);
 }
 
-function isConnected(host: Host, id: number): boolean {
+function isConnected(host: MultiRaftHost, id: number): boolean {
   return host.peers.isConnected(replicaIdOf(id).nodeId);
 }
 

@@ -14,14 +14,14 @@ import { HighWatermarkMonotone } from '../../../../src/sim/checkers/high-waterma
 import { LivenessAfterHeal } from '../../../../src/sim/checkers/liveness-after-heal.ts';
 import { NoDuplicate } from '../../../../src/sim/checkers/no-duplicate-or-reordered-records.ts';
 import { NoPhantomRead } from '../../../../src/sim/checkers/no-phantom-read.ts';
-import { NoServeCorrupt } from '../../../../src/sim/checkers/fetched-batches-have-valid-crc.ts';
+import { ValidCrc } from '../../../../src/sim/checkers/fetched-batches-have-valid-crc.ts';
 import { OffsetDense } from '../../../../src/sim/checkers/no-offset-gaps.ts';
 import { OffsetStable } from '../../../../src/sim/checkers/value-at-offset-never-changes.ts';
 import {
   addCheckCounts,
   unusedCheckers,
   showCheckCounts,
-  Tallies,
+  CoverageCounts,
 } from '../../../../src/sim/checkers/checker-coverage-counts.ts';
 import { originOf } from '../../../../src/sim/randomized-runs/unique-record-values.ts';
 
@@ -138,7 +138,7 @@ describe('the checker for corrupt batches in fetch responses', () => {
   }
 
   test('detects a batch that has a CRC mismatch or is truncated', () => {
-    const checker = new NoServeCorrupt(tally());
+    const checker = new ValidCrc(tally());
     checker.served('orders/0', [batch(), batch()]);
     const flipped = batch();
     flipped[flipped.length - 1]! ^= 1;
@@ -203,7 +203,7 @@ test('the liveness checker fails if the cluster is still unhealthy when the reco
 
 describe('the checker statistics of a run', () => {
   test('name the checkers that were expected to run but never did', () => {
-    const tallies = new Tallies();
+    const tallies = new CoverageCounts();
     const looking = tallies.of('OffsetStable');
     tallies.of('ElectionSafety');
     tallies.of('GroupOffsetMonotone');

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { ConsumerCheckers } from '../../../../src/sim/checkers/groups/consumer-protocol-checkers.ts';
-import { Tallies } from '../../../../src/sim/checkers/checker-coverage-counts.ts';
+import { CoverageCounts } from '../../../../src/sim/checkers/checker-coverage-counts.ts';
 
-const checkers = () => new ConsumerCheckers(new Tallies(), true);
+const checkers = () => new ConsumerCheckers(new CoverageCounts(), true);
 
 test('the OneOwnerPerEpoch checker detects a partition that is assigned to two members in the same epoch', () => {
   const { oneOwnerPerEpoch } = checkers();

@@ -2,12 +2,12 @@
 // Method: pass them handwritten sequences of deliveries and responses.
 import { expect, test } from 'vitest';
 import { ShareCheckers } from '../../../../src/sim/checkers/shares/share-group-checkers.ts';
-import { Tallies } from '../../../../src/sim/checkers/checker-coverage-counts.ts';
+import { CoverageCounts } from '../../../../src/sim/checkers/checker-coverage-counts.ts';
 
 const ATTEMPTS_MAX = 4;
 
 function checked() {
-  const checkers = new ShareCheckers(new Tallies(), true);
+  const checkers = new ShareCheckers(new CoverageCounts(), true);
   const deliver = (attempt: number, atMs: number, term = 2): void => {
     const times = { asked: { atMs, term }, answered: { atMs: atMs + 1, term: 2 } };
     checkers.delivered({ name: 'job', value: 'v', attempt, ...times }, ATTEMPTS_MAX);

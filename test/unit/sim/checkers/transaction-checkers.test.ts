@@ -1,7 +1,7 @@
 // Goal: each transaction checker detects the violation that it is meant to catch, and accepts valid
 // behavior. Method: handwritten transaction histories and broker responses.
 import { describe, expect, test } from 'vitest';
-import { Tallies } from '../../../../src/sim/checkers/checker-coverage-counts.ts';
+import { CoverageCounts } from '../../../../src/sim/checkers/checker-coverage-counts.ts';
 import type { LedgerEntry } from '../../../../src/sim/checkers/transactions/transaction-history.ts';
 import { TransactionCheckers } from '../../../../src/sim/checkers/transactions/transaction-checkers.ts';
 
@@ -11,7 +11,7 @@ import { TransactionCheckers } from '../../../../src/sim/checkers/transactions/t
  * group `g`.
  */
 function after(...outcomes: readonly LedgerEntry['told'][]) {
-  const checkers = new TransactionCheckers(new Tallies(), {
+  const checkers = new TransactionCheckers(new CoverageCounts(), {
     hasTransactions: true,
     hasCompaction: true,
   });
@@ -37,16 +37,20 @@ function recordsAt(offsets: readonly number[]) {
   return offsets.map((offset) => ({ offset, key: 'k', value: `v${offset}` }));
 }
 
-describe('the transaction atomicity checker (AllOrNothing)', () => {
+describe('the transaction atomicity checker (TransactionAtomicity)', () => {
   test("requires all or none of a transaction's records to be visible if its commit request got no response", () => {
     after('asked to commit').read(0, 2, [0, 1]);
     after('asked to commit').read(0, 2, []);
-    expect(() => after('asked to commit').read(0, 2, [0])).toThrow(/^AllOrNothing: .* shows at 0/);
+    expect(() => after('asked to commit').read(0, 2, [0])).toThrow(
+      /^TransactionAtomicity: .* shows at 0/,
+    );
   });
 
   test('allows a committed record to be missing only if compaction removed it', () => {
     after('committed').read(0, 2, [1], true);
-    expect(() => after('committed').read(0, 2, [1])).toThrow(/^AllOrNothing: .* was committed/);
+    expect(() => after('committed').read(0, 2, [1])).toThrow(
+      /^TransactionAtomicity: .* was committed/,
+    );
   });
 
   test('detects a reported commit or abort that contradicts what readers have already seen', () => {
@@ -56,10 +60,10 @@ describe('the transaction atomicity checker (AllOrNothing)', () => {
       ({ checkers }: typeof passed, outcome: 'committed' | 'aborted') =>
       () =>
         checkers.allOrNothing.told(checkers.ledger.entries[0]!, outcome);
-    expect(told(passed, 'committed')).toThrow(/^AllOrNothing: .* did not get 0/);
+    expect(told(passed, 'committed')).toThrow(/^TransactionAtomicity: .* did not get 0/);
     const seen = after('asked to commit');
     seen.read(0, 1, [0]);
-    expect(told(seen, 'aborted')).toThrow(/^AllOrNothing: .* was aborted/);
+    expect(told(seen, 'aborted')).toThrow(/^TransactionAtomicity: .* was aborted/);
   });
 });
 
@@ -82,10 +86,10 @@ test('a checker reports a violation if an open transaction blocks the last stabl
   const { stableOffsetMoves } = after().checkers;
   stableOffsetMoves.waited(1000, 'p is held');
   stableOffsetMoves.waited(60_000, undefined);
-  expect(() => stableOffsetMoves.waited(60_000, 'p is held')).toThrow(/^StableOffsetMoves/);
+  expect(() => stableOffsetMoves.waited(60_000, 'p is held')).toThrow(/^StableOffsetAdvances/);
 });
 
-describe('the OffsetsAgree checker', () => {
+describe('the AtomicOffsetCommit checker', () => {
   test('detects an offset fetch that returns an aborted offset, or a stale offset that is not marked as unstable', () => {
     const { offsetsAgree } = after('committed', 'committed', 'aborted').checkers;
     const committed = offsetsAgree.asking('g');

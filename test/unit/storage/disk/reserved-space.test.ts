@@ -6,7 +6,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { DiskFault } from '../../../../src/platform/disk.ts';
 import { SimDisk } from '../../../../src/sim/disk.ts';
 import { replaceFile } from '../../../../src/storage/disk/checksummed-binary-file.ts';
-import { RESERVE, Reserve } from '../../../../src/storage/disk/reserved-space.ts';
+import { RESERVE, ReservedSpace } from '../../../../src/storage/disk/reserved-space.ts';
 import { SILENT } from '../../../support/log-entries.ts';
 import { settle } from '../../../support/settle.ts';
 
@@ -24,13 +24,13 @@ describe('the reserved disk space', () => {
     await disk.makeDirectory('/data');
   });
 
-  function open(bytes = BYTES): Promise<Reserve> {
+  function open(bytes = BYTES): Promise<ReservedSpace> {
     const setTimer = (_ms: number, fire: () => void) => {
       timers.push(fire);
       return { cancel: () => void timers.splice(timers.indexOf(fire), 1) };
     };
     const clock = { now: () => 0, monotonic: () => 0, setTimer };
-    return Reserve.open({ disk, clock, logger: SILENT, directory: '/data', bytes });
+    return ReservedSpace.open({ disk, clock, logger: SILENT, directory: '/data', bytes });
   }
 
   async function seconds(count: number): Promise<void> {

@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest';
 import { offset } from '../../../../src/model/branded-id-and-offset-types.ts';
 import { baseOffsetAt, lastOffsetDeltaAt } from '../../../../src/record/batch-header.ts';
 import { CacheBudget } from '../../../../src/storage/reading/log-cache-memory-limit.ts';
-import { SharedReads } from '../../../../src/storage/reading/consumer-read-cache.ts';
+import { ReadCache } from '../../../../src/storage/reading/consumer-read-cache.ts';
 import { EntryMaker } from '../../../support/log-entries.ts';
 import { testPool } from '../../../support/slabs.ts';
 
@@ -18,7 +18,7 @@ const END = offset(BATCHES.length);
 class Disk {
   readonly files = { generation: 0 };
   readonly budget = new CacheBudget(1 << 20);
-  readonly shared = new SharedReads(this.files, testPool(), this.budget);
+  readonly shared = new ReadCache(this.files, testPool(), this.budget);
   reads = 0;
   fails = false;
 
@@ -80,7 +80,7 @@ describe('consumers of one partition', () => {
     'share cached reads only if they are close together in the log (here $distanceMiB MiB apart)',
     async ({ distanceMiB, isCached }) => {
       const budget = new CacheBudget(1 << 30);
-      const shared = new SharedReads({ generation: 0 }, testPool(), budget);
+      const shared = new ReadCache({ generation: 0 }, testPool(), budget);
       const batches = [new Uint8Array(1 << 20)];
       const read = (from: number): Promise<unknown> =>
         shared.read({ from: offset(from), before: END, bytesMax: 1 << 20 }, () =>
@@ -93,7 +93,7 @@ describe('consumers of one partition', () => {
   );
 
   it('each get their own result when they concurrently read from the same offset up to different end offsets', async () => {
-    const shared = new SharedReads({ generation: 0 }, testPool());
+    const shared = new ReadCache({ generation: 0 }, testPool());
     const batch = BATCHES[7]!;
     const read = (before: number): Promise<readonly Uint8Array[]> =>
       shared.read({ from: offset(3), before: offset(before), bytesMax: LARGEST }, () =>
