@@ -9,7 +9,7 @@
 import { randomBytes, randomInt } from 'node:crypto';
 import { availableParallelism, loadavg } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { FlotillaConnection } from '../src/client/connection/connect-from-nodejs.ts';
+import type { FlotillaConnection } from '../src/client/connection/node-connection.ts';
 import { BatchBuilder } from '../src/record/batch-builder.ts';
 import { ClusterProcesses } from '../test/support/cluster-processes.ts';
 import { benchCommand, parseCount } from './support/arguments.ts';

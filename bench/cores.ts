@@ -16,7 +16,7 @@ import { join } from 'node:path';
 import { parseInteger } from '../src/cli/option-value-parsers.ts';
 import { parseAmount } from '../src/cli/bench/option-value-parsers.ts';
 import { CliError } from '../src/cli/cli-error.ts';
-import { lockHolder } from '../src/nodejs/find-directory-lock-holder.ts';
+import { lockHolder } from '../src/nodejs/lock-holder.ts';
 import { ClusterProcesses } from '../test/support/cluster-processes.ts';
 import { freePortStep } from '../test/support/free-ports.ts';
 import { produceBatches } from './loads/flotilla-producer.ts';

@@ -15,7 +15,7 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { FlotillaConnection } from '../src/client/connection/connect-from-nodejs.ts';
+import type { FlotillaConnection } from '../src/client/connection/node-connection.ts';
 import { ClusterProcesses } from '../test/support/cluster-processes.ts';
 import {
   percentiles,

@@ -6,7 +6,7 @@
  * Run it with `npm run bench -- start-cluster`.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { FlotillaConnection } from '../src/client/connection/connect-from-nodejs.ts';
+import type { FlotillaConnection } from '../src/client/connection/node-connection.ts';
 import { startCluster, type ClusterOptions } from '../src/testing/index.ts';
 import { ClusterProcesses } from '../test/support/cluster-processes.ts';
 import { produceText, readText } from '../test/support/text-records.ts';

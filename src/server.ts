@@ -5,10 +5,10 @@
 import type { BrokerConfig } from './config/resolved-config.ts';
 import { listenersOf, type ListenerSettings } from './config/listeners.ts';
 import type { BrokerApi } from './api/broker-api.ts';
-import { endpointOf, voterHostOf, type Endpoint } from './broker/advertised-addresses.ts';
-import { FrameBudget } from './base/inbound-frame-memory-budget.ts';
-import { refuseCopies } from './broker/metadata/read-brokers-from-meta-properties.ts';
-import { BrokerNode, type BrokerNodeModules } from './broker/create-broker.ts';
+import { endpointOf, voterHostOf, type Endpoint } from './cluster/advertised-addresses.ts';
+import { FrameBudget } from './base/frame-budget.ts';
+import { refuseCopies } from './cluster/metadata/initial-brokers.ts';
+import { BrokerNode, type BrokerNodeModules } from './broker/broker-node.ts';
 import { startReadinessLog } from './broker/diagnostics/health/startup-readiness-logger.ts';
 import {
   warnOfLocalAddresses,
@@ -21,20 +21,20 @@ import {
   type HttpGatewayLimits,
   type ListenForHttp,
 } from './gateway/http/server.ts';
-import type { AddressLimitsOptions } from './gateway/per-address-connection-limits.ts';
-import { RejectionLog } from './gateway/rejected-client-logger.ts';
+import type { AddressLimitsOptions } from './gateway/address-limits.ts';
+import { RejectionLog } from './gateway/rejection-log.ts';
 import { startKafkaGateway, type KafkaGateway } from './gateway/kafka/tcp-listener.ts';
 import { KAFKA_LIMITS, type KafkaLimits } from './gateway/kafka/limits.ts';
-import { KafkaSessions } from './gateway/kafka/client-session-registry.ts';
-import { pendingLoginsWithin } from './gateway/unauthenticated-connection-limiter.ts';
-import { KafkaWebSocketClients } from './gateway/kafka/kafka-over-websocket-router.ts';
-import type { NodeId } from './model/branded-id-and-offset-types.ts';
+import { KafkaSessions } from './gateway/kafka/kafka-sessions.ts';
+import { pendingLoginsWithin } from './gateway/pending-logins.ts';
+import { KafkaWebSocketClients } from './gateway/kafka/kafka-web-socket-clients.ts';
+import type { NodeId } from './model/ids.ts';
 import type { Authentication } from './model/sasl-authentication-interfaces.ts';
 import { authenticates, isEncrypted } from './model/security-protocol.ts';
 import { installBackgroundCodecs } from './nodejs/thread-pool-compression.ts';
-import { NodeClock } from './nodejs/clock.ts';
+import { NodeClock } from './nodejs/node-clock.ts';
 import { isOpenToAll, OPEN_TO_ALL } from './nodejs/data-directory-permissions.ts';
-import { NodeDisk } from './nodejs/disk.ts';
+import { NodeDisk } from './nodejs/node-disk.ts';
 import { installRecordCodecs } from './nodejs/compression-codecs.ts';
 import { cachedDiskSpace, diskSpace, observeDiskSpace } from './nodejs/disk-space.ts';
 import { createLogger } from './nodejs/logger.ts';
@@ -42,18 +42,18 @@ import { withinOpenFiles } from './nodejs/file-descriptor-limit.ts';
 import { EventLoopLag } from './nodejs/event-loop-lag.ts';
 import { type MetricDescription, PrometheusMeter } from './nodejs/prometheus-meter.ts';
 import { useNativeCrc32c } from './nodejs/native-crc32c.ts';
-import { NodeRandom } from './nodejs/random.ts';
+import { NodeRandom } from './nodejs/node-random.ts';
 import { packageVersion } from './nodejs/package-version.ts';
 import { DiskFault, type DiskLock } from './platform/disk.ts';
 import type { Logger } from './platform/logger.ts';
 import type { Address, Network } from './platform/network.ts';
 import { PEER_HEADER_BYTES_MAX } from './protocol/peer-frame.ts';
 import { readMetaProperties, type MetaProperties } from './storage/meta-properties.ts';
-import type { CheckToken } from './security/sasl-oauthbearer-server.ts';
+import type { CheckToken } from './security/bearer-exchange.ts';
 import { createAuthentication } from './security/sasl-authenticator.ts';
 import type { StorageRefused } from './storage/unusable-directory-error.ts';
-import { BrokerTls } from './transport/configure-listener-tls.ts';
-import type { ServerTls } from './transport/tls-cert-reload-and-client-auth.ts';
+import { BrokerTls } from './transport/broker-tls.ts';
+import type { ServerTls } from './transport/server-tls.ts';
 import { TcpNetwork, type TcpNetworkOptions } from './transport/tcp-network.ts';
 import { TlsFilesFault } from './transport/pem-file-watcher.ts';
 
@@ -299,9 +299,8 @@ async function loadArchive(
   nodeModules: BrokerNodeModules,
 ): Promise<BrokerNodeModules['createArchive']> {
   if (config.remoteStorageUrl === undefined) return undefined;
-  const { Archiver } = await import('./broker/archive/archiver.ts');
-  const { checkNewArchiveLocation } =
-    await import('./broker/archive/check-new-archive-location.ts');
+  const { Archiver } = await import('./features/archive/archiver.ts');
+  const { checkNewArchiveLocation } = await import('./features/archive/startup-check.ts');
   const { openObjectStore } = await import('./nodejs/object-stores/store-factory.ts');
   const location = {
     url: config.remoteStorageUrl,
@@ -392,7 +391,7 @@ async function openGateways(
 function lazyBrokerProbe(node: BrokerNode): () => Promise<readonly string[]> {
   let probe: Promise<{ reasons(): Promise<readonly string[]> }> | undefined;
   return async () => {
-    probe ??= import('./broker/cluster-formation/broker-readiness-probe.ts').then(
+    probe ??= import('./broker/cluster-formation/readiness-probe.ts').then(
       ({ ReadinessProbe }) => new ReadinessProbe(node.memberParts),
     );
     return (await probe).reasons();
@@ -426,7 +425,7 @@ async function openRegistry(
   modules: Pick<BrokerModules, 'clock' | 'logger'>,
 ): Promise<Partial<Pick<HttpGatewayOptions, 'schemas'>>> {
   if (url === undefined) return {};
-  const { SchemaRegistry } = await import('./nodejs/schema-registry-cache.ts');
+  const { SchemaRegistry } = await import('./nodejs/schema-registry.ts');
   const registry = new SchemaRegistry({ url, tokenLocation }, modules);
   return { schemas: (query) => registry.schema(query) };
 }

@@ -1,6 +1,6 @@
 /** The subscribers of the fan-out benchmark. They have their own process, so that they do not delay the producer. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { FlotillaConnection } from '../../src/client/connection/connect-from-nodejs.ts';
+import type { FlotillaConnection } from '../../src/client/connection/node-connection.ts';
 import { baseOffsetAt } from '../../src/record/batch-header.ts';
 import { fromBuild } from '../run/from-build.ts';
 import { ageMsOf, percentiles, TP, type Deliveries, type SubscriberCommand } from './messages.ts';
@@ -13,8 +13,8 @@ const CONNECTED_AT_ONCE = 100;
 const CREDIT = { creditBytes: 1 << 24, creditRecords: 100_000 };
 
 const { connect } = await fromBuild<
-  typeof import('../../src/client/connection/connect-from-nodejs.ts')
->('client/connection/connect-from-nodejs.js');
+  typeof import('../../src/client/connection/node-connection.ts')
+>('client/connection/node-connection.js');
 const nextOffsets: number[] = [];
 let latenciesMs: number[] = [];
 let pushes = 0;

@@ -2,13 +2,13 @@
  * Measures the time to encode and decode Kafka requests and responses, without parsing the record
  * batches in them. Run it with `npm run bench -- micro kafka-codec`.
  */
-import { uuid } from '../../src/model/branded-id-and-offset-types.ts';
+import { uuid } from '../../src/model/ids.ts';
 import {
   decodeRequest,
   decodeResponse,
   encodeRequest,
   encodeResponse,
-} from '../../src/protocol/kafka/request-response-frame-codec.ts';
+} from '../../src/protocol/kafka/frames.ts';
 import { measure } from '../support/micro.ts';
 
 const batch = new Uint8Array(16 * 1024);

@@ -5,8 +5,8 @@
  */
 import { crc32c } from '@node-rs/crc32';
 import { installNativeCrc32c } from '../../src/base/crc32c.ts';
-import { offset } from '../../src/model/branded-id-and-offset-types.ts';
-import { ProducerTable } from '../../src/partition/idempotent-producer-state-table.ts';
+import { offset } from '../../src/model/ids.ts';
+import { ProducerTable } from '../../src/partition/producer-table.ts';
 import {
   decodeProducerTable,
   encodeProducerTable,

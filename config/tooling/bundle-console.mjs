@@ -30,7 +30,7 @@ export async function bundleConsole(dist) {
     logLevel: 'warning',
   });
   // start.json lists the files that the broker references in the console's HTML page
-  // (src/gateway/http/console-static-asset-cache.ts).
+  // (src/gateway/http/console-files.ts).
   const start = startOf(metafile);
   outputJsonSync(join(target, 'start.json'), start);
   // The main style sheet contains the styles of all pages. esbuild also emits a style sheet for

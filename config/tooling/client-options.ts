@@ -18,7 +18,7 @@ export const PAGES = ['docs/reference/client.md', 'docs/reference/queues.md'].ma
 );
 
 const TYPES = new URL('../../src/client/types/', import.meta.url);
-const FILES = ['config.ts', 'authentication-options.ts', 'producer.ts', 'consumer.ts', 'topic-reader.ts', 'share-consumer-and-group-types.ts'];
+const FILES = ['config.ts', 'authentication-options.ts', 'producer.ts', 'consumer.ts', 'topic-reader.ts', 'share.ts'];
 /** An option is left out of the manual if its doc comment matches this pattern. */
 const UNLISTED = /\b(no effect|for simulations)\b/i;
 

@@ -1,11 +1,11 @@
 /**
  * The broker's API, expressed in the types of model/ and independent of any wire format. Every
  * gateway translates its wire format to and from these calls. The client connection
- * (client/connection/connect-from-nodejs.ts) implements the same interface over a WebSocket. Any broker
+ * (client/connection/node-connection.ts) implements the same interface over a WebSocket. Any broker
  * accepts any call and forwards it at most once, to the responsible leader. Failures are
  * `BrokerError`s.
  */
-import type { NodeId, Offset, Term, Uuid } from '../model/branded-id-and-offset-types.ts';
+import type { NodeId, Offset, Term, Uuid } from '../model/ids.ts';
 import type { BrokerAddresses } from '../model/advertised-listeners.ts';
 import type { ProduceTrace } from '../model/produce-latency-trace.ts';
 import type { TopicPartition } from '../model/topic-partition.ts';

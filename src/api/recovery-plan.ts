@@ -1,5 +1,5 @@
 /** What `flotilla cluster recover` shows and does. */
-import type { NodeId } from '../model/branded-id-and-offset-types.ts';
+import type { NodeId } from '../model/ids.ts';
 import type { TopicPartition } from '../model/topic-partition.ts';
 
 export interface RecoveryRequest {

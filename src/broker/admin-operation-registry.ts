@@ -18,26 +18,22 @@ export { describeGroupHistory } from './admin-operations/describe-group-history.
 export { listAcls } from './admin-operations/list-acls.ts';
 export { listBrokers } from './admin-operations/list-brokers.ts';
 export { listLags } from './admin-operations/list-lagging-replicas.ts';
-export { listLoads } from './admin-operations/report-load-per-broker.ts';
+export { listLoads } from './admin-operations/list-loads.ts';
 export { listMoves } from './admin-operations/list-partition-reassignments.ts';
 export { listQuotas } from './admin-operations/list-quotas.ts';
 export { listUsers } from './admin-operations/list-users.ts';
 export { logSizes } from './admin-operations/describe-topic-sizes.ts';
 export { movePartitions } from './admin-operations/reassign-partitions.ts';
 export { openTransactions } from './admin-operations/list-open-transactions.ts';
-export { describePartitionHistory } from './admin-operations/describe-partition-event-history.ts';
+export { describePartitionHistory } from './admin-operations/partition-history.ts';
 export { describeRaftGroup } from './admin-operations/describe-raft-group.ts';
 export { recoverCluster } from './admin-operations/recover-cluster.ts';
 export { registerBroker } from './admin-operations/register-broker.ts';
 export { repairArchive, resetArchive, resetBucket } from './admin-operations/reset-archive.ts';
-export {
-  beginRestore,
-  finishRestore,
-  importRecords,
-} from './admin-operations/restore-from-archive.ts';
+export { beginRestore, finishRestore, importRecords } from './admin-operations/restore.ts';
 export {
   cancelScheduled,
   listScheduled,
   scheduleRecords,
 } from './admin-operations/scheduled-records.ts';
-export { setBrokerState } from './admin-operations/set-broker-decommission-status.ts';
+export { setBrokerState } from './admin-operations/set-broker-state.ts';

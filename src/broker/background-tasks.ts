@@ -1,26 +1,26 @@
 /** The broker's background tasks. Each task is explained in its own file. */
 import type { MultiRaftHost } from '../host/multi-raft-host.ts';
-import type { MetadataImage } from '../metadata/image.ts';
+import type { MetadataImage } from '../metadata/metadata-image.ts';
 import { formatOfLevel, JOURNAL_LEVEL } from '../metadata/metadata-feature-level.ts';
-import type { NodeId } from '../model/branded-id-and-offset-types.ts';
+import type { NodeId } from '../model/ids.ts';
 import { partitionKey, type PartitionId } from '../model/topic-partition.ts';
 import {
   DeletionPropagation,
   type DeletionSpreadModules,
-} from './replicas/delete-records-propagation.ts';
+} from '../cluster/replicas/deletion-propagation.ts';
 import {
   LeaderBalancer,
   type LeaderBalanceModules,
-} from './reassignments/preferred-leader-rebalance.ts';
-import { QuorumReconciler } from './metadata/raft-membership-reconciler.ts';
-import { ReassignmentExecutor } from './reassignments/reassignment-executor.ts';
+} from '../cluster/reassignments/leader-balancer.ts';
+import { QuorumReconciler } from '../cluster/metadata/quorum-reconciler.ts';
+import { ReassignmentExecutor } from '../cluster/reassignments/reassignment-executor.ts';
 import {
   ReplicaReplacer,
   type ReplicaRenewalModules,
-} from './replicas/replace-damaged-replicas.ts';
-import { copyRateOf } from './reassignments/replication-throttle-rate.ts';
-import { AutomaticReassignments } from './reassignments/automatic-reassignments.ts';
-import type { ClusterContext } from './context.ts';
+} from '../cluster/replicas/replica-replacer.ts';
+import { copyRateOf } from '../cluster/reassignments/replication-throttle-rate.ts';
+import { AutomaticReassignments } from '../cluster/reassignments/automatic-reassignments.ts';
+import type { ClusterContext } from '../cluster/context.ts';
 
 export interface BackgroundTasksModules extends ClusterContext {
   readonly image: () => MetadataImage;

@@ -1,18 +1,12 @@
 /**
  * Implements the broker API for all gateways. It finds the leader for each request, and then either
- * runs the request on a local replica (local-replica-request-handler.ts) or forwards it. A request is forwarded at
+ * runs the request on a local replica (local-replicas.ts) or forwards it. A request is forwarded at
  * most once.
  */
 import { messageOf } from '../base/error-message.ts';
 import { CONDITIONAL_APPEND_LEVEL, requireLevel } from '../metadata/metadata-feature-level.ts';
 import { BrokerError } from '../model/errors.ts';
-import {
-  offset,
-  term,
-  type NodeId,
-  type Offset,
-  type Uuid,
-} from '../model/branded-id-and-offset-types.ts';
+import { offset, term, type NodeId, type Offset, type Uuid } from '../model/ids.ts';
 import {
   METADATA_TOPIC,
   partitionKey,
@@ -21,7 +15,7 @@ import {
   type TopicPartition,
 } from '../model/topic-partition.ts';
 import type { GroupRequestKind, GroupRequestOf, GroupResponseOf } from '../api/group/requests.ts';
-import { sleep, withTimeout } from '../platform/sleep-timeout-backoff.ts';
+import { sleep, withTimeout } from '../platform/timers.ts';
 import type {
   TransactionRequestKind,
   TransactionRequestOf,
@@ -29,52 +23,48 @@ import type {
 } from '../api/transaction/requests.ts';
 import type { AclAuthorizer } from './access-control/acl/acl-authorizer.ts';
 import type * as api from '../api/broker-api.ts';
-import type { BrokerHistory } from './diagnostics/history/broker-event-history.ts';
-import { copyRateChange } from './reassignments/replication-throttle-rate.ts';
+import type { BrokerHistory } from './diagnostics/history/broker-history.ts';
+import { copyRateChange } from '../cluster/reassignments/replication-throttle-rate.ts';
 import { definitionOf } from './admin-operations/define-admin-operation.ts';
-import { deleteRecords } from './replicas/delete-records.ts';
-import { rejectWriteToInternalTopic } from './unknown-and-internal-topic-errors.ts';
-import { entriesHere } from './replicas/fetch-copies-of-damaged-entries.ts';
-import { RemoteBroker, type ForwardedOperations } from './forwarded-request-codec.ts';
+import { deleteRecords } from '../cluster/replicas/delete-records.ts';
+import { rejectWriteToInternalTopic } from '../cluster/errors.ts';
+import { entriesHere } from '../cluster/replicas/remote-entries.ts';
+import { RemoteBroker, type ForwardedOperations } from '../cluster/remote-broker.ts';
 import { clusterHealthOf, type BrokerState } from './diagnostics/health/compute-cluster-health.ts';
-import type { GroupRouter } from './groups/group-router.ts';
-import type { LeaderBalancer } from './reassignments/preferred-leader-rebalance.ts';
-import { LeaderProxies } from './leaders/detect-peer-forwarding-support.ts';
+import type { GroupRouter } from '../features/groups/group-router.ts';
+import type { LeaderBalancer } from '../cluster/reassignments/leader-balancer.ts';
+import { LeaderProxies } from '../cluster/leaders/leader-proxies.ts';
 import type {
   DeleteRecordsRequest,
   LocalBroker,
   TopicConfigDecision,
-} from './non-forwarding-broker-api.ts';
-import { METADATA_PARTITION } from './metadata/metadata-partition.ts';
-import { LocalReplicas } from './replicas/local-replica-request-handler.ts';
-import { PartitionPlacements } from './leaders/partition-replica-lookup.ts';
-import { emptyReceipt, type PartitionService } from './replicas/leader-produce-and-fetch.ts';
-import type { ProducerIdAllocator } from './metadata/producer-id-block-allocator.ts';
-import {
-  handleBrokerQuery,
-  askBroker,
-  queryEach,
-} from './admin-operations/fan-out-query-to-brokers.ts';
+} from '../cluster/local-broker.ts';
+import { METADATA_PARTITION } from '../cluster/metadata/metadata-partition.ts';
+import { LocalReplicas } from './local-replicas.ts';
+import { PartitionPlacements } from '../cluster/leaders/partition-placements.ts';
+import { emptyReceipt, type PartitionService } from '../cluster/replicas/partition-service.ts';
+import type { ProducerIdAllocator } from '../cluster/metadata/producer-id-allocator.ts';
+import { handleBrokerQuery, askBroker, queryEach } from './admin-operations/query-brokers.ts';
 import type {
   OperationContext,
   AdminQuery,
   ProgramView,
 } from './admin-operations/operation-context.ts';
-import { ownLoad } from './admin-operations/report-load-per-broker.ts';
-import { retryUntilAccepted } from './admin-operations/retry-on-concurrent-change.ts';
-import type { RecentTraffic } from './diagnostics/traffic/per-second-traffic-counters.ts';
-import type { ShareRouter } from './share/share-group-request-router.ts';
-import type { StreamService } from './durable-streams/durable-streams-interface.ts';
-import type { TransactionRouter } from './transactions/transaction-router.ts';
+import { ownLoad } from './admin-operations/list-loads.ts';
+import { retryUntilAccepted } from './admin-operations/optimistic-retry.ts';
+import type { RecentTraffic } from './diagnostics/recent-traffic.ts';
+import type { ShareRouter } from '../features/share/share-router.ts';
+import type { StreamService } from '../features/streams/durable-streams-interface.ts';
+import type { TransactionRouter } from '../features/transactions/transaction-router.ts';
 import type { AdminOperation } from '../api/admin-operation-interface.ts';
 import {
   IMPORT_MS_MAX,
   importBatches,
   type ImportRequest,
-} from './archive/append-restored-batches.ts';
-import { PartialBatches } from './archive/partial-batches.ts';
-import { clockAheadMs } from './cluster-time.ts';
-import type { ClusterContext } from './context.ts';
+} from '../cluster/replicas/import-batches.ts';
+import { PartialBatches } from '../cluster/replicas/partial-batches.ts';
+import { clockAheadMs } from '../cluster/cluster-time.ts';
+import type { ClusterContext } from '../cluster/context.ts';
 import type { ProduceTrace } from '../model/produce-latency-trace.ts';
 import type { Clock } from '../platform/clock.ts';
 import type { ProduceReceipt } from '../api/broker-api.ts';
@@ -422,7 +412,7 @@ export class Broker implements LocalBroker {
     await this.own.transferLeadership(tp, to);
     await this.awaitLeader(this.placements.locate(tp).id, to, tp);
     // Notify the new leader that it was chosen explicitly, so that the preferred leader rebalance
-    // (preferred-leader-rebalance.ts) does not move the leadership away from it again.
+    // (leader-balancer.ts) does not move the leadership away from it again.
     if (to !== this.options.self) {
       const reported = this.remote(to, this.options.transferMsMax).transferLeadership(tp, to);
       reported.catch(() => undefined);

@@ -5,14 +5,14 @@
 import type { CompactionView } from '../api/views/topics.ts';
 import type { ReplicaObserver } from '../partition/replica.ts';
 import type { MultiRaftHost } from '../host/multi-raft-host.ts';
-import type { MetadataImage } from '../metadata/image.ts';
+import type { MetadataImage } from '../metadata/metadata-image.ts';
 import { isOwnTopic, partitionKey } from '../model/topic-partition.ts';
 import { compactionOf } from './admin-operations/compaction-status.ts';
 import { unhealthyPartitions } from './diagnostics/health/unhealthy-partitions.ts';
 import { LATENCY_BUCKETS_SECONDS, startAtZero } from '../platform/metrics.ts';
-import { METADATA_PARTITION } from './metadata/metadata-partition.ts';
-import type { FetchObserver } from './replicas/leader-produce-and-fetch.ts';
-import type { RecentTraffic } from './diagnostics/traffic/per-second-traffic-counters.ts';
+import { METADATA_PARTITION } from '../cluster/metadata/metadata-partition.ts';
+import type { FetchObserver } from '../cluster/replicas/partition-service.ts';
+import type { RecentTraffic } from './diagnostics/recent-traffic.ts';
 import type { GaugeSample, Meter } from '../platform/metrics.ts';
 import type { Replica } from '../partition/replica.ts';
 import { attributesAt, CONTROL_BIT } from '../record/batch-header.ts';

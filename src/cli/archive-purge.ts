@@ -1,8 +1,8 @@
 /** The work of `archive purge`. */
-import { purgeHistory, purgeTopic } from '../archive/purge.ts';
-import { ArchiveDamage } from '../archive/read-and-write-archived-partitions.ts';
+import { purgeHistory, purgeTopic } from '../features/archive/format/purge.ts';
+import { ArchiveDamage } from '../features/archive/format/stored-partition.ts';
 import { countOf } from '../base/format-units.ts';
-import { deletedTopicOf } from '../metadata/archive-owner-and-restore-status.ts';
+import { deletedTopicOf } from '../metadata/archive-entries.ts';
 import type { ObjectStore } from '../platform/object-store.ts';
 import { CliError } from './cli-error.ts';
 import type { ArchiveReader } from './restore/archive-reader.ts';

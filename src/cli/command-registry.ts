@@ -1,6 +1,6 @@
 import { Command } from 'commander';
 import { readFileSync } from 'node:fs';
-import { withCommandName } from './output/rewrite-npx-in-suggested-commands.ts';
+import { withCommandName } from './output/command-name.ts';
 
 type Register = (program: Command) => void;
 

@@ -23,7 +23,7 @@ export async function findKafkaPort(
 
 async function speaksKafka(url: URL, answerMsMax: number): Promise<boolean> {
   if (url.port === '') return false;
-  const { encodeRequest } = await import('../protocol/kafka/request-response-frame-codec.ts');
+  const { encodeRequest } = await import('../protocol/kafka/frames.ts');
   const call = { name: 'ApiVersions', version: 0, correlationId: CORRELATION_ID } as const;
   const request = Buffer.concat(encodeRequest({ ...call, clientId: null }, {}));
   const socket = socketTo(url);

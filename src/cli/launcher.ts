@@ -4,7 +4,7 @@
  * reads only once, at the first asynchronous file operation. Loading an ES module would already
  * perform such an operation, so this file is built as CommonJS (config/tooling/bundle-command.mjs).
  */
-import { poolSizeToSet } from '../nodejs/libuv-thread-pool-size.ts';
+import { poolSizeToSet } from '../nodejs/thread-pool.ts';
 
 /** Node's exit code for a top-level await that never settles. */
 const UNSETTLED = 13;

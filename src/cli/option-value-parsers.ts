@@ -4,7 +4,7 @@
  */
 import { InvalidArgumentError } from 'commander';
 import { isUuidText } from '../base/kafka-uuid-base64url.ts';
-import { NODE_ID_MAX } from '../model/branded-id-and-offset-types.ts';
+import { NODE_ID_MAX } from '../model/ids.ts';
 import { parseTime } from '../model/time.ts';
 import type { TopicPartition } from '../model/topic-partition.ts';
 

@@ -8,7 +8,7 @@ import { browserPlatform } from './browser/browser-platform.ts';
 import { createAssignerProtocol } from './consumer/index.ts';
 import { Kafka as IsomorphicKafka } from './kafka.ts';
 import { createPartitioners } from './producer/partitioners.ts';
-import type { AskShare } from './share/send-share-group-request.ts';
+import type { AskShare } from './share/send-request.ts';
 import { transactionCodec } from './transaction-protocol-codec.ts';
 import type { KafkaConfig } from './types/config.ts';
 
@@ -23,7 +23,7 @@ export class Kafka extends IsomorphicKafka {
 export { PartitionAssigners } from './consumer/index.ts';
 export const Partitioners = createPartitioners(browserPlatform.random);
 export const AssignerProtocol = createAssignerProtocol(browserPlatform.toBytes);
-export * from './node-and-browser-exports.ts';
+export * from './exports.ts';
 export { FlotillaInvalidRecord } from './topic/errors.ts';
 export type * from './topic/types.ts';
 // For `import kafka from 'flotilla/client'`. In Node, the build adds the default export.

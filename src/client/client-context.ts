@@ -2,11 +2,11 @@
  * The shared context that a Kafka object passes to the producers, consumers and admins that it
  * creates.
  */
-import { Cluster } from './cluster/broker-connections-and-metadata.ts';
+import { Cluster } from './cluster/cluster.ts';
 import { logLevel } from './kafkajs-enums.ts';
 import { KafkaJSNonRetriableError, KafkaJSNotImplemented } from './errors.ts';
 import { clientEvents, EventEmitter } from './instrumentation-events.ts';
-import type { LocalMembers } from './track-rebalances-in-transactions.ts';
+import type { LocalMembers } from './local-members.ts';
 import { createLogger } from './logger.ts';
 import { optionalDuration } from './parse-numbers.ts';
 import { REQUEST_TIMEOUT_MS } from './connection/open-connection.ts';
@@ -15,7 +15,7 @@ import { retryOptions, type RetrySettings } from './retry.ts';
 import type { BrokersFunction, KafkaConfig, Logger, RetryOptions } from './types/config.ts';
 import type { ClientPayloadsOf } from './types/instrumentation-events.ts';
 import type { LoginOptions } from './types/authentication-options.ts';
-import { OptionChecker } from '../model/options.ts';
+import { OptionChecker } from '../model/option-checker.ts';
 import type { Duration } from '../model/duration.ts';
 import { KAFKA } from './options/client.ts';
 

@@ -1,7 +1,7 @@
 /**
  * The error classes of kafkajs, with the same names and inheritance, so that `instanceof`, `name`,
  * `type`, `code` and `retriable` keep their meaning in existing applications. A broker's rejection
- * becomes a KafkaJSProtocolError (map-broker-errors-to-kafkajs.ts).
+ * becomes a KafkaJSProtocolError (error-mapping.ts).
  */
 import type { ProduceTrace } from '../model/produce-latency-trace.ts';
 

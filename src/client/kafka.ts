@@ -1,13 +1,13 @@
 /** The complete kafkajs-compatible client, independent of the platform. */
 import { createAdmin } from './admin/admin.ts';
 import { createConsumer } from './consumer/index.ts';
-import { KafkaCore } from './kafka-base-class.ts';
+import { KafkaCore } from './kafka-core.ts';
 import { createShareConsumer } from './share/consumer.ts';
 import { TypedTopic } from './topic/typed-topic.ts';
 import type { Topic, TopicOptions } from './topic/types.ts';
 import type { Admin, AdminConfig } from './types/admin.ts';
 import type { Consumer, ConsumerConfig } from './types/consumer.ts';
-import type { ShareConsumer, ShareConsumerConfig } from './types/share-consumer-and-group-types.ts';
+import type { ShareConsumer, ShareConsumerConfig } from './types/share.ts';
 
 export class Kafka extends KafkaCore {
   /** A typed topic with tombstones, whose value is `null`. */

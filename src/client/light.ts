@@ -5,7 +5,7 @@
 import { installBrowserCodecs } from './browser/browser-codecs.ts';
 import { browserPlatform } from './browser/browser-platform.ts';
 import { createGrouplessConsumer } from './consumer/create-standalone-consumer.ts';
-import { KafkaCore } from './kafka-base-class.ts';
+import { KafkaCore } from './kafka-core.ts';
 import { createPartitioners } from './producer/partitioners.ts';
 import type { KafkaConfig } from './types/config.ts';
 import type { Consumer, ConsumerConfig } from './types/consumer.ts';
@@ -23,4 +23,4 @@ export class Kafka extends KafkaCore {
 }
 
 export const Partitioners = createPartitioners(browserPlatform.random);
-export * from './node-and-browser-exports.ts';
+export * from './exports.ts';

@@ -1,5 +1,5 @@
 /** Retries as in kafkajs: exponential backoff with jitter, and a maximum number of retries. */
-import { abortable, sleep } from '../platform/sleep-timeout-backoff.ts';
+import { abortable, sleep } from '../platform/timers.ts';
 import type { Clock } from '../platform/clock.ts';
 import type { Random } from '../platform/random.ts';
 import { KafkaJSError, KafkaJSNumberOfRetriesExceeded } from './errors.ts';

@@ -10,6 +10,6 @@ export type * from './types/tls.ts';
 export type * from './types/instrumentation-events.ts';
 export type * from './types/producer.ts';
 export type * from './types/consumer.ts';
-export type * from './types/share-consumer-and-group-types.ts';
+export type * from './types/share.ts';
 export type * from './types/admin.ts';
 export type * from './types/topic-reader.ts';

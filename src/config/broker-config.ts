@@ -4,13 +4,7 @@
  * override earlier ones, and the origin of each value is recorded.
  */
 import { isLoopback } from './classify-listener-addresses.ts';
-import {
-  ConfigError,
-  type ConfigLayer,
-  DEFAULT_ORIGIN,
-  oneLine,
-  yamlLayer,
-} from './read-yaml-and-env-settings.ts';
+import { ConfigError, type ConfigLayer, DEFAULT_ORIGIN, oneLine, yamlLayer } from './layers.ts';
 import { checkListeners } from './listeners.ts';
 import { showUrl } from './validate-sasl-settings.ts';
 import { rangeOf, readSetting, showValue } from './setting-definition.ts';
@@ -24,7 +18,7 @@ export {
   DEFAULT_ORIGIN,
   defaultsLayer,
   environmentLayer,
-} from './read-yaml-and-env-settings.ts';
+} from './layers.ts';
 
 /**
  * `origin` is the file name for error messages. `layers` override the file, and later layers

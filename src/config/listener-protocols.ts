@@ -4,7 +4,7 @@
  */
 import { SECURITY_PROTOCOLS, type SecurityProtocol } from '../model/security-protocol.ts';
 import { isLoopback } from './classify-listener-addresses.ts';
-import { ConfigError, oneLine } from './read-yaml-and-env-settings.ts';
+import { ConfigError, oneLine } from './layers.ts';
 import { editDistance } from '../base/nearest-name.ts';
 import type { BrokerConfig } from './resolved-config.ts';
 

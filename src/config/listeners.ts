@@ -7,7 +7,7 @@ import { type ListenerKind, UNNAMED_LISTENER } from '../model/advertised-listene
 import type { SecurityProtocol } from '../model/security-protocol.ts';
 import type { BrokerConfig } from './resolved-config.ts';
 import { isAnyAddress, isHost, isLoopback } from './classify-listener-addresses.ts';
-import { ConfigError, oneLine } from './read-yaml-and-env-settings.ts';
+import { ConfigError, oneLine } from './layers.ts';
 import { protocolOf, refuseOpenByMistake } from './listener-protocols.ts';
 import type { SettingName } from './settings.ts';
 import { checkSasl } from './validate-sasl-settings.ts';

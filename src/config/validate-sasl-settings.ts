@@ -1,6 +1,6 @@
 /** Validates the dependencies between SASL settings. */
 import { isLoopback } from './classify-listener-addresses.ts';
-import { ConfigError } from './read-yaml-and-env-settings.ts';
+import { ConfigError } from './layers.ts';
 import type { SettingName } from './settings.ts';
 import type { ProtectedListener } from './validate-tls-settings.ts';
 import type { BrokerConfig } from './resolved-config.ts';

@@ -1,8 +1,8 @@
 /** Validates the dependencies between TLS settings. */
 import type { ListenerKind } from '../model/advertised-listeners.ts';
 import { authenticates, isEncrypted, type SecurityProtocol } from '../model/security-protocol.ts';
-import { ConfigError } from './read-yaml-and-env-settings.ts';
-import { parseNameMapping } from './ssl-principal-mapping-rules.ts';
+import { ConfigError } from './layers.ts';
+import { parseNameMapping } from './principal-mapping.ts';
 import type { SettingName } from './settings.ts';
 import type { BrokerConfig } from './resolved-config.ts';
 

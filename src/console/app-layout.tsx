@@ -1,7 +1,7 @@
 /** The frame around every page: navigation, search and connection status. */
 import { useSignal, useSignalEffect } from '@preact/signals';
 import type { ComponentType } from 'preact';
-import { Failure, Loading } from './components/loading-and-empty-states.tsx';
+import { Failure, Loading } from './components/states.tsx';
 import { ConnectionState, Interruption } from './connection-status-indicator.tsx';
 import { link } from './broker-client/broker-connection.ts';
 import { LoginPage } from './login-page.tsx';

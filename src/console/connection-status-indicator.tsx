@@ -1,6 +1,6 @@
 /** Shows whether the page is connected to the broker, and so whether its data is live. */
 import { Button } from './components/button.tsx';
-import { Age } from './components/timestamp-and-age.tsx';
+import { Age } from './components/time.tsx';
 import { link, openNow } from './broker-client/broker-connection.ts';
 import { useView } from './broker-client/use-api-subscription.ts';
 import type { ClusterView } from './response-types.ts';

@@ -14,16 +14,8 @@ export const PAGES: readonly PageEntry[] = [
   page('/', 'Overview', async () => (await import('./pages/overview.tsx')).Overview),
   page('/topics', 'Topics', async () => (await import('./pages/topics.tsx')).Topics),
   page('/topics/:topic', undefined, async () => (await import('./pages/topic.tsx')).Topic),
-  page(
-    '/streams',
-    'Streams',
-    async () => (await import('./pages/stream-list-and-live-tail.tsx')).Streams,
-  ),
-  page(
-    '/streams/:name',
-    undefined,
-    async () => (await import('./pages/stream-list-and-live-tail.tsx')).Stream,
-  ),
+  page('/streams', 'Streams', async () => (await import('./pages/streams.tsx')).Streams),
+  page('/streams/:name', undefined, async () => (await import('./pages/streams.tsx')).Stream),
   page('/groups', 'Groups', async () => (await import('./pages/groups.tsx')).Groups),
   page('/groups/:groupId', undefined, async () => (await import('./pages/group.tsx')).Group),
   page(
@@ -35,7 +27,7 @@ export const PAGES: readonly PageEntry[] = [
   page(
     '/topics/:topic/:partition',
     undefined,
-    async () => (await import('./pages/partition-raft-state-and-history.tsx')).Partition,
+    async () => (await import('./pages/partition.tsx')).Partition,
   ),
   page('/access', 'Access', async () => (await import('./pages/access-control.tsx')).Access),
   page('/access/:principal', undefined, async () => (await import('./pages/user.tsx')).User),

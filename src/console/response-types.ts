@@ -1,10 +1,7 @@
 /** The response types of the HTTP JSON views, derived from the broker's types. */
 import type { GroupListing } from '../api/group/requests.ts';
 import type { ClusterDescription, ClusterHealth, TopicDescription } from '../api/broker-api.ts';
-import type {
-  BrokerAtWork,
-  TrafficBySecond,
-} from '../api/views/broker-status-and-traffic-types.ts';
+import type { BrokerAtWork, TrafficBySecond } from '../api/views/brokers.ts';
 import type { MovesNow } from '../api/views/reassignments.ts';
 
 /** The JSON form of a type, in which undefined becomes null. */

@@ -3,7 +3,7 @@
  * broker.
  */
 import { render } from 'preact';
-import type { GroupRecording } from '../raft/raft-trace-event-types.ts';
+import type { GroupRecording } from '../raft/recording.ts';
 import { RecordingPlayer } from './raft-tutorial/raft-trace-player.tsx';
 
 const answer = await fetch('recording.json');

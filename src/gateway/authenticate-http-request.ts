@@ -9,7 +9,7 @@ import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import { BrokerError } from '../model/errors.ts';
 import type { Authentication, ClientOrigin } from '../model/sasl-authentication-interfaces.ts';
 import type { Principal } from '../model/principal.ts';
-import { bearer, logInAtOnce, plain, type Credentials } from './bearer-and-plain-authentication.ts';
+import { bearer, logInAtOnce, plain, type Credentials } from './authentication.ts';
 import { mayConnect, type HostPolicy } from './allowed-origins.ts';
 
 /** A listener's authentication requirements. */

@@ -3,18 +3,18 @@
  * recreated, so a response might come from a different replica than the one in the Raft
  * configuration. Such a response is dropped.
  */
-import type { NodeId } from '../model/branded-id-and-offset-types.ts';
+import type { NodeId } from '../model/ids.ts';
 import type { Configuration, ReplicaId } from '../model/log-entry.ts';
-import { generationOf } from '../model/directory-id-of-recreated-replica.ts';
+import { generationOf } from '../model/replica-generation.ts';
 import type { Replica } from '../partition/replica.ts';
-import type { RaftItem } from './wire/inter-broker-message-types.ts';
+import type { RaftItem } from './wire/peer-item.ts';
 
 /**
  * Passes a message to the Raft core, unless it is a response from a replica that the configuration
  * does not list.
  *
  * Suppose that a broker loses its replica and then gets a new replica of the same partition
- * (model/directory-id-of-recreated-replica.ts). Both have the same node id, so the Raft core cannot
+ * (model/replica-generation.ts). Both have the same node id, so the Raft core cannot
  * tell them apart. Without this check, it could count one replica's vote or acknowledgment for the
  * other.
  */

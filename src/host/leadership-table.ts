@@ -6,7 +6,7 @@
  * The table may be stale. That is safe, because a broker rejects requests for a partition that it
  * does not lead.
  */
-import type { NodeId, Term } from '../model/branded-id-and-offset-types.ts';
+import type { NodeId, Term } from '../model/ids.ts';
 import { partitionKey, type PartitionId, type PartitionKey } from '../model/topic-partition.ts';
 import type { Replica } from '../partition/replica.ts';
 

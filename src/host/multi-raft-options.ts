@@ -3,7 +3,7 @@
  * of each partition that it runs.
  */
 import type { SlabPoolOptions } from '../storage/memory/slab-pool.ts';
-import type { Uuid } from '../model/branded-id-and-offset-types.ts';
+import type { Uuid } from '../model/ids.ts';
 import type { Configuration, ReplicaId } from '../model/log-entry.ts';
 import type { PartitionId } from '../model/topic-partition.ts';
 import type { Replica } from '../partition/replica.ts';
@@ -36,7 +36,7 @@ export interface HostOptions {
    * The id of the metadata partition. The host gives this partition special treatment. For example,
    * it accepts a connection from the partition's leader even if that leader is missing from this
    * broker's metadata, so that a broker that was down or has just joined can catch up (see
-   * accept-peers-missing-from-metadata.ts).
+   * unknown-peers.ts).
    */
   readonly metadataPartition?: PartitionId;
 }

@@ -3,17 +3,17 @@
  * scheduler, one cache of file handles, and one memory limit for their caches.
  */
 import type { PartitionId } from '../model/topic-partition.ts';
-import { Producers } from '../partition/idempotent-producer-state.ts';
+import { Producers } from '../partition/producers.ts';
 import type { Clock } from '../platform/clock.ts';
 import { DiskFault, type Disk } from '../platform/disk.ts';
 import type { Logger } from '../platform/logger.ts';
 import type { Random } from '../platform/random.ts';
 import { SlabPool } from '../storage/memory/slab-pool.ts';
-import { CacheBudget } from '../storage/reading/log-cache-memory-limit.ts';
+import { CacheBudget } from '../storage/reading/cache-budget.ts';
 import { FlushScheduler } from '../storage/disk/flush-scheduler.ts';
-import { JOURNAL, Journal } from '../storage/journal/shared-write-ahead-journal.ts';
+import { JOURNAL, Journal } from '../storage/journal/journal.ts';
 import { FileHandleCache } from '../storage/reading/file-handle-cache.ts';
-import type { SpaceReserve } from '../storage/disk/free-space-waiter.ts';
+import type { SpaceReserve } from '../storage/disk/space-waiter.ts';
 import { encodePartitionIdentity } from '../storage/segments/segment-block-header.ts';
 import { SegmentedLog } from '../storage/segmented-log.ts';
 import type { HostOptions, PartitionSpec } from './multi-raft-options.ts';
@@ -33,7 +33,7 @@ export interface JournalLocation {
   readonly directory: string;
   /**
    * True if the journal keeps the file `journal-files` up to date, which lets a restart detect
-   * missing journal files (detect-missing-journal-files.ts). False as long as an older Flotilla
+   * missing journal files (bounds-file.ts). False as long as an older Flotilla
    * version could still open this data directory, because that version would not update the file.
    */
   readonly hasBounds: boolean;

@@ -1,7 +1,7 @@
 import { BrokerError } from '../model/errors.ts';
 import type { MetadataContext, MetadataDecision } from './controller-handler-types.ts';
 import { existingTopic } from './topic-lookup.ts';
-import type { MetadataImage } from './image.ts';
+import type { MetadataImage } from './metadata-image.ts';
 import { targetOf, targetsOf } from './apply-reassignment-records.ts';
 import { checkBrokerCapacity, checkTopicPartitions } from './partition-limits.ts';
 import { placeManually } from './manual-replica-assignment.ts';

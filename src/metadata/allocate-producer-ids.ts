@@ -1,6 +1,6 @@
 import { BrokerError } from '../model/errors.ts';
 import type { MetadataContext, MetadataDecision } from './controller-handler-types.ts';
-import type { MetadataImage } from './image.ts';
+import type { MetadataImage } from './metadata-image.ts';
 import type { MetadataRequestOf } from './controller-requests.ts';
 
 /**

@@ -1,7 +1,7 @@
 import { checkCleanup } from './cleanup-policy.ts';
 import type { MetadataContext, MetadataDecision } from './controller-handler-types.ts';
 import { existingTopic } from './topic-lookup.ts';
-import type { MetadataImage } from './image.ts';
+import type { MetadataImage } from './metadata-image.ts';
 import { DONE, OUTDATED, type MetadataRequestOf } from './controller-requests.ts';
 import { isManagedByStreams, rejectChangeOfStreams } from './durable-stream-topics.ts';
 import { checkTopicConfigs, topicConfigOf } from './topic-configs.ts';

@@ -1,7 +1,7 @@
 /** Applies the reassignment records of the metadata log to a topic's partitions. */
 import { invariant } from '../base/invariant.ts';
 import type { CopyRate } from '../model/replication-throttle-rate.ts';
-import type { MovedPartition, PartitionMove, Topic } from './broker-and-topic-types.ts';
+import type { MovedPartition, PartitionMove, Topic } from './entities.ts';
 import type { PartitionReplicas } from './replica-placement.ts';
 
 export interface NewTarget {

@@ -5,7 +5,7 @@
 import type { BrokerConfig } from '../config/resolved-config.ts';
 import { showValue } from '../config/setting-definition.ts';
 import { BrokerError } from '../model/errors.ts';
-import type { MetadataImage } from './image.ts';
+import type { MetadataImage } from './metadata-image.ts';
 import { COMPACTION_LEVEL, requireLevel } from './metadata-feature-level.ts';
 import { topicConfigOf, type TopicConfig } from './topic-configs.ts';
 

@@ -1,7 +1,7 @@
-import type { Uuid } from '../model/branded-id-and-offset-types.ts';
+import type { Uuid } from '../model/ids.ts';
 import type { MetadataDecision } from './controller-handler-types.ts';
-import type { MetadataImage } from './image.ts';
-import type { ReachedTarget } from './broker-and-reassignment-requests.ts';
+import type { MetadataImage } from './metadata-image.ts';
+import type { ReachedTarget } from './membership-requests.ts';
 import { DONE, type MetadataRequestOf } from './controller-requests.ts';
 
 /**

@@ -1,6 +1,6 @@
 /** The input and output types of the controller's request handlers. */
 import type { BrokerConfig } from '../config/resolved-config.ts';
-import type { NodeId } from '../model/branded-id-and-offset-types.ts';
+import type { NodeId } from '../model/ids.ts';
 import type { MetadataRecord } from './records.ts';
 import type { MetadataResponse } from './controller-requests.ts';
 

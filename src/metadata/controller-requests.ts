@@ -4,7 +4,7 @@
  * encoding (ForwardRequest.metadata_request in peer.proto).
  */
 import { MalformedBytes } from '../base/byte-reader.ts';
-import type { NodeId, Uuid } from '../model/branded-id-and-offset-types.ts';
+import type { NodeId, Uuid } from '../model/ids.ts';
 import type {
   AddPartitionsOptions,
   CreatedTopic,
@@ -12,19 +12,19 @@ import type {
   PlacedByHand,
 } from '../model/topic-admin-types.ts';
 import { flotilla } from '../protocol/generated/metadata.js';
-import type { BrokerRegistration, ProducerIdBlock } from './broker-and-topic-types.ts';
+import type { BrokerRegistration, ProducerIdBlock } from './entities.ts';
 import {
   entriesFromWire,
   entriesToWire,
   entryFromWire,
   type EntriesChange,
   type EntryBefore,
-} from './generic-key-value-store.ts';
+} from './entries.ts';
 import {
   membershipFromWire,
   membershipToWire,
   type MembershipRequest,
-} from './broker-and-reassignment-requests.ts';
+} from './membership-requests.ts';
 import { changesFromWire, changesToWire } from './records.ts';
 import {
   brokerFromWire,

@@ -1,8 +1,8 @@
 import type { MetadataDecision } from './controller-handler-types.ts';
 import { existingTopic } from './topic-lookup.ts';
-import type { MetadataImage } from './image.ts';
+import type { MetadataImage } from './metadata-image.ts';
 import { DONE, type MetadataRequestOf } from './controller-requests.ts';
-import { entriesAfterDeletion } from './archive-owner-and-restore-status.ts';
+import { entriesAfterDeletion } from './archive-entries.ts';
 
 export function deleteTopic(
   image: MetadataImage,

@@ -4,7 +4,7 @@
  * is never mistaken for an internal one.
  */
 import { BrokerError } from '../model/errors.ts';
-import type { Topic } from './broker-and-topic-types.ts';
+import type { Topic } from './entities.ts';
 
 /**
  * The topic config that marks the two internal topics used by durable streams. The data topic has

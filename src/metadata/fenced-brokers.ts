@@ -3,9 +3,9 @@
  * registered until their replicas have moved, so that the usual replacement restores the
  * replication factor.
  */
-import { nodeId, type NodeId } from '../model/branded-id-and-offset-types.ts';
-import type { Entry } from './generic-key-value-store.ts';
-import type { MetadataImage } from './image.ts';
+import { nodeId, type NodeId } from '../model/ids.ts';
+import type { Entry } from './entries.ts';
+import type { MetadataImage } from './metadata-image.ts';
 
 const KIND = 'fenced-broker';
 

@@ -1,9 +1,9 @@
 import { BrokerError } from '../model/errors.ts';
-import type { NodeId } from '../model/branded-id-and-offset-types.ts';
+import type { NodeId } from '../model/ids.ts';
 import { SCHEDULE_TOPIC } from '../model/topic-partition.ts';
 import type { MetadataContext, MetadataDecision } from './controller-handler-types.ts';
 import { isClientsScheduleTopic } from './topic-lookup.ts';
-import type { MetadataImage } from './image.ts';
+import type { MetadataImage } from './metadata-image.ts';
 import { METADATA_LEVEL } from './metadata-feature-level.ts';
 import { DONE, type MetadataRequestOf } from './controller-requests.ts';
 

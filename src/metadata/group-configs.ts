@@ -1,5 +1,5 @@
 /**
- * Group configs, with Kafka's names. They are stored as one metadata entry per group (generic-key-value-store.ts),
+ * Group configs, with Kafka's names. They are stored as one metadata entry per group (entries.ts),
  * so every broker has them. They are independent of the group's lifetime: they can be set before
  * its first member joins, and remain after it is deleted. A config that a group does not set falls
  * back to the equivalent broker setting.
@@ -8,8 +8,8 @@ import { z } from 'zod';
 import { readSetting, type Setting } from '../config/setting-definition.ts';
 import { type SettingName, SETTINGS } from '../config/settings.ts';
 import { type BrokerConfig, configValue } from '../config/resolved-config.ts';
-import type { EntriesChange } from './generic-key-value-store.ts';
-import type { MetadataImage } from './image.ts';
+import type { EntriesChange } from './entries.ts';
+import type { MetadataImage } from './metadata-image.ts';
 
 const KIND = 'group-config';
 

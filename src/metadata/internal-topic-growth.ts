@@ -3,15 +3,15 @@
  * find the topics that can have more now, and plan the moves that add them.
  */
 import type { BrokerConfig } from '../config/resolved-config.ts';
-import type { NodeId } from '../model/branded-id-and-offset-types.ts';
+import type { NodeId } from '../model/ids.ts';
 import { GROUPS_TOPIC, SCHEDULE_TOPIC, TRANSACTIONS_TOPIC } from '../model/topic-partition.ts';
 import { targetsOf } from './apply-reassignment-records.ts';
-import type { WantedMove } from './broker-and-reassignment-requests.ts';
-import type { Topic } from './broker-and-topic-types.ts';
-import { BrokerLoads } from './broker-replica-counts.ts';
+import type { WantedMove } from './membership-requests.ts';
+import type { Topic } from './entities.ts';
+import { BrokerLoads } from './broker-loads.ts';
 import type { MetadataRequestOf } from './controller-requests.ts';
 import { isManagedByStreams } from './durable-stream-topics.ts';
-import type { MetadataImage } from './image.ts';
+import type { MetadataImage } from './metadata-image.ts';
 import { eligibleBrokersOf, placementsOf } from './plan-automatic-reassignments.ts';
 import { MOVES_MAX } from './reassign-partitions.ts';
 import { replicationReason } from './reassignment-reasons.ts';

@@ -1,7 +1,7 @@
 import { BrokerError } from '../model/errors.ts';
-import type { NodeId } from '../model/branded-id-and-offset-types.ts';
+import type { NodeId } from '../model/ids.ts';
 import type { PlacedByHand } from '../model/topic-admin-types.ts';
-import type { MetadataImage } from './image.ts';
+import type { MetadataImage } from './metadata-image.ts';
 import type { PartitionReplicas } from './replica-placement.ts';
 
 /**

@@ -4,8 +4,8 @@
  */
 import { MalformedBytes } from '../base/byte-reader.ts';
 import { flotilla } from '../protocol/generated/metadata.js';
-import type { BrokerRegistration, Topic } from './broker-and-topic-types.ts';
-import { entryFromWire, entryToWire, type Entry } from './generic-key-value-store.ts';
+import type { BrokerRegistration, Topic } from './entities.ts';
+import { entryFromWire, entryToWire, type Entry } from './entries.ts';
 import { MetadataTooNew, requireKnownLevel, topicFromWire, topicToWire } from './records.ts';
 import {
   brokerFromWire,

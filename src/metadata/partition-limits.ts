@@ -1,8 +1,8 @@
 /** How many partitions a topic and a broker may have. */
 import { BrokerError } from '../model/errors.ts';
-import type { NodeId } from '../model/branded-id-and-offset-types.ts';
+import type { NodeId } from '../model/ids.ts';
 import type { MetadataContext } from './controller-handler-types.ts';
-import type { MetadataImage } from './image.ts';
+import type { MetadataImage } from './metadata-image.ts';
 import type { PartitionReplicas } from './replica-placement.ts';
 
 /**

@@ -6,7 +6,7 @@ import type { BrokerConfig } from '../config/resolved-config.ts';
 import { BrokerError } from '../model/errors.ts';
 import type { MetadataContext } from './controller-handler-types.ts';
 import { isFenced } from './fenced-brokers.ts';
-import type { MetadataImage } from './image.ts';
+import type { MetadataImage } from './metadata-image.ts';
 import type { PartitionReplicas, PlacementOptions } from './replica-placement.ts';
 
 export function candidatesFor(

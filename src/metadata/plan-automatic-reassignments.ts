@@ -2,15 +2,11 @@
  * Plans the moves that the cluster starts automatically, based on the latest metadata. The planners
  * return undefined if there is nothing to move.
  */
-import type { NodeId } from '../model/branded-id-and-offset-types.ts';
-import {
-  BrokerLoads,
-  type ReplicaPlacement,
-  type EligibleBrokers,
-} from './broker-replica-counts.ts';
-import type { Topic } from './broker-and-topic-types.ts';
-import type { MetadataImage } from './image.ts';
-import type { WantedMove } from './broker-and-reassignment-requests.ts';
+import type { NodeId } from '../model/ids.ts';
+import { BrokerLoads, type ReplicaPlacement, type EligibleBrokers } from './broker-loads.ts';
+import type { Topic } from './entities.ts';
+import type { MetadataImage } from './metadata-image.ts';
+import type { WantedMove } from './membership-requests.ts';
 import { MOVES_MAX } from './reassign-partitions.ts';
 import { isPlanned, joinReason, lostReason } from './reassignment-reasons.ts';
 import { targetsOf } from './apply-reassignment-records.ts';

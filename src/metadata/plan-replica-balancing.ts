@@ -2,15 +2,11 @@
  * Plans which replicas should move so that racks and brokers are used evenly. It has no side
  * effects, so operators can review a plan before it is executed.
  */
-import type { NodeId } from '../model/branded-id-and-offset-types.ts';
+import type { NodeId } from '../model/ids.ts';
 import type { TopicPartition } from '../model/topic-partition.ts';
-import {
-  BrokerLoads,
-  type ReplicaPlacement,
-  type EligibleBrokers,
-} from './broker-replica-counts.ts';
+import { BrokerLoads, type ReplicaPlacement, type EligibleBrokers } from './broker-loads.ts';
 import { evenOut } from './balance-replicas.ts';
-import type { WantedMove } from './broker-and-reassignment-requests.ts';
+import type { WantedMove } from './membership-requests.ts';
 import { neighboursOf } from './rack-aware-placement.ts';
 
 export interface PlannedMove extends TopicPartition {

@@ -2,17 +2,11 @@
 import { MalformedBytes } from '../base/byte-reader.ts';
 import { uuidToBytes, uuidToText } from '../base/kafka-uuid-base64url.ts';
 import type { BrokerState } from '../model/broker-decommission-status.ts';
-import {
-  NODE_ID_MAX,
-  nodeId,
-  type NodeId,
-  uuid,
-  type Uuid,
-} from '../model/branded-id-and-offset-types.ts';
+import { NODE_ID_MAX, nodeId, type NodeId, uuid, type Uuid } from '../model/ids.ts';
 import type { ReplicaId } from '../model/log-entry.ts';
 import type { AdvertisedListener, ListenerKind } from '../model/advertised-listeners.ts';
 import { flotilla } from '../protocol/generated/metadata.js';
-import type { BrokerRegistration, ProducerIdBlock } from './broker-and-topic-types.ts';
+import type { BrokerRegistration, ProducerIdBlock } from './entities.ts';
 import type { PartitionReplicas } from './replica-placement.ts';
 
 type Wire = typeof flotilla.metadata.v1;

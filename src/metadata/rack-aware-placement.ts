@@ -6,7 +6,7 @@
  * setting is being rolled out, and one broker that lacks the setting does not disable rack
  * awareness for the others.
  */
-import type { NodeId } from '../model/branded-id-and-offset-types.ts';
+import type { NodeId } from '../model/ids.ts';
 
 /** Returns the broker's rack, or undefined if it has none. */
 export type RackOf = (broker: NodeId) => string | undefined;

@@ -1,11 +1,11 @@
 import { BrokerError } from '../model/errors.ts';
-import type { NodeId, Uuid } from '../model/branded-id-and-offset-types.ts';
+import type { NodeId, Uuid } from '../model/ids.ts';
 import { showTopicPartition } from '../model/topic-partition.ts';
 import type { MetadataContext, MetadataDecision } from './controller-handler-types.ts';
-import type { Topic } from './broker-and-topic-types.ts';
-import type { MetadataImage } from './image.ts';
+import type { Topic } from './entities.ts';
+import type { MetadataImage } from './metadata-image.ts';
 import { requireLevel } from './metadata-feature-level.ts';
-import type { WantedMove } from './broker-and-reassignment-requests.ts';
+import type { WantedMove } from './membership-requests.ts';
 import { ratePart, targetOf, without } from './apply-reassignment-records.ts';
 import type { TopicTargets } from './reassignment-codec.ts';
 import { checkBrokerCapacity } from './partition-limits.ts';

@@ -3,8 +3,8 @@
  * snapshots.
  */
 import { MalformedBytes } from '../base/byte-reader.ts';
-import type { NodeId, Uuid } from '../model/branded-id-and-offset-types.ts';
-import type { MovedPartition, PartitionMove } from './broker-and-topic-types.ts';
+import type { NodeId, Uuid } from '../model/ids.ts';
+import type { MovedPartition, PartitionMove } from './entities.ts';
 import { ratePart } from './apply-reassignment-records.ts';
 import type { PartitionReplicas } from './replica-placement.ts';
 import {

@@ -5,7 +5,7 @@
  * it can replace a target broker that dies. If an operator or a tool chose them, they are never
  * replaced, because the exact placement might matter.
  */
-import type { NodeId } from '../model/branded-id-and-offset-types.ts';
+import type { NodeId } from '../model/ids.ts';
 
 export const BALANCE_REASON = 'balances the cluster';
 

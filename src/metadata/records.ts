@@ -5,10 +5,10 @@
  */
 import { MalformedBytes } from '../base/byte-reader.ts';
 import type { CopyRate } from '../model/replication-throttle-rate.ts';
-import type { Uuid } from '../model/branded-id-and-offset-types.ts';
+import type { Uuid } from '../model/ids.ts';
 import { flotilla } from '../protocol/generated/metadata.js';
-import type { BrokerRegistration, ProducerIdBlock, Topic } from './broker-and-topic-types.ts';
-import { entriesFromWire, entriesToWire, type EntriesChange } from './generic-key-value-store.ts';
+import type { BrokerRegistration, ProducerIdBlock, Topic } from './entities.ts';
+import { entriesFromWire, entriesToWire, type EntriesChange } from './entries.ts';
 import { METADATA_LEVEL } from './metadata-feature-level.ts';
 import { ratePart } from './apply-reassignment-records.ts';
 import {

@@ -1,8 +1,8 @@
 import { BrokerError } from '../model/errors.ts';
 import { HOST_LENGTH_MAX } from '../model/advertised-listeners.ts';
 import type { MetadataDecision } from './controller-handler-types.ts';
-import type { MetadataImage } from './image.ts';
-import type { BrokerRegistration } from './broker-and-topic-types.ts';
+import type { MetadataImage } from './metadata-image.ts';
+import type { BrokerRegistration } from './entities.ts';
 import { DONE, type MetadataRequestOf } from './controller-requests.ts';
 
 const RACK_LENGTH_MAX = 255;

@@ -9,7 +9,7 @@
  * (rack-aware-placement.ts).
  */
 import { invariant } from '../base/invariant.ts';
-import type { NodeId } from '../model/branded-id-and-offset-types.ts';
+import type { NodeId } from '../model/ids.ts';
 import type { ReplicaId } from '../model/log-entry.ts';
 import { evenOut } from './balance-replicas.ts';
 import { racksBy, type Rack, type RackOf } from './rack-aware-placement.ts';

@@ -4,9 +4,9 @@
  */
 import type { BrokerConfig } from '../config/resolved-config.ts';
 import { BrokerError } from '../model/errors.ts';
-import { hasArchive } from './archive-owner-and-restore-status.ts';
+import { hasArchive } from './archive-entries.ts';
 import { isCompacted } from './cleanup-policy.ts';
-import { changedConfigs, type MetadataImage } from './image.ts';
+import { changedConfigs, type MetadataImage } from './metadata-image.ts';
 import { topicConfigOf, type TopicConfig } from './topic-configs.ts';
 
 /**

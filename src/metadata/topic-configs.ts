@@ -18,9 +18,9 @@ import { readSetting, type Setting, showValue } from '../config/setting-definiti
 import { type SettingName, SETTINGS } from '../config/settings.ts';
 import { BrokerError } from '../model/errors.ts';
 import type { ConfigEntry, ConfigSynonym } from '../model/topic-admin-types.ts';
-import type { MetadataImage } from './image.ts';
-import type { Topic } from './broker-and-topic-types.ts';
-import { storedText } from './normalize-topic-config-value.ts';
+import type { MetadataImage } from './metadata-image.ts';
+import type { Topic } from './entities.ts';
+import { storedText } from './config-text.ts';
 
 export interface TopicSetting extends Setting {
   /** The broker setting that provides the value if a topic does not set this config. */

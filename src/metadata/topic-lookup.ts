@@ -1,7 +1,7 @@
 import { BrokerError } from '../model/errors.ts';
 import { isOwnTopic, SCHEDULE_TOPIC, STREAM_TABLE_TOPIC } from '../model/topic-partition.ts';
-import type { MetadataImage } from './image.ts';
-import type { Topic } from './broker-and-topic-types.ts';
+import type { MetadataImage } from './metadata-image.ts';
+import type { Topic } from './entities.ts';
 import { SCHEDULING_LEVEL } from './metadata-feature-level.ts';
 
 const SHOWN_CHARACTERS_MAX = 60;

@@ -1,5 +1,5 @@
 /** The compaction state of a replica. */
-import type { NodeId, Offset } from './branded-id-and-offset-types.ts';
+import type { NodeId, Offset } from './ids.ts';
 
 /**
  * The offset up to which all replicas of a partition have been compacted, as far as the leader

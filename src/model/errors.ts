@@ -2,7 +2,7 @@
  * The errors that a client can see, with Kafka's names and codes. All listeners use this table, and
  * docs/reference/errors.md is generated from it.
  */
-import type { Offset } from './branded-id-and-offset-types.ts';
+import type { Offset } from './ids.ts';
 import type { ProduceTrace } from './produce-latency-trace.ts';
 
 /** `maybe` means that the write may have happened or may still happen. */
@@ -18,7 +18,7 @@ interface ErrorRow {
    *
    * For NOT_LEADER_OR_FOLLOWER, the value is always `no`. Suppose that a leader appends a batch and
    * then loses leadership. It returns that error only once it knows that the batch will never be
-   * committed (partition/produce-requests-awaiting-commit.ts). If it cannot find out in time, it
+   * committed (partition/pending-acks.ts). If it cannot find out in time, it
    * returns REQUEST_TIMED_OUT.
    */
   readonly written: Written;
@@ -106,7 +106,7 @@ export const ERRORS = {
     code: 16,
     retriable: true,
     // The write may still take effect, because the coordinator may have appended it just before
-    // losing leadership (broker/groups/active-group-coordinator.ts).
+    // losing leadership (features/groups/active-group-coordinator.ts).
     written: 'maybe',
     message: 'This broker does not coordinate the group or transactional id.',
   },

@@ -1,5 +1,5 @@
 /** The log entry types that raft/, storage/ and the peer protocol share. */
-import type { NodeId, Term, Uuid } from './branded-id-and-offset-types.ts';
+import type { NodeId, Term, Uuid } from './ids.ts';
 import type { Position } from './log-position.ts';
 
 /**

@@ -10,7 +10,7 @@
  * this file. See docs/internals/raft.md.
  */
 import { invariant } from '../base/invariant.ts';
-import { offset, type Offset } from './branded-id-and-offset-types.ts';
+import { offset, type Offset } from './ids.ts';
 
 export interface Position {
   readonly nextOffset: Offset;

@@ -3,7 +3,7 @@
  * on the leader's monotonic clock, so the brokers' clocks need not agree. A missing time means that
  * the step has not happened.
  */
-import type { NodeId } from './branded-id-and-offset-types.ts';
+import type { NodeId } from './ids.ts';
 
 export interface ProduceTrace {
   readonly leader: NodeId;

@@ -1,5 +1,5 @@
 /** The state of a replica, as reported by the broker that hosts it. */
-import type { NodeId, Offset, Term } from './branded-id-and-offset-types.ts';
+import type { NodeId, Offset, Term } from './ids.ts';
 
 export interface ReplicaState {
   readonly role: 'follower' | 'pre-candidate' | 'candidate' | 'leader' | 'failed';

@@ -1,5 +1,5 @@
 /** Descriptions of topics and their configuration, for clients and between brokers. */
-import type { Uuid } from './branded-id-and-offset-types.ts';
+import type { Uuid } from './ids.ts';
 
 /**
  * A manual replica assignment for one partition, not yet validated. The first broker is the

@@ -1,4 +1,4 @@
-import type { Uuid } from './branded-id-and-offset-types.ts';
+import type { Uuid } from './ids.ts';
 
 export interface TopicPartition {
   readonly topic: string;

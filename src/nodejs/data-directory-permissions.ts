@@ -5,7 +5,7 @@
 import { mkdir, stat } from 'node:fs/promises';
 import { dirname, resolve } from 'node:path';
 import { shellWord } from '../base/shell-quoting.ts';
-import type { NodeDisk } from './disk.ts';
+import type { NodeDisk } from './node-disk.ts';
 
 const FOR_OWNER = 0o700;
 const READ_OR_ENTER_AS_OTHER = 0o005;

@@ -7,7 +7,7 @@
  * once, at least one sees the other's file, so at most one gets the lock.
  *
  * A process in the same pid namespace is checked by its pid. A process in another container or on
- * another machine counts as alive while it touches its file every second (lock-file-heartbeat.ts).
+ * another machine counts as alive while it touches its file every second (lock-heartbeat.ts).
  * If such a process is suspended for more than a few seconds, for example by `docker pause`, it can
  * lose the lock. It is notified when it resumes.
  *
@@ -16,11 +16,11 @@
 import { constants } from 'node:fs';
 import { mkdir, open, readdir, unlink, writeFile } from 'node:fs/promises';
 import { DiskFault, type DiskLock } from '../platform/disk.ts';
-import { asDiskFault } from './os-error-to-disk-fault.ts';
+import { asDiskFault } from './disk-fault.ts';
 import { announcementOf, isOfSameBoot, nextName, seeEachOther } from './directory-lock-file.ts';
-import { holderHere, processesOf, type Holder } from './find-directory-lock-holder.ts';
+import { holderHere, processesOf, type Holder } from './lock-holder.ts';
 import { UNKNOWN, type Processes } from './process-start-time.ts';
-import { LockHeartbeat, type HeartbeatTimes, type Watched } from './lock-file-heartbeat.ts';
+import { LockHeartbeat, type HeartbeatTimes, type Watched } from './lock-heartbeat.ts';
 
 /**
  * libuv's UV_FS_O_EXLOCK flag, which opens a file exclusively on Windows (share mode 0). Node

@@ -1,7 +1,7 @@
 import { createRequire } from 'node:module';
 import { pino, stdSerializers, type Logger as Pino } from 'pino';
 import type { Logger } from '../platform/logger.ts';
-import { LogOutput } from './non-blocking-logger-output.ts';
+import { LogOutput } from './log-output.ts';
 
 export interface LoggerOptions {
   readonly level: 'debug' | 'info' | 'warn' | 'error' | 'silent';

@@ -1,7 +1,7 @@
 import type { Crc32c } from '../base/crc32c.ts';
 import { messageOf } from '../base/error-message.ts';
 import type { Logger } from '../platform/logger.ts';
-import { installCheckedCrc32c } from '../base/verify-and-use-native-crc32c.ts';
+import { installCheckedCrc32c } from '../base/native-crc32c.ts';
 
 /**
  * Installs the native CRC-32C implementation, unless it is missing or its results differ from those

@@ -5,7 +5,7 @@ import type {
   ProtobufField,
   ProtobufSchema,
 } from '../schema/registry-schema-types.ts';
-import { BUILT_IN_PROTOS } from './confluent-built-in-proto-files.ts';
+import { BUILT_IN_PROTOS } from './built-in-protos.ts';
 
 const OPTIONS = { keepCase: true };
 

@@ -1,7 +1,7 @@
 /** An append request to a leader, and its result. */
-import type { Offset, Term } from '../model/branded-id-and-offset-types.ts';
+import type { Offset, Term } from '../model/ids.ts';
 import type { BatchTrace } from './produce-latency-tracer.ts';
-import type { Sequence } from './idempotent-producer-state-table.ts';
+import type { Sequence } from './producer-table.ts';
 
 export interface Append {
   /**
@@ -34,7 +34,7 @@ export interface Append {
   readonly resumesSequence?: boolean | undefined;
   /**
    * True if the batch looks like a retry but contains different records. This happens when kafkajs
-   * reuses sequence numbers (detect-reused-kafkajs-sequences.ts). The leader then appends the batch
+   * reuses sequence numbers (reused-sequences.ts). The leader then appends the batch
    * instead of discarding it as a duplicate.
    */
   readonly isRenumbered?: boolean;

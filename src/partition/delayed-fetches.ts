@@ -4,7 +4,7 @@
  */
 import type { QueueLength } from '../base/queue-length.ts';
 import { BrokerError } from '../model/errors.ts';
-import type { Offset } from '../model/branded-id-and-offset-types.ts';
+import type { Offset } from '../model/ids.ts';
 import type { Clock, Timer } from '../platform/clock.ts';
 
 export interface Waiter {

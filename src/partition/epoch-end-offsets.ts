@@ -2,7 +2,7 @@
  * Finds where the records of a leader epoch end, by Kafka's rules. Readers compare this with the last record that they have
  * read, to find out whether it is still in the log.
  */
-import { term, type Offset, type Term } from '../model/branded-id-and-offset-types.ts';
+import { term, type Offset, type Term } from '../model/ids.ts';
 import type { Replica } from './replica.ts';
 
 export interface EpochEnd {

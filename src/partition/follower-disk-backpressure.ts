@@ -1,7 +1,7 @@
 import { isSamePosition } from '../model/log-position.ts';
 import type { RaftNode } from '../raft/raft-node.ts';
 import type { Log } from '../storage/log.ts';
-import type { UncommittedBatches } from './track-uncommitted-batches.ts';
+import type { UncommittedBatches } from './uncommitted-batches.ts';
 
 /**
  * True if the replica can accept entries from its leader. A replica normally rejects entries while

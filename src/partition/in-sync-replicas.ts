@@ -1,5 +1,5 @@
 /** Kafka's in-sync replicas, as the leader of a partition sees them. */
-import type { NodeId } from '../model/branded-id-and-offset-types.ts';
+import type { NodeId } from '../model/ids.ts';
 import type { FollowerView, RaftNode } from '../raft/raft-node.ts';
 import type { ReplicaOptions } from './replica-options.ts';
 

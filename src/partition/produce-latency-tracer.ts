@@ -4,12 +4,12 @@
  * length of an empty list.
  */
 import { BrokerError } from '../model/errors.ts';
-import type { NodeId, Term } from '../model/branded-id-and-offset-types.ts';
+import type { NodeId, Term } from '../model/ids.ts';
 import { isAtOrBefore, type Position } from '../model/log-position.ts';
 import { describeProgress, type ProduceTrace } from '../model/produce-latency-trace.ts';
-import { withTimeout } from '../platform/sleep-timeout-backoff.ts';
+import { withTimeout } from '../platform/timers.ts';
 import type { Clock } from '../platform/clock.ts';
-import type { FollowerView } from '../raft/raft-state-to-plain-object.ts';
+import type { FollowerView } from '../raft/describe.ts';
 
 /** The parts of a replica that tracing needs. */
 export interface TracedLog {

@@ -6,7 +6,7 @@
  */
 import { ByteReader, MalformedBytes } from '../base/byte-reader.ts';
 import { ByteWriter } from '../base/byte-writer.ts';
-import { offset, term, TERM_MAX, type Offset } from '../model/branded-id-and-offset-types.ts';
+import { offset, term, TERM_MAX, type Offset } from '../model/ids.ts';
 import { NONE, PRODUCER_EPOCH_MAX } from '../record/batch-header.ts';
 import {
   endOffsetOf,
@@ -14,7 +14,7 @@ import {
   REMEMBERED_BATCHES,
   type KnownProducer,
   type ProducedBatch,
-} from './idempotent-producer-state-table.ts';
+} from './producer-table.ts';
 import { AbortedTransactions } from './transactions/aborted-transactions.ts';
 import { ABORTED_MAX, TransactionTable } from './transactions/transaction-table.ts';
 import {

@@ -3,7 +3,7 @@
  * segments are on disk. Without an index, a lookup knows only the ends of the segment, and the
  * leader would send or repeat a whole segment at once. So the work waits until the index is loaded.
  */
-import type { NodeId, Term } from '../model/branded-id-and-offset-types.ts';
+import type { NodeId, Term } from '../model/ids.ts';
 import type { Position } from '../model/log-position.ts';
 import { DiskFault } from '../platform/disk.ts';
 import type { Input } from '../raft/input-events.ts';

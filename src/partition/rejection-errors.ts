@@ -1,7 +1,7 @@
 /** The errors with which a replica rejects requests. */
 import { BrokerError } from '../model/errors.ts';
-import type { Offset } from '../model/branded-id-and-offset-types.ts';
-import type { UncommittedBatches } from './track-uncommitted-batches.ts';
+import type { Offset } from '../model/ids.ts';
+import type { UncommittedBatches } from './uncommitted-batches.ts';
 
 interface AppendContext {
   readonly options: { readonly name: string };

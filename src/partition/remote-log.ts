@@ -3,8 +3,8 @@
  * offsets below the start of the local log. Raft and the producer state use only the local log.
  */
 import { BrokerError } from '../model/errors.ts';
-import { offset, type Offset } from '../model/branded-id-and-offset-types.ts';
-import type { FoundTimestamp } from '../storage/reading/find-record-by-timestamp.ts';
+import { offset, type Offset } from '../model/ids.ts';
+import type { FoundTimestamp } from '../storage/reading/find-timestamp.ts';
 
 export interface RemoteLog {
   /**

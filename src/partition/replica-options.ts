@@ -3,7 +3,7 @@
  * its observers. Some callbacks receive the replica itself, and the type parameter `Self` is the
  * type of that argument.
  */
-import type { NodeId, Term } from '../model/branded-id-and-offset-types.ts';
+import type { NodeId, Term } from '../model/ids.ts';
 import type { HardState, ReplicaId } from '../model/log-entry.ts';
 import type { Position } from '../model/log-position.ts';
 import type { PartitionId } from '../model/topic-partition.ts';
@@ -14,12 +14,12 @@ import type { Message } from '../raft/messages.ts';
 import type { RaftOptions } from '../raft/options.ts';
 import type { HardStateStore } from '../storage/hard-state.ts';
 import type { Log } from '../storage/log.ts';
-import type { UnsyncedBacklog } from './unsynced-bytes-limit.ts';
-import type { FetchFromOtherReplicas } from './repair-unreadable-log-ranges.ts';
-import type { Producers } from './idempotent-producer-state.ts';
+import type { UnsyncedBacklog } from './unsynced-backlog.ts';
+import type { FetchFromOtherReplicas } from './replica-repair.ts';
+import type { Producers } from './producers.ts';
 import type { StateMachine } from './state-machine-driver.ts';
-import type { EndOfTurnQueue } from './deferred-task-queue.ts';
-import type { CommitPhases } from './track-uncommitted-batches.ts';
+import type { EndOfTurnQueue } from './end-of-turn-queue.ts';
+import type { CommitPhases } from './uncommitted-batches.ts';
 import type { SetAsideModules } from './set-aside.ts';
 import type { RemoteLog } from './remote-log.ts';
 

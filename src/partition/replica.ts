@@ -4,18 +4,13 @@
  * issued at the end of the event loop turn, so that requests that arrive together are batched.
  *
  * A replica knows nothing about topics, wire protocols or connections. Fetches are served by
- * read-records-below-high-watermark.ts.
+ * reader.ts.
  */
 import { MalformedBytes } from '../base/byte-reader.ts';
 import { InvariantViolation, unreachable } from '../base/invariant.ts';
 import type { QueueLength } from '../base/queue-length.ts';
 import { BrokerError } from '../model/errors.ts';
-import {
-  offset,
-  type NodeId,
-  type Offset,
-  type Term,
-} from '../model/branded-id-and-offset-types.ts';
+import { offset, type NodeId, type Offset, type Term } from '../model/ids.ts';
 import type { HardState, LogBase, LogEntry } from '../model/log-entry.ts';
 import { isAtOrBefore, isBefore, later, position, type Position } from '../model/log-position.ts';
 import { partitionKey, type PartitionKey } from '../model/topic-partition.ts';
@@ -25,18 +20,18 @@ import { RaftNode } from '../raft/raft-node.ts';
 import { stampBatch } from '../record/batch-header.ts';
 import type { Log } from '../storage/log.ts';
 import type { Append, Appended } from './append-request-types.ts';
-import { AppliedWaiters } from './wait-for-log-entry-applied.ts';
+import { AppliedWaiters } from './applied-waiters.ts';
 import { BatchTraces } from './produce-latency-tracer.ts';
-import { CompactionProgress } from './compaction-progress-across-replicas.ts';
-import { EntrySender } from './append-entries-sender.ts';
+import { CompactionProgress } from './compaction-progress.ts';
+import { EntrySender } from './entry-sender.ts';
 import { countInSync, inSyncReplicas } from './in-sync-replicas.ts';
-import { ReplicaRepair } from './repair-unreadable-log-ranges.ts';
-import { PendingAcks } from './produce-requests-awaiting-commit.ts';
-import { PendingTransfers } from './pending-leadership-transfers.ts';
-import { endOffsetOf, type ProducedBatch } from './idempotent-producer-state-table.ts';
-import type { Producers } from './idempotent-producer-state.ts';
+import { ReplicaRepair } from './replica-repair.ts';
+import { PendingAcks } from './pending-acks.ts';
+import { PendingTransfers } from './pending-transfers.ts';
+import { endOffsetOf, type ProducedBatch } from './producer-table.ts';
+import type { Producers } from './producers.ts';
 import { RaftLogIndex } from './raft-log-index.ts';
-import { PendingReads } from './pending-read-index-requests.ts';
+import { PendingReads } from './pending-reads.ts';
 import {
   refuseUnlessLeader,
   rejectIfOutOfSpace,
@@ -46,10 +41,10 @@ import {
 import { NEVER_VOTED, type ReplicaModules, type ReplicaOptions } from './replica-options.ts';
 import { SetAside } from './set-aside.ts';
 import { StateMachineDriver } from './state-machine-driver.ts';
-import { successorOf } from './choose-leadership-transfer-target.ts';
-import { UncommittedBatches } from './track-uncommitted-batches.ts';
+import { successorOf } from './successor.ts';
+import { UncommittedBatches } from './uncommitted-batches.ts';
 import { canAcceptEntries } from './follower-disk-backpressure.ts';
-import { highWatermark, logEndOffset } from './log-position-to-kafka-offset.ts';
+import { highWatermark, logEndOffset } from './kafka-offsets.ts';
 import { DelayedFetches } from './delayed-fetches.ts';
 import type { RemoteLog } from './remote-log.ts';
 
@@ -84,7 +79,7 @@ export class Replica {
   private reportedInSync = '';
   /**
    * The callback that resumes this replica's Raft ticks. It is set only while the replica is idle
-   * and the host has stopped ticking it (host/idle-replica-quiescence.ts).
+   * and the host has stopped ticking it (host/idle-heartbeats.ts).
    */
   onWake: (() => void) | undefined;
 
@@ -629,7 +624,7 @@ export class Replica {
 
   /**
    * Marks the replica as failed. A failed replica does not vote or serve requests. It stays failed
-   * until the broker restarts, or until its log is reopened (host/reopen-failed-replicas.ts) or
+   * until the broker restarts, or until its log is reopened (host/replica-reopener.ts) or
    * replaced.
    */
   fail(reason: string, hasDamagedLog = false): void {

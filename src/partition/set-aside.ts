@@ -7,7 +7,7 @@
  * durable, and the leader sends it again.
  */
 import { messageOf } from '../base/error-message.ts';
-import type { Term } from '../model/branded-id-and-offset-types.ts';
+import type { Term } from '../model/ids.ts';
 import { earlier, isAtOrBefore, isBefore, later, type Position } from '../model/log-position.ts';
 import { RECOVERY_TERMS } from '../model/recovery-term.ts';
 import type { Clock } from '../platform/clock.ts';

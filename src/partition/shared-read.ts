@@ -3,11 +3,7 @@
  * together, so it is enough to share a read while it is in progress. Each poll still checks its
  * own permissions, epoch and limits.
  */
-import {
-  readNow,
-  type ReadBatches,
-  type ReadRequest,
-} from './read-records-below-high-watermark.ts';
+import { readNow, type ReadBatches, type ReadRequest } from './reader.ts';
 import type { Replica } from './replica.ts';
 
 interface SharedRead {

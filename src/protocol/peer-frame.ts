@@ -9,7 +9,7 @@
  */
 import { ByteReader, MalformedBytes } from '../base/byte-reader.ts';
 import { crc32c } from '../base/crc32c.ts';
-import { BackwardWriter } from './back-to-front-protobuf-writer.ts';
+import { BackwardWriter } from './backward-writer.ts';
 import { flotilla } from './generated/peer.js';
 
 const { PeerFrame } = flotilla.peer.v1;

@@ -3,7 +3,7 @@
  * same bytes as the general `encodeResponse`, which is slower because it first checks for each of
  * the thirty kinds of response.
  */
-import { BackwardWriter } from './back-to-front-protobuf-writer.ts';
+import { BackwardWriter } from './backward-writer.ts';
 import { CORRELATION_ID_TAG, encodeResponse, PRODUCE_TAG } from './client-frame.ts';
 import type { flotilla } from './generated/flotilla.js';
 

@@ -1,5 +1,5 @@
 /** Decides what is durable and what is committed (Raft 5.3, 5.4.2). */
-import type { Term } from '../model/branded-id-and-offset-types.ts';
+import type { Term } from '../model/ids.ts';
 import { isBefore, showPosition, type Position } from '../model/log-position.ts';
 import { acknowledgeDurable } from './handle-append-entries-request.ts';
 import { isSameReplica, quorumPosition } from './quorum.ts';

@@ -4,7 +4,7 @@
  * safe because the core holds back each message until the host has reported that the state it
  * depends on is durable ('hard-state-persisted', 'persisted').
  */
-import type { NodeId, Term } from '../model/branded-id-and-offset-types.ts';
+import type { NodeId, Term } from '../model/ids.ts';
 import type { HardState, LogBase, LogEntry } from '../model/log-entry.ts';
 import type { Position } from '../model/log-position.ts';
 import type { AppendEntriesRequest, Message } from './messages.ts';

@@ -12,7 +12,7 @@
  * the leader's log, the next state is `replicate`.
  */
 import { invariant } from '../base/invariant.ts';
-import type { NodeId } from '../model/branded-id-and-offset-types.ts';
+import type { NodeId } from '../model/ids.ts';
 import type { ReplicaId } from '../model/log-entry.ts';
 import { isAtOrBefore, isBefore, later, ORIGIN, type Position } from '../model/log-position.ts';
 import type { LogRange } from './raft-log.ts';

@@ -4,7 +4,7 @@
  * caller must have fenced those voters, and must choose a term that no server has used.
  */
 import { invariant } from '../base/invariant.ts';
-import { offset, type Term } from '../model/branded-id-and-offset-types.ts';
+import { offset, type Term } from '../model/ids.ts';
 import type { ReplicaId } from '../model/log-entry.ts';
 import { ORIGIN, position } from '../model/log-position.ts';
 import { appendConfiguration } from './membership.ts';

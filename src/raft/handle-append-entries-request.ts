@@ -1,7 +1,7 @@
 /** The follower's side of replication: AppendEntries (Raft 5.3, Figure 2). */
 import { invariant } from '../base/invariant.ts';
 import { partOf } from '../model/compaction-gap-entry.ts';
-import type { NodeId } from '../model/branded-id-and-offset-types.ts';
+import type { NodeId } from '../model/ids.ts';
 import {
   earlier,
   isBefore,
@@ -15,7 +15,7 @@ import type { AppendEntriesRequest, AppendEntriesResponse } from './messages.ts'
 import { appendEntry, follow } from './role-transitions.ts';
 import { hasLeftOutEntries } from './disk-backpressure.ts';
 import { isResetting, moveCommitIndex, send, type RaftState } from './state.ts';
-import type { PositionAndTerm } from '../model/raft-terms-of-log-entries.ts';
+import type { PositionAndTerm } from '../model/term-runs.ts';
 
 /**
  * Handles an AppendEntries request of the current term. The caller has already updated this node's

@@ -1,5 +1,5 @@
 /** How a leader handles a response to AppendEntries (Raft 5.3). */
-import type { NodeId } from '../model/branded-id-and-offset-types.ts';
+import type { NodeId } from '../model/ids.ts';
 import {
   isBefore,
   isSamePosition,

@@ -9,7 +9,7 @@
  * term or commit index is not what the follower expects. The leader's next heartbeat is then a
  * regular AppendEntries.
  */
-import type { NodeId, Term } from '../model/branded-id-and-offset-types.ts';
+import type { NodeId, Term } from '../model/ids.ts';
 import { isBefore, isSamePosition, type Position } from '../model/log-position.ts';
 import { noteCaughtUp, type Peer } from './follower-progress.ts';
 import { isHardStateDurable, isResetting, type Leader, type RaftState } from './state.ts';

@@ -1,5 +1,5 @@
 /** Every event that the Raft core can receive. `raft.step(input)` is its only entry point. */
-import type { NodeId, Offset, Term } from '../model/branded-id-and-offset-types.ts';
+import type { NodeId, Offset, Term } from '../model/ids.ts';
 import type { HardState, LogBase, Membership } from '../model/log-entry.ts';
 import type { Position } from '../model/log-position.ts';
 import type { Message } from './messages.ts';

@@ -3,7 +3,7 @@
  * leader's log starts.
  */
 import { invariant } from '../base/invariant.ts';
-import type { NodeId } from '../model/branded-id-and-offset-types.ts';
+import type { NodeId } from '../model/ids.ts';
 import type { LogBase } from '../model/log-entry.ts';
 import {
   isAtOrBefore,

@@ -6,7 +6,7 @@
  */
 import { invariant } from '../base/invariant.ts';
 import { isAtOrBefore, isBefore, isSamePosition, ORIGIN } from '../model/log-position.ts';
-import type { FollowerView, RaftDescription } from './raft-state-to-plain-object.ts';
+import type { FollowerView, RaftDescription } from './describe.ts';
 import { covers } from './outbox.ts';
 import { isSameReplica } from './quorum.ts';
 

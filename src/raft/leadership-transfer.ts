@@ -1,5 +1,5 @@
 /** Leadership transfer (dissertation 3.10): the leader stops taking proposals, brings the target up to date, and asks it to campaign. */
-import type { NodeId } from '../model/branded-id-and-offset-types.ts';
+import type { NodeId } from '../model/ids.ts';
 import { isAtOrBefore, isSamePosition, type Position } from '../model/log-position.ts';
 import { appendConfiguration } from './membership.ts';
 import { isQuorum, isSameReplica, isVoter, membersOf } from './quorum.ts';

@@ -7,7 +7,7 @@
  * the throttle rate. Throttling new entries would gain little, because the learner receives them
  * unthrottled once it becomes a voter.
  */
-import type { NodeId } from '../model/branded-id-and-offset-types.ts';
+import type { NodeId } from '../model/ids.ts';
 import type { Peer } from './follower-progress.ts';
 import type { RaftState } from './state.ts';
 

@@ -5,7 +5,7 @@
  * two entries. For example, the position between entries A and B can mean both "A is the previous
  * entry" (prevLogIndex) and "B is the next entry to send" (nextIndex).
  */
-import type { NodeId, Offset, Term } from '../model/branded-id-and-offset-types.ts';
+import type { NodeId, Offset, Term } from '../model/ids.ts';
 import type { LogBase, LogEntry } from '../model/log-entry.ts';
 import { isAtOrBefore, type Position } from '../model/log-position.ts';
 

@@ -7,7 +7,7 @@
  * sent RequestVote and crashed before its term was durable. It could restart with a shorter log,
  * campaign in the same term, and count votes that were granted for its longer log.
  */
-import type { NodeId } from '../model/branded-id-and-offset-types.ts';
+import type { NodeId } from '../model/ids.ts';
 import type { HardState, LogBase, LogEntry } from '../model/log-entry.ts';
 import type { Position } from '../model/log-position.ts';
 import type { Effect } from './effects.ts';

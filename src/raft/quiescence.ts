@@ -5,7 +5,7 @@
  * Before the replica handles any other event, the host tells it how many ticks it missed. The
  * replica then sets its timers as if it had been ticked all along.
  */
-import type { NodeId } from '../model/branded-id-and-offset-types.ts';
+import type { NodeId } from '../model/ids.ts';
 import { isBefore, isSamePosition } from '../model/log-position.ts';
 import { isQuiet } from './idle-heartbeat.ts';
 import { isHardStateDurable, isResetting, type Leader, type RaftState } from './state.ts';

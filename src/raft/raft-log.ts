@@ -8,7 +8,7 @@
  * tracks new entries itself until `handOver` is called.
  */
 import { invariant } from '../base/invariant.ts';
-import type { Term } from '../model/branded-id-and-offset-types.ts';
+import type { Term } from '../model/ids.ts';
 import type { Configuration, LogBase, LogEntry, RecoveredLog } from '../model/log-entry.ts';
 import {
   earlier,
@@ -18,9 +18,9 @@ import {
   later,
   type Position,
 } from '../model/log-position.ts';
-import { ConfigurationHistory } from './membership-configuration-history.ts';
+import { ConfigurationHistory } from './configuration-history.ts';
 import type { LogIndex } from './log-index-interface.ts';
-import { TermRuns, type PositionAndTerm } from '../model/raft-terms-of-log-entries.ts';
+import { TermRuns, type PositionAndTerm } from '../model/term-runs.ts';
 
 /**
  * The estimated number of bytes that a Raft control entry (a term start or a configuration) takes

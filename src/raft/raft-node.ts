@@ -13,7 +13,7 @@
  * docs/internals/raft.md describes where and why Flotilla differs from the paper.
  */
 import { invariant, unreachable } from '../base/invariant.ts';
-import { TERM_MAX, type NodeId, type Term } from '../model/branded-id-and-offset-types.ts';
+import { TERM_MAX, type NodeId, type Term } from '../model/ids.ts';
 import type {
   Configuration,
   HardState,
@@ -45,7 +45,7 @@ import {
   type ElectionView,
   type FollowerView,
   type RaftDescription,
-} from './raft-state-to-plain-object.ts';
+} from './describe.ts';
 import type { Effect, RoleName } from './effects.ts';
 import { canForceElection, forceElection } from './forced-election.ts';
 import type { Input } from './input-events.ts';
@@ -78,7 +78,7 @@ import { isServing, leaderOf, persistHardState, type RaftState } from './state.t
 import { peerDelayed, peerDisconnected, tick } from './tick.ts';
 import { spansGap } from '../model/compaction-gap-entry.ts';
 
-export type { FollowerView, RaftDescription } from './raft-state-to-plain-object.ts';
+export type { FollowerView, RaftDescription } from './describe.ts';
 export type { MembershipBlocker } from './membership.ts';
 export type { RaftOptions, TraceEvent } from './options.ts';
 

@@ -2,12 +2,7 @@
  * Elections: Raft 5.2 and 5.4.1, PreVote (dissertation 9.6), leader stickiness (4.2.3), and the
  * rules for which servers may campaign.
  */
-import {
-  TERM_MAX,
-  term as termOf,
-  type NodeId,
-  type Term,
-} from '../model/branded-id-and-offset-types.ts';
+import { TERM_MAX, term as termOf, type NodeId, type Term } from '../model/ids.ts';
 import { isAtOrBefore, showPosition, type Position } from '../model/log-position.ts';
 import { becomeForcedLeader } from './forced-election.ts';
 import type { RequestVoteRequest, RequestVoteResponse } from './messages.ts';

@@ -1,6 +1,6 @@
 /** The role transitions, and their effects on the rest of the Raft state. */
 import { invariant } from '../base/invariant.ts';
-import { term as termOf, type NodeId, type Term } from '../model/branded-id-and-offset-types.ts';
+import { term as termOf, type NodeId, type Term } from '../model/ids.ts';
 import type { LogEntry } from '../model/log-entry.ts';
 import { afterMarker, ORIGIN, type Position } from '../model/log-position.ts';
 import { entryAppended } from './learner-throttle.ts';

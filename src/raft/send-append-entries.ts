@@ -4,7 +4,7 @@
  * event loop are sent together.
  */
 import { isBefore, isSamePosition, later, earlier, type Position } from '../model/log-position.ts';
-import type { NodeId } from '../model/branded-id-and-offset-types.ts';
+import type { NodeId } from '../model/ids.ts';
 import { withEntries, type AppendEntriesRequest } from './messages.ts';
 import { copyBytesAllowed, noteCopied } from './learner-throttle.ts';
 import { nextIndexOf, noteSent, type Peer } from './follower-progress.ts';

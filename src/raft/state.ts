@@ -3,7 +3,7 @@
  * the helper functions that all of Raft's rules share. Each rule is a function over this state, in
  * its own file.
  */
-import type { NodeId, Term } from '../model/branded-id-and-offset-types.ts';
+import type { NodeId, Term } from '../model/ids.ts';
 import type { HardState, LogBase, ReplicaId } from '../model/log-entry.ts';
 import { isBefore, type Position } from '../model/log-position.ts';
 import type { FormerLeader } from './effects.ts';

@@ -1,5 +1,5 @@
 /** What happens on each tick: timeouts, heartbeats and retransmissions. */
-import type { NodeId } from '../model/branded-id-and-offset-types.ts';
+import type { NodeId } from '../model/ids.ts';
 import { isBefore } from '../model/log-position.ts';
 import { checkForLoss, sendCommit, sendHeartbeat, sendSnapshot } from './send-append-entries.ts';
 import { acknowledge } from './handle-append-entries-request.ts';

@@ -24,7 +24,7 @@ export const TRANSACTIONAL_BIT = 0x10;
 export const CONTROL_BIT = 0x20;
 /**
  * If set, baseTimestamp holds the time until which the batch's tombstones are kept
- * (apply-compaction-to-batch.ts).
+ * (compact-batch.ts).
  */
 export const DELETE_HORIZON_BIT = 0x40;
 

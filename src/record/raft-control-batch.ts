@@ -12,7 +12,7 @@
 import { ByteReader, MalformedBytes } from '../base/byte-reader.ts';
 import { ByteWriter } from '../base/byte-writer.ts';
 import { uuidToBytes, uuidToText } from '../base/kafka-uuid-base64url.ts';
-import { NODE_ID_MAX, nodeId, term, uuid } from '../model/branded-id-and-offset-types.ts';
+import { NODE_ID_MAX, nodeId, term, uuid } from '../model/ids.ts';
 import { type GapEntry, type MarkerEntry } from '../model/compaction-gap-entry.ts';
 import type { Configuration, ReplicaId } from '../model/log-entry.ts';
 import { afterMarker, position, type Position } from '../model/log-position.ts';

@@ -6,9 +6,9 @@
  * never sees text that a crash could lose, and it can always resume after the last character that
  * it received.
  */
-import { FailoverClient } from './http-client-with-failover.ts';
+import { FailoverClient } from './failover-client.ts';
 import { readStream, readText } from './reader.ts';
-import { RemoteStream, type Append, type Claim, type Head } from './durable-stream-client.ts';
+import { RemoteStream, type Append, type Claim, type Head } from './remote-stream.ts';
 import {
   ResumableStreamError,
   type CreateResumableStreamContextOptions,
@@ -16,7 +16,7 @@ import {
 } from './types.ts';
 import { writeStream } from './writer.ts';
 import { durationMsOf, toMs, type Duration } from '../model/duration.ts';
-import { decisive, knownOptions, OptionChecker, PLAIN } from '../model/options.ts';
+import { decisive, knownOptions, OptionChecker, PLAIN } from '../model/option-checker.ts';
 
 export { ResumableStreamError };
 export type { CreateResumableStreamContextOptions, ResumableStreamContext };

@@ -3,14 +3,14 @@
  * the caller consumes it.
  */
 import { listenForAbort } from '../base/abort-signal-listeners.ts';
-import { timers } from './http-client-with-failover.ts';
+import { timers } from './failover-client.ts';
 import {
   START_OFFSET,
   type Claim,
   type Head,
   type Page,
   type RemoteStream,
-} from './durable-stream-client.ts';
+} from './remote-stream.ts';
 import { ResumableStreamError } from './types.ts';
 
 /**

@@ -2,9 +2,9 @@
  * Reads text from a ReadableStream and appends it to a durable stream in batches. One batch is in
  * flight at a time, while the next one fills up.
  */
-import { Condition } from '../platform/sleep-timeout-backoff.ts';
-import { timers } from './http-client-with-failover.ts';
-import type { Append, Message } from './durable-stream-client.ts';
+import { Condition } from '../platform/timers.ts';
+import { timers } from './failover-client.ts';
+import type { Append, Message } from './remote-stream.ts';
 
 /**
  * The writer stops reading its source when a batch reaches this many characters. The last chunk can

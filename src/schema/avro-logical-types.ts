@@ -4,21 +4,8 @@
  */
 import { ByteReader } from '../base/byte-reader.ts';
 import type { AvroComplex } from './registry-schema-types.ts';
-import {
-  dateTimeText,
-  decimalText,
-  UUID_BYTES,
-  uuidText,
-} from './format-times-decimals-and-uuids.ts';
-import {
-  hex,
-  length,
-  lowFirst,
-  type Shown,
-  shownInteger,
-  varint,
-  zigzag,
-} from './varint-and-number-decoding.ts';
+import { dateTimeText, decimalText, UUID_BYTES, uuidText } from './value-text.ts';
+import { hex, length, lowFirst, type Shown, shownInteger, varint, zigzag } from './wire.ts';
 
 /** Returns undefined for a value outside the range of the type. */
 type ShowInteger = (value: bigint) => string | undefined;

@@ -12,7 +12,7 @@ import {
   utf8,
   varint,
   zigzag,
-} from './varint-and-number-decoding.ts';
+} from './wire.ts';
 
 type Read = (reader: ByteReader, bounds: DecodingLimits) => Shown;
 

@@ -1,7 +1,7 @@
 /** Protobuf's wire format, which needs no schema: a message is a sequence of tagged fields. */
 import { ByteReader, MalformedBytes } from '../base/byte-reader.ts';
 import type { DecodingLimits } from './decoding-limits.ts';
-import { length, varint } from './varint-and-number-decoding.ts';
+import { length, varint } from './wire.ts';
 
 export const VARINT = 0;
 export const FIXED64 = 1;

@@ -8,7 +8,7 @@ import {
   mayHaveSchema,
   type RecordPart,
 } from './schema-id-framing.ts';
-import { schemaIdOf, showRegistered } from './decode-with-schema.ts';
+import { schemaIdOf, showRegistered } from './registered-value.ts';
 import type { Schema, SchemaQuery } from './registry-schema-types.ts';
 
 /** The JSON text of those parts of a record that could be decoded, in UTF-8. */

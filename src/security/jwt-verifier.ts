@@ -3,10 +3,10 @@ import { errors, jwtVerify, type JWTPayload, type JWTVerifyGetKey } from 'jose';
 import type { BrokerConfig } from '../config/resolved-config.ts';
 import { BrokerError } from '../model/errors.ts';
 import type { Clock } from '../platform/clock.ts';
-import type { CheckToken } from './sasl-oauthbearer-server.ts';
+import type { CheckToken } from './bearer-exchange.ts';
 import { refused, type Identity } from './sasl-exchange.ts';
-import { GRANTS_CLAIM, grantsOf } from './parse-jwt-grants-claim.ts';
-import { KeySet, type KeySetModules } from './json-web-key-set.ts';
+import { GRANTS_CLAIM, grantsOf } from './token-grants.ts';
+import { KeySet, type KeySetModules } from './key-set.ts';
 
 /**
  * The OAUTHBEARER settings. Config validation has already checked that the required ones are set.

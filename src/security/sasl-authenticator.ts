@@ -13,13 +13,13 @@ import { BrokerError } from '../model/errors.ts';
 import { ANONYMOUS, type Principal } from '../model/principal.ts';
 import type { SaslMechanism } from '../model/sasl-mechanism.ts';
 import { isUserName, type Users } from '../model/scram-user-credentials.ts';
-import { sleep } from '../platform/sleep-timeout-backoff.ts';
+import { sleep } from '../platform/timers.ts';
 import type { Clock } from '../platform/clock.ts';
-import { BearerExchange, type CheckToken } from './sasl-oauthbearer-server.ts';
+import { BearerExchange, type CheckToken } from './bearer-exchange.ts';
 import { refused, type Identity, type MechanismExchange } from './sasl-exchange.ts';
-import { PasswordChecks } from './password-check-queue.ts';
-import { PlainExchange } from './sasl-plain-server.ts';
-import { ScramExchange } from './sasl-scram-server.ts';
+import { PasswordChecks } from './password-checks.ts';
+import { PlainExchange } from './plain-exchange.ts';
+import { ScramExchange } from './scram-exchange.ts';
 
 export interface AuthenticationSettings {
   /** The SASL mechanisms to offer, in order of preference. */

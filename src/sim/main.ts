@@ -11,13 +11,13 @@
  * output.
  */
 import { Command, InvalidArgumentError } from 'commander';
-import { codeIdentity } from './seed-runner/git-revision-and-source-hash.ts';
-import { SeedSummary, showJournal } from './seed-runner/summarize-seed-results.ts';
-import { ResultsFile, readJournal, type SeedResult } from './seed-runner/seed-results-file.ts';
+import { codeIdentity } from './seed-runner/code-identity.ts';
+import { SeedSummary, showJournal } from './seed-runner/seed-summary.ts';
+import { ResultsFile, readJournal, type SeedResult } from './seed-runner/results-file.ts';
 import { useNativeChecksum } from './seed-runner/install-native-crc32c.ts';
 import { runSeed } from './seed-runner/run-one-seed.ts';
 import { isWorker, runSeeds, serveSeeds } from './seed-runner/seed-worker-pool.ts';
-import { showPlan } from './randomized-runs/derive-plan-from-seed.ts';
+import { showPlan } from './randomized-runs/plan.ts';
 import { showSummary } from './randomized-runs/run-statistics.ts';
 
 interface Options {

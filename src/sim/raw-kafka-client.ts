@@ -4,7 +4,7 @@
  */
 import { invariant } from '../base/invariant.ts';
 import type { Connection } from '../platform/network.ts';
-import { decodeResponse, encodeRequest } from '../protocol/kafka/request-response-frame-codec.ts';
+import { decodeResponse, encodeRequest } from '../protocol/kafka/frames.ts';
 import type { ApiName, RequestDraft, ResponseBody } from '../protocol/kafka/api-registry.ts';
 
 /** The size prefix of a frame, which the network layer adds. */

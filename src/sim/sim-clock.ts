@@ -1,7 +1,7 @@
 import { invariant } from '../base/invariant.ts';
 import type { Clock, Timer } from '../platform/clock.ts';
-import type { Lifetime } from './simulated-process-lifetime.ts';
-import type { Timeline } from './virtual-time-event-queue.ts';
+import type { Lifetime } from './lifetime.ts';
+import type { Timeline } from './timeline.ts';
 
 /** 2025-01-01T00:00:00Z: where the wall clocks of a simulation start. */
 export const EPOCH_MS = 1_735_689_600_000;

@@ -1,8 +1,8 @@
 import type { Address, Connection, ConnectionHandlers } from '../platform/network.ts';
-import type { Lifetime } from './simulated-process-lifetime.ts';
-import type { Pipe, PipeReceiver, PipeSender } from './one-way-tcp-stream.ts';
+import type { Lifetime } from './lifetime.ts';
+import type { Pipe, PipeReceiver, PipeSender } from './pipe.ts';
 import type { SimRandom } from './sim-random.ts';
-import type { Timeline } from './virtual-time-event-queue.ts';
+import type { Timeline } from './timeline.ts';
 
 export interface SimConnectionOptions {
   readonly node: string;

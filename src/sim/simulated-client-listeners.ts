@@ -2,14 +2,14 @@
  * The client listeners of a simulated broker. They run the production session code over the
  * simulated network.
  */
-import type { LocalBroker } from '../broker/non-forwarding-broker-api.ts';
+import type { LocalBroker } from '../cluster/local-broker.ts';
 import { SETTINGS } from '../config/settings.ts';
 import { startKafkaGateway } from '../gateway/kafka/tcp-listener.ts';
-import { KafkaSessions } from '../gateway/kafka/client-session-registry.ts';
+import { KafkaSessions } from '../gateway/kafka/kafka-sessions.ts';
 import type { Clock } from '../platform/clock.ts';
 import type { Logger } from '../platform/logger.ts';
 import type { Network } from '../platform/network.ts';
-import { noMeter } from './trace-logger-and-no-op-metrics.ts';
+import { noMeter } from './observers.ts';
 import { openSessionGateway } from './web-socket-gateway.ts';
 
 export const WEB_SOCKET_PORT = 8080;

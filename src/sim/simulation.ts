@@ -6,14 +6,14 @@
  */
 import { invariant } from '../base/invariant.ts';
 import type { Clock } from '../platform/clock.ts';
-import { SimDisk } from './disk.ts';
-import type { PowerCut } from './file-tree-with-unsynced-changes.ts';
-import { TimeQueue } from '../base/time-ordered-heap.ts';
-import { Lifetime } from './simulated-process-lifetime.ts';
-import { SimNetwork } from './network.ts';
+import { SimDisk } from './sim-disk.ts';
+import type { PowerCut } from './disk-tree.ts';
+import { TimeQueue } from '../base/time-queue.ts';
+import { Lifetime } from './lifetime.ts';
+import { SimNetwork } from './sim-network.ts';
 import { SimClock, type ClockSkew } from './sim-clock.ts';
 import { SimRandom } from './sim-random.ts';
-import type { Timeline } from './virtual-time-event-queue.ts';
+import type { Timeline } from './timeline.ts';
 import { Trace } from './trace.ts';
 import { settledTurns, type Turns } from './drain-microtasks.ts';
 

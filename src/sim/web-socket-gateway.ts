@@ -5,15 +5,15 @@
 import type { BrokerApi } from '../api/broker-api.ts';
 import { SETTINGS } from '../config/settings.ts';
 import { Allowance, SESSION_LIMITS, SUBSCRIPTIONS_OF_ALL_MAX } from '../gateway/ws/limits.ts';
-import { ByteBudget } from '../gateway/in-flight-bytes-limit.ts';
+import { ByteBudget } from '../gateway/byte-budget.ts';
 import { createSessionMeter } from '../gateway/ws/session-metrics.ts';
 import { Session, type SessionModules } from '../gateway/ws/session.ts';
-import { FanOut } from '../gateway/ws/coalesce-subscription-fetches.ts';
-import { PendingLogins } from '../gateway/unauthenticated-connection-limiter.ts';
+import { FanOut } from '../gateway/ws/fan-out.ts';
+import { PendingLogins } from '../gateway/pending-logins.ts';
 import type { Clock } from '../platform/clock.ts';
 import type { Logger } from '../platform/logger.ts';
 import type { Address, Network } from '../platform/network.ts';
-import { noMeter } from './trace-logger-and-no-op-metrics.ts';
+import { noMeter } from './observers.ts';
 
 export interface SessionGatewayModules {
   readonly broker: BrokerApi;

@@ -1,6 +1,6 @@
 /**
  * Stores the term and vote of all partitions in one file. The interface is in hard-state.ts, and
- * the file format is in hard-state-file-codec.ts. Only one write and sync is in flight at a time,
+ * the file format is in hard-state-file.ts. Only one write and sync is in flight at a time,
  * and the next write includes all updates that arrived in the meantime.
  *
  * The file is replaced when it is full. It is also replaced at each startup, because a sync may
@@ -21,9 +21,9 @@ import {
   encodeSyncMark,
   SYNC_MARK_AT,
   type HardStateRow,
-} from './hard-state-file-codec.ts';
+} from './hard-state-file.ts';
 import type { HardStateStore } from './hard-state.ts';
-import { SpaceWaiter } from './disk/free-space-waiter.ts';
+import { SpaceWaiter } from './disk/space-waiter.ts';
 import { StorageRefused } from './unusable-directory-error.ts';
 
 export interface HardStateOptions {

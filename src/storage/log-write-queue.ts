@@ -11,7 +11,7 @@ import type { LogEntry } from '../model/log-entry.ts';
 import { cutEntries } from '../model/compaction-gap-entry.ts';
 import { invariant } from '../base/invariant.ts';
 import { earlier, isBefore, type Position } from '../model/log-position.ts';
-import type { LogStart } from './log-checkpoint-and-marker-files.ts';
+import type { LogStart } from './log-files.ts';
 import { PooledEntry } from './memory/pooled-entry.ts';
 
 export interface DirectoryWork {

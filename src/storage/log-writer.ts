@@ -4,16 +4,16 @@
  * small writes go to the journal, and `settle` later moves them to the log's files in bulk. Entries
  * that are not in the files yet are listed in `journal.entries`, and the log keeps them in memory.
  */
-import type { Term } from '../model/branded-id-and-offset-types.ts';
+import type { Term } from '../model/ids.ts';
 import { isMarker } from '../model/compaction-gap-entry.ts';
 import type { LogEntry } from '../model/log-entry.ts';
 import { isBefore, type Position } from '../model/log-position.ts';
 import { entryBytesOf, type LogWriteQueue, type DirectoryWork } from './log-write-queue.ts';
 import type { FlushScheduler } from './disk/flush-scheduler.ts';
-import type { EntrySource, JournalMember } from './journal/entries-for-one-partition.ts';
-import type { LogStart } from './log-checkpoint-and-marker-files.ts';
+import type { EntrySource, JournalMember } from './journal/journal-member.ts';
+import type { LogStart } from './log-files.ts';
 import type { LogSettings } from './log.ts';
-import type { SpaceWaiter } from './disk/free-space-waiter.ts';
+import type { SpaceWaiter } from './disk/space-waiter.ts';
 import type { SegmentFiles } from './segments/segment-files.ts';
 
 /** The maximum size of one synced write. The rest of the queue waits for the next write. */

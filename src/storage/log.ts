@@ -10,7 +10,7 @@
  * If a write or sync fails, the log fails permanently. It reports the failure once and drops all
  * later changes.
  */
-import { offset, type Offset, type Term } from '../model/branded-id-and-offset-types.ts';
+import { offset, type Offset, type Term } from '../model/ids.ts';
 import type { Configuration, LogBase, LogEntry, RecoveredLog } from '../model/log-entry.ts';
 import type { Position } from '../model/log-position.ts';
 

@@ -1,21 +1,15 @@
 /**
  * `meta.properties` says which broker a data directory belongs to. It is written once, and again
- * when all brokers get new addresses (rewrite-broker-addresses-offline.ts). It is a text file in the format of Kafka's
+ * when all brokers get new addresses (new-addresses.ts). It is a text file in the format of Kafka's
  * file of the same name. The last line is a checksum of the lines before it.
  */
 import { isUuidText } from '../base/kafka-uuid-base64url.ts';
-import {
-  NODE_ID_MAX,
-  nodeId,
-  uuid,
-  type NodeId,
-  type Uuid,
-} from '../model/branded-id-and-offset-types.ts';
+import { NODE_ID_MAX, nodeId, uuid, type NodeId, type Uuid } from '../model/ids.ts';
 import { DiskFault, type Disk } from '../platform/disk.ts';
 import { decodeCheckedText, encodeCheckedText } from './disk/checksummed-text-file.ts';
 import { readWholeFile, replaceFile, TEMPORARY_SUFFIX } from './disk/checksummed-binary-file.ts';
-import { decodeHardStateFile, encodeHardStateFile } from './hard-state-file-codec.ts';
-import { encodeBounds, JOURNAL_FILES, NO_WRITES } from './journal/detect-missing-journal-files.ts';
+import { decodeHardStateFile, encodeHardStateFile } from './hard-state-file.ts';
+import { encodeBounds, JOURNAL_FILES, NO_WRITES } from './journal/bounds-file.ts';
 import { StorageRefused } from './unusable-directory-error.ts';
 
 export const META_PROPERTIES = 'meta.properties';
@@ -29,7 +23,7 @@ export const FORMAT_REJECTED = 'format-rejected';
 /**
  * The newest data directory format that this release supports. It also reads all earlier formats.
  * An existing directory keeps its earlier format for as long as the cluster can still be downgraded
- * (data-directory-format-version.ts).
+ * (directory-format.ts).
  */
 export const FORMAT_VERSION = 7;
 /**
@@ -48,7 +42,7 @@ export interface MetaProperties {
   readonly directoryId: Uuid;
   /**
    * Generated each time the directory is formatted, so that a wiped directory is not mistaken for
-   * the old one (host/peers/known-directory-ids-of-peers.ts).
+   * the old one (host/peers/peer-identities.ts).
    */
   readonly formatId: Uuid;
   /**
@@ -69,7 +63,7 @@ export interface MetaProperties {
   readonly metadataLevel?: number;
   /**
    * The per-thread journals that an earlier release left behind, which may hold acknowledged
-   * records (host/files/migrate-legacy-write-ahead-logs.ts).
+   * records (host/files/thread-journals.ts).
    */
   readonly journals?: readonly string[];
 }

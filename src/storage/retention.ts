@@ -1,5 +1,5 @@
 /** Decides how many whole segments to delete (Kafka's retention.ms and retention.bytes). It deletes nothing itself. */
-import type { Offset } from '../model/branded-id-and-offset-types.ts';
+import type { Offset } from '../model/ids.ts';
 import { isBefore, type Position } from '../model/log-position.ts';
 import type { LogSettings } from './log.ts';
 import type { Segment } from './segments/segment.ts';

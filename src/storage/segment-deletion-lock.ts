@@ -2,7 +2,7 @@
  * Serializes the changes that remove or replace files of a log: truncation, reset, retention, repair and compaction. Appends
  * do not take this lock, so a swap of closed segments does not delay them.
  */
-import { isOutOfSpace } from './disk/free-space-waiter.ts';
+import { isOutOfSpace } from './disk/space-waiter.ts';
 
 export class SegmentDeletionLock {
   private holder: Promise<unknown> | undefined;

@@ -4,13 +4,13 @@ import type { PartitionId } from '../model/topic-partition.ts';
 import type { Clock } from '../platform/clock.ts';
 import type { Disk } from '../platform/disk.ts';
 import type { Logger } from '../platform/logger.ts';
-import type { CacheBudget } from './reading/log-cache-memory-limit.ts';
+import type { CacheBudget } from './reading/cache-budget.ts';
 import type { FlushScheduler } from './disk/flush-scheduler.ts';
-import type { Journal } from './journal/shared-write-ahead-journal.ts';
+import type { Journal } from './journal/journal.ts';
 import type { LogSettings } from './log.ts';
 import type { SlabPool } from './memory/slab-pool.ts';
 import type { FileHandleCache } from './reading/file-handle-cache.ts';
-import type { SpaceReserve } from './disk/free-space-waiter.ts';
+import type { SpaceReserve } from './disk/space-waiter.ts';
 
 export interface SegmentedLogOptions {
   readonly disk: Disk;
@@ -19,7 +19,7 @@ export interface SegmentedLogOptions {
   readonly id: PartitionId;
   /**
    * A number that distinguishes this replica from earlier replicas of the same partition on this
-   * broker (model/directory-id-of-recreated-replica.ts). The default is 0, which means the first
+   * broker (model/replica-generation.ts). The default is 0, which means the first
    * replica.
    */
   readonly generation?: number;

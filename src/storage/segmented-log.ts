@@ -13,7 +13,7 @@
  */
 import { invariant } from '../base/invariant.ts';
 import { messageOf } from '../base/error-message.ts';
-import { offset, type Offset, type Term } from '../model/branded-id-and-offset-types.ts';
+import { offset, type Offset, type Term } from '../model/ids.ts';
 import type { Configuration, LogBase, LogEntry, RecoveredLog } from '../model/log-entry.ts';
 import {
   earlier,
@@ -24,7 +24,7 @@ import {
   showPosition,
   type Position,
 } from '../model/log-position.ts';
-import { CacheBudget, type CacheMember } from './reading/log-cache-memory-limit.ts';
+import { CacheBudget, type CacheMember } from './reading/cache-budget.ts';
 import {
   LogWriteQueue,
   entryBytesOf,
@@ -32,27 +32,27 @@ import {
   type LogChange,
 } from './log-write-queue.ts';
 import { replaceFile } from './disk/checksummed-binary-file.ts';
-import type { JournalMember } from './journal/entries-for-one-partition.ts';
-import { findTimestampIn, type FoundTimestamp } from './reading/find-record-by-timestamp.ts';
-import { encodeLogStart, RESET, type LogStart } from './log-checkpoint-and-marker-files.ts';
-import { LogReader } from './reading/segment-file-reader.ts';
-import { LogView } from './reading/memory-and-disk-log-reader.ts';
+import type { JournalMember } from './journal/journal-member.ts';
+import { findTimestampIn, type FoundTimestamp } from './reading/find-timestamp.ts';
+import { encodeLogStart, RESET, type LogStart } from './log-files.ts';
+import { LogReader } from './reading/log-reader.ts';
+import { LogView } from './reading/log-view.ts';
 import { SlabPool } from './memory/slab-pool.ts';
 import { LogWriter } from './log-writer.ts';
 import { LogDamage, type Log, type LogListener, type LogSettings, type Retention } from './log.ts';
-import { LogRepairer } from './recovery/repair-log-from-replica.ts';
-import { listOrMakeDirectory } from './recovery/finish-log-reset-or-segment-rewrite.ts';
+import { LogRepairer } from './recovery/log-repairer.ts';
+import { listOrMakeDirectory } from './recovery/directory-repair.ts';
 import { FileHandleCache } from './reading/file-handle-cache.ts';
 import { LogTailCache } from './reading/log-tail-cache.ts';
 import { recoverDirectory, type RecoveredDirectory } from './recovery/recover-partition-log.ts';
 import { segmentsBelow, segmentsToDrop } from './retention.ts';
 import { encodePartitionIdentity } from './segments/segment-block-header.ts';
-import { isDiskFault, isOutOfSpace, SpaceWaiter } from './disk/free-space-waiter.ts';
+import { isDiskFault, isOutOfSpace, SpaceWaiter } from './disk/space-waiter.ts';
 import { SegmentFiles } from './segments/segment-files.ts';
 import { SegmentRewriter } from './segments/segment-rewriter.ts';
-import { unless } from './disk/log-and-ignore-expected-errors.ts';
+import { unless } from './disk/optional-step.ts';
 import { priorityDiskOf, type SegmentedLogOptions } from './segmented-log-options.ts';
-import { LogOutline } from './raft-term-and-membership-history.ts';
+import { LogOutline } from './log-outline.ts';
 
 export type { SegmentedLogOptions } from './segmented-log-options.ts';
 

@@ -2,8 +2,8 @@
  * A real-time clock that a test can move forward. Timers that become due fire once, in order, as on
  * a machine waking from sleep.
  */
-import { NodeClock } from '../nodejs/clock.ts';
-import { sleep } from '../platform/sleep-timeout-backoff.ts';
+import { NodeClock } from '../nodejs/node-clock.ts';
+import { sleep } from '../platform/timers.ts';
 import type { Clock, Timer } from '../platform/clock.ts';
 import { startLongTimer } from '../platform/long-timer.ts';
 

@@ -2,8 +2,8 @@
  * The interfaces through which a test cluster controls each broker and the network links between
  * them.
  */
-import type { BrokerNode } from '../broker/create-broker.ts';
-import type { PowerCut } from '../sim/file-tree-with-unsynced-changes.ts';
+import type { BrokerNode } from '../broker/broker-node.ts';
+import type { PowerCut } from '../sim/disk-tree.ts';
 
 /**
  * Starts and stops one broker of a test cluster. Each start creates a new broker instance with the

@@ -10,7 +10,7 @@ import {
   type Listener,
   type Network,
 } from '../platform/network.ts';
-import { never, type Lifetime } from '../sim/simulated-process-lifetime.ts';
+import { never, type Lifetime } from '../sim/lifetime.ts';
 import { InProcessConnection } from './in-process-connection.ts';
 
 const HOST = '127.0.0.1';

@@ -1,7 +1,7 @@
 /** The exports of 'flotilla/testing'. */
 export { startCluster } from './start-cluster.ts';
-export type { TestCluster } from './real-clock-test-cluster.ts';
-export type { Direction, ClientOptions, CrashOptions } from './cluster-fault-and-time-controls.ts';
+export type { TestCluster } from './test-cluster.ts';
+export type { Direction, ClientOptions, CrashOptions } from './cluster-controls.ts';
 export type { ClusterClock } from './cluster-clock.ts';
 export type { Duration } from './parse-duration.ts';
 export type { TestBroker } from './restartable-broker.ts';

@@ -1,4 +1,4 @@
-import { sleep } from '../platform/sleep-timeout-backoff.ts';
+import { sleep } from '../platform/timers.ts';
 import type { Clock } from '../platform/clock.ts';
 
 const POLL_MS = 2;

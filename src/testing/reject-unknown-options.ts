@@ -1,4 +1,4 @@
-import { OptionChecker, type KnownOptions } from '../model/options.ts';
+import { OptionChecker, type KnownOptions } from '../model/option-checker.ts';
 import { TestingError } from './api-misuse-error.ts';
 
 /** With a misspelled option, a test would not check what it appears to. */

@@ -1,14 +1,14 @@
 import type { BrokerConfig } from '../config/resolved-config.ts';
 import { cachedDiskSpace } from '../nodejs/disk-space.ts';
-import { NodeDisk } from '../nodejs/disk.ts';
+import { NodeDisk } from '../nodejs/node-disk.ts';
 import { PrometheusMeter } from '../nodejs/prometheus-meter.ts';
-import type { BrokerNode } from '../broker/create-broker.ts';
+import type { BrokerNode } from '../broker/broker-node.ts';
 import { packageVersion } from '../nodejs/package-version.ts';
 import type { Disk } from '../platform/disk.ts';
 import type { Logger } from '../platform/logger.ts';
 import type { Network } from '../platform/network.ts';
 import type { Random } from '../platform/random.ts';
-import type { PowerCut } from '../sim/file-tree-with-unsynced-changes.ts';
+import type { PowerCut } from '../sim/disk-tree.ts';
 import {
   closeGateways,
   frameBudgetOf,
@@ -21,7 +21,7 @@ import { TcpNetwork } from '../transport/tcp-network.ts';
 import type { Slot } from './fault-injection-interfaces.ts';
 import type { AdvanceableClock } from './advanceable-clock.ts';
 import type { ReservedPort } from './reserved-port.ts';
-import { Incarnation } from './simulate-broker-kill.ts';
+import { Incarnation } from './incarnation.ts';
 import type { InProcessNetwork } from './in-process-network.ts';
 import { TestingError } from './api-misuse-error.ts';
 

@@ -1,7 +1,7 @@
 import { randomInt } from 'node:crypto';
 import { installNatives } from '../server.ts';
-import { SimCluster } from '../sim/cluster.ts';
-import { traceLogger } from '../sim/trace-logger-and-no-op-metrics.ts';
+import { SimCluster } from '../sim/sim-cluster.ts';
+import { traceLogger } from '../sim/observers.ts';
 import { Simulation } from '../sim/simulation.ts';
 import { millisecondsOf, type Duration } from './parse-duration.ts';
 import { rejectUnknownOptions } from './reject-unknown-options.ts';
@@ -14,7 +14,7 @@ import {
 import { SimulatedCluster } from './simulated-cluster.ts';
 import { SimulatedBroker } from './simulated-broker.ts';
 import { TestingError } from './api-misuse-error.ts';
-import { knownOptions, PLAIN } from '../model/options.ts';
+import { knownOptions, PLAIN } from '../model/option-checker.ts';
 
 export interface SimulateOptions extends Pick<ClusterOptions, 'brokers' | 'topics' | 'config'> {
   /** The seed of the first run. Default: the environment variable `FLOTILLA_SEED`, or a random number. */
@@ -49,7 +49,7 @@ export async function simulate(
   rejectUnknownOptions(SIMULATE_OPTIONS, options);
   await installNatives(traceLogger(() => undefined, {}));
   // Preload the lazily imported modules, because clients cannot load them in virtual time.
-  await import('../client/consumer/lazy-loaded-consumer-features.ts');
+  await import('../client/consumer/lazy-features.ts');
   await import('../client/share/index.ts');
   await import('../client/producer/scheduled-records.ts');
   for (const seed of seedsOf(options)) {

@@ -1,7 +1,7 @@
-import type { BrokerNode } from '../broker/create-broker.ts';
-import { hostOf, type SimCluster } from '../sim/cluster.ts';
-import type { PowerCut } from '../sim/file-tree-with-unsynced-changes.ts';
-import { traceLogger } from '../sim/trace-logger-and-no-op-metrics.ts';
+import type { BrokerNode } from '../broker/broker-node.ts';
+import { hostOf, type SimCluster } from '../sim/sim-cluster.ts';
+import type { PowerCut } from '../sim/disk-tree.ts';
+import { traceLogger } from '../sim/observers.ts';
 import { openSessionGateway, type SessionGateway } from '../sim/web-socket-gateway.ts';
 import type { Simulation } from '../sim/simulation.ts';
 import type { Slot } from './fault-injection-interfaces.ts';

@@ -1,9 +1,9 @@
 import { BrokerError } from '../model/errors.ts';
 import type { Connection } from '../platform/network.ts';
 import type { Random } from '../platform/random.ts';
-import { hostOf } from '../sim/cluster.ts';
+import { hostOf } from '../sim/sim-cluster.ts';
 import type { Simulation } from '../sim/simulation.ts';
-import { ClusterControls, type ClientEnvironment } from './cluster-fault-and-time-controls.ts';
+import { ClusterControls, type ClientEnvironment } from './cluster-controls.ts';
 import { millisecondsOf, type Duration } from './parse-duration.ts';
 import { GATEWAY_PORT, type SimulatedBroker } from './simulated-broker.ts';
 import { TestingError } from './api-misuse-error.ts';

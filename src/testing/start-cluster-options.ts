@@ -4,7 +4,7 @@ import type { BrokerConfig } from '../config/resolved-config.ts';
 import type { SettingName } from '../config/settings.ts';
 import { rejectUnknownOptions } from './reject-unknown-options.ts';
 import { TestingError } from './api-misuse-error.ts';
-import { knownOptions, PLAIN } from '../model/options.ts';
+import { knownOptions, PLAIN } from '../model/option-checker.ts';
 
 export interface TopicOptions {
   /** Default 1. */

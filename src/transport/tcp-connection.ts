@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import { FrameAssembler, frameHeader } from '../base/frame-assembler.ts';
-import type { FrameBudget } from '../base/inbound-frame-memory-budget.ts';
-import { FrameWatch } from '../base/incomplete-frame-limits.ts';
+import type { FrameBudget } from '../base/frame-budget.ts';
+import { FrameWatch } from '../base/frame-watch.ts';
 import { invariant } from '../base/invariant.ts';
 import { takenBytesOf, type WritingSocket } from '../base/socket-write-progress.ts';
 import {
@@ -11,7 +11,7 @@ import {
   type ConnectionHandlers,
 } from '../platform/network.ts';
 import { coalesce } from './coalesce-chunks.ts';
-import type { ReadTarget } from './read-socket-into-buffer.ts';
+import type { ReadTarget } from './read-target.ts';
 import { plainBytes } from '../base/bytes.ts';
 
 /** The identity proved by the peer's certificate. */
@@ -24,7 +24,7 @@ export interface TcpConnectionOptions extends CertifiedIdentity {
   readonly sentFrameBytesMax?: number;
   /**
    * The timeout for receiving the rest of a partly received frame. The timer restarts if at least
-   * `PROGRESS_BYTES_MIN` bytes (base/incomplete-frame-limits.ts) arrived during that time. Default:
+   * `PROGRESS_BYTES_MIN` bytes (base/frame-watch.ts) arrived during that time. Default:
    * no timeout.
    */
   readonly frameMsMax?: number;
@@ -71,7 +71,7 @@ export class TcpConnection implements Connection {
 
   /**
    * Pass `reads` if the socket was set up to read directly into preallocated buffers
-   * (read-socket-into-buffer.ts). Without `reads`, the connection uses the socket's 'data' events.
+   * (read-target.ts). Without `reads`, the connection uses the socket's 'data' events.
    */
   constructor(socket: Socket, options: TcpConnectionOptions, reads?: ReadTarget) {
     this.socket = socket;

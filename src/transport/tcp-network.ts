@@ -16,8 +16,8 @@ import {
   type Network,
   type NetworkFaultKind,
 } from '../platform/network.ts';
-import { ReadTarget, readingTo } from './read-socket-into-buffer.ts';
-import type { ServerTls } from './tls-cert-reload-and-client-auth.ts';
+import { ReadTarget, readingTo } from './read-target.ts';
+import type { ServerTls } from './server-tls.ts';
 import {
   TcpConnection,
   type CertifiedIdentity,

@@ -9,7 +9,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { installNatives } from '../../src/cli/load-compression-codecs-and-crc32c.ts';
+import { installNatives } from '../../src/cli/native-modules.ts';
 import { openObjectStore } from '../../src/nodejs/object-stores/store-factory.ts';
 import { OBJECT_STORE_CASES } from '../contract/object-store.cases.ts';
 import { Results } from '../interop/results.ts';

@@ -10,7 +10,7 @@ import { request } from 'node:https';
 import { join } from 'node:path';
 import { text as textOf } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { connectAny } from '../../src/client/connection/connect-from-nodejs.ts';
+import { connectAny } from '../../src/client/connection/node-connection.ts';
 import { BrokerError } from '../../src/model/errors.ts';
 import { ClusterProcesses, type ClusterOptions } from '../support/cluster-processes.ts';
 import { freePorts, HOST } from '../support/free-ports.ts';

@@ -1,6 +1,6 @@
 // Runs the consumer contract tests with our WebSocket client and both group protocols, against
 // in-process brokers.
-import { Kafka } from '../../src/client/node/kafka-client-class.ts';
+import { Kafka } from '../../src/client/node/kafka.ts';
 import { startCluster } from '../../src/testing/index.ts';
 import { type ContractServer, consumerCases } from './client-consumer.cases.ts';
 

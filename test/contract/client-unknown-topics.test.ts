@@ -2,7 +2,7 @@
 // automatically.
 import { Kafka as KafkaJS, logLevel, Partitioners, type Kafka as Client } from 'kafkajs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { Kafka } from '../../src/client/node/kafka-client-class.ts';
+import { Kafka } from '../../src/client/node/kafka.ts';
 import { startCluster, type TestCluster } from '../../src/testing/index.ts';
 
 const retry = { retries: 1, initialRetryTime: 10 };

@@ -1,5 +1,5 @@
 // Runs the producer and admin contract tests with our WebSocket client, against in-process brokers.
-import { Kafka } from '../../src/client/node/kafka-client-class.ts';
+import { Kafka } from '../../src/client/node/kafka.ts';
 import { startCluster } from '../../src/testing/index.ts';
 import { clientCases, type ContractClient } from './client.cases.ts';
 

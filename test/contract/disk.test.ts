@@ -5,8 +5,8 @@ import { removeSync } from 'fs-extra/esm';
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { afterAll, describe } from 'vitest';
-import { NodeDisk } from '../../src/nodejs/disk.ts';
-import { SimDisk } from '../../src/sim/disk.ts';
+import { NodeDisk } from '../../src/nodejs/node-disk.ts';
+import { SimDisk } from '../../src/sim/sim-disk.ts';
 import { simulatedWorld } from '../support/worlds.ts';
 import { diskCases } from './disk.cases.ts';
 

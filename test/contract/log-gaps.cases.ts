@@ -4,7 +4,7 @@
  * ended anywhere inside the gap, so reads and truncations are allowed to start and end there too.
  */
 import { describe, expect, it } from 'vitest';
-import { offset, term } from '../../src/model/branded-id-and-offset-types.ts';
+import { offset, term } from '../../src/model/ids.ts';
 import type { LogEntry } from '../../src/model/log-entry.ts';
 import { isAtOrBefore, isBefore, position, type Position } from '../../src/model/log-position.ts';
 import type { Log } from '../../src/storage/log.ts';

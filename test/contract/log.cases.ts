@@ -5,7 +5,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { describe, expect, it } from 'vitest';
-import { offset, term } from '../../src/model/branded-id-and-offset-types.ts';
+import { offset, term } from '../../src/model/ids.ts';
 import type { LogEntry } from '../../src/model/log-entry.ts';
 import {
   isAtOrBefore,

@@ -8,7 +8,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, onTestFinished, test } from 'vitest';
-import { probeStore } from '../../src/archive/object-store-compatibility-check.ts';
+import { probeStore } from '../../src/features/archive/format/store-check.ts';
 import { resolveBrokerConfig } from '../../src/config/broker-config.ts';
 import { DirectoryStore } from '../../src/nodejs/object-stores/directory-store.ts';
 import { credentialsFrom } from '../../src/nodejs/object-stores/s3-credentials.ts';

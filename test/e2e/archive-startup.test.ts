@@ -12,7 +12,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { formatBroker } from '../../src/cli/broker/format-data-directory.ts';
 import { newId } from '../../src/cli/generate-kafka-uuid.ts';
 import { resolveBrokerConfig } from '../../src/config/broker-config.ts';
-import { NodeDisk } from '../../src/nodejs/disk.ts';
+import { NodeDisk } from '../../src/nodejs/node-disk.ts';
 import { startBroker } from '../../src/server.ts';
 import { isUnused } from '../../src/storage/meta-properties.ts';
 import { freePorts, HOST } from '../support/free-ports.ts';

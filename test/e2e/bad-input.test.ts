@@ -4,9 +4,9 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { WebSocket } from 'ws';
 import { BatchBuilder } from '../../src/record/batch-builder.ts';
-import type { FlotillaConnection } from '../../src/client/connection/connect-from-nodejs.ts';
+import type { FlotillaConnection } from '../../src/client/connection/node-connection.ts';
 import { BrokerError } from '../../src/model/errors.ts';
-import { errorResponse } from '../../src/api/wire/broker-api-response-codec.ts';
+import { errorResponse } from '../../src/api/wire/responses.ts';
 import {
   decodeServerFrame,
   encodeRequest,

@@ -6,7 +6,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { readRunningDev } from '../../src/cli/dev/running-cluster-discovery-file.ts';
+import { readRunningDev } from '../../src/cli/dev/discovery-file.ts';
 import { flotilla } from '../support/run-command.ts';
 import { DevProcess } from './dev-process.ts';
 import { eventually } from '../support/eventually.ts';

@@ -3,10 +3,7 @@
 // and the built CLI as a subprocess.
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it } from 'vitest';
-import type {
-  GroupHistory,
-  PartitionHistory,
-} from '../../src/api/views/partition-and-group-history.ts';
+import type { GroupHistory, PartitionHistory } from '../../src/api/views/history.ts';
 import { groupHistory } from '../../src/broker/admin-operations/describe-group-history.ts';
 import { startCluster, type TestCluster } from '../../src/testing/index.ts';
 import { joinRequest, persistently } from '../support/group-member.ts';

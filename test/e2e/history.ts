@@ -2,7 +2,7 @@
  * Checks that the final contents of the log match the responses that the producers received and the
  * records that the consumers read.
  */
-import type { FlotillaConnection } from '../../src/client/connection/connect-from-nodejs.ts';
+import type { FlotillaConnection } from '../../src/client/connection/node-connection.ts';
 import { showTopicPartition, type TopicPartition } from '../../src/model/topic-partition.ts';
 import { iterateRecords } from '../../src/record/iterate-records.ts';
 import type { ClusterProcesses } from '../support/cluster-processes.ts';

@@ -5,7 +5,7 @@ import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { deferred } from '../../src/client/deferred.ts';
 import { KAFKA_LIMITS } from '../../src/gateway/kafka/limits.ts';
-import { decodeResponse } from '../../src/protocol/kafka/request-response-frame-codec.ts';
+import { decodeResponse } from '../../src/protocol/kafka/frames.ts';
 import { BatchBuilder } from '../../src/record/batch-builder.ts';
 import { batchSizeAt, replaceRecords } from '../../src/record/batch-header.ts';
 import { startCluster, type TestCluster } from '../../src/testing/index.ts';

@@ -3,7 +3,7 @@
  * kafka-versions.test.ts runs them.
  */
 import { expect } from 'vitest';
-import { uuid } from '../../src/model/branded-id-and-offset-types.ts';
+import { uuid } from '../../src/model/ids.ts';
 import { METADATA_TOPIC } from '../../src/model/topic-partition.ts';
 import type { ApiName, RequestDraft, ResponseBody } from '../../src/protocol/kafka/api-registry.ts';
 

@@ -2,8 +2,8 @@
 // queries both). Method: sends raw requests to one broker and compares with Kafka's recorded
 // responses.
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { NO_ID } from '../../src/gateway/kafka/topic-id-lookup-and-errors.ts';
-import { uuid } from '../../src/model/branded-id-and-offset-types.ts';
+import { NO_ID } from '../../src/gateway/kafka/topic-ids.ts';
+import { uuid } from '../../src/model/ids.ts';
 import type { RequestDraft } from '../../src/protocol/kafka/api-registry.ts';
 import { startCluster, type TestCluster } from '../../src/testing/index.ts';
 import { KafkaClient } from '../support/kafka-client.ts';

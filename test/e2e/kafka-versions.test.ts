@@ -2,8 +2,8 @@
 // the same request in each version, from oldest to newest. The fields common to all versions are
 // compared.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { SERVED } from '../../src/gateway/kafka/dispatch-request-to-api-handler.ts';
-import { uuid } from '../../src/model/branded-id-and-offset-types.ts';
+import { SERVED } from '../../src/gateway/kafka/handle-request.ts';
+import { uuid } from '../../src/model/ids.ts';
 import { APIS, type ApiName, type RequestDraft } from '../../src/protocol/kafka/api-registry.ts';
 import { startCluster, type TestCluster } from '../../src/testing/index.ts';
 import { KafkaClient } from '../support/kafka-client.ts';

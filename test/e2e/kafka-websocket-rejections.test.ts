@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { WebSocket, type ClientOptions } from 'ws';
 import { KAFKA_LIMITS } from '../../src/gateway/kafka/limits.ts';
 import { startCluster, type TestCluster } from '../../src/testing/index.ts';
-import { encodeRequest } from '../../src/protocol/kafka/request-response-frame-codec.ts';
+import { encodeRequest } from '../../src/protocol/kafka/frames.ts';
 
 let cluster: TestCluster;
 beforeAll(async () => {

@@ -3,7 +3,7 @@
 // Method: producers write continuously to real broker processes, and every acknowledged record must
 // be in the log. For a longer version of this test, run `npm run suite -- scale kafkajs-moves`.
 import { describe, expect, it } from 'vitest';
-import type { NodeId } from '../../src/model/branded-id-and-offset-types.ts';
+import type { NodeId } from '../../src/model/ids.ts';
 import { ClusterProcesses } from '../support/cluster-processes.ts';
 import { startCluster } from '../../src/testing/index.ts';
 import { Kafka, logLevel } from '../support/observed-kafkajs.ts';

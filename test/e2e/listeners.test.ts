@@ -4,8 +4,8 @@
 // would bypass the proxy.
 import { Kafka, logLevel } from 'kafkajs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { connect } from '../../src/client/connection/connect-from-nodejs.ts';
-import { Kafka as FlotillaKafka } from '../../src/client/node/kafka-client-class.ts';
+import { connect } from '../../src/client/connection/node-connection.ts';
+import { Kafka as FlotillaKafka } from '../../src/client/node/kafka.ts';
 import { ClusterProcesses } from '../support/cluster-processes.ts';
 import { CuttingProxy } from '../support/cutting-proxy.ts';
 import { freePorts, HOST } from '../support/free-ports.ts';

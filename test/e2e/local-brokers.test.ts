@@ -6,7 +6,7 @@ import { readdirSync, rmSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
 import { listBrokers, listMoves } from '../../src/broker/admin-operation-registry.ts';
-import { lockHolder } from '../../src/nodejs/find-directory-lock-holder.ts';
+import { lockHolder } from '../../src/nodejs/lock-holder.ts';
 import { TestAuthority } from '../support/certificates.ts';
 import { ClusterProcesses } from '../support/cluster-processes.ts';
 import { freePortStep } from '../support/free-ports.ts';

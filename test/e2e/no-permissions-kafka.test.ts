@@ -2,9 +2,9 @@
 // discover what exists. Method: sends every advertised version of every API with existing and with
 // nonexistent names. The responses must be the same.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { SERVED } from '../../src/gateway/kafka/dispatch-request-to-api-handler.ts';
+import { SERVED } from '../../src/gateway/kafka/handle-request.ts';
 import { ERRORS, type ErrorName } from '../../src/model/errors.ts';
-import { uuid, type Uuid } from '../../src/model/branded-id-and-offset-types.ts';
+import { uuid, type Uuid } from '../../src/model/ids.ts';
 import { APIS, type ApiName, type RequestDraft } from '../../src/protocol/kafka/api-registry.ts';
 import { KafkaClient } from '../support/kafka-client.ts';
 import { ACL, ANY_ACL } from './kafka-acls.ts';

@@ -37,20 +37,20 @@ import {
   resetBucket,
 } from '../../src/broker/admin-operation-registry.ts';
 import { groupHistory } from '../../src/broker/admin-operations/describe-group-history.ts';
-import { partitionHistory } from '../../src/broker/admin-operations/describe-partition-event-history.ts';
-import { brokersAtWork } from '../../src/broker/admin-operations/report-load-per-broker.ts';
+import { partitionHistory } from '../../src/broker/admin-operations/partition-history.ts';
+import { brokersAtWork } from '../../src/broker/admin-operations/list-loads.ts';
 import { partitionSizes } from '../../src/broker/admin-operations/describe-topic-sizes.ts';
 import { describeSelf } from '../../src/broker/admin-operations/describe-local-broker.ts';
 import { raftGroup } from '../../src/broker/admin-operations/describe-raft-group.ts';
-import type { FlotillaConnection } from '../../src/client/connection/connect-from-nodejs.ts';
+import type { FlotillaConnection } from '../../src/client/connection/node-connection.ts';
 import type { GroupRequestKind } from '../../src/api/group/requests.ts';
 import type { Acl } from '../../src/model/acl.ts';
 import { BrokerError } from '../../src/model/errors.ts';
-import { nodeId, uuid } from '../../src/model/branded-id-and-offset-types.ts';
+import { nodeId, uuid } from '../../src/model/ids.ts';
 import { REQUEST_KINDS, type RequestKind } from '../../src/protocol/client-frame.ts';
 import type { ShareRequestKind } from '../../src/api/share/requests.ts';
 import type { RestartableBroker } from '../../src/testing/restartable-broker.ts';
-import { acl } from '../unit/broker/acl/acls.ts';
+import { acl } from '../unit/broker/access-control/acl/acls.ts';
 import { oneRecord } from './one-record.ts';
 import {
   HIDDEN,

@@ -7,7 +7,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ProduceReceipt } from '../../src/api/broker-api.ts';
 import { outcomeOf } from '../../src/cli/connect/cluster-client.ts';
-import type { FlotillaConnection } from '../../src/client/connection/connect-from-nodejs.ts';
+import type { FlotillaConnection } from '../../src/client/connection/node-connection.ts';
 import type { TopicPartition } from '../../src/model/topic-partition.ts';
 import { BatchBuilder } from '../../src/record/batch-builder.ts';
 import type { ClusterProcesses } from '../support/cluster-processes.ts';

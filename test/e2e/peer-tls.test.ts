@@ -3,7 +3,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { afterAll, expect, it } from 'vitest';
-import { Kafka } from '../../src/client/node/kafka-client-class.ts';
+import { Kafka } from '../../src/client/node/kafka.ts';
 import { TestAuthority } from '../support/certificates.ts';
 import { ClusterProcesses } from '../support/cluster-processes.ts';
 import { readWhole } from './history.ts';

@@ -6,10 +6,10 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import type { FlotillaConnection } from '../../src/client/connection/connect-from-nodejs.ts';
+import type { FlotillaConnection } from '../../src/client/connection/node-connection.ts';
 import { encodeHello } from '../../src/host/peers/handshake-frame-codec.ts';
 import { BrokerError } from '../../src/model/errors.ts';
-import { nodeId, uuid } from '../../src/model/branded-id-and-offset-types.ts';
+import { nodeId, uuid } from '../../src/model/ids.ts';
 import { encodeRequest, SUBPROTOCOL } from '../../src/protocol/client-frame.ts';
 import { ClusterProcesses } from '../support/cluster-processes.ts';
 import { HOST } from '../support/free-ports.ts';

@@ -2,10 +2,7 @@
 // clients in these tests far exceed their quotas. A Kafka client gets a throttle time in the
 // response, while a WebSocket client only sees delayed responses.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import {
-  connect,
-  type FlotillaConnection,
-} from '../../src/client/connection/connect-from-nodejs.ts';
+import { connect, type FlotillaConnection } from '../../src/client/connection/node-connection.ts';
 import { startCluster, type TestCluster } from '../../src/testing/index.ts';
 import { KafkaClient } from '../support/kafka-client.ts';
 import { oneRecord } from './one-record.ts';

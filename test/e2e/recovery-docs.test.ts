@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { OBJECT_NAME } from '../../src/archive/object-key-layout.ts';
+import { OBJECT_NAME } from '../../src/features/archive/format/object-key-layout.ts';
 import { BrokerChild } from '../support/broker-child.ts';
 import { builtCommand, ROOT } from '../support/built-command.ts';
 import { eventually } from '../support/eventually.ts';

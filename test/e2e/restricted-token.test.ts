@@ -4,14 +4,14 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { AclAuthorizer } from '../../src/broker/access-control/acl/acl-authorizer.ts';
-import { AclRules } from '../../src/broker/access-control/acl/index-by-principal.ts';
+import { AclRules } from '../../src/broker/access-control/acl/acl-rules.ts';
 import { connect, Kafka } from '../../src/client/index.ts';
 import { CompressionTypes } from '../../src/client/kafkajs-enums.ts';
 import { systemClock } from '../../src/client/system-clock.ts';
 import { startHttpGateway } from '../../src/gateway/http/server.ts';
 import { startCluster } from '../../src/testing/index.ts';
 import { authenticationOf } from '../support/known-clients.ts';
-import { acl, entriesOf } from '../unit/broker/acl/acls.ts';
+import { acl, entriesOf } from '../unit/broker/access-control/acl/acls.ts';
 import { recordingLogger, silentMeter } from '../unit/gateway/broker.ts';
 
 const MINE = 'customer-17/';

@@ -3,7 +3,7 @@
  * CLI against a cluster of real processes.
  */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { Kafka } from '../../src/client/node/kafka-client-class.ts';
+import { Kafka } from '../../src/client/node/kafka.ts';
 import { ClusterProcesses } from '../support/cluster-processes.ts';
 import { flotilla } from '../support/run-command.ts';
 import { realText, sha256 } from './real-text.ts';

@@ -7,7 +7,7 @@ import { deferred } from '../../src/client/deferred.ts';
 import { AdvanceableClock } from '../../src/testing/advanceable-clock.ts';
 import type { RestartableBroker } from '../../src/testing/restartable-broker.ts';
 import { startCluster } from '../../src/testing/index.ts';
-import { acl } from '../unit/broker/acl/acls.ts';
+import { acl } from '../unit/broker/access-control/acl/acls.ts';
 import { eventually } from '../support/eventually.ts';
 
 /** Counts the timers with this delay that test clusters start, and how many of them fire. */

@@ -8,10 +8,7 @@ import { spawn } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { GroupExplanation } from '../../src/api/views/group-description-types.ts';
-import {
-  connect,
-  type FlotillaConnection,
-} from '../../src/client/connection/connect-from-nodejs.ts';
+import { connect, type FlotillaConnection } from '../../src/client/connection/node-connection.ts';
 import { deferred } from '../../src/client/deferred.ts';
 import { startCluster, type TestCluster } from '../../src/testing/index.ts';
 import { builtCommand } from '../support/built-command.ts';

@@ -3,7 +3,7 @@
  * group, so that tests can check that clients cannot discover them.
  */
 import type { BrokerApi } from '../../src/api/broker-api.ts';
-import type { Uuid } from '../../src/model/branded-id-and-offset-types.ts';
+import type { Uuid } from '../../src/model/ids.ts';
 import { startCluster, type TestCluster } from '../../src/testing/index.ts';
 import type { RestartableBroker } from '../../src/testing/restartable-broker.ts';
 

@@ -9,7 +9,7 @@ import { connect } from 'node:tls';
 import { Kafka, type KafkaConfig, logLevel } from 'kafkajs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { socketFactory } from '../../src/client/kafkajs/index.ts';
-import { Kafka as FlotillaKafka } from '../../src/client/node/kafka-client-class.ts';
+import { Kafka as FlotillaKafka } from '../../src/client/node/kafka.ts';
 import { createAcls } from '../../src/broker/admin-operation-registry.ts';
 import { CLUSTER_NAME } from '../../src/model/acl.ts';
 import { TestAuthority, type CertificateFiles } from '../support/certificates.ts';

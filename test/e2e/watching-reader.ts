@@ -6,7 +6,7 @@
  * offsets. At the end of the test, the remembered values are compared with the log.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { FlotillaConnection } from '../../src/client/connection/connect-from-nodejs.ts';
+import type { FlotillaConnection } from '../../src/client/connection/node-connection.ts';
 import { BrokerError } from '../../src/model/errors.ts';
 import type { TopicPartition } from '../../src/model/topic-partition.ts';
 import { iterateRecords } from '../../src/record/iterate-records.ts';

@@ -3,14 +3,14 @@
  * encodes successful responses.
  */
 import type { BrokerApi } from '../../src/api/broker-api.ts';
-import type { LocalBroker } from '../../src/broker/non-forwarding-broker-api.ts';
+import type { LocalBroker } from '../../src/cluster/local-broker.ts';
 import type {
   GroupRequestKind,
   GroupRequestOf,
   GroupResponseOf,
 } from '../../src/api/group/requests.ts';
 import { BrokerError } from '../../src/model/errors.ts';
-import { nodeId, offset, term } from '../../src/model/branded-id-and-offset-types.ts';
+import { nodeId, offset, term } from '../../src/model/ids.ts';
 import type { Clock } from '../../src/platform/clock.ts';
 import { CLUSTER_ID, RECEIPT, TOPIC_ID } from '../unit/gateway/broker.ts';
 import { localBroker } from '../unit/gateway/kafka/session-world.ts';

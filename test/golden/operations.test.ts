@@ -42,7 +42,7 @@ import {
   resetBucket,
   recoverCluster,
 } from '../../src/broker/admin-operation-registry.ts';
-import { RemoteBroker } from '../../src/broker/forwarded-request-codec.ts';
+import { RemoteBroker } from '../../src/cluster/remote-broker.ts';
 import {
   describeGroupHistory,
   groupHistory,
@@ -50,7 +50,7 @@ import {
 import {
   describePartitionHistory,
   partitionHistory,
-} from '../../src/broker/admin-operations/describe-partition-event-history.ts';
+} from '../../src/broker/admin-operations/partition-history.ts';
 import {
   logSizes,
   partitionSizes,
@@ -65,7 +65,7 @@ import * as operations from '../../src/broker/admin-operation-registry.ts';
 import type { Operation } from '../../src/broker/admin-operations/define-admin-operation.ts';
 import type { PeerConnections } from '../../src/host/peers/peer-connections.ts';
 import type { Acl } from '../../src/model/acl.ts';
-import { nodeId, uuid } from '../../src/model/branded-id-and-offset-types.ts';
+import { nodeId, uuid } from '../../src/model/ids.ts';
 import { flotilla } from '../../src/protocol/generated/cluster.js';
 import { flotilla as peer } from '../../src/protocol/generated/peer.js';
 

@@ -10,7 +10,7 @@ import {
   encodeStored,
   messageOf,
   pendingKey,
-} from '../../src/broker/scheduled-records/internal-topic-record-codec.ts';
+} from '../../src/features/scheduling/records.ts';
 
 const TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAABA';
 const bytesOf = (hex: string) => new Uint8Array(Buffer.from(hex.replaceAll(' ', ''), 'hex'));

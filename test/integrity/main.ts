@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { installNatives } from '../../src/cli/load-compression-codecs-and-crc32c.ts';
+import { installNatives } from '../../src/cli/native-modules.ts';
 import { freeBytes } from '../../src/nodejs/disk-space.ts';
 import { startMinorGc } from '../../src/nodejs/minor-gc-trigger.ts';
 import { Results } from '../interop/results.ts';

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { SlowDisk } from '../../bench/systems/slow-disk.ts';
-import { MetricsText } from '../../src/cli/doctor/parse-prometheus-metrics.ts';
+import { MetricsText } from '../../src/cli/doctor/metrics-text.ts';
 import { SecureCluster } from '../archive/secure-cluster.ts';
 import type { Results } from '../interop/results.ts';
 import { showCount, showMegabytes } from '../scale/figures.ts';

@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { CONTROL_BIT, attributesAt, batchSizeAt } from '../../src/record/batch-header.ts';
 import { iterateRecords } from '../../src/record/iterate-records.ts';
-import { endOffsetOf } from '../../src/storage/reading/find-record-by-timestamp.ts';
+import { endOffsetOf } from '../../src/storage/reading/find-timestamp.ts';
 import type { ClusterProcesses } from '../support/cluster-processes.ts';
 import { KafkaClient } from '../support/kafka-client.ts';
 import type { InteropClient } from './client.ts';

@@ -1,8 +1,8 @@
 /** Forces compaction of an application's topics, and reports how many records remain in each. */
-import type { FlotillaConnection } from '../../src/client/connection/connect-from-nodejs.ts';
+import type { FlotillaConnection } from '../../src/client/connection/node-connection.ts';
 import { recordsCountAt } from '../../src/record/batch-header.ts';
 import { iterateRecords } from '../../src/record/iterate-records.ts';
-import { endOffsetOf } from '../../src/storage/reading/find-record-by-timestamp.ts';
+import { endOffsetOf } from '../../src/storage/reading/find-timestamp.ts';
 import type { ClusterProcesses } from '../support/cluster-processes.ts';
 
 /** A broker setting that makes the log cleaner check for logs to compact every 200 ms. */

@@ -6,8 +6,8 @@
  * List elements are keyed by their name or id if they have one. That way, one missing element does
  * not make all later elements differ.
  */
-import { splitBatches } from '../../src/client/connection/split-fetched-record-batches.ts';
-import { NO_ID } from '../../src/gateway/kafka/topic-id-lookup-and-errors.ts';
+import { splitBatches } from '../../src/client/connection/split-batches.ts';
+import { NO_ID } from '../../src/gateway/kafka/topic-ids.ts';
 
 export type Answer = string | number | boolean | null | { readonly [field: string]: Answer };
 

@@ -2,7 +2,7 @@
  * Builds the final report of the comparison with Kafka. It lists unexpected differences, known
  * differences that no longer occur or are not documented, and APIs that were not compared.
  */
-import { SERVED } from '../../src/gateway/kafka/dispatch-request-to-api-handler.ts';
+import { SERVED } from '../../src/gateway/kafka/handle-request.ts';
 import type { Answer } from './comparable.ts';
 import { compare, judge, type Difference } from './compare.ts';
 import { KNOWN_DIFFERENCES } from './known-differences.ts';

@@ -190,7 +190,7 @@ export const PLANTED_BUGS: Readonly<Record<string, PlantedBug>> = {
   'configuration-from-commit': {
     what: 'a configuration is in force when it is committed, not when it is in the log (6)',
     world: 'shrinking',
-    file: 'membership-configuration-history.ts',
+    file: 'configuration-history.ts',
     search: 'return this.last;',
     replace: 'return this.items[0]!.configuration;',
     breaks: 'the latest configuration in the log is in force',
@@ -199,7 +199,7 @@ export const PLANTED_BUGS: Readonly<Record<string, PlantedBug>> = {
   'configuration-not-rolled-back': {
     what: 'a truncated configuration stays in force (6)',
     world: 'shrinking',
-    file: 'membership-configuration-history.ts',
+    file: 'configuration-history.ts',
     search: 'this.items.filter((item) => isAtOrBefore(item.position, to))',
     replace: 'this.items.filter((item) => item !== undefined || isAtOrBefore(item.position, to))',
     breaks: 'the latest configuration in the log is in force',

@@ -5,7 +5,7 @@
  */
 import type { ReplicaId } from '../../src/model/log-entry.ts';
 import type { Position } from '../../src/model/log-position.ts';
-import { ConfigurationHistory } from '../../src/raft/membership-configuration-history.ts';
+import { ConfigurationHistory } from '../../src/raft/configuration-history.ts';
 import type { ModelServer } from './server.ts';
 
 /**

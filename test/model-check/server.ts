@@ -4,7 +4,7 @@
  * each (state, action) pair is executed once, however many global states contain it.
  */
 import { invariant } from '../../src/base/invariant.ts';
-import { nodeId, term } from '../../src/model/branded-id-and-offset-types.ts';
+import { nodeId, term } from '../../src/model/ids.ts';
 import type { LogEntry, Membership } from '../../src/model/log-entry.ts';
 import { isAtOrBefore, isBefore, ORIGIN } from '../../src/model/log-position.ts';
 import type { Effect } from '../../src/raft/effects.ts';

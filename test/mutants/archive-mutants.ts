@@ -24,45 +24,49 @@ export const ARCHIVE_MUTANTS: Mutants = {
   'head-without-condition': mutant(
     'an archive manifest is replaced even if another writer has changed it',
     'late-completion',
-    ['archive/read-and-write-archived-partitions.ts', ': { ifMatch: etag };', ': undefined;'],
+    ['features/archive/format/stored-partition.ts', ': { ifMatch: etag };', ': undefined;'],
     'deletes orphaned objects but loses no archived',
   ),
   'sweep-ignores-version': mutant(
     'orphan cleanup deletes an object that a delayed manifest write then references',
     'retention',
-    ['archive/delete-orphaned-objects.ts', 'if (version > head.version)', 'if (version < 0)'],
+    [
+      'features/archive/format/delete-orphaned-objects.ts',
+      'if (version > head.version)',
+      'if (version < 0)',
+    ],
     'a manifest update that is in progress',
-    'unit/archive/delete-orphaned-objects.test.ts',
+    'unit/features/archive/format/delete-orphaned-objects.test.ts',
   ),
   'archive-keeps-aborted': mutant(
     'aborted batches are archived as if they had committed',
     'uncommitted-read',
-    ['broker/archive/read-log-for-upload.ts', ' || aborted.has(batch)', ''],
+    ['features/archive/log-source.ts', ' || aborted.has(batch)', ''],
     'brings back records',
   ),
   'archive-misses-tombstone': mutant(
     'the archive of a compacted topic is extended although compaction has overtaken it',
     'skipped-record',
-    ['broker/archive/partition-upload-cycle.ts', 'isCompacted && !part.isIntact', 'false'],
+    ['features/archive/upload-cycle.ts', 'isCompacted && !part.isIntact', 'false'],
     'drops a key that was deleted during',
   ),
   'upload-races-compaction': mutant(
     'compaction continues while the whole log is uploaded',
     'skipped-record',
-    ['broker/archive/partition-upload-cycle.ts', 'replica.compaction.isPaused = true;', ''],
+    ['features/archive/upload-cycle.ts', 'replica.compaction.isPaused = true;', ''],
     'pauses compaction',
   ),
   'diverged-head-forgotten': mutant(
     'uploads resume when a log with a divergent history grows past the end of the archive manifest',
     'unlike-logs',
-    ['broker/archive/partition-upload-cycle.ts', 'update.next.hasDiverged = true;', ''],
+    ['features/archive/upload-cycle.ts', 'update.next.hasDiverged = true;', ''],
     'stops for a partition whose archive manifest',
   ),
   'drops-unarchived-segment': mutant(
     'local retention deletes segments that the archive manifest does not cover',
     'retention',
     [
-      'broker/archive/local-retention.ts',
+      'features/archive/local-retention.ts',
       'skippedSince, limit, KEEP_NOTHING)',
       'skippedSince, commitIndex, local)',
     ],
@@ -72,7 +76,7 @@ export const ARCHIVE_MUTANTS: Mutants = {
     'a new leader that has not loaded the archive manifest reports archived offsets as out of range',
     'skipped-record',
     [
-      'broker/archive/remote-reader.ts',
+      'features/archive/remote-reader.ts',
       'if (current === undefined) return 0;',
       'if (current === undefined) return Infinity;',
     ],
@@ -92,7 +96,7 @@ export const ARCHIVE_MUTANTS: Mutants = {
     'a broker writes to a bucket that lacks the owner object of its cluster',
     'wrong-bytes',
     [
-      'broker/archive/bucket-ownership-check.ts',
+      'features/archive/bucket-check.ts',
       'if (found !== undefined && areSameBytes(found.bytes, bytes))',
       'if (key !== "")',
     ],
@@ -102,7 +106,7 @@ export const ARCHIVE_MUTANTS: Mutants = {
     'the objects of an upload are deleted although the manifest that references them may have been written',
     'retention',
     [
-      'archive/partition-manifest-update.ts',
+      'features/archive/format/manifest-update.ts',
       'return this.write(() => this.modules.stored.writeHead(head, this.base.etag));',
       'return this.modules.stored.writeHead(head, this.base.etag).catch(async (error) => { for (const { name } of this.entries) if (name.startsWith(`${this.version}-`)) await this.modules.stored.deleteObject(name); throw error; });',
     ],
@@ -112,7 +116,7 @@ export const ARCHIVE_MUTANTS: Mutants = {
     'dropped objects are deleted before the manifest that no longer references them is stored',
     'retention',
     [
-      'broker/archive/partition-manifest-cache.ts',
+      'features/archive/manifest-cache.ts',
       'const written = await this.write(() => update.commit());',
       'for (const one of update.base.head.entries) if (one.to <= update.next.start) await this.stored.deleteObject(one.name); const written = await this.write(() => update.commit());',
     ],
@@ -123,18 +127,18 @@ export const ARCHIVE_MUTANTS: Mutants = {
     'a new object carries the version of the old manifest, so orphan cleanup can delete it',
     'retention',
     [
-      'archive/partition-manifest-update.ts',
+      'features/archive/format/manifest-update.ts',
       'builder.finish(newObjectName(this.version,',
       'builder.finish(newObjectName(this.version - 1,',
     ],
     'a manifest update that is in progress',
-    'unit/archive/delete-orphaned-objects.test.ts',
+    'unit/features/archive/format/delete-orphaned-objects.test.ts',
   ),
   'archive-passes-stable-offset': mutant(
     'the archiver uploads the records of an open transaction',
     'aborted-read',
     [
-      'broker/archive/partition-upload-cycle.ts',
+      'features/archive/upload-cycle.ts',
       'const { lastStableOffset: before, highWatermark } = replica;',
       'const { highWatermark: before, highWatermark } = replica;',
     ],
@@ -144,7 +148,7 @@ export const ARCHIVE_MUTANTS: Mutants = {
     'retention counts the records that are both in the log and in the archive twice',
     'retention',
     [
-      'broker/archive/partition-upload-cycle.ts',
+      'features/archive/upload-cycle.ts',
       'from.nextOffset >= update.next.end',
       'from.nextOffset >= 0',
     ],
@@ -153,14 +157,14 @@ export const ARCHIVE_MUTANTS: Mutants = {
   'delete-records-skips-archive': mutant(
     'DeleteRecords leaves the records readable in the archive',
     'deleted-records-return',
-    ['broker/replicas/delete-records.ts', 'await remoteLog?.deleteBefore(committed);', ''],
+    ['cluster/replicas/delete-records.ts', 'await remoteLog?.deleteBefore(committed);', ''],
     'deletes archived records according to DeleteRecords, retention',
   ),
   'deleted-topic-purged-at-once': mutant(
     'the objects of a deleted topic are removed without a grace period',
     'retention',
     [
-      'broker/archive/deleted-topic-cleanup.ts',
+      'features/archive/deleted-topic-cleanup.ts',
       '!(await deleteDelay.hasPassedSince(sinceMs))',
       'ageOf(sinceMs) < 0',
     ],
@@ -170,7 +174,7 @@ export const ARCHIVE_MUTANTS: Mutants = {
     'the controller deletes the objects under a key prefix just because no topic has that id',
     'retention',
     [
-      'broker/archive/deleted-topic-cleanup.ts',
+      'features/archive/deleted-topic-cleanup.ts',
       'const { image, admin } = context;',
       `const { image, admin, store, clusterId } = context;
       for (let keys = await store.list(clusterId + '/'); keys.length > 0; keys = await store.list(clusterId + '/', keys.at(-1))) for (const key of keys) {
@@ -185,7 +189,7 @@ export const ARCHIVE_MUTANTS: Mutants = {
     'retention deletes archived records early after the wall clock jumps ahead',
     'retention',
     [
-      'broker/archive/partition-upload-cycle.ts',
+      'features/archive/upload-cycle.ts',
       'nowMs - newestMs - skippedSince(newestMs) > retentionMs',
       'nowMs - newestMs > retentionMs',
     ],
@@ -194,20 +198,20 @@ export const ARCHIVE_MUTANTS: Mutants = {
   'deleted-prefix-looks-new': mutant(
     'a partition whose objects were all deleted looks as if it had expired',
     'lost-file',
-    ['broker/archive/partition-upload-cycle.ts', 'await head.ensureMarker();', ''],
+    ['features/archive/upload-cycle.ts', 'await head.ensureMarker();', ''],
     'returns KAFKA_STORAGE_ERROR for reads if its manifest',
   ),
   'block-checksum-skipped': mutant(
     'a corrupt block of the archive is served',
     'wrong-bytes',
-    ['archive/object-format.ts', 'crc32c(bytes) !== block.crc', 'block.crc < 0'],
+    ['features/archive/format/object-format.ts', 'crc32c(bytes) !== block.crc', 'block.crc < 0'],
     'an archived object is',
   ),
   'store-conditions-not-tested': mutant(
     'a store that ignores conditional writes is used',
     'late-completion',
     [
-      'archive/object-store-compatibility-check.ts',
+      'features/archive/format/store-check.ts',
       'if ((await store.put(key, [bytes], condition)) === undefined) continue;',
       "if (key !== '') continue;",
     ],
@@ -217,7 +221,7 @@ export const ARCHIVE_MUTANTS: Mutants = {
     'a pending download ends a fetch of several partitions, so that the client spins',
     'stuck-consumer',
     [
-      'broker/replicas/multi-partition-reads.ts',
+      'cluster/replicas/multi-partition-reads.ts',
       'result.batches.length > 0 || !isDownloading(replica!, read.offset)',
       'true',
     ],
@@ -227,18 +231,18 @@ export const ARCHIVE_MUTANTS: Mutants = {
     'the cache evicts a block before its reader has read it',
     'stuck-consumer',
     [
-      'archive/download-cache.ts',
+      'features/archive/format/download-cache.ts',
       'entry.pinnedUntilMs = clock.monotonic() + PINNED_MS;',
       'entry.pinnedUntilMs = 0;',
     ],
     '100 slow readers',
-    'unit/archive/download-cache.test.ts',
+    'unit/features/archive/format/download-cache.test.ts',
   ),
   'queue-skips-archived-jobs': mutant(
     'a share group starts at the local log start instead of at the start of the archive',
     'lost-job',
     [
-      'broker/share/share-partition.ts',
+      'features/share/share-partition.ts',
       'delivery.beginAt(readableStart(this.replica));\n    if (this.reader',
       'delivery.beginAt(this.replica.log.logStartOffset);\n    if (this.reader',
     ],
@@ -248,7 +252,7 @@ export const ARCHIVE_MUTANTS: Mutants = {
     'restored batches keep producer ids that the new cluster assigns again',
     'written-twice',
     [
-      'broker/archive/append-restored-batches.ts',
+      'cluster/replicas/import-batches.ts',
       'producerIdAt(bytes) !== NONE',
       'producerIdAt(bytes) < NONE',
     ],
@@ -257,21 +261,13 @@ export const ARCHIVE_MUTANTS: Mutants = {
   'import-ignores-end-offset': mutant(
     'an import is appended wherever the log ends',
     'written-twice',
-    [
-      'broker/archive/append-restored-batches.ts',
-      '  requireEndOffset(replica, request.ifEndOffset);',
-      '',
-    ],
+    ['cluster/replicas/import-batches.ts', '  requireEndOffset(replica, request.ifEndOffset);', ''],
     'imports only valid batches',
   ),
   'restore-admits-producers': mutant(
     'a producer writes to a topic whose restore is incomplete',
     'skipped-record',
-    [
-      'broker/replicas/local-replica-request-handler.ts',
-      '      rejectWhileRestoring(image, topicId);',
-      '',
-    ],
+    ['broker/local-replicas.ts', '      rejectWhileRestoring(image, topicId);', ''],
     'resumes after an interruption',
   ),
   'import-not-throttled': mutant(

@@ -30,7 +30,7 @@ export const BROKER_MUTANTS: Mutants = {
     faults: ['unsynced-acknowledgement', 'uncommitted-read'],
     edits: [
       {
-        file: 'broker/replicas/leader-produce-and-fetch.ts',
+        file: 'cluster/replicas/partition-service.ts',
         search:
           'await (trace === undefined ? appended.committed : trace.follow(appended.committed));',
         replace: 'appended.committed.catch(() => undefined);',
@@ -43,14 +43,14 @@ export const BROKER_MUTANTS: Mutants = {
     faults: ['uncommitted-read'],
     edits: [
       {
-        file: 'partition/produce-requests-awaiting-commit.ts',
+        file: 'partition/pending-acks.ts',
         search: 'if (log.termAt(ack.end) !== ack.term) {',
         replace: 'if (log.termAt(ack.end) === undefined) {',
       },
     ],
     finders: [
       { kind: 'swarm', firstSeed: 20_000, seedsMax: 200 },
-      tests('unit/partition/produce-requests-awaiting-commit.test.ts'),
+      tests('unit/partition/pending-acks.test.ts'),
     ],
   },
   'headers-without-records': {
@@ -58,7 +58,7 @@ export const BROKER_MUTANTS: Mutants = {
     faults: ['stuck-consumer'],
     edits: [
       {
-        file: 'partition/read-records-below-high-watermark.ts',
+        file: 'partition/reader.ts',
         search: 'hasRecordsFrom(batch, from) &&',
         replace: '',
       },
@@ -83,7 +83,7 @@ export const BROKER_MUTANTS: Mutants = {
     faults: ['uncommitted-read'],
     edits: [
       {
-        file: 'partition/read-records-below-high-watermark.ts',
+        file: 'partition/reader.ts',
         search: 'if (from < before) batches = await recordsBetween(replica, request, before);',
         replace:
           'if (from < replica.logEndOffset) batches = await recordsBetween(replica, request, replica.logEndOffset);',
@@ -108,7 +108,7 @@ export const BROKER_MUTANTS: Mutants = {
     faults: ['stale-answer'],
     edits: [
       {
-        file: 'broker/replicas/leader-produce-and-fetch.ts',
+        file: 'cluster/replicas/partition-service.ts',
         search: 'const end = highWatermark(await replica.confirmLeadership());',
         replace: 'const end = highWatermark(replica.commitIndex);',
       },
@@ -120,32 +120,32 @@ export const BROKER_MUTANTS: Mutants = {
     faults: ['unknown-as-failed'],
     edits: [
       {
-        file: 'partition/produce-requests-awaiting-commit.ts',
+        file: 'partition/pending-acks.ts',
         search:
           "'REQUEST_TIMED_OUT',\n    'The batch was not committed in time; it may or may not be written later.',",
         replace: "'NOT_LEADER_OR_FOLLOWER',\n    'The batch was not written; send it again.',",
       },
     ],
-    finders: [tests('unit/partition/produce-requests-awaiting-commit.test.ts')],
+    finders: [tests('unit/partition/pending-acks.test.ts')],
   },
   'doubt-forgotten': {
     what: 'a write with an unknown outcome is reported as having no leader, because a later attempt found none',
     faults: ['unknown-as-failed'],
     edits: [
       {
-        file: 'gateway/kafka/retry-after-leader-change.ts',
+        file: 'gateway/kafka/retried-requests.ts',
         search: 'throw ambiguousError ?? rejection;',
         replace: 'throw rejection;',
       },
     ],
-    finders: [tests('unit/gateway/kafka/retry-after-leader-change.test.ts')],
+    finders: [tests('unit/gateway/kafka/retried-requests.test.ts')],
   },
   'sequences-forgotten': {
     what: 'a replica loses its producer state on a restart',
     faults: ['written-twice'],
     edits: [
       {
-        file: 'partition/idempotent-producer-state.ts',
+        file: 'partition/producers.ts',
         search: 'await producers.replayFrom(producers.table.committedTo);',
         replace: 'await Promise.resolve();',
       },
@@ -169,7 +169,7 @@ export const BROKER_MUTANTS: Mutants = {
     faults: ['written-twice'],
     edits: [
       {
-        file: 'partition/idempotent-producer-state.ts',
+        file: 'partition/producers.ts',
         search: 'const state = (): Uint8Array => this.encode();',
         replace: 'const state = (): Uint8Array => this.modules.log.baseState;',
       },
@@ -181,22 +181,19 @@ export const BROKER_MUTANTS: Mutants = {
     faults: ['cut-off'],
     edits: [
       {
-        file: 'partition/produce-requests-awaiting-commit.ts',
+        file: 'partition/pending-acks.ts',
         search: 'if (committedTerm === undefined || committedTerm <= this.termMin) return;',
         replace: 'if (committedTerm !== this.termMin + 0.5) return;',
       },
     ],
-    finders: [
-      tests('sim/deposed-leader.test.ts'),
-      tests('unit/partition/produce-requests-awaiting-commit.test.ts'),
-    ],
+    finders: [tests('sim/deposed-leader.test.ts'), tests('unit/partition/pending-acks.test.ts')],
   },
   'blind-replica-waits': {
     what: 'a batch keeps waiting on a former leader that sees no more commits',
     faults: ['cut-off'],
     edits: [
       {
-        file: 'partition/produce-requests-awaiting-commit.ts',
+        file: 'partition/pending-acks.ts',
         search: 'for (const ack of released) ack.refused(noFollowerContact());',
         replace: 'this.waiting.push(...released);',
       },
@@ -244,7 +241,7 @@ export const BROKER_MUTANTS: Mutants = {
     faults: ['stuck-consumer'],
     edits: [
       {
-        file: 'client/consumer/classic-group-member.ts',
+        file: 'client/consumer/classic-member.ts',
         search: 'if (retries === 0) return error;',
         replace: 'if (!error.retriable) return error;',
       },
@@ -256,7 +253,7 @@ export const BROKER_MUTANTS: Mutants = {
     faults: ['stale-answer'],
     edits: [
       {
-        file: 'partition/read-records-below-high-watermark.ts',
+        file: 'partition/reader.ts',
         search: 'if (request.offset > replica.logEndOffset) await replica.confirmLeadership();',
         replace: '',
       },
@@ -305,7 +302,7 @@ export const BROKER_MUTANTS: Mutants = {
     faults: ['retention'],
     edits: [
       {
-        file: 'partition/read-records-below-high-watermark.ts',
+        file: 'partition/reader.ts',
         search:
           'return await replica.log.findTimestamp(timestampMs, before);\n    } catch (error) {',
         replace:
@@ -331,7 +328,7 @@ export const BROKER_MUTANTS: Mutants = {
     faults: ['written-twice'],
     edits: [
       {
-        file: 'partition/idempotent-producer-state.ts',
+        file: 'partition/producers.ts',
         search: 'this.dates = steadyWallClock(modules.clock);',
         replace: 'this.dates = steadyWallClock(modules.clock) && modules.clock;',
       },
@@ -343,33 +340,33 @@ export const BROKER_MUTANTS: Mutants = {
     faults: ['stuck-consumer'],
     edits: [
       {
-        file: 'broker/replicas/multi-partition-reads.ts',
+        file: 'cluster/replicas/multi-partition-reads.ts',
         search: 'if (hasMoved(replica!, after)) return this.onChange(cursor);',
         replace: '',
       },
     ],
-    finders: [tests('unit/broker/multi-partition-reads.test.ts')],
+    finders: [tests('unit/cluster/replicas/multi-partition-reads.test.ts')],
   },
   'dropped-in-place': {
     what: 'a poll that skipped deleted records returns later ones in their place',
     faults: ['skipped-record'],
     edits: [
       {
-        file: 'gateway/kafka/fetch-read-ahead.ts',
+        file: 'gateway/kafka/read-ahead.ts',
         search:
           'if (cursor.bytes > 0)\n        this.cursors.set(key, cursorAt({ ...cursor.tp, ...cursor }, cursor.state));',
         replace:
           'if (key !== "" && cursor.bytes > 0) Object.assign(cursor, { batches: [], bytes: 0, next: cursor.offset });',
       },
     ],
-    finders: [tests('unit/gateway/kafka/fetch-read-ahead.test.ts')],
+    finders: [tests('unit/gateway/kafka/read-ahead.test.ts')],
   },
   'sent-is-taken': {
     what: 'a fetch session assumes that the consumer accepted every record that was sent',
     faults: ['skipped-record'],
     edits: [
       {
-        file: 'broker/replicas/multi-partition-reads.ts',
+        file: 'cluster/replicas/multi-partition-reads.ts',
         search: 'if (bytesOf(cursor.outcome) > 0) served.push(cursor);',
         replace: 'if (bytesOf(cursor.outcome) > 0) continue;',
       },
@@ -381,24 +378,24 @@ export const BROKER_MUTANTS: Mutants = {
     faults: ['no-descriptor'],
     edits: [
       {
-        file: 'partition/append-entries-sender.ts',
+        file: 'partition/entry-sender.ts',
         search: "if (error instanceof DiskFault && error.kind === 'too-many-files') return;",
         replace: '',
       },
     ],
-    finders: [tests('unit/partition/append-entries-sender.test.ts')],
+    finders: [tests('unit/partition/entry-sender.test.ts')],
   },
   'deletion-not-told-to-copies': {
     what: 'a rebuilt replica is not told which of its records were deleted',
     faults: ['deleted-records-return'],
     edits: [
       {
-        file: 'partition/append-entries-sender.ts',
+        file: 'partition/entry-sender.ts',
         search: 'const deletedBefore = this.modules.deletedBefore();',
         replace: 'const deletedBefore = undefined;',
       },
       {
-        file: 'broker/replicas/delete-records-propagation.ts',
+        file: 'cluster/replicas/deletion-propagation.ts',
         search: 'reported?.directoryId === directoryId && reported.logStart >= before',
         replace: 'reported !== undefined && reported.logStart >= before',
       },
@@ -410,7 +407,7 @@ export const BROKER_MUTANTS: Mutants = {
     faults: ['deleted-records-return'],
     edits: [
       {
-        file: 'broker/replicas/replica-reconciler.ts',
+        file: 'cluster/replicas/replica-reconciler.ts',
         search: 'if (this.isCurrent && !this.hasTakenLeftovers) await this.takeLeftovers();',
         replace: '',
       },
@@ -422,7 +419,7 @@ export const BROKER_MUTANTS: Mutants = {
     faults: ['cut-off'],
     edits: [
       {
-        file: 'client/cluster/broker-connections-and-metadata.ts',
+        file: 'client/cluster/cluster.ts',
         search: 'this.connectingFor === lifetime) return;',
         replace: 'this.connectingFor !== undefined) return;',
       },
@@ -454,7 +451,7 @@ export const BROKER_MUTANTS: Mutants = {
     faults: ['lost-file'],
     edits: [
       {
-        file: 'host/files/replica-directory-lifecycle.ts',
+        file: 'host/files/replica-files.ts',
         search: 'const mayLackMark = !marks.has(key) && hardState.read(key) !== undefined;',
         replace: 'const mayLackMark = marks.has(key) && hardState.read(key) === undefined;',
       },
@@ -472,7 +469,7 @@ export const BROKER_MUTANTS: Mutants = {
     faults: ['retention'],
     edits: [
       {
-        file: 'broker/replicas/retention.ts',
+        file: 'cluster/replicas/retention.ts',
         search: 'enforceRetention(nowMs, commitIndex, skippedTime.since, limit);',
         replace: 'enforceRetention(nowMs, commitIndex, undefined, limit);',
       },
@@ -484,7 +481,7 @@ export const BROKER_MUTANTS: Mutants = {
     faults: ['skipped-record'],
     edits: [
       {
-        file: 'gateway/ws/subscription-position.ts',
+        file: 'gateway/ws/read-position.ts',
         search: 'topicId: this.topicId,',
         replace: '',
       },

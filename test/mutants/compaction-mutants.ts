@@ -12,7 +12,7 @@ export const COMPACTION_MUTANTS: Mutants = {
     faults: ['deleted-records-return'],
     edits: [
       {
-        file: 'host/poll-replica-compaction-progress.ts',
+        file: 'host/compaction-poller.ts',
         search:
           'return [...raft.possibleMembers, ...this.modules.placement().replicasOf(options.id)];',
         replace:
@@ -33,12 +33,12 @@ export const COMPACTION_MUTANTS: Mutants = {
     faults: ['deleted-records-return'],
     edits: [
       {
-        file: 'host/poll-replica-compaction-progress.ts',
+        file: 'host/compaction-poller.ts',
         search: 'if (first === undefined || first.life !== second?.life) return 0;',
         replace: 'if (first === undefined || second === undefined) return 0;',
       },
       {
-        file: 'host/poll-replica-compaction-progress.ts',
+        file: 'host/compaction-poller.ts',
         search: 'return Math.min(first.cleanEnd, second.cleanEnd);',
         replace: 'return first.cleanEnd;',
       },
@@ -50,7 +50,7 @@ export const COMPACTION_MUTANTS: Mutants = {
     faults: ['deleted-records-return'],
     edits: [
       {
-        file: 'host/files/restore-from-backup.ts',
+        file: 'host/files/from-backup.ts',
         search: 'await forgetCompaction(disk, directory);',
         replace: '',
       },
@@ -86,12 +86,12 @@ export const COMPACTION_MUTANTS: Mutants = {
     faults: ['deleted-records-return'],
     edits: [
       {
-        file: 'record/apply-compaction-to-batch.ts',
+        file: 'record/compact-batch.ts',
         search: 'if (isOver && offset < rules.cleanEverywhere) return false;',
         replace: 'if (isOver) return false;',
       },
       {
-        file: 'record/apply-compaction-to-batch.ts',
+        file: 'record/compact-batch.ts',
         search:
           'return lastOffset < rules.cleanEverywhere ? { horizonMs } : { awaitsHorizon: true };',
         replace: 'return { horizonMs };',
@@ -141,7 +141,7 @@ export const COMPACTION_MUTANTS: Mutants = {
     faults: ['lost-sequence'],
     edits: [
       {
-        file: 'record/apply-compaction-to-batch.ts',
+        file: 'record/compact-batch.ts',
         search: 'if (!this.rules.isRemembered(baseOffset)) return { bytes: undefined };',
         replace: 'if (baseOffset >= 0) return { bytes: undefined };',
       },

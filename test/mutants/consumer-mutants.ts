@@ -6,7 +6,7 @@ import type { Edit, Finder, Mutants } from './mutant.ts';
 
 const unit = (file: string, title: string): Finder => ({
   kind: 'tests',
-  file: `unit/group/consumer-protocol/${file}.test.ts`,
+  file: `unit/features/groups/state/consumer-protocol/${file}.test.ts`,
   title,
 });
 const brokers = (title: string): Finder => ({
@@ -15,7 +15,7 @@ const brokers = (title: string): Finder => ({
   title,
 });
 const edit = (file: string, search: string, replace: string): Edit[] => [
-  { file: `group/consumer-protocol/${file}.ts`, search, replace },
+  { file: `features/groups/state/consumer-protocol/${file}.ts`, search, replace },
 ];
 const SWARM: Finder = { kind: 'swarm', firstSeed: 50_000, seedsMax: 40 };
 
@@ -65,11 +65,7 @@ export const CONSUMER_MUTANTS: Mutants = {
   'commit-needs-latest-epoch': {
     what: 'an offset commit is rejected while the heartbeat response with the new member epoch is in flight (KAFKA-20066)',
     faults: ['refused-member'],
-    edits: edit(
-      'validate-offset-commit-and-fetch',
-      'if (generationId < epoch && hasHadAll) return member;',
-      '',
-    ),
+    edits: edit('offsets', 'if (generationId < epoch && hasHadAll) return member;', ''),
     finders: [unit('heartbeat', 'a commit with an old member epoch'), SWARM],
   },
   'first-members-get-extra': {
@@ -82,7 +78,7 @@ export const CONSUMER_MUTANTS: Mutants = {
     what: 'groups that subscribe by regex do not notice that a topic has new partitions (KAFKA-18916)',
     faults: ['stuck-consumer'],
     edits: edit(
-      'expiry-and-assignment-timers',
+      'timeouts',
       'group.checkBy(step.nowMs);',
       'if (group.resolved.size === 0) group.checkBy(step.nowMs);',
     ),
@@ -92,7 +88,7 @@ export const CONSUMER_MUTANTS: Mutants = {
     what: 'a classic member without an assignment keeps its group from being converted (KAFKA-17733)',
     faults: ['refused-member'],
     edits: edit(
-      'classic-member-metadata-codec',
+      'classic-bytes',
       'if (assignment.length === 0) return { topics: [], hasUserData: false };',
       '',
     ),
@@ -119,7 +115,7 @@ export const CONSUMER_MUTANTS: Mutants = {
     faults: ['unloaded-coordinator'],
     edits: [
       {
-        file: 'broker/groups/handle-request.ts',
+        file: 'features/groups/handle-request.ts',
         search: 'const { mayDescribe, signal } = options;',
         replace:
           "const { mayDescribe, signal } = options; if (shard.leadership.isLoading) throw new BrokerError('GROUP_ID_NOT_FOUND');",
@@ -142,7 +138,7 @@ export const CONSUMER_MUTANTS: Mutants = {
     faults: ['hidden-group'],
     edits: [
       {
-        file: 'group/describe-and-list-groups.ts',
+        file: 'features/groups/state/describe.ts',
         search: 'if (group.consumers) return describeConsumers(group.consumers);',
         replace: '',
       },
@@ -154,7 +150,7 @@ export const CONSUMER_MUTANTS: Mutants = {
     faults: ['two-owners'],
     edits: [
       {
-        file: 'broker/groups/active-group-coordinator.ts',
+        file: 'features/groups/active-group-coordinator.ts',
         search: "return reply.response.kind === 'heartbeat';",
         replace: "return reply.response.kind.endsWith('heartbeat');",
       },

@@ -17,13 +17,13 @@ export const FORMATION_MUTANTS: Mutants = {
     faults: ['second-cluster'],
     edits: [
       {
-        file: 'broker/cluster-formation/format-empty-data-directory.ts',
+        file: 'broker/cluster-formation/format-from-seeds.ts',
         search: 'return Promise.all(requested);',
         replace:
           "return Promise.all(requested).then((all) => all.filter((one, at) => at === 0 || one.response.kind !== 'rejected'));",
       },
       {
-        file: 'broker/cluster-formation/decide-to-create-or-join-cluster.ts',
+        file: 'broker/cluster-formation/founding-rules.ts',
         search: 'const before = first[at]!.response;',
         replace: 'const before = (first[at] ?? first[0]!).response;',
       },
@@ -35,7 +35,7 @@ export const FORMATION_MUTANTS: Mutants = {
     faults: ['second-cluster'],
     edits: [
       {
-        file: 'broker/cluster-formation/decide-to-create-or-join-cluster.ts',
+        file: 'broker/cluster-formation/founding-rules.ts',
         search: 'if (empty[0]!.response.directoryId !== self.directoryId) {',
         replace: 'if (empty.length === 0) {',
       },
@@ -47,7 +47,7 @@ export const FORMATION_MUTANTS: Mutants = {
     faults: ['second-cluster'],
     edits: [
       {
-        file: 'broker/cluster-formation/format-empty-data-directory.ts',
+        file: 'broker/cluster-formation/format-from-seeds.ts',
         search: 'const directoryId = await pendingDirectoryId(dataDir, modules);',
         replace:
           "const directoryId = config.advertisedHost === undefined ? await pendingDirectoryId(dataDir, modules) : uuid(config.advertisedHost.padEnd(22, 'A'));",
@@ -60,7 +60,7 @@ export const FORMATION_MUTANTS: Mutants = {
     faults: ['second-cluster'],
     edits: [
       {
-        file: 'broker/cluster-formation/format-empty-data-directory.ts',
+        file: 'broker/cluster-formation/format-from-seeds.ts',
         search: "if (request.kind === 'prepare') this.isFenced = true;",
         replace: '',
       },

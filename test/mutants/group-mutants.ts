@@ -9,7 +9,7 @@ export const GROUP_MUTANTS: Mutants = {
     faults: ['lost-commit'],
     edits: [
       {
-        file: 'broker/groups/active-group-coordinator.ts',
+        file: 'features/groups/active-group-coordinator.ts',
         search: 'if (last === undefined) return this.complete({ replies, events });',
         replace:
           'if (last === undefined || replies.length > 0) return this.complete({ replies, events });',
@@ -22,13 +22,13 @@ export const GROUP_MUTANTS: Mutants = {
     faults: ['lost-commit'],
     edits: [
       {
-        file: 'broker/coordinator/pending-writes.ts',
+        file: 'cluster/coordinator/pending-writes.ts',
         search:
           'if (baseOffsetAt(batch) !== next.baseOffset || leaderEpochAt(batch) !== this.term) {',
         replace: 'if (leaderEpochAt(batch) < 0) {',
       },
       {
-        file: 'broker/coordinator/coordinator-leadership.ts',
+        file: 'cluster/coordinator/coordinator-leadership.ts',
         search:
           'if (this.coordinator !== undefined && this.coordinator.term !== term) this.resign();',
         replace: '',
@@ -41,12 +41,12 @@ export const GROUP_MUTANTS: Mutants = {
     faults: ['unloaded-coordinator'],
     edits: [
       {
-        file: 'broker/coordinator/coordinator-leadership.ts',
+        file: 'cluster/coordinator/coordinator-leadership.ts',
         search: 'await replica.appliedUpTo(replica.raft.lastPosition);',
         replace: 'await Promise.resolve();',
       },
       {
-        file: 'broker/coordinator/coordinator-leadership.ts',
+        file: 'cluster/coordinator/coordinator-leadership.ts',
         search: 'return replica?.isServing === true ? replica : undefined;',
         replace: 'return replica?.isLeader === true ? replica : undefined;',
       },
@@ -58,12 +58,12 @@ export const GROUP_MUTANTS: Mutants = {
     faults: ['expired-offsets'],
     edits: [
       {
-        file: 'group/expire-offsets.ts',
+        file: 'features/groups/state/expire-offsets.ts',
         search: 'if (!group.isEmpty || group.pendingCount > 0) return true;',
         replace: '',
       },
     ],
-    finders: [tests('unit/group/offsets.test.ts')],
+    finders: [tests('unit/features/groups/state/offsets.test.ts')],
   },
   'sync-ends-consumers': {
     what: 'SyncGroup to a loading coordinator gets an error that is fatal to Java consumers',
@@ -82,7 +82,7 @@ export const GROUP_MUTANTS: Mutants = {
     faults: ['full-disk'],
     edits: [
       {
-        file: 'broker/groups/active-group-coordinator.ts',
+        file: 'features/groups/active-group-coordinator.ts',
         search:
           'return refusalOfAppend(this.replica, Math.min(batchBytesMax, uncommittedBytesMax / 2));',
         replace:
@@ -96,11 +96,11 @@ export const GROUP_MUTANTS: Mutants = {
     faults: ['skipped-record'],
     edits: [
       {
-        file: 'client/consumer/out-of-order-offset-tracker.ts',
+        file: 'client/consumer/offset-tracker.ts',
         search: 'const offset = this.unfinished.values().next().value ?? this.end;',
         replace: 'const offset = this.end;',
       },
     ],
-    finders: [tests('unit/client/consumer/out-of-order-offset-tracker.test.ts')],
+    finders: [tests('unit/client/consumer/offset-tracker.test.ts')],
   },
 };

@@ -124,7 +124,7 @@ export const RAFT_MUTANTS: Mutants = {
     faults: ['blocked-change'],
     edits: [
       {
-        file: 'raft/membership-configuration-history.ts',
+        file: 'raft/configuration-history.ts',
         search: 'this.items.some((item) => isVoter(item.configuration, replica))',
         replace: 'isVoter(this.latest, replica)',
       },

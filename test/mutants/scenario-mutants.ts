@@ -17,7 +17,7 @@ export const SCENARIO_MUTANTS: Mutants = {
     faults: ['stale-config'],
     edits: [
       {
-        file: 'broker/replicas/retention-and-compaction.ts',
+        file: 'cluster/replicas/log-cleanup.ts',
         search: 'metadataCaughtUp: () => host.placement.caughtUp(),',
         replace: 'metadataCaughtUp: () => Promise.resolve(),',
       },
@@ -41,7 +41,7 @@ export const SCENARIO_MUTANTS: Mutants = {
     faults: ['shared-rack'],
     edits: [
       {
-        file: 'broker/metadata/metadata-voters.ts',
+        file: 'cluster/metadata/metadata-voters.ts',
         search: 'if (!spread()) demoteCrowded();',
         replace: 'spread();',
       },
@@ -53,7 +53,7 @@ export const SCENARIO_MUTANTS: Mutants = {
     faults: ['bad-sector'],
     edits: [
       {
-        file: 'storage/recovery/repair-log-from-replica.ts',
+        file: 'storage/recovery/log-repairer.ts',
         search: 'return this.readOrFetch({ from, to }, fetch);',
         replace: 'return this.modules.reader.entries(from, to);',
       },

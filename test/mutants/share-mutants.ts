@@ -19,7 +19,7 @@ export const SHARE_MUTANTS: Mutants = {
     faults: ['innocent-dead-letter'],
     edits: [
       {
-        file: 'share/records-per-fetch-limit.ts',
+        file: 'features/share/state/fetch-budget.ts',
         search: 'if (attempts + 1 >= attemptsMax) return 1;',
         replace: '',
       },
@@ -31,7 +31,7 @@ export const SHARE_MUTANTS: Mutants = {
     faults: ['endless-job'],
     edits: [
       {
-        file: 'share/partition-delivery-tracker.ts',
+        file: 'features/share/state/delivery-tracker.ts',
         search: "entry.silence = detachedBy ?? 'lock';",
         replace: "if (detachedBy) entry.attempts -= 1; else entry.silence = 'lock';",
       },
@@ -43,7 +43,7 @@ export const SHARE_MUTANTS: Mutants = {
     faults: ['endless-job'],
     edits: [
       {
-        file: 'share/partition-delivery-tracker.ts',
+        file: 'features/share/state/delivery-tracker.ts',
         search: 'this.available) if (pair[1].changedIn <= this.storedVersion) yield',
         replace: 'this.available) yield',
       },
@@ -55,7 +55,7 @@ export const SHARE_MUTANTS: Mutants = {
     faults: ['stuck-job'],
     edits: [
       {
-        file: 'broker/share/acquire-records.ts',
+        file: 'features/share/acquire-records.ts',
         search: '!== offset) delivery.remove(offset);',
         replace: '!== offset) continue;',
       },
@@ -67,14 +67,14 @@ export const SHARE_MUTANTS: Mutants = {
     faults: ['job-returns'],
     edits: [
       {
-        file: 'share/partition-delivery-tracker.ts',
+        file: 'features/share/state/delivery-tracker.ts',
         search: 'last?.lastOffset === offset - 1 &&',
         replace: 'last !== undefined &&',
       },
     ],
     finders: [
       tests(
-        'unit/share/partition-delivery-tracker.test.ts',
+        'unit/features/share/state/delivery-tracker.test.ts',
         'the delivery tracker agrees with a simple',
       ),
       SWARM,
@@ -85,7 +85,7 @@ export const SHARE_MUTANTS: Mutants = {
     faults: ['stuck-job'],
     edits: [
       {
-        file: 'share/partition-delivery-tracker.ts',
+        file: 'features/share/state/delivery-tracker.ts',
         search: 'Math.max(one.firstOffset, this.logStart)',
         replace: 'one.firstOffset',
       },
@@ -97,7 +97,7 @@ export const SHARE_MUTANTS: Mutants = {
     faults: ['lost-job'],
     edits: [
       {
-        file: 'group/share/delivery-state-request-handlers.ts',
+        file: 'features/groups/state/share/delivery-state.ts',
         search: "id.partition >= topic.oldPartitions ? 'start' : wished",
         replace: 'wished',
       },
@@ -109,7 +109,7 @@ export const SHARE_MUTANTS: Mutants = {
     faults: ['lost-job'],
     edits: [
       {
-        file: 'broker/share/share-partition.ts',
+        file: 'features/share/share-partition.ts',
         search: 'if (begun.isNew) delivery.version += 1;',
         replace: '',
       },
@@ -121,7 +121,7 @@ export const SHARE_MUTANTS: Mutants = {
     faults: ['job-returns'],
     edits: [
       {
-        file: 'group/share/delivery-state-request-handlers.ts',
+        file: 'features/groups/state/share/delivery-state.ts',
         search: "token === '' || stored?.token !== token",
         replace: 'stored === undefined',
       },
@@ -133,7 +133,7 @@ export const SHARE_MUTANTS: Mutants = {
     faults: ['job-returns'],
     edits: [
       {
-        file: 'broker/share/share-partition.ts',
+        file: 'features/share/share-partition.ts',
         search: 'if (version === before) return;',
         replace: 'if (version >= before) return;',
       },
@@ -145,7 +145,7 @@ export const SHARE_MUTANTS: Mutants = {
     faults: ['stuck-job'],
     edits: [
       {
-        file: 'broker/share/create-share-services.ts',
+        file: 'features/share/create-shares.ts',
         search: 'one !== self && !host.peers.isConnected(one)',
         replace: 'one < 0',
       },
@@ -157,7 +157,7 @@ export const SHARE_MUTANTS: Mutants = {
     faults: ['lost-job'],
     edits: [
       {
-        file: 'broker/share/dead-letter-writer.ts',
+        file: 'features/share/dead-letter-writer.ts',
         search: 'await source.post(destination.topic, batch);',
         replace: 'await source.post(destination.topic, batch).catch(() => undefined);',
       },

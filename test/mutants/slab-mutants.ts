@@ -25,7 +25,7 @@ export const SLAB_MUTANTS: Mutants = {
     'a slab is reused during a journal write',
     'write keeps its slab',
     {
-      file: 'storage/journal/shared-write-ahead-journal.ts',
+      file: 'storage/journal/journal.ts',
       search: 'this.gather(writes);',
       replace: 'this.gather(writes); this.frame.release();',
     },
@@ -43,7 +43,7 @@ export const SLAB_MUTANTS: Mutants = {
     'the read cache releases batches that it still serves',
     'the read cache keeps',
     {
-      file: 'storage/reading/consumer-read-cache.ts',
+      file: 'storage/reading/read-cache.ts',
       search: 'read.bytes = bytes;',
       replace: 'read.bytes = bytes; for (const batch of read.batches) batch.release();',
     },

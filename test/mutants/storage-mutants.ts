@@ -59,7 +59,7 @@ export const STORAGE_MUTANTS: Mutants = {
     faults: ['page-cache-trusted'],
     edits: [
       {
-        file: 'storage/recovery/verify-segment-sequence.ts',
+        file: 'storage/recovery/segment-chain.ts',
         search: 'if (isLast && !isSettled) await',
         replace: 'if (isLast && !isSettled && scan.fault !== undefined) await',
       },
@@ -83,7 +83,7 @@ export const STORAGE_MUTANTS: Mutants = {
     faults: ['failed-sync'],
     edits: [
       {
-        file: 'storage/recovery/verify-segment-sequence.ts',
+        file: 'storage/recovery/segment-chain.ts',
         search: 'if (tail.length > 0) {',
         replace: 'if (tail.length > 0 && scan.fault !== undefined) {',
       },
@@ -95,7 +95,7 @@ export const STORAGE_MUTANTS: Mutants = {
     faults: ['damage-cut-off'],
     edits: [
       {
-        file: 'storage/recovery/verify-segment-sequence.ts',
+        file: 'storage/recovery/segment-chain.ts',
         search: 'if (isAtOrBefore(mark, validEnd) || isJournaled) return;',
         replace: 'return;',
       },
@@ -107,7 +107,7 @@ export const STORAGE_MUTANTS: Mutants = {
     faults: ['torn-write'],
     edits: [
       {
-        file: 'storage/recovery/verify-segment-sequence.ts',
+        file: 'storage/recovery/segment-chain.ts',
         search: 'if (isAtOrBefore(mark, validEnd) || isJournaled) return;',
         replace: 'if (isJournaled) return;',
       },
@@ -149,7 +149,7 @@ export const STORAGE_MUTANTS: Mutants = {
     faults: ['wrong-bytes'],
     edits: [
       {
-        file: 'storage/reading/segment-file-reader.ts',
+        file: 'storage/reading/log-reader.ts',
         search: 'if (last !== undefined && this.files.termAt(last.end) !== last.term) {',
         replace: 'if (last !== undefined && this.files.termAt(last.end) === undefined) {',
       },
@@ -324,7 +324,7 @@ export const STORAGE_MUTANTS: Mutants = {
         replace: '',
       },
       {
-        file: 'storage/recovery/finish-log-reset-or-segment-rewrite.ts',
+        file: 'storage/recovery/directory-repair.ts',
         search: 'await disk.remove(`${directory}/${REWRITE}`);',
         replace: 'await removeIfThere(disk, `${directory}/${REWRITE}`);',
       },
@@ -349,7 +349,7 @@ export const STORAGE_MUTANTS: Mutants = {
     faults: ['half-change'],
     edits: [
       {
-        file: 'storage/segments/segment-swap-intent-file.ts',
+        file: 'storage/segments/segment-swap.ts',
         search: 'if (path !== undefined && (await isWhole(disk, path, swap))) {',
         replace: 'if (path === logPath(directory, name) || (await isWhole(disk, path!, swap))) {',
       },
@@ -381,7 +381,7 @@ export const STORAGE_MUTANTS: Mutants = {
     faults: ['half-change'],
     edits: [
       {
-        file: 'storage/journal/entries-for-one-partition.ts',
+        file: 'storage/journal/journal-member.ts',
         search:
           'await put().catch((error: unknown) => (isOutOfSpace(error) ? Promise.reject(error) : put()));',
         replace: '',
@@ -438,7 +438,7 @@ export const STORAGE_MUTANTS: Mutants = {
     faults: ['page-cache-trusted'],
     edits: [
       {
-        file: 'storage/journal/shared-write-ahead-journal.ts',
+        file: 'storage/journal/journal.ts',
         search: 'await make(file);\n    await file.sync();',
         replace: 'await make(file);',
       },
@@ -450,7 +450,7 @@ export const STORAGE_MUTANTS: Mutants = {
     faults: ['skipped-record'],
     edits: [
       {
-        file: 'storage/reading/segment-file-reader.ts',
+        file: 'storage/reading/log-reader.ts',
         search: 'segment.start.nextOffset <= offset);',
         replace: 'segment.start.nextOffset < offset);',
       },
@@ -480,7 +480,7 @@ export const STORAGE_MUTANTS: Mutants = {
     faults: ['bad-sector'],
     edits: [
       {
-        file: 'partition/collect-entries-for-log-repair.ts',
+        file: 'partition/repair-entries.ts',
         search: 'if (entry === undefined) return undefined;',
         replace: 'if (entry === undefined || from.nextOffset > 0) return undefined;',
       },
@@ -492,7 +492,7 @@ export const STORAGE_MUTANTS: Mutants = {
     faults: ['no-descriptor'],
     edits: [
       {
-        file: 'storage/disk/retry-on-too-many-open-files.ts',
+        file: 'storage/disk/descriptor-retry-disk.ts',
         search: 'if (!isPassing || this.isGivenUp) throw error;',
         replace: 'if (isPassing || this.isGivenUp) throw error;',
       },

@@ -12,7 +12,7 @@ function mutant(
   return {
     what,
     faults: [fault],
-    edits: [{ file: `broker/durable-streams/${file}`, search, replace }],
+    edits: [{ file: `features/streams/${file}`, search, replace }],
     finders: [{ kind: 'tests', file: 'sim/streams-failover.test.ts' }],
   };
 }
@@ -28,7 +28,7 @@ export const STREAM_MUTANTS: Mutants = {
   'stream-read-not-confirmed': mutant(
     'a broker reads a stream from its table without asking the leader for the end of the log',
     'stale-answer',
-    'serve-stream-reads.ts',
+    'partition-reads.ts',
     'await this.partition.catchUp();',
     'if (!this.partition.isLoaded) await this.partition.catchUp();',
   ),
@@ -36,7 +36,7 @@ export const STREAM_MUTANTS: Mutants = {
     ...mutant(
       'a checkpoint has no tombstones for deleted streams',
       'deleted-records-return',
-      'stream-state-table-checkpoint.ts',
+      'checkpoint-writer.ts',
       'add(key, valueOf(table, key));',
       'if (table.rows.has(key)) add(key, valueOf(table, key));',
     ),
@@ -51,7 +51,7 @@ export const STREAM_MUTANTS: Mutants = {
   'stream-span-skipped': mutant(
     'a read of a stream follows only one link back, and misses the earlier spans',
     'skipped-record',
-    'find-stream-records-in-log.ts',
+    'span-reader.ts',
     'span = span[0] > from ?',
     'span = span[0] > from && spans.length < 2 ?',
   ),

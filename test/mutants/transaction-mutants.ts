@@ -22,12 +22,12 @@ export const TRANSACTION_MUTANTS: Mutants = {
     faults: ['hanging-transaction'],
     edits: [
       {
-        file: 'transaction/coordinator-state-transitions.ts',
+        file: 'features/transactions/state/coordinator-state-transitions.ts',
         search: "if (state.phase === 'Ongoing' && has(state, partition)) {",
         replace: 'if (true) {',
       },
       {
-        file: 'partition/transactions/producer-verification-state.ts',
+        file: 'partition/transactions/producer-verifications.ts',
         search: 'if (transactionNumber <= ended) return;',
         replace: '',
       },
@@ -39,7 +39,7 @@ export const TRANSACTION_MUTANTS: Mutants = {
     faults: ['hanging-transaction'],
     edits: [
       {
-        file: 'partition/transactions/producer-verification-state.ts',
+        file: 'partition/transactions/producer-verifications.ts',
         search: 'if (transactionNumber <= ended) return;',
         replace: '',
       },
@@ -51,7 +51,7 @@ export const TRANSACTION_MUTANTS: Mutants = {
     faults: ['hanging-transaction'],
     edits: [
       {
-        file: 'partition/transactions/producer-verification-state.ts',
+        file: 'partition/transactions/producer-verifications.ts',
         search: 'this.admitted.delete(producerId);',
         replace: '',
       },
@@ -76,7 +76,7 @@ export const TRANSACTION_MUTANTS: Mutants = {
     faults: ['torn-transaction'],
     edits: [
       {
-        file: 'group/consumer-offsets-image.ts',
+        file: 'features/groups/state/group-image.ts',
         search: 'if (this.pending.hasEnded(producerId, transactionNumber)) return;',
         replace: '',
       },
@@ -113,7 +113,7 @@ export const TRANSACTION_MUTANTS: Mutants = {
     faults: ['failed-producer'],
     edits: [
       {
-        file: 'transaction/coordinator-state-transitions.ts',
+        file: 'features/transactions/state/coordinator-state-transitions.ts',
         search: 'const FENCING_EPOCH = PRODUCER_EPOCH_MAX;',
         replace: 'const FENCING_EPOCH = PRODUCER_EPOCH_MAX + 1;',
       },
@@ -138,7 +138,7 @@ export const TRANSACTION_MUTANTS: Mutants = {
     faults: ['aborted-read'],
     edits: [
       {
-        file: 'partition/idempotent-producer-state-table.ts',
+        file: 'partition/producer-table.ts',
         search: 'this.transactions.commit(upTo);',
         replace: 'this.transactions.commit(this.committedOffset);',
       },
@@ -162,7 +162,7 @@ export const TRANSACTION_MUTANTS: Mutants = {
     faults: ['half-transaction'],
     edits: [
       {
-        file: 'group/group-snapshot-codec.ts',
+        file: 'features/groups/state/group-snapshot-codec.ts',
         search: 'pending: [...pending],',
         replace: 'pending: [],',
       },
@@ -174,7 +174,7 @@ export const TRANSACTION_MUTANTS: Mutants = {
     faults: ['failed-producer'],
     edits: [
       {
-        file: 'broker/transactions/transaction-verifier.ts',
+        file: 'cluster/replicas/transaction-verifier.ts',
         search: 'if (waiting !== undefined) return void waiting.push(batch);',
         replace: '',
       },
@@ -186,7 +186,7 @@ export const TRANSACTION_MUTANTS: Mutants = {
     faults: ['failed-producer'],
     edits: [
       {
-        file: 'broker/transactions/transaction-verifier.ts',
+        file: 'cluster/replicas/transaction-verifier.ts',
         search: '? queue.length : queuedBefore;',
         replace: '? queue.length : queue.length;',
       },
@@ -198,7 +198,7 @@ export const TRANSACTION_MUTANTS: Mutants = {
     faults: ['failed-producer'],
     edits: [
       {
-        file: 'transaction/coordinator-state-transitions.ts',
+        file: 'features/transactions/state/coordinator-state-transitions.ts',
         search:
           "const state = stateOfCurrent(known, producer);\n  if (state.phase === 'Ongoing' && has(",
         replace:
@@ -224,7 +224,7 @@ export const TRANSACTION_MUTANTS: Mutants = {
     faults: ['half-transaction'],
     edits: [
       {
-        file: 'group/expire-offsets.ts',
+        file: 'features/groups/state/expire-offsets.ts',
         search: 'if (step.state.ahead.pending.hasGroup(group.id)) return true;',
         replace: '',
       },
@@ -236,7 +236,7 @@ export const TRANSACTION_MUTANTS: Mutants = {
     faults: ['half-transaction'],
     edits: [
       {
-        file: 'group/expire-offsets.ts',
+        file: 'features/groups/state/expire-offsets.ts',
         search: 'if (step.state.ahead.pending.hasGroup(group.id)) return true;',
         replace:
           'if (step.state.ahead.pending.hasGroup(group.id) && [...step.state.ahead.offsetsOf(group.id)].length > 0) return true;',
@@ -249,7 +249,7 @@ export const TRANSACTION_MUTANTS: Mutants = {
     faults: ['endless-id'],
     edits: [
       {
-        file: 'broker/transactions/active-transaction-coordinator.ts',
+        file: 'features/transactions/active-transaction-coordinator.ts',
         search: 'this.checkCapacity(before, step.state);',
         replace:
           'if (before === undefined) this.states.set(transactionalId, step.state);\n    this.checkCapacity(before, step.state);',
@@ -262,7 +262,7 @@ export const TRANSACTION_MUTANTS: Mutants = {
     faults: ['hanging-transaction'],
     edits: [
       {
-        file: 'broker/transactions/active-transaction-coordinator.ts',
+        file: 'features/transactions/active-transaction-coordinator.ts',
         search:
           'this.track(transactionalId, state);\n      this.committed(transactionalId, state);',
         replace: 'this.track(transactionalId, state);',
@@ -275,7 +275,7 @@ export const TRANSACTION_MUTANTS: Mutants = {
     faults: ['aborted-read'],
     edits: [
       {
-        file: 'group/consumer-offsets-image.ts',
+        file: 'features/groups/state/group-image.ts',
         search: "this.pending.end(producerId, outcome === 'commit')",
         replace: 'this.pending.end(producerId, true)',
       },
@@ -335,7 +335,7 @@ export const TRANSACTION_MUTANTS: Mutants = {
     faults: ['hanging-transaction'],
     edits: [
       {
-        file: 'record/apply-compaction-to-batch.ts',
+        file: 'record/compact-batch.ts',
         search: 'isNeeded || baseOffset >= rules.cleanEverywhere ? batch : undefined',
         replace: 'isNeeded ? batch : undefined',
       },

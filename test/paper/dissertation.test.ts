@@ -4,7 +4,7 @@
 // Method: most tests run one server with scripted peers. Tests that need servers to reach agreement
 // run several.
 import { describe, expect, it } from 'vitest';
-import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
+import { nodeId } from '../../src/model/ids.ts';
 import {
   LoneServer,
   appendEntries,

@@ -3,7 +3,7 @@
 // Method: some tests run one server with scripted peers and a prepared log. The others run several
 // servers in a simulated Raft group.
 import { describe, expect, it } from 'vitest';
-import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
+import { nodeId } from '../../src/model/ids.ts';
 import { showPosition } from '../../src/model/log-position.ts';
 import { configurationFrom, logFrom } from '../support/raft-logs.ts';
 import { LoneServer, appendEntries, requestVote, success, vote } from '../support/raft-messages.ts';

@@ -8,7 +8,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { listMoves, movePartitions } from '../../src/broker/admin-operation-registry.ts';
 import { Kafka, type FlotillaConnection } from '../../src/client/index.ts';
-import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
+import { nodeId } from '../../src/model/ids.ts';
 import { BatchBuilder } from '../../src/record/batch-builder.ts';
 import { iterateRecords } from '../../src/record/iterate-records.ts';
 import { ClusterProcesses } from '../support/cluster-processes.ts';

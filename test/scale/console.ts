@@ -1,8 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import {
-  connect,
-  type FlotillaConnection,
-} from '../../src/client/connection/connect-from-nodejs.ts';
+import { connect, type FlotillaConnection } from '../../src/client/connection/node-connection.ts';
 import { ClusterProcesses } from '../support/cluster-processes.ts';
 import { oneRecord } from '../e2e/one-record.ts';
 import { showMegabytes } from './figures.ts';

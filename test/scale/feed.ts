@@ -1,5 +1,5 @@
 /** Subscribers that all read the same records of one partition, from the first to the last. */
-import type { FlotillaConnection } from '../../src/client/connection/connect-from-nodejs.ts';
+import type { FlotillaConnection } from '../../src/client/connection/node-connection.ts';
 import { BatchBuilder } from '../../src/record/batch-builder.ts';
 import { baseOffsetAt, lastOffsetDeltaAt, recordsCountAt } from '../../src/record/batch-header.ts';
 

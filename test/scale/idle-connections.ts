@@ -1,8 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import {
-  connect,
-  type FlotillaConnection,
-} from '../../src/client/connection/connect-from-nodejs.ts';
+import { connect, type FlotillaConnection } from '../../src/client/connection/node-connection.ts';
 import { ClusterProcesses } from '../support/cluster-processes.ts';
 import { History } from '../e2e/history.ts';
 import { oneRecord } from '../e2e/one-record.ts';

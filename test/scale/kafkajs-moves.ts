@@ -6,7 +6,7 @@
  * 60), but does not wait between them.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { NodeId } from '../../src/model/branded-id-and-offset-types.ts';
+import type { NodeId } from '../../src/model/ids.ts';
 import { ClusterProcesses } from '../support/cluster-processes.ts';
 import {
   countValues,

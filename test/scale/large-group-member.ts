@@ -8,7 +8,7 @@ import {
   decodeMemberAssignment,
   encodeMemberAssignment,
   encodeMemberMetadata,
-} from '../../src/client/consumer/member-metadata-and-assignment-codec.ts';
+} from '../../src/client/consumer/assigner-protocol.ts';
 import { ERRORS, type ErrorName } from '../../src/model/errors.ts';
 import type { TopicPartition } from '../../src/model/topic-partition.ts';
 import { KafkaClient } from '../support/kafka-client.ts';

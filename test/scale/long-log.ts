@@ -1,4 +1,4 @@
-import type { FlotillaConnection } from '../../src/client/connection/connect-from-nodejs.ts';
+import type { FlotillaConnection } from '../../src/client/connection/node-connection.ts';
 import { BatchBuilder } from '../../src/record/batch-builder.ts';
 import { ClusterProcesses } from '../support/cluster-processes.ts';
 import { oneRecord } from '../e2e/one-record.ts';

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { connect } from '../../src/client/connection/connect-from-nodejs.ts';
+import { connect } from '../../src/client/connection/node-connection.ts';
 import { ClusterProcesses } from '../support/cluster-processes.ts';
 import { fill, readAll, RECORD_BYTES, RECORDS, TP } from './feed.ts';
 import { showCount, showMegabytes, showSeconds } from './figures.ts';

@@ -8,7 +8,7 @@ import type { Operation } from '../../src/broker/admin-operations/define-admin-o
 import { METADATA_LEVEL } from '../../src/metadata/metadata-feature-level.ts';
 import type { Acl } from '../../src/model/acl.ts';
 import { BrokerError } from '../../src/model/errors.ts';
-import { nodeId, uuid } from '../../src/model/branded-id-and-offset-types.ts';
+import { nodeId, uuid } from '../../src/model/ids.ts';
 import { builtCommand } from '../support/built-command.ts';
 import { ClusterProcesses } from '../support/cluster-processes.ts';
 import { commandOf } from './released.ts';

@@ -1,6 +1,6 @@
 import { connect, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { encodeRequest } from '../../src/protocol/kafka/request-response-frame-codec.ts';
+import { encodeRequest } from '../../src/protocol/kafka/frames.ts';
 import { BatchBuilder } from '../../src/record/batch-builder.ts';
 import { ClusterProcesses } from '../support/cluster-processes.ts';
 import { HOST } from '../support/free-ports.ts';

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { connect } from '../../src/client/connection/connect-from-nodejs.ts';
+import { connect } from '../../src/client/connection/node-connection.ts';
 import { encodeRequest } from '../../src/protocol/client-frame.ts';
 import { ClusterProcesses } from '../support/cluster-processes.ts';
 import { openSocket } from '../e2e/raw-sockets.ts';

@@ -3,7 +3,7 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { connectAny } from '../../src/client/connection/connect-from-nodejs.ts';
+import { connectAny } from '../../src/client/connection/node-connection.ts';
 import { DevProcess } from '../e2e/dev-process.ts';
 import { oneRecord } from '../e2e/one-record.ts';
 import { showTimes } from './figures.ts';

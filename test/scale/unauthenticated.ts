@@ -1,9 +1,6 @@
 import { WebSocket } from 'ws';
 import { changeUsers } from '../../src/broker/admin-operation-registry.ts';
-import {
-  connect,
-  type FlotillaConnection,
-} from '../../src/client/connection/connect-from-nodejs.ts';
+import { connect, type FlotillaConnection } from '../../src/client/connection/node-connection.ts';
 import { encodeRequest } from '../../src/protocol/client-frame.ts';
 import { credentialOf } from '../../src/security/scram-password-hashing.ts';
 import { ClusterProcesses } from '../support/cluster-processes.ts';

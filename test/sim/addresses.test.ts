@@ -4,8 +4,8 @@
 // network partitions force them to reconnect.
 import { describe, expect, test } from 'vitest';
 import { METADATA_TOPIC } from '../../src/model/topic-partition.ts';
-import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
-import { hostOf } from '../../src/sim/cluster.ts';
+import { nodeId } from '../../src/model/ids.ts';
+import { hostOf } from '../../src/sim/sim-cluster.ts';
 import { inWorld, pause, type World } from '../support/sim-broker.ts';
 
 const METADATA = { topic: METADATA_TOPIC, partition: 0 };

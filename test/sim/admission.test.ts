@@ -1,7 +1,7 @@
 // Goal: a broker that was interrupted while joining the cluster can always finish joining. Method:
 // run complete brokers in the simulator.
 import { expect, it } from 'vitest';
-import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
+import { nodeId } from '../../src/model/ids.ts';
 import { SeededPods } from '../support/seeded-pods.ts';
 
 it('a broker that is removed from the cluster partway through joining gets a new node id when it tries again', () => {

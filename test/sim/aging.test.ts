@@ -5,8 +5,8 @@
 import { describe, expect, test } from 'vitest';
 import type { ProduceRequest } from '../../src/api/broker-api.ts';
 import { movePartitions } from '../../src/broker/admin-operation-registry.ts';
-import { MetricsText } from '../../src/cli/doctor/parse-prometheus-metrics.ts';
-import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
+import { MetricsText } from '../../src/cli/doctor/metrics-text.ts';
+import { nodeId } from '../../src/model/ids.ts';
 import { GROUPS_TOPIC } from '../../src/model/topic-partition.ts';
 import { PrometheusMeter } from '../../src/nodejs/prometheus-meter.ts';
 import { commitOf, errorOf, joinAndSync, persistently } from '../support/group-member.ts';

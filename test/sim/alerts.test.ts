@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { prometheusRules } from '../../src/cli/generate/prometheus-rules.ts';
 import { PrometheusMeter } from '../../src/nodejs/prometheus-meter.ts';
-import { hostOf } from '../../src/sim/cluster.ts';
+import { hostOf } from '../../src/sim/sim-cluster.ts';
 import { withArchive, type ArchiveWorld } from '../support/archive-world.ts';
 
 const INTERVAL_S = 30;

@@ -1,12 +1,9 @@
 // Goal: the defaults of one broker, or of the cluster that a backup is restored into, delete no
 // archived records. Method: simulated brokers with different settings. The records are from 1970.
 import { expect, test } from 'vitest';
-import {
-  decodeCatalog,
-  encodeCatalog,
-} from '../../src/archive/metadata-and-offsets-backup-format.ts';
-import { encodeHead } from '../../src/archive/partition-manifest.ts';
-import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
+import { decodeCatalog, encodeCatalog } from '../../src/features/archive/format/catalog.ts';
+import { encodeHead } from '../../src/features/archive/format/partition-manifest.ts';
+import { nodeId } from '../../src/model/ids.ts';
 import {
   COMPACTED,
   SMALL_SEGMENTS,

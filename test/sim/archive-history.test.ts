@@ -4,8 +4,8 @@ import { expect, test } from 'vitest';
 import { movePartitions, resetArchive } from '../../src/broker/admin-operation-registry.ts';
 import { purgeArchive } from '../../src/cli/archive-purge.ts';
 import { ArchiveReader } from '../../src/cli/restore/archive-reader.ts';
-import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
-import { hostOf } from '../../src/sim/cluster.ts';
+import { nodeId } from '../../src/model/ids.ts';
+import { hostOf } from '../../src/sim/sim-cluster.ts';
 import { orphansIn } from '../support/archive-scenario.ts';
 import {
   archivedRows,

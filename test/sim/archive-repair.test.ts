@@ -5,9 +5,9 @@ import { repairArchive, resetBucket } from '../../src/broker/admin-operation-reg
 import { ArchiveReader } from '../../src/cli/restore/archive-reader.ts';
 import { checkArchive } from '../../src/cli/restore/verify-archive-checksums.ts';
 import { describeRepair } from '../../src/cli/archive-repair-text.ts';
-import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
+import { nodeId } from '../../src/model/ids.ts';
 import { StoreMisconfigured } from '../../src/platform/object-store.ts';
-import { DATA_DIRECTORY, hostOf } from '../../src/sim/cluster.ts';
+import { DATA_DIRECTORY, hostOf } from '../../src/sim/sim-cluster.ts';
 import {
   COMPACTED,
   fetchAt,

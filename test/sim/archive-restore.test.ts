@@ -1,7 +1,7 @@
 // Goal: damage and deletions cost a restore no more than they must. Method: simulated brokers
 // restore from a bucket in memory, some of whose objects are missing or corrupt.
 import { expect, test } from 'vitest';
-import type { ObjectRef } from '../../src/archive/partition-manifest.ts';
+import type { ObjectRef } from '../../src/features/archive/format/partition-manifest.ts';
 import { listAcls, scheduleRecords } from '../../src/broker/admin-operation-registry.ts';
 import { SCHEDULE_TOPIC } from '../../src/model/topic-partition.ts';
 import { withArchive } from '../support/archive-world.ts';

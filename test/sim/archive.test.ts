@@ -2,18 +2,18 @@
 // damaged or down. Method: simulated brokers with a bucket in memory.
 import { describe, expect, test } from 'vitest';
 import type { BrokerApi } from '../../src/api/broker-api.ts';
-import { listCatalogs } from '../../src/archive/metadata-and-offsets-backup-format.ts';
-import { encodeHead } from '../../src/archive/partition-manifest.ts';
-import { METADATA_PARTITION } from '../../src/broker/metadata/metadata-partition.ts';
+import { listCatalogs } from '../../src/features/archive/format/catalog.ts';
+import { encodeHead } from '../../src/features/archive/format/partition-manifest.ts';
+import { METADATA_PARTITION } from '../../src/cluster/metadata/metadata-partition.ts';
 import * as operations from '../../src/broker/admin-operation-registry.ts';
-import { viewGroup } from '../../src/broker/diagnostics/groups/describe-group-with-lag.ts';
+import { viewGroup } from '../../src/broker/diagnostics/groups/group-view.ts';
 import { resolveRange } from '../../src/cli/consume/resolve-offset-range.ts';
 import { ArchiveReader } from '../../src/cli/restore/archive-reader.ts';
 import { checkArchive } from '../../src/cli/restore/verify-archive-checksums.ts';
-import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
+import { nodeId } from '../../src/model/ids.ts';
 import { partitionKey } from '../../src/model/topic-partition.ts';
 import { producerIdAt, stampBatch, stampProducer } from '../../src/record/batch-header.ts';
-import { hostOf } from '../../src/sim/cluster.ts';
+import { hostOf } from '../../src/sim/sim-cluster.ts';
 import { orphansIn } from '../support/archive-scenario.ts';
 import {
   COMPACTED,

@@ -4,9 +4,9 @@
 // the new replica is catching up under a replication throttle.
 import { expect, test } from 'vitest';
 import { listMoves, movePartitions } from '../../src/broker/admin-operation-registry.ts';
-import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
+import { nodeId } from '../../src/model/ids.ts';
 import type { Replica } from '../../src/partition/replica.ts';
-import { hostOf } from '../../src/sim/cluster.ts';
+import { hostOf } from '../../src/sim/sim-cluster.ts';
 import { begin, HOUR_MS, SETTINGS, TOPIC, write } from '../support/compacted-topic.ts';
 import { inWorld, pause, type World } from '../support/sim-broker.ts';
 import { ScriptedProducer, valuesIn } from '../support/transaction-world.ts';

@@ -2,7 +2,7 @@
 // the next broker without stalling a partition.
 // Method: complete brokers in the simulator, with a slow disk or a network partition.
 import { expect, it } from 'vitest';
-import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
+import { nodeId } from '../../src/model/ids.ts';
 import { METADATA_TOPIC, partitionKey } from '../../src/model/topic-partition.ts';
 import { SeededPods, type Pod } from '../support/seeded-pods.ts';
 import { batchOf, pause } from '../support/sim-broker.ts';

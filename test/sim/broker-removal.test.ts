@@ -2,7 +2,7 @@
 // Method: simulated brokers. The removed broker is killed as soon as the request returns.
 import { expect, test } from 'vitest';
 import { movePartitions, setBrokerState } from '../../src/broker/admin-operation-registry.ts';
-import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
+import { nodeId } from '../../src/model/ids.ts';
 import { METADATA_TOPIC } from '../../src/model/topic-partition.ts';
 import { inWorld, pause, type World } from '../support/sim-broker.ts';
 

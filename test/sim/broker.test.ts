@@ -3,7 +3,7 @@
 // Method: simulated brokers. Each test is one script in virtual time.
 import { describe, expect, test } from 'vitest';
 import type { BrokerError } from '../../src/model/errors.ts';
-import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
+import { nodeId } from '../../src/model/ids.ts';
 import { removeDirectory } from '../support/directory-copy.ts';
 import { batchOf, inWorld, leaderOf, pause, readAll } from '../support/sim-broker.ts';
 

@@ -8,7 +8,7 @@ import { ManualAssignment } from '../../src/client/consumer/manual-assignment.ts
 import { groupOwnership } from '../../src/client/consumer/select-group-protocol.ts';
 import { type ClientContext, createParts } from '../../src/client/client-context.ts';
 import { producerSettings } from '../../src/client/producer/producer-settings.ts';
-import { RecordSender } from '../../src/client/producer/route-records-to-partition-queues.ts';
+import { RecordSender } from '../../src/client/producer/record-sender.ts';
 import type { ConsumerConfig } from '../../src/client/types.ts';
 import { ClientWorld } from '../support/client-world.ts';
 import { readAll } from '../support/sim-broker.ts';

@@ -4,7 +4,7 @@
 // time, and count the sockets that a client opens.
 import { describe, expect, it } from 'vitest';
 import type { Connection } from '../../src/platform/network.ts';
-import { hostOf } from '../../src/sim/cluster.ts';
+import { hostOf } from '../../src/sim/sim-cluster.ts';
 import { ClientWorld, TOPIC } from '../support/client-world.ts';
 import { GATEWAY_PORT } from '../support/resuming-reader.ts';
 import { leaderOf } from '../support/sim-broker.ts';

@@ -3,7 +3,7 @@
 // Method: simulated brokers and consumers with default timeouts, under both group protocols.
 import { describe, expect, it } from 'vitest';
 import type { Consumer, ConsumerRunConfig } from '../../src/client/types.ts';
-import { hostOf } from '../../src/sim/cluster.ts';
+import { hostOf } from '../../src/sim/sim-cluster.ts';
 import { ClientWorld, TOPIC } from '../support/client-world.ts';
 
 const RECORD_MS = 50;

@@ -24,7 +24,7 @@ import {
 import { valuesIn } from '../support/transaction-world.ts';
 
 // Load the module now, because a dynamic import cannot complete in virtual time.
-await import('../../src/client/consumer/lazy-loaded-consumer-features.ts');
+await import('../../src/client/consumer/lazy-features.ts');
 
 const ONE = { brokers: 1 };
 const GROUP = 'billing';

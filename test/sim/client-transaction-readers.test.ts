@@ -21,7 +21,7 @@ import {
 } from '../support/transaction-clients.ts';
 
 // Load the module now, because a dynamic import cannot complete in virtual time.
-await import('../../src/client/consumer/lazy-loaded-consumer-features.ts');
+await import('../../src/client/consumer/lazy-features.ts');
 
 const ONE = { brokers: 1 };
 /** The first offset of the open transaction in `withOpenTransaction`. */

@@ -7,7 +7,7 @@ import {
   changeParked,
   readParked,
   retryParked,
-} from '../../src/client/dead-letters/consumer-group-dead-letters.ts';
+} from '../../src/client/dead-letters/parked-records.ts';
 import type { ConsumeOptions, Topic } from '../../src/client/index.ts';
 import type { Clock } from '../../src/platform/clock.ts';
 import { ClientWorld, TOPIC } from '../support/client-world.ts';

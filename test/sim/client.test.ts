@@ -5,7 +5,7 @@
 // was sent.
 import { describe, expect, test } from 'vitest';
 import type { RecordMetadata } from '../../src/client/types.ts';
-import { hostOf } from '../../src/sim/cluster.ts';
+import { hostOf } from '../../src/sim/sim-cluster.ts';
 import type { Connection } from '../../src/platform/network.ts';
 import { clientIn, openGatewayOf } from '../support/sim-clients.ts';
 import { inWorld, leaderOf, pause, readAll, type World } from '../support/sim-broker.ts';

@@ -9,8 +9,8 @@ import {
   setBrokerState,
 } from '../../src/broker/admin-operation-registry.ts';
 import { LogExport } from '../../src/host/files/log-export.ts';
-import { acceptBackup } from '../../src/host/files/restore-from-backup.ts';
-import { nodeId, offset } from '../../src/model/branded-id-and-offset-types.ts';
+import { acceptBackup } from '../../src/host/files/from-backup.ts';
+import { nodeId, offset } from '../../src/model/ids.ts';
 import { copyDirectory, removeDirectory } from '../support/directory-copy.ts';
 import { recover } from '../support/recovery.ts';
 import { message } from '../support/schedule-world.ts';

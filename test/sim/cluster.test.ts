@@ -5,7 +5,7 @@ import { describe, expect, test } from 'vitest';
 import type { BrokerApi } from '../../src/api/broker-api.ts';
 import { BatchBuilder } from '../../src/record/batch-builder.ts';
 import { iterateRecords } from '../../src/record/iterate-records.ts';
-import { SimCluster } from '../../src/sim/cluster.ts';
+import { SimCluster } from '../../src/sim/sim-cluster.ts';
 import { Simulation } from '../../src/sim/simulation.ts';
 import { settle } from '../support/settle.ts';
 

@@ -3,13 +3,13 @@
 // Method: simulated brokers with their gateways. The test decides which records are removed.
 import { describe, expect, test } from 'vitest';
 import type { ListOffsetsRequest } from '../../src/api/broker-api.ts';
-import { RangeReader } from '../../src/cli/consume/offset-range-reader.ts';
+import { RangeReader } from '../../src/cli/consume/range-reader.ts';
 import { compileFormat } from '../../src/cli/consume/output-formats.ts';
-import { RecordOutput } from '../../src/cli/consume/buffered-record-writer.ts';
+import { RecordOutput } from '../../src/cli/consume/record-output.ts';
 import { BrokerClient } from '../../src/client/connection/broker-client.ts';
 import { contextOf } from '../../src/client/client-context.ts';
 import { Kafka } from '../../src/client/kafka.ts';
-import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
+import { nodeId } from '../../src/model/ids.ts';
 import { partitionKey } from '../../src/model/topic-partition.ts';
 import {
   baseOffsetAt,
@@ -20,9 +20,9 @@ import {
   recordsCountAt,
   replaceRecords,
 } from '../../src/record/batch-header.ts';
-import { keepRecords } from '../../src/record/filter-batch-by-key.ts';
+import { keepRecords } from '../../src/record/key-filter.ts';
 import { iterateRecords } from '../../src/record/iterate-records.ts';
-import { hostOf } from '../../src/sim/cluster.ts';
+import { hostOf } from '../../src/sim/sim-cluster.ts';
 import { KAFKA_PORT, WEB_SOCKET_PORT } from '../../src/sim/simulated-client-listeners.ts';
 import { RawKafkaClient } from '../../src/sim/raw-kafka-client.ts';
 import type { BatchFilter } from '../../src/storage/log.ts';

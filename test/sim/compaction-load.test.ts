@@ -3,7 +3,7 @@
 // Method: complete simulated brokers that compact on their own schedule, while a producer keeps
 // writing.
 import { expect, test } from 'vitest';
-import { hostOf } from '../../src/sim/cluster.ts';
+import { hostOf } from '../../src/sim/sim-cluster.ts';
 import { begin, HOUR_MS, recordsOf, SETTINGS, write } from '../support/compacted-topic.ts';
 import { inWorld, keyedBatchOf, pause } from '../support/sim-broker.ts';
 

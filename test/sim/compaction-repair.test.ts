@@ -2,7 +2,7 @@
 // have already compacted away some of the block's records.
 // Method: simulated brokers. The damaged replica is stopped while the others compact.
 import { expect, test } from 'vitest';
-import { hostOf } from '../../src/sim/cluster.ts';
+import { hostOf } from '../../src/sim/sim-cluster.ts';
 import { begin, HOUR_MS, recordsOf, SETTINGS, write } from '../support/compacted-topic.ts';
 import { inWorld, pause } from '../support/sim-broker.ts';
 

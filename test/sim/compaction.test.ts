@@ -3,10 +3,10 @@
 // Method: simulated brokers that run their own compaction.
 import { expect, test } from 'vitest';
 import { SipHash } from '../../src/base/sip-hash.ts';
-import { offset } from '../../src/model/branded-id-and-offset-types.ts';
+import { offset } from '../../src/model/ids.ts';
 import { CompactionPass } from '../../src/partition/compaction/compaction-pass.ts';
 import { CompactionThrottle } from '../../src/partition/compaction/compaction-throttle.ts';
-import { hostOf } from '../../src/sim/cluster.ts';
+import { hostOf } from '../../src/sim/sim-cluster.ts';
 import { BatchBuilder } from '../../src/record/batch-builder.ts';
 import {
   begin,

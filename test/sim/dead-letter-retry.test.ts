@@ -9,12 +9,8 @@ import {
   SETTLED_HEADER,
   type DeadLetter,
 } from '../../src/client/dead-letters/list-dead-letters.ts';
-import {
-  discard,
-  putBack,
-  type Step,
-} from '../../src/client/dead-letters/retry-or-delete-dead-letters.ts';
-import { ShareGroupLetters } from '../../src/cli/dead-letters/share-group.ts';
+import { discard, putBack, type Step } from '../../src/client/dead-letters/actions.ts';
+import { ShareGroupLetters } from '../../src/cli/dead-letters/share-group-letters.ts';
 import { BatchBuilder } from '../../src/record/batch-builder.ts';
 import { DEAD_LETTER_HEADERS } from '../../src/api/share/requests.ts';
 import {

@@ -9,11 +9,11 @@ import {
   listMoves,
   movePartitions,
 } from '../../src/broker/admin-operation-registry.ts';
-import type { OwnListOffsetsRequest } from '../../src/broker/non-forwarding-broker-api.ts';
+import type { OwnListOffsetsRequest } from '../../src/cluster/local-broker.ts';
 import { BrokerError } from '../../src/model/errors.ts';
-import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
+import { nodeId } from '../../src/model/ids.ts';
 import { partitionKey } from '../../src/model/topic-partition.ts';
-import { hostOf } from '../../src/sim/cluster.ts';
+import { hostOf } from '../../src/sim/sim-cluster.ts';
 import { LogDamage } from '../../src/storage/log.ts';
 import { batchOf, inWorld, leaderOf, pause, type World } from '../support/sim-broker.ts';
 

@@ -4,12 +4,12 @@
 // removed. Then its disk is inspected.
 import { describe, expect, test } from 'vitest';
 import { listMoves, movePartitions } from '../../src/broker/admin-operation-registry.ts';
-import { METADATA_PARTITION } from '../../src/broker/metadata/metadata-partition.ts';
-import { acceptBackup } from '../../src/host/files/restore-from-backup.ts';
+import { METADATA_PARTITION } from '../../src/cluster/metadata/metadata-partition.ts';
+import { acceptBackup } from '../../src/host/files/from-backup.ts';
 import type { PartitionSpec } from '../../src/host/multi-raft-host.ts';
-import { uuid } from '../../src/model/branded-id-and-offset-types.ts';
+import { uuid } from '../../src/model/ids.ts';
 import { partitionKey } from '../../src/model/topic-partition.ts';
-import { DATA_DIRECTORY, hostOf } from '../../src/sim/cluster.ts';
+import { DATA_DIRECTORY, hostOf } from '../../src/sim/sim-cluster.ts';
 import { copyDirectory, removeDirectory } from '../support/directory-copy.ts';
 import { batchOf, inWorld, pause, type World } from '../support/sim-broker.ts';
 

@@ -2,7 +2,7 @@
 // operation is retried if it wrote nothing.
 // Method: each test runs a scripted scenario on simulated brokers in virtual time.
 import { describe, expect, test } from 'vitest';
-import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
+import { nodeId } from '../../src/model/ids.ts';
 import { removeDirectory } from '../support/directory-copy.ts';
 import { batchOf, inWorld, leaderOf, pause, readAll, type World } from '../support/sim-broker.ts';
 

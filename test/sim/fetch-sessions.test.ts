@@ -3,7 +3,7 @@
 // Method: brokers in virtual time, with random writes, deletions, leader changes and lost
 // responses. The two consumers are compared after each step.
 import { expect, test } from 'vitest';
-import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
+import { nodeId } from '../../src/model/ids.ts';
 import type { RequestDraft, ResponseBody } from '../../src/protocol/kafka/api-registry.ts';
 import { baseOffsetAt, batchSizeAt, lastOffsetDeltaAt } from '../../src/record/batch-header.ts';
 import { KAFKA_PORT } from '../../src/sim/simulated-client-listeners.ts';

@@ -2,9 +2,9 @@
 // cluster recovers from a lost disk, and a second cluster is never formed.
 // Method: scripted scenarios with complete brokers in the simulator.
 import { describe, expect, it } from 'vitest';
-import { checkVoters } from '../../src/broker/cluster-formation/prevent-split-brain-after-disk-loss.ts';
+import { checkVoters } from '../../src/broker/cluster-formation/voter-check.ts';
 import { placementsOf } from '../../src/metadata/plan-automatic-reassignments.ts';
-import { nodeId, uuid } from '../../src/model/branded-id-and-offset-types.ts';
+import { nodeId, uuid } from '../../src/model/ids.ts';
 import { partitionKey } from '../../src/model/topic-partition.ts';
 import type { MetaProperties } from '../../src/storage/meta-properties.ts';
 import { copyDirectory } from '../support/directory-copy.ts';

@@ -3,7 +3,7 @@
 // Method: simulated brokers whose disks have no free space. Only space that is deleted or truncated
 // becomes available again.
 import { describe, expect, test } from 'vitest';
-import type { SimCluster } from '../../src/sim/cluster.ts';
+import type { SimCluster } from '../../src/sim/sim-cluster.ts';
 import type { Simulation } from '../../src/sim/simulation.ts';
 import { batchOf, inWorld, leaderOf, pause, readAll } from '../support/sim-broker.ts';
 

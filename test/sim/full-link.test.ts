@@ -4,8 +4,8 @@
 // send buffer.
 import { expect, it } from 'vitest';
 import type { ProduceRequest } from '../../src/api/broker-api.ts';
-import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
-import { hostOf } from '../../src/sim/cluster.ts';
+import { nodeId } from '../../src/model/ids.ts';
+import { hostOf } from '../../src/sim/sim-cluster.ts';
 import { batchOf, inWorld, leaderOf, pause, type World } from '../support/sim-broker.ts';
 
 const SEEDS = [1, 2, 3];

@@ -3,12 +3,12 @@
 // Method: simulated brokers. The test decides which records each replica removes.
 import { expect, test } from 'vitest';
 import { listMoves, movePartitions } from '../../src/broker/admin-operation-registry.ts';
-import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
+import { nodeId } from '../../src/model/ids.ts';
 import { ORIGIN } from '../../src/model/log-position.ts';
 import { partitionKey } from '../../src/model/topic-partition.ts';
 import type { Replica } from '../../src/partition/replica.ts';
 import { baseOffsetAt } from '../../src/record/batch-header.ts';
-import { endOffsetOf } from '../../src/storage/reading/find-record-by-timestamp.ts';
+import { endOffsetOf } from '../../src/storage/reading/find-timestamp.ts';
 import type { BatchFilter } from '../../src/storage/log.ts';
 import { compactWith } from '../support/compaction.ts';
 import { batchOf, inWorld, pause, type World } from '../support/sim-broker.ts';

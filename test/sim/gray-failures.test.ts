@@ -3,9 +3,9 @@
 // Method: simulated brokers with default timeouts, and writers that retry as a client does.
 import { describe, expect, test } from 'vitest';
 import { listMoves, movePartitions } from '../../src/broker/admin-operation-registry.ts';
-import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
+import { nodeId } from '../../src/model/ids.ts';
 import { BrokerError } from '../../src/model/errors.ts';
-import { hostOf } from '../../src/sim/cluster.ts';
+import { hostOf } from '../../src/sim/sim-cluster.ts';
 import { batchOf, inWorld, leaderOf, pause, type World } from '../support/sim-broker.ts';
 
 const MEGABIT = 125_000;

@@ -4,8 +4,8 @@
 import { describe, expect, test } from 'vitest';
 import type { BrokerApi } from '../../src/api/broker-api.ts';
 import { BrokerError } from '../../src/model/errors.ts';
-import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
-import { hostOf } from '../../src/sim/cluster.ts';
+import { nodeId } from '../../src/model/ids.ts';
+import { hostOf } from '../../src/sim/sim-cluster.ts';
 import {
   commitOf,
   committedOffset,

@@ -4,10 +4,10 @@
 // low-level client.
 import { expect, test } from 'vitest';
 import { BrokerClient } from '../../src/client/connection/broker-client.ts';
-import { installGroupCodec } from '../../src/client/preload-consumer-group-codec.ts';
+import { installGroupCodec } from '../../src/client/group-codec.ts';
 import { Session } from '../../src/gateway/ws/session.ts';
-import { hostOf } from '../../src/sim/cluster.ts';
-import { traceLogger } from '../../src/sim/trace-logger-and-no-op-metrics.ts';
+import { hostOf } from '../../src/sim/sim-cluster.ts';
+import { traceLogger } from '../../src/sim/observers.ts';
 import {
   commitOf,
   committedOffset,

@@ -2,8 +2,8 @@
 // Method: simulated brokers with the real meter. The tests produce records, commit offsets, and
 // read the metrics text.
 import { expect, test } from 'vitest';
-import { viewGroup } from '../../src/broker/diagnostics/groups/describe-group-with-lag.ts';
-import { encodeMemberAssignment } from '../../src/client/consumer/member-metadata-and-assignment-codec.ts';
+import { viewGroup } from '../../src/broker/diagnostics/groups/group-view.ts';
+import { encodeMemberAssignment } from '../../src/client/consumer/assigner-protocol.ts';
 import { PrometheusMeter } from '../../src/nodejs/prometheus-meter.ts';
 import {
   commitOf,

@@ -2,11 +2,11 @@
 // broker restarts, and are removed when their topic is deleted.
 // Method: simulated brokers that run in virtual time.
 import { describe, expect, test } from 'vitest';
-import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
-import { hostOf, SimCluster } from '../../src/sim/cluster.ts';
+import { nodeId } from '../../src/model/ids.ts';
+import { hostOf, SimCluster } from '../../src/sim/sim-cluster.ts';
 import { Simulation } from '../../src/sim/simulation.ts';
 import { settle } from '../support/settle.ts';
-import { partitionForKey } from '../../src/broker/coordinator/internal-state-topic.ts';
+import { partitionForKey } from '../../src/cluster/coordinator/state-topic.ts';
 import { GROUPS_TOPIC } from '../../src/model/topic-partition.ts';
 import {
   commitOf,

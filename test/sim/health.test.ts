@@ -3,10 +3,10 @@
 // Method: simulated brokers. One is down, or its metadata log is damaged.
 import { expect, test } from 'vitest';
 import { movePartitions } from '../../src/broker/admin-operation-registry.ts';
-import { METADATA_PARTITION } from '../../src/broker/metadata/metadata-partition.ts';
-import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
+import { METADATA_PARTITION } from '../../src/cluster/metadata/metadata-partition.ts';
+import { nodeId } from '../../src/model/ids.ts';
 import { partitionKey } from '../../src/model/topic-partition.ts';
-import { DATA_DIRECTORY, hostOf } from '../../src/sim/cluster.ts';
+import { DATA_DIRECTORY, hostOf } from '../../src/sim/sim-cluster.ts';
 import { inWorld, pause, type World } from '../support/sim-broker.ts';
 
 const TOPIC = 'orders';

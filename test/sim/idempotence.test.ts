@@ -6,8 +6,8 @@
 import { describe, expect, test } from 'vitest';
 import type { ProduceReceipt, ProduceRequest } from '../../src/api/broker-api.ts';
 import type { BrokerError } from '../../src/model/errors.ts';
-import { nodeId, type NodeId } from '../../src/model/branded-id-and-offset-types.ts';
-import { hostOf, type SimCluster } from '../../src/sim/cluster.ts';
+import { nodeId, type NodeId } from '../../src/model/ids.ts';
+import { hostOf, type SimCluster } from '../../src/sim/sim-cluster.ts';
 import { producedBatch, type ProducedShape } from '../support/producer-batches.ts';
 import { inWorld, leaderOf, pause, readAll, type World } from '../support/sim-broker.ts';
 

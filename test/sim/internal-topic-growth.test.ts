@@ -6,7 +6,7 @@ import { planToLeave } from '../../src/cli/reassignments/plan-reassignments.ts';
 import { placementsIn } from '../../src/cli/reassignments/start-reassignments.ts';
 import { STREAMS_CONFIG, STREAMS_LOG } from '../../src/metadata/durable-stream-topics.ts';
 import { wantedOf } from '../../src/metadata/plan-replica-balancing.ts';
-import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
+import { nodeId } from '../../src/model/ids.ts';
 import {
   GROUPS_TOPIC,
   SCHEDULE_TOPIC,

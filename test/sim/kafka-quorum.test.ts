@@ -3,7 +3,7 @@
 // Method: a cluster in virtual time that one broker joins and another leaves. Requests go through
 // the Kafka gateway.
 import { describe, expect, test } from 'vitest';
-import { uuid } from '../../src/model/branded-id-and-offset-types.ts';
+import { uuid } from '../../src/model/ids.ts';
 import { METADATA_TOPIC } from '../../src/model/topic-partition.ts';
 import { KAFKA_PORT } from '../../src/sim/simulated-client-listeners.ts';
 import { RawKafkaClient } from '../../src/sim/raw-kafka-client.ts';

@@ -3,7 +3,7 @@
 //
 // The tests send individual Kafka requests to one simulated broker, whose topic has three records.
 import { describe, expect, test } from 'vitest';
-import { uuid } from '../../src/model/branded-id-and-offset-types.ts';
+import { uuid } from '../../src/model/ids.ts';
 import type { RequestDraft } from '../../src/protocol/kafka/api-registry.ts';
 import type { RawKafkaClient } from '../../src/sim/raw-kafka-client.ts';
 import { atGateway, JOBS, nameOf, type GatewayWorld } from '../support/kafka-gateway-world.ts';

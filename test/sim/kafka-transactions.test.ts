@@ -8,7 +8,7 @@ import type { RequestDraft } from '../../src/protocol/kafka/api-registry.ts';
 import { BatchBuilder } from '../../src/record/batch-builder.ts';
 import { batchSizeAt } from '../../src/record/batch-header.ts';
 import { isTransactionMarker } from '../../src/record/transaction-marker.ts';
-import type { SimClusterOptions } from '../../src/sim/cluster.ts';
+import type { SimClusterOptions } from '../../src/sim/sim-cluster.ts';
 import { KAFKA_PORT } from '../../src/sim/simulated-client-listeners.ts';
 import { RawKafkaClient } from '../../src/sim/raw-kafka-client.ts';
 import { ProfiledClient } from '../support/kafka-client-profiles.ts';

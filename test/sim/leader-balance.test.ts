@@ -4,7 +4,7 @@
 // consumer are running.
 import { expect, it } from 'vitest';
 import type { TopicDescription } from '../../src/api/broker-api.ts';
-import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
+import { nodeId } from '../../src/model/ids.ts';
 import { simulate, type SimulatedCluster } from '../../src/testing/index.ts';
 
 const TOPICS = { orders: 3, payments: 2, mails: 1 };

@@ -3,7 +3,7 @@
 // Method: simulated brokers. Requests go to a broker that is not the leader.
 import { expect, test } from 'vitest';
 import { baseOffsetAt } from '../../src/record/batch-header.ts';
-import { hostOf } from '../../src/sim/cluster.ts';
+import { hostOf } from '../../src/sim/sim-cluster.ts';
 import { KAFKA_PORT } from '../../src/sim/simulated-client-listeners.ts';
 import { RawKafkaClient } from '../../src/sim/raw-kafka-client.ts';
 import { batchOf, inWorld, leaderOf, pause, type World } from '../support/sim-broker.ts';

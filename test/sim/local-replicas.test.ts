@@ -2,8 +2,8 @@
 // checks permissions. A write to a failed replica returns an error that explains the failure.
 // Method: one broker in virtual time.
 import { describe, expect, test } from 'vitest';
-import type { PartitionRead, ReadOutcome } from '../../src/broker/non-forwarding-broker-api.ts';
-import { isResult } from '../../src/broker/replicas/multi-partition-reads.ts';
+import type { PartitionRead, ReadOutcome } from '../../src/cluster/local-broker.ts';
+import { isResult } from '../../src/cluster/replicas/multi-partition-reads.ts';
 import { BrokerError } from '../../src/model/errors.ts';
 import { batchOf, inWorld, pause, type World } from '../support/sim-broker.ts';
 

@@ -2,9 +2,9 @@
 // Method: a simulated broker is killed, and its disk is exported.
 import { expect, test } from 'vitest';
 import { LogExport } from '../../src/host/files/log-export.ts';
-import { DATA_DIRECTORY, hostOf } from '../../src/sim/cluster.ts';
+import { DATA_DIRECTORY, hostOf } from '../../src/sim/sim-cluster.ts';
 import { readWholeFile } from '../../src/storage/disk/checksummed-binary-file.ts';
-import { LOG_START } from '../../src/storage/log-checkpoint-and-marker-files.ts';
+import { LOG_START } from '../../src/storage/log-files.ts';
 import { A, B, onStage, type Stage } from '../support/transaction-stage.ts';
 
 const DIRECTORY = `${DATA_DIRECTORY}/orders-0`;

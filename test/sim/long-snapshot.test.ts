@@ -3,7 +3,7 @@
 // Method: a simulated cluster whose frame size limit is much smaller than the snapshot. The
 // connection is reset repeatedly during the transfer.
 import { expect, test } from 'vitest';
-import { hostOf } from '../../src/sim/cluster.ts';
+import { hostOf } from '../../src/sim/sim-cluster.ts';
 import { inWorld, pause } from '../support/sim-broker.ts';
 
 const FRAME_BYTES = 2000;

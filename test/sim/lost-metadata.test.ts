@@ -8,8 +8,8 @@ import {
   movePartitions,
   setBrokerState,
 } from '../../src/broker/admin-operation-registry.ts';
-import { METADATA_PARTITION } from '../../src/broker/metadata/metadata-partition.ts';
-import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
+import { METADATA_PARTITION } from '../../src/cluster/metadata/metadata-partition.ts';
+import { nodeId } from '../../src/model/ids.ts';
 import { partitionKey } from '../../src/model/topic-partition.ts';
 import { inWorld, leaderOf, pause } from '../support/sim-broker.ts';
 

@@ -4,7 +4,7 @@
 // create a topic.
 import { expect, test } from 'vitest';
 import { BrokerError } from '../../src/model/errors.ts';
-import { hostOf } from '../../src/sim/cluster.ts';
+import { hostOf } from '../../src/sim/sim-cluster.ts';
 import { inWorld, pause } from '../support/sim-broker.ts';
 
 const TOPIC = 'orders';

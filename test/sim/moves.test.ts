@@ -8,9 +8,9 @@ import {
   movePartitions,
   setBrokerState,
 } from '../../src/broker/admin-operation-registry.ts';
-import { METADATA_PARTITION } from '../../src/broker/metadata/metadata-partition.ts';
+import { METADATA_PARTITION } from '../../src/cluster/metadata/metadata-partition.ts';
 import { BrokerError } from '../../src/model/errors.ts';
-import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
+import { nodeId } from '../../src/model/ids.ts';
 import { partitionKey } from '../../src/model/topic-partition.ts';
 import { removeDirectory } from '../support/directory-copy.ts';
 import { batchOf, inWorld, pause, readAll, type World } from '../support/sim-broker.ts';

@@ -4,8 +4,8 @@
 // Method: simulated brokers, and a member that assigns itself the partitions that the test chooses.
 import { expect, test } from 'vitest';
 import type { BrokerApi } from '../../src/api/broker-api.ts';
-import { encodeMemberAssignment } from '../../src/client/consumer/member-metadata-and-assignment-codec.ts';
-import { hostOf } from '../../src/sim/cluster.ts';
+import { encodeMemberAssignment } from '../../src/client/consumer/assigner-protocol.ts';
+import { hostOf } from '../../src/sim/sim-cluster.ts';
 import {
   commitOf,
   committedOffset,

@@ -5,7 +5,7 @@
 // Method: while a producer writes, the tests cut each link between two brokers, or isolate each
 // broker, in turn. They also count a client's reconnects while no broker can reach a leader.
 import { expect, it } from 'vitest';
-import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
+import { nodeId } from '../../src/model/ids.ts';
 import { simulate, type SimulatedCluster } from '../../src/testing/index.ts';
 
 const PARTITIONS = [0, 1, 2];

@@ -2,7 +2,7 @@
 // Method: users who each lack one permission send requests to a simulated broker that enforces the
 // ACLs.
 import { describe, expect, test } from 'vitest';
-import type { LocalBroker } from '../../src/broker/non-forwarding-broker-api.ts';
+import type { LocalBroker } from '../../src/cluster/local-broker.ts';
 import { deleteAcls } from '../../src/broker/admin-operations/delete-acls.ts';
 import { changeGroupConfigs } from '../../src/broker/admin-operations/group-configs.ts';
 import type { CallContext } from '../../src/gateway/kafka/handler-types.ts';
@@ -11,13 +11,13 @@ import { shareGroupDescribe } from '../../src/gateway/kafka/handlers/share-group
 import {
   encodeAssignment,
   encodeSubscription,
-} from '../../src/group/consumer-protocol/classic-member-metadata-codec.ts';
+} from '../../src/features/groups/state/consumer-protocol/classic-bytes.ts';
 import { ERRORS } from '../../src/model/errors.ts';
 import { commitOf, errorOf, joinRequest } from '../support/group-member.ts';
 import { userWith } from '../support/guarded-users.ts';
 import { LETTERS, onShareStage, QUEUE } from '../support/share-stage.ts';
 import { A, GROUP, onStage, type Stage } from '../support/transaction-stage.ts';
-import { acl } from '../unit/broker/acl/acls.ts';
+import { acl } from '../unit/broker/access-control/acl/acls.ts';
 
 const ONE_BROKER = { brokers: 1, settings: { 'default.replication.factor': 1 } };
 const DENIED = 'TOPIC_AUTHORIZATION_FAILED';

@@ -3,8 +3,8 @@
 // Method: three simulated brokers. Broker 3 is down while the records are written. Brokers 1 and 2
 // then lose power, and broker 1 restarts with a damaged or missing segment.
 import { expect, test } from 'vitest';
-import type { SimDisk } from '../../src/sim/disk.ts';
-import { hostOf } from '../../src/sim/cluster.ts';
+import type { SimDisk } from '../../src/sim/sim-disk.ts';
+import { hostOf } from '../../src/sim/sim-cluster.ts';
 import { batchOf, inWorld, pause, readAll, type World } from '../support/sim-broker.ts';
 
 const SEGMENT = '/data/quiet-0/00000000000000000000.log';

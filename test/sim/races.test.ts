@@ -2,8 +2,8 @@
 // Method: simulated brokers. Each test is one script in virtual time.
 import { describe, expect, test } from 'vitest';
 import type { BrokerError } from '../../src/model/errors.ts';
-import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
-import type { SimDisk } from '../../src/sim/disk.ts';
+import { nodeId } from '../../src/model/ids.ts';
+import type { SimDisk } from '../../src/sim/sim-disk.ts';
 import { batchOf, inWorld, leaderOf, pause, readAll } from '../support/sim-broker.ts';
 
 const TOPIC = 'orders';

@@ -2,14 +2,14 @@
 // and why the leader changed.
 // Method: three simulated brokers. The leader's process exits, or the leader is cut off.
 import { expect, test } from 'vitest';
-import type { RaftGroup } from '../../src/api/views/raft-group-live-state.ts';
+import type { RaftGroup } from '../../src/api/views/raft-group.ts';
 import { movePartitions } from '../../src/broker/admin-operation-registry.ts';
-import { leaderMap } from '../../src/broker/leaders/build-partition-leader-map.ts';
+import { leaderMap } from '../../src/broker/diagnostics/leader-map.ts';
 import { raftGroup } from '../../src/broker/admin-operations/describe-raft-group.ts';
-import { partitionHistory } from '../../src/broker/admin-operations/describe-partition-event-history.ts';
+import { partitionHistory } from '../../src/broker/admin-operations/partition-history.ts';
 import { BrokerError } from '../../src/model/errors.ts';
 import { METADATA_TOPIC } from '../../src/model/topic-partition.ts';
-import { hostOf } from '../../src/sim/cluster.ts';
+import { hostOf } from '../../src/sim/sim-cluster.ts';
 import { batchOf, inWorld, pause, type World } from '../support/sim-broker.ts';
 
 const TP = { topic: 'orders', partition: 0 };

@@ -1,15 +1,11 @@
 // Goal: the recording of a simulated Raft group matches what the group did.
 // Method: three brokers, whose leader is killed.
 import { beforeAll, describe, expect, it } from 'vitest';
-import type { RecordedEvent, RecordedState } from '../../src/raft/raft-trace-event-types.ts';
-import { SimCluster } from '../../src/sim/cluster.ts';
-import {
-  around,
-  highlights,
-  remarkable,
-} from '../../src/sim/recorder/extract-events-from-recording.ts';
-import { GroupRecorder } from '../../src/sim/recorder/raft-group-recorder.ts';
-import type { RecordedGroup } from '../../src/sim/recorder/raft-group-event-buffer.ts';
+import type { RecordedEvent, RecordedState } from '../../src/raft/recording.ts';
+import { SimCluster } from '../../src/sim/sim-cluster.ts';
+import { around, highlights, remarkable } from '../../src/sim/recorder/excerpt.ts';
+import { GroupRecorder } from '../../src/sim/recorder/group-recorder.ts';
+import type { RecordedGroup } from '../../src/sim/recorder/recorded-group.ts';
 import { Simulation } from '../../src/sim/simulation.ts';
 import { recordedState } from '../support/recorded-state.ts';
 import { settle } from '../support/settle.ts';

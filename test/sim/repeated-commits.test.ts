@@ -3,7 +3,7 @@
 // Method: one simulated broker, and a client that commits the offsets of two partitions
 // periodically, as the Java consumer does.
 import { expect, test } from 'vitest';
-import { viewGroup } from '../../src/broker/diagnostics/groups/describe-group-with-lag.ts';
+import { viewGroup } from '../../src/broker/diagnostics/groups/group-view.ts';
 import { commitOf } from '../support/group-member.ts';
 import { GROUP, TOPIC, withCoordinator } from '../support/group-world.ts';
 import { inWorld, pause } from '../support/sim-broker.ts';

@@ -4,11 +4,11 @@
 // the middle of a Fetch.
 import { expect, test } from 'vitest';
 import { startKafkaGateway } from '../../src/gateway/kafka/tcp-listener.ts';
-import { KafkaSessions } from '../../src/gateway/kafka/client-session-registry.ts';
-import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
+import { KafkaSessions } from '../../src/gateway/kafka/kafka-sessions.ts';
+import { nodeId } from '../../src/model/ids.ts';
 import type { RequestDraft } from '../../src/protocol/kafka/api-registry.ts';
 import { baseOffsetAt, batchSizeAt, lastOffsetDeltaAt } from '../../src/record/batch-header.ts';
-import { noMeter } from '../../src/sim/trace-logger-and-no-op-metrics.ts';
+import { noMeter } from '../../src/sim/observers.ts';
 import { RawKafkaClient } from '../../src/sim/raw-kafka-client.ts';
 import { SimRandom } from '../../src/sim/sim-random.ts';
 import { SILENT } from '../support/log-entries.ts';

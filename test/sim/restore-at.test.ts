@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import { resetArchive } from '../../src/broker/admin-operation-registry.ts';
 import { previewRestore } from '../../src/cli/restore/restore-preview.ts';
-import { hostOf } from '../../src/sim/cluster.ts';
+import { hostOf } from '../../src/sim/sim-cluster.ts';
 import {
   DELETE_DELAY_MS,
   TIERED,

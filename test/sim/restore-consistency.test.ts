@@ -2,14 +2,11 @@
 // twice. Method: simulated brokers lose their bucket in the middle of a workload, and new brokers
 // restore what it had.
 import { expect, test } from 'vitest';
-import {
-  decodeCatalog,
-  encodeCatalog,
-} from '../../src/archive/metadata-and-offsets-backup-format.ts';
+import { decodeCatalog, encodeCatalog } from '../../src/features/archive/format/catalog.ts';
 import { listScheduled, scheduleRecords } from '../../src/broker/admin-operation-registry.ts';
-import { cutQueryFor } from '../../src/broker/archive/cut-query.ts';
+import { cutQueryFor } from '../../src/features/archive/cut-query.ts';
 import type { Broker } from '../../src/broker/broker.ts';
-import { hostOf } from '../../src/sim/cluster.ts';
+import { hostOf } from '../../src/sim/sim-cluster.ts';
 import { withArchive, type ArchiveWorld } from '../support/archive-world.ts';
 import { MemoryBucket } from '../support/memory-bucket.ts';
 import { message } from '../support/schedule-world.ts';
@@ -22,7 +19,7 @@ import {
   runTeller,
   TELLERS,
 } from '../support/transfers.ts';
-import type { CutRequest } from '../../src/broker/archive/cut-messages.ts';
+import type { CutRequest } from '../../src/features/archive/cut-messages.ts';
 
 const settings = { 'offsets.topic.num.partitions': 2, 'transaction.state.log.num.partitions': 3 };
 

@@ -3,9 +3,9 @@
 // Method: simulated brokers, whose directories are copied and restored as an operator would do it.
 import { describe, expect, test } from 'vitest';
 import { movePartitions, setBrokerState } from '../../src/broker/admin-operation-registry.ts';
-import { acceptBackup } from '../../src/host/files/restore-from-backup.ts';
-import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
-import { DATA_DIRECTORY, hostOf } from '../../src/sim/cluster.ts';
+import { acceptBackup } from '../../src/host/files/from-backup.ts';
+import { nodeId } from '../../src/model/ids.ts';
+import { DATA_DIRECTORY, hostOf } from '../../src/sim/sim-cluster.ts';
 import { StorageRefused } from '../../src/storage/unusable-directory-error.ts';
 import { copyDirectory, removeDirectory, type Place } from '../support/directory-copy.ts';
 import { batchOf, inWorld, pause, readAll, type World } from '../support/sim-broker.ts';

@@ -5,9 +5,9 @@
 import { describe, expect, test, vi } from 'vitest';
 import { setBrokerState } from '../../src/broker/admin-operation-registry.ts';
 import { BrokerError } from '../../src/model/errors.ts';
-import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
+import { nodeId } from '../../src/model/ids.ts';
 import { METADATA_TOPIC } from '../../src/model/topic-partition.ts';
-import { DATA_DIRECTORY, hostOf } from '../../src/sim/cluster.ts';
+import { DATA_DIRECTORY, hostOf } from '../../src/sim/sim-cluster.ts';
 import { copyDirectory, removeDirectory } from '../support/directory-copy.ts';
 import { inWorld, pause, type World } from '../support/sim-broker.ts';
 

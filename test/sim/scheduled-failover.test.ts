@@ -3,15 +3,12 @@
 import { describe, expect, test } from 'vitest';
 import type { BrokerApi } from '../../src/api/broker-api.ts';
 import { cancelScheduled } from '../../src/broker/admin-operation-registry.ts';
-import {
-  appendOnce,
-  type AppendRequest,
-} from '../../src/broker/scheduled-records/append-due-records-once.ts';
-import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
+import { appendOnce, type AppendRequest } from '../../src/features/scheduling/append-once.ts';
+import { nodeId } from '../../src/model/ids.ts';
 import { SCHEDULE_TOPIC } from '../../src/model/topic-partition.ts';
 import { BatchBuilder } from '../../src/record/batch-builder.ts';
 import { producerIdAt } from '../../src/record/batch-header.ts';
-import { hostOf } from '../../src/sim/cluster.ts';
+import { hostOf } from '../../src/sim/sim-cluster.ts';
 import {
   bytesOf,
   message,

@@ -3,9 +3,9 @@
 // Method: simulated brokers, with the producer or the admin operations.
 import { describe, expect, test, vi } from 'vitest';
 import { cancelScheduled } from '../../src/broker/admin-operation-registry.ts';
-import { SchedulerLog } from '../../src/broker/scheduled-records/scheduler-log.ts';
+import { SchedulerLog } from '../../src/features/scheduling/scheduler-log.ts';
 import type { Producer } from '../../src/client/types.ts';
-import { hostOf } from '../../src/sim/cluster.ts';
+import { hostOf } from '../../src/sim/sim-cluster.ts';
 import { errorOf } from '../support/group-member.ts';
 import {
   evenlySpread,

@@ -12,7 +12,7 @@ import {
 } from '../../src/broker/admin-operation-registry.ts';
 import type { Producer } from '../../src/client/types.ts';
 import { encodeMetadataRequest } from '../../src/metadata/controller-requests.ts';
-import { uuid } from '../../src/model/branded-id-and-offset-types.ts';
+import { uuid } from '../../src/model/ids.ts';
 import { SCHEDULE_TOPIC } from '../../src/model/topic-partition.ts';
 import { errorOf } from '../support/group-member.ts';
 import { userWith } from '../support/guarded-users.ts';

@@ -3,9 +3,9 @@
 // Method: each test runs a fixed scenario on simulated brokers in virtual time. Broker 2 leads
 // partition A. Broker 3 leads partition B and is also the coordinator.
 import { expect, test } from 'vitest';
-import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
+import { nodeId } from '../../src/model/ids.ts';
 import { METADATA_TOPIC } from '../../src/model/topic-partition.ts';
-import { hostOf } from '../../src/sim/cluster.ts';
+import { hostOf } from '../../src/sim/sim-cluster.ts';
 import { numbered, onShareStage, QUEUE, seen, type Job } from '../support/share-stage.ts';
 import { A, B, GROUPS } from '../support/transaction-stage.ts';
 

@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import { explanationOf } from '../../src/broker/diagnostics/groups/collect-diagnosis-input.ts';
 import type { Finding } from '../../src/api/views/group-diagnostic-finding.ts';
-import { viewGroup } from '../../src/broker/diagnostics/groups/describe-group-with-lag.ts';
+import { viewGroup } from '../../src/broker/diagnostics/groups/group-view.ts';
 import { PrometheusMeter } from '../../src/nodejs/prometheus-meter.ts';
 import { groupsOf, stuckGroupChecks } from '../../src/cli/doctor/group-checks.ts';
 import { LETTERS, numbered, onShareStage, QUEUE } from '../support/share-stage.ts';

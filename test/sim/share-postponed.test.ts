@@ -1,8 +1,8 @@
 // Goal: postponed jobs cost the other jobs nothing, and are stored as safely as any other state.
 // Method: simulated brokers, and members that the test drives step by step.
 import { expect, it, vi } from 'vitest';
-import { CoordinatorStep } from '../../src/group/coordinator-state-and-pending-changes.ts';
-import { hostOf } from '../../src/sim/cluster.ts';
+import { CoordinatorStep } from '../../src/features/groups/state/coordinator-step.ts';
+import { hostOf } from '../../src/sim/sim-cluster.ts';
 import { numbered, onShareStage, QUEUE, seen, type Member } from '../support/share-stage.ts';
 import { A } from '../support/transaction-stage.ts';
 

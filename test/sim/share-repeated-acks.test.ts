@@ -2,7 +2,7 @@
 // Method: simulated brokers and the real client. The leader applies the first acknowledgement, but
 // responds with a timeout error, so the client retries it.
 import { afterEach, expect, it, vi } from 'vitest';
-import { SharePartition } from '../../src/broker/share/share-partition.ts';
+import { SharePartition } from '../../src/features/share/share-partition.ts';
 import { BrokerError } from '../../src/model/errors.ts';
 import { QUEUE, withQueue } from '../support/queue-world.ts';
 import { numbered, onShareStage, seen } from '../support/share-stage.ts';

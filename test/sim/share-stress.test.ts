@@ -3,14 +3,14 @@
 // Method: simulated brokers in virtual time. Broker 2 leads partition A. Broker 3 leads partition B
 // and is also the group coordinator.
 import { afterEach, expect, test, vi } from 'vitest';
-import { LeaderPartitions } from '../../src/broker/share/leader-side-share-partitions.ts';
-import { BatchReader } from '../../src/broker/share/batch-cache.ts';
+import { LeaderPartitions } from '../../src/features/share/leader-partitions.ts';
+import { BatchReader } from '../../src/features/share/batch-cache.ts';
 import { changeGroupConfigs } from '../../src/broker/admin-operations/group-configs.ts';
-import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
+import { nodeId } from '../../src/model/ids.ts';
 import { METADATA_TOPIC } from '../../src/model/topic-partition.ts';
 import { installRecordCodecs } from '../../src/nodejs/compression-codecs.ts';
 import { BatchBuilder } from '../../src/record/batch-builder.ts';
-import { hostOf } from '../../src/sim/cluster.ts';
+import { hostOf } from '../../src/sim/sim-cluster.ts';
 import { LETTERS, numbered, onShareStage, QUEUE, seen } from '../support/share-stage.ts';
 import { A, type Stage } from '../support/transaction-stage.ts';
 

@@ -1,18 +1,14 @@
 // Goal: long polls at the end of a partition share one wait, and each still gets the response that
 // it would get alone. Method: brokers in virtual time. A partition's waiters show who shares.
 import { describe, expect, test } from 'vitest';
-import type {
-  PartitionRead,
-  ReadLimits,
-  ReadOutcome,
-} from '../../src/broker/non-forwarding-broker-api.ts';
-import { isResult, MultiPartitionReads } from '../../src/broker/replicas/multi-partition-reads.ts';
+import type { PartitionRead, ReadLimits, ReadOutcome } from '../../src/cluster/local-broker.ts';
+import { isResult, MultiPartitionReads } from '../../src/cluster/replicas/multi-partition-reads.ts';
 import {
   MEMBERS_PER_TURN,
   SharedPolls,
   WAITERS_MIN,
-} from '../../src/broker/replicas/shared-polls.ts';
-import { offset } from '../../src/model/branded-id-and-offset-types.ts';
+} from '../../src/cluster/replicas/shared-polls.ts';
+import { offset } from '../../src/model/ids.ts';
 import { BrokerError } from '../../src/model/errors.ts';
 import { batchOf, inWorld, pause, type World } from '../support/sim-broker.ts';
 import { ManualClock } from '../unit/gateway/recording-connection.ts';

@@ -5,7 +5,7 @@
 import { expect, test } from 'vitest';
 import { BrokerError } from '../../src/model/errors.ts';
 import type { Replica } from '../../src/partition/replica.ts';
-import { hostOf } from '../../src/sim/cluster.ts';
+import { hostOf } from '../../src/sim/sim-cluster.ts';
 import { batchOf, inWorld, leaderOf, pause, type World } from '../support/sim-broker.ts';
 
 const LIMIT = 100_000;

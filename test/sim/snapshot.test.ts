@@ -5,7 +5,7 @@
 // records. The power fails while the snapshot is being installed.
 import { expect, test } from 'vitest';
 import type { MultiRaftHost } from '../../src/host/multi-raft-host.ts';
-import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
+import { nodeId } from '../../src/model/ids.ts';
 import { partitionKey } from '../../src/model/topic-partition.ts';
 import type { Replica } from '../../src/partition/replica.ts';
 import type { StateMachine } from '../../src/partition/state-machine-driver.ts';

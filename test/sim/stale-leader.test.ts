@@ -3,9 +3,9 @@
 // Method: isolates the leader, writes to the new leader, and then repeatedly fetches from the old
 // leader at the new leader's end offset.
 import { expect, it } from 'vitest';
-import type { NodeId } from '../../src/model/branded-id-and-offset-types.ts';
+import type { NodeId } from '../../src/model/ids.ts';
 import { BrokerError } from '../../src/model/errors.ts';
-import { hostOf, type SimCluster } from '../../src/sim/cluster.ts';
+import { hostOf, type SimCluster } from '../../src/sim/sim-cluster.ts';
 import { batchOf, inWorld, leaderOf, pause, type World } from '../support/sim-broker.ts';
 
 const TP = { topic: 'orders', partition: 0 };

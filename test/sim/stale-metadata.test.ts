@@ -1,9 +1,9 @@
 // Goal: a broker deletes and compacts records only under a topic config that the controller has confirmed as current.
 // Method: whole simulated brokers. One follower of the partition cannot reach the controller while the config changes.
 import { describe, expect, test, vi } from 'vitest';
-import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
+import { nodeId } from '../../src/model/ids.ts';
 import { METADATA_TOPIC } from '../../src/model/topic-partition.ts';
-import { hostOf } from '../../src/sim/cluster.ts';
+import { hostOf } from '../../src/sim/sim-cluster.ts';
 import {
   inWorld,
   keyedBatchOf,

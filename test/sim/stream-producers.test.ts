@@ -2,8 +2,8 @@
 // memory.
 // Method: many short-lived producers write to simulated brokers, as the editors of a document do.
 import { expect, test } from 'vitest';
-import type { StreamService } from '../../src/broker/durable-streams/durable-streams-interface.ts';
-import { ROW_PRODUCERS_MAX } from '../../src/broker/durable-streams/stream-state-transitions.ts';
+import type { StreamService } from '../../src/features/streams/durable-streams-interface.ts';
+import { ROW_PRODUCERS_MAX } from '../../src/features/streams/stream-state-transitions.ts';
 import { STREAM_TABLE_TOPIC } from '../../src/model/topic-partition.ts';
 import { readAll } from '../support/sim-broker.ts';
 import {

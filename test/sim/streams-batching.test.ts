@@ -2,7 +2,7 @@
 // latency for clients.
 // Method: simulated brokers, with the latency measured in virtual time.
 import { expect, test } from 'vitest';
-import { GroupCommit } from '../../src/broker/durable-streams/coalesce-stream-writes.ts';
+import { GroupCommit } from '../../src/features/streams/group-commit.ts';
 import { STREAM_TABLE_TOPIC } from '../../src/model/topic-partition.ts';
 import { leaderOf } from '../support/sim-broker.ts';
 import {

@@ -6,10 +6,10 @@ import { expect, test } from 'vitest';
 import {
   StreamError,
   type StreamService,
-} from '../../src/broker/durable-streams/durable-streams-interface.ts';
-import { StreamTable } from '../../src/broker/durable-streams/stream-state-table.ts';
+} from '../../src/features/streams/durable-streams-interface.ts';
+import { StreamTable } from '../../src/features/streams/stream-table.ts';
 import { STREAM_TABLE_TOPIC } from '../../src/model/topic-partition.ts';
-import { hostOf } from '../../src/sim/cluster.ts';
+import { hostOf } from '../../src/sim/sim-cluster.ts';
 import { seeded } from '../support/seeded.ts';
 import {
   appendText,

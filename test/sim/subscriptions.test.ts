@@ -5,7 +5,7 @@ import { describe, expect, test } from 'vitest';
 import { BrokerClient } from '../../src/client/connection/broker-client.ts';
 import type { BrokerError } from '../../src/model/errors.ts';
 import { iterateRecords } from '../../src/record/iterate-records.ts';
-import { hostOf } from '../../src/sim/cluster.ts';
+import { hostOf } from '../../src/sim/sim-cluster.ts';
 import { GATEWAY_PORT, ResumingReader } from '../support/resuming-reader.ts';
 import { openGatewayOf } from '../support/sim-clients.ts';
 import { batchOf, inWorld, leaderOf, pause, readAll, type World } from '../support/sim-broker.ts';

@@ -6,9 +6,9 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
-import { acceptBackup } from '../../src/host/files/restore-from-backup.ts';
-import { namesIn, removeTree } from '../../src/host/files/partition-directory.ts';
-import { SimCluster } from '../../src/sim/cluster.ts';
+import { acceptBackup } from '../../src/host/files/from-backup.ts';
+import { namesIn, removeTree } from '../../src/host/files/partition-directories.ts';
+import { SimCluster } from '../../src/sim/sim-cluster.ts';
 import { Simulation } from '../../src/sim/simulation.ts';
 import { replaceFile } from '../../src/storage/disk/checksummed-binary-file.ts';
 import { batchOf, pause, readAll, type World } from '../support/sim-broker.ts';

@@ -4,8 +4,8 @@
 // compact their logs.
 import { expect, test } from 'vitest';
 import { movePartitions } from '../../src/broker/admin-operation-registry.ts';
-import { acceptBackup } from '../../src/host/files/restore-from-backup.ts';
-import { DATA_DIRECTORY, hostOf } from '../../src/sim/cluster.ts';
+import { acceptBackup } from '../../src/host/files/from-backup.ts';
+import { DATA_DIRECTORY, hostOf } from '../../src/sim/sim-cluster.ts';
 import { copyDirectory, removeDirectory } from '../support/directory-copy.ts';
 import { inWorld, pause } from '../support/sim-broker.ts';
 import { DELETED, Table, TABLE_DIRECTORY, TABLE_WORLD } from '../support/table.ts';

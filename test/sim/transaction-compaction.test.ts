@@ -5,12 +5,12 @@
 // replica crashes, or a new replica starts with an empty log.
 import { expect, test } from 'vitest';
 import { movePartitions } from '../../src/broker/admin-operation-registry.ts';
-import { offset } from '../../src/model/branded-id-and-offset-types.ts';
+import { offset } from '../../src/model/ids.ts';
 import { partitionKey } from '../../src/model/topic-partition.ts';
 import type { Replica } from '../../src/partition/replica.ts';
 import { isTransactionMarker } from '../../src/record/transaction-marker.ts';
 import { iterateRecords } from '../../src/record/iterate-records.ts';
-import { hostOf } from '../../src/sim/cluster.ts';
+import { hostOf } from '../../src/sim/sim-cluster.ts';
 import { inWorld, keyedBatchOf, pause, type World } from '../support/sim-broker.ts';
 import { ScriptedProducer, valuesIn } from '../support/transaction-world.ts';
 

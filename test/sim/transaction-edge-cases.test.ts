@@ -3,7 +3,7 @@
 // Method: simulated brokers. Each test is one script in virtual time.
 import { describe, expect, test } from 'vitest';
 import type { TopicPartition } from '../../src/model/topic-partition.ts';
-import { keyedRecordsOf } from '../../src/sim/checkers/compaction-keeps-last-values.ts';
+import { keyedRecordsOf } from '../../src/sim/checkers/last-values.ts';
 import { errorOf } from '../support/group-member.ts';
 import { A, B, GROUP, GROUPS, onStage, STATES, type Stage } from '../support/transaction-stage.ts';
 import type { ScriptedProducer } from '../support/transaction-world.ts';

@@ -2,7 +2,7 @@
 // final response until it has confirmed that state.
 // Method: simulated brokers with cut or stalled links. Each test is one script in virtual time.
 import { expect, test } from 'vitest';
-import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
+import { nodeId } from '../../src/model/ids.ts';
 import { METADATA_TOPIC } from '../../src/model/topic-partition.ts';
 import { errorOf } from '../support/group-member.ts';
 import { A, onStage } from '../support/transaction-stage.ts';

@@ -4,10 +4,7 @@
 // handled an input, before the resulting disk writes and messages are issued.
 import { expect, test } from 'vitest';
 import { partitionKey } from '../../src/model/topic-partition.ts';
-import {
-  readNow,
-  type ReadBatches,
-} from '../../src/partition/read-records-below-high-watermark.ts';
+import { readNow, type ReadBatches } from '../../src/partition/reader.ts';
 import { iterateRecords } from '../../src/record/iterate-records.ts';
 import { inWorld, leaderOf, pause } from '../support/sim-broker.ts';
 import { ScriptedProducer } from '../support/transaction-world.ts';

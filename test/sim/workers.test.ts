@@ -31,7 +31,7 @@ test.each<[string, number, ConsumerRunConfig['retryLater']]>([
   'consumers that retry failed records eventually process every record, even when a consumer is killed (retry mode: %s, seed %i)',
   async (_, seed, retryLater) => {
     // Load the module now, because a dynamic import cannot complete in virtual time.
-    await import('../../src/client/consumer/lazy-loaded-consumer-features.ts');
+    await import('../../src/client/consumer/lazy-features.ts');
     await inWorld({ brokers: 3, seed, virtualMsMax: 600_000 }, async (world) => {
       const { simulation, cluster } = world;
       const topic = { name: TOPIC, partitionCount: PARTITIONS, replicationFactor: 3 };

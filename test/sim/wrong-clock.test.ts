@@ -3,7 +3,7 @@
 // Method: change the wall clock of one simulated broker.
 import { expect, test } from 'vitest';
 import { iterateRecords } from '../../src/record/iterate-records.ts';
-import { hostOf } from '../../src/sim/cluster.ts';
+import { hostOf } from '../../src/sim/sim-cluster.ts';
 import { commitOf, committedOffset, persistently } from '../support/group-member.ts';
 import {
   batchOf,

@@ -8,7 +8,7 @@
  * one of those headers, the test works out that position from the undamaged parts of the log.
  */
 import assert from 'node:assert/strict';
-import { nodeId, term } from '../../src/model/branded-id-and-offset-types.ts';
+import { nodeId, term } from '../../src/model/ids.ts';
 import type { LogBase, LogEntry } from '../../src/model/log-entry.ts';
 import {
   isAtOrBefore,
@@ -16,7 +16,7 @@ import {
   later,
   type Position,
 } from '../../src/model/log-position.ts';
-import { SimDisk } from '../../src/sim/disk.ts';
+import { SimDisk } from '../../src/sim/sim-disk.ts';
 import { SimRandom } from '../../src/sim/sim-random.ts';
 import type { PartitionId } from '../../src/model/topic-partition.ts';
 import { openRun, walkRuns } from '../../src/storage/segments/read-segment-blocks.ts';

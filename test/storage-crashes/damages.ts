@@ -1,6 +1,6 @@
 /** The kinds of disk corruption. Each affects one file, on a copy of the disk. */
 import type { Disk } from '../../src/platform/disk.ts';
-import type { SimDisk } from '../../src/sim/disk.ts';
+import type { SimDisk } from '../../src/sim/sim-disk.ts';
 import type { SimRandom } from '../../src/sim/sim-random.ts';
 
 export interface Damaged {

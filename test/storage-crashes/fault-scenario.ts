@@ -12,7 +12,7 @@ import assert from 'node:assert/strict';
 import { isAtOrBefore, isBefore } from '../../src/model/log-position.ts';
 import { DiskFault, type DiskFaultKind } from '../../src/platform/disk.ts';
 import type { DiskOperation } from '../../src/sim/disk-faults.ts';
-import { SimDisk } from '../../src/sim/disk.ts';
+import { SimDisk } from '../../src/sim/sim-disk.ts';
 import { SimRandom } from '../../src/sim/sim-random.ts';
 import { LogDamage } from '../../src/storage/log.ts';
 import {

@@ -4,10 +4,10 @@
  * the last acknowledged state, or a later state that was still being written.
  */
 import assert from 'node:assert/strict';
-import { nodeId, term, uuid } from '../../src/model/branded-id-and-offset-types.ts';
+import { nodeId, term, uuid } from '../../src/model/ids.ts';
 import type { HardState } from '../../src/model/log-entry.ts';
 import { partitionKey, type PartitionKey } from '../../src/model/topic-partition.ts';
-import { SimDisk } from '../../src/sim/disk.ts';
+import { SimDisk } from '../../src/sim/sim-disk.ts';
 import { SimRandom } from '../../src/sim/sim-random.ts';
 import type { HardStateStore } from '../../src/storage/hard-state.ts';
 import { openHardStateStore } from '../../src/storage/hard-state-store.ts';

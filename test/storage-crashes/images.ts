@@ -1,6 +1,6 @@
 /** Generates the disk images that a crash could leave: every extreme case, and some in between. */
-import type { PowerCut } from '../../src/sim/file-tree-with-unsynced-changes.ts';
-import type { SimDisk } from '../../src/sim/disk.ts';
+import type { PowerCut } from '../../src/sim/disk-tree.ts';
+import type { SimDisk } from '../../src/sim/sim-disk.ts';
 
 export interface Image {
   readonly kind: string;

@@ -11,14 +11,10 @@ import assert from 'node:assert/strict';
 import type { LogEntry } from '../../src/model/log-entry.ts';
 import { isAtOrBefore, isBefore, ORIGIN, showPosition } from '../../src/model/log-position.ts';
 import type { DiskOperation } from '../../src/sim/disk-faults.ts';
-import { SimDisk } from '../../src/sim/disk.ts';
+import { SimDisk } from '../../src/sim/sim-disk.ts';
 import { SimRandom } from '../../src/sim/sim-random.ts';
 import { replaceFile } from '../../src/storage/disk/checksummed-binary-file.ts';
-import {
-  encodeBounds,
-  JOURNAL_FILES,
-  NO_WRITES,
-} from '../../src/storage/journal/detect-missing-journal-files.ts';
+import { encodeBounds, JOURNAL_FILES, NO_WRITES } from '../../src/storage/journal/bounds-file.ts';
 import type { SegmentedLog } from '../../src/storage/segmented-log.ts';
 import { StorageRefused } from '../../src/storage/unusable-directory-error.ts';
 import { EntryMaker } from '../support/log-entries.ts';

@@ -10,7 +10,7 @@
  */
 import assert from 'node:assert/strict';
 import { isAtOrBefore, isSamePosition, showPosition } from '../../src/model/log-position.ts';
-import { SimDisk } from '../../src/sim/disk.ts';
+import { SimDisk } from '../../src/sim/sim-disk.ts';
 import { SimRandom } from '../../src/sim/sim-random.ts';
 import { recoverDirectory } from '../../src/storage/recovery/recover-partition-log.ts';
 import { readIndexFiles } from '../../src/storage/segments/index-files.ts';

@@ -3,8 +3,8 @@
  * formatted, or be possible to format again.
  */
 import assert from 'node:assert/strict';
-import { nodeId, uuid } from '../../src/model/branded-id-and-offset-types.ts';
-import { SimDisk } from '../../src/sim/disk.ts';
+import { nodeId, uuid } from '../../src/model/ids.ts';
+import { SimDisk } from '../../src/sim/sim-disk.ts';
 import { openHardStateStore } from '../../src/storage/hard-state-store.ts';
 import {
   formatDirectory,

@@ -7,9 +7,9 @@
  * the last version that it stored, or a newer one.
  */
 import assert from 'node:assert/strict';
-import { StartHistory, type SeenStart } from '../../src/host/files/broker-start-history.ts';
-import { nodeId, uuid } from '../../src/model/branded-id-and-offset-types.ts';
-import { SimDisk } from '../../src/sim/disk.ts';
+import { StartHistory, type SeenStart } from '../../src/host/files/start-history.ts';
+import { nodeId, uuid } from '../../src/model/ids.ts';
+import { SimDisk } from '../../src/sim/sim-disk.ts';
 import { SimRandom } from '../../src/sim/sim-random.ts';
 import { Violation, type Figures } from './statistics.ts';
 import { imagesOf } from './images.ts';

@@ -8,11 +8,15 @@
  */
 import assert from 'node:assert/strict';
 import { isDeepStrictEqual } from 'node:util';
-import type { StoredPartition } from '../../src/archive/read-and-write-archived-partitions.ts';
-import { decodeHead, decodePage, type HeadEntry } from '../../src/archive/partition-manifest.ts';
+import type { StoredPartition } from '../../src/features/archive/format/stored-partition.ts';
+import {
+  decodeHead,
+  decodePage,
+  type HeadEntry,
+} from '../../src/features/archive/format/partition-manifest.ts';
 import { BrokerError } from '../../src/model/errors.ts';
-import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
-import { hostOf } from '../../src/sim/cluster.ts';
+import { nodeId } from '../../src/model/ids.ts';
+import { hostOf } from '../../src/sim/sim-cluster.ts';
 import type { SimRandom } from '../../src/sim/sim-random.ts';
 import {
   archivedRows,

@@ -1,22 +1,19 @@
 /** A simulated cluster that archives to a bucket in memory, with tiny objects and short intervals. */
-import type { Head } from '../../src/archive/partition-manifest.ts';
-import { partitionPrefix } from '../../src/archive/object-key-layout.ts';
-import { StoredPartition } from '../../src/archive/read-and-write-archived-partitions.ts';
-import { Archiver } from '../../src/broker/archive/archiver.ts';
-import type { ArchiveLimits } from '../../src/broker/archive/archiver-limits-and-dependencies.ts';
+import type { Head } from '../../src/features/archive/format/partition-manifest.ts';
+import { partitionPrefix } from '../../src/features/archive/format/object-key-layout.ts';
+import { StoredPartition } from '../../src/features/archive/format/stored-partition.ts';
+import { Archiver } from '../../src/features/archive/archiver.ts';
+import type { ArchiveLimits } from '../../src/features/archive/context.ts';
 import type { Broker } from '../../src/broker/broker.ts';
-import type { LocalBroker } from '../../src/broker/non-forwarding-broker-api.ts';
+import type { LocalBroker } from '../../src/cluster/local-broker.ts';
 import { ArchiveReader } from '../../src/cli/restore/archive-reader.ts';
 import type { RestoreJob } from '../../src/cli/restore/restore-context.ts';
-import { restore } from '../../src/cli/restore/restore-cluster-from-archive.ts';
+import { restore } from '../../src/cli/restore/restore.ts';
 import type { RestoreRequest } from '../../src/cli/restore/restore-plan.ts';
-import {
-  connect,
-  type FlotillaConnection,
-} from '../../src/client/connection/connect-from-nodejs.ts';
-import type { MetadataImage } from '../../src/metadata/image.ts';
+import { connect, type FlotillaConnection } from '../../src/client/connection/node-connection.ts';
+import type { MetadataImage } from '../../src/metadata/metadata-image.ts';
 import type { PartitionId } from '../../src/model/topic-partition.ts';
-import { hostOf, type SimClusterOptions } from '../../src/sim/cluster.ts';
+import { hostOf, type SimClusterOptions } from '../../src/sim/sim-cluster.ts';
 import { WEB_SOCKET_PORT } from '../../src/sim/simulated-client-listeners.ts';
 import { MemoryBucket } from './memory-bucket.ts';
 import { RetryingClient, rowsOf, type Row } from './retrying-client.ts';

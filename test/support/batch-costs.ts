@@ -1,6 +1,6 @@
 /** Counts what three simulated brokers do for each batch. Unlike times, counts are the same on every machine. */
 import { promiseHooks } from 'node:v8';
-import { hostOf } from '../../src/sim/cluster.ts';
+import { hostOf } from '../../src/sim/sim-cluster.ts';
 import { batchOf, inWorld, pause } from './sim-broker.ts';
 
 export interface BatchLoad {

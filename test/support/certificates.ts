@@ -7,7 +7,7 @@ import {
   issueCertificate,
   type CertificateRequest,
   type CertificateWithKey,
-} from '../../src/cli/cert/create-ca-and-certificates.ts';
+} from '../../src/cli/cert/certificate.ts';
 
 const HOUR_MS = 3600 * 1000;
 

@@ -1,8 +1,8 @@
 /** Three simulated brokers with gateways, for tests of `flotilla/client` under faults. */
 import type { Kafka } from '../../src/client/kafka.ts';
-import { hostOf } from '../../src/sim/cluster.ts';
+import { hostOf } from '../../src/sim/sim-cluster.ts';
 import { openSessionGateway, type SessionGateway } from '../../src/sim/web-socket-gateway.ts';
-import { traceLogger } from '../../src/sim/trace-logger-and-no-op-metrics.ts';
+import { traceLogger } from '../../src/sim/observers.ts';
 import { GATEWAY_PORT } from './resuming-reader.ts';
 import { inWorld, pause, type World } from './sim-broker.ts';
 import { clientIn } from './sim-clients.ts';
@@ -25,7 +25,7 @@ export class ClientWorld implements World {
     script: (world: ClientWorld) => Promise<T>,
   ): Promise<T> {
     // Clients cannot load modules in virtual time.
-    await import('../../src/client/consumer/lazy-loaded-consumer-features.ts');
+    await import('../../src/client/consumer/lazy-features.ts');
     await import('../../src/client/share/index.ts');
     const settings = { 'offsets.topic.num.partitions': 1, 'http.port': GATEWAY_PORT };
     return inWorld({ brokers: 3, seed, settings, virtualMsMax: 3_600_000 }, async (parts) => {

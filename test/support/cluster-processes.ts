@@ -15,7 +15,7 @@ import {
   connect,
   connectAny,
   type FlotillaConnection,
-} from '../../src/client/connection/connect-from-nodejs.ts';
+} from '../../src/client/connection/node-connection.ts';
 import { BrokerError } from '../../src/model/errors.ts';
 import type { TopicPartition } from '../../src/model/topic-partition.ts';
 import { BrokerChild } from './broker-child.ts';

@@ -3,7 +3,7 @@ import { partitionKey } from '../../src/model/topic-partition.ts';
 import type { Replica } from '../../src/partition/replica.ts';
 import { BatchBuilder } from '../../src/record/batch-builder.ts';
 import { iterateRecords } from '../../src/record/iterate-records.ts';
-import { endOffsetOf } from '../../src/storage/reading/find-record-by-timestamp.ts';
+import { endOffsetOf } from '../../src/storage/reading/find-timestamp.ts';
 import type { World } from './sim-broker.ts';
 
 export const TOPIC = 'table';

@@ -7,14 +7,11 @@ import type { BrokerApi } from '../../src/api/broker-api.ts';
 import { GROUPS_TOPIC } from '../../src/model/topic-partition.ts';
 import type { GroupListing, GroupResponseOf } from '../../src/api/group/requests.ts';
 import { BrokerError } from '../../src/model/errors.ts';
-import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
+import { nodeId } from '../../src/model/ids.ts';
 import { METADATA_TOPIC } from '../../src/model/topic-partition.ts';
 import { Tally } from '../../src/sim/checkers/checker-base-class.ts';
-import {
-  CommitLedger,
-  GroupOffsetMonotone,
-} from '../../src/sim/checkers/committed-offset-never-decreases.ts';
-import { hostOf, SimCluster } from '../../src/sim/cluster.ts';
+import { CommitLedger, GroupOffsetMonotone } from '../../src/sim/checkers/group-offset-monotone.ts';
+import { hostOf, SimCluster } from '../../src/sim/sim-cluster.ts';
 import type { SimRandom } from '../../src/sim/sim-random.ts';
 import { Simulation } from '../../src/sim/simulation.ts';
 import { BrokerLifecycle } from '../../src/sim/randomized-runs/broker-lifecycle.ts';

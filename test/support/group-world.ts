@@ -1,5 +1,5 @@
 /** A simulated cluster with a topic and an active coordinator for one group. */
-import { partitionForKey } from '../../src/broker/coordinator/internal-state-topic.ts';
+import { partitionForKey } from '../../src/cluster/coordinator/state-topic.ts';
 import { GROUPS_TOPIC } from '../../src/model/topic-partition.ts';
 import type { Replica } from '../../src/partition/replica.ts';
 import { committedOffset, persistently } from './group-member.ts';

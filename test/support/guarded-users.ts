@@ -4,10 +4,10 @@
  */
 import { accessOf, type Access } from '../../src/broker/access-control/authorizer-types.ts';
 import { guarded } from '../../src/broker/access-control/authorize.ts';
-import type { LocalBroker } from '../../src/broker/non-forwarding-broker-api.ts';
+import type { LocalBroker } from '../../src/cluster/local-broker.ts';
 import { createAcls } from '../../src/broker/admin-operations/create-acls.ts';
 import type { Grant, Principal } from '../../src/model/principal.ts';
-import { acl } from '../unit/broker/acl/acls.ts';
+import { acl } from '../unit/broker/access-control/acl/acls.ts';
 import { pause, type World } from './sim-broker.ts';
 
 export interface User {

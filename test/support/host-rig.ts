@@ -7,7 +7,7 @@ import {
   type PartitionSpec,
   type HostLimits,
 } from '../../src/host/multi-raft-host.ts';
-import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
+import { nodeId } from '../../src/model/ids.ts';
 import type { ReplicaId } from '../../src/model/log-entry.ts';
 import type { PartitionId } from '../../src/model/topic-partition.ts';
 import type { Simulation } from '../../src/sim/simulation.ts';

@@ -1,7 +1,7 @@
 /** Helpers for tests of the HTTP APIs for topics and durable streams. */
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
-import type { BrokerNode } from '../../src/broker/create-broker.ts';
+import type { BrokerNode } from '../../src/broker/broker-node.ts';
 import { createAcls } from '../../src/broker/admin-operations/create-acls.ts';
 import {
   startHttpGateway,
@@ -9,9 +9,9 @@ import {
   type HttpGatewayOptions,
 } from '../../src/gateway/http/server.ts';
 import type { RestartableBroker } from '../../src/testing/restartable-broker.ts';
-import type { TestCluster } from '../../src/testing/real-clock-test-cluster.ts';
+import type { TestCluster } from '../../src/testing/test-cluster.ts';
 import { AdvanceableClock } from '../../src/testing/advanceable-clock.ts';
-import { acl } from '../unit/broker/acl/acls.ts';
+import { acl } from '../unit/broker/access-control/acl/acls.ts';
 import { recordingLogger, silentMeter } from '../unit/gateway/broker.ts';
 import { authenticationOf, type KnownToken } from './known-clients.ts';
 

@@ -1,11 +1,11 @@
 /** The logs and shared journal of one broker process, on a simulated disk. */
 import assert from 'node:assert/strict';
 import type { PartitionId } from '../../src/model/topic-partition.ts';
-import type { SimDisk } from '../../src/sim/disk.ts';
+import type { SimDisk } from '../../src/sim/sim-disk.ts';
 import { SimRandom } from '../../src/sim/sim-random.ts';
 import { FlushScheduler } from '../../src/storage/disk/flush-scheduler.ts';
-import { Journal } from '../../src/storage/journal/shared-write-ahead-journal.ts';
-import type { SpaceReserve } from '../../src/storage/disk/free-space-waiter.ts';
+import { Journal } from '../../src/storage/journal/journal.ts';
+import type { SpaceReserve } from '../../src/storage/disk/space-waiter.ts';
 import { SegmentedLog } from '../../src/storage/segmented-log.ts';
 import { GROUP, SETTINGS, SILENT, type EntryMaker } from './log-entries.ts';
 import { LogRecorder } from './log-recorder.ts';

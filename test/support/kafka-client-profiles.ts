@@ -5,7 +5,7 @@
 import type { TopicPartition } from '../../src/model/topic-partition.ts';
 import type { RequestDraft } from '../../src/protocol/kafka/api-registry.ts';
 import { BatchBuilder } from '../../src/record/batch-builder.ts';
-import { hostOf } from '../../src/sim/cluster.ts';
+import { hostOf } from '../../src/sim/sim-cluster.ts';
 import { KAFKA_PORT } from '../../src/sim/simulated-client-listeners.ts';
 import { RawKafkaClient } from '../../src/sim/raw-kafka-client.ts';
 import type { TransactionalProducer } from '../../src/api/transaction/requests.ts';

@@ -3,8 +3,8 @@
  * listener.
  */
 import { errorNameOf } from '../../src/model/errors.ts';
-import type { Uuid } from '../../src/model/branded-id-and-offset-types.ts';
-import type { SimClusterOptions } from '../../src/sim/cluster.ts';
+import type { Uuid } from '../../src/model/ids.ts';
+import type { SimClusterOptions } from '../../src/sim/sim-cluster.ts';
 import { KAFKA_PORT } from '../../src/sim/simulated-client-listeners.ts';
 import { RawKafkaClient } from '../../src/sim/raw-kafka-client.ts';
 import { inWorld, pause, type World } from './sim-broker.ts';

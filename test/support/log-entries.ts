@@ -2,7 +2,7 @@
  * Builds log entries for tests. Each batch contains its own offset, so reading the wrong one is
  * detected.
  */
-import { nodeId, term, uuid, type Term } from '../../src/model/branded-id-and-offset-types.ts';
+import { nodeId, term, uuid, type Term } from '../../src/model/ids.ts';
 import type { Configuration, LogEntry } from '../../src/model/log-entry.ts';
 import { afterBatch, afterMarker, ORIGIN, type Position } from '../../src/model/log-position.ts';
 import type { PartitionId } from '../../src/model/topic-partition.ts';

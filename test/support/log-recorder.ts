@@ -1,5 +1,5 @@
 /** Records the events that a log reports, and lets a test wait for them. */
-import type { Offset, Term } from '../../src/model/branded-id-and-offset-types.ts';
+import type { Offset, Term } from '../../src/model/ids.ts';
 import type { LogBase } from '../../src/model/log-entry.ts';
 import { isAtOrBefore, type Position } from '../../src/model/log-position.ts';
 import type { Log, LogListener } from '../../src/storage/log.ts';

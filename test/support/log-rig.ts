@@ -7,7 +7,7 @@
  */
 import assert from 'node:assert/strict';
 import { cutEntries, joinGaps, partOf } from '../../src/model/compaction-gap-entry.ts';
-import type { Offset } from '../../src/model/branded-id-and-offset-types.ts';
+import type { Offset } from '../../src/model/ids.ts';
 import type { LogBase, LogEntry } from '../../src/model/log-entry.ts';
 import {
   comparePositions,
@@ -23,13 +23,13 @@ import {
 import type { PartitionId } from '../../src/model/topic-partition.ts';
 import type { Disk } from '../../src/platform/disk.ts';
 import type { Logger } from '../../src/platform/logger.ts';
-import type { SimDisk } from '../../src/sim/disk.ts';
+import type { SimDisk } from '../../src/sim/sim-disk.ts';
 import { SimRandom } from '../../src/sim/sim-random.ts';
 import { FlushScheduler } from '../../src/storage/disk/flush-scheduler.ts';
-import { Journal } from '../../src/storage/journal/shared-write-ahead-journal.ts';
+import { Journal } from '../../src/storage/journal/journal.ts';
 import type { LogSettings, LogRange } from '../../src/storage/log.ts';
-import { newLogStart } from '../../src/storage/log-checkpoint-and-marker-files.ts';
-import { CacheBudget } from '../../src/storage/reading/log-cache-memory-limit.ts';
+import { newLogStart } from '../../src/storage/log-files.ts';
+import { CacheBudget } from '../../src/storage/reading/cache-budget.ts';
 import { SegmentedLog } from '../../src/storage/segmented-log.ts';
 import { configurationOf, EntryMaker, GROUP, SETTINGS, SILENT } from './log-entries.ts';
 import { LogRecorder } from './log-recorder.ts';

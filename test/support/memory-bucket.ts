@@ -1,12 +1,12 @@
 /** A bucket in memory, which can be slow, fail, lose responses and execute requests late. */
-import { sleep } from '../../src/platform/sleep-timeout-backoff.ts';
+import { sleep } from '../../src/platform/timers.ts';
 import type { Clock } from '../../src/platform/clock.ts';
 import {
   ObjectStoreError,
   type ObjectStore,
   type StoredObject,
 } from '../../src/platform/object-store.ts';
-import { joinBatches } from '../../src/record/join-and-split-batches.ts';
+import { joinBatches } from '../../src/record/joined-batches.ts';
 
 export type Method = 'get' | 'put' | 'list' | 'delete';
 /** With `late`, the caller gets an error, and the request is executed afterwards. */

@@ -5,7 +5,7 @@
  * durable.
  */
 import { invariant } from '../../src/base/invariant.ts';
-import { offset, type Offset, type Term } from '../../src/model/branded-id-and-offset-types.ts';
+import { offset, type Offset, type Term } from '../../src/model/ids.ts';
 import type { Configuration, LogBase, LogEntry, RecoveredLog } from '../../src/model/log-entry.ts';
 import {
   earlier,
@@ -14,11 +14,8 @@ import {
   isSamePosition,
   type Position,
 } from '../../src/model/log-position.ts';
-import {
-  findTimestampIn,
-  type FoundTimestamp,
-} from '../../src/storage/reading/find-record-by-timestamp.ts';
-import { newLogStart, type LogStart } from '../../src/storage/log-checkpoint-and-marker-files.ts';
+import { findTimestampIn, type FoundTimestamp } from '../../src/storage/reading/find-timestamp.ts';
+import { newLogStart, type LogStart } from '../../src/storage/log-files.ts';
 import {
   LogDamage,
   NOT_COMPACTED,
@@ -27,7 +24,7 @@ import {
   type LogSettings,
 } from '../../src/storage/log.ts';
 import { LogTailCache } from '../../src/storage/reading/log-tail-cache.ts';
-import { LogOutline } from '../../src/storage/raft-term-and-membership-history.ts';
+import { LogOutline } from '../../src/storage/log-outline.ts';
 import { testPool } from './slabs.ts';
 
 export interface MemoryLogOptions {

@@ -2,7 +2,7 @@
 import type { BrokerApi } from '../../src/api/broker-api.ts';
 import type { TopicPartition } from '../../src/model/topic-partition.ts';
 import { iterateRecords } from '../../src/record/iterate-records.ts';
-import { endOffsetOf } from '../../src/storage/reading/find-record-by-timestamp.ts';
+import { endOffsetOf } from '../../src/storage/reading/find-timestamp.ts';
 import type { ClusterProcesses } from './cluster-processes.ts';
 
 export interface Held {

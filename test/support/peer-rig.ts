@@ -10,17 +10,12 @@ import {
   type Refusal,
 } from '../../src/host/peers/handshake.ts';
 import type { Hello } from '../../src/host/peers/handshake-frame-codec.ts';
-import { PeerIdentities } from '../../src/host/peers/known-directory-ids-of-peers.ts';
-import type { PeerItem } from '../../src/host/wire/inter-broker-message-types.ts';
+import { PeerIdentities } from '../../src/host/peers/peer-identities.ts';
+import type { PeerItem } from '../../src/host/wire/peer-item.ts';
 import { PeerLink, type PeerLinkOptions } from '../../src/host/peers/peer-link.ts';
-import { StartHistory } from '../../src/host/files/broker-start-history.ts';
-import { Tunnels } from '../../src/host/peers/client-connections-relayed-to-peers.ts';
-import {
-  nodeId,
-  uuid,
-  type NodeId,
-  type Uuid,
-} from '../../src/model/branded-id-and-offset-types.ts';
+import { StartHistory } from '../../src/host/files/start-history.ts';
+import { Tunnels } from '../../src/host/peers/tunnels.ts';
+import { nodeId, uuid, type NodeId, type Uuid } from '../../src/model/ids.ts';
 import type { Clock } from '../../src/platform/clock.ts';
 import type { Connection, Network } from '../../src/platform/network.ts';
 import type { Simulation } from '../../src/sim/simulation.ts';

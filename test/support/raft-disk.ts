@@ -5,7 +5,7 @@
  */
 import { invariant } from '../../src/base/invariant.ts';
 import { cutEntries, joinGaps, partOf } from '../../src/model/compaction-gap-entry.ts';
-import { term } from '../../src/model/branded-id-and-offset-types.ts';
+import { term } from '../../src/model/ids.ts';
 import type {
   Configuration,
   HardState,

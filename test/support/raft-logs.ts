@@ -11,7 +11,7 @@
  * Parsing the same text always produces the same bytes.
  */
 import { invariant } from '../../src/base/invariant.ts';
-import { term } from '../../src/model/branded-id-and-offset-types.ts';
+import { term } from '../../src/model/ids.ts';
 import type { Configuration, LogBase, LogEntry } from '../../src/model/log-entry.ts';
 import {
   afterBatch,
@@ -20,7 +20,7 @@ import {
   showPosition,
   type Position,
 } from '../../src/model/log-position.ts';
-import type { PositionAndTerm } from '../../src/model/raft-terms-of-log-entries.ts';
+import type { PositionAndTerm } from '../../src/model/term-runs.ts';
 import type { LogContent } from './raft-disk.ts';
 import { replicaOf } from './raft-world.ts';
 

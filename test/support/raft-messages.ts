@@ -2,7 +2,7 @@
  * Builds Raft messages for tests. Log positions and entries are written in the text notation that
  * raft-logs.ts parses.
  */
-import { term as termOf } from '../../src/model/branded-id-and-offset-types.ts';
+import { term as termOf } from '../../src/model/ids.ts';
 import type { Configuration } from '../../src/model/log-entry.ts';
 import type {
   AppendEntriesRequest,

@@ -6,7 +6,7 @@
  */
 import { invariant } from '../../src/base/invariant.ts';
 import { SeededRandom } from '../../src/base/seeded-random.ts';
-import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
+import { nodeId } from '../../src/model/ids.ts';
 import type { Configuration, ReplicaId } from '../../src/model/log-entry.ts';
 import {
   earlier,

@@ -53,7 +53,7 @@
  *   state 1                   Prints the Raft state of server 1.
  */
 import { invariant } from '../../src/base/invariant.ts';
-import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
+import { nodeId } from '../../src/model/ids.ts';
 import { ORIGIN } from '../../src/model/log-position.ts';
 import { configurationFrom, logFrom, pointFrom, positionFrom } from './raft-logs.ts';
 import { showEffect, showLog, showMessage, showState } from './raft-print.ts';

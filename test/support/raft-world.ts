@@ -5,7 +5,7 @@
  * test that uses this harness also tests safety.
  */
 import { invariant } from '../../src/base/invariant.ts';
-import { nodeId, term, uuid, type NodeId } from '../../src/model/branded-id-and-offset-types.ts';
+import { nodeId, term, uuid, type NodeId } from '../../src/model/ids.ts';
 import type { Configuration, LogEntry, Membership, ReplicaId } from '../../src/model/log-entry.ts';
 import { ORIGIN, isBefore, type Position } from '../../src/model/log-position.ts';
 import type { Effect } from '../../src/raft/effects.ts';

@@ -1,4 +1,4 @@
-import type { RecordedState } from '../../src/raft/raft-trace-event-types.ts';
+import type { RecordedState } from '../../src/raft/recording.ts';
 
 /** A follower with an empty log, unless `more` says otherwise. */
 export function recordedState(

@@ -13,7 +13,7 @@ import {
   setBrokerState,
 } from '../../src/broker/admin-operation-registry.ts';
 import { targetOf } from '../../src/metadata/apply-reassignment-records.ts';
-import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
+import { nodeId } from '../../src/model/ids.ts';
 import { BrokerError } from '../../src/model/errors.ts';
 import { withArchive, type ArchiveWorld } from './archive-world.ts';
 import { MemoryBucket } from './memory-bucket.ts';

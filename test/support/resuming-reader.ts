@@ -9,9 +9,9 @@ import type {
   SubscriptionStart,
 } from '../../src/client/connection/partition-subscription.ts';
 import { Session, type SessionModules } from '../../src/gateway/ws/session.ts';
-import type { Continuity } from '../../src/model/offset-gaps-in-fetch-results.ts';
+import type { Continuity } from '../../src/model/offset-gaps.ts';
 import { BrokerError } from '../../src/model/errors.ts';
-import { term, type Term, type Uuid } from '../../src/model/branded-id-and-offset-types.ts';
+import { term, type Term, type Uuid } from '../../src/model/ids.ts';
 import type { TopicPartition } from '../../src/model/topic-partition.ts';
 import type { Clock } from '../../src/platform/clock.ts';
 import type { Address, Network } from '../../src/platform/network.ts';

@@ -2,8 +2,8 @@
 import type { BrokerApi, ShareApi } from '../../src/api/broker-api.ts';
 import { BrokerError } from '../../src/model/errors.ts';
 import { iterateRecords } from '../../src/record/iterate-records.ts';
-import { endOffsetOf } from '../../src/storage/reading/find-record-by-timestamp.ts';
-import type { FlotillaConnection } from '../../src/client/connection/connect-from-nodejs.ts';
+import { endOffsetOf } from '../../src/storage/reading/find-timestamp.ts';
+import type { FlotillaConnection } from '../../src/client/connection/node-connection.ts';
 
 /** `[offset, key, value]` */
 export type Row = readonly [number, string | null, string | null];

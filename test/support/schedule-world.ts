@@ -1,12 +1,9 @@
 /** Simulated brokers with a topic `mails`, for the tests of scheduled records. */
 import type { BrokerApi } from '../../src/api/broker-api.ts';
 import { listScheduled, scheduleRecords } from '../../src/broker/admin-operation-registry.ts';
-import type {
-  ScheduledMessage,
-  ScheduleRequest,
-} from '../../src/broker/scheduled-records/scheduled-record-request-types.ts';
+import type { ScheduledMessage, ScheduleRequest } from '../../src/features/scheduling/requests.ts';
 import { iterateRecords, type RecordView } from '../../src/record/iterate-records.ts';
-import type { SimClusterOptions } from '../../src/sim/cluster.ts';
+import type { SimClusterOptions } from '../../src/sim/sim-cluster.ts';
 import { inWorld, pause, type World } from './sim-broker.ts';
 
 export const TOPIC = 'mails';

@@ -3,22 +3,22 @@
  * find each other. Whenever a broker formats its data directory, the simulation checks that the
  * brokers have not formed two separate clusters.
  */
-import { addressesOf, voterHostOf } from '../../src/broker/advertised-addresses.ts';
+import { addressesOf, voterHostOf } from '../../src/cluster/advertised-addresses.ts';
 import { admitBrokers } from '../../src/broker/cluster-formation/admit-new-brokers.ts';
-import { ReadinessProbe } from '../../src/broker/cluster-formation/broker-readiness-probe.ts';
-import type { EmptyBrokerModules } from '../../src/broker/cluster-formation/peer-listener-before-joining.ts';
-import { formatFromSeeds } from '../../src/broker/cluster-formation/format-empty-data-directory.ts';
+import { ReadinessProbe } from '../../src/broker/cluster-formation/readiness-probe.ts';
+import type { EmptyBrokerModules } from '../../src/broker/cluster-formation/formation-listener.ts';
+import { formatFromSeeds } from '../../src/broker/cluster-formation/format-from-seeds.ts';
 import { replacePredecessors } from '../../src/broker/cluster-formation/replace-wiped-broker.ts';
-import { refuseCopies } from '../../src/broker/metadata/read-brokers-from-meta-properties.ts';
-import { BrokerNode } from '../../src/broker/create-broker.ts';
+import { refuseCopies } from '../../src/cluster/metadata/initial-brokers.ts';
+import { BrokerNode } from '../../src/broker/broker-node.ts';
 import { resolveBrokerConfig } from '../../src/config/broker-config.ts';
 import type { BrokerConfig } from '../../src/config/resolved-config.ts';
-import type { Uuid } from '../../src/model/branded-id-and-offset-types.ts';
-import { sleep } from '../../src/platform/sleep-timeout-backoff.ts';
+import type { Uuid } from '../../src/model/ids.ts';
+import { sleep } from '../../src/platform/timers.ts';
 import type { Clock } from '../../src/platform/clock.ts';
 import { NetworkFault, type Network } from '../../src/platform/network.ts';
 import { fastTurns } from '../../src/sim/seed-runner/run-pending-microtasks.ts';
-import { noMeter, traceLogger } from '../../src/sim/trace-logger-and-no-op-metrics.ts';
+import { noMeter, traceLogger } from '../../src/sim/observers.ts';
 import { Simulation } from '../../src/sim/simulation.ts';
 import { readMetaProperties, type MetaProperties } from '../../src/storage/meta-properties.ts';
 import { pause } from './sim-broker.ts';

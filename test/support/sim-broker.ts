@@ -3,10 +3,10 @@
  * partition to its end.
  */
 import type { BrokerApi } from '../../src/api/broker-api.ts';
-import type { NodeId } from '../../src/model/branded-id-and-offset-types.ts';
+import type { NodeId } from '../../src/model/ids.ts';
 import { BatchBuilder } from '../../src/record/batch-builder.ts';
 import { iterateRecords } from '../../src/record/iterate-records.ts';
-import { SimCluster, type SimClusterOptions } from '../../src/sim/cluster.ts';
+import { SimCluster, type SimClusterOptions } from '../../src/sim/sim-cluster.ts';
 import { Simulation } from '../../src/sim/simulation.ts';
 import { settle } from './settle.ts';
 

@@ -4,7 +4,7 @@ import { LeaderRoutes } from '../../src/client/cluster/leader-routes.ts';
 import { Kafka } from '../../src/client/kafka.ts';
 import type { KafkaConfig } from '../../src/client/types/config.ts';
 import type { Connection } from '../../src/platform/network.ts';
-import { hostOf } from '../../src/sim/cluster.ts';
+import { hostOf } from '../../src/sim/sim-cluster.ts';
 import { recordingLogger } from '../unit/gateway/broker.ts';
 import { sessionModules } from '../unit/gateway/session-modules.ts';
 import { GATEWAY_PORT, openGateway } from './resuming-reader.ts';

@@ -2,12 +2,12 @@
  * A single-voter replica with an in-memory log and virtual time, for testing code that is built on
  * a replica.
  */
-import { nodeId, uuid } from '../../src/model/branded-id-and-offset-types.ts';
-import { Producers } from '../../src/partition/idempotent-producer-state.ts';
+import { nodeId, uuid } from '../../src/model/ids.ts';
+import { Producers } from '../../src/partition/producers.ts';
 import { Replica } from '../../src/partition/replica.ts';
-import { EndOfTurnQueue } from '../../src/partition/deferred-task-queue.ts';
+import { EndOfTurnQueue } from '../../src/partition/end-of-turn-queue.ts';
 import type { StateMachine } from '../../src/partition/state-machine-driver.ts';
-import { SimDisk } from '../../src/sim/disk.ts';
+import { SimDisk } from '../../src/sim/sim-disk.ts';
 import { openHardStateStore } from '../../src/storage/hard-state-store.ts';
 import { MemoryLog } from './memory-log.ts';
 import { configurationOf, GROUP, SILENT } from './log-entries.ts';

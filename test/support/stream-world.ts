@@ -3,8 +3,8 @@ import type {
   AppendRequest,
   StreamFailure,
   StreamService,
-} from '../../src/broker/durable-streams/durable-streams-interface.ts';
-import { StreamError } from '../../src/broker/durable-streams/durable-streams-interface.ts';
+} from '../../src/features/streams/durable-streams-interface.ts';
+import { StreamError } from '../../src/features/streams/durable-streams-interface.ts';
 import { inWorld, pause, type World } from './sim-broker.ts';
 
 export interface StreamWorld extends World {

@@ -5,7 +5,7 @@
 import { expect } from 'vitest';
 import { SipHash, SIP_KEY_BYTES } from '../../src/base/sip-hash.ts';
 import { listMoves } from '../../src/broker/admin-operation-registry.ts';
-import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
+import { nodeId } from '../../src/model/ids.ts';
 import { partitionKey, type PartitionId } from '../../src/model/topic-partition.ts';
 import { CompactionPass } from '../../src/partition/compaction/compaction-pass.ts';
 import { CompactionThrottle } from '../../src/partition/compaction/compaction-throttle.ts';
@@ -13,7 +13,7 @@ import type { Replica } from '../../src/partition/replica.ts';
 import type { Clock } from '../../src/platform/clock.ts';
 import { BatchBuilder } from '../../src/record/batch-builder.ts';
 import { iterateRecords } from '../../src/record/iterate-records.ts';
-import { endOffsetOf } from '../../src/storage/reading/find-record-by-timestamp.ts';
+import { endOffsetOf } from '../../src/storage/reading/find-timestamp.ts';
 import { LogDamage } from '../../src/storage/log.ts';
 import { pause, type World } from './sim-broker.ts';
 

@@ -3,9 +3,9 @@
  * from a test CA.
  */
 import { resolveBrokerConfig } from '../../src/config/broker-config.ts';
-import type { CertificateRequest } from '../../src/cli/cert/create-ca-and-certificates.ts';
+import type { CertificateRequest } from '../../src/cli/cert/certificate.ts';
 import type { Network } from '../../src/platform/network.ts';
-import { BrokerTls } from '../../src/transport/configure-listener-tls.ts';
+import { BrokerTls } from '../../src/transport/broker-tls.ts';
 import { TcpNetwork } from '../../src/transport/tcp-network.ts';
 import type { TestAuthority } from './certificates.ts';
 import { recordingLogger, type RecordedEvent } from './recording-logger.ts';

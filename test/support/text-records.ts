@@ -1,6 +1,6 @@
 /** Helpers to produce and read text records over a connection. */
 import type { ProduceReceipt } from '../../src/api/broker-api.ts';
-import type { FlotillaConnection } from '../../src/client/connection/connect-from-nodejs.ts';
+import type { FlotillaConnection } from '../../src/client/connection/node-connection.ts';
 import { BatchBuilder } from '../../src/record/batch-builder.ts';
 import { iterateRecords } from '../../src/record/iterate-records.ts';
 

@@ -1,12 +1,12 @@
 /**
  * Sample transactional batches, transaction markers, coordinator states and responses for tests.
  */
-import { uuid } from '../../src/model/branded-id-and-offset-types.ts';
+import { uuid } from '../../src/model/ids.ts';
 import type { TransactionOutcome } from '../../src/model/transaction-types.ts';
 import { BatchBuilder } from '../../src/record/batch-builder.ts';
 import { encodeTransactionMarker } from '../../src/record/transaction-marker.ts';
 import type { TransactionResponse } from '../../src/api/transaction/requests.ts';
-import type { TransactionState } from '../../src/transaction/transactional-id-state.ts';
+import type { TransactionState } from '../../src/features/transactions/state/transactional-id-state.ts';
 
 export const ORDERS = { topic: 'orders', topicId: uuid('AAAAAAAAAAAAAAAAAAAABA'), partition: 2 };
 

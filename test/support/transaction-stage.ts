@@ -4,7 +4,7 @@
  * are.
  */
 import { expect } from 'vitest';
-import { nodeId } from '../../src/model/branded-id-and-offset-types.ts';
+import { nodeId } from '../../src/model/ids.ts';
 import {
   GROUPS_TOPIC,
   partitionKey,
@@ -13,7 +13,7 @@ import {
 } from '../../src/model/topic-partition.ts';
 import type { Isolation } from '../../src/model/isolation-level.ts';
 import type { Replica } from '../../src/partition/replica.ts';
-import type { SimCluster, SimClusterOptions } from '../../src/sim/cluster.ts';
+import type { SimCluster, SimClusterOptions } from '../../src/sim/sim-cluster.ts';
 import type { Simulation } from '../../src/sim/simulation.ts';
 import type { TransactionPartition, TransactionPhase } from '../../src/api/transaction/requests.ts';
 import { committedOffset, persistently } from './group-member.ts';

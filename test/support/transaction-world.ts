@@ -5,12 +5,12 @@
 import type { BrokerApi, ProduceReceipt, ProduceRequest } from '../../src/api/broker-api.ts';
 import { showTopicPartition, type TopicPartition } from '../../src/model/topic-partition.ts';
 import type { ProducerIdentity, TransactionOutcome } from '../../src/model/transaction-types.ts';
-import { endFor } from '../../src/partition/read-records-below-high-watermark.ts';
+import { endFor } from '../../src/partition/reader.ts';
 import type { Isolation } from '../../src/model/isolation-level.ts';
 import type { Replica } from '../../src/partition/replica.ts';
 import { BatchBuilder } from '../../src/record/batch-builder.ts';
 import { iterateRecords } from '../../src/record/iterate-records.ts';
-import { endOffsetOf } from '../../src/storage/reading/find-record-by-timestamp.ts';
+import { endOffsetOf } from '../../src/storage/reading/find-timestamp.ts';
 import type { EndRequest, TransactionalProducer } from '../../src/api/transaction/requests.ts';
 
 export interface ProducerOptions {

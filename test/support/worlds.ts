@@ -3,7 +3,7 @@
  * async code. `run` awaits it in the real environment, and advances virtual time until it finishes
  * in the simulated one.
  */
-import { NodeClock } from '../../src/nodejs/clock.ts';
+import { NodeClock } from '../../src/nodejs/node-clock.ts';
 import type { Clock } from '../../src/platform/clock.ts';
 import { Simulation } from '../../src/sim/simulation.ts';
 import { settle } from './settle.ts';

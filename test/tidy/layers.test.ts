@@ -11,6 +11,12 @@ interface Layers {
     Record<string, { readonly below: number; readonly also: readonly string[] }>
   >;
   readonly independent: readonly (readonly [string, string])[];
+  readonly features: {
+    readonly mayImport: Readonly<Record<string, readonly string[]>>;
+    /** The subfolders of a feature that hold its state machine or its formats. */
+    readonly pure: readonly string[];
+    readonly pureBelow: string;
+  };
 }
 
 interface Import {
@@ -30,11 +36,26 @@ function importsOf(path: string, text: string): Import[] {
   }));
 }
 
+/** Like `fault`, for the additional rules about imports from a file in `features/`. */
+function featureFault({ from, to }: Import, { layers, features }: Layers): string | undefined {
+  const [, , source = '', sourcePart = ''] = from.split('/');
+  const [, folder = '', target = '', targetPart = ''] = to.split('/');
+  const isPure = features.pure.includes(sourcePart);
+  if (folder !== 'features') {
+    return isPure && layers[folder]! >= layers[features.pureBelow]! ? 'is not pure' : undefined;
+  }
+  if (source !== target && features.mayImport[source]?.includes(target) !== true)
+    return 'goes to another feature';
+  return isPure && !features.pure.includes(targetPart) ? 'is not pure' : undefined;
+}
+
 /** Returns the reason why the import is forbidden, or undefined if it is allowed. */
-function fault({ from, to }: Import, { layers, side, independent }: Layers): string | undefined {
+function fault({ from, to }: Import, rules: Layers): string | undefined {
+  const { layers, side, independent } = rules;
   const [source, target] = [topFolder(from), topFolder(to)];
   if (!to.startsWith('src/')) return 'leaves src/';
-  if (source === target) return undefined;
+  const ofFeature = source === 'features' ? featureFault({ from, to }, rules) : undefined;
+  if (ofFeature !== undefined || source === target) return ofFeature;
   if (independent.some((pair) => pair.includes(source) && pair.includes(target)))
     return 'independent';
   const sourceSide = side[source];
@@ -50,7 +71,7 @@ function fault({ from, to }: Import, { layers, side, independent }: Layers): str
   if (targetLayer !== undefined) return targetLayer < sourceLayer ? undefined : 'does not go down';
   // Folders such as `client` and `sim` are outside the numbered layers (`side` in layers.json).
   // Among the layers, only the top ones, `server.ts` and `cli`, are allowed to import them.
-  if (side[target] !== undefined && sourceLayer >= 9) return undefined;
+  if (side[target] !== undefined && sourceLayer >= layers['server.ts']!) return undefined;
   return 'goes to a folder that it may not know';
 }
 
@@ -82,7 +103,15 @@ function circles(all: readonly Import[]): string[][] {
   return found;
 }
 
-const BROKER_FOLDERS = new Set(['broker', 'host', 'partition', 'storage', 'raft']);
+const BROKER_FOLDERS = new Set([
+  'broker',
+  'features',
+  'cluster',
+  'host',
+  'partition',
+  'storage',
+  'raft',
+]);
 
 /**
  * True if this import goes from the console's Raft tutorial to the Raft core. Such imports are
@@ -145,6 +174,14 @@ describe('the layer check', () => {
     ['src/broker/a.ts', 'src/sim/b.ts', 'goes to a folder that it may not know'],
     ['src/broker/a.ts', 'test/support/b.ts', 'leaves src/'],
     ['src/new/a.ts', 'src/base/b.ts', 'comes from a folder that is not in the table'],
+    ['src/cluster/a.ts', 'src/features/groups/b.ts', 'does not go down'],
+    ['src/features/groups/a.ts', 'src/broker/b.ts', 'does not go down'],
+    ['src/features/groups/a.ts', 'src/features/share/b.ts', 'goes to another feature'],
+    ['src/features/streams/a.ts', 'src/features/groups/b.ts', 'goes to another feature'],
+    ['src/features/share/state/a.ts', 'src/features/share/b.ts', 'is not pure'],
+    ['src/features/archive/format/a.ts', 'src/partition/b.ts', 'is not pure'],
+    ['src/features/share/state/a.ts', 'src/features/groups/state/b.ts', undefined],
+    ['src/features/share/a.ts', 'src/features/groups/b.ts', undefined],
     ['src/cli/a.ts', 'src/client/b.ts', undefined],
     ['src/sim/a.ts', 'src/client/b.ts', undefined],
     ['src/sim/a.ts', 'src/broker/b.ts', undefined],

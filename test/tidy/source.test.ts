@@ -9,11 +9,11 @@ import { readJson, sourceFiles, textFiles, topFolder, withoutComments } from './
  */
 const PURE = [
   'api',
-  'archive',
   'base',
   'broker',
+  'cluster',
   'config',
-  'group',
+  'features',
   'host',
   'metadata',
   'model',
@@ -25,8 +25,6 @@ const PURE = [
   'schema',
   'sim',
   'storage',
-  'transaction',
-  'share',
 ];
 /**
  * Other paths that must compile without Node's types, along with everything that they import: the
@@ -88,7 +86,7 @@ describe('the sources', () => {
     ).toEqual([]);
   });
 
-  it('use `sleep` from platform/sleep-timeout-backoff.ts instead of defining their own', () => {
+  it('use `sleep` from platform/timers.ts instead of defining their own', () => {
     // Matches a hand-written sleep, such as `new Promise((resolve) => setTimeout(resolve, ms))`.
     const privateSleep =
       /new Promise(?:<void>)?\(\s*\((\w+)\) =>[\s{]*(?:void )?(?:[\w.]+\.setTimer\([^;]*, \1\)|setTimeout\(\1,)/;
@@ -131,7 +129,7 @@ describe('the folders that must run without Node or browser APIs', () => {
 
   it('include every folder in the layers below the gateways', () => {
     const { layers } = readJson('src/layers.json') as { layers: Record<string, number> };
-    const below = Object.keys(layers).filter((folder) => layers[folder]! <= 7);
+    const below = Object.keys(layers).filter((folder) => layers[folder]! < layers['gateway']!);
     expect(below.filter((folder) => !PURE.includes(folder))).toEqual([]);
   });
 

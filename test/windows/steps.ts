@@ -7,7 +7,7 @@ import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { newId } from '../../src/cli/generate-kafka-uuid.ts';
 import { shellOf } from '../../src/cli/output/platform-shell-commands.ts';
-import { CLEAN_STOP } from '../../src/storage/log-checkpoint-and-marker-files.ts';
+import { CLEAN_STOP } from '../../src/storage/log-files.ts';
 import { ROOT } from '../support/built-command.ts';
 import { codeBlocks, isShell } from '../support/code-blocks.ts';
 import { eventually, FLOTILLA, type Wine, type WineProcess } from './wine.ts';

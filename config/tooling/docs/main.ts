@@ -1,7 +1,7 @@
 // `npm run docs`: writes the generated parts of the manual, and config/broker.yaml.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { brokerYaml, configurationDoc } from '../../../src/config/generate-settings-reference.ts';
-import { SERVED } from '../../../src/gateway/kafka/dispatch-request-to-api-handler.ts';
+import { SERVED } from '../../../src/gateway/kafka/handle-request.ts';
 import { GROUP_SETTINGS } from '../../../src/metadata/group-configs.ts';
 import { TOPIC_SETTINGS } from '../../../src/metadata/topic-configs.ts';
 import { errorDoc } from '../../../src/model/generate-error-docs.ts';

@@ -11,7 +11,7 @@ export function compactTableOf(root) {
     (message) => `  ${[message.name, ...message.fieldsArray.map(fieldOf)].join(' ')}`,
   );
   const nested = names.slice(1).reduceRight((inner, key) => `{ ${key}: ${inner} }`, 'messages');
-  return `import { messagesOf } from '../minimal-protobuf/table-driven-protobuf-codec.ts';
+  return `import { messagesOf } from '../minimal-protobuf/table-codec.ts';
 
 const messages = messagesOf(\`
 ${lines.join('\n')}

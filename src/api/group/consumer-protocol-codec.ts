@@ -3,16 +3,9 @@
  * messages in group.proto.
  */
 import { MalformedBytes } from '../../base/byte-reader.ts';
-import type { Uuid } from '../../model/branded-id-and-offset-types.ts';
+import type { Uuid } from '../../model/ids.ts';
 import type { flotilla } from '../../protocol/generated/group.js';
-import {
-  groupIdText,
-  instanceOf,
-  list,
-  numberIn,
-  text,
-  textIn,
-} from './size-checked-field-codecs.ts';
+import { groupIdText, instanceOf, list, numberIn, text, textIn } from './codec-fields.ts';
 import type { Maybe } from '../wire/protobuf-field-conversions.ts';
 import type {
   AssignedTopic,

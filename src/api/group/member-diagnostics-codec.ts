@@ -3,7 +3,7 @@
  * response contains the member and lag details that are used to diagnose a stalled consumer.
  */
 import type { flotilla } from '../../protocol/generated/group.js';
-import { connectionEnd, list, partitionFromWire, text } from './size-checked-field-codecs.ts';
+import { connectionEnd, list, partitionFromWire, text } from './codec-fields.ts';
 import type { GroupResponseOf, MemberSigns, OffsetTrail } from './requests.ts';
 
 type Wire = flotilla.group.v1.GroupInspected.$Properties;

@@ -15,7 +15,7 @@ import {
   partitionToWire,
   reasonOf,
   text,
-} from './size-checked-field-codecs.ts';
+} from './codec-fields.ts';
 import { consumerHeartbeatFromWire, consumerHeartbeatToWire } from './consumer-protocol-codec.ts';
 import type { GroupRequest, GroupRequestOf } from './requests.ts';
 

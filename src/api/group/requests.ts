@@ -7,7 +7,7 @@
  * group, the response holds the error name.
  */
 import type { ErrorName } from '../../model/errors.ts';
-import type { Uuid } from '../../model/branded-id-and-offset-types.ts';
+import type { Uuid } from '../../model/ids.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import type { ProducerIdentity, TransactionClaim } from '../../model/transaction-types.ts';
 import type { LagSample, LagTrend } from './lag-trend.ts';
@@ -515,7 +515,7 @@ export interface ShareCallRequest {
   readonly groupId: string;
   /**
    * The encoded request. Its format, and that of the response, is defined in
-   * share/coordinator-rpc-codec.ts.
+   * features/groups/state/share/coordinator-rpc-codec.ts.
    */
   readonly call: Uint8Array;
 }

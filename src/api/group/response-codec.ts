@@ -18,14 +18,14 @@ import {
   outcomeToWire,
   partitionFromWire,
   text,
-} from './size-checked-field-codecs.ts';
+} from './codec-fields.ts';
 import {
   consumerHeartbeatResponseFromWire,
   consumerHeartbeatResponseToWire,
   detailsFromWire,
   detailsToWire,
 } from './consumer-protocol-codec.ts';
-import { classicState } from './group-state-for-classic-clients.ts';
+import { classicState } from './group-states.ts';
 import { inspectedFromWire, inspectedToWire } from './member-diagnostics-codec.ts';
 import { isLagTrend } from './lag-trend.ts';
 import type { GroupDescription, GroupResponse, GroupResponseOf, GroupState } from './requests.ts';

@@ -6,11 +6,11 @@ import { MalformedBytes } from '../../base/byte-reader.ts';
 import { unreachable } from '../../base/invariant.ts';
 import { isUuidText } from '../../base/kafka-uuid-base64url.ts';
 import { ERRORS, type ErrorName } from '../../model/errors.ts';
-import { uuid, type Uuid } from '../../model/branded-id-and-offset-types.ts';
+import { uuid, type Uuid } from '../../model/ids.ts';
 import { guarded } from '../../protocol/client-frame.ts';
 import { flotilla } from '../../protocol/generated/share.js';
 import type { Maybe } from '../wire/protobuf-field-conversions.ts';
-import type { Permits, PermitsWanted } from './sliding-window-rate-limit.ts';
+import type { Permits, PermitsWanted } from './rate-window.ts';
 import {
   ACKNOWLEDGE_TYPES,
   RECORD_STATES,

@@ -8,9 +8,9 @@
  * for one partition is returned with that partition.
  */
 import type { ErrorName } from '../../model/errors.ts';
-import type { Uuid } from '../../model/branded-id-and-offset-types.ts';
+import type { Uuid } from '../../model/ids.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
-import type { Permits, PermitsWanted } from './sliding-window-rate-limit.ts';
+import type { Permits, PermitsWanted } from './rate-window.ts';
 
 /**
  * The maximum retry delay. It is limited because the record must remain in its topic during the

@@ -6,7 +6,7 @@ import { MalformedBytes } from '../../base/byte-reader.ts';
 import { unreachable } from '../../base/invariant.ts';
 import { isUuidText } from '../../base/kafka-uuid-base64url.ts';
 import { ERRORS, type ErrorName } from '../../model/errors.ts';
-import { uuid } from '../../model/branded-id-and-offset-types.ts';
+import { uuid } from '../../model/ids.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import type { ProducerIdentity } from '../../model/transaction-types.ts';
 import { guarded } from '../../protocol/client-frame.ts';

@@ -1,5 +1,5 @@
 /** Formats the events in a group's history as text. */
-import type { HistoryEvent } from './partition-and-group-history.ts';
+import type { HistoryEvent } from './history.ts';
 import { countOf } from '../../base/format-units.ts';
 
 /**

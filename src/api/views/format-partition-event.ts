@@ -2,7 +2,7 @@
  * Describes a partition event in words, such as "starts a pre-vote". The text has no subject,
  * because it is shown after the broker's name.
  */
-import type { HistoryEvent } from './partition-and-group-history.ts';
+import type { HistoryEvent } from './history.ts';
 
 export function describeEvent(event: HistoryEvent): string {
   const { kind, term, reason, startOffset, endOffset } = event;

@@ -1,5 +1,5 @@
 /** What the HTTP API and the CLI report about consumer groups and share groups. */
-import type { SilentBroker } from './broker-status-and-traffic-types.ts';
+import type { SilentBroker } from './brokers.ts';
 import type { Finding } from './group-diagnostic-finding.ts';
 
 export interface GroupExplanation {

@@ -1,6 +1,6 @@
 /** Partition reassignments that are in progress. */
 import type { CopyRate } from '../../model/replication-throttle-rate.ts';
-import type { NodeId } from '../../model/branded-id-and-offset-types.ts';
+import type { NodeId } from '../../model/ids.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 
 export interface MovingPartition extends TopicPartition {
@@ -35,7 +35,7 @@ export interface MovesNow {
   readonly count: number;
   /**
    * The reassignments in progress. If there are many, only the first few are listed
-   * (broker/reassignments/list-reassignments-with-progress.ts).
+   * (broker/diagnostics/reassignment-progress.ts).
    */
   readonly moves: readonly (MovingPartition & MoveProgress)[];
 }

@@ -1,6 +1,6 @@
-/** Encodes and decodes the messages of subscriptions. See broker-api-request-codec.ts. */
-import { CONTIGUOUS, type Continuity } from '../../model/offset-gaps-in-fetch-results.ts';
-import type { Offset, Term, Uuid } from '../../model/branded-id-and-offset-types.ts';
+/** Encodes and decodes the messages of subscriptions. See requests.ts. */
+import { CONTIGUOUS, type Continuity } from '../../model/offset-gaps.ts';
+import type { Offset, Term, Uuid } from '../../model/ids.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import type { flotilla } from '../../protocol/generated/flotilla.js';
 import {

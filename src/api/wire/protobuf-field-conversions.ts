@@ -15,7 +15,7 @@ import {
   type Offset,
   type Term,
   type Uuid,
-} from '../../model/branded-id-and-offset-types.ts';
+} from '../../model/ids.ts';
 
 /** A proto3 field that was not set may be either null or undefined. */
 export type Maybe<T> = T | null | undefined;

@@ -1,5 +1,5 @@
 /**
- * Converts partition and replica descriptions to and from flotilla.proto messages. See broker-api-request-codec.ts.
+ * Converts partition and replica descriptions to and from flotilla.proto messages. See requests.ts.
  */
 import type { flotilla } from '../../protocol/generated/flotilla.js';
 import type {

@@ -20,7 +20,7 @@ import {
   type Resource,
 } from './authorizer-types.ts';
 import { withoutHiddenTopics } from './hide-unauthorized-topics.ts';
-import { deadGroup } from '../groups/fan-out-to-coordinators.ts';
+import { deadGroup } from '../../features/groups/multi-group-requests.ts';
 
 type Ask<Kind extends GroupRequestKind> = (
   request: GroupRequestOf<Kind>,

@@ -19,7 +19,7 @@ import {
 import { targetOf } from './acl/authorization-error.ts';
 import type { BrokerApi, ShareApi, TopicDescription } from '../../api/broker-api.ts';
 import type { AuditDetails } from './audit.ts';
-import { checkDeadLetterChange } from './authorize-dead-letter-config-change.ts';
+import { checkDeadLetterChange } from './authorize-dead-letters.ts';
 import { authorizeGroupRequest, authorizeLocalGroupRequest } from './authorize-group.ts';
 import {
   checkWholeRead,
@@ -27,8 +27,8 @@ import {
   fetchAllowed,
   fetchWhole,
   mayReadWhole,
-} from './restrict-access-by-record-key.ts';
-import { authorizeShareRequest } from './authorize-share-group-requests.ts';
+} from './authorize-keys.ts';
+import { authorizeShareRequest } from './authorize-share.ts';
 import { authorizeTransactionRequest } from './authorize-transaction.ts';
 import type {
   DeleteRecordsRequest,
@@ -36,9 +36,9 @@ import type {
   OwnReplicas,
   ReadOutcome,
   ReadRequest,
-} from '../non-forwarding-broker-api.ts';
+} from '../../cluster/local-broker.ts';
 import { changeGroupConfigs, type GroupConfigsChange } from '../admin-operations/group-configs.ts';
-import { isResult } from '../replicas/multi-partition-reads.ts';
+import { isResult } from '../../cluster/replicas/multi-partition-reads.ts';
 
 const CLUSTER: Resource = { kind: 'cluster' };
 const ANY_TOPIC: Resource = { kind: 'any-topic' };

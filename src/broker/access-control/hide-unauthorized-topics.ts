@@ -6,9 +6,9 @@ import {
   decodeAssignment,
   encodeAssignment,
   encodeSubscription,
-} from '../../group/consumer-protocol/classic-member-metadata-codec.ts';
+} from '../../features/groups/state/consumer-protocol/classic-bytes.ts';
 import type { GroupDescription, GroupMemberDescription } from '../../api/group/requests.ts';
-import { topicsOf } from '../../group/decode-member-metadata.ts';
+import { topicsOf } from '../../features/groups/state/decode-member-metadata.ts';
 
 type IsShown = (topic: string) => boolean;
 

@@ -1,20 +1,16 @@
 import { showUser } from '../../model/acl.ts';
 import type { UserId, UserRefusal, UsersChange } from '../../model/scram-user-credentials.ts';
-import {
-  byUser,
-  entriesOfChange,
-  entriesOfEach,
-} from '../access-control/users/store-scram-users-in-metadata-log.ts';
+import { byUser, entriesOfChange, entriesOfEach } from '../access-control/users/user-entries.ts';
 import {
   credentialFromWire,
   idFromWire,
   idToWire,
 } from '../access-control/users/scram-credential-codec.ts';
-import { errorResponse } from '../../api/wire/broker-api-response-codec.ts';
+import { errorResponse } from '../../api/wire/responses.ts';
 import type { OperationContext } from './operation-context.ts';
-import { changeEntries } from './write-users-quotas-and-group-configs.ts';
+import { changeEntries } from './change-entries.ts';
 import { operation, type AuditedChange } from './define-admin-operation.ts';
-import { responseIn, requestIn } from './request-response-protobuf-codecs.ts';
+import { responseIn, requestIn } from './codecs.ts';
 
 interface ChangeUsersRequest extends UsersChange {
   /**

@@ -1,11 +1,11 @@
 /** The disk usage of one broker, covering all of its replicas, whether it leads them or not. */
-import type { BrokerDisk } from '../../api/views/broker-status-and-traffic-types.ts';
+import type { BrokerDisk } from '../../api/views/brokers.ts';
 import type { AdminQuery } from './operation-context.ts';
-import { resultsFromWire, resultsToWire } from './per-broker-query-result.ts';
-import { nodeFromWire, nodeToWire, type OfNode } from './per-broker-query-codec.ts';
+import { resultsFromWire, resultsToWire } from '../../cluster/query-result.ts';
+import { nodeFromWire, nodeToWire, type OfNode } from './query-codec.ts';
 import { operation } from './define-admin-operation.ts';
-import { responseIn, requestIn, type Empty } from './request-response-protobuf-codecs.ts';
-import { readJson, textIn } from '../broker-query.ts';
+import { responseIn, requestIn, type Empty } from './codecs.ts';
+import { readJson, textIn } from '../../cluster/broker-query.ts';
 
 const ownDisk: AdminQuery<Empty, BrokerDisk> = {
   isWatched: true,

@@ -1,11 +1,11 @@
 import { WILDCARD } from '../../model/acl.ts';
 import type { QuotaChange } from '../../model/quotas.ts';
 import { checkQuota } from '../access-control/quotas/validate-quota.ts';
-import { changeOfQuotas } from '../access-control/quotas/store-quotas-in-metadata.ts';
-import { changeEntries } from './write-users-quotas-and-group-configs.ts';
+import { changeOfQuotas } from '../access-control/quotas/quota-entries.ts';
+import { changeEntries } from './change-entries.ts';
 import { operation, type AuditedChange } from './define-admin-operation.ts';
 import { quotaChangeFromWire, quotaToWire } from '../../api/wire/quota-codec.ts';
-import { DONE, requestIn } from './request-response-protobuf-codecs.ts';
+import { DONE, requestIn } from './codecs.ts';
 
 /** Applies all changes or none. */
 export const changeQuotas = operation({

@@ -1,9 +1,9 @@
 import type { Acl } from '../../model/acl.ts';
-import { aclEntry } from '../access-control/acl/store-acls-in-metadata.ts';
+import { aclEntry } from '../access-control/acl/acl-entries.ts';
 import { checkAcl } from '../access-control/acl/validate-acl.ts';
-import { aclOf, changeAcls, permissionsChanged } from './convert-find-and-change-acls.ts';
+import { aclOf, changeAcls, permissionsChanged } from './acls.ts';
 import { operation } from './define-admin-operation.ts';
-import { DONE, requestIn } from './request-response-protobuf-codecs.ts';
+import { DONE, requestIn } from './codecs.ts';
 
 /** Adds ACLs. An ACL that already exists is left as it is. */
 export const createAcls = operation({

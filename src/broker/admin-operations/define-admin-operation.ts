@@ -11,8 +11,8 @@ import type { Access, Operation as Right, Resource } from '../access-control/aut
 import type { AuditDetails, AuditEvent } from '../access-control/audit.ts';
 import type { AdminOperation } from '../../api/admin-operation-interface.ts';
 import type { OperationContext, AdminQuery } from './operation-context.ts';
-import type { WireAnswer, WireForm, WireRequest } from './request-response-protobuf-codecs.ts';
-import type { PartialForm } from '../broker-query.ts';
+import type { WireAnswer, WireForm, WireRequest } from './codecs.ts';
+import type { PartialForm } from '../../cluster/broker-query.ts';
 
 const { ClusterRequest, ClusterResponse } = flotilla.cluster.v1;
 

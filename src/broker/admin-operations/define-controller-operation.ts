@@ -12,7 +12,7 @@ import {
 import type { AuditDetails } from '../access-control/audit.ts';
 import { operation, type Operation } from './define-admin-operation.ts';
 import type { OperationContext } from './operation-context.ts';
-import { DONE } from './request-response-protobuf-codecs.ts';
+import { DONE } from './codecs.ts';
 
 type ChangeOf<Kind extends MetadataRequest['kind']> = Omit<MetadataRequestOf<Kind>, 'kind'>;
 

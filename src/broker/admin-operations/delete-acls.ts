@@ -1,14 +1,8 @@
 import type { Acl, AclFilter } from '../../model/acl.ts';
-import { aclEntry } from '../access-control/acl/store-acls-in-metadata.ts';
-import {
-  aclOf,
-  changeAcls,
-  filterOf,
-  findAcls,
-  permissionsChanged,
-} from './convert-find-and-change-acls.ts';
+import { aclEntry } from '../access-control/acl/acl-entries.ts';
+import { aclOf, changeAcls, filterOf, findAcls, permissionsChanged } from './acls.ts';
 import { operation } from './define-admin-operation.ts';
-import { responseIn, requestIn } from './request-response-protobuf-codecs.ts';
+import { responseIn, requestIn } from './codecs.ts';
 
 /** Returns the ACLs that each filter deleted. */
 export const deleteAcls = operation({

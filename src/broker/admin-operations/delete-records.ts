@@ -4,14 +4,14 @@
  */
 import { idFromWire, idToWire } from '../../metadata/protobuf-field-conversions.ts';
 import { BrokerError } from '../../model/errors.ts';
-import type { Uuid } from '../../model/branded-id-and-offset-types.ts';
+import type { Uuid } from '../../model/ids.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
 import { topicOf } from '../access-control/authorizer-types.ts';
 import { targetOf } from '../access-control/acl/authorization-error.ts';
 import type { AuditedChange } from './define-admin-operation.ts';
 import type { OperationContext } from './operation-context.ts';
 import { operation } from './define-admin-operation.ts';
-import { responseIn, requestIn } from './request-response-protobuf-codecs.ts';
+import { responseIn, requestIn } from './codecs.ts';
 
 export interface PartitionEnd {
   readonly partition: number;

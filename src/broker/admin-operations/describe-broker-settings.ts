@@ -1,12 +1,12 @@
 /** The settings of one broker, as reported by that broker. */
-import type { BrokerSetting } from '../../api/views/broker-status-and-traffic-types.ts';
-import { CHANGES_AT_RUN_TIME } from '../effective-configs-for-kafka-tools.ts';
+import type { BrokerSetting } from '../../api/views/brokers.ts';
+import { CHANGES_AT_RUN_TIME } from '../../cluster/effective-configs.ts';
 import type { AdminQuery } from './operation-context.ts';
-import { resultsFromWire, resultsToWire } from './per-broker-query-result.ts';
-import { nodeFromWire, nodeToWire, type OfNode } from './per-broker-query-codec.ts';
+import { resultsFromWire, resultsToWire } from '../../cluster/query-result.ts';
+import { nodeFromWire, nodeToWire, type OfNode } from './query-codec.ts';
 import { operation } from './define-admin-operation.ts';
-import { responseIn, requestIn, type Empty } from './request-response-protobuf-codecs.ts';
-import { readJson, textIn } from '../broker-query.ts';
+import { responseIn, requestIn, type Empty } from './codecs.ts';
+import { readJson, textIn } from '../../cluster/broker-query.ts';
 
 const ownSettings: AdminQuery<Empty, readonly BrokerSetting[]> = {
   isWatched: true,

@@ -1,15 +1,9 @@
 /** The history of a consumer group. The events come from the brokers that have coordinated it. */
 import type { BrokerApi } from '../../api/broker-api.ts';
-import type { GroupHistory } from '../../api/views/partition-and-group-history.ts';
-import {
-  queryAll,
-  HISTORIES,
-  joined,
-  ownEvents,
-  timeToWire,
-} from './query-partition-or-group-history.ts';
+import type { GroupHistory } from '../../api/views/history.ts';
+import { queryAll, HISTORIES, joined, ownEvents, timeToWire } from './histories.ts';
 import { operation } from './define-admin-operation.ts';
-import { requestIn } from './request-response-protobuf-codecs.ts';
+import { requestIn } from './codecs.ts';
 
 interface GroupHistoryRequest {
   readonly groupId: string;

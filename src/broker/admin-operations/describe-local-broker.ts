@@ -3,12 +3,12 @@
  * addresses advertised to clients.
  */
 import { listenersOf as settingsOfListeners } from '../../config/listeners.ts';
-import { nodeId, type NodeId } from '../../model/branded-id-and-offset-types.ts';
+import { nodeId, type NodeId } from '../../model/ids.ts';
 import { listenersOf, type ListenerKind } from '../../model/advertised-listeners.ts';
 import { isEncrypted } from '../../model/security-protocol.ts';
 import type { OperationContext } from './operation-context.ts';
 import { operation } from './define-admin-operation.ts';
-import { responseIn, requestIn } from './request-response-protobuf-codecs.ts';
+import { responseIn, requestIn } from './codecs.ts';
 
 interface SelfRequest {
   /** Name prefixes of the metrics to return. If empty, no metrics are returned. */

@@ -4,18 +4,18 @@ import type {
   RaftServer,
   RaftServerState,
   SeenMessage,
-} from '../../api/views/raft-group-live-state.ts';
+} from '../../api/views/raft-group.ts';
 import type { ReplicaState } from '../../model/replica-state.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import type { Replica } from '../../partition/replica.ts';
 import { topicOf } from '../access-control/authorizer-types.ts';
 import type { BrokerApi } from '../../api/broker-api.ts';
-import { partitionFromWire, partitionRequest } from '../../api/wire/broker-api-request-codec.ts';
+import { partitionFromWire, partitionRequest } from '../../api/wire/requests.ts';
 import type { OperationContext, AdminQuery } from './operation-context.ts';
-import { resultsFromWire, resultsToWire } from './per-broker-query-result.ts';
+import { resultsFromWire, resultsToWire } from '../../cluster/query-result.ts';
 import { operation } from './define-admin-operation.ts';
-import { responseIn, requestIn } from './request-response-protobuf-codecs.ts';
-import { readJson, textIn } from '../broker-query.ts';
+import { responseIn, requestIn } from './codecs.ts';
+import { readJson, textIn } from '../../cluster/broker-query.ts';
 
 const ownServer: AdminQuery<TopicPartition, RaftServerState> = {
   isWatched: true,

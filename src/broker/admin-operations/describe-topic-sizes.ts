@@ -1,5 +1,5 @@
 /** The sizes of topics, as reported by their partition leaders. */
-import type { SilentBroker } from '../../api/views/broker-status-and-traffic-types.ts';
+import type { SilentBroker } from '../../api/views/brokers.ts';
 import type { CompactionView } from '../../api/views/topics.ts';
 import type { Replica } from '../../partition/replica.ts';
 import type { BrokerApi } from '../../api/broker-api.ts';
@@ -10,12 +10,12 @@ import {
   successesIn,
   failuresIn,
   type BrokerResult,
-} from './per-broker-query-result.ts';
+} from '../../cluster/query-result.ts';
 import { compactionOf } from './compaction-status.ts';
 import { operation } from './define-admin-operation.ts';
-import { responseIn, requestIn } from './request-response-protobuf-codecs.ts';
+import { responseIn, requestIn } from './codecs.ts';
 import { readableStart } from '../../partition/remote-log.ts';
-import { readJson, textIn } from '../broker-query.ts';
+import { readJson, textIn } from '../../cluster/broker-query.ts';
 
 export interface LogSizesRequest {
   /**

@@ -1,11 +1,8 @@
 /** Reports whether a principal may perform an operation, and why. */
-import type {
-  AccessDecision,
-  AccessQuery,
-} from '../access-control/acl/access-query-and-decision-types.ts';
-import { aclOf, filterOf, incomplete } from './convert-find-and-change-acls.ts';
+import type { AccessDecision, AccessQuery } from '../access-control/acl/access-query.ts';
+import { aclOf, filterOf, incomplete } from './acls.ts';
 import { operation } from './define-admin-operation.ts';
-import { responseIn, requestIn } from './request-response-protobuf-codecs.ts';
+import { responseIn, requestIn } from './codecs.ts';
 
 export const explainAccess = operation({
   name: 'explain-access',

@@ -2,11 +2,8 @@
  * Admin operations that read and change group configs (metadata/group-configs.ts). The broker that
  * handles a change checks the new values against the limits in its own settings.
  */
-import { checkGroupId } from '../../group/validate-requests.ts';
-import {
-  checkedGroupConfigs,
-  describeGroupConfigs,
-} from '../../metadata/validate-and-describe-group-configs.ts';
+import { checkGroupId } from '../../features/groups/state/validate-requests.ts';
+import { checkedGroupConfigs, describeGroupConfigs } from '../../metadata/check-group-configs.ts';
 import {
   changeOfGroupConfigs,
   groupsWithConfigs,
@@ -17,11 +14,11 @@ import type { GroupConfigEntry } from '../../model/group-configs.ts';
 import type { Resource } from '../access-control/authorizer-types.ts';
 import { targetOf } from '../access-control/acl/authorization-error.ts';
 import type { OperationContext } from './operation-context.ts';
-import { changeEntries } from './write-users-quotas-and-group-configs.ts';
-import { latestImage } from './read-up-to-date-metadata.ts';
+import { changeEntries } from './change-entries.ts';
+import { latestImage } from './latest-image.ts';
 import { operation, type AuditedChange } from './define-admin-operation.ts';
-import { responseIn, DONE, emptyIn, requestIn } from './request-response-protobuf-codecs.ts';
-import { readJson } from '../broker-query.ts';
+import { responseIn, DONE, emptyIn, requestIn } from './codecs.ts';
+import { readJson } from '../../cluster/broker-query.ts';
 
 interface OfGroup {
   readonly groupId: string;

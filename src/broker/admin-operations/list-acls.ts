@@ -1,6 +1,6 @@
-import { aclOf, filterOf, findAcls } from './convert-find-and-change-acls.ts';
+import { aclOf, filterOf, findAcls } from './acls.ts';
 import { operation } from './define-admin-operation.ts';
-import { responseIn, requestIn } from './request-response-protobuf-codecs.ts';
+import { responseIn, requestIn } from './codecs.ts';
 
 export const listAcls = operation({
   name: 'list-acls',

@@ -1,13 +1,13 @@
 /** Lists the brokers of the cluster, including removed ones. */
-import type { BrokerEntry } from '../../api/views/broker-status-and-traffic-types.ts';
+import type { BrokerEntry } from '../../api/views/brokers.ts';
 import { uuidToBytes } from '../../base/kafka-uuid-base64url.ts';
-import type { MetadataImage } from '../../metadata/image.ts';
+import type { MetadataImage } from '../../metadata/metadata-image.ts';
 import { idFromWire } from '../../metadata/protobuf-field-conversions.ts';
 import type { BrokerState } from '../../model/broker-decommission-status.ts';
-import { nodeId, type NodeId } from '../../model/branded-id-and-offset-types.ts';
-import { latestImage } from './read-up-to-date-metadata.ts';
+import { nodeId, type NodeId } from '../../model/ids.ts';
+import { latestImage } from './latest-image.ts';
 import { operation } from './define-admin-operation.ts';
-import { responseIn, emptyIn } from './request-response-protobuf-codecs.ts';
+import { responseIn, emptyIn } from './codecs.ts';
 
 export interface BrokerList {
   /**

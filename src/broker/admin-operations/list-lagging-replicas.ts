@@ -1,13 +1,13 @@
 /** Lists the replicas that lag behind their leader, as seen by the leaders. */
 import type { BrokerLags } from '../../api/views/partition-leader-map.ts';
-import type { Uuid } from '../../model/branded-id-and-offset-types.ts';
+import type { Uuid } from '../../model/ids.ts';
 import type { Replica } from '../../partition/replica.ts';
-import { logEndOffset } from '../../partition/log-position-to-kafka-offset.ts';
+import { logEndOffset } from '../../partition/kafka-offsets.ts';
 import type { AdminQuery } from './operation-context.ts';
-import { successesIn } from './per-broker-query-result.ts';
+import { successesIn } from '../../cluster/query-result.ts';
 import { operation } from './define-admin-operation.ts';
-import { responseIn, emptyIn, type Empty } from './request-response-protobuf-codecs.ts';
-import { readJson, textIn } from '../broker-query.ts';
+import { responseIn, emptyIn, type Empty } from './codecs.ts';
+import { readJson, textIn } from '../../cluster/broker-query.ts';
 
 /**
  * The number of offsets that each follower has not synced yet, keyed by topic, partition and

@@ -4,7 +4,7 @@
  * sees only the transactional ids that it may describe, and would mistake all other transactions
  * for hanging ones.
  */
-import type { OpenInPartition } from '../../api/views/open-transaction-response-types.ts';
+import type { OpenInPartition } from '../../api/views/transactions.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
 import type { Replica } from '../../partition/replica.ts';
@@ -15,10 +15,10 @@ import {
   resultsToWire,
   successesIn,
   type BrokerResult,
-} from './per-broker-query-result.ts';
+} from '../../cluster/query-result.ts';
 import { operation } from './define-admin-operation.ts';
-import { responseIn, requestIn } from './request-response-protobuf-codecs.ts';
-import { readJson, textIn } from '../broker-query.ts';
+import { responseIn, requestIn } from './codecs.ts';
+import { readJson, textIn } from '../../cluster/broker-query.ts';
 
 interface Scope {
   /** The topic whose open transactions are listed, or undefined for all topics. */

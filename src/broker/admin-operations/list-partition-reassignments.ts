@@ -1,11 +1,11 @@
 /** Lists the partitions whose replicas are moving to other brokers. */
 import type { MovingPartition } from '../../api/views/reassignments.ts';
-import type { MetadataImage } from '../../metadata/image.ts';
+import type { MetadataImage } from '../../metadata/metadata-image.ts';
 import { ratePart } from '../../metadata/apply-reassignment-records.ts';
-import { nodeId, type NodeId } from '../../model/branded-id-and-offset-types.ts';
-import { latestImage } from './read-up-to-date-metadata.ts';
+import { nodeId, type NodeId } from '../../model/ids.ts';
+import { latestImage } from './latest-image.ts';
 import { operation } from './define-admin-operation.ts';
-import { responseIn, emptyIn } from './request-response-protobuf-codecs.ts';
+import { responseIn, emptyIn } from './codecs.ts';
 
 export const listMoves = operation({
   name: 'list-moves',

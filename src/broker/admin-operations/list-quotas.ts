@@ -1,7 +1,7 @@
-import { readQuotas } from '../access-control/quotas/store-quotas-in-metadata.ts';
+import { readQuotas } from '../access-control/quotas/quota-entries.ts';
 import { operation } from './define-admin-operation.ts';
 import { quotaFromWire, quotaToWire } from '../../api/wire/quota-codec.ts';
-import { responseIn, emptyIn } from './request-response-protobuf-codecs.ts';
+import { responseIn, emptyIn } from './codecs.ts';
 
 export const listQuotas = operation({
   name: 'list-quotas',

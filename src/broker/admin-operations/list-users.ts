@@ -1,7 +1,7 @@
-import { listUsers as usersIn } from '../access-control/users/store-scram-users-in-metadata-log.ts';
+import { listUsers as usersIn } from '../access-control/users/user-entries.ts';
 import { idFromWire, idToWire } from '../access-control/users/scram-credential-codec.ts';
 import { operation } from './define-admin-operation.ts';
-import { responseIn, emptyIn } from './request-response-protobuf-codecs.ts';
+import { responseIn, emptyIn } from './codecs.ts';
 
 /** Lists the users without revealing anything about their passwords. */
 export const listUsers = operation({

@@ -5,11 +5,11 @@
 import type { BrokerApi, ShareApi } from '../../api/broker-api.ts';
 import type { BrokerConfig } from '../../config/resolved-config.ts';
 import type { MultiRaftHost } from '../../host/multi-raft-host.ts';
-import type { EntriesChange, EntryBefore } from '../../metadata/generic-key-value-store.ts';
-import type { MetadataImage } from '../../metadata/image.ts';
+import type { EntriesChange, EntryBefore } from '../../metadata/entries.ts';
+import type { MetadataImage } from '../../metadata/metadata-image.ts';
 import type { Growth } from '../../metadata/internal-topic-growth.ts';
 import type { MetadataRequest } from '../../metadata/controller-requests.ts';
-import type { NodeId } from '../../model/branded-id-and-offset-types.ts';
+import type { NodeId } from '../../model/ids.ts';
 import type { LogDirectory } from '../../model/log-directory-description.ts';
 import type { ReplicaState } from '../../model/replica-state.ts';
 import type { PartitionId, TopicPartition } from '../../model/topic-partition.ts';
@@ -21,17 +21,17 @@ import type {
   TransactionResponseOf,
 } from '../../api/transaction/requests.ts';
 import type { AclAuthorizer } from '../access-control/acl/acl-authorizer.ts';
-import type { HistoryReader } from '../diagnostics/history/search-partition-or-group-events.ts';
-import type { LeaderChangeTracker } from '../diagnostics/history/leadership-change-tracker.ts';
-import type { SchedulerHost } from '../scheduled-records/scheduled-record-request-types.ts';
-import type { RecentTraffic } from '../diagnostics/traffic/per-second-traffic-counters.ts';
-import type { BrokerResult } from './per-broker-query-result.ts';
-import type { TransactionRouter } from '../transactions/transaction-router.ts';
-import type { ArchiveHost } from '../archive/archiver-interface.ts';
-import type { ImportRequest } from '../archive/append-restored-batches.ts';
-import type { TopicSettings } from '../metadata/effective-topic-settings.ts';
-import type { BrokerQuery } from '../broker-query.ts';
-import type { StreamWriteContext } from '../durable-streams/write-forwarding.ts';
+import type { HistoryReader } from '../diagnostics/history/history-reader.ts';
+import type { LeaderChangeTracker } from '../diagnostics/history/leader-change-tracker.ts';
+import type { SchedulerHost } from '../../features/scheduling/requests.ts';
+import type { RecentTraffic } from '../diagnostics/recent-traffic.ts';
+import type { BrokerResult } from '../../cluster/query-result.ts';
+import type { TransactionRouter } from '../../features/transactions/transaction-router.ts';
+import type { ArchiveHost } from '../../features/archive/archiver-interface.ts';
+import type { ImportRequest } from '../../cluster/replicas/import-batches.ts';
+import type { TopicSettings } from '../../cluster/metadata/topic-settings.ts';
+import type { BrokerQuery } from '../../cluster/broker-query.ts';
+import type { StreamWriteContext } from '../../features/streams/write-forwarding.ts';
 
 export interface OperationContext extends StreamWriteContext {
   readonly self: NodeId;

@@ -1,12 +1,12 @@
 /** The operation of `flotilla cluster recover`. */
 import type { RecoveryPlan, RecoveryRequest } from '../../api/recovery-plan.ts';
 import { MalformedBytes } from '../../base/byte-reader.ts';
-import { NODE_ID_MAX, nodeId } from '../../model/branded-id-and-offset-types.ts';
+import { NODE_ID_MAX, nodeId } from '../../model/ids.ts';
 import { ClusterRecovery } from '../recovery/cluster-recovery.ts';
 import { recoveryQuery } from '../recovery/recovery-query.ts';
 import { operation } from './define-admin-operation.ts';
-import { requestIn, responseIn } from './request-response-protobuf-codecs.ts';
-import { readJson } from '../broker-query.ts';
+import { requestIn, responseIn } from './codecs.ts';
+import { readJson } from '../../cluster/broker-query.ts';
 
 export const recoverCluster = operation({
   name: 'recover-cluster',

@@ -1,26 +1,16 @@
 /** The operations of `flotilla archive repair` and `flotilla archive reset`. */
 import type { ArchiveRepair, RepairMode } from '../../api/archive-status.ts';
 import { MalformedBytes } from '../../base/byte-reader.ts';
-import {
-  jsonEntry,
-  OWNERSHIP,
-  ownershipOf,
-} from '../../metadata/archive-owner-and-restore-status.ts';
+import { jsonEntry, OWNERSHIP, ownershipOf } from '../../metadata/archive-entries.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
-import { partitionRequest } from '../../api/wire/broker-api-request-codec.ts';
-import { sleep } from '../../platform/sleep-timeout-backoff.ts';
+import { partitionRequest } from '../../api/wire/requests.ts';
+import { sleep } from '../../platform/timers.ts';
 import type { AdminQuery, OperationContext } from './operation-context.ts';
-import { changeEntries } from './write-users-quotas-and-group-configs.ts';
+import { changeEntries } from './change-entries.ts';
 import { operation } from './define-admin-operation.ts';
-import {
-  DONE,
-  emptyIn,
-  requestIn,
-  responseIn,
-  type WireRequest,
-} from './request-response-protobuf-codecs.ts';
-import { readJson, textIn } from '../broker-query.ts';
+import { DONE, emptyIn, requestIn, responseIn, type WireRequest } from './codecs.ts';
+import { readJson, textIn } from '../../cluster/broker-query.ts';
 
 interface RepairRequest extends TopicPartition {
   readonly mode: RepairMode;

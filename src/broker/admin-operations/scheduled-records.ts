@@ -1,4 +1,4 @@
-/** Schedules, cancels and lists records that the brokers append to a topic later (../scheduled-records/). */
+/** Schedules, cancels and lists records that the brokers append to a topic later (../../features/scheduling/). */
 import { topicOf, type Access } from '../access-control/authorizer-types.ts';
 import {
   cancelFromWire,
@@ -9,9 +9,9 @@ import {
   listToWire,
   scheduleFromWire,
   scheduleToWire,
-} from '../scheduled-records/schedule-request-codec.ts';
+} from '../../features/scheduling/schedule-request-codec.ts';
 import { operation } from './define-admin-operation.ts';
-import { responseIn, DONE, requestIn } from './request-response-protobuf-codecs.ts';
+import { responseIn, DONE, requestIn } from './codecs.ts';
 
 /**
  * Scheduling or canceling a record is a data operation, like a produce request, so it does not

@@ -4,8 +4,8 @@
  */
 import { isLoopback } from '../../config/classify-listener-addresses.ts';
 import { seedsOf } from '../../config/parse-seed-addresses.ts';
-import type { BrokerRegistration } from '../../metadata/broker-and-topic-types.ts';
-import { nodeId, type NodeId } from '../../model/branded-id-and-offset-types.ts';
+import type { BrokerRegistration } from '../../metadata/entities.ts';
+import { nodeId, type NodeId } from '../../model/ids.ts';
 import type { Connection } from '../../platform/network.ts';
 import { requireCertificateFor, requireOwnHost, respond } from './formation-rpc.ts';
 import type { MemberParts } from './required-broker-components.ts';
@@ -16,7 +16,7 @@ import {
   type FormationResponse,
   type Joined,
   type JoinRequest,
-} from './status-and-join-messages.ts';
+} from './messages.ts';
 
 const LOST_MAJORITY_ADVICE =
   'If a majority of the brokers is down, start them. If a majority has lost its data for good, continue with the remaining brokers: npx flotilla cluster recover';

@@ -11,7 +11,7 @@ import {
   rejection,
   type FormationRequest,
   type FormationResponse,
-} from './status-and-join-messages.ts';
+} from './messages.ts';
 
 export interface ExchangeModules {
   readonly clock: Clock;

@@ -7,13 +7,13 @@
  * The old disk may return, for example if its volume was only unmounted. The two brokers then swap
  * roles: the old one becomes active again and replaces its successor.
  */
-import { BrokerLoads } from '../../metadata/broker-replica-counts.ts';
-import type { MetadataImage } from '../../metadata/image.ts';
-import type { WantedMove } from '../../metadata/broker-and-reassignment-requests.ts';
+import { BrokerLoads } from '../../metadata/broker-loads.ts';
+import type { MetadataImage } from '../../metadata/metadata-image.ts';
+import type { WantedMove } from '../../metadata/membership-requests.ts';
 import { MOVES_MAX } from '../../metadata/reassign-partitions.ts';
 import { eligibleBrokersOf, placementsOf } from '../../metadata/plan-automatic-reassignments.ts';
 import { neighboursOf } from '../../metadata/rack-aware-placement.ts';
-import type { NodeId } from '../../model/branded-id-and-offset-types.ts';
+import type { NodeId } from '../../model/ids.ts';
 import type { Timer } from '../../platform/clock.ts';
 import { hasSameAddress } from './admit-new-brokers.ts';
 import type { MemberParts } from './required-broker-components.ts';

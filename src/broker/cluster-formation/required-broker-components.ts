@@ -4,8 +4,8 @@ import type { MultiRaftHost } from '../../host/multi-raft-host.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { Logger } from '../../platform/logger.ts';
 import type { MetaProperties } from '../../storage/meta-properties.ts';
-import type { ControllerClient } from '../metadata/controller-client.ts';
-import type { MetadataPartition } from '../metadata/metadata-partition.ts';
+import type { ControllerClient } from '../../cluster/metadata/controller-client.ts';
+import type { MetadataPartition } from '../../cluster/metadata/metadata-partition.ts';
 
 /**
  * The components of a running broker that the cluster formation code uses. That code is loaded only

@@ -11,7 +11,7 @@
  * A partition that has no replica left first gets an empty one.
  */
 import type { LostPartition, RecoveryPlan } from '../../api/recovery-plan.ts';
-import { BrokerLoads } from '../../metadata/broker-replica-counts.ts';
+import { BrokerLoads } from '../../metadata/broker-loads.ts';
 import { targetOf } from '../../metadata/apply-reassignment-records.ts';
 import {
   offsetAfterRestore,
@@ -19,10 +19,10 @@ import {
   STREAMS_LOG,
 } from '../../metadata/durable-stream-topics.ts';
 import { fenceEntry, isFenced } from '../../metadata/fenced-brokers.ts';
-import type { MetadataImage } from '../../metadata/image.ts';
+import type { MetadataImage } from '../../metadata/metadata-image.ts';
 import { requireLevel } from '../../metadata/metadata-feature-level.ts';
 import { eligibleBrokersOf, placementsOf } from '../../metadata/plan-automatic-reassignments.ts';
-import { term, type NodeId } from '../../model/branded-id-and-offset-types.ts';
+import { term, type NodeId } from '../../model/ids.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { RECOVERY_TERMS } from '../../model/recovery-term.ts';
 import {
@@ -35,7 +35,7 @@ import {
 } from '../../model/topic-partition.ts';
 import { membersOf } from '../../raft/quorum.ts';
 import type { OperationContext } from '../admin-operations/operation-context.ts';
-import { METADATA_PARTITION } from '../metadata/metadata-partition.ts';
+import { METADATA_PARTITION } from '../../cluster/metadata/metadata-partition.ts';
 import {
   recoveryQuery,
   type LocalReplica,

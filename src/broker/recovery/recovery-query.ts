@@ -1,13 +1,13 @@
 /** What the broker that runs a recovery asks of each surviving broker. */
 import type { MultiRaftHost } from '../../host/multi-raft-host.ts';
-import type { NodeId, Term } from '../../model/branded-id-and-offset-types.ts';
+import type { NodeId, Term } from '../../model/ids.ts';
 import type { ReplicaId } from '../../model/log-entry.ts';
 import { isSamePosition } from '../../model/log-position.ts';
-import type { PositionAndTerm } from '../../model/raft-terms-of-log-entries.ts';
+import type { PositionAndTerm } from '../../model/term-runs.ts';
 import { partitionKey, type PartitionId } from '../../model/topic-partition.ts';
 import type { AdminQuery } from '../admin-operations/operation-context.ts';
 import { survivingReplicaOf, type SurvivingReplica } from './surviving-replicas.ts';
-import { readJson, textIn } from '../broker-query.ts';
+import { readJson, textIn } from '../../cluster/broker-query.ts';
 
 export interface ForcedLeader {
   readonly id: PartitionId;

@@ -1,5 +1,5 @@
 /** Decides from a partition's surviving replicas whether it needs a recovery, and from which one. */
-import type { Term } from '../../model/branded-id-and-offset-types.ts';
+import type { Term } from '../../model/ids.ts';
 import type { Configuration, ReplicaId, TermRun } from '../../model/log-entry.ts';
 import {
   comparePositions,
@@ -7,7 +7,7 @@ import {
   isBefore,
   type Position,
 } from '../../model/log-position.ts';
-import type { PositionAndTerm } from '../../model/raft-terms-of-log-entries.ts';
+import type { PositionAndTerm } from '../../model/term-runs.ts';
 import type { Replica } from '../../partition/replica.ts';
 import { isQuorum, isSameReplica, isVoter } from '../../raft/quorum.ts';
 

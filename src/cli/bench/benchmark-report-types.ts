@@ -1,6 +1,6 @@
 /** The result of a benchmark, exactly as `--json` prints it. Durations are in milliseconds. */
 import type { Acks, ProduceReceipt } from '../../api/broker-api.ts';
-import type { Durability } from './minimal-replicated-log/batched-fsync-file-writer.ts';
+import type { Durability } from './minimal-replicated-log/append-file.ts';
 import type { CeilReport } from './minimal-replicated-log/measure-throughput.ts';
 import type { MachineReport } from './machine-info.ts';
 import type { LatencySummary } from './throughput-latency-summary.ts';

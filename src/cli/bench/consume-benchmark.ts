@@ -32,7 +32,7 @@ import {
   type Route,
   type Target,
   type TargetOptions,
-} from './connect-to-partition-leaders.ts';
+} from './target.ts';
 
 type Connected = FlotillaConnection;
 

@@ -21,8 +21,8 @@ import {
   type OpenSender,
   type Sender,
 } from './run-benchmark.ts';
-import { TailReader } from './partition-tail-reader.ts';
-import type { Route, Target } from './connect-to-partition-leaders.ts';
+import { TailReader } from './tail-reader.ts';
+import type { Route, Target } from './target.ts';
 
 /** One connection produces and one consumes, so that neither queues behind the other's traffic. */
 export const E2E_CONNECTIONS = 2;

@@ -1,6 +1,6 @@
 /** The parsed options of the `flotilla bench` commands. */
 import type { BrokerOption } from '../connect/broker-urls.ts';
-import type { Durability } from './minimal-replicated-log/batched-fsync-file-writer.ts';
+import type { Durability } from './minimal-replicated-log/append-file.ts';
 import type { ClientTransport } from './minimal-replicated-log/replica.ts';
 import type { OutputFormat } from '../output/table.ts';
 

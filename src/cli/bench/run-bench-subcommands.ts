@@ -1,15 +1,15 @@
 import type { Acks } from '../../api/broker-api.ts';
 import type { FlotillaConnection } from '../../client/connection/open-connection.ts';
-import { NodeClock } from '../../nodejs/clock.ts';
+import { NodeClock } from '../../nodejs/node-clock.ts';
 import { resolveBrokerUrls } from '../connect/broker-urls.ts';
 import { CliError } from '../cli-error.ts';
 import { NoBrokerReachable } from '../connect/cluster-client.ts';
 import { ConnectionFactory, isLoginRejected } from '../connect/connection-factory.ts';
 import { interruption } from '../shutdown-signals.ts';
 import type { LoginFlags } from '../connect/read-credentials.ts';
-import { printNotice, writeOutput } from '../output/non-blocking-stdout-writer.ts';
+import { printNotice, writeOutput } from '../output/stdout.ts';
 import { renderJson } from '../output/table.ts';
-import { installNatives } from '../load-compression-codecs-and-crc32c.ts';
+import { installNatives } from '../native-modules.ts';
 import { measureCeil } from './minimal-replicated-log/measure-throughput.ts';
 import type { BenchFlags, CeilFlags, ConsumeFlags } from './option-types.ts';
 import { benchConsume, renderConsumeReport, type ConsumeModules } from './consume-benchmark.ts';

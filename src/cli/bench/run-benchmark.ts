@@ -6,7 +6,7 @@ import type { Acks, ProduceReceipt } from '../../api/broker-api.ts';
 import type { Clock } from '../../platform/clock.ts';
 import { CliError } from '../cli-error.ts';
 import { isBrokerError, type Connect } from '../connect/cluster-client.ts';
-import type { Durability } from './minimal-replicated-log/batched-fsync-file-writer.ts';
+import type { Durability } from './minimal-replicated-log/append-file.ts';
 import { measureCeil, type CeilReport } from './minimal-replicated-log/measure-throughput.ts';
 import { runLoad, type LoadOptions, type LoadResult, type Send } from './load-generator.ts';
 import type { MachineReport } from './machine-info.ts';
@@ -17,7 +17,7 @@ import {
   summarize,
   type LatencySummary,
 } from './throughput-latency-summary.ts';
-import { openTarget, type Target, type TargetOptions } from './connect-to-partition-leaders.ts';
+import { openTarget, type Target, type TargetOptions } from './target.ts';
 
 export interface BenchOptions extends TargetOptions {
   readonly acks: Acks;

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { resolve } from 'node:path';
 import { uuidToText } from '../../base/kafka-uuid-base64url.ts';
 import { METADATA_LEVEL } from '../../metadata/metadata-feature-level.ts';
-import { nodeId, uuid } from '../../model/branded-id-and-offset-types.ts';
+import { nodeId, uuid } from '../../model/ids.ts';
 import { DiskFault, type Disk, type DiskLock } from '../../platform/disk.ts';
 import type { MetaProperties } from '../../storage/meta-properties.ts';
 import type { VoterArgument } from '../option-value-parsers.ts';
@@ -68,7 +68,7 @@ export async function inDataDirectory<T>(
   { locks }: Pick<FormatOptions, 'locks'>,
   work: (disk: Disk) => Promise<T>,
 ): Promise<T> {
-  const { NodeDisk } = await import('../../nodejs/disk.ts');
+  const { NodeDisk } = await import('../../nodejs/node-disk.ts');
   const { makeDataDirectory } = await import('../../nodejs/data-directory-permissions.ts');
   const disk = new NodeDisk();
   let lock: DiskLock | undefined;

@@ -9,13 +9,13 @@ import { join, resolve } from 'node:path';
 import type { BrokerApi } from '../../api/broker-api.ts';
 import { listBrokers, registerBroker } from '../../broker/admin-operation-registry.ts';
 import type { BrokerList } from '../../broker/admin-operations/list-brokers.ts';
-import { addressesOf } from '../../broker/advertised-addresses.ts';
+import { addressesOf } from '../../cluster/advertised-addresses.ts';
 import type { BrokerConfig } from '../../config/resolved-config.ts';
-import type { BrokerRegistration } from '../../metadata/broker-and-topic-types.ts';
+import type { BrokerRegistration } from '../../metadata/entities.ts';
 import { formatOfLevel, METADATA_LEVEL } from '../../metadata/metadata-feature-level.ts';
-import { nodeId, uuid, type NodeId, type Uuid } from '../../model/branded-id-and-offset-types.ts';
+import { nodeId, uuid, type NodeId, type Uuid } from '../../model/ids.ts';
 import { makeDataDirectory } from '../../nodejs/data-directory-permissions.ts';
-import { NodeDisk } from '../../nodejs/disk.ts';
+import { NodeDisk } from '../../nodejs/node-disk.ts';
 import { lockData } from '../../server.ts';
 import {
   formatDirectory,
@@ -30,8 +30,8 @@ import { ConnectionFactory } from '../connect/connection-factory.ts';
 import { tlsOptions } from '../connect/tls.ts';
 import { hasJoined, storedRack } from '../local-brokers/data-directories.ts';
 import { newId } from '../generate-kafka-uuid.ts';
-import { changeCluster, readFromCluster } from '../output-format-and-request-retries.ts';
-import { printNotice } from '../output/non-blocking-stdout-writer.ts';
+import { changeCluster, readFromCluster } from '../read-options.ts';
+import { printNotice } from '../output/stdout.ts';
 import { isLoopback } from '../../config/classify-listener-addresses.ts';
 
 interface JoinOptions {
@@ -121,7 +121,7 @@ async function checkMember(config: BrokerConfig, urls: readonly string[]): Promi
 }
 
 async function connectOnce(urls: readonly string[]) {
-  const { connectAny } = await import('../../client/connection/connect-from-nodejs.ts');
+  const { connectAny } = await import('../../client/connection/node-connection.ts');
   const login = await new ConnectionFactory().login();
   const signal = AbortSignal.timeout(MEMBER_CHECK_TIMEOUT_MS);
   return connectAny(urls, { ...login, ssl: tlsOptions(), signal });

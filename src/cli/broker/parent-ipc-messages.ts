@@ -9,7 +9,7 @@ export const EXCLUDED = 'excluded';
 /**
  * `{ joined: n }` is used when one machine runs several brokers. It tells the parent process that
  * the machine's n-th broker (counting from 1) has been registered with the cluster and can be
- * started (local-brokers/register-brokers-with-cluster.ts).
+ * started (local-brokers/enrollment.ts).
  */
 export type BrokerMessage = typeof READY | typeof EXCLUDED | { readonly joined: number };
 

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { BrokerConfig } from '../../config/resolved-config.ts';
 import { textOf } from '../../base/decode-text.ts';
-import { defaultFlushConcurrency } from '../../nodejs/libuv-thread-pool-size.ts';
+import { defaultFlushConcurrency } from '../../nodejs/thread-pool.ts';
 import { startArguments, type LocalOptions } from '../local-brokers/options.ts';
 import { shellOf } from '../output/platform-shell-commands.ts';
 

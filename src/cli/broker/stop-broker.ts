@@ -6,7 +6,7 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { CliError } from '../cli-error.ts';
-import { stopWithFile } from './request-shutdown-on-windows.ts';
+import { stopWithFile } from './stop-file.ts';
 
 const POLL_MS = 100;
 /**
@@ -21,7 +21,7 @@ export async function stopBroker(
   { msMax = STOP_MS_MAX } = {},
 ): Promise<boolean> {
   if (process.platform === 'win32') return stopWithFile(directory, msMax);
-  const { lockHolder, processesOf } = await import('../../nodejs/find-directory-lock-holder.ts');
+  const { lockHolder, processesOf } = await import('../../nodejs/lock-holder.ts');
   const holder = await lockHolder(`${directory}/lock`);
   if (holder === undefined) return false;
   if (holder === 'elsewhere') {

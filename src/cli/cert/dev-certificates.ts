@@ -5,11 +5,7 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CliError } from '../cli-error.ts';
-import {
-  createAuthority,
-  issueCertificate,
-  type CertificateWithKey,
-} from './create-ca-and-certificates.ts';
+import { createAuthority, issueCertificate, type CertificateWithKey } from './certificate.ts';
 
 export interface DevCertificatesOptions {
   readonly directory: string;

@@ -1,6 +1,6 @@
 /** `acl add`, `remove`, `list` and `why`: manage permissions with Kafka's ACL semantics. */
 import { Argument, type Command } from 'commander';
-import type { AccessDecision } from '../../broker/access-control/acl/access-query-and-decision-types.ts';
+import type { AccessDecision } from '../../broker/access-control/acl/access-query.ts';
 import {
   createAcls,
   deleteAcls,
@@ -18,8 +18,8 @@ import {
   printResult,
   readFromCluster,
   type ReadingOptions,
-} from '../output-format-and-request-retries.ts';
-import { printNotice } from '../output/non-blocking-stdout-writer.ts';
+} from '../read-options.ts';
+import { printNotice } from '../output/stdout.ts';
 import { renderTable, type Column } from '../output/table.ts';
 
 const COLUMNS: readonly Column<Acl>[] = [

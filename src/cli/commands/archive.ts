@@ -17,7 +17,7 @@ import { purgeArchive } from '../archive-purge.ts';
 import { describeRepair } from '../archive-repair-text.ts';
 import { CliError } from '../cli-error.ts';
 import { addYesOption, confirm, type ConfirmOptions } from '../confirm.ts';
-import { printNotice } from '../output/non-blocking-stdout-writer.ts';
+import { printNotice } from '../output/stdout.ts';
 import type { Column } from '../output/table.ts';
 import {
   addFormatOption,
@@ -30,7 +30,7 @@ import {
   readFromCluster,
   type FormatOption,
   type ReadingOptions,
-} from '../output-format-and-request-retries.ts';
+} from '../read-options.ts';
 import { ArchiveReader } from '../restore/archive-reader.ts';
 import {
   checkArchive,

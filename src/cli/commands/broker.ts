@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 import type { BrokerConfig } from '../../config/resolved-config.ts';
-import { NODE_ID_MAX } from '../../model/branded-id-and-offset-types.ts';
+import { NODE_ID_MAX } from '../../model/ids.ts';
 import {
   parseId,
   parseInteger,
@@ -15,25 +15,17 @@ import { EXCLUDED, READY, sendToParent } from '../broker/parent-ipc-messages.ts'
 import { parseUrls } from '../connect/broker-urls.ts';
 import { CliError } from '../cli-error.ts';
 import { formatBroker } from '../broker/format-data-directory.ts';
-import {
-  formatOnce,
-  type FormatOnceOptions,
-  withEnvironment,
-} from '../broker/auto-format-data-directory.ts';
-import { fromBackup } from '../broker/prepare-to-start-from-backup.ts';
+import { formatOnce, type FormatOnceOptions, withEnvironment } from '../broker/format-once.ts';
+import { fromBackup } from '../broker/from-backup.ts';
 import { interruption } from '../shutdown-signals.ts';
 import { addLocalOptions, localDirectory, type LocalOptions } from '../local-brokers/options.ts';
 import { newId } from '../generate-kafka-uuid.ts';
-import { relocate } from '../broker/update-addresses-in-data-dir.ts';
+import { relocate } from '../broker/relocate.ts';
 import { readBrokerConfig } from '../broker/read-broker-config.ts';
-import { withStopFile } from '../broker/request-shutdown-on-windows.ts';
-import { printNotice } from '../output/non-blocking-stdout-writer.ts';
-import { registerMembers } from './broker-drain-replace-remove.ts';
-import {
-  addFormatOption,
-  printResult,
-  type FormatOption,
-} from '../output-format-and-request-retries.ts';
+import { withStopFile } from '../broker/stop-file.ts';
+import { printNotice } from '../output/stdout.ts';
+import { registerMembers } from './broker-members.ts';
+import { addFormatOption, printResult, type FormatOption } from '../read-options.ts';
 
 export function registerBroker(program: Command): void {
   const broker = program
@@ -205,7 +197,7 @@ function registerStop(broker: Command): void {
         await Promise.all([
           import('../broker/stop-broker.ts'),
           import('../../storage/meta-properties.ts'),
-          import('../../nodejs/disk.ts'),
+          import('../../nodejs/node-disk.ts'),
         ]);
       // A broker that is still waiting for its seed brokers to form a cluster has not written its
       // meta properties file yet. Stop it without reading its node id from that file.
@@ -319,7 +311,7 @@ async function serve(
   startMinorGc();
   void sendToParent(READY);
   if (toEnroll !== undefined) {
-    const { enroll } = await import('../local-brokers/register-brokers-with-cluster.ts');
+    const { enroll } = await import('../local-brokers/enrollment.ts');
     const { broker, logger } = running;
     const joined = (position: number) => void sendToParent({ joined: position });
     void enroll(toEnroll, { broker, logger, joined, signal: stop });

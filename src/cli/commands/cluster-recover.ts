@@ -4,20 +4,16 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { LostPartition, RecoveryPlan } from '../../api/recovery-plan.ts';
 import { countOf } from '../../base/format-units.ts';
 import { recoverCluster } from '../../broker/admin-operation-registry.ts';
-import { NODE_ID_MAX, nodeId, type NodeId } from '../../model/branded-id-and-offset-types.ts';
+import { NODE_ID_MAX, nodeId, type NodeId } from '../../model/ids.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
 import { CliError } from '../cli-error.ts';
 import { confirm } from '../confirm.ts';
 import { withCluster } from '../connect/broker-urls.ts';
 import { mayReadAgain, retrying } from '../connect/cluster-client.ts';
 import { parseInteger } from '../option-value-parsers.ts';
-import {
-  addReadingOptions,
-  readFromCluster,
-  type ReadingOptions,
-} from '../output-format-and-request-retries.ts';
-import { writeOutput } from '../output/non-blocking-stdout-writer.ts';
-import { withCommandName } from '../output/rewrite-npx-in-suggested-commands.ts';
+import { addReadingOptions, readFromCluster, type ReadingOptions } from '../read-options.ts';
+import { writeOutput } from '../output/stdout.ts';
+import { withCommandName } from '../output/command-name.ts';
 import { renderJson, renderTable, type Column } from '../output/table.ts';
 
 interface RecoverOptions extends ReadingOptions {

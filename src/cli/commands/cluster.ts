@@ -4,18 +4,18 @@ import { brokerUrl, schemeOf } from '../../client/connection/broker-url.ts';
 import { resolveBrokerUrls, type BrokerOption } from '../connect/broker-urls.ts';
 import { withNext, type Check } from '../doctor/check-result.ts';
 import { groupChecks, groupsOf } from '../doctor/group-checks.ts';
-import { withBroker } from '../../model/broker-urls-in-cli-hints.ts';
+import { withBroker } from '../../model/suggested-command.ts';
 import { interruption } from '../shutdown-signals.ts';
-import { withCommandName } from '../output/rewrite-npx-in-suggested-commands.ts';
+import { withCommandName } from '../output/command-name.ts';
 import {
   addReadingOptions,
   printRows,
   readFromCluster,
   type ReadingOptions,
-} from '../output-format-and-request-retries.ts';
-import { writeOutput } from '../output/non-blocking-stdout-writer.ts';
+} from '../read-options.ts';
+import { writeOutput } from '../output/stdout.ts';
 import { renderJson, renderTable, type Column } from '../output/table.ts';
-import { registerClusterMoves } from './cluster-balance-and-upgrade.ts';
+import { registerClusterMoves } from './cluster-moves.ts';
 import { registerRecover } from './cluster-recover.ts';
 
 export const UNHEALTHY_EXIT_CODE = 10;

@@ -1,7 +1,7 @@
 import { Argument, type Command } from 'commander';
 import { parseInteger } from '../option-value-parsers.ts';
 import { SCRIPTS, SHELLS, type Shell } from '../completion/scripts.ts';
-import { writeOutput } from '../output/non-blocking-stdout-writer.ts';
+import { writeOutput } from '../output/stdout.ts';
 
 export function registerCompletion(program: Command): void {
   program

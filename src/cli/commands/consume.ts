@@ -3,20 +3,20 @@ import { shellWord } from '../../base/shell-quoting.ts';
 import { parseCount, parsePartition } from '../option-value-parsers.ts';
 import { addBrokerOption, withCluster, type BrokerOption } from '../connect/broker-urls.ts';
 import { CliError } from '../cli-error.ts';
-import { isTerminal } from '../output/non-blocking-stdout-writer.ts';
-import { forTerminal } from '../consume/sanitize-for-terminal.ts';
+import { isTerminal } from '../output/stdout.ts';
+import { forTerminal } from '../consume/sanitize.ts';
 import {
   compileFormat,
   writeJsonLine,
   writeValueLine,
   type RecordWriter,
 } from '../consume/output-formats.ts';
-import { runGroupConsume } from '../consume/consume-in-group.ts';
-import { runConsume } from '../consume/consume-to-stdout.ts';
-import { runShareConsume } from '../consume/consume-in-share-group.ts';
+import { runGroupConsume } from '../consume/group-consumer.ts';
+import { runConsume } from '../consume/run.ts';
+import { runShareConsume } from '../consume/share-consumer.ts';
 import { parseStartAt, type StartAt } from '../consume/parse-offset-option.ts';
 import { interruption } from '../shutdown-signals.ts';
-import { addFormatOption } from '../output-format-and-request-retries.ts';
+import { addFormatOption } from '../read-options.ts';
 import type { WantedKeys } from '../../client/topic-reader/read-options.ts';
 
 interface Options extends BrokerOption {

@@ -4,7 +4,7 @@ import type { BrokerApi } from '../../api/broker-api.ts';
 import { showPartitions } from '../../api/views/group-diagnostic-finding.ts';
 import { countOf } from '../../base/format-units.ts';
 import { shellOperand, shellWord } from '../../base/shell-quoting.ts';
-import { jsonLineOf } from '../../record/format-record-as-json-line.ts';
+import { jsonLineOf } from '../../record/json-line.ts';
 import type { RecordView } from '../../record/iterate-records.ts';
 import { CliError } from '../cli-error.ts';
 import { addYesOption } from '../confirm.ts';
@@ -27,8 +27,8 @@ import {
   printRows,
   readFromCluster,
   type ReadingOptions,
-} from '../output-format-and-request-retries.ts';
-import { printNotice, writeOutput } from '../output/non-blocking-stdout-writer.ts';
+} from '../read-options.ts';
+import { printNotice, writeOutput } from '../output/stdout.ts';
 import { oneLine, renderJson, type Column } from '../output/table.ts';
 
 interface Options extends ReadingOptions {

@@ -1,10 +1,10 @@
 import type { Command } from 'commander';
 import { resolve } from 'node:path';
 import { CliError } from '../cli-error.ts';
-import { withCommandName } from '../output/rewrite-npx-in-suggested-commands.ts';
-import { writeOutput } from '../output/non-blocking-stdout-writer.ts';
+import { withCommandName } from '../output/command-name.ts';
+import { writeOutput } from '../output/stdout.ts';
 import { renderJson } from '../output/table.ts';
-import { addReadingOptions, type ReadingOptions } from '../output-format-and-request-retries.ts';
+import { addReadingOptions, type ReadingOptions } from '../read-options.ts';
 
 const PROBLEMS_EXIT_CODE = 10;
 

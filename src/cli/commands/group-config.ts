@@ -1,19 +1,9 @@
 import type { Command } from 'commander';
 import { changeGroupConfigs, groupConfigs } from '../../broker/admin-operations/group-configs.ts';
-import {
-  addChangeOptions,
-  changesOf,
-  CONFIG_COLUMNS,
-  type ConfigOptions,
-} from '../topic-and-group-config-options.ts';
-import { describeGroup } from '../group/fetch-group-offsets-and-assignments.ts';
-import {
-  addReadingOptions,
-  changeCluster,
-  printRows,
-  readFromCluster,
-} from '../output-format-and-request-retries.ts';
-import { printNotice } from '../output/non-blocking-stdout-writer.ts';
+import { addChangeOptions, changesOf, CONFIG_COLUMNS, type ConfigOptions } from '../configs.ts';
+import { describeGroup } from '../group/group-offsets.ts';
+import { addReadingOptions, changeCluster, printRows, readFromCluster } from '../read-options.ts';
+import { printNotice } from '../output/stdout.ts';
 import { oneLine } from '../output/table.ts';
 
 export function registerGroupConfig(group: Command): void {

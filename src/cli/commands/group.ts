@@ -3,7 +3,7 @@ import { Option, type Command } from 'commander';
 import type { BrokerApi, BrokerDescription } from '../../api/broker-api.ts';
 import { countOf, showDuration } from '../../base/format-units.ts';
 import { explanationOf } from '../../broker/diagnostics/groups/collect-diagnosis-input.ts';
-import { viewGroup } from '../../broker/diagnostics/groups/describe-group-with-lag.ts';
+import { viewGroup } from '../../broker/diagnostics/groups/group-view.ts';
 import { progressOf, showAssignment } from '../../api/views/group-rebalance-progress.ts';
 import { groupHistory } from '../../broker/admin-operations/describe-group-history.ts';
 import type {
@@ -22,7 +22,7 @@ import {
   groupPartitions,
   partitionsOf,
   type GroupPartition,
-} from '../group/fetch-group-offsets-and-assignments.ts';
+} from '../group/group-offsets.ts';
 import { renderExplanation } from '../group/render-group-diagnostics.ts';
 import { queueJson, renderQueue, type FoundQueue } from '../group/show-share-group.ts';
 import {
@@ -34,7 +34,7 @@ import {
 } from '../group/reset-offsets.ts';
 import { timeOption } from '../history/parse-time-option.ts';
 import { renderGroupHistory } from '../history/render-group-events.ts';
-import { withCommandName } from '../output/rewrite-npx-in-suggested-commands.ts';
+import { withCommandName } from '../output/command-name.ts';
 import {
   addReadingOptions,
   changeCluster,
@@ -43,8 +43,8 @@ import {
   printStep,
   readFromCluster,
   type ReadingOptions,
-} from '../output-format-and-request-retries.ts';
-import { printNotice, writeOutput } from '../output/non-blocking-stdout-writer.ts';
+} from '../read-options.ts';
+import { printNotice, writeOutput } from '../output/stdout.ts';
 import { renderJson, renderTable, type Column } from '../output/table.ts';
 import { registerDeadLetters } from './dead-letters.ts';
 import { registerGroupConfig } from './group-config.ts';

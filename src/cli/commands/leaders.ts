@@ -10,8 +10,8 @@ import {
   printRows,
   readFromCluster,
   type ReadingOptions,
-} from '../output-format-and-request-retries.ts';
-import { writeOutput } from '../output/non-blocking-stdout-writer.ts';
+} from '../read-options.ts';
+import { writeOutput } from '../output/stdout.ts';
 import { renderTable, type Column } from '../output/table.ts';
 import { findTopic } from '../find-topic.ts';
 

@@ -2,8 +2,8 @@ import type { Command } from 'commander';
 import { resolve } from 'node:path';
 import { countOf } from '../../base/format-units.ts';
 import { parseInteger } from '../option-value-parsers.ts';
-import { addFormatOption, ALWAYS_JSON } from '../output-format-and-request-retries.ts';
-import { printNotice, writeOutput } from '../output/non-blocking-stdout-writer.ts';
+import { addFormatOption, ALWAYS_JSON } from '../read-options.ts';
+import { printNotice, writeOutput } from '../output/stdout.ts';
 import type { OutputFormat } from '../output/table.ts';
 
 interface DumpOptions {
@@ -49,12 +49,12 @@ export function registerLog(program: Command): void {
 /** Returns the number of faults. */
 async function exportTopic(data: string, topic: string): Promise<number> {
   const { LogExport } = await import('../../host/files/log-export.ts');
-  const { jsonLineOf } = await import('../../record/format-record-as-json-line.ts');
+  const { jsonLineOf } = await import('../../record/json-line.ts');
   const { base64Of } = await import('../consume/output-formats.ts');
-  const { NodeClock } = await import('../../nodejs/clock.ts');
-  const { NodeDisk } = await import('../../nodejs/disk.ts');
-  const { NodeRandom } = await import('../../nodejs/random.ts');
-  const { installNatives } = await import('../load-compression-codecs-and-crc32c.ts');
+  const { NodeClock } = await import('../../nodejs/node-clock.ts');
+  const { NodeDisk } = await import('../../nodejs/node-disk.ts');
+  const { NodeRandom } = await import('../../nodejs/node-random.ts');
+  const { installNatives } = await import('../native-modules.ts');
   await installNatives();
   let text = '';
   let faults = 0;
@@ -82,8 +82,8 @@ async function exportTopic(data: string, topic: string): Promise<number> {
 
 async function dump(path: string, options: DumpOptions): Promise<number> {
   const { dumpLog } = await import('../../storage/dump/dump-log-files.ts');
-  const { NodeDisk } = await import('../../nodejs/disk.ts');
-  const { installNatives } = await import('../load-compression-codecs-and-crc32c.ts');
+  const { NodeDisk } = await import('../../nodejs/node-disk.ts');
+  const { installNatives } = await import('../native-modules.ts');
   await installNatives();
   let text = '';
   let writing = Promise.resolve();

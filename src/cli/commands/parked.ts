@@ -12,7 +12,10 @@ import { recordsOf } from '../../client/dead-letters/scan-partition-records.ts';
 import { decompressed } from '../batch-compression.ts';
 import { CliError } from '../cli-error.ts';
 import { addYesOption } from '../confirm.ts';
-import { ConsumerGroupLetters, type ConsumerLetter } from '../dead-letters/consumer-group.ts';
+import {
+  ConsumerGroupLetters,
+  type ConsumerLetter,
+} from '../dead-letters/consumer-group-letters.ts';
 import {
   type Action,
   addSelection,
@@ -30,7 +33,7 @@ import {
   printRows,
   readFromCluster,
   type ReadingOptions,
-} from '../output-format-and-request-retries.ts';
+} from '../read-options.ts';
 import { oneLine, type Column } from '../output/table.ts';
 import { listCommand } from './dead-letters.ts';
 

@@ -1,5 +1,5 @@
 import type { Command } from 'commander';
-import { nodeId } from '../../model/branded-id-and-offset-types.ts';
+import { nodeId } from '../../model/ids.ts';
 import { collectTransfer, type Transfer } from '../option-value-parsers.ts';
 import {
   addReadingOptions,
@@ -7,7 +7,7 @@ import {
   printJson,
   printStep,
   type ReadingOptions,
-} from '../output-format-and-request-retries.ts';
+} from '../read-options.ts';
 import { askPartition } from '../find-topic.ts';
 
 export function registerPartition(program: Command): void {

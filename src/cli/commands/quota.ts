@@ -17,7 +17,7 @@ import {
   printRows,
   readFromCluster,
   type ReadingOptions,
-} from '../output-format-and-request-retries.ts';
+} from '../read-options.ts';
 import type { Column } from '../output/table.ts';
 
 type Limits = QuotaChange['limits'];

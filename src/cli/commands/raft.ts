@@ -4,18 +4,14 @@ import type {
   PartitionDescription,
   ReplicaDescription,
 } from '../../api/broker-api.ts';
-import { partitionHistory } from '../../broker/admin-operations/describe-partition-event-history.ts';
+import { partitionHistory } from '../../broker/admin-operations/partition-history.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import { parseTopicPartition } from '../option-value-parsers.ts';
 import { renderHistory } from '../history/render-partition-events.ts';
 import { timeOption } from '../history/parse-time-option.ts';
-import { withCommandName } from '../output/rewrite-npx-in-suggested-commands.ts';
-import {
-  addReadingOptions,
-  readFromCluster,
-  type ReadingOptions,
-} from '../output-format-and-request-retries.ts';
-import { writeOutput } from '../output/non-blocking-stdout-writer.ts';
+import { withCommandName } from '../output/command-name.ts';
+import { addReadingOptions, readFromCluster, type ReadingOptions } from '../read-options.ts';
+import { writeOutput } from '../output/stdout.ts';
 import { renderJson, renderTable, type Column } from '../output/table.ts';
 import { askPartition } from '../find-topic.ts';
 

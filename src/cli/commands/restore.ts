@@ -7,11 +7,11 @@ import { collectSetting } from '../option-value-parsers.ts';
 import { CliError } from '../cli-error.ts';
 import { withCluster } from '../connect/broker-urls.ts';
 import { mayReadAgain, retrying, retryingAtStart } from '../connect/cluster-client.ts';
-import { printNotice } from '../output/non-blocking-stdout-writer.ts';
+import { printNotice } from '../output/stdout.ts';
 import { renderTable, type Column } from '../output/table.ts';
 import { ArchiveReader } from '../restore/archive-reader.ts';
 import type { RestoreJob } from '../restore/restore-context.ts';
-import { restore, type RestoreSummary } from '../restore/restore-cluster-from-archive.ts';
+import { restore, type RestoreSummary } from '../restore/restore.ts';
 import {
   previewRestore,
   type PartitionPreview,
@@ -22,11 +22,7 @@ import {
   withStore,
   type SourceOptions,
 } from '../restore/archive-location-options.ts';
-import {
-  addReadingOptions,
-  printResult,
-  type ReadingOptions,
-} from '../output-format-and-request-retries.ts';
+import { addReadingOptions, printResult, type ReadingOptions } from '../read-options.ts';
 
 interface RestoreOptions extends ReadingOptions, SourceOptions {
   readonly topic?: string;

@@ -1,7 +1,7 @@
 /** `scheduled list` and `cancel`: the records that are waiting to be appended to a topic. */
 import type { Command } from 'commander';
 import { cancelScheduled, listScheduled } from '../../broker/admin-operations/scheduled-records.ts';
-import { COUNT_MAX } from '../../broker/scheduled-records/validate-schedule-requests.ts';
+import { COUNT_MAX } from '../../features/scheduling/validate-schedule-requests.ts';
 import { parseInteger } from '../option-value-parsers.ts';
 import { CliError } from '../cli-error.ts';
 import { newId } from '../generate-kafka-uuid.ts';
@@ -13,8 +13,8 @@ import {
   readFromCluster,
   type FormatOption,
   type ReadingOptions,
-} from '../output-format-and-request-retries.ts';
-import { printNotice } from '../output/non-blocking-stdout-writer.ts';
+} from '../read-options.ts';
+import { printNotice } from '../output/stdout.ts';
 import { oneLine, type Column } from '../output/table.ts';
 
 interface Row {

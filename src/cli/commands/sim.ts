@@ -2,7 +2,7 @@ import { Argument, Option, type Command } from 'commander';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import { parseInteger, parsePort, parseTopicPartition } from '../option-value-parsers.ts';
 import { interruption, Interrupted, orAborted } from '../shutdown-signals.ts';
-import { printNotice, writeOutput } from '../output/non-blocking-stdout-writer.ts';
+import { printNotice, writeOutput } from '../output/stdout.ts';
 
 interface OpenOptions {
   readonly partition?: TopicPartition;
@@ -44,8 +44,8 @@ export function registerSim(program: Command): void {
 async function openSeed(seed: number, { partition, at, port }: OpenOptions): Promise<void> {
   const signal = interruption();
   const [{ recordSeed }, { serveRecording }] = await Promise.all([
-    import('../sim/record-raft-events-for-seed.ts'),
-    import('../sim/raft-trace-playback-server.ts'),
+    import('../sim/record-seed.ts'),
+    import('../sim/serve-recording.ts'),
   ]);
   printNotice(`Running seed ${seed}, which takes a few seconds.`);
   const name = partition && showTopicPartition(partition);

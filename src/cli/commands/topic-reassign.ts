@@ -6,10 +6,10 @@ import { InvalidArgumentError, type Command } from 'commander';
 import { shellOperand } from '../../base/shell-quoting.ts';
 import { countOf } from '../../base/format-units.ts';
 import { listMoves, movePartitions } from '../../broker/admin-operation-registry.ts';
-import type { ReplicaPlacement } from '../../metadata/broker-replica-counts.ts';
+import type { ReplicaPlacement } from '../../metadata/broker-loads.ts';
 import { replicationReason } from '../../metadata/reassignment-reasons.ts';
 import { ratePart } from '../../metadata/apply-reassignment-records.ts';
-import { NODE_ID_MAX, nodeId, type NodeId } from '../../model/branded-id-and-offset-types.ts';
+import { NODE_ID_MAX, nodeId, type NodeId } from '../../model/ids.ts';
 import { parseCount, parseInteger, parsePartition } from '../option-value-parsers.ts';
 import { CliError } from '../cli-error.ts';
 import {
@@ -19,12 +19,7 @@ import {
   type MoveOptions,
 } from '../reassignments/start-reassignments.ts';
 import { planReplicationFactor } from '../reassignments/plan-reassignments.ts';
-import {
-  changeCluster,
-  printJson,
-  printResult,
-  readFromCluster,
-} from '../output-format-and-request-retries.ts';
+import { changeCluster, printJson, printResult, readFromCluster } from '../read-options.ts';
 import { findTopic } from '../find-topic.ts';
 
 interface Wanted {

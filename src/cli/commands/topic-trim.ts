@@ -20,8 +20,8 @@ import {
   printStep,
   readFromCluster,
   type ReadingOptions,
-} from '../output-format-and-request-retries.ts';
-import { printNotice } from '../output/non-blocking-stdout-writer.ts';
+} from '../read-options.ts';
+import { printNotice } from '../output/stdout.ts';
 import { renderTable, type Column } from '../output/table.ts';
 
 type Cutoff =

@@ -2,12 +2,7 @@ import type { Command } from 'commander';
 import type { BrokerApi, PartitionLeadership, TopicDescription } from '../../api/broker-api.ts';
 import { countOf, showBytes } from '../../base/format-units.ts';
 import { collectSetting, parseCount } from '../option-value-parsers.ts';
-import {
-  addChangeOptions,
-  changesOf,
-  CONFIG_COLUMNS,
-  type ConfigOptions,
-} from '../topic-and-group-config-options.ts';
+import { addChangeOptions, changesOf, CONFIG_COLUMNS, type ConfigOptions } from '../configs.ts';
 import { addYesOption, confirm, type ConfirmOptions } from '../confirm.ts';
 import {
   addReadingOptions,
@@ -16,8 +11,8 @@ import {
   printRows,
   readFromCluster,
   type ReadingOptions,
-} from '../output-format-and-request-retries.ts';
-import { printNotice, writeOutput } from '../output/non-blocking-stdout-writer.ts';
+} from '../read-options.ts';
+import { printNotice, writeOutput } from '../output/stdout.ts';
 import { renderJson, renderTable, type Column } from '../output/table.ts';
 import { findTopic } from '../find-topic.ts';
 import { COMPACTION_COLUMNS, compactionRows, isCompacted } from '../format-compaction-progress.ts';

@@ -5,13 +5,9 @@ import type { TopicPartition } from '../../model/topic-partition.ts';
 import { parseInteger, parseTopicPartition } from '../option-value-parsers.ts';
 import { CliError } from '../cli-error.ts';
 import { addYesOption } from '../confirm.ts';
-import { withCommandName } from '../output/rewrite-npx-in-suggested-commands.ts';
-import {
-  addReadingOptions,
-  readFromCluster,
-  type ReadingOptions,
-} from '../output-format-and-request-retries.ts';
-import { printNotice, writeOutput } from '../output/non-blocking-stdout-writer.ts';
+import { withCommandName } from '../output/command-name.ts';
+import { addReadingOptions, readFromCluster, type ReadingOptions } from '../read-options.ts';
+import { printNotice, writeOutput } from '../output/stdout.ts';
 import { renderJson } from '../output/table.ts';
 import { abortById, abortHanging, type AbortOptions } from '../txn/abort.ts';
 import { askAboutTransactions, findTransaction, idleIds } from '../txn/look-up-transactions.ts';

@@ -15,8 +15,8 @@ import {
   printRows,
   readFromCluster,
   type ReadingOptions,
-} from '../output-format-and-request-retries.ts';
-import { printNotice } from '../output/non-blocking-stdout-writer.ts';
+} from '../read-options.ts';
+import { printNotice } from '../output/stdout.ts';
 import type { Column } from '../output/table.ts';
 
 const COLUMNS: readonly Column<UserEntry>[] = [

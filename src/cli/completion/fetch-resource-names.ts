@@ -1,7 +1,7 @@
 /** Fetches names from the cluster for tab completion. */
 import type { BrokerApi } from '../../api/broker-api.ts';
 import { systemClock } from '../../client/system-clock.ts';
-import { withTimeout } from '../../platform/sleep-timeout-backoff.ts';
+import { withTimeout } from '../../platform/timers.ts';
 import { withCluster, type BrokerOption } from '../connect/broker-urls.ts';
 
 export type NameKind = 'topics' | 'partitions' | 'groups' | 'brokers' | 'transactional-ids';

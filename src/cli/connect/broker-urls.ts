@@ -5,7 +5,7 @@ import { CliError } from '../cli-error.ts';
 import { ClusterClient, NoBrokerReachable } from './cluster-client.ts';
 import { ConnectionFactory } from './connection-factory.ts';
 import { DATA_DIRECTORY_DEFAULT } from '../dev/broker-list-file.ts';
-import { readRunningDev } from '../dev/running-cluster-discovery-file.ts';
+import { readRunningDev } from '../dev/discovery-file.ts';
 import { findKafkaPort } from '../detect-kafka-listener.ts';
 import { addLoginOptions, type LoginFlags } from './read-credentials.ts';
 import { tlsFaultIn } from './tls.ts';

@@ -7,7 +7,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { BrokerApi } from '../../api/broker-api.ts';
 import type { BrokerError } from '../../model/errors.ts';
-import { backoffMs } from '../../platform/sleep-timeout-backoff.ts';
+import { backoffMs } from '../../platform/timers.ts';
 import { CliError } from '../cli-error.ts';
 import { ConnectionFactory, isLoginRejected } from './connection-factory.ts';
 import { tlsFaultIn } from './tls.ts';

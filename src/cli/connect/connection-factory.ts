@@ -23,7 +23,7 @@ export class ConnectionFactory {
   }
 
   readonly connect = async (urls: readonly string[]): Promise<FlotillaConnection> => {
-    const { connectAny } = await import('../../client/connection/connect-from-nodejs.ts');
+    const { connectAny } = await import('../../client/connection/node-connection.ts');
     const login = await this.login();
     try {
       return await connectAny(urls, { ...login, ssl: tlsOptions() });

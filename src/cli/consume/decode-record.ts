@@ -5,7 +5,7 @@ import { decodeNotice } from '../../schema/decode-failure-message.ts';
 import { type DecodedRecord, RecordDecoder } from '../../schema/record-decoder.ts';
 import { fetchSchema } from '../../schema/fetch-schema.ts';
 import type { UseBroker } from '../connect/cluster-client.ts';
-import { printNotice } from '../output/non-blocking-stdout-writer.ts';
+import { printNotice } from '../output/stdout.ts';
 import type { ConsumedRecord } from './output-formats.ts';
 
 /**

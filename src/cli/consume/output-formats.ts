@@ -5,7 +5,7 @@
 import { InvalidArgumentError } from 'commander';
 import type { ByteWriter } from '../../base/byte-writer.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
-import { jsonLineOf } from '../../record/format-record-as-json-line.ts';
+import { jsonLineOf } from '../../record/json-line.ts';
 import type { RecordView } from '../../record/iterate-records.ts';
 import type { DecodedParts } from '../../schema/record-decoder.ts';
 

@@ -8,11 +8,11 @@ import { topicNameFault } from '../../model/topic-partition.ts';
 import { CliError } from '../cli-error.ts';
 import { isBrokerError } from '../connect/cluster-client.ts';
 import { findTopic, UnknownTopic } from '../find-topic.ts';
-import { describeGroup } from '../group/fetch-group-offsets-and-assignments.ts';
+import { describeGroup } from '../group/group-offsets.ts';
 import { noSuchGroup } from '../group/reset-offsets.ts';
-import { ConsumerGroupLetters } from './consumer-group.ts';
+import { ConsumerGroupLetters } from './consumer-group-letters.ts';
 import type { DeadLetterTopic } from './dead-letter-topic.ts';
-import { ShareGroupLetters } from './share-group.ts';
+import { ShareGroupLetters } from './share-group-letters.ts';
 
 /**
  * Finds the dead-letter topic of a group, or opens the one that the user named. Dead letters

@@ -5,10 +5,10 @@ import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
 import { messageOf } from '../../base/error-message.ts';
 import { systemClock } from '../../client/system-clock.ts';
-import { withTimeout } from '../../platform/sleep-timeout-backoff.ts';
+import { withTimeout } from '../../platform/timers.ts';
 import { systemSentence } from '../output/render-error.ts';
 import type { BundledFile } from './debug-bundle-contents.ts';
-import type { Redactor } from './redact.ts';
+import type { Redactor } from './redactor.ts';
 import { TAR_END, tarEntry } from './tar.ts';
 
 const FILE_BYTES_MAX = 8 * 1024 * 1024;

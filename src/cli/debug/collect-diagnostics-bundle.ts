@@ -5,7 +5,7 @@ import { resolveBrokerUrls, withCluster, type BrokerOption } from '../connect/br
 import { CliError } from '../cli-error.ts';
 import { writeBundle, type WrittenFile } from './bundle-writer.ts';
 import { contentsOf } from './debug-bundle-contents.ts';
-import { Redactor } from './redact.ts';
+import { Redactor } from './redactor.ts';
 
 const SECRET_VARIABLES = [
   'FLOTILLA_PASSWORD',

@@ -3,7 +3,7 @@ import { open } from 'node:fs/promises';
 import { basename } from 'node:path';
 import type { BrokerApi, ClusterDescription } from '../../api/broker-api.ts';
 import { listBrokers, listMoves } from '../../broker/admin-operation-registry.ts';
-import { partitionHistory } from '../../broker/admin-operations/describe-partition-event-history.ts';
+import { partitionHistory } from '../../broker/admin-operations/partition-history.ts';
 import { describeSelf } from '../../broker/admin-operations/describe-local-broker.ts';
 import { brokerUrl } from '../../client/connection/broker-url.ts';
 import { METADATA_TOPIC } from '../../model/topic-partition.ts';
@@ -11,7 +11,7 @@ import { packageVersion } from '../../nodejs/package-version.ts';
 import type { ClusterClient } from '../connect/cluster-client.ts';
 import type { ConnectionFactory } from '../connect/connection-factory.ts';
 import { renderJson } from '../output/table.ts';
-import { isSecretName } from './redact.ts';
+import { isSecretName } from './redactor.ts';
 
 export interface BundledFile {
   readonly name: string;

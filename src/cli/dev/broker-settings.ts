@@ -2,10 +2,10 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { textOf } from '../../base/decode-text.ts';
 import { resolveBrokerConfig, type ConfigLayer } from '../../config/broker-config.ts';
-import { yamlLayer } from '../../config/read-yaml-and-env-settings.ts';
+import { yamlLayer } from '../../config/layers.ts';
 import type { SettingName } from '../../config/settings.ts';
 import { CliError } from '../cli-error.ts';
-import { DEV_HOST, type DevNode } from './directories-and-ports.ts';
+import { DEV_HOST, type DevNode } from './layout.ts';
 import { shellOf } from '../output/platform-shell-commands.ts';
 
 /**

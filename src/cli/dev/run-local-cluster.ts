@@ -1,10 +1,10 @@
 /** `flotilla dev` runs a local cluster of real broker processes until the command exits. */
 import { resolve } from 'node:path';
-import { NodeDisk } from '../../nodejs/disk.ts';
+import { NodeDisk } from '../../nodejs/node-disk.ts';
 import { CliError } from '../cli-error.ts';
-import { withCommandName } from '../output/rewrite-npx-in-suggested-commands.ts';
+import { withCommandName } from '../output/command-name.ts';
 import { shellOf } from '../output/platform-shell-commands.ts';
-import { writeOutput } from '../output/non-blocking-stdout-writer.ts';
+import { writeOutput } from '../output/stdout.ts';
 import { renderBanner } from './startup-banner.ts';
 import {
   DATA_DIRECTORY_DEFAULT,
@@ -21,20 +21,10 @@ import {
   serveControl,
   type ControlRequest,
 } from './control-socket.ts';
-import { DevBrokers } from './broker-process-supervisor.ts';
+import { DevBrokers } from './dev-brokers.ts';
 import { assertPortsFree } from '../assert-ports-free.ts';
-import {
-  DEV_HOST,
-  makeDataDirectory,
-  nodeOf,
-  shortPath,
-  type DevLayout,
-} from './directories-and-ports.ts';
-import {
-  readRunningDev,
-  removeRunningDev,
-  writeRunningDev,
-} from './running-cluster-discovery-file.ts';
+import { DEV_HOST, makeDataDirectory, nodeOf, shortPath, type DevLayout } from './layout.ts';
+import { readRunningDev, removeRunningDev, writeRunningDev } from './discovery-file.ts';
 import { readUserSettings } from './broker-settings.ts';
 
 export interface DevOptions {

@@ -15,7 +15,7 @@ import {
 } from '../../broker/admin-operations/describe-local-broker.ts';
 import { brokerUrl, schemeOf } from '../../client/connection/broker-url.ts';
 import { systemClock } from '../../client/system-clock.ts';
-import { withTimeout } from '../../platform/sleep-timeout-backoff.ts';
+import { withTimeout } from '../../platform/timers.ts';
 import { resolveBrokerUrls, withCluster, type BrokerOption } from '../connect/broker-urls.ts';
 import { mayReadAgain, retrying, retryingAtStart } from '../connect/cluster-client.ts';
 import type { ConnectionFactory } from '../connect/connection-factory.ts';
@@ -23,13 +23,13 @@ import { findKafkaPort } from '../detect-kafka-listener.ts';
 import { readUpgradeState } from '../rolling-upgrade-progress.ts';
 import { brokerChecks, NEEDED_METRICS, type QueriedBroker } from './per-broker-checks.ts';
 import { ok, problem, type Check } from './check-result.ts';
-import { agreementChecks } from './version-and-config-drift-checks.ts';
+import { agreementChecks } from './drift-checks.ts';
 import { groupChecks, groupsOf, stuckGroupChecks } from './group-checks.ts';
 import {
   viewTransactions,
   type TransactionsView,
 } from '../../broker/diagnostics/health/list-open-transactions.ts';
-import { adviceFor } from '../../broker/diagnostics/health/advice-for-hanging-transactions.ts';
+import { adviceFor } from '../../broker/diagnostics/health/transaction-advice.ts';
 
 const RESPONSE_MS_MAX = 5000;
 const CONCURRENT_REQUESTS_MAX = 16;

@@ -6,10 +6,7 @@ import { shellOperand } from '../../base/shell-quoting.ts';
 import type { BrokerApi } from '../../api/broker-api.ts';
 import { showCount } from '../../base/format-units.ts';
 import { explanationOf } from '../../broker/diagnostics/groups/collect-diagnosis-input.ts';
-import {
-  viewGroup,
-  type GroupViewApi,
-} from '../../broker/diagnostics/groups/describe-group-with-lag.ts';
+import { viewGroup, type GroupViewApi } from '../../broker/diagnostics/groups/group-view.ts';
 import type { GroupListing } from '../../api/group/requests.ts';
 import { ok, problem, type Check } from './check-result.ts';
 

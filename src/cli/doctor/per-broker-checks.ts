@@ -3,8 +3,8 @@ import { LIMIT_USAGE_METRIC, LIMIT_WARNING_RATIO, LIMITS } from '../../api/views
 import { showBytes, showCount } from '../../base/format-units.ts';
 import type { SelfDescription } from '../../broker/admin-operations/describe-local-broker.ts';
 import { ok, problem, type Check } from './check-result.ts';
-import { MetricsText } from './parse-prometheus-metrics.ts';
-import { clockAheadMs } from '../../broker/cluster-time.ts';
+import { MetricsText } from './metrics-text.ts';
+import { clockAheadMs } from '../../cluster/cluster-time.ts';
 import { ignoredThreads } from '../../config/warnings.ts';
 
 /** Name prefixes of the metrics that the checks need. */

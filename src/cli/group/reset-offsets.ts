@@ -11,7 +11,7 @@ import { CliError } from '../cli-error.ts';
 import type { StartAt } from '../consume/parse-offset-option.ts';
 import { resolveRange } from '../consume/resolve-offset-range.ts';
 import { findTopic } from '../find-topic.ts';
-import { describeGroup, eachOf, errorOf } from './fetch-group-offsets-and-assignments.ts';
+import { describeGroup, eachOf, errorOf } from './group-offsets.ts';
 
 export interface SeekRequest {
   readonly groupId: string;

@@ -5,10 +5,7 @@
 import { shellOperand } from '../../base/shell-quoting.ts';
 import type { BrokerDescription } from '../../api/broker-api.ts';
 import { countOf, showDuration } from '../../base/format-units.ts';
-import type {
-  GroupView,
-  PartitionView,
-} from '../../broker/diagnostics/groups/describe-group-with-lag.ts';
+import type { GroupView, PartitionView } from '../../broker/diagnostics/groups/group-view.ts';
 import { recordsIn, showRange } from '../../broker/diagnostics/groups/describe-share-group.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import type { UnfinishedRecords } from '../../api/share/requests.ts';

@@ -14,9 +14,9 @@ import {
 } from '../connect/cluster-client.ts';
 import type { ConnectionFactory } from '../connect/connection-factory.ts';
 import { orAborted, unlessInterrupted } from '../shutdown-signals.ts';
-import { withCommandName } from '../output/rewrite-npx-in-suggested-commands.ts';
-import type { ReadingOptions } from '../output-format-and-request-retries.ts';
-import { writeOutput } from '../output/non-blocking-stdout-writer.ts';
+import { withCommandName } from '../output/command-name.ts';
+import type { ReadingOptions } from '../read-options.ts';
+import { writeOutput } from '../output/stdout.ts';
 import { oneLine } from '../output/table.ts';
 
 const POLL_MS = 1000;

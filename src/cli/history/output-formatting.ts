@@ -1,5 +1,5 @@
 /** Rendering helpers shared by partition and group histories. */
-import type { JoinedHistory } from '../../api/views/partition-and-group-history.ts';
+import type { JoinedHistory } from '../../api/views/history.ts';
 import { oneLine } from '../output/table.ts';
 
 /** Lists the brokers whose history is missing because they could not be queried. */

@@ -1,5 +1,5 @@
 /** Renders the history of a consumer group as text. */
-import type { BrokerEvent, GroupHistory } from '../../api/views/partition-and-group-history.ts';
+import type { BrokerEvent, GroupHistory } from '../../api/views/history.ts';
 import { describeGroupEvent } from '../../api/views/format-group-event.ts';
 import { renderTable, type Column } from '../output/table.ts';
 import { showUnreachable, showTime } from './output-formatting.ts';

@@ -1,9 +1,5 @@
 /** Renders the history of a partition as text. */
-import type {
-  BrokerEvent,
-  Leadership,
-  PartitionHistory,
-} from '../../api/views/partition-and-group-history.ts';
+import type { BrokerEvent, Leadership, PartitionHistory } from '../../api/views/history.ts';
 import { describeEvent } from '../../api/views/format-partition-event.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
 import { oneLine, renderTable, type Column } from '../output/table.ts';

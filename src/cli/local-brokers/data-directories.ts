@@ -5,8 +5,8 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
-import type { Uuid } from '../../model/branded-id-and-offset-types.ts';
-import { NodeDisk } from '../../nodejs/disk.ts';
+import type { Uuid } from '../../model/ids.ts';
+import { NodeDisk } from '../../nodejs/node-disk.ts';
 import { readWholeFile, replaceFile } from '../../storage/disk/checksummed-binary-file.ts';
 import { isUnused, META_PROPERTIES, readMetaProperties } from '../../storage/meta-properties.ts';
 import { CliError } from '../cli-error.ts';

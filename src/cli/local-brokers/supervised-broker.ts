@@ -5,7 +5,7 @@
  */
 import type { Logger } from '../../platform/logger.ts';
 import { EXCLUDED, type BrokerMessage } from '../broker/parent-ipc-messages.ts';
-import { BrokerProcess, type Death } from '../broker/spawn-child-broker.ts';
+import { BrokerProcess, type Death } from '../broker/broker-process.ts';
 
 export interface SupervisedBrokerOptions {
   readonly args: readonly string[];

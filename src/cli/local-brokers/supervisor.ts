@@ -1,12 +1,12 @@
 /**
  * The parent process of `broker start --brokers N`. It runs no broker itself. Brokers that are
  * already cluster members are started immediately, because the metadata quorum may need them. New
- * brokers are started once the first broker has registered them (register-brokers-with-cluster.ts).
+ * brokers are started once the first broker has registered them (enrollment.ts).
  */
 import { once } from 'node:events';
 import { resolve } from 'node:path';
 import type { BrokerConfig } from '../../config/resolved-config.ts';
-import { NodeDisk } from '../../nodejs/disk.ts';
+import { NodeDisk } from '../../nodejs/node-disk.ts';
 import { createLogger } from '../../nodejs/logger.ts';
 import { DiskFault, type DiskLock } from '../../platform/disk.ts';
 import { readMetaProperties } from '../../storage/meta-properties.ts';

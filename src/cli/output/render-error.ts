@@ -6,7 +6,7 @@
 import { CommanderError } from 'commander';
 import type { ErrorName } from '../../model/errors.ts';
 import { CliError } from '../cli-error.ts';
-import { splitStep } from '../extract-hint-from-error-message.ts';
+import { splitStep } from '../error-hint.ts';
 
 export interface RenderedError {
   /** The error text to print. Empty if help was shown and there is nothing more to print. */

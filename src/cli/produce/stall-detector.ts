@@ -8,9 +8,9 @@
  */
 import { countOf } from '../../base/format-units.ts';
 import { CliError } from '../cli-error.ts';
-import { NOTICE_AGAIN_MS, NOTICE_MS } from '../timeouts-for-stalled-commands.ts';
-import { splitStep } from '../extract-hint-from-error-message.ts';
-import type { ProduceReport } from './print-produce-summary.ts';
+import { NOTICE_AGAIN_MS, NOTICE_MS } from '../stall-timeouts.ts';
+import { splitStep } from '../error-hint.ts';
+import type { ProduceReport } from './produce-report.ts';
 
 export interface StallWatchOptions {
   readonly topic: string;

@@ -3,7 +3,7 @@
  * lines of a group were read together and go to the same partition, but can be spread over several
  * batches.
  */
-import type { BatchSlice, SliceOwner } from '../../client/producer/batch-result-callback-types.ts';
+import type { BatchSlice, SliceOwner } from '../../client/producer/batch-result.ts';
 import type { NewRecord } from '../../record/batch-builder.ts';
 
 export class LineGroup implements SliceOwner {

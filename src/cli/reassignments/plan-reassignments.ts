@@ -6,10 +6,10 @@ import {
   BrokerLoads,
   type ReplicaPlacement,
   type EligibleBrokers,
-} from '../../metadata/broker-replica-counts.ts';
+} from '../../metadata/broker-loads.ts';
 import { moveOf, type PlannedMove } from '../../metadata/plan-replica-balancing.ts';
 import { neighboursOf } from '../../metadata/rack-aware-placement.ts';
-import type { NodeId } from '../../model/branded-id-and-offset-types.ts';
+import type { NodeId } from '../../model/ids.ts';
 import { isOwnTopic, showTopicPartition } from '../../model/topic-partition.ts';
 import { CliError } from '../cli-error.ts';
 

@@ -5,7 +5,7 @@
 import { countOf } from '../../base/format-units.ts';
 import { crowdedPlacements } from '../../metadata/plan-replica-balancing.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
-import { printNotice } from '../output/non-blocking-stdout-writer.ts';
+import { printNotice } from '../output/stdout.ts';
 import type { ClusterPlacement } from './start-reassignments.ts';
 
 const SHOWN_MAX = 5;

@@ -6,7 +6,7 @@ import type { Command } from 'commander';
 import type { BrokerApi } from '../../api/broker-api.ts';
 import { listBrokers, listMoves, movePartitions } from '../../broker/admin-operation-registry.ts';
 import type { BrokerList } from '../../broker/admin-operations/list-brokers.ts';
-import type { ReplicaPlacement, EligibleBrokers } from '../../metadata/broker-replica-counts.ts';
+import type { ReplicaPlacement, EligibleBrokers } from '../../metadata/broker-loads.ts';
 import { ratePart } from '../../metadata/apply-reassignment-records.ts';
 import { wantedOf, type PlannedMove } from '../../metadata/plan-replica-balancing.ts';
 import { racksBy } from '../../metadata/rack-aware-placement.ts';
@@ -14,13 +14,8 @@ import type { CopyRate } from '../../model/replication-throttle-rate.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
 import { parseInteger } from '../option-value-parsers.ts';
 import type { BrokerOption } from '../connect/broker-urls.ts';
-import {
-  addReadingOptions,
-  changeCluster,
-  printStep,
-  readFromCluster,
-} from '../output-format-and-request-retries.ts';
-import { printNotice } from '../output/non-blocking-stdout-writer.ts';
+import { addReadingOptions, changeCluster, printStep, readFromCluster } from '../read-options.ts';
+import { printNotice } from '../output/stdout.ts';
 import { renderTable, type Column } from '../output/table.ts';
 import { changeRates, parseRate, RATE_HELP } from './replication-throttle.ts';
 import {

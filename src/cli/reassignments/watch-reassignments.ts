@@ -8,16 +8,12 @@ import type { BrokerApi } from '../../api/broker-api.ts';
 import type { MoveProgress, MovingPartition } from '../../api/views/reassignments.ts';
 import { countOf } from '../../base/format-units.ts';
 import { listMoves } from '../../broker/admin-operation-registry.ts';
-import { progressOfMove } from '../../broker/reassignments/reassignment-progress.ts';
+import { progressOfMove } from '../../cluster/reassignments/reassignment-progress.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
 import { CliError } from '../cli-error.ts';
 import { mayReadAgain } from '../connect/cluster-client.ts';
-import {
-  printStep,
-  readFromCluster,
-  type ReadingOptions,
-} from '../output-format-and-request-retries.ts';
-import { printNotice } from '../output/non-blocking-stdout-writer.ts';
+import { printStep, readFromCluster, type ReadingOptions } from '../read-options.ts';
+import { printNotice } from '../output/stdout.ts';
 import { renderTable, type Column } from '../output/table.ts';
 import { rateColumns, RateMeter } from './replication-throttle.ts';
 

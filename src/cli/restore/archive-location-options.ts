@@ -1,13 +1,13 @@
 /** The options that say where an archive is. */
 import { InvalidArgumentError, type Command } from 'commander';
-import { NewerFormat } from '../../archive/metadata-file-format.ts';
-import { ArchiveDamage } from '../../archive/read-and-write-archived-partitions.ts';
+import { NewerFormat } from '../../features/archive/format/metadata-file-format.ts';
+import { ArchiveDamage } from '../../features/archive/format/stored-partition.ts';
 import { ENDPOINT_FORMAT, isEndpoint } from '../../config/archive-settings.ts';
 import { MetadataTooNew } from '../../metadata/records.ts';
 import { ObjectStoreError, type ObjectStore } from '../../platform/object-store.ts';
 import { CliError } from '../cli-error.ts';
 import { retrying } from '../connect/cluster-client.ts';
-import { installNatives } from '../load-compression-codecs-and-crc32c.ts';
+import { installNatives } from '../native-modules.ts';
 
 export interface SourceOptions {
   readonly from: string;

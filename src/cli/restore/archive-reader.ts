@@ -4,12 +4,9 @@ import {
   listCatalogs,
   type Catalog,
   type CatalogRef,
-} from '../../archive/metadata-and-offsets-backup-format.ts';
-import { ownerKey } from '../../archive/object-key-layout.ts';
-import {
-  ArchiveDamage,
-  StoredPartition,
-} from '../../archive/read-and-write-archived-partitions.ts';
+} from '../../features/archive/format/catalog.ts';
+import { ownerKey } from '../../features/archive/format/object-key-layout.ts';
+import { ArchiveDamage, StoredPartition } from '../../features/archive/format/stored-partition.ts';
 import { MalformedBytes } from '../../base/byte-reader.ts';
 import type { PartitionId } from '../../model/topic-partition.ts';
 import type { ObjectStore } from '../../platform/object-store.ts';

@@ -1,9 +1,13 @@
 /** Reads the records of one archived partition, and reports the ranges that are damaged. */
-import type { Head, HeadEntry, ObjectRef } from '../../archive/partition-manifest.ts';
+import type {
+  Head,
+  HeadEntry,
+  ObjectRef,
+} from '../../features/archive/format/partition-manifest.ts';
 import {
   ArchiveDamage,
   type StoredPartition,
-} from '../../archive/read-and-write-archived-partitions.ts';
+} from '../../features/archive/format/stored-partition.ts';
 import { baseOffsetAt } from '../../record/batch-header.ts';
 
 export interface DamagedRange {

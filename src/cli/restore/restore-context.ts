@@ -1,8 +1,8 @@
 /** The context that all steps of a restore share. */
 import type { BrokerApi, ShareApi } from '../../api/broker-api.ts';
-import type { Head } from '../../archive/partition-manifest.ts';
-import type { Topic } from '../../metadata/broker-and-topic-types.ts';
-import type { Uuid } from '../../model/branded-id-and-offset-types.ts';
+import type { Head } from '../../features/archive/format/partition-manifest.ts';
+import type { Topic } from '../../metadata/entities.ts';
+import type { Uuid } from '../../model/ids.ts';
 import type { ArchiveReader } from './archive-reader.ts';
 
 export interface RestoreJob {

@@ -1,6 +1,6 @@
 /** Restores the offsets of consumer groups and share groups, as of the restore point. */
-import type { Catalog, GroupOffsets } from '../../archive/metadata-and-offsets-backup-format.ts';
-import { mapConcurrently } from '../../archive/concurrency-limiter.ts';
+import type { Catalog, GroupOffsets } from '../../features/archive/format/catalog.ts';
+import { mapConcurrently } from '../../features/archive/format/concurrency-limiter.ts';
 import { countOf } from '../../base/format-units.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';

@@ -2,16 +2,16 @@
  * Restores the records of one partition from the archive. If the partition already has records, the
  * restore resumes at its log end offset.
  */
-import { isAfterCut, type PartitionCut } from '../../archive/transaction-cut.ts';
+import { isAfterCut, type PartitionCut } from '../../features/archive/format/transaction-cut.ts';
 import { deleteRecords, importRecords } from '../../broker/admin-operation-registry.ts';
-import type { BatchPart } from '../../broker/archive/partial-batches.ts';
+import type { BatchPart } from '../../cluster/replicas/partial-batches.ts';
 import { offsetAfterRestore, STREAMS_CONFIG } from '../../metadata/durable-stream-topics.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
-import { batchesWithin } from '../../partition/read-records-below-high-watermark.ts';
+import { batchesWithin } from '../../partition/reader.ts';
 import { baseOffsetAt, recordsCountAt } from '../../record/batch-header.ts';
-import { joinBatches } from '../../record/join-and-split-batches.ts';
-import { endOffsetOf } from '../../storage/reading/find-record-by-timestamp.ts';
+import { joinBatches } from '../../record/joined-batches.ts';
+import { endOffsetOf } from '../../storage/reading/find-timestamp.ts';
 import { CliError } from '../cli-error.ts';
 import { isBrokerError } from '../connect/cluster-client.ts';
 import { PartitionReader, type DamageHandler } from './partition-reader.ts';

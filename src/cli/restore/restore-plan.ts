@@ -1,14 +1,11 @@
 /** Decides which topics and offset ranges a restore brings back. It only reads. */
-import { mapConcurrently } from '../../archive/concurrency-limiter.ts';
-import type { Catalog, CatalogRef } from '../../archive/metadata-and-offsets-backup-format.ts';
-import { EMPTY_HEAD, type Head } from '../../archive/partition-manifest.ts';
-import { ArchiveDamage } from '../../archive/read-and-write-archived-partitions.ts';
+import { mapConcurrently } from '../../features/archive/format/concurrency-limiter.ts';
+import type { Catalog, CatalogRef } from '../../features/archive/format/catalog.ts';
+import { EMPTY_HEAD, type Head } from '../../features/archive/format/partition-manifest.ts';
+import { ArchiveDamage } from '../../features/archive/format/stored-partition.ts';
 import { targetOf } from '../../metadata/apply-reassignment-records.ts';
-import {
-  DELETED_TOPICS,
-  restoreSourceOf,
-} from '../../metadata/archive-owner-and-restore-status.ts';
-import type { Topic } from '../../metadata/broker-and-topic-types.ts';
+import { DELETED_TOPICS, restoreSourceOf } from '../../metadata/archive-entries.ts';
+import type { Topic } from '../../metadata/entities.ts';
 import { isOwnTopic, SCHEDULE_TOPIC } from '../../model/topic-partition.ts';
 import { CliError } from '../cli-error.ts';
 import { orDamage } from './partition-reader.ts';

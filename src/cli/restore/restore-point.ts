@@ -6,9 +6,9 @@
  * would skip the record, and the result would be lost. A catalog is safe only if the archive has
  * every record up to its high watermarks, including the scheduled records.
  */
-import type { Catalog, CatalogRef } from '../../archive/metadata-and-offsets-backup-format.ts';
-import { ArchiveDamage } from '../../archive/read-and-write-archived-partitions.ts';
-import type { PartitionCut } from '../../archive/transaction-cut.ts';
+import type { Catalog, CatalogRef } from '../../features/archive/format/catalog.ts';
+import { ArchiveDamage } from '../../features/archive/format/stored-partition.ts';
+import type { PartitionCut } from '../../features/archive/format/transaction-cut.ts';
 import { showTopicPartition, TRANSACTIONS_TOPIC } from '../../model/topic-partition.ts';
 import { orDamage } from './partition-reader.ts';
 import type { ArchivedTopic, RestoreJob } from './restore-context.ts';

@@ -1,6 +1,6 @@
 /** What `restore --dry-run` reports. It lists the archive's objects, but does not verify them. */
-import { mapConcurrently } from '../../archive/concurrency-limiter.ts';
-import { ArchiveDamage } from '../../archive/read-and-write-archived-partitions.ts';
+import { mapConcurrently } from '../../features/archive/format/concurrency-limiter.ts';
+import { ArchiveDamage } from '../../features/archive/format/stored-partition.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
 import { orDamage } from './partition-reader.ts';
 import type { ArchivedTopic, RestoreJob } from './restore-context.ts';

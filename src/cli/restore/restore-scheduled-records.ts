@@ -7,8 +7,8 @@ import {
   partitionOfClaim,
   topicIdOf,
   type Stored,
-} from '../../broker/scheduled-records/internal-topic-record-codec.ts';
-import { mapConcurrently } from '../../archive/concurrency-limiter.ts';
+} from '../../features/scheduling/records.ts';
+import { mapConcurrently } from '../../features/archive/format/concurrency-limiter.ts';
 import { SCHEDULE_TOPIC } from '../../model/topic-partition.ts';
 import { iterateRecords } from '../../record/iterate-records.ts';
 import { isBrokerError } from '../connect/cluster-client.ts';
@@ -63,7 +63,7 @@ export async function restoreScheduled(
  * that were never delivered. They also include records that were delivered after the target
  * partition was last archived, because the restored partition might not have them.
  *
- * See broker/scheduled-records/due-record-delivery.ts for how a delivery is recorded in the log.
+ * See features/scheduling/due-record-delivery.ts for how a delivery is recorded in the log.
  */
 async function pendingIn(
   reader: PartitionReader,

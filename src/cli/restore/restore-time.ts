@@ -1,13 +1,13 @@
 /** `restore --at`: which times an archive can restore, and what a partition had at such a time. */
-import type { Catalog } from '../../archive/metadata-and-offsets-backup-format.ts';
-import type { Head } from '../../archive/partition-manifest.ts';
+import type { Catalog } from '../../features/archive/format/catalog.ts';
+import type { Head } from '../../features/archive/format/partition-manifest.ts';
 import {
   ArchiveDamage,
   type StoredPartition,
-} from '../../archive/read-and-write-archived-partitions.ts';
-import { restoreMarkOf, RESTORING } from '../../metadata/archive-owner-and-restore-status.ts';
+} from '../../features/archive/format/stored-partition.ts';
+import { restoreMarkOf, RESTORING } from '../../metadata/archive-entries.ts';
 import { maxTimestampAt } from '../../record/batch-header.ts';
-import { endOffsetOf } from '../../storage/reading/find-record-by-timestamp.ts';
+import { endOffsetOf } from '../../storage/reading/find-timestamp.ts';
 import { CliError } from '../cli-error.ts';
 import { orDamage } from './partition-reader.ts';
 import type { RestoreJob } from './restore-context.ts';

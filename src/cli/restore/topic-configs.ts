@@ -4,9 +4,9 @@ import {
   mergeCleanupDefaults,
   readCleanupDefaults,
   type CleanupDefaults,
-} from '../../broker/archive/cleanup-defaults.ts';
-import type { Topic } from '../../metadata/broker-and-topic-types.ts';
-import type { NodeId } from '../../model/branded-id-and-offset-types.ts';
+} from '../../features/archive/cleanup-defaults.ts';
+import type { Topic } from '../../metadata/entities.ts';
+import type { NodeId } from '../../model/ids.ts';
 import { isBrokerError } from '../connect/cluster-client.ts';
 import type { RestoredTopic, RestoreJob } from './restore-context.ts';
 import { brokerSettings } from '../../broker/admin-operations/describe-broker-settings.ts';

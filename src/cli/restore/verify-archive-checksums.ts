@@ -1,12 +1,12 @@
 /** Reads everything that a restore would read, and verifies its checksums. */
-import type { CatalogRef } from '../../archive/metadata-and-offsets-backup-format.ts';
-import { bytesOf, type Head } from '../../archive/partition-manifest.ts';
+import type { CatalogRef } from '../../features/archive/format/catalog.ts';
+import { bytesOf, type Head } from '../../features/archive/format/partition-manifest.ts';
 import {
   ArchiveDamage,
   type StoredPartition,
-} from '../../archive/read-and-write-archived-partitions.ts';
-import { mapConcurrently } from '../../archive/concurrency-limiter.ts';
-import { isArchivedTopic } from '../../metadata/archive-owner-and-restore-status.ts';
+} from '../../features/archive/format/stored-partition.ts';
+import { mapConcurrently } from '../../features/archive/format/concurrency-limiter.ts';
+import { isArchivedTopic } from '../../metadata/archive-entries.ts';
 import { CliError } from '../cli-error.ts';
 import type { ArchiveReader } from './archive-reader.ts';
 

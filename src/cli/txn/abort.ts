@@ -1,22 +1,15 @@
 /** `txn abort` looks up the transaction, asks for confirmation, and aborts it. */
-import type { TransactionView } from '../../api/views/open-transaction-response-types.ts';
+import type { TransactionView } from '../../api/views/transactions.ts';
 import { shellWord } from '../../base/shell-quoting.ts';
 import type { BrokerApi } from '../../api/broker-api.ts';
 import { viewTransactions } from '../../broker/diagnostics/health/list-open-transactions.ts';
-import {
-  commandOn,
-  adviceFor,
-} from '../../broker/diagnostics/health/advice-for-hanging-transactions.ts';
+import { commandOn, adviceFor } from '../../broker/diagnostics/health/transaction-advice.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import { CliError } from '../cli-error.ts';
 import { confirm, type ConfirmOptions } from '../confirm.ts';
-import { withCommandName } from '../output/rewrite-npx-in-suggested-commands.ts';
-import {
-  changeCluster,
-  readFromCluster,
-  type ReadingOptions,
-} from '../output-format-and-request-retries.ts';
-import { writeOutput } from '../output/non-blocking-stdout-writer.ts';
+import { withCommandName } from '../output/command-name.ts';
+import { changeCluster, readFromCluster, type ReadingOptions } from '../read-options.ts';
+import { writeOutput } from '../output/stdout.ts';
 import { oneLine, renderJson } from '../output/table.ts';
 import { findTopic } from '../find-topic.ts';
 import { askAboutTransactions, findTransaction } from './look-up-transactions.ts';

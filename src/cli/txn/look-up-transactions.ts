@@ -1,5 +1,5 @@
 /** The requests of `flotilla txn`, with broker errors translated into CLI messages. */
-import type { TransactionView } from '../../api/views/open-transaction-response-types.ts';
+import type { TransactionView } from '../../api/views/transactions.ts';
 import { shellWord } from '../../base/shell-quoting.ts';
 import type { BrokerApi } from '../../api/broker-api.ts';
 import { viewOf, viewTransaction } from '../../broker/diagnostics/health/list-open-transactions.ts';

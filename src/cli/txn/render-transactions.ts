@@ -1,12 +1,9 @@
 /** Renders transactions as text. */
-import type { TransactionView } from '../../api/views/open-transaction-response-types.ts';
+import type { TransactionView } from '../../api/views/transactions.ts';
 import { showCount, showDuration } from '../../base/format-units.ts';
 import { showPartitions } from '../../api/views/group-diagnostic-finding.ts';
 import type { TransactionsView } from '../../broker/diagnostics/health/list-open-transactions.ts';
-import {
-  isEnding,
-  adviceFor,
-} from '../../broker/diagnostics/health/advice-for-hanging-transactions.ts';
+import { isEnding, adviceFor } from '../../broker/diagnostics/health/transaction-advice.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import { oneLine, renderTable, type Column } from '../output/table.ts';
 

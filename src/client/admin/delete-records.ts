@@ -2,7 +2,7 @@
 import { uuidToBytes } from '../../base/kafka-uuid-base64url.ts';
 import { BrokerError, type ErrorName } from '../../model/errors.ts';
 import { flotilla } from '../../protocol/generated/cluster.js';
-import type { Cluster } from '../cluster/broker-connections-and-metadata.ts';
+import type { Cluster } from '../cluster/cluster.ts';
 import { partitionOf, startOf } from '../consumer/validate-offset-arguments.ts';
 import {
   KafkaJSDeleteTopicRecordsError,
@@ -10,7 +10,7 @@ import {
   KafkaJSNonRetriableError,
 } from '../errors.ts';
 import type { Admin } from '../types/admin.ts';
-import { resolveOffset } from './fetch-and-reset-offsets.ts';
+import { resolveOffset } from './offsets.ts';
 import { checkName } from './validate-arguments.ts';
 
 const { ClusterRequest, ClusterResponse } = flotilla.cluster.v1;

@@ -4,7 +4,7 @@
  */
 import type { GroupConfigEntry } from '../../model/group-configs.ts';
 import { flotilla } from '../../protocol/generated/cluster.js';
-import type { Cluster } from '../cluster/broker-connections-and-metadata.ts';
+import type { Cluster } from '../cluster/cluster.ts';
 
 const { ClusterRequest, ClusterResponse } = flotilla.cluster.v1;
 

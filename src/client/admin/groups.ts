@@ -1,7 +1,7 @@
-import { classicState } from '../../api/group/group-state-for-classic-clients.ts';
+import { classicState } from '../../api/group/group-states.ts';
 import { BrokerError } from '../../model/errors.ts';
-import type { Cluster } from '../cluster/broker-connections-and-metadata.ts';
-import { protocolError } from '../map-broker-errors-to-kafkajs.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import { protocolError } from '../error-mapping.ts';
 import { KafkaJSDeleteGroupsError } from '../errors.ts';
 import type { DeleteGroupsResult, GroupDescriptions, GroupOverview } from '../types/admin.ts';
 import { checkNames } from './validate-arguments.ts';

@@ -1,6 +1,6 @@
 import type { CreateTopicRequest, TopicDescription } from '../../api/broker-api.ts';
-import { sleep } from '../../platform/sleep-timeout-backoff.ts';
-import type { Cluster } from '../cluster/broker-connections-and-metadata.ts';
+import { sleep } from '../../platform/timers.ts';
+import type { Cluster } from '../cluster/cluster.ts';
 import { partitionMetadata, topicError } from '../cluster/topic-cache.ts';
 import {
   KafkaJSAggregateError,

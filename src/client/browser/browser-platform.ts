@@ -4,7 +4,7 @@ import { openGlobalWebSocket } from './browser-connect.ts';
 import { consoleLog } from '../default-json-logger.ts';
 import type { ClientPlatform } from '../platform-interface.ts';
 import { systemClock } from '../system-clock.ts';
-import { Utf8Bytes } from '../browser-buffer-substitute.ts';
+import { Utf8Bytes } from '../utf8-bytes.ts';
 import type { Bytes } from '../types/bytes.ts';
 
 const uint32 = (): number => crypto.getRandomValues(new Uint32Array(1))[0]!;

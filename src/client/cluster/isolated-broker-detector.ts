@@ -9,7 +9,7 @@
  * after the last switch.
  */
 import { KafkaJSProtocolError } from '../errors.ts';
-import type { ApiName } from './request-event-emitter.ts';
+import type { ApiName } from './request-observer.ts';
 
 /**
  * How long requests may fail before the client switches brokers. With the default settings, a

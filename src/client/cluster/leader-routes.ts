@@ -10,7 +10,7 @@
  * would.
  */
 import type { ClusterDescription, PartitionLeadership } from '../../api/broker-api.ts';
-import type { NodeId } from '../../model/branded-id-and-offset-types.ts';
+import type { NodeId } from '../../model/ids.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
 import { brokerUrl, schemeOf } from '../connection/broker-url.ts';

@@ -2,7 +2,7 @@
  * Moves a client back to the broker that it chose at random when it started. Without this, a broker
  * would have no clients after its restart, and a rolling restart would leave the load uneven.
  */
-import { sleep } from '../../platform/sleep-timeout-backoff.ts';
+import { sleep } from '../../platform/timers.ts';
 import type { FlotillaConnection } from '../connection/open-connection.ts';
 import type { ClientPlatform } from '../platform-interface.ts';
 import { unlessAborted } from '../retry.ts';

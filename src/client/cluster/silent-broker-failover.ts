@@ -5,7 +5,7 @@
  * down. The client therefore keeps the connection and opens a second one. It switches only if the
  * second one completes its handshake while the first is still silent.
  */
-import { sleep } from '../../platform/sleep-timeout-backoff.ts';
+import { sleep } from '../../platform/timers.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { FlotillaConnection } from '../connection/open-connection.ts';
 

@@ -3,7 +3,7 @@ import type { PartitionLeadership, TopicDescription } from '../../api/broker-api
 import { ERRORS, type ErrorName } from '../../model/errors.ts';
 import type { Clock } from '../../platform/clock.ts';
 import { KafkaJSProtocolError, KafkaJSTopicMetadataNotLoaded } from '../errors.ts';
-import { protocolError } from '../map-broker-errors-to-kafkajs.ts';
+import { protocolError } from '../error-mapping.ts';
 import type { PartitionMetadata } from '../types/producer.ts';
 
 const LEADER_NOT_AVAILABLE = ERRORS.LEADER_NOT_AVAILABLE.code;

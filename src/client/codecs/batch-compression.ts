@@ -12,7 +12,7 @@ import {
 import { COMPRESSION_NAMES } from '../../record/compression.ts';
 import { DECOMPRESSED_BYTES_MAX } from '../../record/iterate-records.ts';
 import type { CompressionTypes } from '../kafkajs-enums.ts';
-import { unreadableBatch } from '../map-broker-errors-to-kafkajs.ts';
+import { unreadableBatch } from '../error-mapping.ts';
 import { KafkaJSError, KafkaJSNotImplemented } from '../errors.ts';
 import type { ClientPlatform } from '../platform-interface.ts';
 import type { Bytes } from '../types/bytes.ts';

@@ -10,9 +10,9 @@
 import { MalformedBytes } from '../../base/byte-reader.ts';
 import type * as api from '../../api/broker-api.ts';
 import type { AdminOperation } from '../../api/admin-operation-interface.ts';
-import * as requests from '../../api/wire/broker-api-request-codec.ts';
+import * as requests from '../../api/wire/requests.ts';
 import { partitionDescription } from '../../api/wire/replica-description-codec.ts';
-import * as responses from '../../api/wire/broker-api-response-codec.ts';
+import * as responses from '../../api/wire/responses.ts';
 import type {
   GroupRequest,
   GroupRequestKind,
@@ -30,7 +30,7 @@ import type {
   TransactionResponseOf,
 } from '../../api/transaction/requests.ts';
 import { BrokerError } from '../../model/errors.ts';
-import type { NodeId } from '../../model/branded-id-and-offset-types.ts';
+import type { NodeId } from '../../model/ids.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { Connection } from '../../platform/network.ts';
@@ -42,7 +42,7 @@ import {
   type RequestKind,
   type ServerFrame,
 } from '../../protocol/client-frame.ts';
-import { installed } from '../lazy-loaded-group-codec.ts';
+import { installed } from '../lazy-group-codec.ts';
 import { helloFromWire, type ServerHello } from './handshake-response.ts';
 import {
   DeadConnectionDetector,
@@ -50,12 +50,12 @@ import {
   transferMs,
 } from './dead-connection-detector.ts';
 import { PendingRequests } from './pending-requests.ts';
-import type { AskShare } from '../share/send-share-group-request.ts';
-import { splitBatches } from './split-fetched-record-batches.ts';
+import type { AskShare } from '../share/send-request.ts';
+import { splitBatches } from './split-batches.ts';
 import type { SubscribeOptions, Subscription } from './partition-subscription.ts';
 import { SubscriptionRegistry } from './subscription-registry.ts';
 import type { TransactionCodec } from '../transaction-protocol-codec.ts';
-import { Views, type Watch, type WatchOptions } from '../watch-http-api-endpoints.ts';
+import { Views, type Watch, type WatchOptions } from '../views.ts';
 
 export interface BrokerClientOptions {
   readonly clientName: string;
@@ -198,7 +198,7 @@ export class BrokerClient implements api.BrokerApi {
 
   /**
    * Subscribes to an HTTP API path, such as `/v1/topics`, and delivers its JSON response whenever
-   * the response changes (client/watch-http-api-endpoints.ts). Throws if the connection has
+   * the response changes (client/views.ts). Throws if the connection has
    * ended.
    */
   watch(options: WatchOptions): Watch {
@@ -326,8 +326,7 @@ export class BrokerClient implements api.BrokerApi {
   async group<Kind extends GroupRequestKind>(
     request: GroupRequestOf<Kind>,
   ): Promise<GroupResponseOf<Kind>> {
-    const codec =
-      installed.codec ?? (await import('../preload-consumer-group-codec.ts')).installGroupCodec();
+    const codec = installed.codec ?? (await import('../group-codec.ts')).installGroupCodec();
     const group = codec.encode(request);
     const answer = await this.call('group', { group }, this.timeoutMs(membersWaitMsOf(request)));
     const response = codec.decode(answer);

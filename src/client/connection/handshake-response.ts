@@ -1,5 +1,5 @@
 import { nodeIdOf, uuidOf } from '../../api/wire/protobuf-field-conversions.ts';
-import type { NodeId, Uuid } from '../../model/branded-id-and-offset-types.ts';
+import type { NodeId, Uuid } from '../../model/ids.ts';
 import type { flotilla } from '../../protocol/generated/flotilla.js';
 
 /** The broker's handshake response. */

@@ -1,5 +1,5 @@
 /**
- * Opens connections on any socket implementation. connect-from-nodejs.ts and browser.ts supply the
+ * Opens connections on any socket implementation. node-connection.ts and browser.ts supply the
  * implementation.
  */
 import type { BrokerApi, ShareApi } from '../../api/broker-api.ts';
@@ -12,11 +12,11 @@ import { BrokerClient } from './broker-client.ts';
 import type { SilenceListener } from './dead-connection-detector.ts';
 import type { ServerHello } from './handshake-response.ts';
 import { isLoginRejected } from '../login/is-authentication-error.ts';
-import type { Authenticator, LoginSettings } from '../login/connection-authenticator.ts';
-import type { AskShare } from '../share/send-share-group-request.ts';
+import type { Authenticator, LoginSettings } from '../login/authenticator.ts';
+import type { AskShare } from '../share/send-request.ts';
 import type { SubscribeOptions, Subscription } from './partition-subscription.ts';
 import type { TransactionCodec } from '../transaction-protocol-codec.ts';
-import type { Watch, WatchOptions } from '../watch-http-api-endpoints.ts';
+import type { Watch, WatchOptions } from '../views.ts';
 import type { LoginOptions } from '../types/authentication-options.ts';
 import { CLIENT_VERSION } from '../version.ts';
 import { toMs, type Duration } from '../../model/duration.ts';
@@ -52,7 +52,7 @@ export interface ConnectOptions extends LoginOptions {
 
 /**
  * Connection options in which the clock is required. This module has no default clock, so
- * connect-from-nodejs.ts and browser.ts pass the system clock.
+ * node-connection.ts and browser.ts pass the system clock.
  */
 export type TimedConnectOptions = ConnectOptions & {
   readonly clock: Clock;
@@ -155,7 +155,7 @@ export function hasLogin({ sasl, getToken }: LoginOptions): boolean {
  * Imports the login code on demand, so that applications that do not authenticate never load it.
  */
 export async function prepareLogin(options: LoginSettings): Promise<Authenticator> {
-  const { Authenticator } = await import('../login/connection-authenticator.ts');
+  const { Authenticator } = await import('../login/authenticator.ts');
   return Authenticator.prepare(options);
 }
 

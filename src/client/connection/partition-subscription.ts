@@ -7,9 +7,9 @@
  * is called. It does not restart automatically. To continue, subscribe again with the next offset
  * and the last leader epoch.
  */
-import type { Continuity } from '../../model/offset-gaps-in-fetch-results.ts';
+import type { Continuity } from '../../model/offset-gaps.ts';
 import type { BrokerError } from '../../model/errors.ts';
-import type { Offset, Term, Uuid } from '../../model/branded-id-and-offset-types.ts';
+import type { Offset, Term, Uuid } from '../../model/ids.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 
 export interface SubscribeOptions extends TopicPartition {

@@ -4,13 +4,13 @@ import {
   subscribeResponse,
   recordsHeader,
 } from '../../api/wire/partition-subscription-codec.ts';
-import { errorResponse } from '../../api/wire/broker-api-response-codec.ts';
+import { errorResponse } from '../../api/wire/responses.ts';
 import { BrokerError } from '../../model/errors.ts';
-import { offset, type Offset } from '../../model/branded-id-and-offset-types.ts';
+import { offset, type Offset } from '../../model/ids.ts';
 import type { Request, ServerFrame } from '../../protocol/client-frame.ts';
 import type { flotilla } from '../../protocol/generated/flotilla.js';
 import { baseOffsetAt, lastOffsetDeltaAt } from '../../record/batch-header.ts';
-import { splitBatches } from './split-fetched-record-batches.ts';
+import { splitBatches } from './split-batches.ts';
 import type {
   SubscribeOptions,
   Subscription,

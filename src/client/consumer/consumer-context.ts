@@ -1,7 +1,7 @@
 /** The state and settings shared by the components of one consumer. */
-import type { Cluster } from '../cluster/broker-connections-and-metadata.ts';
+import type { Cluster } from '../cluster/cluster.ts';
 import { type ClientContext, createParts, METADATA_MAX_AGE_MS } from '../client-context.ts';
-import { toKafkaJSError } from '../map-broker-errors-to-kafkajs.ts';
+import { toKafkaJSError } from '../error-mapping.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 import { clientEvents, type EventEmitter } from '../instrumentation-events.ts';
 import type { ClientPlatform } from '../platform-interface.ts';

@@ -2,7 +2,7 @@
 import type { Timer } from '../../platform/clock.ts';
 import { describeGroups } from '../admin/groups.ts';
 import { Closed } from '../closed.ts';
-import { protocolError } from '../map-broker-errors-to-kafkajs.ts';
+import { protocolError } from '../error-mapping.ts';
 import { KafkaJSNonRetriableError, KafkaJSNumberOfRetriesExceeded } from '../errors.ts';
 import type { Abortable } from '../types/config.ts';
 import type { GroupDescription } from '../types/group-description.ts';
@@ -15,10 +15,10 @@ import type {
   TopicPartitionOffsetAndMetadata,
   TopicPartitions,
 } from '../types/consumer.ts';
-import type { RunConfig } from './batch-handler-invoker.ts';
-import { BatchStream } from './batch-async-iterator.ts';
+import type { RunConfig } from './each-batch-invoker.ts';
+import { BatchStream } from './batch-stream.ts';
 import type { ConsumerContext } from './consumer-context.ts';
-import { ConsumerRun } from './consumer-run-lifecycle.ts';
+import { ConsumerRun } from './consumer-run.ts';
 import type { PartitionStart } from './owned-partitions.ts';
 import { commitsOf, partitionOf, startOf } from './validate-offset-arguments.ts';
 import type { CreateOwnership, MemberIds } from './partition-assignment-interface.ts';
@@ -27,7 +27,7 @@ import { groupByTopic, TopicPartitionMap } from './topic-partition-map.ts';
 import { PausedPartitions } from './paused-partitions.ts';
 import { checkRun } from './validate-run-options.ts';
 import { SubscribedTopics } from './subscribed-topics.ts';
-import type { KnownOptions, OptionChecker } from '../../model/options.ts';
+import type { KnownOptions, OptionChecker } from '../../model/option-checker.ts';
 import { CONNECT } from '../options/client.ts';
 import { CONSUMER, PAUSE, RUN, SEEK, STREAM, SUBSCRIBE } from '../options/consumer.ts';
 

@@ -9,11 +9,11 @@ import {
   reportBatch,
   type RunConfig,
   type RunnerHost,
-} from './batch-handler-invoker.ts';
+} from './each-batch-invoker.ts';
 import type { PartitionStart } from './owned-partitions.ts';
 import { TopicPartitionMap } from './topic-partition-map.ts';
 import type { WorkerOptions } from './partition-worker.ts';
-import { type RecordHandler, RecordWorker } from './handle-records-in-order-per-key.ts';
+import { type RecordHandler, RecordWorker } from './record-worker.ts';
 import type { RetryTopicRouter } from './retries/retry-topic-router.ts';
 
 export interface RecordHandlerOptions {

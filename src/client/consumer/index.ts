@@ -1,6 +1,6 @@
 /** Creates consumers. The Kafka client (kafka.ts) passes in its shared `ClientContext`. */
 import type { ClientContext } from '../client-context.ts';
-import { installGroupCodec } from '../preload-consumer-group-codec.ts';
+import { installGroupCodec } from '../group-codec.ts';
 import type { Consumer, ConsumerConfig } from '../types/consumer.ts';
 import { assembleConsumer } from './build-consumer.ts';
 import { checkProtocol, groupOwnership } from './select-group-protocol.ts';

@@ -5,7 +5,7 @@
  */
 import type { OffsetToCommit } from '../../api/group/requests.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
-import type { Positions } from './processed-and-committed-offsets.ts';
+import type { Positions } from './positions.ts';
 
 export interface CommitterOptions {
   readonly clock: Clock;

@@ -6,7 +6,7 @@
  * consumer protocol, one instance lasts as long as the group membership. Without a group, it lasts
  * until the consumer stops.
  */
-import { withTimeout } from '../../platform/sleep-timeout-backoff.ts';
+import { withTimeout } from '../../platform/timers.ts';
 import type { Timer } from '../../platform/clock.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import { deferred } from '../deferred.ts';
@@ -14,7 +14,7 @@ import { asKafkaJSError, type ConsumerContext } from './consumer-context.ts';
 import { PartitionFetcher, type FeedStart } from './partition-fetcher.ts';
 import { TopicPartitionMap } from './topic-partition-map.ts';
 import type { Worker, WorkerOptions } from './partition-worker.ts';
-import { Positions } from './processed-and-committed-offsets.ts';
+import { Positions } from './positions.ts';
 
 /**
  * Another consumer in this process might still be running handlers on a partition that this

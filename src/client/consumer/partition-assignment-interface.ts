@@ -6,7 +6,7 @@ import type { OffsetToCommit } from '../../api/group/requests.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import type { ConsumerConfig } from '../types/consumer.ts';
 import type { Offsets } from '../types/producer.ts';
-import type { RunConfig } from './batch-handler-invoker.ts';
+import type { RunConfig } from './each-batch-invoker.ts';
 import type { ConsumerContext } from './consumer-context.ts';
 import type { OwnedPartitions, PartitionStart } from './owned-partitions.ts';
 import type { FeedStart } from './partition-fetcher.ts';

@@ -15,7 +15,7 @@ import {
   decodeMemberMetadata,
   encodeMemberAssignment,
   encodeMemberMetadata,
-} from './member-metadata-and-assignment-codec.ts';
+} from './assigner-protocol.ts';
 
 /**
  * The name is part of the protocol. The kafkajs assigner has the same name and produces the same

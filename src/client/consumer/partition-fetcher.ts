@@ -9,8 +9,8 @@
  * the application stops taking records, and a paused partition costs nothing.
  */
 import { BrokerError } from '../../model/errors.ts';
-import type { Offset, Term, Uuid } from '../../model/branded-id-and-offset-types.ts';
-import type { Continuity } from '../../model/offset-gaps-in-fetch-results.ts';
+import type { Offset, Term, Uuid } from '../../model/ids.ts';
+import type { Continuity } from '../../model/offset-gaps.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
 import {

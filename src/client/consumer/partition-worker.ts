@@ -7,9 +7,9 @@ import type { TopicPartition } from '../../model/topic-partition.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
 import type { Bytes } from '../types/bytes.ts';
 import { retryAfter, type RetryRules } from './handler-failure-policy.ts';
-import { KafkaBatch } from './kafkajs-batch-adapter.ts';
+import { KafkaBatch } from './kafka-batch.ts';
 import type { FeedLink, FeedStart, PartitionFetcher } from './partition-fetcher.ts';
-import type { Positions } from './processed-and-committed-offsets.ts';
+import type { Positions } from './positions.ts';
 
 /** Delivers the records of one partition to the application. */
 export interface Worker {

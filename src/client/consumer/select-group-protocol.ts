@@ -4,9 +4,9 @@ import type { TopicPartition } from '../../model/topic-partition.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 import type { ConsumerConfig } from '../types/consumer.ts';
 import type { Offsets } from '../types/producer.ts';
-import { ClassicOwnership } from './classic-protocol-rebalance-loop.ts';
+import { ClassicOwnership } from './classic-ownership.ts';
 import type { OwnedPartitions } from './owned-partitions.ts';
-import { IncrementalOwnership } from './consumer-protocol/assignment-reconciler.ts';
+import { IncrementalOwnership } from './consumer-protocol/incremental-ownership.ts';
 import type { Ownership, OwnershipOptions } from './partition-assignment-interface.ts';
 import type { TopicsChange } from './subscribed-topics.ts';
 

@@ -2,7 +2,7 @@
 import { durationMsOf } from '../../model/duration.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 import type { ConsumerConfig, RetryLater } from '../types/consumer.ts';
-import type { RunConfig } from './batch-handler-invoker.ts';
+import type { RunConfig } from './each-batch-invoker.ts';
 import type { WantedTopics } from './retries/retry-topics.ts';
 
 /** True if records are delivered individually and can finish out of order. */

@@ -1,6 +1,6 @@
 /** Counts a group's dead letters. Brokers do not track these counts, so this reads the topic. */
 import type { DeadLetterCount, DeadLetterSource } from '../../api/views/dead-letter-count.ts';
-import { readParked } from './consumer-group-dead-letters.ts';
+import { readParked } from './parked-records.ts';
 import { listDeadLetters } from './list-dead-letters.ts';
 import type { Reader } from './scan-partition-records.ts';
 

@@ -7,7 +7,7 @@
  */
 import { BROKER_PARAMETER, brokerOfName } from '../../protocol/kafka/web-socket-constants.ts';
 import type { StandardWebSocket } from '../browser/browser-socket.ts';
-import { KafkaSocket, type KafkaSocketOptions } from './net-socket-over-websocket.ts';
+import { KafkaSocket, type KafkaSocketOptions } from './kafka-socket.ts';
 
 /** The relevant fields of kafkajs's ISocketFactoryArgs. */
 export interface SocketRequest {

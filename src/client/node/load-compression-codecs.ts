@@ -11,7 +11,7 @@ import { compressLz4, decompressLz4, lz4BytesMax } from '../../record/codecs/lz4
 import { compressSnappy, decompressSnappy, snappyBlocks } from '../../record/codecs/snappy.ts';
 import { decompressZstd, joined, zstdBytesMax, zstdFrames } from '../../record/codecs/zstd.ts';
 import { CompressionTypes } from '../kafkajs-enums.ts';
-import { OptionalPackage } from './optional-compression-package-loader.ts';
+import { OptionalPackage } from './optional-package.ts';
 
 const gzip = promisify<Uint8Array, Buffer>(zlib.gzip);
 const gunzip = promisify<Uint8Array, zlib.ZlibOptions, Buffer>(zlib.gunzip);

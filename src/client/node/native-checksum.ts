@@ -4,7 +4,7 @@
  */
 import { createRequire } from 'node:module';
 import type { Crc32c } from '../../base/crc32c.ts';
-import { installCheckedCrc32c } from '../../base/verify-and-use-native-crc32c.ts';
+import { installCheckedCrc32c } from '../../base/native-crc32c.ts';
 
 let isWanted = false;
 

@@ -7,8 +7,8 @@
  */
 import type { Consumer, ConsumerRunConfig } from '../types/consumer.ts';
 import type { Producer, Transaction } from '../types/producer.ts';
-import type { ShareConsumer, SharedMessage } from '../types/share-consumer-and-group-types.ts';
-import { isTracing, type Spans } from './opentelemetry-spans.ts';
+import type { ShareConsumer, SharedMessage } from '../types/share.ts';
+import { isTracing, type Spans } from './spans.ts';
 
 type Sender = Pick<Producer, 'send' | 'sendBatch'>;
 type Work = (transaction: Transaction) => unknown;

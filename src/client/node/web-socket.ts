@@ -9,7 +9,7 @@ import type { Connection } from '../../platform/network.ts';
 import { announcedBytes, SUBPROTOCOL } from '../../protocol/client-frame.ts';
 import type { CreateSocket } from '../connection/open-connection.ts';
 import type { TLSOptions } from '../types/tls.ts';
-import { MessageReader } from './websocket-message-reader.ts';
+import { MessageReader } from './message-reader.ts';
 import { certificateFault, isNotTls, type TlsError } from '../../model/tls-errors.ts';
 
 export const HANDSHAKE_MS_MAX = 5000;

@@ -1,5 +1,5 @@
 /** The options of the admin client. */
-import { decisive, flag, knownOptions, PLAIN } from '../../model/options.ts';
+import { decisive, flag, knownOptions, PLAIN } from '../../model/option-checker.ts';
 import type {
   Admin,
   AdminConfig,

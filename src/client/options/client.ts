@@ -1,5 +1,5 @@
 /** The options of the `Kafka` constructor, and those that all clients share. */
-import { knownOptions, PLAIN } from '../../model/options.ts';
+import { knownOptions, PLAIN } from '../../model/option-checker.ts';
 import type { Abortable, KafkaConfig, RetryOptions } from '../types/config.ts';
 
 export const RETRY = {

@@ -1,5 +1,11 @@
 /** The options of a consumer. */
-import { decisive, flag, knownOptions, PLAIN, type KnownOptions } from '../../model/options.ts';
+import {
+  decisive,
+  flag,
+  knownOptions,
+  PLAIN,
+  type KnownOptions,
+} from '../../model/option-checker.ts';
 import type {
   Consumer,
   ConsumerConfig,

@@ -1,5 +1,5 @@
 /** The options of a producer and its transactions. */
-import { decisive, knownOptions, PLAIN, type OptionChecker } from '../../model/options.ts';
+import { decisive, knownOptions, PLAIN, type OptionChecker } from '../../model/option-checker.ts';
 import { isEpochSeconds } from '../../model/time.ts';
 import type {
   Message,

@@ -1,10 +1,6 @@
 /** The options of a share consumer and its records. */
-import { decisive, flag, knownOptions, PLAIN } from '../../model/options.ts';
-import type {
-  ShareConsumer,
-  ShareConsumerConfig,
-  SharedMessage,
-} from '../types/share-consumer-and-group-types.ts';
+import { decisive, flag, knownOptions, PLAIN } from '../../model/option-checker.ts';
+import type { ShareConsumer, ShareConsumerConfig, SharedMessage } from '../types/share.ts';
 import { RETRY } from './client.ts';
 import { FROM_BEGINNING, POSITION } from './consumer.ts';
 

@@ -1,5 +1,5 @@
 /** The options of `read()` and `table()`. */
-import { knownOptions, PLAIN } from '../../model/options.ts';
+import { knownOptions, PLAIN } from '../../model/option-checker.ts';
 import type { ReadOptions, TableOptions } from '../types/topic-reader.ts';
 
 export const READ = knownOptions<ReadOptions>(

@@ -1,5 +1,10 @@
 /** The options of a typed topic. Every call rejects unknown keys. */
-import { knownOptions, type KnownOptions, type OptionChecker, PLAIN } from '../../model/options.ts';
+import {
+  knownOptions,
+  type KnownOptions,
+  type OptionChecker,
+  PLAIN,
+} from '../../model/option-checker.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 import type {
   ScheduledTopicMessage,

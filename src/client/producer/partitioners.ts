@@ -11,7 +11,7 @@ import type {
   PartitionerArgs,
   PartitionMetadata,
 } from '../types/producer.ts';
-import { encodeText } from './convert-message-to-record.ts';
+import { encodeText } from './encode-message.ts';
 
 /**
  * A function that chooses the partition for a message. It receives the message exactly as the

@@ -1,6 +1,6 @@
 /** Tracks one `send` to one topic until every batch with its records has an outcome. */
 import type { RecordMetadata } from '../types/producer.ts';
-import type { Outcome, BatchSlice, SliceOwner } from './batch-result-callback-types.ts';
+import type { Outcome, BatchSlice, SliceOwner } from './batch-result.ts';
 
 export interface DeliveryOptions {
   readonly topic: string;

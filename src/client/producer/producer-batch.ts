@@ -10,7 +10,7 @@ import { BatchBuilder, type NewRecord } from '../../record/batch-builder.ts';
 import type { BatchProducer } from '../../record/batch-header.ts';
 import type { CompressionTypes } from '../kafkajs-enums.ts';
 import type { RecordMetadata } from '../types/producer.ts';
-import type { Outcome, BatchSlice, SliceOwner } from './batch-result-callback-types.ts';
+import type { Outcome, BatchSlice, SliceOwner } from './batch-result.ts';
 import type { BufferPool } from './buffer-pool.ts';
 
 /** The options that all records of a batch share. */

@@ -1,19 +1,19 @@
 /** The kafkajs-compatible producer. */
-import { withTimeout } from '../../platform/sleep-timeout-backoff.ts';
+import { withTimeout } from '../../platform/timers.ts';
 import type { ClientContext, ClientParts } from '../client-context.ts';
 import { createParts } from '../client-context.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 import { clientEvents } from '../instrumentation-events.ts';
 import type { Abortable } from '../types/config.ts';
 import type { Producer, ProducerConfig, ProducerEvents, Transaction } from '../types/producer.ts';
-import { ValidatingSender } from './validate-and-send-messages.ts';
-import { bytesInside } from './convert-message-to-record.ts';
+import { ValidatingSender } from './validating-sender.ts';
+import { bytesInside } from './encode-message.ts';
 import { defaultPartitioner, type Partitioner } from './partitioners.ts';
 import { type ProducerSettings, producerSettings } from './producer-settings.ts';
-import { RecordSender } from './route-records-to-partition-queues.ts';
+import { RecordSender } from './record-sender.ts';
 import { cancelCall, scheduleCall } from './schedule-arguments.ts';
 import type * as Schedule from './scheduled-records.ts';
-import { Transactions } from './transaction/transaction-lifecycle.ts';
+import { Transactions } from './transaction/transactions.ts';
 import { CONNECT } from '../options/client.ts';
 import { CANCEL_SCHEDULED, PRODUCER, SCHEDULE } from '../options/producer.ts';
 import { copyOfError } from './send-errors.ts';

@@ -1,6 +1,6 @@
 /** One producer's partition queues, and the producer id that they share. */
 import type { ProducerIdentity } from '../../api/broker-api.ts';
-import { type PartitionQueueOptions, PartitionQueue } from './partition-send-queue.ts';
+import { type PartitionQueueOptions, PartitionQueue } from './partition-queue.ts';
 import { BufferPool } from './buffer-pool.ts';
 
 /**

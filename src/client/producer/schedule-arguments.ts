@@ -7,7 +7,7 @@ import { dueTimeMsOf } from '../../model/time.ts';
 import type { NewRecord } from '../../record/batch-builder.ts';
 import { KafkaJSNonRetriableError as Invalid } from '../errors.ts';
 import type { Message, ScheduleRecord } from '../types/producer.ts';
-import { encodeMessage } from './convert-message-to-record.ts';
+import { encodeMessage } from './encode-message.ts';
 
 export interface ScheduleCall {
   readonly topic: string;

@@ -4,7 +4,7 @@
  */
 import { guarded } from '../../protocol/client-frame.ts';
 import { flotilla } from '../../protocol/generated/cluster.js';
-import type { Cluster } from '../cluster/broker-connections-and-metadata.ts';
+import type { Cluster } from '../cluster/cluster.ts';
 import { wholeNumber } from '../parse-numbers.ts';
 import type { PartitionMetadata } from '../types/producer.ts';
 import type { Partitioner } from './partitioners.ts';

@@ -4,7 +4,7 @@
  */
 import { iterateRecords } from '../../record/iterate-records.ts';
 import { ProducerBatch } from './producer-batch.ts';
-import type { BatchSlice } from './batch-result-callback-types.ts';
+import type { BatchSlice } from './batch-result.ts';
 
 /**
  * Splits a batch, which must have at least two records, in two. `plain` is the batch's uncompressed

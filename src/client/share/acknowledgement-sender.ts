@@ -13,8 +13,8 @@ import type {
 } from '../../api/share/requests.ts';
 import { typeOf } from '../consumer/kafka-error-name.ts';
 import { isRetriable } from '../retry.ts';
-import { askShare } from './send-share-group-request.ts';
-import { lockMsOf, type MemberContext, pauseMs } from './consumer-settings-and-state.ts';
+import { askShare } from './send-request.ts';
+import { lockMsOf, type MemberContext, pauseMs } from './context.ts';
 
 export interface Disposition {
   readonly type: AcknowledgeType;

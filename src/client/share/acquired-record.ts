@@ -3,16 +3,16 @@
  * its lock.
  */
 import { REASON_LENGTH_MAX, RETRY_AFTER_MS_MAX } from '../../api/share/requests.ts';
-import { backoffMs } from '../../platform/sleep-timeout-backoff.ts';
+import { backoffMs } from '../../platform/timers.ts';
 import { delayMsOf, durationMsOf } from '../../model/duration.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import { isFinal, reasonOf } from '../consumer/handler-failure-policy.ts';
 import { KafkaJSError, KafkaJSNonRetriableError } from '../errors.ts';
 import { optionalDuration, toNumber } from '../parse-numbers.ts';
 import type { KafkaMessage } from '../types/consumer.ts';
-import type { SharedMessage } from '../types/share-consumer-and-group-types.ts';
+import type { SharedMessage } from '../types/share.ts';
 import type { Disposition } from './acknowledgement-sender.ts';
-import type { ShareContext } from './consumer-settings-and-state.ts';
+import type { ShareContext } from './context.ts';
 import { RETRY_RECORD } from '../options/queue.ts';
 
 export const ACCEPT: Disposition = { type: 'accept' };

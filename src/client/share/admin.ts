@@ -5,16 +5,13 @@
 import { BrokerError } from '../../model/errors.ts';
 import type { PartitionProgress, Problem } from '../../api/share/requests.ts';
 import { checkName, checkNames } from '../admin/validate-arguments.ts';
-import { endsOf, resolveOffset } from '../admin/fetch-and-reset-offsets.ts';
-import type { Cluster } from '../cluster/broker-connections-and-metadata.ts';
+import { endsOf, resolveOffset } from '../admin/offsets.ts';
+import type { Cluster } from '../cluster/cluster.ts';
 import { partitionOf, startOf } from '../consumer/validate-offset-arguments.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 import type { Admin } from '../types/admin.ts';
-import type {
-  ShareGroupDescription,
-  SharePartitionOffsets,
-} from '../types/share-consumer-and-group-types.ts';
-import { askShare } from './send-share-group-request.ts';
+import type { ShareGroupDescription, SharePartitionOffsets } from '../types/share.ts';
+import { askShare } from './send-request.ts';
 
 type Requested<Method extends keyof Admin> = Admin[Method] extends (
   request: infer Request,

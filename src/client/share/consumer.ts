@@ -3,7 +3,7 @@
  * first use.
  */
 import { durationMsOf } from '../../model/duration.ts';
-import type { RateLimit } from '../../api/share/sliding-window-rate-limit.ts';
+import type { RateLimit } from '../../api/share/rate-window.ts';
 import { checkName } from '../admin/validate-arguments.ts';
 import { type ClientContext, createParts } from '../client-context.ts';
 import { Closed } from '../closed.ts';
@@ -15,9 +15,9 @@ import type {
   ShareConsumerConfig,
   ShareConsumerPayloads,
   SharedMessage,
-} from '../types/share-consumer-and-group-types.ts';
-import type { ShareSettings } from './consumer-settings-and-state.ts';
-import type { ShareWorker } from './consumer-lifecycle.ts';
+} from '../types/share.ts';
+import type { ShareSettings } from './context.ts';
+import type { ShareWorker } from './share-worker.ts';
 import { MESSAGES, SHARE_CONSUMER, SHARE_RUN, SHARE_SUBSCRIBE, STOP } from '../options/queue.ts';
 
 export function createShareConsumer(

@@ -6,7 +6,7 @@ import {
   lastOffsetDeltaAt,
 } from '../../record/batch-header.ts';
 import type { FetchedPartition } from '../../api/share/requests.ts';
-import { KafkaBatch } from '../consumer/kafkajs-batch-adapter.ts';
+import { KafkaBatch } from '../consumer/kafka-batch.ts';
 import type { ClientPlatform } from '../platform-interface.ts';
 import type { KafkaMessage } from '../types/consumer.ts';
 

@@ -2,8 +2,8 @@
 import type { FetchResponse } from '../../api/share/requests.ts';
 import { typeOf } from '../consumer/kafka-error-name.ts';
 import type { FlotillaConnection } from '../connection/open-connection.ts';
-import { askShare } from './send-share-group-request.ts';
-import { lockMsOf, type MemberContext } from './consumer-settings-and-state.ts';
+import { askShare } from './send-request.ts';
+import { lockMsOf, type MemberContext } from './context.ts';
 
 const FETCH_BYTES_MAX = 8 * 1024 * 1024;
 /**
@@ -23,7 +23,7 @@ export interface FetchLimits {
 export class Fetcher {
   /**
    * True from the start of a fetch until the consumer's main loop has handled the result. That loop
-   * (fetch-and-deliver-loop.ts) sets and clears this flag.
+   * (share-run.ts) sets and clears this flag.
    */
   isBusy = false;
   private readonly context: MemberContext;

@@ -3,6 +3,6 @@
  * uses a share group.
  */
 export * from './admin.ts';
-export { askShare } from './send-share-group-request.ts';
-export { ShareWorker } from './consumer-lifecycle.ts';
+export { askShare } from './send-request.ts';
+export { ShareWorker } from './share-worker.ts';
 export { retryDeadLetters } from './retry-dead-letters.ts';

@@ -3,14 +3,14 @@
  */
 import { checkName, checkNames } from '../admin/validate-arguments.ts';
 import { groupEntries } from '../admin/group-configs.ts';
-import type { Cluster } from '../cluster/broker-connections-and-metadata.ts';
+import type { Cluster } from '../cluster/cluster.ts';
 import { decompressBatch } from '../codecs/batch-compression.ts';
 import { listDeadLetters, topicsRead } from '../dead-letters/list-dead-letters.ts';
-import { putBack } from '../dead-letters/retry-or-delete-dead-letters.ts';
+import { putBack } from '../dead-letters/actions.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 import type { Admin } from '../types/admin.ts';
-import type { RetriedDeadLetters } from '../types/share-consumer-and-group-types.ts';
-import { askShare } from './send-share-group-request.ts';
+import type { RetriedDeadLetters } from '../types/share.ts';
+import { askShare } from './send-request.ts';
 
 export async function retryDeadLetters(
   cluster: Cluster,

@@ -4,7 +4,7 @@ import { dateInUtc, epochMsOf, EPOCH_SECONDS_MIN, valueOf } from '../../model/ti
 import { startOf } from '../consumer/validate-offset-arguments.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 import { wholeNumber } from '../parse-numbers.ts';
-import { encodeText } from '../producer/convert-message-to-record.ts';
+import { encodeText } from '../producer/encode-message.ts';
 import type { FeedStart } from '../consumer/partition-fetcher.ts';
 import type { ReadOptions, ReadSince } from '../types/topic-reader.ts';
 

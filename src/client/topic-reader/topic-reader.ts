@@ -5,10 +5,10 @@
  */
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import type { Timer } from '../../platform/clock.ts';
-import type { Cluster } from '../cluster/broker-connections-and-metadata.ts';
+import type { Cluster } from '../cluster/cluster.ts';
 import { asKafkaJSError } from '../consumer/consumer-context.ts';
 import { typeOf } from '../consumer/kafka-error-name.ts';
-import { KafkaBatch } from '../consumer/kafkajs-batch-adapter.ts';
+import { KafkaBatch } from '../consumer/kafka-batch.ts';
 import {
   type FeedLink,
   type FeedListener,
@@ -18,10 +18,10 @@ import {
 import { type ClientContext, createParts } from '../client-context.ts';
 import { type Deferred, deferred } from '../deferred.ts';
 import { KafkaJSOffsetOutOfRange } from '../errors.ts';
-import { protocolError } from '../map-broker-errors-to-kafkajs.ts';
+import { protocolError } from '../error-mapping.ts';
 import { pauseBefore, throwIfAborted, unlessAborted } from '../retry.ts';
 import type { Logger } from '../types/config.ts';
-import { type Span, spanOf } from './resolve-partition-offset-range.ts';
+import { type Span, spanOf } from './offset-range.ts';
 import type { WantedRecords } from './read-options.ts';
 
 interface PartitionState {

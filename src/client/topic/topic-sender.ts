@@ -3,7 +3,7 @@
  * may wait for the connection or for a validator.
  */
 import type { Clock } from '../../platform/clock.ts';
-import { withTimeout } from '../../platform/sleep-timeout-backoff.ts';
+import { withTimeout } from '../../platform/timers.ts';
 import { deferred } from '../deferred.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 import { throwIfAborted, unlessAborted } from '../retry.ts';

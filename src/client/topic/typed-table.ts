@@ -4,7 +4,7 @@
  * compaction had removed that record, even after a valid one had replaced it.
  */
 import type { ClientContext } from '../client-context.ts';
-import { TopicTable } from '../topic-reader/key-value-table.ts';
+import { TopicTable } from '../topic-reader/topic-table.ts';
 import type { BytesLike } from '../types/bytes.ts';
 import type { TableChange, TableOptions } from '../types/topic-reader.ts';
 import { FlotillaInvalidRecord } from './errors.ts';

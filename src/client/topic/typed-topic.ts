@@ -1,5 +1,5 @@
 /** Implements `kafka.topic()`: one codec and schema for the producer and all kinds of consumers. */
-import type { KnownOptions } from '../../model/options.ts';
+import type { KnownOptions } from '../../model/option-checker.ts';
 import { checkName } from '../admin/validate-arguments.ts';
 import type { ClientContext } from '../client-context.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
@@ -18,10 +18,7 @@ import {
 } from '../options/topic.ts';
 import type { Consumer, ConsumerConfig } from '../types/consumer.ts';
 import type { Message, Producer, ProducerConfig, RecordMetadata } from '../types/producer.ts';
-import type {
-  ShareConsumer,
-  ShareConsumerConfig,
-} from '../types/share-consumer-and-group-types.ts';
+import type { ShareConsumer, ShareConsumerConfig } from '../types/share.ts';
 import type { ReadOptions, RecordLoop, Table, TableOptions } from '../types/topic-reader.ts';
 import { ConsumeLoop } from './consume-loop.ts';
 import { closedError, Resources } from './resources.ts';

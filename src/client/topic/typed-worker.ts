@@ -1,7 +1,7 @@
 /** A share consumer that subscribes to one topic and decodes its jobs. */
 import { Closed } from '../closed.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
-import type { ShareConsumer, SharedMessage } from '../types/share-consumer-and-group-types.ts';
+import type { ShareConsumer, SharedMessage } from '../types/share.ts';
 import { deadLetterError } from './errors.ts';
 import type { Resources } from './resources.ts';
 import type { TopicJob, TopicWorker } from './types.ts';

@@ -4,11 +4,7 @@ import type { Bytes, BytesLike } from '../types/bytes.ts';
 import type { Abortable } from '../types/config.ts';
 import type { ConsumerConfig, MessageHeaders } from '../types/consumer.ts';
 import type { Message, ProducerConfig, ProducerRecord, RecordMetadata } from '../types/producer.ts';
-import type {
-  ShareConsumer,
-  ShareConsumerConfig,
-  SharedMessage,
-} from '../types/share-consumer-and-group-types.ts';
+import type { ShareConsumer, ShareConsumerConfig, SharedMessage } from '../types/share.ts';
 import type { ReadOptions, Table, TableOptions } from '../types/topic-reader.ts';
 
 /** The part of the Standard Schema interface, version 1, that the client uses. */

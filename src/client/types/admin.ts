@@ -20,11 +20,7 @@ import type {
 import type { GivenNumber } from './bytes.ts';
 import type { PartitionMetadata, PartitionOffset } from './producer.ts';
 import type { GroupDescription } from './group-description.ts';
-import type {
-  RetriedDeadLetters,
-  ShareGroupDescription,
-  SharePartitionOffsets,
-} from './share-consumer-and-group-types.ts';
+import type { RetriedDeadLetters, ShareGroupDescription, SharePartitionOffsets } from './share.ts';
 
 export interface AdminConfig {
   retry?: RetryOptions;

@@ -13,8 +13,8 @@ import {
 import { FormDialog } from '../components/form-dialog.tsx';
 import { administer } from '../broker-client/call-admin-operation.ts';
 import { connection } from '../broker-client/broker-connection.ts';
-import { nameOf } from './acls-and-quotas-by-principal.ts';
-import { aclsOf, targetText, type Rule } from './merge-acls-for-display.ts';
+import { nameOf } from './users.ts';
+import { aclsOf, targetText, type Rule } from './rules.ts';
 
 type Resource = keyof typeof OPERATIONS_ON;
 

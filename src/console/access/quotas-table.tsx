@@ -15,7 +15,7 @@ import {
   limitsFrom,
   rejectDuplicate,
   showEntityName,
-} from './quota-form-field-conversions.ts';
+} from './limit-fields.ts';
 
 export function Limits({
   quotas,

@@ -9,7 +9,7 @@ import { UserText } from '../components/untrusted-text.tsx';
 import { administer } from '../broker-client/call-admin-operation.ts';
 import { href } from '../router.ts';
 import { credentialsOf, suggestedPassword } from './derive-scram-credentials.ts';
-import { faultOfNewName, nameOf, type Person } from './acls-and-quotas-by-principal.ts';
+import { faultOfNewName, nameOf, type Person } from './users.ts';
 
 export function NewUser({
   users,

@@ -7,7 +7,7 @@
  */
 import { computed, signal } from '@preact/signals';
 import { connect } from '../../client/browser/browser-connect.ts';
-import { installGroupCodec } from '../../client/preload-consumer-group-codec.ts';
+import { installGroupCodec } from '../../client/group-codec.ts';
 import { transactionCodec } from '../../client/transaction-protocol-codec.ts';
 import type { FlotillaConnection } from '../../client/connection/open-connection.ts';
 import type { LoginOptions } from '../../client/types/authentication-options.ts';

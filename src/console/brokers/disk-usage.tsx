@@ -1,6 +1,6 @@
-import type { BrokerDisk } from '../../api/views/broker-status-and-traffic-types.ts';
+import type { BrokerDisk } from '../../api/views/brokers.ts';
 import { Facts } from '../components/definition-list.tsx';
-import { Show } from '../components/loading-and-empty-states.tsx';
+import { Show } from '../components/states.tsx';
 import { Table, type Column } from '../components/table.tsx';
 import { UserText } from '../components/untrusted-text.tsx';
 import { useView } from '../broker-client/use-api-subscription.ts';

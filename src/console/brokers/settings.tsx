@@ -1,9 +1,9 @@
 import { useSignal } from '@preact/signals';
-import type { BrokerSetting } from '../../api/views/broker-status-and-traffic-types.ts';
+import type { BrokerSetting } from '../../api/views/brokers.ts';
 import { countOf } from '../../base/format-units.ts';
 import { Badge } from '../components/badge.tsx';
 import { Explanation } from '../components/setting-description.tsx';
-import { Show } from '../components/loading-and-empty-states.tsx';
+import { Show } from '../components/states.tsx';
 import { UserText } from '../components/untrusted-text.tsx';
 import { useView } from '../broker-client/use-api-subscription.ts';
 import type { Shown } from '../response-types.ts';

@@ -10,7 +10,7 @@ import { countOf } from '../../base/format-units.ts';
 import { go } from '../router.ts';
 import { count } from '../format-values.ts';
 import { sortedRows, type Sorting, type SortValue } from '../sorted-rows.ts';
-import { Empty } from './loading-and-empty-states.tsx';
+import { Empty } from './states.tsx';
 import { UserText } from './untrusted-text.tsx';
 
 export interface Column<Row> {

@@ -12,13 +12,13 @@ import {
   type DeadLetter,
   type DeadLetterQueue,
 } from '../../client/dead-letters/list-dead-letters.ts';
-import { putBack } from '../../client/dead-letters/retry-or-delete-dead-letters.ts';
+import { putBack } from '../../client/dead-letters/actions.ts';
 import type { BrokerError } from '../../model/errors.ts';
 import { Button } from '../components/button.tsx';
 import { Command } from '../components/copyable-cli-command.tsx';
 import { PutBackDialog } from '../components/form-dialog.tsx';
-import { Failure, Loading } from '../components/loading-and-empty-states.tsx';
-import { Age } from '../components/timestamp-and-age.tsx';
+import { Failure, Loading } from '../components/states.tsx';
+import { Age } from '../components/time.tsx';
 import { UserText } from '../components/untrusted-text.tsx';
 import { connection } from '../broker-client/broker-connection.ts';
 import { blockedReason } from '../broker-client/permission-denied-reasons.ts';

@@ -1,8 +1,8 @@
 /** A group's event history, newest first. */
 import { describeGroupEvent } from '../../api/views/format-group-event.ts';
 import { Button } from '../components/button.tsx';
-import { Show } from '../components/loading-and-empty-states.tsx';
-import { Time } from '../components/timestamp-and-age.tsx';
+import { Show } from '../components/states.tsx';
+import { Time } from '../components/time.tsx';
 import { UserText } from '../components/untrusted-text.tsx';
 import { useView } from '../broker-client/use-api-subscription.ts';
 import { dateTime } from '../format-values.ts';

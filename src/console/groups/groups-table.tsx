@@ -2,7 +2,7 @@
 import type { ReadonlySignal } from '@preact/signals';
 import type { ComponentChildren } from 'preact';
 import type { GroupListing } from '../../api/group/requests.ts';
-import { Empty, Show } from '../components/loading-and-empty-states.tsx';
+import { Empty, Show } from '../components/states.tsx';
 import { Table, type Column } from '../components/table.tsx';
 import type { View } from '../broker-client/use-api-subscription.ts';
 import { href } from '../router.ts';

@@ -1,6 +1,6 @@
 /** The response types of `/v1/groups/ID` and its subresources. */
 import type { GroupExplanation, QueueRules } from '../../api/views/group-description-types.ts';
-import type { GroupHistory } from '../../api/views/partition-and-group-history.ts';
+import type { GroupHistory } from '../../api/views/history.ts';
 import type { MemberProgress } from '../../api/views/group-rebalance-progress.ts';
 import type { LagTrend } from '../../api/group/lag-trend.ts';
 import type { ConsumerDetails, GroupType } from '../../api/group/requests.ts';

@@ -9,15 +9,11 @@ import { Badge, type Tone } from '../components/badge.tsx';
 import { Button } from '../components/button.tsx';
 import { Command } from '../components/copyable-cli-command.tsx';
 import { Facts } from '../components/definition-list.tsx';
-import { Empty } from '../components/loading-and-empty-states.tsx';
+import { Empty } from '../components/states.tsx';
 import { Table, type Column } from '../components/table.tsx';
 import { UserText } from '../components/untrusted-text.tsx';
 import { count, duration } from '../format-values.ts';
-import {
-  LAST_HEARTBEAT,
-  MEMBER_COLUMNS,
-  partitionColumns,
-} from './member-and-partition-columns.tsx';
+import { LAST_HEARTBEAT, MEMBER_COLUMNS, partitionColumns } from './columns.tsx';
 import { DeadLetters } from './dead-letters.tsx';
 import { GroupState } from './group-state-badge.tsx';
 import { nameOf, type GroupView, type MemberRow, type RecordsRow } from './response-types.ts';

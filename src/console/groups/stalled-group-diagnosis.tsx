@@ -1,10 +1,10 @@
 /** Shows the broker's explanation of why a group is not consuming. */
 import type { Finding } from '../../api/views/group-diagnostic-finding.ts';
 import { Command } from '../components/copyable-cli-command.tsx';
-import { now } from '../components/timestamp-and-age.tsx';
+import { now } from '../components/time.tsx';
 import { UserText } from '../components/untrusted-text.tsx';
 import type { ExplanationView } from './response-types.ts';
-import { withLocalTimes } from './utc-to-local-time.ts';
+import { withLocalTimes } from './local-times.ts';
 
 const SIGNS: Readonly<Record<Finding['level'], readonly [sign: string, name: string]>> = {
   problem: ['!', 'Problem'],

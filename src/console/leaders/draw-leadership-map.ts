@@ -9,7 +9,7 @@ import {
   cellsOf,
   type MapLayout,
 } from './leadership-map-layout.ts';
-import { packColor, Pixels } from './draw-rectangles-into-image-data.ts';
+import { packColor, Pixels } from './pixels.ts';
 import type { MapRow } from './partition-leadership-rows.ts';
 
 export interface MapPicture {

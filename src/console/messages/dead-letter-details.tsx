@@ -18,7 +18,7 @@ import { UserText } from '../components/untrusted-text.tsx';
 import { blockedReason } from '../broker-client/permission-denied-reasons.ts';
 import { write } from '../broker-client/send-mutating-request.ts';
 import type { ProduceTarget } from './produce-dialog.tsx';
-import type { ReadRecord } from './reader/decode-records-to-rows.ts';
+import type { ReadRecord } from './reader/read-record.ts';
 
 /**
  * Reads the failure details from the headers of a dead-lettered (parked) record. Returns undefined
@@ -84,7 +84,7 @@ function PutBack({
       onClose={onClose}
       submit={async ({ isAll, isTrusted }) => {
         const { changeParked, retryParked } =
-          await import('../../client/dead-letters/consumer-group-dead-letters.ts');
+          await import('../../client/dead-letters/parked-records.ts');
         const ids = isAll ? undefined : [parkedId(facts)];
         const options = {
           ids,

@@ -4,16 +4,16 @@ import { countOf } from '../../base/format-units.ts';
 import { Button } from '../components/button.tsx';
 import { Command } from '../components/copyable-cli-command.tsx';
 import { Dialog } from '../components/dialog.tsx';
-import { Failure } from '../components/loading-and-empty-states.tsx';
+import { Failure } from '../components/states.tsx';
 import { bytes as sizeOf } from '../format-values.ts';
-import { matcherOf } from './filter/compile-to-predicate.ts';
+import { matcherOf } from './filter/match-filter.ts';
 import { exportLines, type ExportEnd } from './reader/export-json-lines.ts';
 import { findPositions } from './reader/resolve-start-offsets.ts';
 import { retryingSource } from './reader/retry-broker-reads.ts';
 import { saveFile } from './save-file.ts';
 import type { Search } from './record-search-query.ts';
-import { viewErrorOf } from './convert-error-for-display.ts';
-import { whenConnected } from './wait-for-connection.ts';
+import { viewErrorOf } from './view-error.ts';
+import { whenConnected } from './when-connected.ts';
 
 /**
  * The size limit of an export. A limit is needed because the browser holds the whole file in memory

@@ -5,8 +5,8 @@
 import { useSignal, useSignalEffect } from '@preact/signals';
 import { useMemo } from 'preact/hooks';
 import { Button } from '../components/button.tsx';
-import { Failure, Loading } from '../components/loading-and-empty-states.tsx';
-import { Time } from '../components/timestamp-and-age.tsx';
+import { Failure, Loading } from '../components/states.tsx';
+import { Time } from '../components/time.tsx';
 import { UserText } from '../components/untrusted-text.tsx';
 import { href } from '../router.ts';
 import { bytes as sizeOf } from '../format-values.ts';
@@ -14,13 +14,13 @@ import { Parked, parkedFacts } from './dead-letter-details.tsx';
 import { ProduceButton } from './produce-button.tsx';
 import type { ProduceTarget } from './produce-dialog.tsx';
 import { readMessage } from './reader/fetch-single-record.ts';
-import type { ReadRecord } from './reader/decode-records-to-rows.ts';
+import type { ReadRecord } from './reader/read-record.ts';
 import { retryingSource } from './reader/retry-broker-reads.ts';
 import { saveFile } from './save-file.ts';
 import { contentOf, previewOf, type Content, type View } from './value/detect-content-type.ts';
 import { ValueLines } from './virtualized-text-viewer.tsx';
-import { whenConnected } from './wait-for-connection.ts';
-import { viewErrorOf } from './convert-error-for-display.ts';
+import { whenConnected } from './when-connected.ts';
+import { viewErrorOf } from './view-error.ts';
 
 export interface MessagePosition {
   readonly target: ProduceTarget;

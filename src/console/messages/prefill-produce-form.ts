@@ -5,7 +5,7 @@
 import type { RecordToSend } from '../../client/core.ts';
 import type { RecordHeader } from '../../record/record-cursor.ts';
 import type { RecordView } from '../../record/iterate-records.ts';
-import { recordFrom, type MessageFields } from './record-from-produce-form.ts';
+import { recordFrom, type MessageFields } from './new-message.ts';
 import { contentOf, textOf } from './value/detect-content-type.ts';
 
 export interface Draft {

@@ -2,7 +2,7 @@ import { useSignal } from '@preact/signals';
 import { Button } from '../components/button.tsx';
 import { blockedReason } from '../broker-client/permission-denied-reasons.ts';
 import { ProduceDialog, type ProduceTarget } from './produce-dialog.tsx';
-import type { ReadRecord } from './reader/decode-records-to-rows.ts';
+import type { ReadRecord } from './reader/read-record.ts';
 
 /** If `record` is given, the form is prefilled to resend it. */
 export function ProduceButton({

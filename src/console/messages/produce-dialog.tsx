@@ -16,8 +16,8 @@ import {
   recordFrom,
   type MessageFields,
   type ValueFormat,
-} from './record-from-produce-form.ts';
-import type { ReadRecord } from './reader/decode-records-to-rows.ts';
+} from './new-message.ts';
+import type { ReadRecord } from './reader/read-record.ts';
 
 export interface ProduceTarget {
   readonly topic: string;

@@ -4,7 +4,7 @@
  */
 import { signal } from '@preact/signals';
 import { UserText } from '../components/untrusted-text.tsx';
-import type { DecodeNotice } from './reader/decode-with-schema.ts';
+import type { DecodeNotice } from './reader/registered-values.ts';
 
 const NOTICES_MAX = 3;
 

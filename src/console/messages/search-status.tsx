@@ -5,7 +5,7 @@
 import { countOf } from '../../base/format-units.ts';
 import { Button } from '../components/button.tsx';
 import { count, dateTime } from '../format-values.ts';
-import type { MessageFeed } from './paging-search-and-live-tail-state.ts';
+import type { MessageFeed } from './message-feed.ts';
 
 export function ReadingState({
   feed,

@@ -5,26 +5,26 @@
 import { useComputed, useSignal, useSignalEffect } from '@preact/signals';
 import { useEffect, useMemo } from 'preact/hooks';
 import { Button } from '../components/button.tsx';
-import { Failure } from '../components/loading-and-empty-states.tsx';
+import { Failure } from '../components/states.tsx';
 import { textsIn } from '../form-field-reader.ts';
 import { parameter, setParameter } from '../router.ts';
 import { fetchSchemaById } from './fetch-schema.ts';
 import { addDecodeNotice, clearDecodeNotices, DecodeNotices } from './schema-decode-warnings.tsx';
 import { ExportButton } from './export-button.tsx';
-import { MessageFeed } from './paging-search-and-live-tail-state.ts';
+import { MessageFeed } from './message-feed.ts';
 import { FilterError, type FieldColumn } from './filter/parsed-filter-types.ts';
-import { matcherOf } from './filter/compile-to-predicate.ts';
+import { matcherOf } from './filter/match-filter.ts';
 import { parseColumns, parseFilter } from './filter/parse-filter.ts';
 import { FilterField } from './filter-field.tsx';
 import { MessageList } from './message-list.tsx';
 import { POSITION_HINT, parsePosition, type Position } from './parse-start-position.ts';
 import { ProduceButton } from './produce-button.tsx';
 import type { ProduceTarget } from './produce-dialog.tsx';
-import { installSchemas } from './reader/decode-records-to-rows.ts';
+import { installSchemas } from './reader/read-record.ts';
 import { ReadingState } from './search-status.tsx';
 import type { Search } from './record-search-query.ts';
-import { viewErrorOf } from './convert-error-for-display.ts';
-import { whenConnected } from './wait-for-connection.ts';
+import { viewErrorOf } from './view-error.ts';
+import { whenConnected } from './when-connected.ts';
 
 const END: Position = { kind: 'end' };
 

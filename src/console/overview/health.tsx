@@ -1,6 +1,6 @@
 import type { ComponentChild } from 'preact';
 import { countOf } from '../../base/format-units.ts';
-import { forThisCluster } from '../cli-command-for-current-cluster.ts';
+import { forThisCluster } from '../command-line.ts';
 import { Command } from '../components/copyable-cli-command.tsx';
 import { UserText } from '../components/untrusted-text.tsx';
 import { link } from '../broker-client/broker-connection.ts';

@@ -6,7 +6,7 @@ import { useView } from '../broker-client/use-api-subscription.ts';
 import { href } from '../router.ts';
 import type { BrokersView, GroupsView, MovesView } from '../response-types.ts';
 import { bytes, bytesPerSecond, count, UNKNOWN } from '../format-values.ts';
-import { Chart } from './sixty-second-line-chart.tsx';
+import { Chart } from './chart.tsx';
 import { throughputOf } from './throughput.ts';
 import { diskUsed, percent, versionsOf } from './warnings.ts';
 

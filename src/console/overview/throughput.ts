@@ -1,5 +1,5 @@
 /** Sums the per-second traffic of all brokers into the cluster's throughput. */
-import type { Traffic, TrafficBySecond } from '../../api/views/broker-status-and-traffic-types.ts';
+import type { Traffic, TrafficBySecond } from '../../api/views/brokers.ts';
 
 export interface Throughput {
   /** Bytes in each second, the oldest first. */

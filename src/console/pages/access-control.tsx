@@ -2,20 +2,14 @@
 import { useSignal } from '@preact/signals';
 import '../access/access.css';
 import { Limits } from '../access/quotas-table.tsx';
-import {
-  nameOf,
-  usersOf,
-  summaryOf,
-  type Known,
-  type Person,
-} from '../access/acls-and-quotas-by-principal.ts';
+import { nameOf, usersOf, summaryOf, type Known, type Person } from '../access/users.ts';
 import { NewRule } from '../access/acl-rule-dialogs.tsx';
-import { useAccess } from '../access/use-acls-users-and-quotas.ts';
+import { useAccess } from '../access/use-access.ts';
 import { Trusted } from '../access/super-user-notice.tsx';
 import { NewUser } from '../access/user-dialogs.tsx';
 import { passwordBlocker } from '../access/derive-scram-credentials.ts';
 import { Button } from '../components/button.tsx';
-import { Failure, Loading } from '../components/loading-and-empty-states.tsx';
+import { Failure, Loading } from '../components/states.tsx';
 import { Table, type Column } from '../components/table.tsx';
 import { Tabs } from '../components/tabs.tsx';
 import { blockedReason } from '../broker-client/permission-denied-reasons.ts';

@@ -2,14 +2,10 @@
 import { showAssignment, type MemberProgress } from '../../api/views/group-rebalance-progress.ts';
 import { Badge, type Tone } from '../components/badge.tsx';
 import { Facts } from '../components/definition-list.tsx';
-import { Empty, Show } from '../components/loading-and-empty-states.tsx';
+import { Empty, Show } from '../components/states.tsx';
 import { Table, type Column } from '../components/table.tsx';
 import { UserText } from '../components/untrusted-text.tsx';
-import {
-  LAST_HEARTBEAT,
-  MEMBER_COLUMNS,
-  partitionColumns,
-} from '../groups/member-and-partition-columns.tsx';
+import { LAST_HEARTBEAT, MEMBER_COLUMNS, partitionColumns } from '../groups/columns.tsx';
 import { Findings } from '../groups/stalled-group-diagnosis.tsx';
 import '../groups/groups.css';
 import { GroupState } from '../groups/group-state-badge.tsx';
@@ -26,7 +22,7 @@ import { Timeline } from '../groups/event-history.tsx';
 import { useView } from '../broker-client/use-api-subscription.ts';
 import { count } from '../format-values.ts';
 import { withDeadLetters } from '../../api/views/dead-letter-count.ts';
-import { useDeadLetters } from '../overview/use-dead-letter-counts.ts';
+import { useDeadLetters } from '../overview/use-dead-letters.ts';
 
 const PARTITIONS: readonly Column<PartitionRow>[] = [
   ...partitionColumns('Committed'),

@@ -3,7 +3,7 @@ import { useMemo } from 'preact/hooks';
 import type { LeaderMap } from '../../api/views/partition-leader-map.ts';
 import { countOf } from '../../base/format-units.ts';
 import { Badge, type Tone } from '../components/badge.tsx';
-import { Empty, Show } from '../components/loading-and-empty-states.tsx';
+import { Empty, Show } from '../components/states.tsx';
 import { Table, type Column } from '../components/table.tsx';
 import { MapCanvas } from '../leaders/leadership-map-canvas.tsx';
 import {

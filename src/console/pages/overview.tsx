@@ -1,11 +1,11 @@
 /** The overview page (route `#/`). It shows the cluster's health and its key metrics. */
-import { Show } from '../components/loading-and-empty-states.tsx';
+import { Show } from '../components/states.tsx';
 import { useView } from '../broker-client/use-api-subscription.ts';
 import { Brokers } from '../overview/brokers-table.tsx';
 import { Health } from '../overview/health.tsx';
 import { Tiles } from '../overview/key-metric-tiles.tsx';
 import '../overview/overview.css';
-import { useDeadLetters } from '../overview/use-dead-letter-counts.ts';
+import { useDeadLetters } from '../overview/use-dead-letters.ts';
 import { warningsOf } from '../overview/warnings.ts';
 import type { BrokersView, ClusterView, GroupsView } from '../response-types.ts';
 import type { TransactionsView } from '../transactions/response-types.ts';

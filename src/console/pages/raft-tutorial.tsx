@@ -4,10 +4,7 @@
  */
 import type { JSX } from 'preact';
 import '../raft-tutorial/learn.css';
-import {
-  decisionsFromText,
-  decisionsToText,
-} from '../raft-tutorial/encode-user-actions-for-url.ts';
+import { decisionsFromText, decisionsToText } from '../raft-tutorial/decision-text.ts';
 import { SCENARIOS } from '../raft-tutorial/scenarios/scenarios.ts';
 import { ScenarioPlayer } from '../raft-tutorial/scenario-player.tsx';
 import { parameter, setParameter } from '../router.ts';

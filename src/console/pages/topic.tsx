@@ -1,20 +1,15 @@
 /** The page at `#/topics/NAME`, which shows a topic's records, partitions and settings. */
 import { countOf } from '../../base/format-units.ts';
-import { Show } from '../components/loading-and-empty-states.tsx';
+import { Show } from '../components/states.tsx';
 import { Tabs } from '../components/tabs.tsx';
 import { UserText } from '../components/untrusted-text.tsx';
 import { useView } from '../broker-client/use-api-subscription.ts';
 import { Messages } from '../messages/topic-records-tab.tsx';
 import { bytes } from '../format-values.ts';
 import { CompactedBadge } from '../topics/compacted-badge.tsx';
-import { contentsOf, messagesIn } from '../topics/topic-record-count-and-size.ts';
+import { contentsOf, messagesIn } from '../topics/contents.ts';
 import { Partitions } from '../topics/partitions-table.tsx';
-import {
-  ReadBy,
-  ReadersTable,
-  useReaders,
-  type Readers,
-} from '../topics/topic-consumer-groups-table.tsx';
+import { ReadBy, ReadersTable, useReaders, type Readers } from '../topics/readers.tsx';
 import { Scheduled } from '../topics/scheduled-records.tsx';
 import { Settings } from '../topics/topic-settings-view.tsx';
 import type { TopicView } from '../topics/response-types.ts';

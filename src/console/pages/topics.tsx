@@ -2,17 +2,17 @@
 import { useMemo } from 'preact/hooks';
 import { Badge } from '../components/badge.tsx';
 import { Command } from '../components/copyable-cli-command.tsx';
-import { Show } from '../components/loading-and-empty-states.tsx';
+import { Show } from '../components/states.tsx';
 import { Table, type Column } from '../components/table.tsx';
-import { now } from '../components/timestamp-and-age.tsx';
+import { now } from '../components/time.tsx';
 import { useView } from '../broker-client/use-api-subscription.ts';
 import { href, parameter, setParameter } from '../router.ts';
 import { bytes, count, countOfMessages, UNKNOWN } from '../format-values.ts';
 import { CompactedBadge } from '../topics/compacted-badge.tsx';
-import { hasGaps } from '../topics/topic-record-count-and-size.ts';
+import { hasGaps } from '../topics/contents.ts';
 import { CreateTopic } from '../topics/create-topic.tsx';
-import { DeleteFromList } from '../topics/delete-topic-row-action.tsx';
-import { Rates } from '../topics/compute-rates-from-counters.ts';
+import { DeleteFromList } from '../topics/delete-from-list.tsx';
+import { Rates } from '../topics/rates.ts';
 import { settingText } from '../topics/format-setting-value.ts';
 import type { TopicSummaries, TopicSummary } from '../topics/response-types.ts';
 

@@ -4,7 +4,7 @@ import { useMemo } from 'preact/hooks';
 import { countOf } from '../../base/format-units.ts';
 import { showPartitions } from '../../api/views/group-diagnostic-finding.ts';
 import { Badge, type Tone } from '../components/badge.tsx';
-import { Empty, Show } from '../components/loading-and-empty-states.tsx';
+import { Empty, Show } from '../components/states.tsx';
 import { Table, type Column } from '../components/table.tsx';
 import { nameOf } from '../groups/response-types.ts';
 import { useView } from '../broker-client/use-api-subscription.ts';

@@ -3,26 +3,14 @@ import { useSignal } from '@preact/signals';
 import '../access/access.css';
 import { passwordBlocker } from '../access/derive-scram-credentials.ts';
 import { Limits } from '../access/quotas-table.tsx';
-import {
-  nameOf,
-  personOf,
-  userOf,
-  type Known,
-  type Person,
-} from '../access/acls-and-quotas-by-principal.ts';
+import { nameOf, personOf, userOf, type Known, type Person } from '../access/users.ts';
 import { ChangeRule, NewRule } from '../access/acl-rule-dialogs.tsx';
-import {
-  keyOf,
-  operationsText,
-  rulesOf,
-  targetText,
-  type Rule,
-} from '../access/merge-acls-for-display.ts';
-import { useAccess } from '../access/use-acls-users-and-quotas.ts';
+import { keyOf, operationsText, rulesOf, targetText, type Rule } from '../access/rules.ts';
+import { useAccess } from '../access/use-access.ts';
 import { Trusted } from '../access/super-user-notice.tsx';
 import { NewPassword, RemoveUser } from '../access/user-dialogs.tsx';
 import { Button } from '../components/button.tsx';
-import { Failure, Loading } from '../components/loading-and-empty-states.tsx';
+import { Failure, Loading } from '../components/states.tsx';
 import { Table, type Column } from '../components/table.tsx';
 import { UserText } from '../components/untrusted-text.tsx';
 import { blockedReason, type BlockedReason } from '../broker-client/permission-denied-reasons.ts';

@@ -6,7 +6,7 @@ import type { JSX } from 'preact';
 import './raft-picture.css';
 import { Legend } from './legend.tsx';
 import { LogView } from './replica-logs-diagram.tsx';
-import { RingView, type RingProps } from './raft-node-ring-diagram.tsx';
+import { RingView, type RingProps } from './ring-view.tsx';
 import { describeServer } from './accessible-descriptions.ts';
 
 export function RaftPictureView(props: RingProps): JSX.Element {

@@ -7,7 +7,7 @@ import { showCount } from '../../base/format-units.ts';
 import { axisFor, stretchesOf, type Axis, type Stretch } from './log-position-axis.ts';
 import { termClass } from './shared-svg-attributes.ts';
 import type { FollowerPicture, LogPicture, RaftPicture, ServerPicture } from './diagram-model.ts';
-import { round } from './arrange-nodes-in-circle.ts';
+import { round } from './ring.ts';
 import { useWidth } from './use-element-width.ts';
 import { SIGNS } from './accessible-descriptions.ts';
 

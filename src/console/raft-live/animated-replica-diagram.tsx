@@ -4,11 +4,11 @@
  */
 import { useSignal } from '@preact/signals';
 import { useLayoutEffect, useMemo } from 'preact/hooks';
-import type { RaftGroup } from '../../api/views/raft-group-live-state.ts';
+import type { RaftGroup } from '../../api/views/raft-group.ts';
 import type { MessagePicture } from '../raft-diagram/diagram-model.ts';
-import { RingView } from '../raft-diagram/raft-node-ring-diagram.tsx';
+import { RingView } from '../raft-diagram/ring-view.tsx';
 import { MessageAnimation } from './message-animation.ts';
-import { pictureOfGroup } from './build-diagram-from-replica-states.ts';
+import { pictureOfGroup } from './live-diagram.ts';
 
 export function LiveRing({ group }: { readonly group: RaftGroup }) {
   const flights = useMemo(() => new MessageAnimation(), []);

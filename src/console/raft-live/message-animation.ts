@@ -4,9 +4,9 @@
  * messages in each update are replayed afterward. They travel slowly, but start with their original
  * spacing.
  */
-import type { SeenMessage } from '../../api/views/raft-group-live-state.ts';
+import type { SeenMessage } from '../../api/views/raft-group.ts';
 import type { MessagePicture } from '../raft-diagram/diagram-model.ts';
-import { contentOf } from './describe-live-raft-message.ts';
+import { contentOf } from './message-text.ts';
 
 const FLIGHT_MS = 450;
 /**

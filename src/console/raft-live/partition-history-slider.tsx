@@ -2,7 +2,7 @@
  * A slider that steps through a partition's history. At its right end, the page shows the live
  * state.
  */
-import type { Leadership } from '../../api/views/partition-and-group-history.ts';
+import type { Leadership } from '../../api/views/history.ts';
 import { Button } from '../components/button.tsx';
 import { clockText } from './format-timestamp.ts';
 import type { HistoryPoint } from './partition-history-timeline.ts';

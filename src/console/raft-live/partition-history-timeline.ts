@@ -2,7 +2,7 @@
  * Turns a partition's history into a timeline. Each point on the timeline has the events that
  * happened at that time, and the resulting state of the servers.
  */
-import type { BrokerEvent } from '../../api/views/partition-and-group-history.ts';
+import type { BrokerEvent } from '../../api/views/history.ts';
 import { describeEvent } from '../../api/views/format-partition-event.ts';
 import type { PictureRole, ServerPicture } from '../raft-diagram/diagram-model.ts';
 

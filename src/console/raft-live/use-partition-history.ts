@@ -3,7 +3,7 @@
  * read it from disk. A leader change triggers an immediate refresh.
  */
 import { useMemo, useRef } from 'preact/hooks';
-import type { PartitionHistory } from '../../api/views/partition-and-group-history.ts';
+import type { PartitionHistory } from '../../api/views/history.ts';
 import { useView } from '../broker-client/use-api-subscription.ts';
 import { parameter } from '../router.ts';
 import type { HistoryPoint } from './partition-history-timeline.ts';

@@ -1,6 +1,6 @@
 /** Describes a Raft message in words, using the Raft paper's terminology and log indexes. */
 import type { Position } from '../../model/log-position.ts';
-import type { LightMessage } from '../../raft/raft-trace-event-types.ts';
+import type { LightMessage } from '../../raft/recording.ts';
 import type { MessagePicture } from '../raft-diagram/diagram-model.ts';
 import { signOf } from '../raft-diagram/accessible-descriptions.ts';
 

@@ -1,6 +1,6 @@
 /** Describes what a server just did, for the event list next to the diagram. */
 import type { Effect } from '../../raft/effects.ts';
-import type { SimulatedLog } from './simulated-raft-log.ts';
+import type { SimulatedLog } from './simulated-log.ts';
 import type { RaftNode } from '../../raft/raft-node.ts';
 
 /**

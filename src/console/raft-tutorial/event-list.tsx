@@ -1,5 +1,5 @@
 import type { JSX } from 'preact';
-import type { Playback } from './playback-state.ts';
+import type { Playback } from './playback.ts';
 
 /**
  * Lists recent events, newest first. Screen readers announce each new event, so the run can be

@@ -1,7 +1,7 @@
 /** The playback controls: play, step, speed and a draggable timeline. */
 import type { JSX } from 'preact';
 import { Button } from '../components/button.tsx';
-import { SPEEDS, type Playback } from './playback-state.ts';
+import { SPEEDS, type Playback } from './playback.ts';
 
 /**
  * The minimum number of seconds that the slider spans for a timeline that grows during playback.

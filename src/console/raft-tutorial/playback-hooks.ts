@@ -1,6 +1,6 @@
 import { effect } from '@preact/signals';
 import { useEffect } from 'preact/hooks';
-import type { Playback } from './playback-state.ts';
+import type { Playback } from './playback.ts';
 
 /**
  * If the user has set `prefers-reduced-motion`, playback jumps from one event to the next instead

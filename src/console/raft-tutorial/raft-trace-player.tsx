@@ -4,12 +4,12 @@
  */
 import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
-import type { GroupRecording } from '../../raft/raft-trace-event-types.ts';
+import type { GroupRecording } from '../../raft/recording.ts';
 import { RaftPictureView } from '../raft-diagram/raft-diagram.tsx';
 import { Controls } from './playback-controls.tsx';
 import { EventList } from './event-list.tsx';
-import { Playback } from './playback-state.ts';
-import { RecordedTimeline } from './replay-recorded-raft-trace.ts';
+import { Playback } from './playback.ts';
+import { RecordedTimeline } from './recorded-timeline.ts';
 import { usePlaying, useShortcuts } from './playback-hooks.ts';
 
 export function RecordingPlayer({ of }: { readonly of: GroupRecording }): JSX.Element {

@@ -4,13 +4,13 @@ import type { JSX } from 'preact';
 import { useMemo } from 'preact/hooks';
 import { Button } from '../components/button.tsx';
 import { RaftPictureView } from '../raft-diagram/raft-diagram.tsx';
-import { Actions, toggled, type MessageAction } from './raft-node-action-buttons.tsx';
+import { Actions, toggled, type MessageAction } from './actions.tsx';
 import { Controls } from './playback-controls.tsx';
 import type { Decision, DecisionAt } from './simulation-action-types.ts';
 import { EventList } from './event-list.tsx';
-import { Playback } from './playback-state.ts';
-import { ScenarioRun } from './rewindable-scenario-timeline.ts';
-import type { Scenario } from './scenario-and-chapter-types.ts';
+import { Playback } from './playback.ts';
+import { ScenarioRun } from './scenario-run.ts';
+import type { Scenario } from './scenario.ts';
 import { usePlaying, useRest, useShortcuts } from './playback-hooks.ts';
 
 export interface ScenarioPlayerProps {

@@ -3,14 +3,14 @@
  * It is deterministic: the same setup and decisions always give the same run.
  */
 import { SeededRandom } from '../../base/seeded-random.ts';
-import { nodeId, uuid, type NodeId } from '../../model/branded-id-and-offset-types.ts';
+import { nodeId, uuid, type NodeId } from '../../model/ids.ts';
 import type { Configuration, ReplicaId } from '../../model/log-entry.ts';
 import type { Position } from '../../model/log-position.ts';
 import { isVoter, membersOf } from '../../raft/quorum.ts';
 import type { Message } from '../../raft/messages.ts';
 import type { Decision } from './simulation-action-types.ts';
 import { contentOf, type MessageContent } from './describe-raft-message.ts';
-import { SimulatedNode, type ServerStart } from './simulated-raft-node.ts';
+import { SimulatedNode, type ServerStart } from './simulated-node.ts';
 import { TIMES } from './raft-timeouts.ts';
 
 export interface Setup {

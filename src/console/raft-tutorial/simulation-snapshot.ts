@@ -9,7 +9,7 @@ import type {
   RaftPicture,
   ServerPicture,
 } from '../raft-diagram/diagram-model.ts';
-import type { SimulatedNode } from './simulated-raft-node.ts';
+import type { SimulatedNode } from './simulated-node.ts';
 import type { Flight, SimulatedCluster } from './simulated-cluster.ts';
 
 export interface Frame {

@@ -3,8 +3,8 @@ import { countOf } from '../../base/format-units.ts';
 import { UserText } from '../components/untrusted-text.tsx';
 import { useRights } from '../broker-client/cluster-permissions.ts';
 import { bytes } from '../format-values.ts';
-import { messagesIn, type Contents } from './topic-record-count-and-size.ts';
-import { furthestBehindFirst, useReaders } from './topic-consumer-groups-table.tsx';
+import { messagesIn, type Contents } from './contents.ts';
+import { furthestBehindFirst, useReaders } from './readers.tsx';
 
 const NAMED_MAX = 5;
 

@@ -1,6 +1,6 @@
 import { FormDialog } from '../components/form-dialog.tsx';
 import { write } from '../broker-client/send-mutating-request.ts';
-import type { Contents } from './topic-record-count-and-size.ts';
+import type { Contents } from './contents.ts';
 import { Losses } from './data-loss-warning.tsx';
 
 export interface DeleteTopicProps extends Contents {

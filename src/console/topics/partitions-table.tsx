@@ -1,10 +1,10 @@
 import { showWait } from '../../api/views/topics.ts';
 import { Badge } from '../components/badge.tsx';
 import { Table, type Column } from '../components/table.tsx';
-import { Age } from '../components/timestamp-and-age.tsx';
+import { Age } from '../components/time.tsx';
 import { href } from '../router.ts';
 import { bytes, count, countOfMessages, dateTime, UNKNOWN } from '../format-values.ts';
-import { hasGaps } from './topic-record-count-and-size.ts';
+import { hasGaps } from './contents.ts';
 import type { PartitionView, TopicView } from './response-types.ts';
 
 export function Partitions({ topic }: { readonly topic: TopicView }) {

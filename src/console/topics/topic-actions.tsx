@@ -3,9 +3,9 @@ import { useSignal } from '@preact/signals';
 import { Button } from '../components/button.tsx';
 import { blockedReason, type BlockedReason } from '../broker-client/permission-denied-reasons.ts';
 import { AddPartitions } from './add-partitions.tsx';
-import { contentsOf } from './topic-record-count-and-size.ts';
+import { contentsOf } from './contents.ts';
 import { DeleteTopic } from './delete-topic.tsx';
-import { EmptyTopic } from './delete-all-records-dialog.tsx';
+import { EmptyTopic } from './empty-topic.tsx';
 import type { TopicView } from './response-types.ts';
 
 type Action = 'add-partitions' | 'empty' | 'delete';

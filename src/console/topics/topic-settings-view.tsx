@@ -1,6 +1,6 @@
 import { Badge } from '../components/badge.tsx';
 import { Explanation } from '../components/setting-description.tsx';
-import { Failure } from '../components/loading-and-empty-states.tsx';
+import { Failure } from '../components/states.tsx';
 import { ChangeSetting } from './change-setting-dialog.tsx';
 import { settingText } from './format-setting-value.ts';
 import type { TopicView } from './response-types.ts';

@@ -1,9 +1,6 @@
 /** The response types of `/v1/transactions`. */
-import type { SilentBroker } from '../../api/views/broker-status-and-traffic-types.ts';
-import type {
-  TransactionView,
-  TransactionAdvice,
-} from '../../api/views/open-transaction-response-types.ts';
+import type { SilentBroker } from '../../api/views/brokers.ts';
+import type { TransactionView, TransactionAdvice } from '../../api/views/transactions.ts';
 
 export interface TransactionRow
   extends

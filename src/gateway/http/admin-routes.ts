@@ -9,9 +9,9 @@ import {
   listUsers,
 } from '../../broker/admin-operation-registry.ts';
 import type { Access, Operation, Resource } from '../../broker/access-control/authorizer-types.ts';
-import { onlyResult } from '../../broker/admin-operations/per-broker-query-codec.ts';
+import { onlyResult } from '../../broker/admin-operations/query-codec.ts';
 import { OPERATIONS_ON } from '../../model/acl.ts';
-import { NODE_ID_MAX, nodeId, type NodeId } from '../../model/branded-id-and-offset-types.ts';
+import { NODE_ID_MAX, nodeId, type NodeId } from '../../model/ids.ts';
 import { json, type HttpResponse } from './response-builders.ts';
 import type { NamedRoute, Route, RouteModules } from './route-types.ts';
 

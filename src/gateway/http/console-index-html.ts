@@ -2,11 +2,7 @@
  * The console's HTML page. Without scripts, it falls back to a list of links to the HTTP endpoints.
  */
 import type { ClientRoute } from '../advertised-broker-addresses.ts';
-import {
-  consoleFiles,
-  type ConsoleFiles,
-  type ConsoleStart,
-} from './console-static-asset-cache.ts';
+import { consoleFiles, type ConsoleFiles, type ConsoleStart } from './console-files.ts';
 import { httpError, type HttpResponse } from './response-builders.ts';
 
 /** File names contain a content hash, so the files can be cached forever. */

@@ -9,7 +9,7 @@ import {
   viewGroup,
   type GroupView,
   type PartitionView,
-} from '../../broker/diagnostics/groups/describe-group-with-lag.ts';
+} from '../../broker/diagnostics/groups/group-view.ts';
 import { progressOf } from '../../api/views/group-rebalance-progress.ts';
 import { BrokerError } from '../../model/errors.ts';
 

@@ -8,7 +8,7 @@
  */
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import { BrokerError } from '../../model/errors.ts';
-import { bearer } from '../bearer-and-plain-authentication.ts';
+import { bearer } from '../authentication.ts';
 import {
   bearerTokenOf,
   COOKIE,
@@ -16,7 +16,7 @@ import {
   principalBy,
   type LoginPolicy,
 } from '../authenticate-http-request.ts';
-import { allowedHeaders } from './request-handling/cors-and-security-headers.ts';
+import { allowedHeaders } from './request-handling/browser-policy.ts';
 import { httpError, httpFailure, json, type HttpResponse } from './response-builders.ts';
 
 export const LOGIN_PATH = '/v1/login';

@@ -6,11 +6,11 @@ import type { BrokerApi } from '../../api/broker-api.ts';
 import { type Access, transactionalIdOf } from '../../broker/access-control/authorizer-types.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { groupHistory } from '../../broker/admin-operations/describe-group-history.ts';
-import { partitionHistory } from '../../broker/admin-operations/describe-partition-event-history.ts';
-import { leaderMap } from '../../broker/leaders/build-partition-leader-map.ts';
+import { partitionHistory } from '../../broker/admin-operations/partition-history.ts';
+import { leaderMap } from '../../broker/diagnostics/leader-map.ts';
 import { raftGroup } from '../../broker/admin-operations/describe-raft-group.ts';
-import { movesNow } from '../../broker/reassignments/list-reassignments-with-progress.ts';
-import { brokersAtWork } from '../../broker/admin-operations/report-load-per-broker.ts';
+import { movesNow } from '../../broker/diagnostics/reassignment-progress.ts';
+import { brokersAtWork } from '../../broker/admin-operations/list-loads.ts';
 import { parseTime } from '../../model/time.ts';
 import { brokerThrough, clusterThrough } from '../advertised-broker-addresses.ts';
 import { ADMINISTRATION, allowedOn, OF_ONE_BROKER } from './admin-routes.ts';
@@ -20,10 +20,10 @@ import { showTopic, showTopicSummaries } from '../../broker/diagnostics/topic-ht
 import { explain, showGroup } from './consumer-group-response.ts';
 import type { NamedRoute, Route, RouteModules } from './route-types.ts';
 import { SCHEDULED_ROUTE } from './scheduled-records-route.ts';
-import { SCHEMA_ROUTE } from './get-schema-by-id-route.ts';
-import type { TransactionView } from '../../api/views/open-transaction-response-types.ts';
+import { SCHEMA_ROUTE } from './schema-route.ts';
+import type { TransactionView } from '../../api/views/transactions.ts';
 import { viewTransactions } from '../../broker/diagnostics/health/list-open-transactions.ts';
-import { adviceFor } from '../../broker/diagnostics/health/advice-for-hanging-transactions.ts';
+import { adviceFor } from '../../broker/diagnostics/health/transaction-advice.ts';
 
 const TEXT = 'text/plain; charset=utf-8';
 /** The content type that Prometheus expects. */

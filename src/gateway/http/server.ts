@@ -19,7 +19,7 @@ import { audited } from '../../broker/access-control/login-audit-logging.ts';
 import { guardedApi } from '../../broker/access-control/authorize.ts';
 import type { Authentication } from '../../model/sasl-authentication-interfaces.ts';
 import type { ClientQuotas } from '../../broker/access-control/quotas/client-quotas.ts';
-import type { StreamService } from '../../broker/durable-streams/durable-streams-interface.ts';
+import type { StreamService } from '../../features/streams/durable-streams-interface.ts';
 import { SETTINGS } from '../../config/settings.ts';
 import { UNNAMED_LISTENER } from '../../model/advertised-listeners.ts';
 import {
@@ -34,7 +34,7 @@ import type { Meter } from '../../platform/metrics.ts';
 import { NetworkFault, type Address } from '../../platform/network.ts';
 import type { Schema, SchemaQuery } from '../../schema/registry-schema-types.ts';
 import { REJECT_ALL_LOGINS } from '../reject-all-logins.ts';
-import { RejectionLog } from '../rejected-client-logger.ts';
+import { RejectionLog } from '../rejection-log.ts';
 import {
   GATEWAY_LIMITS,
   PREFIX_HINT,
@@ -43,28 +43,24 @@ import {
   type GatewayModules,
   type ListenerContext,
   type KafkaOverWebSocket,
-} from '../ws/upgrade-handler.ts';
+} from '../ws/web-socket-gateway.ts';
 import { SESSION_LIMITS, type SessionLimits } from '../ws/limits.ts';
-import { ByteBudget } from '../in-flight-bytes-limit.ts';
+import { ByteBudget } from '../byte-budget.ts';
 import { createSessionMeter } from '../ws/session-metrics.ts';
-import { AddressLimits } from '../per-address-connection-limits.ts';
-import { AddressLimiter } from './per-address-connection-limiter.ts';
+import { AddressLimits } from '../address-limits.ts';
+import { AddressLimiter } from './address-limiter.ts';
 import { handleLogin, LOGIN_PATH } from './login-route.ts';
 import { challengesOf } from '../authenticate-http-request.ts';
 import { RequestDispatcher } from './request-handling/request-dispatcher.ts';
 import { LONG_QUEUE_MS_MAX } from './request-handling/request-quota.ts';
-import { BodyReader, type BodyLimits } from './request-handling/request-body-reader.ts';
-import { authenticate, checkHost, principalWithoutLogin } from './host-check-and-authentication.ts';
+import { BodyReader, type BodyLimits } from './request-handling/body-reader.ts';
+import { authenticate, checkHost, principalWithoutLogin } from './identify-client.ts';
 import { errorResponse, httpError, type HttpResponse } from './response-builders.ts';
-import {
-  isWebSocketUpgrade,
-  OtherUpgrades,
-  shouldUpgradeCallback,
-} from './ignore-non-websocket-upgrades.ts';
+import { isWebSocketUpgrade, OtherUpgrades, shouldUpgradeCallback } from './other-upgrades.ts';
 import { findRoute, isPublic } from './monitoring-routes.ts';
 import { streamsApi } from './streams/durable-streams-routes.ts';
 import { topicsApi } from './topics/topic-records-route.ts';
-import { viewsOf } from './serve-json-api-over-websocket.ts';
+import { viewsOf } from './views.ts';
 
 export interface HttpListener extends Address {
   /**

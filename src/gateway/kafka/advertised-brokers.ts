@@ -3,7 +3,7 @@
  * reach.
  */
 import type { BrokerDescription, ClusterDescription } from '../../api/broker-api.ts';
-import type { NodeId } from '../../model/branded-id-and-offset-types.ts';
+import type { NodeId } from '../../model/ids.ts';
 import { addressThrough } from '../../model/advertised-listeners.ts';
 import { NAMED_BROKER_PORT, nameOfBroker } from '../../protocol/kafka/web-socket-constants.ts';
 

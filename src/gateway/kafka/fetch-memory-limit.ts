@@ -4,7 +4,7 @@
  * When the limit is reached, read-ahead data is dropped first. If that is not enough, each fetch
  * gets only a small minimum number of bytes.
  */
-import type { ReadBudget } from '../../broker/non-forwarding-broker-api.ts';
+import type { ReadBudget } from '../../cluster/local-broker.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { KafkaLimits } from './limits.ts';
 

@@ -2,7 +2,7 @@
  * The fetch session cache that all clients of a gateway share. It is bounded, and evicts sessions
  * in the same order as Kafka.
  */
-import type { OwnReplicas } from '../../broker/non-forwarding-broker-api.ts';
+import type { OwnReplicas } from '../../cluster/local-broker.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { Isolation } from '../../model/isolation-level.ts';
 import type { Clock } from '../../platform/clock.ts';

@@ -10,11 +10,11 @@ import type {
   ReadLimits,
   ReadOutcome,
   PersistentReader,
-} from '../../broker/non-forwarding-broker-api.ts';
-import { isResult } from '../../broker/replicas/multi-partition-reads.ts';
+} from '../../cluster/local-broker.ts';
+import { isResult } from '../../cluster/replicas/multi-partition-reads.ts';
 import type { Isolation } from '../../model/isolation-level.ts';
 import type { RequestBody } from '../../protocol/kafka/api-registry.ts';
-import { unknownTopicId } from './topic-id-lookup-and-errors.ts';
+import { unknownTopicId } from './topic-ids.ts';
 
 type Body = RequestBody<'Fetch'>;
 /**

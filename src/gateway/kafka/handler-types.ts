@@ -1,19 +1,19 @@
 /** The argument and result types of the Kafka API request handlers. */
 import type { Access } from '../../broker/access-control/authorizer-types.ts';
-import type { LocalBroker, ReadBudget } from '../../broker/non-forwarding-broker-api.ts';
-import type { KafkaRequest } from '../../protocol/kafka/request-response-frame-codec.ts';
+import type { LocalBroker, ReadBudget } from '../../cluster/local-broker.ts';
+import type { KafkaRequest } from '../../protocol/kafka/frames.ts';
 import type { ApiName, ResponseDraft } from '../../protocol/kafka/api-registry.ts';
 import type { Naming } from './advertised-brokers.ts';
-import type { Workarounds } from './detect-clients-needing-workarounds.ts';
+import type { Workarounds } from './client-recognizer.ts';
 import type { ClientFetchSession } from './fetch-session-cache.ts';
-import type { RetriedRequests } from './retry-after-leader-change.ts';
-import type { ConnectionTransactions } from './reject-stale-transaction-requests.ts';
+import type { RetriedRequests } from './retried-requests.ts';
+import type { ConnectionTransactions } from './late-requests.ts';
 import type { KafkaLimits } from './limits.ts';
-import type { SaslAuthenticator } from './sasl-authentication.ts';
-import type { ReadAhead } from './fetch-read-ahead.ts';
+import type { SaslAuthenticator } from './sasl-authenticator.ts';
+import type { ReadAhead } from './read-ahead.ts';
 import type { ShareSessions } from './share-sessions.ts';
 
-export { Disconnect } from './errors-that-close-the-connection.ts';
+export { Disconnect } from './connection-errors.ts';
 
 export interface ClientFacts {
   readonly host: string;

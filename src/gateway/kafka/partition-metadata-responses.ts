@@ -1,7 +1,7 @@
 /** Builds the partition entries of Metadata and DescribeTopicPartitions responses. */
 import type { PartitionLeadership } from '../../api/broker-api.ts';
 import { ERRORS } from '../../model/errors.ts';
-import type { NodeId } from '../../model/branded-id-and-offset-types.ts';
+import type { NodeId } from '../../model/ids.ts';
 import type { KafkaNode } from './advertised-brokers.ts';
 import { NO_ERROR } from './error-codes.ts';
 

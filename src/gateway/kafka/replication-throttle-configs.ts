@@ -3,10 +3,10 @@
  * `kafka-reassign-partitions --throttle` sets them before a reassignment, and deletes them when it
  * verifies that the reassignment is complete.
  */
-import type { LocalBroker } from '../../broker/non-forwarding-broker-api.ts';
+import type { LocalBroker } from '../../cluster/local-broker.ts';
 import { SETTINGS } from '../../config/settings.ts';
 import { BrokerError } from '../../model/errors.ts';
-import { BROKER } from './config-request-constants-and-checks.ts';
+import { BROKER } from './configs.ts';
 
 const RATE = 'leader.replication.throttled.rate';
 const FOLLOWER_RATE = 'follower.replication.throttled.rate';

@@ -14,9 +14,9 @@ import { messageOf } from '../../base/error-message.ts';
 import { topicOf, type Authorizer } from '../../broker/access-control/authorizer-types.ts';
 import { audited } from '../../broker/access-control/login-audit-logging.ts';
 import { guarded } from '../../broker/access-control/authorize.ts';
-import { fetchWhole } from '../../broker/access-control/restrict-access-by-record-key.ts';
+import { fetchWhole } from '../../broker/access-control/authorize-keys.ts';
 import type { ClientQuotas } from '../../broker/access-control/quotas/client-quotas.ts';
-import type { LocalBroker } from '../../broker/non-forwarding-broker-api.ts';
+import type { LocalBroker } from '../../cluster/local-broker.ts';
 import type { Clock } from '../../platform/clock.ts';
 import { ConnectionGuard, INTERNAL_ERROR } from '../../platform/connection-guard.ts';
 import type { Logger } from '../../platform/logger.ts';
@@ -26,22 +26,22 @@ import {
   encodeResponse,
   type KafkaRequest,
   type UnknownRequest,
-} from '../../protocol/kafka/request-response-frame-codec.ts';
+} from '../../protocol/kafka/frames.ts';
 import { apiNameOf, APIS, type ApiName } from '../../protocol/kafka/api-registry.ts';
 import { BrokerError, ERRORS } from '../../model/errors.ts';
 import type { Authentication } from '../../model/sasl-authentication-interfaces.ts';
 import { initialPrincipal, type Principal } from '../../model/principal.ts';
 import { canonicalAddress } from '../../model/ip-address.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
-import type { ByteBudget } from '../in-flight-bytes-limit.ts';
+import type { ByteBudget } from '../byte-budget.ts';
 import { CLOSE } from '../websocket-close-codes.ts';
 import { SendQueue } from '../send-queue.ts';
-import type { RejectionLog } from '../rejected-client-logger.ts';
+import type { RejectionLog } from '../rejection-log.ts';
 import { connectionEndOf, type ConnectionEnd } from '../classify-disconnect-reason.ts';
 import type { SessionConnection } from '../session-connection-type.ts';
-import type { SharedFetches } from '../fetch-coalescing.ts';
-import type { PendingLogins } from '../unauthenticated-connection-limiter.ts';
-import { SessionAccess } from '../session-authorization.ts';
+import type { SharedFetches } from '../shared-fetches.ts';
+import type { PendingLogins } from '../pending-logins.ts';
+import { SessionAccess } from '../session-access.ts';
 import { QuotaThrottle } from '../quota-throttle.ts';
 import {
   ConnectionMemory,
@@ -50,16 +50,16 @@ import {
 } from './fetch-memory-limit.ts';
 import type { Naming } from './advertised-brokers.ts';
 import { Disconnect, type CallContext, type ClientFacts } from './handler-types.ts';
-import { handleRequest, SERVED } from './dispatch-request-to-api-handler.ts';
-import { ClientRecognizer } from './detect-clients-needing-workarounds.ts';
-import { LoginExpired } from './errors-that-close-the-connection.ts';
+import { handleRequest, SERVED } from './handle-request.ts';
+import { ClientRecognizer } from './client-recognizer.ts';
+import { LoginExpired } from './connection-errors.ts';
 import { ClientFetchSession, type FetchSessions } from './fetch-session-cache.ts';
-import { RetriedRequests } from './retry-after-leader-change.ts';
+import { RetriedRequests } from './retried-requests.ts';
 import type { KafkaLimits } from './limits.ts';
-import { SaslAuthenticator } from './sasl-authentication.ts';
+import { SaslAuthenticator } from './sasl-authenticator.ts';
 import type { KafkaMeter } from './listener-metrics.ts';
-import { ReadAhead } from './fetch-read-ahead.ts';
-import type { ConnectionTransactions, LateRequests } from './reject-stale-transaction-requests.ts';
+import { ReadAhead } from './read-ahead.ts';
+import type { ConnectionTransactions, LateRequests } from './late-requests.ts';
 import { ResponseQueue } from './response-queue.ts';
 import { hasAcknowledgements } from './share-acknowledgements.ts';
 import type { ShareSessions } from './share-sessions.ts';

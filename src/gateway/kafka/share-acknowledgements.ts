@@ -2,9 +2,9 @@
  * Helpers that ShareFetch and ShareAcknowledge share. They validate the member, apply its
  * acknowledgements, and build the response for each topic id.
  */
-import { checkGroupId } from '../../group/validate-requests.ts';
+import { checkGroupId } from '../../features/groups/state/validate-requests.ts';
 import { BrokerError } from '../../model/errors.ts';
-import type { Uuid } from '../../model/branded-id-and-offset-types.ts';
+import type { Uuid } from '../../model/ids.ts';
 import type { RequestBody } from '../../protocol/kafka/api-registry.ts';
 import {
   ACKNOWLEDGE_TYPES,
@@ -15,7 +15,7 @@ import type { CallContext } from './handler-types.ts';
 import { errorNamed, partitionError, type Rejection } from './error-codes.ts';
 import type { LeaderHint, LeaderHints } from './leader-hints.ts';
 import { keyOfPartition, type SessionPartition, type ShareSession } from './share-sessions.ts';
-import { unknownTopicId, withoutName } from './topic-id-lookup-and-errors.ts';
+import { unknownTopicId, withoutName } from './topic-ids.ts';
 
 type Body = RequestBody<'ShareAcknowledge'>;
 type Batch = Body['topics'][number]['partitions'][number]['acknowledgementBatches'][number];

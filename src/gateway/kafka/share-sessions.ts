@@ -5,7 +5,7 @@
  * acquired records.
  */
 import { BrokerError } from '../../model/errors.ts';
-import type { Uuid } from '../../model/branded-id-and-offset-types.ts';
+import type { Uuid } from '../../model/ids.ts';
 import { memberKey, type ShareMember } from '../../api/share/requests.ts';
 
 export const OPENING_EPOCH = 0;

@@ -6,7 +6,7 @@ import { UNNAMED_LISTENER } from '../../model/advertised-listeners.ts';
 import type { Address, Network } from '../../platform/network.ts';
 import { byAddress } from './advertised-brokers.ts';
 import type { KafkaClientRoute } from './session.ts';
-import type { KafkaSessions } from './client-session-registry.ts';
+import type { KafkaSessions } from './kafka-sessions.ts';
 
 export interface KafkaGateway {
   readonly address: Address;

@@ -1,10 +1,10 @@
 /** Executes one client request: decodes it, calls the BrokerApi, and encodes the response. */
 import { unreachable } from '../../base/invariant.ts';
 import type { BrokerApi, TopicDescription } from '../../api/broker-api.ts';
-import { administer } from '../../broker/admin-operations/decode-and-run-admin-operation.ts';
-import * as requests from '../../api/wire/broker-api-request-codec.ts';
+import { administer } from '../../broker/admin-operations/dispatch.ts';
+import * as requests from '../../api/wire/requests.ts';
 import { partitionDescription } from '../../api/wire/replica-description-codec.ts';
-import * as responses from '../../api/wire/broker-api-response-codec.ts';
+import * as responses from '../../api/wire/responses.ts';
 import { decodeGroupRequest, encodeGroupResponse } from '../../api/group/codec.ts';
 import type { BrokerError } from '../../model/errors.ts';
 import {

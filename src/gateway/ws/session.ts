@@ -11,19 +11,19 @@
  * Requests reach the broker in arrival order, and responses are sent as soon as they are ready.
  * When too much is in flight or the client does not read, the session stops reading instead of
  * rejecting requests that were already sent. Subscription pushes are interleaved with the responses
- * (round-robin-subscription-reads.ts).
+ * (subscriptions.ts).
  */
 import { BoundedQueue } from '../../base/bounded-queue.ts';
 import { MalformedBytes } from '../../base/byte-reader.ts';
 import type { BrokerApi } from '../../api/broker-api.ts';
 import type { Authorizer } from '../../broker/access-control/authorizer-types.ts';
 import type { ClientQuotas } from '../../broker/access-control/quotas/client-quotas.ts';
-import { isScheduleRequest } from '../../broker/admin-operations/decode-and-run-admin-operation.ts';
+import { isScheduleRequest } from '../../broker/admin-operations/dispatch.ts';
 import { guardedApi } from '../../broker/access-control/authorize.ts';
-import { partitionFromWire } from '../../api/wire/broker-api-request-codec.ts';
-import * as responses from '../../api/wire/broker-api-response-codec.ts';
+import { partitionFromWire } from '../../api/wire/requests.ts';
+import * as responses from '../../api/wire/responses.ts';
 import { BrokerError } from '../../model/errors.ts';
-import type { Offset } from '../../model/branded-id-and-offset-types.ts';
+import type { Offset } from '../../model/ids.ts';
 import { UNNAMED_LISTENER } from '../../model/advertised-listeners.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import { initialPrincipal, type Principal } from '../../model/principal.ts';
@@ -32,7 +32,7 @@ import type { Clock, Timer } from '../../platform/clock.ts';
 import { ConnectionGuard, INTERNAL_ERROR } from '../../platform/connection-guard.ts';
 import type { Logger } from '../../platform/logger.ts';
 import type { ConnectionHandlers } from '../../platform/network.ts';
-import { withTimeout } from '../../platform/sleep-timeout-backoff.ts';
+import { withTimeout } from '../../platform/timers.ts';
 import {
   encodeResponse,
   type ClientFrame,
@@ -49,24 +49,24 @@ import { checkVersion, introduction } from './handshake-response.ts';
 import { decodeRequest } from './decode-request.ts';
 import { InFlightRequests } from './in-flight-requests.ts';
 import { type Allowance, type SessionLimits } from './limits.ts';
-import type { ByteBudget } from '../in-flight-bytes-limit.ts';
+import type { ByteBudget } from '../byte-budget.ts';
 import { STRAIGHT, type ClientRoute } from '../advertised-broker-addresses.ts';
 import { CLOSE } from '../websocket-close-codes.ts';
-import { brokerFor } from '../console-read-only-mode.ts';
+import { brokerFor } from '../console-access.ts';
 import { Login } from './login.ts';
 import { errorFrame, handleOperation, type ResponseChunks } from './execute-request.ts';
 import { asBrokerError, isOfLogin, NO_LOGIN, REFUSALS } from './session-errors.ts';
 import { SendQueue } from '../send-queue.ts';
-import { SessionAccess } from '../session-authorization.ts';
-import { ShareCalls } from './share-group-requests.ts';
+import { SessionAccess } from '../session-access.ts';
+import { ShareCalls } from './share-calls.ts';
 import { QuotaThrottle } from '../quota-throttle.ts';
 import type { SessionMeter } from './session-metrics.ts';
-import type { FanOut } from './coalesce-subscription-fetches.ts';
-import type { SharedViews } from '../shared-json-response-cache.ts';
-import type { PendingLogins } from '../unauthenticated-connection-limiter.ts';
+import type { FanOut } from './fan-out.ts';
+import type { SharedViews } from '../shared-views.ts';
+import type { PendingLogins } from '../pending-logins.ts';
 import { sizeOf, usedBy } from './request-quota-cost.ts';
-import { Subscriptions, type SubscriptionSession } from './round-robin-subscription-reads.ts';
-import { Watches, type WatchingSession } from './watch-http-api-endpoints.ts';
+import { Subscriptions, type SubscriptionSession } from './subscriptions.ts';
+import { Watches, type WatchingSession } from './watches.ts';
 import { connectionEndOf, type ConnectionEnd } from '../classify-disconnect-reason.ts';
 import type { SessionConnection } from '../session-connection-type.ts';
 
@@ -90,7 +90,7 @@ export interface SessionModules {
   readonly budget: ByteBudget;
   readonly fanOut: FanOut;
   /**
-   * The JSON views that clients can subscribe to for live updates (watch-http-api-endpoints.ts), if there are
+   * The JSON views that clients can subscribe to for live updates (watches.ts), if there are
    * any.
    */
   readonly views?: SharedViews | undefined;
@@ -288,7 +288,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
   }
 
   // The subscription scheduler uses the following methods to push records to this client
-  // (round-robin-subscription-reads.ts).
+  // (subscriptions.ts).
 
   hasCapacityWith(bytes: number): boolean {
     return !this.throttle.isWaiting && this.outbox.hasCapacityWith(bytes);
@@ -327,7 +327,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
   }
 
   // Sends the client an update of an HTTP API response that it has subscribed to (see
-  // watch-http-api-endpoints.ts).
+  // watches.ts).
 
   canSendView(isCharged: boolean): boolean {
     return isCharged ? this.hasCapacityWith(0) : this.outbox.hasCapacityWith(0);

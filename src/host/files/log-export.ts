@@ -7,7 +7,7 @@
  */
 import { MalformedBytes } from '../../base/byte-reader.ts';
 import { countOf } from '../../base/format-units.ts';
-import { offset } from '../../model/branded-id-and-offset-types.ts';
+import { offset } from '../../model/ids.ts';
 import { position } from '../../model/log-position.ts';
 import {
   showTopicPartition,
@@ -25,17 +25,17 @@ import {
   isInTransaction,
   isTransactionMarker,
 } from '../../record/transaction-marker.ts';
-import { DirectoryFormat } from '../../storage/data-directory-format-version.ts';
+import { DirectoryFormat } from '../../storage/directory-format.ts';
 import { FlushScheduler } from '../../storage/disk/flush-scheduler.ts';
 import { OverlayDisk } from '../../storage/disk/overlay-disk.ts';
-import { JOURNAL, Journal } from '../../storage/journal/shared-write-ahead-journal.ts';
+import { JOURNAL, Journal } from '../../storage/journal/journal.ts';
 import { LogDamage, type Log, type LogSettings } from '../../storage/log.ts';
-import { endOffsetOf } from '../../storage/reading/find-record-by-timestamp.ts';
+import { endOffsetOf } from '../../storage/reading/find-timestamp.ts';
 import { SegmentedLog } from '../../storage/segmented-log.ts';
 import { encodePartitionIdentity } from '../../storage/segments/segment-block-header.ts';
 import { StorageRefused } from '../../storage/unusable-directory-error.ts';
-import { journalDirectory } from './migrate-legacy-write-ahead-logs.ts';
-import { readOwner, requireLog } from './partition-directory.ts';
+import { journalDirectory } from './thread-journals.ts';
+import { readOwner, requireLog } from './partition-directories.ts';
 import { SET_ASIDE } from './set-aside-logs.ts';
 
 export interface LogExportModules {

@@ -5,17 +5,17 @@ import type { Logger } from '../../platform/logger.ts';
 import type { Random } from '../../platform/random.ts';
 import type { HardStateStore } from '../../storage/hard-state.ts';
 import { openHardStateStore } from '../../storage/hard-state-store.ts';
-import { DescriptorRetryDisk } from '../../storage/disk/retry-on-too-many-open-files.ts';
+import { DescriptorRetryDisk } from '../../storage/disk/descriptor-retry-disk.ts';
 import { ReservedSpace } from '../../storage/disk/reserved-space.ts';
 import type { HostOptions } from '../multi-raft-options.ts';
-import { removeDeletedDirectories } from './partition-directory.ts';
-import { PeerIdentities } from '../peers/known-directory-ids-of-peers.ts';
+import { removeDeletedDirectories } from './partition-directories.ts';
+import { PeerIdentities } from '../peers/peer-identities.ts';
 import { RemovedPeers } from '../peers/removed-peers.ts';
 import { SetAsideLogs } from './set-aside-logs.ts';
-import { ReplicaFiles } from './replica-directory-lifecycle.ts';
-import { ReplicaMarks } from './removed-replica-marker-files.ts';
-import { StartHistory } from './broker-start-history.ts';
-import { StartHistoryUpdater } from './update-broker-start-history.ts';
+import { ReplicaFiles } from './replica-files.ts';
+import { ReplicaMarks } from './replica-marks.ts';
+import { StartHistory } from './start-history.ts';
+import { StartHistoryUpdater } from './start-history-updater.ts';
 
 export interface BrokerFiles {
   readonly disk: DescriptorRetryDisk;

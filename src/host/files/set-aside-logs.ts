@@ -3,7 +3,7 @@
  * copies are partition directories in `set-aside/`, which `flotilla log export` reads. Only the
  * operator deletes them.
  */
-import { offset, type Term } from '../../model/branded-id-and-offset-types.ts';
+import { offset, type Term } from '../../model/ids.ts';
 import { isBefore, type Position } from '../../model/log-position.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { Disk } from '../../platform/disk.ts';
@@ -18,7 +18,7 @@ import {
   partitionDirectory,
   preparePartitionDirectory,
   removeTree,
-} from './partition-directory.ts';
+} from './partition-directories.ts';
 
 export const SET_ASIDE = 'set-aside';
 const COPY_BYTES = 1024 * 1024;

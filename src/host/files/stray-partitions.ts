@@ -15,13 +15,13 @@ import { partitionKey, type PartitionId, type PartitionKey } from '../../model/t
 import type { Disk } from '../../platform/disk.ts';
 import type { Logger } from '../../platform/logger.ts';
 import { decodeCheckedText, encodeCheckedText } from '../../storage/disk/checksummed-text-file.ts';
-import { LOG_SUFFIX } from '../../storage/recovery/finish-log-reset-or-segment-rewrite.ts';
+import { LOG_SUFFIX } from '../../storage/recovery/directory-repair.ts';
 import {
   readWholeFile,
   removeIfThere,
   replaceFile,
 } from '../../storage/disk/checksummed-binary-file.ts';
-import { readOwner } from './partition-directory.ts';
+import { readOwner } from './partition-directories.ts';
 
 export interface PartitionOnDisk {
   readonly id: PartitionId;
@@ -64,7 +64,7 @@ const HEADER = 'flotilla-unclaimed 1';
 const BY_TOPIC = /^(.+)-(\d+)$/;
 /**
  * Matches the partition directories that are named by topic id instead of topic name (see
- * partition-directory.ts).
+ * partition-directories.ts).
  */
 const BY_ID = /^(?:~(.{22})-(\d+)|(.{22})-(\d+)\.stray)$/;
 

@@ -9,7 +9,7 @@
  * a tombstone. The tombstone is removed once no metadata on this broker's disk mentions the
  * partition.
  */
-import { TERM_MAX, term } from '../../model/branded-id-and-offset-types.ts';
+import { TERM_MAX, term } from '../../model/ids.ts';
 import type { HardState } from '../../model/log-entry.ts';
 import type { PartitionKey } from '../../model/topic-partition.ts';
 import type { HardStateStore } from '../../storage/hard-state.ts';

@@ -3,7 +3,7 @@
  * be reachable only by clients, and the one in `meta.properties` may be outdated. So the addresses
  * are tried one after another, and the one that works is kept.
  */
-import type { NodeId } from '../../model/branded-id-and-offset-types.ts';
+import type { NodeId } from '../../model/ids.ts';
 import type { Address } from '../../platform/network.ts';
 
 /**

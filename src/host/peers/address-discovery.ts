@@ -10,7 +10,7 @@
  * Otherwise, a wrong address could go unnoticed for months while an existing connection stays up.
  */
 import { isAnyAddress, isLoopback } from '../../config/classify-listener-addresses.ts';
-import type { NodeId } from '../../model/branded-id-and-offset-types.ts';
+import type { NodeId } from '../../model/ids.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
 import type { Address } from '../../platform/network.ts';
 import type { Random } from '../../platform/random.ts';

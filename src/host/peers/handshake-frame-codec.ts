@@ -6,11 +6,11 @@ import { ByteReader, MalformedBytes } from '../../base/byte-reader.ts';
 import { ByteWriter } from '../../base/byte-writer.ts';
 import { uuidToBytes, uuidToText } from '../../base/kafka-uuid-base64url.ts';
 import type { Address } from '../../platform/network.ts';
-import { nodeId, NODE_ID_MAX, uuid, type Uuid } from '../../model/branded-id-and-offset-types.ts';
-import type { PeerIdentity } from './known-directory-ids-of-peers.ts';
-import type { SeenStart, StartMark } from '../files/broker-start-history.ts';
+import { nodeId, NODE_ID_MAX, uuid, type Uuid } from '../../model/ids.ts';
+import type { PeerIdentity } from './peer-identities.ts';
+import type { SeenStart, StartMark } from '../files/start-history.ts';
 
-/** A client whose connection is tunneled from one broker to another (proxied-client-connection.ts). */
+/** A client whose connection is tunneled from one broker to another (tunnel.ts). */
 export interface PassedClient extends Address {
   /** The user named in the client's certificate. */
   readonly certifiedName?: string;
@@ -29,7 +29,7 @@ export interface Hello extends PeerIdentity {
    */
   readonly client?: PassedClient;
   // The current version of the sender's data directory. The receiver uses it to detect a directory
-  // that was restored from an old copy (broker-start-history.ts).
+  // that was restored from an old copy (start-history.ts).
   //
   // The first Flotilla release does not support this field or the ones below.
   readonly start?: StartMark;
@@ -38,11 +38,11 @@ export interface Hello extends PeerIdentity {
   /**
    * The last startup of the receiving broker that the sender has seen. The receiver compares it
    * with its own startup history to detect that it is running on an old copy of its data directory
-   * (broker-start-history.ts).
+   * (start-history.ts).
    */
   readonly seen?: SeenStart;
   /**
-   * True if the sender is only running its startup identity check (detect-stale-or-duplicate-broker.ts). It
+   * True if the sender is only running its startup identity check (identity-check.ts). It
    * needs the handshake response, but does not want a lasting connection.
    */
   readonly isIdentityCheck?: true;

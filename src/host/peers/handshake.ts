@@ -10,10 +10,10 @@
  *
  * The handshake also detects a data directory that was restored from an old copy. Broker A's hello
  * includes the latest version of broker B's directory that A has seen. If B's directory is older
- * than that version, B rejects the connection (broker-start-history.ts).
+ * than that version, B rejects the connection (start-history.ts).
  */
 import { messageOf } from '../../base/error-message.ts';
-import type { NodeId, Uuid } from '../../model/branded-id-and-offset-types.ts';
+import type { NodeId, Uuid } from '../../model/ids.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { Connection } from '../../platform/network.ts';
 import { startPauseTolerantTimer } from '../../platform/pause-tolerant-timer.ts';
@@ -25,8 +25,8 @@ import {
   type PassedClient,
   type RefusalCause,
 } from './handshake-frame-codec.ts';
-import { rejoinAdvice, type PeerIdentities } from './known-directory-ids-of-peers.ts';
-import type { SeenStart, StartHistory } from '../files/broker-start-history.ts';
+import { rejoinAdvice, type PeerIdentities } from './peer-identities.ts';
+import type { SeenStart, StartHistory } from '../files/start-history.ts';
 
 /**
  * The object that takes over the connection after the handshake. It handles either this broker's
@@ -65,7 +65,7 @@ export interface HandshakeModules {
   readonly linkOf: (peer: NodeId) => HandshakeTarget | undefined;
   /**
    * Handles connections from brokers that are not in this broker's metadata, for which `linkOf`
-   * returns undefined (accept-peers-missing-from-metadata.ts).
+   * returns undefined (unknown-peers.ts).
    */
   readonly unknownPeers: {
     readonly mayCome: (peer: NodeId) => boolean;
@@ -282,7 +282,7 @@ async function helloTo({ self, starts }: HandshakeModules, peer: NodeId): Promis
 
 /**
  * Records how recent the peer's data directory is, so that this broker can tell if the peer later
- * starts from an older copy (broker-start-history.ts). Call this only after the handshake has
+ * starts from an older copy (start-history.ts). Call this only after the handshake has
  * succeeded. Otherwise a peer that is rejected for running on an older copy could overwrite the
  * newer record.
  */

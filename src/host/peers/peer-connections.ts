@@ -7,7 +7,7 @@ import { InvariantViolation } from '../../base/invariant.ts';
 import { messageOf } from '../../base/error-message.ts';
 import type { QueueLength } from '../../base/queue-length.ts';
 import { BrokerError } from '../../model/errors.ts';
-import type { NodeId, Uuid } from '../../model/branded-id-and-offset-types.ts';
+import type { NodeId, Uuid } from '../../model/ids.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { Logger } from '../../platform/logger.ts';
 import type { Address, Listener, Network } from '../../platform/network.ts';
@@ -23,18 +23,18 @@ import {
   type Refusal,
 } from './handshake.ts';
 import { decodePeerFrame, encodePeerFrame } from '../wire/peer-codec.ts';
-import { UnknownPeers, type MetadataView } from './accept-peers-missing-from-metadata.ts';
+import { UnknownPeers, type MetadataView } from './unknown-peers.ts';
 import { type Hello, encodeHello } from './handshake-frame-codec.ts';
-import type { PeerIdentities } from './known-directory-ids-of-peers.ts';
-import type { PartitionItem, PeerItem, PeerRequest } from '../wire/inter-broker-message-types.ts';
+import type { PeerIdentities } from './peer-identities.ts';
+import type { PartitionItem, PeerItem, PeerRequest } from '../wire/peer-item.ts';
 import { PeerLink, type PeerLinkModules, type PeerLinkOptions } from './peer-link.ts';
 import type { Piece } from '../wire/snapshot-chunks.ts';
-import { ForwardedRequests } from './pending-forwarded-requests.ts';
-import { askAt, type IdentityCheckModules } from './detect-stale-or-duplicate-broker.ts';
-import { outdatedReason, type StartHistory } from '../files/broker-start-history.ts';
+import { ForwardedRequests } from './forwarded-requests.ts';
+import { askAt, type IdentityCheckModules } from './identity-check.ts';
+import { outdatedReason, type StartHistory } from '../files/start-history.ts';
 import type { RemovedPeers } from './removed-peers.ts';
-import type { Tunnel } from './proxied-client-connection.ts';
-import { Tunnels } from './client-connections-relayed-to-peers.ts';
+import type { Tunnel } from './tunnel.ts';
+import { Tunnels } from './tunnels.ts';
 import { AddressDiscovery } from './address-discovery.ts';
 
 export interface PeerAddress {
@@ -82,7 +82,7 @@ export interface PeersModules {
   readonly closed: (peer: NodeId) => void;
   /**
    * Returns this broker's view of the metadata partition, which decides whether an unknown peer is
-   * accepted (accept-peers-missing-from-metadata.ts).
+   * accepted (unknown-peers.ts).
    */
   readonly metadataPartition: () => MetadataView | undefined;
   /**

@@ -13,8 +13,8 @@
  */
 import { messageOf } from '../../base/error-message.ts';
 import type { QueueLength } from '../../base/queue-length.ts';
-import type { NodeId } from '../../model/branded-id-and-offset-types.ts';
-import { Backoff } from '../../platform/sleep-timeout-backoff.ts';
+import type { NodeId } from '../../model/ids.ts';
+import { Backoff } from '../../platform/timers.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
 import type { Logger } from '../../platform/logger.ts';
 import {
@@ -25,12 +25,7 @@ import {
 } from '../../platform/network.ts';
 import type { Random } from '../../platform/random.ts';
 import type { Hello } from './handshake-frame-codec.ts';
-import {
-  isHeartbeat,
-  itemBytes,
-  payloadBytes,
-  type PeerItem,
-} from '../wire/inter-broker-message-types.ts';
+import { isHeartbeat, itemBytes, payloadBytes, type PeerItem } from '../wire/peer-item.ts';
 import { cutIntoPieces, Pieces, type Piece } from '../wire/snapshot-chunks.ts';
 import { LivenessCheck } from './liveness-check.ts';
 import { SendQueue } from './send-queue.ts';

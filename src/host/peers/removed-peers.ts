@@ -3,7 +3,7 @@
  * The metadata has them too, but a broker applies its metadata only after an election. Without this
  * file, removed brokers with old directories could win that election and overwrite newer records.
  */
-import { NODE_ID_MAX, nodeId, type NodeId } from '../../model/branded-id-and-offset-types.ts';
+import { NODE_ID_MAX, nodeId, type NodeId } from '../../model/ids.ts';
 import type { Disk } from '../../platform/disk.ts';
 import { CoalescingStateWriter } from '../../storage/coalescing-state-writer.ts';
 import { readWholeFile, replaceFile } from '../../storage/disk/checksummed-binary-file.ts';

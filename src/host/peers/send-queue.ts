@@ -9,7 +9,7 @@
  */
 import { partitionKey, showTopicPartition } from '../../model/topic-partition.ts';
 import { mayOvertake } from '../../raft/messages.ts';
-import { itemBytes, type PeerItem } from '../wire/inter-broker-message-types.ts';
+import { itemBytes, type PeerItem } from '../wire/peer-item.ts';
 
 /** How much a flow may send in its turn. A larger item is still sent whole. */
 const TURN_BYTES = 256 * 1024;

@@ -4,21 +4,16 @@
  */
 import { ByteReader, MalformedBytes } from '../../base/byte-reader.ts';
 import { HOST_LENGTH_MAX } from '../../model/advertised-listeners.ts';
-import { offset } from '../../model/branded-id-and-offset-types.ts';
+import { offset } from '../../model/ids.ts';
 import type { PartitionId } from '../../model/topic-partition.ts';
-import type { OpenInBase } from '../../partition/transactions/keep-markers-during-compaction.ts';
+import type { OpenInBase } from '../../partition/transactions/needed-markers.ts';
 import { flotilla } from '../../protocol/generated/peer.js';
 import { decodeHeader, joinFrame, openFrame, type PeerHeader } from '../../protocol/peer-frame.ts';
-import { checkIdleHeartbeats } from './idle-raft-group-heartbeat-codec.ts';
-import type { CleanEndResponse, CleanEndRequest } from '../poll-replica-compaction-progress.ts';
+import { checkIdleHeartbeats } from './idle-heartbeat.ts';
+import type { CleanEndResponse, CleanEndRequest } from '../compaction-poller.ts';
 import type { Leadership } from '../leadership-table.ts';
-import type {
-  PeerItem,
-  RaftItem,
-  PeerRequest,
-  PeerResponse,
-} from './inter-broker-message-types.ts';
-import { readFastPathItems } from './raft-fast-path-decoder.ts';
+import type { PeerItem, RaftItem, PeerRequest, PeerResponse } from './peer-item.ts';
+import { readFastPathItems } from './raft-decoder.ts';
 import { prepareMessage, writeMessages, type WrittenMessage } from './raft-message-encoder.ts';
 import {
   bytesOfUuid,

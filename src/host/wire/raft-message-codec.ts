@@ -17,7 +17,7 @@ import {
   type NodeId,
   type Term,
   type Uuid,
-} from '../../model/branded-id-and-offset-types.ts';
+} from '../../model/ids.ts';
 import type { Configuration, LogBase, LogEntry, ReplicaId } from '../../model/log-entry.ts';
 import {
   afterBatch,

@@ -4,10 +4,10 @@
  */
 import type { LogEntry } from '../../model/log-entry.ts';
 import type { Position } from '../../model/log-position.ts';
-import type { BackwardWriter } from '../../protocol/back-to-front-protobuf-writer.ts';
+import type { BackwardWriter } from '../../protocol/backward-writer.ts';
 import { flotilla } from '../../protocol/generated/peer.js';
 import type { AppendEntriesRequest, Message } from '../../raft/messages.ts';
-import type { RaftItem } from './inter-broker-message-types.ts';
+import type { RaftItem } from './peer-item.ts';
 import { TAGS } from './raft-protobuf-tags.ts';
 import { bytesOfUuid, encodeGroupMessage } from './raft-message-codec.ts';
 

@@ -1,6 +1,6 @@
 /**
  * The protobuf field tags (peer.proto) of the Raft messages that replicate batches.
- * raft-message-encoder.ts and raft-fast-path-decoder.ts use these tags to encode and decode the
+ * raft-message-encoder.ts and raft-decoder.ts use these tags to encode and decode the
  * messages without the generated code.
  */
 const [VARINT, BYTES] = [0, 2];

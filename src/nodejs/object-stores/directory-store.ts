@@ -7,7 +7,7 @@ import { mkdir, open, readdir, readFile, rename, rm, rmdir, stat } from 'node:fs
 import { dirname, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { messageOf } from '../../base/error-message.ts';
-import { sleep, withTimeout } from '../../platform/sleep-timeout-backoff.ts';
+import { sleep, withTimeout } from '../../platform/timers.ts';
 import { DiskFault, type DiskLock } from '../../platform/disk.ts';
 import {
   ObjectStoreError,
@@ -17,8 +17,8 @@ import {
   type PutCondition,
   type StoredObject,
 } from '../../platform/object-store.ts';
-import { NodeClock } from '../clock.ts';
-import { NodeDisk } from '../disk.ts';
+import { NodeClock } from '../node-clock.ts';
+import { NodeDisk } from '../node-disk.ts';
 
 const TIMEOUT_MS = 60_000;
 const PAGE_KEYS = 1000;

@@ -3,7 +3,7 @@
  * can reveal them.
  */
 import { messageOf } from '../../base/error-message.ts';
-import type { Environment } from '../../config/read-yaml-and-env-settings.ts';
+import type { Environment } from '../../config/layers.ts';
 import { StoreMisconfigured } from '../../platform/object-store.ts';
 import { readTextFile } from '../read-text-file.ts';
 

@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url';
 import { isStoreUrl, STORE_URL_FORMAT } from '../../config/archive-settings.ts';
-import type { Environment } from '../../config/read-yaml-and-env-settings.ts';
+import type { Environment } from '../../config/layers.ts';
 import { ObjectStoreError, type ObjectStore } from '../../platform/object-store.ts';
 import { DirectoryStore } from './directory-store.ts';
 import { roleCredentials } from './role-credentials.ts';

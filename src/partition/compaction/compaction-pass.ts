@@ -8,16 +8,16 @@
  * record per key.
  */
 import type { KeyedHash } from '../../base/sip-hash.ts';
-import { offset } from '../../model/branded-id-and-offset-types.ts';
+import { offset } from '../../model/ids.ts';
 import { earlier, isBefore, ORIGIN, type Position } from '../../model/log-position.ts';
 import type { Clock } from '../../platform/clock.ts';
 import { baseOffsetAt } from '../../record/batch-header.ts';
-import { compactBatch, type CompactionRules } from '../../record/apply-compaction-to-batch.ts';
+import { compactBatch, type CompactionRules } from '../../record/compact-batch.ts';
 import { findKey, type KeyLocation } from '../../record/find-record-key.ts';
 import { isTransactionMarker } from '../../record/transaction-marker.ts';
-import { endOffsetOf } from '../../storage/reading/find-record-by-timestamp.ts';
+import { endOffsetOf } from '../../storage/reading/find-timestamp.ts';
 import type { Compacted, SegmentView } from '../../storage/log.ts';
-import { isOutOfSpace } from '../../storage/disk/free-space-waiter.ts';
+import { isOutOfSpace } from '../../storage/disk/space-waiter.ts';
 import type { Replica } from '../replica.ts';
 import { abortedAmong } from '../transactions/find-aborted-batches.ts';
 import type { CompactionThrottle } from './compaction-throttle.ts';

@@ -1,6 +1,6 @@
 /** Decides whether a replica's log needs compaction, and how urgently. */
 import type { CompactionStatus } from '../../model/compaction-status.ts';
-import type { Offset } from '../../model/branded-id-and-offset-types.ts';
+import type { Offset } from '../../model/ids.ts';
 import { isAtOrBefore, type Position } from '../../model/log-position.ts';
 import type { Rewriter, SegmentView } from '../../storage/log.ts';
 

@@ -7,7 +7,7 @@
  * up to ten turns of the event loop, so compaction could otherwise delay one append by ten time
  * slices.
  */
-import { sleep } from '../../platform/sleep-timeout-backoff.ts';
+import { sleep } from '../../platform/timers.ts';
 import type { Clock } from '../../platform/clock.ts';
 
 /**

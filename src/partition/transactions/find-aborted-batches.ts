@@ -1,12 +1,12 @@
 /** Finds out which batches below the last stable offset belong to aborted transactions. */
-import { offset } from '../../model/branded-id-and-offset-types.ts';
+import { offset } from '../../model/ids.ts';
 import { baseOffsetAt, producerIdAt } from '../../record/batch-header.ts';
 import {
   decodeTransactionMarker,
   isInTransaction,
   isTransactionMarker,
 } from '../../record/transaction-marker.ts';
-import { endOffsetOf } from '../../storage/reading/find-record-by-timestamp.ts';
+import { endOffsetOf } from '../../storage/reading/find-timestamp.ts';
 import { LogDamage } from '../../storage/log.ts';
 import type { Replica } from '../replica.ts';
 

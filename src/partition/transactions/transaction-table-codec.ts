@@ -4,7 +4,7 @@
  */
 import { MalformedBytes, type ByteReader } from '../../base/byte-reader.ts';
 import type { ByteWriter } from '../../base/byte-writer.ts';
-import { offset, term, TERM_MAX } from '../../model/branded-id-and-offset-types.ts';
+import { offset, term, TERM_MAX } from '../../model/ids.ts';
 import { PRODUCER_EPOCH_MAX } from '../../record/batch-header.ts';
 import { AbortedTransactions } from './aborted-transactions.ts';
 import { TransactionTable } from './transaction-table.ts';

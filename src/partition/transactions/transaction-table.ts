@@ -4,7 +4,7 @@
  * from the log. The leader validates writes against the whole log, including uncommitted batches.
  * Reads depend only on the committed part of the log.
  */
-import { offset, term, type Offset, type Term } from '../../model/branded-id-and-offset-types.ts';
+import { offset, term, type Offset, type Term } from '../../model/ids.ts';
 import type { OpenTransaction, TransactionMarker } from '../../model/transaction-types.ts';
 import {
   baseOffsetAt,

@@ -1,7 +1,7 @@
 /** One API of the Kafka protocol: its key, its versions, and its request and response schemas. */
 import { MalformedBytes } from '../../base/byte-reader.ts';
 import { invariant } from '../../base/invariant.ts';
-import { compileStruct, type Struct } from './compile-schema-to-codec.ts';
+import { compileStruct, type Struct } from './compile.ts';
 import type { Codec } from './scalar-codecs.ts';
 import type { DraftOf, Fields, ValueOf } from './message-schema-dsl.ts';
 import { isWithin, parseVersions, type VersionRange, type Versions } from './api-version-range.ts';

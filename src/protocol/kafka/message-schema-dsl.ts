@@ -1,7 +1,7 @@
 /**
  * The schema language for Kafka protocol messages. A message is an object of fields, whose key
  * order is the order on the wire. The TypeScript types are inferred from it (`ValueOf`, `DraftOf`),
- * and `compile-schema-to-codec.ts` turns it into the codec for one version.
+ * and `compile.ts` turns it into the codec for one version.
  */
 import {
   parseVersions,
@@ -9,7 +9,7 @@ import {
   type VersionRange,
   type Versions,
 } from './api-version-range.ts';
-import type { Uuid } from '../../model/branded-id-and-offset-types.ts';
+import type { Uuid } from '../../model/ids.ts';
 
 export type ScalarKind =
   | 'bool'

@@ -4,9 +4,9 @@
  */
 import { MalformedBytes } from '../../base/byte-reader.ts';
 import { TooManyBytes } from '../compression.ts';
-import { copyLiterals, copyMatch } from './lz4-and-snappy-copy-operations.ts';
+import { copyLiterals, copyMatch } from './copy-bytes.ts';
 import { findMatches } from './lz77-match-finder.ts';
-import { FrameWalk } from './compression-frame-header-reader.ts';
+import { FrameWalk } from './frame-walk.ts';
 
 const LZ4_MAGIC = 0x184d2204;
 const MATCH_BYTES_MIN = 4;

@@ -5,7 +5,7 @@
  */
 import { MalformedBytes } from '../../base/byte-reader.ts';
 import { TooManyBytes } from '../compression.ts';
-import { copyLiterals, copyMatch } from './lz4-and-snappy-copy-operations.ts';
+import { copyLiterals, copyMatch } from './copy-bytes.ts';
 import { findMatches } from './lz77-match-finder.ts';
 
 const MAGIC = [0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0x00];

@@ -8,7 +8,7 @@
 import { Decompress as FrameReader, decompress } from 'fzstd';
 import { MalformedBytes } from '../../base/byte-reader.ts';
 import { TooManyBytes } from '../compression.ts';
-import { FrameWalk } from './compression-frame-header-reader.ts';
+import { FrameWalk } from './frame-walk.ts';
 
 const ZSTD_MAGIC = 0xfd2fb528;
 const SKIPPABLE_MAGIC = 0x184d2a50;

@@ -8,8 +8,8 @@
  */
 import { isAtOrBefore, isBefore, showPosition, type Position } from '../../model/log-position.ts';
 import { Checker, type Tally } from './checker-base-class.ts';
-import type { SyncedDisks, WatchedPartition } from './fsynced-log-contents-tracker.ts';
-import type { SyncedEntry } from './log-entry-parsed-from-disk.ts';
+import type { SyncedDisks, WatchedPartition } from './synced-disks.ts';
+import type { SyncedEntry } from './synced-entry.ts';
 
 /**
  * The range to compare: from the highest log start to the lowest commit position among the

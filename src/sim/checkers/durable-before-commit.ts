@@ -13,7 +13,7 @@ import type { Configuration } from '../../model/log-entry.ts';
 import { showPosition, type Position } from '../../model/log-position.ts';
 import { isQuorum } from '../../raft/quorum.ts';
 import { Checker, type Tally } from './checker-base-class.ts';
-import type { SyncedDisks, WatchedPartition } from './fsynced-log-contents-tracker.ts';
+import type { SyncedDisks, WatchedPartition } from './synced-disks.ts';
 
 export class DurableBeforeCommit extends Checker {
   private readonly disks: SyncedDisks;

@@ -8,7 +8,7 @@
  */
 import { isAtOrBefore, isBefore, showPosition } from '../../model/log-position.ts';
 import { Checker, type Tally } from './checker-base-class.ts';
-import type { CommittedRuns, LogView } from './terms-of-committed-entries.ts';
+import type { CommittedRuns, LogView } from './committed-runs.ts';
 
 export class LeaderCompleteness extends Checker {
   private readonly partitions: ReadonlyMap<string, CommittedRuns>;

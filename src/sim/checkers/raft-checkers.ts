@@ -1,15 +1,15 @@
 /** The checkers of the invariants that must hold across replicas. */
-import { CoreInvariants } from './raft-core-invariants.ts';
-import type { CommittedRuns } from './terms-of-committed-entries.ts';
+import { CoreInvariants } from './core-invariants.ts';
+import type { CommittedRuns } from './committed-runs.ts';
 import { DurableBeforeCommit } from './durable-before-commit.ts';
 import { ElectionSafety } from './election-safety.ts';
 import { LeaderAppendOnly } from './leader-append-only.ts';
 import { LeaderCompleteness } from './leader-completeness.ts';
 import { LogMatching } from './log-matching.ts';
-import { MonotonicState } from './raft-state-never-rolls-back.ts';
+import { MonotonicState } from './monotonic-state.ts';
 import { StateMachineSafety } from './state-machine-safety.ts';
-import { SyncedDisks, type SyncedDisksOptions } from './fsynced-log-contents-tracker.ts';
-import type { CoverageCounts } from './checker-coverage-counts.ts';
+import { SyncedDisks, type SyncedDisksOptions } from './synced-disks.ts';
+import type { CoverageCounts } from './coverage-counts.ts';
 
 export class RaftCheckers {
   readonly electionSafety: ElectionSafety;

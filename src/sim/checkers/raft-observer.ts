@@ -8,8 +8,8 @@ import type { ReplicaWatcher } from '../../partition/replica-options.ts';
 import type { Position } from '../../model/log-position.ts';
 import type { Effect, RoleName } from '../../raft/effects.ts';
 import type { RaftCheckers } from './raft-checkers.ts';
-import { nameOf } from './log-entry-parsed-from-disk.ts';
-import type { WatchedPartition } from './fsynced-log-contents-tracker.ts';
+import { nameOf } from './synced-entry.ts';
+import type { WatchedPartition } from './synced-disks.ts';
 
 export interface RaftWatchOptions {
   readonly checkers: RaftCheckers;

@@ -7,7 +7,7 @@
  */
 import { isAtOrBefore, isBefore, showPosition } from '../../model/log-position.ts';
 import { Checker, type Tally } from './checker-base-class.ts';
-import { CommittedRuns, type LogView } from './terms-of-committed-entries.ts';
+import { CommittedRuns, type LogView } from './committed-runs.ts';
 
 export class StateMachineSafety extends Checker {
   private readonly partitions: Map<string, CommittedRuns>;

@@ -7,12 +7,12 @@ import type { Broker } from '../../broker/broker.ts';
 import { earlier, later, type Position } from '../../model/log-position.ts';
 import { METADATA_TOPIC, type PartitionKey } from '../../model/topic-partition.ts';
 import type { Replica } from '../../partition/replica.ts';
-import type { WatchedPartition } from '../checkers/fsynced-log-contents-tracker.ts';
-import { hostOf, type SimCluster } from '../cluster.ts';
-import type { PowerCut } from '../file-tree-with-unsynced-changes.ts';
+import type { WatchedPartition } from '../checkers/synced-disks.ts';
+import { hostOf, type SimCluster } from '../sim-cluster.ts';
+import type { PowerCut } from '../disk-tree.ts';
 import type { SimRandom } from '../sim-random.ts';
 import type { Simulation } from '../simulation.ts';
-import type { HostedLog } from './select-disk-bytes-to-corrupt.ts';
+import type { HostedLog } from './damage-targets.ts';
 
 const METADATA_NAME = `${METADATA_TOPIC}/0`;
 

@@ -6,11 +6,11 @@
 import type { Broker } from '../../broker/broker.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { BatchBuilder } from '../../record/batch-builder.ts';
-import type { WatchedPartition } from '../checkers/fsynced-log-contents-tracker.ts';
+import type { WatchedPartition } from '../checkers/synced-disks.ts';
 import type { SimRandom } from '../sim-random.ts';
-import { ShortLivedKeys, type TableRecord } from './write-then-tombstone-record-keys.ts';
-import { TABLE } from './derive-plan-from-seed.ts';
-import { createTableWith } from './replication-with-compaction-workload.ts';
+import { ShortLivedKeys, type TableRecord } from './short-lived-keys.ts';
+import { TABLE } from './plan.ts';
+import { createTableWith } from './compaction-workload.ts';
 import { checkRefusal, pause, within, type SwarmWorld } from './shared-simulation-state.ts';
 
 const KEYS = 12;

@@ -2,12 +2,12 @@
  * Faults that corrupt data on the disk of the one broker that the run has chosen for corruption
  * (`DamagedBroker`). Usually the broker is also killed, and has to restart with the corrupted data.
  */
-import { SECTOR_BYTES } from '../file-tree-with-unsynced-changes.ts';
+import { SECTOR_BYTES } from '../disk-tree.ts';
 import type { SimRandom } from '../sim-random.ts';
-import type { DamageTarget } from './select-disk-bytes-to-corrupt.ts';
-import { damageTargets } from './select-disk-bytes-to-corrupt.ts';
-import type { DamagedBroker } from './broker-with-disk-corruption.ts';
-import type { FaultContext } from './fault-injection-context-type.ts';
+import type { DamageTarget } from './damage-targets.ts';
+import { damageTargets } from './damage-targets.ts';
+import type { DamagedBroker } from './damaged-broker.ts';
+import type { FaultContext } from './fault-context.ts';
 
 /** The maximum number of attempts to find a corruption that changes anything. */
 const DRAWS = 20;

@@ -2,8 +2,8 @@
  * Faults that strike during an election, or while a leader does not yet know that it has been
  * replaced.
  */
-import { hostOf } from '../cluster.ts';
-import type { FaultContext } from './fault-injection-context-type.ts';
+import { hostOf } from '../sim-cluster.ts';
+import type { FaultContext } from './fault-context.ts';
 
 /** How long the voters' disks stall. The stall must last until the power cut, which ends it. */
 const DISK_STALL_MS = 5000;

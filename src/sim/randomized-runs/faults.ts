@@ -2,17 +2,17 @@
  * The faults and operator actions that a simulation run can inject. One is picked at random every
  * few hundred milliseconds.
  */
-import { nodeId } from '../../model/branded-id-and-offset-types.ts';
+import { nodeId } from '../../model/ids.ts';
 import { METADATA_TOPIC } from '../../model/topic-partition.ts';
-import { hostOf } from '../cluster.ts';
-import type { SimDisk } from '../disk.ts';
+import { hostOf } from '../sim-cluster.ts';
+import type { SimDisk } from '../sim-disk.ts';
 import { flipBit, loseWrite, misdirectWrite } from './corruption-faults.ts';
 import { cutOffLeader, loseVotes } from './election-faults.ts';
-import type { SwarmPlan } from './derive-plan-from-seed.ts';
+import type { SwarmPlan } from './plan.ts';
 import { checkRefusal, noteBroken } from './shared-simulation-state.ts';
-import { TOPIC } from './derive-plan-from-seed.ts';
-import { loseSectors, takeAllFiles } from './bad-sector-and-fd-limit-faults.ts';
-import type { FaultContext } from './fault-injection-context-type.ts';
+import { TOPIC } from './plan.ts';
+import { loseSectors, takeAllFiles } from './flaky-disks.ts';
+import type { FaultContext } from './fault-context.ts';
 
 interface Fault {
   readonly weight: number;

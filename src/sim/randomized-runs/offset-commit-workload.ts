@@ -3,9 +3,9 @@
  * committed offset.
  */
 import type { BrokerError } from '../../model/errors.ts';
-import { CommitLedger } from '../checkers/committed-offset-never-decreases.ts';
+import { CommitLedger } from '../checkers/group-offset-monotone.ts';
 import { checkRefusal, pause, within, type SwarmWorld } from './shared-simulation-state.ts';
-import { TOPIC } from './derive-plan-from-seed.ts';
+import { TOPIC } from './plan.ts';
 
 /**
  * How long to wait for a response. This is long enough for an offset commit to finish or fail, even

@@ -4,21 +4,21 @@
  * of them before they finish. It also simulates the loss of a single replica's log.
  */
 import type { BrokerApi } from '../../api/broker-api.ts';
-import type { BrokerEntry } from '../../api/views/broker-status-and-traffic-types.ts';
+import type { BrokerEntry } from '../../api/views/brokers.ts';
 import {
   listBrokers,
   listMoves,
   movePartitions,
   setBrokerState,
 } from '../../broker/admin-operation-registry.ts';
-import { partitionDirectory } from '../../host/files/partition-directory.ts';
+import { partitionDirectory } from '../../host/files/partition-directories.ts';
 import { BrokerError } from '../../model/errors.ts';
-import { nodeId } from '../../model/branded-id-and-offset-types.ts';
+import { nodeId } from '../../model/ids.ts';
 import { METADATA_TOPIC, type TopicPartition } from '../../model/topic-partition.ts';
-import { DATA_DIRECTORY, hostOf } from '../cluster.ts';
+import { DATA_DIRECTORY, hostOf } from '../sim-cluster.ts';
 import type { SimRandom } from '../sim-random.ts';
 import { BROKERS_MAX, type MemberChange } from './membership-change-counts.ts';
-import { TOPIC } from './derive-plan-from-seed.ts';
+import { TOPIC } from './plan.ts';
 import {
   checkRefusal,
   noteBroken,

@@ -1,7 +1,7 @@
 /**
  * Runs one randomized cluster simulation, which is fully determined by its seed. The brokers run
  * under load while faults are injected. Then the faults are repaired, and these guarantees are
- * checked (end-of-run-invariant-checks.ts):
+ * checked (final-checks.ts):
  *
  * - Every acknowledged record is at its offset, exactly once and in order.
  * - The log contains only records that were sent.
@@ -10,34 +10,31 @@
  * - All brokers are healthy soon after the last fault.
  */
 import { GuaranteeViolation } from '../checkers/checker-base-class.ts';
-import type { Uuid } from '../../model/branded-id-and-offset-types.ts';
+import type { Uuid } from '../../model/ids.ts';
 import type { Replica } from '../../partition/replica.ts';
 import type { ReplicaWatcher } from '../../partition/replica-options.ts';
-import { hostOf, SimCluster } from '../cluster.ts';
-import type { SimNetwork } from '../network.ts';
+import { hostOf, SimCluster } from '../sim-cluster.ts';
+import type { SimNetwork } from '../sim-network.ts';
 import { Simulation, type SimulationOptions } from '../simulation.ts';
-import { SwarmChecks } from './checker-setup.ts';
+import { SwarmChecks } from './swarm-checks.ts';
 import { startClients } from './start-client-workload.ts';
 import { injectOne, USUAL_KINDS } from './faults.ts';
 import { BrokerLifecycle, type BrokerStart } from './broker-lifecycle.ts';
 import { consumerSettings, createConsumerTopic } from './groups/consumer-group-workload.ts';
-import { healMajority } from './check-progress-with-minority-down.ts';
+import { healMajority } from './minority-down.ts';
 import { noChanges } from './membership-change-counts.ts';
-import { drawPlan, hasGroups, PACES, showPlan, type SwarmPlan } from './derive-plan-from-seed.ts';
+import { drawPlan, hasGroups, PACES, showPlan, type SwarmPlan } from './plan.ts';
 import { isGrayFailure, noScenarioFaults } from './scenarios/fault-scenario-interface.ts';
 import { createScenario, scenarioSettings } from './scenarios/create-scenario.ts';
 import { checkQueue } from './shares/workload.ts';
 import { createQueue } from './shares/share-group-setup.ts';
 import { noFaults, type FaultCounts, type SwarmSummary } from './run-statistics.ts';
 import { compactionSettings, createCompacted } from './compacted-topic-workload.ts';
-import { createTable } from './replication-with-compaction-workload.ts';
-import {
-  createTransactionTopics,
-  transactionSettings,
-} from './transactions/topic-and-broker-setup.ts';
-import { awaitHealth, checkAll, repair } from './end-of-run-invariant-checks.ts';
+import { createTable } from './compaction-workload.ts';
+import { createTransactionTopics, transactionSettings } from './transactions/topics.ts';
+import { awaitHealth, checkAll, repair } from './final-checks.ts';
 import { noteBroken, pause, type SwarmWorld } from './shared-simulation-state.ts';
-import { TOPIC } from './derive-plan-from-seed.ts';
+import { TOPIC } from './plan.ts';
 import { MalformedBytes } from '../../base/byte-reader.ts';
 import { splitFrame } from '../../protocol/peer-frame.ts';
 import type { SimRandom } from '../sim-random.ts';
@@ -383,7 +380,7 @@ function isOfMembers({ checks }: SwarmWorld, line: string): boolean {
 
 /**
  * Counts log resets. Each reset creates the file `reset.new` for crash recovery and then renames it
- * (storage/log-checkpoint-and-marker-files.ts), so this function counts those renames.
+ * (storage/log-files.ts), so this function counts those renames.
  */
 function countResets(world: SwarmWorld): () => number {
   let count = 0;

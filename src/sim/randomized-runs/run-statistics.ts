@@ -1,5 +1,5 @@
 /** Statistics for one simulation run, or summed over many. */
-import { addCheckCounts, type CheckCounts } from '../checkers/checker-coverage-counts.ts';
+import { addCheckCounts, type CheckCounts } from '../checkers/coverage-counts.ts';
 import { FAULT_KINDS, type FaultKind } from './faults.ts';
 import { MEMBER_CHANGES, type MemberChange } from './membership-change-counts.ts';
 import { SCENARIO_FAULTS, type ScenarioFaults } from './scenarios/fault-scenario-interface.ts';

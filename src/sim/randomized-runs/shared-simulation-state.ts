@@ -1,15 +1,15 @@
 /** The state shared by the clients, faults and checks of one run. */
 import { BrokerError } from '../../model/errors.ts';
-import type { Uuid } from '../../model/branded-id-and-offset-types.ts';
+import type { Uuid } from '../../model/ids.ts';
 import type { Simulation } from '../simulation.ts';
 import type { BrokerLifecycle } from './broker-lifecycle.ts';
 import { GuaranteeViolation } from '../checkers/checker-base-class.ts';
-import type { CommitLedger } from '../checkers/committed-offset-never-decreases.ts';
-import type { WatchedPartition } from '../checkers/fsynced-log-contents-tracker.ts';
-import type { SwarmChecks } from './checker-setup.ts';
-import type { PartitionHistory } from './client-response-recorder.ts';
+import type { CommitLedger } from '../checkers/group-offset-monotone.ts';
+import type { WatchedPartition } from '../checkers/synced-disks.ts';
+import type { SwarmChecks } from './swarm-checks.ts';
+import type { PartitionHistory } from './partition-history.ts';
 import type { MemberChanges } from './membership-change-counts.ts';
-import type { SwarmPlan } from './derive-plan-from-seed.ts';
+import type { SwarmPlan } from './plan.ts';
 import type { Scenario, ScenarioFaults } from './scenarios/fault-scenario-interface.ts';
 
 export interface SwarmWorld {

@@ -3,17 +3,17 @@
  * a simulated operator.
  */
 import { commitForEver } from './offset-commit-workload.ts';
-import { runKafkaClient } from './kafka-wire-protocol-workload.ts';
-import { consumeForEver, produceForEver } from './real-client-library-workload.ts';
+import { runKafkaClient } from './kafka-workload.ts';
+import { consumeForEver, produceForEver } from './client-workload.ts';
 import { writeCompacted } from './compacted-topic-workload.ts';
 import { runConsumerGroup } from './groups/consumer-group-workload.ts';
 import { changeMembers } from './random-membership-changes.ts';
 import { changeTopics } from './topic-admin-workload.ts';
-import { hasOwnLoad } from './derive-plan-from-seed.ts';
-import { RawReader } from './raw-fetch-request-workload.ts';
-import { writeRaw } from './raw-produce-request-workload.ts';
+import { hasOwnLoad } from './plan.ts';
+import { RawReader } from './raw-reader.ts';
+import { writeRaw } from './raw-writers.ts';
 import { shareClients } from './shares/workload.ts';
-import { compactTables, writeTable } from './replication-with-compaction-workload.ts';
+import { compactTables, writeTable } from './compaction-workload.ts';
 import { transactionClients } from './transactions/workload.ts';
 import { noteBroken, pause, type SwarmWorld } from './shared-simulation-state.ts';
 

@@ -11,7 +11,7 @@ import {
   within,
   type SwarmWorld,
 } from './shared-simulation-state.ts';
-import { TOPIC } from './derive-plan-from-seed.ts';
+import { TOPIC } from './plan.ts';
 
 const SIDE_TOPICS = ['side-0', 'side-1'];
 const ANSWER_MS_MAX = 5000;

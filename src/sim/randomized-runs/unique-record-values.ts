@@ -2,7 +2,7 @@
  * Builds unique record values. Each value names its producer and is sent only once per simulation
  * run, so a record can be identified by its value.
  */
-import type { Origin } from '../checkers/no-duplicate-or-reordered-records.ts';
+import type { Origin } from '../checkers/no-duplicate.ts';
 import type { SimRandom } from '../sim-random.ts';
 
 const PADDING_BYTES_MAX = 200;

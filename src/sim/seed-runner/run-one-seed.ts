@@ -3,7 +3,7 @@
  * broker's process.
  */
 import { runSwarm, type SwarmRun } from '../randomized-runs/run-simulation.ts';
-import type { SeedResult } from './seed-results-file.ts';
+import type { SeedResult } from './results-file.ts';
 import { fastTurns, settle } from './run-pending-microtasks.ts';
 
 /**

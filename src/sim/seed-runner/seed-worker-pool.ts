@@ -3,7 +3,7 @@
  * dies or hangs fails its seed and is replaced.
  */
 import { fork, type ChildProcess } from 'node:child_process';
-import type { SeedResult } from './seed-results-file.ts';
+import type { SeedResult } from './results-file.ts';
 import { runSeed } from './run-one-seed.ts';
 
 /**

@@ -7,7 +7,7 @@ import { ByteReader, MalformedBytes } from '../../base/byte-reader.ts';
 import { ByteWriter } from '../../base/byte-writer.ts';
 import { crc32c } from '../../base/crc32c.ts';
 import { DiskFault, type Disk } from '../../platform/disk.ts';
-import { TERM_MAX, term, type Term } from '../../model/branded-id-and-offset-types.ts';
+import { TERM_MAX, term, type Term } from '../../model/ids.ts';
 import { position, type Position } from '../../model/log-position.ts';
 import { LogDamage } from '../log.ts';
 import { PARTITION_IDENTITY_BYTES, isSameIdentity } from '../segments/segment-block-header.ts';

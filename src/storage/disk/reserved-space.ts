@@ -17,8 +17,8 @@ import type { Clock, Timer } from '../../platform/clock.ts';
 import { DiskFault, type Disk } from '../../platform/disk.ts';
 import type { Logger } from '../../platform/logger.ts';
 import { removeIfThere } from './checksummed-binary-file.ts';
-import { PriorityDisk } from './disk-with-space-reserve.ts';
-import { isOutOfSpace, type PriorityReserve } from './free-space-waiter.ts';
+import { PriorityDisk } from './priority-disk.ts';
+import { isOutOfSpace, type PriorityReserve } from './space-waiter.ts';
 
 export const RESERVE = 'reserve';
 

@@ -1,10 +1,10 @@
 /** Dumps a journal file, write by write. */
 import { showPosition } from '../../model/log-position.ts';
 import type { Disk } from '../../platform/disk.ts';
-import { DumpOutput, dumpEntry, dumpRecords } from './format-dump-output.ts';
+import { DumpOutput, dumpEntry, dumpRecords } from './dump-output.ts';
 import { readWholeFile } from '../disk/checksummed-binary-file.ts';
 import type { JournalItem } from '../journal/journal-format.ts';
-import { decodeBounds } from '../journal/detect-missing-journal-files.ts';
+import { decodeBounds } from '../journal/bounds-file.ts';
 import { frameAfter, journalFileNames, readFrames } from '../journal/journal-reader.ts';
 import { decodePartitionIdentity } from '../segments/segment-block-header.ts';
 

@@ -10,13 +10,13 @@ import {
   LOG_SUFFIX,
   TIME_INDEX_SUFFIX,
   UNREADABLE_SUFFIX,
-} from '../recovery/finish-log-reset-or-segment-rewrite.ts';
-import { DumpOutput, showConfiguration, type DumpLine } from './format-dump-output.ts';
+} from '../recovery/directory-repair.ts';
+import { DumpOutput, showConfiguration, type DumpLine } from './dump-output.ts';
 import { dumpBounds, dumpJournal, isJournalFile } from './dump-journal.ts';
 import { dumpIndexFiles, dumpSegment, type SegmentDumpOptions } from './dump-segment.ts';
-import { holdsEvents, textOfLine } from '../event-history-files.ts';
+import { holdsEvents, textOfLine } from '../event-files.ts';
 import { readWholeFile, TEMPORARY_SUFFIX } from '../disk/checksummed-binary-file.ts';
-import { decodeHardStateFile } from '../hard-state-file-codec.ts';
+import { decodeHardStateFile } from '../hard-state-file.ts';
 import {
   CLEAN_STOP,
   COMPACTED,
@@ -30,22 +30,22 @@ import {
   RESET,
   REWRITE,
   SWAP,
-} from '../log-checkpoint-and-marker-files.ts';
-import { JOURNAL_FILES } from '../journal/detect-missing-journal-files.ts';
+} from '../log-files.ts';
+import { JOURNAL_FILES } from '../journal/bounds-file.ts';
 import { SPARE } from '../journal/journal-files.ts';
 import { LogDamage } from '../log.ts';
 import { decodeMeta, HARD_STATE, META_PROPERTIES } from '../meta-properties.ts';
 import { RESERVE } from '../disk/reserved-space.ts';
-import { newestSegmentIn } from '../segments/newest-segment-marker-file.ts';
+import { newestSegmentIn } from '../segments/newest-segment.ts';
 import { PARTITION_IDENTITY_BYTES } from '../segments/segment-block-header.ts';
-import { decodeSwap } from '../segments/segment-swap-intent-file.ts';
+import { decodeSwap } from '../segments/segment-swap.ts';
 import { StorageRefused } from '../unusable-directory-error.ts';
 
-export type { DumpLine } from './format-dump-output.ts';
+export type { DumpLine } from './dump-output.ts';
 
 /**
  * The file that identifies the topic of a partition directory. It is written by
- * host/files/partition-directory.ts, in a higher layer.
+ * host/files/partition-directories.ts, in a higher layer.
  */
 const PARTITION_METADATA = 'partition.metadata';
 

@@ -11,13 +11,7 @@ import {
   type SealedRun,
   type RunSource,
 } from '../segments/read-segment-blocks.ts';
-import {
-  dumpEntry,
-  dumpRecords,
-  dumpSeal,
-  showEnds,
-  type DumpOutput,
-} from './format-dump-output.ts';
+import { dumpEntry, dumpRecords, dumpSeal, showEnds, type DumpOutput } from './dump-output.ts';
 import { decodeIndexFiles } from '../segments/index-files.ts';
 import { findSeals } from '../recovery/scan-segment.ts';
 import { PARTITION_IDENTITY_BYTES } from '../segments/segment-block-header.ts';

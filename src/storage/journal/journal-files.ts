@@ -11,12 +11,12 @@ import type { Disk, DiskFile } from '../../platform/disk.ts';
 import type { Logger } from '../../platform/logger.ts';
 import type { FlushScheduler } from '../disk/flush-scheduler.ts';
 import { removeIfThere } from '../disk/checksummed-binary-file.ts';
-import { isOutOfSpace } from '../disk/free-space-waiter.ts';
-import type { FrameBuilder } from './encode-journal-write.ts';
+import { isOutOfSpace } from '../disk/space-waiter.ts';
+import type { FrameBuilder } from './frame-builder.ts';
 import { FRAME_HEADER_BYTES, type JournalSalt } from './journal-format.ts';
-import { BoundsFile } from './detect-missing-journal-files.ts';
+import { BoundsFile } from './bounds-file.ts';
 import { journalFileName, type FoundJournal, type JournalFileName } from './journal-reader.ts';
-import { NeededWrites } from './oldest-write-needed-for-recovery.ts';
+import { NeededWrites } from './needed-writes.ts';
 
 /**
  * Callbacks for the start and the successful end of a journal write. `write` is the write's

@@ -5,7 +5,7 @@
  * journal entries after its position.
  */
 import { crc32c } from '../../base/crc32c.ts';
-import type { Term } from '../../model/branded-id-and-offset-types.ts';
+import type { Term } from '../../model/ids.ts';
 import type { LogEntry } from '../../model/log-entry.ts';
 import { position, type Position } from '../../model/log-position.ts';
 import { LogDamage } from '../log.ts';

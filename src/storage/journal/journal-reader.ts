@@ -5,7 +5,7 @@
  * Any other unreadable frame counts as damage, because it may have held acknowledged records. The
  * damage is ignored only if a later frame records that the damaged frames were no longer needed.
  */
-import { term } from '../../model/branded-id-and-offset-types.ts';
+import { term } from '../../model/ids.ts';
 import { cutEntries } from '../../model/compaction-gap-entry.ts';
 import type { LogEntry } from '../../model/log-entry.ts';
 import { isSamePosition, type Position } from '../../model/log-position.ts';
@@ -13,7 +13,7 @@ import type { Disk } from '../../platform/disk.ts';
 import { readWholeFile } from '../disk/checksummed-binary-file.ts';
 import { LogDamage } from '../log.ts';
 import { StorageRefused } from '../unusable-directory-error.ts';
-import { NO_WRITES, type JournalBounds } from './detect-missing-journal-files.ts';
+import { NO_WRITES, type JournalBounds } from './bounds-file.ts';
 import {
   decodeFrameHeader,
   decodeItems,

@@ -1,4 +1,4 @@
-import type { Term } from '../../model/branded-id-and-offset-types.ts';
+import type { Term } from '../../model/ids.ts';
 import type { LogEntry } from '../../model/log-entry.ts';
 import type { Position } from '../../model/log-position.ts';
 import type { PooledBytes, SlabPool } from './slab-pool.ts';

@@ -11,7 +11,7 @@
  * An entry that is removed in any other way is moved out of the pool, and stays readable.
  */
 import { invariant } from '../../base/invariant.ts';
-import type { Offset } from '../../model/branded-id-and-offset-types.ts';
+import type { Offset } from '../../model/ids.ts';
 import { entryBytesOf } from '../log-write-queue.ts';
 import { PooledEntry } from '../memory/pooled-entry.ts';
 import { copyAll, type PooledBytes, type SlabPool } from '../memory/slab-pool.ts';

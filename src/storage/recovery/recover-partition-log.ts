@@ -22,7 +22,7 @@ import {
   LOG_SUFFIX,
   logPath,
   UNREADABLE_SUFFIX,
-} from './finish-log-reset-or-segment-rewrite.ts';
+} from './directory-repair.ts';
 import { readWholeFile, replaceFile, TEMPORARY_SUFFIX } from '../disk/checksummed-binary-file.ts';
 import {
   CLEAN_STOP,
@@ -41,17 +41,12 @@ import {
   SWAP,
   type CleanStop,
   type LogStart,
-} from '../log-checkpoint-and-marker-files.ts';
+} from '../log-files.ts';
 import { LogDamage, NOT_COMPACTED, type Compacted } from '../log.ts';
-import type { LogOutline } from '../raft-term-and-membership-history.ts';
-import { NewestSegment, newestSegmentIn } from '../segments/newest-segment-marker-file.ts';
-import {
-  located,
-  SegmentChain,
-  type Leftover,
-  type RecoveryOptions,
-} from './verify-segment-sequence.ts';
-import { decodeSwap, recoverSwap } from '../segments/segment-swap-intent-file.ts';
+import type { LogOutline } from '../log-outline.ts';
+import { NewestSegment, newestSegmentIn } from '../segments/newest-segment.ts';
+import { located, SegmentChain, type Leftover, type RecoveryOptions } from './segment-chain.ts';
+import { decodeSwap, recoverSwap } from '../segments/segment-swap.ts';
 import type { Segment } from '../segments/segment.ts';
 
 export interface RecoveredDirectory {

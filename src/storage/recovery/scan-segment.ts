@@ -1,8 +1,8 @@
 /**
  * Reads and verifies a whole segment file, and returns a summary of it. If the file has invalid
- * data, verify-segment-sequence.ts decides whether that is a torn write or corruption.
+ * data, segment-chain.ts decides whether that is a torn write or corruption.
  */
-import type { Term } from '../../model/branded-id-and-offset-types.ts';
+import type { Term } from '../../model/ids.ts';
 import type { LogEntry } from '../../model/log-entry.ts';
 import {
   isAtOrBefore,
@@ -25,7 +25,7 @@ import type { SegmentSummary } from '../segments/index-files.ts';
 import { LogDamage } from '../log.ts';
 import { decodeSeal, SEAL_BYTES, SEAL_MAGIC, type Seal } from '../segments/segment-block-header.ts';
 import { Segment, segmentName } from '../segments/segment.ts';
-import { LogOutline, type PlacedConfiguration } from '../raft-term-and-membership-history.ts';
+import { LogOutline, type PlacedConfiguration } from '../log-outline.ts';
 
 export interface SegmentScan {
   /**

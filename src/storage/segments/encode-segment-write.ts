@@ -6,7 +6,7 @@
  * reading unneeded data.
  */
 import { smallBytes } from '../../base/small-buffer-pool.ts';
-import type { Term } from '../../model/branded-id-and-offset-types.ts';
+import type { Term } from '../../model/ids.ts';
 import type { LogEntry } from '../../model/log-entry.ts';
 import { earlier, isBefore, type Position } from '../../model/log-position.ts';
 import { maxTimestampAt } from '../../record/batch-header.ts';

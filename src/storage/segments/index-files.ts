@@ -9,7 +9,7 @@
  */
 import { ByteReader, MalformedBytes } from '../../base/byte-reader.ts';
 import { ByteWriter } from '../../base/byte-writer.ts';
-import type { Term } from '../../model/branded-id-and-offset-types.ts';
+import type { Term } from '../../model/ids.ts';
 import type { TermRun } from '../../model/log-entry.ts';
 import { isBefore, isSamePosition } from '../../model/log-position.ts';
 import type { Disk } from '../../platform/disk.ts';
@@ -26,13 +26,10 @@ import {
   type FrameKind,
 } from '../disk/checksummed-binary-file.ts';
 import { LogDamage } from '../log.ts';
-import {
-  INDEX_SUFFIX,
-  TIME_INDEX_SUFFIX,
-} from '../recovery/finish-log-reset-or-segment-rewrite.ts';
+import { INDEX_SUFFIX, TIME_INDEX_SUFFIX } from '../recovery/directory-repair.ts';
 import { Segment } from './segment.ts';
 import type { SparseIndex } from './sparse-index.ts';
-import type { PlacedConfiguration } from '../raft-term-and-membership-history.ts';
+import type { PlacedConfiguration } from '../log-outline.ts';
 
 export const INDEX_FILE: FrameKind = { magic: 'FLIX', version: 1, name: 'the index' };
 export const TIME_INDEX_FILE: FrameKind = { magic: 'FLTX', version: 1, name: 'the time index' };

@@ -4,7 +4,7 @@
  */
 import { MalformedBytes } from '../../base/byte-reader.ts';
 import { crc32c } from '../../base/crc32c.ts';
-import { term, type Term } from '../../model/branded-id-and-offset-types.ts';
+import { term, type Term } from '../../model/ids.ts';
 import type { LogEntry } from '../../model/log-entry.ts';
 import { afterBatch, type Position } from '../../model/log-position.ts';
 import type { DiskFile } from '../../platform/disk.ts';

@@ -16,7 +16,7 @@
  */
 import { crc32c, crc32cOfFew } from '../../base/crc32c.ts';
 import { uuidToBytes, uuidToText } from '../../base/kafka-uuid-base64url.ts';
-import { term, TERM_MAX, uuid, type Term } from '../../model/branded-id-and-offset-types.ts';
+import { term, TERM_MAX, uuid, type Term } from '../../model/ids.ts';
 import { position, type Position } from '../../model/log-position.ts';
 import type { PartitionId } from '../../model/topic-partition.ts';
 import { LogDamage } from '../log.ts';
@@ -82,7 +82,7 @@ export interface Seal {
  * shared write-ahead log).
  *
  * Suppose that a partition moves off this broker and later moves back. The new replica has a higher
- * `generation` (model/directory-id-of-recreated-replica.ts), so its tag is different. It therefore
+ * `generation` (model/replica-generation.ts), so its tag is different. It therefore
  * does not mistake the old replica's journal entries for its own.
  */
 export function sealedReplica(generation: number): number {

@@ -7,7 +7,7 @@
  * If a call fails, this object's state might no longer match the files on disk.
  */
 import { invariant } from '../../base/invariant.ts';
-import type { Term } from '../../model/branded-id-and-offset-types.ts';
+import type { Term } from '../../model/ids.ts';
 import type { LogEntry } from '../../model/log-entry.ts';
 import { isAtOrBefore, isBefore, isSamePosition, type Position } from '../../model/log-position.ts';
 import type { Clock } from '../../platform/clock.ts';
@@ -19,9 +19,9 @@ import {
   logPath,
   removeIndexFiles,
   TIME_INDEX_SUFFIX,
-} from '../recovery/finish-log-reset-or-segment-rewrite.ts';
+} from '../recovery/directory-repair.ts';
 import { removeIfThere, replaceFile, writeWholeFile } from '../disk/checksummed-binary-file.ts';
-import { splitRun } from './split-entries-at-truncation-point.ts';
+import { splitRun } from './split-run.ts';
 import { Lease } from '../memory/slab-pool.ts';
 import { encodeRuns, type EncodedRuns } from './encode-segment-write.ts';
 import type { FlushScheduler } from '../disk/flush-scheduler.ts';
@@ -40,14 +40,14 @@ import {
   REWRITE,
   SWAP,
   type LogStart,
-} from '../log-checkpoint-and-marker-files.ts';
-import type { JournalMember } from '../journal/entries-for-one-partition.ts';
+} from '../log-files.ts';
+import type { JournalMember } from '../journal/journal-member.ts';
 import { SegmentDeletionLock } from '../segment-deletion-lock.ts';
 import type { Compacted, LogSettings, LogRange } from '../log.ts';
-import type { NewestSegment } from './newest-segment-marker-file.ts';
+import type { NewestSegment } from './newest-segment.ts';
 import { ReadWriteLock } from '../reading/read-write-lock.ts';
 import type { FileHandleCache } from '../reading/file-handle-cache.ts';
-import { isOutOfSpace, type SpaceWaiter } from '../disk/free-space-waiter.ts';
+import { isOutOfSpace, type SpaceWaiter } from '../disk/space-waiter.ts';
 import { SEAL_BYTES } from './segment-block-header.ts';
 import {
   dropSwap,
@@ -57,11 +57,11 @@ import {
   pauseBetweenDeletions,
   type NewSegment,
   type SwapSource,
-} from './segment-swap-intent-file.ts';
+} from './segment-swap.ts';
 import { Segment } from './segment.ts';
 import { SegmentIndexes, type SegmentIndexesModules } from './segment-indexes.ts';
 import type { SparseIndex } from './sparse-index.ts';
-import { LogOutline } from '../raft-term-and-membership-history.ts';
+import { LogOutline } from '../log-outline.ts';
 
 /** The dependencies of a log's segment files. */
 export interface SegmentFilesModules extends SegmentIndexesModules {

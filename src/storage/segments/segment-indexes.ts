@@ -5,12 +5,12 @@
  *
  * An index that is missing or damaged is rebuilt from its segment.
  */
-import type { Term } from '../../model/branded-id-and-offset-types.ts';
+import type { Term } from '../../model/ids.ts';
 import { isBefore, isSamePosition, type Position } from '../../model/log-position.ts';
 import { DiskFault, type Disk, type DiskFile } from '../../platform/disk.ts';
 import type { Logger } from '../../platform/logger.ts';
 import { LogDamage } from '../log.ts';
-import type { CacheBudget, CacheMember } from '../reading/log-cache-memory-limit.ts';
+import type { CacheBudget, CacheMember } from '../reading/cache-budget.ts';
 import { findSeals, maxTimestampOf } from '../recovery/scan-segment.ts';
 import { readIndexFiles, type IndexLocation } from './index-files.ts';
 import { openRun, walkRuns, type RunSource } from './read-segment-blocks.ts';

@@ -2,10 +2,10 @@
  * Rewrites closed segments without the batches that the caller removes. Those batches are replaced
  * by gaps (entries that stand for a range of removed offsets), and segments whose remaining data
  * fits together are merged. The copy is written next to the log and then swapped in
- * (segment-swap-intent-file.ts). Appends continue throughout.
+ * (segment-swap.ts). Appends continue throughout.
  */
 import { invariant } from '../../base/invariant.ts';
-import type { Offset } from '../../model/branded-id-and-offset-types.ts';
+import type { Offset } from '../../model/ids.ts';
 import type { LogEntry } from '../../model/log-entry.ts';
 import {
   earlier,
@@ -16,7 +16,7 @@ import {
 } from '../../model/log-position.ts';
 import { baseOffsetAt, lastOffsetDeltaAt, leaderEpochAt } from '../../record/batch-header.ts';
 import { entryBytesOf } from '../log-write-queue.ts';
-import type { LogReader } from '../reading/segment-file-reader.ts';
+import type { LogReader } from '../reading/log-reader.ts';
 import {
   LogDamage,
   NOT_COMPACTED,
@@ -28,9 +28,9 @@ import {
   type SegmentView,
   type LogRange,
 } from '../log.ts';
-import { SegmentCopy, type SegmentCopyModules } from './replacement-segment-writer.ts';
-import { mayMerge } from './select-segments-to-merge.ts';
-import type { NewSegment, SwapSource } from './segment-swap-intent-file.ts';
+import { SegmentCopy, type SegmentCopyModules } from './segment-copy.ts';
+import { mayMerge } from './segment-merging.ts';
+import type { NewSegment, SwapSource } from './segment-swap.ts';
 import type { Segment } from './segment.ts';
 
 type Step = () => Promise<void>;

@@ -3,7 +3,7 @@
  * bytes of a write that is still in flight.
  */
 import { invariant } from '../../base/invariant.ts';
-import type { Offset } from '../../model/branded-id-and-offset-types.ts';
+import type { Offset } from '../../model/ids.ts';
 import { isAtOrBefore, type Position } from '../../model/log-position.ts';
 import type { RunLocation } from './encode-segment-write.ts';
 import { SparseIndex } from './sparse-index.ts';

@@ -4,7 +4,7 @@
  */
 import { Kafka as KafkaJS, logLevel as kafkaLogLevel } from 'kafkajs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { connectAny } from '../../../src/client/connection/connect-from-nodejs.ts';
+import { connectAny } from '../../../src/client/connection/node-connection.ts';
 import { Kafka, logLevel } from '../../../src/client/index.ts';
 import { BrokerError } from '../../../src/model/errors.ts';
 import { showTopicPartition, type TopicPartition } from '../../../src/model/topic-partition.ts';

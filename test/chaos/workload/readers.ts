@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import {
   connect,
   type FlotillaConnection,
-} from '../../../src/client/connection/connect-from-nodejs.ts';
+} from '../../../src/client/connection/node-connection.ts';
 import { Kafka, logLevel } from '../../../src/client/index.ts';
 import { BrokerError } from '../../../src/model/errors.ts';
 import { showTopicPartition, type TopicPartition } from '../../../src/model/topic-partition.ts';

@@ -9,7 +9,7 @@ import {
   listAcls,
   listUsers,
 } from '../../../src/broker/admin-operation-registry.ts';
-import type { FlotillaConnection } from '../../../src/client/connection/connect-from-nodejs.ts';
+import type { FlotillaConnection } from '../../../src/client/connection/node-connection.ts';
 import { toBatch } from '../../../src/client/core.ts';
 import { iterateRecords } from '../../../src/record/iterate-records.ts';
 import { credentialOf } from '../../../src/security/scram-password-hashing.ts';

@@ -5,7 +5,7 @@ import type { Page } from 'playwright-core';
 import { expect, it } from 'vitest';
 import { systemClock } from '../../../src/client/system-clock.ts';
 import { startHttpGateway, type HttpGatewayOptions } from '../../../src/gateway/http/server.ts';
-import { uuid } from '../../../src/model/branded-id-and-offset-types.ts';
+import { uuid } from '../../../src/model/ids.ts';
 import type { Clock } from '../../../src/platform/clock.ts';
 import { createAuthentication } from '../../../src/security/sasl-authenticator.ts';
 import { credentialOf } from '../../../src/security/scram-password-hashing.ts';

@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { encodeMemberAssignment } from '../../../src/client/consumer/member-metadata-and-assignment-codec.ts';
+import { encodeMemberAssignment } from '../../../src/client/consumer/assigner-protocol.ts';
 import {
   connect,
   type FlotillaConnection,
-} from '../../../src/client/connection/connect-from-nodejs.ts';
+} from '../../../src/client/connection/node-connection.ts';
 import type { BrokerApi } from '../../../src/api/broker-api.ts';
 import { startCluster, type TestCluster } from '../../../src/testing/index.ts';
 import { CuttingProxy } from '../../support/cutting-proxy.ts';

@@ -1,7 +1,7 @@
 import type { Page } from 'playwright-core';
 import { expect, it } from 'vitest';
-import { serveRecording } from '../../../src/cli/sim/raft-trace-playback-server.ts';
-import type { RecordedState } from '../../../src/raft/raft-trace-event-types.ts';
+import { serveRecording } from '../../../src/cli/sim/serve-recording.ts';
+import type { RecordedState } from '../../../src/raft/recording.ts';
 import type { ConsoleCases } from './console.test.ts';
 
 /**

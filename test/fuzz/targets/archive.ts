@@ -3,11 +3,8 @@
  * fuzzed input is given a valid checksum, so that it gets past the checksum check and reaches the
  * parser.
  */
-import {
-  decodeCatalog,
-  encodeCatalog,
-} from '../../../src/archive/metadata-and-offsets-backup-format.ts';
-import { NewerFormat } from '../../../src/archive/metadata-file-format.ts';
+import { decodeCatalog, encodeCatalog } from '../../../src/features/archive/format/catalog.ts';
+import { NewerFormat } from '../../../src/features/archive/format/metadata-file-format.ts';
 import {
   decodeHead,
   decodePage,
@@ -15,14 +12,18 @@ import {
   encodeHead,
   encodePage,
   pageRefOf,
-} from '../../../src/archive/partition-manifest.ts';
-import { decodeBlock, decodeIndex, ObjectBuilder } from '../../../src/archive/object-format.ts';
+} from '../../../src/features/archive/format/partition-manifest.ts';
+import {
+  decodeBlock,
+  decodeIndex,
+  ObjectBuilder,
+} from '../../../src/features/archive/format/object-format.ts';
 import { MalformedBytes } from '../../../src/base/byte-reader.ts';
 import { crc32c } from '../../../src/base/crc32c.ts';
-import { MetadataImage } from '../../../src/metadata/image.ts';
+import { MetadataImage } from '../../../src/metadata/metadata-image.ts';
 import { MetadataTooNew } from '../../../src/metadata/records.ts';
 import { errorCodeOf, parseListPage } from '../../../src/nodejs/object-stores/s3-xml.ts';
-import { joinBatches } from '../../../src/record/join-and-split-batches.ts';
+import { joinBatches } from '../../../src/record/joined-batches.ts';
 import {
   decodeCheckedText,
   encodeCheckedText,

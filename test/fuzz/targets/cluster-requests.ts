@@ -1,17 +1,14 @@
 /**
  * Fuzzes cluster admin requests, which any WebSocket client can send
- * (broker/admin-operations/decode-and-run-admin-operation.ts).
+ * (broker/admin-operations/dispatch.ts).
  */
-import {
-  aclEntry,
-  aclOfKey,
-} from '../../../src/broker/access-control/acl/store-acls-in-metadata.ts';
+import { aclEntry, aclOfKey } from '../../../src/broker/access-control/acl/acl-entries.ts';
 import * as operations from '../../../src/broker/admin-operation-registry.ts';
 import type { Operation } from '../../../src/broker/admin-operations/define-admin-operation.ts';
-import { readOperation } from '../../../src/broker/admin-operations/decode-and-run-admin-operation.ts';
+import { readOperation } from '../../../src/broker/admin-operations/dispatch.ts';
 import type { Acl } from '../../../src/model/acl.ts';
 import { BrokerError } from '../../../src/model/errors.ts';
-import { nodeId, uuid } from '../../../src/model/branded-id-and-offset-types.ts';
+import { nodeId, uuid } from '../../../src/model/ids.ts';
 import { protobufMarks } from '../marks.ts';
 import { requireSame } from '../oracle.ts';
 import { seedOf, type Seed } from '../seed.ts';

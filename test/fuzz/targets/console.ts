@@ -1,7 +1,7 @@
 /** Fuzzes the console's parsers: the search and columns fields, and JSON in message values. */
 import { FilterError } from '../../../src/console/messages/filter/parsed-filter-types.ts';
 import { valuesAt } from '../../../src/console/messages/filter/json-path.ts';
-import { matcherOf } from '../../../src/console/messages/filter/compile-to-predicate.ts';
+import { matcherOf } from '../../../src/console/messages/filter/match-filter.ts';
 import { parseColumns, parseFilter } from '../../../src/console/messages/filter/parse-filter.ts';
 import { jsonLines } from '../../../src/console/messages/value/json-pretty-printer.ts';
 import { Finding } from '../finding.ts';

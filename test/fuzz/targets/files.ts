@@ -1,6 +1,6 @@
 /** Fuzzes the decoder of each file in a data directory. log.ts fuzzes whole directories. */
 import { crc32c } from '../../../src/base/crc32c.ts';
-import { nodeId, offset, term, uuid } from '../../../src/model/branded-id-and-offset-types.ts';
+import { nodeId, offset, term, uuid } from '../../../src/model/ids.ts';
 import { ORIGIN, position } from '../../../src/model/log-position.ts';
 import { partitionKey } from '../../../src/model/topic-partition.ts';
 import {
@@ -8,7 +8,7 @@ import {
   encodeHardStateBlock,
   encodeHardStateFile,
   encodeSyncMark,
-} from '../../../src/storage/hard-state-file-codec.ts';
+} from '../../../src/storage/hard-state-file.ts';
 import {
   decodeIndexFiles,
   encodeIndex,
@@ -25,16 +25,16 @@ import {
   encodeLogStart,
   encodeProducerState,
   encodeTailRewrite,
-} from '../../../src/storage/log-checkpoint-and-marker-files.ts';
+} from '../../../src/storage/log-files.ts';
 import { LogDamage, NOT_COMPACTED } from '../../../src/storage/log.ts';
 import {
   decodeMeta,
   encodeMeta,
   type MetaProperties,
 } from '../../../src/storage/meta-properties.ts';
-import { decodeStarts, encodeStarts } from '../../../src/host/files/broker-start-history.ts';
+import { decodeStarts, encodeStarts } from '../../../src/host/files/start-history.ts';
 import { encodePartitionIdentity } from '../../../src/storage/segments/segment-block-header.ts';
-import { decodeSwap, encodeSwap } from '../../../src/storage/segments/segment-swap-intent-file.ts';
+import { decodeSwap, encodeSwap } from '../../../src/storage/segments/segment-swap.ts';
 import { Segment } from '../../../src/storage/segments/segment.ts';
 import { StorageRefused } from '../../../src/storage/unusable-directory-error.ts';
 import { configurationOf, GROUP } from '../../support/log-entries.ts';

@@ -8,8 +8,8 @@ import {
   decodeResponse,
   encodeRequest,
   encodeResponse,
-} from '../../../src/broker/cluster-formation/status-and-join-messages.ts';
-import { nodeId, uuid } from '../../../src/model/branded-id-and-offset-types.ts';
+} from '../../../src/broker/cluster-formation/messages.ts';
+import { nodeId, uuid } from '../../../src/model/ids.ts';
 import { requireProportion, requireSame } from '../oracle.ts';
 import { seedOf } from '../seed.ts';
 import { accepted, type Target } from '../target.ts';

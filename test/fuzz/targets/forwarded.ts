@@ -1,17 +1,17 @@
 /**
  * Fuzzes the requests that a broker forwards for a client, and their responses
- * (broker/forwarded-request-codec.ts).
+ * (cluster/remote-broker.ts).
  */
 import { MalformedBytes } from '../../../src/base/byte-reader.ts';
 import {
   handleForwarded,
   RemoteBroker,
   type ForwardedOperations,
-} from '../../../src/broker/forwarded-request-codec.ts';
+} from '../../../src/cluster/remote-broker.ts';
 import type { ReplicaState } from '../../../src/api/broker-api.ts';
 import type { PeerConnections } from '../../../src/host/peers/peer-connections.ts';
 import { BrokerError } from '../../../src/model/errors.ts';
-import { nodeId, offset, term, uuid } from '../../../src/model/branded-id-and-offset-types.ts';
+import { nodeId, offset, term, uuid } from '../../../src/model/ids.ts';
 import { flotilla } from '../../../src/protocol/generated/peer.js';
 import { RECEIPT } from '../../unit/gateway/broker.ts';
 import { simpleBatch } from '../../unit/record/samples.ts';

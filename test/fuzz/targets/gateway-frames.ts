@@ -11,7 +11,7 @@ import {
 } from '../../../src/protocol/client-frame.ts';
 import { messageInPieces } from '../../../src/protocol/fragmented-client-message.ts';
 import { flotilla as compact } from '../../../src/protocol/generated/flotilla-table.ts';
-import type { CompactMessage } from '../../../src/protocol/minimal-protobuf/table-driven-protobuf-codec.ts';
+import type { CompactMessage } from '../../../src/protocol/minimal-protobuf/table-codec.ts';
 import { flotilla } from '../../../src/protocol/generated/flotilla.js';
 import { Finding } from '../finding.ts';
 import { protobufMarks } from '../marks.ts';

@@ -6,7 +6,7 @@ import {
 } from '../../../src/broker/diagnostics/history/history-event-codec.ts';
 import { renderHistory } from '../../../src/cli/history/render-partition-events.ts';
 import { leadershipsOf } from '../../../src/broker/diagnostics/history/leadership-history.ts';
-import { encodeLines, textOfLine } from '../../../src/storage/event-history-files.ts';
+import { encodeLines, textOfLine } from '../../../src/storage/event-files.ts';
 import { requireSame } from '../oracle.ts';
 import { seedOf } from '../seed.ts';
 import { accepted, refused, type Target } from '../target.ts';

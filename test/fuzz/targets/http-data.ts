@@ -6,7 +6,7 @@ import {
   parseCreateHeaders,
   parseReadQuery,
   parseStreamName,
-} from '../../../src/gateway/http/streams/parse-stream-request-headers.ts';
+} from '../../../src/gateway/http/streams/stream-headers.ts';
 import {
   parseReadOptions,
   parseRecords,

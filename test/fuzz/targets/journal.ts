@@ -10,7 +10,7 @@ import {
 import { readFrames } from '../../../src/storage/journal/journal-reader.ts';
 import { encodeRuns } from '../../../src/storage/segments/encode-segment-write.ts';
 import { StorageRefused } from '../../../src/storage/unusable-directory-error.ts';
-import { term } from '../../../src/model/branded-id-and-offset-types.ts';
+import { term } from '../../../src/model/ids.ts';
 import { EntryMaker } from '../../support/log-entries.ts';
 import { requireProportion } from '../oracle.ts';
 import { joined, seedOf, type Mark, type Seed } from '../seed.ts';

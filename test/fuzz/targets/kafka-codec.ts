@@ -10,7 +10,7 @@ import {
   encodeRequest,
   encodeResponse,
   type KafkaRequest,
-} from '../../../src/protocol/kafka/request-response-frame-codec.ts';
+} from '../../../src/protocol/kafka/frames.ts';
 import {
   apiNameOf,
   APIS,

@@ -1,15 +1,12 @@
 /** Fuzzes recovery with mutated partition directories on a simulated disk. */
 import { MalformedBytes } from '../../../src/base/byte-reader.ts';
 import { crc32c } from '../../../src/base/crc32c.ts';
-import { nodeId, term, uuid } from '../../../src/model/branded-id-and-offset-types.ts';
+import { nodeId, term, uuid } from '../../../src/model/ids.ts';
 import type { LogEntry } from '../../../src/model/log-entry.ts';
 import { isSamePosition, showPosition, type Position } from '../../../src/model/log-position.ts';
-import {
-  encodeIdentities,
-  PeerIdentities,
-} from '../../../src/host/peers/known-directory-ids-of-peers.ts';
+import { encodeIdentities, PeerIdentities } from '../../../src/host/peers/peer-identities.ts';
 import { BATCH_HEADER_BYTES, batchSizeAt, stampCrc } from '../../../src/record/batch-header.ts';
-import { SimDisk } from '../../../src/sim/disk.ts';
+import { SimDisk } from '../../../src/sim/sim-disk.ts';
 import { LogDamage } from '../../../src/storage/log.ts';
 import {
   SEAL_BYTES,

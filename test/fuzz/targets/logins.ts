@@ -8,7 +8,7 @@ import type { Authentication } from '../../../src/model/sasl-authentication-inte
 import { BrokerError } from '../../../src/model/errors.ts';
 import { allowedKeysOf, isGranted } from '../../../src/model/token-permission-restrictions.ts';
 import { decodeServerFrame, encodeRequest } from '../../../src/protocol/client-frame.ts';
-import { readGrants } from '../../../src/security/parse-jwt-grants-claim.ts';
+import { readGrants } from '../../../src/security/token-grants.ts';
 import { authenticationOf } from '../../support/known-clients.ts';
 import { recordingLogger } from '../../unit/gateway/broker.ts';
 import {

@@ -1,15 +1,15 @@
 /** Fuzzes peer traffic: the handshake, which anyone can send, and the frames that follow it. */
 import { MalformedBytes } from '../../../src/base/byte-reader.ts';
 import { crc32c } from '../../../src/base/crc32c.ts';
-import { encodeIdleHeartbeat } from '../../../src/host/wire/idle-raft-group-heartbeat-codec.ts';
+import { encodeIdleHeartbeat } from '../../../src/host/wire/idle-heartbeat.ts';
 import { decodePeerFrame, encodePeerFrame } from '../../../src/host/wire/peer-codec.ts';
 import {
   decodeHello,
   encodeHello,
   type Hello,
 } from '../../../src/host/peers/handshake-frame-codec.ts';
-import type { PeerItem } from '../../../src/host/wire/inter-broker-message-types.ts';
-import { nodeId, term, uuid } from '../../../src/model/branded-id-and-offset-types.ts';
+import type { PeerItem } from '../../../src/host/wire/peer-item.ts';
+import { nodeId, term, uuid } from '../../../src/model/ids.ts';
 import type { LogEntry } from '../../../src/model/log-entry.ts';
 import { ORIGIN, position } from '../../../src/model/log-position.ts';
 import { flotilla } from '../../../src/protocol/generated/peer.js';

@@ -1,18 +1,18 @@
 /** Fuzzes what a Kafka client sends before it is authenticated. */
 import { FrameTooLong } from '../../../src/base/frame-assembler.ts';
-import type { LocalBroker } from '../../../src/broker/non-forwarding-broker-api.ts';
+import type { LocalBroker } from '../../../src/cluster/local-broker.ts';
 import { BrokerError } from '../../../src/model/errors.ts';
 import type { Users } from '../../../src/model/scram-user-credentials.ts';
-import { encodeRequest } from '../../../src/protocol/kafka/request-response-frame-codec.ts';
-import { BearerExchange } from '../../../src/security/sasl-oauthbearer-server.ts';
+import { encodeRequest } from '../../../src/protocol/kafka/frames.ts';
+import { BearerExchange } from '../../../src/security/bearer-exchange.ts';
 import {
   refused,
   wrongPassword,
   type MechanismExchange,
 } from '../../../src/security/sasl-exchange.ts';
 import { credentialOf } from '../../../src/security/scram-password-hashing.ts';
-import { PlainExchange } from '../../../src/security/sasl-plain-server.ts';
-import { ScramExchange } from '../../../src/security/sasl-scram-server.ts';
+import { PlainExchange } from '../../../src/security/plain-exchange.ts';
+import { ScramExchange } from '../../../src/security/scram-exchange.ts';
 import { SessionWorld } from '../../unit/gateway/kafka/session-world.ts';
 import { settle } from '../../unit/gateway/recording-connection.ts';
 import { Finding } from '../finding.ts';

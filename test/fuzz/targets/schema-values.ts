@@ -4,7 +4,7 @@
  */
 import { MalformedBytes } from '../../../src/base/byte-reader.ts';
 import { protobufSchema } from '../../../src/nodejs/parse-proto-files.ts';
-import { showRegistered } from '../../../src/schema/decode-with-schema.ts';
+import { showRegistered } from '../../../src/schema/registered-value.ts';
 import type { AvroSchema, Schema } from '../../../src/schema/registry-schema-types.ts';
 import { seedOf } from '../seed.ts';
 import { accepted, refused, type Target } from '../target.ts';

@@ -3,12 +3,9 @@
  * production session.
  */
 import { Session } from '../../../src/gateway/ws/session.ts';
-import {
-  decodeRequest,
-  decodeResponse,
-} from '../../../src/protocol/kafka/request-response-frame-codec.ts';
+import { decodeRequest, decodeResponse } from '../../../src/protocol/kafka/frames.ts';
 import { decodeServerFrame, encodeRequest } from '../../../src/protocol/client-frame.ts';
-import { SERVED } from '../../../src/gateway/kafka/dispatch-request-to-api-handler.ts';
+import { SERVED } from '../../../src/gateway/kafka/handle-request.ts';
 import { apiNameOf } from '../../../src/protocol/kafka/api-registry.ts';
 import { FrameAssembler, FrameTooLong } from '../../../src/base/frame-assembler.ts';
 import { recordingLogger } from '../../unit/gateway/broker.ts';

@@ -1,9 +1,9 @@
 /** Fuzzes the share group decoders for client requests, peer messages, logs and snapshots. */
 import { MalformedBytes } from '../../../src/base/byte-reader.ts';
-import { GroupImage } from '../../../src/group/consumer-offsets-image.ts';
-import { GroupLogTooNew } from '../../../src/group/consumer-offsets-record-codec.ts';
-import { shareRecord } from '../../../src/group/share/share-group-record-codec.ts';
-import { uuid } from '../../../src/model/branded-id-and-offset-types.ts';
+import { GroupImage } from '../../../src/features/groups/state/group-image.ts';
+import { GroupLogTooNew } from '../../../src/features/groups/state/records.ts';
+import { shareRecord } from '../../../src/features/groups/state/share/records.ts';
+import { uuid } from '../../../src/model/ids.ts';
 import {
   decodeAnswer,
   decodeCall,
@@ -11,8 +11,11 @@ import {
   encodeCall,
   type CoordinatorAnswer,
   type CoordinatorCall,
-} from '../../../src/share/coordinator-rpc-codec.ts';
-import { decodeDelivery, encodeDelivery } from '../../../src/share/persisted-delivery-state.ts';
+} from '../../../src/features/groups/state/share/coordinator-rpc-codec.ts';
+import {
+  decodeDelivery,
+  encodeDelivery,
+} from '../../../src/features/groups/state/share/persisted-delivery-state.ts';
 import type { Target } from '../target.ts';
 import { kindOf, roundTrip, withMarks } from './round-trip.ts';
 

@@ -8,21 +8,21 @@ import {
   decodeMemberMetadata,
   encodeMemberAssignment,
   encodeMemberMetadata,
-} from '../../../src/client/consumer/member-metadata-and-assignment-codec.ts';
+} from '../../../src/client/consumer/assigner-protocol.ts';
 import {
   decodeGroupRequest,
   decodeGroupResponse,
   encodeGroupRequest,
   encodeGroupResponse,
 } from '../../../src/api/group/codec.ts';
-import { GroupImage } from '../../../src/group/consumer-offsets-image.ts';
+import { GroupImage } from '../../../src/features/groups/state/group-image.ts';
 import {
   encodeGenerationKey,
   encodeGenerationValue,
   encodeOffsetKey,
   encodeOffsetValue,
   GroupLogTooNew,
-} from '../../../src/group/consumer-offsets-record-codec.ts';
+} from '../../../src/features/groups/state/records.ts';
 import { decodeRecord, encodeRecord, MetadataTooNew } from '../../../src/metadata/records.ts';
 import {
   decodeMetadataRequest,
@@ -34,7 +34,7 @@ import {
   decodeSnapshot as decodeMetadataSnapshot,
   encodeSnapshot as encodeMetadataSnapshot,
 } from '../../../src/metadata/metadata-snapshot-codec.ts';
-import { nodeId, offset } from '../../../src/model/branded-id-and-offset-types.ts';
+import { nodeId, offset } from '../../../src/model/ids.ts';
 import {
   decodeProducerTable,
   encodeProducerTable,

@@ -8,23 +8,20 @@ import {
   joinData,
   resolvePosition,
   storedData,
-} from '../../../src/broker/durable-streams/client-input-validation.ts';
-import {
-  decodeStreamRecord,
-  NO_DATA,
-} from '../../../src/broker/durable-streams/stream-record-format.ts';
+} from '../../../src/features/streams/client-input-validation.ts';
+import { decodeStreamRecord, NO_DATA } from '../../../src/features/streams/stream-record-format.ts';
 import {
   decodeRow,
   encodeRow,
   isEncodedRow,
   nextRow,
-} from '../../../src/broker/durable-streams/stream-state-transitions.ts';
-import { parseStoredProducer } from '../../../src/broker/durable-streams/producer-table.ts';
-import { charsetOf, incompleteBytes } from '../../../src/broker/durable-streams/text.ts';
-import { StreamError } from '../../../src/broker/durable-streams/durable-streams-interface.ts';
-import { parseCheckpoint } from '../../../src/broker/durable-streams/stream-state-table-checkpoint.ts';
-import { streamWrite } from '../../../src/broker/durable-streams/write-forwarding.ts';
-import { uuid } from '../../../src/model/branded-id-and-offset-types.ts';
+} from '../../../src/features/streams/stream-state-transitions.ts';
+import { parseStoredProducer } from '../../../src/features/streams/producer-table.ts';
+import { charsetOf, incompleteBytes } from '../../../src/features/streams/text.ts';
+import { StreamError } from '../../../src/features/streams/durable-streams-interface.ts';
+import { parseCheckpoint } from '../../../src/features/streams/checkpoint-writer.ts';
+import { streamWrite } from '../../../src/features/streams/write-forwarding.ts';
+import { uuid } from '../../../src/model/ids.ts';
 import { guarded } from '../../../src/protocol/client-frame.ts';
 import { flotilla } from '../../../src/protocol/generated/peer.js';
 import { Finding } from '../finding.ts';

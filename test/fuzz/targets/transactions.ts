@@ -10,11 +10,11 @@ import {
   encodeTransactionRequest,
   encodeTransactionResponse,
 } from '../../../src/api/transaction/codec.ts';
-import { TransactionImage } from '../../../src/transaction/transaction-state-image.ts';
+import { TransactionImage } from '../../../src/features/transactions/state/transaction-image.ts';
 import {
   encodeTransactionKey,
   encodeTransactionValue,
-} from '../../../src/transaction/state-topic-record-codec.ts';
+} from '../../../src/features/transactions/state/records.ts';
 import type { TransactionRequest } from '../../../src/api/transaction/requests.ts';
 import {
   ENDING,

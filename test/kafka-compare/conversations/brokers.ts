@@ -2,7 +2,7 @@
  * Compares how Kafka and Flotilla describe their cluster before any topic exists. It also compares
  * the user and ACL APIs, although neither broker requires a login in this test.
  */
-import { NO_ID } from '../../../src/gateway/kafka/topic-id-lookup-and-errors.ts';
+import { NO_ID } from '../../../src/gateway/kafka/topic-ids.ts';
 import { METADATA_TOPIC } from '../../../src/model/topic-partition.ts';
 import type { Side } from '../side.ts';
 import { inVersions } from './in-versions.ts';

@@ -2,7 +2,7 @@
  * Sends the requests of a KIP-848 group member, from joining to leaving. It also sends invalid
  * requests, which the coordinator must reject.
  */
-import type { Uuid } from '../../../src/model/branded-id-and-offset-types.ts';
+import type { Uuid } from '../../../src/model/ids.ts';
 import type { RequestDraft } from '../../../src/protocol/kafka/api-registry.ts';
 import type { Side } from '../side.ts';
 import { until } from './until.ts';

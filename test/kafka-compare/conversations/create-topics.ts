@@ -1,4 +1,4 @@
-import type { Uuid } from '../../../src/model/branded-id-and-offset-types.ts';
+import type { Uuid } from '../../../src/model/ids.ts';
 import type { Side } from '../side.ts';
 import { until } from './until.ts';
 

@@ -5,7 +5,7 @@
 import { gzipSync } from 'node:zlib';
 import { replaceRecords } from '../../../src/record/batch-header.ts';
 import { BatchBuilder } from '../../../src/record/batch-builder.ts';
-import { uuid } from '../../../src/model/branded-id-and-offset-types.ts';
+import { uuid } from '../../../src/model/ids.ts';
 import type { RequestDraft } from '../../../src/protocol/kafka/api-registry.ts';
 import { AT, sealed, withByte } from '../../e2e/one-record.ts';
 import type { Side } from '../side.ts';

@@ -2,7 +2,7 @@
  * Compares the responses of Flotilla and Kafka for a share group with one member. The requests
  * cover the share session, valid and invalid acknowledgments, and the group's offsets.
  */
-import type { Uuid } from '../../../src/model/branded-id-and-offset-types.ts';
+import type { Uuid } from '../../../src/model/ids.ts';
 import { batchOf } from '../../support/sim-broker.ts';
 import type { Side } from '../side.ts';
 import { newTopic } from './consumer-protocol.ts';

@@ -2,8 +2,8 @@
  * Creates, describes and deletes topics, and adds partitions to them. Afterward, topic `a` (with 2
  * partitions) and topic `b` still exist.
  */
-import { NO_ID } from '../../../src/gateway/kafka/topic-id-lookup-and-errors.ts';
-import { uuid } from '../../../src/model/branded-id-and-offset-types.ts';
+import { NO_ID } from '../../../src/gateway/kafka/topic-ids.ts';
+import { uuid } from '../../../src/model/ids.ts';
 import type { RequestDraft } from '../../../src/protocol/kafka/api-registry.ts';
 import type { Side } from '../side.ts';
 import { createTopics } from './create-topics.ts';

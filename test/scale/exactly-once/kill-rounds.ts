@@ -2,7 +2,7 @@
  * Kills each component that a transaction depends on, one after another, while an application reads
  * one topic and writes another.
  */
-import { partitionForKey } from '../../../src/broker/coordinator/internal-state-topic.ts';
+import { partitionForKey } from '../../../src/cluster/coordinator/state-topic.ts';
 import { GROUPS_TOPIC, TRANSACTIONS_TOPIC } from '../../../src/model/topic-partition.ts';
 import type { Program } from '../../kafka-apps/program.ts';
 import type { ClusterProcesses } from '../../support/cluster-processes.ts';

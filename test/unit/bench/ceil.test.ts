@@ -9,9 +9,9 @@ import { majorityCount } from '../../../src/cli/bench/minimal-replicated-log/cum
 import {
   FrameSplitter,
   makeFrame,
-} from '../../../src/cli/bench/minimal-replicated-log/checksummed-frame-codec.ts';
+} from '../../../src/cli/bench/minimal-replicated-log/frame-splitter.ts';
 import { measureCeil } from '../../../src/cli/bench/minimal-replicated-log/measure-throughput.ts';
-import { NodeClock } from '../../../src/nodejs/clock.ts';
+import { NodeClock } from '../../../src/nodejs/node-clock.ts';
 
 test('frames are reassembled however the stream is split into chunks', () => {
   const payloads = fc.array(fc.uint8Array({ maxLength: 40 }), { minLength: 1, maxLength: 20 });

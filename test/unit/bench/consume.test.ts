@@ -7,8 +7,8 @@ import {
   type ConsumeModules,
   type ConsumeOptions,
 } from '../../../src/cli/bench/consume-benchmark.ts';
-import { connectAny } from '../../../src/client/connection/connect-from-nodejs.ts';
-import { NodeClock } from '../../../src/nodejs/clock.ts';
+import { connectAny } from '../../../src/client/connection/node-connection.ts';
+import { NodeClock } from '../../../src/nodejs/node-clock.ts';
 import { startCluster, type TestCluster } from '../../../src/testing/index.ts';
 import { produceText } from '../../support/text-records.ts';
 import { MACHINE } from './machine-report.ts';

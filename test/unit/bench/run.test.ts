@@ -13,7 +13,7 @@ import {
   type BenchModules,
   type BenchOptions,
 } from '../../../src/cli/bench/run-benchmark.ts';
-import { NodeClock } from '../../../src/nodejs/clock.ts';
+import { NodeClock } from '../../../src/nodejs/node-clock.ts';
 import { recordsCountAt } from '../../../src/record/batch-header.ts';
 import { MemoryBroker, type Step } from '../cli/memory-broker.ts';
 import { MACHINE } from './machine-report.ts';

@@ -4,8 +4,8 @@ import { expect, it } from 'vitest';
 import { MalformedBytes } from '../../../src/base/byte-reader.ts';
 import { deleteRecords } from '../../../src/broker/admin-operation-registry.ts';
 import type { OperationContext } from '../../../src/broker/admin-operations/operation-context.ts';
-import type { MetadataImage } from '../../../src/metadata/image.ts';
-import { uuid } from '../../../src/model/branded-id-and-offset-types.ts';
+import type { MetadataImage } from '../../../src/metadata/metadata-image.ts';
+import { uuid } from '../../../src/model/ids.ts';
 
 const BEFORE = uuid('A'.repeat(22));
 const AFTER = uuid('Q'.repeat(22));

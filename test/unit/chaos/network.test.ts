@@ -4,7 +4,7 @@ import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { encodeHello } from '../../../src/host/peers/handshake-frame-codec.ts';
 import { newId } from '../../../src/cli/generate-kafka-uuid.ts';
-import { nodeId, uuid } from '../../../src/model/branded-id-and-offset-types.ts';
+import { nodeId, uuid } from '../../../src/model/ids.ts';
 import { SimRandom } from '../../../src/sim/sim-random.ts';
 import { Link } from '../../chaos/link.ts';
 import { joinByHandshake, Proxy } from '../../chaos/network.ts';

@@ -2,11 +2,11 @@
 // smaller. Method: the command's producer and reader against one in-memory broker.
 import { expect, test } from 'vitest';
 import { compressorOf } from '../../../src/cli/batch-compression.ts';
-import { RangeReader } from '../../../src/cli/consume/offset-range-reader.ts';
+import { RangeReader } from '../../../src/cli/consume/range-reader.ts';
 import { compileFormat } from '../../../src/cli/consume/output-formats.ts';
-import { RecordOutput } from '../../../src/cli/consume/buffered-record-writer.ts';
-import { LineProducer } from '../../../src/cli/produce/send-lines-as-records.ts';
-import { ProduceReport } from '../../../src/cli/produce/print-produce-summary.ts';
+import { RecordOutput } from '../../../src/cli/consume/record-output.ts';
+import { LineProducer } from '../../../src/cli/produce/line-producer.ts';
+import { ProduceReport } from '../../../src/cli/produce/produce-report.ts';
 import { attributesAt, COMPRESSION_MASK } from '../../../src/record/batch-header.ts';
 import { COMPRESSION_NAMES } from '../../../src/record/compression.ts';
 import { MemoryBroker } from './memory-broker.ts';

@@ -9,7 +9,7 @@ import { afterEach, beforeEach, expect, it } from 'vitest';
 import { makeDevCertificates } from '../../../src/cli/cert/dev-certificates.ts';
 import { describeCertificates } from '../../../src/cli/commands/cert.ts';
 import { parseBrokerConfig } from '../../../src/config/broker-config.ts';
-import { BrokerTls } from '../../../src/transport/configure-listener-tls.ts';
+import { BrokerTls } from '../../../src/transport/broker-tls.ts';
 import { recordingLogger } from '../../support/recording-logger.ts';
 
 let directory: string;

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { CliError } from '../../../src/cli/cli-error.ts';
 import type { PartitionKey } from '../../../src/model/topic-partition.ts';
-import type { RecordedState } from '../../../src/raft/raft-trace-event-types.ts';
-import { chooseGroup } from '../../../src/cli/sim/record-raft-events-for-seed.ts';
+import type { RecordedState } from '../../../src/raft/recording.ts';
+import { chooseGroup } from '../../../src/cli/sim/record-seed.ts';
 
 /** Builds the recording of a Raft group in which server 1 becomes a candidate `campaigns` times. */
 function group(name: string, key: string, campaigns: number): Parameters<typeof chooseGroup>[0][0] {

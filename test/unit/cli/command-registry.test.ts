@@ -3,7 +3,7 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { commandNameOf } from '../../../src/cli/output/rewrite-npx-in-suggested-commands.ts';
+import { commandNameOf } from '../../../src/cli/output/command-name.ts';
 import { buildProgram } from '../../../src/cli/command-registry.ts';
 
 test('--help lists the commands under headings such as "Cluster commands"', async () => {

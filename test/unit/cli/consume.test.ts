@@ -1,9 +1,9 @@
 // Goal: `consume` outputs every record once and in order from the requested position, despite
 // errors. Method: readers against an in-memory broker with scripted failures.
 import { afterEach, expect, test, vi } from 'vitest';
-import { RangeReader } from '../../../src/cli/consume/offset-range-reader.ts';
+import { RangeReader } from '../../../src/cli/consume/range-reader.ts';
 import { compileFormat } from '../../../src/cli/consume/output-formats.ts';
-import { RecordOutput } from '../../../src/cli/consume/buffered-record-writer.ts';
+import { RecordOutput } from '../../../src/cli/consume/record-output.ts';
 import { resolveRange } from '../../../src/cli/consume/resolve-offset-range.ts';
 import { BatchBuilder } from '../../../src/record/batch-builder.ts';
 import { MemoryBroker } from './memory-broker.ts';

@@ -14,7 +14,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { resolveBrokerUrls } from '../../../src/cli/connect/broker-urls.ts';
-import { BrokerProcess } from '../../../src/cli/broker/spawn-child-broker.ts';
+import { BrokerProcess } from '../../../src/cli/broker/broker-process.ts';
 import { CliError } from '../../../src/cli/cli-error.ts';
 import {
   makeCluster,
@@ -27,20 +27,16 @@ import {
   controlPath,
   serveControl,
 } from '../../../src/cli/dev/control-socket.ts';
-import { DevBrokers } from '../../../src/cli/dev/broker-process-supervisor.ts';
-import {
-  makeDataDirectory,
-  nodeOf,
-  shortPath,
-} from '../../../src/cli/dev/directories-and-ports.ts';
-import { ProgressTimeout } from '../../../src/cli/dev/timeout-that-resets-on-progress.ts';
+import { DevBrokers } from '../../../src/cli/dev/dev-brokers.ts';
+import { makeDataDirectory, nodeOf, shortPath } from '../../../src/cli/dev/layout.ts';
+import { ProgressTimeout } from '../../../src/cli/dev/progress-timeout.ts';
 import { assertPortsFree } from '../../../src/cli/assert-ports-free.ts';
 import { runDev } from '../../../src/cli/dev/run-local-cluster.ts';
 import {
   readRunningDev,
   removeRunningDev,
   writeRunningDev,
-} from '../../../src/cli/dev/running-cluster-discovery-file.ts';
+} from '../../../src/cli/dev/discovery-file.ts';
 import { parseBrokerConfig } from '../../../src/config/broker-config.ts';
 import { mayConnect } from '../../../src/gateway/allowed-origins.ts';
 import { writeBrokerConfig } from '../../../src/cli/dev/broker-settings.ts';

@@ -6,9 +6,9 @@ import { brokerChecks, diskSpaceCheck } from '../../../src/cli/doctor/per-broker
 import { type Check, renderChecks } from '../../../src/cli/doctor/check-result.ts';
 import { kafkaAddressesFor, markConsequences } from '../../../src/cli/doctor/check-live-cluster.ts';
 import { groupChecks } from '../../../src/cli/doctor/group-checks.ts';
-import { agreementChecks } from '../../../src/cli/doctor/version-and-config-drift-checks.ts';
+import { agreementChecks } from '../../../src/cli/doctor/drift-checks.ts';
 import { upgradeStateOf } from '../../../src/cli/rolling-upgrade-progress.ts';
-import { nodeId } from '../../../src/model/branded-id-and-offset-types.ts';
+import { nodeId } from '../../../src/model/ids.ts';
 
 const METRICS = `flotilla_disk_available_bytes 50
 flotilla_disk_size_bytes 100

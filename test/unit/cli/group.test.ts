@@ -2,8 +2,8 @@
 // user asks for that and the group has no members.
 // Method: call the commands' functions against a test cluster, while members join and leave.
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { encodeMemberAssignment } from '../../../src/client/consumer/member-metadata-and-assignment-codec.ts';
-import type { FlotillaConnection } from '../../../src/client/connection/connect-from-nodejs.ts';
+import { encodeMemberAssignment } from '../../../src/client/consumer/assigner-protocol.ts';
+import type { FlotillaConnection } from '../../../src/client/connection/node-connection.ts';
 import {
   mayReadAgain,
   retrying,
@@ -15,9 +15,9 @@ import {
   describeGroup,
   groupPartitions,
   partitionsOf,
-} from '../../../src/cli/group/fetch-group-offsets-and-assignments.ts';
+} from '../../../src/cli/group/group-offsets.ts';
 import { commitSeek, planSeek } from '../../../src/cli/group/reset-offsets.ts';
-import { nodeId } from '../../../src/model/branded-id-and-offset-types.ts';
+import { nodeId } from '../../../src/model/ids.ts';
 import { startCluster, type TestCluster } from '../../../src/testing/index.ts';
 import { produceText } from '../../support/text-records.ts';
 

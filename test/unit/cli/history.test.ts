@@ -1,7 +1,7 @@
 // Goal: `--at` accepts common time formats, and the output says which broker led at that time or
 // why none did.
 import { expect, test } from 'vitest';
-import type { PartitionHistory } from '../../../src/api/views/partition-and-group-history.ts';
+import type { PartitionHistory } from '../../../src/api/views/history.ts';
 import { parseTimeOption } from '../../../src/cli/option-value-parsers.ts';
 import { parseTime } from '../../../src/model/time.ts';
 import { renderHistory } from '../../../src/cli/history/render-partition-events.ts';

@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ByteWriter } from '../../../src/base/byte-writer.ts';
 import { writeJsonLine } from '../../../src/cli/consume/output-formats.ts';
-import { parseJsonRecord } from '../../../src/gateway/parse-json-record-line.ts';
+import { parseJsonRecord } from '../../../src/gateway/json-record.ts';
 import type { NewRecord } from '../../../src/record/batch-builder.ts';
 import type { RecordView } from '../../../src/record/iterate-records.ts';
 

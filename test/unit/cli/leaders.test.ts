@@ -11,7 +11,7 @@ import {
 import { renderPartition } from '../../../src/cli/commands/raft.ts';
 import { renderHealth } from '../../../src/cli/commands/cluster.ts';
 import { renderBanner, type BannerInput } from '../../../src/cli/dev/startup-banner.ts';
-import { nodeId, offset, term, uuid } from '../../../src/model/branded-id-and-offset-types.ts';
+import { nodeId, offset, term, uuid } from '../../../src/model/ids.ts';
 import { shellOf } from '../../../src/cli/output/platform-shell-commands.ts';
 
 const row = (partition: number, leader: number | undefined, epoch: number): LeaderRow => ({

@@ -5,7 +5,7 @@ import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import type { BrokerEntry } from '../../../src/api/views/broker-status-and-traffic-types.ts';
+import type { BrokerEntry } from '../../../src/api/views/brokers.ts';
 import { formatBroker } from '../../../src/cli/broker/format-data-directory.ts';
 import { localConfigs } from '../../../src/cli/local-brokers/derive-broker-configs.ts';
 import {
@@ -17,13 +17,13 @@ import {
   addressBlocker,
   balancingBlocker,
   joinBlocker,
-} from '../../../src/cli/local-brokers/check-preconditions-for-joining.ts';
+} from '../../../src/cli/local-brokers/preconditions.ts';
 import { nextBackoffMs } from '../../../src/cli/local-brokers/supervised-broker.ts';
 import { newId } from '../../../src/cli/generate-kafka-uuid.ts';
 import { readBrokerConfig } from '../../../src/cli/broker/read-broker-config.ts';
 import { resolveBrokerConfig } from '../../../src/config/broker-config.ts';
 import { METADATA_LEVEL } from '../../../src/metadata/metadata-feature-level.ts';
-import { nodeId, uuid } from '../../../src/model/branded-id-and-offset-types.ts';
+import { nodeId, uuid } from '../../../src/model/ids.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'flotilla-local-'));
 afterAll(() => removeSync(root));

@@ -8,13 +8,7 @@ import type {
   ProduceReceipt,
   ProduceRequest,
 } from '../../../src/api/broker-api.ts';
-import {
-  nodeId,
-  offset,
-  term,
-  uuid,
-  type Term,
-} from '../../../src/model/branded-id-and-offset-types.ts';
+import { nodeId, offset, term, uuid, type Term } from '../../../src/model/ids.ts';
 import type { TopicPartition } from '../../../src/model/topic-partition.ts';
 import { BrokerError, type ErrorName } from '../../../src/model/errors.ts';
 import {

@@ -7,7 +7,7 @@ import { nodePlatform } from '../../../src/client/node/node-platform.ts';
 import { systemClock } from '../../../src/client/system-clock.ts';
 import type { KafkaConfig } from '../../../src/client/types/config.ts';
 import { Session } from '../../../src/gateway/ws/session.ts';
-import { nodeId } from '../../../src/model/branded-id-and-offset-types.ts';
+import { nodeId } from '../../../src/model/ids.ts';
 import type { Connection } from '../../../src/platform/network.ts';
 import { InProcessConnection } from '../../../src/testing/in-process-connection.ts';
 import { brokerWith, CLUSTER_ID, recordingLogger } from '../gateway/broker.ts';

@@ -5,7 +5,7 @@ import { runInNewContext } from 'node:vm';
 import { afterEach, expect, test, vi } from 'vitest';
 import { SeededRandom } from '../../../src/base/seeded-random.ts';
 import { ClusterClient, type Connection } from '../../../src/cli/connect/cluster-client.ts';
-import { runProduce, type ProduceOptions } from '../../../src/cli/produce/produce-from-stdin.ts';
+import { runProduce, type ProduceOptions } from '../../../src/cli/produce/run.ts';
 import { systemClock } from '../../../src/client/system-clock.ts';
 import type { KafkaConfig } from '../../../src/client/types/config.ts';
 import type { Clock } from '../../../src/platform/clock.ts';
@@ -13,10 +13,7 @@ import { BatchBuilder } from '../../../src/record/batch-builder.ts';
 import { MemoryBroker, type Step } from './memory-broker.ts';
 import { kafkaOf } from './memory-socket.ts';
 import { eventually } from '../../support/eventually.ts';
-import {
-  loneRecordBatchBytes,
-  valueBytesMax,
-} from '../../../src/cli/produce/read-records-from-stdin.ts';
+import { loneRecordBatchBytes, valueBytesMax } from '../../../src/cli/produce/read-input.ts';
 
 const DEFAULTS: ProduceOptions = { acks: -1, batchBytes: 500, lingerMs: 0 };
 

@@ -1,8 +1,5 @@
 import { expect, test } from 'vitest';
-import {
-  watchOutages,
-  watchTransactions,
-} from '../../../src/cli/consume/explain-why-consumer-is-stalled.ts';
+import { watchOutages, watchTransactions } from '../../../src/cli/consume/stall-notices.ts';
 import { ManualClock, settle } from '../gateway/recording-connection.ts';
 
 function fixture() {

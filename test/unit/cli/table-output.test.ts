@@ -1,7 +1,7 @@
 // Goal: `consume --table` writes the last record of each key, whatever the order in which partitions are read.
 import { expect, it } from 'vitest';
 import { compileFormat } from '../../../src/cli/consume/output-formats.ts';
-import { TableOutput } from '../../../src/cli/consume/latest-per-key-output.ts';
+import { TableOutput } from '../../../src/cli/consume/table-output.ts';
 
 const bytes = (text: string | null) => (text === null ? null : new TextEncoder().encode(text));
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { renderTrace, TraceReport } from '../../../src/cli/produce/print-latency-traces.ts';
-import { nodeId } from '../../../src/model/branded-id-and-offset-types.ts';
+import { renderTrace, TraceReport } from '../../../src/cli/produce/trace-report.ts';
+import { nodeId } from '../../../src/model/ids.ts';
 import type { ProduceTrace } from '../../../src/model/produce-latency-trace.ts';
 
 const [one, two, three] = [nodeId(1), nodeId(2), nodeId(3)];

@@ -2,13 +2,13 @@
 import { describe, expect, it } from 'vitest';
 import { listenForAbort } from '../../../src/base/abort-signal-listeners.ts';
 import { logLevel } from '../../../src/client/kafkajs-enums.ts';
-import { toKafkaJSError } from '../../../src/client/map-broker-errors-to-kafkajs.ts';
+import { toKafkaJSError } from '../../../src/client/error-mapping.ts';
 import * as errors from '../../../src/client/errors.ts';
 import { clientEvents, EventEmitter } from '../../../src/client/instrumentation-events.ts';
 import { createLogger } from '../../../src/client/logger.ts';
 import { JitteredBackoff, retry } from '../../../src/client/retry.ts';
 import type { LogEntry } from '../../../src/client/types.ts';
-import { Utf8Bytes } from '../../../src/client/browser-buffer-substitute.ts';
+import { Utf8Bytes } from '../../../src/client/utf8-bytes.ts';
 import { BrokerError } from '../../../src/model/errors.ts';
 import { Simulation } from '../../../src/sim/simulation.ts';
 import { settle } from '../../support/settle.ts';

@@ -4,7 +4,7 @@ import { createServer as createPlainServer } from 'node:http';
 import { createServer } from 'node:https';
 import type { AddressInfo, Server } from 'node:net';
 import { afterAll, expect, it } from 'vitest';
-import { connect } from '../../../src/client/connection/connect-from-nodejs.ts';
+import { connect } from '../../../src/client/connection/node-connection.ts';
 import { TestAuthority, validFor, type CertificateFiles } from '../../support/certificates.ts';
 
 const DAY_MS = 24 * 3600 * 1000;

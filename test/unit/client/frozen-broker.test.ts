@@ -3,7 +3,7 @@
 import type { AddressInfo } from 'node:net';
 import { expect, it } from 'vitest';
 import { WebSocketServer } from 'ws';
-import { connect } from '../../../src/client/connection/connect-from-nodejs.ts';
+import { connect } from '../../../src/client/connection/node-connection.ts';
 import { encodeResponse, SUBPROTOCOL } from '../../../src/protocol/client-frame.ts';
 import { CLUSTER_ID } from '../gateway/broker.ts';
 import { streamOf } from '../../e2e/raw-sockets.ts';

@@ -2,7 +2,7 @@
 // broker rejects it. Method: a real gateway that knows the test's tokens, and the RFC's example for
 // SCRAM.
 import { afterEach, expect, it, vi } from 'vitest';
-import { connect, connectAny } from '../../../src/client/connection/connect-from-nodejs.ts';
+import { connect, connectAny } from '../../../src/client/connection/node-connection.ts';
 import { Kafka } from '../../../src/client/index.ts';
 import { scram } from '../../../src/client/login/scram.ts';
 import { systemClock } from '../../../src/client/system-clock.ts';

@@ -3,7 +3,7 @@
 // socket reads.
 // Method: random messages, frame sizes and read sizes, with fixed seeds.
 import { describe, expect, it } from 'vitest';
-import { MessageReader } from '../../../src/client/node/websocket-message-reader.ts';
+import { MessageReader } from '../../../src/client/node/message-reader.ts';
 import { SimRandom } from '../../../src/sim/sim-random.ts';
 
 const ANSWER = 'HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\n\r\n';

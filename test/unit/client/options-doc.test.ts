@@ -6,7 +6,7 @@ import { expect, it } from 'vitest';
 import { optionsOf, PAGES, withOptions } from '../../../config/tooling/client-options.ts';
 import { createConsumerContext } from '../../../src/client/consumer/consumer-context.ts';
 import type { ClientContext } from '../../../src/client/client-context.ts';
-import { KafkaCore } from '../../../src/client/kafka-base-class.ts';
+import { KafkaCore } from '../../../src/client/kafka-core.ts';
 import { nodePlatform } from '../../../src/client/node/node-platform.ts';
 import { producerSettings } from '../../../src/client/producer/producer-settings.ts';
 import { shareSettings } from '../../../src/client/share/consumer.ts';

@@ -1,7 +1,7 @@
 // Tests how the client parses numbers and times from plain JavaScript applications, which can pass
 // a value of any type. Covers both the shared parser and the numeric options of each client.
 import { describe, expect, it } from 'vitest';
-import { KafkaCore } from '../../../src/client/kafka-base-class.ts';
+import { KafkaCore } from '../../../src/client/kafka-core.ts';
 import { Kafka } from '../../../src/client/kafka.ts';
 import { nodePlatform } from '../../../src/client/node/node-platform.ts';
 import { optionalNumber, toNumber, wholeNumber } from '../../../src/client/parse-numbers.ts';

@@ -1,10 +1,10 @@
 // Goal: flotilla/resumable-stream slows down under a quota, instead of failing.
 // Method: fake timers, and a `fetch` or an `append` that responds as late as a throttling broker.
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import type { Append } from '../../../src/resumable-stream/durable-stream-client.ts';
-import { FailoverClient, timers } from '../../../src/resumable-stream/http-client-with-failover.ts';
+import type { Append } from '../../../src/resumable-stream/remote-stream.ts';
+import { FailoverClient, timers } from '../../../src/resumable-stream/failover-client.ts';
 import { writeStream } from '../../../src/resumable-stream/writer.ts';
-import { sleep } from '../../../src/platform/sleep-timeout-backoff.ts';
+import { sleep } from '../../../src/platform/timers.ts';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => {

@@ -2,7 +2,7 @@
 // broker's subscription is closed.
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { deferred } from '../../../src/client/deferred.ts';
-import { connect } from '../../../src/client/connection/connect-from-nodejs.ts';
+import { connect } from '../../../src/client/connection/node-connection.ts';
 import { systemClock } from '../../../src/client/system-clock.ts';
 import { startHttpGateway, type HttpGateway } from '../../../src/gateway/http/server.ts';
 import { recordingLogger, silentMeter } from '../gateway/broker.ts';

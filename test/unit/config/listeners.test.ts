@@ -1,7 +1,7 @@
 // Goal: named and advertised listeners work as in Kafka, and invalid combinations are rejected.
 // Method: small configurations, and the endpoint that a broker registers with each.
 import { describe, expect, it } from 'vitest';
-import { endpointOf } from '../../../src/broker/advertised-addresses.ts';
+import { endpointOf } from '../../../src/cluster/advertised-addresses.ts';
 import { ConfigError, resolveBrokerConfig } from '../../../src/config/broker-config.ts';
 import { listenersOf } from '../../../src/config/listeners.ts';
 

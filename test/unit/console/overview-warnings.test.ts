@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { warningsOf } from '../../../src/console/overview/warnings.ts';
-import { nodeId } from '../../../src/model/branded-id-and-offset-types.ts';
+import { nodeId } from '../../../src/model/ids.ts';
 
 const GB = 1e9;
 

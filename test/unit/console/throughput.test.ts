@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { forThisCluster } from '../../../src/console/cli-command-for-current-cluster.ts';
+import { forThisCluster } from '../../../src/console/command-line.ts';
 import { throughputOf } from '../../../src/console/overview/throughput.ts';
 
 const traffic = (bytesIn: number) => ({ bytesIn, recordsIn: 1, bytesOut: 0, recordsOut: 0 });

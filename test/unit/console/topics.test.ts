@@ -1,6 +1,6 @@
 // Goal: topic rates and settings are displayed in a readable form. Method: examples.
 import { expect, it } from 'vitest';
-import { Rates } from '../../../src/console/topics/compute-rates-from-counters.ts';
+import { Rates } from '../../../src/console/topics/rates.ts';
 import { settingText } from '../../../src/console/topics/format-setting-value.ts';
 
 it('the throughput shown for a topic is available after the second sample, tracks changes, and drops to zero when the topic is idle', () => {

@@ -4,7 +4,7 @@
  */
 import type { BrokerApi, FetchResult, ProduceReceipt } from '../../../src/api/broker-api.ts';
 import { BrokerError } from '../../../src/model/errors.ts';
-import { nodeId, offset, term, uuid } from '../../../src/model/branded-id-and-offset-types.ts';
+import { nodeId, offset, term, uuid } from '../../../src/model/ids.ts';
 import type { Logger } from '../../../src/platform/logger.ts';
 import type { Meter } from '../../../src/platform/metrics.ts';
 

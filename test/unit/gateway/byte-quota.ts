@@ -1,6 +1,6 @@
 /** A quota of 1,000 bytes per second for one client id, for both producing and consuming. */
 import { ClientQuotas } from '../../../src/broker/access-control/quotas/client-quotas.ts';
-import { changeOfQuotas } from '../../../src/broker/access-control/quotas/store-quotas-in-metadata.ts';
+import { changeOfQuotas } from '../../../src/broker/access-control/quotas/quota-entries.ts';
 import type { Clock } from '../../../src/platform/clock.ts';
 import { newVersion } from '../../support/new-version.ts';
 

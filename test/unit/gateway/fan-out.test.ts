@@ -8,8 +8,8 @@ import type {
   ClientQuotas,
   QuotaClient,
 } from '../../../src/broker/access-control/quotas/client-quotas.ts';
-import { splitBatches } from '../../../src/client/connection/split-fetched-record-batches.ts';
-import { SLICE_PUSHES } from '../../../src/gateway/ws/coalesce-subscription-fetches.ts';
+import { splitBatches } from '../../../src/client/connection/split-batches.ts';
+import { SLICE_PUSHES } from '../../../src/gateway/ws/fan-out.ts';
 import { SESSION_LIMITS } from '../../../src/gateway/ws/limits.ts';
 import { Session } from '../../../src/gateway/ws/session.ts';
 import { BrokerError, ERRORS } from '../../../src/model/errors.ts';

@@ -4,14 +4,14 @@ import { connect as connectTcp, type Socket } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
 import { WebSocket, type ClientOptions } from 'ws';
 import type { BrokerApi, ProduceReceipt } from '../../../src/api/broker-api.ts';
-import { connect } from '../../../src/client/connection/connect-from-nodejs.ts';
+import { connect } from '../../../src/client/connection/node-connection.ts';
 import { systemClock } from '../../../src/client/system-clock.ts';
 import {
   startHttpGateway,
   type HttpGateway,
   type HttpGatewayLimits,
 } from '../../../src/gateway/http/server.ts';
-import { splitBatches } from '../../../src/client/connection/split-fetched-record-batches.ts';
+import { splitBatches } from '../../../src/client/connection/split-batches.ts';
 import {
   decodeServerFrame,
   encodeRequest,

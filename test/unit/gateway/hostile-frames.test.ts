@@ -9,7 +9,7 @@ import type { BrokerApi } from '../../../src/api/broker-api.ts';
 import { definitionOf } from '../../../src/broker/admin-operations/define-admin-operation.ts';
 import { Session } from '../../../src/gateway/ws/session.ts';
 import { ERRORS } from '../../../src/model/errors.ts';
-import { offset, term } from '../../../src/model/branded-id-and-offset-types.ts';
+import { offset, term } from '../../../src/model/ids.ts';
 import { encodeRequest, type Request } from '../../../src/protocol/client-frame.ts';
 import { batchOf, brokerWith, fetchResult, RECEIPT, recordingLogger, TOPIC_ID } from './broker.ts';
 import { ManualClock, RecordingConnection, settle } from './recording-connection.ts';

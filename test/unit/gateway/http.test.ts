@@ -10,11 +10,11 @@ import {
   type HttpGateway,
   type HttpGatewayOptions,
 } from '../../../src/gateway/http/server.ts';
-import { encodeMemberAssignment } from '../../../src/client/consumer/member-metadata-and-assignment-codec.ts';
+import { encodeMemberAssignment } from '../../../src/client/consumer/assigner-protocol.ts';
 import type { BrokerApi } from '../../../src/api/broker-api.ts';
 import type { GroupRequest, GroupResponse } from '../../../src/api/group/requests.ts';
 import { BrokerError } from '../../../src/model/errors.ts';
-import { nodeId, offset, term } from '../../../src/model/branded-id-and-offset-types.ts';
+import { nodeId, offset, term } from '../../../src/model/ids.ts';
 import { NetworkFault } from '../../../src/platform/network.ts';
 import { brokerWith, CLUSTER_ID, recordingLogger, silentMeter, TOPIC_ID } from './broker.ts';
 

@@ -5,7 +5,7 @@
  */
 import type { BrokerApi, FetchRequest, FetchResult } from '../../../src/api/broker-api.ts';
 import { BrokerError, type ErrorName } from '../../../src/model/errors.ts';
-import { nodeId, offset, term, uuid } from '../../../src/model/branded-id-and-offset-types.ts';
+import { nodeId, offset, term, uuid } from '../../../src/model/ids.ts';
 import type { Clock } from '../../../src/platform/clock.ts';
 import { BatchBuilder } from '../../../src/record/batch-builder.ts';
 import {

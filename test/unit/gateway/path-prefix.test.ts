@@ -4,7 +4,7 @@
 // forward.
 import { Kafka as KafkaJS, logLevel } from 'kafkajs';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { connect } from '../../../src/client/connection/connect-from-nodejs.ts';
+import { connect } from '../../../src/client/connection/node-connection.ts';
 import { socketFactory } from '../../../src/client/kafkajs/index.ts';
 import { startCluster, type TestCluster } from '../../../src/testing/index.ts';
 

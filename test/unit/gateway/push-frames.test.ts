@@ -4,8 +4,7 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
 
-const MODULE = new URL('../../../src/gateway/ws/subscription-frame-encoder.ts', import.meta.url)
-  .href;
+const MODULE = new URL('../../../src/gateway/ws/push-frames.ts', import.meta.url).href;
 
 test('a minor collection frees the batches of earlier pushes', async () => {
   const program = `

@@ -10,9 +10,9 @@ import {
   WebSocketGateway,
   type GatewayModules,
   type ListenerContext,
-} from '../../../src/gateway/ws/upgrade-handler.ts';
-import { SLICE_PUSHES } from '../../../src/gateway/ws/coalesce-subscription-fetches.ts';
-import { ServerConnection } from '../../../src/gateway/ws/server-side-connection.ts';
+} from '../../../src/gateway/ws/web-socket-gateway.ts';
+import { SLICE_PUSHES } from '../../../src/gateway/ws/fan-out.ts';
+import { ServerConnection } from '../../../src/gateway/ws/server-connection.ts';
 import { WsConnection } from '../../../src/gateway/ws/ws-connection.ts';
 import { SUBPROTOCOL } from '../../../src/protocol/client-frame.ts';
 import { brokerWith, recordingLogger } from './broker.ts';

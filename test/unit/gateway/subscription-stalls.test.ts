@@ -2,7 +2,7 @@
 // be notified of stalls.
 // Method: runs a real session against a fake broker, with a manual clock.
 import { beforeEach, describe, expect, it } from 'vitest';
-import { splitBatches } from '../../../src/client/connection/split-fetched-record-batches.ts';
+import { splitBatches } from '../../../src/client/connection/split-batches.ts';
 import { Session } from '../../../src/gateway/ws/session.ts';
 import { BrokerError } from '../../../src/model/errors.ts';
 import { encodeRequest, type ServerFrame } from '../../../src/protocol/client-frame.ts';

@@ -9,7 +9,7 @@ import {
   type Request,
   type ServerFrame,
 } from '../../../src/protocol/client-frame.ts';
-import { splitBatches } from '../../../src/client/connection/split-fetched-record-batches.ts';
+import { splitBatches } from '../../../src/client/connection/split-batches.ts';
 import { recordingLogger, TOPIC_ID } from './broker.ts';
 import { DEMO, LogBroker, offsetsOf } from './log-broker.ts';
 import { ManualClock, RecordingConnection, settle } from './recording-connection.ts';

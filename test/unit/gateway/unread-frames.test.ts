@@ -10,7 +10,7 @@ import { expect, test } from 'vitest';
 import { WebSocketServer, type WebSocket } from 'ws';
 import { SendQueue } from '../../../src/gateway/send-queue.ts';
 import { SESSION_LIMITS } from '../../../src/gateway/ws/limits.ts';
-import { ServerConnection } from '../../../src/gateway/ws/server-side-connection.ts';
+import { ServerConnection } from '../../../src/gateway/ws/server-connection.ts';
 import { encodeResponse } from '../../../src/protocol/client-frame.ts';
 import { ManualClock } from './recording-connection.ts';
 import { eventually } from '../../support/eventually.ts';

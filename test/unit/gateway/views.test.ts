@@ -1,7 +1,7 @@
 // Goal: equivalent HTTP API URLs are normalized to the same string, so that WebSocket clients that
 // watch those URLs share one cached response.
 import { expect, it } from 'vitest';
-import { viewsOf } from '../../../src/gateway/http/serve-json-api-over-websocket.ts';
+import { viewsOf } from '../../../src/gateway/http/views.ts';
 
 const views = viewsOf({ readiness: () => [], metricsText: () => Promise.resolve('') });
 

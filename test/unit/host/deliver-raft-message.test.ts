@@ -3,13 +3,10 @@
 // Method: delivers the same Raft responses as if from the old replica and from the new one.
 import { expect, test } from 'vitest';
 import { deliver } from '../../../src/host/deliver-raft-message.ts';
-import { nodeId, term } from '../../../src/model/branded-id-and-offset-types.ts';
+import { nodeId, term } from '../../../src/model/ids.ts';
 import type { Configuration, ReplicaId } from '../../../src/model/log-entry.ts';
 import { ORIGIN } from '../../../src/model/log-position.ts';
-import {
-  generationOf,
-  replicaOfGeneration,
-} from '../../../src/model/directory-id-of-recreated-replica.ts';
+import { generationOf, replicaOfGeneration } from '../../../src/model/replica-generation.ts';
 import type { Replica } from '../../../src/partition/replica.ts';
 import type { Message } from '../../../src/raft/messages.ts';
 import { replicaIdOf, specOf } from '../../support/host-rig.ts';

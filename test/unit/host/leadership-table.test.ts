@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { LeadershipTable, type Leadership } from '../../../src/host/leadership-table.ts';
-import { nodeId, term, uuid } from '../../../src/model/branded-id-and-offset-types.ts';
+import { nodeId, term, uuid } from '../../../src/model/ids.ts';
 import { partitionKey } from '../../../src/model/topic-partition.ts';
 
 const GROUP = { topicId: uuid('AAAAAAAAAAAAAAAAAAAAAQ'), partition: 3 };

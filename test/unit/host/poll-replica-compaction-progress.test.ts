@@ -4,10 +4,10 @@
 // end").
 import { expect, test } from 'vitest';
 import type { MultiRaftHost } from '../../../src/host/multi-raft-host.ts';
-import type { PeerItem } from '../../../src/host/wire/inter-broker-message-types.ts';
-import { nodeId, offset } from '../../../src/model/branded-id-and-offset-types.ts';
+import type { PeerItem } from '../../../src/host/wire/peer-item.ts';
+import { nodeId, offset } from '../../../src/model/ids.ts';
 import { partitionKey } from '../../../src/model/topic-partition.ts';
-import type { CompactionProgress } from '../../../src/partition/compaction-progress-across-replicas.ts';
+import type { CompactionProgress } from '../../../src/partition/compaction-progress.ts';
 import type { Clock } from '../../../src/platform/clock.ts';
 import { introduce, replicaIdOf, specOf, startHost } from '../../support/host-rig.ts';
 import { simulatedWorld, sleep, until } from '../../support/worlds.ts';

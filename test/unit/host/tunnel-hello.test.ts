@@ -7,7 +7,7 @@ import {
   encodeHello,
   type PassedClient,
 } from '../../../src/host/peers/handshake-frame-codec.ts';
-import { nodeId, uuid } from '../../../src/model/branded-id-and-offset-types.ts';
+import { nodeId, uuid } from '../../../src/model/ids.ts';
 
 const id = uuid('AAAAAAAAAAAAAAAAAAAAAA');
 const broker = { nodeId: nodeId(1), clusterId: id, directoryId: id, formatId: id };

@@ -4,7 +4,7 @@
 // wrote and which requests it rejected.
 import { describe, expect, it } from 'vitest';
 import { InvariantViolation } from '../../../src/base/invariant.ts';
-import { MetadataImage } from '../../../src/metadata/image.ts';
+import { MetadataImage } from '../../../src/metadata/metadata-image.ts';
 import { encodeRecord } from '../../../src/metadata/records.ts';
 import { decodeSnapshot, encodeSnapshot } from '../../../src/metadata/metadata-snapshot-codec.ts';
 import {
@@ -12,7 +12,7 @@ import {
   encodeMetadataRequest,
   type MetadataRequest,
 } from '../../../src/metadata/controller-requests.ts';
-import { nodeId } from '../../../src/model/branded-id-and-offset-types.ts';
+import { nodeId } from '../../../src/model/ids.ts';
 import type { AdvertisedListener } from '../../../src/model/advertised-listeners.ts';
 import { brokerOf, contextOf, idOf, Metadata } from './samples.ts';
 

@@ -4,7 +4,7 @@
 // Method: change entries on a single-node metadata partition, and compare its state with the state
 // restored from its snapshot.
 import { describe, expect, it } from 'vitest';
-import { MetadataImage } from '../../../src/metadata/image.ts';
+import { MetadataImage } from '../../../src/metadata/metadata-image.ts';
 import {
   decodeMetadataRequest,
   encodeMetadataRequest,

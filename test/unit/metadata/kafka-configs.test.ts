@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest';
 import {
   checkedGroupConfigs,
   describeGroupConfigs,
-} from '../../../src/metadata/validate-and-describe-group-configs.ts';
+} from '../../../src/metadata/check-group-configs.ts';
 import {
   describeConfigs,
   describeTopicConfig,

@@ -3,20 +3,17 @@
 // Method: the tests send requests to a single-node metadata partition. They check the records
 // written, the resulting metadata image, and the errors.
 import { describe, expect, it } from 'vitest';
-import { MetadataImage } from '../../../src/metadata/image.ts';
+import { MetadataImage } from '../../../src/metadata/metadata-image.ts';
 import { formatOfLevel, METADATA_LEVEL } from '../../../src/metadata/metadata-feature-level.ts';
 import { encodeRecord, MetadataTooNew } from '../../../src/metadata/records.ts';
-import type { WantedMove } from '../../../src/metadata/broker-and-reassignment-requests.ts';
+import type { WantedMove } from '../../../src/metadata/membership-requests.ts';
 import {
   decodeMetadataRequest,
   encodeMetadataRequest,
   type MetadataRequest,
 } from '../../../src/metadata/controller-requests.ts';
-import { nodeId } from '../../../src/model/branded-id-and-offset-types.ts';
-import {
-  generationOf,
-  replicaOfGeneration,
-} from '../../../src/model/directory-id-of-recreated-replica.ts';
+import { nodeId } from '../../../src/model/ids.ts';
+import { generationOf, replicaOfGeneration } from '../../../src/model/replica-generation.ts';
 import { flotilla } from '../../../src/protocol/generated/metadata.js';
 import { brokerOf, contextOf, idOf, Metadata } from './samples.ts';
 

@@ -5,15 +5,12 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { METADATA_LEVEL } from '../../../src/metadata/metadata-feature-level.ts';
-import { MetadataImage } from '../../../src/metadata/image.ts';
+import { MetadataImage } from '../../../src/metadata/metadata-image.ts';
 import { targetOf } from '../../../src/metadata/apply-reassignment-records.ts';
-import type {
-  ReachedTarget,
-  WantedMove,
-} from '../../../src/metadata/broker-and-reassignment-requests.ts';
+import type { ReachedTarget, WantedMove } from '../../../src/metadata/membership-requests.ts';
 import type { MetadataRequest } from '../../../src/metadata/controller-requests.ts';
 import { BrokerError } from '../../../src/model/errors.ts';
-import { nodeId } from '../../../src/model/branded-id-and-offset-types.ts';
+import { nodeId } from '../../../src/model/ids.ts';
 import { brokerOf, idOf, Metadata } from './samples.ts';
 
 type Step =

@@ -14,7 +14,7 @@ import {
   planForNewBrokers,
   planWithout,
 } from '../../../src/metadata/plan-automatic-reassignments.ts';
-import { nodeId, type NodeId } from '../../../src/model/branded-id-and-offset-types.ts';
+import { nodeId, type NodeId } from '../../../src/model/ids.ts';
 import { brokerOf, idOf, Metadata } from './samples.ts';
 
 const ids = (...numbers: readonly number[]): Set<NodeId> => new Set(numbers.map(nodeId));

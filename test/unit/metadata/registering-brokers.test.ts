@@ -4,7 +4,7 @@
 //
 // This file also tests that a broker's registration is updated when its rack, host or port changes.
 import { describe, expect, it } from 'vitest';
-import { nodeId } from '../../../src/model/branded-id-and-offset-types.ts';
+import { nodeId } from '../../../src/model/ids.ts';
 import { brokerOf, contextOf, Metadata } from './samples.ts';
 
 function clusterOf(registered: number, members: readonly number[]): Metadata {

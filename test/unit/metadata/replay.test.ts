@@ -7,7 +7,7 @@ import { describe, expect, it } from 'vitest';
 import { MalformedBytes } from '../../../src/base/byte-reader.ts';
 import { InvariantViolation } from '../../../src/base/invariant.ts';
 import { METADATA_LEVEL } from '../../../src/metadata/metadata-feature-level.ts';
-import { MetadataImage } from '../../../src/metadata/image.ts';
+import { MetadataImage } from '../../../src/metadata/metadata-image.ts';
 import { encodeRecord, MetadataTooNew } from '../../../src/metadata/records.ts';
 import {
   decodeMetadataRequest,
@@ -17,7 +17,7 @@ import {
   type MetadataRequest,
 } from '../../../src/metadata/controller-requests.ts';
 import { BrokerError } from '../../../src/model/errors.ts';
-import { nodeId } from '../../../src/model/branded-id-and-offset-types.ts';
+import { nodeId } from '../../../src/model/ids.ts';
 import { flotilla } from '../../../src/protocol/generated/metadata.js';
 import { flipBit } from '../../support/golden-bytes.ts';
 import { brokerOf, idOf, Metadata } from './samples.ts';

@@ -3,7 +3,7 @@
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { type PartitionReplicas, placeReplicas } from '../../../src/metadata/replica-placement.ts';
-import { nodeId } from '../../../src/model/branded-id-and-offset-types.ts';
+import { nodeId } from '../../../src/model/ids.ts';
 import { brokerOf } from './samples.ts';
 
 function place(

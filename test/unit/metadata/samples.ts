@@ -2,16 +2,16 @@ import { uuidToText } from '../../../src/base/kafka-uuid-base64url.ts';
 import { METADATA_LEVEL } from '../../../src/metadata/metadata-feature-level.ts';
 import { resolveBrokerConfig } from '../../../src/config/broker-config.ts';
 import type { BrokerConfig } from '../../../src/config/resolved-config.ts';
-import { MetadataController } from '../../../src/metadata/controller.ts';
+import { MetadataController } from '../../../src/metadata/metadata-controller.ts';
 import type { MetadataContext } from '../../../src/metadata/controller-handler-types.ts';
-import { type MetadataChange, MetadataImage } from '../../../src/metadata/image.ts';
-import type { BrokerRegistration } from '../../../src/metadata/broker-and-topic-types.ts';
+import { type MetadataChange, MetadataImage } from '../../../src/metadata/metadata-image.ts';
+import type { BrokerRegistration } from '../../../src/metadata/entities.ts';
 import type {
   MetadataRequest,
   MetadataResponse,
 } from '../../../src/metadata/controller-requests.ts';
 import { BrokerError, type ErrorName } from '../../../src/model/errors.ts';
-import { nodeId, uuid, type Uuid } from '../../../src/model/branded-id-and-offset-types.ts';
+import { nodeId, uuid, type Uuid } from '../../../src/model/ids.ts';
 
 export function idOf(number: number): Uuid {
   const bytes = new Uint8Array(16);

@@ -1,7 +1,7 @@
 // Goal: topic names such as `a.b` and `a_b` collide, because they look the same in metric names. A
 // new topic with a colliding name is rejected, but existing topics that collide keep working.
 import { expect, it } from 'vitest';
-import { MetadataImage } from '../../../src/metadata/image.ts';
+import { MetadataImage } from '../../../src/metadata/metadata-image.ts';
 import { encodeRecord } from '../../../src/metadata/records.ts';
 import type { MetadataRequest } from '../../../src/metadata/controller-requests.ts';
 import { idOf, Metadata } from './samples.ts';

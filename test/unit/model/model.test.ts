@@ -9,7 +9,7 @@ import {
   type ErrorName,
   type Written,
 } from '../../../src/model/errors.ts';
-import { nodeId, offset, term, uuid } from '../../../src/model/branded-id-and-offset-types.ts';
+import { nodeId, offset, term, uuid } from '../../../src/model/ids.ts';
 import {
   ORIGIN,
   afterBatch,

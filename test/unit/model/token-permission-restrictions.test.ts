@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import type { AclOperation } from '../../../src/model/acl.ts';
 import { allowedKeysOf, isGranted } from '../../../src/model/token-permission-restrictions.ts';
 import type { Grant } from '../../../src/model/principal.ts';
-import { readGrants } from '../../../src/security/parse-jwt-grants-claim.ts';
+import { readGrants } from '../../../src/security/token-grants.ts';
 
 const orders = { kind: 'topic', name: 'orders' } as const;
 const payments = { kind: 'topic', name: 'payments' } as const;

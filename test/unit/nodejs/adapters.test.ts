@@ -5,14 +5,14 @@ import { existsSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { afterAll, afterEach, describe, expect, it } from 'vitest';
 import { crc32c, crc32cPure, installNativeCrc32c } from '../../../src/base/crc32c.ts';
-import { NodeClock } from '../../../src/nodejs/clock.ts';
+import { NodeClock } from '../../../src/nodejs/node-clock.ts';
 import { createLogger } from '../../../src/nodejs/logger.ts';
 import { EventLoopLag } from '../../../src/nodejs/event-loop-lag.ts';
 import type { Logger } from '../../../src/platform/logger.ts';
 import { PrometheusMeter } from '../../../src/nodejs/prometheus-meter.ts';
 import { useNativeCrc32c } from '../../../src/nodejs/native-crc32c.ts';
 import { connectionsWithin, openFilesMax } from '../../../src/nodejs/file-descriptor-limit.ts';
-import { NodeRandom } from '../../../src/nodejs/random.ts';
+import { NodeRandom } from '../../../src/nodejs/node-random.ts';
 import { until } from '../../support/worlds.ts';
 
 const root = mkdtempSync(`${tmpdir()}/flotilla-adapters-`);

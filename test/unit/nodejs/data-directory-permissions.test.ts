@@ -4,11 +4,11 @@ import { removeSync } from 'fs-extra/esm';
 import { chmodSync, mkdtempSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { afterAll, describe, expect, it } from 'vitest';
-import { uuid } from '../../../src/model/branded-id-and-offset-types.ts';
+import { uuid } from '../../../src/model/ids.ts';
 import { formatBroker } from '../../../src/cli/broker/format-data-directory.ts';
 import { newId } from '../../../src/cli/generate-kafka-uuid.ts';
 import { isOpenToAll, makeDataDirectory } from '../../../src/nodejs/data-directory-permissions.ts';
-import { NodeDisk } from '../../../src/nodejs/disk.ts';
+import { NodeDisk } from '../../../src/nodejs/node-disk.ts';
 
 const root = mkdtempSync(`${tmpdir()}/flotilla-open-`);
 const disk = new NodeDisk();

@@ -19,8 +19,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
 import { lockByAnnouncement } from '../../../src/nodejs/directory-lock.ts';
-import { NodeDisk } from '../../../src/nodejs/disk.ts';
-import { isLongBefore, touch, type Touch } from '../../../src/nodejs/detect-stale-lock-file.ts';
+import { NodeDisk } from '../../../src/nodejs/node-disk.ts';
+import { isLongBefore, touch, type Touch } from '../../../src/nodejs/file-age.ts';
 import { linuxProcesses, type Processes } from '../../../src/nodejs/process-start-time.ts';
 
 const root = mkdtempSync(`${tmpdir()}/flotilla-lock-`);
@@ -158,7 +158,7 @@ it.runIf(hasNamespaces)(
   async () => {
     const path = `${root}/real`;
     const script = `
-      import { NodeDisk } from '${new URL('../../../src/nodejs/disk.ts', import.meta.url).href}';
+      import { NodeDisk } from '${new URL('../../../src/nodejs/node-disk.ts', import.meta.url).href}';
       setInterval(() => {}, 1000);
       await new NodeDisk().lock(process.argv[1], () => console.log('lost'));
       console.log('got it');`;

@@ -5,7 +5,7 @@
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { afterEach, beforeEach, expect, it, describe, vi } from 'vitest';
-import { NodeDisk } from '../../../src/nodejs/disk.ts';
+import { NodeDisk } from '../../../src/nodejs/node-disk.ts';
 import type { DiskFile, DiskLock } from '../../../src/platform/disk.ts';
 
 let root: string;

@@ -7,7 +7,7 @@ import { promisify } from 'node:util';
 import { expect, it } from 'vitest';
 
 const run = promisify(execFile);
-const MODULE = new URL('../../../src/nodejs/non-blocking-logger-output.ts', import.meta.url).href;
+const MODULE = new URL('../../../src/nodejs/log-output.ts', import.meta.url).href;
 const LINES = 4000;
 
 const SCRIPT = `

@@ -1,6 +1,6 @@
 // Goal: a commit wakes every long poll that is due, but only a limited number in each turn of the event loop.
 import { expect, test } from 'vitest';
-import { offset } from '../../../src/model/branded-id-and-offset-types.ts';
+import { offset } from '../../../src/model/ids.ts';
 import { DelayedFetches, WAKES_PER_TURN } from '../../../src/partition/delayed-fetches.ts';
 import { simulatedWorld, sleep } from '../../support/worlds.ts';
 

@@ -3,8 +3,8 @@
 // compared with a simple model of Kafka's epoch list.
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { PartitionService } from '../../../src/broker/replicas/leader-produce-and-fetch.ts';
-import { nodeId, offset, term } from '../../../src/model/branded-id-and-offset-types.ts';
+import { PartitionService } from '../../../src/cluster/replicas/partition-service.ts';
+import { nodeId, offset, term } from '../../../src/model/ids.ts';
 import { endOfEpoch } from '../../../src/partition/epoch-end-offsets.ts';
 import type { Message } from '../../../src/raft/messages.ts';
 import { baseOffsetAt } from '../../../src/record/batch-header.ts';

@@ -2,7 +2,7 @@
 // that the transaction has ended.
 // Method: calls `neededMarkers` with handwritten marker and snapshot offsets.
 import { expect, test } from 'vitest';
-import { neededMarkers } from '../../../src/partition/transactions/keep-markers-during-compaction.ts';
+import { neededMarkers } from '../../../src/partition/transactions/needed-markers.ts';
 import type { TransactionTable } from '../../../src/partition/transactions/transaction-table.ts';
 
 const MARKERS = [10, 20, 30, 40, 50];

@@ -3,9 +3,9 @@
 // Method: apply the result of `nextMembership` repeatedly until the target is reached.
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { nodeId } from '../../../src/model/branded-id-and-offset-types.ts';
+import { nodeId } from '../../../src/model/ids.ts';
 import type { Configuration, ReplicaId } from '../../../src/model/log-entry.ts';
-import { replicaOfGeneration } from '../../../src/model/directory-id-of-recreated-replica.ts';
+import { replicaOfGeneration } from '../../../src/model/replica-generation.ts';
 import { nextMembership } from '../../../src/partition/next-membership-change.ts';
 import { isSameReplica } from '../../../src/raft/quorum.ts';
 import { replicaIdOf } from '../../support/host-rig.ts';

@@ -4,8 +4,8 @@
 // length.
 import { describe, expect, test } from 'vitest';
 import { MalformedBytes } from '../../../src/base/byte-reader.ts';
-import { offset } from '../../../src/model/branded-id-and-offset-types.ts';
-import { ProducerTable } from '../../../src/partition/idempotent-producer-state-table.ts';
+import { offset } from '../../../src/model/ids.ts';
+import { ProducerTable } from '../../../src/partition/producer-table.ts';
 import {
   decodeProducerTable,
   encodeProducerTable,

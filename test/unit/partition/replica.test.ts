@@ -2,7 +2,7 @@
 // replica whose syncs the test controls.
 import { describe, expect, test } from 'vitest';
 import type { BrokerError } from '../../../src/model/errors.ts';
-import { nodeId } from '../../../src/model/branded-id-and-offset-types.ts';
+import { nodeId } from '../../../src/model/ids.ts';
 import { configurationOf } from '../../support/log-entries.ts';
 import { singleReplica } from '../../support/single-replica.ts';
 

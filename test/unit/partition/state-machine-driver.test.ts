@@ -2,7 +2,7 @@
 // and log resets. Method: a state machine that records the offsets it saw, on an in-memory log and
 // on a segmented log.
 import { describe, expect, test } from 'vitest';
-import { offset, term } from '../../../src/model/branded-id-and-offset-types.ts';
+import { offset, term } from '../../../src/model/ids.ts';
 import type { LogBase } from '../../../src/model/log-entry.ts';
 import { position, type Position } from '../../../src/model/log-position.ts';
 import {
@@ -10,13 +10,13 @@ import {
   type StateMachine,
 } from '../../../src/partition/state-machine-driver.ts';
 import { iterateRecords } from '../../../src/record/iterate-records.ts';
-import { SimDisk } from '../../../src/sim/disk.ts';
+import { SimDisk } from '../../../src/sim/sim-disk.ts';
 import { SimRandom } from '../../../src/sim/sim-random.ts';
 import { FlushScheduler } from '../../../src/storage/disk/flush-scheduler.ts';
 import type { Log } from '../../../src/storage/log.ts';
 import { MemoryLog } from '../../support/memory-log.ts';
 import { SegmentedLog } from '../../../src/storage/segmented-log.ts';
-import { NodeClock } from '../../../src/nodejs/clock.ts';
+import { NodeClock } from '../../../src/nodejs/node-clock.ts';
 import { configurationOf, EntryMaker, GROUP, SETTINGS, SILENT } from '../../support/log-entries.ts';
 import { LogRecorder } from '../../support/log-recorder.ts';
 import { settle } from '../../support/settle.ts';

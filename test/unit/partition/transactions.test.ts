@@ -5,20 +5,17 @@
 // the commit and abort markers.
 import fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
-import { offset } from '../../../src/model/branded-id-and-offset-types.ts';
+import { offset } from '../../../src/model/ids.ts';
 import {
   decodeProducerTable,
   encodeProducerTable,
 } from '../../../src/partition/producer-table-codec.ts';
-import {
-  ProducerTable,
-  type KnownProducer,
-} from '../../../src/partition/idempotent-producer-state-table.ts';
-import { readNow } from '../../../src/partition/read-records-below-high-watermark.ts';
+import { ProducerTable, type KnownProducer } from '../../../src/partition/producer-table.ts';
+import { readNow } from '../../../src/partition/reader.ts';
 import { AbortedTransactions } from '../../../src/partition/transactions/aborted-transactions.ts';
 import { stampBatch } from '../../../src/record/batch-header.ts';
 import { iterateRecords } from '../../../src/record/iterate-records.ts';
-import { endOffsetOf } from '../../../src/storage/reading/find-record-by-timestamp.ts';
+import { endOffsetOf } from '../../../src/storage/reading/find-timestamp.ts';
 import { singleReplica } from '../../support/single-replica.ts';
 import { markerBatch, transactionalBatch } from '../../support/transaction-samples.ts';
 

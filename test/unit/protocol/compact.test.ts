@@ -5,7 +5,7 @@ import fc from 'fast-check';
 import path from 'node:path';
 import protobuf from 'protobufjs';
 import { describe, expect, it } from 'vitest';
-import type { CompactMessage } from '../../../src/protocol/minimal-protobuf/table-driven-protobuf-codec.ts';
+import type { CompactMessage } from '../../../src/protocol/minimal-protobuf/table-codec.ts';
 import * as compact from '../../../src/protocol/minimal-protobuf/protobuf-runtime.ts';
 import { flotilla as generatedCluster } from '../../../src/protocol/generated/cluster.js';
 import { flotilla as compactCluster } from '../../../src/protocol/generated/cluster-table.ts';

@@ -1,7 +1,7 @@
 // Goal: a follower handles a race between retention and InstallSnapshot. In this race, retention
 // advances the log start just after the follower has begun to replace its log with the snapshot.
 import { describe, expect, test } from 'vitest';
-import { nodeId, term, uuid } from '../../../src/model/branded-id-and-offset-types.ts';
+import { nodeId, term, uuid } from '../../../src/model/ids.ts';
 import type { Configuration, LogBase } from '../../../src/model/log-entry.ts';
 import { ORIGIN, position } from '../../../src/model/log-position.ts';
 import { RaftNode } from '../../../src/raft/raft-node.ts';

@@ -2,7 +2,7 @@
 // does not keep resending entries to a follower whose disk is full.
 // Method: simulated Raft groups of three servers, some with full disks.
 import { describe, expect, test } from 'vitest';
-import { nodeId } from '../../../src/model/branded-id-and-offset-types.ts';
+import { nodeId } from '../../../src/model/ids.ts';
 import { showPosition } from '../../../src/model/log-position.ts';
 import { logFrom } from '../../support/raft-logs.ts';
 import { RaftWorld } from '../../support/raft-world.ts';

@@ -1,7 +1,7 @@
 // Goal: an accepted idle heartbeat is equivalent to an empty AppendEntries, and a rejected one has
 // no effect. Method: three servers whose idle heartbeats are delivered by hand.
 import { describe, expect, test } from 'vitest';
-import { nodeId, term } from '../../../src/model/branded-id-and-offset-types.ts';
+import { nodeId, term } from '../../../src/model/ids.ts';
 import { position } from '../../../src/model/log-position.ts';
 import type { Effect } from '../../../src/raft/effects.ts';
 import { RaftWorld } from '../../support/raft-world.ts';

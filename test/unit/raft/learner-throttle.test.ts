@@ -3,7 +3,7 @@
 // Method: the test tells the leader how many bytes it is allowed to send (the allowance), and
 // checks how much the learner receives.
 import { describe, expect, it } from 'vitest';
-import { nodeId } from '../../../src/model/branded-id-and-offset-types.ts';
+import { nodeId } from '../../../src/model/ids.ts';
 import { showPosition } from '../../../src/model/log-position.ts';
 import { RaftWorld, replicaOf } from '../../support/raft-world.ts';
 

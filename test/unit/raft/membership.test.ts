@@ -2,7 +2,7 @@
 // change that was started. Method: simulated groups whose messages the test delivers. The paper's
 // statements are tested in test/paper/raft-6-membership.test.ts.
 import { describe, expect, it } from 'vitest';
-import { nodeId, uuid } from '../../../src/model/branded-id-and-offset-types.ts';
+import { nodeId, uuid } from '../../../src/model/ids.ts';
 import { configurationFrom } from '../../support/raft-logs.ts';
 import { showPosition } from '../../../src/model/log-position.ts';
 import { showLog } from '../../support/raft-print.ts';

@@ -1,7 +1,7 @@
 // Goal: effects are emitted in order, and the number of withheld messages is bounded. Method: the
 // outbox alone.
 import { describe, expect, it } from 'vitest';
-import { nodeId, term } from '../../../src/model/branded-id-and-offset-types.ts';
+import { nodeId, term } from '../../../src/model/ids.ts';
 import type { HardState } from '../../../src/model/log-entry.ts';
 import { covers, Outbox } from '../../../src/raft/outbox.ts';
 import { entryFrom, positionFrom } from '../../support/raft-logs.ts';

@@ -2,7 +2,7 @@
 // heartbeat. Method: two simulated groups go through the same idle period, one ticked and the other
 // quiesced.
 import { expect, test } from 'vitest';
-import { nodeId } from '../../../src/model/branded-id-and-offset-types.ts';
+import { nodeId } from '../../../src/model/ids.ts';
 import { RaftWorld } from '../../support/raft-world.ts';
 
 const HEARTBEAT_TICKS = 5;

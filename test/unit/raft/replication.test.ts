@@ -1,7 +1,7 @@
 // Tests the cost of Raft replication by counting the messages, round trips and bytes in flight in
 // simulated Raft groups.
 import { describe, expect, it } from 'vitest';
-import { nodeId } from '../../../src/model/branded-id-and-offset-types.ts';
+import { nodeId } from '../../../src/model/ids.ts';
 import { isSamePosition, showPosition } from '../../../src/model/log-position.ts';
 import { logFrom } from '../../support/raft-logs.ts';
 import { LoneServer, success } from '../../support/raft-messages.ts';

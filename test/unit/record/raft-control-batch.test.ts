@@ -6,7 +6,7 @@ import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { MalformedBytes } from '../../../src/base/byte-reader.ts';
 import { uuidToText } from '../../../src/base/kafka-uuid-base64url.ts';
-import { nodeId, term, uuid } from '../../../src/model/branded-id-and-offset-types.ts';
+import { nodeId, term, uuid } from '../../../src/model/ids.ts';
 import type { GapEntry, MarkerEntry } from '../../../src/model/compaction-gap-entry.ts';
 import type { ReplicaId } from '../../../src/model/log-entry.ts';
 import { afterMarker, position } from '../../../src/model/log-position.ts';

@@ -1,7 +1,7 @@
 // Goal: an Avro value is decoded as its writer intended. Method: values encoded by hand from the
 // specification.
 import { expect, it } from 'vitest';
-import { showRegistered } from '../../../src/schema/decode-with-schema.ts';
+import { showRegistered } from '../../../src/schema/registered-value.ts';
 import type { AvroType } from '../../../src/schema/registry-schema-types.ts';
 
 function shown(type: AvroType, hex: string): unknown {

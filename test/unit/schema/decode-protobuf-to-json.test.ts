@@ -4,7 +4,7 @@ import protobuf from 'protobufjs';
 import protojson from 'protobufjs/ext/protojson.js';
 import { expect, it } from 'vitest';
 import { protobufSchema } from '../../../src/nodejs/parse-proto-files.ts';
-import { showRegistered } from '../../../src/schema/decode-with-schema.ts';
+import { showRegistered } from '../../../src/schema/registered-value.ts';
 
 /**
  * Decodes a value with the Protobuf schema `text`. `hex` is the part of the value that follows the

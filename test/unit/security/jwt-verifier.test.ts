@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { exportJWK, generateKeyPair, SignJWT, UnsecuredJWT, type JWTPayload } from 'jose';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import type { CheckToken } from '../../../src/security/sasl-oauthbearer-server.ts';
+import type { CheckToken } from '../../../src/security/bearer-exchange.ts';
 import { openTokens } from '../../../src/security/jwt-verifier.ts';
 import { recordingLogger } from '../gateway/broker.ts';
 import { ManualClock, settle } from '../gateway/recording-connection.ts';

@@ -3,14 +3,14 @@
 // Method: writes a real log and a real Raft term-and-vote file to a simulated disk, and corrupts
 // one byte at a time.
 import { describe, expect, test } from 'vitest';
-import { nodeId, term } from '../../../src/model/branded-id-and-offset-types.ts';
+import { nodeId, term } from '../../../src/model/ids.ts';
 import { ORIGIN, position, type Position } from '../../../src/model/log-position.ts';
 import { partitionKey } from '../../../src/model/topic-partition.ts';
-import { SimDisk } from '../../../src/sim/disk.ts';
+import { SimDisk } from '../../../src/sim/sim-disk.ts';
 import {
   damageTargets,
   type DamageTarget,
-} from '../../../src/sim/randomized-runs/select-disk-bytes-to-corrupt.ts';
+} from '../../../src/sim/randomized-runs/damage-targets.ts';
 import { FlushScheduler } from '../../../src/storage/disk/flush-scheduler.ts';
 import { openHardStateStore } from '../../../src/storage/hard-state-store.ts';
 import { LogDamage } from '../../../src/storage/log.ts';

@@ -4,7 +4,7 @@
 // and each possible outcome must occur at least once.
 import { describe, expect, it } from 'vitest';
 import type { Disk, DiskFile } from '../../../src/platform/disk.ts';
-import { SimDisk } from '../../../src/sim/disk.ts';
+import { SimDisk } from '../../../src/sim/sim-disk.ts';
 import { Simulation } from '../../../src/sim/simulation.ts';
 import { settle } from '../../support/settle.ts';
 

@@ -2,7 +2,7 @@
 // messages with the broker's real code, so that it fails if the two get out of sync.
 import { expect, test } from 'vitest';
 import { underReplicated } from '../../../src/broker/diagnostics/health/unhealthy-partitions.ts';
-import { toleratedProblemsOf } from '../../../src/sim/randomized-runs/expected-errors-after-corruption.ts';
+import { toleratedProblemsOf } from '../../../src/sim/randomized-runs/tolerated-problems.ts';
 import { StorageRefused } from '../../../src/storage/unusable-directory-error.ts';
 
 test.each([[[0]], [[0, 1]]])(

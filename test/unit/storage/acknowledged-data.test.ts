@@ -4,7 +4,7 @@
 // reopens the log.
 import { beforeEach, describe, expect, it, test } from 'vitest';
 import { position } from '../../../src/model/log-position.ts';
-import { SimDisk } from '../../../src/sim/disk.ts';
+import { SimDisk } from '../../../src/sim/sim-disk.ts';
 import { entryBytesOf } from '../../../src/storage/log-write-queue.ts';
 import { LogDamage } from '../../../src/storage/log.ts';
 import { LOGS, Process } from '../../support/journal-process.ts';

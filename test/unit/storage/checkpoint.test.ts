@@ -3,8 +3,8 @@
 // Method: a log on a simulated disk goes through shutdowns and power failures, and each byte of its
 // checkpoint is corrupted in turn.
 import { describe, expect, test } from 'vitest';
-import { offset } from '../../../src/model/branded-id-and-offset-types.ts';
-import { SimDisk } from '../../../src/sim/disk.ts';
+import { offset } from '../../../src/model/ids.ts';
+import { SimDisk } from '../../../src/sim/sim-disk.ts';
 import { dumpLog } from '../../../src/storage/dump/dump-log-files.ts';
 import { BOOTSTRAP, DIRECTORY, LogRig, openLog } from '../../support/log-rig.ts';
 

@@ -4,10 +4,10 @@
 // as a crash would leave it. The copies keep all, none or a random part of the unsynced changes.
 // Then recover the log from each copy. Some recoveries are interrupted by a second crash.
 import { describe, expect, it } from 'vitest';
-import { offset, term } from '../../../src/model/branded-id-and-offset-types.ts';
+import { offset, term } from '../../../src/model/ids.ts';
 import { position } from '../../../src/model/log-position.ts';
-import { SimDisk } from '../../../src/sim/disk.ts';
-import type { PowerCut } from '../../../src/sim/file-tree-with-unsynced-changes.ts';
+import { SimDisk } from '../../../src/sim/sim-disk.ts';
+import type { PowerCut } from '../../../src/sim/disk-tree.ts';
 import { configurationOf } from '../../support/log-entries.ts';
 import {
   checkRecovered,

@@ -9,7 +9,7 @@ import {
   position,
   type Position,
 } from '../../../src/model/log-position.ts';
-import { SimDisk } from '../../../src/sim/disk.ts';
+import { SimDisk } from '../../../src/sim/sim-disk.ts';
 import { FlushScheduler } from '../../../src/storage/disk/flush-scheduler.ts';
 import { LogDamage } from '../../../src/storage/log.ts';
 import { SegmentedLog } from '../../../src/storage/segmented-log.ts';

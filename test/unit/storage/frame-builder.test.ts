@@ -5,11 +5,11 @@
 // encoding each part of the write separately.
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { term, uuid } from '../../../src/model/branded-id-and-offset-types.ts';
+import { term, uuid } from '../../../src/model/ids.ts';
 import type { LogEntry } from '../../../src/model/log-entry.ts';
 import { afterBatch, afterMarker, position } from '../../../src/model/log-position.ts';
-import { concatenate } from '../../../src/sim/concat-and-checksum-bytes.ts';
-import { FrameBuilder } from '../../../src/storage/journal/encode-journal-write.ts';
+import { concatenate } from '../../../src/sim/byte-chunks.ts';
+import { FrameBuilder } from '../../../src/storage/journal/frame-builder.ts';
 import {
   crcOfItems,
   encodeCut,

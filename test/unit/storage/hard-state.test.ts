@@ -4,10 +4,10 @@
 // Method: corrupt and truncate the file at every byte, and simulate a crash at every disk
 // operation.
 import { describe, expect, it } from 'vitest';
-import { nodeId, term, uuid } from '../../../src/model/branded-id-and-offset-types.ts';
+import { nodeId, term, uuid } from '../../../src/model/ids.ts';
 import type { HardState } from '../../../src/model/log-entry.ts';
 import { partitionKey, type PartitionKey } from '../../../src/model/topic-partition.ts';
-import { SimDisk } from '../../../src/sim/disk.ts';
+import { SimDisk } from '../../../src/sim/sim-disk.ts';
 import { openHardStateStore } from '../../../src/storage/hard-state-store.ts';
 import type { HardStateStore } from '../../../src/storage/hard-state.ts';
 import { StorageRefused } from '../../../src/storage/unusable-directory-error.ts';

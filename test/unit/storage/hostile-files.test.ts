@@ -4,7 +4,7 @@
 // Method: change or add one file in a log on a simulated disk. All cases were found by fuzzing.
 import { describe, expect, it } from 'vitest';
 import { crc32c } from '../../../src/base/crc32c.ts';
-import { SimDisk } from '../../../src/sim/disk.ts';
+import { SimDisk } from '../../../src/sim/sim-disk.ts';
 import {
   decodeIndexFiles,
   encodeIndex,
@@ -19,7 +19,7 @@ import {
 } from '../../../src/storage/segments/segment-block-header.ts';
 import { Segment } from '../../../src/storage/segments/segment.ts';
 import { ORIGIN, position } from '../../../src/model/log-position.ts';
-import { term } from '../../../src/model/branded-id-and-offset-types.ts';
+import { term } from '../../../src/model/ids.ts';
 import { EntryMaker, GROUP } from '../../support/log-entries.ts';
 import { LogRecorder } from '../../support/log-recorder.ts';
 import { DIRECTORY, openLog, SMALL } from '../../support/log-rig.ts';

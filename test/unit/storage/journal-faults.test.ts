@@ -1,9 +1,9 @@
 // Goal: a single failed operation or a race has no lasting effect on the journal. Method: each test
 // forces the one order of events that matters, on a simulated disk.
 import { beforeEach, describe, expect, it } from 'vitest';
-import { offset } from '../../../src/model/branded-id-and-offset-types.ts';
+import { offset } from '../../../src/model/ids.ts';
 import { position } from '../../../src/model/log-position.ts';
-import { SimDisk } from '../../../src/sim/disk.ts';
+import { SimDisk } from '../../../src/sim/sim-disk.ts';
 import { encodePartitionIdentity } from '../../../src/storage/segments/segment-block-header.ts';
 import { StorageRefused } from '../../../src/storage/unusable-directory-error.ts';
 import { EntryMaker, SETTINGS, SILENT } from '../../support/log-entries.ts';

@@ -2,10 +2,10 @@
 // (write-ahead log). The correct entries must still reach the disk, and nothing may hang.
 // Method: the test blocks one log's journal write, so that a second log has to wait.
 import { beforeEach, describe, expect, it } from 'vitest';
-import { offset, term } from '../../../src/model/branded-id-and-offset-types.ts';
+import { offset, term } from '../../../src/model/ids.ts';
 import { ORIGIN, position } from '../../../src/model/log-position.ts';
 import { DiskFault } from '../../../src/platform/disk.ts';
-import { SimDisk } from '../../../src/sim/disk.ts';
+import { SimDisk } from '../../../src/sim/sim-disk.ts';
 import { entryBytesOf } from '../../../src/storage/log-write-queue.ts';
 import type { SegmentedLog } from '../../../src/storage/segmented-log.ts';
 import { holdWrites, JOURNAL, Process } from '../../support/journal-process.ts';

@@ -6,7 +6,7 @@
 // random sequences of operations.
 import { beforeEach, describe, expect, it } from 'vitest';
 import { position } from '../../../src/model/log-position.ts';
-import { SimDisk } from '../../../src/sim/disk.ts';
+import { SimDisk } from '../../../src/sim/sim-disk.ts';
 import { dumpLog } from '../../../src/storage/dump/dump-log-files.ts';
 import { LogDamage } from '../../../src/storage/log.ts';
 import { encodePartitionIdentity } from '../../../src/storage/segments/segment-block-header.ts';

@@ -3,7 +3,7 @@
 // that LogRig keeps.
 import fc from 'fast-check';
 import { describe, it } from 'vitest';
-import { SimDisk } from '../../../src/sim/disk.ts';
+import { SimDisk } from '../../../src/sim/sim-disk.ts';
 import { LogRig, onSomePlatform } from '../../support/log-rig.ts';
 import { newLogWorld, perform, type Step } from '../../support/log-steps.ts';
 

@@ -1,8 +1,8 @@
 // Goal: a data directory can be formatted only once, and then identifies its broker. An invalid
 // directory is rejected with a one-sentence reason.
 import { describe, expect, it } from 'vitest';
-import { nodeId, uuid } from '../../../src/model/branded-id-and-offset-types.ts';
-import { SimDisk } from '../../../src/sim/disk.ts';
+import { nodeId, uuid } from '../../../src/model/ids.ts';
+import { SimDisk } from '../../../src/sim/sim-disk.ts';
 import { openHardStateStore } from '../../../src/storage/hard-state-store.ts';
 import {
   decodeMeta,

@@ -2,11 +2,11 @@
 // rewritten segment is corrupted later, the corruption is detected.
 // Method: logs on a simulated disk that counts reads and can delay renames.
 import { describe, expect, it } from 'vitest';
-import { offset } from '../../../src/model/branded-id-and-offset-types.ts';
+import { offset } from '../../../src/model/ids.ts';
 import { ORIGIN, type Position } from '../../../src/model/log-position.ts';
 import { DiskFault, type DiskFile, type OpenMode } from '../../../src/platform/disk.ts';
 import { baseOffsetAt } from '../../../src/record/batch-header.ts';
-import { SimDisk } from '../../../src/sim/disk.ts';
+import { SimDisk } from '../../../src/sim/sim-disk.ts';
 import { LogDamage, NOT_COMPACTED, type BatchFilter } from '../../../src/storage/log.ts';
 import { DIRECTORY, LogRig, openLog, SMALL, turnsOfTimers } from '../../support/log-rig.ts';
 

@@ -2,12 +2,12 @@
 // failures. A read that races with a change to the log never returns wrong data.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { offset } from '../../../src/model/branded-id-and-offset-types.ts';
+import { offset } from '../../../src/model/ids.ts';
 import { isBefore, ORIGIN, position } from '../../../src/model/log-position.ts';
 import type { Disk, DiskFile } from '../../../src/platform/disk.ts';
-import { SimDisk } from '../../../src/sim/disk.ts';
-import { CacheBudget } from '../../../src/storage/reading/log-cache-memory-limit.ts';
-import { endOffsetOf } from '../../../src/storage/reading/find-record-by-timestamp.ts';
+import { SimDisk } from '../../../src/sim/sim-disk.ts';
+import { CacheBudget } from '../../../src/storage/reading/cache-budget.ts';
+import { endOffsetOf } from '../../../src/storage/reading/find-timestamp.ts';
 import { FlushScheduler } from '../../../src/storage/disk/flush-scheduler.ts';
 import { ReservedSpace } from '../../../src/storage/disk/reserved-space.ts';
 import { SegmentedLog, type SegmentedLogOptions } from '../../../src/storage/segmented-log.ts';

@@ -1,8 +1,8 @@
 // Goal: the resources that a broker's logs share stay within their limits: concurrent syncs, open
 // files, and bytes in memory.
 import { describe, expect, it } from 'vitest';
-import { SimDisk } from '../../../src/sim/disk.ts';
-import { CacheBudget } from '../../../src/storage/reading/log-cache-memory-limit.ts';
+import { SimDisk } from '../../../src/sim/sim-disk.ts';
+import { CacheBudget } from '../../../src/storage/reading/cache-budget.ts';
 import { FlushScheduler } from '../../../src/storage/disk/flush-scheduler.ts';
 import { FileHandleCache } from '../../../src/storage/reading/file-handle-cache.ts';
 import { FAKE_CLOCK } from '../../support/log-rig.ts';

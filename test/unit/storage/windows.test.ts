@@ -2,10 +2,10 @@
 // is being read or compacted.
 // Method: a simulated disk that enforces these restrictions and has slow reads.
 import { describe, expect, it } from 'vitest';
-import { offset } from '../../../src/model/branded-id-and-offset-types.ts';
+import { offset } from '../../../src/model/ids.ts';
 import { ORIGIN, position } from '../../../src/model/log-position.ts';
 import type { DiskFile, OpenMode } from '../../../src/platform/disk.ts';
-import { SimDisk } from '../../../src/sim/disk.ts';
+import { SimDisk } from '../../../src/sim/sim-disk.ts';
 import { writeWholeFile } from '../../../src/storage/disk/checksummed-binary-file.ts';
 import { DIRECTORY, FAKE_CLOCK, LogRig, SMALL, turnsOfTimers } from '../../support/log-rig.ts';
 

@@ -2,7 +2,7 @@
 // network contract suite, then cut and healed links, and killed endpoints.
 import { describe, expect, it } from 'vitest';
 import type { Network } from '../../../src/platform/network.ts';
-import { Lifetime } from '../../../src/sim/simulated-process-lifetime.ts';
+import { Lifetime } from '../../../src/sim/lifetime.ts';
 import { InProcessNetwork } from '../../../src/testing/in-process-network.ts';
 import {
   connectPair,

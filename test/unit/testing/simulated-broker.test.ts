@@ -1,7 +1,7 @@
 // Goal: a simulated broker that fails to start is down, and can be started again. Method: occupy
 // its port.
 import { expect, it } from 'vitest';
-import { hostOf, SimCluster } from '../../../src/sim/cluster.ts';
+import { hostOf, SimCluster } from '../../../src/sim/sim-cluster.ts';
 import { Simulation } from '../../../src/sim/simulation.ts';
 import { GATEWAY_PORT, SimulatedBroker } from '../../../src/testing/simulated-broker.ts';
 import { settle } from '../../support/settle.ts';

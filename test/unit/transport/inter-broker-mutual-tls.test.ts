@@ -3,7 +3,7 @@
 // pair of modes and with invalid certificates.
 import { connect as connectTls } from 'node:tls';
 import { afterAll, describe, expect, it } from 'vitest';
-import type { CertificateWithKey } from '../../../src/cli/cert/create-ca-and-certificates.ts';
+import type { CertificateWithKey } from '../../../src/cli/cert/certificate.ts';
 import type { Connection, Network } from '../../../src/platform/network.ts';
 import { TestAuthority, validFor } from '../../support/certificates.ts';
 import { createTestPeer, type TestPeer, type TestPeerOptions } from '../../support/test-peer.ts';

@@ -5,8 +5,8 @@ import { createConnection, createServer, type AddressInfo, type Socket } from 'n
 import { once } from 'node:events';
 import { afterEach, describe, expect, it } from 'vitest';
 import { frameHeader } from '../../../src/base/frame-assembler.ts';
-import { FrameBudget } from '../../../src/base/inbound-frame-memory-budget.ts';
-import { NodeClock } from '../../../src/nodejs/clock.ts';
+import { FrameBudget } from '../../../src/base/frame-budget.ts';
+import { NodeClock } from '../../../src/nodejs/node-clock.ts';
 import type { Address, Listener } from '../../../src/platform/network.ts';
 import { TcpNetwork, type TcpNetworkOptions } from '../../../src/transport/tcp-network.ts';
 import { RecordingEndpoint } from '../../contract/network.cases.ts';

@@ -9,8 +9,8 @@ import { isGranted } from '../../../model/token-permission-restrictions.ts';
 import { ANONYMOUS, type Principal } from '../../../model/principal.ts';
 import type { Authorizer, Operation, Resource } from '../authorizer-types.ts';
 import type { Audit } from '../audit.ts';
-import type { AccessDecision, AccessQuery } from './access-query-and-decision-types.ts';
-import { AclRules, type EntrySource } from './index-by-principal.ts';
+import type { AccessDecision, AccessQuery } from './access-query.ts';
+import { AclRules, type EntrySource } from './acl-rules.ts';
 import { notGranted, refusal, targetOf } from './authorization-error.ts';
 
 export interface AclAuthorizerOptions {

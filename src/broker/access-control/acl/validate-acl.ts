@@ -1,7 +1,7 @@
 import { CLUSTER_NAME, type Acl } from '../../../model/acl.ts';
-import { KEY_LENGTH_MAX } from '../../../metadata/update-key-value-store.ts';
+import { KEY_LENGTH_MAX } from '../../../metadata/change-entries.ts';
 import { BrokerError } from '../../../model/errors.ts';
-import { aclEntry } from './store-acls-in-metadata.ts';
+import { aclEntry } from './acl-entries.ts';
 
 /**
  * Throws a BrokerError for an ACL that Kafka would also reject. The topic or user does not need to

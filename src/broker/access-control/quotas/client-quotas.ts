@@ -8,7 +8,7 @@ import { grantedRate } from '../../../model/token-permission-restrictions.ts';
 import type { Grant } from '../../../model/principal.ts';
 import type { Clock } from '../../../platform/clock.ts';
 import { NAME_LENGTH_MAX } from './validate-quota.ts';
-import { QUOTA_KIND, quotaKey, readQuotas } from './store-quotas-in-metadata.ts';
+import { QUOTA_KIND, quotaKey, readQuotas } from './quota-entries.ts';
 
 export interface QuotaSource {
   entries(kind: string): ReadonlyMap<string, Uint8Array>;

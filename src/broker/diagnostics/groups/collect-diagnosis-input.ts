@@ -1,19 +1,19 @@
 /** Collects everything from the cluster that may explain why a group is not consuming. */
 import type { GroupExplanation } from '../../../api/views/group-description-types.ts';
-import type { JoinedHistory, Leadership } from '../../../api/views/partition-and-group-history.ts';
-import type { TransactionView } from '../../../api/views/open-transaction-response-types.ts';
+import type { JoinedHistory, Leadership } from '../../../api/views/history.ts';
+import type { TransactionView } from '../../../api/views/transactions.ts';
 import { BrokerError } from '../../../model/errors.ts';
 import type { BrokerApi } from '../../../api/broker-api.ts';
 import { GROUPS_TOPIC } from '../../../model/topic-partition.ts';
 import { listMoves, listQuotas } from '../../admin-operation-registry.ts';
-import { partitionForKey } from '../../coordinator/internal-state-topic.ts';
+import { partitionForKey } from '../../../cluster/coordinator/state-topic.ts';
 import { groupHistory } from '../../admin-operations/describe-group-history.ts';
-import { partitionHistory } from '../../admin-operations/describe-partition-event-history.ts';
+import { partitionHistory } from '../../admin-operations/partition-history.ts';
 import { viewTransactions } from '../health/list-open-transactions.ts';
-import { explainGroup } from './explain-why-group-is-not-consuming.ts';
+import { explainGroup } from './explain-group.ts';
 import { waitsForTransaction } from './explain-blocking-transactions.ts';
 import type { GroupFacts } from './group-diagnosis-input.ts';
-import { viewGroup, type GroupViewApi, type GroupView } from './describe-group-with-lag.ts';
+import { viewGroup, type GroupViewApi, type GroupView } from './group-view.ts';
 
 type ExplanationApi = GroupViewApi & Pick<BrokerApi, 'describeTopics' | 'transaction'>;
 

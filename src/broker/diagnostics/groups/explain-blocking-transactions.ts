@@ -2,13 +2,13 @@
  * Reports open transactions that block a consumer group. The group's consumers cannot resolve this
  * themselves, and have to wait until the transactions end.
  */
-import type { TransactionView } from '../../../api/views/open-transaction-response-types.ts';
+import type { TransactionView } from '../../../api/views/transactions.ts';
 import { showDuration } from '../../../base/format-units.ts';
 import { GROUPS_TOPIC, showTopicPartition } from '../../../model/topic-partition.ts';
 import { OVERDUE_MS } from '../health/list-open-transactions.ts';
-import { adviceFor } from '../health/advice-for-hanging-transactions.ts';
+import { adviceFor } from '../health/transaction-advice.ts';
 import { showPartitions, type Finding } from '../../../api/views/group-diagnostic-finding.ts';
-import type { GroupView, PartitionView } from './describe-group-with-lag.ts';
+import type { GroupView, PartitionView } from './group-view.ts';
 
 /**
  * The maximum number of transactions to report. These findings are nearly identical, so a few are

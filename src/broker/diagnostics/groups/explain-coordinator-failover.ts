@@ -2,7 +2,7 @@
  * Detects when a group member appeared to stop sending heartbeats only because its coordinator
  * failed over, and explains that to the user.
  */
-import type { Leadership } from '../../../api/views/partition-and-group-history.ts';
+import type { Leadership } from '../../../api/views/history.ts';
 import { leadershipAt } from '../history/leadership-history.ts';
 import { clockTime, type Finding } from '../../../api/views/group-diagnostic-finding.ts';
 

@@ -3,7 +3,7 @@
  * what the events show. A closed connection means that the process exited. Missing heartbeats on an
  * open connection can mean either a network failure or a blocking handler.
  */
-import type { BrokerEvent, Leadership } from '../../../api/views/partition-and-group-history.ts';
+import type { BrokerEvent, Leadership } from '../../../api/views/history.ts';
 import { showDuration } from '../../../base/format-units.ts';
 import { explainTakeover } from './explain-coordinator-failover.ts';
 import { clockTime, memberAt, type Finding } from '../../../api/views/group-diagnostic-finding.ts';

@@ -5,9 +5,9 @@
 import { shellOperand } from '../../../base/shell-quoting.ts';
 import { countOf, showDuration } from '../../../base/format-units.ts';
 import { showTopicPartition } from '../../../model/topic-partition.ts';
-import { explainPartitions } from './explain-partition-offset-problems.ts';
-import { explainRecords } from './explain-unacked-share-records.ts';
-import { explainRemovals } from './explain-share-group-record-loss.ts';
+import { explainPartitions } from './explain-partitions.ts';
+import { explainRecords } from './explain-records.ts';
+import { explainRemovals } from './explain-removals.ts';
 import { explainTransactions } from './explain-blocking-transactions.ts';
 import {
   clockTime,
@@ -16,7 +16,7 @@ import {
   type Finding,
 } from '../../../api/views/group-diagnostic-finding.ts';
 import type { GroupFacts } from './group-diagnosis-input.ts';
-import type { GroupView, PartitionView } from './describe-group-with-lag.ts';
+import type { GroupView, PartitionView } from './group-view.ts';
 
 /**
  * If a record has not been delivered after this long, the members are probably not fetching. A

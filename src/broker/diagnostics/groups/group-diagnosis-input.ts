@@ -1,8 +1,8 @@
 /** The information that the broker uses to diagnose why a group is not consuming. */
-import type { BrokerEvent, Leadership } from '../../../api/views/partition-and-group-history.ts';
-import type { ClusterContext } from './explain-partition-offset-problems.ts';
+import type { BrokerEvent, Leadership } from '../../../api/views/history.ts';
+import type { ClusterContext } from './explain-partitions.ts';
 import type { TransactionFacts } from './explain-blocking-transactions.ts';
-import type { GroupView } from './describe-group-with-lag.ts';
+import type { GroupView } from './group-view.ts';
 
 export interface GroupFacts extends ClusterContext, TransactionFacts {
   readonly nowMs: number;

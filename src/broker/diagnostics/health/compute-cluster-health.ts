@@ -2,12 +2,9 @@
  * Computes cluster health from this broker's point of view. Each problem is reported as a "reason":
  * one sentence that explains why the cluster is unhealthy.
  */
-import type {
-  LeaderBlocker,
-  UncompactedPartition,
-} from '../../../api/views/broker-status-and-traffic-types.ts';
+import type { LeaderBlocker, UncompactedPartition } from '../../../api/views/brokers.ts';
 import { shellOperand } from '../../../base/shell-quoting.ts';
-import type { NodeId } from '../../../model/branded-id-and-offset-types.ts';
+import type { NodeId } from '../../../model/ids.ts';
 import {
   partitionKey,
   METADATA_TOPIC,
@@ -15,11 +12,11 @@ import {
   type TopicPartition,
 } from '../../../model/topic-partition.ts';
 import type { MultiRaftHost } from '../../../host/multi-raft-host.ts';
-import type { MetadataImage } from '../../../metadata/image.ts';
+import type { MetadataImage } from '../../../metadata/metadata-image.ts';
 import type { Growth } from '../../../metadata/internal-topic-growth.ts';
 import type { ClusterHealth } from '../../../api/broker-api.ts';
-import { METADATA_PARTITION } from '../../metadata/metadata-partition.ts';
-import type { Overdue } from '../../scheduled-records/scheduled-record-request-types.ts';
+import { METADATA_PARTITION } from '../../../cluster/metadata/metadata-partition.ts';
+import type { Overdue } from '../../../features/scheduling/requests.ts';
 import {
   Moves,
   unhealthyPartitions,
@@ -29,12 +26,12 @@ import {
   type ReplicaQueries,
 } from './unhealthy-partitions.ts';
 import type { ArchiveStatus } from '../../../api/archive-status.ts';
-import { hasArchive } from '../../../metadata/archive-owner-and-restore-status.ts';
+import { hasArchive } from '../../../metadata/archive-entries.ts';
 import { placementsOf, eligibleBrokersOf } from '../../../metadata/plan-automatic-reassignments.ts';
 import { crowdedPlacements } from '../../../metadata/plan-replica-balancing.ts';
 import { showPartitions } from '../../../api/views/group-diagnostic-finding.ts';
 import { isLoopback } from '../../../config/classify-listener-addresses.ts';
-import type { BrokerRegistration } from '../../../metadata/broker-and-topic-types.ts';
+import type { BrokerRegistration } from '../../../metadata/entities.ts';
 
 const REASONS_MAX = 20;
 const OVERDUE_MS_MAX = 5 * 60_000;

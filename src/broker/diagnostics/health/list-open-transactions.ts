@@ -2,16 +2,13 @@
  * Lists the open transactions of a cluster through the broker API, by joining the coordinators'
  * state with that of the partitions.
  */
-import type { SilentBroker } from '../../../api/views/broker-status-and-traffic-types.ts';
-import type {
-  OpenInPartition,
-  TransactionView,
-} from '../../../api/views/open-transaction-response-types.ts';
+import type { SilentBroker } from '../../../api/views/brokers.ts';
+import type { OpenInPartition, TransactionView } from '../../../api/views/transactions.ts';
 import { BrokerError } from '../../../model/errors.ts';
 import { showTopicPartition } from '../../../model/topic-partition.ts';
 import type { TransactionListing } from '../../../api/transaction/requests.ts';
 import type { BrokerApi } from '../../../api/broker-api.ts';
-import { successesIn, failuresIn } from '../../admin-operations/per-broker-query-result.ts';
+import { successesIn, failuresIn } from '../../../cluster/query-result.ts';
 import { OPEN_PHASES, openTransactions } from '../../admin-operations/list-open-transactions.ts';
 
 export interface TransactionsView {

@@ -3,9 +3,9 @@
  */
 import type { MultiRaftHost } from '../../../host/multi-raft-host.ts';
 import { partitionKey } from '../../../model/topic-partition.ts';
-import type { LeaderLookup } from '../../leaders/leader-lookup.ts';
-import { METADATA_PARTITION } from '../../metadata/metadata-partition.ts';
-import type { AssignedPartitions } from '../../replicas/assigned-partitions.ts';
+import type { LeaderLookup } from '../../../cluster/leaders/leader-lookup.ts';
+import { METADATA_PARTITION } from '../../../cluster/metadata/metadata-partition.ts';
+import type { AssignedPartitions } from '../../../cluster/replicas/assigned-partitions.ts';
 
 export interface ReadinessModules {
   readonly host: MultiRaftHost;

@@ -1,12 +1,12 @@
 /** Logs startup warnings for settings that are valid but may not do what the operator expects. */
 import { isLoopback } from '../../../config/classify-listener-addresses.ts';
-import { idleProtection } from '../../../config/find-ineffective-security-settings.ts';
+import { idleProtection } from '../../../config/ineffective-settings.ts';
 import { listenersOf } from '../../../config/listeners.ts';
 import { warnOfJoinedSuperUsers } from '../../../config/super-users.ts';
 import { requiresAuthentication } from '../../../config/validate-tls-settings.ts';
 import type { BrokerConfig } from '../../../config/resolved-config.ts';
 import type { Logger } from '../../../platform/logger.ts';
-import type { Endpoint } from '../../advertised-addresses.ts';
+import type { Endpoint } from '../../../cluster/advertised-addresses.ts';
 import {
   ignoredThreads,
   listenersOfSilentClients,

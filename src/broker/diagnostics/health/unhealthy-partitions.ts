@@ -1,8 +1,8 @@
 /** Finds and describes partitions that have no leader or are under-replicated. */
 import { shellOperand } from '../../../base/shell-quoting.ts';
 import type { MultiRaftHost } from '../../../host/multi-raft-host.ts';
-import type { MetadataImage } from '../../../metadata/image.ts';
-import type { NodeId } from '../../../model/branded-id-and-offset-types.ts';
+import type { MetadataImage } from '../../../metadata/metadata-image.ts';
+import type { NodeId } from '../../../model/ids.ts';
 import {
   partitionKey,
   showTopicPartition,
@@ -10,7 +10,7 @@ import {
 } from '../../../model/topic-partition.ts';
 import type { ReplicaDescription } from '../../../api/broker-api.ts';
 import { showPartitions } from '../../../api/views/group-diagnostic-finding.ts';
-import { progressOfMove } from '../../reassignments/reassignment-progress.ts';
+import { progressOfMove } from '../../../cluster/reassignments/reassignment-progress.ts';
 
 export interface Reason {
   readonly text: string;

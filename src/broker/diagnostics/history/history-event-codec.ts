@@ -4,7 +4,7 @@
  * compatibility with newer brokers, the decoder keeps events of unknown kinds and drops unknown
  * fields.
  */
-import type { HistoryEvent } from '../../../api/views/partition-and-group-history.ts';
+import type { HistoryEvent } from '../../../api/views/history.ts';
 
 type FieldType = 'number' | 'string' | 'numbers';
 

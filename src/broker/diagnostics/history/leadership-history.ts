@@ -3,7 +3,7 @@
  * when, and why its leadership ended. Each broker has its own clock, so timestamps from different
  * brokers are only compared as a last resort.
  */
-import type { BrokerEvent, Leadership } from '../../../api/views/partition-and-group-history.ts';
+import type { BrokerEvent, Leadership } from '../../../api/views/history.ts';
 import {
   closedConnections,
   handedOver,

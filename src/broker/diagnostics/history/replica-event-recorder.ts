@@ -2,8 +2,8 @@
  * Records the events of local replicas in the history: role changes, membership changes, leadership
  * transfers and truncations.
  */
-import type { HistoryEvent } from '../../../api/views/partition-and-group-history.ts';
-import type { NodeId } from '../../../model/branded-id-and-offset-types.ts';
+import type { HistoryEvent } from '../../../api/views/history.ts';
+import type { NodeId } from '../../../model/ids.ts';
 import type { LogEntry } from '../../../model/log-entry.ts';
 import type { PartitionKey } from '../../../model/topic-partition.ts';
 import type { Replica } from '../../../partition/replica.ts';
@@ -11,9 +11,9 @@ import type { ReplicaWatcher } from '../../../partition/replica-options.ts';
 import type { Clock } from '../../../platform/clock.ts';
 import type { Effect } from '../../../raft/effects.ts';
 import type { Message } from '../../../raft/messages.ts';
-import type { EventFiles } from '../../../storage/event-history-files.ts';
+import type { EventFiles } from '../../../storage/event-files.ts';
 import { encodeEvent } from './history-event-codec.ts';
-import { LeaderChangeTracker } from './leadership-change-tracker.ts';
+import { LeaderChangeTracker } from './leader-change-tracker.ts';
 
 export interface ReplicaEventsModules {
   readonly clock: Clock;

@@ -6,7 +6,7 @@ import {
   summarize,
   type LatencySummary,
 } from '../throughput-latency-summary.ts';
-import { Pipeline, type CeilShape } from './start-leader-and-followers.ts';
+import { Pipeline, type CeilShape } from './pipeline.ts';
 
 export interface CeilReport extends Omit<CeilShape, 'directory'> {
   readonly inFlight: number;

@@ -1,5 +1,5 @@
 /**
- * One process of the baseline pipeline, forked by start-leader-and-followers.ts. A follower verifies, appends and
+ * One process of the baseline pipeline, forked by pipeline.ts. A follower verifies, appends and
  * acknowledges frames. The leader also forwards them, and acknowledges to the client once a
  * majority has written the frame. There are no terms, offsets, indexes or retries, so this measures
  * only the cost of moving the bytes.
@@ -8,9 +8,9 @@ import { connect, createServer, type AddressInfo } from 'node:net';
 import { WebSocketServer } from 'ws';
 import { useNativeCrc32c } from '../../../nodejs/native-crc32c.ts';
 import { SILENT_LOGGER } from '../../../platform/logger.ts';
-import { AppendFile, type Durability } from './batched-fsync-file-writer.ts';
+import { AppendFile, type Durability } from './append-file.ts';
 import { encodeCount, majorityCount, onCounts } from './cumulative-acks.ts';
-import { FrameSplitter } from './checksummed-frame-codec.ts';
+import { FrameSplitter } from './frame-splitter.ts';
 
 export interface ReplicaSetup {
   readonly path: string;

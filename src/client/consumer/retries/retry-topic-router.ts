@@ -9,7 +9,7 @@
  * record, but cannot lose it.
  */
 import type { TopicPartition } from '../../../model/topic-partition.ts';
-import { withTimeout } from '../../../platform/sleep-timeout-backoff.ts';
+import { withTimeout } from '../../../platform/timers.ts';
 import { CompressionCodecs } from '../../codecs/compression-codecs.ts';
 import { CompressionTypes } from '../../kafkajs-enums.ts';
 import { KafkaJSError } from '../../errors.ts';

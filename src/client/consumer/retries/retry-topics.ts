@@ -3,9 +3,9 @@
  * delay.
  */
 import { sizeConfigFor } from '../../../model/dead-letter-topic.ts';
-import { largestBatchOf } from '../../admin/find-largest-max-message-bytes.ts';
+import { largestBatchOf } from '../../admin/largest-batch.ts';
 import { createTopics, listTopics } from '../../admin/topics.ts';
-import type { Cluster } from '../../cluster/broker-connections-and-metadata.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
 import { KafkaJSNonRetriableError } from '../../errors.ts';
 
 const UNITS = [

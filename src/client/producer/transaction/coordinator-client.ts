@@ -6,8 +6,8 @@
 import { listenForAbort } from '../../../base/abort-signal-listeners.ts';
 import { BrokerError, errorNameOf, ERRORS } from '../../../model/errors.ts';
 import type { ProducerIdentity, TransactionOutcome } from '../../../model/transaction-types.ts';
-import type { Cluster } from '../../cluster/broker-connections-and-metadata.ts';
-import type { ApiName } from '../../cluster/request-event-emitter.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
+import type { ApiName } from '../../cluster/request-observer.ts';
 import { FlotillaOutcomeUnknown, KafkaJSProtocolError } from '../../errors.ts';
 import type { FlotillaConnection } from '../../connection/open-connection.ts';
 import { isRetriable, retry, throwIfAborted } from '../../retry.ts';

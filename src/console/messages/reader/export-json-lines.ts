@@ -2,12 +2,12 @@
  * Exports the records that match a filter as JSON Lines. The export runs from a given position up
  * to the end offsets that the partitions had when it began.
  */
-import { jsonLineOf } from '../../../record/format-record-as-json-line.ts';
-import type { Matches } from '../filter/compile-to-predicate.ts';
-import { MergedReader, type Progress, type ReadOptions } from './merge-partitions-by-timestamp.ts';
+import { jsonLineOf } from '../../../record/json-line.ts';
+import type { Matches } from '../filter/match-filter.ts';
+import { MergedReader, type Progress, type ReadOptions } from './merged-reader.ts';
 import { PartitionCursor, type Kept } from './partition-cursor.ts';
 import type { PartitionPosition } from './resolve-start-offsets.ts';
-import type { ReadRecord } from './decode-records-to-rows.ts';
+import type { ReadRecord } from './read-record.ts';
 import type { TopicSource } from './broker-fetch-interface.ts';
 
 export interface ExportOptions extends ReadOptions {

@@ -1,5 +1,5 @@
 import { BrokerError } from '../../../model/errors.ts';
-import { recordsIn, type ReadRecord } from './decode-records-to-rows.ts';
+import { recordsIn, type ReadRecord } from './read-record.ts';
 import { isOutOfRange, type TopicSource } from './broker-fetch-interface.ts';
 
 /** Fetches one complete record. */

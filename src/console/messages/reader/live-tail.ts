@@ -6,8 +6,8 @@
  */
 import type { TopicPartition } from '../../../model/topic-partition.ts';
 import { baseOffsetAt, lastOffsetDeltaAt, recordsCountAt } from '../../../record/batch-header.ts';
-import type { Matches } from '../filter/compile-to-predicate.ts';
-import { recordsIn, rowOf, type Row } from './decode-records-to-rows.ts';
+import type { Matches } from '../filter/match-filter.ts';
+import { recordsIn, rowOf, type Row } from './read-record.ts';
 import type { Source, TopicSource } from './broker-fetch-interface.ts';
 import type { FieldColumn } from '../filter/parsed-filter-types.ts';
 

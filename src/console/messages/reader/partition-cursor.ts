@@ -7,7 +7,7 @@ import type { FetchResult } from '../../../api/broker-api.ts';
 import { BrokerError } from '../../../model/errors.ts';
 import { baseOffsetAt, lastOffsetDeltaAt, recordsCountAt } from '../../../record/batch-header.ts';
 import type { PartitionPosition } from './resolve-start-offsets.ts';
-import { recordsIn, type ReadRecord } from './decode-records-to-rows.ts';
+import { recordsIn, type ReadRecord } from './read-record.ts';
 import { isOutOfRange, type TopicSource } from './broker-fetch-interface.ts';
 
 export type Direction = 'newer' | 'older';

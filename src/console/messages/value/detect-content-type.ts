@@ -2,7 +2,7 @@
  * Detects whether a key, value or header is JSON, text or binary, and provides the matching views.
  */
 import { jsonLines } from './json-pretty-printer.ts';
-import { type ShownLines, cutBefore, NumberList } from './virtual-scroll-lines.ts';
+import { type ShownLines, cutBefore, NumberList } from './virtual-scroll.ts';
 import { withInvisibleCharacters } from './highlight-invisible-characters.ts';
 
 export type View = 'json' | 'text' | 'hex';

@@ -1,5 +1,5 @@
 import { visibleParts } from '../../format-values.ts';
-import type { Span, SpanKind } from './virtual-scroll-lines.ts';
+import type { Span, SpanKind } from './virtual-scroll.ts';
 
 /**
  * Splits `text` into spans so that each invisible character, except a tab, can be highlighted in

@@ -10,7 +10,7 @@ import {
   type ShownLines,
   type Span,
   type SpanKind,
-} from './virtual-scroll-lines.ts';
+} from './virtual-scroll.ts';
 import { withInvisibleCharacters } from './highlight-invisible-characters.ts';
 
 const INDENT = 2;

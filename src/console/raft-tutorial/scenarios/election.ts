@@ -1,4 +1,4 @@
-import type { Scenario } from '../scenario-and-chapter-types.ts';
+import type { Scenario } from '../scenario.ts';
 import { areCaughtUp } from './raft-state-predicates.ts';
 
 export const election: Scenario = {

@@ -1,5 +1,5 @@
 import { between, type Decision } from '../simulation-action-types.ts';
-import type { Chapter, Scenario } from '../scenario-and-chapter-types.ts';
+import type { Chapter, Scenario } from '../scenario.ts';
 import type { SimulatedCluster } from '../simulated-cluster.ts';
 import { areCaughtUp, campaign, committed, isLeader, termsOf } from './raft-state-predicates.ts';
 

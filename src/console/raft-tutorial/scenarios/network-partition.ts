@@ -1,5 +1,5 @@
 import { between } from '../simulation-action-types.ts';
-import type { Scenario } from '../scenario-and-chapter-types.ts';
+import type { Scenario } from '../scenario.ts';
 import { areCaughtUp, campaign, isLeader } from './raft-state-predicates.ts';
 
 const ALL = [1, 2, 3, 4, 5];

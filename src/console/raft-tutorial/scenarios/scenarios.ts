@@ -1,5 +1,5 @@
 /** All scenarios, in the order in which the page offers them. */
-import type { Scenario } from '../scenario-and-chapter-types.ts';
+import type { Scenario } from '../scenario.ts';
 import { election } from './election.ts';
 import { figure8, figure8Saved } from './figure-8.ts';
 import { logRepair } from './log-repair.ts';

@@ -1,4 +1,4 @@
-import type { Scenario } from '../scenario-and-chapter-types.ts';
+import type { Scenario } from '../scenario.ts';
 import { areCaughtUp } from './raft-state-predicates.ts';
 
 const START = { term: 1, vote: 1, log: [1, 1] };

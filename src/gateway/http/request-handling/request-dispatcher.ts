@@ -5,18 +5,14 @@
  */
 import type { IncomingMessage, OutgoingHttpHeaders } from 'node:http';
 import type { Socket } from 'node:net';
-import { Condition } from '../../../platform/sleep-timeout-backoff.ts';
+import { Condition } from '../../../platform/timers.ts';
 import type { Logger } from '../../../platform/logger.ts';
 import type { Counter, Meter } from '../../../platform/metrics.ts';
-import type { RejectionLog } from '../../rejected-client-logger.ts';
+import type { RejectionLog } from '../../rejection-log.ts';
 import { challengesOf } from '../../authenticate-http-request.ts';
-import { authenticate, checkHost } from '../host-check-and-authentication.ts';
+import { authenticate, checkHost } from '../identify-client.ts';
 import { errorResponse, HttpError, noContent, type HttpResponse } from '../response-builders.ts';
-import {
-  browserHeaders,
-  checkBrowserRequest,
-  preflightHeaders,
-} from './cors-and-security-headers.ts';
+import { browserHeaders, checkBrowserRequest, preflightHeaders } from './browser-policy.ts';
 import type { DataApi, DataRoute } from './route-handler-types.ts';
 import {
   AuthenticatedRequest,

@@ -9,7 +9,7 @@ import {
   StreamError,
   type StreamInfo,
   type StreamService,
-} from '../../../broker/durable-streams/durable-streams-interface.ts';
+} from '../../../features/streams/durable-streams-interface.ts';
 import type { DataApi, DataHandler, DataRoute } from '../request-handling/route-handler-types.ts';
 import type { AuthenticatedRequest } from '../request-handling/authenticated-request.ts';
 import { LONG_QUEUE_MS_MAX } from '../request-handling/request-quota.ts';
@@ -27,8 +27,8 @@ import {
   parseCreateHeaders,
   parseStreamName,
   rejectUnsupportedConditions,
-} from './parse-stream-request-headers.ts';
-import { keyFilter, keyNotAllowed } from '../../../record/filter-batch-by-key.ts';
+} from './stream-headers.ts';
+import { keyFilter, keyNotAllowed } from '../../../record/key-filter.ts';
 
 /** The TanStack AI adapter uses the path `/streams/` by default, so that path is accepted too. */
 const STREAM_PREFIX = /^\/(?:v1\/stream|streams)\//;

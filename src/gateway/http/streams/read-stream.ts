@@ -5,8 +5,8 @@ import {
   type StreamPage,
   type StreamReader,
   type StreamService,
-} from '../../../broker/durable-streams/durable-streams-interface.ts';
-import { charsetOf, isText } from '../../../broker/durable-streams/text.ts';
+} from '../../../features/streams/durable-streams-interface.ts';
+import { charsetOf, isText } from '../../../features/streams/text.ts';
 import { BrokerError } from '../../../model/errors.ts';
 import type { AuthenticatedRequest } from '../request-handling/authenticated-request.ts';
 import { EVENT_STREAM, namedEvent } from '../request-handling/server-sent-events.ts';
@@ -16,7 +16,7 @@ import {
   type HttpHeaders,
   type HttpResponse,
 } from '../response-builders.ts';
-import { parseReadQuery } from './parse-stream-request-headers.ts';
+import { parseReadQuery } from './stream-headers.ts';
 
 const PAGE_BYTES = 1024 * 1024;
 /**

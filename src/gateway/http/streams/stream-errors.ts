@@ -5,7 +5,7 @@
 import {
   StreamError,
   type StreamFailure,
-} from '../../../broker/durable-streams/durable-streams-interface.ts';
+} from '../../../features/streams/durable-streams-interface.ts';
 import { HttpError, type HttpHeaders } from '../response-builders.ts';
 
 /**

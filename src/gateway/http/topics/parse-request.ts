@@ -2,7 +2,7 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import { parseOffsets, parseSince, type Position } from '../../../model/position.ts';
 import type { RecordHeader } from '../../../record/record-cursor.ts';
-import { NoRecord, parseJsonRecord, type JsonRecord } from '../../parse-json-record-line.ts';
+import { NoRecord, parseJsonRecord, type JsonRecord } from '../../json-record.ts';
 import { HttpError, invalidRequest } from '../response-builders.ts';
 
 /**

@@ -1,11 +1,11 @@
 /** Handles POST: writes one batch to each partition, and responds after the commit. */
 import type { BrokerApi, ProduceRequest, TopicDescription } from '../../../api/broker-api.ts';
 import { topicOf } from '../../../broker/access-control/authorizer-types.ts';
-import { checkWrite } from '../../../broker/access-control/restrict-access-by-record-key.ts';
+import { checkWrite } from '../../../broker/access-control/authorize-keys.ts';
 import { BrokerError } from '../../../model/errors.ts';
 import { BatchBuilder } from '../../../record/batch-builder.ts';
 import { partitionForKey } from '../../../record/murmur2.ts';
-import type { JsonRecord } from '../../parse-json-record-line.ts';
+import type { JsonRecord } from '../../json-record.ts';
 import type { AuthenticatedRequest } from '../request-handling/authenticated-request.ts';
 import { json, statusOf, type HttpResponse } from '../response-builders.ts';
 import { parseRecords, parseWriteOptions } from './parse-request.ts';
@@ -17,7 +17,7 @@ import {
   hasName,
   retryDuringFailover,
   type LookupModules,
-} from './topic-lookup-and-failover-retry.ts';
+} from './topic-lookup.ts';
 
 export interface WriteModules extends LookupModules {
   /**

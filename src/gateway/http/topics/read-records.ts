@@ -13,17 +13,17 @@ import { MalformedBytes } from '../../../base/byte-reader.ts';
 import type { FetchResult, ListOffsetsRequest, TopicDescription } from '../../../api/broker-api.ts';
 import { topicOf } from '../../../broker/access-control/authorizer-types.ts';
 import { BrokerError } from '../../../model/errors.ts';
-import { offset } from '../../../model/branded-id-and-offset-types.ts';
-import { endFor } from '../../../partition/read-records-below-high-watermark.ts';
-import { backoffMs, sleep } from '../../../platform/sleep-timeout-backoff.ts';
+import { offset } from '../../../model/ids.ts';
+import { endFor } from '../../../partition/reader.ts';
+import { backoffMs, sleep } from '../../../platform/timers.ts';
 import { CodecMissing } from '../../../record/compression.ts';
 import { READ_BYTES_MAX } from '../../../record/decompression-budget.ts';
-import { jsonLineOf } from '../../../record/format-record-as-json-line.ts';
+import { jsonLineOf } from '../../../record/json-line.ts';
 import { iterateRecords, type RecordView } from '../../../record/iterate-records.ts';
-import type { FanOut } from '../../ws/coalesce-subscription-fetches.ts';
+import type { FanOut } from '../../ws/fan-out.ts';
 import type { Allowance } from '../../ws/limits.ts';
-import { ReadPosition } from '../../ws/subscription-position.ts';
-import { SubscriptionReads } from '../../ws/authorize-subscription-fetches.ts';
+import { ReadPosition } from '../../ws/read-position.ts';
+import { SubscriptionReads } from '../../ws/subscription-reads.ts';
 import type { AuthenticatedRequest } from '../request-handling/authenticated-request.ts';
 import { EVENT_STREAM, namedEvent } from '../request-handling/server-sent-events.ts';
 import { HttpError, invalidRequest, noContent, type HttpResponse } from '../response-builders.ts';
@@ -36,7 +36,7 @@ import {
   RETRY_BACKOFF,
   retryDuringFailover,
   type LookupModules,
-} from './topic-lookup-and-failover-retry.ts';
+} from './topic-lookup.ts';
 
 export interface ReadModules extends LookupModules {
   readonly fanOut: FanOut;

@@ -1,7 +1,7 @@
 /** AddOffsetsToTxn v0-4: adds the group's partition of `__consumer_offsets` to a transaction. */
 import type { Handler } from '../handler-types.ts';
 import { NO_ERROR } from '../error-codes.ts';
-import { addToTransaction, transactionError } from '../transaction-routing-and-errors.ts';
+import { addToTransaction, transactionError } from '../transactions.ts';
 
 const FENCED_FROM = 2;
 

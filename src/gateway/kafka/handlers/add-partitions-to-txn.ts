@@ -7,7 +7,7 @@ import type { RequestBody, ResponseDraft } from '../../../protocol/kafka/api-reg
 import { byPartition } from '../partitions-by-topic.ts';
 import type { CallContext, Handler } from '../handler-types.ts';
 import { NO_ERROR } from '../error-codes.ts';
-import { addToTransaction, transactionError } from '../transaction-routing-and-errors.ts';
+import { addToTransaction, transactionError } from '../transactions.ts';
 
 type RequestedTransaction = RequestBody<'AddPartitionsToTxn'>['transactions'][number];
 type Results = NonNullable<ResponseDraft<'AddPartitionsToTxn'>['resultsByTopicV3AndBelow']>;

@@ -6,7 +6,7 @@
 import { BrokerError } from '../../../model/errors.ts';
 import type { Handler } from '../handler-types.ts';
 import { adminError } from '../error-codes.ts';
-import { DUPLICATE_VOTER, findVoter, rejectOtherCluster } from '../raft-voter-request-checks.ts';
+import { DUPLICATE_VOTER, findVoter, rejectOtherCluster } from '../voter-checks.ts';
 
 export const addRaftVoter: Handler<'AddRaftVoter'> = async ({ body }, at) => {
   const { clusterId, voterId } = body;

@@ -2,7 +2,7 @@
  * AlterConfigs v0-2: replaces all configs of a topic or group. Omitted configs revert to their
  * defaults.
  */
-import type { TopicConfigDecision } from '../../../broker/non-forwarding-broker-api.ts';
+import type { TopicConfigDecision } from '../../../cluster/local-broker.ts';
 import { changeGroupConfigs } from '../../../broker/admin-operation-registry.ts';
 import { BrokerError } from '../../../model/errors.ts';
 import type { ConfigEntry } from '../../../model/topic-admin-types.ts';
@@ -14,7 +14,7 @@ import {
   GROUP,
   rejectRepeats,
   rejectUnlessTopic,
-} from '../config-request-constants-and-checks.ts';
+} from '../configs.ts';
 import { adminError, NO_ERROR } from '../error-codes.ts';
 
 type RequestedResource = RequestBody<'AlterConfigs'>['resources'][number];

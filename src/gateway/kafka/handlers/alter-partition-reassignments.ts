@@ -7,10 +7,10 @@
 import type { BrokerApi } from '../../../api/broker-api.ts';
 import { listMoves, movePartitions } from '../../../broker/admin-operation-registry.ts';
 import type { MoveOptions } from '../../../broker/admin-operations/reassign-partitions.ts';
-import type { WantedMove } from '../../../metadata/broker-and-reassignment-requests.ts';
+import type { WantedMove } from '../../../metadata/membership-requests.ts';
 import { BrokerError, type ErrorName } from '../../../model/errors.ts';
 import { showTopicPartition, type TopicPartition } from '../../../model/topic-partition.ts';
-import type { LocalBroker } from '../../../broker/non-forwarding-broker-api.ts';
+import type { LocalBroker } from '../../../cluster/local-broker.ts';
 import { byPartition, byTopic } from '../partitions-by-topic.ts';
 import type { Handler } from '../handler-types.ts';
 import { adminError, NO_ERROR, type Rejection } from '../error-codes.ts';

@@ -5,7 +5,7 @@
 import { byPartition } from '../partitions-by-topic.ts';
 import type { Handler } from '../handler-types.ts';
 import { groupError, NO_ERROR, outcomeOf } from '../error-codes.ts';
-import { topicIdsOf } from '../topic-id-lookup-and-errors.ts';
+import { topicIdsOf } from '../topic-ids.ts';
 
 export const alterShareGroupOffsets: Handler<'AlterShareGroupOffsets'> = async (
   { body: { groupId, topics } },

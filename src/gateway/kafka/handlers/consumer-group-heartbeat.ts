@@ -4,7 +4,7 @@
  */
 import type { ConsumerHeartbeatRequest } from '../../../api/group/requests.ts';
 import { BrokerError } from '../../../model/errors.ts';
-import type { KafkaRequest } from '../../../protocol/kafka/request-response-frame-codec.ts';
+import type { KafkaRequest } from '../../../protocol/kafka/frames.ts';
 import type { CallContext, Handler } from '../handler-types.ts';
 import { heartbeatError, NO_ERROR } from '../error-codes.ts';
 

@@ -7,7 +7,7 @@ import { BrokerError } from '../../../model/errors.ts';
 import type { CreateTopicRequest, PlacedByHand } from '../../../model/topic-admin-types.ts';
 import type { RequestBody, ResponseDraft } from '../../../protocol/kafka/api-registry.ts';
 import type { CallContext, Handler } from '../handler-types.ts';
-import { CONFIG_SOURCES } from '../config-request-constants-and-checks.ts';
+import { CONFIG_SOURCES } from '../configs.ts';
 import { adminError, NO_ERROR } from '../error-codes.ts';
 import { isNamedTwice, onceEach } from '../deduplicate-topic-names.ts';
 

@@ -9,7 +9,7 @@ import type { TopicPartition } from '../../../model/topic-partition.ts';
 import type { ResponseDraft } from '../../../protocol/kafka/api-registry.ts';
 import type { CallContext, Handler } from '../handler-types.ts';
 import { NO_ERROR, partitionError } from '../error-codes.ts';
-import { isForwarded } from '../kafkajs-leader-change-workaround.ts';
+import { isForwarded } from '../kafkajs-workaround.ts';
 
 type Deleted = ResponseDraft<'DeleteRecords'>['topics'][number]['partitions'][number];
 

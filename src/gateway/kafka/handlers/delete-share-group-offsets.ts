@@ -4,7 +4,7 @@
  */
 import type { Handler } from '../handler-types.ts';
 import { groupError, NO_ERROR, outcomeOf } from '../error-codes.ts';
-import { topicIdsOf } from '../topic-id-lookup-and-errors.ts';
+import { topicIdsOf } from '../topic-ids.ts';
 
 export const deleteShareGroupOffsets: Handler<'DeleteShareGroupOffsets'> = async (
   { body },

@@ -4,7 +4,7 @@ import type { RequestBody, ResponseDraft } from '../../../protocol/kafka/api-reg
 import type { CallContext, Handler } from '../handler-types.ts';
 import { adminError, NO_ERROR } from '../error-codes.ts';
 import { isNamedTwice, onceEach } from '../deduplicate-topic-names.ts';
-import { isNameHidden, NO_ID, unknownTopicId, withoutName } from '../topic-id-lookup-and-errors.ts';
+import { isNameHidden, NO_ID, unknownTopicId, withoutName } from '../topic-ids.ts';
 
 type RequestedTopic = RequestBody<'DeleteTopics'>['topics'][number];
 type Deleted = ResponseDraft<'DeleteTopics'>['responses'][number];

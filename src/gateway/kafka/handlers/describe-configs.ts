@@ -24,7 +24,7 @@ import {
   noSuchConfigs,
   TOPIC,
   WITHOUT_CONFIGS,
-} from '../config-request-constants-and-checks.ts';
+} from '../configs.ts';
 import { adminError, NO_ERROR } from '../error-codes.ts';
 
 type RequestedResource = RequestBody<'DescribeConfigs'>['resources'][number];

@@ -10,7 +10,7 @@ import type {
 import { refusalOf } from '../../../broker/access-control/authorizer-types.ts';
 import { listBrokers } from '../../../broker/admin-operation-registry.ts';
 import { BrokerError } from '../../../model/errors.ts';
-import type { NodeId, Uuid } from '../../../model/branded-id-and-offset-types.ts';
+import type { NodeId, Uuid } from '../../../model/ids.ts';
 import { METADATA_TOPIC, type TopicPartition } from '../../../model/topic-partition.ts';
 import type { ResponseDraft } from '../../../protocol/kafka/api-registry.ts';
 import type { CallContext, Handler } from '../handler-types.ts';

@@ -11,7 +11,7 @@ import { byPartition, byTopic } from '../partitions-by-topic.ts';
 import type { CallContext, Handler } from '../handler-types.ts';
 import { forEachGroup } from '../group-describe-responses.ts';
 import { groupError, NO_ERROR } from '../error-codes.ts';
-import { topicIdsOf } from '../topic-id-lookup-and-errors.ts';
+import { topicIdsOf } from '../topic-ids.ts';
 
 type Requested = RequestBody<'DescribeShareGroupOffsets'>['groups'][number];
 type TopicDraft = ResponseDraft<'DescribeShareGroupOffsets'>['groups'][number]['topics'][number];

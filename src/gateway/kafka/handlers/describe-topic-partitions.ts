@@ -9,7 +9,7 @@ import { kafkaNodes, type KafkaNode } from '../advertised-brokers.ts';
 import type { Handler } from '../handler-types.ts';
 import { errorNamed, NO_ERROR } from '../error-codes.ts';
 import { describedPartition } from '../partition-metadata-responses.ts';
-import { NO_ID } from '../topic-id-lookup-and-errors.ts';
+import { NO_ID } from '../topic-ids.ts';
 
 type TopicDraft = ResponseDraft<'DescribeTopicPartitions'>['topics'][number];
 type Cursor = NonNullable<RequestBody<'DescribeTopicPartitions'>['cursor']>;

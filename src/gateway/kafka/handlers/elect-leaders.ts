@@ -8,7 +8,7 @@ import { BrokerError, ERRORS } from '../../../model/errors.ts';
 import type { TopicPartition } from '../../../model/topic-partition.ts';
 import type { RequestBody, ResponseDraft } from '../../../protocol/kafka/api-registry.ts';
 import type { PartitionLeadership } from '../../../api/broker-api.ts';
-import type { LocalBroker } from '../../../broker/non-forwarding-broker-api.ts';
+import type { LocalBroker } from '../../../cluster/local-broker.ts';
 import { byTopic } from '../partitions-by-topic.ts';
 import type { Handler } from '../handler-types.ts';
 import { adminError, errorNamed, NO_ERROR } from '../error-codes.ts';

@@ -6,7 +6,7 @@ import { BrokerError } from '../../../model/errors.ts';
 import { CLOSE } from '../../websocket-close-codes.ts';
 import { Disconnect, type Handler } from '../handler-types.ts';
 import { NO_ERROR } from '../error-codes.ts';
-import { atCoordinator, transactionError } from '../transaction-routing-and-errors.ts';
+import { atCoordinator, transactionError } from '../transactions.ts';
 
 const FENCED_FROM = 2;
 const OWN_EPOCH_FROM = 5;

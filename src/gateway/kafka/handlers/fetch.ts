@@ -8,24 +8,20 @@
  * contain only changes. From v12 the response reports the diverging epoch and the current leader.
  * From v13 topics are identified by id.
  */
-import type {
-  PartitionRead,
-  ReadLimits,
-  ReadOutcome,
-} from '../../../broker/non-forwarding-broker-api.ts';
+import type { PartitionRead, ReadLimits, ReadOutcome } from '../../../cluster/local-broker.ts';
 import { BrokerError } from '../../../model/errors.ts';
 import type { TopicPartition } from '../../../model/topic-partition.ts';
 import type { Isolation } from '../../../model/isolation-level.ts';
-import type { KafkaRequest } from '../../../protocol/kafka/request-response-frame-codec.ts';
+import type { KafkaRequest } from '../../../protocol/kafka/frames.ts';
 import type { RequestBody, ResponseDraft } from '../../../protocol/kafka/api-registry.ts';
 import type { CallContext, Handler } from '../handler-types.ts';
 import { NO_ERROR, partitionError } from '../error-codes.ts';
 import { readOf, type FetchSession, type ResponseTopic } from '../fetch-session.ts';
-import { withSkippableEnd } from '../replace-empty-batches-in-fetch.ts';
+import { withSkippableEnd } from '../empty-batches.ts';
 import { LeaderHints } from '../leader-hints.ts';
-import { isForwarded } from '../kafkajs-leader-change-workaround.ts';
-import { NoLeaderResponse } from '../fetch-read-ahead.ts';
-import { unknownTopicId } from '../topic-id-lookup-and-errors.ts';
+import { isForwarded } from '../kafkajs-workaround.ts';
+import { NoLeaderResponse } from '../read-ahead.ts';
+import { unknownTopicId } from '../topic-ids.ts';
 
 type Body = RequestBody<'Fetch'>;
 type Request = KafkaRequest<'Fetch'>;
@@ -105,7 +101,7 @@ function isolationOf(request: Request, at: CallContext): Isolation {
 
 /**
  * True if this fetch must be forwarded to other brokers. As a workaround, some clients are told
- * that one broker leads every partition (kafkajs-leader-change-workaround.ts). A fetch from such a
+ * that one broker leads every partition (kafkajs-workaround.ts). A fetch from such a
  * client is forwarded if another broker leads any of the requested partitions.
  */
 async function needsOtherLeaders(

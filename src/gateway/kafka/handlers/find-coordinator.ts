@@ -7,7 +7,7 @@ import { BrokerError } from '../../../model/errors.ts';
 import type { KafkaNode } from '../advertised-brokers.ts';
 import type { CallContext, Handler } from '../handler-types.ts';
 import { groupError, NO_ERROR, type Rejection } from '../error-codes.ts';
-import { asFinal } from '../transaction-routing-and-errors.ts';
+import { asFinal } from '../transactions.ts';
 
 const GROUP = 0;
 const TRANSACTION = 1;

@@ -2,7 +2,7 @@
  * IncrementalAlterConfigs v0-1: changes individual configs of a topic or group, or this broker's
  * replication throttles.
  */
-import type { TopicConfigDecision } from '../../../broker/non-forwarding-broker-api.ts';
+import type { TopicConfigDecision } from '../../../cluster/local-broker.ts';
 import { changeGroupConfigs } from '../../../broker/admin-operation-registry.ts';
 import { isGroupConfig } from '../../../metadata/group-configs.ts';
 import { isTopicConfig } from '../../../metadata/topic-configs.ts';
@@ -18,7 +18,7 @@ import {
   LISTS,
   rejectRepeats,
   rejectUnlessTopic,
-} from '../config-request-constants-and-checks.ts';
+} from '../configs.ts';
 import { adminError, NO_ERROR } from '../error-codes.ts';
 import { isNamedTwice } from '../deduplicate-topic-names.ts';
 import { areThrottles, changeThrottles } from '../replication-throttle-configs.ts';

@@ -4,10 +4,10 @@
  * id, the transaction coordinator handles it.
  */
 import type { ProducerIdentity } from '../../../model/transaction-types.ts';
-import type { KafkaRequest } from '../../../protocol/kafka/request-response-frame-codec.ts';
+import type { KafkaRequest } from '../../../protocol/kafka/frames.ts';
 import type { CallContext, Handler } from '../handler-types.ts';
 import { NO_ERROR } from '../error-codes.ts';
-import { asFinal, atCoordinator, transactionError } from '../transaction-routing-and-errors.ts';
+import { asFinal, atCoordinator, transactionError } from '../transactions.ts';
 
 const FENCED_FROM = 4;
 

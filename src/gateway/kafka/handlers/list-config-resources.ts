@@ -6,7 +6,7 @@ import { refusalOf } from '../../../broker/access-control/authorizer-types.ts';
 import { listConfiguredGroups } from '../../../broker/admin-operation-registry.ts';
 import { ERRORS } from '../../../model/errors.ts';
 import type { Handler } from '../handler-types.ts';
-import { BROKER, GROUP, TOPIC, WITHOUT_CONFIGS } from '../config-request-constants-and-checks.ts';
+import { BROKER, GROUP, TOPIC, WITHOUT_CONFIGS } from '../configs.ts';
 import { adminError, NO_ERROR } from '../error-codes.ts';
 
 const CLIENT_METRICS = 16;

@@ -1,21 +1,18 @@
 /**
  * ListOffsets v1-11: finds the offset for a timestamp. This broker must lead the partition, unless
  * the client is kafkajs, whose requests are forwarded to the leader
- * (kafkajs-leader-change-workaround.ts).
+ * (kafkajs-workaround.ts).
  *
  * Kafka's special timestamps are -1 (latest), -2 (earliest), -3 (max timestamp), -4 (earliest
  * local), -5 (latest tiered) and -6 (earliest pending upload).
  */
-import type {
-  OwnListOffsetsRequest,
-  TierOffset,
-} from '../../../broker/non-forwarding-broker-api.ts';
+import type { OwnListOffsetsRequest, TierOffset } from '../../../cluster/local-broker.ts';
 import { BrokerError } from '../../../model/errors.ts';
 import type { TopicPartition } from '../../../model/topic-partition.ts';
 import type { RequestBody, ResponseDraft } from '../../../protocol/kafka/api-registry.ts';
 import type { CallContext, Handler } from '../handler-types.ts';
 import { NO_ERROR, partitionError } from '../error-codes.ts';
-import { isForwarded } from '../kafkajs-leader-change-workaround.ts';
+import { isForwarded } from '../kafkajs-workaround.ts';
 
 type RequestedPartition = RequestBody<'ListOffsets'>['topics'][number]['partitions'][number];
 type Found = ResponseDraft<'ListOffsets'>['topics'][number]['partitions'][number];

@@ -5,7 +5,7 @@
  */
 import type { TopicDescription } from '../../../api/broker-api.ts';
 import { BrokerError, ERRORS } from '../../../model/errors.ts';
-import { type NodeId, type Uuid } from '../../../model/branded-id-and-offset-types.ts';
+import { type NodeId, type Uuid } from '../../../model/ids.ts';
 import { isOwnTopic } from '../../../model/topic-partition.ts';
 import type { RequestBody, ResponseDraft } from '../../../protocol/kafka/api-registry.ts';
 import { CLOSE } from '../../websocket-close-codes.ts';
@@ -13,9 +13,9 @@ import { operationsOn } from '../authorized-operations.ts';
 import { controllerIdOf, kafkaNodes, type KafkaNode } from '../advertised-brokers.ts';
 import { Disconnect, type CallContext, type Handler } from '../handler-types.ts';
 import { errorNamed, NO_ERROR } from '../error-codes.ts';
-import { lostNodes } from '../librdkafka-dead-broker-workaround.ts';
-import { oneLeaderFor } from '../kafkajs-leader-change-workaround.ts';
-import { isNameHidden, NO_ID } from '../topic-id-lookup-and-errors.ts';
+import { lostNodes } from '../librdkafka-workaround.ts';
+import { oneLeaderFor } from '../kafkajs-workaround.ts';
+import { isNameHidden, NO_ID } from '../topic-ids.ts';
 import { describedPartition } from '../partition-metadata-responses.ts';
 
 type TopicDraft = ResponseDraft<'Metadata'>['topics'][number];
@@ -121,7 +121,7 @@ interface LeaderNaming {
   readonly nodes: readonly KafkaNode[];
   /**
    * If set, the broker to report as the leader of every partition. This is a workaround for kafkajs
-   * (kafkajs-leader-change-workaround.ts).
+   * (kafkajs-workaround.ts).
    */
   readonly leader: NodeId | undefined;
   /** If true, a partition without a leader is reported with an error code. */

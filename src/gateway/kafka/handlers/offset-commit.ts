@@ -6,7 +6,7 @@
  * instead, because consumers treat a negative offset as no offset and then apply their own reset
  * policy.
  */
-import type { LocalBroker } from '../../../broker/non-forwarding-broker-api.ts';
+import type { LocalBroker } from '../../../cluster/local-broker.ts';
 import type { OffsetToCommit, PartitionOutcome } from '../../../api/group/requests.ts';
 import { BrokerError, ERRORS } from '../../../model/errors.ts';
 import { byPartition } from '../partitions-by-topic.ts';

@@ -15,7 +15,7 @@ import { byPartition, byTopic } from '../partitions-by-topic.ts';
 import type { CallContext, Handler } from '../handler-types.ts';
 import { groupError, NO_ERROR } from '../error-codes.ts';
 import { WAIT_FOR_COORDINATOR } from '../group-request-conversion.ts';
-import { NO_ID, unknownTopicId } from '../topic-id-lookup-and-errors.ts';
+import { NO_ID, unknownTopicId } from '../topic-ids.ts';
 
 type RequestedGroup = RequestBody<'OffsetFetch'>['groups'][number] & {
   readonly requireStable: boolean;

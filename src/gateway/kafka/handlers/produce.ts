@@ -16,8 +16,8 @@ import { CLOSE } from '../../websocket-close-codes.ts';
 import { Disconnect, type CallContext, type Handler } from '../handler-types.ts';
 import { NO_ERROR, partitionError } from '../error-codes.ts';
 import { LeaderHints } from '../leader-hints.ts';
-import { unknownTopicId, withoutName } from '../topic-id-lookup-and-errors.ts';
-import { forOlderVersion } from '../transaction-routing-and-errors.ts';
+import { unknownTopicId, withoutName } from '../topic-ids.ts';
+import { forOlderVersion } from '../transactions.ts';
 
 /**
  * The first version whose response can name the current leader. With an older version, a broker

@@ -5,7 +5,7 @@
 import { BrokerError } from '../../../model/errors.ts';
 import type { Handler } from '../handler-types.ts';
 import { adminError } from '../error-codes.ts';
-import { findVoter, rejectOtherCluster, VOTER_NOT_FOUND } from '../raft-voter-request-checks.ts';
+import { findVoter, rejectOtherCluster, VOTER_NOT_FOUND } from '../voter-checks.ts';
 
 export const removeRaftVoter: Handler<'RemoveRaftVoter'> = async ({ body }, at) => {
   const { clusterId, voterId, voterDirectoryId } = body;

@@ -26,7 +26,7 @@ import {
   type SessionPartition,
   type ShareSession,
 } from '../share-sessions.ts';
-import { unknownTopicId } from '../topic-id-lookup-and-errors.ts';
+import { unknownTopicId } from '../topic-ids.ts';
 
 type Body = RequestBody<'ShareFetch'>;
 type PartitionDraft = ResponseDraft<'ShareFetch'>['responses'][number]['partitions'][number];

@@ -7,7 +7,7 @@ import { byPartition } from '../partitions-by-topic.ts';
 import type { Handler } from '../handler-types.ts';
 import { groupErrorCode } from '../error-codes.ts';
 import { identityOf, offsetsOf } from '../group-request-conversion.ts';
-import { atCoordinator, transactionError } from '../transaction-routing-and-errors.ts';
+import { atCoordinator, transactionError } from '../transactions.ts';
 
 /**
  * The first API version for which the broker returns COORDINATOR_LOAD_IN_PROGRESS. Clients that use

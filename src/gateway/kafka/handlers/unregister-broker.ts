@@ -1,7 +1,7 @@
 /** UnregisterBroker v0: removes a broker that has no replicas. Its id is never reused. */
 import { setBrokerState } from '../../../broker/admin-operation-registry.ts';
 import { BrokerError } from '../../../model/errors.ts';
-import { nodeId } from '../../../model/branded-id-and-offset-types.ts';
+import { nodeId } from '../../../model/ids.ts';
 import type { Handler } from '../handler-types.ts';
 import { adminError, NO_ERROR } from '../error-codes.ts';
 

@@ -1,6 +1,6 @@
 /** The checkers of share groups, and the delivery history that they keep for each record. */
 import { Checker } from '../checker-base-class.ts';
-import type { CoverageCounts } from '../checker-coverage-counts.ts';
+import type { CoverageCounts } from '../coverage-counts.ts';
 
 /**
  * The time of a request or response, and the partition's Raft term at that time.

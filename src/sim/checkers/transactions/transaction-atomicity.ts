@@ -5,7 +5,7 @@
  * reader and every outcome reported to a producer.
  */
 import { Checker, type Tally } from '../checker-base-class.ts';
-import type { KeyedRecord } from '../compaction-keeps-last-values.ts';
+import type { KeyedRecord } from '../last-values.ts';
 import type { LedgerEntry, TransactionHistory } from './transaction-history.ts';
 
 /** One response to a read_committed reader. */

@@ -2,13 +2,13 @@
  * The invariant checkers for transactions, and the record of all transactions (the ledger) that
  * they share.
  */
-import type { CoverageCounts } from '../checker-coverage-counts.ts';
+import type { CoverageCounts } from '../coverage-counts.ts';
 import { TransactionAtomicity, type CommittedRead } from './transaction-atomicity.ts';
-import { CommittedLastValues } from './compaction-keeps-committed-values.ts';
+import { CommittedLastValues } from './committed-last-values.ts';
 import { TransactionHistory } from './transaction-history.ts';
 import { NoAbortedRead } from './no-aborted-read.ts';
 import { AtomicOffsetCommit } from './atomic-offset-commit.ts';
-import { StableOffsetAdvances } from './last-stable-offset-advances.ts';
+import { StableOffsetAdvances } from './stable-offset-advances.ts';
 
 export class TransactionCheckers {
   readonly ledger = new TransactionHistory();

@@ -5,11 +5,11 @@
 import {
   encodeAssignment,
   encodeSubscription,
-} from '../../../group/consumer-protocol/classic-member-metadata-codec.ts';
+} from '../../../features/groups/state/consumer-protocol/classic-bytes.ts';
 import type { JoinGroupResponse, SyncGroupRequest } from '../../../api/group/requests.ts';
-import { assignedPartitions } from '../../../group/decode-member-metadata.ts';
+import { assignedPartitions } from '../../../features/groups/state/decode-member-metadata.ts';
 import { pause } from '../shared-simulation-state.ts';
-import { HEARTBEAT_MS, REBALANCE_MS, SESSION_MS, SwarmMember } from './group-member-base-class.ts';
+import { HEARTBEAT_MS, REBALANCE_MS, SESSION_MS, SwarmMember } from './swarm-member.ts';
 
 export class ClassicMember extends SwarmMember {
   private mustJoin = true;

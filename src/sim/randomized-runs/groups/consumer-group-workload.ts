@@ -4,10 +4,10 @@
  * The protocol that most new members use changes from time to time, so those groups are both
  * upgraded and downgraded.
  */
-import { nodeId } from '../../../model/branded-id-and-offset-types.ts';
+import { nodeId } from '../../../model/ids.ts';
 import { GROUPS_TOPIC, showTopicPartition } from '../../../model/topic-partition.ts';
 import type { SimRandom } from '../../sim-random.ts';
-import { TOPIC } from '../derive-plan-from-seed.ts';
+import { TOPIC } from '../plan.ts';
 import {
   checkRefusal,
   noteBroken,
@@ -16,7 +16,7 @@ import {
   type SwarmWorld,
 } from '../shared-simulation-state.ts';
 import { ClassicMember } from './classic-member.ts';
-import { GROUP, HEARTBEAT_MS, SESSION_MS, type SwarmMember } from './group-member-base-class.ts';
+import { GROUP, HEARTBEAT_MS, SESSION_MS, type SwarmMember } from './swarm-member.ts';
 import { ConsumerProtocolMember } from './consumer-protocol-member.ts';
 
 /** The group's second topic. It gets a new partition during the run, but no records. */

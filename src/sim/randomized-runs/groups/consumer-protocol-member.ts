@@ -5,14 +5,9 @@
  */
 import type { AssignedTopic, ConsumerHeartbeatRequest } from '../../../api/group/requests.ts';
 import { GuaranteeViolation } from '../../checkers/checker-base-class.ts';
-import { TOPIC } from '../derive-plan-from-seed.ts';
+import { TOPIC } from '../plan.ts';
 import { pause } from '../shared-simulation-state.ts';
-import {
-  HEARTBEAT_MS,
-  REBALANCE_MS,
-  SwarmMember,
-  type MemberSetting,
-} from './group-member-base-class.ts';
+import { HEARTBEAT_MS, REBALANCE_MS, SwarmMember, type MemberSetting } from './swarm-member.ts';
 
 /**
  * The probability that the member ignores a response with a new assignment, as if the response had

@@ -1,9 +1,9 @@
 /** Sets up the test scenario that the plan of a simulation run specifies. */
 import type { SimRandom } from '../../sim-random.ts';
 import { compactionSettings } from '../compacted-topic-workload.ts';
-import type { SwarmPlan } from '../derive-plan-from-seed.ts';
+import type { SwarmPlan } from '../plan.ts';
 import type { SwarmWorld } from '../shared-simulation-state.ts';
-import { createBadBlocks, slowCleanerSettings } from './corrupt-blocks-in-compacted-log.ts';
+import { createBadBlocks, slowCleanerSettings } from './bad-blocks.ts';
 import { createDelayedRequests } from './delayed-transaction-requests.ts';
 import { createRacks, rackOf } from './rack-failures.ts';
 import type { Scenario, ScenarioName } from './fault-scenario-interface.ts';

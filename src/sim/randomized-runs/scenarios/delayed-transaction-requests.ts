@@ -2,11 +2,11 @@
  * A Kafka producer runs transactions while the network delays its requests and the transaction
  * coordinator moves between brokers.
  */
-import { readForEver } from '../transactions/read-committed-consumer-workload.ts';
+import { readForEver } from '../transactions/readers.ts';
 import { moveLeaders } from '../transactions/workload.ts';
-import { OUTPUT_PARTITIONS } from '../transactions/topic-and-broker-setup.ts';
+import { OUTPUT_PARTITIONS } from '../transactions/topics.ts';
 import type { SwarmWorld } from '../shared-simulation-state.ts';
-import { KafkaProducer } from './legacy-transactional-producer.ts';
+import { KafkaProducer } from './kafka-producer.ts';
 import type { Scenario } from './fault-scenario-interface.ts';
 
 export function createDelayedRequests(world: SwarmWorld): Scenario {

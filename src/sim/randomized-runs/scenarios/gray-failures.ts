@@ -2,9 +2,9 @@
  * Faults that leave everything running: slow disks, saturated links and a silent broker. Clients
  * with default settings must make progress while the fault lasts (steady-clients.ts).
  */
-import { hostOf } from '../../cluster.ts';
+import { hostOf } from '../../sim-cluster.ts';
 import type { SimRandom } from '../../sim-random.ts';
-import { ClientWorkload } from '../real-client-library-workload.ts';
+import { ClientWorkload } from '../client-workload.ts';
 import { noteBroken, type SwarmWorld } from '../shared-simulation-state.ts';
 import type { Scenario } from './fault-scenario-interface.ts';
 import { SteadyClients } from './steady-clients.ts';

@@ -5,12 +5,12 @@
  */
 import type { TopicDescription } from '../../../api/broker-api.ts';
 import type { Broker } from '../../../broker/broker.ts';
-import { sharesRack, type Placement } from '../../checkers/replicas-are-spread-across-racks.ts';
-import { hostOf } from '../../cluster.ts';
+import { sharesRack, type Placement } from '../../checkers/rack-spread.ts';
+import { hostOf } from '../../sim-cluster.ts';
 import type { SimRandom } from '../../sim-random.ts';
-import { batchOf } from '../raw-produce-request-workload.ts';
+import { batchOf } from '../raw-writers.ts';
 import { pause, type SwarmWorld } from '../shared-simulation-state.ts';
-import { attempt } from './ignore-timeouts-and-retriable-errors.ts';
+import { attempt } from './requests.ts';
 import type { Scenario } from './fault-scenario-interface.ts';
 
 const RACKS = ['rack-a', 'rack-b', 'rack-c'];

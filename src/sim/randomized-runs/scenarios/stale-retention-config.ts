@@ -5,13 +5,13 @@
  */
 import { partitionKey } from '../../../model/topic-partition.ts';
 import { BatchBuilder } from '../../../record/batch-builder.ts';
-import type { WatchedPartition } from '../../checkers/fsynced-log-contents-tracker.ts';
-import { hostOf } from '../../cluster.ts';
+import type { WatchedPartition } from '../../checkers/synced-disks.ts';
+import { hostOf } from '../../sim-cluster.ts';
 import type { SimRandom } from '../../sim-random.ts';
-import { RECONFIGURED } from '../derive-plan-from-seed.ts';
-import { readReplicas } from '../replication-with-compaction-workload.ts';
+import { RECONFIGURED } from '../plan.ts';
+import { readReplicas } from '../compaction-workload.ts';
 import { pause, type SwarmWorld } from '../shared-simulation-state.ts';
-import { attempt, moveLeader } from './ignore-timeouts-and-retriable-errors.ts';
+import { attempt, moveLeader } from './requests.ts';
 import type { Scenario } from './fault-scenario-interface.ts';
 
 type Configs = Readonly<Record<string, string>>;

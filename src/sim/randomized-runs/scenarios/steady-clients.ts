@@ -3,8 +3,8 @@
  * partition at a steady rate, and report to the progress checker how long they have been waiting.
  */
 import type { Consumer } from '../../../client/types/consumer.ts';
-import { TOPIC } from '../derive-plan-from-seed.ts';
-import { acknowledged, ClientWorkload } from '../real-client-library-workload.ts';
+import { TOPIC } from '../plan.ts';
+import { acknowledged, ClientWorkload } from '../client-workload.ts';
 import { noteBroken, pause, type SwarmWorld } from '../shared-simulation-state.ts';
 import { producerValue } from '../unique-record-values.ts';
 

@@ -2,7 +2,7 @@
 import { changeGroupConfigs } from '../../../broker/admin-operations/group-configs.ts';
 import { partitionKey, type PartitionKey } from '../../../model/topic-partition.ts';
 import type { TimeAndTerm } from '../../checkers/shares/share-group-checkers.ts';
-import { LETTERS, TOPIC } from '../derive-plan-from-seed.ts';
+import { LETTERS, TOPIC } from '../plan.ts';
 import { pause, type SwarmWorld } from '../shared-simulation-state.ts';
 
 export const QUEUE = 'queue';

@@ -2,12 +2,12 @@
  * The share group workload of a randomized run. At the end of the run, it checks that the group's
  * lag reaches zero and that every record is accounted for.
  */
-import { nodeId } from '../../../model/branded-id-and-offset-types.ts';
+import { nodeId } from '../../../model/ids.ts';
 import { GROUPS_TOPIC } from '../../../model/topic-partition.ts';
 import { iterateRecords, type RecordView } from '../../../record/iterate-records.ts';
 import { DEAD_LETTER_HEADERS, type PartitionProgress } from '../../../api/share/requests.ts';
 import type { Letter } from '../../checkers/shares/share-group-checkers.ts';
-import { LETTERS, TOPIC } from '../derive-plan-from-seed.ts';
+import { LETTERS, TOPIC } from '../plan.ts';
 import {
   checkRefusal,
   noteBroken,
@@ -16,7 +16,7 @@ import {
   type SwarmWorld,
 } from '../shared-simulation-state.ts';
 import { ATTEMPTS_MAX, nameOf, QUEUE, Terms } from './share-group-setup.ts';
-import { SwarmWorker } from './share-consumer.ts';
+import { SwarmWorker } from './swarm-worker.ts';
 
 const WORKERS = 3;
 const decoder = new TextDecoder();

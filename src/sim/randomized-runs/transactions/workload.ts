@@ -3,7 +3,7 @@
  * transactional ids, consumers read the records, and one task keeps transferring partition
  * leadership.
  */
-import { nodeId } from '../../../model/branded-id-and-offset-types.ts';
+import { nodeId } from '../../../model/ids.ts';
 import { GROUPS_TOPIC, TRANSACTIONS_TOPIC } from '../../../model/topic-partition.ts';
 import {
   checkRefusal,
@@ -12,9 +12,9 @@ import {
   within,
   type SwarmWorld,
 } from '../shared-simulation-state.ts';
-import { SwarmProducer } from './producer.ts';
-import { readForEver, watchOffsets } from './read-committed-consumer-workload.ts';
-import { TRANSACTIONAL_IDS, writtenPartitions } from './topic-and-broker-setup.ts';
+import { SwarmProducer } from './swarm-producer.ts';
+import { readForEver, watchOffsets } from './readers.ts';
+import { TRANSACTIONAL_IDS, writtenPartitions } from './topics.ts';
 
 /**
  * The minimum and maximum time until a new producer takes over the transactional id from a producer

@@ -2,7 +2,7 @@
 // partitions in turn, the lag of each partition rises and falls, which can hide that growth.
 import { expect, it } from 'vitest';
 import { trendOf } from '../../../../src/api/group/lag-trend.ts';
-import { withGroupTrend } from '../../../../src/broker/diagnostics/groups/describe-group-with-lag.ts';
+import { withGroupTrend } from '../../../../src/broker/diagnostics/groups/group-view.ts';
 
 function partitionsWith(...series: number[][]) {
   return series.map((lags) => {

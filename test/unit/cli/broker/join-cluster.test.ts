@@ -12,8 +12,8 @@ import { joinCluster } from '../../../../src/cli/broker/join-cluster.ts';
 import { defaultRack } from '../../../../src/cli/local-brokers/data-directories.ts';
 import { resolveBrokerConfig } from '../../../../src/config/broker-config.ts';
 import { METADATA_LEVEL } from '../../../../src/metadata/metadata-feature-level.ts';
-import { nodeId, uuid } from '../../../../src/model/branded-id-and-offset-types.ts';
-import { NodeDisk } from '../../../../src/nodejs/disk.ts';
+import { nodeId, uuid } from '../../../../src/model/ids.ts';
+import { NodeDisk } from '../../../../src/nodejs/node-disk.ts';
 import {
   formatDirectory,
   FORMAT_VERSION,

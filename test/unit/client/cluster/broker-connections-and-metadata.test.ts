@@ -4,7 +4,7 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { CreateSocket } from '../../../../src/client/connection/open-connection.ts';
 import type { ClientStatus, Producer } from '../../../../src/client/types.ts';
-import { sleep } from '../../../../src/platform/sleep-timeout-backoff.ts';
+import { sleep } from '../../../../src/platform/timers.ts';
 import { message, ProducerWorld, URLS } from '../producer/producer-world.ts';
 
 let world: ProducerWorld;

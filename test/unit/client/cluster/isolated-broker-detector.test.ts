@@ -3,7 +3,7 @@
 import { expect, it } from 'vitest';
 import { IsolatedBrokerDetector } from '../../../../src/client/cluster/isolated-broker-detector.ts';
 import { KafkaJSConnectionError } from '../../../../src/client/errors.ts';
-import { protocolError } from '../../../../src/client/map-broker-errors-to-kafkajs.ts';
+import { protocolError } from '../../../../src/client/error-mapping.ts';
 import type { ErrorName } from '../../../../src/model/errors.ts';
 
 const failed = (brokerHealth: IsolatedBrokerDetector, name: ErrorName, startedMs: number): void =>

@@ -3,8 +3,8 @@
 // Method: the client's `Cluster` object and two brokers in virtual time. The test controls when
 // responses arrive.
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { Cluster } from '../../../../src/client/cluster/broker-connections-and-metadata.ts';
-import type { ApiName } from '../../../../src/client/cluster/request-event-emitter.ts';
+import { Cluster } from '../../../../src/client/cluster/cluster.ts';
+import type { ApiName } from '../../../../src/client/cluster/request-observer.ts';
 import { createLogger } from '../../../../src/client/logger.ts';
 import { BrokerError } from '../../../../src/model/errors.ts';
 import { logLevel } from '../../../../src/client/kafkajs-enums.ts';

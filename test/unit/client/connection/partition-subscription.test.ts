@@ -1,7 +1,7 @@
 // Client subscriptions over a real gateway on a real port: their start, records and end, and what
 // happens when they are closed or lose their connection.
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { connect } from '../../../../src/client/connection/connect-from-nodejs.ts';
+import { connect } from '../../../../src/client/connection/node-connection.ts';
 import type { FlotillaConnection } from '../../../../src/client/connection/open-connection.ts';
 import type {
   SubscribeOptions,

@@ -24,7 +24,7 @@ import { settle } from '../../../support/settle.ts';
 import { recordingLogger } from '../../gateway/broker.ts';
 import { sessionModules } from '../../gateway/session-modules.ts';
 import { MemoryBroker } from './memory-broker.ts';
-import { OptionChecker } from '../../../../src/model/options.ts';
+import { OptionChecker } from '../../../../src/model/option-checker.ts';
 
 const PORT = 9092;
 export const GROUP = 'g';
@@ -67,7 +67,7 @@ export class ConsumerWorld {
 
   static async start(): Promise<ConsumerWorld> {
     // Load the module now, because a dynamic import cannot complete in virtual time.
-    await import('../../../../src/client/consumer/lazy-loaded-consumer-features.ts');
+    await import('../../../../src/client/consumer/lazy-features.ts');
     const world = new ConsumerWorld();
     const clock = world.sim.clock('broker');
     const modules = sessionModules(world.broker.api, clock, recordingLogger());

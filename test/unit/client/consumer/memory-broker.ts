@@ -8,25 +8,22 @@ import type {
   FetchResult,
   TopicDescription,
 } from '../../../../src/api/broker-api.ts';
-import { type CoordinatorRequest, GroupCoordinator } from '../../../../src/group/coordinator.ts';
-import { fetchOffsets } from '../../../../src/group/fetch-offsets.ts';
-import { GroupImage } from '../../../../src/group/consumer-offsets-image.ts';
-import type { ConsumerGroupContext } from '../../../../src/group/consumer-protocol/coordinator-context.ts';
-import type { Outcome } from '../../../../src/group/coordinator-result.ts';
+import {
+  type CoordinatorRequest,
+  GroupCoordinator,
+} from '../../../../src/features/groups/state/group-coordinator.ts';
+import { fetchOffsets } from '../../../../src/features/groups/state/fetch-offsets.ts';
+import { GroupImage } from '../../../../src/features/groups/state/group-image.ts';
+import type { ConsumerGroupContext } from '../../../../src/features/groups/state/consumer-protocol/coordinator-context.ts';
+import type { Outcome } from '../../../../src/features/groups/state/coordinator-result.ts';
 import type { GroupRequest, GroupResponse } from '../../../../src/api/group/requests.ts';
 import { deferred, type Deferred } from '../../../../src/client/deferred.ts';
 import { BrokerError } from '../../../../src/model/errors.ts';
-import {
-  nodeId,
-  offset,
-  term,
-  uuid,
-  type Uuid,
-} from '../../../../src/model/branded-id-and-offset-types.ts';
+import { nodeId, offset, term, uuid, type Uuid } from '../../../../src/model/ids.ts';
 import type { TopicPartition } from '../../../../src/model/topic-partition.ts';
 import type { Clock, Timer } from '../../../../src/platform/clock.ts';
 import { brokerWith, RECEIPT, TOPIC_ID } from '../../gateway/broker.ts';
-import { SETTINGS } from '../../group/rig.ts';
+import { SETTINGS } from '../../features/groups/state/rig.ts';
 import { endOf, ScriptedPartition } from './scripted-partition.ts';
 
 export class MemoryBroker {

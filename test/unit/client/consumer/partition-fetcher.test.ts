@@ -10,9 +10,9 @@ import {
   PartitionFetcher,
   type TakenBatches,
 } from '../../../../src/client/consumer/partition-fetcher.ts';
-import { CONTIGUOUS } from '../../../../src/model/offset-gaps-in-fetch-results.ts';
+import { CONTIGUOUS } from '../../../../src/model/offset-gaps.ts';
 import { BrokerError } from '../../../../src/model/errors.ts';
-import { term } from '../../../../src/model/branded-id-and-offset-types.ts';
+import { term } from '../../../../src/model/ids.ts';
 import { iterateRecords } from '../../../../src/record/iterate-records.ts';
 import { Simulation } from '../../../../src/sim/simulation.ts';
 import { settle } from '../../../support/settle.ts';

@@ -2,7 +2,7 @@
 // tests check that no record is lost, that records with the same key are processed in order, and
 // that no offset commit marks an unfinished record as finished.
 import { afterEach, describe, expect, it } from 'vitest';
-import { OffsetTracker } from '../../../../src/client/consumer/out-of-order-offset-tracker.ts';
+import { OffsetTracker } from '../../../../src/client/consumer/offset-tracker.ts';
 import { isRetryHeader } from '../../../../src/client/consumer/retries/retry-headers.ts';
 import type { Consumer, ConsumerRunConfig } from '../../../../src/client/types.ts';
 import type { GroupRequest } from '../../../../src/api/group/requests.ts';

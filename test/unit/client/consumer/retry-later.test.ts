@@ -3,7 +3,7 @@
 // Method: real consumers and producers that run in virtual time.
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { afterEach, expect, it } from 'vitest';
-import { decodeMemberMetadata } from '../../../../src/client/consumer/member-metadata-and-assignment-codec.ts';
+import { decodeMemberMetadata } from '../../../../src/client/consumer/assigner-protocol.ts';
 import { CompressionCodecs } from '../../../../src/client/codecs/compression-codecs.ts';
 import { CompressionTypes } from '../../../../src/client/kafkajs-enums.ts';
 import type {

@@ -8,9 +8,9 @@ import type {
   Subscription,
 } from '../../../../src/client/connection/partition-subscription.ts';
 import { deferred } from '../../../../src/client/deferred.ts';
-import type { Continuity } from '../../../../src/model/offset-gaps-in-fetch-results.ts';
+import type { Continuity } from '../../../../src/model/offset-gaps.ts';
 import { BrokerError, type ErrorName } from '../../../../src/model/errors.ts';
-import { offset, term, uuid } from '../../../../src/model/branded-id-and-offset-types.ts';
+import { offset, term, uuid } from '../../../../src/model/ids.ts';
 import { BatchBuilder } from '../../../../src/record/batch-builder.ts';
 import {
   baseOffsetAt,

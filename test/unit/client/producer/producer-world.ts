@@ -13,7 +13,7 @@ import type {
 } from '../../../../src/client/types.ts';
 import { Session } from '../../../../src/gateway/ws/session.ts';
 import { BrokerError, type ErrorName } from '../../../../src/model/errors.ts';
-import { nodeId, term } from '../../../../src/model/branded-id-and-offset-types.ts';
+import { nodeId, term } from '../../../../src/model/ids.ts';
 import type { ProduceTrace } from '../../../../src/model/produce-latency-trace.ts';
 import type { Clock, Timer } from '../../../../src/platform/clock.ts';
 import type { Random } from '../../../../src/platform/random.ts';

@@ -1,7 +1,7 @@
 /** A minimal model of a broker's partition, with the broker's rules for sequence numbers. */
 import type { ProduceReceipt } from '../../../../src/api/broker-api.ts';
 import { BrokerError } from '../../../../src/model/errors.ts';
-import { offset, term } from '../../../../src/model/branded-id-and-offset-types.ts';
+import { offset, term } from '../../../../src/model/ids.ts';
 import { readBatchHeader } from '../../../../src/record/batch-header.ts';
 import { iterateRecords } from '../../../../src/record/iterate-records.ts';
 

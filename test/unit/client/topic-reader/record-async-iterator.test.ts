@@ -1,7 +1,7 @@
 // Goal: `kafka.read()` delivers each record once and in partition order, ends where it should, and
 // leaves nothing running. Method: complete brokers in virtual time.
 import { describe, expect, it } from 'vitest';
-import { Kafka } from '../../../../src/client/node/kafka-client-class.ts';
+import { Kafka } from '../../../../src/client/node/kafka.ts';
 import type { ReadOptions } from '../../../../src/client/types.ts';
 import type { Connection } from '../../../../src/platform/network.ts';
 import { simulate } from '../../../../src/testing/index.ts';

@@ -6,13 +6,13 @@ import type { FetchRequest } from '../../../../src/api/broker-api.ts';
 import { PartitionCursor } from '../../../../src/console/messages/reader/partition-cursor.ts';
 import type { Direction } from '../../../../src/console/messages/reader/partition-cursor.ts';
 import type { Source } from '../../../../src/console/messages/reader/broker-fetch-interface.ts';
-import { offset, term } from '../../../../src/model/branded-id-and-offset-types.ts';
+import { offset, term } from '../../../../src/model/ids.ts';
 import {
   baseOffsetAt,
   lastOffsetDeltaAt,
   stampBatch,
 } from '../../../../src/record/batch-header.ts';
-import { emptyBatchBefore } from '../../../../src/record/compacted-and-empty-batches.ts';
+import { emptyBatchBefore } from '../../../../src/record/empty-batches.ts';
 import { batchOf } from '../../../support/sim-broker.ts';
 
 const FAR = 1e9;

@@ -1,8 +1,8 @@
 // Goal: a live tail shows new records, counts those that it drops, and survives a leader change.
 // Method: real in-process brokers.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { FlotillaConnection } from '../../../../src/client/connection/connect-from-nodejs.ts';
-import { matcherOf } from '../../../../src/console/messages/filter/compile-to-predicate.ts';
+import type { FlotillaConnection } from '../../../../src/client/connection/node-connection.ts';
+import { matcherOf } from '../../../../src/console/messages/filter/match-filter.ts';
 import { parseFilter } from '../../../../src/console/messages/filter/parse-filter.ts';
 import { LiveTail, type TailUpdate } from '../../../../src/console/messages/reader/live-tail.ts';
 import { retryingSource } from '../../../../src/console/messages/reader/retry-broker-reads.ts';

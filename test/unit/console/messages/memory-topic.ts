@@ -8,7 +8,7 @@ import type {
   TopicSource,
 } from '../../../../src/console/messages/reader/broker-fetch-interface.ts';
 import { BrokerError } from '../../../../src/model/errors.ts';
-import { offset, term } from '../../../../src/model/branded-id-and-offset-types.ts';
+import { offset, term } from '../../../../src/model/ids.ts';
 import { BatchBuilder } from '../../../../src/record/batch-builder.ts';
 import {
   baseOffsetAt,

@@ -7,7 +7,7 @@ import { CompressionTypes } from '../../../../src/client/kafkajs-enums.ts';
 import { toBatch } from '../../../../src/client/core.ts';
 import { installBrowserCodecs } from '../../../../src/client/browser/browser-codecs.ts';
 import { installCodecs as installNodeCodecs } from '../../../../src/client/node/load-compression-codecs.ts';
-import { recordsIn } from '../../../../src/console/messages/reader/decode-records-to-rows.ts';
+import { recordsIn } from '../../../../src/console/messages/reader/read-record.ts';
 
 const { GZIP, Snappy, LZ4, ZSTD } = CompressionTypes;
 

@@ -2,17 +2,17 @@
 // directions. Method: random in-memory topics, checked against a simple sort.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { matcherOf } from '../../../../src/console/messages/filter/compile-to-predicate.ts';
+import { matcherOf } from '../../../../src/console/messages/filter/match-filter.ts';
 import { parseFilter } from '../../../../src/console/messages/filter/parse-filter.ts';
 import type { Position } from '../../../../src/console/messages/parse-start-position.ts';
 import { exportLines } from '../../../../src/console/messages/reader/export-json-lines.ts';
 import {
   MessageWindow,
   WINDOW_ROWS_MAX,
-} from '../../../../src/console/messages/reader/paginate-records.ts';
+} from '../../../../src/console/messages/reader/message-window.ts';
 import { findPositions } from '../../../../src/console/messages/reader/resolve-start-offsets.ts';
-import type { Row } from '../../../../src/console/messages/reader/decode-records-to-rows.ts';
-import { parseJsonRecord } from '../../../../src/gateway/parse-json-record-line.ts';
+import type { Row } from '../../../../src/console/messages/reader/read-record.ts';
+import { parseJsonRecord } from '../../../../src/gateway/json-record.ts';
 import { MemoryTopic } from './memory-topic.ts';
 
 /** Generates a random list of batches, each with a partition and a record count. */

@@ -8,7 +8,7 @@ import {
   textLines,
 } from '../../../../src/console/messages/value/detect-content-type.ts';
 import { jsonLines } from '../../../../src/console/messages/value/json-pretty-printer.ts';
-import type { ShownLines } from '../../../../src/console/messages/value/virtual-scroll-lines.ts';
+import type { ShownLines } from '../../../../src/console/messages/value/virtual-scroll.ts';
 import { withInvisibleCharacters } from '../../../../src/console/messages/value/highlight-invisible-characters.ts';
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);

@@ -6,11 +6,7 @@ import type {
   RaftPicture,
   ServerPicture,
 } from '../../../../src/console/raft-diagram/diagram-model.ts';
-import {
-  arc,
-  layOutRing,
-  pointOfMessage,
-} from '../../../../src/console/raft-diagram/arrange-nodes-in-circle.ts';
+import { arc, layOutRing, pointOfMessage } from '../../../../src/console/raft-diagram/ring.ts';
 import {
   describeMessage,
   describeServer,

@@ -1,17 +1,13 @@
 // Goal: the partition page accurately shows the current and past state that its brokers report.
 import { expect, test } from 'vitest';
-import type { BrokerEvent } from '../../../../src/api/views/partition-and-group-history.ts';
-import type {
-  RaftGroup,
-  RaftServer,
-  SeenMessage,
-} from '../../../../src/api/views/raft-group-live-state.ts';
+import type { BrokerEvent } from '../../../../src/api/views/history.ts';
+import type { RaftGroup, RaftServer, SeenMessage } from '../../../../src/api/views/raft-group.ts';
 import { MessageAnimation } from '../../../../src/console/raft-live/message-animation.ts';
-import { headlineOf } from '../../../../src/console/raft-live/describe-current-partition-leader.ts';
-import { pictureOfGroup } from '../../../../src/console/raft-live/build-diagram-from-replica-states.ts';
-import { listedMessages } from '../../../../src/console/raft-live/describe-live-raft-message.ts';
+import { headlineOf } from '../../../../src/console/raft-live/leader-summary.ts';
+import { pictureOfGroup } from '../../../../src/console/raft-live/live-diagram.ts';
+import { listedMessages } from '../../../../src/console/raft-live/message-text.ts';
 import { historyPointsOf } from '../../../../src/console/raft-live/partition-history-timeline.ts';
-import { nodeId, offset, term } from '../../../../src/model/branded-id-and-offset-types.ts';
+import { nodeId, offset, term } from '../../../../src/model/ids.ts';
 
 type Server = Extract<RaftServer, { readonly isReachable: true }>;
 

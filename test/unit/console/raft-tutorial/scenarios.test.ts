@@ -1,7 +1,7 @@
 // Goal: each scenario of the Raft tutorial ends as its text describes. Method: runs the scenario on
 // the production Raft core and checks the final state.
 import { describe, expect, it } from 'vitest';
-import { ScenarioRun } from '../../../../src/console/raft-tutorial/rewindable-scenario-timeline.ts';
+import { ScenarioRun } from '../../../../src/console/raft-tutorial/scenario-run.ts';
 import { SCENARIOS } from '../../../../src/console/raft-tutorial/scenarios/scenarios.ts';
 import type {
   RaftPicture,

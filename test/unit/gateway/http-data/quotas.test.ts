@@ -4,8 +4,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { ClientQuotas } from '../../../../src/broker/access-control/quotas/client-quotas.ts';
-import { changeOfQuotas } from '../../../../src/broker/access-control/quotas/store-quotas-in-metadata.ts';
-import type { StreamService } from '../../../../src/broker/durable-streams/durable-streams-interface.ts';
+import { changeOfQuotas } from '../../../../src/broker/access-control/quotas/quota-entries.ts';
+import type { StreamService } from '../../../../src/features/streams/durable-streams-interface.ts';
 import { startCluster, type TestCluster } from '../../../../src/testing/index.ts';
 import { eventually } from '../../../support/eventually.ts';
 import {

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { WebSocket } from 'ws';
 import type { ClientQuotas } from '../../../../src/broker/access-control/quotas/client-quotas.ts';
 import { BrokerError } from '../../../../src/model/errors.ts';
-import { NodeClock } from '../../../../src/nodejs/clock.ts';
+import { NodeClock } from '../../../../src/nodejs/node-clock.ts';
 import { startCluster, type TestCluster } from '../../../../src/testing/index.ts';
 import { eventually } from '../../../support/eventually.ts';
 import {

@@ -4,7 +4,7 @@
 // succeeds or fails.
 import { expect, it } from 'vitest';
 import { BrokerError, ERRORS } from '../../../../src/model/errors.ts';
-import { nodeId, term } from '../../../../src/model/branded-id-and-offset-types.ts';
+import { nodeId, term } from '../../../../src/model/ids.ts';
 import { settle } from '../recording-connection.ts';
 import { localBroker, SessionWorld } from './session-world.ts';
 

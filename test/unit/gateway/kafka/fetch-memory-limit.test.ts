@@ -3,7 +3,7 @@
 // accounting operations.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { ReadOutcome, ReadRequest } from '../../../../src/broker/non-forwarding-broker-api.ts';
+import type { ReadOutcome, ReadRequest } from '../../../../src/cluster/local-broker.ts';
 import {
   ResponseMemory,
   ConnectionMemory,

@@ -7,7 +7,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import {
   readPartitions,
   MultiPartitionReads,
-} from '../../../../src/broker/replicas/multi-partition-reads.ts';
+} from '../../../../src/cluster/replicas/multi-partition-reads.ts';
 import { FetchSessions } from '../../../../src/gateway/kafka/fetch-session-cache.ts';
 import { ERRORS } from '../../../../src/model/errors.ts';
 import { singleReplica, type SingleReplica } from '../../../support/single-replica.ts';

@@ -4,7 +4,7 @@
 // of the topic.
 import { describe, expect, it } from 'vitest';
 import type { TopicDescription } from '../../../../src/api/broker-api.ts';
-import type { OwnReplicas } from '../../../../src/broker/non-forwarding-broker-api.ts';
+import type { OwnReplicas } from '../../../../src/cluster/local-broker.ts';
 import { BrokerError, ERRORS, type ErrorName } from '../../../../src/model/errors.ts';
 import type {
   ApiName,

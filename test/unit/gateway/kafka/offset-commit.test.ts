@@ -3,7 +3,7 @@
 // Method: send OffsetCommit to a gateway session that is backed by a mock broker.
 import { expect, it } from 'vitest';
 import type { BrokerApi, ListedOffset } from '../../../../src/api/broker-api.ts';
-import type { OwnReplicas } from '../../../../src/broker/non-forwarding-broker-api.ts';
+import type { OwnReplicas } from '../../../../src/cluster/local-broker.ts';
 import type { CommitOffsetsRequest } from '../../../../src/api/group/requests.ts';
 import { BrokerError, ERRORS } from '../../../../src/model/errors.ts';
 import { settle } from '../recording-connection.ts';

@@ -1,23 +1,20 @@
 /** A Kafka session under test, with a fake broker and a client that sends and receives frames. */
-import type { LocalBroker, OwnReplicas } from '../../../../src/broker/non-forwarding-broker-api.ts';
+import type { LocalBroker, OwnReplicas } from '../../../../src/cluster/local-broker.ts';
 import { ResponseMemory } from '../../../../src/gateway/kafka/fetch-memory-limit.ts';
 import { byAddress } from '../../../../src/gateway/kafka/advertised-brokers.ts';
 import { FetchSessions } from '../../../../src/gateway/kafka/fetch-session-cache.ts';
-import { LateRequests } from '../../../../src/gateway/kafka/reject-stale-transaction-requests.ts';
+import { LateRequests } from '../../../../src/gateway/kafka/late-requests.ts';
 import { KAFKA_LIMITS, type KafkaLimits } from '../../../../src/gateway/kafka/limits.ts';
 import { createKafkaMeter } from '../../../../src/gateway/kafka/listener-metrics.ts';
 import { KafkaSession } from '../../../../src/gateway/kafka/session.ts';
 import { ShareSessions } from '../../../../src/gateway/kafka/share-sessions.ts';
-import { ByteBudget } from '../../../../src/gateway/in-flight-bytes-limit.ts';
-import { RejectionLog } from '../../../../src/gateway/rejected-client-logger.ts';
-import { SharedFetches } from '../../../../src/gateway/fetch-coalescing.ts';
-import { PendingLogins } from '../../../../src/gateway/unauthenticated-connection-limiter.ts';
+import { ByteBudget } from '../../../../src/gateway/byte-budget.ts';
+import { RejectionLog } from '../../../../src/gateway/rejection-log.ts';
+import { SharedFetches } from '../../../../src/gateway/shared-fetches.ts';
+import { PendingLogins } from '../../../../src/gateway/pending-logins.ts';
 import type { Authentication } from '../../../../src/model/sasl-authentication-interfaces.ts';
 import { BrokerError } from '../../../../src/model/errors.ts';
-import {
-  decodeResponse,
-  encodeRequest,
-} from '../../../../src/protocol/kafka/request-response-frame-codec.ts';
+import { decodeResponse, encodeRequest } from '../../../../src/protocol/kafka/frames.ts';
 import type {
   ApiName,
   RequestDraft,

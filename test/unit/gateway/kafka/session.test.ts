@@ -3,10 +3,10 @@
 // manual clock.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import type { ReadOutcome, ReadRequest } from '../../../../src/broker/non-forwarding-broker-api.ts';
+import type { ReadOutcome, ReadRequest } from '../../../../src/cluster/local-broker.ts';
 import type { ProduceReceipt } from '../../../../src/api/broker-api.ts';
 import { deferred, type Deferred } from '../../../../src/client/deferred.ts';
-import { SERVED } from '../../../../src/gateway/kafka/dispatch-request-to-api-handler.ts';
+import { SERVED } from '../../../../src/gateway/kafka/handle-request.ts';
 import * as handlers from '../../../../src/gateway/kafka/api-handler-registry.ts';
 import { BrokerError } from '../../../../src/model/errors.ts';
 import { API_NAMES, APIS } from '../../../../src/protocol/kafka/api-registry.ts';

@@ -3,7 +3,7 @@
 // from poll(), and kafkajs crashes and restarts. Method: the broker fails with each transient
 // error, and the response must have a code that these clients retry on.
 import { describe, expect, it } from 'vitest';
-import type { OwnReplicas } from '../../../../src/broker/non-forwarding-broker-api.ts';
+import type { OwnReplicas } from '../../../../src/cluster/local-broker.ts';
 import { BrokerError, ERRORS, type ErrorName } from '../../../../src/model/errors.ts';
 import type { ApiName } from '../../../../src/protocol/kafka/api-registry.ts';
 import { settle } from '../recording-connection.ts';

@@ -2,10 +2,10 @@
 // Method: runs the startup check for stray partitions against directories on a simulated disk.
 import { expect, it } from 'vitest';
 import { StrayPartitions } from '../../../../src/host/files/stray-partitions.ts';
-import { PartitionDirectories } from '../../../../src/host/files/partition-directory.ts';
-import { uuid } from '../../../../src/model/branded-id-and-offset-types.ts';
+import { PartitionDirectories } from '../../../../src/host/files/partition-directories.ts';
+import { uuid } from '../../../../src/model/ids.ts';
 import type { PartitionId } from '../../../../src/model/topic-partition.ts';
-import { SimDisk } from '../../../../src/sim/disk.ts';
+import { SimDisk } from '../../../../src/sim/sim-disk.ts';
 import { writeWholeFile } from '../../../../src/storage/disk/checksummed-binary-file.ts';
 import { SILENT } from '../../../support/log-entries.ts';
 

@@ -7,9 +7,9 @@ import {
   encodeHello,
   type Hello,
 } from '../../../../src/host/peers/handshake-frame-codec.ts';
-import { askAt } from '../../../../src/host/peers/detect-stale-or-duplicate-broker.ts';
-import { StartHistory } from '../../../../src/host/files/broker-start-history.ts';
-import { nodeId, uuid } from '../../../../src/model/branded-id-and-offset-types.ts';
+import { askAt } from '../../../../src/host/peers/identity-check.ts';
+import { StartHistory } from '../../../../src/host/files/start-history.ts';
+import { nodeId, uuid } from '../../../../src/model/ids.ts';
 import type { Clock } from '../../../../src/platform/clock.ts';
 import type { Connection } from '../../../../src/platform/network.ts';
 import type { Simulation } from '../../../../src/sim/simulation.ts';

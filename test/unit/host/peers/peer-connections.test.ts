@@ -3,9 +3,9 @@
 // Method: brokers on a simulated network.
 import { expect, test } from 'vitest';
 import { encodeHello } from '../../../../src/host/peers/handshake-frame-codec.ts';
-import { askAt } from '../../../../src/host/peers/detect-stale-or-duplicate-broker.ts';
-import { decodeStarts } from '../../../../src/host/files/broker-start-history.ts';
-import { nodeId } from '../../../../src/model/branded-id-and-offset-types.ts';
+import { askAt } from '../../../../src/host/peers/identity-check.ts';
+import { decodeStarts } from '../../../../src/host/files/start-history.ts';
+import { nodeId } from '../../../../src/model/ids.ts';
 import { readWholeFile } from '../../../../src/storage/disk/checksummed-binary-file.ts';
 import { helloOf, hostOf, PEER_PORT } from '../../../support/peer-rig.ts';
 import { DATA, introduce, replicaIdOf, startHost } from '../../../support/host-rig.ts';

@@ -3,8 +3,8 @@
 // Method: two brokers on a simulated network. Each message is encoded as just its id, so that
 // frames are easy to inspect.
 import { describe, expect, test } from 'vitest';
-import { nodeId } from '../../../../src/model/branded-id-and-offset-types.ts';
-import type { PeerItem } from '../../../../src/host/wire/inter-broker-message-types.ts';
+import { nodeId } from '../../../../src/model/ids.ts';
+import type { PeerItem } from '../../../../src/host/wire/peer-item.ts';
 import type { PeerLink } from '../../../../src/host/peers/peer-link.ts';
 import {
   helloOf,

@@ -4,8 +4,8 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { SendQueue } from '../../../../src/host/peers/send-queue.ts';
-import { raftItem, type PeerItem } from '../../../../src/host/wire/inter-broker-message-types.ts';
-import { term, uuid } from '../../../../src/model/branded-id-and-offset-types.ts';
+import { raftItem, type PeerItem } from '../../../../src/host/wire/peer-item.ts';
+import { term, uuid } from '../../../../src/model/ids.ts';
 import { position } from '../../../../src/model/log-position.ts';
 
 const MIB = 1024 * 1024;

@@ -1,7 +1,7 @@
 // Goal: the registry of Kafka APIs is complete, and docs/reference/kafka-api.md matches it.
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { SERVED } from '../../../../src/gateway/kafka/dispatch-request-to-api-handler.ts';
+import { SERVED } from '../../../../src/gateway/kafka/handle-request.ts';
 import { kafkaApiDoc } from '../../../../src/protocol/kafka/generate-api-reference.ts';
 import { API_NAMES, apiNameOf, APIS } from '../../../../src/protocol/kafka/api-registry.ts';
 

@@ -3,7 +3,7 @@
  * types.
  */
 import { expect } from 'vitest';
-import { decodeRequest } from '../../../../src/protocol/kafka/request-response-frame-codec.ts';
+import { decodeRequest } from '../../../../src/protocol/kafka/frames.ts';
 import type { ApiName } from '../../../../src/protocol/kafka/api-registry.ts';
 import type { Field, Fields } from '../../../../src/protocol/kafka/message-schema-dsl.ts';
 import { isWithin } from '../../../../src/protocol/kafka/api-version-range.ts';

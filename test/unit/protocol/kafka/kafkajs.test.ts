@@ -3,7 +3,7 @@
 // sample response and kafkajs decodes it.
 import { createRequire } from 'node:module';
 import { describe, expect, it } from 'vitest';
-import { encodeResponse } from '../../../../src/protocol/kafka/request-response-frame-codec.ts';
+import { encodeResponse } from '../../../../src/protocol/kafka/frames.ts';
 import type { ApiName } from '../../../../src/protocol/kafka/api-registry.ts';
 import { KAFKAJS_ARGUMENTS } from './kafkajs-arguments.ts';
 import {

@@ -3,7 +3,7 @@
  * fixed sample.
  */
 import * as fc from 'fast-check';
-import type { Uuid } from '../../../../src/model/branded-id-and-offset-types.ts';
+import type { Uuid } from '../../../../src/model/ids.ts';
 import { API_NAMES, APIS, type ApiName } from '../../../../src/protocol/kafka/api-registry.ts';
 import type {
   Field,

@@ -5,7 +5,7 @@
 import * as platformatic from '@platformatic/kafka';
 import { describe, expect, it } from 'vitest';
 import { uuidToBytes } from '../../../../src/base/kafka-uuid-base64url.ts';
-import { encodeResponse } from '../../../../src/protocol/kafka/request-response-frame-codec.ts';
+import { encodeResponse } from '../../../../src/protocol/kafka/frames.ts';
 import { APIS, type ApiName } from '../../../../src/protocol/kafka/api-registry.ts';
 import type { Fields, WireType } from '../../../../src/protocol/kafka/message-schema-dsl.ts';
 import {

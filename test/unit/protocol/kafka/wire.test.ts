@@ -5,7 +5,7 @@ import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { MalformedBytes } from '../../../../src/base/byte-reader.ts';
 import { InvariantViolation } from '../../../../src/base/invariant.ts';
-import type { Uuid } from '../../../../src/model/branded-id-and-offset-types.ts';
+import type { Uuid } from '../../../../src/model/ids.ts';
 import { defineApi } from '../../../../src/protocol/kafka/api-definition.ts';
 import { APIS } from '../../../../src/protocol/kafka/api-registry.ts';
 import {

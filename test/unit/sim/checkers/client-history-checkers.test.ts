@@ -5,24 +5,24 @@ import { BatchBuilder } from '../../../../src/record/batch-builder.ts';
 import { AckedNeverLost } from '../../../../src/sim/checkers/acked-never-lost.ts';
 import { BoundedQueues } from '../../../../src/sim/checkers/bounded-queues.ts';
 import { GuaranteeViolation, Tally } from '../../../../src/sim/checkers/checker-base-class.ts';
-import { GroupDeliversAll } from '../../../../src/sim/checkers/group-receives-every-record.ts';
+import { GroupDeliversAll } from '../../../../src/sim/checkers/group-delivers-all.ts';
 import {
   CommitLedger,
   GroupOffsetMonotone,
-} from '../../../../src/sim/checkers/committed-offset-never-decreases.ts';
-import { HighWatermarkMonotone } from '../../../../src/sim/checkers/high-watermark-never-decreases.ts';
+} from '../../../../src/sim/checkers/group-offset-monotone.ts';
+import { HighWatermarkMonotone } from '../../../../src/sim/checkers/high-watermark-monotone.ts';
 import { LivenessAfterHeal } from '../../../../src/sim/checkers/liveness-after-heal.ts';
-import { NoDuplicate } from '../../../../src/sim/checkers/no-duplicate-or-reordered-records.ts';
+import { NoDuplicate } from '../../../../src/sim/checkers/no-duplicate.ts';
 import { NoPhantomRead } from '../../../../src/sim/checkers/no-phantom-read.ts';
-import { ValidCrc } from '../../../../src/sim/checkers/fetched-batches-have-valid-crc.ts';
-import { OffsetDense } from '../../../../src/sim/checkers/no-offset-gaps.ts';
-import { OffsetStable } from '../../../../src/sim/checkers/value-at-offset-never-changes.ts';
+import { ValidCrc } from '../../../../src/sim/checkers/valid-crc.ts';
+import { OffsetDense } from '../../../../src/sim/checkers/offset-dense.ts';
+import { OffsetStable } from '../../../../src/sim/checkers/offset-stable.ts';
 import {
   addCheckCounts,
   unusedCheckers,
   showCheckCounts,
   CoverageCounts,
-} from '../../../../src/sim/checkers/checker-coverage-counts.ts';
+} from '../../../../src/sim/checkers/coverage-counts.ts';
 import { originOf } from '../../../../src/sim/randomized-runs/unique-record-values.ts';
 
 const tally = (): Tally => new Tally('it');

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { ConsumerCheckers } from '../../../../src/sim/checkers/groups/consumer-protocol-checkers.ts';
-import { CoverageCounts } from '../../../../src/sim/checkers/checker-coverage-counts.ts';
+import { ConsumerCheckers } from '../../../../src/sim/checkers/groups/consumer-checkers.ts';
+import { CoverageCounts } from '../../../../src/sim/checkers/coverage-counts.ts';
 
 const checkers = () => new ConsumerCheckers(new CoverageCounts(), true);
 

@@ -3,21 +3,18 @@
 // Method: real logs run on simulated disks. After every change, the test compares an incremental
 // parse of the disk with a full parse.
 import { describe, expect, test } from 'vitest';
-import { offset } from '../../../../src/model/branded-id-and-offset-types.ts';
+import { offset } from '../../../../src/model/ids.ts';
 import { isAtOrBefore, ORIGIN, position } from '../../../../src/model/log-position.ts';
 import { iterateRecords, type RecordView } from '../../../../src/record/iterate-records.ts';
 import { ByteEqualLogs } from '../../../../src/sim/checkers/byte-equal-logs.ts';
 import { GuaranteeViolation, Tally } from '../../../../src/sim/checkers/checker-base-class.ts';
-import { DurableBeforeAck } from '../../../../src/sim/checkers/acked-batches-are-durable.ts';
+import { DurableBeforeAck } from '../../../../src/sim/checkers/durable-before-ack.ts';
 import { DurableBeforeCommit } from '../../../../src/sim/checkers/durable-before-commit.ts';
 import { LogMatching } from '../../../../src/sim/checkers/log-matching.ts';
-import {
-  SyncedDisks,
-  type WatchedPartition,
-} from '../../../../src/sim/checkers/fsynced-log-contents-tracker.ts';
-import type { SyncedEntry } from '../../../../src/sim/checkers/log-entry-parsed-from-disk.ts';
-import { SyncedLog } from '../../../../src/sim/checkers/parse-log-from-fsynced-bytes.ts';
-import { SimDisk } from '../../../../src/sim/disk.ts';
+import { SyncedDisks, type WatchedPartition } from '../../../../src/sim/checkers/synced-disks.ts';
+import type { SyncedEntry } from '../../../../src/sim/checkers/synced-entry.ts';
+import { SyncedLog } from '../../../../src/sim/checkers/synced-log.ts';
+import { SimDisk } from '../../../../src/sim/sim-disk.ts';
 import { SimRandom } from '../../../../src/sim/sim-random.ts';
 import { FlushScheduler } from '../../../../src/storage/disk/flush-scheduler.ts';
 import { SegmentedLog } from '../../../../src/storage/segmented-log.ts';

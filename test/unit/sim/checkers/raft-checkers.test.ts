@@ -1,25 +1,19 @@
 // Goal: each Raft checker detects a deliberate violation, and accepts valid behavior.
 // Method: pass handwritten replica states and events to the checkers.
 import { describe, expect, test } from 'vitest';
-import { term } from '../../../../src/model/branded-id-and-offset-types.ts';
+import { term } from '../../../../src/model/ids.ts';
 import type { HardState, LogBase, TermRun } from '../../../../src/model/log-entry.ts';
 import { ORIGIN, position, type Position } from '../../../../src/model/log-position.ts';
 import { GuaranteeViolation, Tally } from '../../../../src/sim/checkers/checker-base-class.ts';
-import {
-  CommittedRuns,
-  type LogView,
-} from '../../../../src/sim/checkers/terms-of-committed-entries.ts';
-import { CoreInvariants } from '../../../../src/sim/checkers/raft-core-invariants.ts';
+import { CommittedRuns, type LogView } from '../../../../src/sim/checkers/committed-runs.ts';
+import { CoreInvariants } from '../../../../src/sim/checkers/core-invariants.ts';
 import { ElectionSafety } from '../../../../src/sim/checkers/election-safety.ts';
 import { LeaderAppendOnly } from '../../../../src/sim/checkers/leader-append-only.ts';
 import { LeaderCompleteness } from '../../../../src/sim/checkers/leader-completeness.ts';
 import { LogMatching } from '../../../../src/sim/checkers/log-matching.ts';
-import {
-  MonotonicState,
-  type CoreView,
-} from '../../../../src/sim/checkers/raft-state-never-rolls-back.ts';
+import { MonotonicState, type CoreView } from '../../../../src/sim/checkers/monotonic-state.ts';
 import { StateMachineSafety } from '../../../../src/sim/checkers/state-machine-safety.ts';
-import type { RaftDescription } from '../../../../src/raft/raft-state-to-plain-object.ts';
+import type { RaftDescription } from '../../../../src/raft/describe.ts';
 import { batchOf } from '../../../support/sim-broker.ts';
 
 const tally = (): Tally => new Tally('it');

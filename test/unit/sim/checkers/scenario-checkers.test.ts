@@ -2,9 +2,9 @@
 // Method: give each checker handwritten records, replica placements, waits or epochs.
 import { describe, expect, test } from 'vitest';
 import { Tally } from '../../../../src/sim/checkers/checker-base-class.ts';
-import { ConfigChangeHolds } from '../../../../src/sim/checkers/no-deletion-after-cleanup-disabled.ts';
+import { ConfigChangeHolds } from '../../../../src/sim/checkers/config-change-holds.ts';
 import { ProgressDuringFault } from '../../../../src/sim/checkers/progress-during-fault.ts';
-import { RackSpread } from '../../../../src/sim/checkers/replicas-are-spread-across-racks.ts';
+import { RackSpread } from '../../../../src/sim/checkers/rack-spread.ts';
 
 describe('the ConfigChangeHolds checker', () => {
   const recordAt = (offset: number) => ({ offset, key: 'k', value: `v${offset}` });

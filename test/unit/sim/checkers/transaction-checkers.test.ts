@@ -1,7 +1,7 @@
 // Goal: each transaction checker detects the violation that it is meant to catch, and accepts valid
 // behavior. Method: handwritten transaction histories and broker responses.
 import { describe, expect, test } from 'vitest';
-import { CoverageCounts } from '../../../../src/sim/checkers/checker-coverage-counts.ts';
+import { CoverageCounts } from '../../../../src/sim/checkers/coverage-counts.ts';
 import type { LedgerEntry } from '../../../../src/sim/checkers/transactions/transaction-history.ts';
 import { TransactionCheckers } from '../../../../src/sim/checkers/transactions/transaction-checkers.ts';
 

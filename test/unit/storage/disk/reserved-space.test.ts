@@ -4,7 +4,7 @@
 // Method: use a simulated disk whose free space the test controls.
 import { beforeEach, describe, expect, it } from 'vitest';
 import { DiskFault } from '../../../../src/platform/disk.ts';
-import { SimDisk } from '../../../../src/sim/disk.ts';
+import { SimDisk } from '../../../../src/sim/sim-disk.ts';
 import { replaceFile } from '../../../../src/storage/disk/checksummed-binary-file.ts';
 import { RESERVE, ReservedSpace } from '../../../../src/storage/disk/reserved-space.ts';
 import { SILENT } from '../../../support/log-entries.ts';

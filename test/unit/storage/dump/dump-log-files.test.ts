@@ -6,17 +6,13 @@ import { describe, expect, it } from 'vitest';
 import {
   partitionDirectory,
   preparePartitionDirectory,
-} from '../../../../src/host/files/partition-directory.ts';
-import { nodeId, offset, term, uuid } from '../../../../src/model/branded-id-and-offset-types.ts';
+} from '../../../../src/host/files/partition-directories.ts';
+import { nodeId, offset, term, uuid } from '../../../../src/model/ids.ts';
 import { position } from '../../../../src/model/log-position.ts';
 import { partitionKey } from '../../../../src/model/topic-partition.ts';
 import { encodeTransactionMarker } from '../../../../src/record/transaction-marker.ts';
-import { SimDisk } from '../../../../src/sim/disk.ts';
-import {
-  dumpEntry,
-  dumpRecords,
-  DumpOutput,
-} from '../../../../src/storage/dump/format-dump-output.ts';
+import { SimDisk } from '../../../../src/sim/sim-disk.ts';
+import { dumpEntry, dumpRecords, DumpOutput } from '../../../../src/storage/dump/dump-output.ts';
 import { dumpLog, type DumpLine } from '../../../../src/storage/dump/dump-log-files.ts';
 import { openHardStateStore } from '../../../../src/storage/hard-state-store.ts';
 import { formatDirectory } from '../../../../src/storage/meta-properties.ts';

@@ -2,9 +2,9 @@
 // Method: slabs are overwritten when they are released. A slow disk
 // keeps a write in flight while the log drops the batch.
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { offset } from '../../../../src/model/branded-id-and-offset-types.ts';
+import { offset } from '../../../../src/model/ids.ts';
 import { ORIGIN } from '../../../../src/model/log-position.ts';
-import { SimDisk } from '../../../../src/sim/disk.ts';
+import { SimDisk } from '../../../../src/sim/sim-disk.ts';
 import { Lease } from '../../../../src/storage/memory/slab-pool.ts';
 import { entryBytes } from '../../../../src/storage/segments/encode-segment-write.ts';
 import { holdWrites, Process } from '../../../support/journal-process.ts';

@@ -6,7 +6,7 @@ import { describe, expect, test } from 'vitest';
 import type { LogEntry } from '../../../../src/model/log-entry.ts';
 import { ORIGIN } from '../../../../src/model/log-position.ts';
 import { baseOffsetAt } from '../../../../src/record/batch-header.ts';
-import { SimDisk } from '../../../../src/sim/disk.ts';
+import { SimDisk } from '../../../../src/sim/sim-disk.ts';
 import { LogDamage, type FetchEntries } from '../../../../src/storage/log.ts';
 import type { SegmentedLog } from '../../../../src/storage/segmented-log.ts';
 import { LogRecorder } from '../../../support/log-recorder.ts';

@@ -2,15 +2,15 @@
 // causes wrong data. Method: a log on a simulated disk, whose reads are counted.
 import { describe, expect, it } from 'vitest';
 import { crc32c } from '../../../../src/base/crc32c.ts';
-import { offset } from '../../../../src/model/branded-id-and-offset-types.ts';
+import { offset } from '../../../../src/model/ids.ts';
 import type { LogEntry } from '../../../../src/model/log-entry.ts';
 import { ORIGIN, position } from '../../../../src/model/log-position.ts';
-import { SimDisk } from '../../../../src/sim/disk.ts';
+import { SimDisk } from '../../../../src/sim/sim-disk.ts';
 import {
   readWholeFile,
   writeWholeFile,
 } from '../../../../src/storage/disk/checksummed-binary-file.ts';
-import { CacheBudget } from '../../../../src/storage/reading/log-cache-memory-limit.ts';
+import { CacheBudget } from '../../../../src/storage/reading/cache-budget.ts';
 import { SparseIndex } from '../../../../src/storage/segments/sparse-index.ts';
 import { EntryMaker, SETTINGS, SILENT } from '../../../support/log-entries.ts';
 import { LogRecorder } from '../../../support/log-recorder.ts';

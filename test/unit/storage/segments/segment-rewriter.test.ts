@@ -2,11 +2,11 @@
 // recovery. Method: logs on a simulated disk, with a crash at every operation of a rewrite. Random
 // cases are in log-model.test.ts.
 import { describe, expect, it } from 'vitest';
-import { offset } from '../../../../src/model/branded-id-and-offset-types.ts';
+import { offset } from '../../../../src/model/ids.ts';
 import type { LogEntry } from '../../../../src/model/log-entry.ts';
 import { ORIGIN, position, type Position } from '../../../../src/model/log-position.ts';
 import { baseOffsetAt } from '../../../../src/record/batch-header.ts';
-import { SimDisk } from '../../../../src/sim/disk.ts';
+import { SimDisk } from '../../../../src/sim/sim-disk.ts';
 import type { LogRange } from '../../../../src/storage/log.ts';
 import {
   checkRecovered,

@@ -1,0 +1,109 @@
+/** What admin operations and the HTTP API report about brokers. */
+import type { BrokerState } from '../../model/broker-decommission-status.ts';
+import type { NodeId, Uuid } from '../../model/ids.ts';
+import type { LogDirectory } from '../../model/log-directory-description.ts';
+import type { BrokerDescription, ConfigEntry } from '../broker-api.ts';
+import type { ArchiveStatus } from '../archive-status.ts';
+
+export interface SilentBroker {
+  readonly nodeId: number;
+  /** Why the broker could not be queried. */
+  readonly reason: string;
+}
+
+export interface BrokerEntry {
+  readonly nodeId: NodeId;
+  readonly state: BrokerState;
+  /**
+   * The highest metadata level that the broker supports. The level is similar to Kafka's
+   * `metadata.version`.
+   */
+  readonly level: number;
+  /** The number of replicas, including those that are moving to or from the broker. */
+  readonly replicas: number;
+  readonly directoryId: Uuid;
+  /** The host that other brokers connect to. */
+  readonly host: string;
+  readonly peerPort: number;
+  /** The value of the `broker.rack` setting. */
+  readonly rack?: string;
+}
+
+export interface Traffic {
+  readonly bytesIn: number;
+  readonly recordsIn: number;
+  /** Bytes read by consumers. Replication traffic is not included. */
+  readonly bytesOut: number;
+  readonly recordsOut: number;
+  /**
+   * Commit latency statistics. Omitted if no batch was committed. Older brokers always omit this
+   * field.
+   */
+  readonly commits?: Commits;
+}
+
+/** The time from the append of a batch on the leader to its commit on a majority. */
+export interface Commits {
+  readonly count: number;
+  readonly totalMicros: number;
+  readonly maxMicros: number;
+}
+
+/** A sliding window of traffic, with one entry per second. The key is the Unix time in seconds. */
+export type TrafficBySecond = Readonly<Record<string, Traffic>>;
+
+/** Why a replica rejects writes. */
+export interface LeaderBlocker {
+  /** The partition's display name, such as `topic/0`. */
+  readonly partition: string;
+  readonly reason: string;
+}
+
+export interface UncompactedPartition extends LeaderBlocker {
+  /** How many other partitions on this broker cannot be compacted either. */
+  readonly others: number;
+}
+
+export interface Load {
+  /** The status of the archive (tiered storage). Absent unless `remote.storage.url` is set. */
+  readonly archive?: ArchiveStatus | undefined;
+  /**
+   * The number of partitions that this broker leads. Like the cluster's partition count, it includes
+   * internal topics, but not the metadata partition.
+   */
+  readonly leads: number;
+  /**
+   * A partition that rejects writes on this broker, and the reason. Only one is reported, because a
+   * full disk affects all partitions in the same way.
+   */
+  readonly obstacle?: LeaderBlocker;
+  /** A partition that cannot be compacted. Compaction of the others continues. */
+  readonly uncompacted?: UncompactedPartition;
+  readonly traffic: TrafficBySecond;
+  /** The broker's wall-clock time. Older versions omit it. */
+  readonly timeMs?: number;
+  /** The broker's version of Flotilla. Brokers before 0.5.0 omit it. */
+  readonly version?: string;
+  /**
+   * The size and free space, in bytes, of the disk that holds the data directory. Omitted if there
+   * is no recent measurement.
+   */
+  readonly disk?: { readonly size: number; readonly available: number };
+}
+
+export interface BrokerAtWork extends BrokerDescription, Partial<Load> {
+  readonly state: BrokerEntry['state'] | undefined;
+  readonly replicas: number | undefined;
+  /** Why the broker's load could not be queried. */
+  readonly problem?: string;
+}
+
+export interface BrokerDisk extends LogDirectory {
+  /** The space of the whole disk, including other files. Null if the system does not report it. */
+  readonly space: { readonly size: number; readonly available: number } | null;
+}
+
+export interface BrokerSetting extends ConfigEntry {
+  /** True if the setting can be changed without a restart. */
+  readonly changesAtRunTime: boolean;
+}

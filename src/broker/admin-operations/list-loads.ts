@@ -1,0 +1,115 @@
+/** Reports the current load on each broker. */
+import type {
+  BrokerAtWork,
+  LeaderBlocker,
+  Load,
+  UncompactedPartition,
+} from '../../api/views/brokers.ts';
+import type { Growth } from '../../metadata/internal-topic-growth.ts';
+import type { Replica } from '../../partition/replica.ts';
+import type { BrokerApi } from '../../api/broker-api.ts';
+import type { RecentTraffic } from '../diagnostics/recent-traffic.ts';
+import type { Overdue } from '../../features/scheduling/requests.ts';
+import type { AdminQuery } from './operation-context.ts';
+import { resultsFromWire, resultsToWire } from '../../cluster/query-result.ts';
+import { listBrokers } from './list-brokers.ts';
+import { operation } from './define-admin-operation.ts';
+import { responseIn, emptyIn, type Empty } from './codecs.ts';
+import { METADATA_PARTITION } from '../../cluster/metadata/metadata-partition.ts';
+import { readJson, textIn } from '../../cluster/broker-query.ts';
+
+/** What a broker tells its peers. The additional fields are only for their health checks. */
+interface OwnLoad extends Load {
+  readonly pendingGrowths?: readonly Growth[];
+  readonly setAside?: string | undefined;
+  readonly overdue?: Overdue | undefined;
+}
+
+export const ownLoad: AdminQuery<Empty, OwnLoad> = {
+  isWatched: true,
+  asked: { toWire: () => ({ load: {} }), fromWire: ({ load }) => (load == null ? undefined : {}) },
+  own: textIn('load'),
+  answer: async ({ host, traffic, clock, program, archive, pendingGrowths, scheduling }) => {
+    const growths = pendingGrowths();
+    const space = program?.recentDiskSpace?.();
+    return {
+      ...loadOf(host.allReplicas(), traffic),
+      archive: archive()?.status(),
+      setAside: host.setAside.directory,
+      overdue: scheduling.mostOverdue(),
+      timeMs: clock.now(),
+      ...(growths.length > 0 && { pendingGrowths: growths }),
+      ...(program && { version: program.version }),
+      ...(space && { disk: { size: space.size, available: space.available } }),
+    };
+  },
+};
+
+export const listLoads = operation({
+  name: 'list-loads',
+  needs: 'describe',
+  request: emptyIn('listLoads'),
+  answer: responseIn(
+    'loads',
+    ({ brokers }) => resultsFromWire(brokers, ({ load }) => readJson<Load>(load)),
+    (responses) => ({
+      brokers: resultsToWire(responses, (load) => ({ load: JSON.stringify(load) })),
+    }),
+  ),
+  question: ownLoad,
+  execute: async ({ queryEach }) =>
+    (await queryEach(ownLoad, {})).map((result) => {
+      if (!('own' in result)) return result;
+      const {
+        pendingGrowths: _growths,
+        setAside: _setAside,
+        overdue: _overdue,
+        ...own
+      } = result.own;
+      return { ...result, own };
+    }),
+});
+
+function loadOf(
+  replicas: Iterable<Pick<Replica, 'isLeader' | 'role' | 'obstacle' | 'options' | 'compaction'>>,
+  traffic: Pick<RecentTraffic, 'latest'>,
+): Load {
+  let leads = 0;
+  let obstacle: LeaderBlocker | undefined;
+  let uncompacted: UncompactedPartition | undefined;
+  for (const replica of replicas) {
+    if (replica.isLeader && replica.options.id.topicId !== METADATA_PARTITION.topicId) leads += 1;
+    const reason = replica.obstacle;
+    // Report the first replica that cannot accept records, for example because its disk is full.
+    // Skip failed replicas, because they are already reported as out of sync.
+    if (reason !== undefined && replica.role !== 'failed')
+      obstacle ??= { partition: replica.options.name, reason };
+    const why = replica.compaction.status?.obstacle;
+    if (why !== undefined) {
+      const others = uncompacted === undefined ? 0 : uncompacted.others + 1;
+      uncompacted = { partition: replica.options.name, reason: why, ...uncompacted, others };
+    }
+  }
+  const troubles = { ...(obstacle && { obstacle }), ...(uncompacted && { uncompacted }) };
+  return { leads, ...troubles, traffic: traffic.latest() };
+}
+
+export async function brokersAtWork(
+  broker: Pick<BrokerApi, 'ask' | 'describeCluster'>,
+): Promise<readonly BrokerAtWork[]> {
+  const [{ brokers }, entries, loads] = await Promise.all([
+    broker.describeCluster(),
+    broker.ask(listBrokers, {}),
+    broker.ask(listLoads, {}),
+  ]);
+  return brokers.map((one) => {
+    const entry = entries.brokers.find(({ nodeId }) => nodeId === one.nodeId);
+    const load = loads.find(({ nodeId }) => nodeId === one.nodeId);
+    return {
+      ...one,
+      state: entry?.state,
+      replicas: entry?.replicas,
+      ...(load && ('own' in load ? load.own : { problem: load.problem })),
+    };
+  });
+}

@@ -1,0 +1,185 @@
+/**
+ * The operations of `flotilla restore`. A topic is created together with a metadata entry that
+ * marks it as being restored and blocks other writers. Its records are then imported, and finally
+ * it is opened to producers. Each operation is safe to repeat, so an interrupted restore can
+ * resume.
+ */
+import { MalformedBytes } from '../../base/byte-reader.ts';
+import { uuidToText } from '../../base/kafka-uuid-base64url.ts';
+import {
+  jsonEntry,
+  RESTORED,
+  restoreMarkOf,
+  RESTORING,
+  type RestoreMark,
+} from '../../metadata/archive-entries.ts';
+import { entriesBefore } from '../../metadata/entries.ts';
+import { ARCHIVE_LEVEL, requireLevel } from '../../metadata/metadata-feature-level.ts';
+import { STREAMS_CONFIG, STREAMS_LOG } from '../../metadata/durable-stream-topics.ts';
+import { idFromWire, idToWire } from '../../metadata/protobuf-field-conversions.ts';
+import { BrokerError } from '../../model/errors.ts';
+import { uuid, type Uuid } from '../../model/ids.ts';
+import { isOwnTopic } from '../../model/topic-partition.ts';
+import { importFromWire, importToWire } from '../../cluster/replicas/import-batches.ts';
+import { targetOf } from '../access-control/acl/authorization-error.ts';
+import type { OperationContext } from './operation-context.ts';
+import { changeEntries } from './change-entries.ts';
+import { operation, type AuditedChange } from './define-admin-operation.ts';
+import { responseIn, DONE, requestIn } from './codecs.ts';
+
+interface BeginRestoreRequest {
+  readonly name: string;
+  /**
+   * Identifies the archived topic to restore from. An interrupted restore can be resumed only by a
+   * request with the same `source`.
+   */
+  readonly source: string;
+  readonly partitionCount: number;
+  readonly replicationFactor: number;
+  readonly configs: Readonly<Record<string, string>>;
+  readonly validateOnly: boolean;
+  /** The time of the catalog whose transaction cut the restore uses. */
+  readonly cutMs?: number;
+}
+
+interface RestoreState {
+  readonly topicId: Uuid;
+  readonly isComplete: boolean;
+  /** That of the first attempt. A resumed restore must leave out the same transactions. */
+  readonly cutMs?: number;
+}
+
+const SOURCE_LENGTH_MAX = 255;
+
+/** Rejects with TOPIC_ALREADY_EXISTS if the topic exists and was not restored from this source. */
+export const beginRestore = operation({
+  name: 'begin-restore',
+  needs: 'alter',
+  request: requestIn(
+    'beginRestore',
+    (wire): BeginRestoreRequest => {
+      const source = wire.source ?? '';
+      if (source.length > SOURCE_LENGTH_MAX) throw new MalformedBytes('the source is too long');
+      return {
+        name: wire.name ?? '',
+        source,
+        partitionCount: wire.partitionCount ?? 0,
+        replicationFactor: wire.replicationFactor ?? 0,
+        configs: wire.configs ?? {},
+        validateOnly: wire.validateOnly ?? false,
+        ...cutOf(wire),
+      };
+    },
+    (request) => request,
+  ),
+  answer: responseIn(
+    'restoreState',
+    ({ topicId, isComplete, cutMs }): RestoreState => ({
+      topicId: idFromWire(topicId),
+      isComplete: isComplete ?? false,
+      ...cutOf({ cutMs }),
+    }),
+    (state) => ({ ...state, topicId: idToWire(state.topicId) }),
+  ),
+  changesIn: ({ name, validateOnly }, { isComplete }) =>
+    validateOnly || isComplete ? [] : [audited('begin-restore', name)],
+  execute: begin,
+});
+
+async function begin(
+  broker: OperationContext,
+  request: BeginRestoreRequest,
+): Promise<RestoreState> {
+  const { image, caughtUp, changeMetadata } = broker;
+  const { source, cutMs, ...requested } = request;
+  const { name, configs } = requested;
+  // If the archived topic stored durable streams, create the restored topic with an internal
+  // request. Only an internal request may set `STREAMS_CONFIG`, the config that identifies such a
+  // topic.
+  const isInternal = configs[STREAMS_CONFIG] === STREAMS_LOG && !isOwnTopic(name);
+  const topic = { ...requested, isInternal };
+  await caughtUp();
+  // A restore requires a minimum metadata level (like Kafka's `metadata.version`). A new cluster
+  // stays at level 0 until all of its brokers have registered, so use a retriable error for that
+  // level.
+  const errorName = image().level === 0 ? 'LEADER_NOT_AVAILABLE' : 'UNSUPPORTED_VERSION';
+  requireLevel(image(), ARCHIVE_LEVEL, 'A restore works', errorName);
+  const existing = image().topic(name);
+  const started = restoreMarkOf(image(), RESTORING, name);
+  if (existing !== undefined) {
+    const mark = started ?? restoreMarkOf(image(), RESTORED, name);
+    if (mark?.topicId === existing.topicId && mark.source === source) {
+      const isComplete = started === undefined;
+      const { partitionCount, validateOnly } = request;
+      // If the source cluster is still running, its topic may have grown since the first attempt.
+      if (!isComplete && partitionCount > existing.partitions.length) {
+        await changeMetadata({ kind: 'add-partitions', name, partitionCount, validateOnly });
+      }
+      return { topicId: mark.topicId, isComplete, ...cutOf(mark) };
+    }
+    throw new BrokerError(
+      'TOPIC_ALREADY_EXISTS',
+      `The topic ${name} already exists; delete it, or restore it under another name with --topic and --as.`,
+    );
+  }
+  // Mark the topic as being restored before creating it, so that it never exists without the mark.
+  const topicId = started?.source === source ? started.topicId : newTopicId(broker);
+  const change = { set: [markEntry(RESTORING, name, { topicId, source, cutMs })], removed: [] };
+  const before = entriesBefore((kind) => image().entries(kind), change);
+  await changeMetadata({ ...topic, kind: 'create-topic', topicId, validateOnly: true });
+  if (request.validateOnly) return { topicId, isComplete: false };
+  if (!(await broker.changeEntriesFrom(change, before))) {
+    throw new BrokerError('THROTTLING_QUOTA_EXCEEDED', `Another restore of ${name} is starting.`);
+  }
+  await changeMetadata({ ...topic, kind: 'create-topic', topicId });
+  return { topicId, isComplete: false };
+}
+
+/**
+ * Writes archived records to the topic that is being restored. Like a produce request, this
+ * operation only writes data, so it does not appear in the audit log.
+ */
+export const importRecords = operation({
+  name: 'import-records',
+  needs: 'alter',
+  request: requestIn('importRecords', importFromWire, importToWire),
+  answer: DONE,
+  execute: (broker, request) => broker.importRecords(request),
+});
+
+/** Ends the restore of a topic, which lets producers write to the topic. */
+export const finishRestore = operation({
+  name: 'finish-restore',
+  needs: 'alter',
+  request: requestIn(
+    'finishRestore',
+    ({ name, topicId }) => ({ name: name ?? '', topicId: idFromWire(topicId) }),
+    ({ name, topicId }) => ({ name, topicId: idToWire(topicId) }),
+  ),
+  answer: DONE,
+  changesIn: ({ name }) => [audited('finish-restore', name)],
+  execute: (broker, { name, topicId }) =>
+    changeEntries(broker, (image) => {
+      const mark = restoreMarkOf(image, RESTORING, name) ?? restoreMarkOf(image, RESTORED, name);
+      if (mark?.topicId !== topicId) {
+        throw new BrokerError('POLICY_VIOLATION', `The topic ${name} is not being restored.`);
+      }
+      return { set: [markEntry(RESTORED, name, mark)], removed: [{ kind: RESTORING, key: name }] };
+    }),
+});
+
+function cutOf({ cutMs }: { readonly cutMs?: number | null | undefined }): { cutMs?: number } {
+  return cutMs ? { cutMs } : {};
+}
+
+function newTopicId({ randomBytes }: OperationContext): Uuid {
+  return uuid(uuidToText(randomBytes(16)));
+}
+
+function markEntry(kind: string, name: string, mark: RestoreMark) {
+  return jsonEntry({ kind, key: name }, mark);
+}
+
+function audited(step: string, name: string): AuditedChange {
+  return ['topic-changed', { operation: step, resource: targetOf({ kind: 'topic', name }) }];
+}

@@ -1,0 +1,590 @@
+/**
+ * Assembles a broker, except for its client listeners. The clock, disk and network are injected, so
+ * the same code runs in production (`server.ts`), in the simulator, and in the in-process clusters
+ * of `flotilla/testing`.
+ */
+import { METADATA_TOPIC, type PartitionKey } from '../model/topic-partition.ts';
+import { BrokerError } from '../model/errors.ts';
+import type { BrokerConfig } from '../config/resolved-config.ts';
+import { MultiRaftHost, type HostLimits } from '../host/multi-raft-host.ts';
+import { exclusion } from '../host/peers/identity-check.ts';
+import type { MetadataContext } from '../metadata/controller-handler-types.ts';
+import type { ReplicaWatcher } from '../partition/replica-options.ts';
+import type { Clock, Timer } from '../platform/clock.ts';
+import type { Disk } from '../platform/disk.ts';
+import type { Logger } from '../platform/logger.ts';
+import type { Meter } from '../platform/metrics.ts';
+import type { Address, Network } from '../platform/network.ts';
+import type { Random } from '../platform/random.ts';
+import type { MetaProperties } from '../storage/meta-properties.ts';
+import { StorageRefused } from '../storage/unusable-directory-error.ts';
+import { linkIsFull, handleForwarded } from '../cluster/remote-broker.ts';
+import { ReplicaReconciler } from '../cluster/replicas/replica-reconciler.ts';
+import { Audit } from './access-control/audit.ts';
+import { authorizerFor, type AclAuthorizer } from './access-control/acl/acl-authorizer.ts';
+import { BackgroundTasks } from './background-tasks.ts';
+import { Broker } from './broker.ts';
+import { fencedBrokers, isFenced } from '../metadata/fenced-brokers.ts';
+import { imageOfLog } from '../cluster/metadata/brokers-in-log.ts';
+import { LogCleanup } from '../cluster/replicas/log-cleanup.ts';
+import { DeletedLeaderships } from '../cluster/leaders/deleted-leaderships.ts';
+import { fetchFromOtherReplicas } from '../cluster/replicas/remote-entries.ts';
+import type { Endpoint } from '../cluster/advertised-addresses.ts';
+import type { MemberParts } from './cluster-formation/required-broker-components.ts';
+import {
+  bootstrapConfiguration,
+  peerAddressOf,
+  voterAddress,
+} from '../cluster/metadata/initial-brokers.ts';
+import { createGroups } from '../features/groups/create-groups.ts';
+import { BrokerHistory } from './diagnostics/history/broker-history.ts';
+import { hostOptions } from '../cluster/replicas/host-options.ts';
+import type { GroupRouter } from '../features/groups/group-router.ts';
+import { LeaderLookup } from '../cluster/leaders/leader-lookup.ts';
+import { ControllerClient } from '../cluster/metadata/controller-client.ts';
+import {
+  METADATA_LOG,
+  METADATA_PARTITION,
+  MetadataPartition,
+} from '../cluster/metadata/metadata-partition.ts';
+import {
+  observeFetches,
+  observeHost,
+  observeReplicas,
+  observeUnhealthyPartitions,
+} from './metrics.ts';
+import { PartitionService, serviceLimitsOf } from '../cluster/replicas/partition-service.ts';
+import { LimitMonitor } from '../cluster/limit-monitor.ts';
+import { ProducerEviction } from '../cluster/replicas/producer-eviction.ts';
+import { readinessOf } from './diagnostics/health/readiness.ts';
+import { ClockJumps } from '../cluster/replicas/clock-jumps.ts';
+import type { ProgramView } from './admin-operations/operation-context.ts';
+import { TopicSettings } from '../cluster/metadata/topic-settings.ts';
+import { MetadataUsers } from './access-control/users/metadata-users.ts';
+import { Registration } from '../cluster/metadata/registration.ts';
+import { AssignedPartitions } from '../cluster/replicas/assigned-partitions.ts';
+import { ClientQuotas } from './access-control/quotas/client-quotas.ts';
+import { RecentTraffic } from './diagnostics/recent-traffic.ts';
+import { ProducerIdAllocator } from '../cluster/metadata/producer-id-allocator.ts';
+import { ownLoad, listLoads } from './admin-operations/list-loads.ts';
+import { ClusterTime } from '../cluster/cluster-time.ts';
+import { Schedulers } from '../features/scheduling/schedulers.ts';
+import { createShares } from '../features/share/create-shares.ts';
+import type { ShareRouter } from '../features/share/share-router.ts';
+import { STREAM_TUNING, type StreamTuning } from '../features/streams/context.ts';
+import { Streams } from '../features/streams/streams.ts';
+import { cutQueryFor } from '../features/archive/cut-query.ts';
+import { createTransactions } from '../features/transactions/create-transactions.ts';
+import type { Admit } from '../cluster/replicas/transaction-verifier.ts';
+import type { TransactionRouter } from '../features/transactions/transaction-router.ts';
+import type { Replica } from '../partition/replica.ts';
+import {
+  UNREACHABLE_REMOTE_LOG,
+  type ArchiveHost,
+  type CreateArchive,
+} from '../features/archive/archiver-interface.ts';
+import { brokerSettings } from './admin-operations/describe-broker-settings.ts';
+import { MetadataCatchUp } from '../cluster/metadata/metadata-catch-up.ts';
+import type { ClusterContext } from '../cluster/context.ts';
+
+export interface BrokerNodeModules {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly disk: Disk;
+  readonly network: Network;
+  readonly logger: Logger;
+  readonly meter: Meter;
+  /** Used by a simulation to see what every replica does. */
+  readonly watcher?: ReplicaWatcher<Replica> | undefined;
+  readonly program?: ProgramView;
+  /** Creates the archive (tiered storage). Required if `remote.storage.url` is set. */
+  readonly createArchive?: CreateArchive | undefined;
+}
+
+/**
+ * Internal limits. They are not exposed as settings, because only the simulator has a reason to
+ * change them.
+ */
+export interface BrokerNodeLimits {
+  readonly host?: Partial<HostLimits>;
+  readonly metadataSegmentBytes?: number;
+  /** The pause between two compaction passes over one log. */
+  readonly swapIntervalMs?: number;
+  readonly streams?: Partial<StreamTuning>;
+}
+
+const RESIGN_MS_MAX = 300;
+/**
+ * The default pause between two compaction passes over one log, which lets other logs be compacted
+ * too.
+ */
+const SWAP_INTERVAL_MS = 1000;
+/** How often the broker checks its limits and frees state that is no longer needed. */
+const HOUSEKEEPING_MS = 10_000;
+
+interface BrokerNodeParts {
+  readonly host: MultiRaftHost;
+  readonly history: BrokerHistory;
+  readonly traffic: RecentTraffic;
+  readonly skippedTime: ClockJumps;
+  readonly swapIntervalMs: number;
+  readonly streamTuning: StreamTuning;
+}
+
+export class BrokerNode {
+  readonly broker: Broker;
+  /** The authorizer that the gateways apply to their clients. */
+  readonly authorizer: AclAuthorizer;
+  /** The audit log, to which the gateways report logins. */
+  readonly audit: Audit;
+  /** The users that can log in with a password. */
+  readonly users: MetadataUsers;
+  /** Client quotas and their current usage. */
+  readonly quotas: ClientQuotas;
+  /** Durable streams, which the HTTP listener serves. */
+  readonly streams: Streams;
+  private readonly tasks: BackgroundTasks;
+  private readonly config: BrokerConfig;
+  private readonly meta: MetaProperties;
+  private readonly modules: BrokerNodeModules;
+  private readonly host: MultiRaftHost;
+  private readonly metadata: MetadataPartition;
+  private readonly admin: ControllerClient;
+  private readonly settings: TopicSettings;
+  private readonly wanted: AssignedPartitions;
+  private readonly assignment: ReplicaReconciler;
+  private readonly lookup: LeaderLookup;
+  private readonly groups: GroupRouter;
+  private readonly transactions: TransactionRouter;
+  private readonly shares: ShareRouter;
+  private readonly schedulers: Schedulers;
+  private readonly cluster: ClusterContext;
+  private readonly admit: Admit = async (query) =>
+    (await this.transactions.route({ ...query, kind: 'admit' })).transactionNumber;
+  private readonly history: BrokerHistory;
+  private readonly skippedTime: ClockJumps;
+  private readonly cleaning: LogCleanup;
+  private readonly archive: ArchiveHost | undefined;
+  private readonly registration: Registration;
+  private readonly limits: LimitMonitor;
+  private readonly producerEviction: ProducerEviction;
+  private housekeeping: Timer | undefined;
+  private stopped = false;
+  private exclusion: string | undefined;
+  /**
+   * Resolves with the reason if this broker is excluded from the cluster. The broker has stopped by
+   * then.
+   */
+  readonly excluded: Promise<StorageRefused>;
+
+  private constructor(
+    config: BrokerConfig,
+    meta: MetaProperties,
+    { host, history, traffic, skippedTime, swapIntervalMs, streamTuning }: BrokerNodeParts,
+    modules: BrokerNodeModules,
+  ) {
+    const { clock, logger } = modules;
+    this.history = history;
+    this.skippedTime = skippedTime;
+    this.config = config;
+    this.meta = meta;
+    this.modules = modules;
+    this.host = host;
+    this.limits = new LimitMonitor(modules);
+    this.producerEviction = new ProducerEviction(config.brokerProducersMax, {
+      ...modules,
+      host,
+      limits: this.limits,
+    });
+    this.lookup = new LeaderLookup(host.leadership, clock, (key) => host.failures.of(key));
+    this.metadata = new MetadataPartition(clock, () => this.metadataContext());
+    this.audit = new Audit(modules);
+    this.quotas = new ClientQuotas(() => this.metadata.image, clock);
+    const accessImage = () =>
+      config.allowStaleLogins ? this.metadata.storedImage : this.metadata.image;
+    this.authorizer = authorizerFor(config, accessImage, this.audit);
+    this.settings = new TopicSettings(this.metadata, config);
+    this.admin = new ControllerClient(
+      {
+        self: meta.nodeId,
+        leaderWaitMs: 2 * config.raftElectionTimeoutMaxMs,
+        autoCreatesTopics: config.autoCreateTopicsEnable,
+      },
+      { metadata: this.metadata, lookup: this.lookup, host, random: modules.random },
+    );
+    this.wanted = new AssignedPartitions(meta.nodeId, {
+      topics: () => this.metadata.image.topics,
+      logSettings: (topicId) => this.settings.logSettings(topicId),
+      groupState: (id, replica) => this.groups.runtime.stateMachine(id, replica),
+      transactionState: (id, replica) => this.transactions.runtime.stateMachine(id, replica),
+    });
+    this.assignment = new ReplicaReconciler(host, modules, {
+      wanted: () => this.wanted.all,
+      metadata: () => this.metadata.span,
+      hasTopic: (topicId) => this.metadata.image.topicById(topicId) !== undefined,
+    });
+    const producerIds = new ProducerIdAllocator(() => this.admin.allocateProducerIds());
+    const catchUp = new MetadataCatchUp(meta.nodeId, config.raftElectionTimeoutMaxMs, {
+      clock,
+      host,
+      lookup: this.lookup,
+    });
+    const cluster: ClusterContext = {
+      ...modules,
+      config,
+      self: meta.nodeId,
+      host,
+      metadata: this.metadata,
+      lookup: this.lookup,
+      admin: this.admin,
+      settings: this.settings,
+      limits: this.limits,
+      clusterTime: new ClusterTime({
+        clock,
+        image: () => this.metadata.image,
+        timeOf: async (to) => (await this.broker.askBroker(to, ownLoad, {})).timeMs,
+      }),
+      brokersExpected: meta.voters.length,
+      metadataCaughtUp: () => catchUp.run(),
+      skippedSince: skippedTime.since,
+      takeProducerId: () => producerIds.take(),
+      askBroker: (to, query, requested) => this.broker.askBroker(to, query, requested),
+      replicaOf: (tp) => this.broker.own.replicaOf(tp),
+      broker: () => this.broker,
+    };
+    this.cluster = cluster;
+    this.groups = this.createGroups();
+    this.transactions = createTransactions(cluster, this.groups);
+    const fetches = observeFetches(modules.meter, traffic);
+    this.shares = createShares(cluster, this.groups, fetches);
+    this.schedulers = new Schedulers(cluster);
+    this.streams = new Streams({ ...cluster, tuning: streamTuning });
+    this.watchLimits();
+    this.tasks = this.backgroundTasks();
+    this.users = new MetadataUsers({
+      image: accessImage,
+      caughtUp: () => this.awaitUsers(),
+      randomBytes: (length) => modules.random.bytes(length),
+    });
+    this.broker = new Broker(
+      {
+        self: meta.nodeId,
+        clusterId: meta.clusterId,
+        tickMs: config.raftTickMs,
+        leaderWaitMs: config.raftElectionTimeoutMaxMs,
+        transferMsMax: 2 * config.raftElectionTimeoutMaxMs,
+        restartCommand: config.restartCommand,
+        dataDirectory: config.dataDir,
+      },
+      {
+        ...cluster,
+        groups: this.groups,
+        transactions: this.transactions,
+        shares: this.shares,
+        scheduling: this.schedulers,
+        archive: () => this.archive,
+        streams: this.streams.host,
+        streamService: this.streams,
+        producerIds,
+        balance: this.tasks.balance,
+        pendingGrowths: () => this.tasks.automatic.pendingGrowths(),
+        history,
+        traffic,
+        authorizer: this.authorizer,
+        program: modules.program,
+        readiness: () => this.readiness(),
+        hasModernGroups: () => this.registration.hasModernGroups,
+        partitions: new PartitionService(clock, serviceLimitsOf(config), fetches, this.admit),
+      },
+    );
+    this.registration = new Registration(config, meta, {
+      ...cluster,
+      peers: host.peers,
+      image: () => this.metadata.image,
+      caughtUp: () => {
+        this.metadata.setStoredImage(undefined);
+        this.tasks.caughtUp();
+        this.assignment.caughtUp();
+      },
+    });
+    this.cleaning = new LogCleanup(config, swapIntervalMs, {
+      ...modules,
+      host,
+      skippedTime,
+      settings: this.settings,
+    });
+    this.archive = this.createArchive();
+    this.excluded = host.excluded.then(async (rejection) => {
+      const canRejoin = rejection.cause === 'removed' && config.seeds.length > 0;
+      const error = canRejoin
+        ? new StorageRefused(
+            `Broker ${meta.nodeId} was removed from the cluster, which no longer uses its data; to add it again as a new broker, empty ${config.dataDir} (in Kubernetes, delete this pod's claim and then the pod).`,
+          )
+        : exclusion(rejection, config.dataDir);
+      this.exclusion = error.message;
+      logger.error('broker-excluded', { reason: error.message });
+      await this.stop();
+      return error;
+    });
+  }
+
+  /** A broker that was down may have old passwords, so logins wait until it has caught up. */
+  private async awaitUsers(): Promise<void> {
+    try {
+      await this.cluster.metadataCaughtUp();
+    } catch (error) {
+      if (!(error instanceof BrokerError)) throw error;
+      if (this.config.allowStaleLogins) return;
+      throw new BrokerError(
+        error.errorName,
+        `${error.message} If a majority is lost for good, restart this broker with allow.stale.logins=true to log in.`,
+      );
+    }
+  }
+
+  private watchLimits(): void {
+    const { config, limits, wanted } = this;
+    const streams = this.streams.host;
+    limits.watch('replicas', config.brokerPartitionsMax, () => wanted.all.size);
+    limits.watch('streams', config.streamsMax, () => streams.usage().streams);
+    limits.watch('stream-state', streams.tableBytesMax, () => streams.usage().bytes);
+    this.schedulers.watchLimit(limits);
+  }
+
+  private scheduleHousekeeping(): void {
+    this.housekeeping = this.modules.clock.setTimer(HOUSEKEEPING_MS, () => {
+      this.scheduleHousekeeping();
+      this.limits.check();
+      const { setAside } = this.host;
+      if (setAside.directory !== undefined) setAside.refresh().catch(() => undefined);
+      this.producerEviction.run();
+      this.groups.pruneLagHistory();
+      if (!this.registration.isCaughtUp) return;
+      void this.shares.checkIdleGroups();
+      const isAssigned = (key: PartitionKey): boolean => this.wanted.all.has(key);
+      this.groups.runtime.releaseMoved(isAssigned);
+      this.transactions.runtime.releaseMoved(isAssigned);
+    });
+  }
+
+  private backgroundTasks(): BackgroundTasks {
+    return new BackgroundTasks({
+      ...this.cluster,
+      canLead: async (peer) => (await this.broker.metadataFaultOf(peer)) === undefined,
+      deleteThere: (peer, tp, before) => this.broker.deleteRecordsThere(peer, tp, before),
+      image: () => this.metadata.image,
+      describe: async (tp) => {
+        // Send ListOffsets first, because it makes the leader confirm its leadership. Otherwise the
+        // description could come from a leader that has lost its majority and has not noticed yet.
+        await this.broker.listOffsets({ ...tp, at: { kind: 'latest' } });
+        return this.broker.describePartition(tp);
+      },
+    });
+  }
+
+  private createArchive(): ArchiveHost | undefined {
+    const { host, broker, settings } = this;
+    const archive = this.modules.createArchive?.({
+      ...this.cluster,
+      clusterId: this.meta.clusterId,
+      broker,
+      image: () => this.metadata.image,
+      queryCut: (request, brokers) =>
+        broker.context.queryEach(cutQueryFor(request), request, brokers),
+      querySettings: (nodeId) => broker.ask(brokerSettings, { nodeId }),
+      queryLoads: () => broker.ask(listLoads, {}),
+    });
+    host.remoteLogOf = (replica) => {
+      const { topicId } = replica.options.id;
+      if (settings.hasRemoteLog(topicId)) {
+        return archive?.remoteLogOf(replica) ?? UNREACHABLE_REMOTE_LOG;
+      }
+      // A tiered topic keeps older records only in the archive, so only the archive knows where its
+      // partitions start. After a restart, this broker's metadata may be too old to show that a
+      // topic is tiered. So until the broker has caught up, it treats every topic that has an
+      // archive as possibly tiered.
+      const mayBeTiered = !this.registration.isCaughtUp && settings.archive(topicId) !== undefined;
+      return mayBeTiered ? archive?.remoteLogOf(replica) : undefined;
+    };
+    return archive;
+  }
+
+  private createGroups(): GroupRouter {
+    return createGroups({
+      ...this.cluster,
+      admit: this.admit,
+      remember: (event) => this.history.rememberGroup(event),
+      listOffsets: (request) => this.broker.listOffsets(request),
+      offsetAt: async (tp, kind) => {
+        const { offset } = await this.broker.listOffsets({ ...tp, at: { kind } });
+        return offset;
+      },
+    });
+  }
+
+  /**
+   * The data directory must be formatted and locked. Resolves once the broker takes part in
+   * elections.
+   */
+  static async start(
+    config: BrokerConfig,
+    meta: MetaProperties,
+    modules: BrokerNodeModules,
+    limits: BrokerNodeLimits = {},
+  ): Promise<BrokerNode> {
+    const traffic = new RecentTraffic(modules.clock);
+    const observer = observeReplicas(modules.meter, traffic);
+    const options = hostOptions(config, meta, limits.host);
+    const skippedTime = await ClockJumps.open(config.dataDir, modules);
+    const history = new BrokerHistory(config.dataDir, modules);
+    const watcher = history.replicas;
+    const { swapIntervalMs = SWAP_INTERVAL_MS } = limits;
+    const streamTuning = { ...STREAM_TUNING, ...limits.streams };
+    const parts = { history, traffic, skippedTime, swapIntervalMs, streamTuning };
+    const host = await MultiRaftHost.start(options, { ...modules, observer, watcher });
+    try {
+      observeHost(modules.meter, host);
+      history.record('broker-started');
+      const node = new BrokerNode(config, meta, { ...parts, host }, modules);
+      observeUnhealthyPartitions(modules.meter, host, () => node.metadata.image);
+      await node.join(limits.metadataSegmentBytes ?? METADATA_LOG.segmentBytes);
+      return node;
+    } catch (error) {
+      await host.stop();
+      await history.close();
+      throw error;
+    }
+  }
+
+  private async join(metadataSegmentBytes: number): Promise<void> {
+    const { host, metadata } = this;
+    host.peers.onOpened((peer) => this.tasks.peerOpened(peer));
+    host.fetchFromOtherReplicas = (...missing) => fetchFromOtherReplicas(host, ...missing);
+    host.placement = {
+      replicasOf: ({ topicId, partition }) =>
+        metadata.image.topicById(topicId)?.partitions[partition] ?? [],
+      caughtUp: this.cluster.metadataCaughtUp,
+    };
+    host.peers.onRequest(
+      (_from, request) => handleForwarded(this.broker.forwarded, request),
+      linkIsFull(),
+    );
+    host.peers.set(this.meta.voters.map(voterAddress));
+    metadata.onChange(() => this.metadataChanged());
+    const deleted = new DeletedLeaderships(host.leadership);
+    metadata.onDeleted((topic) => deleted.add(topic));
+    const replica = await host.addReplica({
+      id: METADATA_PARTITION,
+      topic: METADATA_TOPIC,
+      configuration: bootstrapConfiguration(this.meta),
+      settings: { ...METADATA_LOG, segmentBytes: metadataSegmentBytes },
+      stateMachine: metadata,
+      opened: (opened) => metadata.attach(opened),
+    });
+    if (replica !== undefined) await this.discoverBrokersOf(replica);
+    // Also try the broker addresses from `meta.properties`, which may be newer than the ones in the
+    // metadata log.
+    for (const { nodeId, host: name, port } of this.meta.others ?? [])
+      host.peers.suggest(nodeId, { host: name, port });
+    host.run();
+    this.metadataChanged();
+    this.cleaning.start();
+    this.archive?.start();
+    this.tasks.start();
+    this.scheduleHousekeeping();
+  }
+
+  /**
+   * Reads broker addresses from the metadata log, including entries that are not applied yet. They
+   * help to find a leader, but a failure to read them must not prevent startup.
+   */
+  private async discoverBrokersOf(replica: Replica): Promise<void> {
+    try {
+      const image = await imageOfLog(replica);
+      this.metadata.setStoredImage(image);
+      // Removed brokers may still be members of the metadata partition's Raft group, and their
+      // votes may be needed to remove them from that group.
+      this.host.peers.set([...image.brokers, ...image.removedBrokers].map(peerAddressOf));
+    } catch (error) {
+      this.modules.logger.warn('brokers-not-read', { reason: String(error) });
+    }
+  }
+
+  get peerAddress(): Address {
+    return this.host.peers.address;
+  }
+
+  get replicas(): MultiRaftHost {
+    return this.host;
+  }
+
+  get memberParts(): MemberParts {
+    const { config, meta, host, admin, metadata, broker } = this;
+    const { clock, logger } = this.modules;
+    const caughtUp = this.cluster.metadataCaughtUp;
+    const isRegistered = () => this.registration.isDone;
+    return { config, meta, clock, logger, host, admin, metadata, broker, caughtUp, isRegistered };
+  }
+
+  /**
+   * Registers this broker's addresses with the cluster, retrying until the metadata contains them.
+   */
+  register(endpoint: Endpoint): void {
+    this.registration.register(endpoint);
+  }
+
+  /** Why this broker is not ready, one sentence per reason. Empty if it is ready. */
+  readiness(): readonly string[] {
+    const { host, lookup, wanted } = this;
+    const { isDone: isRegistered } = this.registration;
+    if (this.exclusion !== undefined) return [this.exclusion];
+    const callsPlain = this.config.peerSsl === 'off';
+    return readinessOf({ host, lookup, wanted, isRegistered, callsPlain });
+  }
+
+  /** Transfers leaderships, then stops. Acknowledged writes are already on disk. */
+  async stop(): Promise<void> {
+    if (this.stopped) return;
+    this.stopped = true;
+    this.cleaning.stop();
+    this.archive?.stop();
+    this.tasks.stop();
+    this.housekeeping?.cancel();
+    this.registration.stop();
+    this.audit.stop();
+    this.history.record('broker-stopping');
+    await this.host.resign(RESIGN_MS_MAX);
+    this.shares.stop();
+    this.schedulers.stop();
+    this.streams.host.stop();
+    await this.assignment.stop();
+    await this.host.stop();
+    await this.history.close();
+    await this.skippedTime.close();
+  }
+
+  private metadataContext(): MetadataContext {
+    const away = this.metadata.image.brokers.filter(
+      ({ nodeId }) => !this.host.peers.isConnected(nodeId),
+    );
+    return {
+      config: this.config,
+      unreachable: new Set(away.map(({ nodeId }) => nodeId)),
+      metadataMembers: this.metadata.members,
+      isRecovering: away.some(
+        ({ nodeId }) => this.host.peers.isRemoved(nodeId) && !isFenced(this.metadata.image, nodeId),
+      ),
+    };
+  }
+
+  private metadataChanged(): void {
+    this.host.peers.remove(fencedBrokers(this.metadata.image));
+    this.host.peers.set(this.metadata.image.brokers.map(peerAddressOf));
+    this.users.metadataChanged();
+    this.groups.metadataChanged();
+    this.assignment.update();
+    this.tasks.metadataChanged();
+    this.schedulers.metadataChanged();
+    this.streams.host.metadataChanged();
+  }
+}

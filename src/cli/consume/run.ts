@@ -1,0 +1,156 @@
+/** `flotilla consume` writes committed records to standard output. */
+import type { BrokerApi } from '../../api/broker-api.ts';
+import { onAbort } from '../../base/abort-signal-listeners.ts';
+import { countOf, showBytes } from '../../base/format-units.ts';
+import { systemClock } from '../../client/system-clock.ts';
+import { withTimeout } from '../../platform/timers.ts';
+import type { ConnectionFactory } from '../connect/connection-factory.ts';
+import { kafkaConfig } from '../connect/client-library-config.ts';
+import { installNatives } from '../native-modules.ts';
+import {
+  ClusterClient,
+  mayReadAgain,
+  retrying,
+  retryingAtStart,
+} from '../connect/cluster-client.ts';
+import { unlessInterrupted } from '../shutdown-signals.ts';
+import { LAST_WRITE_MS } from '../stall-timeouts.ts';
+import { OutputClosed, printNotice, writeOutput } from '../output/stdout.ts';
+import { findTopic } from '../find-topic.ts';
+import { decodesRecords } from './decode-record.ts';
+import type { RangeReader, RangeReaderOptions } from './range-reader.ts';
+import type { RecordWriter } from './output-formats.ts';
+import { RecordOutput } from './record-output.ts';
+import { openTransactionNotice, watchOutages, watchTransactions } from './stall-notices.ts';
+import { TableOutput } from './table-output.ts';
+import type { StartAt } from './parse-offset-option.ts';
+import { resolveRange, type ReadRange } from './resolve-offset-range.ts';
+import type { WantedKeys } from '../../client/topic-reader/read-options.ts';
+
+export interface ConsumeOptions {
+  readonly startAt: StartAt;
+  readonly partition?: number;
+  readonly keys?: WantedKeys | undefined;
+  readonly count?: number;
+  readonly exitAtEnd?: boolean;
+  /** Print only the last record of each key. */
+  readonly isTable?: boolean;
+  /** Print keys and values undecoded, even if the brokers know their schemas. */
+  readonly isRaw?: boolean;
+  /** Also print the records of open and aborted transactions. */
+  readonly readUncommitted?: boolean;
+  readonly format: RecordWriter;
+}
+
+export interface ConsumeRun {
+  readonly client: ClusterClient;
+  readonly connector: ConnectionFactory;
+  readonly topic: string;
+  readonly options: ConsumeOptions;
+  readonly interrupted: AbortSignal;
+}
+
+export async function runConsume(run: ConsumeRun): Promise<void> {
+  const { client, topic, options } = run;
+  await installNatives();
+  const resolving = retrying(
+    () => client.use((broker) => resolveRanges(broker, topic, options)),
+    retryingAtStart(mayReadAgain),
+  );
+  const ranges = await unlessInterrupted(resolving, run.interrupted);
+  const { isTable = false, exitAtEnd = isTable, readUncommitted = false } = options;
+  const output = new (isTable ? TableOutput : RecordOutput)({
+    recordsMax: options.count ?? Number.POSITIVE_INFINITY,
+    format: options.format,
+    write: writeOutput,
+  });
+  const decode =
+    options.isRaw === true ? undefined : decodesRecords(topic, (call) => client.use(call));
+  const reader = await createReader(run, {
+    topic,
+    ranges,
+    keys: options.keys,
+    exitAtEnd,
+    readUncommitted,
+    output,
+    decode,
+    printNotice,
+  });
+  const stop = new AbortController();
+  onAbort(run.interrupted, () => stop.abort());
+  const notices = { clock: systemClock, printNotice, signal: stop.signal };
+  const watchers = [watchOutages(() => reader.outage(), client.urls, notices)];
+  if (!exitAtEnd && !readUncommitted) {
+    const atEnd = { ...options, startAt: { kind: 'end' } } as const;
+    watchers.push(
+      watchTransactions(
+        topic,
+        () => client.use((broker) => resolveRanges(broker, topic, atEnd)),
+        notices,
+      ),
+    );
+  }
+  const watching = Promise.race(watchers).catch((error: unknown) => {
+    if (!stop.signal.aborted) throw error;
+    // Flush the records already read, but wait only briefly, because the output may be blocked.
+    return withTimeout(systemClock, LAST_WRITE_MS, output.flush(), () => undefined);
+  });
+  let isReaderGone = false;
+  try {
+    await Promise.race([reader.run(stop.signal), watching]);
+    // Skip `finish` after Ctrl-C, because `--table` would print an incomplete table without any
+    // warning.
+    if (run.interrupted.aborted) return;
+    // Print a notice if an open transaction holds back records, because the output would otherwise
+    // look complete.
+    const held = [...ranges].find(([, { heldBack }]) => heldBack !== undefined);
+    if (held && !output.isComplete)
+      printNotice(openTransactionNotice({ topic, partition: held[0] }, held[1].end));
+    await output.finish();
+  } catch (error) {
+    // If the program that reads the output has closed it, there is no way to know how many records
+    // that program received. In that case, the `finally` block does not print the record count.
+    isReaderGone = error instanceof OutputClosed;
+    throw error;
+  } finally {
+    stop.abort();
+    if (!isReaderGone)
+      printNotice(`${countOf(output.records, 'record')}, ${showBytes(output.bytes)}`);
+  }
+}
+
+/** Loads the client library only now, so that other commands start without it. */
+async function createReader(
+  { client, connector }: ConsumeRun,
+  options: RangeReaderOptions,
+): Promise<RangeReader> {
+  const [{ RangeReader }, { contextOf }, { installCodecs }, { nodePlatform }] = await Promise.all([
+    import('./range-reader.ts'),
+    import('../../client/client-context.ts'),
+    import('../../client/node/load-compression-codecs.ts'),
+    import('../../client/node/node-platform.ts'),
+  ]);
+  installCodecs();
+  const config = await kafkaConfig(client, connector, 'flotilla-consume');
+  return new RangeReader(contextOf(config, nodePlatform), options);
+}
+
+async function resolveRanges(
+  broker: BrokerApi,
+  topic: string,
+  options: ConsumeOptions,
+): Promise<Map<number, ReadRange>> {
+  const found = await findTopic(broker, topic, options.partition);
+  const partitions =
+    options.partition === undefined
+      ? found.partitions.map((one) => one.partition)
+      : [options.partition];
+  const ranges = partitions.map(
+    async (partition) =>
+      [
+        partition,
+        await resolveRange(broker, { topic, partition }, options.startAt, options),
+      ] as const,
+  );
+  return new Map(await Promise.all(ranges));
+}

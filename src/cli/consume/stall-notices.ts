@@ -1,0 +1,86 @@
+/** Tells the user why `flotilla consume` prints nothing: an outage or an open transaction. */
+import { OVERDUE_MS } from '../../broker/diagnostics/health/list-open-transactions.ts';
+import type { TopicPartition } from '../../model/topic-partition.ts';
+import { sleep } from '../../platform/timers.ts';
+import type { Clock } from '../../platform/clock.ts';
+import { NoBrokerReachable } from '../connect/cluster-client.ts';
+import { splitStep } from '../error-hint.ts';
+import { NOTICE_AGAIN_MS, NOTICE_MS } from '../stall-timeouts.ts';
+import type { Outage } from './range-reader.ts';
+import type { ReadRange } from './resolve-offset-range.ts';
+
+const OUTAGE_CHECK_MS = 500;
+const OUTAGE_MS_MAX = 120_000;
+const TRANSACTION_CHECK_MS = OVERDUE_MS / 3;
+
+export interface NoticeContext {
+  readonly clock: Clock;
+  readonly printNotice: (line: string) => void;
+  /**
+   * Aborting this signal stops `watchOutages` and `watchTransactions`, which then reject with the
+   * abort reason.
+   */
+  readonly signal: AbortSignal;
+}
+
+/**
+ * Reports outages with one rate-limited notice for all partitions, because the partitions are
+ * usually waiting for the same broker. If an outage lasts too long, rejects with its error.
+ */
+export async function watchOutages(
+  currentOutage: () => Outage | undefined,
+  urls: readonly string[],
+  { clock, printNotice, signal }: NoticeContext,
+): Promise<never> {
+  for (let nextNoticeMs = -Infinity; ;) {
+    await sleep(clock, OUTAGE_CHECK_MS, signal);
+    const outage = currentOutage();
+    if (outage === undefined) continue;
+    const { tp, error = new NoBrokerReachable(urls), sinceMs } = outage;
+    const nowMs = clock.monotonic();
+    if (nowMs - sinceMs > OUTAGE_MS_MAX) throw error;
+    if (nowMs - sinceMs < NOTICE_MS || nowMs < nextNoticeMs) continue;
+    nextNoticeMs = nowMs + NOTICE_AGAIN_MS;
+    printNotice(
+      `${tp.topic}/${tp.partition} has been unreadable for ${Math.round((nowMs - sinceMs) / 1000)} s: ${splitStep(error.message).sentence} See which brokers are running: npx flotilla cluster health`,
+    );
+  }
+}
+
+/**
+ * Prints one notice for each transaction that stays open for a long time. This function has to
+ * poll, because the broker pushes nothing to a subscription that waits at the last stable offset.
+ */
+export async function watchTransactions(
+  topic: string,
+  currentRanges: () => Promise<ReadonlyMap<number, ReadRange>>,
+  { clock, printNotice, signal }: NoticeContext,
+): Promise<never> {
+  const blocked = new Map<number, { readonly offset: number; noticeAtMs: number }>();
+  for (let nextNoticeMs = -Infinity; ; await sleep(clock, TRANSACTION_CHECK_MS, signal)) {
+    // Errors are ignored here, because `watchOutages` reports them.
+    const ranges = await currentRanges().catch(() => new Map<number, ReadRange>());
+    signal.throwIfAborted();
+    const nowMs = clock.monotonic();
+    for (const [partition, { end: offset, heldBack }] of ranges) {
+      if (heldBack === undefined) continue;
+      if (blocked.get(partition)?.offset !== offset) {
+        blocked.set(partition, { offset, noticeAtMs: nowMs + OVERDUE_MS });
+      }
+      const wait = blocked.get(partition)!;
+      if (nowMs < wait.noticeAtMs) continue;
+      wait.noticeAtMs = Infinity;
+      // A transaction usually spans several partitions, and one notice is enough.
+      if (nowMs < nextNoticeMs) continue;
+      nextNoticeMs = nowMs + NOTICE_AGAIN_MS;
+      printNotice(openTransactionNotice({ topic, partition }, offset));
+    }
+  }
+}
+
+export function openTransactionNotice(
+  { topic, partition }: TopicPartition,
+  offset: number,
+): string {
+  return `${topic}/${partition}: an open transaction blocks the records from offset ${offset} on. Print them with --uncommitted, or see which it is: npx flotilla txn list`;
+}

@@ -1,0 +1,93 @@
+/**
+ * A group's progress: its committed offsets, the partitions' end offsets, and the member that reads
+ * each partition.
+ */
+import type { BrokerApi } from '../../api/broker-api.ts';
+import { viewGroup } from '../../broker/diagnostics/groups/group-view.ts';
+import type { LagTrend } from '../../api/group/lag-trend.ts';
+import type { GroupDescription, GroupMemberDescription } from '../../api/group/requests.ts';
+import { assignedPartitions } from '../../features/groups/state/decode-member-metadata.ts';
+import { BrokerError, type ErrorName } from '../../model/errors.ts';
+import { byTopicAndPartition, type TopicPartition } from '../../model/topic-partition.ts';
+
+export interface GroupPartition extends TopicPartition {
+  /** The group's committed offset, or undefined if it has none in this partition. */
+  readonly committed: number | undefined;
+  /**
+   * The partition's high watermark. Undefined if the partition no longer exists, or if its offsets
+   * were not looked up because the group has too many partitions.
+   */
+  readonly end: number | undefined;
+  /**
+   * The group's lag, counted from its committed offset, or from the log start if it has no
+   * committed offset. Undefined if `end` is undefined.
+   */
+  readonly lag: number | undefined;
+  readonly memberId: string | undefined;
+  /** How the lag is changing. Undefined if there is no earlier measurement to compare it with. */
+  readonly trend?: LagTrend | undefined;
+  /** When the first unread record was written. */
+  readonly unreadSinceMs?: number | undefined;
+}
+
+/**
+ * The maximum number of requests to send at once. A broker handles this many per connection without
+ * queueing them.
+ */
+const CONCURRENT_REQUESTS_MAX = 100;
+
+/** Returns the group's description, or undefined if the group does not exist. */
+export async function describeGroup(
+  broker: BrokerApi,
+  groupId: string,
+): Promise<GroupDescription | undefined> {
+  const { groups } = await broker.group({ kind: 'describe', groupIds: [groupId] });
+  const [group] = groups;
+  if (group?.error !== undefined) throw errorOf(group.error);
+  return group === undefined || group.state === 'Dead' ? undefined : group;
+}
+
+/** The committed offsets and the assignments, by topic and partition. */
+export async function groupPartitions(
+  broker: BrokerApi,
+  { groupId }: Pick<GroupDescription, 'groupId'>,
+): Promise<GroupPartition[]> {
+  const view = await viewGroup(broker, groupId);
+  const rows = (view?.partitions ?? []).map((one): GroupPartition => {
+    const { topic, partition, offset: committed, end, lag, memberId, fault, trend } = one;
+    // Throw any partition error other than an unknown partition, so that the caller retries.
+    if (fault !== undefined && fault !== 'UNKNOWN_TOPIC_OR_PARTITION') throw errorOf(fault);
+    const { unreadSinceMs } = one;
+    return { topic, partition, committed, end, lag, memberId, trend, unreadSinceMs };
+  });
+  return rows;
+}
+
+/**
+ * Decodes the partitions that are assigned to a consumer group member. The list is empty while the
+ * group rebalances.
+ */
+export function partitionsOf({
+  assignment,
+}: Pick<GroupMemberDescription, 'assignment'>): TopicPartition[] {
+  return assignedPartitions(assignment).toSorted(byTopicAndPartition);
+}
+
+/**
+ * Calls `ask` for each item and returns the results in order. The number of concurrent calls is
+ * limited, because a group can have thousands of partitions.
+ */
+export async function eachOf<T, U>(
+  items: readonly T[],
+  ask: (item: T) => Promise<U>,
+): Promise<U[]> {
+  const answers: U[] = [];
+  for (let at = 0; at < items.length; at += CONCURRENT_REQUESTS_MAX) {
+    answers.push(...(await Promise.all(items.slice(at, at + CONCURRENT_REQUESTS_MAX).map(ask))));
+  }
+  return answers;
+}
+
+export function errorOf(name: ErrorName): BrokerError {
+  return new BrokerError(name);
+}

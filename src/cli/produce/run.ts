@@ -1,0 +1,204 @@
+/** `flotilla produce`: a record for each line of standard input. */
+import type { Acks, BrokerApi } from '../../api/broker-api.ts';
+import { showBytes } from '../../base/format-units.ts';
+import type { KafkaConfig } from '../../client/types/config.ts';
+import { BrokerError } from '../../model/errors.ts';
+import type { CompressionName } from '../../record/compression.ts';
+import { CliError } from '../cli-error.ts';
+import {
+  ClusterClient,
+  mayReadAgain,
+  retrying,
+  retryingAtStart,
+} from '../connect/cluster-client.ts';
+import { compressorOf } from '../batch-compression.ts';
+import { unlessInterrupted } from '../shutdown-signals.ts';
+import { installNatives } from '../native-modules.ts';
+import { printNotice } from '../output/stdout.ts';
+import { findTopic } from '../find-topic.ts';
+import type { Encoding } from './stdin-encoding.ts';
+import { LineProducer } from './line-producer.ts';
+import { ProduceReport } from './produce-report.ts';
+import {
+  type InputFormat,
+  lineBytesMaxOf,
+  readInput,
+  type ReadInputOptions,
+} from './read-input.ts';
+import { StallDetector } from './stall-detector.ts';
+import { TraceReport } from './trace-report.ts';
+import type { RecordHeader } from '../../record/iterate-records.ts';
+
+export interface ProduceOptions {
+  readonly partition?: number;
+  readonly key?: string;
+  readonly keySeparator?: string;
+  readonly header?: readonly RecordHeader[];
+  readonly acks: Acks;
+  readonly batchBytes: number;
+  readonly lingerMs: number;
+  readonly stopOnError?: boolean;
+  readonly compression?: CompressionName;
+  /** The format of the input. The default is `text`. */
+  readonly format?: InputFormat;
+  readonly encoding?: Encoding;
+  /** Print a timing breakdown of the batches. */
+  readonly trace?: boolean;
+}
+
+const WAITING_BYTES_MAX = 16 << 20;
+const PROGRESS_MS = 500;
+
+export interface ProduceRun {
+  readonly client: ClusterClient;
+  /**
+   * Returns the configuration for the producer that sends the records. It names the same brokers as
+   * `client`.
+   */
+  readonly kafka: () => Promise<KafkaConfig>;
+  readonly topic: string;
+  readonly options: ProduceOptions;
+  readonly input: AsyncIterable<Uint8Array>;
+  readonly interrupted: AbortSignal;
+}
+
+/** Returns the exit code. If the run fails, prints the summary line and then throws. */
+export async function runProduce(run: ProduceRun): Promise<number> {
+  const { client, topic, options, interrupted } = run;
+  await installNatives();
+  const { format = 'text', partition } = options;
+  const key = options.key === undefined ? null : new TextEncoder().encode(options.key);
+  const separator = options.keySeparator ? Buffer.from(options.keySeparator) : undefined;
+  const hasKeys = key !== null || separator !== undefined;
+  if (format === 'json' && hasKeys) {
+    throw new CliError(
+      `${key === null ? '-K' : '-k'} and --json cannot be combined: each JSON line has its own key.`,
+    );
+  }
+  if (options.trace === true && options.acks === 0) {
+    throw new CliError(
+      '--trace and --acks 0 cannot be combined: the broker sends no response.',
+      'omit --acks 0.',
+    );
+  }
+  const compress = await compressorOf(options.compression ?? 'none');
+  const { partitionCount, messageBytesMax, needsKeys } = await unlessInterrupted(
+    readLimits(client, topic, partition),
+    interrupted,
+  );
+  if (needsKeys && format === 'text' && !hasKeys) {
+    throw new CliError(
+      `Topic "${topic}" is compacted, so each record needs a key.`,
+      'give all of them one with -k KEY, or each its own with -K SEPARATOR or --json.',
+    );
+  }
+  const report = new ProduceReport(topic, options.acks, printAboveProgress);
+  const traces = options.trace === true ? new TraceReport(printAboveProgress) : undefined;
+  const producer = new LineProducer({
+    kafka: await run.kafka(),
+    topic,
+    partitionCount,
+    ...(partition === undefined ? {} : { partition }),
+    acks: options.acks,
+    batchBytesMax: Math.min(options.batchBytes, messageBytesMax),
+    messageBytesMax,
+    lingerMs: options.lingerMs,
+    compression: options.compression ?? 'none',
+    compress,
+    waitingBytesMax: WAITING_BYTES_MAX,
+    firstPartition: Math.floor(Math.random() * partitionCount),
+    report,
+    traces,
+  });
+  if (lineBytesMaxOf({ format, key, separator, messageBytesMax }) < 0) {
+    throw new CliError(`The key alone exceeds the maximum batch size of "${topic}".`);
+  }
+  await unlessInterrupted(producer.connect(interrupted), interrupted);
+  const startedAt = performance.now();
+  const stopProgress = showProgress(report);
+  const watch = new StallDetector({ topic, report, interrupted, printNotice: printAboveProgress });
+  try {
+    const pumping: ReadInputOptions = {
+      input: run.input,
+      interrupted,
+      format,
+      encoding: options.encoding,
+      key,
+      separator,
+      headers: options.header ?? [],
+      partition,
+      partitionCount,
+      messageBytesMax,
+      isCompressed: compress !== undefined,
+      stopsOnError: options.stopOnError === true,
+      printNotice: printAboveProgress,
+    };
+    await Promise.race([readInput(pumping, producer, report), watch.givenUp]);
+  } finally {
+    watch.stop();
+    stopProgress();
+    traces?.end();
+    printNotice(report.summary((performance.now() - startedAt) / 1000));
+    const closed = producer.close();
+    // After Ctrl-C, do not keep the user waiting for an unresponsive broker.
+    if (!interrupted.aborted) await closed;
+  }
+  if (report.rejectedRecords > 0) return 1;
+  return interrupted.aborted ? 130 : 0;
+}
+
+async function readLimits(
+  client: ClusterClient,
+  topic: string,
+  partition: number | undefined,
+): Promise<{ partitionCount: number; messageBytesMax: number; needsKeys: boolean }> {
+  const read = async (broker: BrokerApi) => {
+    const found = await findTopic(broker, topic, partition);
+    return { partitionCount: found.partitions.length, ...(await readRules(broker, topic)) };
+  };
+  return await retrying(() => client.use(read), retryingAtStart(mayReadAgain));
+}
+
+/**
+ * Reads the topic's batch size limit and whether its records need keys. A user without permission
+ * to describe the topic's configs gets the default limit. The broker still rejects batches above
+ * the real limit.
+ */
+async function readRules(
+  broker: BrokerApi,
+  topic: string,
+): Promise<{ messageBytesMax: number; needsKeys: boolean }> {
+  const configs = await broker.describeTopicConfig(topic).catch((error: unknown) => {
+    if (error instanceof BrokerError && error.errorName === 'TOPIC_AUTHORIZATION_FAILED') return [];
+    throw error;
+  });
+  const valueOf = (name: string) => configs.find((config) => config.name === name)?.value;
+  const needsKeys = valueOf('cleanup.policy')?.includes('compact') === true;
+  const messageBytesMax = valueOf('max.message.bytes');
+  if (messageBytesMax !== undefined) return { messageBytesMax: Number(messageBytesMax), needsKeys };
+  // Loaded lazily, because the module is slow to load.
+  const { SETTINGS } = await import('../../config/settings.ts');
+  return { messageBytesMax: SETTINGS['message.max.bytes'].default, needsKeys };
+}
+
+const CLEAR_LINE = '\r\u001b[K';
+
+/**
+ * Prints a message without garbling the progress line. It clears that line first, and the next
+ * progress update redraws it below the message.
+ */
+function printAboveProgress(line: string): void {
+  printNotice(process.stderr.isTTY ? `${CLEAR_LINE}${line}` : line);
+}
+
+function showProgress(report: ProduceReport): () => void {
+  if (!process.stderr.isTTY) return () => {};
+  const timer = setInterval(() => {
+    const line = `${report.lines} lines, ${showBytes(report.bytes)} read, ${report.acknowledgedRecords} acknowledged`;
+    process.stderr.write(`${CLEAR_LINE}${line}`);
+  }, PROGRESS_MS);
+  return () => {
+    clearInterval(timer);
+    process.stderr.write(CLEAR_LINE);
+  };
+}

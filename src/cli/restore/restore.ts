@@ -1,0 +1,197 @@
+/**
+ * Copies an archive into a running cluster through the admin API. Every step can be repeated, and a
+ * topic accepts producers only after its records, offsets and scheduled records are all in place.
+ */
+import type { Catalog } from '../../features/archive/format/catalog.ts';
+import { bytesOf } from '../../features/archive/format/partition-manifest.ts';
+import { ArchiveDamage } from '../../features/archive/format/stored-partition.ts';
+import { mapConcurrently } from '../../features/archive/format/concurrency-limiter.ts';
+import { beginRestore, finishRestore } from '../../broker/admin-operation-registry.ts';
+import { isRestoring } from '../../metadata/archive-entries.ts';
+import { targetOf } from '../../metadata/apply-reassignment-records.ts';
+import { showTopicPartition } from '../../model/topic-partition.ts';
+import { warnOfDefaults } from './topic-configs.ts';
+import { DamageReport } from './damage-report.ts';
+import { restoreAccess, restoreGroupConfigs } from './restore-entries.ts';
+import { planGroups, restoreGroups, warnOfRewinds } from './restore-group-offsets.ts';
+import type { RestoredTopic, RestoreJob } from './restore-context.ts';
+import { restoreRecords } from './restore-partition-records.ts';
+import {
+  beginRequests,
+  gapsOf,
+  planRestore,
+  type RestorePlan,
+  type RestoreRequest,
+} from './restore-plan.ts';
+import {
+  cutOf,
+  findRestorePoint,
+  readRestorePoint,
+  usesTransactions,
+  warnOfRestorePoint,
+  type RestorePoint,
+} from './restore-point.ts';
+import { restoreScheduled } from './restore-scheduled-records.ts';
+
+export interface RestoreSummary {
+  readonly catalogMs: number;
+  /** The time of the catalog that supplied the group offsets and the transaction cut. */
+  readonly pointMs: number;
+  /** The records that this run left out, because their transactions committed after the cut. */
+  readonly omittedRecords: number;
+  readonly topics: number;
+  /** The number of topics that an earlier restore attempt had already completed. */
+  readonly skippedTopics: number;
+  readonly bytes: number;
+  readonly groups: number;
+  readonly scheduledRecords: number;
+  readonly skippedRanges: number;
+}
+
+const PARTITIONS_AT_ONCE = 8;
+const REQUESTS_AT_ONCE = 16;
+
+/**
+ * Runs the restore, and retries it if an object is missing and has left its head. That happens
+ * because a source cluster that is still running deletes objects after retention or
+ * compaction. Each retry rereads every partition's list of archived objects and resumes. The
+ * restore fails if the same error occurs twice in a row.
+ */
+export async function restore(job: RestoreJob, request: RestoreRequest): Promise<RestoreSummary> {
+  const damage = new DamageReport(request.skipsDamaged === true, job.warn);
+  for (let previous = ''; ;) {
+    try {
+      return await attempt(job, request, damage);
+    } catch (error) {
+      if (!(error instanceof ArchiveDamage) || error.message === previous) throw error;
+      previous = error.message;
+    }
+  }
+}
+
+async function attempt(
+  job: RestoreJob,
+  request: RestoreRequest,
+  damage: DamageReport,
+): Promise<RestoreSummary> {
+  // Read the heads and validate every topic before creating any, so that a problem is found before
+  // the cluster is changed.
+  const plan = await planRestore(job, request);
+  const { newest, catalogs } = plan;
+  const { requests, defaults, brokerCount } = await beginRequests(job, plan, request);
+  const earlier = await mapConcurrently(requests, REQUESTS_AT_ONCE, (one) =>
+    job.use((broker) => broker.ask(beginRestore, one)),
+  );
+  const point = await choosePoint(job, plan, request, earlier);
+  const cut = point.hasCut && usesTransactions(newest) ? { cutMs: point.timeMs } : {};
+  const states = await mapConcurrently(requests, 1, (one) =>
+    job.use((broker) => broker.ask(beginRestore, { ...one, ...cut, validateOnly: false })),
+  );
+  const all = plan.topics.map((topic, at) => ({ ...topic, ...states[at]! }));
+  const topics = all.filter(({ isComplete }) => !isComplete);
+  for (const topic of topics) warnOfDifferences(job, topic, newest, brokerCount);
+  warnOfDefaults(job, topics, request.configs, defaults);
+
+  const { bytes, intact, omittedRecords } = await restoreAllRecords(job, topics, point, damage);
+  if (request.topic === undefined) await restoreGroupConfigs(job, newest.image);
+  const groups = await restoreGroups(job, planGroups(intact, newest, point.catalog));
+  const scheduledRecords = await restoreScheduled(job, intact, plan.schedule, damage);
+  const finished = new Set(scheduledRecords === undefined ? [] : intact);
+  for (const { name, topicId } of finished) {
+    await job.use((broker) => broker.ask(finishRestore, { name, topicId }));
+  }
+  if (request.topic === undefined) await restoreAccess(job, newest.image);
+  if (scheduledRecords === undefined || finished.size < topics.length) {
+    throw damage.incomplete(topics.filter((one) => !finished.has(one)).map(({ name }) => name));
+  }
+  const counts = {
+    pointMs: point.timeMs,
+    omittedRecords,
+    skippedRanges: damage.rangeCount,
+    topics: topics.length,
+    skippedTopics: all.length - topics.length,
+  };
+  return { ...counts, catalogMs: catalogs[0]!.timeMs, bytes, groups, scheduledRecords };
+}
+
+/** A resumed restore keeps its cut, because a live archive has a newer one by now. */
+async function choosePoint(
+  job: RestoreJob,
+  plan: RestorePlan,
+  request: RestoreRequest,
+  earlier: readonly { readonly isComplete: boolean; readonly cutMs?: number }[],
+): Promise<RestorePoint> {
+  const isFinished = earlier.every(({ isComplete }) => isComplete);
+  // An unfinished topic decides, because the complete ones may be from a restore with --topic.
+  const { cutMs } = earlier.find((one) => !one.isComplete && one.cutMs !== undefined) ?? {};
+  const resumed = cutMs === undefined ? undefined : await readRestorePoint(job, plan, cutMs);
+  if (cutMs !== undefined && resumed === undefined) {
+    job.warn(
+      'Transactions may be partial, because the catalog that the interrupted restore used is gone.',
+    );
+  }
+  const point = resumed ?? (await findRestorePoint(job, plan, request.usesNewestOffsets === true));
+  if (isFinished) return point;
+  warnOfRestorePoint(job, plan, point);
+  if (point.isRewound) {
+    warnOfRewinds(job, planGroups(plan.topics, plan.newest, point.catalog));
+  }
+  return point;
+}
+
+function warnOfDifferences(
+  { warn }: RestoreJob,
+  { archived, name, heads }: RestoredTopic,
+  { image }: Catalog,
+  brokerCount: number,
+): void {
+  const replicas = targetOf(archived, 0).length;
+  if (replicas > brokerCount) {
+    warn(
+      `${name} gets a replication factor of ${brokerCount} instead of ${replicas}, because there are no more brokers.`,
+    );
+  }
+  if (heads.length === 0) warn(`${name} is empty, because it has remote.log.copy.disable=true.`);
+  if (isRestoring(image, archived))
+    warn(`${name} may be incomplete, because it was itself being restored.`);
+  for (const [partition, head] of heads.entries()) {
+    for (const { from, to } of gapsOf(head))
+      warn(`Offsets ${from} to ${to - 1} of ${name}/${partition} were never uploaded.`);
+  }
+  if (heads.some(({ hasDiverged }) => hasDiverged)) {
+    warn(`The archive of ${name} had stopped, because it no longer matched the log.`);
+  }
+}
+
+/** `intact` has the topics that no damage has stopped. */
+async function restoreAllRecords(
+  job: RestoreJob,
+  topics: readonly RestoredTopic[],
+  point: RestorePoint,
+  damage: DamageReport,
+): Promise<
+  Pick<RestoreSummary, 'bytes' | 'omittedRecords'> & { readonly intact: readonly RestoredTopic[] }
+> {
+  const partitions = topics.flatMap((topic) =>
+    topic.heads.map(({ end }, partition) => ({ topic, partition, end })),
+  );
+  const totalBytes = bytesOf(
+    topics.flatMap(({ heads }) => heads.flatMap(({ entries }) => entries)),
+  );
+  let [doneBytes, omittedRecords] = [0, 0];
+  const advanced = (bytes: number): void => job.progress((doneBytes += bytes), totalBytes);
+  const intact = new Set(topics);
+  await mapConcurrently(partitions, PARTITIONS_AT_ONCE, async ({ topic, partition, end }) => {
+    const name = showTopicPartition({ topic: topic.name, partition });
+    const isComplete = await damage.tolerate(name, async (onDamage) => {
+      const reason = topic.headDamage.get(partition);
+      if (reason !== undefined) onDamage({ from: 0, to: undefined, reason });
+      if (end === 0) return;
+      const cut = cutOf(point, topic.archived.topicId, partition);
+      const omitted = await restoreRecords(job, topic, partition, { cut, advanced, onDamage });
+      omittedRecords += omitted;
+    });
+    if (!isComplete) intact.delete(topic);
+  });
+  return { bytes: totalBytes, intact: [...intact], omittedRecords };
+}

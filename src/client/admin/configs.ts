@@ -1,0 +1,110 @@
+import type { ConfigEntry } from '../../api/broker-api.ts';
+import type { GroupConfigEntry } from '../../model/group-configs.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import { ConfigResourceTypes, ConfigSource } from '../kafkajs-enums.ts';
+import { KafkaJSNonRetriableError, KafkaJSNotImplemented } from '../errors.ts';
+import type {
+  Admin,
+  ConfigEntries,
+  DescribeConfigResponse,
+  ResourceConfigQuery,
+} from '../types/admin.ts';
+import { checkName, configsOf } from './validate-arguments.ts';
+
+const SOURCES = {
+  topic: ConfigSource.TOPIC_CONFIG,
+  // Kafka's DYNAMIC_GROUP_CONFIG, which the types of kafkajs lack.
+  group: 8 as ConfigSource,
+  broker: ConfigSource.STATIC_BROKER_CONFIG,
+  default: ConfigSource.DEFAULT_CONFIG,
+} as const;
+
+export async function describeConfigs(
+  cluster: Cluster,
+  resources: ResourceConfigQuery[],
+): Promise<DescribeConfigResponse> {
+  checkResources(resources);
+  for (const { configNames } of resources) {
+    if (!configNames || Array.isArray(configNames)) continue;
+    throw new KafkaJSNonRetriableError('configNames must be an array.');
+  }
+  const described = await Promise.all(
+    resources.map(async ({ type, name, configNames }) => {
+      const entries: (ConfigEntry | GroupConfigEntry)[] =
+        type === ConfigResourceTypes.GROUP
+          ? await (await import('./group-configs.ts')).groupEntries(cluster, name)
+          : await topicEntries(cluster, name);
+      const wanted = configNames && configNames.length > 0 ? configNames : undefined;
+      return {
+        resourceType: type as ConfigResourceTypes,
+        resourceName: name,
+        errorCode: 0,
+        errorMessage: '',
+        configEntries: entries
+          .filter((entry) => wanted === undefined || wanted.includes(entry.name))
+          .map(toConfigEntry),
+      };
+    }),
+  );
+  return { resources: described, throttleTime: 0 };
+}
+
+/** Works like Kafka's AlterConfigs: settings that are not named return to their defaults. */
+export async function alterConfigs(
+  cluster: Cluster,
+  { resources, validateOnly = false }: Parameters<Admin['alterConfigs']>[0],
+): ReturnType<Admin['alterConfigs']> {
+  checkResources(resources);
+  if (validateOnly)
+    throw new KafkaJSNotImplemented('validateOnly is not supported yet for configurations.');
+  for (const { type, name, configEntries } of resources) {
+    const wanted = configsOf(name, configEntries);
+    if (type === ConfigResourceTypes.GROUP) {
+      const { replaceGroupConfigs } = await import('./group-configs.ts');
+      await replaceGroupConfigs(cluster, name, wanted);
+      continue;
+    }
+    const set = (await topicEntries(cluster, name)).filter(({ source }) => source === 'topic');
+    const defaults = Object.fromEntries(set.map((entry) => [entry.name, null]));
+    const changes = { ...defaults, ...wanted };
+    await cluster.request('AlterConfigs', (broker) => broker.alterTopicConfig(name, changes));
+  }
+  return {
+    resources: resources.map(({ type, name }) => ({
+      resourceType: type as ConfigResourceTypes,
+      resourceName: name,
+      errorCode: 0,
+      errorMessage: null,
+    })),
+    throttleTime: 0,
+  };
+}
+
+function topicEntries(cluster: Cluster, name: string): Promise<ConfigEntry[]> {
+  return cluster.request('DescribeConfigs', (broker) => broker.describeTopicConfig(name));
+}
+
+function toConfigEntry({ name, value, source }: ConfigEntry | GroupConfigEntry): ConfigEntries {
+  return {
+    configName: name,
+    configValue: value,
+    configSource: SOURCES[source],
+    isDefault: source !== 'topic' && source !== 'group',
+    isSensitive: false,
+    readOnly: false,
+    configSynonyms: [],
+  };
+}
+
+function checkResources(resources: readonly { type: number; name: string }[]): void {
+  if (!Array.isArray(resources) || resources.length === 0) {
+    throw new KafkaJSNonRetriableError('The resources must be a non-empty array.');
+  }
+  for (const { type, name } of resources) {
+    checkName('resource name', name);
+    if (type === ConfigResourceTypes.TOPIC || type === ConfigResourceTypes.GROUP) continue;
+    throw new KafkaJSNotImplemented(
+      'Only the configuration of topics and groups is available; the configuration of a broker is in its file.',
+    );
+  }
+}

@@ -1,0 +1,698 @@
+/**
+ * Manages a client's connection to the cluster. The client has one main connection, to a
+ * randomly chosen broker. Any broker accepts any request, so if that connection is lost or goes
+ * silent, the client connects to another broker. Busy partitions may get a direct connection to
+ * their leader as well (leader-routes.ts).
+ *
+ *   closed -- connect --> connecting --> connected -- lost or draining --> connecting ... ; disconnect --> closed
+ *
+ * A broker that is shutting down (draining) notifies the client. The client then connects to
+ * another broker, but keeps the old connection open for the outstanding responses.
+ */
+import type { TopicDescription } from '../../api/broker-api.ts';
+import { listenForAbort } from '../../base/abort-signal-listeners.ts';
+import { BrokerError } from '../../model/errors.ts';
+import type { TopicPartition } from '../../model/topic-partition.ts';
+import { sleep, withTimeout } from '../../platform/timers.ts';
+import type { Clock } from '../../platform/clock.ts';
+import type { ClientPlatform } from '../platform-interface.ts';
+import { type Deferred, deferred } from '../deferred.ts';
+import { KafkaJSConnectionError, KafkaJSError, KafkaJSSASLAuthenticationError } from '../errors.ts';
+import { toKafkaJSError } from '../error-mapping.ts';
+import {
+  type FlotillaConnection,
+  hasLogin,
+  NEXT_BROKER_MS,
+  openAnyConnection,
+  prepareLogin,
+} from '../connection/open-connection.ts';
+import {
+  INITIAL_RETRY_MS,
+  isRetriable,
+  retry,
+  RETRIES,
+  throwIfAborted,
+  unlessAborted,
+  type RetrySettings,
+} from '../retry.ts';
+import { transactionCodec } from '../transaction-protocol-codec.ts';
+import type { Abortable, BrokersFunction, Logger } from '../types/config.ts';
+import type { ClientStatus } from '../types/instrumentation-events.ts';
+import type { LoginOptions } from '../types/authentication-options.ts';
+import { isLoginRejected } from '../login/is-authentication-error.ts';
+import { BrokerList } from './broker-list.ts';
+import { InFlightCounter } from './in-flight-counter.ts';
+import { type ApiName, RequestObserver, type RequestListeners } from './request-observer.ts';
+import type { LeaderRoutes } from './leader-routes.ts';
+import { returnToPreferred } from './preferred-broker.ts';
+import { SilentBrokerFailover } from './silent-broker-failover.ts';
+import { StatusFeed } from './status-feed.ts';
+import { TopicCache } from './topic-cache.ts';
+import { IsolatedBrokerDetector } from './isolated-broker-detector.ts';
+
+export interface ClusterOptions {
+  readonly platform: ClientPlatform;
+  readonly logger: Logger;
+  readonly brokers: readonly string[] | BrokersFunction;
+  readonly isSecure: boolean;
+  readonly clientId: string;
+  readonly login: LoginOptions;
+  readonly connectionTimeoutMs: number;
+  readonly requestTimeoutMs: number;
+  readonly probeIntervalMs: number;
+  readonly metadataMaxAgeMs: number;
+  /**
+   * How long each attempt to send a request waits for a connection. If undefined, it waits until
+   * the client has connected or has failed to reach any broker.
+   */
+  readonly connectionWaitMsMax?: number;
+  readonly retry: RetrySettings;
+  readonly listeners: RequestListeners;
+}
+
+export interface RequestOptions extends Abortable {
+  /** The retry options for this request. `false` means a single attempt. */
+  readonly retry?: RetrySettings | false;
+}
+
+interface ConnectionListener {
+  readonly connected: (connection: FlotillaConnection) => void;
+  /** Called when the brokers no longer accept this client's login. */
+  readonly refused: (error: Error) => void;
+  /** Called when the result of `connectionFor` has changed for one partition. */
+  readonly rerouted?: (tp: TopicPartition) => void;
+}
+
+/**
+ * A hint that is appended to the error when a connection to port 9092 fails. Users who migrate from
+ * kafkajs often configure that port by mistake, and browsers do not report why a connection failed.
+ */
+const KAFKA_PORT_HINT =
+  ' Port 9092 is for Kafka clients; use http.port of the broker, such as 8081.';
+/**
+ * The maximum timeout for one round of connection attempts. Some links are slow, so the timeout
+ * doubles each time that a round times out, until it reaches this value.
+ */
+const ROUND_MS_MAX = 8000;
+/**
+ * The maximum backoff between rounds of connection attempts. Each delay is chosen at random below
+ * an upper bound, and that bound doubles until it reaches this value.
+ */
+const RECONNECT_MS_MAX = 20_000;
+/**
+ * A connection that lasts at least this long counts as stable. After several shorter ones in a row,
+ * the client backs off instead of reconnecting in a tight loop.
+ */
+const STEADY_MS = 1000;
+/**
+ * A broker that is shutting down tells the client its deadline. The client waits this much longer
+ * before it closes the connection itself.
+ */
+const DRAIN_GRACE_MS = 1000;
+/**
+ * After the client switches to another broker, the old one has this long to respond to the requests
+ * in flight.
+ */
+const LEAVE_GRACE_MS = 1000;
+/** How long `disconnect` waits for the closing handshake, which a frozen broker never completes. */
+const CLOSE_MS_MAX = 500;
+
+export class Cluster {
+  readonly topics: TopicCache;
+  readonly options: ClusterOptions;
+  /** Undefined in a browser. */
+  routes: LeaderRoutes | undefined;
+  private readonly brokers: BrokerList;
+  private readonly observer: RequestObserver;
+  private readonly failover: SilentBrokerFailover;
+  private readonly feed = new StatusFeed();
+  private readonly listeners = new Set<ConnectionListener>();
+  private current: FlotillaConnection | undefined;
+  /** Settles when the current round of connection attempts ends. */
+  private next: Deferred<FlotillaConnection> = deferred();
+  /**
+   * The abort controller for everything that runs between `connect` and `disconnect`. `disconnect`
+   * aborts it. Undefined while the client is closed.
+   */
+  private lifetime: AbortController | undefined;
+  /**
+   * Prevents two reconnect loops from running for the same `connect` call. While a loop runs, this
+   * field holds the `lifetime` that the loop belongs to.
+   *
+   * A boolean would not work. Suppose that the application calls `disconnect` and then `connect`.
+   * The old loop might still be waiting for a socket to close, and a boolean would keep the new
+   * loop from starting.
+   */
+  private connectingFor: AbortController | undefined;
+  /**
+   * True after a login was rejected. The client then reconnects only when the application makes a
+   * request.
+   */
+  private isRejected = false;
+  private roundMs: number;
+  /** The URL that the client tried first. See preferred-broker.ts. */
+  private preferred: string | undefined;
+  /** How many consecutive connections ended within `STEADY_MS`. */
+  private shortLivedConnections = 0;
+  /** When `current` was established. */
+  private connectedMs = -Infinity;
+  private readonly brokerHealth = new IsolatedBrokerDetector();
+  readonly inFlight = new InFlightCounter();
+
+  constructor(options: ClusterOptions) {
+    this.options = options;
+    const { platform, clientId } = options;
+    this.roundMs = options.connectionTimeoutMs;
+    const brokers = resolveBrokersWithTimeout(
+      options.brokers,
+      platform.clock,
+      () => this.lifetime?.signal,
+    );
+    this.brokers = new BrokerList(brokers, { isSecure: options.isSecure, random: platform.random });
+    this.failover = new SilentBrokerFailover(platform.clock);
+    this.observer = new RequestObserver(platform.clock, clientId, options.listeners);
+    this.topics = new TopicCache({
+      clock: platform.clock,
+      maxAgeMs: options.metadataMaxAgeMs,
+      describe: (names) =>
+        this.request('Metadata', async (broker) =>
+          requireTopicMetadata(await broker.describeTopics(names)),
+        ),
+      createTopic: (name) =>
+        this.request('CreateTopics', (broker) =>
+          broker.createTopic({ name, isAutomatic: true }).then(() => undefined, autoCreateDisabled),
+        ),
+    });
+  }
+
+  /** Resolves when a broker responds. Rejects when the configured retries are used up. */
+  async connect({ signal }: Abortable = {}): Promise<void> {
+    if (this.lifetime) return void (await this.connection(signal));
+    const lifetime = new AbortController();
+    this.lifetime = lifetime;
+    const giveUp = (): void => lifetime.abort(signal?.reason);
+    const unlisten = listenForAbort(signal, giveUp);
+    try {
+      if (signal?.aborted) giveUp();
+      const { platform, retry: options } = this.options;
+      const attempt = (retryCount: number) => this.firstOpen(lifetime.signal, retryCount);
+      const connection = await retry(platform, options, attempt, lifetime.signal);
+      // Close the new connection if the application called `disconnect` in the meantime. Do not use
+      // `this.lifetime` for this check, because it might already belong to a later `connect` call.
+      if (lifetime.signal.aborted) void connection.close();
+      throwIfAborted(lifetime.signal);
+      this.routes =
+        platform.LeaderRoutes &&
+        new platform.LeaderRoutes({
+          clock: platform.clock,
+          logger: this.options.logger,
+          main: () => this.current,
+          open: (url) => this.open(lifetime.signal, [url]),
+          rerouted: (tp) => this.listeners.forEach(({ rerouted }) => rerouted?.(tp)),
+        });
+      this.adopt(connection);
+    } catch (error) {
+      if (this.lifetime === lifetime) {
+        this.lifetime = undefined;
+        this.settleRound((round) => round.reject(error));
+      }
+      throw error;
+    } finally {
+      unlisten();
+    }
+  }
+
+  /**
+   * Closes the connection and fails all requests in flight. The client can call `connect` again
+   * later.
+   */
+  async disconnect(): Promise<void> {
+    const { current, lifetime } = this;
+    if (!lifetime) return;
+    this.lifetime = undefined;
+    this.current = undefined;
+    const error = new KafkaJSError('The client is disconnected; call connect() first.', {
+      retriable: false,
+    });
+    lifetime.abort(error);
+    this.settleRound((round) => round.reject(error));
+    const { clock } = this.options.platform;
+    const closed = Promise.all([current?.close(), this.routes?.close()]);
+    if (current) await withTimeout(clock, CLOSE_MS_MAX, closed, () => undefined);
+    this.feed.push({ kind: 'closed' });
+  }
+
+  isConnected(): boolean {
+    return this.current !== undefined;
+  }
+
+  /** True between `connect` and `disconnect`, even while the connection itself is down. */
+  isOpen(): boolean {
+    return this.lifetime !== undefined;
+  }
+
+  /**
+   * Returns the current connection without waiting, or undefined if the client is not connected.
+   * Use this for requests that must be sent in order.
+   */
+  currentConnection(): FlotillaConnection | undefined {
+    return this.current;
+  }
+
+  /** Like `currentConnection`, but prefers a direct connection to the partition's leader. */
+  connectionFor(tp: TopicPartition): FlotillaConnection | undefined {
+    return this.routes?.get(tp) ?? this.current;
+  }
+
+  /**
+   * Returns the current connection. If the client is reconnecting, waits for the new connection,
+   * and rejects if this round of attempts reaches no broker.
+   */
+  async connection(signal?: AbortSignal): Promise<FlotillaConnection> {
+    if (this.current) return this.current;
+    if (!this.lifetime) {
+      throw new KafkaJSError('The client is disconnected; call connect() first.', {
+        retriable: false,
+      });
+    }
+    const { promise } = this.next;
+    if (this.isRejected) void this.reconnect();
+    return unlessAborted(promise, signal);
+  }
+
+  /** Like `connection`, but waits at most `connectionWaitMsMax` if that is set. */
+  private async connectionWithTimeout(signal?: AbortSignal): Promise<FlotillaConnection> {
+    const { platform, connectionWaitMsMax: msMax } = this.options;
+    if (this.current || msMax === undefined) return this.connection(signal);
+    return withTimeout(platform.clock, msMax, this.connection(signal), () => {
+      throw new KafkaJSConnectionError('No broker is reachable at the moment.');
+    });
+  }
+
+  /**
+   * Calls the listener for each new connection, and immediately for the current one. Returns a
+   * function that removes the listener.
+   */
+  onConnection(listener: ConnectionListener): () => void {
+    this.listeners.add(listener);
+    if (this.current) listener.connected(this.current);
+    return () => void this.listeners.delete(listener);
+  }
+
+  status(): AsyncIterableIterator<ClientStatus> {
+    return this.feed.read();
+  }
+
+  /**
+   * Sends a request with retries. Use it only for requests that are safe to repeat and whose order
+   * does not matter. Failures are thrown as kafkajs errors.
+   */
+  request<T>(
+    api: ApiName,
+    call: (broker: FlotillaConnection) => Promise<T>,
+    { retry: override, signal }: RequestOptions = {},
+  ): Promise<T> {
+    const { platform, retry: usual } = this.options;
+    const options = override === false ? { retries: 0 } : { ...usual, ...override };
+    const once = async (): Promise<T> =>
+      this.send(api, await this.connectionWithTimeout(signal), call, { signal });
+    if (override === false) return once();
+    // If the caller passed no signal, stop retrying when the client disconnects. Otherwise the
+    // retry timer would keep the process alive.
+    return retry(platform, options, once, signal ?? this.lifetime?.signal);
+  }
+
+  /**
+   * Sends a request once on the given connection, without retries. The request is written
+   * synchronously. `about` identifies the request's partition.
+   */
+  async send<T>(
+    api: ApiName,
+    connection: FlotillaConnection,
+    call: (broker: FlotillaConnection) => Promise<T>,
+    { signal, about }: { readonly signal?: AbortSignal | undefined; readonly about?: string } = {},
+  ): Promise<T> {
+    const response = this.observed(api, connection, call, about);
+    return signal === undefined ? response : unlessAborted(response, signal);
+  }
+
+  private async observed<T>(
+    api: ApiName,
+    connection: FlotillaConnection,
+    call: (broker: FlotillaConnection) => Promise<T>,
+    about: string | undefined,
+  ): Promise<T> {
+    const { clock } = this.options.platform;
+    const startedMs = clock.monotonic();
+    try {
+      const response = await this.inFlight.during(api, connection, () =>
+        this.observer.observe(api, connection.url, () => call(connection)),
+      );
+      if (connection === this.current) this.brokerHealth.succeeded(api, about);
+      return response;
+    } catch (cause) {
+      const error = toKafkaJSError(cause, connection.url);
+      if (connection === this.current) {
+        this.failed(connection, error, about === undefined ? { startedMs } : { startedMs, about });
+      } else if (isRetriable(error)) this.routes?.failed(connection);
+      throw error;
+    }
+  }
+
+  /**
+   * Called when a subscription receives data from the partition leader. This counts as a successful
+   * Fetch request when the client judges the broker's health.
+   */
+  pushed(about: string): void {
+    this.brokerHealth.succeeded('Fetch', about);
+  }
+
+  /**
+   * Called when the broker rejects a subscription. This counts as a failed request, and the client
+   * switches to another broker if such failures go on for too long. `startedMs` is when the
+   * subscription's partition became unavailable.
+   */
+  refused(
+    error: BrokerError,
+    requested: { readonly startedMs: number; readonly about: string },
+  ): void {
+    const { current } = this;
+    if (current) this.failed(current, toKafkaJSError(error, current.url), requested);
+  }
+
+  private failed(
+    connection: FlotillaConnection,
+    error: Error,
+    requested: { readonly startedMs: number; readonly about?: string },
+  ): void {
+    this.brokerHealth.failed(error, requested);
+    if (this.brokerHealth.isLost(this.options.platform.clock.monotonic()))
+      this.leaveIsolatedBroker(connection);
+  }
+
+  /**
+   * Switches away from a broker that seems to be cut off from the others. Requests in flight may
+   * still get their responses.
+   */
+  private leaveIsolatedBroker(connection: FlotillaConnection): void {
+    const { clock } = this.options.platform;
+    this.brokerHealth.left(clock.monotonic());
+    this.options.logger.warn(
+      'The broker has not reached a leader for a long time; trying another broker',
+      {
+        broker: connection.url,
+      },
+    );
+    this.closeInTime(connection);
+    if (connection.url === this.preferred) this.preferred = undefined;
+    this.brokers.left(connection.url, clock.monotonic());
+    void this.reconnect();
+  }
+
+  /**
+   * Closes the old connection after a grace period. If requests such as JoinGroup are still in
+   * flight at that point, it waits for them, up to the request timeout.
+   *
+   * If a Produce request is in flight, it does not wait. That request blocks later writes to its
+   * partition, so it must be retried on the next broker soon.
+   */
+  private closeInTime(connection: FlotillaConnection): void {
+    const { platform, requestTimeoutMs } = this.options;
+    const close = (): void => void connection.close();
+    const lifetime = this.lifetime?.signal;
+    const unlisten = listenForAbort(lifetime, close);
+    const latest = platform.clock.setTimer(requestTimeoutMs, close);
+    const grace = platform.clock.setTimer(LEAVE_GRACE_MS, () => {
+      // If no other broker has responded yet, new requests still go to the old connection, so it
+      // might never become idle. Close it without waiting in that case.
+      if (connection === this.current || this.inFlight.hasProduces(connection)) close();
+      else this.inFlight.whenIdle(connection, close);
+    });
+    void connection.closed.then(() => {
+      unlisten();
+      latest.cancel();
+      grace.cancel();
+    });
+  }
+
+  /**
+   * Logs each connection failure, so that the user sees a wrong address without waiting for all
+   * retries to fail.
+   */
+  private async firstOpen(signal: AbortSignal, retryCount: number): Promise<FlotillaConnection> {
+    try {
+      return await this.open(signal);
+    } catch (error) {
+      const { logger, retry: options } = this.options;
+      if (!signal.aborted && isRetriable(error) && retryCount < (options.retries ?? RETRIES)) {
+        const attempt = retryCount + 1;
+        logger.warn('No broker is reachable; retrying', { attempt, error: String(error) });
+      }
+      throw error;
+    }
+  }
+
+  /** Connects to any broker, or to one of `only`. */
+  private async open(signal: AbortSignal, only?: string[]): Promise<FlotillaConnection> {
+    const { platform, clientId, requestTimeoutMs } = this.options;
+    // Getting the broker list and getting the credentials can both call application code, which may
+    // be slow. Stop waiting for that code as soon as the signal aborts.
+    const urls =
+      only ?? (await unlessAborted(this.brokers.urls(platform.clock.monotonic()), signal));
+    if (!only) this.preferred ??= urls[0];
+    const login = hasLogin(this.options.login)
+      ? await unlessAborted(this.prepareLogin(), signal)
+      : undefined;
+    const round = new AbortController();
+    const giveUp = (): void => round.abort();
+    if (signal.aborted) giveUp();
+    const unlisten = listenForAbort(signal, giveUp);
+    // Brokers are tried `NEXT_BROKER_MS` apart, so extend the timeout to give the last one its full
+    // time.
+    const roundMsMax = this.roundMs + NEXT_BROKER_MS * (urls.length - 1);
+    const timer = platform.clock.setTimer(roundMsMax, () => {
+      if (!only) this.roundMs = Math.max(this.roundMs, Math.min(this.roundMs * 2, ROUND_MS_MAX));
+      giveUp();
+    });
+    try {
+      return await openAnyConnection(platform.createSocket, urls, {
+        clientName: clientId,
+        requestTimeoutMs,
+        clock: platform.clock,
+        signal: round.signal,
+        login,
+        transactionCodec,
+      });
+    } catch (error) {
+      if (isLoginRejected(error)) throw toKafkaJSError(error);
+      const { message } = error as Error;
+      const isKafkaPort = urls.some((url) => url.endsWith(':9092'));
+      const hint = isKafkaPort && !message.includes('http.port') ? KAFKA_PORT_HINT : '';
+      throw new KafkaJSConnectionError(message + hint, { broker: urls.join(','), cause: error });
+    } finally {
+      timer.cancel();
+      unlisten();
+    }
+  }
+
+  private async prepareLogin(): Promise<Awaited<ReturnType<typeof prepareLogin>>> {
+    const { login, platform, logger } = this.options;
+    const loginFailed = (error: Error): void =>
+      logger.warn('Cannot reauthenticate; retrying until the login expires', {
+        error: String(error),
+      });
+    try {
+      return await prepareLogin({ ...login, clock: platform.clock, loginFailed });
+    } catch (error) {
+      throw toKafkaJSError(error);
+    }
+  }
+
+  private adopt(connection: FlotillaConnection): void {
+    if (!this.lifetime) return void connection.close();
+    this.current = connection;
+    this.connectedMs = this.options.platform.clock.monotonic();
+    this.brokerHealth.moved();
+    this.options.logger.debug('Connected', { broker: connection.url });
+    void connection.closed.then((reason) => this.lost(connection, reason));
+    connection.onDraining((withinMs) => this.leave(connection, withinMs));
+    const { signal } = this.lifetime;
+    connection.onSilence({
+      probeMs: this.options.probeIntervalMs,
+      silent: () => void this.leaveSilentBroker(connection, signal),
+    });
+    if (connection.url !== this.preferred) this.returnToPreferred(connection, signal);
+    this.brokers.follow(connection, this.options.platform.clock);
+    this.feed.push({ kind: 'connected', broker: connection.url });
+    this.settleRound((round) => round.resolve(connection));
+    for (const { connected } of [...this.listeners]) connected(connection);
+  }
+
+  private returnToPreferred(connection: FlotillaConnection, lifetime: AbortSignal): void {
+    const { platform } = this.options;
+    void returnToPreferred(platform, connection, {
+      open: async (signal) => {
+        const urls = await this.brokers.urls(platform.clock.monotonic());
+        const only = urls.filter((url) => url === this.preferred);
+        if (only.length > 0) return this.open(signal, only);
+        this.preferred = undefined;
+        return undefined;
+      },
+      adopt: (preferred) => {
+        if (!this.isSettledOn(connection)) return void preferred.close();
+        this.adopt(preferred);
+        // The old broker is healthy, so let it answer every request in flight.
+        const close = (): void => void connection.close();
+        const unlisten = listenForAbort(lifetime, close);
+        const grace = platform.clock.setTimer(LEAVE_GRACE_MS, () =>
+          this.inFlight.whenIdle(connection, close),
+        );
+        connection.onSilence({ probeMs: this.options.probeIntervalMs, silent: close });
+        void connection.closed.then(() => {
+          unlisten();
+          grace.cancel();
+        });
+      },
+    });
+  }
+
+  /** True if `connection` is in use, and the client is not already replacing it. */
+  private isSettledOn(connection: FlotillaConnection): boolean {
+    return this.current === connection && this.connectingFor !== this.lifetime;
+  }
+
+  private leaveSilentBroker(connection: FlotillaConnection, signal: AbortSignal): Promise<void> {
+    const { logger } = this.options;
+    const { url: broker } = connection;
+    return this.failover.run({
+      signal,
+      isNeeded: () => this.isSettledOn(connection) && connection.isSilent(),
+      open: () => {
+        this.brokers.lost(broker);
+        return this.open(signal);
+      },
+      adopt: (other) => {
+        logger.warn('The broker does not respond; switching to another connection', { broker });
+        this.feed.push({ kind: 'disconnected', reason: 'the broker does not respond' });
+        void connection.close();
+        this.adopt(other);
+      },
+    });
+  }
+
+  private lost(connection: FlotillaConnection, reason: string): void {
+    if (this.current !== connection) return;
+    this.current = undefined;
+    this.options.logger.info('Connection lost', { broker: connection.url, reason });
+    this.feed.push({ kind: 'disconnected', reason });
+    this.brokers.lost(connection.url);
+    void this.reconnect();
+  }
+
+  /**
+   * The broker announced its shutdown. Connect to another one immediately, and let requests in
+   * flight complete.
+   */
+  private leave(connection: FlotillaConnection, withinMs: number): void {
+    if (this.current !== connection) return;
+    this.brokerHealth.leaving();
+    this.feed.push({ kind: 'draining', broker: connection.url, withinMs });
+    const { clock } = this.options.platform;
+    const timer = clock.setTimer(withinMs + DRAIN_GRACE_MS, () => void connection.close());
+    void connection.closed.then(() => timer.cancel());
+    // Avoid the broker only until it has stopped. Otherwise a rolling restart would collect all
+    // clients on the broker that restarts last.
+    this.brokers.left(connection.url, clock.monotonic(), withinMs + DRAIN_GRACE_MS);
+    void this.reconnect();
+  }
+
+  /** Reconnects until a broker responds or `disconnect` is called. */
+  private async reconnect(): Promise<void> {
+    const { lifetime } = this;
+    if (!lifetime || this.connectingFor === lifetime) return;
+    this.connectingFor = lifetime;
+    this.isRejected = false;
+    const { platform, retry: options, logger } = this.options;
+    const { initialRetryTime = INITIAL_RETRY_MS, maxRetryTime = Infinity } = options;
+    const isSteady = platform.clock.monotonic() - this.connectedMs >= STEADY_MS;
+    this.shortLivedConnections = isSteady ? 0 : this.shortLivedConnections + 1;
+    let waitMsMax =
+      this.shortLivedConnections > 1 ? initialRetryTime * 2 ** this.shortLivedConnections : 0;
+    for (let attempt = 1; ; attempt += 1) {
+      if (waitMsMax > 0) {
+        waitMsMax = Math.min(waitMsMax, RECONNECT_MS_MAX, maxRetryTime);
+        const waitMs = platform.random.integer(0, Math.ceil(waitMsMax));
+        await sleep(platform.clock, waitMs, lifetime.signal).catch(() => undefined);
+      }
+      if (lifetime.signal.aborted) break;
+      waitMsMax = Math.max(waitMsMax * 2, initialRetryTime);
+      this.feed.push({ kind: 'reconnecting', attempt });
+      try {
+        const connection = await this.open(lifetime.signal);
+        if (lifetime.signal.aborted) return void connection.close();
+        this.connectingFor = undefined;
+        return this.adopt(connection);
+      } catch (error) {
+        if (lifetime.signal.aborted) break;
+        const isRejected = error instanceof KafkaJSSASLAuthenticationError;
+        // Give up on a rejected login only after the retries are used up: the application may
+        // supply a valid token next time, and a new user may not have reached every broker yet.
+        if (isRejected && attempt > (options.retries ?? RETRIES)) {
+          this.isRejected = true;
+          this.settleRound((round) => round.reject(error));
+          for (const { refused } of [...this.listeners]) refused(error);
+          break;
+        }
+        logger.warn('No broker is reachable; retrying', { attempt, error: String(error) });
+        if (!isRejected) this.settleRound((round) => round.reject(error));
+      }
+    }
+    if (this.connectingFor === lifetime) this.connectingFor = undefined;
+  }
+
+  private settleRound(settle: (round: Deferred<FlotillaConnection>) => void): void {
+    const round = this.next;
+    this.next = deferred();
+    settle(round);
+  }
+}
+
+/**
+ * Wraps the application's `brokers` function in a timeout, because it might call a service that
+ * never responds. The timer is canceled when the client disconnects.
+ */
+function resolveBrokersWithTimeout(
+  brokers: readonly string[] | BrokersFunction,
+  clock: Clock,
+  lifetime: () => AbortSignal | undefined,
+): readonly string[] | BrokersFunction {
+  if (typeof brokers !== 'function') return brokers;
+  return () => {
+    const requested = unlessAborted(Promise.resolve(brokers()), lifetime());
+    return withTimeout(clock, ROUND_MS_MAX, requested, () => {
+      throw new Error(`no response within ${ROUND_MS_MAX / 1000} s`);
+    });
+  };
+}
+
+/**
+ * UNKNOWN_TOPIC_OR_PARTITION in response to an automatic topic creation means that the brokers have
+ * that feature disabled. The error is returned instead of thrown, because a retry would not help.
+ */
+function autoCreateDisabled(error: unknown): Error {
+  if (error instanceof BrokerError && error.errorName === 'UNKNOWN_TOPIC_OR_PARTITION') {
+    return toKafkaJSError(error);
+  }
+  throw error;
+}
+
+/**
+ * Throws if the broker reported LEADER_NOT_AVAILABLE for any topic, which means that it cannot tell
+ * whether the topic exists. The request then counts as failed, and repeated failures make the
+ * client switch to another broker.
+ */
+function requireTopicMetadata(topics: TopicDescription[]): TopicDescription[] {
+  const unanswered = topics.find(({ error }) => error?.name === 'LEADER_NOT_AVAILABLE');
+  if (unanswered === undefined) return topics;
+  throw new BrokerError('LEADER_NOT_AVAILABLE', unanswered.error!.message);
+}

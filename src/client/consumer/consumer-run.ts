@@ -1,0 +1,251 @@
+/**
+ * Manages a consumer from the call to `run` until it stops or crashes. It sets up how the consumer
+ * gets its partitions, and runs the application's handlers on them.
+ */
+import type { OffsetToCommit } from '../../api/group/requests.ts';
+import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
+import type { Timer } from '../../platform/clock.ts';
+import { protocolError } from '../error-mapping.ts';
+import { handlersInGroup } from '../local-members.ts';
+import { KafkaJSNonRetriableError } from '../errors.ts';
+import { optionalNumber } from '../parse-numbers.ts';
+import type { ConsumerConfig } from '../types/consumer.ts';
+import type { Offsets } from '../types/producer.ts';
+import { EachBatchInvoker, type RunConfig, type RunnerHost } from './each-batch-invoker.ts';
+import type { ConsumerContext } from './consumer-context.ts';
+import { OwnedPartitions, type PartitionStart } from './owned-partitions.ts';
+import { commitsOf } from './validate-offset-arguments.ts';
+import type { CreateOwnership, MemberIds, Ownership } from './partition-assignment-interface.ts';
+import type { FeedStart } from './partition-fetcher.ts';
+import type { TopicPartitionMap } from './topic-partition-map.ts';
+import { PartitionWorker, type Worker, type WorkerOptions } from './partition-worker.ts';
+import type { PausedPartitions } from './paused-partitions.ts';
+import type { RetryTopicRouter } from './retries/retry-topic-router.ts';
+import { SessionLease } from './session-lease.ts';
+import { ShutdownDeadline } from './shutdown-deadline.ts';
+import { isByRecord, retryTopicsOf } from './validate-run-options.ts';
+import type { SubscribedTopics } from './subscribed-topics.ts';
+
+/**
+ * The options for one run of a consumer, including the state that is kept from one run to the next.
+ */
+export interface RunOptions {
+  readonly context: ConsumerContext;
+  readonly config: ConsumerConfig;
+  readonly run: RunConfig;
+  readonly createOwnership: CreateOwnership;
+  readonly topics: SubscribedTopics;
+  readonly assigned: readonly PartitionStart[] | undefined;
+  /** The paused partitions. All pauses are cleared when the consumer stops or crashes. */
+  readonly paused: PausedPartitions;
+  /** Seeks made while the consumer has no partitions. They apply to its next assignment. */
+  readonly seeks: TopicPartitionMap<FeedStart>;
+  /**
+   * The message handlers that are still running, by partition. This includes handlers that were
+   * started before the consumer last stopped or crashed.
+   */
+  readonly handlers: TopicPartitionMap<Set<Promise<void>>>;
+  readonly memberIds: MemberIds;
+  /** Resolves when no `for await` loop over `consumer.stream()` is processing a batch. */
+  readonly looping: () => Promise<void>;
+  readonly failed: (error: Error) => void;
+}
+
+export class ConsumerRun {
+  readonly ownership: Ownership;
+  private readonly options: RunOptions;
+  private readonly runnerHost: RunnerHost;
+  private readonly concurrency: number;
+  private readonly lease: SessionLease;
+  private readonly deadline: ShutdownDeadline;
+  private createWorker: (options: WorkerOptions, partition: PartitionStart) => Worker;
+  private retries: RetryTopicRouter | undefined;
+  private isRunning = true;
+  private isCheckingTopics = false;
+  private timer: Timer | undefined;
+
+  constructor(options: RunOptions) {
+    this.options = options;
+    const { context, config, run, topics, assigned } = options;
+    this.concurrency = isByRecord(run)
+      ? optionalNumber(run, 'concurrency', 1, 1)
+      : optionalNumber(run, 'partitionsConsumedConcurrently', 1, 1);
+    this.lease = new SessionLease(context, () => this.wake());
+    this.deadline = new ShutdownDeadline(context.platform.clock);
+    this.runnerHost = {
+      deadline: this.deadline,
+      isSubscribed: (topic) => topics.has(topic),
+      isRunning: () => this.isRunning,
+      isPaused: (tp) => options.paused.isPaused(tp),
+      pause: (tp) => this.pause(tp),
+      commitIfDue: () => this.ownership.commitIfDue(),
+      autoCommitIfDue: () => this.ownership.autoCommitIfDue(),
+      commit: (offsets, worker) => this.commit(offsets, worker),
+      uncommittedOffsets: () => this.ownership.uncommittedOffsets(),
+    };
+    const runner = new EachBatchInvoker(context, run, this.runnerHost);
+    this.createWorker = (worker, { start }) =>
+      new PartitionWorker(worker, start, (batch, from) => runner.run(batch, from));
+    this.ownership = options.createOwnership({
+      context,
+      config,
+      run,
+      host: {
+        topics,
+        assigned,
+        lease: this.lease,
+        deadline: this.deadline,
+        memberIds: options.memberIds,
+        takeSeek: (tp) => this.takeSeek(tp),
+        // Once the assignment is complete, any seeks that are still pending are for partitions of
+        // other consumers. Discard them, or they would move the group's offset if such a partition
+        // were assigned to this consumer later.
+        dropSeeks: () => options.seeks.clear(),
+        consume: (partitions, progressed) => this.consume(partitions, progressed),
+        handlersOf: (tp) => options.handlers.get(tp) ?? [],
+        runningHandlers: () => [
+          options.looping(),
+          ...options.handlers.values().flatMap((all) => [...all]),
+        ],
+        failed: (error) => this.fail(error),
+      },
+    });
+  }
+
+  /** Resolves when partitions are assigned, or the run has ended. */
+  async start(): Promise<void> {
+    await this.prepare();
+    if (!this.isRunning) return;
+    this.watchTopics();
+    await this.ownership.start();
+  }
+
+  async stop(): Promise<void> {
+    this.isRunning = false;
+    this.timer?.cancel();
+    const { deadline, retries } = this;
+    deadline.start();
+    await this.ownership.stop();
+    if (retries) await deadline.run(() => retries.close()).catch(() => undefined);
+  }
+
+  seek(tp: TopicPartition, start: FeedStart): void {
+    const { ownership, options } = this;
+    if (ownership.awaits?.(tp) || !ownership.consumption?.seek(tp, start)) {
+      options.seeks.set(tp, start);
+    }
+  }
+
+  wake(): void {
+    this.ownership.consumption?.wake();
+  }
+
+  /** Handles an explicit commit by the application. */
+  async commitOffsets(offsets: readonly OffsetToCommit[]): Promise<void> {
+    const early = offsets.find((one) => this.ownership.consumption?.positions.isAhead(one));
+    if (early === undefined) return this.ownership.commit(offsets);
+    throw new KafkaJSNonRetriableError(
+      `Offset ${early.offset} of ${showTopicPartition(early)} cannot be committed: a record before it is not finished. With concurrency, the consumer commits by itself.`,
+    );
+  }
+
+  async commitResolved(worker: PartitionWorker): Promise<void> {
+    this.requireOwned(worker);
+    await this.ownership.commitResolved();
+  }
+
+  private async prepare(): Promise<void> {
+    const { context, config, run, topics } = this.options;
+    if (!isByRecord(run)) return topics.setOwn([]);
+    const { createRecordWorkers, RetryTopicRouter: NewRetries } =
+      await import('./lazy-features.ts');
+    const wanted = run.retryLater && retryTopicsOf(run.retryLater, config.groupId);
+    if (wanted) this.retries = new NewRetries(context, wanted);
+    const own = (await this.retries?.open(topics.names)) ?? [];
+    // If this run was stopped while it was waiting above, do not subscribe to its retry topics,
+    // because a newer run may need different ones.
+    if (!this.isRunning) return;
+    await topics.setOwn(own, wanted ? [wanted.parkIn] : []);
+    const { retries, runnerHost: host } = this;
+    this.createWorker = createRecordWorkers({ context, run, host, retries });
+  }
+
+  private async commit(offsets: Offsets, worker: PartitionWorker): Promise<void> {
+    this.requireOwned(worker);
+    const list = offsets.topics.flatMap(({ topic, partitions }) =>
+      partitions.map((partition) => ({ topic, ...partition })),
+    );
+    await this.ownership.commit(commitsOf(list));
+  }
+
+  /**
+   * Throws if this consumer no longer owns the worker's partition. Another member may own it by
+   * now, and may have committed a higher offset.
+   */
+  private requireOwned(worker: PartitionWorker): void {
+    if (!this.ownership.consumption?.has(worker)) throw protocolError('REBALANCE_IN_PROGRESS');
+  }
+
+  private consume(partitions: readonly PartitionStart[], progressed: () => void): OwnedPartitions {
+    const { context, config, topics, paused, handlers } = this.options;
+    return new OwnedPartitions(
+      context,
+      {
+        concurrency: this.concurrency,
+        createWorker: this.createWorker,
+        resetTo: (topic) => topics.startOf(topic),
+        isPaused: (tp) => paused.isPaused(tp),
+        isExpired: () => this.lease.isExpired(),
+        metadataIsStale: () => void this.checkTopics(),
+        failed: (error) => this.fail(error),
+        progressed,
+        running: handlers,
+        runningElsewhere: (tp) => handlersInGroup(context.client.members, config.groupId, tp),
+      },
+      partitions,
+    );
+  }
+
+  private takeSeek(tp: TopicPartition): FeedStart | undefined {
+    const start = this.options.seeks.get(tp);
+    this.options.seeks.delete(tp);
+    return start;
+  }
+
+  private pause(tp: TopicPartition): () => void {
+    const { paused } = this.options;
+    const what = { topic: tp.topic, partitions: [tp.partition] };
+    paused.pause(what);
+    return () => {
+      paused.resume(what);
+      this.wake();
+    };
+  }
+
+  private watchTopics(): void {
+    const { platform, settings } = this.options.context;
+    this.timer = platform.clock.setTimer(settings.metadataMaxAge, () => {
+      void this.checkTopics();
+      this.watchTopics();
+    });
+  }
+
+  /** Checks for new partitions, and for new topics that match a pattern. */
+  private async checkTopics(): Promise<void> {
+    if (this.isCheckingTopics || !this.isRunning) return;
+    this.isCheckingTopics = true;
+    const { topics, context } = this.options;
+    try {
+      const change = await topics.refresh();
+      if (this.isRunning) this.ownership.topicsChanged(change);
+    } catch (error) {
+      context.logger.warn('Could not fetch the list of topics', { error: String(error) });
+    } finally {
+      this.isCheckingTopics = false;
+    }
+  }
+
+  private fail(error: Error): void {
+    if (this.isRunning) this.options.failed(error);
+  }
+}

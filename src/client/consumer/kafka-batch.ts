@@ -1,0 +1,173 @@
+/**
+ * Presents record batches to the application as kafkajs does. Records are decoded on first access.
+ */
+import { MalformedBytes } from '../../base/byte-reader.ts';
+import { crcIsTrue, leaderEpochAt } from '../../record/batch-header.ts';
+import {
+  iterateRecords,
+  type RecordHeader,
+  type RecordView,
+} from '../../record/iterate-records.ts';
+import { decompressBatch, isCompressed } from '../codecs/batch-compression.ts';
+import { unreadableBatch } from '../error-mapping.ts';
+import type { Bytes } from '../types/bytes.ts';
+import type { Batch, KafkaMessage, MessageHeaders } from '../types/consumer.ts';
+import type { TopicPartition } from '../../model/topic-partition.ts';
+import type { TakenBatches } from './partition-fetcher.ts';
+
+type ToBytes = (bytes: Uint8Array) => Bytes;
+
+export class KafkaBatch implements Batch {
+  readonly topic: string;
+  readonly partition: number;
+  readonly highWatermark: string;
+  /** The offset after this batch (exclusive), even if compaction has removed its last records. */
+  readonly endOffset: number;
+  /** The batches in encoded form. `decompress` replaces them with uncompressed ones. */
+  taken: TakenBatches;
+  private readonly toBytes: ToBytes;
+  private decoded: KafkaMessage[] | undefined;
+
+  constructor(tp: TopicPartition, taken: TakenBatches, toBytes: ToBytes) {
+    this.topic = tp.topic;
+    this.partition = tp.partition;
+    this.highWatermark = String(taken.highWatermark);
+    this.endOffset = taken.batches.at(-1)!.end;
+    this.taken = taken;
+    this.toBytes = toBytes;
+  }
+
+  get isCompressed(): boolean {
+    return this.taken.batches.some(({ bytes }) => isCompressed(bytes));
+  }
+
+  /**
+   * Must be called before the records are accessed, because codecs are asynchronous. Rejects with a
+   * KafkaJSError if a batch cannot be read.
+   */
+  async decompress(): Promise<void> {
+    const batches = await Promise.all(
+      this.taken.batches.map(async (batch) => ({
+        ...batch,
+        bytes: await decompressBatch(batch.bytes, this.toBytes),
+      })),
+    );
+    this.taken = { ...this.taken, batches };
+  }
+
+  get messages(): KafkaMessage[] {
+    if (this.decoded !== undefined) return this.decoded;
+    const messages: KafkaMessage[] = [];
+    for (const { bytes, from } of this.taken.batches) {
+      decodeInto(messages, this.toBytes(bytes), from);
+    }
+    this.decoded = messages;
+    return messages;
+  }
+
+  /** Decodes one message at a time. Throws a KafkaJSError if a batch cannot be read. */
+  *iterate(): Generator<KafkaMessage, void, undefined> {
+    if (this.decoded) return yield* this.decoded;
+    for (const record of this.records()) yield toMessage(record);
+  }
+
+  /** The records as stored in the log, with all headers in their original order. */
+  *records(): Generator<RecordView, void, undefined> {
+    for (const { bytes, from } of this.taken.batches) {
+      const records = recordsOf(this.toBytes(bytes));
+      for (const record of records) if (record.offset >= from) yield record;
+    }
+  }
+
+  /** The leader epoch at which the record before `offset` was written. */
+  leaderEpochBefore(offset: number): number {
+    const { batches } = this.taken;
+    return leaderEpochAt((batches.find(({ end }) => end >= offset) ?? batches.at(-1)!).bytes);
+  }
+
+  isEmpty(): boolean {
+    return this.firstOffset() === null;
+  }
+
+  firstOffset(): string | null {
+    return this.messages[0]?.offset ?? null;
+  }
+
+  lastOffset(): string {
+    return String(this.endOffset - 1);
+  }
+
+  /** How far the end of this batch is behind the end of the partition. */
+  offsetLag(): string {
+    return String(this.taken.highWatermark - this.endOffset);
+  }
+
+  /** The lag at the beginning of the batch. */
+  offsetLagLow(): string {
+    const first = this.firstOffset();
+    return first === null ? '0' : String(this.taken.highWatermark - 1 - Number(first));
+  }
+}
+
+function* recordsOf(bytes: Uint8Array): Generator<RecordView, void, undefined> {
+  try {
+    yield* intactRecords(bytes);
+  } catch (error) {
+    throw toClientError(error);
+  }
+}
+
+/**
+ * Decodes the records from offset `from` onward and appends them to `messages`. The result is the
+ * same as with `iterate`, but this avoids the overhead of its nested generators.
+ */
+function decodeInto(messages: KafkaMessage[], bytes: Bytes, from: number): void {
+  try {
+    for (const record of intactRecords(bytes)) {
+      if (record.offset >= from) messages.push(toMessage(record));
+    }
+  } catch (error) {
+    throw toClientError(error);
+  }
+}
+
+function intactRecords(bytes: Uint8Array): Generator<RecordView, void, undefined> {
+  if (!crcIsTrue(bytes)) throw new MalformedBytes('its checksum is wrong');
+  return iterateRecords(bytes);
+}
+
+function toClientError(error: unknown): unknown {
+  return error instanceof MalformedBytes ? unreadableBatch(error.message, error) : error;
+}
+
+/**
+ * Converts a record to a kafkajs message. The key and value are only cast, because they are views
+ * of the batch and already have the right type. Creating new views for them would take a fifth of
+ * the decoding time.
+ */
+function toMessage(record: RecordView): KafkaMessage {
+  return {
+    key: record.key as Bytes | null,
+    value: record.value as Bytes | null,
+    timestamp: String(record.timestampMs),
+    // These are the record's attributes, not the batch's. The record format reserves a byte for
+    // them, but that byte is unused.
+    attributes: 0,
+    offset: String(record.offset),
+    headers: headersOf(record.headers),
+  };
+}
+
+/** A repeated header key maps to an array. As in kafkajs, a header without a value is null. */
+function headersOf(headers: readonly RecordHeader[]): MessageHeaders {
+  if (headers.length === 0) return {};
+  const byKey = new Map<string, Bytes | Bytes[]>();
+  for (const header of headers) {
+    const value = header.value as Bytes;
+    const before = byKey.get(header.key);
+    if (before === undefined) byKey.set(header.key, value);
+    else if (Array.isArray(before)) before.push(value);
+    else byKey.set(header.key, [before, value]);
+  }
+  return Object.fromEntries(byKey);
+}

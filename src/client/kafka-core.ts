@@ -1,0 +1,42 @@
+/**
+ * The part of the Kafka class that every build has: configuration, logger, producers, and reading
+ * without a group.
+ */
+import { type ClientContext, contextOf } from './client-context.ts';
+import type { ClientPlatform } from './platform-interface.ts';
+import { createProducer } from './producer/producer.ts';
+import { readRecords } from './topic-reader/record-async-iterator.ts';
+import { TopicTable } from './topic-reader/topic-table.ts';
+import type { KafkaConfig, Logger } from './types/config.ts';
+import type { Producer, ProducerConfig } from './types/producer.ts';
+import type { ReadOptions, RecordLoop, Table, TableOptions } from './types/topic-reader.ts';
+
+export class KafkaCore {
+  protected readonly context: ClientContext;
+
+  constructor(config: KafkaConfig, platform: ClientPlatform) {
+    this.context = contextOf(config, platform);
+  }
+
+  producer(config: ProducerConfig = {}): Producer {
+    return createProducer(this.context, config);
+  }
+
+  /**
+   * Reads a topic without a group: `for await (const record of kafka.read('orders', { since: '24h'
+   * }))`. Records are ordered within a partition. `break` stops the read and releases its
+   * resources.
+   */
+  read(topic: string, options?: ReadOptions): RecordLoop {
+    return readRecords(this.context, topic, options);
+  }
+
+  /** The last value of each key of a topic, kept up to date until `close()`. */
+  table(topic: string, options?: TableOptions): Table {
+    return new TopicTable(this.context, topic, options);
+  }
+
+  logger(): Logger {
+    return this.context.logger;
+  }
+}

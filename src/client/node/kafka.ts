@@ -1,0 +1,56 @@
+import { Kafka as IsomorphicKafka } from '../kafka.ts';
+import type { KafkaConfig } from '../types/config.ts';
+import type { Consumer, ConsumerConfig } from '../types/consumer.ts';
+import type { Producer, ProducerConfig } from '../types/producer.ts';
+import type { ShareConsumer, ShareConsumerConfig } from '../types/share.ts';
+import { installCodecs } from './load-compression-codecs.ts';
+import { wantNativeChecksum } from './native-checksum.ts';
+import { nodePlatform } from './node-platform.ts';
+import { Spans } from './spans.ts';
+import { traceConsumer, traceProducer, traceQueue } from './tracing.ts';
+import { socketsWith } from './web-socket.ts';
+
+installCodecs();
+
+/**
+ * The client. Create it with `new Kafka({ brokers: ['ws://127.0.0.1:8081'] })`, and use it like
+ * kafkajs.
+ */
+export class Kafka extends IsomorphicKafka {
+  private readonly spans: Spans | undefined;
+
+  constructor(config: KafkaConfig) {
+    super(
+      withCertificates(config),
+      config.connectToLeaders === false
+        ? { ...nodePlatform, LeaderRoutes: undefined }
+        : nodePlatform,
+    );
+    wantNativeChecksum();
+    this.spans =
+      config.tracing === false ? undefined : new Spans(this.context.clientId, this.context.brokers);
+  }
+
+  override producer(config?: ProducerConfig): Producer {
+    const producer = super.producer(config);
+    return this.spans ? traceProducer(producer, this.spans) : producer;
+  }
+
+  override consumer(config?: ConsumerConfig): Consumer {
+    const consumer = super.consumer(config);
+    return this.spans ? traceConsumer(consumer, this.spans, config?.groupId) : consumer;
+  }
+
+  override shareConsumer(config: ShareConsumerConfig): ShareConsumer {
+    const worker = super.shareConsumer(config);
+    return this.spans ? traceQueue(worker, this.spans, config.groupId) : worker;
+  }
+}
+
+/** Applies the TLS options in `ssl`, such as certificates. Only the Node build supports this. */
+function withCertificates(config: KafkaConfig): KafkaConfig {
+  const { ssl } = config;
+  // `null`, which untyped callers may pass, is treated as unset.
+  if (!ssl || ssl === true) return config;
+  return { ...config, ssl: true, createSocket: config.createSocket ?? socketsWith(ssl) };
+}

@@ -1,0 +1,539 @@
+/**
+ * One producer's queue for one partition. Records are sent in batches, in order. After a failure,
+ * the queue waits for all outstanding responses (state `settling`). It then resends the failed
+ * batches in order (state `working`), before any new batch.
+ *
+ * A batch with a sequence number (KIP-98) is safe to resend unchanged, so up to `maxInFlight`
+ * batches can be in flight. Without sequence numbers, only one batch is in flight, because a retry
+ * could otherwise land after the next batch.
+ *
+ * Suppose that batch A fails permanently after batch B has been sent. That leaves a gap in the
+ * sequence, so the broker cannot have accepted B. The queue bumps its epoch, restarts at sequence 0
+ * (KIP-360) and resends B. The new epoch also fences delayed requests.
+ *
+ * However, if the outcome of A is unknown, the broker might have written both A and B. If the
+ * outcome of B is unknown too, B fails, because resending it could write duplicates.
+ *
+ * In a transaction, only the coordinator can bump the epoch, so a gap fails all later batches.
+ *
+ * At its delivery deadline, a batch fails for its senders at once and is never sent again. If it is
+ * in flight, it stays in `sent` until the response shows whether it left a gap.
+ */
+import { invariant } from '../../base/invariant.ts';
+import type { ProduceReceipt, ProducerIdentity } from '../../api/broker-api.ts';
+import { showTopicPartition } from '../../model/topic-partition.ts';
+import { sleep } from '../../platform/timers.ts';
+import type { Timer } from '../../platform/clock.ts';
+import type { NewRecord } from '../../record/batch-builder.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import type { CompressionTypes } from '../kafkajs-enums.ts';
+import { FlotillaOutcomeUnknown, KafkaJSNumberOfRetriesExceeded } from '../errors.ts';
+import type { FlotillaConnection } from '../connection/open-connection.ts';
+import { JitteredBackoff, isRetriable, type RetrySettings } from '../retry.ts';
+import { BatchQueue } from './batch-queue.ts';
+import type { ProducerBatch, SendOptions } from './producer-batch.ts';
+import type { Outcome, SliceOwner } from './batch-result.ts';
+import { Sequencer } from './sequencer.ts';
+import type { BufferPool } from './buffer-pool.ts';
+import { splitBatch } from './split-batch.ts';
+import * as classify from './classify-error.ts';
+
+/**
+ * Receives events about a partition's batches, for callers that need more detail than each record's
+ * outcome.
+ */
+export interface PartitionQueueObserver {
+  /** Called when the batch stops accepting records and is about to be sent. */
+  left(partition: number, batch: ProducerBatch): void;
+  /** Called when an attempt fails. The batch may still be retried. */
+  failed(error: Error): void;
+  /**
+   * Called when a batch has been written or has permanently failed, just before the senders of its
+   * records are notified. After this call, the batch's buffer may be reused for another batch.
+   */
+  settled(settled: SettledBatch): void;
+}
+
+export interface SettledBatch {
+  readonly partition: number;
+  readonly batch: ProducerBatch;
+  readonly outcome: Outcome;
+  /** The time since the batch was last sent. */
+  readonly tookMs: number;
+}
+
+export interface PartitionQueueOptions {
+  readonly cluster: Cluster;
+  readonly retry: RetrySettings & { readonly retries: number };
+  readonly lingerMs: number;
+  readonly batchBytes: number;
+  readonly deliveryTimeoutMs: number;
+  readonly deadlineMs: number;
+  /**
+   * If set, a batch may wait in the queue indefinitely, and its timeout starts only when it leaves
+   * the queue. It is then checked only between attempts.
+   */
+  readonly hasNoQueueTimeout?: boolean;
+  /**
+   * The maximum number of batches in flight. It must be between 1 and 5, because a broker remembers
+   * only the last five batches of a producer.
+   */
+  readonly maxInFlight: number;
+  readonly identify: (spentId: number | undefined) => Promise<ProducerIdentity>;
+  readonly compress: (type: CompressionTypes, batch: Uint8Array) => Promise<Uint8Array>;
+  readonly decompress: (batch: Uint8Array) => Promise<Uint8Array>;
+  /** Refreshes the topic's metadata, and creates the topic if automatic creation is allowed. */
+  readonly refreshTopic: (topic: string) => Promise<unknown>;
+  readonly observer?: PartitionQueueObserver;
+  readonly spares?: BufferPool;
+}
+
+/**
+ * The retry limit for errors that do not go away with time: an unknown topic, or a sequence number
+ * that is rejected on every attempt.
+ */
+const PERSISTENT_ERROR_RETRIES_MAX = 5;
+
+export class PartitionQueue {
+  readonly topic: string;
+  readonly partition: number;
+  private readonly options: PartitionQueueOptions;
+  private readonly queue: BatchQueue;
+  private readonly sequencer: Sequencer;
+  /**
+   * The batches that have left the queue, in sending order. Each is in flight, has failed, or is
+   * waiting for a connection, a producer id or compression.
+   */
+  private readonly sent: ProducerBatch[] = [];
+  private readonly lifetime = new AbortController();
+  private state: 'sending' | 'settling' | 'working' | 'closed' = 'sending';
+  private awaitingResponse = 0;
+  /**
+   * The connection that the in-flight batches were sent on. Until their responses arrive, new
+   * batches must use the same connection, or they could reach the broker out of order.
+   */
+  private connection: FlotillaConnection | undefined;
+  private backoff: JitteredBackoff;
+  private linger: Timer | undefined;
+  private expiry: Timer | undefined;
+  /** The last failure since a batch was written. */
+  private lastError: Error | undefined;
+  private isScheduled = false;
+  /**
+   * False after the first batch without a sequence number. A change of route could duplicate such a
+   * batch, or overtake it if it has acks=0.
+   */
+  private mayGoDirect = true;
+
+  constructor(topic: string, partition: number, options: PartitionQueueOptions) {
+    this.topic = topic;
+    this.partition = partition;
+    this.options = options;
+    const { clock } = options.cluster.options.platform;
+    this.queue = new BatchQueue(partition, {
+      ...options,
+      clock,
+      inFlight: () => this.sent.length,
+      isBusy: () => options.cluster.inFlight.isBusy,
+    });
+    this.sequencer = new Sequencer(options.identify);
+    this.backoff = this.newBackoff();
+  }
+
+  get isEmpty(): boolean {
+    return this.state === 'sending' && this.sent.length === 0 && this.queue.head === undefined;
+  }
+
+  add(records: readonly NewRecord[], options: SendOptions, owner: SliceOwner): void {
+    invariant(this.state !== 'closed', 'a closed queue accepts no records');
+    this.mayGoDirect &&= options.isIdempotent;
+    this.queue.add(records, options, owner);
+    if (this.isScheduled) return;
+    this.isScheduled = true;
+    // Defer to a microtask, so that all records added synchronously share a batch.
+    void Promise.resolve().then(() => {
+      this.isScheduled = false;
+      this.sendReadyBatches();
+    });
+  }
+
+  /** Sends the queued records without waiting for more. */
+  flush(): void {
+    this.queue.flush();
+    this.sendReadyBatches();
+  }
+
+  /** Fails everything that is queued or in flight. */
+  close(error: Error): void {
+    this.state = 'closed';
+    this.linger?.cancel();
+    this.expiry?.cancel();
+    this.lifetime.abort(error);
+    for (const batch of [...this.sent.splice(0), ...this.queue.takeAll()]) {
+      const isOpen = batch.hasUnknownOutcome || batch.isAwaitingResponse;
+      this.settle(batch, { kind: 'failed', error: isOpen ? outcomeUnknown(error) : error });
+    }
+  }
+
+  /** Keeps a timer running while any batch is waiting for its outcome. */
+  private watchDeadline(): void {
+    const { cluster, deadlineMs, hasNoQueueTimeout } = this.options;
+    if (hasNoQueueTimeout === true || deadlineMs === Infinity || this.state === 'closed') return;
+    const oldest = this.sent.find(({ isSettled }) => !isSettled) ?? this.queue.head;
+    if (oldest === undefined) {
+      this.expiry?.cancel();
+      this.expiry = undefined;
+      return;
+    }
+    const { clock } = cluster.options.platform;
+    this.expiry ??= clock.setTimer(
+      Math.max(Math.ceil(oldest.timedFrom + deadlineMs - clock.monotonic()), 0),
+      () => {
+        this.expiry = undefined;
+        this.expireUpTo(clock.monotonic() - deadlineMs);
+        this.watchDeadline();
+      },
+    );
+  }
+
+  private expireUpTo(startedMs: number): void {
+    const { queue, options } = this;
+    const due = this.sent.filter(
+      ({ isSettled, timedFrom }) => !isSettled && timedFrom <= startedMs,
+    );
+    while (queue.head !== undefined && queue.head.timedFrom <= startedMs) due.push(queue.shift()!);
+    for (const batch of due) {
+      const cause = batch.error ?? this.lastError ?? classify.timedOut(options.deadlineMs);
+      const isOpen = batch.hasUnknownOutcome || batch.isAwaitingResponse;
+      const reportsUnknownOutcome = cause === this.lastError && classify.isOutcomeUnknown(cause);
+      const last = isOpen && !reportsUnknownOutcome ? outcomeUnknown(cause) : cause;
+      const error = classify.expired(last, Math.max(batch.failedAttempts - 1, 0));
+      if (!batch.isAwaitingResponse) batch.refuse(error);
+      this.settle(batch, { kind: 'failed', error });
+    }
+  }
+
+  private sendReadyBatches(): void {
+    this.watchDeadline();
+    while (this.state === 'sending' && this.canSendHead()) {
+      const connection = this.route();
+      if (this.awaitingResponse > 0 && connection !== this.connection) return;
+      const batch = this.queue.shift()!;
+      this.sent.push(batch);
+      if (this.options.hasNoQueueTimeout === true) {
+        batch.timedFrom = this.options.cluster.options.platform.clock.monotonic();
+      }
+      this.options.observer?.left(this.partition, batch);
+      const { compression, isIdempotent } = batch.options;
+      const isReady = compression === 0 && (this.sequencer.isReady || !isIdempotent);
+      if (connection === undefined || !isReady) return void this.retryFailed();
+      this.transmit(batch, connection);
+    }
+  }
+
+  private route(): FlotillaConnection | undefined {
+    const { cluster } = this.options;
+    return this.mayGoDirect ? cluster.connectionFor(this) : cluster.currentConnection();
+  }
+
+  private canSendHead(): boolean {
+    const { head } = this.queue;
+    if (head === undefined) return false;
+    const { length } = this.sent;
+    const isIdle = length === 0;
+    const hasTurn =
+      isIdle ||
+      (head.options.isIdempotent &&
+        this.sent[0]!.options.isIdempotent &&
+        length < this.options.maxInFlight);
+    if (!hasTurn) return false;
+    const waitMs = this.queue.waitMs(isIdle);
+    if (waitMs !== undefined && waitMs > 0) this.armLinger(waitMs);
+    return waitMs === 0;
+  }
+
+  private armLinger(waitMs: number): void {
+    this.linger ??= this.options.cluster.options.platform.clock.setTimer(waitMs, () => {
+      this.linger = undefined;
+      this.sendReadyBatches();
+    });
+  }
+
+  private transmit(batch: ProducerBatch, connection: FlotillaConnection): void {
+    this.seal(batch);
+    this.connection = connection;
+    this.awaitingResponse += 1;
+    batch.isAwaitingResponse = true;
+    batch.sentAt = this.options.cluster.options.platform.clock.monotonic();
+    const { topic, partition } = this;
+    const { acks, timeoutMs, transaction } = batch.options;
+    const { isTraced: trace } = batch;
+    const plain = { topic, partition, acks, timeoutMs, records: batch.bytes!, trace };
+    const request = transaction ? { ...plain, transaction } : plain;
+    this.options.cluster
+      .send('Produce', connection, (broker) => broker.produce(request), {
+        about: showTopicPartition(this),
+      })
+      .then(
+        (receipt) => this.handleResponse(batch, receipt),
+        (error: Error) => this.handleResponse(batch, error),
+      );
+  }
+
+  private seal(batch: ProducerBatch): void {
+    if (batch.isSealed) return;
+    if (batch.options.isIdempotent) return this.sequencer.seal(batch);
+    if (batch.bytes === undefined) batch.finish();
+    batch.isSealed = true;
+  }
+
+  private handleResponse(batch: ProducerBatch, response: ProduceReceipt | Error): void {
+    this.awaitingResponse -= 1;
+    batch.isAwaitingResponse = false;
+    if (this.state === 'closed') return;
+    if (!(response instanceof Error)) this.written(batch, response);
+    else if (classify.isDuplicate(response)) this.written(batch, undefined);
+    else {
+      batch.hasUnknownOutcome ||= classify.isOutcomeUnknown(response);
+      this.noteFailure(batch, response);
+      if (this.state === 'sending') this.state = 'settling';
+    }
+    if (this.state === 'settling' && this.awaitingResponse === 0) void this.retryFailed();
+    else this.sendReadyBatches();
+  }
+
+  private written(batch: ProducerBatch, receipt: ProduceReceipt | undefined): void {
+    this.sent.splice(this.sent.indexOf(batch), 1);
+    this.backoff = this.newBackoff();
+    this.lastError = undefined;
+    if (receipt && this.mayGoDirect)
+      this.options.cluster.routes?.succeeded(this, receipt.leaderEpoch);
+    this.settle(batch, { kind: 'written', receipt });
+  }
+
+  private settle(batch: ProducerBatch, outcome: Outcome): void {
+    if (batch.isSettled) return;
+    const { cluster, observer } = this.options;
+    const tookMs = cluster.options.platform.clock.monotonic() - batch.sentAt;
+    observer?.settled({ partition: this.partition, batch, outcome, tookMs });
+    batch.settle(outcome);
+  }
+
+  private noteFailure(batch: ProducerBatch, error: Error): void {
+    this.options.observer?.failed(error);
+    batch.error = this.lastError = error;
+    batch.failedAttempts += 1;
+    batch.isRefused = batch.isSettled || (!isRetriable(error) && !classify.isSequenceError(error));
+  }
+
+  /**
+   * Resends the failed batches. Also sends the batches that could not be sent right away, because
+   * they needed a connection, a producer id or compression first.
+   */
+  private async retryFailed(): Promise<void> {
+    this.state = 'working';
+    for (;;) {
+      if (this.hasFailed()) {
+        if (this.awaitingResponse > 0) break;
+        await this.dropFailed();
+      }
+      const batches = this.nextToSend();
+      if (this.lifetime.signal.aborted || batches.length === 0) break;
+      this.watchDeadline();
+      const wasBusy = this.awaitingResponse > 0;
+      const connection = await this.prepare(batches);
+      if (this.lifetime.signal.aborted) return;
+      if (connection === undefined || (wasBusy && this.hasFailed())) continue;
+      if (batches.some(({ isSettled }) => isSettled)) continue;
+      if (this.awaitingResponse > 0 && connection !== this.connection) break;
+      for (const batch of batches) this.transmit(batch, connection);
+      break;
+    }
+    if (this.lifetime.signal.aborted) return;
+    const isDone = this.sent.every(({ isAwaitingResponse }) => isAwaitingResponse);
+    this.state = isDone ? 'sending' : 'settling';
+    this.sendReadyBatches();
+  }
+
+  private hasFailed(): boolean {
+    return this.sent.some(({ error }) => error !== undefined);
+  }
+
+  /**
+   * The batches to send next. The list stops before the first permanently failed batch, because
+   * later batches must wait until that one is dropped.
+   */
+  private nextToSend(): ProducerBatch[] {
+    const start = this.sent.findIndex(({ isAwaitingResponse }) => !isAwaitingResponse);
+    const waiting = start < 0 ? [] : this.sent.slice(start);
+    const refusedAt = waiting.findIndex(({ isRefused }) => isRefused);
+    const inFlightMax = waiting[0]?.options.isIdempotent ? this.options.maxInFlight : 1;
+    const capacity = Math.max(inFlightMax - this.awaitingResponse, 0);
+    return waiting.slice(0, refusedAt < 0 ? capacity : Math.min(refusedAt, capacity));
+  }
+
+  /**
+   * Gets the batches ready to send, and returns the connection to send them on. As needed, it waits
+   * for the retry backoff, connects, obtains a producer id and compresses the batches. If any step
+   * fails, it stores the error in the first batch and returns undefined.
+   */
+  private async prepare(
+    batches: readonly ProducerBatch[],
+  ): Promise<FlotillaConnection | undefined> {
+    const first = batches[0]!;
+    const { cluster, compress } = this.options;
+    try {
+      if (first.error !== undefined) await this.recoverFrom(first.error, first.failedAttempts);
+      for (const batch of batches) if (!batch.isSettled) batch.error = undefined;
+      const connection = await cluster.connection(this.lifetime.signal);
+      if (first.options.isIdempotent) await this.sequencer.acquire();
+      for (const batch of batches) {
+        const { compression } = batch.options;
+        if (compression === 0 || batch.bytes !== undefined) continue;
+        batch.bytes = await compress(compression, batch.finish());
+      }
+      return this.route() ?? connection;
+    } catch (error) {
+      this.noteFailure(first, error as Error);
+      return undefined;
+    }
+  }
+
+  private async recoverFrom(error: Error, failedAttempts: number): Promise<void> {
+    const { cluster, refreshTopic } = this.options;
+    const { clock } = cluster.options.platform;
+    // Skip the backoff after the first lost connection, because reconnecting is already enough of a
+    // delay. A leader's crash can cause two losses: on the direct route, then on the forwarded one.
+    const isFirstLoss =
+      classify.isLostConnection(error) && failedAttempts <= (cluster.routes ? 2 : 1);
+    if (!isFirstLoss) await sleep(clock, this.backoff.next(), this.lifetime.signal);
+    const type = classify.typeOf(error);
+    if (type === 'UNKNOWN_TOPIC_OR_PARTITION') await refreshTopic(this.topic);
+    if (type !== '') cluster.topics.forget(this.topic);
+  }
+
+  /** Removes permanently failed batches from the front. Requires that nothing is in flight. */
+  private async dropFailed(): Promise<void> {
+    invariant(this.awaitingResponse === 0, 'a batch in flight has no result yet');
+    for (let head = this.sent[0]; head !== undefined; head = this.sent[0]) {
+      this.handleFailure(head);
+      if (!head.isRefused) return;
+      this.sent.shift();
+      const parts = await this.partsOf(head);
+      if (parts.length > 1) this.sent.unshift(...parts);
+      else this.settle(head, { kind: 'failed', error: head.error! });
+      if (!head.isSealed || !head.options.isIdempotent) continue;
+      if (head.options.transaction) this.continueInTransaction(head, parts.length > 1);
+      else this.startNewEpochAfter(head);
+    }
+  }
+
+  private handleFailure(head: ProducerBatch): void {
+    const { error, failedAttempts } = head;
+    if (error === undefined) return;
+    if (head.isRefused) {
+      // The broker rejected the latest attempt. If an earlier attempt might have been written,
+      // report the outcome as unknown.
+      if (head.hasUnknownOutcome && !classify.isOutcomeUnknown(error))
+        head.refuse(outcomeUnknown(error));
+      return;
+    }
+    const isSequence = classify.isSequenceError(error);
+    const { retries } = this.options.retry;
+    const retriesMax = classify.isTransient(error)
+      ? retries
+      : Math.min(retries, PERSISTENT_ERROR_RETRIES_MAX);
+    const { clock } = this.options.cluster.options.platform;
+    const ageMs = clock.monotonic() - head.timedFrom;
+    if (failedAttempts > retriesMax || ageMs > this.options.deliveryTimeoutMs) {
+      const facts = { retryCount: failedAttempts - 1, retryTime: this.backoff.next() };
+      // Even if the broker rejected the last attempt, an earlier attempt might have been written.
+      // In that case, report the outcome as unknown.
+      const mayHaveBeenWritten = head.hasUnknownOutcome && !classify.isOutcomeUnknown(error);
+      const last = mayHaveBeenWritten ? outcomeUnknown(error) : error;
+      head.refuse(new KafkaJSNumberOfRetriesExceeded(last, facts));
+    } else if (head.options.transaction) {
+      // In a transaction, the producer cannot start a new epoch by itself, so
+      // INVALID_PRODUCER_EPOCH fails the batch. After any other error, the batch stays queued and
+      // is resent unchanged. That includes an out-of-order sequence error, because the batch might
+      // simply have overtaken the previous one.
+      if (classify.typeOf(error) === 'INVALID_PRODUCER_EPOCH') head.refuse(error);
+    } else if (
+      isSequence &&
+      head.hasUnknownOutcome &&
+      !classify.isPreviousBatchLost(error, head.options.acks)
+    ) {
+      head.refuse(outcomeUnknown(error));
+    } else if (isSequence) {
+      // After INVALID_PRODUCER_EPOCH, start over with a new producer id, because the broker has no
+      // state for this producer anymore. After any other sequence error, a new epoch is enough.
+      if (classify.typeOf(error) === 'INVALID_PRODUCER_EPOCH') this.sequencer.startNewProducer();
+      else this.sequencer.startNewEpoch();
+      for (const batch of this.sent) this.startAgain(batch);
+    }
+  }
+
+  /**
+   * Splits a batch that the broker rejected as too large. Returns an empty list if the batch failed
+   * for another reason or cannot be split.
+   */
+  private async partsOf(batch: ProducerBatch): Promise<ProducerBatch[]> {
+    const isTooLarge = classify.typeOf(batch.error) === 'MESSAGE_TOO_LARGE';
+    if (!isTooLarge || batch.hasUnknownOutcome || batch.isSettled) return [];
+    if (batch.recordsCount < 2) return [];
+    const plain = await this.options.decompress(batch.bytes!).catch(() => undefined);
+    // Do not split the batch if the queue was closed during decompression, because a closed queue
+    // would neither send nor fail the parts.
+    if (plain === undefined || this.lifetime.signal.aborted) return [];
+    this.queue.limitTo(Math.ceil(plain.length / 2));
+    return splitBatch(batch, plain);
+  }
+
+  /**
+   * Starts a new producer epoch for the remaining batches, because the batch `failed` leaves a gap
+   * in the sequence numbers.
+   */
+  private startNewEpochAfter(failed: ProducerBatch): void {
+    this.sequencer.startNewEpoch();
+    for (const batch of this.sent.splice(0)) {
+      if (failed.hasUnknownOutcome && batch.hasUnknownOutcome) {
+        this.settle(batch, { kind: 'failed', error: outcomeUnknown(failed.error!) });
+      } else {
+        this.startAgain(batch);
+        this.sent.push(batch);
+      }
+    }
+  }
+
+  /**
+   * Prepares a transaction's remaining batches to be resent, after the broker rejected the batch
+   * `dropped`.
+   *
+   * If `dropped` was split into smaller batches, they reuse its sequence numbers, and the
+   * transaction continues.
+   *
+   * Otherwise, `dropped` leaves a gap in the sequence numbers, so the producer id is discarded. A
+   * transaction cannot switch to a new producer id, so the remaining batches will fail.
+   */
+  private continueInTransaction(dropped: ProducerBatch, wasSplit: boolean): void {
+    if (wasSplit) this.sequencer.rewindTo(dropped);
+    else this.sequencer.startNewProducer();
+    for (const batch of this.sent) this.startAgain(batch);
+  }
+
+  /** Resets a batch so that it is sent again, unless the batch has been permanently rejected. */
+  private startAgain(batch: ProducerBatch): void {
+    if (!batch.isRefused) batch.startAgain();
+  }
+
+  private newBackoff(): JitteredBackoff {
+    return new JitteredBackoff(this.options.retry, this.options.cluster.options.platform.random);
+  }
+}
+
+function outcomeUnknown(cause: Error): FlotillaOutcomeUnknown {
+  return new FlotillaOutcomeUnknown(
+    `These records may or may not have been written; read the end of the partition before you send them again. ${cause.message}`,
+    { cause },
+  );
+}

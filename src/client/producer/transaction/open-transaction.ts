@@ -1,0 +1,134 @@
+/**
+ * The state machine of one transaction, from `producer.transaction()` to its end.
+ *
+ * A transaction starts in the state `open`, and `abort` ends it. `commit` moves it to `committing`,
+ * which has three possible outcomes. The transaction may end. It may return to `open` with an
+ * error, after which it can only be aborted. Or it may become `in-doubt`, because the result of the
+ * commit is unknown. An in-doubt transaction can be committed again until the next transaction
+ * begins.
+ */
+import type { ProducerIdentity } from '../../../model/transaction-types.ts';
+import { FlotillaOutcomeUnknown, KafkaJSNonRetriableError } from '../../errors.ts';
+import type { LocalMembers } from '../../local-members.ts';
+import type { Transaction } from '../../types/producer.ts';
+import { ValidatingSender, type CheckedSenderOptions } from '../validating-sender.ts';
+import type { RecordSender } from '../record-sender.ts';
+import type { CoordinatorClient } from './coordinator-client.ts';
+import { OffsetCommits } from './offset-commits.ts';
+import { throwWithCallers } from '../send-errors.ts';
+
+export interface TransactionOptions extends CheckedSenderOptions {
+  readonly members: LocalMembers;
+}
+
+export class OpenTransaction {
+  /**
+   * The transaction's public methods. As in kafkajs, they do not use `this`, so an application can
+   * destructure them.
+   */
+  readonly methods: Transaction;
+  readonly sender: RecordSender;
+  state: 'open' | 'committing' | 'in-doubt' | 'ended' = 'open';
+  /** Resolves when all `commit` and `abort` calls so far have succeeded or failed. */
+  settled: Promise<unknown> = Promise.resolve();
+  private readonly link: CoordinatorClient;
+  private readonly offsets: OffsetCommits;
+  private readonly inFlight = new Set<Promise<void>>();
+  /** The error that prevents a commit. */
+  private failure: Error | undefined;
+  /** The error that left the commit's outcome unknown. */
+  private ambiguousError: Error | undefined;
+
+  constructor(link: CoordinatorClient, identity: ProducerIdentity, options: TransactionOptions) {
+    const transaction = { transactionalId: link.transactionalId, addsPartition: true };
+    this.link = link;
+    this.sender = options.sender.inEpoch(identity, () => link.use());
+    this.offsets = new OffsetCommits(link, { ...transaction, ...identity }, options.members);
+    const checked = new ValidatingSender({ ...options, sender: this.sender, transaction });
+    this.methods = {
+      send: (record) => this.track(() => checked.send(record)),
+      sendBatch: (batch) => this.track(() => checked.sendBatch(batch)),
+      sendOffsets: (offsets) => this.track(() => this.offsets.send(offsets)),
+      commit: () => this.ending(this.commit()),
+      abort: () => this.ending(this.abort()),
+      isActive: () => this.state === 'open',
+    };
+  }
+
+  /**
+   * Starts a send and remembers its error if it fails. `commit` then reports that error, so the
+   * application does not have to await each send.
+   */
+  private track<T>(start: () => Promise<T>): Promise<T> {
+    if (this.state !== 'open') {
+      const rejected = Promise.reject(this.notOpen());
+      rejected.catch(() => undefined);
+      return rejected;
+    }
+    const work = this.failure ? Promise.reject(onlyAbort(this.failure)) : start();
+    const done = work
+      .catch((error: unknown) => {
+        this.failure ??= error instanceof Error ? error : new Error(String(error));
+      })
+      .then(() => void this.inFlight.delete(done));
+    this.inFlight.add(done);
+    // The handler that prevents an unhandled rejection is added late, because it hides the callers.
+    const result: Promise<T> = work.catch((error: unknown) => {
+      try {
+        return throwWithCallers(error);
+      } finally {
+        result.catch(() => undefined);
+      }
+    });
+    return result;
+  }
+
+  private async ending(work: Promise<void>): Promise<void> {
+    this.offsets.close();
+    this.settled = Promise.allSettled([this.settled, work]).then(() => undefined);
+    await work;
+  }
+
+  private async commit(): Promise<void> {
+    if (this.state !== 'open' && this.state !== 'in-doubt') throw this.notOpen();
+    this.state = 'committing';
+    try {
+      if (!this.failure) await Promise.all([this.sender.flush(), ...this.inFlight]);
+      if (this.failure) throw onlyAbort(this.failure);
+      await this.link.commit(this.ambiguousError !== undefined);
+    } catch (error) {
+      this.ambiguousError = error instanceof FlotillaOutcomeUnknown ? error : undefined;
+      if (!this.ambiguousError) this.failure ??= error as Error;
+      this.state = this.ambiguousError ? 'in-doubt' : 'open';
+      throw error;
+    }
+    this.ambiguousError = undefined;
+    this.state = 'ended';
+    this.offsets.ended(true);
+  }
+
+  /**
+   * Does not wait for sends in flight, because the abort bumps the producer epoch, which fences
+   * them.
+   */
+  private async abort(): Promise<void> {
+    if (this.state !== 'open') throw this.notOpen();
+    this.state = 'ended';
+    this.sender.close(new KafkaJSNonRetriableError('The transaction was aborted.'));
+    this.offsets.ended(false);
+    await this.link.abort();
+  }
+
+  private notOpen(): Error {
+    return (
+      this.ambiguousError ??
+      new KafkaJSNonRetriableError('Cannot continue to use transaction once ended')
+    );
+  }
+}
+
+function onlyAbort(cause: Error): Error {
+  return new KafkaJSNonRetriableError(`The transaction cannot commit; abort it. ${cause.message}`, {
+    cause,
+  });
+}

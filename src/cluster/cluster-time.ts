@@ -1,0 +1,133 @@
+/**
+ * The wall clock time that the brokers agree on, for decisions that one wrong clock must not
+ * change. It is the median of their clocks, measured on demand.
+ */
+import { isFenced } from '../metadata/fenced-brokers.ts';
+import type { MetadataImage } from '../metadata/metadata-image.ts';
+import type { NodeId } from '../model/ids.ts';
+import { BrokerError } from '../model/errors.ts';
+import type { Clock } from '../platform/clock.ts';
+import { Condition } from '../platform/timers.ts';
+
+/** An even number of clocks has two medians. The caller uses the one that is safe for it. */
+export interface TimeRange {
+  readonly earliestMs: number;
+  readonly latestMs: number;
+}
+
+interface Measurement {
+  readonly monotonicMs: number;
+  readonly wallMs: number;
+  /** How far the medians were ahead of this broker's clock. */
+  readonly ahead: TimeRange;
+}
+
+export interface ClusterTimeModules {
+  readonly clock: Clock;
+  readonly image: () => MetadataImage;
+  /** Resolves with a broker's wall clock time, or with undefined if it is too old to report it. */
+  readonly timeOf: (broker: NodeId) => Promise<number | undefined>;
+}
+
+const MEASUREMENT_AGE_MS_MAX = 5000;
+/** After this time, a measurement waits for slow brokers only if it has too few clocks. */
+const RESPONSE_MS_MAX = 400;
+/** A smaller difference between two clocks is ordinary drift. */
+const DRIFT_MS_MAX = 100;
+
+/**
+ * Returns how far another broker's clock (`timeMs`) is ahead of the local clock. The skew is 0 if
+ * `timeMs` lies between the local times at which the request was sent and the response arrived.
+ */
+export function clockAheadMs(
+  timeMs: number,
+  { askedMs, answeredMs }: { readonly askedMs: number; readonly answeredMs: number },
+): number {
+  return timeMs > answeredMs ? timeMs - answeredMs : Math.min(timeMs - askedMs, 0);
+}
+
+export class ClusterTime {
+  private readonly clock: Clock;
+  private readonly modules: ClusterTimeModules;
+  private last: Measurement | undefined;
+  private measuring: Promise<void> | undefined;
+
+  constructor(modules: ClusterTimeModules) {
+    this.clock = modules.clock;
+    this.modules = modules;
+  }
+
+  /**
+   * True if `estimate` is good enough to set a timer. While the clocks agree, this stays true
+   * without further measurements, so an idle cluster sends no queries.
+   */
+  get isKnown(): boolean {
+    if (this.last === undefined || this.jumpMs() !== 0) return false;
+    const { earliestMs, latestMs } = this.last.ahead;
+    return this.isRecent() || Math.max(-earliestMs, latestMs) <= DRIFT_MS_MAX;
+  }
+
+  /**
+   * Like `lastKnown`, but also starts a new measurement if one is needed. Until that ends, the range
+   * includes a forward jump of this broker's clock, because all clocks may have jumped.
+   */
+  estimate(): TimeRange {
+    if (!this.isKnown) this.read().catch(() => undefined);
+    const { earliestMs, latestMs } = this.lastKnown();
+    return { earliestMs, latestMs: latestMs + Math.max(0, this.jumpMs()) };
+  }
+
+  /** Rejects with a BrokerError if there is no second clock to compare with. */
+  async read(): Promise<TimeRange> {
+    if (!this.isRecent() || this.jumpMs() !== 0) {
+      await (this.measuring ??= this.measure().finally(() => (this.measuring = undefined)));
+    }
+    return this.lastKnown();
+  }
+
+  /** Extrapolates the last measurement. A later jump of this broker's clock does not affect it. */
+  lastKnown(): TimeRange {
+    const nowMs = this.clock.now() - this.jumpMs();
+    const { earliestMs = 0, latestMs = 0 } = this.last?.ahead ?? {};
+    return { earliestMs: nowMs + earliestMs, latestMs: nowMs + latestMs };
+  }
+
+  private isRecent(): boolean {
+    const { monotonicMs = -Infinity } = this.last ?? {};
+    return this.clock.monotonic() - monotonicMs < MEASUREMENT_AGE_MS_MAX;
+  }
+
+  private jumpMs(since: Omit<Measurement, 'ahead'> | undefined = this.last): number {
+    if (since === undefined) return 0;
+    const ms = this.clock.now() - since.wallMs - (this.clock.monotonic() - since.monotonicMs);
+    return Math.abs(ms) > DRIFT_MS_MAX ? ms : 0;
+  }
+
+  private async measure(): Promise<void> {
+    const { clock } = this;
+    const start = { wallMs: clock.now(), monotonicMs: clock.monotonic() };
+    const image = this.modules.image();
+    // Fenced brokers never respond, and a recovery can leave a single broker.
+    const brokers = image.brokers.filter(({ nodeId }) => !isFenced(image, nodeId));
+    const clocksMin = brokers.length > 2 ? 2 : 1;
+    const ahead: number[] = [];
+    const responded = new Condition(clock);
+    let pending = brokers.length;
+    const ask = async (broker: NodeId): Promise<void> => {
+      const timeMs = await this.modules.timeOf(broker).catch(() => undefined);
+      const span = { askedMs: start.wallMs, answeredMs: clock.now() - this.jumpMs(start) };
+      if (timeMs !== undefined) ahead.push(clockAheadMs(timeMs, span));
+      pending -= 1;
+      responded.notifyAll();
+    };
+    for (const { nodeId } of brokers) void ask(nodeId);
+    await responded.wait({ until: () => pending === 0, timeoutMs: RESPONSE_MS_MAX });
+    await responded.wait({ until: () => pending === 0 || ahead.length >= clocksMin });
+    if (ahead.length < clocksMin) {
+      throw new BrokerError('REQUEST_TIMED_OUT', 'No other broker has confirmed the time.');
+    }
+    ahead.sort((a, b) => a - b);
+    const [earliestMs, latestMs] = [ahead[(ahead.length - 1) >> 1]!, ahead[ahead.length >> 1]!];
+    this.last = { ...start, ahead: { earliestMs, latestMs } };
+  }
+}

@@ -1,0 +1,95 @@
+/**
+ * Resolves a topic name and partition number to a partition id and its replicas, using this
+ * broker's metadata.
+ */
+import { BrokerError } from '../../model/errors.ts';
+import type { Topic } from '../../metadata/entities.ts';
+import type { NodeId, Uuid } from '../../model/ids.ts';
+import {
+  METADATA_TOPIC,
+  type PartitionId,
+  type TopicPartition,
+} from '../../model/topic-partition.ts';
+import { unknownTopic } from '../errors.ts';
+import type { LeaderLookup } from './leader-lookup.ts';
+import { METADATA_PARTITION, type MetadataPartition } from '../metadata/metadata-partition.ts';
+
+export interface PartitionPlacement {
+  readonly id: PartitionId;
+  readonly replicas: readonly NodeId[];
+}
+
+export interface PartitionPlacementsModules {
+  readonly metadata: MetadataPartition;
+  readonly lookup: LeaderLookup;
+  readonly config?: { readonly streamsTopic: string };
+}
+
+export class PartitionPlacements {
+  private readonly modules: PartitionPlacementsModules;
+  /**
+   * Caches the partition placements of each topic, because every request looks up a partition. The
+   * cache cannot become stale, because a `Topic` object in the metadata image is never mutated.
+   */
+  private readonly known = new WeakMap<Topic, PartitionPlacement[]>();
+
+  constructor(modules: PartitionPlacementsModules) {
+    this.modules = modules;
+  }
+
+  /**
+   * Returns the partition's id and replicas. Throws if the partition is unknown. If `topicId` is
+   * given and the topic has a different id, for example because it was recreated, throws
+   * UNKNOWN_TOPIC_ID.
+   */
+  locate(tp: TopicPartition & { readonly topicId?: Uuid | undefined }): PartitionPlacement {
+    const { image } = this.modules.metadata;
+    if (tp.topic === METADATA_TOPIC && tp.partition === 0) {
+      return { id: METADATA_PARTITION, replicas: [...this.modules.metadata.members] };
+    }
+    const topic = image.topic(tp.topic);
+    if (topic === undefined) throw this.noSuchTopic(tp.topic);
+    if (tp.topicId !== undefined && tp.topicId !== topic.topicId) {
+      throw new BrokerError(
+        'UNKNOWN_TOPIC_ID',
+        `Topic "${tp.topic}" has the id ${topic.topicId}, not ${tp.topicId}: it was deleted and created again, or this broker does not know that yet.`,
+      );
+    }
+    let placements = this.known.get(topic);
+    if (placements === undefined) {
+      placements = placementsOf(topic);
+      this.known.set(topic, placements);
+    }
+    const placement = placements[tp.partition];
+    if (placement === undefined) {
+      throw new BrokerError(
+        'UNKNOWN_TOPIC_OR_PARTITION',
+        `Topic "${tp.topic}" has partitions 0 to ${topic.partitions.length - 1}, not ${tp.partition}.`,
+      );
+    }
+    return placement;
+  }
+
+  /**
+   * Returns the error for a topic that is not in this broker's metadata. A broker that has not
+   * received the metadata yet returns LEADER_NOT_AVAILABLE, because it cannot know that the topic
+   * does not exist.
+   */
+  noSuchTopic(name: string): BrokerError {
+    const { metadata, lookup, config } = this.modules;
+    const isInformed =
+      metadata.image.brokers.length > 0 && lookup.known(METADATA_PARTITION) !== undefined;
+    if (isInformed) return unknownTopic(name, config?.streamsTopic);
+    return new BrokerError(
+      'LEADER_NOT_AVAILABLE',
+      `This broker receives no updates of the cluster metadata, so it does not know whether topic "${name}" exists; try another broker, or check the cluster with: npx flotilla cluster health`,
+    );
+  }
+}
+
+function placementsOf({ topicId, partitions }: Topic): PartitionPlacement[] {
+  return partitions.map((replicas, partition) => ({
+    id: { topicId, partition },
+    replicas: replicas.map(({ nodeId }) => nodeId),
+  }));
+}

@@ -1,0 +1,226 @@
+/**
+ * The effective settings of a topic's partitions on this broker. They are computed once per change
+ * of the topic.
+ */
+import type { BrokerConfig } from '../../config/resolved-config.ts';
+import { checkCleanup, isCompacted, isDeletedByRetention } from '../../metadata/cleanup-policy.ts';
+import type { Topic } from '../../metadata/entities.ts';
+import {
+  checkTopicConfigs,
+  describeConfigs,
+  describeTopicConfig,
+  topicConfigOf,
+} from '../../metadata/topic-configs.ts';
+import { COMPACTION_LEVEL } from '../../metadata/metadata-feature-level.ts';
+import { BrokerError } from '../../model/errors.ts';
+import type { NodeId, Uuid } from '../../model/ids.ts';
+import type { CompactionSettings } from '../../partition/compaction/compaction-priority.ts';
+import type { LogSettings, Retention } from '../../storage/log.ts';
+import type { ConfigEntry } from '../../api/broker-api.ts';
+import { describeBrokerConfig } from '../effective-configs.ts';
+import { copyRateSet } from '../reassignments/replication-throttle-rate.ts';
+import { unknownTopic } from '../errors.ts';
+import type { MetadataPartition } from './metadata-partition.ts';
+import type { WriteRules } from '../replicas/partition-service.ts';
+import { checkTiering, wantsTiering } from '../../metadata/tiered-storage-config.ts';
+import { hasArchive, isArchivedTopic } from '../../metadata/archive-entries.ts';
+
+export interface ArchiveSettings {
+  /** False if new records are not uploaded to the archive. */
+  readonly isCopied: boolean;
+  readonly isCompacted: boolean;
+  readonly isTiered: boolean;
+  readonly retention: Retention;
+  readonly localRetention: Retention;
+}
+
+interface Effective {
+  readonly archive: ArchiveSettings | undefined;
+  readonly remoteStorageEnable: boolean;
+  readonly writes: WriteRules;
+  readonly log: LogSettings;
+  /** The log settings that apply instead of `log` while the topic uses tiered storage. */
+  readonly tieredLog: LogSettings | undefined;
+  readonly isOnlyCompacted: boolean;
+  readonly compaction: CompactionSettings | undefined;
+}
+
+const KEEP_ALL = { retentionMs: -1, retentionBytes: -1 };
+/**
+ * The broker reduces a tiered topic's segment size and age to fit its local retention, because
+ * retention deletes only whole segments. It does not reduce them below these values.
+ */
+const TIERED_SEGMENT_BYTES_MIN = 1024 * 1024;
+const TIERED_SEGMENT_MS_MIN = 60_000;
+
+/** Returns the lower of two limits, where a negative value means unlimited. */
+function stricterLimit(a: number, b: number): number {
+  return a < 0 || b < 0 ? Math.max(a, b) : Math.min(a, b);
+}
+
+export class TopicSettings {
+  private readonly metadata: MetadataPartition;
+  private readonly config: BrokerConfig;
+  /**
+   * Caches the effective settings of each topic. The cache is never stale, because `Topic` objects
+   * in the metadata are never mutated.
+   */
+  private readonly known = new WeakMap<Topic, Effective>();
+
+  constructor(metadata: MetadataPartition, config: BrokerConfig) {
+    this.metadata = metadata;
+    this.config = config;
+  }
+
+  writeRules(topicId: Uuid): WriteRules {
+    return this.of(topicId).writes;
+  }
+
+  logSettings(topicId: Uuid): LogSettings {
+    const { log, tieredLog } = this.of(topicId);
+    return tieredLog !== undefined && hasArchive(this.metadata.image) ? tieredLog : log;
+  }
+
+  /** The retention of the local log. Undefined if the topic was deleted. */
+  logRetention(topicId: Uuid): LogSettings | undefined {
+    return this.metadata.image.topicById(topicId) && this.logSettings(topicId);
+  }
+
+  /** The retention of the whole topic, including its archive. Undefined if the topic was deleted. */
+  retention(topicId: Uuid): Retention | undefined {
+    return this.metadata.image.topicById(topicId) && this.of(topicId).log;
+  }
+
+  /**
+   * The topic's archive settings. Undefined if the topic was deleted, or is an internal topic that
+   * is not archived.
+   */
+  archive(topicId: Uuid): ArchiveSettings | undefined {
+    return this.metadata.image.topicById(topicId) && this.of(topicId).archive;
+  }
+
+  /**
+   * True if the topic uses tiered storage, so that its old records might exist only in the archive.
+   */
+  hasRemoteLog(topicId: Uuid): boolean {
+    const { image } = this.metadata;
+    if (!hasArchive(image) || image.topicById(topicId) === undefined) return false;
+    return this.of(topicId).remoteStorageEnable;
+  }
+
+  /** Returns undefined if the topic is not compacted. */
+  compaction(topicId: Uuid): CompactionSettings | undefined {
+    const { image } = this.metadata;
+    // Compaction stays off until the metadata level supports it, because older brokers would treat
+    // the offset gaps that it leaves as corruption.
+    if (image.level < COMPACTION_LEVEL || image.topicById(topicId) === undefined) return undefined;
+    return this.of(topicId).compaction;
+  }
+
+  /**
+   * Rejects DeleteRecords if the topic's `cleanup.policy` is only `compact`, as Kafka does.
+   * Otherwise keys could disappear, and consumers could not tell which ones.
+   */
+  rejectDeletion(topicId: Uuid, name: string): void {
+    if (!this.of(topicId).isOnlyCompacted) return;
+    throw new BrokerError(
+      'POLICY_VIOLATION',
+      `Records of ${name} are not deleted by offset: its cleanup.policy is compact. Write records without a value for their keys, or add delete to the policy.`,
+    );
+  }
+
+  describe(name: string): ConfigEntry[] {
+    if (this.metadata.image.topic(name) === undefined)
+      throw unknownTopic(name, this.config.streamsTopic);
+    return describeTopicConfig(this.metadata.image, name, this.config);
+  }
+
+  /** The settings of a topic that is being created, or that this broker does not know yet. */
+  describeNew(configs: Readonly<Record<string, string>>): ConfigEntry[] {
+    return describeConfigs(new Map(Object.entries(configs)), this.config);
+  }
+
+  /**
+   * Validates topic config changes without applying them. Rejects the same changes that the
+   * controller would reject.
+   */
+  check(name: string, changes: Readonly<Record<string, string | null>>): void {
+    const { image } = this.metadata;
+    const topic = image.topic(name);
+    if (topic === undefined) throw unknownTopic(name, this.config.streamsTopic);
+    const wanted = checkTopicConfigs(new Map(Object.entries(changes)), this.config);
+    checkCleanup({ image, before: topic.configs }, wanted, this.config);
+    checkTiering({ image, before: topic.configs }, wanted, this.config);
+  }
+
+  describeBroker(nodeId: NodeId): ConfigEntry[] {
+    const registered = this.metadata.image.broker(nodeId);
+    const copyRate = copyRateSet(this.metadata.image, nodeId);
+    return describeBrokerConfig(this.config, { nodeId, registered, copyRate });
+  }
+
+  private of(topicId: Uuid): Effective {
+    const topic = this.metadata.image.topicById(topicId);
+    if (topic === undefined) throw unknownTopic(topicId);
+    let effective = this.known.get(topic);
+    if (effective === undefined) {
+      effective = this.compute(topic);
+      this.known.set(topic, effective);
+    }
+    return effective;
+  }
+
+  private compute(topic: Topic): Effective {
+    const config = topicConfigOf(topic.configs, this.config);
+    const { maxCompactionLagMs, localRetentionBytes, localRetentionMs } = config;
+    const isTiered = this.config.remoteStorageUrl !== undefined && wantsTiering(config);
+    const limited = (value: number, local: number, min: number): number =>
+      isTiered && local >= 0 ? Math.min(value, Math.max(local, min)) : value;
+    const segmentBytes = limited(
+      config.segmentBytes,
+      localRetentionBytes,
+      TIERED_SEGMENT_BYTES_MIN,
+    );
+    const segmentMs = limited(config.segmentMs, localRetentionMs, TIERED_SEGMENT_MS_MIN);
+    const { retentionMs, retentionBytes } = isDeletedByRetention(config) ? config : KEEP_ALL;
+    const archive = {
+      isCopied: !config.remoteLogCopyDisable,
+      isCompacted: isCompacted(config),
+      isTiered,
+      retention: { retentionMs, retentionBytes },
+      localRetention: {
+        retentionMs: stricterLimit(localRetentionMs, retentionMs),
+        retentionBytes: localRetentionBytes,
+      },
+    };
+    const log = {
+      segmentBytes,
+      retentionMs,
+      retentionBytes,
+      segmentMs: isCompacted(config) ? Math.min(segmentMs, maxCompactionLagMs) : segmentMs,
+    };
+    return {
+      archive: isArchivedTopic(topic.name) ? archive : undefined,
+      remoteStorageEnable: config.remoteStorageEnable,
+      isOnlyCompacted: isCompacted(config) && !isDeletedByRetention(config),
+      log,
+      // Turn off `retention.ms` for the local log of a tiered topic, so that only local retention
+      // deletes segments by age.
+      //
+      // Timestamps can be out of order, so a local segment could pass `retention.ms` while the
+      // archived records before it have not. Deleting that segment before it is uploaded would
+      // leave a gap in the partition.
+      tieredLog: isTiered ? { ...log, retentionMs: -1 } : undefined,
+      compaction: isCompacted(config) ? config : undefined,
+      writes: {
+        batchBytesMax: config.maxMessageBytes,
+        minInSyncReplicas: config.minInsyncReplicas,
+        needsKeys: isCompacted(config),
+        isLogAppendTime: config.messageTimestampType === 'LogAppendTime',
+        timestampBeforeMaxMs: config.messageTimestampBeforeMaxMs,
+        timestampAfterMaxMs: config.messageTimestampAfterMaxMs,
+        producersBefore: topic.producersBefore,
+      },
+    };
+  }
+}

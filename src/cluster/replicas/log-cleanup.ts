@@ -1,0 +1,61 @@
+/** Retention and compaction for the replicas of this broker. */
+import type { BrokerConfig } from '../../config/resolved-config.ts';
+import type { MultiRaftHost } from '../../host/multi-raft-host.ts';
+import type { Replica } from '../../partition/replica.ts';
+import type { TopicSettings } from '../metadata/topic-settings.ts';
+import { CompactionScheduler, type CompactionModules } from './compaction-scheduler.ts';
+import { Retention } from './retention.ts';
+
+export interface LogCleaningModules extends Omit<
+  CompactionModules,
+  'replicas' | 'settingsOf' | 'metadataCaughtUp'
+> {
+  readonly host: MultiRaftHost;
+  readonly settings: TopicSettings;
+}
+
+export class LogCleanup {
+  private readonly retention: Retention;
+  private readonly compaction: CompactionScheduler;
+
+  constructor(config: BrokerConfig, swapIntervalMs: number, modules: LogCleaningModules) {
+    const { host, settings } = modules;
+    const own = {
+      ...modules,
+      replicas: () => host.allReplicas(),
+      metadataCaughtUp: () => host.placement.caughtUp(),
+    };
+    const isOpen = ({ key, producers }: Replica): boolean =>
+      producers !== undefined && host.replica(key)?.producers === producers;
+    this.retention = new Retention(config.logRetentionCheckIntervalMs, {
+      ...own,
+      settingsOf: (replica) =>
+        isOpen(replica) ? settings.logRetention(replica.options.id.topicId) : undefined,
+    });
+    this.compaction = new CompactionScheduler(
+      {
+        backoffMs: config.logCleanerBackoffMs,
+        memoryBytes: config.logCleanerDedupeBufferSize,
+        bytesPerSecond: config.logCleanerIoMaxBytesPerSecond,
+        swapIntervalMs,
+      },
+      {
+        ...own,
+        settingsOf: (replica) =>
+          isOpen(replica) && host.hasGaps
+            ? settings.compaction(replica.options.id.topicId)
+            : undefined,
+      },
+    );
+  }
+
+  start(): void {
+    this.retention.start();
+    this.compaction.start();
+  }
+
+  stop(): void {
+    this.retention.stop();
+    this.compaction.stop();
+  }
+}

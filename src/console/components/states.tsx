@@ -1,0 +1,63 @@
+/** Placeholders for data that is loading, empty or unavailable. */
+import type { ReadonlySignal } from '@preact/signals';
+import type { ComponentChildren } from 'preact';
+import type { View, ViewError } from '../broker-client/use-api-subscription.ts';
+import { Age } from './time.tsx';
+
+export function Empty({ children }: { readonly children: ComponentChildren }) {
+  return <div class="state">{children}</div>;
+}
+
+/**
+ * A loading indicator. A CSS animation delays its appearance, so that it does not flicker when the
+ * data arrives quickly.
+ */
+export function Loading() {
+  return (
+    <div class="state loading" role="status">
+      Loading…
+    </div>
+  );
+}
+
+export function Failure({ error }: { readonly error: ViewError }) {
+  const isForbidden = error.name.endsWith('AUTHORIZATION_FAILED');
+  return (
+    <div class="state failure" role="alert">
+      <strong>
+        {isForbidden ? 'You do not have permission to see this.' : 'This is currently unavailable.'}
+      </strong>
+      <p>{error.message}</p>
+      {isForbidden && (
+        <p>
+          A cluster administrator can grant access with <code>npx flotilla acl add</code>.
+        </p>
+      )}
+    </div>
+  );
+}
+
+/**
+ * Renders live data from the broker (`view`), with a notice if the data is stale. Until the first
+ * value arrives, it shows a loading indicator or the error.
+ */
+export function Show<Shape>({
+  view,
+  children,
+}: {
+  readonly view: ReadonlySignal<View<Shape>>;
+  readonly children: (value: Shape) => ComponentChildren;
+}) {
+  const { value, error, staleSinceMs } = view.value;
+  if (value === undefined) return error === undefined ? <Loading /> : <Failure error={error} />;
+  return (
+    <>
+      {error !== undefined && staleSinceMs !== undefined && (
+        <p class="stale" role="status">
+          Last updated <Age ms={staleSinceMs} />: {error.message}
+        </p>
+      )}
+      {children(value)}
+    </>
+  );
+}

@@ -1,0 +1,38 @@
+import { useSignal } from '@preact/signals';
+import { useEffect } from 'preact/hooks';
+import { connection } from '../broker-client/broker-connection.ts';
+import type { DeadLetterCount } from '../../api/views/dead-letter-count.ts';
+
+const INTERVAL_MS = 15_000;
+
+/**
+ * Returns the dead letter counts, which are refreshed periodically. The list is empty until the
+ * first count is complete. `groupId` limits the list to that consumer group.
+ */
+export function useDeadLetters(groupId?: string): readonly DeadLetterCount[] {
+  const counts = useSignal<readonly DeadLetterCount[]>([]);
+  const broker = connection.value;
+  useEffect(() => {
+    if (broker === undefined) return undefined;
+    const counter = import('./dead-letter-counter.ts').then(
+      ({ DeadLetterCounter }) => new DeadLetterCounter(broker, groupId),
+    );
+    let isActive = true;
+    let timer: ReturnType<typeof setTimeout> | undefined;
+    const refresh = async (): Promise<void> => {
+      // If the connection is lost, keep the previous counts until a new connection restarts this
+      // effect.
+      const latest = await counter.then((loaded) => loaded.count()).catch(() => counts.peek());
+      if (!isActive) return;
+      counts.value = latest;
+      timer = setTimeout(() => void refresh(), INTERVAL_MS);
+    };
+    void refresh();
+    return () => {
+      isActive = false;
+      clearTimeout(timer);
+    };
+  }, [broker, groupId, counts]);
+  // After a change of `groupId`, the signal has the previous group's counts for a moment.
+  return counts.value.filter((one) => one.groupId === (groupId ?? one.groupId));
+}

@@ -1,0 +1,72 @@
+/**
+ * The interface through which the rest of the broker uses the archive in object storage. The
+ * implementation (archiver.ts) is loaded only if `remote.storage.url` is set.
+ */
+import type { BrokerApi, ShareApi } from '../../api/broker-api.ts';
+import type { MetadataImage } from '../../metadata/metadata-image.ts';
+import { BrokerError } from '../../model/errors.ts';
+import type { NodeId, Uuid } from '../../model/ids.ts';
+import type { RemoteLog } from '../../partition/remote-log.ts';
+import type { Replica } from '../../partition/replica.ts';
+import type { BrokerResult } from '../../cluster/query-result.ts';
+import type { CutRequest, CutResponse } from './cut-messages.ts';
+import type { ArchiveRepair, ArchiveStatus, RepairMode } from '../../api/archive-status.ts';
+import type { QuerySettings } from './cleanup-defaults.ts';
+import type { Load } from '../../api/views/brokers.ts';
+import type { ClusterContext } from '../../cluster/context.ts';
+
+export interface ArchiveHost {
+  start(): void;
+  stop(): void;
+  status(): ArchiveStatus;
+  remoteLogOf(replica: Replica): RemoteLog;
+  /**
+   * Throttles a restore that is writing to a tiered partition: throws a retriable error while many
+   * of the partition's records still have to be uploaded to the archive. Otherwise, a restore that
+   * is larger than the local disks would fill them.
+   */
+  throttleImport(replica: Replica): void;
+  /** Empties the archive of a partition that this broker leads. */
+  reset(replica: Replica): Promise<void>;
+  repair(replica: Replica, mode: RepairMode): Promise<ArchiveRepair>;
+}
+
+/** The archive has its own `limits`, and is built after the broker. */
+export interface ArchiveHostModules extends Omit<ClusterContext, 'limits' | 'broker'> {
+  readonly clusterId: Uuid;
+  readonly broker: BrokerApi & ShareApi;
+  /** Sends a step of a transaction cut to the given brokers, or by default to all. */
+  readonly queryCut: (
+    request: CutRequest,
+    brokers?: readonly NodeId[],
+  ) => Promise<readonly BrokerResult<CutResponse>[]>;
+  readonly querySettings: QuerySettings;
+  readonly queryLoads: () => Promise<readonly BrokerResult<Load>[]>;
+  readonly image: () => MetadataImage;
+}
+
+export type CreateArchive = (modules: ArchiveHostModules) => ArchiveHost;
+
+function archiveNotConfigured(): BrokerError {
+  return new BrokerError(
+    'KAFKA_STORAGE_ERROR',
+    'This broker cannot reach the archive; set remote.storage.url on every broker.',
+  );
+}
+
+/**
+ * A placeholder RemoteLog for tiered topics on a broker without `remote.storage.url`. Reads fail
+ * with a configuration error instead of an out-of-range error, which would make consumers skip the
+ * archived records.
+ */
+export const UNREACHABLE_REMOTE_LOG: RemoteLog = {
+  startOffset: 0,
+  endOffset: 0,
+  loaded: () => Promise.reject(archiveNotConfigured()),
+  isPending: () => false,
+  read: () => {
+    throw archiveNotConfigured();
+  },
+  findTimestamp: () => Promise.reject(archiveNotConfigured()),
+  deleteBefore: () => Promise.reject(archiveNotConfigured()),
+};

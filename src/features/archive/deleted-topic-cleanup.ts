@@ -1,0 +1,72 @@
+/**
+ * Removes a deleted topic's objects from the archive. The controller does this after
+ * `remote.delete.delay.ms`, and only for topics that the metadata lists as deleted. It never deletes
+ * objects just because their topic id is unknown.
+ */
+import { partitionMarkerKey, topicPrefix } from './format/object-key-layout.ts';
+import { purgeTopic } from './format/purge.ts';
+import {
+  DELETED_TOPICS,
+  deletedTopicOf,
+  jsonEntry,
+  restoreSourceOf,
+  RESTORING,
+  type DeletedTopic,
+} from '../../metadata/archive-entries.ts';
+import type { ArchiveContext } from './context.ts';
+
+/** The topics that this cluster is restoring from. Their objects, history and catalogs have to stay. */
+export function heldTopicIds({ image, clusterId }: ArchiveContext): string[] {
+  const current = image();
+  return [...current.entries(RESTORING).keys()].flatMap((name) => {
+    const topic = current.topic(name);
+    return (topic && restoreSourceOf(current, topic, clusterId)) ?? [];
+  });
+}
+
+export async function purgeDeletedTopics(context: ArchiveContext): Promise<void> {
+  const { image, admin } = context;
+  for (const topicId of Array.from(image().entries(DELETED_TOPICS).keys())) {
+    const deleted = deletedTopicOf(image(), topicId);
+    if (deleted === undefined || heldTopicIds(context).includes(topicId)) continue;
+    const next = await advance(topicId, deleted, context);
+    if (next === deleted) continue;
+    const id = { kind: DELETED_TOPICS, key: topicId };
+    await admin.changeEntries(
+      next === undefined ? { set: [], removed: [id] } : { set: [jsonEntry(id, next)], removed: [] },
+    );
+  }
+}
+
+/**
+ * Performs the next step of removing a deleted topic's objects from the archive. Returns the
+ * updated metadata entry for the topic, or undefined if the cleanup is finished and the entry can
+ * be removed.
+ */
+async function advance(
+  topicId: string,
+  deleted: DeletedTopic,
+  { store, clusterId, clock, limits, skippedSince, deleteDelay, logger }: ArchiveContext,
+): Promise<DeletedTopic | undefined> {
+  const { partitionCount, sinceMs, emptyAtMs } = deleted;
+  const ageOf = (dateMs: number): number => clock.now() - dateMs - skippedSince(dateMs);
+  if (sinceMs === undefined) return { partitionCount, sinceMs: await deleteDelay.now() };
+  if (!(await deleteDelay.hasPassedSince(sinceMs))) return deleted;
+  const prefix = topicPrefix(clusterId, topicId);
+  if ((await store.list(prefix)).length === 0) {
+    // A delayed upload may still create an object, so the cleanup is finished only after the
+    // topic's key prefix has stayed empty for a while.
+    if (emptyAtMs === undefined) return { ...deleted, emptyAtMs: Math.floor(clock.now()) };
+    if (ageOf(emptyAtMs) < limits.cleanupIntervalMs) return deleted;
+    // Delete the marker objects last. A marker records that a partition was archived, so a restore
+    // fails if it finds the marker without the data. If the markers were deleted first, a restore
+    // could silently create an empty topic.
+    for (let partition = 0; partition < partitionCount; partition += 1) {
+      await store.delete(partitionMarkerKey(clusterId, topicId, partition));
+    }
+    return undefined;
+  }
+  const objects = await purgeTopic(store, clusterId, { topicId, partitionCount });
+  logger.info('archive-objects-deleted', { topicId, objects });
+  return { partitionCount, sinceMs };
+}

@@ -1,0 +1,83 @@
+/**
+ * The format of the periodic backup of the cluster metadata and group offsets, which the code calls
+ * a "catalog". It holds everything that a restore needs apart from the records themselves.
+ */
+import { z } from 'zod';
+import { MalformedBytes } from '../../../base/byte-reader.ts';
+import { MetadataImage } from '../../../metadata/metadata-image.ts';
+import { listAll, type ObjectStore } from '../../../platform/object-store.ts';
+import { decodeDocument, encodeDocument } from './metadata-file-format.ts';
+import { catalogPrefix, timeOfCatalog } from './object-key-layout.ts';
+import { ENDS, TRANSACTION_CUT } from './transaction-cut.ts';
+
+const count = z.int().min(0);
+
+const GROUP = z.object({
+  groupId: z.string(),
+  isShareGroup: z.boolean(),
+  /** For a share group, the offset is that of the first unfinished record. */
+  offsets: z.array(
+    z.object({ topicId: z.string(), partition: count, offset: count, metadata: z.string() }),
+  ),
+});
+
+const CONTENT = z.object({
+  groups: z.array(GROUP),
+  /**
+   * The high watermark of each archived partition, or null if the partition had no leader.
+   *
+   * These are read after the group offsets, so no group offset in this snapshot is higher. If the
+   * archive contains all records up to these high watermarks, the group offsets cannot point past
+   * the restored records. A restore prefers such a snapshot.
+   */
+  ends: ENDS,
+  /**
+   * The cut at which the group offsets were read. Null if none could be recorded, and absent if an
+   * older version wrote the catalog.
+   */
+  transactions: TRANSACTION_CUT.nullable().optional(),
+  /**
+   * The brokers' defaults for the topic configs of retention and compaction. Absent if an older
+   * version wrote the catalog, or if too few brokers responded.
+   */
+  defaults: z.record(z.string(), z.string()).optional(),
+  /** How long the archive keeps what it drops. Absent if an older version wrote the catalog. */
+  deleteDelayMs: count.optional(),
+});
+
+const STORED = CONTENT.extend({ metadata: z.string() });
+
+export type GroupOffsets = z.infer<typeof GROUP>;
+export type Catalog = z.infer<typeof CONTENT> & { readonly image: MetadataImage };
+
+export interface CatalogRef {
+  readonly key: string;
+  readonly timeMs: number;
+}
+
+export function encodeCatalog({ image, ...content }: Catalog): Uint8Array {
+  const metadata = Array.from(image.snapshot(), (byte) => byte.toString(16).padStart(2, '0'));
+  return encodeDocument('catalog', { metadata: metadata.join(''), ...content });
+}
+
+/** Throws MalformedBytes, NewerFormat or MetadataTooNew. */
+export function decodeCatalog(bytes: Uint8Array): Catalog {
+  const { metadata, ...content } = decodeDocument('catalog', STORED, bytes);
+  if (metadata.length % 2 !== 0 || /[^\da-f]/.test(metadata)) {
+    throw new MalformedBytes('its metadata is not hexadecimal');
+  }
+  const snapshot = Uint8Array.from({ length: metadata.length / 2 }, (_, at) =>
+    Number.parseInt(metadata.slice(2 * at, 2 * at + 2), 16),
+  );
+  return { image: MetadataImage.fromSnapshot(snapshot), ...content };
+}
+
+/** Lists the archive's catalogs (snapshots of the metadata and group offsets), oldest first. */
+export async function listCatalogs(store: ObjectStore, clusterId: string): Promise<CatalogRef[]> {
+  const catalogs: CatalogRef[] = [];
+  for await (const key of listAll(store, catalogPrefix(clusterId))) {
+    const timeMs = timeOfCatalog(key);
+    if (timeMs !== undefined) catalogs.push({ key, timeMs });
+  }
+  return catalogs;
+}

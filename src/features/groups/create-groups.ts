@@ -1,0 +1,168 @@
+/** Wires up the consumer group components with this broker's settings. */
+import type { BrokerConfig } from '../../config/resolved-config.ts';
+import type { ConsumerGroupContext } from './state/consumer-protocol/coordinator-context.ts';
+import type { GroupImage } from './state/group-image.ts';
+import type { GroupEvent } from './state/coordinator-result.ts';
+import type { GroupSettings } from './state/coordinator-settings.ts';
+import type { ShareGroupContext } from './state/share/share-step.ts';
+import { groupConfigOf } from '../../metadata/group-configs.ts';
+import { GROUPS_TOPIC, isOwnTopic } from '../../model/topic-partition.ts';
+import { EmptyTails, type EmptyTailsModules } from './empty-tails.ts';
+import { GroupLagView } from './group-lag-view.ts';
+import { LogStarts } from './log-starts.ts';
+import { observeGroups, registerGroupGauges } from './metrics.ts';
+import { GroupShard } from './group-shard.ts';
+import { GroupRouter } from './group-router.ts';
+import { LagHistory } from './lag-history.ts';
+import { StateTopic } from '../../cluster/coordinator/state-topic.ts';
+import { LogEnds, type LogEndsModules } from '../../cluster/replicas/log-ends.ts';
+import type { LimitMonitor } from '../../cluster/limit-monitor.ts';
+import type { Admit } from '../../cluster/replicas/transaction-verifier.ts';
+import type { ClusterContext } from '../../cluster/context.ts';
+
+interface GroupModules extends ClusterContext {
+  /** Records an event in the group's history. */
+  readonly remember: (event: GroupEvent) => void;
+  /**
+   * Gets the log start offset or the high watermark of a partition from its leader, which may be
+   * another broker.
+   */
+  readonly offsetAt: LogEndsModules['offsetAt'];
+  readonly listOffsets: EmptyTailsModules['listOffsets'];
+  readonly admit: Admit;
+}
+
+const KIB = 1024;
+const MIB = 1024 * KIB;
+const MEMBER_BYTES_MAX = 256 * KIB;
+const WAITING_MEMBERS_MAX = 10_000;
+const BATCH_BYTES_MAX = 8 * MIB;
+
+export function createGroups(modules: GroupModules): GroupRouter {
+  const { self, config, clock, host, lookup, metadata, metadataCaughtUp, meter, logger } = modules;
+  const leaderWaitMs = config.raftElectionTimeoutMaxMs;
+  const observer = observeGroups(meter, logger, modules.remember);
+  const coordinatorOptions = {
+    settings: groupSettingsOf(config),
+    commitMsMax: config.offsetsCommitTimeoutMs,
+    consumers: consumerGroupContext(modules),
+    shares: shareGroupContext(modules),
+  };
+  const logs = new LogEnds(modules);
+  const tails = new EmptyTails(modules);
+  const partitionCountOf = (name: string) => metadata.image.topic(name)?.partitions.length ?? 0;
+  const router = new GroupRouter(
+    {
+      self,
+      leaderWaitMs,
+      membersWaitMsMax: config.groupMaxSessionTimeoutMs,
+      commitMsMax: config.offsetsCommitTimeoutMs,
+    },
+    {
+      host,
+      lookup,
+      metadata,
+      metadataCaughtUp,
+      logStarts: new LogStarts({
+        clock,
+        hasLeader: ({ topic, partition }) => {
+          const topicId = metadata.image.topic(topic)?.topicId;
+          return topicId !== undefined && lookup.known({ topicId, partition }) !== undefined;
+        },
+        logStart: (tp) => modules.offsetAt(tp, 'earliest'),
+      }),
+      lagHistory: new LagHistory(logs, tails, partitionCountOf),
+      topic: new StateTopic(
+        {
+          name: GROUPS_TOPIC,
+          partitionCount: config.offsetsTopicNumPartitions,
+          replicationFactor: config.offsetsTopicReplicationFactor,
+          segmentBytes: config.offsetsTopicSegmentBytes,
+          brokersExpected: modules.brokersExpected,
+        },
+        modules,
+      ),
+      admit: modules.admit,
+      createShard: (partition) =>
+        new GroupShard(partition, coordinatorOptions, {
+          ...modules,
+          observer,
+          topicId: (name) => metadata.image.topic(name)?.topicId,
+          addedAtMs: (name, partition) => metadata.image.topic(name)?.addedAtMs?.[partition] ?? 0,
+        }),
+    },
+  );
+  registerGroupGauges(
+    meter,
+    router,
+    new GroupLagView(router, { logs, tails, clock, partitionCountOf }),
+  );
+  watchLimits(modules.limits, router, coordinatorOptions.settings);
+  return router;
+}
+
+/** Every replica reports its shard, because any of them can become the coordinator. */
+function watchLimits(limits: LimitMonitor, router: GroupRouter, settings: GroupSettings): void {
+  const fullest = (used: (image: GroupImage) => number) => () =>
+    Math.max(0, ...router.runtime.shards.map(({ image }) => used(image)));
+  limits.watch(
+    'groups',
+    settings.groupsMax,
+    fullest((image) => image.groupIds.size),
+  );
+  limits.watch(
+    'share-groups',
+    settings.groupsMax,
+    fullest((image) => image.shares.groupCount),
+  );
+  limits.watch(
+    'group-state',
+    settings.stateBytesMax,
+    fullest((image) => image.sizeBytes),
+  );
+}
+
+function consumerGroupContext({ config, metadata, lookup }: ClusterContext): ConsumerGroupContext {
+  return {
+    migrationPolicy: config.groupConsumerMigrationPolicy,
+    topic: (name) => {
+      const topic = metadata.image.topic(name);
+      return topic && { topicId: topic.topicId, partitionCount: topic.partitions.length };
+    },
+    nameOf: (topicId) => metadata.image.topicById(topicId)?.name,
+    topicNames: () =>
+      metadata.image.topics.map(({ name }) => name).filter((name) => !isOwnTopic(name)),
+    hasLeader: (topicId, partition) => lookup.known({ topicId, partition }) !== undefined,
+    timesOf: (groupId) => groupConfigOf(metadata.image, groupId, config).consumer,
+  };
+}
+
+function shareGroupContext({ config, metadata }: ClusterContext): ShareGroupContext {
+  return {
+    topic: (name) => {
+      const topic = metadata.image.topic(name);
+      return topic && { topicId: topic.topicId, partitionCount: topic.partitions.length };
+    },
+    timesOf: (groupId) => groupConfigOf(metadata.image, groupId, config).share,
+  };
+}
+
+function groupSettingsOf(config: BrokerConfig): GroupSettings {
+  const { peerFrameMaxBytes } = config;
+  return {
+    sessionTimeoutMinMs: config.groupMinSessionTimeoutMs,
+    sessionTimeoutMaxMs: config.groupMaxSessionTimeoutMs,
+    initialRebalanceDelayMs: config.groupInitialRebalanceDelayMs,
+    groupSizeMax: config.groupMaxSize,
+    offsetMetadataBytesMax: config.offsetMetadataMaxBytes,
+    offsetsRetentionMs: config.offsetsRetentionMinutes * 60_000,
+    offsetsRetentionCheckMs: config.offsetsRetentionCheckIntervalMs,
+    groupsMax: config.coordinatorGroupsMax,
+    memberBytesMax: MEMBER_BYTES_MAX,
+    waitingMax: WAITING_MEMBERS_MAX,
+    // A batch that is replicated to followers, and a snapshot that is sent to a follower that is
+    // far behind, must each fit into one frame between brokers.
+    batchBytesMax: Math.min(BATCH_BYTES_MAX, Math.floor(peerFrameMaxBytes / 8)),
+    stateBytesMax: Math.floor(peerFrameMaxBytes / 4),
+  };
+}

@@ -1,0 +1,143 @@
+/** The lag of the groups that this broker coordinates, for its metrics. */
+import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
+import type { Clock } from '../../platform/clock.ts';
+import type { LogEnds } from '../../cluster/replicas/log-ends.ts';
+import type { EmptyTails } from './empty-tails.ts';
+import { RecordAgeEstimator } from './record-age-estimator.ts';
+import type { GroupRouter } from './group-router.ts';
+import { lagAt, sharePositionsOf, type Delivered } from './share-group-lag.ts';
+import {
+  countUncommitted,
+  uncommittedPartitions,
+  type PartitionCountOf,
+} from './uncommitted-partitions.ts';
+
+export interface GroupLag extends TopicPartition {
+  readonly groupId: string;
+  readonly records: number;
+  /** The age of the first record that the group has not committed. */
+  readonly seconds: number;
+}
+
+export interface GroupLags {
+  readonly shown: readonly GroupLag[];
+  /** The number of entries left out of `shown`. */
+  readonly omitted: number;
+}
+
+/**
+ * The maximum number of (group, partition) lag values that are reported. The highest ones are kept.
+ */
+const SHOWN_MAX = 10_000;
+/**
+ * The maximum number of (group, partition) pairs that are examined, so that a metrics scrape does
+ * not block the broker.
+ */
+const EXAMINED_MAX = 50_000;
+
+interface GroupLagModules {
+  readonly logs: LogEnds;
+  readonly tails: Pick<EmptyTails, 'lag'>;
+  readonly clock: Clock;
+  readonly partitionCountOf: PartitionCountOf;
+}
+
+export class GroupLagView {
+  private readonly partitionCountOf: PartitionCountOf;
+  private readonly groups: GroupRouter;
+  private readonly logs: LogEnds;
+  private readonly tails: Pick<EmptyTails, 'lag'>;
+  private readonly clock: Clock;
+  private readonly times = new RecordAgeEstimator(SHOWN_MAX);
+  private lags: GroupLags | undefined;
+
+  constructor(groups: GroupRouter, { logs, tails, clock, partitionCountOf }: GroupLagModules) {
+    this.partitionCountOf = partitionCountOf;
+    this.groups = groups;
+    this.logs = logs;
+    this.tails = tails;
+    this.clock = clock;
+  }
+
+  /** The result is cached briefly, so that all gauges of one scrape see the same values. */
+  read(): GroupLags {
+    if (this.lags === undefined) {
+      this.lags = this.measure();
+      this.clock.setTimer(0, () => (this.lags = undefined));
+    }
+    return this.lags;
+  }
+
+  private measure(): GroupLags {
+    const nowMs = this.clock.monotonic();
+    const found: (Position & Record<'offset' | 'records' | 'end', number>)[] = [];
+    const log = { tails: this.tails, endOf: this.logs.get.bind(this.logs) };
+    let omitted = 0;
+    const examine = (position: Position): void => {
+      if (found.length >= EXAMINED_MAX) {
+        omitted += 1;
+        return;
+      }
+      // If the group has no committed offset, count its lag from the log start offset. The broker
+      // cannot know whether the client started at the earliest or the latest offset.
+      const offset = position.offset ?? this.logs.get(position, 'earliest');
+      const end = this.logs.get(position, 'latest');
+      if (end === undefined || offset === undefined) return;
+      found.push({
+        ...position,
+        offset,
+        records: lagAt(position, { from: offset, end }, log),
+        end,
+      });
+    };
+    for (const position of storedPositions(this.groups)) examine(position);
+    // Next, compute the lag of the partitions that have no committed offset. There can be many of
+    // them, so they come last and have their own limit. For example, if a group has committed to
+    // only one partition of a 1,000-partition topic, the other 999 are all checked here.
+    let remaining = EXAMINED_MAX;
+    for (const { activeCoordinator, image } of this.groups.runtime.shards) {
+      if (activeCoordinator === undefined) continue;
+      const sources = { image, activeCoordinator, partitionCountOf: this.partitionCountOf };
+      for (const groupId of image.groupIds) {
+        if (remaining <= 0) {
+          omitted += countUncommitted(groupId, sources);
+          continue;
+        }
+        for (const tp of uncommittedPartitions(groupId, sources)) {
+          remaining -= 1;
+          examine({ ...tp, groupId, offset: undefined });
+        }
+      }
+    }
+    if (found.length > SHOWN_MAX) {
+      found.sort((a, b) => b.records - a.records);
+      omitted += found.length - SHOWN_MAX;
+      found.length = SHOWN_MAX;
+    }
+    const shown = found.map(({ groupId, topic, partition, offset, records, end }) => {
+      const name = showTopicPartition({ topic, partition });
+      this.times.record(name, Math.max(offset, end), nowMs);
+      const seconds = records === 0 ? 0 : this.times.ageMs(name, offset, nowMs) / 1000;
+      return { groupId, topic, partition, records, seconds };
+    });
+    return { shown, omitted };
+  }
+}
+
+interface Position extends TopicPartition, Delivered {
+  readonly groupId: string;
+  /** The group's committed offset, or undefined if it has none in this partition. */
+  readonly offset: number | undefined;
+}
+
+/** Yields the committed offsets of consumer groups and the positions of share groups. */
+function* storedPositions(groups: GroupRouter): Generator<Position, void, undefined> {
+  for (const { activeCoordinator, image } of groups.runtime.shards) {
+    if (activeCoordinator === undefined) continue;
+    yield* image.allOffsets();
+    for (const groupId of image.shares.groupIds) {
+      for (const position of sharePositionsOf(image.shares, groupId))
+        yield { ...position, groupId };
+    }
+  }
+}

@@ -1,0 +1,321 @@
+/**
+ * Tracks the lag of groups over time. It keeps a few samples for each group that commits or is
+ * queried. Other groups cost nothing, and the number of tracked partitions is bounded.
+ */
+import { totalOf, trendOf, type LagSample, type LagTrend } from '../../api/group/lag-trend.ts';
+import type { OffsetTrail } from '../../api/group/requests.ts';
+import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
+import type { LogEnds } from '../../cluster/replicas/log-ends.ts';
+import type { GroupShard } from './group-shard.ts';
+import type { EmptyTails } from './empty-tails.ts';
+import type { ActiveGroupCoordinator } from './active-group-coordinator.ts';
+import { lagAt, sharePositionsOf, type Delivered } from './share-group-lag.ts';
+import { uncommittedPartitions, type PartitionCountOf } from './uncommitted-partitions.ts';
+
+interface GroupHistory {
+  readonly shard: GroupShard;
+  readonly measuredAtMs: number;
+  /**
+   * True if the group has committed offsets since its lag was last measured, so that measurement
+   * must not be reused.
+   */
+  isOutdated: boolean;
+  /**
+   * When the latest per-partition lag samples were appended. For the next `INTERVAL_MS`, new
+   * measurements overwrite those samples instead of appending more.
+   */
+  readonly appendedAtMs: number;
+  /** Samples of the total lag, taken whenever the lag of every partition was known. */
+  readonly total: readonly LagSample[];
+  /** When the latest sample in `total` was appended. */
+  readonly totalAppendedAtMs: number;
+  /**
+   * True if the latest measurement found the lag of every partition. If false, the samples in
+   * `total` are out of date.
+   */
+  readonly isTotalKnown: boolean;
+}
+
+type ByPartition = ReadonlyMap<string, readonly LagSample[]>;
+
+interface Position extends TopicPartition, Delivered {
+  /** The offset from which the group will continue. Undefined if nothing is committed. */
+  readonly offset: number | undefined;
+  readonly committedAtMs?: number | undefined;
+}
+
+export interface GroupLag {
+  readonly lag?: number;
+  readonly trend?: LagTrend;
+  /**
+   * The number of partitions that the group reads in the requested topic. Only set if the request
+   * names a topic.
+   */
+  readonly partitions?: number;
+}
+
+const INTERVAL_MS = 10_000;
+/**
+ * A query reuses a lag measurement only if it is at most this old and was taken after the group's
+ * last commit.
+ */
+const FRESH_MS = 1000;
+/**
+ * The maximum number of lag samples that are kept per partition. They cover a little more than
+ * three minutes.
+ */
+const SAMPLES_MAX = 20;
+const GROUPS_MAX = 20_000;
+/** If more partitions than this are tracked, only each group's total lag is kept. */
+const PARTITIONS_MAX = 50_000;
+/**
+ * Limits the work of one request to list groups. The request stops refreshing lag once it has
+ * measured about this many partitions. It starts with the oldest measurements, so later requests
+ * refresh the rest.
+ */
+const MEASURED_PER_REQUEST_MAX = 5000;
+
+export class LagHistory {
+  private readonly logs: Pick<LogEnds, 'get' | 'known'>;
+  private readonly tails: Pick<EmptyTails, 'lag'>;
+  /** The lag history of each group, by group id. The most recently measured group is last. */
+  private readonly histories = new Map<string, GroupHistory>();
+  private readonly details = new Map<string, ByPartition>();
+  private readonly partitionCountOf: PartitionCountOf;
+  private partitions = 0;
+
+  constructor(
+    logs: Pick<LogEnds, 'get' | 'known'>,
+    tails: Pick<EmptyTails, 'lag'>,
+    partitionCountOf: PartitionCountOf,
+  ) {
+    this.partitionCountOf = partitionCountOf;
+    this.logs = logs;
+    this.tails = tails;
+  }
+
+  /**
+   * Samples the group's lag after an offset commit, at most once per `INTERVAL_MS`. It uses only
+   * the log end offsets that this broker already knows, and does not query other brokers.
+   */
+  committed(groupId: string, shard: GroupShard, activeCoordinator: ActiveGroupCoordinator): void {
+    const history = this.histories.get(groupId);
+    if (history !== undefined && activeCoordinator.nowMs() - history.appendedAtMs < INTERVAL_MS) {
+      history.isOutdated = true;
+      return;
+    }
+    this.measure(groupId, {
+      shard,
+      activeCoordinator,
+      endOf: (tp, end) => this.logs.known(tp, end),
+    });
+  }
+
+  /** Forgets the groups that have expired, were deleted, or have another coordinator now. */
+  prune(): void {
+    for (const [groupId, { shard }] of this.histories) {
+      const { image, activeCoordinator } = shard;
+      const exists = image.has(groupId) || image.shares.has(groupId);
+      if (activeCoordinator === undefined || !exists) this.forget(groupId);
+    }
+  }
+
+  describe(
+    groupId: string,
+    shard: GroupShard,
+    activeCoordinator: ActiveGroupCoordinator,
+  ): OffsetTrail[] {
+    if (this.isDue(groupId, activeCoordinator)) this.measureAll(groupId, shard, activeCoordinator);
+    const details = this.details.get(groupId);
+    return Array.from(this.positionsOf(groupId, shard, activeCoordinator), (position) => {
+      const { topic, partition, committedAtMs } = position;
+      const samples = details?.get(showTopicPartition(position)) ?? [];
+      const described = { topic, partition, samples };
+      return committedAtMs === undefined ? described : { ...described, committedAtMs };
+    });
+  }
+
+  /**
+   * Returns the lag of each group. Refreshes the oldest measurements first, up to
+   * `MEASURED_PER_REQUEST_MAX`.
+   */
+  list(
+    groupIds: readonly string[],
+    shard: GroupShard,
+    activeCoordinator: ActiveGroupCoordinator,
+  ): ReadonlyMap<string, GroupLag> {
+    const age = (groupId: string): number => this.histories.get(groupId)?.measuredAtMs ?? 0;
+    const due = groupIds.filter((groupId) => this.isDue(groupId, activeCoordinator));
+    let measured = 0;
+    for (const groupId of due.toSorted((a, b) => age(a) - age(b))) {
+      if (measured >= MEASURED_PER_REQUEST_MAX) break;
+      measured += 1 + this.measureAll(groupId, shard, activeCoordinator);
+    }
+    return new Map(groupIds.map((groupId) => [groupId, this.lagOf(groupId)]));
+  }
+
+  /** Like `list`, but only for groups that read this topic, and only their lag on this topic. */
+  listForTopic(
+    topic: string,
+    groupIds: readonly string[],
+    shard: GroupShard,
+    activeCoordinator: ActiveGroupCoordinator,
+  ): ReadonlyMap<string, GroupLag> {
+    const partitionsByGroup = new Map<string, readonly string[]>();
+    for (const groupId of groupIds) {
+      const read = Array.from(
+        this.positionsOf(groupId, shard, activeCoordinator, topic),
+        showTopicPartition,
+      );
+      if (read.length > 0) partitionsByGroup.set(groupId, read);
+    }
+    this.list([...partitionsByGroup.keys()], shard, activeCoordinator);
+    return new Map(
+      Array.from(partitionsByGroup, ([groupId, names]) => {
+        const details = this.details.get(groupId);
+        const samples = totalOf(names.map((name) => details?.get(name) ?? []));
+        return [groupId, { partitions: names.length, ...lagIn(samples) }];
+      }),
+    );
+  }
+
+  /**
+   * Yields the group's position in each partition that it reads, limited to `topic` if that is
+   * given.
+   */
+  private *positionsOf(
+    groupId: string,
+    { image }: GroupShard,
+    activeCoordinator: ActiveGroupCoordinator,
+    topic?: string,
+  ): Generator<Position, void, undefined> {
+    const isWanted = (name: string): boolean => topic === undefined || name === topic;
+    yield* topic === undefined ? image.offsetsOf(groupId) : image.offsetsOfTopic(groupId, topic);
+    for (const position of sharePositionsOf(image.shares, groupId)) {
+      if (isWanted(position.topic)) yield position;
+    }
+    const partitionCountOf = (name: string) => (isWanted(name) ? this.partitionCountOf(name) : 0);
+    for (const tp of uncommittedPartitions(groupId, {
+      image,
+      activeCoordinator,
+      partitionCountOf,
+    })) {
+      if (isWanted(tp.topic)) yield { ...tp, offset: undefined };
+    }
+  }
+
+  private lagOf(groupId: string): GroupLag {
+    const { total = [], isTotalKnown = false } = this.histories.get(groupId) ?? {};
+    return isTotalKnown ? lagIn(total) : {};
+  }
+
+  private isDue(groupId: string, activeCoordinator: ActiveGroupCoordinator): boolean {
+    const history = this.histories.get(groupId);
+    return (
+      history === undefined ||
+      history.isOutdated ||
+      activeCoordinator.nowMs() - history.measuredAtMs >= FRESH_MS
+    );
+  }
+
+  private measureAll(
+    groupId: string,
+    shard: GroupShard,
+    activeCoordinator: ActiveGroupCoordinator,
+  ): number {
+    return this.measure(groupId, {
+      shard,
+      activeCoordinator,
+      endOf: (tp, end) => this.logs.get(tp, end),
+    });
+  }
+
+  private measure(groupId: string, { shard, activeCoordinator, endOf }: Measurement): number {
+    const before = this.histories.get(groupId);
+    const atMs = Math.floor(activeCoordinator.nowMs());
+    const isNew = before === undefined || atMs - before.appendedAtMs >= INTERVAL_MS;
+    const detailsBefore = this.details.get(groupId);
+    const details = new Map<string, readonly LagSample[]>();
+    const log = { tails: this.tails, endOf };
+    let sum: number | undefined = 0;
+    for (const position of this.positionsOf(groupId, shard, activeCoordinator)) {
+      const name = showTopicPartition(position);
+      const end = endOf(position, 'latest');
+      const from = position.offset ?? endOf(position, 'earliest');
+      const lag =
+        end === undefined || from === undefined ? undefined : lagAt(position, { from, end }, log);
+      sum = sum === undefined || lag === undefined ? undefined : sum + lag;
+      details.set(name, withSample(detailsBefore?.get(name), { atMs, lag, isNew }));
+    }
+    this.histories.delete(groupId);
+    this.keepDetails(groupId, details);
+    if (details.size === 0) return 0;
+    const isTotalKnown = sum !== undefined;
+    // Skip the sample if the total lag is unknown, so that the earlier samples still show the
+    // trend.
+    //
+    // For example, the total can be unknown when an offset commit triggers the measurement. Such a
+    // measurement does not ask other brokers for their log end offsets.
+    const appendedMs = before?.totalAppendedAtMs ?? -Infinity;
+    const isNewTotal = isTotalKnown && atMs - appendedMs >= INTERVAL_MS;
+    const total = withSample(before?.total, { atMs, lag: sum, isNew: isNewTotal });
+    this.histories.set(groupId, {
+      shard,
+      measuredAtMs: atMs,
+      isOutdated: false,
+      total,
+      isTotalKnown,
+      totalAppendedAtMs: isNewTotal ? atMs : appendedMs,
+      appendedAtMs: isNew ? atMs : before.appendedAtMs,
+    });
+    if (this.histories.size > GROUPS_MAX) this.forget(this.histories.keys().next().value!);
+    return details.size;
+  }
+
+  private forget(groupId: string): void {
+    this.histories.delete(groupId);
+    this.forgetDetails(groupId);
+  }
+
+  private keepDetails(groupId: string, details: ByPartition): void {
+    this.forgetDetails(groupId);
+    if (details.size === 0 || details.size > PARTITIONS_MAX) return;
+    this.details.set(groupId, details);
+    this.partitions += details.size;
+    while (this.partitions > PARTITIONS_MAX) this.forgetDetails(this.details.keys().next().value!);
+  }
+
+  private forgetDetails(groupId: string): void {
+    this.partitions -= this.details.get(groupId)?.size ?? 0;
+    this.details.delete(groupId);
+  }
+}
+
+interface Measurement {
+  readonly shard: GroupShard;
+  readonly activeCoordinator: ActiveGroupCoordinator;
+  readonly endOf: LogEnds['get'];
+}
+
+/** Returns the current lag, which is the newest sample, and the trend of the samples. */
+function lagIn(samples: readonly LagSample[]): GroupLag {
+  const lag = samples.at(-1)?.lag;
+  const trend = trendOf(samples);
+  return { ...(lag === undefined ? {} : { lag }), ...(trend === undefined ? {} : { trend }) };
+}
+
+interface Measured {
+  readonly atMs: number;
+  readonly lag: number | undefined;
+  /** True to append a sample, false to overwrite the latest one. */
+  readonly isNew: boolean;
+}
+
+function withSample(
+  samples: readonly LagSample[] = [],
+  { atMs, lag, isNew }: Measured,
+): readonly LagSample[] {
+  if (lag === undefined) return samples;
+  const before = isNew ? samples.slice(1 - SAMPLES_MAX) : samples.slice(0, -1);
+  return [...before, { atMs, lag }];
+}

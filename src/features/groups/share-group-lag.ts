@@ -1,0 +1,73 @@
+/**
+ * Computes the progress of share groups from the state that their coordinator has stored, so that
+ * their lag needs no request to the partition leaders.
+ */
+import type { ShareImage } from './state/share/share-image.ts';
+import { uuid } from '../../model/ids.ts';
+import { partitionKey, type TopicPartition } from '../../model/topic-partition.ts';
+import { decodeDelivery, progressOf } from './state/share/persisted-delivery-state.ts';
+import type { LogEnds } from '../../cluster/replicas/log-ends.ts';
+import type { EmptyTails } from './empty-tails.ts';
+
+interface Progress {
+  /** The offset of the first record that the group has not finished processing. */
+  readonly offset: number;
+  readonly delivered: { readonly nextOffset: number; readonly unfinished: number };
+}
+
+/**
+ * Caches the decoded delivery state of each share partition, keyed by its encoded bytes. Every
+ * write creates a new byte array, so the cache is never stale and each state is decoded at most
+ * once.
+ */
+const decoded = new WeakMap<Uint8Array, Progress>();
+
+/**
+ * Yields the share group's progress in each partition. A partition is skipped if no member has
+ * fetched from it yet, because the group has no start offset there until the first fetch.
+ */
+export function* sharePositionsOf(
+  image: ShareImage,
+  groupId: string,
+): Generator<TopicPartition & Progress, void, undefined> {
+  const positions = image.all('partition', groupId);
+  for (const [id, { name: topic, partitionCount }] of image.all('topic', groupId)) {
+    for (let partition = 0; partition < partitionCount; partition += 1) {
+      const state = positions.get(partitionKey({ topicId: uuid(id), partition }))?.state;
+      if (state !== undefined) yield { topic, partition, ...progressIn(state) };
+    }
+  }
+}
+
+function progressIn(state: Uint8Array): Progress {
+  let progress = decoded.get(state);
+  if (progress === undefined) {
+    const { startOffset: offset, ...delivered } = progressOf(decodeDelivery(state));
+    progress = { offset, delivered };
+    decoded.set(state, progress);
+  }
+  return progress;
+}
+
+export type Delivered = Partial<Pick<Progress, 'delivered'>>;
+
+interface Log {
+  readonly tails: Pick<EmptyTails, 'lag'>;
+  readonly endOf: LogEnds['get'];
+}
+
+/**
+ * Returns a group's lag in one partition, given the group's position `from`. For a share group, the
+ * records that it has already finished beyond that position do not count as lag.
+ */
+export function lagAt(
+  position: TopicPartition & Delivered,
+  { from, end }: { readonly from: number; readonly end: number },
+  { tails, endOf }: Log,
+): number {
+  if (position.delivered === undefined) return tails.lag(position, from, end);
+  const { nextOffset, unfinished } = position.delivered;
+  return (
+    unfinished + tails.lag(position, Math.max(nextOffset, endOf(position, 'earliest') ?? 0), end)
+  );
+}

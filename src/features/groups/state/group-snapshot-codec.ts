@@ -1,0 +1,119 @@
+/**
+ * Encodes the state of all groups (the image) as a snapshot. Encoding must be fast, because it
+ * blocks the event loop and a snapshot may contain a hundred thousand offsets. Each group id and
+ * topic is therefore written once instead of in every record.
+ */
+import { MalformedBytes } from '../../../base/byte-reader.ts';
+import { guarded } from '../../../protocol/client-frame.ts';
+import { flotilla } from '../../../protocol/generated/group.js';
+import { bytes, epochOf, text } from '../../../api/group/codec-fields.ts';
+import { GroupLogTooNew, type GroupRecord, type RecordedOffset } from './records.ts';
+import { plainBytes } from '../../../base/bytes.ts';
+
+const { GroupSnapshot } = flotilla.group.v1;
+
+/**
+ * The oldest snapshot format, which holds only classic groups and no transaction state. A snapshot
+ * is written in this format whenever its content allows, because older brokers cannot read the
+ * newer formats.
+ */
+const PLAIN_VERSION = 1;
+const TRANSACTIONS_VERSION = 2;
+const SNAPSHOT_VERSION = 3;
+
+interface SnapshotContent {
+  readonly generations: readonly { readonly groupId: string; readonly value: Uint8Array }[];
+  readonly offsets: readonly {
+    readonly groupId: string;
+    readonly topics: readonly {
+      readonly topic: string;
+      readonly partitions: readonly {
+        readonly partition: number;
+        readonly recorded: RecordedOffset;
+      }[];
+    }[];
+  }[];
+  readonly consumers: readonly GroupRecord[];
+  readonly shares: readonly GroupRecord[];
+  /** The records, such as offset commits, that belong to transactions that are still open. */
+  readonly pending: readonly (GroupRecord & { readonly producerId: number })[];
+  readonly ended: readonly { readonly producerId: number; readonly transactionNumber: number }[];
+}
+
+export function encodeSnapshot(content: SnapshotContent): Uint8Array {
+  const { generations, offsets, pending, ended } = content;
+  const snapshot = GroupSnapshot.encode({
+    version: versionOf(content),
+    consumers: [...content.consumers],
+    shares: [...content.shares],
+    pending: [...pending],
+    ended: [...ended],
+    generations: [...generations],
+    offsets: offsets.map(({ groupId, topics }) => ({
+      groupId,
+      topics: topics.map(({ topic, partitions }) => ({
+        topic,
+        partitions: partitions.map(({ partition, recorded }) => ({
+          partition,
+          offset: recorded.offset,
+          leaderEpoch: recorded.leaderEpoch ?? null,
+          metadata: recorded.metadata,
+          committedAtMs: recorded.committedAtMs,
+        })),
+      })),
+    })),
+  });
+  return plainBytes(snapshot.finish());
+}
+
+/** Returns the lowest snapshot format version that can represent the content. */
+function versionOf({ pending, ended, consumers, shares }: SnapshotContent): number {
+  if (consumers.length + shares.length > 0) return SNAPSHOT_VERSION;
+  return pending.length + ended.length === 0 ? PLAIN_VERSION : TRANSACTIONS_VERSION;
+}
+
+/** Throws GroupLogTooNew, or MalformedBytes. */
+export function decodeSnapshot(source: Uint8Array): SnapshotContent {
+  const wire = guarded('a group snapshot', () => GroupSnapshot.decode(source));
+  if (wire.version === 0) throw new MalformedBytes('a group snapshot has no version');
+  if (wire.version > SNAPSHOT_VERSION) {
+    throw new GroupLogTooNew(
+      `The snapshot of __consumer_offsets has version ${wire.version}, but this version of Flotilla supports only ${SNAPSHOT_VERSION}; start the newer version that wrote it.`,
+    );
+  }
+  return {
+    consumers: (wire.consumers ?? []).map(({ key, value }) => ({
+      key: bytes(key),
+      value: bytes(value),
+    })),
+    shares: (wire.shares ?? []).map(({ key, value }) => ({ key: bytes(key), value: bytes(value) })),
+    pending: (wire.pending ?? []).map(({ producerId, key, value }) => ({
+      producerId: producerId ?? 0,
+      key: bytes(key),
+      value: value?.length ? bytes(value) : null,
+    })),
+    ended: (wire.ended ?? []).map(({ producerId, transactionNumber }) => ({
+      producerId: producerId ?? 0,
+      transactionNumber: transactionNumber ?? 0,
+    })),
+    generations: (wire.generations ?? []).map(({ groupId, value }) => ({
+      groupId: text(groupId),
+      value: bytes(value),
+    })),
+    offsets: (wire.offsets ?? []).map(({ groupId, topics }) => ({
+      groupId: text(groupId),
+      topics: (topics ?? []).map(({ topic, partitions }) => ({
+        topic: text(topic),
+        partitions: (partitions ?? []).map((one) => ({
+          partition: one.partition ?? 0,
+          recorded: {
+            offset: one.offset ?? 0,
+            ...epochOf(one),
+            metadata: text(one.metadata),
+            committedAtMs: one.committedAtMs ?? 0,
+          },
+        })),
+      })),
+    })),
+  };
+}

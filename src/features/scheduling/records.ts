@@ -1,0 +1,121 @@
+/**
+ * Encodes the two kinds of records in the scheduler's internal topic: pending records, which are
+ * waiting to become due, and claims, which are batches of due records that are being delivered
+ * (docs/internals/formats/scheduled-records.md). A tombstone removes either kind.
+ */
+import { MalformedBytes } from '../../base/byte-reader.ts';
+import { flotilla } from '../../protocol/generated/cluster.js';
+import { flotilla as storage } from '../../protocol/generated/schedule.js';
+import type { RecordHeader } from '../../record/record-cursor.ts';
+import { messageFromWire, messageToWire } from './schedule-request-codec.ts';
+import type { ScheduledMessage } from './requests.ts';
+
+const { ScheduledMessage: WireMessage } = flotilla.cluster.v1;
+const { StoredClaim, StoredSchedule } = storage.schedule.v1;
+
+/**
+ * A scheduled record that is waiting for delivery. `message` is left encoded, because a new leader
+ * that rebuilds the schedule from the log does not need the message contents.
+ */
+export interface Stored {
+  readonly dueMs: number;
+  readonly partition: number;
+  readonly topic: string;
+  /**
+   * Identifies the schedule request that wrote this record's batch, so that a retry of the request
+   * is not applied twice. Empty in all but the first record of the batch.
+   */
+  readonly token: string;
+  readonly message: Uint8Array;
+}
+
+/**
+ * A claim: a batch of due records that is being delivered to its target partition. Its records can
+ * no longer be replaced or canceled.
+ */
+export interface Claim {
+  readonly topic: string;
+  readonly partition: number;
+  /**
+   * Before a delivery is retried, the target partition is searched from this offset to see whether
+   * the batch was already written. The batch cannot be at a lower offset.
+   */
+  readonly fromOffset: number;
+  /**
+   * The batch to append to the target partition. Its pair of producer id and epoch is unique, so
+   * the scheduler can search the partition for that pair to see whether the batch was already
+   * written.
+   */
+  readonly batch: Uint8Array;
+}
+
+const encoder = new TextEncoder();
+const decoder = new TextDecoder();
+const [PENDING, CLAIM] = encoder.encode('pc');
+const CANCEL_HEADER = 'cancel';
+const TOPIC_ID_START = 2;
+const TOPIC_ID_END = 24;
+
+export function pendingKey(topicId: string, id: string): Uint8Array {
+  return encoder.encode(`p:${topicId}:${id}`);
+}
+
+export function claimKey(topicId: string, partition: number): Uint8Array {
+  return encoder.encode(`c:${topicId}:${partition}`);
+}
+
+export function isClaimKey(key: Uint8Array): boolean {
+  if (key[0] === PENDING || key[0] === CLAIM) return key[0] === CLAIM;
+  throw new MalformedBytes('a record is of an unknown kind; start the version that wrote it');
+}
+
+export function topicIdOf(key: Uint8Array): string {
+  return decoder.decode(key.subarray(TOPIC_ID_START, TOPIC_ID_END));
+}
+
+export function idOfPending(key: Uint8Array): string {
+  return decoder.decode(key.subarray(TOPIC_ID_END + 1));
+}
+
+/**
+ * The headers of the tombstones that a cancel request writes. They let a new leader give a retry
+ * the same response.
+ */
+export function cancelHeaders(requestId: string): RecordHeader[] {
+  return requestId === '' ? [] : [{ key: CANCEL_HEADER, value: encoder.encode(requestId) }];
+}
+
+export function cancelRequestIn(headers: readonly RecordHeader[]): string | undefined {
+  const value = headers.find(({ key }) => key === CANCEL_HEADER)?.value;
+  return value ? decoder.decode(value) : undefined;
+}
+
+export function partitionOfClaim(key: Uint8Array): number {
+  return Number(decoder.decode(key.subarray(TOPIC_ID_END + 1)));
+}
+
+export function encodeStored(
+  fields: Pick<Stored, 'dueMs' | 'topic' | 'token'>,
+  message: ScheduledMessage,
+): Uint8Array {
+  const { dueMs, topic, token } = fields;
+  const bytes = WireMessage.encode(messageToWire(message)).finish();
+  const { partition } = message;
+  return StoredSchedule.encode({ dueMs, topic, token, partition, message: bytes }).finish();
+}
+
+export function decodeStored(value: Uint8Array): Stored {
+  return StoredSchedule.decode(value);
+}
+
+export function messageOf(stored: Stored): ScheduledMessage {
+  return messageFromWire(WireMessage.decode(stored.message));
+}
+
+export function encodeClaim(claim: Claim): Uint8Array {
+  return StoredClaim.encode(claim).finish();
+}
+
+export function decodeClaim(value: Uint8Array): Claim {
+  return StoredClaim.decode(value);
+}

@@ -1,0 +1,158 @@
+/**
+ * Scheduled records are stored in an internal topic. This file runs one scheduler for each
+ * partition of that topic that this broker leads. Nothing runs until the topic exists.
+ */
+import { SCHEDULE_REPLICATION_FACTOR } from '../../metadata/internal-topic-growth.ts';
+import { SCHEDULING_LEVEL } from '../../metadata/metadata-feature-level.ts';
+import { BrokerError } from '../../model/errors.ts';
+import {
+  partitionKey,
+  SCHEDULE_TOPIC,
+  showTopicPartition,
+  type PartitionId,
+  type TopicPartition,
+} from '../../model/topic-partition.ts';
+import { startAtZero } from '../../platform/metrics.ts';
+import { StateTopic } from '../../cluster/coordinator/state-topic.ts';
+import type { LimitMonitor } from '../../cluster/limit-monitor.ts';
+import { appendOnce } from './append-once.ts';
+import type { Overdue, SchedulerCall, SchedulerHost, SchedulerResponse } from './requests.ts';
+import { ScheduleRouter } from './schedule-router.ts';
+import { schedulerCall } from './scheduler-call.ts';
+import { Scheduler, type SchedulerModules } from './scheduler.ts';
+import type { BrokerQuery } from '../../cluster/broker-query.ts';
+import type { ClusterContext } from '../../cluster/context.ts';
+
+const STORE = {
+  name: SCHEDULE_TOPIC,
+  partitionCount: 6,
+  replicationFactor: SCHEDULE_REPLICATION_FACTOR,
+  segmentBytes: 16 * 1024 * 1024,
+  configs: {
+    'cleanup.policy': 'compact',
+    // Keep recent records uncompacted, because a new leader needs their request ids to recognize
+    // retries.
+    'min.compaction.lag.ms': '300000',
+    // Remove tombstones after 10 minutes, because a new leader has to read all of them.
+    'delete.retention.ms': '600000',
+    'segment.ms': '3600000',
+  },
+};
+
+export class Schedulers implements SchedulerHost {
+  readonly schedule: SchedulerHost['schedule'] = (request) => this.router.schedule(request);
+  readonly cancel: SchedulerHost['cancel'] = (request) => this.router.cancel(request);
+  readonly list: SchedulerHost['list'] = (request) => this.router.list(request);
+  private readonly cluster: ClusterContext;
+  private readonly shared: SchedulerModules;
+  private readonly router: ScheduleRouter;
+  private readonly running = new Map<number, Scheduler>();
+  private stopListening: (() => void) | undefined;
+  private isStopped = false;
+
+  constructor(cluster: ClusterContext) {
+    const { config, brokersExpected } = cluster;
+    this.cluster = cluster;
+    const outcomes = cluster.meter.counter(
+      'flotilla_scheduled_records_total',
+      'Scheduled records that this broker has handled, by outcome: delivered, dropped, postponed or unverified.',
+      ['outcome'],
+    );
+    startAtZero(outcomes, 'outcome', ['delivered', 'dropped', 'postponed', 'unverified']);
+    const bytesMax = config.scheduledTopicBytesMax;
+    this.shared = {
+      ...cluster,
+      recordsMax: Math.ceil(config.scheduledRecordsMax / STORE.partitionCount),
+      topicBytesMax: bytesMax < 0 ? Infinity : Math.ceil(bytesMax / STORE.partitionCount),
+      image: () => cluster.metadata.image,
+      count: (outcome, records) => outcomes.add(records, { outcome }),
+      append: (request) => this.callLeader(request, appendOnce, request),
+    };
+    this.router = new ScheduleRouter({
+      ...this.shared,
+      store: new StateTopic({ ...STORE, brokersExpected }, cluster),
+      send: ({ name, topicId }, call) =>
+        this.callLeader({ topic: name, topicId, partition: call.partition }, schedulerCall, call),
+    });
+    this.registerGauges();
+  }
+
+  async handle(call: SchedulerCall): Promise<SchedulerResponse> {
+    this.update();
+    const scheduler = this.running.get(call.partition);
+    if (scheduler === undefined) throw new BrokerError('NOT_LEADER_OR_FOLLOWER');
+    return scheduler.handle(call);
+  }
+
+  mostOverdue(): Overdue | undefined {
+    return [...this.running.values()]
+      .flatMap(({ log, mostOverdue }) => (log.isActive && mostOverdue) || [])
+      .toSorted((a, b) => b.ms - a.ms)[0];
+  }
+
+  metadataChanged(): void {
+    this.update();
+    for (const scheduler of this.running.values()) scheduler.metadataChanged();
+  }
+
+  stop(): void {
+    this.isStopped = true;
+    this.stopListening?.();
+    for (const scheduler of this.running.values()) scheduler.stop();
+    this.running.clear();
+  }
+
+  private update(): void {
+    const { host, metadata } = this.cluster;
+    const store = metadata.image.topic(SCHEDULE_TOPIC);
+    if (store === undefined || metadata.image.level < SCHEDULING_LEVEL || this.isStopped) return;
+    const { topicId } = store;
+    this.stopListening ??= host.leadership.onChange((row) => {
+      if (row.id.topicId === topicId) this.update();
+    });
+    for (const partition of store.partitions.keys()) {
+      const replica = host.replica(partitionKey({ topicId, partition }));
+      const known = this.running.get(partition);
+      if (known?.log.isActive === true && known.log.replica === replica) continue;
+      known?.stop();
+      if (replica?.isLeader !== true) this.running.delete(partition);
+      else this.running.set(partition, new Scheduler(replica, this.shared));
+    }
+  }
+
+  private async callLeader<Requested, Own>(
+    place: TopicPartition & PartitionId,
+    query: BrokerQuery<Requested, Own>,
+    requested: Requested,
+  ): Promise<Own> {
+    const { lookup, askBroker } = this.cluster;
+    const waitMs = this.shared.config.raftElectionTimeoutMaxMs;
+    const leader =
+      lookup.known(place) ?? (await lookup.find(place, waitMs, showTopicPartition(place)));
+    return askBroker(leader, query, requested);
+  }
+
+  /** The partitions share the limit equally, so the fullest one decides when it is reached. */
+  watchLimit(limits: LimitMonitor): void {
+    limits.watch('scheduled-records', this.shared.recordsMax, () =>
+      Math.max(0, ...Array.from(this.running.values(), ({ pending }) => pending)),
+    );
+  }
+
+  private registerGauges(): void {
+    const { meter } = this.cluster;
+    const active = (): Scheduler[] => [...this.running.values()].filter(({ log }) => log.isActive);
+    meter.gauge(
+      'flotilla_scheduled_records_pending',
+      'Scheduled records that are not due yet or await delivery, in the partitions that this broker leads.',
+      [],
+      () => [{ labels: {}, value: active().reduce((sum, { pending }) => sum + pending, 0) }],
+    );
+    meter.gauge(
+      'flotilla_scheduled_records_overdue_seconds',
+      'How long the earliest pending scheduled record has been overdue.',
+      [],
+      () => [{ labels: {}, value: (this.mostOverdue()?.ms ?? 0) / 1000 }],
+    );
+  }
+}

@@ -1,0 +1,160 @@
+/**
+ * Reads HTTP request bodies. Their bytes count toward the `inflight.max.bytes` limit, as do the
+ * requests of WebSocket clients.
+ *
+ * Bytes count only once they arrive, so a large Content-Length alone reserves nothing. Incomplete
+ * bodies can take up at most half of the limit. Otherwise, slow uploads could use all of it, and
+ * then neither they nor any other request could proceed.
+ */
+import type { IncomingMessage, ServerResponse } from 'node:http';
+import type { Clock } from '../../../platform/clock.ts';
+import type { ByteBudget } from '../../byte-budget.ts';
+import { HttpError } from '../response-builders.ts';
+
+export interface BodyLimits {
+  readonly frameBytesMax: number;
+  readonly bytesInFlightOfAllMax: number;
+  /** How long a client may take to send a request body. */
+  readonly bodyMsMax: number;
+}
+
+/**
+ * Once a request body has arrived in this many chunks, they are merged, because each chunk has a
+ * memory overhead.
+ */
+const CHUNKS_MAX = 1024;
+
+/**
+ * Thrown to stop handling a request when its client has disconnected. This error is never sent as a
+ * response.
+ */
+export const ENDED = new HttpError(499, 'CONNECTION_CLOSED', 'The connection is closed.');
+
+export class BodyReader {
+  private readonly budget: ByteBudget;
+  private readonly clock: Clock;
+  private readonly limits: BodyLimits;
+  private incompleteBytes = 0;
+
+  constructor(budget: ByteBudget, clock: Clock, limits: BodyLimits) {
+    this.budget = budget;
+    this.clock = clock;
+    this.limits = limits;
+  }
+
+  /** Returns the Content-Length, or 0 without one. Throws if the headers rule out the body. */
+  declaredBytes(request: IncomingMessage, bytesMax: number): number {
+    const bytes = Number(request.headers['content-length'] ?? 0);
+    if (bytes > this.limitOf(bytesMax)) throw tooLarge(this.limitOf(bytesMax));
+    checkEncoding(request);
+    return bytes;
+  }
+
+  /**
+   * Reads the whole request body and charges it to the in-flight byte budget. The caller must call
+   * `release` afterwards to return those bytes to the budget. Rejects with an HttpError.
+   */
+  async receive(response: ServerResponse, bytesMax: number): Promise<Buffer> {
+    const { budget, clock, limits } = this;
+    const request = response.req;
+    const { incompleteBytesMax } = this;
+    const limit = this.limitOf(bytesMax);
+    if (response.destroyed) throw ENDED;
+    const declaredBytes = this.declaredBytes(request, bytesMax);
+    // The client is waiting for `100 Continue` before it sends the body. The header's value needs
+    // no check, because Node has already rejected any other `Expect` value.
+    if (request.headers.expect && request.httpVersion === '1.1') response.writeContinue();
+    // A small body usually arrives together with the headers, and needs no timer or listeners.
+    if (declaredBytes > 0 && request.readableLength === declaredBytes && !budget.isExhausted) {
+      budget.take(declaredBytes);
+      // Without a size, Node 26 returns only the first buffered chunk.
+      return request.read(declaredBytes) as Buffer;
+    }
+    return new Promise((resolve, reject) => {
+      const merged: Buffer[] = [];
+      const chunks: Buffer[] = [];
+      let size = 0;
+      const resume = (): void => void request.resume();
+      const stop = (): void => {
+        timer.cancel();
+        response.off('close', onClose);
+        budget.cancel(resume);
+        this.incompleteBytes -= size;
+        // Let Node discard the rest of the body, so that a client that is still sending can read
+        // the response.
+        request.off('data', onData).off('end', onEnd).resume();
+      };
+      const fail = (error: unknown): void => {
+        stop();
+        budget.giveBack(size);
+        reject(error);
+      };
+      const onEnd = (): void => {
+        stop();
+        resolve(Buffer.concat([...merged, ...chunks], size));
+      };
+      const onData = (chunk: Buffer): void => {
+        if (size + chunk.length > limit) return fail(tooLarge(limit));
+        // Always accept a body's last chunk, even above the limit for incomplete bodies. A small
+        // body that arrives in one chunk is then never blocked by stalled uploads.
+        const isLast = size + chunk.length === declaredBytes;
+        if (!isLast && this.incompleteBytes + chunk.length > incompleteBytesMax) {
+          return fail(tooManyUploads());
+        }
+        if (chunks.push(chunk) === CHUNKS_MAX) merged.push(Buffer.concat(chunks.splice(0)));
+        size += chunk.length;
+        this.incompleteBytes += chunk.length;
+        budget.take(chunk.length);
+        pauseIfExhausted();
+      };
+      const pauseIfExhausted = (): void => {
+        if (!budget.isExhausted) return;
+        request.pause();
+        budget.wait(resume);
+      };
+      const timer = clock.setTimer(limits.bodyMsMax, () =>
+        fail(request.isPaused() ? tooManyUploads() : tooSlow(limits.bodyMsMax)),
+      );
+      const onClose = (): void => fail(ENDED);
+      response.on('close', onClose);
+      request.on('data', onData).on('end', onEnd);
+      pauseIfExhausted();
+    });
+  }
+
+  release(bytes: number): void {
+    this.budget.giveBack(bytes);
+  }
+
+  private get incompleteBytesMax(): number {
+    return Math.floor(this.limits.bytesInFlightOfAllMax / 2);
+  }
+
+  private limitOf(bytesMax: number): number {
+    return Math.min(bytesMax, this.limits.frameBytesMax, this.incompleteBytesMax);
+  }
+}
+
+function checkEncoding({ headers }: IncomingMessage): void {
+  // Node decodes only `chunked`, and passes the body on with any other coding still applied.
+  if ((headers['transfer-encoding'] ?? 'chunked').toLowerCase() !== 'chunked') {
+    throw new HttpError(501, 'NOT_IMPLEMENTED', 'The only supported Transfer-Encoding is chunked.');
+  }
+  if ((headers['content-encoding'] ?? 'identity').toLowerCase() === 'identity') return;
+  const reason = 'Compressed request bodies are not supported; omit Content-Encoding.';
+  throw new HttpError(415, 'UNSUPPORTED_MEDIA_TYPE', reason);
+}
+
+function tooLarge(limit: number): HttpError {
+  return new HttpError(413, 'MESSAGE_TOO_LARGE', `The request body exceeds ${limit} bytes.`);
+}
+
+function tooSlow(timeoutMs: number): HttpError {
+  const reason = `The request body did not arrive within ${timeoutMs} ms. Nothing was written.`;
+  return new HttpError(408, 'BODY_TIMED_OUT', reason, { Connection: 'close' });
+}
+
+function tooManyUploads(): HttpError {
+  const reason = 'The broker has too many request bytes in flight (inflight.max.bytes); try again.';
+  return new HttpError(503, 'BROKER_BUSY', reason);
+}

@@ -1,0 +1,73 @@
+/** Looks up topics, and retries broker calls through a failover. */
+import type { TopicDescription } from '../../../api/broker-api.ts';
+import { BrokerError, type ErrorName } from '../../../model/errors.ts';
+import { backoffMs, sleep } from '../../../platform/timers.ts';
+import type { AuthenticatedRequest } from '../request-handling/authenticated-request.ts';
+
+/** How long a request waits for a partition to get a leader. */
+export const FAILOVER_MS_MAX = 20_000;
+export const RETRY_BACKOFF = { initialMs: 20, maxMs: 1000 };
+
+export interface LookupModules {
+  /** Resolves when this broker has all metadata that was committed before the call. */
+  readonly metadataCaughtUp?: (() => Promise<void>) | undefined;
+}
+
+/** Rejects with a BrokerError if this broker does not know the topic, or the client may not see it. */
+export async function describeTopic(
+  { broker }: AuthenticatedRequest,
+  topic: string,
+): Promise<TopicDescription> {
+  const [found] = await broker.describeTopics([topic]);
+  if (found?.topicId !== undefined) return found;
+  const name = (found?.error?.name ?? 'UNKNOWN_TOPIC_OR_PARTITION') as ErrorName;
+  throw new BrokerError(name, found?.error?.message);
+}
+
+/**
+ * Like `describeTopic`, but if the topic is unknown, this catches up with the latest metadata and
+ * tries again. A Kafka client would retry an unknown topic itself, but an HTTP client does not.
+ */
+export async function findTopic(
+  call: AuthenticatedRequest,
+  topic: string,
+  { metadataCaughtUp }: LookupModules,
+): Promise<TopicDescription> {
+  try {
+    return await describeTopic(call, topic);
+  } catch (error) {
+    if (!hasName(error, 'UNKNOWN_TOPIC_OR_PARTITION') || !metadataCaughtUp) throw error;
+    await retryDuringFailover(call, metadataCaughtUp);
+    return describeTopic(call, topic);
+  }
+}
+
+export function hasName(error: unknown, name: ErrorName): boolean {
+  return error instanceof BrokerError && error.errorName === name;
+}
+
+export function checkPartition(topic: string, partition: number, partitionCount: number): void {
+  if (partition < partitionCount) return;
+  throw new BrokerError(
+    'UNKNOWN_TOPIC_OR_PARTITION',
+    `Topic ${topic} has no partition ${partition}; its last partition is ${partitionCount - 1}.`,
+  );
+}
+
+/** Repeats `attempt` while it fails with a retriable error that `isSafe` accepts. */
+export async function retryDuringFailover<T>(
+  { clock, signal }: AuthenticatedRequest,
+  attempt: () => Promise<T>,
+  isSafe: (error: BrokerError) => boolean = () => true,
+): Promise<T> {
+  const deadlineMs = clock.monotonic() + FAILOVER_MS_MAX;
+  for (let retries = 0; ; retries += 1) {
+    try {
+      return await attempt();
+    } catch (error) {
+      const mayRetry = error instanceof BrokerError && error.retriable && isSafe(error);
+      if (!mayRetry || clock.monotonic() >= deadlineMs) throw error;
+    }
+    await sleep(clock, backoffMs(retries, RETRY_BACKOFF), signal);
+  }
+}

@@ -1,0 +1,198 @@
+/**
+ * Converts between WebSocket messages and the Kafka protocol frames that a session needs. The
+ * messages form a byte stream, so one message may contain part of a frame or several frames. Large
+ * responses are split into several messages.
+ */
+import { FrameAssembler, frameHeader, FrameTooLong } from '../../base/frame-assembler.ts';
+import type { FrameBudget } from '../../base/frame-budget.ts';
+import { FrameWatch } from '../../base/frame-watch.ts';
+import type { Clock } from '../../platform/clock.ts';
+import type { ConnectionGuard } from '../../platform/connection-guard.ts';
+import type { Address, ConnectionHandlers } from '../../platform/network.ts';
+import { MESSAGE_BYTES_MAX } from '../../protocol/kafka/web-socket-constants.ts';
+import { CLOSE } from '../websocket-close-codes.ts';
+import type { SessionConnection } from '../session-connection-type.ts';
+
+export interface ByteStreamLimits {
+  readonly frameBytesMax: number;
+  /**
+   * The receive timeout for an incomplete frame. It restarts if at least `PROGRESS_BYTES_MIN` bytes
+   * of the frame arrived during this time.
+   */
+  readonly frameMsMax: number;
+  /**
+   * The memory budget for incoming frames, which is shared with the other Kafka client connections.
+   */
+  readonly frameBudget: FrameBudget;
+}
+
+export class ByteStream implements SessionConnection {
+  private readonly messages: SessionConnection;
+  private readonly guard: ConnectionGuard;
+  private readonly assembler: FrameAssembler;
+  private readonly watch: FrameWatch;
+  private readonly frameBytesMax: number;
+  private handlers: ConnectionHandlers | undefined;
+  private isPaused = false;
+  private isDelivering = false;
+  private isClosed = false;
+  /**
+   * False while this connection has to wait for memory, because large frames on other connections
+   * have used up the shared memory budget.
+   */
+  private hasRoom = true;
+
+  constructor(
+    messages: SessionConnection,
+    clock: Clock,
+    limits: ByteStreamLimits,
+    guard: ConnectionGuard,
+  ) {
+    this.guard = guard;
+    this.messages = messages;
+    this.frameBytesMax = limits.frameBytesMax;
+    this.assembler = new FrameAssembler(limits.frameBytesMax);
+    this.watch = new FrameWatch(
+      { frameMsMax: limits.frameMsMax, room: limits.frameBudget },
+      {
+        assembler: this.assembler,
+        setTimer: (afterMs, fire) => {
+          const timer = clock.setTimer(afterMs, guard.wrap(fire));
+          return () => timer.cancel();
+        },
+        stuck: (reason) => this.reject(new Error(reason), CLOSE.policy),
+        goOn: () => this.resumeReading(),
+      },
+    );
+  }
+
+  get remote(): Address {
+    return this.messages.remote;
+  }
+
+  get certifiedName(): string | undefined {
+    return this.messages.certifiedName;
+  }
+
+  get bufferedBytes(): number {
+    return this.messages.bufferedBytes;
+  }
+
+  get takenBytes(): number | undefined {
+    return this.messages.takenBytes;
+  }
+
+  handle(handlers: ConnectionHandlers): void {
+    this.handlers = handlers;
+    this.messages.handle(
+      this.guard.handlers({
+        frame: (message) => this.received(message),
+        closed: (reason) => {
+          this.isClosed = true;
+          this.watch.ended();
+          handlers.closed(reason);
+        },
+        drained: () => handlers.drained?.(),
+        written: () => handlers.written?.(),
+      }),
+    );
+  }
+
+  send(chunks: readonly Uint8Array[]): boolean {
+    const bytes = chunks.reduce((sum, chunk) => sum + chunk.length, 0);
+    let hasRoom = true;
+    for (const message of cut([frameHeader(bytes), ...chunks])) {
+      hasRoom = this.messages.send(message) && hasRoom;
+    }
+    return hasRoom;
+  }
+
+  limitFrames(bytesMax: number): void {
+    this.assembler.frameBytesMax = Math.min(bytesMax, this.frameBytesMax);
+  }
+
+  pause(): void {
+    this.isPaused = true;
+    this.updateFrameWatch();
+    this.messages.pause();
+  }
+
+  resume(): void {
+    if (!this.isPaused) return;
+    this.isPaused = false;
+    // Deliver asynchronously, because the caller does not expect a frame to arrive inside `resume`.
+    Promise.resolve()
+      .then(() => {
+        this.deliver();
+        this.resumeReading();
+      })
+      .catch(this.guard.fail);
+  }
+
+  close(reason: string, code?: number): void {
+    this.isClosed = true;
+    this.watch.ended();
+    this.messages.close(reason, code);
+  }
+
+  private received(message: Uint8Array): void {
+    if (this.isClosed) return;
+    this.assembler.push(message);
+    this.deliver();
+  }
+
+  private deliver(): void {
+    if (this.isDelivering) return;
+    this.isDelivering = true;
+    try {
+      while (!this.isPaused && !this.isClosed) {
+        const frame = this.assembler.next();
+        if (frame === undefined) break;
+        this.watch.ended();
+        this.handlers!.frame(frame);
+      }
+    } catch (error) {
+      if (!(error instanceof FrameTooLong)) throw error;
+      this.reject(error, CLOSE.tooBig);
+    } finally {
+      this.isDelivering = false;
+    }
+    this.updateFrameWatch();
+  }
+
+  private updateFrameWatch(): void {
+    if (this.isClosed) return;
+    this.hasRoom = this.watch.update(!this.isPaused);
+    if (!this.hasRoom) this.messages.pause();
+  }
+
+  private resumeReading(): void {
+    if (this.isPaused || this.isClosed) return;
+    this.updateFrameWatch();
+    if (this.hasRoom) this.messages.resume();
+  }
+
+  private reject(why: Error, code: number): void {
+    this.handlers?.refused?.(why);
+    this.close(why.message, code);
+  }
+}
+
+/** Splits bytes into messages of at most MESSAGE_BYTES_MAX. */
+function cut(chunks: readonly Uint8Array[]): Uint8Array[][] {
+  const messages: Uint8Array[][] = [];
+  let message: Uint8Array[] = [];
+  let bytesLeft = MESSAGE_BYTES_MAX;
+  for (let chunk of chunks) {
+    while (chunk.length > bytesLeft) {
+      messages.push([...message, chunk.subarray(0, bytesLeft)]);
+      chunk = chunk.subarray(bytesLeft);
+      message = [];
+      bytesLeft = MESSAGE_BYTES_MAX;
+    }
+    message.push(chunk);
+    bytesLeft -= chunk.length;
+  }
+  messages.push(message);
+  return messages;
+}

@@ -1,0 +1,61 @@
+/**
+ * Works around a kafkajs bug that loses records when a partition's leader changes during a `send`.
+ * When kafkajs retries, it skips the brokers that have already responded. If a partition has moved
+ * to one of those brokers, its unsent records are treated as sent. Keyless records can be lost in
+ * the same way, because kafkajs repartitions them on every attempt.
+ *
+ * Neither loss can happen if one broker leads every partition. So the Metadata response for kafkajs
+ * names a single broker as the leader of all partitions, and that broker forwards requests to the
+ * real leaders.
+ */
+import type { ClusterDescription } from '../../api/broker-api.ts';
+import type { LocalBroker } from '../../cluster/local-broker.ts';
+import type { NodeId } from '../../model/ids.ts';
+import { murmur2 } from '../../record/murmur2.ts';
+import { kafkaNodes, type KafkaNode } from './advertised-brokers.ts';
+import type { CallContext } from './handler-types.ts';
+
+/**
+ * Chooses the broker that is reported to this kafkajs client as the leader of every partition.
+ * Returns undefined if the real leaders must be reported.
+ *
+ * The choice is based on a hash of the client id, which spreads clients across brokers. Every
+ * broker makes the same choice while the chosen broker is up. Switching brokers could reorder the
+ * client's writes and would interrupt its long polls.
+ */
+export function oneLeaderFor(
+  clientId: string | null,
+  {
+    cluster,
+    nodes,
+  }: { readonly cluster: ClusterDescription; readonly nodes: readonly KafkaNode[] },
+  broker: Pick<LocalBroker, 'isLeaderProxy'>,
+): NodeId | undefined {
+  const connected = cluster.brokers.filter(({ isConnected }) => isConnected);
+  // Disable the workaround if any connected broker runs an older version. That broker would report
+  // the real leaders, and reject requests for partitions that it does not lead.
+  if (connected.some(({ nodeId }) => broker.isLeaderProxy(nodeId) === false)) return undefined;
+  const proxies = nodes.filter(({ nodeId }) => broker.isLeaderProxy(nodeId) === true);
+  return greatestOf(proxies, ({ nodeId }) => weightOf(clientId ?? '', nodeId))?.nodeId;
+}
+
+/** Whether this broker should forward the client's read to the partition leader. */
+export async function isForwarded(clientId: string | null, at: CallContext): Promise<boolean> {
+  const { broker, nodeOf, workarounds } = at;
+  if (workarounds.forwardsReads !== 'if-misdirected') return workarounds.forwardsReads === 'always';
+  const cluster = await broker.describeCluster();
+  const nodes = kafkaNodes(cluster, nodeOf);
+  return oneLeaderFor(clientId, { cluster, nodes }, broker) === cluster.nodeId;
+}
+
+/**
+ * Scores a broker for a client. The client uses the broker with the highest score (rendezvous
+ * hashing). So when a broker joins or leaves, clients move only to or from that broker.
+ */
+function weightOf(clientId: string, nodeId: NodeId): number {
+  return murmur2(new TextEncoder().encode(`${nodeId} ${clientId}`)) >>> 0;
+}
+
+function greatestOf<T>(items: readonly T[], weigh: (item: T) => number): T | undefined {
+  return items.toSorted((a, b) => weigh(b) - weigh(a))[0];
+}

@@ -1,0 +1,106 @@
+/**
+ * Helpers shared by the transactional handlers: routing to the coordinator, and mapping errors for
+ * each request version.
+ */
+import type { LocalBroker } from '../../cluster/local-broker.ts';
+import { BrokerError, ERRORS, type ErrorName } from '../../model/errors.ts';
+import type { AddRequest, RefusedPartition } from '../../api/transaction/requests.ts';
+import type { CallContext } from './handler-types.ts';
+import { groupError, type Rejection } from './error-codes.ts';
+
+const COORDINATOR_CHANGES: ReadonlySet<ErrorName> = new Set<ErrorName>([
+  'NOT_COORDINATOR',
+  'COORDINATOR_NOT_AVAILABLE',
+  'COORDINATOR_LOAD_IN_PROGRESS',
+  'NETWORK_EXCEPTION',
+]);
+
+/**
+ * Runs a coordinator request. Some clients, such as kafkajs, do not look up the coordinator again
+ * after it moves, so this broker forwards their requests to the current coordinator. All other
+ * clients get NOT_COORDINATOR if this broker is not the coordinator.
+ */
+export function atCoordinator<T>(
+  { broker, workarounds, retried }: CallContext,
+  ask: (coordinator: Pick<LocalBroker, 'transaction' | 'group'>) => Promise<T>,
+): Promise<T> {
+  return workarounds.needsCoordinatorForwarding
+    ? retried.ask(() => ask(broker), COORDINATOR_CHANGES)
+    : ask(broker.own);
+}
+
+/**
+ * Atomically adds the request's partitions to the transaction. On success, the connection remembers
+ * which transaction they were added to. If an EndTxn on this connection is delayed, it then cannot
+ * end a later transaction by mistake (see late-requests.ts).
+ */
+export async function addToTransaction(
+  request: AddRequest,
+  at: CallContext,
+): Promise<readonly RefusedPartition[]> {
+  const { refused, transactionNumber } = await atCoordinator(at, (coordinator) =>
+    coordinator.transaction<'add'>(request),
+  );
+  if (refused.length > 0) return refused;
+  at.transactions.added(request, transactionNumber);
+  if (at.workarounds.neverRepeatsEndTxn) {
+    const { transactionalId } = request;
+    const { broker } = at;
+    at.transactions.closeIfCoordinatorMoves(() => isCoordinator(broker, transactionalId));
+  }
+  return refused;
+}
+
+/**
+ * Whether this broker is the coordinator for the transactional id. It also returns true while the
+ * coordinator is unknown, because this broker may still be the coordinator after the election.
+ */
+async function isCoordinator(broker: LocalBroker, transactionalId: string): Promise<boolean> {
+  try {
+    const coordinator = await broker.findTransactionCoordinator(transactionalId);
+    return coordinator.nodeId === (await broker.describeCluster()).nodeId;
+  } catch {
+    return true;
+  }
+}
+
+/** Which of the newer errors a request version supports. */
+export interface KnownErrors {
+  /** True if the request version supports PRODUCER_FENCED (KIP-588). */
+  readonly fenced: boolean;
+  /** True if the request version supports TRANSACTION_ABORTABLE (KIP-890). */
+  readonly abortable?: boolean;
+}
+
+/**
+ * Converts a BrokerError to an error that the request version supports. Rethrows any other error.
+ */
+export function transactionError(error: unknown, known: KnownErrors): Rejection {
+  return groupError(forOlderVersion(error, known));
+}
+
+export function forOlderVersion(
+  error: unknown,
+  { fenced, abortable = false }: KnownErrors,
+): unknown {
+  if (!(error instanceof BrokerError)) return error;
+  const { errorName, message } = error;
+  if (errorName === 'PRODUCER_FENCED' && !fenced)
+    return new BrokerError('INVALID_PRODUCER_EPOCH', message);
+  if (errorName === 'TRANSACTION_ABORTABLE' && !abortable)
+    return new BrokerError('INVALID_TXN_STATE', message);
+  return error;
+}
+
+/**
+ * Makes librdkafka fail immediately when transactions are unavailable because the cluster's upgrade
+ * is not finalized. Kafka always supports transactions, so librdkafka retries UNSUPPORTED_VERSION
+ * and eventually reports only a timeout. This function substitutes
+ * TRANSACTIONAL_ID_AUTHORIZATION_FAILED, which librdkafka passes to the application immediately,
+ * along with the error message.
+ */
+export function asFinal(rejection: Rejection, { workarounds }: CallContext): Rejection {
+  const isUnsupported = rejection.errorCode === ERRORS.UNSUPPORTED_VERSION.code;
+  if (!isUnsupported || !workarounds.retriesUnsupportedVersion) return rejection;
+  return { ...rejection, errorCode: ERRORS.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.code };
+}

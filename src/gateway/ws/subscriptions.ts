@@ -1,0 +1,247 @@
+/**
+ * Schedules the reads of one client's subscriptions. Subscriptions that are behind the log end take
+ * turns, one read at a time.
+ *
+ * These reads pause when about `pushBytesMax` bytes are waiting to be sent. That is far below the
+ * limit at which the session stops accepting requests, so busy subscriptions do not block the
+ * client's other requests.
+ */
+import type { Access } from '../../broker/access-control/authorizer-types.ts';
+import type { BrokerApi, FetchResult } from '../../api/broker-api.ts';
+import {
+  subscribeRequest,
+  subscribeResponse,
+} from '../../api/wire/partition-subscription-codec.ts';
+import type { Continuity } from '../../model/offset-gaps.ts';
+import { BrokerError } from '../../model/errors.ts';
+import type { Offset } from '../../model/ids.ts';
+import type { Clock } from '../../platform/clock.ts';
+import { encodeResponse, type ClientFrame } from '../../protocol/client-frame.ts';
+import type { ConnectionGuard } from '../../platform/connection-guard.ts';
+import type { flotilla } from '../../protocol/generated/flotilla.js';
+import type { Allowance, SessionLimits } from './limits.ts';
+import type { ResponseChunks } from './execute-request.ts';
+import { ReadPosition } from './read-position.ts';
+import type { FanOut } from './fan-out.ts';
+import { SubscriptionReads } from './subscription-reads.ts';
+import { READ_BYTES_MAX, Subscription, type SubscriptionOutput } from './subscription.ts';
+
+export interface SubscriptionModules {
+  readonly broker: BrokerApi;
+  readonly access: Access;
+  readonly clock: Clock;
+  readonly limits: SessionLimits;
+  /**
+   * `fanOut` lets subscriptions at the same offset share one fetch, and `allowance` limits the
+   * total number of subscriptions. All sessions of a gateway share both.
+   */
+  readonly fanOut: FanOut;
+  readonly allowance: Allowance;
+}
+
+/** What the subscriptions need from their session. */
+export interface SubscriptionSession {
+  readonly guard: ConnectionGuard;
+  /**
+   * Whether the connection's send buffer has space for `bytes` more, in addition to the data that
+   * is already queued.
+   */
+  hasCapacityWith(bytes: number): boolean;
+  /**
+   * Signals that a subscription has records to push but the send buffer is full. Either `resume` is
+   * called when there is space, or the client is disconnected as a slow reader.
+   */
+  awaitCapacity(): void;
+  push(frame: ResponseChunks, batches: readonly Uint8Array[]): void;
+  stalled(id: number, cause: unknown, stalledMs: number): void;
+  ended(id: number, cause: unknown, nextOffset: Offset): void;
+}
+
+/**
+ * How many ended subscriptions are remembered, so that late client messages for them are not
+ * treated as errors.
+ */
+const ENDED_IDS_MAX = 1024;
+
+export class Subscriptions implements SubscriptionOutput {
+  private readonly modules: SubscriptionModules;
+  private readonly session: SubscriptionSession;
+  private readonly active = new Map<number, Subscription>();
+  /** The ids of subscriptions that ended because of an error, newest last. */
+  private readonly endedIds = new Set<number>();
+  /** The subscriptions that are waiting to do their next read, in round-robin order. */
+  private readonly waiting = new Set<Subscription>();
+  /** The send buffer space that is reserved for the results of the log reads in flight. */
+  private reservedBytes = 0;
+
+  constructor(modules: SubscriptionModules, session: SubscriptionSession) {
+    this.modules = modules;
+    this.session = session;
+  }
+
+  has(id: number): boolean {
+    return this.active.has(id);
+  }
+
+  /**
+   * Creates a subscription and returns the encoded response. On failure, the promise rejects with a
+   * BrokerError and no subscription is created.
+   */
+  async subscribe(
+    id: number,
+    wire: flotilla.v1.SubscribeRequest.$Properties,
+  ): Promise<ResponseChunks> {
+    const { partition, keyPrefix, ...wanted } = subscribeRequest.fromWire(wire);
+    const { access, allowance, broker, clock, fanOut, limits } = this.modules;
+    if (this.active.size >= limits.subscriptionsMax || !allowance.take()) {
+      throw new BrokerError(
+        'THROTTLING_QUOTA_EXCEEDED',
+        `This connection has ${this.active.size} subscriptions and this broker ${allowance.taken}; the maximum is reached, so end some first.`,
+      );
+    }
+    const reads = new SubscriptionReads(fanOut, access, partition.topic, keyPrefix);
+    const position = new ReadPosition(partition, broker, reads, wanted.readUncommitted);
+    const subscription = new Subscription(id, wanted, position, { clock, output: this });
+    this.active.set(id, subscription);
+    this.endedIds.delete(id);
+    this.wantTurn(subscription);
+    try {
+      const start = await subscription.started;
+      return encodeResponse(id, { subscribe: subscribeResponse.toWire(start) });
+    } catch (error) {
+      this.forget(subscription);
+      throw error;
+    }
+  }
+
+  /**
+   * Starts pushing records to the subscriber. Call this after the subscribe response has been sent.
+   */
+  run(id: number): void {
+    this.active.get(id)?.run();
+  }
+
+  /**
+   * Adds flow-control credit to a subscription. On failure it throws a BrokerError, which also ends
+   * the subscription if it exists.
+   */
+  addCredit({ addCredit }: ClientFrame): void {
+    const { subscription: id, bytes, records } = addCredit!;
+    const subscription = this.find(id ?? 0);
+    if (subscription === undefined) return;
+    try {
+      subscription.addCredit({ bytes: bytes ?? 0, records: records ?? 0 });
+    } catch (error) {
+      subscription.end();
+      this.ended(subscription, error);
+      throw error;
+    }
+  }
+
+  /** Ends a subscription, which then pushes no more records. Throws a BrokerError on failure. */
+  unsubscribe({ unsubscribe }: ClientFrame): void {
+    const subscription = this.find(unsubscribe!.subscription ?? 0);
+    if (subscription === undefined) return;
+    subscription.end();
+    this.forget(subscription);
+  }
+
+  /** Called when the connection's send buffer may have space again. */
+  resume(): void {
+    if (this.waiting.size > 0) this.takeTurns();
+  }
+
+  stop(): void {
+    for (const subscription of this.active.values()) {
+      subscription.end();
+      this.forget(subscription);
+    }
+  }
+
+  get guard(): ConnectionGuard {
+    return this.session.guard;
+  }
+
+  get isFree(): boolean {
+    return this.waiting.size === 0 && this.session.hasCapacityWith(this.reservedBytes);
+  }
+
+  get hasRoom(): boolean {
+    return this.session.hasCapacityWith(0);
+  }
+
+  push(
+    { id }: Subscription,
+    result: FetchResult,
+    continuity: Continuity,
+    batches: readonly Uint8Array[],
+  ): void {
+    const frame = this.modules.fanOut.frames.encode(id, result, continuity, batches);
+    this.session.push(frame, batches);
+  }
+
+  wantTurn(subscription: Subscription): void {
+    this.waiting.add(subscription);
+    this.takeTurns();
+  }
+
+  stalled({ id }: Subscription, cause: unknown, stalledMs: number): void {
+    this.session.stalled(id, cause, stalledMs);
+  }
+
+  ended(subscription: Subscription, cause: unknown): void {
+    this.forget(subscription);
+    this.endedIds.add(subscription.id);
+    if (this.endedIds.size > ENDED_IDS_MAX) {
+      const [oldest] = this.endedIds;
+      this.endedIds.delete(oldest!);
+    }
+    this.session.ended(subscription.id, cause, subscription.nextOffset);
+  }
+
+  /**
+   * Looks up an active subscription, and throws if the id is unknown. If the subscription recently
+   * ended with an error, this returns undefined rather than throwing, because the client might not
+   * have received that error yet.
+   */
+  private find(id: number): Subscription | undefined {
+    const subscription = this.active.get(id);
+    if (subscription === undefined && !this.endedIds.has(id)) {
+      throw new BrokerError(
+        'INVALID_REQUEST',
+        `There is no subscription ${id} on this connection.`,
+      );
+    }
+    return subscription;
+  }
+
+  private forget(subscription: Subscription): void {
+    if (this.active.get(subscription.id) !== subscription) return;
+    this.active.delete(subscription.id);
+    this.waiting.delete(subscription);
+    this.modules.allowance.giveBack();
+  }
+
+  private takeTurns(): void {
+    while (this.waiting.size > 0 && this.session.hasCapacityWith(this.reservedBytes)) {
+      const [next] = this.waiting;
+      this.waiting.delete(next!);
+      this.giveTurn(next!);
+    }
+    if (this.waiting.size > 0 && !this.session.hasCapacityWith(0)) this.session.awaitCapacity();
+  }
+
+  private giveTurn(subscription: Subscription): void {
+    this.reservedBytes += READ_BYTES_MAX;
+    const turn = { isOver: false };
+    const end = (): void => {
+      if (turn.isOver) return;
+      turn.isOver = true;
+      timer.cancel();
+      this.reservedBytes -= READ_BYTES_MAX;
+      this.takeTurns();
+    };
+    const timer = this.modules.clock.setTimer(subscription.turnMs, end);
+    subscription.turn(turn).then(end).catch(this.guard.fail);
+  }
+}

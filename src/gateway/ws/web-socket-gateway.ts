@@ -1,0 +1,496 @@
+/**
+ * Handles WebSocket upgrades and creates a session for each accepted connection. All checks run
+ * before the `ws` library sees any data.
+ */
+import { type IncomingMessage, STATUS_CODES } from 'node:http';
+import type { Duplex } from 'node:stream';
+import { WebSocketServer, type WebSocket } from 'ws';
+import { SETTINGS } from '../../config/settings.ts';
+import { BrokerError } from '../../model/errors.ts';
+import type { Principal } from '../../model/principal.ts';
+import type { Timer } from '../../platform/clock.ts';
+import { socketGuard, type ConnectionGuard } from '../../platform/connection-guard.ts';
+import { SUBPROTOCOL } from '../../protocol/client-frame.ts';
+import { BROKER_PARAMETER, KAFKA_SUBPROTOCOL } from '../../protocol/kafka/web-socket-constants.ts';
+import type { ClientRoute } from '../advertised-broker-addresses.ts';
+import { AddressLimits, type AddressLimitsOptions } from '../address-limits.ts';
+import { mayConnect } from '../allowed-origins.ts';
+import { challengesOf, principalOf, type LoginPolicy } from '../authenticate-http-request.ts';
+import type { RejectionLog } from '../rejection-log.ts';
+import { Allowance, SUBSCRIPTIONS_OF_ALL_MAX } from './limits.ts';
+import { CLOSE } from '../websocket-close-codes.ts';
+import { Session, type SessionModules } from './session.ts';
+import { FanOut, SLICE_PUSHES } from './fan-out.ts';
+import { SharedViews, type ViewSource } from '../shared-views.ts';
+import { withStreamViews } from '../stream-views.ts';
+import type { StreamService } from '../../features/streams/durable-streams-interface.ts';
+import { PendingLogins, pendingLoginsWithin } from '../pending-logins.ts';
+import { ServerConnection } from './server-connection.ts';
+import type { WsConnection } from './ws-connection.ts';
+
+export interface GatewayLimits extends AddressLimitsOptions {
+  readonly connectionsMax: number;
+  /** The maximum number of connections that have yet to log in. */
+  readonly pendingLoginsMax: number;
+  readonly pingMs: number;
+  readonly pingsPerIntervalMax: number;
+  readonly closeMsMax: number;
+  /** How long a graceful shutdown waits for requests in flight. */
+  readonly drainMs: number;
+  readonly subscriptionsOfAllMax: number;
+}
+
+/**
+ * The default limits. If a limit is configurable, its value here is the default of its broker
+ * setting.
+ */
+export const GATEWAY_LIMITS: GatewayLimits = {
+  connectionsMax: SETTINGS['connections.max'].default,
+  connectionsPerAddressMax: SETTINGS['max.connections.per.ip'].default,
+  newConnectionsPerAddressMax: SETTINGS['max.connection.creation.rate.per.ip'].default,
+  pendingLoginsMax: pendingLoginsWithin(SETTINGS['connections.max'].default),
+  pingMs: SETTINGS['websocket.ping.interval.ms'].default,
+  pingsPerIntervalMax: 150,
+  closeMsMax: 1000,
+  drainMs: SETTINGS['websocket.drain.ms'].default,
+  subscriptionsOfAllMax: SUBSCRIPTIONS_OF_ALL_MAX,
+};
+
+/** The operations that the gateway calls on a client's session, mainly at shutdown. */
+interface ClientSession {
+  /** Finishes the requests in flight, and then closes the connection. */
+  drain(withinMs: number): void;
+  stop(): void;
+  /** Called for each part of a large message from the client, except the last. */
+  busy?(): void;
+}
+
+/** Accepts clients of the `kafka` subprotocol. */
+export interface KafkaOverWebSocket {
+  /**
+   * Starts a Kafka session on the connection. `broker` is the id of the broker that the client
+   * asked for, or undefined if any broker will do. `login` is set only if the listener requires
+   * authentication.
+   */
+  accept(
+    connection: WsConnection,
+    broker: number | undefined,
+    login: { readonly listener: string; readonly isEncrypted: boolean } | undefined,
+  ): ClientSession;
+}
+
+interface Client {
+  readonly session: ClientSession;
+  readonly socket: WebSocket;
+  readonly connection: WsConnection;
+  readonly guard: ConnectionGuard;
+  /** Decrements the connection count for the client's address. */
+  readonly left: () => void;
+  unansweredPings: number;
+  /** The connection's write and receive counters at the last heartbeat. */
+  before: Seen;
+  /**
+   * The number of sent bytes that the client is known to have read. A pong proves that the client
+   * has read everything that was sent before the ping.
+   */
+  readBytes: number;
+  pingsReceived: number;
+}
+
+type Seen = Pick<WsConnection, 'writes' | 'receivedBytes'>;
+
+/**
+ * Added to the 404 response for an unknown path, because a common cause is a reverse proxy that
+ * does not strip its path prefix.
+ */
+export const PREFIX_HINT = 'If a proxy keeps a path prefix, set http.path.prefix.';
+
+/** A client that leaves this many consecutive pings unanswered is considered dead. */
+const UNANSWERED_PINGS_MAX = 2;
+/**
+ * The read rate assumed for the slowest links, in bytes per millisecond. It extends the ping
+ * timeout, because a client must read all earlier data before it sees a ping.
+ */
+const READ_RATE_MIN = 8;
+/**
+ * The maximum time by which the ping timeout is extended for a client that is still reading earlier
+ * data.
+ */
+const READ_MS_MAX = 300_000;
+/** A smaller read from the socket could be a pong instead of part of a message. */
+const PART_BYTES_MIN = 256;
+
+/**
+ * Describes how a client connected: the listener with its login rules, and the URL path prefix if
+ * the client came through a proxy.
+ */
+export type ListenerContext = LoginPolicy &
+  ClientRoute & {
+    /** The user that the client's certificate names. */
+    readonly certifiedName?: string | undefined;
+  };
+
+type Rejection = readonly [status: number, sentence: string];
+
+/** The context of an accepted connection, including its user if known. */
+type AcceptedClient = ListenerContext & {
+  readonly principal: Principal | undefined;
+  readonly guard: ConnectionGuard;
+};
+
+export type GatewayModules = Omit<
+  SessionModules,
+  'fanOut' | 'views' | 'allowance' | 'pendingLogins'
+> & {
+  /**
+   * If the broker has no `streamService`, clients cannot watch durable streams over the WebSocket.
+   */
+  readonly broker: SessionModules['broker'] & { readonly streamService?: StreamService };
+  /** Provides the JSON responses of the HTTP API, so that clients can watch them for changes. */
+  readonly viewSource: ViewSource;
+  readonly refusals: RejectionLog;
+  readonly kafka?: KafkaOverWebSocket;
+  /** The number of long-lived HTTP reads, which count against `connectionsMax` too. */
+  readonly httpReaders?: () => number;
+};
+
+export class WebSocketGateway {
+  /**
+   * `fanOut` runs the fetches of all subscriptions, and `allowance` limits the number of
+   * subscriptions. Both are shared with the clients that read topics over HTTP.
+   */
+  readonly fanOut: FanOut;
+  readonly allowance: Allowance;
+  private readonly httpReaders: () => number;
+  private readonly modules: SessionModules;
+  private readonly rejections: RejectionLog;
+  private readonly kafka: KafkaOverWebSocket | undefined;
+  /** The subprotocols that this gateway accepts. */
+  private readonly protocols: readonly string[];
+  private readonly limits: GatewayLimits;
+  private readonly server: WebSocketServer;
+  private readonly clients = new Set<Client>();
+  private readonly addresses: AddressLimits;
+  private heartbeat: Timer;
+  private isClosing = false;
+
+  constructor(modules: GatewayModules, limits: GatewayLimits) {
+    this.rejections = modules.refusals;
+    this.kafka = modules.kafka;
+    this.protocols = modules.kafka ? [SUBPROTOCOL, KAFKA_SUBPROTOCOL] : [SUBPROTOCOL];
+    this.allowance = new Allowance(limits.subscriptionsOfAllMax);
+    this.fanOut = new FanOut(modules.broker, modules.clock);
+    this.httpReaders = modules.httpReaders ?? (() => 0);
+    this.modules = {
+      ...modules,
+      fanOut: this.fanOut,
+      views: new SharedViews(
+        withStreamViews(modules.viewSource, modules.broker.streamService),
+        modules.clock,
+      ),
+      allowance: this.allowance,
+      pendingLogins: new PendingLogins(limits.pendingLoginsMax),
+    };
+    this.limits = limits;
+    this.addresses = new AddressLimits(limits, modules.clock);
+    const options = {
+      noServer: true,
+      clientTracking: false,
+      perMessageDeflate: false,
+      maxPayload: modules.limits.frameBytesMax,
+      maxFragments: 1024,
+      maxBufferedChunks: 16_384,
+      closeTimeout: limits.closeMsMax,
+      // Allow twice the gateway's own limit on pings per interval (see `open`). The gateway's limit
+      // must trigger first, so that the client is told why it is disconnected.
+      //
+      // The factor is two because a client can use up its limit at the end of one interval, and
+      // again at the start of the next.
+      maxPendingAutoPongs: 2 * limits.pingsPerIntervalMax,
+      handleProtocols: (offered: Set<string>) => this.chosenOf(offered) ?? false,
+    };
+    this.server = new WebSocketServer(options);
+    this.heartbeat = this.scheduleHeartbeat();
+  }
+
+  get connections(): number {
+    return this.clients.size;
+  }
+
+  get subscriptions(): number {
+    return this.allowance.taken;
+  }
+
+  upgrade(
+    request: IncomingMessage,
+    stream: Duplex,
+    head: Buffer,
+    listenerContext: ListenerContext,
+  ): void {
+    // The `ws` library adds its own error listener later. Until then, an unhandled socket error
+    // would crash the process.
+    stream.on('error', () => stream.destroy());
+    const rejection = this.rejectionOf(request, listenerContext);
+    if (rejection !== undefined) return this.reject(request, stream, rejection, listenerContext);
+    const guard = socketGuard(request.socket, this.modules.logger);
+    const accept = guard.wrap((principal?: Principal): void =>
+      this.server.handleUpgrade(request, stream, head, (socket) =>
+        this.open(socket, request, stream, { ...listenerContext, principal, guard }),
+      ),
+    );
+    // Kafka clients authenticate within their own protocol.
+    const isKafka =
+      this.chosenOf(offersOf(request.headers['sec-websocket-protocol'])) !== SUBPROTOCOL;
+    if (listenerContext.authentication === undefined || isKafka) return accept();
+    const deadline = this.modules.clock.setTimer(this.modules.limits.helloMsMax, () =>
+      stream.destroy(),
+    );
+    principalOf(request, listenerContext)
+      .then((principal) => {
+        // Check again whether to reject the connection, because the broker may have started to shut
+        // down or reached a connection limit during the login.
+        const late = this.rejectionOf(request, listenerContext);
+        if (late === undefined) accept(principal);
+        else this.reject(request, stream, late, listenerContext);
+      })
+      .catch((error: unknown) =>
+        this.reject(request, stream, this.loginRejectionOf(error), listenerContext),
+      )
+      .catch(guard.fail)
+      .finally(() => deadline.cancel());
+  }
+
+  /**
+   * Stops accepting clients, notifies the connected ones, and closes each connection once its
+   * requests are answered. Resolves when all connections are closed, which takes at most `drainMs`
+   * plus `closeMsMax`.
+   */
+  async drain(): Promise<void> {
+    this.isClosing = true;
+    this.heartbeat.cancel();
+    const gone = [...this.clients].map(
+      ({ socket }) => new Promise<void>((resolve) => socket.once('close', () => resolve())),
+    );
+    const { drainMs } = this.limits;
+    for (const { session, guard } of this.clients) guard.run(() => session.drain(drainMs));
+    const deadline = this.modules.clock.setTimer(drainMs, () => {
+      for (const { session, guard } of this.clients) guard.run(() => session.stop());
+    });
+    await Promise.all(gone);
+    deadline.cancel();
+  }
+
+  private rejectionOf(
+    request: IncomingMessage,
+    listenerContext: ListenerContext,
+  ): Rejection | undefined {
+    const { headers, socket } = request;
+    const protocol = this.chosenOf(offersOf(headers['sec-websocket-protocol']));
+    const query = queryOf(request.url ?? '');
+    if (query === undefined || (protocol === SUBPROTOCOL && request.url !== '/')) {
+      return [404, `WebSocket clients connect to the path /. ${PREFIX_HINT}`];
+    }
+    if (protocol === undefined) {
+      return [400, `The WebSocket subprotocol must be ${this.protocols.join(' or ')}.`];
+    }
+    const broker = query.get(BROKER_PARAMETER) ?? '0';
+    if (!/^\d{1,10}$/.test(broker)) return [400, `"${broker}" is not a node id.`];
+    if (!mayConnect(listenerContext, headers.origin, headers.host)) {
+      return [403, `This broker does not allow web pages of ${headers.origin} to connect.`];
+    }
+    if (this.isClosing) return [503, 'The broker is stopping.'];
+    const connections = this.clients.size + this.httpReaders();
+    if (connections >= this.limits.connectionsMax) {
+      return [503, `This broker has ${connections} connections, the maximum.`];
+    }
+    const tooMany = this.addresses.refusalOf(socket.remoteAddress ?? '');
+    return tooMany === undefined ? undefined : [429, tooMany];
+  }
+
+  private loginRejectionOf(error: unknown): Rejection {
+    if (error instanceof BrokerError) return [error.retriable ? 503 : 401, error.message];
+    this.modules.logger.error('login-failed', { error });
+    return [500, 'The broker could not check this login.'];
+  }
+
+  private reject(
+    request: IncomingMessage,
+    stream: Duplex,
+    [status, reason]: Rejection,
+    listenerContext: ListenerContext,
+  ): void {
+    this.notify(request, status, reason);
+    rejectUpgrade(
+      stream,
+      status,
+      reason,
+      status === 401 ? challengesOf(request, listenerContext) : [],
+    );
+  }
+
+  private notify({ headers, socket }: IncomingMessage, status: number, reason: string): void {
+    if (this.isClosing) return;
+    const isForeign = status === 403;
+    this.rejections.tell(`${status} ${isForeign ? headers.origin : ''}`, {
+      remote: socket.remoteAddress,
+      reason,
+      ...(isForeign ? { next: `if you trust ${headers.origin}, add it to allowed.origins` } : {}),
+    });
+  }
+
+  private open(
+    socket: WebSocket,
+    request: IncomingMessage,
+    stream: Duplex,
+    acceptedClient: AcceptedClient,
+  ): void {
+    const { remoteAddress = '', remotePort = 0 } = request.socket;
+    const remote = { host: remoteAddress, port: remotePort };
+    const connection = new ServerConnection(socket, stream, remote, acceptedClient.certifiedName);
+    const client: Client = {
+      session: this.sessionOn(connection, acceptedClient, {
+        protocol: socket.protocol,
+        url: request.url ?? '/',
+      }),
+      socket,
+      connection,
+      guard: acceptedClient.guard,
+      left: this.addresses.enter(remoteAddress),
+      unansweredPings: 0,
+      before: seenOf(connection),
+      readBytes: connection.givenBytes,
+      pingsReceived: 0,
+    };
+    this.clients.add(client);
+    stream.on('data', ({ length }: Buffer) => {
+      const isPartial = connection.receivedBytes > connection.wholeBytes;
+      if (isPartial && length >= PART_BYTES_MIN) client.session.busy?.();
+    });
+    socket.on('pong', (data) => {
+      client.unansweredPings = 0;
+      client.readBytes = Number(data) || client.readBytes;
+    });
+    socket.on('ping', () => {
+      client.pingsReceived += 1;
+      if (client.pingsReceived > this.limits.pingsPerIntervalMax) {
+        connection.close('too many pings', CLOSE.policy);
+      }
+    });
+    socket.once('close', () => this.forget(client));
+  }
+
+  /** The first supported subprotocol in the client's order of preference. */
+  private chosenOf(offered: Iterable<string>): string | undefined {
+    return Array.from(offered).find((name) => this.protocols.includes(name));
+  }
+
+  private sessionOn(
+    connection: WsConnection,
+    acceptedClient: AcceptedClient,
+    { protocol, url }: { readonly protocol: string; readonly url: string },
+  ): ClientSession {
+    const { kafka } = this;
+    if (kafka === undefined || protocol !== KAFKA_SUBPROTOCOL) {
+      const { listener, pathPrefix, authentication, isEncrypted, principal } = acceptedClient;
+      const clientRoute = { listener, pathPrefix };
+      return new Session(
+        { ...this.modules, clientRoute, authentication, isEncrypted, principal },
+        connection,
+      );
+    }
+    const broker = queryOf(url)?.get(BROKER_PARAMETER) ?? undefined;
+    const { listener, isEncrypted, authentication } = acceptedClient;
+    return kafka.accept(
+      connection,
+      broker === undefined ? undefined : Number(broker),
+      authentication && { listener, isEncrypted },
+    );
+  }
+
+  private forget(client: Client): void {
+    this.clients.delete(client);
+    client.left();
+  }
+
+  private scheduleHeartbeat(): Timer {
+    return this.modules.clock.setTimer(this.limits.pingMs, () =>
+      this.beatFrom([...this.clients], 0),
+    );
+  }
+
+  /**
+   * Pings a limited number of clients per turn of the event loop, because pinging thousands at once
+   * would hold up Raft and the producers.
+   */
+  private beatFrom(clients: readonly Client[], first: number): void {
+    const next = first + SLICE_PUSHES;
+    for (const client of clients.slice(first, next))
+      if (this.clients.has(client)) client.guard.run(() => this.beat(client));
+    this.heartbeat =
+      next < clients.length
+        ? this.modules.clock.setTimer(0, () => this.beatFrom(clients, next))
+        : this.scheduleHeartbeat();
+  }
+
+  private beat(client: Client): void {
+    const { socket, connection, before } = client;
+    const seen = seenOf(connection);
+    client.before = seen;
+    client.pingsReceived = 0;
+    const receivedBytes = seen.receivedBytes - before.receivedBytes;
+    // Reset the count of missed pings if any data was sent or received. Also reset it if the broker
+    // has paused reading from the socket, because the broker cannot see pongs during the pause.
+    //
+    // This does not hide a client that has stopped reading. The broker detects such a client by its
+    // send queue, which does not drain.
+    const hasMoved = seen.writes > before.writes || receivedBytes > 0;
+    if (connection.isPaused || hasMoved) client.unansweredPings = 0;
+    if (client.unansweredPings >= this.missedPingsMaxOf(client)) return connection.giveUp();
+    client.unansweredPings += 1;
+    if (socket.readyState === socket.OPEN) socket.ping(String(connection.givenBytes));
+  }
+
+  /** How many pings the client may leave unanswered. */
+  private missedPingsMaxOf({ connection, readBytes }: Client): number {
+    const readingMs = (connection.givenBytes - readBytes) / READ_RATE_MIN;
+    return UNANSWERED_PINGS_MAX + Math.floor(Math.min(readingMs, READ_MS_MAX) / this.limits.pingMs);
+  }
+}
+
+function seenOf({ writes, receivedBytes }: WsConnection): Seen {
+  return { writes, receivedBytes };
+}
+
+function offersOf(header: string | undefined): Iterable<string> {
+  return (header ?? '').split(',').map((name) => name.trim());
+}
+
+/** Returns undefined if the path is not the WebSocket endpoint. */
+function queryOf(url: string): URLSearchParams | undefined {
+  const [path, query = ''] = url.split('?', 2);
+  return path === '/' ? new URLSearchParams(query) : undefined;
+}
+
+/** Rejects a WebSocket upgrade with a one-sentence HTTP response, and closes the connection. */
+function rejectUpgrade(
+  stream: Duplex,
+  status: number,
+  sentence: string,
+  challenges: readonly string[] = [],
+): void {
+  const body = `${sentence}\n`;
+  stream.end(
+    [
+      `HTTP/1.1 ${status} ${STATUS_CODES[status]}`,
+      'Connection: close',
+      ...challenges.map((challenge) => `WWW-Authenticate: ${challenge}`),
+      'Content-Type: text/plain; charset=utf-8',
+      `Content-Length: ${Buffer.byteLength(body)}`,
+      '',
+      body,
+    ].join('\r\n'),
+  );
+  // Destroy the socket as soon as the response is written, so that a client that never reads the
+  // response cannot keep the connection open.
+  stream.once('finish', () => stream.destroy());
+}

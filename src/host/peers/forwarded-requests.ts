@@ -1,0 +1,109 @@
+/**
+ * Tracks the requests that this broker has forwarded. Each is pending until it gets a response,
+ * times out or loses its connection.
+ */
+import type { QueueLength } from '../../base/queue-length.ts';
+import { BrokerError } from '../../model/errors.ts';
+import type { NodeId } from '../../model/ids.ts';
+import type { Clock, Timer } from '../../platform/clock.ts';
+import type { PeerRequest, PeerResponse } from '../wire/peer-item.ts';
+
+interface Forwarded {
+  readonly to: NodeId;
+  readonly timer: Timer;
+  readonly resolve: (response: PeerResponse) => void;
+  readonly reject: (error: BrokerError) => void;
+}
+
+export class ForwardedRequests {
+  private readonly pending = new Map<number, Forwarded>();
+  private readonly clock: Clock;
+  private readonly pendingMax: number;
+  private nextId = 1;
+
+  constructor(clock: Clock, pendingMax: number) {
+    this.clock = clock;
+    this.pendingMax = pendingMax;
+  }
+
+  get queueLength(): QueueLength {
+    return {
+      name: 'forwarded requests',
+      length: this.pending.size,
+      lengthMax: this.pendingMax,
+    };
+  }
+
+  /**
+   * Sends a request to broker `to` through the `send` callback, and resolves with the response. If
+   * `send` returns false, the request never left this broker, and the call rejects with
+   * LEADER_NOT_AVAILABLE.
+   */
+  forward(
+    to: NodeId,
+    request: Omit<PeerRequest, 'kind' | 'id'>,
+    timeoutMs: number,
+    send: (request: PeerRequest) => boolean,
+  ): Promise<PeerResponse> {
+    if (this.pending.size >= this.pendingMax) {
+      throw new BrokerError(
+        'THROTTLING_QUOTA_EXCEEDED',
+        `${this.pendingMax} forwarded requests are already waiting for an answer; try again later.`,
+      );
+    }
+    const id = this.nextId;
+    this.nextId = this.nextId === 0xffff_ffff ? 1 : this.nextId + 1;
+    const answer = this.answerOf(id, to, timeoutMs);
+    if (!send({ kind: 'request', id, ...request })) {
+      const sentence = `Broker ${to} cannot be reached.`;
+      this.take(id)?.reject(new BrokerError('LEADER_NOT_AVAILABLE', sentence));
+    }
+    return answer;
+  }
+
+  /**
+   * Returns a promise for the response to request `id`. This code is kept out of `forward`, because
+   * closures created there would keep the request and its batch in memory until the response
+   * arrives.
+   */
+  private answerOf(id: number, to: NodeId, timeoutMs: number): Promise<PeerResponse> {
+    return new Promise((resolve, reject) => {
+      const timer = this.clock.setTimer(timeoutMs, () => {
+        this.take(id)?.reject(
+          new BrokerError(
+            'REQUEST_TIMED_OUT',
+            `Broker ${to} did not answer in time; the outcome is unknown.`,
+          ),
+        );
+      });
+      this.pending.set(id, { to, timer, resolve, reject });
+    });
+  }
+
+  answered(response: PeerResponse): void {
+    this.take(response.id)?.resolve(response);
+  }
+
+  /**
+   * Fails all pending requests to a peer whose connection has closed. The peer may or may not have
+   * executed them.
+   */
+  disconnected(peer: NodeId): void {
+    for (const [id, forwarded] of this.pending) {
+      if (forwarded.to !== peer) continue;
+      this.take(id)?.reject(
+        new BrokerError(
+          'NETWORK_EXCEPTION',
+          `The connection to broker ${peer} closed before it answered; the outcome is unknown.`,
+        ),
+      );
+    }
+  }
+
+  private take(id: number): Forwarded | undefined {
+    const forwarded = this.pending.get(id);
+    forwarded?.timer.cancel();
+    this.pending.delete(id);
+    return forwarded;
+  }
+}

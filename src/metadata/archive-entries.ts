@@ -1,0 +1,135 @@
+/**
+ * Metadata entries about the cluster's archive in object storage. They record who owns the bucket,
+ * which deleted topics still have archived data, and which topics have been or are being restored.
+ * The archived objects themselves are listed elsewhere (see features/archive/format/partition-manifest.ts).
+ */
+import type { Uuid } from '../model/ids.ts';
+import { isOwnTopic, SCHEDULE_TOPIC } from '../model/topic-partition.ts';
+import type { Topic } from './entities.ts';
+import type { EntriesChange, Entry, EntryId } from './entries.ts';
+import type { MetadataImage } from './metadata-image.ts';
+
+type Entries = Pick<MetadataImage, 'entries'>;
+
+export const OWNERSHIP: EntryId = { kind: 'archive', key: 'owner' };
+/**
+ * The kind of metadata entry that records a deleted topic, keyed by topic id. A topic's archived
+ * objects may be deleted only if it has such an entry.
+ */
+export const DELETED_TOPICS = 'archive-deleted';
+/**
+ * The kinds of metadata entries that record a restore in progress and a completed restore. Both are
+ * keyed by topic name.
+ */
+export const RESTORING = 'restoring';
+export const RESTORED = 'restored';
+
+/**
+ * The maximum number of deleted topics that are waiting to be removed from the archive. The limit
+ * is reached only if archiving is disabled or failing for a long time. The objects of any further
+ * deleted topics stay in the bucket.
+ */
+const DELETED_TOPICS_MAX = 100_000;
+
+/**
+ * The internal topics that are archived. The other internal topics do not need to be. Each is
+ * either rebuilt after a restore, or covered by the archive's snapshot of the metadata and group
+ * offsets.
+ */
+const ARCHIVED_INTERNAL_TOPICS: ReadonlySet<string> = new Set([SCHEDULE_TOPIC]);
+
+export function isArchivedTopic(name: string): boolean {
+  return !isOwnTopic(name) || ARCHIVED_INTERNAL_TOPICS.has(name);
+}
+
+export interface Ownership {
+  /**
+   * A random token that is also written to the bucket's owner object, which records the cluster
+   * that the bucket belongs to. It distinguishes clusters that have the same cluster id.
+   */
+  readonly token: string;
+  /** True once the cluster's ownership token has been written to the bucket. */
+  readonly isStored: boolean;
+}
+
+export interface DeletedTopic {
+  readonly partitionCount: number;
+  /**
+   * When the controller first noticed that the topic was deleted. The topic's archived objects are
+   * kept for a grace period from this time.
+   */
+  readonly sinceMs?: number;
+  /** When the controller found that the bucket had no objects left under the topic's key prefix. */
+  readonly emptyAtMs?: number;
+}
+
+export interface RestoreMark {
+  readonly topicId: Uuid;
+  /** Identifies the archived topic from which the records are restored. */
+  readonly source: string;
+  /** The time of the catalog whose transaction cut the restore uses. */
+  readonly cutMs?: number | undefined;
+}
+
+export function jsonEntry(id: EntryId, value: Ownership | DeletedTopic | RestoreMark): Entry {
+  return { ...id, value: new TextEncoder().encode(JSON.stringify(value)) };
+}
+
+function readJson(image: Entries, { kind, key }: EntryId): unknown {
+  const bytes = image.entries(kind).get(key);
+  return bytes && JSON.parse(new TextDecoder().decode(bytes));
+}
+
+/** True once a controller has claimed an object storage bucket for this cluster's archive. */
+export function hasArchive(image: Entries): boolean {
+  return image.entries(OWNERSHIP.kind).size > 0;
+}
+
+export function ownershipOf(image: Entries): Ownership | undefined {
+  return readJson(image, OWNERSHIP) as Ownership | undefined;
+}
+
+export function deletedTopicOf(image: Entries, topicId: string): DeletedTopic | undefined {
+  return readJson(image, { kind: DELETED_TOPICS, key: topicId }) as DeletedTopic | undefined;
+}
+
+export function restoreMarkOf(
+  image: Entries,
+  kind: typeof RESTORING | typeof RESTORED,
+  name: string,
+): RestoreMark | undefined {
+  return readJson(image, { kind, key: name }) as RestoreMark | undefined;
+}
+
+export function isRestoring(image: Entries, { name, topicId }: Topic): boolean {
+  if (image.entries(RESTORING).size === 0) return false;
+  return restoreMarkOf(image, RESTORING, name)?.topicId === topicId;
+}
+
+/** The ID of the topic that `topic` is being restored from, if that is in the archive of `clusterId`. */
+export function restoreSourceOf(
+  image: Entries,
+  topic: Topic,
+  clusterId: string,
+): string | undefined {
+  if (!isRestoring(image, topic)) return undefined;
+  const [cluster, topicId] = restoreMarkOf(image, RESTORING, topic.name)!.source.split('/');
+  return cluster === clusterId ? topicId : undefined;
+}
+
+/**
+ * Returns the metadata changes to make when a topic is deleted. They clear the topic's restore
+ * status. If the cluster has an archive, they also add the topic to the list of deleted topics,
+ * unless that list is full.
+ */
+export function entriesAfterDeletion(image: Entries, topic: Topic): EntriesChange {
+  const { name, topicId } = topic;
+  const deleted = { partitionCount: topic.partitions.length };
+  const isArchived = hasArchive(image) && image.entries(DELETED_TOPICS).size < DELETED_TOPICS_MAX;
+  return {
+    set: isArchived ? [jsonEntry({ kind: DELETED_TOPICS, key: topicId }, deleted)] : [],
+    removed: [RESTORING, RESTORED]
+      .filter((kind) => image.entries(kind).has(name))
+      .map((kind) => ({ kind, key: name })),
+  };
+}

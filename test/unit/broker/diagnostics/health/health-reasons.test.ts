@@ -1,0 +1,48 @@
+// Goal: the health report explains why a broker is unreachable or has the wrong time, and how to
+// fix it.
+// Method: calls the health checks directly, with made-up data about the other brokers.
+import { expect, it } from 'vitest';
+import { nodeId } from '../../../../../src/model/ids.ts';
+import {
+  clockReasons,
+  absenceReasons,
+} from '../../../../../src/broker/diagnostics/health/compute-cluster-health.ts';
+
+it('the health report lists each unavailable broker, with either the cause or a command that starts the broker', () => {
+  const noTls = 'The broker at 10.0.0.3:9090 does not answer with TLS; set peer.ssl there too.';
+  const peers = {
+    absences: new Map([[nodeId(4), 'broker 4 has an older copy']]),
+    insecurityOf: (id: number) => (id === 3 ? noTls : undefined),
+    isRemoved: (id: number) => id === 5,
+    unanswered: new Map(),
+  };
+  const away = [
+    { nodeId: nodeId(1), host: 'localhost' },
+    ...[2, 3, 4, 5].map((id) => ({ nodeId: nodeId(id), host: `10.0.0.${id}` })),
+  ];
+  expect(absenceReasons(away, peers, { startOf: (id) => `start ${id}` })).toEqual([
+    { text: 'Broker 4 has an older copy.' },
+    { text: 'Broker 1 cannot be reached.', command: 'start 1' },
+    { text: 'Broker 2 on 10.0.0.2 cannot be reached.', command: 'start 2' },
+    { text: `Broker 3 on 10.0.0.3 cannot be reached: ${noTls}` },
+    {
+      text: expect.stringContaining('declared lost'),
+      command: 'npx flotilla broker replace 5 NEW-ID',
+    },
+  ]);
+});
+
+it('the clock skew check names the broker whose clock differs from the others, whichever broker runs the check', () => {
+  const HOURS_MS = 2 * 3_600_000;
+  const ahead = (...differences: readonly number[]) =>
+    new Map(differences.map((ms, at) => [nodeId(at + 1), ms]));
+  const named = (text: RegExp) => [{ text: expect.stringMatching(text) as string }];
+  expect(clockReasons(ahead(0, 10, HOURS_MS))).toEqual(
+    named(/^The clock of broker 3 is 120 min ahead of that of broker 2/),
+  );
+  expect(clockReasons(ahead(0, -HOURS_MS, 5 - HOURS_MS))).toEqual(
+    named(/^The clock of broker 1 is 120 min ahead of that of broker 3/),
+  );
+  expect(clockReasons(ahead(0, 50_000, -50_000))).toEqual([]);
+  expect(clockReasons(ahead())).toEqual([]);
+});

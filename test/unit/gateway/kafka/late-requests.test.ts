@@ -1,0 +1,123 @@
+// Tests that a transactional request is treated as stale only if the same producer has already
+// moved on to a newer connection. The tests call `LateRequests` directly, with a manual clock.
+import { describe, expect, test } from 'vitest';
+import { LateRequests } from '../../../../src/gateway/kafka/late-requests.ts';
+import { ManualClock, settle } from '../recording-connection.ts';
+
+const PRODUCER = { producerId: 7, producerEpoch: 1 };
+const OTHERS = [
+  { ...PRODUCER, producerId: 8 },
+  { ...PRODUCER, producerEpoch: 2 },
+];
+
+function listener() {
+  const requests = new LateRequests();
+  const clock = new ManualClock();
+  const drained: string[] = [];
+  const open = () =>
+    requests.open({
+      clock,
+      fail: (error) => expect.fail(String(error)),
+      drain: (reason) => void drained.push(reason),
+      user: () => 'ann',
+    });
+  const nextCheck = async (): Promise<void> => {
+    clock.pass(2000);
+    await settle();
+  };
+  return { clock, drained, open, nextCheck };
+}
+
+test('an EndTxn request on an older connection is stale once the producer has sent AddPartitionsToTxn on a newer connection', () => {
+  const { open } = listener();
+  const [older, newer] = [open(), open()];
+  older.added(PRODUCER, 1);
+  expect([older.isLateEnd(PRODUCER), newer.isLateEnd(PRODUCER)]).toEqual([false, false]);
+  newer.added(PRODUCER, 2);
+  // Suppose that a delayed AddPartitionsToTxn now arrives on the older connection. An EndTxn on
+  // that connection must still count as stale.
+  older.added(PRODUCER, 2);
+  expect([older.isLateEnd(PRODUCER), newer.isLateEnd(PRODUCER)]).toEqual([true, false]);
+  expect(OTHERS.map((other) => older.isLateEnd(other))).toEqual([false, false]);
+});
+
+test("a producer's write on an older connection is treated as stale after that producer has written on a newer connection", () => {
+  const { open } = listener();
+  const [older, newer] = [open(), open()];
+  const writes = [older, newer, older, older, newer].map((one) => one.isLateWrite(PRODUCER));
+  expect(writes).toEqual([false, false, true, true, false]);
+  expect(OTHERS.map((other) => older.isLateWrite(other))).toEqual([false, false]);
+});
+
+test('a producer can use one connection for writes and another for the coordinator without its requests being treated as stale', () => {
+  const { open } = listener();
+  const [first, second, third] = [open(), open(), open()];
+  second.added(PRODUCER, 1);
+  expect(first.isLateWrite(PRODUCER)).toBe(false);
+  third.isLateWrite(PRODUCER);
+  expect(second.isLateEnd(PRODUCER)).toBe(false);
+});
+
+test('a connection remembers which transaction a producer last added partitions to, until forget() is called', () => {
+  const { open } = listener();
+  const [connection, other] = [open(), open()];
+  connection.added(PRODUCER, 0);
+  expect([connection.numberOf(PRODUCER), other.numberOf(PRODUCER)]).toEqual([0, undefined]);
+  // A coordinator that runs an older release does not report a transaction number.
+  connection.added(PRODUCER, undefined);
+  expect(connection.numberOf(PRODUCER)).toBeUndefined();
+  connection.added(PRODUCER, 2);
+  connection.forget(PRODUCER);
+  expect(connection.numberOf(PRODUCER)).toBeUndefined();
+});
+
+test('a connection evicts the state of its least recently used producer when it has more than 1,000 producers', () => {
+  const connection = listener().open();
+  const producer = (producerId: number) => ({ producerId, producerEpoch: 0 });
+  for (let id = 0; id < 1000; id += 1) connection.added(producer(id), 1);
+  connection.added(producer(0), 2);
+  connection.added(producer(1000), 1);
+  expect([0, 1, 2, 1000].map((id) => connection.numberOf(producer(id)))).toEqual([
+    2,
+    undefined,
+    1,
+    1,
+  ]);
+});
+
+describe("the periodic check of whether a connection's transaction coordinator has moved", () => {
+  test('gracefully closes the connection once it detects the move', async () => {
+    const { clock, drained, open, nextCheck } = listener();
+    const connection = open();
+    let isHere = true;
+    connection.closeIfCoordinatorMoves(async () => isHere);
+    connection.closeIfCoordinatorMoves(async () => isHere);
+    expect(clock.pendingTimers).toBe(1);
+    await nextCheck();
+    await nextCheck();
+    expect(drained).toEqual([]);
+    isHere = false;
+    await nextCheck();
+    expect([drained.length, clock.pendingTimers]).toEqual([1, 0]);
+  });
+
+  test('ignores a result that arrives after the transaction has ended', async () => {
+    const { clock, drained, open } = listener();
+    const connection = open();
+    connection.closeIfCoordinatorMoves(async () => false);
+    clock.pass(2000);
+    connection.forget(PRODUCER);
+    await settle();
+    expect(drained).toEqual([]);
+  });
+
+  test('stops when the connection closes', () => {
+    const { clock, open } = listener();
+    const connection = open();
+    connection.closeIfCoordinatorMoves(async () => true);
+    connection.close();
+    expect(clock.pendingTimers).toBe(0);
+    connection.closeIfCoordinatorMoves(async () => true);
+    expect(clock.pendingTimers).toBe(0);
+  });
+});
