@@ -10,7 +10,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { showCount, showMegabytes, showSeconds } from '../test/scale/figures.ts';
+import { showCount, showMegabytes, showSeconds } from '../test/suites/scale/figures.ts';
 import { ClusterProcesses } from '../test/support/cluster-processes.ts';
 import { freePorts } from '../test/support/free-ports.ts';
 import { cpuSecondsOf, metricsOf } from './broker-metrics.ts';

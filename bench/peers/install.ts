@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { fromMaven, runSteps, type Step } from '../../test/interop/install.ts';
+import { fromMaven, runSteps, type Step } from '../../test/suites/interop/install.ts';
 import type { Library } from '../node/plan.ts';
 
 const CACHE = join(process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache'), 'flotilla-bench');

@@ -65,25 +65,25 @@ export const SUITES: Readonly<Record<string, Suite>> = {
   interop: {
     finds: 'third-party Kafka clients that fail or get wrong results',
     takes: '4 min',
-    command: script('test/interop/main.ts'),
+    command: script('test/suites/interop/main.ts'),
     ci: [['--only', 'flotilla,kafkajs,confluent']],
   },
   chaos: {
     finds: 'records that real brokers lose or duplicate under real faults (--smoke)',
     takes: '1 min',
-    command: script('test/chaos/main.ts'),
+    command: script('test/suites/chaos/main.ts'),
     ci: [['--smoke', '--seed', '1792698757']],
   },
   'storage-crashes': {
     finds: 'records lost to a crash, or to a failing or damaged disk',
     takes: '1 min',
-    command: script('test/storage-crashes/main.ts'),
+    command: script('test/suites/storage-crashes/main.ts'),
     ci: [['--images', '4000']],
   },
   fuzz: {
     finds: 'input that makes a decoder crash or hang',
     takes: '1 min',
-    command: script('test/fuzz/main.ts'),
+    command: script('test/suites/fuzz/main.ts'),
     ci: [['--inputs', '300000', '--seed', '1']],
   },
   proxy: {
@@ -96,12 +96,12 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     finds:
       'records that a backup or restore loses, on real brokers and MinIO (or --drill, --seeds, --recovery)',
     takes: '3 min',
-    command: script('test/archive/main.ts'),
+    command: script('test/suites/archive/main.ts'),
   },
   integrity: {
     finds: 'records that real brokers corrupt, lose or repeat in 10 GB of traffic (INTEGRITY_GB)',
     takes: '25 min',
-    command: script('test/integrity/main.ts'),
+    command: script('test/suites/integrity/main.ts'),
   },
   extended: {
     finds: 'faults that only the slowest test files and earlier failing seeds show',
@@ -111,67 +111,67 @@ export const SUITES: Readonly<Record<string, Suite>> = {
   'model-check': {
     finds: 'an order of events that violates Raft in a small group',
     takes: '15 min',
-    command: script('test/model-check/main.ts'),
+    command: script('test/suites/model-check/main.ts'),
   },
   properties: {
     finds: 'inputs that break a property test, using new seeds',
     takes: '5 min',
-    command: script('test/properties/main.ts'),
+    command: script('test/suites/properties/main.ts'),
   },
   mutants: {
     finds: 'known bugs of replicated logs that the tests would miss',
     takes: '1 h',
-    command: script('test/mutants/main.ts'),
+    command: script('test/suites/mutants/main.ts'),
   },
   scale: {
     finds: 'claims of the manual that do not hold at full size',
     takes: 'hours',
-    command: script('test/scale/main.ts'),
+    command: script('test/suites/scale/main.ts'),
   },
   'chat-example': {
     finds: 'text that the chat example loses or repeats in Chromium when its processes are killed',
     takes: '1 min',
-    command: script('test/chat-example/main.ts'),
+    command: script('test/suites/chat-example/main.ts'),
   },
   packages: {
     finds:
       'packed files that fail with pnpm, Jest, Next.js, NestJS and other tools; downloads them',
     takes: '5 min',
-    command: script('test/packages/main.ts'),
+    command: script('test/suites/packages/main.ts'),
   },
   streams: {
     finds: 'failures in the Durable Streams conformance suite and clients; downloads them',
     takes: '5 min',
-    command: script('test/streams/main.ts'),
+    command: script('test/suites/streams/main.ts'),
   },
   kubernetes: {
     finds: 'faults in the image, the compose file and the Helm chart; needs root and podman',
     takes: '15 min',
-    command: script('test/kubernetes/main.ts'),
+    command: script('test/suites/kubernetes/main.ts'),
   },
   'client-suites': {
     finds: 'failures in the group tests of franz-go and librdkafka; downloads them',
     takes: 'varies',
-    command: script('test/client-suites/main.ts'),
+    command: script('test/suites/client-suites/main.ts'),
   },
   'kafka-compare': {
     finds: 'responses that differ from those of Apache Kafka; downloads it',
     takes: '5 min',
-    command: script('test/kafka-compare/main.ts'),
+    command: script('test/suites/kafka-compare/main.ts'),
   },
   windows: {
     finds: 'commands and storage code that fail with Node for Windows, under Wine',
     takes: '2 min',
-    command: script('test/windows/main.ts'),
+    command: script('test/suites/windows/main.ts'),
   },
   'kafka-migration': {
     finds: 'steps of the MirrorMaker 2 guide that fail with a real Apache Kafka; downloads it',
     takes: '2 min',
-    command: script('test/kafka-migration/main.ts'),
+    command: script('test/suites/kafka-migration/main.ts'),
   },
   'kafka-apps': {
     finds: 'faults that stop Kafka Connect or Kafka Streams; downloads them',
     takes: '10 min',
-    command: script('test/kafka-apps/main.ts'),
+    command: script('test/suites/kafka-apps/main.ts'),
   },
 };

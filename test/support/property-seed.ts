@@ -6,7 +6,7 @@
 import fc, { type RunDetails } from 'fast-check';
 import { relative } from 'node:path';
 import { expect } from 'vitest';
-import { titleOption } from '../properties/report.ts';
+import { titleOption } from '../suites/properties/report.ts';
 import { sayHowToRepeat } from './seeded.ts';
 
 const SEED = 1;

@@ -90,7 +90,9 @@ function deadLinks({ path, text }: SourceFile, all: readonly SourceFile[]): stri
  * file name, such as `RAFT.md`, and every path under docs/.
  */
 function deadCitations({ path, text }: SourceFile): string[] {
-  const cited = text.matchAll(/(?<![\w/.-])(?:[\w-]+\/)*[\w-]+\.md\b|\bdocs\/[\w./-]*\w/g);
+  const cited = text.matchAll(
+    /(?<![\w/.-])(?:[\w-]+\/)*[\w-]+\.md\b|\b(?<!(?:e2e|tooling)\/)docs\/[\w./-]*\w/g,
+  );
   return [...cited]
     .map(([name]) => name)
     .filter(
@@ -152,7 +154,7 @@ describe('references', () => {
 
   it('from the testing guide name only existing scenarios of the scale suite', () => {
     const { text: manual } = pages.find(({ path }) => path === 'docs/internals/testing.md')!;
-    const { text: main } = code.find(({ path }) => path === 'test/scale/main.ts')!;
+    const { text: main } = code.find(({ path }) => path === 'test/suites/scale/main.ts')!;
     const paragraph = manual
       .split('\n')
       .find((line) => line.startsWith('`npm run suite -- scale'))!;

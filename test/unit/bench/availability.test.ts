@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { History, PROBE } from '../../../bench/availability/history.ts';
 import { renderTable } from '../../../bench/availability/table.ts';
-import { trendsOf, type Sample } from '../../scale/soak/trends.ts';
+import { trendsOf, type Sample } from '../../suites/scale/soak/trends.ts';
 
 const WINDOW = { startMs: 0, endMs: 10_000 };
 

@@ -6,7 +6,7 @@ import { WebSocketServer } from 'ws';
 import { connect } from '../../../src/client/connection/node-connection.ts';
 import { encodeResponse, SUBPROTOCOL } from '../../../src/protocol/client-frame.ts';
 import { CLUSTER_ID } from '../gateway/broker.ts';
-import { streamOf } from '../../e2e/raw-sockets.ts';
+import { streamOf } from '../../e2e/cluster/raw-sockets.ts';
 
 it('a client closes its connection to a frozen broker within seconds', async () => {
   const options = { host: '127.0.0.1', port: 0, handleProtocols: () => SUBPROTOCOL };

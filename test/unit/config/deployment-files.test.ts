@@ -1,5 +1,5 @@
 // Goal: the Dockerfile, the compose file and the systemd unit use valid, consistent settings.
-// Method: resolves a broker configuration from their variables. test/e2e/compose.test.ts runs them.
+// Method: resolves a broker configuration from their variables. test/e2e/cluster/compose.test.ts runs them.
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';

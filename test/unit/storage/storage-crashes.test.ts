@@ -1,13 +1,13 @@
 // Goal: despite crashes, disk faults and corruption, the storage layer never loses data that it
 // reported as durable, and never serves data that was not written.
-// Method: a few runs of each scenario in test/storage-crashes. For more runs, use `npm run suite --
+// Method: a few runs of each scenario in test/suites/storage-crashes. For more runs, use `npm run suite --
 // storage-crashes`.
 import { beforeAll, describe, expect, it } from 'vitest';
 import { useNativeCrc32c } from '../../../src/nodejs/native-crc32c.ts';
-import { Figures } from '../../storage-crashes/statistics.ts';
+import { Figures } from '../../suites/storage-crashes/statistics.ts';
 import { SILENT } from '../../support/log-entries.ts';
 import { seeded } from '../../support/seeded.ts';
-import { SUBJECTS } from '../../storage-crashes/subjects.ts';
+import { SUBJECTS } from '../../suites/storage-crashes/subjects.ts';
 
 const IMAGES = 120;
 

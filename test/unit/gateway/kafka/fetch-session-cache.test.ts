@@ -2,7 +2,7 @@
 // is full. A closed session leaks nothing.
 // Method: send Fetch requests for an initially empty log.
 //
-// The records that clients receive are checked in test/sim/fetch-sessions.test.ts.
+// The records that clients receive are checked in test/sim/kafka/fetch-sessions.test.ts.
 import { beforeEach, describe, expect, it } from 'vitest';
 import {
   readPartitions,

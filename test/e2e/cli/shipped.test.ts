@@ -1,0 +1,64 @@
+// Goal: the CLI ships as a few bundled files, which load their libraries from node_modules. Method:
+// inspects the build that all tests use.
+import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { isBuiltin } from 'node:module';
+import { dirname, join } from 'node:path';
+import { expect, it } from 'vitest';
+import { builtCommand, ROOT } from '../../support/built-command.ts';
+import { ClusterProcesses } from '../../support/cluster-processes.ts';
+
+const command = await builtCommand();
+const directory = dirname(command);
+const sources = readdirSync(directory)
+  .filter((name) => /\.m?js$/.test(name))
+  .map((name) => readFileSync(join(directory, name), 'utf8'));
+
+it('the bundled CLI is executable, and has its helper scripts next to it', () => {
+  expect(statSync(command).mode & 0o111).toBe(0o111);
+  expect(readdirSync(directory)).toEqual(
+    expect.arrayContaining(['main.js', 'replica.mjs', 'tcp-sink.mjs']),
+  );
+});
+
+it('the bundled CLI contains no code from other packages', () => {
+  const inputs = readdirSync(directory)
+    .filter((name) => name.endsWith('.map'))
+    .map((name) => JSON.parse(readFileSync(join(directory, name), 'utf8')) as { sources: string[] })
+    .flatMap((map) => map.sources);
+  expect(inputs).toContainEqual(expect.stringMatching(/\/src\/server\.ts$/));
+  expect(inputs.filter((path) => !/^[./]*src\//.test(path))).toEqual([]);
+});
+
+it('the bundled CLI imports only packages that are installed with it', () => {
+  const manifest = readFileSync(join(ROOT, 'package.json'), 'utf8');
+  const installed = Object.keys((JSON.parse(manifest) as { dependencies: object }).dependencies);
+  const asked = sources
+    .flatMap((text) => [...text.matchAll(/(?:^|;)import\b[^"';()]*"([^."][^"]*)"(?=;)/gm)])
+    .map(([, name]) => name!)
+    .filter((name) => !isBuiltin(name));
+  expect(asked).toEqual(
+    expect.arrayContaining(['ws', 'protobufjs', 'fs-extra/esm', 'prom-client', 'pino']),
+  );
+  for (const name of asked) {
+    expect(
+      installed.some((one) => name === one || name.startsWith(`${one}/`)),
+      name,
+    ).toBe(true);
+  }
+});
+
+it.runIf(process.platform === 'linux')(
+  'the bundled CLI starts a broker with 32 libuv pool threads, unless UV_THREADPOOL_SIZE is set',
+  async () => {
+    await using cluster = await ClusterProcesses.format({ brokers: 1 });
+    const threadsWith = async (size: string): Promise<number> => {
+      cluster.startBroker(1, { UV_THREADPOOL_SIZE: size });
+      await cluster.waitReady();
+      const threads = readdirSync(`/proc/${cluster.pidOf(1)}/task`).length;
+      await cluster.kill9(1);
+      return threads;
+    };
+    expect(await threadsWith('')).toBeGreaterThan(32);
+    expect(await threadsWith('2')).toBeLessThan(32);
+  },
+);

@@ -1,0 +1,72 @@
+// Goal: the programs in the guides on producing, consuming and schemas behave as documented.
+// Method: runs them unchanged as processes against a test cluster.
+import { ensureSymlinkSync, outputFileSync, removeSync } from 'fs-extra/esm';
+import { spawn } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it, onTestFinished } from 'vitest';
+import { startCluster } from '../../../src/testing/index.ts';
+import { ROOT } from '../../support/built-command.ts';
+import { codeBlocks } from '../../support/code-blocks.ts';
+import { eventually } from '../../support/eventually.ts';
+import { projectDirectory } from '../../support/project-directory.ts';
+
+/** Starts the program `name`. `documented` is the first output that its guide shows after it. */
+async function start(guide: string, name: string, url: string) {
+  const blocks = codeBlocks(readFileSync(join(ROOT, guide), 'utf8'));
+  const at = blocks.findIndex(({ code }) => code.startsWith(`// ${name}\n`));
+  const shown = blocks[blocks.findIndex(({ code }) => code.includes(`node ${name}`)) + 1]!;
+  const directory = await projectDirectory();
+  ensureSymlinkSync(join(ROOT, 'node_modules/zod'), join(directory, 'node_modules/zod'));
+  outputFileSync(join(directory, name), blocks[at]!.code.replace('ws://127.0.0.1:8081', url));
+  const child = spawn(process.execPath, [name], { cwd: directory });
+  onTestFinished(() => {
+    child.kill('SIGKILL');
+    removeSync(directory);
+  });
+  const program = {
+    stdout: '',
+    stderr: '',
+    documented: shown.code.replace(/^Created topic .*\n/, ''),
+    exitCode: new Promise((resolve) => child.once('close', resolve)),
+    interrupt: () => child.kill('SIGINT'),
+  };
+  child.stdout.on('data', (text: Buffer) => (program.stdout += text.toString()));
+  child.stderr.on('data', (text: Buffer) => (program.stderr += text.toString()));
+  return program;
+}
+
+it.each([
+  ['docs/guides/produce.md', 'produce.mjs'],
+  ['docs/guides/typed-topics.md', 'typed.mjs'],
+])('the program in %s prints the documented output and exits', async (guide, name) => {
+  await using cluster = await startCluster({ brokers: 1, topics: { purchases: 3, tips: 1 } });
+  const program = await start(guide, name, cluster.url);
+  expect(await program.exitCode, program.stderr).toBe(0);
+  expect(program.stdout).toBe(program.documented);
+});
+
+it('the consumers in the consume guide exit with 0 on Ctrl-C, and with 1 on a malformed record', async () => {
+  await using cluster = await startCluster({ brokers: 1, topics: { meals: 1 } });
+  await using producer = cluster.kafka().producer();
+  await producer.connect();
+  const send = (value: string) => producer.send({ topic: 'meals', messages: [{ value }] });
+  for (const dish of ['soup', 'salad']) await send(JSON.stringify({ dish }));
+
+  const loop = await start('docs/guides/consume.md', 'kitchen.mjs', cluster.url);
+  const handler = await start('docs/guides/consume.md', 'handler.mjs', cluster.url);
+  await eventually(() => expect(loop.stdout).toBe(loop.documented));
+  await eventually(() => expect(handler.stdout).toBe('soup\nsalad\n'));
+  for (const program of [loop, handler]) {
+    program.interrupt();
+    expect(await program.exitCode, program.stderr).toBe(0);
+  }
+
+  await send('cake');
+  for (const name of ['kitchen.mjs', 'handler.mjs']) {
+    const program = await start('docs/guides/consume.md', name, cluster.url);
+    expect(await program.exitCode).toBe(1);
+    expect(program.stderr).toContain('not valid JSON');
+    expect(program.stdout).not.toMatch(/soup|salad/);
+  }
+});

@@ -1,0 +1,32 @@
+// Goal: the program in docs/guides/retries.md behaves as documented. Method: runs it unchanged as a
+// process against a test cluster.
+import { outputFileSync, removeSync } from 'fs-extra/esm';
+import { spawn } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { startCluster } from '../../../src/testing/index.ts';
+import { ROOT } from '../../support/built-command.ts';
+import { projectDirectory } from '../../support/project-directory.ts';
+import { eventually } from '../../support/eventually.ts';
+
+it('in the example from the retries guide, a failed order is redelivered after a second with the same key', async () => {
+  const page = readFileSync(join(ROOT, 'docs/guides/retries.md'), 'utf8');
+  const [, name, code] = /```js\n\/\/ (\S+)\n([^]*?)```/.exec(page)!;
+  const directory = await projectDirectory();
+  await using cluster = await startCluster({ topics: { orders: 1 } });
+  await using producer = cluster.kafka().producer();
+  await producer.connect();
+  await producer.send({ topic: 'orders', messages: [{ key: 'ann', value: 'tea' }] });
+  outputFileSync(join(directory, name!), code!.replace('ws://127.0.0.1:8081', cluster.url));
+  const program = spawn(process.execPath, [name!], { cwd: directory });
+  try {
+    let output = '';
+    program.stdout.on('data', (text: Buffer) => (output += text.toString()));
+    const expected = [1, 2].map((attempt) => `attempt ${attempt} to charge tea for orders/0/0\n`);
+    await eventually(() => expect(output).toBe(expected.join('')));
+  } finally {
+    program.kill('SIGKILL');
+    removeSync(directory);
+  }
+});

@@ -1,0 +1,129 @@
+// Goal: damage and deletions cost a restore no more than they must. Method: simulated brokers
+// restore from a bucket in memory, some of whose objects are missing or corrupt.
+import { expect, test } from 'vitest';
+import type { ObjectRef } from '../../../src/features/archive/format/partition-manifest.ts';
+import { listAcls, scheduleRecords } from '../../../src/broker/admin-operation-registry.ts';
+import { SCHEDULE_TOPIC } from '../../../src/model/topic-partition.ts';
+import { withArchive } from '../../support/archive-world.ts';
+import { userWith } from '../../support/guarded-users.ts';
+import { MemoryBucket } from '../../support/memory-bucket.ts';
+import { evenlySpread, message } from '../../support/schedule-world.ts';
+
+const SKIP = { skipsDamaged: true };
+
+async function backUp() {
+  const bucket = new MemoryBucket();
+  return withArchive({ bucket }, async (world) => {
+    for (const topic of ['orders', 'intact']) await world.create(topic);
+    await world.fill('orders', 80);
+    await world.fill('intact', 3);
+    await userWith(world, 'alice', ['read topic orders']);
+    const time = { delayMs: 3_600_000 };
+    const request = { topic: 'intact', requestId: '', time, messages: [message('later')] };
+    await world.use((one) => one.ask(scheduleRecords, request));
+    await world.caughtUp('orders', 'intact');
+    const { entries } = await world.head('orders');
+    const stored = await world.stored('orders');
+    const blocks = await stored.readIndex(entries[0] as ObjectRef);
+    const schedulePrefix = (await world.prefix(SCHEDULE_TOPIC)).replace(/0\/$/, '');
+    return { bucket, entries, blocks, prefix: await world.prefix('orders'), schedulePrefix };
+  });
+}
+
+test.each(['first object', 'last object', 'page', 'block', 'head'])(
+  'a damaged %s holds up only its topic, and --skip-damaged loses only its offsets',
+  async (what) => {
+    const { bucket, entries, blocks, prefix } = await backUp();
+    const damaged = {
+      'first object': entries[0]!,
+      'last object': entries.at(-1)!,
+      page: entries.find(({ kind }) => kind === 'page')!,
+      block: { ...blocks[1]!, name: entries[0]!.name },
+      head: { from: 0, to: 80, name: 'head' },
+    }[what]!;
+    const { from, to, name } = damaged;
+    if ('position' in damaged) bucket.objects.get(prefix + name)!.bytes[damaged.position]! ^= 1;
+    else bucket.objects.delete(prefix + name);
+    await withArchive({ bucket, seed: 2 }, async (world) => {
+      await expect(world.restore()).rejects.toThrow(/1 topic cannot be completed: orders\./);
+      expect(await world.write('intact', null, 'next')).toBe(3);
+      expect(await world.broker.ask(listAcls, {})).not.toEqual([]);
+      await expect(world.write('orders', null, 'early')).rejects.toThrow(/restore is complete/);
+
+      expect(await world.restore(SKIP)).toMatchObject({ topics: 1, skippedRanges: 1 });
+      const offsets = what === 'head' ? 'all offsets' : `offsets ${from} to ${to - 1}`;
+      expect(world.warnings.at(-1)).toContain(`Skipping ${offsets} of orders/0`);
+      await world.write('orders', null, 'next');
+      expect((await world.read('orders')).map(([offset]) => offset)).toEqual(
+        [...Array(81).keys()].filter((offset) => offset < from || offset >= to),
+      );
+    });
+  },
+);
+
+test('--skip-damaged gets past a damaged catalog and damaged scheduled records', async () => {
+  const { bucket, schedulePrefix } = await backUp();
+  for (const key of bucket.keys(schedulePrefix)) {
+    if (!key.endsWith('/head')) bucket.objects.delete(key);
+  }
+  const catalog = bucket.keys().findLast((key) => key.includes('/catalog/'))!;
+  await withArchive({ bucket, seed: 2 }, async (world) => {
+    await expect(world.restore()).rejects.toThrow(/2 topics cannot be completed.*scheduled/);
+    bucket.objects.get(catalog)!.bytes[50]! ^= 1;
+    await expect(world.restore()).rejects.toThrow(/catalog .* is not usable/);
+    expect(await world.restore(SKIP)).toMatchObject({ topics: 2, scheduledRecords: 0 });
+    expect(await world.read('orders')).toHaveLength(80);
+  });
+});
+
+test("one topic's limits on scheduled records do not apply to its restore", async () => {
+  const bucket = new MemoryBucket();
+  await withArchive({ bucket }, async (world) => {
+    await world.create('orders');
+    await world.fill('orders', 1);
+    const request = { topic: 'orders', requestId: '', time: { delayMs: 3_600_000 } };
+    await world.use((one) => one.ask(scheduleRecords, { ...request, messages: evenlySpread(66) }));
+    await world.sleep(5000);
+    await world.caughtUp('orders');
+  });
+  // With the reserve for other topics, a cluster with these settings holds 66 records.
+  const settings = { 'scheduled.records.max': 60, 'scheduled.topic.bytes.max': 600 };
+  await withArchive({ bucket, seed: 2, settings }, async (world) => {
+    expect(await world.restore()).toMatchObject({ scheduledRecords: 66 });
+  });
+});
+
+test('a deleted topic is kept beyond its grace period until its restore has finished', () =>
+  withArchive({}, async (world) => {
+    await world.create('orders');
+    await world.fill('orders', 80);
+    await world.caughtUp('orders');
+    const prefix = await world.prefix('orders');
+    await world.broker.deleteTopic('orders');
+    await world.sleep(5000);
+    let calls = 0;
+    const interrupted = world.restore({ topic: 'orders' }, (call) =>
+      ++calls > 7 ? Promise.reject(new Error('killed')) : world.use(call),
+    );
+    await expect(interrupted).rejects.toThrow('killed');
+    await world.sleep(45_000);
+    await world.restore({ topic: 'orders' });
+    expect(await world.read('orders')).toHaveLength(80);
+    await world.until('it is purged', () => world.bucket.keys(prefix).length === 0);
+  }));
+
+test('a restore of a recreated topic names the catalog of the earlier one', () =>
+  withArchive({}, async (world) => {
+    await world.create('orders');
+    await world.fill('orders', 5);
+    await world.caughtUp('orders');
+    await world.broker.deleteTopic('orders');
+    await world.sleep(2000);
+    await world.create('orders');
+    await world.sleep(2000);
+    await world.restore({ topic: 'orders', as: 'new' });
+    const [, time] =
+      /earlier topic named orders .* --catalog (\S+Z)/.exec(world.warnings.join()) ?? [];
+    await world.restore({ topic: 'orders', as: 'old', catalogMs: Date.parse(time!) });
+    expect(await world.read('old')).toHaveLength(5);
+  }));

@@ -1,0 +1,440 @@
+// Goal: one surviving disk brings a cluster back, lost brokers stay out, and no recovery destroys
+// the last copy of a record.
+// Method: simulated brokers with seeds. Disks are wiped, copied and put back as an operator would.
+import { describe, expect, it } from 'vitest';
+import {
+  movePartitions,
+  recoverCluster,
+  scheduleRecords,
+  setBrokerState,
+} from '../../../src/broker/admin-operation-registry.ts';
+import { LogExport } from '../../../src/host/files/log-export.ts';
+import { acceptBackup } from '../../../src/host/files/from-backup.ts';
+import { nodeId, offset } from '../../../src/model/ids.ts';
+import { copyDirectory, removeDirectory } from '../../support/directory-copy.ts';
+import { recover } from '../../support/recovery.ts';
+import { message } from '../../support/schedule-world.ts';
+import { DATA, SeededPods, type Pod } from '../../support/seeded-pods.ts';
+import { batchOf, pause, readAll } from '../../support/sim-broker.ts';
+
+const ORDERS = { topic: 'orders', partition: 0 };
+const SEEDS = Number(process.env['RECOVERY_SEEDS'] ?? 4);
+
+type Script = (world: SeededPods, ...pods: [Pod, Pod, Pod, ...Pod[]]) => Promise<void>;
+
+/** Runs the script against a cluster whose topic `orders` has a replica on every broker. */
+function withCluster(script: Script, { count = 3, seed = 1 } = {}): Promise<void> {
+  const world = new SeededPods(seed, count);
+  const pods = world.pods as [Pod, Pod, Pod];
+  for (const pod of pods) pod.settings['offsets.topic.num.partitions'] = 2;
+  return world.run(async () => {
+    await heal(world);
+    const topic = { name: 'orders', partitionCount: 1, replicationFactor: count };
+    await brokerOf(pods[0]).createTopic(topic);
+    await write(world, pods[0], 0, 5);
+    await script(world, ...pods);
+  });
+}
+
+const brokerOf = ({ node }: Pod) => node!.broker;
+const valuesUpTo = (end: number) => Array.from({ length: end }, (_, at) => `record ${at}`);
+
+async function heal(world: SeededPods): Promise<void> {
+  world.start(...world.pods);
+  expect(await world.until(() => world.isHealthy())).toBe(true);
+}
+
+async function write(world: SeededPods, pod: Pod, from: number, to: number): Promise<void> {
+  for (const value of valuesUpTo(to).slice(from)) {
+    await brokerOf(pod).produce({ ...ORDERS, records: batchOf(value), acks: -1, timeoutMs: 5000 });
+  }
+  await pause(world.simulation, 500);
+}
+
+async function commit(pod: Pod, groupId: string, at: number): Promise<void> {
+  const offsets = [{ ...ORDERS, offset: offset(at), metadata: '' }];
+  await brokerOf(pod).group({
+    kind: 'commit-offsets',
+    groupId,
+    generationId: -1,
+    memberId: '',
+    offsets,
+  });
+}
+
+async function copy({ simulation }: SeededPods, { name }: Pod): Promise<void> {
+  const from = { disk: simulation.disk(name).clone('process'), path: DATA };
+  await copyDirectory(from, { disk: simulation.disk(`copy-of-${name}`), path: DATA });
+}
+
+async function putBack(world: SeededPods, pod: Pod): Promise<void> {
+  const { simulation } = world;
+  world.wipe(pod);
+  const from = { disk: simulation.disk(`copy-of-${pod.name}`), path: DATA };
+  await copyDirectory(from, { disk: simulation.disk(pod.name), path: DATA });
+}
+
+/** Kills the pods, and waits until the others have noticed. */
+async function lose(world: SeededPods, ...pods: Pod[]): Promise<void> {
+  for (const pod of pods) world.kill(pod, 'power');
+  await pause(world.simulation, 5000);
+}
+
+async function restart(world: SeededPods, pod: Pod): Promise<void> {
+  world.kill(pod, 'power');
+  world.start(pod);
+  expect(await world.until(() => pod.node !== undefined)).toBe(true);
+}
+
+describe('cluster recover', () => {
+  it.each([
+    ['has kept running', false],
+    ['has restarted', true],
+  ])(
+    'brings back a survivor that %s, and wiped brokers then replace the lost ones',
+    (_, restarts) =>
+      withCluster(async (world, a, b, c) => {
+        const producerBefore = await brokerOf(a).initProducerId();
+        world.wipe(a, b);
+        world.start(a, b);
+        await pause(world.simulation, 10_000);
+        if (restarts) await restart(world, c);
+        await pause(world.simulation, 10_000);
+        expect(a.reasons.join()).toContain('npx flotilla cluster recover');
+        const plan = await brokerOf(c).ask(recoverCluster, {});
+        expect(plan).toMatchObject({ survivors: [3], lost: [1, 2], isUnfinished: false });
+        expect(plan.partitions).toEqual([
+          expect.objectContaining({ topic: '__cluster_metadata', broker: 3 }),
+          { ...ORDERS, broker: 3, ...(!restarts && { endOffset: 5 }) },
+        ]);
+        // The plan alone has changed nothing.
+        await pause(world.simulation, 10_000);
+        await expect(readAll(brokerOf(c), 'orders')).rejects.toThrow();
+
+        expect(await recover(brokerOf(c), world.simulation)).toContainEqual({
+          ...ORDERS,
+          broker: 3,
+          endOffset: 5,
+        });
+        await write(world, c, 5, 7);
+        const { producerId } = await brokerOf(c).initProducerId();
+        expect(producerId).toBeGreaterThan(producerBefore.producerId + 1_000_000);
+        await heal(world);
+        world.wipe(c);
+        await heal(world);
+        expect(await readAll(brokerOf(a), 'orders')).toEqual(valuesUpTo(7));
+        expect((await brokerOf(a).clusterHealth()).reasons).toEqual([]);
+      }),
+  );
+
+  it('lets a single survivor accept and deliver scheduled records', () =>
+    withCluster(async (world, a, b, c) => {
+      const schedule = (id: string) => {
+        const request = { topic: 'orders', requestId: '', time: { delayMs: 8000 } };
+        return brokerOf(c).ask(scheduleRecords, { ...request, messages: [message(id)] });
+      };
+      await schedule('record 5');
+      await pause(world.simulation, 500);
+      await lose(world, a, b);
+      await recover(brokerOf(c), world.simulation);
+      await pause(world.simulation, 15_000);
+      expect(await readAll(brokerOf(c), 'orders')).toEqual(valuesUpTo(6));
+      await schedule('record 6');
+      await pause(world.simulation, 9000);
+      expect(await readAll(brokerOf(c), 'orders')).toEqual(valuesUpTo(7));
+    }));
+
+  it('changes nothing while every partition has a majority', () =>
+    withCluster(async (world, a, _b, c) => {
+      await lose(world, c);
+      expect(await recover(brokerOf(a), world.simulation)).toEqual([]);
+      await heal(world);
+      expect(c.meta!.nodeId).toBe(3);
+    }));
+
+  it('rejects a list of lost brokers that does not match the cluster', () =>
+    withCluster(async (world, a, b, c) => {
+      await expect(brokerOf(a).ask(recoverCluster, { lost: [nodeId(2)] })).rejects.toThrow(
+        'Broker 2 is not lost',
+      );
+      await lose(world, b, c);
+      await expect(brokerOf(a).ask(recoverCluster, { lost: [nodeId(2)] })).rejects.toThrow(
+        'Broker 3 cannot be reached either',
+      );
+      await heal(world);
+    }));
+
+  it('picks the most complete of the surviving replicas', () =>
+    withCluster(
+      async (world, a, b, ...others) => {
+        await lose(world, a);
+        await write(world, b, 5, 10);
+        await lose(world, ...others);
+        await restart(world, a);
+        await pause(world.simulation, 5000);
+        const recovered = await recover(brokerOf(a), world.simulation);
+        expect(recovered).toContainEqual({ ...ORDERS, broker: 2, endOffset: 10 });
+        expect(await readAll(brokerOf(a), 'orders')).toEqual(valuesUpTo(10));
+      },
+      { count: 5 },
+    ));
+
+  it('recovers a partition with two replicas, and one with none left, beside a healthy controller', () =>
+    withCluster(async (world, a, _b, c) => {
+      const broker = brokerOf(a);
+      await broker.createTopic({ name: 'single', partitionCount: 1, replicationFactor: 1 });
+      const single = { topic: 'single', partition: 0 };
+      const moves = [
+        { ...ORDERS, replicas: [1, 3] },
+        { ...single, replicas: [3] },
+      ];
+      await broker.ask(movePartitions, { moves, reason: 'test' });
+      await pause(world.simulation, 10_000);
+      world.wipe(c);
+      world.start(c);
+      await pause(world.simulation, 20_000);
+      expect(await world.isHealthy()).toBe(false);
+      const recovered = await recover(broker, world.simulation);
+      expect(recovered).toHaveLength(2);
+      expect(recovered).toContainEqual(expect.objectContaining({ ...single, endOffset: 0 }));
+      await heal(world);
+      expect(await readAll(broker, 'orders')).toEqual(valuesUpTo(5));
+      expect(await readAll(broker, 'single')).toEqual([]);
+    }));
+
+  it('gives no new record an offset that a group has already committed', () =>
+    withCluster(async (world, a, b, c) => {
+      // Broker 3 has the group's commit, but not the records before it.
+      await commit(a, 'billing', 9);
+      await pause(world.simulation, 1000);
+      await lose(world, a, b);
+      const recovered = await recover(brokerOf(c), world.simulation);
+      expect(recovered).toContainEqual({ ...ORDERS, broker: 3, endOffset: 5, nextOffset: 9 });
+      const request = { ...ORDERS, records: batchOf('new'), acks: -1, timeoutMs: 5000 } as const;
+      expect((await brokerOf(c).produce(request)).baseOffset).toBe(9);
+    }));
+
+  it('ignores a committed offset that would leave no room for new records', () =>
+    withCluster(async (world, a, b, c) => {
+      await commit(a, 'billing', 9);
+      await commit(a, 'faulty', Number.MAX_SAFE_INTEGER);
+      await pause(world.simulation, 1000);
+      await lose(world, a, b);
+      const recovered = await recover(brokerOf(c), world.simulation);
+      await write(world, c, 5, 7);
+      expect(recovered).toContainEqual({ ...ORDERS, broker: 3, endOffset: 5, nextOffset: 9 });
+    }));
+
+  it.each([200, 2000])('finishes if each sync of the survivor takes %i ms', (ms) =>
+    withCluster(async (world, a, b, c) => {
+      await commit(a, 'billing', 9);
+      await pause(world.simulation, 1000);
+      await lose(world, a, b);
+      world.simulation.disk(c.name).syncDelayMs = ms;
+      const recovered = await recover(brokerOf(c), world.simulation);
+      expect(recovered.filter(({ topic }) => topic === 'orders')).toEqual([
+        { ...ORDERS, broker: 3, endOffset: 5, nextOffset: 9 },
+      ]);
+    }),
+  );
+
+  it('can run on two survivors at once', () =>
+    withCluster(
+      async (world, a, b, ...others) => {
+        await lose(world, ...others);
+        await Promise.all([a, b].map((pod) => recover(brokerOf(pod), world.simulation)));
+        await write(world, a, 5, 7);
+        expect(await readAll(brokerOf(b), 'orders')).toEqual(valuesUpTo(7));
+      },
+      { count: 5 },
+    ));
+
+  it('stops lost brokers that were only frozen', () =>
+    withCluster(async (world, a, b, c) => {
+      for (const { name } of [a, b]) world.simulation.suspendNode(name);
+      await pause(world.simulation, 20_000);
+      await recover(brokerOf(c), world.simulation);
+      await write(world, c, 5, 7);
+      for (const { name } of [a, b]) world.simulation.resumeNode(name);
+      expect(await world.until(() => !a.isRunning && !b.isRunning, 5000)).toBe(true);
+      expect(await readAll(brokerOf(c), 'orders')).toEqual(valuesUpTo(7));
+    }));
+
+  it('continues from a drained survivor whose replica was about to move away', () =>
+    withCluster(async (world, a, b, c) => {
+      await brokerOf(a).ask(setBrokerState, { nodeId: nodeId(3), state: 'draining' });
+      await lose(world, b);
+      await brokerOf(c).ask(movePartitions, {
+        moves: [{ ...ORDERS, replicas: [1, 2] }],
+        reason: 'test',
+      });
+      await pause(world.simulation, 1000);
+      await lose(world, a);
+      await recover(brokerOf(c), world.simulation);
+      await write(world, c, 5, 7);
+      world.wipe(a, b);
+      await heal(world);
+      expect(await readAll(brokerOf(a), 'orders')).toEqual(valuesUpTo(7));
+    }));
+
+  it('uses a survivor that joined while the other survivor was down', () =>
+    withCluster(async (world, a, b, c) => {
+      await lose(world, c);
+      const joined = world.add(3);
+      joined.settings['advertised.host'] = joined.name;
+      world.start(joined);
+      expect(await world.until(() => joined.node?.readiness().length === 0)).toBe(true);
+      await brokerOf(a).ask(movePartitions, {
+        moves: [{ ...ORDERS, replicas: [1, 2, 4] }],
+        reason: 'test',
+      });
+      await pause(world.simulation, 10_000);
+      await write(world, a, 5, 10);
+      await lose(world, a, b);
+      await restart(world, c);
+      await pause(world.simulation, 20_000);
+      for (let attempt = 0; attempt < 150; attempt += 1) {
+        await expect(brokerOf(c).ask(recoverCluster, { lost: [1, 2].map(nodeId) })).rejects.toThrow(
+          'against broker 4',
+        );
+        await pause(world.simulation, 100);
+      }
+      await recover(brokerOf(joined), world.simulation);
+      await pause(world.simulation, 5000);
+      expect(await readAll(brokerOf(c), 'orders')).toEqual(valuesUpTo(10));
+    }));
+
+  it.each([0, 2])('keeps out lost brokers that return, if broker %i + 1 survived', (at) =>
+    withCluster(async (world, ...pods) => {
+      const survivor = pods[at]!;
+      const lost = pods.filter((pod) => pod !== survivor);
+      await lose(world, ...lost);
+      await recover(brokerOf(survivor), world.simulation);
+      await write(world, survivor, 5, 8);
+      const id = lost[0]!.meta!.nodeId;
+      const undrain = brokerOf(survivor).ask(setBrokerState, { nodeId: id, state: 'active' });
+      await expect(undrain).rejects.toThrow('declared lost');
+      // They return while the survivor is down, and form their old majority.
+      await lose(world, survivor);
+      world.start(...lost);
+      await pause(world.simulation, 10_000);
+      await write(world, lost[0]!, 100, 110);
+      await restart(world, survivor);
+      expect(await world.until(() => lost.every(({ isRunning }) => !isRunning), 5000)).toBe(true);
+      await pause(world.simulation, 3000);
+      expect(await readAll(brokerOf(survivor), 'orders')).toEqual(valuesUpTo(8));
+      // They remember it.
+      await lose(world, survivor);
+      world.start(...lost);
+      await pause(world.simulation, 3000);
+      for (const pod of lost) expect(pod.reasons.join()).toContain('was removed from the cluster');
+    }),
+  );
+
+  it.each(Array.from({ length: SEEDS }, (_, at) => at + 1))(
+    'continues after the survivor crashes during the recovery (seed %i)',
+    (seed) =>
+      withCluster(
+        async (world, a, b, c) => {
+          const { simulation } = world;
+          const random = simulation.random('crashes');
+          await lose(world, a, b);
+          for (let crashes = 0; crashes < 3; crashes += 1) {
+            let steps = random.integer(1, 25);
+            c.onStep = () =>
+              void ((steps -= 1) === 0 && simulation.after(0, () => world.kill(c, 'power')));
+            const attempt = recover(brokerOf(c), simulation).catch(() => undefined);
+            await Promise.race([attempt, pause(simulation, 5000)]);
+            c.onStep = undefined;
+            await pause(simulation, 10);
+            await restart(world, c);
+          }
+          await recover(brokerOf(c), simulation);
+          world.wipe(a, b);
+          await heal(world);
+          expect(await readAll(brokerOf(a), 'orders')).toEqual(valuesUpTo(5));
+        },
+        { seed },
+      ),
+  );
+});
+
+/** Leaves `c` stopped with ten records, while `a` and `b` run from copies that have five. */
+async function outvote(world: SeededPods, a: Pod, b: Pod, c: Pod): Promise<void> {
+  const { simulation } = world;
+  for (const pod of [a, b]) await copy(world, pod);
+  await write(world, c, 5, 10);
+  await lose(world, a, b, c);
+  for (const pod of [a, b]) await putBack(world, pod);
+  for (const { name } of [a, b, c]) await acceptBackup(simulation.disk(name), DATA);
+  world.start(a, b);
+  await pause(simulation, 10_000);
+  await write(world, a, 100, 101);
+}
+
+async function exportSetAside(world: SeededPods, pod: Pod): Promise<string[]> {
+  const exported: string[] = [];
+  const fail = (text: string): never => expect.fail(text);
+  await new LogExport(`${DATA}/set-aside/1`, 'orders', {
+    ...world.modulesOf(pod),
+    write: async (_from, records) => {
+      exported.push(...records.map(({ value }) => new TextDecoder().decode(value)));
+    },
+    notice: () => undefined,
+    fault: fail,
+  }).run();
+  return exported;
+}
+
+describe('old copies of the data directories beside a surviving disk', () => {
+  it('are rejected if their brokers have been replaced since', () =>
+    withCluster(async (world, a, b, c) => {
+      for (const pod of [a, b]) await copy(world, pod);
+      for (const pod of [a, b]) {
+        world.wipe(pod);
+        await heal(world);
+      }
+      await write(world, c, 5, 10);
+      await pause(world.simulation, 5000);
+      await lose(world, a, b, c);
+      for (const pod of [a, b]) await putBack(world, pod);
+      for (const { name } of [a, b, c]) await acceptBackup(world.simulation.disk(name), DATA);
+      world.start(c, a, b);
+      await pause(world.simulation, 20_000);
+      for (const pod of [a, b]) expect(pod.reasons.join()).toContain('was removed');
+      await recover(brokerOf(c), world.simulation);
+      expect(await readAll(brokerOf(c), 'orders')).toEqual(valuesUpTo(10));
+    }));
+
+  it('leave no partial copy in set-aside if the survivor crashes while it copies', () =>
+    withCluster(async (world, a, b, c) => {
+      const { simulation } = world;
+      await outvote(world, a, b, c);
+      const stop = simulation.disk(c.name).onOperation(({ path }) => {
+        if (!/set-aside.*orders-0.*\.log/.test(path)) return;
+        stop();
+        simulation.after(0, () => world.kill(c));
+      });
+      world.start(c);
+      expect(await world.until(() => !c.isRunning)).toBe(true);
+      await heal(world);
+      expect((await exportSetAside(world, c)).slice(-5)).toEqual(valuesUpTo(10).slice(5));
+    }));
+
+  it('make the survivor set aside the records that they lack, if they elect a leader without it', () =>
+    withCluster(async (world, a, b, c) => {
+      const { simulation } = world;
+      await outvote(world, a, b, c);
+      await heal(world);
+      expect((await brokerOf(a).clusterHealth()).reasons).toEqual([
+        expect.stringContaining('broker 3, which kept them in /data/set-aside'),
+      ]);
+
+      const exported = await exportSetAside(world, c);
+      expect(exported.slice(-5)).toEqual(valuesUpTo(10).slice(5));
+
+      await removeDirectory({ disk: simulation.disk(c.name), path: `${DATA}/set-aside` });
+      await pause(simulation, 11_000);
+      expect((await brokerOf(a).clusterHealth()).reasons).toEqual([]);
+    }));
+});

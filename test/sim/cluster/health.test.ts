@@ -1,0 +1,78 @@
+// Goal: `cluster health` reports why a partition is out of sync, and how to fix a broker whose
+// metadata is damaged.
+// Method: simulated brokers. One is down, or its metadata log is damaged.
+import { expect, test } from 'vitest';
+import { movePartitions } from '../../../src/broker/admin-operation-registry.ts';
+import { METADATA_PARTITION } from '../../../src/cluster/metadata/metadata-partition.ts';
+import { nodeId } from '../../../src/model/ids.ts';
+import { partitionKey } from '../../../src/model/topic-partition.ts';
+import { DATA_DIRECTORY, hostOf } from '../../../src/sim/sim-cluster.ts';
+import { inWorld, pause, type World } from '../../support/sim-broker.ts';
+
+const TOPIC = 'orders';
+
+async function reasonsAt({ cluster }: World, id: number): Promise<readonly string[]> {
+  return (await cluster.broker(id).clusterHealth()).reasons;
+}
+
+test('the health report shows why a partition is moving, and which broker the move is waiting for', async () => {
+  await inWorld({ brokers: 3 }, async (world) => {
+    const { cluster, simulation } = world;
+    await cluster.broker(1).createTopic({ name: TOPIC, placed: [[1, 2]] });
+    await cluster.stopBroker(3);
+    await pause(simulation, 1000);
+    const admin = cluster.broker(1);
+    const move = { topic: TOPIC, partition: 0, replicas: [1, 3] };
+    await admin.ask(movePartitions, { moves: [move], reason: 'by hand' });
+    await pause(simulation, 1000);
+    expect(await reasonsAt(world, 2)).toEqual([
+      `Broker 3 on ${hostOf(3)} cannot be reached.`,
+      'orders/0 has 2 of 3 replicas in sync, because it is moving (by hand): waits for broker 3, which is away.',
+    ]);
+    await cluster.startBroker(3);
+    await pause(simulation, 5000);
+    expect(await reasonsAt(world, 2)).toEqual([]);
+  });
+});
+
+test('a damaged metadata replica is reported with the command that fixes it, and another broker becomes a voter', async () => {
+  const settings = { 'metadata.voters': 3, 'journal.bytes': 0 };
+  await inWorld({ brokers: 3, settings }, async (world) => {
+    const { cluster, simulation } = world;
+    await cluster.join(4);
+    // Kill the broker instead of stopping it. After a clean shutdown, it would skip reading the log
+    // at startup and would not notice the damage.
+    cluster.kill(3);
+    const disk = simulation.disk(hostOf(3));
+    const directory = `${DATA_DIRECTORY}/__cluster_metadata-0`;
+    const log = (await disk.list(directory)).find(({ name }) => name.endsWith('.log'))!;
+    const file = await disk.open(`${directory}/${log.name}`, 'write');
+    await file.write(100, [new Uint8Array(100).fill(7)]);
+    await file.sync();
+    await file.close();
+    await cluster.startBroker(3);
+    await pause(simulation, 3000);
+    const [reason, ...others] = await reasonsAt(world, 1);
+    expect(reason).toMatch(
+      /^Broker 3: .*__cluster_metadata-0.*; add a new broker, then replace this one with: npx flotilla broker replace 3 NEW_ID\.$/,
+    );
+    expect(others).toEqual([]);
+    await pause(simulation, 80_000);
+    const replica = cluster.replica(1, partitionKey(METADATA_PARTITION))!;
+    const voters = replica.raft.configuration.voters.map(({ nodeId }) => nodeId);
+    expect(new Set(voters)).toEqual(new Set([1, 2, 4].map(nodeId)));
+  });
+});
+
+test("a partition's description includes the leader's state even if the limit on forwarded requests prevents querying every replica", async () => {
+  const limits = { host: { forwardedMax: 2 } };
+  await inWorld({ brokers: 4, limits }, async (world) => {
+    const { cluster, simulation } = world;
+    const partition = { topic: TOPIC, partition: 0 };
+    await cluster.broker(1).createTopic({ name: TOPIC, placed: [[2, 3, 4]] });
+    await cluster.broker(2).transferLeadership(partition, nodeId(4));
+    await pause(simulation, 1000);
+    const { replicas } = await cluster.broker(1).describePartition(partition);
+    expect(replicas.map((replica) => replica.isReachable)).toEqual([true, false, true]);
+  });
+});

@@ -1,0 +1,9 @@
+// Goal: with every feature in use, mistakes can be undone, and lost disks cost only what was not
+// archived. Method: a few seeds of the random scenario.
+// `npm run suite -- archive --recovery 1..500` runs more.
+import { expect, test } from 'vitest';
+import { runRecoveryScenario } from '../../support/recovery-scenario.ts';
+
+test.each([5, 7, 8])('the cluster matches the model after the actions of seed %i', async (seed) => {
+  expect(await runRecoveryScenario(seed)).not.toBe('');
+});

@@ -1,0 +1,95 @@
+// Goal: a wall clock that is weeks ahead does not cause a broker to delete data. This holds whether
+// the clock jumps while the broker is running or while it is stopped.
+// Method: change the wall clock of one simulated broker.
+import { expect, test } from 'vitest';
+import { iterateRecords } from '../../../src/record/iterate-records.ts';
+import { hostOf } from '../../../src/sim/sim-cluster.ts';
+import { commitOf, committedOffset, persistently } from '../../support/group-member.ts';
+import {
+  batchOf,
+  inWorld,
+  keyedBatchOf,
+  pause,
+  readAll,
+  type World,
+} from '../../support/sim-broker.ts';
+
+const HOUR = 3_600_000;
+const WEEKS = 21 * 24 * HOUR;
+
+async function write({ cluster }: World, value: string): Promise<void> {
+  const request = { topic: 'kept', partition: 0, acks: -1 as const, timeoutMs: 5000 };
+  await cluster.broker(1).produce({ ...request, records: batchOf(value) });
+}
+
+async function create({ cluster }: World): Promise<void> {
+  const configs = {
+    'retention.ms': String(7 * 24 * HOUR),
+    'message.timestamp.type': 'LogAppendTime',
+  };
+  await cluster.broker(1).createTopic({ name: 'kept', placed: [[1]], configs });
+}
+
+function setClock({ simulation }: World, wallMs: number): void {
+  simulation.skewOf(hostOf(1)).wallMs = wallMs;
+}
+
+test('a clock that jumps ahead does not make retention delete records, whether the broker is running or stopped at the time of the jump', async () => {
+  const settingsOf = () => ({ 'log.retention.check.interval.ms': 1000 });
+  await inWorld({ brokers: 1, settingsOf }, async (world) => {
+    const { cluster, simulation } = world;
+    await create(world);
+    await write(world, 'a record');
+    await pause(simulation, 11_000);
+    setClock(world, WEEKS);
+    await pause(simulation, 11_000);
+    await cluster.stopBroker(1);
+    setClock(world, 2 * WEEKS);
+    await cluster.startBroker(1);
+    await pause(simulation, 20_000);
+    expect(await readAll(cluster.broker(1), 'kept')).toEqual(['a record']);
+  });
+});
+
+test("committed offsets do not expire if the broker's clock is weeks ahead at startup and is corrected later", async () => {
+  const settingsOf = () => ({ 'offsets.retention.check.interval.ms': 1000 });
+  await inWorld({ brokers: 1, settingsOf }, async (world) => {
+    const { cluster, simulation } = world;
+    const wait = (ms: number) => pause(simulation, ms);
+    await create(world);
+    const commit = () => cluster.broker(1).group(commitOf('billing', 'kept', 7));
+    await persistently(commit, wait);
+    await cluster.stopBroker(1);
+    setClock(world, WEEKS);
+    await cluster.startBroker(1);
+    const committed = () => committedOffset(cluster.broker(1), 'billing', 'kept');
+    expect(await persistently(committed, wait)).toBe(7);
+    setClock(world, 0);
+    await wait(10_000);
+    expect(await committed()).toBe(7);
+  });
+});
+
+test('a clock that jumps ahead does not make compaction remove tombstones before consumers can read them', async () => {
+  const settings = { 'journal.bytes': 0, 'log.cleaner.backoff.ms': 1000 };
+  await inWorld({ brokers: 1, settings }, async (world) => {
+    const { cluster, simulation } = world;
+    const configs = { 'cleanup.policy': 'compact', 'segment.ms': '1000' };
+    await cluster.broker(1).createTopic({ name: 'table', placed: [[1]], configs });
+    for (const value of ['old', null]) {
+      const records = keyedBatchOf(['key', value]);
+      const request = { topic: 'table', partition: 0, acks: -1 as const, timeoutMs: 5000 };
+      await cluster.broker(1).produce({ ...request, records });
+    }
+    // Wait until the log has been compacted and the leader knows that compaction has finished on
+    // every replica.
+    await pause(simulation, 20_000);
+    setClock(world, WEEKS);
+    await pause(simulation, 20_000);
+    const read = { topic: 'table', partition: 0, offset: 0, bytesMin: 1, bytesMax: 1e6 };
+    const { batches } = await cluster.broker(1).fetch({ ...read, waitMsMax: 0 });
+    expect(batches.flatMap((batch) => [...iterateRecords(batch)])).toMatchObject([
+      { offset: 1, value: null },
+    ]);
+  });
+});

@@ -1,0 +1,133 @@
+// Goal: a delayed or repeated request never commits only part of a transaction, and never loses or
+// adds a record. This must hold even for clients that keep the same producer epoch from one
+// transaction to the next.
+// Method: simulated brokers, and connections that use the same request versions as real clients.
+import { describe, expect, test } from 'vitest';
+import { BrokerError } from '../../../src/model/errors.ts';
+import { ProfiledClient } from '../../support/kafka-client-profiles.ts';
+import { A, B, onStage, STATES } from '../../support/transaction-stage.ts';
+
+const CLUSTER = { hasGateways: true };
+const ALONE = { ...CLUSTER, brokers: 1 };
+
+describe('a delayed EndTxn that arrives after the client has already retried it at another coordinator (KAFKA-17754)', () => {
+  test.each([
+    ['aiokafka', 'abort', 2],
+    ['aiokafka', 'abort', 1],
+    ['librdkafka', 'commit', 1],
+    // The broker mistakes this client for kafkajs, so it forwards the client's transactional
+    // requests to the new coordinator.
+    ['sarama for Kafka 2.0', 'commit', 2],
+  ] as const)(
+    'does not end the next transaction (client: %s, delayed request: %s, final coordinator: broker %i)',
+    (name, late, at) =>
+      onStage(CLUSTER, async (stage) => {
+        const first = await ProfiledClient.connect(stage, name, { host: 'slow' });
+        const second = await ProfiledClient.connect(stage, name, { broker: 2 });
+        const producer = await first.start();
+        await first.add(producer, B);
+        await first.raw.ask('AddOffsetsToTxn', 1, { ...producer, groupId: 'readers' });
+        stage.simulation.network.stall('slow', 'broker-1', 1500);
+        const delayed = first.end(producer, late);
+        await stage.lead(STATES, 2);
+        expect(await second.end(producer, late)).toBe('ok');
+        await second.add(producer, A);
+        expect(await second.write(producer, A, 'debit')).toBe('ok');
+        if (at === 1) await stage.lead(STATES, 1);
+        expect(await delayed).not.toBe('ok');
+        await stage.lead(STATES, 2);
+        await second.add(producer, A);
+        expect(await second.write(producer, A, 'credit', 1)).toBe('ok');
+        expect(await second.end(producer, late === 'abort' ? 'commit' : 'abort')).toBe('ok');
+        expect(await stage.values(A)).toEqual(late === 'abort' ? ['debit', 'credit'] : []);
+      }),
+  );
+});
+
+test('kafkajs, which never retries an EndTxn, can commit after the coordinator has moved to another broker and back', () =>
+  onStage(CLUSTER, async (stage) => {
+    let first = await ProfiledClient.connect(stage, 'kafkajs');
+    const second = await ProfiledClient.connect(stage, 'kafkajs', { broker: 2 });
+    const producer = await first.start();
+    await first.add(producer, A);
+    await stage.pause(5000);
+    expect(first.raw.isClosed).toBe(false);
+    await stage.lead(STATES, 2);
+    await second.end(producer, 'commit');
+    await second.add(producer, A);
+    await second.write(producer, A, 'a');
+    await stage.pause(3000);
+    await stage.lead(STATES, 1);
+    if (first.raw.isClosed) {
+      first = await ProfiledClient.connect(stage, 'kafkajs on a later connection');
+    }
+    expect(await first.end(producer, 'commit')).toBe('ok');
+    expect(await stage.values(A)).toEqual(['a']);
+  }));
+
+test('kafkajs can commit a transaction over an old connection after the coordinator has moved away from that broker and back', () =>
+  onStage(CLUSTER, async (stage) => {
+    const first = await ProfiledClient.connect(stage, 'kafkajs');
+    const second = await ProfiledClient.connect(stage, 'kafkajs', { broker: 2 });
+    const producer = await first.start();
+    await first.add(producer, A);
+    expect(await first.end(producer, 'commit')).toBe('ok');
+    await stage.lead(STATES, 2);
+    await second.add(producer, A);
+    await second.write(producer, A, 'a');
+    await stage.lead(STATES, 1);
+    expect(await first.end(producer, 'commit')).toBe('ok');
+    expect(await stage.values(A)).toEqual(['a']);
+  }));
+
+test('a kafkajs client stays connected while the transaction coordinator is unavailable', () =>
+  onStage(CLUSTER, async (stage) => {
+    const client = await ProfiledClient.connect(stage, 'kafkajs');
+    const producer = await client.start();
+    await client.add(producer, A);
+    await client.write(producer, A, 'a');
+    // Kill two of the three brokers, so that no coordinator can be elected.
+    for (const id of [2, 3]) stage.cluster.kill(id, 'power');
+    await stage.pause(30_000);
+    await expect(stage.broker.findTransactionCoordinator('pay')).rejects.toThrow(BrokerError);
+    expect(client.raw.isClosed).toBe(false);
+  }));
+
+describe('a batch that has the same sequence numbers as an aborted batch', () => {
+  test.each([
+    'kafkajs',
+    'kafkajs on a later connection',
+    'platformatic',
+    'platformatic on a later connection',
+  ] as const)('is written instead of being dropped as a duplicate (client: %s)', (name) =>
+    onStage(ALONE, async (stage) => {
+      const client = await ProfiledClient.connect(stage, name);
+      const producer = await client.start();
+      for (const outcome of ['abort', 'commit'] as const) {
+        await client.add(producer, A);
+        expect(await client.write(producer, A, 'payment')).toBe('ok');
+        await client.end(producer, outcome);
+      }
+      expect(await stage.values(A)).toEqual(['payment']);
+    }),
+  );
+
+  test.each(['aiokafka', 'kafka-go', 'kafkajs'] as const)(
+    'is not written if it is a late duplicate from a connection that the client has abandoned (client: %s)',
+    (name) =>
+      onStage(ALONE, async (stage) => {
+        const abandoned = await ProfiledClient.connect(stage, name);
+        const client = await ProfiledClient.connect(stage, name);
+        const producer = await client.start();
+        await client.add(producer, A);
+        await client.write(producer, A, 'x');
+        await client.end(producer, 'abort');
+        await client.add(producer, A);
+        const copy = await abandoned.write(producer, A, 'x').catch(() => 'disconnected');
+        expect(await client.write(producer, A, 'y', 1)).toBe('ok');
+        await client.end(producer, 'commit');
+        expect(await stage.values(A)).toEqual(['y']);
+        expect(copy).not.toBe('ok');
+      }),
+  );
+});

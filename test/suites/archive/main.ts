@@ -1,0 +1,114 @@
+/**
+ * `npm run suite -- archive` runs the object store contract tests against a real S3 server (MinIO),
+ * and then tests restoring a cluster from its archive. If MinIO is not installed, the contract
+ * tests are skipped and the archive is kept in a local directory. `--drill 2000` runs only the
+ * recovery drill, with 2 GB.
+ */
+import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { installNatives } from '../../../src/cli/native-modules.ts';
+import { openObjectStore } from '../../../src/nodejs/object-stores/store-factory.ts';
+import { OBJECT_STORE_CASES } from '../../contract/object-store.cases.ts';
+import { Results } from '../interop/results.ts';
+import { runArchiveScenario } from '../../support/archive-scenario.ts';
+import { ClusterProcesses } from '../../support/cluster-processes.ts';
+import { commandLine } from '../../support/command-line.ts';
+import { INSTALL_MINIO, SECRET_KEY, startMinio, type Minio } from '../../support/minio.ts';
+import { runRecoveryScenario } from '../../support/recovery-scenario.ts';
+import { runDrill, type Bucket } from './drill.ts';
+import { runRecoveryDrill } from './recovery-drill.ts';
+
+const { values } = commandLine({
+  usage:
+    'npm run suite -- archive [--only CLIENT,...] | --drill MEGABYTES | --seeds FIRST..LAST | --recovery FIRST..LAST',
+  takesNames: false,
+  options: {
+    drill: { type: 'string' },
+    only: { type: 'string' },
+    seeds: { type: 'string' },
+    recovery: { type: 'string' },
+  },
+});
+const drillBytes = 1e6 * Number(values.drill ?? 40);
+assert.ok(drillBytes >= 1e7, '--drill takes a number of megabytes, at least 10.');
+const results = new Results((line) => console.log(line));
+
+async function simulate(
+  range: string,
+  scenario: (seed: number) => Promise<string | void>,
+): Promise<void> {
+  const [first = 1, last = first] = range.split('..').map(Number);
+  for (let seed = first; seed <= last; seed += 1) {
+    await results.try(`seed ${seed}`, () => scenario(seed));
+  }
+}
+
+async function checkContract(minio: Minio): Promise<void> {
+  const open = () => openObjectStore({ ...minio, url: `${minio.url}/contract` }, {});
+  for (const [name, run] of Object.entries(OBJECT_STORE_CASES)) {
+    await results.try(`MinIO ${name}`, () => run(open, 1005));
+  }
+}
+
+async function checkStartup(minio: Minio, directory: string): Promise<void> {
+  const wrongKeys = join(directory, 'wrong-credentials');
+  writeFileSync(wrongKeys, `aws_access_key_id = test\naws_secret_access_key = ${SECRET_KEY}-old\n`);
+  const mistakes = {
+    'a wrong bucket': { 'remote.storage.url': 's3://no-such-bucket' },
+    'a wrong secret key': { 'remote.storage.credentials.location': wrongKeys },
+  };
+  for (const [name, mistake] of Object.entries(mistakes)) {
+    await results.try(`${name} stops the first start`, async () => {
+      const settings = { ...bucketOf(minio, directory).settings, ...mistake };
+      await using cluster = await ClusterProcesses.format({ brokers: 1, settings });
+      cluster.startBroker(1);
+      await cluster.until('the broker has exited', async () => !cluster.isRunning(1));
+      assert.match(cluster.logOf(1), /The archive at \S+ cannot be used/);
+      assert.ok(!cluster.logOf(1).includes(SECRET_KEY));
+      return cluster.logOf(1).trim().split('\n').at(-1);
+    });
+  }
+}
+
+function bucketOf(minio: Minio | undefined, directory: string, name = 'drill'): Bucket {
+  const url =
+    minio === undefined ? pathToFileURL(join(directory, name)).href : `${minio.url}/${name}`;
+  if (minio === undefined)
+    return { settings: { 'remote.storage.url': url }, options: ['--from', url] };
+  const { endpoint, credentialsFile } = minio;
+  return {
+    settings: {
+      'remote.storage.url': url,
+      'remote.storage.endpoint': endpoint,
+      'remote.storage.credentials.location': credentialsFile,
+    },
+    options: ['--from', url, '--endpoint', endpoint, '--credentials-file', credentialsFile],
+  };
+}
+
+async function drill(): Promise<void> {
+  const directory = mkdtempSync(join(tmpdir(), 'flotilla-archive-'));
+  try {
+    await using minio = await startMinio(directory);
+    if (minio === undefined) results.skip(`MinIO: not on this machine (${INSTALL_MINIO})`);
+    else if (values.drill === undefined) {
+      await checkContract(minio);
+      await checkStartup(minio, directory);
+    }
+    const clients = (values.only ?? 'flotilla,kafkajs,confluent,java').split(',');
+    if (values.drill === undefined) await runDrill(bucketOf(minio, directory), clients, results);
+    await runRecoveryDrill(bucketOf(minio, directory, 'recovery'), drillBytes, results);
+  } finally {
+    rmSync(directory, { recursive: true, force: true });
+  }
+}
+
+await installNatives();
+if (values.seeds !== undefined) await simulate(values.seeds, runArchiveScenario);
+if (values.recovery !== undefined) await simulate(values.recovery, runRecoveryScenario);
+if ((values.seeds ?? values.recovery) === undefined) await drill();
+for (const line of results.summary()) console.log(line);
+process.exit(results.hasFailed ? 1 : 0);

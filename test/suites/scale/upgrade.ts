@@ -1,0 +1,163 @@
+/**
+ * Performs a rolling upgrade from an earlier release, a rollback, and a second upgrade, while
+ * producers and consumers run. It then finalizes the upgrade and checks that:
+ *
+ * - Partition reassignment, compaction and transactions work.
+ * - A running group can switch to the new consumer protocol.
+ * - The earlier release refuses to start on the upgraded data.
+ *
+ * A separate, shorter test upgrades from the earlier multithreaded release. Set `UPGRADE_FROM` to a
+ * commit to test only that release.
+ */
+import { spawnSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { listMoves, movePartitions } from '../../../src/broker/admin-operation-registry.ts';
+import { builtCommand } from '../../support/built-command.ts';
+import { ClusterProcesses } from '../../support/cluster-processes.ts';
+import { flotilla } from '../../support/run-command.ts';
+import { History } from '../../e2e/cluster/history.ts';
+import { compactTable, refuseCompaction } from './compaction.ts';
+import { ConvertedGroup } from './converted-group.ts';
+import { assertNone, showCount } from './figures.ts';
+import { commandOf, type Release } from './released.ts';
+import { refuseTransactions, runTransactions } from './transactions.ts';
+
+interface OldRelease extends Release {
+  /**
+   * True if the release supports partition reassignment. If it does not, the upgraded cluster must
+   * reject reassignments until the upgrade is finalized.
+   */
+  readonly canMove: boolean;
+}
+
+const RELEASES: readonly OldRelease[] = [
+  { commit: 'ac51eae', main: 'dist/cli/main.js', canMove: false },
+  { commit: '3c4b02e', main: 'dist/command/main.js', canMove: true },
+];
+const WITH_THREADS: Release = { commit: '548e66a8', main: 'dist/command/main.js' };
+const PARTITIONS = 3;
+const REFUSAL_MS_MAX = 30_000;
+/**
+ * The timeout must be long enough for compaction to remove a tombstone. That takes two passes, and
+ * compaction checks for work only every 15 seconds.
+ */
+const WAIT_MS_MAX = 180_000;
+
+export async function showUpgrade(tell: (line: string) => void): Promise<string> {
+  const results: string[] = [];
+  const { UPGRADE_FROM: only } = process.env;
+  for (const release of RELEASES) {
+    if (only === undefined || only === release.commit) {
+      results.push(await upgradeFrom(release, tell));
+    }
+  }
+  if (only === undefined || only === WITH_THREADS.commit)
+    results.push(await upgradeFromThreads(tell));
+  return results.join('; ');
+}
+
+/**
+ * Upgrades from the old release that had a `threads` setting and one write-ahead journal per
+ * thread. The setting stays in the config. One broker is killed instead of stopped, so the new
+ * release must recover records from those journals.
+ */
+async function upgradeFromThreads(tell: (line: string) => void): Promise<string> {
+  const [released, current] = [commandOf(WITH_THREADS, tell), await builtCommand()];
+  const commands = new Map([1, 2, 3].map((nodeId) => [nodeId, released]));
+  await using cluster = await ClusterProcesses.start({
+    commandOf: (id) => commands.get(id)!,
+    settings: { threads: 2 },
+    waitMsMax: WAIT_MS_MAX,
+  });
+  const hasJournals = (id: number): boolean =>
+    existsSync(join(cluster.place(id).dataPath, 'threads'));
+  await cluster.createTopic('numbers', 2 * PARTITIONS);
+  const history = new History(cluster, 'numbers', 2 * PARTITIONS);
+  for (const nodeId of cluster.nodeIds) {
+    await history.progress(300);
+    if (!hasJournals(nodeId)) throw new Error(`broker ${nodeId} does not run with threads`);
+    if (nodeId === 2) await cluster.kill9(nodeId);
+    commands.set(nodeId, current);
+    await cluster.restart(nodeId);
+    await cluster.waitHealthy();
+    if (!cluster.logOf(nodeId).includes('threads-ignored')) {
+      throw new Error(`broker ${nodeId} did not warn about threads`);
+    }
+    tell(`broker ${nodeId} runs this release`);
+  }
+  await history.progress(300);
+  await history.stopProducers();
+  await history.stopReaders();
+  const { violations, figures } = await history.check();
+  assertNone(violations);
+  await cluster.stopBroker(2);
+  if (cluster.nodeIds.some(hasJournals)) throw new Error('thread journals are left');
+  return (
+    `three brokers running ${WITH_THREADS.commit} with threads=2, all upgraded to this release under load (one after kill -9): ` +
+    `${showCount(figures.acknowledged)} records acknowledged, 0 lost, ${figures.refused} rejected, ${figures.unknown} with an unknown outcome; no thread journal is left`
+  );
+}
+
+async function upgradeFrom(release: OldRelease, tell: (line: string) => void): Promise<string> {
+  const { commit, canMove } = release;
+  const [released, current] = [commandOf(release, tell), await builtCommand()];
+  const commands = new Map([1, 2, 3].map((nodeId) => [nodeId, released]));
+  await using cluster = await ClusterProcesses.start({
+    commandOf: (id) => commands.get(id)!,
+    waitMsMax: WAIT_MS_MAX,
+  });
+  await cluster.createTopic('numbers', PARTITIONS);
+  const history = new History(cluster, 'numbers', PARTITIONS);
+  await using group = await ConvertedGroup.start(cluster, 'numbers');
+  for (const command of [current, released, current]) {
+    for (const nodeId of cluster.nodeIds) {
+      await history.progress(300);
+      commands.set(nodeId, command);
+      await cluster.restart(nodeId);
+      await cluster.waitHealthy();
+    }
+    await history.progress(300);
+    tell(`all brokers run ${command === current ? 'this release' : commit}`);
+  }
+  const move = [{ topic: 'numbers', partition: 0, replicas: [1, 2] }];
+  if (!canMove) {
+    const refusal = await cluster
+      .client()
+      .then((one) => one.ask(movePartitions, { moves: move, reason: 'too early' }))
+      .then(() => 'the request was not rejected', String);
+    if (!refusal.includes('cluster upgrade --finalize')) throw new Error(refusal);
+  }
+  await refuseCompaction(cluster);
+  await refuseTransactions(cluster, tell);
+  await group.refuseConversion();
+  const env = { FLOTILLA_BROKERS: cluster.urls.join(',') };
+  const finalized = await flotilla(['cluster', 'upgrade', '--finalize'], { env });
+  if (finalized.code !== 0) throw new Error(finalized.stderr);
+  await (await cluster.client()).ask(movePartitions, { moves: move, reason: 'shown' });
+  await cluster.until('the partition has moved', async () => {
+    return (await (await cluster.client()).ask(listMoves, {})).length === 0;
+  });
+  const transacted = await runTransactions(cluster);
+  const compacted = await compactTable(cluster);
+  await group.convert(() => history.progress(300));
+  await history.stopProducers();
+  const converted = await group.finish();
+  await history.stopReaders();
+  const { violations, figures } = await history.check();
+  assertNone(violations);
+  await cluster.stopBroker(1);
+  const { configPath } = cluster.place(1);
+  const old = spawnSync(process.execPath, [released, 'broker', 'start', '--config', configPath], {
+    encoding: 'utf8',
+    timeout: REFUSAL_MS_MAX,
+  });
+  const said = `${old.stdout}${old.stderr}`;
+  if (old.status !== 1 || !said.includes('has format version')) {
+    throw new Error(`${commit} did not reject the data of a finalized upgrade: ${said}`);
+  }
+  return (
+    `three brokers upgraded from ${commit} to this release, rolled back, and upgraded again under load: ` +
+    `${showCount(figures.acknowledged)} records acknowledged, 0 lost, ${figures.refused} rejected, ${figures.unknown} with an unknown outcome; once the upgrade was finalized, a partition moved, ${transacted}, ${converted}, and ${compacted}`
+  );
+}

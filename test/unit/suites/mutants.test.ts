@@ -1,0 +1,60 @@
+// Goal: every mutant (a deliberate bug) still applies to the current source code, and has a stored
+// result showing that a test detects it.
+// Method: each mutant's edits are applied to the source text, but the mutated code is not run here.
+// mutants-found.test.ts runs the fastest mutation tests, and `npm run suite -- mutants` runs all of
+// them.
+import { readFileSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import { MUTANTS } from '../../suites/mutants/mutants.ts';
+import { applyEdits } from '../../suites/mutants/planted-tree.ts';
+import { mutantsPage } from '../../suites/mutants/page.ts';
+import { notFound } from '../../suites/mutants/results.ts';
+import { KNOWN_FAULTS } from '../../support/known-faults.ts';
+
+/**
+ * True if `pattern` matches the source of the test file, or of a `.cases.ts` file that it imports.
+ * This is used to check that a test title still exists.
+ */
+function hasTitle(file: string, pattern = ''): boolean {
+  // Golden file tests and seeded tests build their titles at run time, so those titles do not
+  // appear in the source. Assume that they exist.
+  if (file.startsWith('golden/') || /seed \d/.test(pattern)) return true;
+  const url = new URL(`../../${file}`, import.meta.url);
+  const source = readFileSync(url, 'utf8');
+  const cases = [...source.matchAll(/from '(.+\.cases\.ts)'/g)].map(([, path]) =>
+    readFileSync(new URL(path!, url), 'utf8'),
+  );
+  return [source, ...cases].some((text) => new RegExp(pattern).test(text));
+}
+
+describe('the mutants (deliberate bugs for mutation testing)', () => {
+  it.each(Object.entries(MUTANTS))(
+    'can each be applied to the current source code (%s)',
+    (_, { edits, finders }) => {
+      const changed = applyEdits(edits);
+      expect(changed.size).toBeGreaterThan(0);
+      expect(finders.length).toBeGreaterThan(0);
+    },
+  );
+
+  it('select their tests by titles that still exist', () => {
+    const stale = Object.entries(MUTANTS).filter(([, { finders }]) =>
+      finders.some((finder) => finder.kind === 'tests' && !hasTitle(finder.file, finder.title)),
+    );
+    expect(stale.map(([name]) => name)).toEqual([]);
+  });
+
+  it('include a mutant for every known bug', () => {
+    const planted = new Set<string>(Object.values(MUTANTS).flatMap(({ faults }) => faults));
+    expect(Object.keys(KNOWN_FAULTS).filter((fault) => !planted.has(fault))).toEqual([]);
+  });
+
+  it('each have a stored result showing that their tests catch them (to record one, run `npm run suite -- mutants --write NAME`)', () => {
+    expect(notFound(MUTANTS)).toEqual([]);
+  });
+
+  it('match the list in docs/internals/testing/mutants.md (to regenerate it, run `npm run suite -- mutants --page`)', () => {
+    const page = new URL('../../../docs/internals/testing/mutants.md', import.meta.url);
+    expect(readFileSync(page, 'utf8')).toBe(mutantsPage(MUTANTS));
+  });
+});

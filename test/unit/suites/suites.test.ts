@@ -1,0 +1,26 @@
+// Goal: no test is forgotten, and none runs twice. Method: compare the files in test/ with those
+// that `npm test` and the suites select.
+import { expect, it } from 'vitest';
+import { SUITES } from '../../suites/suites.ts';
+import { LISTED_FILES, testFiles } from '../../suites/test-files.ts';
+import { readJson, sourceFiles } from '../../tidy/sources.ts';
+
+const files = sourceFiles('test')
+  .map(({ path }) => path)
+  .filter((path) => path.endsWith('.test.ts'));
+
+it('each test file runs in `npm test` or in exactly one suite', () => {
+  const inSuites = Object.values(SUITES).flatMap(({ command }) =>
+    command.filter((word) => word.endsWith('.test.ts')),
+  );
+  expect([...testFiles('quick'), ...inSuites].toSorted()).toEqual(files.toSorted());
+});
+
+it('the lists of smoke tests and slow tests name only existing files', () => {
+  expect(LISTED_FILES.filter((path) => !files.includes(path))).toEqual([]);
+});
+
+it('package.json has at most 12 scripts', () => {
+  const { scripts } = readJson('package.json') as { scripts: object };
+  expect(Object.keys(scripts).length).toBeLessThanOrEqual(12);
+});
