@@ -38,7 +38,7 @@ const takeWord = (): string => process.argv.splice(2, 1)[0] ?? '';
 
 async function main(): Promise<unknown> {
   if (process.argv[2]?.startsWith('-') !== false) {
-    const { compareCommand } = await import('./run/command.ts');
+    const { compareCommand } = await import('./compare/command.ts');
     return compareCommand.addHelpText('after', `\n${NAMES}`).parseAsync();
   }
   const name = takeWord();

@@ -4,7 +4,7 @@ import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { fromMaven, runSteps, type Step } from '../../test/suites/interop/install.ts';
-import type { Library } from '../node/plan.ts';
+import type { Library } from '../compare/node/plan.ts';
 
 const CACHE = join(process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache'), 'flotilla-bench');
 const JAVA_CLASS_PATH = join(CACHE, 'kafka.class-path');

@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { CliError } from '../../src/cli/cli-error.ts';
-import { CLOUD } from '../run/rows.ts';
+import { CLOUD } from '../compare/rows.ts';
 import { SlowDisk } from './slow-disk.ts';
 
 const run = promisify(execFile);

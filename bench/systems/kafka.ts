@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { freePorts, HOST } from '../../test/support/free-ports.ts';
 import { kafkaClassPath } from '../peers/install.ts';
-import { jvmCompilersMs } from '../run/processes.ts';
+import { jvmCompilersMs } from '../compare/processes.ts';
 import type { Cluster, ClusterOptions } from './cluster.ts';
 import { ServerProcess } from './server-process.ts';
 

@@ -6,7 +6,7 @@ import { execSync } from 'node:child_process';
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { writeClientPackage } from './client-package.mjs';
+import { writeClientPackage } from './build/client-package.mjs';
 
 const directory = mkdtempSync(join(tmpdir(), 'flotilla-client-'));
 try {

@@ -2,7 +2,7 @@ import { fileURLToPath } from 'node:url';
 
 /**
  * The path of the CLI's entry point, which is next to this file whether it is compiled, bundled
- * (config/tooling/bundle-command.mjs) or run under tsx.
+ * (config/tooling/build/bundle-command.mjs) or run under tsx.
  */
 export function mainPath(): string {
   const extension = import.meta.url.endsWith('.ts') ? 'ts' : 'js';

@@ -2,7 +2,7 @@
 /**
  * The entry point of the installed command. It sets the size of libuv's thread pool, which libuv
  * reads only once, at the first asynchronous file operation. Loading an ES module would already
- * perform such an operation, so this file is built as CommonJS (config/tooling/bundle-command.mjs).
+ * perform such an operation, so this file is built as CommonJS (config/tooling/build/bundle-command.mjs).
  */
 import { poolSizeToSet } from '../nodejs/thread-pool.ts';
 

@@ -93,7 +93,7 @@ async function compile(dist: string): Promise<void> {
     if (!existsSync(join(dist, 'cli/main.js'))) throw error;
   }
   // Import the bundler lazily, because most test runs reuse an existing build and do not need it.
-  const { bundleAll } = await import('../../config/tooling/bundle-all.mjs');
+  const { bundleAll } = await import('../../config/tooling/build/bundle-all.mjs');
   await bundleAll(dist);
 }
 

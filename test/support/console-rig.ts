@@ -5,7 +5,7 @@
 import axe from 'axe-core';
 import { type Browser, type BrowserContextOptions, chromium, type Page } from 'playwright-core';
 import { expect } from 'vitest';
-import { bundleConsole } from '../../config/tooling/bundle-console.mjs';
+import { bundleConsole } from '../../config/tooling/build/bundle-console.mjs';
 import { type ClusterOptions, startCluster, type TestCluster } from '../../src/testing/index.ts';
 import { chromiumPath } from './chromium.ts';
 import { WAIT_MS_MAX } from './time-limits.ts';

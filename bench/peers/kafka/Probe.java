@@ -9,7 +9,7 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 
 /**
  * The availability probe for Kafka, with the client's default settings. See
- * bench/availability/history.ts for its output. It exits when stdin closes.
+ * bench/scenarios/availability/history.ts for its output. It exits when stdin closes.
  */
 public final class Probe {
   public static void main(String[] args) throws Exception {

@@ -6,9 +6,9 @@ import { GROUP_SETTINGS } from '../../../src/metadata/group-configs.ts';
 import { TOPIC_SETTINGS } from '../../../src/metadata/topic-configs.ts';
 import { errorDoc } from '../../../src/model/generate-error-docs.ts';
 import { kafkaApiDoc } from '../../../src/protocol/kafka/generate-api-reference.ts';
-import { PAGES, withOptions } from '../client-options.ts';
-import { commandsDoc } from '../commands-doc.ts';
-import { metricsDoc } from '../metrics-doc.ts';
+import { PAGES, withOptions } from './client-options.ts';
+import { commandsDoc } from './commands.ts';
+import { metricsDoc } from './metrics.ts';
 
 const FILES = {
   'config/broker.yaml': brokerYaml(),

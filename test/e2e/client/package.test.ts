@@ -7,7 +7,7 @@ import { readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, expect, it } from 'vitest';
-import { writeClientPackage } from '../../../config/tooling/client-package.mjs';
+import { writeClientPackage } from '../../../config/tooling/build/client-package.mjs';
 import { CLIENT_VERSION } from '../../../src/client/version.ts';
 import { startCluster } from '../../../src/testing/index.ts';
 import { readmeProgram } from '../../suites/packages/examples.ts';

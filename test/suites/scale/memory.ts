@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { parseTimes } from '../../../bench/run/processes.ts';
+import { parseTimes } from '../../../bench/compare/processes.ts';
 import { ClusterProcesses } from '../../support/cluster-processes.ts';
 import { flotilla } from '../../support/run-command.ts';
 import { brokersOf } from '../../e2e/cluster/text-round-trip.ts';

@@ -1,8 +1,8 @@
 // Goal: the availability benchmark and the soak test draw the right conclusions from what they
 // observe. Method: hand-written histories and samples.
 import { describe, expect, it } from 'vitest';
-import { History, PROBE } from '../../../bench/availability/history.ts';
-import { renderTable } from '../../../bench/availability/table.ts';
+import { History, PROBE } from '../../../bench/scenarios/availability/history.ts';
+import { renderTable } from '../../../bench/scenarios/availability/table.ts';
 import { trendsOf, type Sample } from '../../suites/scale/soak/trends.ts';
 
 const WINDOW = { startMs: 0, endMs: 10_000 };

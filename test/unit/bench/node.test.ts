@@ -3,9 +3,9 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { Comparison } from '../../../bench/node/comparison.ts';
-import { FLOTILLA, NODE_MAJOR, PEERS, type NodeResults } from '../../../bench/node/plan.ts';
-import { renderSummary } from '../../../bench/published/node-table.ts';
+import { Comparison } from '../../../bench/compare/node/comparison.ts';
+import { FLOTILLA, NODE_MAJOR, PEERS, type NodeResults } from '../../../bench/compare/node/plan.ts';
+import { renderSummary } from '../../../bench/compare/node-table.ts';
 import { ROOT } from '../../support/built-command.ts';
 import { publishableResults } from './results.ts';
 

@@ -1,7 +1,7 @@
 // Goal: CPU time is attributed to the right processes and threads.
 // Method: parse sample /proc lines and V8 trace events.
 import { describe, expect, it } from 'vitest';
-import { parseJvmCompilerMs, parseTimes, treeOf } from '../../../bench/run/processes.ts';
+import { parseJvmCompilerMs, parseTimes, treeOf } from '../../../bench/compare/processes.ts';
 import { parseV8CompilerMs } from '../../../bench/systems/v8-compiler.ts';
 
 describe('reading /proc', () => {

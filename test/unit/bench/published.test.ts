@@ -5,12 +5,12 @@ import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { renderChart } from '../../../bench/published/chart.ts';
-import { publish } from '../../../bench/published/publish.ts';
-import { renderMarkdown } from '../../../bench/published/table.ts';
-import { judge } from '../../../bench/published/verdict.ts';
-import type { Results } from '../../../bench/run/results.ts';
-import { selectRows } from '../../../bench/run/rows.ts';
+import { renderChart } from '../../../bench/compare/chart.ts';
+import { publish } from '../../../bench/compare/publish.ts';
+import { renderMarkdown } from '../../../bench/compare/table.ts';
+import { judge } from '../../../bench/compare/verdict.ts';
+import type { Results } from '../../../bench/compare/results.ts';
+import { selectRows } from '../../../bench/compare/rows.ts';
 import { ROOT } from '../../support/built-command.ts';
 import { CPU, measured, publishableResults, resultsOf } from './results.ts';
 

@@ -4,9 +4,14 @@ import {
   NODE_MAJOR,
   PEERS,
   type NodeResults,
-} from '../../../bench/node/plan.ts';
-import { FORMAT, type CpuUse, type Measurement, type Results } from '../../../bench/run/results.ts';
-import { loadsOf, ROWS } from '../../../bench/run/rows.ts';
+} from '../../../bench/compare/node/plan.ts';
+import {
+  FORMAT,
+  type CpuUse,
+  type Measurement,
+  type Results,
+} from '../../../bench/compare/results.ts';
+import { loadsOf, ROWS } from '../../../bench/compare/rows.ts';
 import { MACHINE } from './machine-report.ts';
 
 export const CPU: CpuUse = {

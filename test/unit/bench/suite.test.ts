@@ -2,10 +2,10 @@
 // alternates which one goes first. Also tests that an interrupted run can be resumed. The brokers
 // and the clock are faked.
 import { describe, expect, it } from 'vitest';
-import type { Results } from '../../../bench/run/results.ts';
-import { loadsOf, selectRows } from '../../../bench/run/rows.ts';
-import { remainingPairs, Suite } from '../../../bench/run/suite.ts';
-import { warmUp } from '../../../bench/run/warm-up.ts';
+import type { Results } from '../../../bench/compare/results.ts';
+import { loadsOf, selectRows } from '../../../bench/compare/rows.ts';
+import { remainingPairs, Suite } from '../../../bench/compare/suite.ts';
+import { warmUp } from '../../../bench/compare/warm-up.ts';
 import { CPU, measured, resultsOf } from './results.ts';
 
 describe('selecting benchmarks by name', () => {

@@ -3,7 +3,7 @@
 // create a client without options, and compare its settings with the documented defaults.
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { optionsOf, PAGES, withOptions } from '../../../config/tooling/client-options.ts';
+import { optionsOf, PAGES, withOptions } from '../../../config/tooling/docs/client-options.ts';
 import { createConsumerContext } from '../../../src/client/consumer/consumer-context.ts';
 import type { ClientContext } from '../../../src/client/client-context.ts';
 import { KafkaCore } from '../../../src/client/kafka-core.ts';

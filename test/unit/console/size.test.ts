@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
-import { bundleConsole } from '../../../config/tooling/bundle-console.mjs';
+import { bundleConsole } from '../../../config/tooling/build/bundle-console.mjs';
 
 const BYTES_MAX = 185_000;
 /**

@@ -2,8 +2,8 @@
 // compares them with the committed ones.
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { commandsDoc, GENERATE_COMMANDS_DOC } from '../../../config/tooling/commands-doc.ts';
-import { GENERATE_METRICS_DOC, metricsDoc } from '../../../config/tooling/metrics-doc.ts';
+import { commandsDoc, GENERATE_COMMANDS_DOC } from '../../../config/tooling/docs/commands.ts';
+import { GENERATE_METRICS_DOC, metricsDoc } from '../../../config/tooling/docs/metrics.ts';
 import { ROOT, sourceFiles } from '../../tidy/sources.ts';
 
 function page(name: string): string {
@@ -34,7 +34,7 @@ describe('the metrics reference', () => {
     const text = page('metrics');
     expect(
       names.filter((name) => !text.includes(`| \`${name}\` |`)),
-      `enable the feature in config/tooling/metrics-doc.ts, then run: ${GENERATE_METRICS_DOC}`,
+      `enable the feature in config/tooling/docs/metrics.ts, then run: ${GENERATE_METRICS_DOC}`,
     ).toEqual([]);
   });
 });

@@ -7,10 +7,13 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { NODE_IDS, startFlotillaBrokers } from '../../../../bench/availability/brokers.ts';
-import { FAULTS } from '../../../../bench/availability/faults.ts';
-import { keyOf, PROBE, type ProbeEvent } from '../../../../bench/availability/history.ts';
-import { flotillaProbeCommand, Probe } from '../../../../bench/availability/probe.ts';
+import {
+  NODE_IDS,
+  startFlotillaBrokers,
+} from '../../../../bench/scenarios/availability/brokers.ts';
+import { FAULTS } from '../../../../bench/scenarios/availability/faults.ts';
+import { keyOf, PROBE, type ProbeEvent } from '../../../../bench/scenarios/availability/history.ts';
+import { flotillaProbeCommand, Probe } from '../../../../bench/scenarios/availability/probe.ts';
 import type { ClusterProcesses } from '../../../support/cluster-processes.ts';
 import { readText } from '../../../support/text-records.ts';
 import { assertNone, percentile, showCount, showSeconds } from '../figures.ts';

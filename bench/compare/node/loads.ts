@@ -1,0 +1,137 @@
+/**
+ * The process that runs the loads for one client library, one `Job` per IPC message. Any error ends
+ * the process. Node runs this file without tsx, whose transform would slow the loads down.
+ */
+import { randomBytes, randomUUID } from 'node:crypto';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Figures } from '../rows.ts';
+import { BATCH_RECORDS, SINGLE_SENDS, type Driver, type Job, type Message } from './driver.ts';
+import { kafkajsDriver } from './kafkajs-driver.ts';
+import { NatsDriver } from './nats-driver.ts';
+import { platformaticDriver } from './platformatic-driver.ts';
+
+const VALUE = randomBytes(1024);
+const KEYS = Array.from({ length: 1000 }, (_, i) => Buffer.from(`key-${i}`));
+const BATCHED_SENDS = 4;
+const FILLED_RECORDS = 200_000;
+const RAMP_MS = 400;
+const RAMP_RECORDS = 10_000;
+
+let sequence = 0;
+
+process.on('message', (job: Job) => void run(job).then((figures) => process.send!({ figures })));
+process.on('uncaughtException', (error) => process.send!({ error: String(error) }));
+process.on('disconnect', () => process.exit());
+
+async function run(job: Job): Promise<Figures> {
+  const { command, measureMs } = job;
+  const driver = driverOf(job);
+  if (command === 'single') return produce(driver, SINGLE_SENDS, 1, measureMs);
+  if (command === 'batched') return produce(driver, BATCHED_SENDS, BATCH_RECORDS, measureMs);
+  if (command === 'consume') return consume(driver, measureMs);
+  if (command === 'latency') return latency(driver, measureMs);
+  await (command === 'fill' ? fill(driver) : new NatsDriver(job)[command]());
+  return {};
+}
+
+function driverOf(job: Job): Driver {
+  if (job.library === 'nats') return new NatsDriver(job);
+  return job.library === 'platformatic' ? platformaticDriver(job) : kafkajsDriver(job);
+}
+
+function messages(count: number, value = VALUE): Message[] {
+  const list: Message[] = [];
+  for (let i = 0; i < count; i += 1) list.push({ key: KEYS[sequence++ % KEYS.length]!, value });
+  return list;
+}
+
+function rate(records: number, ms: number): Figures {
+  const recordsPerSecond = (records * 1000) / ms;
+  return { recordsPerSecond, megabytesPerSecond: (recordsPerSecond * VALUE.length) / 1e6 };
+}
+
+/** Each phase waits for its last sends, so that the count is exact even if a send takes seconds. */
+async function produce(
+  driver: Driver,
+  senders: number,
+  size: number,
+  measureMs: number,
+): Promise<Figures> {
+  const producer = await driver.producer();
+  const phase = async (ms: number): Promise<Figures> => {
+    const startMs = performance.now();
+    let records = 0;
+    const send = async (): Promise<void> => {
+      for (; performance.now() < startMs + ms; records += size) await producer.send(messages(size));
+    };
+    await Promise.all(Array.from({ length: senders }, send));
+    return rate(records, performance.now() - startMs);
+  };
+  await producer.send(messages(1));
+  await phase(RAMP_MS);
+  const figures = await phase(measureMs);
+  await producer.close();
+  return figures;
+}
+
+async function fill(driver: Driver): Promise<void> {
+  const producer = await driver.producer();
+  for (let sent = 0; sent < FILLED_RECORDS; sent += BATCHED_SENDS * BATCH_RECORDS) {
+    await Promise.all(
+      Array.from({ length: BATCHED_SENDS }, () => producer.send(messages(BATCH_RECORDS))),
+    );
+  }
+  await producer.close();
+}
+
+/** The time starts after `RAMP_RECORDS`, so joining the group and a slow start do not count. */
+async function consume(driver: Driver, measureMs: number): Promise<Figures> {
+  let records = -RAMP_RECORDS;
+  let startMs = 0;
+  let figures: Figures | undefined;
+  const consumer = await driver.consumer(randomUUID(), () => {
+    if (records === 0) startMs = performance.now();
+    records += 1;
+    if (records <= 0 || records % BATCH_RECORDS !== 0) return;
+    const ms = performance.now() - startMs;
+    if (records === FILLED_RECORDS - RAMP_RECORDS || ms >= measureMs) figures ??= rate(records, ms);
+  });
+  await until(() => figures !== undefined);
+  await consumer.close();
+  return figures!;
+}
+
+/** Sends one record per millisecond. Latency runs from the time a record is due to its handler. */
+async function latency(driver: Driver, measureMs: number): Promise<Figures> {
+  // Other libraries have written to the topic before, so each record carries the ID of its run.
+  const id = Math.random();
+  const latencies: number[] = [];
+  const producer = await driver.producer();
+  const consumer = await driver.consumer(randomUUID(), ({ buffer, byteOffset, length }) => {
+    const view = new DataView(buffer, byteOffset, length);
+    if (length < VALUE.length || view.getFloat64(0) !== id) return;
+    latencies.push(performance.now() - view.getFloat64(8));
+  });
+  const send = (dueMs: number): Promise<unknown> => {
+    const value = Buffer.from(VALUE);
+    value.writeDoubleBE(id, 0);
+    value.writeDoubleBE(dueMs, 8);
+    return producer.send(messages(1, value));
+  };
+  const sends = [send(0)];
+  await until(() => latencies.length > 0);
+  for (let dueMs = performance.now(); sends.length < RAMP_MS + measureMs; dueMs += 1) {
+    while (performance.now() < dueMs) await sleep(1);
+    sends.push(send(dueMs));
+  }
+  await Promise.all(sends);
+  await until(() => latencies.length >= sends.length);
+  await Promise.all([producer.close(), consumer.close()]);
+  const sorted = latencies.slice(RAMP_MS).sort((a, b) => a - b);
+  const at = (share: number): number => sorted[Math.floor(sorted.length * share)]!;
+  return { p50Ms: at(0.5), p99Ms: at(0.99) };
+}
+
+async function until(isDone: () => boolean): Promise<void> {
+  while (!isDone()) await sleep(20);
+}

@@ -1,0 +1,78 @@
+/** What the Node comparison measures: its loads, and the pairs of client library and server. */
+import type { Figure, Figures } from '../rows.ts';
+
+/** The major version in config/docker/Dockerfile. */
+export const NODE_MAJOR = 24;
+
+export type NodeLoad = 'single' | 'batched' | 'consume' | 'latency';
+export type Library = 'flotilla' | 'kafkajs' | 'platformatic' | 'confluent' | 'nats';
+/** `theirs` is Kafka, or the build that `--against` names. */
+export type Server = 'ours' | 'theirs' | 'kafka-synced' | 'nats' | 'nats-synced';
+
+export interface NodeRow {
+  readonly load: NodeLoad;
+  readonly title: string;
+  readonly figure: Figure;
+}
+
+export const NODE_ROWS: readonly NodeRow[] = [
+  { load: 'single', title: 'Concurrent single sends', figure: 'recordsPerSecond' },
+  { load: 'batched', title: 'Batched sends', figure: 'recordsPerSecond' },
+  { load: 'consume', title: 'Consuming with commits', figure: 'recordsPerSecond' },
+  { load: 'latency', title: 'End-to-end p50', figure: 'p50Ms' },
+  { load: 'latency', title: 'End-to-end p99', figure: 'p99Ms' },
+];
+
+export const NODE_LOADS = [...new Set(NODE_ROWS.map(({ load }) => load))];
+
+export interface Stack {
+  readonly name: string;
+  readonly library: Library;
+  readonly server: Server;
+}
+
+export const FLOTILLA: Stack = { name: 'Flotilla', library: 'flotilla', server: 'ours' };
+export const BASELINE: Stack = { name: 'Baseline', library: 'flotilla', server: 'theirs' };
+export const PEERS: readonly Stack[] = [
+  { name: 'Kafka, Platformatic', library: 'platformatic', server: 'theirs' },
+  { name: 'Kafka, Confluent', library: 'confluent', server: 'theirs' },
+  { name: 'Kafka, kafkajs', library: 'kafkajs', server: 'theirs' },
+  { name: 'NATS', library: 'nats', server: 'nats' },
+  { name: 'Kafka, Platformatic', library: 'platformatic', server: 'kafka-synced' },
+  { name: 'Kafka, Confluent', library: 'confluent', server: 'kafka-synced' },
+  { name: 'NATS', library: 'nats', server: 'nats-synced' },
+];
+
+export interface NodeMeasurement extends Pick<Stack, 'library' | 'server'> {
+  readonly round: number;
+  readonly load: NodeLoad;
+  readonly figures: Figures;
+}
+
+export interface NodeResults {
+  readonly loads: readonly NodeLoad[];
+  readonly stacks: readonly Stack[];
+  readonly versions: readonly string[];
+  readonly measurements: readonly NodeMeasurement[];
+}
+
+export function isSynced({ library, server }: Stack): boolean {
+  return library === 'flotilla' || server.endsWith('-synced');
+}
+
+/** Syncing does not affect reads, so the synced peers skip `consume`. */
+export function stacksOf({ stacks }: NodeResults, load: NodeLoad): Stack[] {
+  return stacks.filter(({ server }) => load !== 'consume' || !server.endsWith('-synced'));
+}
+
+export function measurementsOf(node: NodeResults, stack: Stack, load: NodeLoad): NodeMeasurement[] {
+  return node.measurements.filter(
+    (one) => one.load === load && one.library === stack.library && one.server === stack.server,
+  );
+}
+
+export function isComplete(node: NodeResults, rounds: number): boolean {
+  return node.loads.every((load) =>
+    stacksOf(node, load).every((stack) => measurementsOf(node, stack, load).length === rounds),
+  );
+}

@@ -1,0 +1,95 @@
+/** `npm run bench -- availability`. See docs/reference/benchmarks.md for the method. */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describeMachine, type MachineReport } from '../../src/cli/bench/machine-info.ts';
+import { parseAmount } from '../../src/cli/bench/option-value-parsers.ts';
+import { CliError } from '../../src/cli/cli-error.ts';
+import { interruption } from '../../src/cli/shutdown-signals.ts';
+import { ROOT } from '../../test/support/built-command.ts';
+import { kafkaVersion, missingKafka } from '../peers/install.ts';
+import { assertOneCommit, refuse, replaceBetweenMarkers } from '../compare/publish.ts';
+import { JavaClient, javaCommand } from '../compare/java-client.ts';
+import { startFlotillaBrokers, startKafkaBrokers } from './availability/brokers.ts';
+import { FAULTS, type Fault } from './availability/faults.ts';
+import { PROBE } from './availability/history.ts';
+import { measure, type MeasureOptions, type SystemResult } from './availability/measure.ts';
+import { flotillaProbeCommand } from './availability/probe.ts';
+import { renderTable } from './availability/table.ts';
+import { benchCommand } from '../support/arguments.ts';
+
+const PAGE = join(ROOT, 'docs/reference/benchmarks.md');
+const NAMES = FAULTS.map(({ name }) => name);
+
+interface Flags {
+  readonly faults: readonly Fault[];
+  readonly scale: number;
+  readonly write?: true;
+}
+
+await benchCommand('availability')
+  .description('Measures how long writes and reads stall during faults.')
+  .option('--faults <names>', `some of ${NAMES.join(',')}`, parseFaults)
+  .option('--scale <factor>', 'multiplies the durations', parseAmount(0.01, 10), 1)
+  .option('--write', 'write the table into docs/reference/benchmarks.md')
+  .action((flags: Omit<Flags, 'faults'>) => run({ faults: FAULTS, ...flags }))
+  .parseAsync();
+
+async function run(flags: Flags): Promise<void> {
+  const missing = process.platform === 'linux' ? missingKafka() : 'The benchmark requires Linux.';
+  if (missing !== undefined) throw new CliError(missing);
+  const machine = await describeMachine();
+  if (flags.write) assertPublishable(flags, machine);
+  const signal = interruption();
+  const startMs = performance.now();
+  const measureAs = async (name: string, system: typeof measureKafka) => {
+    const directory = mkdtempSync(join(tmpdir(), 'flotilla-availability-'));
+    const log = (line: string): void =>
+      console.error(`${((performance.now() - startMs) / 1000).toFixed(0)} s: ${name}: ${line}`);
+    try {
+      using java = await JavaClient.start(directory, []);
+      return { name, ...(await system(java, { ...flags, directory, signal, log })) };
+    } finally {
+      rmSync(directory, { recursive: true, force: true });
+    }
+  };
+  const ours = await measureAs('Flotilla', measureFlotilla);
+  const theirs = await measureAs(`Kafka ${kafkaVersion()}`, measureKafka);
+  const table = renderTable({ machine, scale: flags.scale, ours, theirs });
+  console.log(`\n${table}`);
+  if (ours.faults.some(({ name, delayedSyncs }) => name.startsWith('slow') && delayedSyncs === 0))
+    throw new CliError('The slow disks delayed no sync of Flotilla, so their rows are invalid.');
+  if (flags.write)
+    writeFileSync(PAGE, replaceBetweenMarkers(readFileSync(PAGE, 'utf8'), table, 'availability'));
+  if (ours.lost > 0) process.exitCode = 1;
+}
+
+async function measureFlotilla(java: JavaClient, options: MeasureOptions): Promise<SystemResult> {
+  await using brokers = await startFlotillaBrokers(options.directory);
+  const probeCommand = flotillaProbeCommand(brokers.cluster.urls);
+  return await measure(brokers, { probeCommand, warmUpSeconds: 60 }, java, options);
+}
+
+async function measureKafka(java: JavaClient, options: MeasureOptions): Promise<SystemResult> {
+  await using brokers = await startKafkaBrokers(options.directory);
+  const words = Object.entries({ ...PROBE, servers: brokers.servers }).map((pair) =>
+    pair.join('='),
+  );
+  const probeCommand = [...javaCommand(options.directory, ['-Xmx512M']), 'Probe', ...words];
+  // The JVM takes longer than V8 to compile a broker.
+  return await measure(brokers, { probeCommand, warmUpSeconds: 140 }, java, options);
+}
+
+function assertPublishable({ faults, scale }: Flags, machine: MachineReport): void {
+  if (faults.length < FAULTS.length || scale !== 1)
+    refuse('the run is not the standard one', 'omit --faults and --scale.');
+  assertOneCommit(machine);
+  if (machine.isDisturbed) refuse('other programs are busy', 'measure when the machine is idle.');
+}
+
+function parseFaults(text: string): Fault[] {
+  const names = text.split(',');
+  const unknown = names.find((name) => !NAMES.includes(name));
+  if (unknown === undefined) return FAULTS.filter(({ name }) => names.includes(name));
+  throw new CliError(`There is no fault "${unknown}".`, `choose from ${NAMES.join(', ')}.`);
+}

@@ -1,0 +1,116 @@
+/**
+ * Compares the loop of a typed topic with `eachMessage`.
+ * Usage: `npm run bench -- typed-topic [ROUNDS] [RECORDS]`.
+ *
+ * Both read the same small records from one broker, decode the key, parse the value as JSON and, in
+ * one of two variants, validate it with the same zod schema. They do no other work, which is the
+ * worst case for the loop. The time runs from the first record to the last. Every round runs both,
+ * in alternating order, and the first round is a warm-up.
+ */
+import { z } from 'zod';
+import type * as Client from '../../src/client/index.ts';
+import { ClusterProcesses } from '../../test/support/cluster-processes.ts';
+import { fromBuild } from '../compare/from-build.ts';
+import { benchCommand, parseCount } from '../support/arguments.ts';
+import { takeTurns } from '../support/rounds.ts';
+import { ratiosOf, showSpread } from '../support/statistics.ts';
+
+const [ROUNDS, RECORDS] = benchCommand('typed-topic')
+  .argument('[rounds]', 'number of rounds after one warm-up round', parseCount, 9)
+  .argument('[records]', 'number of records', parseCount, 500_000)
+  .parse().processedArgs as [number, number];
+const TOPIC = 'orders';
+const PARTITIONS = 3;
+const RECORDS_PER_SEND = 1000;
+
+const Order = z.object({
+  id: z.number(),
+  item: z.string(),
+  quantity: z.number().int(),
+  address: z.object({ city: z.string(), street: z.string() }),
+});
+type Order = z.infer<typeof Order>;
+type Schema = typeof Order | undefined;
+
+/** Calls `count` for each record, until it returns true. */
+type Consume = (
+  kafka: Client.Kafka,
+  groupId: string,
+  schema: Schema,
+  count: (key: string | null, order: Order) => boolean,
+) => Promise<void>;
+
+const withEachMessage: Consume = async (kafka, groupId, schema, count) => {
+  const consumer = kafka.consumer({ groupId });
+  await consumer.connect();
+  await consumer.subscribe({ topics: [TOPIC], fromBeginning: true });
+  await consumer.run({
+    eachMessage: async ({ message }) => {
+      const parsed = JSON.parse(message.value!.toString()) as Order;
+      const order = schema ? schema.parse(parsed) : parsed;
+      if (count(message.key!.toString(), order)) void consumer.disconnect();
+    },
+  });
+  await consumer.closed;
+};
+
+const withLoop: Consume = async (kafka, groupId, schema, count) => {
+  await using orders = kafka.topic<Order>(TOPIC, { schema });
+  for await (const { key, value } of orders.consume({ groupId, fromBeginning: true })) {
+    if (count(key, value)) break;
+  }
+};
+
+async function fill(kafka: Client.Kafka): Promise<void> {
+  await using orders = kafka.topic(TOPIC, { schema: Order });
+  const address = { city: 'Lisbon', street: 'Rua da Prata 80' };
+  for (let first = 0; first < RECORDS; first += RECORDS_PER_SEND) {
+    const length = Math.min(RECORDS_PER_SEND, RECORDS - first);
+    await orders.send(
+      Array.from({ length }, (_, at) => ({
+        key: `customer-${at}`,
+        value: { id: first + at, item: 'green tea', quantity: 2, address },
+      })),
+    );
+  }
+}
+
+let groups = 0;
+
+async function recordsPerSecond(kafka: Client.Kafka, consume: Consume, schema: Schema) {
+  let [records, idSum, firstMs, lastMs] = [0, 0, 0, 0];
+  await consume(kafka, `group-${(groups += 1)}`, schema, (key, { id }) => {
+    if (records === 0) firstMs = performance.now();
+    if (key !== null) idSum += id;
+    if ((records += 1) < RECORDS) return false;
+    lastMs = performance.now();
+    return true;
+  });
+  if (idSum !== (RECORDS * (RECORDS - 1)) / 2) throw new Error('Records are missing or repeated.');
+  return (RECORDS * 1000) / (lastMs - firstMs);
+}
+
+async function compare(kafka: Client.Kafka, title: string, schema: Schema): Promise<void> {
+  const [baseline, loop] = await takeTurns(
+    [withEachMessage, withLoop],
+    { rounds: ROUNDS, warmUps: 1 },
+    (consume) => recordsPerSecond(kafka, consume, schema),
+  );
+  console.log(`${title}; median (min to max) of ${ROUNDS} rounds`);
+  console.log(`  eachMessage, records/s: ${showSpread(baseline!)}`);
+  console.log(`  loop, records/s: ${showSpread(loop!)}`);
+  console.log(`  loop / eachMessage: ${showSpread(ratiosOf(loop!, baseline!), 2)}`);
+}
+
+async function main(): Promise<void> {
+  const { Kafka } = await fromBuild<typeof Client>('client/index.js');
+  const settings = { 'default.replication.factor': 1, 'group.initial.rebalance.delay.ms': 0 };
+  await using cluster = await ClusterProcesses.start({ brokers: 1, settings });
+  await cluster.createTopic(TOPIC, PARTITIONS);
+  const kafka = new Kafka({ brokers: cluster.urls });
+  await fill(kafka);
+  await compare(kafka, 'JSON and zod', Order);
+  await compare(kafka, 'JSON only', undefined);
+}
+
+await main();
