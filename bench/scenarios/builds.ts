@@ -73,7 +73,7 @@ const LOADS: Readonly<Record<string, Load>> = {
 
 const program = benchCommand('builds')
   .argument('<builds...>', 'main.js of each build, the oldest first')
-  .option('--rounds <n>', 'number of rounds, each of which runs every load', parseCount, 5)
+  .option('--rounds <n>', 'number of rounds per load', parseCount, 5)
   .option('--seconds <s>', 'duration of each run', parseAmount(0.1, 600), 2)
   .option(
     '--warm <s>',

@@ -24,7 +24,7 @@ import { median, ratiosOf, showSpread } from '../support/statistics.ts';
 
 const ADDING_AT_ONCE = 100;
 const program = benchCommand('queue')
-  .argument('[rounds]', 'number of rounds after one warm-up round', parseCount, 5)
+  .argument('[rounds]', 'rounds of empty jobs, after one warm-up round', parseCount, 5)
   .argument('[jobs]', 'number of empty jobs in the largest load', parseCount, 20_000)
   .addOption(
     new Option('--part <name>', 'empty jobs, jobs of 20 ms, or the delays of retries')

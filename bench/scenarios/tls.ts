@@ -39,7 +39,7 @@ type Urls = Readonly<Record<Way, readonly string[]>>;
 type Figures = readonly [megabytesPerSecond: number, brokerCpu: number, clientCpu: number];
 
 const { rounds, seconds } = benchCommand('tls')
-  .option('--rounds <n>', 'number of rounds, each of which measures every row', parseCount, 5)
+  .option('--rounds <n>', 'number of rounds per load', parseCount, 5)
   .option('--seconds <s>', 'duration of each run', parseAmount(0.1, 600), 3)
   .parse()
   .opts<{ rounds: number; seconds: number }>();

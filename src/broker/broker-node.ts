@@ -84,7 +84,6 @@ import {
   type CreateArchive,
 } from '../features/archive/archiver-interface.ts';
 import { brokerSettings } from './admin-operations/describe-broker-settings.ts';
-import { MetadataCatchUp } from '../cluster/metadata/metadata-catch-up.ts';
 import type { ClusterContext } from '../cluster/context.ts';
 
 export interface BrokerNodeModules {
@@ -224,11 +223,6 @@ export class BrokerNode {
       hasTopic: (topicId) => this.metadata.image.topicById(topicId) !== undefined,
     });
     const producerIds = new ProducerIdAllocator(() => this.admin.allocateProducerIds());
-    const catchUp = new MetadataCatchUp(meta.nodeId, config.raftElectionTimeoutMaxMs, {
-      clock,
-      host,
-      lookup: this.lookup,
-    });
     const cluster: ClusterContext = {
       ...modules,
       config,
@@ -245,7 +239,7 @@ export class BrokerNode {
         timeOf: async (to) => (await this.broker.askBroker(to, ownLoad, {})).timeMs,
       }),
       brokersExpected: meta.voters.length,
-      metadataCaughtUp: () => catchUp.run(),
+      metadataCaughtUp: () => this.broker.own.metadataCaughtUp(),
       skippedSince: skippedTime.since,
       takeProducerId: () => producerIds.take(),
       askBroker: (to, query, requested) => this.broker.askBroker(to, query, requested),

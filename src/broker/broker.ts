@@ -68,6 +68,7 @@ import type { ClusterContext } from '../cluster/context.ts';
 import type { ProduceTrace } from '../model/produce-latency-trace.ts';
 import type { Clock } from '../platform/clock.ts';
 import type { ProduceReceipt } from '../api/broker-api.ts';
+import { MetadataCatchUp } from '../cluster/metadata/metadata-catch-up.ts';
 
 export interface BrokerOptions {
   readonly self: NodeId;
@@ -127,8 +128,10 @@ export class Broker implements LocalBroker {
       onOpened: (listener) => peers.onOpened(listener),
       ask: (peer) => this.remote(peer, DESCRIBE_MS_MAX).isLeaderProxy(),
     });
+    const catchUp = new MetadataCatchUp(options.self, options.leaderWaitMs, modules);
     this.own = new LocalReplicas(options, {
       ...modules,
+      metadataCaughtUp: () => catchUp.run(),
       places: this.placements,
       deleteEverywhere: (request) => this.deleteRecords(request),
     });

@@ -16,13 +16,12 @@ export function ignoredThreads(threads: number): { consequence: string; next: st
   };
 }
 
-// Finds listeners on which a client certificate is optional, so that the operator can be warned. A
-// client without a certificate gets only the permissions of `User:ANONYMOUS`, and that user might
-// have no permissions at all.
-
 /**
  * Returns the names of the listeners to warn about: the SSL listeners on which a client certificate
  * is optional. Returns an empty list if the operator has explicitly configured anonymous access.
+ *
+ * A client without a certificate gets only the permissions of `User:ANONYMOUS`, and that user might
+ * have no permissions at all.
  */
 export function listenersOfSilentClients(config: BrokerConfig): readonly string[] {
   const { anonymousAccess, sslClientAuth, superUsers } = config;

@@ -194,7 +194,7 @@ interface KnownCauses {
 
 /**
  * Several `flotilla doctor` checks can fail for the same reason, such as a broker being down. This
- * module marks the duplicate failures, so that the problem and its fix are reported only once.
+ * function marks the duplicate failures, so that the problem and its fix are reported only once.
  */
 export function markConsequences(checks: readonly Check[], causes: KnownCauses): Check[] {
   return checks.map((check) =>
