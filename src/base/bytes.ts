@@ -34,7 +34,7 @@ export function copyIfSmallView(bytes: Uint8Array): Uint8Array {
  * Chunks smaller than this are never merged, because accessing the `buffer` property of such a
  * small array forces V8 to allocate an ArrayBuffer for it.
  */
-const BYTES_MIN = 65;
+const JOINED_BYTES_MIN = 65;
 
 /**
  * Merges chunks that are adjacent in memory, without copying. This is common, because batches that
@@ -59,7 +59,7 @@ export function joinAdjacentChunks(chunks: readonly Uint8Array[]): Uint8Array[] 
 function isBehind(first: Uint8Array, bytes: number, next: Uint8Array): boolean {
   return (
     next.byteOffset === first.byteOffset + bytes &&
-    Math.min(first.length, next.length) >= BYTES_MIN &&
+    Math.min(first.length, next.length) >= JOINED_BYTES_MIN &&
     next.buffer === first.buffer
   );
 }

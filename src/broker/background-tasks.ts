@@ -10,13 +10,13 @@ import {
 } from '../cluster/replicas/deletion-propagation.ts';
 import {
   LeaderBalancer,
-  type LeaderBalanceModules,
+  type LeaderBalancerModules,
 } from '../cluster/reassignments/leader-balancer.ts';
 import { QuorumReconciler } from '../cluster/metadata/quorum-reconciler.ts';
 import { ReassignmentExecutor } from '../cluster/reassignments/reassignment-executor.ts';
 import {
   ReplicaReplacer,
-  type ReplicaRenewalModules,
+  type ReplicaReplacerModules,
 } from '../cluster/replicas/replica-replacer.ts';
 import { copyRateOf } from '../cluster/reassignments/replication-throttle-rate.ts';
 import { AutomaticReassignments } from '../cluster/reassignments/automatic-reassignments.ts';
@@ -25,8 +25,8 @@ import type { ClusterContext } from '../cluster/context.ts';
 export interface BackgroundTasksModules extends ClusterContext {
   readonly image: () => MetadataImage;
   readonly deleteThere: DeletionSpreadModules['deleteThere'];
-  readonly describe: ReplicaRenewalModules['describe'];
-  readonly canLead: LeaderBalanceModules['canLead'];
+  readonly describe: ReplicaReplacerModules['describe'];
+  readonly canLead: LeaderBalancerModules['canLead'];
 }
 
 export class BackgroundTasks {

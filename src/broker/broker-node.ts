@@ -151,7 +151,7 @@ export class BrokerNode {
   private readonly admin: ControllerClient;
   private readonly settings: TopicSettings;
   private readonly wanted: AssignedPartitions;
-  private readonly assignment: ReplicaReconciler;
+  private readonly reconciler: ReplicaReconciler;
   private readonly lookup: LeaderLookup;
   private readonly groups: GroupRouter;
   private readonly transactions: TransactionRouter;
@@ -162,7 +162,7 @@ export class BrokerNode {
     (await this.transactions.route({ ...query, kind: 'admit' })).transactionNumber;
   private readonly history: BrokerHistory;
   private readonly skippedTime: ClockJumps;
-  private readonly cleaning: LogCleanup;
+  private readonly cleanup: LogCleanup;
   private readonly archive: ArchiveHost | undefined;
   private readonly registration: Registration;
   private readonly limits: LimitMonitor;
@@ -217,7 +217,7 @@ export class BrokerNode {
       groupState: (id, replica) => this.groups.runtime.stateMachine(id, replica),
       transactionState: (id, replica) => this.transactions.runtime.stateMachine(id, replica),
     });
-    this.assignment = new ReplicaReconciler(host, modules, {
+    this.reconciler = new ReplicaReconciler(host, modules, {
       wanted: () => this.wanted.all,
       metadata: () => this.metadata.span,
       hasTopic: (topicId) => this.metadata.image.topicById(topicId) !== undefined,
@@ -298,10 +298,10 @@ export class BrokerNode {
       caughtUp: () => {
         this.metadata.setStoredImage(undefined);
         this.tasks.caughtUp();
-        this.assignment.caughtUp();
+        this.reconciler.caughtUp();
       },
     });
-    this.cleaning = new LogCleanup(config, swapIntervalMs, {
+    this.cleanup = new LogCleanup(config, swapIntervalMs, {
       ...modules,
       host,
       skippedTime,
@@ -482,7 +482,7 @@ export class BrokerNode {
       host.peers.suggest(nodeId, { host: name, port });
     host.run();
     this.metadataChanged();
-    this.cleaning.start();
+    this.cleanup.start();
     this.archive?.start();
     this.tasks.start();
     this.scheduleHousekeeping();
@@ -540,7 +540,7 @@ export class BrokerNode {
   async stop(): Promise<void> {
     if (this.stopped) return;
     this.stopped = true;
-    this.cleaning.stop();
+    this.cleanup.stop();
     this.archive?.stop();
     this.tasks.stop();
     this.housekeeping?.cancel();
@@ -551,7 +551,7 @@ export class BrokerNode {
     this.shares.stop();
     this.schedulers.stop();
     this.streams.host.stop();
-    await this.assignment.stop();
+    await this.reconciler.stop();
     await this.host.stop();
     await this.history.close();
     await this.skippedTime.close();
@@ -576,7 +576,7 @@ export class BrokerNode {
     this.host.peers.set(this.metadata.image.brokers.map(peerAddressOf));
     this.users.metadataChanged();
     this.groups.metadataChanged();
-    this.assignment.update();
+    this.reconciler.update();
     this.tasks.metadataChanged();
     this.schedulers.metadataChanged();
     this.streams.host.metadataChanged();

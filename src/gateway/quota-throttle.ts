@@ -8,7 +8,7 @@ import type { Principal } from '../model/principal.ts';
 import type { QuotaLimit } from '../model/quotas.ts';
 import type { Clock, Timer } from '../platform/clock.ts';
 
-export interface ThrottleModules {
+export interface QuotaThrottleModules {
   readonly clock: Clock;
   /** The client quotas to enforce, or undefined if there are none. */
   readonly quotas?: ClientQuotas | undefined;
@@ -26,7 +26,7 @@ const REPORTED_MS_MAX = 2 ** 31 - 1;
 export type Used = Partial<Readonly<Record<QuotaLimit, number>>>;
 
 export class QuotaThrottle {
-  private readonly modules: ThrottleModules;
+  private readonly modules: QuotaThrottleModules;
   private readonly client: ThrottledClient;
   private timer: Timer | undefined;
   private untilMs = 0;
@@ -38,7 +38,7 @@ export class QuotaThrottle {
   private isStopped = false;
   private holdsNothing = false;
 
-  constructor(modules: ThrottleModules, client: ThrottledClient) {
+  constructor(modules: QuotaThrottleModules, client: ThrottledClient) {
     this.modules = modules;
     this.client = client;
   }

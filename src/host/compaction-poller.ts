@@ -68,7 +68,7 @@ export interface Placement {
   readonly caughtUp: () => Promise<void>;
 }
 
-export interface CleanEndsModules {
+export interface CompactionPollerModules {
   readonly clock: Pick<Clock, 'now' | 'monotonic'>;
   readonly random: Random;
   readonly replicas: () => Iterable<Replica>;
@@ -110,12 +110,12 @@ interface Ledger {
 
 export class CompactionPoller {
   private readonly intervalMs: number;
-  private readonly modules: CleanEndsModules;
+  private readonly modules: CompactionPollerModules;
   private readonly ledgers = new Map<PartitionKey, Ledger>();
   private readonly generations = new WeakMap<Replica, { resets: number; life: number }>();
   private readonly awaySince = new Map<NodeId, number>();
 
-  constructor(intervalMs: number, modules: CleanEndsModules) {
+  constructor(intervalMs: number, modules: CompactionPollerModules) {
     this.intervalMs = intervalMs;
     this.modules = modules;
   }

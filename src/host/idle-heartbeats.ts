@@ -20,7 +20,7 @@ import type { IdleHeartbeat, PeerItem } from './wire/peer-item.ts';
 
 type HeartbeatItem = Extract<PeerItem, { kind: 'beats' | 'beat-answer' }>;
 
-export interface HeartbeatsModules {
+export interface IdleHeartbeatsModules {
   /** The number of ticks so far. */
   readonly ticks: () => number;
   /**
@@ -38,7 +38,7 @@ export interface HeartbeatsModules {
   readonly answered: (key: PartitionKey, to: NodeId, term: Term, hasAgreed: boolean) => void;
 }
 
-export interface HeartbeatsOptions {
+export interface IdleHeartbeatsOptions {
   readonly heartbeatTicks: number;
   readonly electionTicksMin: number;
 }
@@ -57,8 +57,8 @@ interface Follower {
 }
 
 export class IdleHeartbeats {
-  private readonly options: HeartbeatsOptions;
-  private readonly modules: HeartbeatsModules;
+  private readonly options: IdleHeartbeatsOptions;
+  private readonly modules: IdleHeartbeatsModules;
   /**
    * The replicas that need to be ticked. The others are quiesced because their partitions are idle.
    */
@@ -77,7 +77,7 @@ export class IdleHeartbeats {
   private readonly deferredAcks = new Map<NodeId, number>();
   private sequence = 0;
 
-  constructor(options: HeartbeatsOptions, modules: HeartbeatsModules) {
+  constructor(options: IdleHeartbeatsOptions, modules: IdleHeartbeatsModules) {
     this.options = options;
     this.modules = modules;
   }

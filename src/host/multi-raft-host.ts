@@ -49,7 +49,7 @@ import type { RemoteLog } from '../partition/remote-log.ts';
 
 export type { HostLimits, HostOptions, PartitionSpec } from './multi-raft-options.ts';
 
-export interface HostModules {
+export interface MultiRaftHostModules {
   readonly clock: Clock;
   readonly random: Random;
   readonly disk: Disk;
@@ -109,7 +109,7 @@ export class MultiRaftHost {
   /** The assigned replicas of each partition. Set by the broker layer, if there is one. */
   placement: Placement = { replicasOf: () => [], caughtUp: () => Promise.resolve() };
   private readonly options: HostOptions;
-  private readonly modules: HostModules;
+  private readonly modules: MultiRaftHostModules;
   private readonly disk: DescriptorRetryDisk;
   private readonly hardState: HardStateStore;
   private readonly files: ReplicaFiles;
@@ -136,7 +136,7 @@ export class MultiRaftHost {
   private syncsAtHeartbeat = 0;
   private stopped = false;
 
-  private constructor(options: HostOptions, modules: HostModules, opened: BrokerFiles) {
+  private constructor(options: HostOptions, modules: MultiRaftHostModules, opened: BrokerFiles) {
     this.options = options;
     this.modules = modules;
     this.disk = opened.disk;
@@ -224,7 +224,7 @@ export class MultiRaftHost {
    * Opens the broker-wide files and starts listening. Ticks start with `run`, once the first
    * partitions are open.
    */
-  static async start(options: HostOptions, modules: HostModules): Promise<MultiRaftHost> {
+  static async start(options: HostOptions, modules: MultiRaftHostModules): Promise<MultiRaftHost> {
     const opened = await openBrokerFiles(options, modules);
     const host = new MultiRaftHost(options, modules, opened);
     // When the disk becomes full, wake the idle replicas. Otherwise they would not notice that they

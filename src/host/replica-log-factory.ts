@@ -18,7 +18,7 @@ import { encodePartitionIdentity } from '../storage/segments/segment-block-heade
 import { SegmentedLog } from '../storage/segmented-log.ts';
 import type { HostOptions, PartitionSpec } from './multi-raft-options.ts';
 
-export interface ReplicaLogsModules {
+export interface ReplicaLogFactoryModules {
   readonly disk: Disk;
   readonly clock: Clock;
   readonly random: Random;
@@ -75,7 +75,7 @@ export class ReplicaLogFactory {
   readonly journal: Journal;
   readonly pool: SlabPool;
   private readonly options: HostOptions;
-  private readonly modules: ReplicaLogsModules;
+  private readonly modules: ReplicaLogFactoryModules;
   private readonly flush: FlushScheduler;
   private readonly readHandles: FileHandleCache;
   private readonly cacheBudget: CacheBudget;
@@ -83,7 +83,7 @@ export class ReplicaLogFactory {
 
   private constructor(
     options: HostOptions,
-    modules: ReplicaLogsModules,
+    modules: ReplicaLogFactoryModules,
     flush: FlushScheduler,
     journal: Journal,
   ) {
@@ -99,7 +99,7 @@ export class ReplicaLogFactory {
 
   static async open(
     options: HostOptions,
-    modules: ReplicaLogsModules,
+    modules: ReplicaLogFactoryModules,
     { directory, hasBounds }: JournalLocation,
   ): Promise<ReplicaLogFactory> {
     const { clock, synced, reserve } = modules;

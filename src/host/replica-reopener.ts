@@ -18,7 +18,7 @@ import type { LogSettings } from '../storage/log.ts';
 import type { FailedReplicas } from './failed-replicas.ts';
 import type { PartitionSpec } from './multi-raft-options.ts';
 
-export interface ReopeningModules {
+export interface ReplicaReopenerModules {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly hardState: HardStateStore;
@@ -46,7 +46,7 @@ interface Attempt {
 }
 
 export class ReplicaReopener {
-  private readonly modules: ReopeningModules;
+  private readonly modules: ReplicaReopenerModules;
   /** The options with which to reopen each partition. They include its latest log settings. */
   private readonly specs = new Map<PartitionKey, PartitionSpec>();
   private readonly attempts = new Map<PartitionKey, Attempt>();
@@ -57,7 +57,7 @@ export class ReplicaReopener {
   private readonly inFlight = new Map<PartitionKey, Promise<unknown>>();
   private stopped = false;
 
-  constructor(modules: ReopeningModules) {
+  constructor(modules: ReplicaReopenerModules) {
     this.modules = modules;
   }
 

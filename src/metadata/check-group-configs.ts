@@ -19,7 +19,7 @@ const TOPIC_NAME = /^(?!__)[\w.-]+$/;
  */
 const VALUE_LENGTH_MAX = 1000;
 
-interface ClusterContext {
+interface ConfigContext {
   readonly image: Pick<MetadataImage, 'topic'>;
   readonly broker: BrokerConfig;
 }
@@ -34,7 +34,7 @@ interface ClusterContext {
 export function checkedGroupConfigs(
   before: ReadonlyMap<string, string>,
   changes: ReadonlyMap<string, string | null>,
-  { image, broker }: ClusterContext,
+  { image, broker }: ConfigContext,
 ): ReadonlyMap<string, string> {
   for (const [name, value] of changes) checkValue(name, value, broker);
   const after = changedConfigs(before, changes);
@@ -80,7 +80,7 @@ function checkValue(name: string, text: string | null, broker: BrokerConfig): vo
  * Validates the name of a dead letter topic. The broker writes dead letters with its own
  * permissions, so the topic must explicitly allow this use.
  */
-function checkDeadLetterTopic(name: string, { image, broker }: ClusterContext): void {
+function checkDeadLetterTopic(name: string, { image, broker }: ConfigContext): void {
   if (!TOPIC_NAME.test(name)) {
     throw invalid(
       `${DEAD_LETTER_TOPIC} must be the name of a topic that does not begin with two underscores.`,

@@ -9,7 +9,7 @@
 import { getHeapStatistics } from 'node:v8';
 import { garbageCollector, watchMarking } from './expose-v8-gc.ts';
 
-export interface MinorGcModules {
+export interface MinorGcTriggerModules {
   /**
    * Returns the off-heap memory in use, in bytes. This includes batches and frames that are waiting
    * to be garbage collected.
@@ -35,7 +35,7 @@ const CHECK_MS_MIN = 5;
 const CHECK_MS_MAX = 500;
 
 export class MinorGcTrigger {
-  private readonly modules: MinorGcModules;
+  private readonly modules: MinorGcTriggerModules;
   private before = 0;
   /**
    * The lowest memory usage seen since the last collection. A single reading right after the
@@ -44,7 +44,7 @@ export class MinorGcTrigger {
   private least = 0;
   private waitMs = CHECK_MS_MAX;
 
-  constructor(modules: MinorGcModules) {
+  constructor(modules: MinorGcTriggerModules) {
     this.modules = modules;
   }
 

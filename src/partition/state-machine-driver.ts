@@ -24,7 +24,7 @@ export interface StateMachine {
   activeChanged?(): void;
 }
 
-export interface ApplierModules {
+export interface StateMachineDriverModules {
   readonly log: Log;
   readonly stateMachine: StateMachine;
   /**
@@ -46,7 +46,7 @@ export interface ApplierModules {
 const APPLY_BYTES = 1 << 20;
 
 export class StateMachineDriver {
-  private readonly modules: ApplierModules;
+  private readonly modules: StateMachineDriverModules;
   private readonly snapshotEveryBytes: number;
   private appliedPosition: Position;
   private target: Position;
@@ -56,7 +56,7 @@ export class StateMachineDriver {
   private snapshotBytes: number;
   private isCompacting = false;
 
-  constructor(modules: ApplierModules, snapshotEveryBytes: number) {
+  constructor(modules: StateMachineDriverModules, snapshotEveryBytes: number) {
     this.modules = modules;
     this.snapshotEveryBytes = snapshotEveryBytes;
     const { base, baseState } = modules.log;

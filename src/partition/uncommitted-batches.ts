@@ -34,7 +34,7 @@ interface UncommittedBatch {
   syncedMs: number;
 }
 
-interface UncommittedModules {
+interface UncommittedBatchesModules {
   readonly log: Pick<Log, 'unsyncedBytes'>;
   readonly backlog?: UnsyncedBacklog;
   readonly clock: Pick<Clock, 'monotonic'>;
@@ -54,9 +54,9 @@ export class UncommittedBatches {
   private writingCount = 0;
   private syncedCount = 0;
   private readonly bytesMax: number;
-  private readonly modules: UncommittedModules;
+  private readonly modules: UncommittedBatchesModules;
 
-  constructor(bytesMax: number, modules: UncommittedModules) {
+  constructor(bytesMax: number, modules: UncommittedBatchesModules) {
     this.bytesMax = bytesMax;
     this.modules = modules;
   }

@@ -1,6 +1,6 @@
 import type { Address, Connection, ConnectionHandlers } from '../platform/network.ts';
 
-export interface LocalConnectionOptions {
+export interface InProcessConnectionOptions {
   readonly node: number;
   readonly remote: Address;
   /**
@@ -39,9 +39,9 @@ export class InProcessConnection implements Connection {
   private isWaking = false;
   private wantsDrained = false;
   private closeReason: string | undefined;
-  private readonly options: LocalConnectionOptions;
+  private readonly options: InProcessConnectionOptions;
 
-  constructor(options: LocalConnectionOptions) {
+  constructor(options: InProcessConnectionOptions) {
     this.options = options;
     this.node = options.node;
     this.remote = options.remote;

@@ -56,7 +56,7 @@ export interface BrokerStorage {
 }
 
 /** The options for one broker of a test cluster. @internal */
-export interface BrokerSlotOptions {
+export interface RestartableBrokerOptions {
   readonly config: BrokerConfig;
   readonly meta: MetaProperties;
   readonly ports: BrokerPorts;
@@ -83,14 +83,14 @@ export class RestartableBroker implements TestBroker, Slot {
   readonly httpPort: number;
   readonly url: string;
   readonly kafkaAddress: string;
-  private readonly options: BrokerSlotOptions;
+  private readonly options: RestartableBrokerOptions;
   private state: 'down' | 'starting' | 'running' | 'stopping' = 'down';
   syncDelayMs = 0;
   private incarnation: Incarnation;
   private running: Running | undefined;
   private isFormatted = false;
 
-  constructor(options: BrokerSlotOptions) {
+  constructor(options: RestartableBrokerOptions) {
     this.options = options;
     this.incarnation = this.newIncarnation();
     this.id = options.meta.nodeId;

@@ -28,7 +28,7 @@ export class TlsFilesFault extends Error {
   override readonly name = 'TlsFilesFault';
 }
 
-export interface TlsFilesModules {
+export interface PemFileWatcherModules {
   readonly logger: Logger;
   /**
    * An optional extra validation of the broker's certificate. Returns an error message if the
@@ -56,7 +56,7 @@ export class PemFileWatcher {
   /** The certificate, private key and trusted CAs that are currently in use. */
   material: TlsMaterial;
   private readonly paths: TlsPaths;
-  private readonly modules: TlsFilesModules;
+  private readonly modules: PemFileWatcherModules;
   private readonly renewed = new Set<() => void>();
   /** The result of the last poll: the file contents or an error message. */
   private seen: TlsMaterial | string;
@@ -71,7 +71,7 @@ export class PemFileWatcher {
   private lastWarning = { event: '', atMs: 0 };
   private timer: NodeJS.Timeout | undefined;
 
-  private constructor(paths: TlsPaths, material: TlsMaterial, modules: TlsFilesModules) {
+  private constructor(paths: TlsPaths, material: TlsMaterial, modules: PemFileWatcherModules) {
     this.paths = paths;
     this.material = material;
     this.seen = material;
@@ -82,7 +82,7 @@ export class PemFileWatcher {
   /** Loads the TLS files. Rejects with a TlsFilesFault if they are unusable. */
   static async open(
     paths: TlsPaths,
-    modules: TlsFilesModules,
+    modules: PemFileWatcherModules,
     pollMs = POLL_MS,
   ): Promise<PemFileWatcher> {
     const material = await read(paths);
@@ -228,7 +228,7 @@ function isSame(one: TlsMaterial | string, other: TlsMaterial | string): boolean
 function check(
   paths: TlsPaths,
   material: TlsMaterial,
-  { examine, isForPeers = false }: TlsFilesModules,
+  { examine, isForPeers = false }: PemFileWatcherModules,
 ): void {
   const { cert, key, ca } = material;
   const [leaf, ...others] = certificatesIn(paths.certificate, cert);

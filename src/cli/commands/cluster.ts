@@ -102,7 +102,7 @@ export function registerCluster(program: Command): void {
   registerRecover(cluster);
 }
 
-interface ClusterContext {
+interface HealthContext {
   /** Groups that are falling behind. They do not make the cluster unhealthy. */
   readonly behind?: readonly Check[];
   readonly options?: BrokerOption;
@@ -110,7 +110,7 @@ interface ClusterContext {
 
 export function renderHealth(
   state: ClusterHealth,
-  { behind = [], options = {} }: ClusterContext = {},
+  { behind = [], options = {} }: HealthContext = {},
 ): string {
   const { reasons, commands = [] } = state;
   const lines = [

@@ -78,7 +78,7 @@ function healthChecks({ reasons, commands = [] }: ClusterHealth): Check[] {
   return reasons.map((reason, at) => problem(where, reason, commands[at] || undefined));
 }
 
-interface ClusterContext {
+interface CheckContext {
   readonly cluster: ClusterDescription;
   readonly scheme: 'ws' | 'wss';
   readonly connector: ConnectionFactory;
@@ -90,7 +90,7 @@ interface ClusterContext {
  */
 async function examineBroker(
   broker: BrokerDescription,
-  { cluster, scheme, connector }: ClusterContext,
+  { cluster, scheme, connector }: CheckContext,
 ): Promise<{ readonly check: Check; readonly answer?: QueriedBroker }> {
   const { nodeId, httpPort } = broker;
   const where = { name: 'websocket', broker: nodeId };

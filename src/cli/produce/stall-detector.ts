@@ -12,7 +12,7 @@ import { NOTICE_AGAIN_MS, NOTICE_MS } from '../stall-timeouts.ts';
 import { splitStep } from '../error-hint.ts';
 import type { ProduceReport } from './produce-report.ts';
 
-export interface StallWatchOptions {
+export interface StallDetectorOptions {
   readonly topic: string;
   readonly report: ProduceReport;
   readonly interrupted: AbortSignal;
@@ -37,7 +37,7 @@ export class StallDetector {
    * acknowledged.
    */
   readonly givenUp: Promise<never>;
-  private readonly options: StallWatchOptions;
+  private readonly options: StallDetectorOptions;
   private readonly timer: NodeJS.Timeout;
   private giveUp: (error: Error) => void = () => undefined;
   private settled = 0;
@@ -45,7 +45,7 @@ export class StallDetector {
   private interruptedMs: number | undefined;
   private noticeAtMs = NOTICE_MS;
 
-  constructor(options: StallWatchOptions) {
+  constructor(options: StallDetectorOptions) {
     this.options = options;
     this.givenUp = new Promise((_, reject) => (this.giveUp = reject));
     // Avoid an unhandled rejection if the run has already finished.

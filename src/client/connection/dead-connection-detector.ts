@@ -13,7 +13,7 @@
  */
 import type { Clock, Timer } from '../../platform/clock.ts';
 
-export interface LivenessOptions {
+export interface DeadConnectionDetectorOptions {
   /** How long the broker may be silent before the client probes it, if nothing is awaited. */
   readonly silenceMs: number;
   /** How much longer the broker may stay silent before the client closes the connection. */
@@ -51,7 +51,7 @@ export function transferMs(bytes: number): number {
 
 export class DeadConnectionDetector {
   private readonly clock: Clock;
-  private readonly options: LivenessOptions;
+  private readonly options: DeadConnectionDetectorOptions;
   private listener: SilenceListener | undefined;
   private state: 'listening' | 'probing' | 'silent' | 'stopped' = 'listening';
   /** When the last frame or ping arrived, or the last part of a frame while probing. */
@@ -64,7 +64,7 @@ export class DeadConnectionDetector {
   private msPerByte = transferMs(1);
   private timer: Timer | undefined;
 
-  constructor(clock: Clock, options: LivenessOptions) {
+  constructor(clock: Clock, options: DeadConnectionDetectorOptions) {
     this.clock = clock;
     this.options = options;
     this.aliveMs = clock.monotonic();

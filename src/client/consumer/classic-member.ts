@@ -17,14 +17,14 @@ import {
   type MemberEffect,
   type MemberInput,
   ClassicMembership,
-  type MembershipOptions,
+  type ClassicMembershipOptions,
 } from './classic-membership.ts';
 import type { LeaveRequest } from './group-ownership.ts';
 import type { SessionLease } from './session-lease.ts';
 
 type Requests = Extract<MemberEffect, { kind: 'join' | 'sync' | 'heartbeat' }>;
 
-export interface GroupMemberOptions extends MembershipOptions {
+export interface ClassicMemberOptions extends ClassicMembershipOptions {
   readonly lease: SessionLease;
   readonly assign: (
     protocolName: string,
@@ -41,11 +41,11 @@ const API_NAMES = { join: 'JoinGroup', sync: 'SyncGroup', heartbeat: 'Heartbeat'
 export class ClassicMember {
   readonly protocol = 'classic';
   private readonly context: ConsumerContext;
-  private readonly options: GroupMemberOptions;
+  private readonly options: ClassicMemberOptions;
   private readonly membership: ClassicMembership;
   private timer: Timer | undefined;
 
-  constructor(context: ConsumerContext, options: GroupMemberOptions) {
+  constructor(context: ConsumerContext, options: ClassicMemberOptions) {
     this.context = context;
     this.options = options;
     this.membership = new ClassicMembership(options);

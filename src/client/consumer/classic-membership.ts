@@ -27,7 +27,7 @@ import type {
 import type { KafkaJSError } from '../errors.ts';
 import { typeOf } from './kafka-error-name.ts';
 
-export interface MembershipOptions {
+export interface ClassicMembershipOptions {
   readonly groupId: string;
   /** The id under which the coordinator may still know this member. */
   readonly memberId?: string | undefined;
@@ -120,7 +120,7 @@ const GENERATION_OVER: ReadonlySet<string> = new Set(['ILLEGAL_GENERATION', 'UNK
 export class ClassicMembership {
   /** Empty until the coordinator has assigned an id. */
   memberId: string;
-  private readonly options: MembershipOptions;
+  private readonly options: ClassicMembershipOptions;
   private state: State = { kind: 'outside' };
   private retries = 0;
   private lastRequest = 0;
@@ -134,7 +134,7 @@ export class ClassicMembership {
   private missedChange: 'none' | 'partitions' | 'topics' = 'none';
   private effects: MemberEffect[] = [];
 
-  constructor(options: MembershipOptions) {
+  constructor(options: ClassicMembershipOptions) {
     this.options = options;
     this.memberId = options.memberId ?? '';
   }

@@ -8,7 +8,7 @@ import type { FlotillaConnection } from '../connection/open-connection.ts';
 import { KafkaJSError } from '../errors.ts';
 import { optionalDuration, optionalNumber } from '../parse-numbers.ts';
 import type { Offsets } from '../types/producer.ts';
-import { OffsetCommitter, type CommitterOptions } from './offset-committer.ts';
+import { OffsetCommitter, type OffsetCommitterOptions } from './offset-committer.ts';
 import type { ConsumerSettings } from './consumer-context.ts';
 import type { PartitionStart } from './owned-partitions.ts';
 import { typeOf } from './kafka-error-name.ts';
@@ -96,7 +96,7 @@ export class GroupOffsets {
 
   committer(
     positions: Positions,
-    { commit, failed }: Pick<CommitterOptions, 'commit' | 'failed'>,
+    { commit, failed }: Pick<OffsetCommitterOptions, 'commit' | 'failed'>,
   ): OffsetCommitter {
     // The default applies only to `undefined`. As in kafkajs, `autoCommit: null` means false.
     const { autoCommit = true, autoCommitInterval } = this.options.run;

@@ -7,7 +7,7 @@ import type { OffsetToCommit } from '../../api/group/requests.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
 import type { Positions } from './positions.ts';
 
-export interface CommitterOptions {
+export interface OffsetCommitterOptions {
   readonly clock: Clock;
   readonly positions: Positions;
   /**
@@ -25,7 +25,7 @@ export interface CommitterOptions {
 }
 
 export class OffsetCommitter {
-  private readonly options: CommitterOptions;
+  private readonly options: OffsetCommitterOptions;
   private last: Promise<void> = Promise.resolve();
   private queued: Promise<void> | undefined;
   private lastCommitMs: number;
@@ -34,7 +34,7 @@ export class OffsetCommitter {
   private paceTimer: Timer | undefined;
   private isClosed = false;
 
-  constructor(options: CommitterOptions) {
+  constructor(options: OffsetCommitterOptions) {
     this.options = options;
     this.lastCommitMs = options.clock.monotonic();
     // With an interval of 0, every record is committed anyway, so no timer is needed.

@@ -23,7 +23,7 @@ import { Positions } from './positions.ts';
  */
 const OTHER_HANDLERS_WAIT_MS = 60_000;
 
-export interface ConsumptionOptions {
+export interface OwnedPartitionsOptions {
   readonly concurrency: number;
   readonly createWorker: (options: WorkerOptions, partition: PartitionStart) => Worker;
   /** Where to continue if the requested offset no longer exists. */
@@ -83,7 +83,7 @@ const REJECTED_MS_MAX = 5000;
 export class OwnedPartitions {
   readonly positions = new Positions();
   private readonly context: ConsumerContext;
-  private readonly options: ConsumptionOptions;
+  private readonly options: OwnedPartitionsOptions;
   private readonly waitTimers = new Set<Timer>();
   private readonly workers = new TopicPartitionMap<Worker>();
   private readonly queue = new Set<Worker>();
@@ -96,7 +96,7 @@ export class OwnedPartitions {
 
   constructor(
     context: ConsumerContext,
-    options: ConsumptionOptions,
+    options: OwnedPartitionsOptions,
     partitions: readonly PartitionStart[],
   ) {
     this.context = context;

@@ -2,7 +2,7 @@
 import type { RecordMetadata } from '../types/producer.ts';
 import type { Outcome, BatchSlice, SliceOwner } from './batch-result.ts';
 
-export interface DeliveryOptions {
+export interface PendingSendOptions {
   readonly topic: string;
   /** The space that the records of this `send` occupy in the producer's buffer. */
   readonly bytes: number;
@@ -11,7 +11,7 @@ export interface DeliveryOptions {
 }
 
 export class PendingSend implements SliceOwner {
-  readonly options: DeliveryOptions;
+  readonly options: PendingSendOptions;
   /**
    * Resolves with the metadata for each partition that was written to, in the order of the
    * `addPartition` calls.
@@ -25,7 +25,7 @@ export class PendingSend implements SliceOwner {
   private openParts = 0;
   private error: Error | undefined;
 
-  constructor(options: DeliveryOptions, owner: { ended(delivery: PendingSend): void }) {
+  constructor(options: PendingSendOptions, owner: { ended(delivery: PendingSend): void }) {
     this.options = options;
     this.owner = owner;
     this.promise = new Promise((resolve, reject) => {

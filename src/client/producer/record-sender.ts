@@ -21,7 +21,7 @@ import type { SendOptions } from './producer-batch.ts';
 import type { Partitioner } from './partitioners.ts';
 import type { ProducerSettings } from './producer-settings.ts';
 import { SendBuffer } from './send-buffer.ts';
-import { type Queued, SendQueue } from './send-queue.ts';
+import { type Queued, TopicSendQueue } from './send-queue.ts';
 import { throwWithCallers } from './send-errors.ts';
 
 type RecordsByPartition = ReadonlyMap<number, readonly NewRecord[]>;
@@ -51,7 +51,7 @@ export class RecordSender {
   readonly partitioner: Partitioner;
   private readonly accumulator: RecordAccumulator;
   /** A queue for each topic that has waiting sends. */
-  private readonly queues = new Map<string, SendQueue<SendRequest>>();
+  private readonly queues = new Map<string, TopicSendQueue<SendRequest>>();
   private readonly deliveries = new Set<PendingSend>();
   /** Aborted by `close`. */
   private lifetime = new AbortController();
@@ -193,10 +193,10 @@ export class RecordSender {
     return this.dispatch(sending, assignment);
   }
 
-  private queue(topic: string): SendQueue<SendRequest> {
+  private queue(topic: string): TopicSendQueue<SendRequest> {
     const known = this.queues.get(topic);
     if (known !== undefined) return known;
-    const queue = new SendQueue<SendRequest>({
+    const queue = new TopicSendQueue<SendRequest>({
       clock: this.cluster.options.platform.clock,
       buffer: this.buffer,
       findPartitions: () => this.awaitPartitions(topic),

@@ -46,7 +46,7 @@ interface Waiting<Sending> {
  */
 const SHARED_MS = 200;
 
-export class SendQueue<Sending extends Queued> {
+export class TopicSendQueue<Sending extends Queued> {
   private readonly options: SendQueueOptions<Sending>;
   private readonly waiting = new Set<Waiting<Sending>>();
   private isSending = false;

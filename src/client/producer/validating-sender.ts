@@ -18,7 +18,7 @@ import type { RecordSender } from './record-sender.ts';
 import type { OptionChecker } from '../../model/option-checker.ts';
 import { MESSAGE, SEND, SEND_BATCH, warnIfSeconds } from '../options/producer.ts';
 
-export interface CheckedSenderOptions {
+export interface ValidatingSenderOptions {
   readonly sender: RecordSender;
   readonly settings: ProducerSettings;
   readonly checker: OptionChecker;
@@ -31,9 +31,9 @@ const TIMEOUT_MS = 30_000;
 const KNOWN_COMPRESSIONS: ReadonlySet<unknown> = new Set(Object.values(CompressionTypes));
 
 export class ValidatingSender {
-  private readonly options: CheckedSenderOptions;
+  private readonly options: ValidatingSenderOptions;
 
-  constructor(options: CheckedSenderOptions) {
+  constructor(options: ValidatingSenderOptions) {
     this.options = options;
   }
 

@@ -34,7 +34,7 @@ import {
   type RequestPlan,
 } from './metadata-partition.ts';
 
-export interface MetadataAdminOptions {
+export interface ControllerClientOptions {
   readonly self: NodeId;
   /**
    * How long a request waits for a controller election, and how long topic creation waits for the
@@ -45,7 +45,7 @@ export interface MetadataAdminOptions {
   readonly autoCreatesTopics: boolean;
 }
 
-export interface MetadataAdminModules {
+export interface ControllerClientModules {
   readonly metadata: MetadataPartition;
   readonly lookup: LeaderLookup;
   readonly host: MultiRaftHost;
@@ -55,10 +55,10 @@ export interface MetadataAdminModules {
 const CHANGE_MS_MAX = 15_000;
 
 export class ControllerClient {
-  private readonly options: MetadataAdminOptions;
-  private readonly modules: MetadataAdminModules;
+  private readonly options: ControllerClientOptions;
+  private readonly modules: ControllerClientModules;
 
-  constructor(options: MetadataAdminOptions, modules: MetadataAdminModules) {
+  constructor(options: ControllerClientOptions, modules: ControllerClientModules) {
     this.options = options;
     this.modules = modules;
   }

@@ -15,7 +15,7 @@ import type { Clock, Timer } from '../../platform/clock.ts';
 import { METADATA_PARTITION } from './metadata-partition.ts';
 import { wantedVoters, type MetadataBroker } from './metadata-voters.ts';
 
-export interface MetadataMembersModules {
+export interface QuorumReconcilerModules {
   readonly clock: Clock;
   readonly host: MultiRaftHost;
   readonly image: () => MetadataImage;
@@ -39,13 +39,13 @@ const LOST_MS = 60_000;
 
 /** Changes the voters and learners of the metadata partition while this broker is its leader. */
 export class QuorumReconciler {
-  private readonly modules: MetadataMembersModules;
+  private readonly modules: QuorumReconcilerModules;
   /** When this broker first noticed that each broker was unreachable. */
   private readonly awaySinceMs = new Map<NodeId, number>();
   private timer: Timer | undefined;
   private checks = 0;
 
-  constructor(modules: MetadataMembersModules) {
+  constructor(modules: QuorumReconcilerModules) {
     this.modules = modules;
   }
 

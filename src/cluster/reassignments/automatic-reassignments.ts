@@ -28,7 +28,7 @@ import type { Clock, Timer } from '../../platform/clock.ts';
 import type { Logger } from '../../platform/logger.ts';
 import { METADATA_PARTITION } from '../metadata/metadata-partition.ts';
 
-export interface AutomaticMovesModules {
+export interface AutomaticReassignmentsModules {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly host: Pick<MultiRaftHost, 'peers' | 'replica'>;
@@ -67,7 +67,7 @@ interface Presence {
 }
 
 export class AutomaticReassignments {
-  private readonly modules: AutomaticMovesModules;
+  private readonly modules: AutomaticReassignmentsModules;
   private readonly presences = new Map<NodeId, Presence>();
   /**
    * The brokers seen in the metadata so far. Undefined until this broker's metadata has caught up.
@@ -83,7 +83,7 @@ export class AutomaticReassignments {
   private timer: Timer | undefined;
   private isRequesting = false;
 
-  constructor(modules: AutomaticMovesModules) {
+  constructor(modules: AutomaticReassignmentsModules) {
     this.modules = modules;
   }
 

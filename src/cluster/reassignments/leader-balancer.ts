@@ -15,13 +15,13 @@ import type { Clock, Timer } from '../../platform/clock.ts';
 import type { Logger } from '../../platform/logger.ts';
 import { BackoffByKey } from './backoff-by-key.ts';
 
-export interface LeaderBalanceOptions {
+export interface LeaderBalancerOptions {
   readonly self: NodeId;
   /** The `leader.imbalance.check.interval.seconds` setting, in milliseconds. */
   readonly checkIntervalMs: number;
 }
 
-export interface LeaderBalanceModules {
+export interface LeaderBalancerModules {
   readonly clock: Clock;
   readonly logger: Logger;
   /** All local replicas. */
@@ -65,8 +65,8 @@ export class LeaderBalancer {
    * (`canLead`).
    */
   readonly unable = new Set<NodeId>();
-  private readonly options: LeaderBalanceOptions;
-  private readonly modules: LeaderBalanceModules;
+  private readonly options: LeaderBalancerOptions;
+  private readonly modules: LeaderBalancerModules;
   /**
    * The partitions whose preferred leader was connected and caught up at the previous check, each
    * mapped to that broker. An entry is removed if the broker reconnects.
@@ -88,7 +88,7 @@ export class LeaderBalancer {
   private timer: Timer | undefined;
   private stopped = false;
 
-  constructor(options: LeaderBalanceOptions, modules: LeaderBalanceModules) {
+  constructor(options: LeaderBalancerOptions, modules: LeaderBalancerModules) {
     this.options = options;
     this.modules = modules;
   }

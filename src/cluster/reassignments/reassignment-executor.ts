@@ -20,7 +20,7 @@ import type { Logger } from '../../platform/logger.ts';
 import { isSameReplica } from '../../raft/quorum.ts';
 import { ReplicationThrottle, type Copy } from './replication-throttle.ts';
 
-export interface PartitionMovesModules {
+export interface ReassignmentExecutorModules {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly host: MultiRaftHost;
@@ -49,7 +49,7 @@ const COPIED_AT_ONCE = 10;
 const NEW_LEARNER_GRACE_MS = 5000;
 
 export class ReassignmentExecutor {
-  private readonly modules: PartitionMovesModules;
+  private readonly modules: ReassignmentExecutorModules;
   private readonly pace: ReplicationThrottle;
   private timer: Timer | undefined;
   /** When this broker last proposed a membership change for each partition. */
@@ -57,7 +57,7 @@ export class ReassignmentExecutor {
   private isReporting = false;
   private stopped = false;
 
-  constructor(modules: PartitionMovesModules) {
+  constructor(modules: ReassignmentExecutorModules) {
     this.modules = modules;
     this.pace = new ReplicationThrottle(modules.clock);
     modules.host.leadership.onChange(({ id }) => {

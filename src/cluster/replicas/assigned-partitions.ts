@@ -18,7 +18,7 @@ import type { StateMachine } from '../../partition/state-machine-driver.ts';
 import { isSameReplica } from '../../raft/quorum.ts';
 import type { LogSettings } from '../../storage/log.ts';
 
-export interface WantedPartitionsModules {
+export interface AssignedPartitionsModules {
   readonly topics: () => readonly Topic[];
   readonly logSettings: (topicId: Uuid) => LogSettings;
   readonly groupState: (partition: PartitionId, replica: ReplicaId) => StateMachine;
@@ -27,14 +27,14 @@ export interface WantedPartitionsModules {
 
 export class AssignedPartitions {
   private readonly self: NodeId;
-  private readonly modules: WantedPartitionsModules;
+  private readonly modules: AssignedPartitionsModules;
   /**
    * Caches the partitions that this broker should host, per topic. This is safe because a topic
    * object in the metadata image is never mutated.
    */
   private readonly known = new WeakMap<Topic, ReadonlyMap<PartitionKey, PartitionSpec>>();
 
-  constructor(self: NodeId, modules: WantedPartitionsModules) {
+  constructor(self: NodeId, modules: AssignedPartitionsModules) {
     this.self = self;
     this.modules = modules;
   }

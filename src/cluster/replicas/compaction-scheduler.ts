@@ -20,7 +20,7 @@ import type { Random } from '../../platform/random.ts';
 import { LogDamage } from '../../storage/log.ts';
 import type { ClockJumps } from './clock-jumps.ts';
 
-export interface CompactionOptions {
+export interface CompactionSchedulerOptions {
   /** How long to wait before checking again when no log needs compaction. */
   readonly backoffMs: number;
   readonly memoryBytes: number;
@@ -29,7 +29,7 @@ export interface CompactionOptions {
   readonly swapIntervalMs: number;
 }
 
-export interface CompactionModules {
+export interface CompactionSchedulerModules {
   readonly clock: Clock;
   readonly random: Pick<Random, 'bytes'>;
   readonly logger: Logger;
@@ -79,15 +79,15 @@ interface Candidate {
 }
 
 export class CompactionScheduler {
-  private readonly options: CompactionOptions;
-  private readonly modules: CompactionModules;
+  private readonly options: CompactionSchedulerOptions;
+  private readonly modules: CompactionSchedulerModules;
   private readonly known = new WeakMap<Replica, Known>();
   private readonly rate: CompactionThrottle;
   private hash: SipHash | undefined;
   private timer: Timer | undefined;
   private stopped = false;
 
-  constructor(options: CompactionOptions, modules: CompactionModules) {
+  constructor(options: CompactionSchedulerOptions, modules: CompactionSchedulerModules) {
     this.options = options;
     this.modules = modules;
     this.rate = new CompactionThrottle(options.bytesPerSecond, modules.clock);

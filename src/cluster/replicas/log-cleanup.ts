@@ -3,11 +3,11 @@ import type { BrokerConfig } from '../../config/resolved-config.ts';
 import type { MultiRaftHost } from '../../host/multi-raft-host.ts';
 import type { Replica } from '../../partition/replica.ts';
 import type { TopicSettings } from '../metadata/topic-settings.ts';
-import { CompactionScheduler, type CompactionModules } from './compaction-scheduler.ts';
+import { CompactionScheduler, type CompactionSchedulerModules } from './compaction-scheduler.ts';
 import { Retention } from './retention.ts';
 
-export interface LogCleaningModules extends Omit<
-  CompactionModules,
+export interface LogCleanupModules extends Omit<
+  CompactionSchedulerModules,
   'replicas' | 'settingsOf' | 'metadataCaughtUp'
 > {
   readonly host: MultiRaftHost;
@@ -18,7 +18,7 @@ export class LogCleanup {
   private readonly retention: Retention;
   private readonly compaction: CompactionScheduler;
 
-  constructor(config: BrokerConfig, swapIntervalMs: number, modules: LogCleaningModules) {
+  constructor(config: BrokerConfig, swapIntervalMs: number, modules: LogCleanupModules) {
     const { host, settings } = modules;
     const own = {
       ...modules,

@@ -32,7 +32,7 @@ interface Opened {
   isToRepeat: boolean;
 }
 
-export interface AssignmentModules {
+export interface ReplicaReconcilerModules {
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -64,7 +64,7 @@ export class ReplicaReconciler {
 
   constructor(
     host: MultiRaftHost,
-    { clock, logger }: AssignmentModules,
+    { clock, logger }: ReplicaReconcilerModules,
     image: {
       readonly wanted: () => ReadonlyMap<PartitionKey, PartitionSpec>;
       readonly metadata: () => MetadataSpan;

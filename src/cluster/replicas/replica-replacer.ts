@@ -20,7 +20,7 @@ import type { Logger } from '../../platform/logger.ts';
 import type { PartitionDescription } from '../../api/broker-api.ts';
 import { canSpare } from '../reassignments/can-remove-replica.ts';
 
-export interface ReplicaRenewalModules {
+export interface ReplicaReplacerModules {
   readonly self: NodeId;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -42,11 +42,11 @@ const CHECK_INTERVAL_MS = 5000;
 const RENEW_INTERVAL_MS_MIN = 10 * 60_000;
 
 export class ReplicaReplacer {
-  private readonly modules: ReplicaRenewalModules;
+  private readonly modules: ReplicaReplacerModules;
   private readonly renewedAtMs = new Map<PartitionKey, number>();
   private timer: Timer | undefined;
 
-  constructor(modules: ReplicaRenewalModules) {
+  constructor(modules: ReplicaReplacerModules) {
     this.modules = modules;
   }
 

@@ -8,7 +8,7 @@ import { frameOf, pictureAt, type Frame } from './simulation-snapshot.ts';
 import type { TimelineFrame, LogEvent, Timeline } from './playback-types.ts';
 import type { Scenario } from './scenario.ts';
 import { ScenarioScript } from './scenario-script.ts';
-import { SimulatedCluster } from './simulated-cluster.ts';
+import { TutorialCluster } from './simulated-cluster.ts';
 
 interface Kept extends Frame {
   readonly hasMoved: boolean;
@@ -37,7 +37,7 @@ export class ScenarioRun implements Timeline {
    * reproduces the run.
    */
   own: readonly DecisionAt[] = [];
-  private world: SimulatedCluster;
+  private world: TutorialCluster;
   private script: ScenarioScript | undefined;
   private frames: Kept[] = [];
   private recentEvents: LogEvent[] = [];
@@ -46,7 +46,7 @@ export class ScenarioRun implements Timeline {
 
   constructor(scenario: Scenario) {
     this.scenario = scenario;
-    this.world = new SimulatedCluster(scenario.setup);
+    this.world = new TutorialCluster(scenario.setup);
     this.script = new ScenarioScript(scenario.chapters);
     this.follow();
     while (!this.script.isOver && this.end < TICKS_MAX) this.advance();
@@ -128,7 +128,7 @@ export class ScenarioRun implements Timeline {
 
   private goBackTo(at: number, decisions: readonly DecisionAt[]): void {
     if (at === this.end) return;
-    this.world = new SimulatedCluster(this.scenario.setup);
+    this.world = new TutorialCluster(this.scenario.setup);
     this.recentEvents = this.recentEvents.filter((recentEvents) => recentEvents.at <= at);
     this.frames = this.frames.slice(0, at + 1);
     this.decisions = [...decisions];

@@ -5,7 +5,7 @@
  */
 import type { Decision } from './simulation-action-types.ts';
 import type { Chapter } from './scenario.ts';
-import type { SimulatedCluster } from './simulated-cluster.ts';
+import type { TutorialCluster } from './simulated-cluster.ts';
 
 const REST_TICKS = 20;
 
@@ -23,7 +23,7 @@ export class ScenarioScript {
     this.isOver = chapters.length === 0;
   }
 
-  follow(world: SimulatedCluster): readonly Decision[] {
+  follow(world: TutorialCluster): readonly Decision[] {
     const chapter = this.chapters[this.chapter ?? -1];
     if (chapter === undefined || this.isOver) return [];
     if (!this.isBegun) {

@@ -2,7 +2,7 @@
  * A scripted scenario. Each chapter defines the actions at its start and the condition for its end.
  */
 import type { Decision } from './simulation-action-types.ts';
-import type { Setup, SimulatedCluster } from './simulated-cluster.ts';
+import type { Setup, TutorialCluster } from './simulated-cluster.ts';
 
 export interface Scenario {
   /** The scenario's name in the page URL. */
@@ -20,12 +20,12 @@ export interface Chapter {
   readonly text: string;
   /** A reference for further reading, such as "Raft, 5.2". */
   readonly source?: string;
-  readonly begin?: (world: SimulatedCluster) => readonly Decision[];
+  readonly begin?: (world: TutorialCluster) => readonly Decision[];
   /**
    * Called after every tick of the chapter. Returns the actions to apply to the simulated servers.
    */
-  readonly during?: (world: SimulatedCluster) => readonly Decision[];
-  readonly isOver: (world: SimulatedCluster) => boolean;
+  readonly during?: (world: TutorialCluster) => readonly Decision[];
+  readonly isOver: (world: TutorialCluster) => boolean;
   /**
    * How many ticks to wait after the chapter ends, so that the user can see the result. Default:
    * 20.

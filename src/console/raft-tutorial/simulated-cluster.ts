@@ -46,7 +46,7 @@ const TICKS_PER_PLACE = 3;
 /** How long a lost message stays visible. */
 const FADING_TICKS = 10;
 
-export class SimulatedCluster {
+export class TutorialCluster {
   readonly servers: ReadonlyMap<number, SimulatedNode>;
   time = 0;
   isGuided: boolean;

@@ -27,7 +27,7 @@ export interface ServerStart {
   readonly log: readonly number[];
 }
 
-export interface ServerModules {
+export interface SimulatedNodeModules {
   readonly entriesMax: number;
   drawElectionTicks(): number;
   /** Returns the display label of an entry in the initial log, given its position and term. */
@@ -45,13 +45,13 @@ export class SimulatedNode {
   /** Counts state changes. A tick that only advances the timer does not count. */
   changes = 0;
   private readonly self: ReplicaId;
-  private readonly modules: ServerModules;
+  private readonly modules: SimulatedNodeModules;
 
   constructor(
     self: ReplicaId,
     configuration: Configuration,
     start: ServerStart | undefined,
-    modules: ServerModules,
+    modules: SimulatedNodeModules,
   ) {
     this.id = self.nodeId;
     this.self = self;
@@ -159,7 +159,7 @@ export class SimulatedNode {
 
 function entriesOf(
   terms: readonly number[],
-  modules: Pick<ServerModules, 'nameOf'>,
+  modules: Pick<SimulatedNodeModules, 'nameOf'>,
 ): readonly LogEntry[] {
   let prev = ORIGIN;
   return terms.map((ofTerm, i) => {

@@ -10,7 +10,7 @@ import type {
   ServerPicture,
 } from '../raft-diagram/diagram-model.ts';
 import type { SimulatedNode } from './simulated-node.ts';
-import type { Flight, SimulatedCluster } from './simulated-cluster.ts';
+import type { Flight, TutorialCluster } from './simulated-cluster.ts';
 
 export interface Frame {
   readonly servers: readonly ServerPicture[];
@@ -20,10 +20,10 @@ export interface Frame {
    */
   readonly timers: readonly (number | undefined)[];
   readonly flights: readonly Flight[];
-  readonly cuts: SimulatedCluster['cuts'];
+  readonly cuts: TutorialCluster['cuts'];
 }
 
-export function frameOf(world: SimulatedCluster): Frame {
+export function frameOf(world: TutorialCluster): Frame {
   const { configuration } = world;
   const servers = [...world.servers.values()];
   return {

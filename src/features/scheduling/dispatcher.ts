@@ -6,11 +6,11 @@ import { messageOf } from '../../base/error-message.ts';
 import type { MetadataImage } from '../../metadata/metadata-image.ts';
 import type { Uuid } from '../../model/ids.ts';
 import type { Timer } from '../../platform/clock.ts';
-import { DueRecordDelivery, type DeliveryModules } from './due-record-delivery.ts';
+import { DueRecordDelivery, type DueRecordDeliveryModules } from './due-record-delivery.ts';
 import type { SchedulerLog } from './scheduler-log.ts';
 import type { SchedulerState, Target } from './scheduler-state.ts';
 
-export interface DispatcherModules extends DeliveryModules {
+export interface DispatcherModules extends DueRecordDeliveryModules {
   readonly image: () => MetadataImage;
   readonly metadataCaughtUp: () => Promise<void>;
 }

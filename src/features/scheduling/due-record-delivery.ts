@@ -48,7 +48,7 @@ import { messageBytesMax, rejectionOf } from './validate-schedule-requests.ts';
 
 export type Outcome = 'delivered' | 'dropped' | 'postponed' | 'unverified';
 
-export interface DeliveryModules {
+export interface DueRecordDeliveryModules {
   readonly config: BrokerConfig;
   readonly clock: Clock;
   readonly clusterTime: ClusterTime;
@@ -78,7 +78,7 @@ const LOGGED_IDS_MAX = 10;
 export class DueRecordDelivery {
   private readonly log: SchedulerLog;
   private readonly state: SchedulerState;
-  private readonly modules: DeliveryModules;
+  private readonly modules: DueRecordDeliveryModules;
   private readonly wake: (target: Target) => void;
   private producer = { id: 0, epoch: PRODUCER_EPOCH_MAX };
 
@@ -86,7 +86,7 @@ export class DueRecordDelivery {
   constructor(
     log: SchedulerLog,
     state: SchedulerState,
-    modules: DeliveryModules,
+    modules: DueRecordDeliveryModules,
     wake: (target: Target) => void,
   ) {
     this.wake = wake;

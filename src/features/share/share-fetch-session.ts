@@ -18,7 +18,7 @@ import type {
 } from '../../api/share/requests.ts';
 import { problemOf, type ShareLeader, type WorkerFetch, type WorkerId } from './leader-requests.ts';
 
-export interface WorkerModules {
+export interface ShareFetchSessionModules {
   readonly clock: Clock;
   readonly leaderAt: (broker: NodeId) => ShareLeader;
   /**
@@ -53,7 +53,7 @@ const RELEASE_TRIES = 10;
 
 export class ShareFetchSession {
   readonly id: WorkerId;
-  private readonly modules: WorkerModules;
+  private readonly modules: ShareFetchSessionModules;
   /**
    * The partition leaders that this worker has asked for records. The worker might still hold
    * record locks at any of them.
@@ -79,7 +79,7 @@ export class ShareFetchSession {
   private keepsLocks = false;
   private hasEnded = false;
 
-  constructor(id: WorkerId, modules: WorkerModules) {
+  constructor(id: WorkerId, modules: ShareFetchSessionModules) {
     this.id = id;
     this.modules = modules;
     this.changed = new Condition(modules.clock);

@@ -390,7 +390,11 @@ export class SharePartition implements Writer {
     config.catch(() => undefined);
     try {
       const currentConfig = () => config;
-      const begun = await begin(this.replica, { open, currentConfig, nowMs: clock.now() });
+      const begun = await loadDeliveryState(this.replica, {
+        open,
+        currentConfig,
+        nowMs: clock.now(),
+      });
       const { stored } = begun;
       const { clusterTime } = modules;
       const hasDelays = stored.paged !== undefined || stored.writtenAtMs !== undefined;
@@ -578,7 +582,7 @@ interface LoadOptions {
 }
 
 /** Loads or initializes the delivery state when a partition leader starts serving a share group. */
-async function begin(
+async function loadDeliveryState(
   replica: Replica,
   { open, currentConfig, nowMs }: LoadOptions,
 ): Promise<LoadedState> {

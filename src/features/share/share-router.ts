@@ -31,9 +31,9 @@ import type { CoordinatorAccess } from './share-coordinator-client.ts';
 import type { LeaderPartitions } from './leader-partitions.ts';
 import { handleLeaderCall } from './remote-leader.ts';
 import { problemOf } from './leader-requests.ts';
-import { ShareFetchSession, type WorkerModules } from './share-fetch-session.ts';
+import { ShareFetchSession, type ShareFetchSessionModules } from './share-fetch-session.ts';
 
-export interface ShareRouterModules extends WorkerModules {
+export interface ShareRouterModules extends ShareFetchSessionModules {
   readonly self: NodeId;
   readonly led: LeaderPartitions;
   readonly level: () => number;

@@ -193,11 +193,11 @@ export async function startHttpGateway(options: HttpGatewayOptions): Promise<Htt
     keepAliveMs: SETTINGS['http.keep.alive.timeout.ms'].default,
     ...options.limits,
   };
-  const refusals = new RejectionLog(options);
+  const rejections = new RejectionLog(options);
   const opened = await openListeners(options, limits);
   const budget = new ByteBudget(limits.bytesInFlightOfAllMax);
   const gateway = createGateway(options, limits, {
-    refusals,
+    rejections,
     budget,
     httpReaders: (): number => data.readers,
   });
@@ -211,9 +211,9 @@ export async function startHttpGateway(options: HttpGatewayOptions): Promise<Htt
     bodies: new BodyReader(budget, options.clock, limits),
     limits,
     webSockets: () => gateway.connections,
-    rejections: refusals,
+    rejections: rejections,
   });
-  const addresses = new AddressLimiter(new AddressLimits(limits, options.clock), refusals);
+  const addresses = new AddressLimiter(new AddressLimits(limits, options.clock), rejections);
   for (const { server, policy, tls } of opened) {
     const usual: ListenerContext = { ...policy, pathPrefix: '', certifiedName: undefined };
     const listenerContextOf = (request: IncomingMessage): ListenerContext => {
@@ -223,7 +223,7 @@ export async function startHttpGateway(options: HttpGatewayOptions): Promise<Htt
       return { ...usual, pathPrefix, certifiedName };
     };
     addresses.guard(server, tls !== undefined);
-    handleBadRequests(server, refusals);
+    handleBadRequests(server, rejections);
     // An accept can fail, for example if the process is out of file descriptors. That connection is
     // lost, but the broker keeps running.
     server.on('error', (error) => options.logger.warn('http-accept-failed', { error }));
@@ -245,7 +245,7 @@ export async function startHttpGateway(options: HttpGatewayOptions): Promise<Htt
       response.on('error', guard.fail);
       const listenerContext = listenerContextOf(request);
       if (data.accept({ request, response, listener: listenerContext, guard })) return;
-      handleRequest({ ...options, refusals }, listenerContext, request)
+      handleRequest({ ...options, rejections }, listenerContext, request)
         .then((reply) => {
           if (reply.status === 401)
             response.setHeader('WWW-Authenticate', challengesOf(request, listenerContext));
@@ -343,7 +343,7 @@ function closedOf(server: Server): Promise<void> {
 function createGateway(
   options: HttpGatewayOptions,
   limits: HttpGatewayLimits,
-  shared: Pick<GatewayModules, 'refusals' | 'budget' | 'httpReaders'>,
+  shared: Pick<GatewayModules, 'rejections' | 'budget' | 'httpReaders'>,
 ): WebSocketGateway {
   const { broker, authorizer, quotas, kafka, clock, logger, meter, serverVersion = '' } = options;
   const { consoleWrites = false } = options;
@@ -399,7 +399,7 @@ function asFault(error: NodeJS.ErrnoException, host: string, port: number): Netw
   return new NetworkFault('unreachable', `Cannot listen on ${at}: ${error.message}.`);
 }
 
-type Requested = HttpGatewayOptions & { readonly refusals: RejectionLog };
+type Requested = HttpGatewayOptions & { readonly rejections: RejectionLog };
 
 async function handleRequest(
   options: Requested,
@@ -431,7 +431,7 @@ async function handleHttpRequest(
   if (request.method !== 'GET' && request.method !== 'HEAD') {
     return httpError(405, 'METHOD_NOT_ALLOWED', 'Only GET and HEAD are supported here.');
   }
-  checkHost(request, listenerContext, options.refusals);
+  checkHost(request, listenerContext, options.rejections);
   const isUnauthenticated = isPublic(path) && listenerContext.authentication !== undefined;
   const principal = isPublic(path)
     ? principalWithoutLogin(request, listenerContext)

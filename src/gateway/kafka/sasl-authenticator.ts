@@ -22,7 +22,7 @@ import { Disconnect, LoginExpired } from './connection-errors.ts';
 import { NO_ERROR } from './error-codes.ts';
 import type { KafkaLimits } from './limits.ts';
 
-export interface LoginModules {
+export interface SaslAuthenticatorModules {
   readonly clock: Clock;
   readonly limits: Pick<KafkaLimits, 'unauthenticatedBytesMax'>;
   /** Verifies the client's credentials. Undefined if the listener requires no login. */
@@ -56,7 +56,7 @@ const EMPTY = new Uint8Array(0);
 
 export class SaslAuthenticator {
   private readonly client: ClientOrigin;
-  private readonly modules: LoginModules;
+  private readonly modules: SaslAuthenticatorModules;
   private attempt: Attempt | undefined;
   private known: Known | undefined;
   /** If set, the connection is closed for this reason once all responses are sent. */
@@ -64,7 +64,7 @@ export class SaslAuthenticator {
   private unauthenticatedBytes = 0;
   private endWatch: (() => void) | undefined;
 
-  constructor(client: ClientOrigin, modules: LoginModules) {
+  constructor(client: ClientOrigin, modules: SaslAuthenticatorModules) {
     this.client = client;
     this.modules = modules;
   }

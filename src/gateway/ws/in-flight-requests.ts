@@ -36,7 +36,7 @@ interface Request extends NewRequest {
   isStuck: boolean;
 }
 
-export interface InFlightModules {
+export interface InFlightRequestsModules {
   readonly clock: Clock;
   /** The memory budget for requests, which all sessions of a gateway share. */
   readonly budget: ByteBudget;
@@ -58,7 +58,7 @@ const REQUESTS_OF_ALL_KINDS = 4;
 
 export class InFlightRequests {
   private readonly limits: SessionLimits;
-  private readonly modules: InFlightModules;
+  private readonly modules: InFlightRequestsModules;
   private readonly requests = new Map<number, Request>();
   private frameBytes = 0;
   private fetches = 0;
@@ -72,7 +72,7 @@ export class InFlightRequests {
   private timer: Timer | undefined;
   private readonly check = (): void => this.watch();
 
-  constructor(limits: SessionLimits, modules: InFlightModules) {
+  constructor(limits: SessionLimits, modules: InFlightRequestsModules) {
     this.limits = limits;
     this.modules = modules;
   }

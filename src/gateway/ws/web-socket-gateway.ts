@@ -148,7 +148,7 @@ export type GatewayModules = Omit<
   readonly broker: SessionModules['broker'] & { readonly streamService?: StreamService };
   /** Provides the JSON responses of the HTTP API, so that clients can watch them for changes. */
   readonly viewSource: ViewSource;
-  readonly refusals: RejectionLog;
+  readonly rejections: RejectionLog;
   readonly kafka?: KafkaOverWebSocket;
   /** The number of long-lived HTTP reads, which count against `connectionsMax` too. */
   readonly httpReaders?: () => number;
@@ -175,7 +175,7 @@ export class WebSocketGateway {
   private isClosing = false;
 
   constructor(modules: GatewayModules, limits: GatewayLimits) {
-    this.rejections = modules.refusals;
+    this.rejections = modules.rejections;
     this.kafka = modules.kafka;
     this.protocols = modules.kafka ? [SUBPROTOCOL, KAFKA_SUBPROTOCOL] : [SUBPROTOCOL];
     this.allowance = new Allowance(limits.subscriptionsOfAllMax);

@@ -16,12 +16,12 @@ import {
   ReplicaLogFactory,
   type LogLocation,
   type OpenedLog,
-  type ReplicaLogsModules,
+  type ReplicaLogFactoryModules,
 } from '../replica-log-factory.ts';
 import type { ReplicaMarks } from './replica-marks.ts';
 import { ThreadJournals } from './thread-journals.ts';
 
-export interface ReplicaFilesModules extends ReplicaLogsModules {
+export interface ReplicaFilesModules extends ReplicaLogFactoryModules {
   readonly hardState: HardStateStore;
   readonly marks: ReplicaMarks;
 }

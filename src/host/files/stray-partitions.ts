@@ -48,7 +48,7 @@ interface FoundDirectory extends PartitionOnDisk {
   readonly mayBeCopy: boolean;
 }
 
-export interface LeftoversModules {
+export interface StrayPartitionsModules {
   readonly disk: Disk;
   readonly logger: Logger;
   /**
@@ -70,7 +70,7 @@ const BY_ID = /^(?:~(.{22})-(\d+)|(.{22})-(\d+)\.stray)$/;
 
 export class StrayPartitions {
   private readonly data: string;
-  private readonly modules: LeftoversModules;
+  private readonly modules: StrayPartitionsModules;
   /**
    * The partitions listed in the file `unclaimed`, whose files are never deleted. Undefined before
    * the first check for leftover partitions.
@@ -79,7 +79,7 @@ export class StrayPartitions {
 
   private constructor(
     data: string,
-    modules: LeftoversModules,
+    modules: StrayPartitionsModules,
     unclaimed: ReadonlySet<string> | undefined,
   ) {
     this.data = data;
@@ -88,7 +88,7 @@ export class StrayPartitions {
   }
 
   /** Call this before any partition is opened. */
-  static async open(data: string, modules: LeftoversModules): Promise<StrayPartitions> {
+  static async open(data: string, modules: StrayPartitionsModules): Promise<StrayPartitions> {
     const { disk } = modules;
     const leftovers = new StrayPartitions(data, modules, await readUnclaimed(disk, data));
     if (leftovers.unclaimed !== undefined) return leftovers;

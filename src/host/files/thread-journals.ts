@@ -21,7 +21,7 @@ import {
   ReplicaLogFactory,
   type JournalLocation,
   type LogLocation,
-  type ReplicaLogsModules,
+  type ReplicaLogFactoryModules,
 } from '../replica-log-factory.ts';
 
 const THREADS = 'threads';
@@ -38,7 +38,7 @@ export class ThreadJournals {
   private readonly format: DirectoryFormat;
   private readonly opened: ReplicaLogFactory[] = [];
 
-  private constructor(data: string, modules: ReplicaLogsModules, format: DirectoryFormat) {
+  private constructor(data: string, modules: ReplicaLogFactoryModules, format: DirectoryFormat) {
     this.data = data;
     this.disk = modules.reserve.priorityDisk;
     this.logger = modules.logger;
@@ -51,7 +51,7 @@ export class ThreadJournals {
    */
   static async open(
     options: HostOptions,
-    modules: ReplicaLogsModules,
+    modules: ReplicaLogFactoryModules,
     format: DirectoryFormat,
   ): Promise<ThreadJournals> {
     const { data } = options;

@@ -51,7 +51,7 @@ export interface Answer {
 /** Handles a request that another broker forwarded. Must not reject. */
 export type RequestHandler = (from: NodeId, request: PeerRequest) => Promise<Answer>;
 
-export interface PeersOptions {
+export interface PeerConnectionsOptions {
   readonly self: Hello;
   readonly bufferedBytesMax: number;
   readonly frameBytesMax: number;
@@ -68,7 +68,7 @@ export interface PeersOptions {
   readonly tunnelsMax: number;
 }
 
-export interface PeersModules {
+export interface PeerConnectionsModules {
   readonly clock: Clock;
   readonly random: Random;
   readonly network: Network;
@@ -101,8 +101,8 @@ const SHOWN_REFUSALS_MAX = 100;
 const SILENT_MS_MAX = 2000;
 
 export class PeerConnections {
-  private readonly options: PeersOptions;
-  private readonly modules: PeersModules;
+  private readonly options: PeerConnectionsOptions;
+  private readonly modules: PeerConnectionsModules;
   private readonly handshake: HandshakeModules;
   private readonly links = new Map<NodeId, PeerLink>();
   /** Brokers that have connected to this one but are not in its metadata yet. */
@@ -123,7 +123,7 @@ export class PeerConnections {
   private readonly lostAtMs = new Map<NodeId, number>();
   private readonly shownRefusals = new Set<string>();
 
-  constructor(options: PeersOptions, modules: PeersModules) {
+  constructor(options: PeerConnectionsOptions, modules: PeerConnectionsModules) {
     this.options = options;
     this.modules = modules;
     this.removed = modules.removed;

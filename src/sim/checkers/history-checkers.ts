@@ -4,7 +4,7 @@ import { GroupDeliversAll } from './group-delivers-all.ts';
 import { HighWatermarkMonotone } from './high-watermark-monotone.ts';
 import { NoDuplicate, type Origin } from './no-duplicate.ts';
 import { NoPhantomRead } from './no-phantom-read.ts';
-import { ValidCrc } from './valid-crc.ts';
+import { ServedBatchesAreValid } from './valid-crc.ts';
 import { OffsetDense } from './offset-dense.ts';
 import { OffsetStable } from './offset-stable.ts';
 import type { CoverageCounts } from './coverage-counts.ts';
@@ -16,7 +16,7 @@ export class HistoryCheckers {
   readonly noPhantomRead: NoPhantomRead;
   readonly noDuplicate: NoDuplicate;
   readonly highWatermark: HighWatermarkMonotone;
-  readonly noServeCorrupt: ValidCrc;
+  readonly servedBatches: ServedBatchesAreValid;
   readonly groupDeliversAll: GroupDeliversAll;
 
   constructor(
@@ -35,6 +35,6 @@ export class HistoryCheckers {
     this.noDuplicate = new NoDuplicate(tallies.of('NoDuplicate'), options);
     this.highWatermark = new HighWatermarkMonotone(tallies.of('HighWatermarkMonotone'), partition);
     this.groupDeliversAll = new GroupDeliversAll(tallies.of('GroupDeliversAll'), options);
-    this.noServeCorrupt = new ValidCrc(tallies.of('ValidCrc'));
+    this.servedBatches = new ServedBatchesAreValid(tallies.of('ServedBatchesAreValid'));
   }
 }

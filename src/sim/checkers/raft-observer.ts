@@ -11,7 +11,7 @@ import type { RaftCheckers } from './raft-checkers.ts';
 import { nameOf } from './synced-entry.ts';
 import type { WatchedPartition } from './synced-disks.ts';
 
-export interface RaftWatchOptions {
+export interface RaftObserverOptions {
   readonly checkers: RaftCheckers;
   /**
    * Returns true if the topic might be deleted during the run. The logs of its replicas are then
@@ -34,9 +34,9 @@ interface Seen {
 }
 
 export class RaftObserver {
-  private readonly options: RaftWatchOptions;
+  private readonly options: RaftObserverOptions;
 
-  constructor(options: RaftWatchOptions) {
+  constructor(options: RaftObserverOptions) {
     this.options = options;
   }
 

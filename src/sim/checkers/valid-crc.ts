@@ -6,7 +6,7 @@
 import { batchSizeAt, crcIsTrue, MAGIC_V2, magicAt } from '../../record/batch-header.ts';
 import { Checker } from './checker-base-class.ts';
 
-export class ValidCrc extends Checker {
+export class ServedBatchesAreValid extends Checker {
   served(partition: string, batches: readonly Uint8Array[]): void {
     this.countCheck(batches.length);
     for (const batch of batches) {

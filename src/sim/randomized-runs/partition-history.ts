@@ -94,7 +94,7 @@ export class PartitionHistory {
    * responses have no leader epoch, because the high watermark check in `fetched` needs the epoch.
    */
   served(batches: readonly Uint8Array[]): void {
-    this.checkers.noServeCorrupt.served(this.name, batches);
+    this.checkers.servedBatches.served(this.name, batches);
   }
 
   /**
@@ -103,7 +103,7 @@ export class PartitionHistory {
    */
   fetched(answer: FetchResult, shownWhenAsked: ReadonlyMap<number, number>): void {
     const { batches, leaderEpoch, highWatermark } = answer;
-    this.checkers.noServeCorrupt.served(this.name, batches);
+    this.checkers.servedBatches.served(this.name, batches);
     const last = batches.at(-1);
     const end = last === undefined ? 0 : baseOffsetAt(last) + lastOffsetDeltaAt(last) + 1;
     this.checkers.highWatermark.answered(shownWhenAsked, {

@@ -26,7 +26,7 @@ const GIVEN_UP_BYTES = 1;
 const CHECK_INTERVAL_MS = 1000;
 const PIECE_BYTES = 1024 * 1024;
 
-export interface ReserveOptions {
+export interface ReservedSpaceOptions {
   readonly disk: Disk;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -45,7 +45,7 @@ export class ReservedSpace implements PriorityReserve {
    */
   readonly priorityDisk: Disk;
 
-  private readonly options: ReserveOptions;
+  private readonly options: ReservedSpaceOptions;
   private readonly path: string;
   private heldBytes: number;
   private full: boolean;
@@ -57,7 +57,7 @@ export class ReservedSpace implements PriorityReserve {
   private isClosed = false;
   private readonly listeners: (() => void)[] = [];
 
-  private constructor(options: ReserveOptions, size: number) {
+  private constructor(options: ReservedSpaceOptions, size: number) {
     this.options = options;
     this.path = `${options.directory}/${RESERVE}`;
     this.full = size === GIVEN_UP_BYTES;
@@ -67,7 +67,7 @@ export class ReservedSpace implements PriorityReserve {
     if (this.full || this.heldBytes < options.bytes) this.scheduleCheck();
   }
 
-  static async open(options: ReserveOptions): Promise<ReservedSpace> {
+  static async open(options: ReservedSpaceOptions): Promise<ReservedSpace> {
     const { disk, directory, bytes } = options;
     const path = `${directory}/${RESERVE}`;
     if (bytes === 0) await removeIfThere(disk, path);

@@ -18,7 +18,7 @@ const WITHOUT_LEADER: ReadonlySet<string | undefined> = new Set([
   'NETWORK_EXCEPTION',
 ]);
 
-export interface ClusterContext {
+export interface ExplainContext {
   readonly unknownTopics: readonly string[];
   readonly moves: readonly MovingPartition[];
   readonly quotas: readonly Quota[];
@@ -26,7 +26,7 @@ export interface ClusterContext {
 
 export function explainPartitions(
   { group, partitions }: GroupView,
-  { unknownTopics, moves }: ClusterContext,
+  { unknownTopics, moves }: ExplainContext,
   nowMs: number,
 ): Finding[] {
   const findings: (Finding | undefined)[] = [
@@ -114,7 +114,7 @@ function moving(
 /** Reports a quota that may be the reason why the group is falling behind. */
 export function explainQuota(
   { group }: GroupView,
-  { quotas }: Pick<ClusterContext, 'quotas'>,
+  { quotas }: Pick<ExplainContext, 'quotas'>,
 ): Finding | undefined {
   const clients = new Set(group.members.map(({ clientId }) => clientId));
   const quota = quotas.find(({ clientId, limits }) => {

@@ -1,10 +1,10 @@
 /** The information that the broker uses to diagnose why a group is not consuming. */
 import type { BrokerEvent, Leadership } from '../../../api/views/history.ts';
-import type { ClusterContext } from './explain-partitions.ts';
+import type { ExplainContext } from './explain-partitions.ts';
 import type { TransactionFacts } from './explain-blocking-transactions.ts';
 import type { GroupView } from './group-view.ts';
 
-export interface GroupFacts extends ClusterContext, TransactionFacts {
+export interface GroupFacts extends ExplainContext, TransactionFacts {
   readonly nowMs: number;
   readonly view: GroupView;
   /** The events in the group's history, oldest first. */

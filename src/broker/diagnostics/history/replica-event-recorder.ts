@@ -15,7 +15,7 @@ import type { EventFiles } from '../../../storage/event-files.ts';
 import { encodeEvent } from './history-event-codec.ts';
 import { LeaderChangeTracker } from './leader-change-tracker.ts';
 
-export interface ReplicaEventsModules {
+export interface ReplicaEventRecorderModules {
   readonly clock: Clock;
   readonly files: Pick<EventFiles, 'add' | 'forget'>;
   /** The next watcher in the chain, which receives the same calls afterward. */
@@ -25,7 +25,7 @@ export interface ReplicaEventsModules {
 type Details = Omit<HistoryEvent, 'atMs' | 'partition'>;
 
 export class ReplicaEventRecorder implements ReplicaWatcher<Replica> {
-  private readonly modules: ReplicaEventsModules;
+  private readonly modules: ReplicaEventRecorderModules;
   /**
    * The last role change that was recorded for each partition, used to skip duplicates. A replica
    * that cannot reach a majority campaigns repeatedly, and those campaigns are recorded as one
@@ -34,7 +34,7 @@ export class ReplicaEventRecorder implements ReplicaWatcher<Replica> {
   private readonly roles = new Map<PartitionKey, string>();
   readonly leaderTerms: LeaderChangeTracker;
 
-  constructor(modules: ReplicaEventsModules) {
+  constructor(modules: ReplicaEventRecorderModules) {
     this.modules = modules;
     this.leaderTerms = new LeaderChangeTracker(modules.clock);
   }

@@ -21,9 +21,12 @@ import type { Uuid } from '../../../model/ids.ts';
 import type { TopicPartition } from '../../../model/topic-partition.ts';
 import { type KafkaJSError, KafkaJSNumberOfRetriesExceeded } from '../../errors.ts';
 import { typeOf } from '../kafka-error-name.ts';
-import type { MembershipOptions } from '../classic-membership.ts';
+import type { ClassicMembershipOptions } from '../classic-membership.ts';
 
-export interface IncrementalOptions extends Omit<MembershipOptions, 'protocols' | 'memberId'> {
+export interface IncrementalOptions extends Omit<
+  ClassicMembershipOptions,
+  'protocols' | 'memberId'
+> {
   readonly memberId: string;
   readonly topics: () => readonly string[];
 }

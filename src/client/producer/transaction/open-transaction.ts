@@ -11,13 +11,13 @@ import type { ProducerIdentity } from '../../../model/transaction-types.ts';
 import { FlotillaOutcomeUnknown, KafkaJSNonRetriableError } from '../../errors.ts';
 import type { LocalMembers } from '../../local-members.ts';
 import type { Transaction } from '../../types/producer.ts';
-import { ValidatingSender, type CheckedSenderOptions } from '../validating-sender.ts';
+import { ValidatingSender, type ValidatingSenderOptions } from '../validating-sender.ts';
 import type { RecordSender } from '../record-sender.ts';
 import type { CoordinatorClient } from './coordinator-client.ts';
 import { OffsetCommits } from './offset-commits.ts';
 import { throwWithCallers } from '../send-errors.ts';
 
-export interface TransactionOptions extends CheckedSenderOptions {
+export interface TransactionOptions extends ValidatingSenderOptions {
   readonly members: LocalMembers;
 }
 

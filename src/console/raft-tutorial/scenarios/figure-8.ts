@@ -1,6 +1,6 @@
 import { between, type Decision } from '../simulation-action-types.ts';
 import type { Chapter, Scenario } from '../scenario.ts';
-import type { SimulatedCluster } from '../simulated-cluster.ts';
+import type { TutorialCluster } from '../simulated-cluster.ts';
 import { areCaughtUp, campaign, committed, isLeader, termsOf } from './raft-state-predicates.ts';
 
 const OTHERS = [2, 3, 4, 5];
@@ -117,7 +117,7 @@ export const figure8Saved: Scenario = {
 };
 
 function cutOnce(
-  world: SimulatedCluster,
+  world: TutorialCluster,
   id: number,
   others: readonly number[],
 ): ReturnType<typeof between> {
@@ -134,11 +134,11 @@ function cutOnce(
  * Drops all messages in flight when server 5 restarts, so that it receives nothing that was sent
  * before its restart.
  */
-function lose(world: SimulatedCluster): readonly Decision[] {
+function lose(world: TutorialCluster): readonly Decision[] {
   return world.flights.map(({ id }) => ({ kind: 'drop', message: id }));
 }
 
-function matchOf(world: SimulatedCluster, id: number): number {
+function matchOf(world: TutorialCluster, id: number): number {
   const follower = world.leader?.raft?.followers().find(({ nodeId }) => nodeId === id);
   return follower === undefined ? 0 : (world.leader!.log.indexOf(follower.match) ?? 0);
 }

@@ -1,5 +1,5 @@
 import type { Scenario } from '../scenario.ts';
-import type { SimulatedCluster } from '../simulated-cluster.ts';
+import type { TutorialCluster } from '../simulated-cluster.ts';
 import { areCaughtUp, campaign, isLeader } from './raft-state-predicates.ts';
 
 const OLD = [1, 2, 3];
@@ -49,7 +49,7 @@ export const membership: Scenario = {
   ],
 };
 
-function isConfiguration(world: SimulatedCluster, kind: 'new'): boolean {
+function isConfiguration(world: TutorialCluster, kind: 'new'): boolean {
   const { oldVoters, voters } = world.configuration;
   return kind === 'new' && oldVoters === undefined && voters.some(({ nodeId }) => nodeId === 5);
 }

@@ -30,7 +30,7 @@ import { newObjectName } from './object-key-layout.ts';
 import type { ObjectBuilder } from './object-format.ts';
 import type { StoredHead, StoredPartition } from './stored-partition.ts';
 
-export interface HeadUpdateModules {
+export interface ManifestUpdateModules {
   readonly stored: StoredPartition;
   readonly random: Pick<Random, 'bytes'>;
   /**
@@ -59,10 +59,10 @@ export class ManifestUpdate {
   retainedAtMs: number | undefined;
   entries: HeadEntry[];
   private readonly version: number;
-  private readonly modules: HeadUpdateModules;
+  private readonly modules: ManifestUpdateModules;
   private uploads = 0;
 
-  constructor(base: StoredHead, modules: HeadUpdateModules) {
+  constructor(base: StoredHead, modules: ManifestUpdateModules) {
     const { version, entries, ...fields } = base.head;
     this.base = base;
     this.modules = modules;

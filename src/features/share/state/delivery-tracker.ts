@@ -80,7 +80,7 @@ export type Detachment = 'connection' | 'failover';
  */
 export type Renewer = Pick<Lease, 'holder' | 'lockMs'>;
 
-export interface DeliveryModules {
+export interface DeliveryTrackerModules {
   readonly clock: Pick<Clock, 'now' | 'monotonic'>;
   readonly rules: () => DeliveryRules;
   readonly ended: (ending: Ending) => void;
@@ -160,10 +160,14 @@ export class DeliveryTracker {
   private delayedCount = 0;
   private logStart = 0;
   private removed: Removed | undefined;
-  private readonly modules: DeliveryModules;
+  private readonly modules: DeliveryTrackerModules;
 
   /** `wallMs` is the time up to which the stored delays have elapsed. */
-  constructor(stored: StoredDelivery, modules: DeliveryModules, wallMs = modules.clock.now()) {
+  constructor(
+    stored: StoredDelivery,
+    modules: DeliveryTrackerModules,
+    wallMs = modules.clock.now(),
+  ) {
     this.nextOffset = stored.nextOffset;
     this.removed = stored.removed;
     this.modules = modules;

@@ -21,7 +21,7 @@ import { RequestQuota, type QuotaModules } from './request-quota.ts';
 import { EVENT_STREAM, KEEP_ALIVE_COMMENT } from './server-sent-events.ts';
 import { watchSlowReader } from './slow-reader.ts';
 
-export interface DataCallModules extends QuotaModules {
+export interface AuthenticatedRequestModules extends QuotaModules {
   /**
    * Direct access to the broker API. Calls through this object are not checked against the client's
    * permissions.
@@ -59,7 +59,7 @@ export class AuthenticatedRequest {
   readonly quota: RequestQuota;
   /** True once the handler has started a Server-Sent Events response. */
   isEventStream = false;
-  private readonly modules: DataCallModules;
+  private readonly modules: AuthenticatedRequestModules;
   private readonly exchange: HttpExchange;
   private readonly principal: Principal;
   private readonly session: SessionAccess<BrokerApi>;
@@ -73,7 +73,7 @@ export class AuthenticatedRequest {
   private keepAlive: Timer | undefined;
   private bodyBytes = 0;
 
-  constructor(modules: DataCallModules, exchange: HttpExchange, principal: Principal) {
+  constructor(modules: AuthenticatedRequestModules, exchange: HttpExchange, principal: Principal) {
     const { request, response, listener, guard } = exchange;
     this.modules = modules;
     this.exchange = exchange;

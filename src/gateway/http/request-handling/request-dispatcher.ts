@@ -17,15 +17,18 @@ import type { DataApi, DataRoute } from './route-handler-types.ts';
 import {
   AuthenticatedRequest,
   pathOf,
-  type DataCallModules,
+  type AuthenticatedRequestModules,
   type HttpExchange,
 } from './authenticated-request.ts';
 import { namedEvent } from './server-sent-events.ts';
 import { watchSlowReader } from './slow-reader.ts';
 
-export interface DataServerModules extends Omit<DataCallModules, 'admitReader' | 'waitForQuota'> {
+export interface RequestDispatcherModules extends Omit<
+  AuthenticatedRequestModules,
+  'admitReader' | 'waitForQuota'
+> {
   readonly apis: readonly DataApi[];
-  readonly limits: DataCallModules['limits'] & {
+  readonly limits: AuthenticatedRequestModules['limits'] & {
     readonly connectionsMax: number;
     readonly drainMs: number;
   };
@@ -45,7 +48,7 @@ const PIPELINED_MAX = 32;
 const STOPPING = new HttpError(503, 'BROKER_STOPPING', 'The broker is stopping; try another one.');
 
 export class RequestDispatcher {
-  private readonly modules: DataServerModules & DataCallModules;
+  private readonly modules: RequestDispatcherModules & AuthenticatedRequestModules;
   private readonly requests: Counter;
   private readonly activeReaders = new Set<AuthenticatedRequest>();
   private readonly pipelined = new WeakMap<Socket, number>();
@@ -54,7 +57,7 @@ export class RequestDispatcher {
   private inFlight = 0;
   private isStopping = false;
 
-  constructor(modules: DataServerModules) {
+  constructor(modules: RequestDispatcherModules) {
     const { meter, clock } = modules;
     this.modules = {
       ...modules,

@@ -5,13 +5,13 @@ import {
   ClassicMembership,
   type MemberEffect,
   type MemberInput,
-  type MembershipOptions,
+  type ClassicMembershipOptions,
 } from '../../../../src/client/consumer/classic-membership.ts';
 import { protocolError } from '../../../../src/client/error-mapping.ts';
 import type { JoinGroupResponse } from '../../../../src/api/group/requests.ts';
 import type { ErrorName } from '../../../../src/model/errors.ts';
 
-const OPTIONS: MembershipOptions = {
+const OPTIONS: ClassicMembershipOptions = {
   groupId: 'g',
   clientId: 'c',
   sessionTimeoutMs: 30_000,
@@ -26,7 +26,7 @@ class Rig {
   nowMs = 1000;
   readonly machine: ClassicMembership;
 
-  constructor(options: Partial<MembershipOptions> = {}) {
+  constructor(options: Partial<ClassicMembershipOptions> = {}) {
     this.machine = new ClassicMembership({ ...OPTIONS, ...options });
   }
 

@@ -14,7 +14,7 @@ import { HighWatermarkMonotone } from '../../../../src/sim/checkers/high-waterma
 import { LivenessAfterHeal } from '../../../../src/sim/checkers/liveness-after-heal.ts';
 import { NoDuplicate } from '../../../../src/sim/checkers/no-duplicate.ts';
 import { NoPhantomRead } from '../../../../src/sim/checkers/no-phantom-read.ts';
-import { ValidCrc } from '../../../../src/sim/checkers/valid-crc.ts';
+import { ServedBatchesAreValid } from '../../../../src/sim/checkers/valid-crc.ts';
 import { OffsetDense } from '../../../../src/sim/checkers/offset-dense.ts';
 import { OffsetStable } from '../../../../src/sim/checkers/offset-stable.ts';
 import {
@@ -138,7 +138,7 @@ describe('the checker for corrupt batches in fetch responses', () => {
   }
 
   test('detects a batch that has a CRC mismatch or is truncated', () => {
-    const checker = new ValidCrc(tally());
+    const checker = new ServedBatchesAreValid(tally());
     checker.served('orders/0', [batch(), batch()]);
     const flipped = batch();
     flipped[flipped.length - 1]! ^= 1;

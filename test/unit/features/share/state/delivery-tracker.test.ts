@@ -7,7 +7,7 @@ import { expect, test } from 'vitest';
 import { BrokerError } from '../../../../../src/model/errors.ts';
 import {
   DeliveryTracker,
-  type DeliveryModules,
+  type DeliveryTrackerModules,
   type Lease,
 } from '../../../../../src/features/share/state/delivery-tracker.ts';
 import { ACKNOWLEDGE_TYPES, type AcknowledgeType } from '../../../../../src/api/share/requests.ts';
@@ -160,7 +160,7 @@ class Pair {
 
 function noop(): void {}
 
-function modules(nowMs = () => 0): DeliveryModules {
+function modules(nowMs = () => 0): DeliveryTrackerModules {
   return { clock: { now: nowMs, monotonic: nowMs }, rules: () => RULES, ended: noop, lost: noop };
 }
 
