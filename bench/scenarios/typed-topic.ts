@@ -10,7 +10,7 @@
 import { z } from 'zod';
 import type * as Client from '../../src/client/index.ts';
 import { ClusterProcesses } from '../../test/support/cluster-processes.ts';
-import { fromBuild } from '../compare/from-build.ts';
+import { fromBuild } from '../support/from-build.ts';
 import { benchCommand, parseCount } from '../support/arguments.ts';
 import { takeTurns } from '../support/rounds.ts';
 import { ratiosOf, showSpread } from '../support/statistics.ts';

@@ -5,7 +5,7 @@
 import { describeMachine, type MachineReport } from '../../src/cli/bench/machine-info.ts';
 import type { BenchOptions } from '../../src/cli/bench/run-benchmark.ts';
 import { CliError } from '../../src/cli/cli-error.ts';
-import { fromBuild } from '../compare/from-build.ts';
+import { fromBuild } from './from-build.ts';
 
 export interface BatchLoad {
   readonly name: string;

@@ -27,7 +27,7 @@ import type { BrokerHistory } from './diagnostics/history/broker-history.ts';
 import { copyRateChange } from '../cluster/reassignments/replication-throttle-rate.ts';
 import { definitionOf } from './admin-operations/define-admin-operation.ts';
 import { deleteRecords } from '../cluster/replicas/delete-records.ts';
-import { rejectWriteToInternalTopic } from '../cluster/errors.ts';
+import { rejectWriteToInternalTopic } from '../cluster/topic-errors.ts';
 import { entriesHere } from '../cluster/replicas/remote-entries.ts';
 import { RemoteBroker, type ForwardedOperations } from '../cluster/remote-broker.ts';
 import { clusterHealthOf, type BrokerState } from './diagnostics/health/compute-cluster-health.ts';

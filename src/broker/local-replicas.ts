@@ -31,7 +31,7 @@ import type {
   FollowerProgress,
 } from '../api/broker-api.ts';
 import { deleteRecordsOf } from '../cluster/replicas/delete-records.ts';
-import { rejectWriteToInternalTopic, rejectReadOfScheduleTopic } from '../cluster/errors.ts';
+import { rejectWriteToInternalTopic, rejectReadOfScheduleTopic } from '../cluster/topic-errors.ts';
 import type {
   DeleteRecordsRequest,
   KnownSequence,

@@ -4,7 +4,7 @@ import type { ConfigEntry } from '../api/broker-api.ts';
 import type { GroupConfigEntry } from '../model/group-configs.ts';
 import { collectName, collectSetting } from './option-value-parsers.ts';
 import { CliError } from './cli-error.ts';
-import type { ReadingOptions } from './read-options.ts';
+import type { ReadingOptions } from './output-options.ts';
 import type { Column } from './output/table.ts';
 
 export interface ConfigOptions extends ReadingOptions {

@@ -23,7 +23,7 @@ import {
   readMetaProperties,
   type MetaProperties,
 } from '../storage/meta-properties.ts';
-import { writeAddresses } from '../storage/new-addresses.ts';
+import { writeAddresses } from '../storage/address-rewrite.ts';
 import {
   KAFKA_PORT,
   openGateways,

@@ -1,6 +1,6 @@
 /**
  * `meta.properties` says which broker a data directory belongs to. It is written once, and again
- * when all brokers get new addresses (new-addresses.ts). It is a text file in the format of Kafka's
+ * when all brokers get new addresses (address-rewrite.ts). It is a text file in the format of Kafka's
  * file of the same name. The last line is a checksum of the lines before it.
  */
 import { isUuidText } from '../base/kafka-uuid-base64url.ts';

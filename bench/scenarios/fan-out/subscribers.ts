@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { FlotillaConnection } from '../../../src/client/connection/node-connection.ts';
 import { baseOffsetAt } from '../../../src/record/batch-header.ts';
-import { fromBuild } from '../../compare/from-build.ts';
+import { fromBuild } from '../../support/from-build.ts';
 import { ageMsOf, percentiles, TP, type Deliveries, type SubscriberCommand } from './messages.ts';
 
 const CONNECTED_AT_ONCE = 100;

@@ -4,7 +4,7 @@ import { parseCount, parseInteger, parsePartition } from '../option-value-parser
 import { E2E_RECORD_BYTES_MIN, parseAmount, parseBytes } from './option-value-parsers.ts';
 import type { BenchFlags } from './option-types.ts';
 import type { CeilFlags, ConsumeFlags } from './option-types.ts';
-import { addFormatOption, addReadingOptions, ALWAYS_JSON } from '../read-options.ts';
+import { addFormatOption, addReadingOptions, ALWAYS_JSON } from '../output-options.ts';
 
 const RECORD_BYTES_MAX = 1024 * 1024;
 const SECONDS_MAX = 86_400;

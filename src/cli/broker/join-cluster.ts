@@ -30,7 +30,7 @@ import { ConnectionFactory } from '../connect/connection-factory.ts';
 import { tlsOptions } from '../connect/tls.ts';
 import { hasJoined, storedRack } from '../local-brokers/data-directories.ts';
 import { newId } from '../generate-kafka-uuid.ts';
-import { changeCluster, readFromCluster } from '../read-options.ts';
+import { changeCluster, readFromCluster } from '../output-options.ts';
 import { printNotice } from '../output/stdout.ts';
 import { isLoopback } from '../../config/classify-listener-addresses.ts';
 

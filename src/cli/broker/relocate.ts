@@ -3,7 +3,7 @@ import type { MetaProperties } from '../../storage/meta-properties.ts';
 import type { VoterArgument } from '../option-value-parsers.ts';
 
 /**
- * Records new broker addresses in a stopped broker's data directory (see storage/new-addresses.ts).
+ * Records new broker addresses in a stopped broker's data directory (see storage/address-rewrite.ts).
  * Holds the directory lock while it runs.
  */
 export async function relocate(
@@ -11,7 +11,7 @@ export async function relocate(
   brokers: readonly VoterArgument[],
 ): Promise<MetaProperties> {
   const [{ writeAddresses }, { NodeDisk }, { lockData }] = await Promise.all([
-    import('../../storage/new-addresses.ts'),
+    import('../../storage/address-rewrite.ts'),
     import('../../nodejs/node-disk.ts'),
     import('../../server.ts'),
   ]);

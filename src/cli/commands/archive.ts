@@ -30,7 +30,7 @@ import {
   readFromCluster,
   type FormatOption,
   type ReadingOptions,
-} from '../read-options.ts';
+} from '../output-options.ts';
 import { ArchiveReader } from '../restore/archive-reader.ts';
 import {
   checkArchive,

@@ -29,7 +29,7 @@ import {
   printStep,
   readFromCluster,
   type ReadingOptions,
-} from '../read-options.ts';
+} from '../output-options.ts';
 
 const parseNode = (text: string): NodeId => nodeId(parseInteger(0, NODE_ID_MAX)(text));
 

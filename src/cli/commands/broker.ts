@@ -25,7 +25,7 @@ import { readBrokerConfig } from '../broker/read-broker-config.ts';
 import { withStopFile } from '../broker/stop-file.ts';
 import { printNotice } from '../output/stdout.ts';
 import { registerMembers } from './broker-members.ts';
-import { addFormatOption, printResult, type FormatOption } from '../read-options.ts';
+import { addFormatOption, printResult, type FormatOption } from '../output-options.ts';
 
 export function registerBroker(program: Command): void {
   const broker = program

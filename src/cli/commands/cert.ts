@@ -9,7 +9,7 @@ import {
   type DevCertificatesOptions,
 } from '../cert/dev-certificates.ts';
 import { shellOf } from '../output/platform-shell-commands.ts';
-import { addFormatOption, printResult, type FormatOption } from '../read-options.ts';
+import { addFormatOption, printResult, type FormatOption } from '../output-options.ts';
 
 export function registerCert(program: Command): void {
   const cert = program.command('cert').description('create certificates to try TLS');

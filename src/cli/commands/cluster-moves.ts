@@ -26,7 +26,7 @@ import {
   printResult,
   readFromCluster,
   type ReadingOptions,
-} from '../read-options.ts';
+} from '../output-options.ts';
 import { readUpgradeState } from '../rolling-upgrade-progress.ts';
 
 export function registerClusterMoves(cluster: Command): void {

@@ -11,7 +11,7 @@ import { confirm } from '../confirm.ts';
 import { withCluster } from '../connect/broker-urls.ts';
 import { mayReadAgain, retrying } from '../connect/cluster-client.ts';
 import { parseInteger } from '../option-value-parsers.ts';
-import { addReadingOptions, readFromCluster, type ReadingOptions } from '../read-options.ts';
+import { addReadingOptions, readFromCluster, type ReadingOptions } from '../output-options.ts';
 import { writeOutput } from '../output/stdout.ts';
 import { withCommandName } from '../output/command-name.ts';
 import { renderJson, renderTable, type Column } from '../output/table.ts';

@@ -12,7 +12,7 @@ import {
   printRows,
   readFromCluster,
   type ReadingOptions,
-} from '../read-options.ts';
+} from '../output-options.ts';
 import { writeOutput } from '../output/stdout.ts';
 import { renderJson, renderTable, type Column } from '../output/table.ts';
 import { registerClusterMoves } from './cluster-moves.ts';

@@ -16,7 +16,7 @@ import { runConsume } from '../consume/run.ts';
 import { runShareConsume } from '../consume/share-consumer.ts';
 import { parseStartAt, type StartAt } from '../consume/parse-offset-option.ts';
 import { interruption } from '../shutdown-signals.ts';
-import { addFormatOption } from '../read-options.ts';
+import { addFormatOption } from '../output-options.ts';
 import type { WantedKeys } from '../../client/topic-reader/read-options.ts';
 
 interface Options extends BrokerOption {

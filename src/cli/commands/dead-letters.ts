@@ -27,7 +27,7 @@ import {
   printRows,
   readFromCluster,
   type ReadingOptions,
-} from '../read-options.ts';
+} from '../output-options.ts';
 import { printNotice, writeOutput } from '../output/stdout.ts';
 import { oneLine, renderJson, type Column } from '../output/table.ts';
 

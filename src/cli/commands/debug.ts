@@ -1,7 +1,7 @@
 import type { Command } from 'commander';
 import { showBytes } from '../../base/format-units.ts';
 import { renderTable } from '../output/table.ts';
-import { addReadingOptions, printResult, type ReadingOptions } from '../read-options.ts';
+import { addReadingOptions, printResult, type ReadingOptions } from '../output-options.ts';
 
 interface BundleOptions extends ReadingOptions {
   readonly output?: string;

@@ -9,7 +9,7 @@ import {
 import type { DevOptions } from '../dev/run-local-cluster.ts';
 import { interruption } from '../shutdown-signals.ts';
 import type { ControlRequest } from '../dev/control-socket.ts';
-import { addFormatOption, printResult, type FormatOption } from '../read-options.ts';
+import { addFormatOption, printResult, type FormatOption } from '../output-options.ts';
 
 const HTTP_PORT_DEFAULT = 8081;
 

@@ -4,7 +4,7 @@ import { CliError } from '../cli-error.ts';
 import { withCommandName } from '../output/command-name.ts';
 import { writeOutput } from '../output/stdout.ts';
 import { renderJson } from '../output/table.ts';
-import { addReadingOptions, type ReadingOptions } from '../read-options.ts';
+import { addReadingOptions, type ReadingOptions } from '../output-options.ts';
 
 const PROBLEMS_EXIT_CODE = 10;
 

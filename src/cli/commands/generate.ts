@@ -1,7 +1,7 @@
 import { InvalidArgumentError, type Command } from 'commander';
 import { writeOutput } from '../output/stdout.ts';
 import { renderJson } from '../output/table.ts';
-import { addFormatOption, ALWAYS_JSON } from '../read-options.ts';
+import { addFormatOption, ALWAYS_JSON } from '../output-options.ts';
 
 export function registerGenerate(program: Command): void {
   const generate = program

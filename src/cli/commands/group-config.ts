@@ -2,7 +2,7 @@ import type { Command } from 'commander';
 import { changeGroupConfigs, groupConfigs } from '../../broker/admin-operations/group-configs.ts';
 import { addChangeOptions, changesOf, CONFIG_COLUMNS, type ConfigOptions } from '../configs.ts';
 import { describeGroup } from '../group/group-offsets.ts';
-import { addReadingOptions, changeCluster, printRows, readFromCluster } from '../read-options.ts';
+import { addReadingOptions, changeCluster, printRows, readFromCluster } from '../output-options.ts';
 import { printNotice } from '../output/stdout.ts';
 import { oneLine } from '../output/table.ts';
 

@@ -43,7 +43,7 @@ import {
   printStep,
   readFromCluster,
   type ReadingOptions,
-} from '../read-options.ts';
+} from '../output-options.ts';
 import { printNotice, writeOutput } from '../output/stdout.ts';
 import { renderJson, renderTable, type Column } from '../output/table.ts';
 import { registerDeadLetters } from './dead-letters.ts';

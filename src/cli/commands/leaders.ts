@@ -10,7 +10,7 @@ import {
   printRows,
   readFromCluster,
   type ReadingOptions,
-} from '../read-options.ts';
+} from '../output-options.ts';
 import { writeOutput } from '../output/stdout.ts';
 import { renderTable, type Column } from '../output/table.ts';
 import { findTopic } from '../find-topic.ts';

@@ -2,7 +2,7 @@ import type { Command } from 'commander';
 import { resolve } from 'node:path';
 import { countOf } from '../../base/format-units.ts';
 import { parseInteger } from '../option-value-parsers.ts';
-import { addFormatOption, ALWAYS_JSON } from '../read-options.ts';
+import { addFormatOption, ALWAYS_JSON } from '../output-options.ts';
 import { printNotice, writeOutput } from '../output/stdout.ts';
 import type { OutputFormat } from '../output/table.ts';
 

@@ -33,7 +33,7 @@ import {
   printRows,
   readFromCluster,
   type ReadingOptions,
-} from '../read-options.ts';
+} from '../output-options.ts';
 import { oneLine, type Column } from '../output/table.ts';
 import { listCommand } from './dead-letters.ts';
 

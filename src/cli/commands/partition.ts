@@ -7,7 +7,7 @@ import {
   printJson,
   printStep,
   type ReadingOptions,
-} from '../read-options.ts';
+} from '../output-options.ts';
 import { askPartition } from '../find-topic.ts';
 
 export function registerPartition(program: Command): void {

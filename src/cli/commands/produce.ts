@@ -9,7 +9,7 @@ import { interruption } from '../shutdown-signals.ts';
 import { kafkaConfig } from '../connect/client-library-config.ts';
 import { parseEncoding } from '../produce/stdin-encoding.ts';
 import { runProduce, type ProduceOptions } from '../produce/run.ts';
-import { addFormatOption } from '../read-options.ts';
+import { addFormatOption } from '../output-options.ts';
 import type { RecordHeader } from '../../record/iterate-records.ts';
 
 const ACKS: Readonly<Record<string, Acks>> = { all: -1, '-1': -1, '1': 1, '0': 0 };

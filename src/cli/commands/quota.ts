@@ -17,7 +17,7 @@ import {
   printRows,
   readFromCluster,
   type ReadingOptions,
-} from '../read-options.ts';
+} from '../output-options.ts';
 import type { Column } from '../output/table.ts';
 
 type Limits = QuotaChange['limits'];

@@ -10,7 +10,7 @@ import { parseTopicPartition } from '../option-value-parsers.ts';
 import { renderHistory } from '../history/render-partition-events.ts';
 import { timeOption } from '../history/parse-time-option.ts';
 import { withCommandName } from '../output/command-name.ts';
-import { addReadingOptions, readFromCluster, type ReadingOptions } from '../read-options.ts';
+import { addReadingOptions, readFromCluster, type ReadingOptions } from '../output-options.ts';
 import { writeOutput } from '../output/stdout.ts';
 import { renderJson, renderTable, type Column } from '../output/table.ts';
 import { askPartition } from '../find-topic.ts';

@@ -22,7 +22,7 @@ import {
   withStore,
   type SourceOptions,
 } from '../restore/archive-location-options.ts';
-import { addReadingOptions, printResult, type ReadingOptions } from '../read-options.ts';
+import { addReadingOptions, printResult, type ReadingOptions } from '../output-options.ts';
 
 interface RestoreOptions extends ReadingOptions, SourceOptions {
   readonly topic?: string;

@@ -13,7 +13,7 @@ import {
   readFromCluster,
   type FormatOption,
   type ReadingOptions,
-} from '../read-options.ts';
+} from '../output-options.ts';
 import { printNotice } from '../output/stdout.ts';
 import { oneLine, type Column } from '../output/table.ts';
 

@@ -19,7 +19,7 @@ import {
   type MoveOptions,
 } from '../reassignments/start-reassignments.ts';
 import { planReplicationFactor } from '../reassignments/plan-reassignments.ts';
-import { changeCluster, printJson, printResult, readFromCluster } from '../read-options.ts';
+import { changeCluster, printJson, printResult, readFromCluster } from '../output-options.ts';
 import { findTopic } from '../find-topic.ts';
 
 interface Wanted {

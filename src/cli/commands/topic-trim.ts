@@ -20,7 +20,7 @@ import {
   printStep,
   readFromCluster,
   type ReadingOptions,
-} from '../read-options.ts';
+} from '../output-options.ts';
 import { printNotice } from '../output/stdout.ts';
 import { renderTable, type Column } from '../output/table.ts';
 

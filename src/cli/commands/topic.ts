@@ -11,7 +11,7 @@ import {
   printRows,
   readFromCluster,
   type ReadingOptions,
-} from '../read-options.ts';
+} from '../output-options.ts';
 import { printNotice, writeOutput } from '../output/stdout.ts';
 import { renderJson, renderTable, type Column } from '../output/table.ts';
 import { findTopic } from '../find-topic.ts';

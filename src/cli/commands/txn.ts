@@ -6,7 +6,7 @@ import { parseInteger, parseTopicPartition } from '../option-value-parsers.ts';
 import { CliError } from '../cli-error.ts';
 import { addYesOption } from '../confirm.ts';
 import { withCommandName } from '../output/command-name.ts';
-import { addReadingOptions, readFromCluster, type ReadingOptions } from '../read-options.ts';
+import { addReadingOptions, readFromCluster, type ReadingOptions } from '../output-options.ts';
 import { printNotice, writeOutput } from '../output/stdout.ts';
 import { renderJson } from '../output/table.ts';
 import { abortById, abortHanging, type AbortOptions } from '../txn/abort.ts';

@@ -15,7 +15,7 @@ import {
   printRows,
   readFromCluster,
   type ReadingOptions,
-} from '../read-options.ts';
+} from '../output-options.ts';
 import { printNotice } from '../output/stdout.ts';
 import type { Column } from '../output/table.ts';
 

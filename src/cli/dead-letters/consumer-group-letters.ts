@@ -14,7 +14,7 @@ import {
 import type { RecordView } from '../../record/iterate-records.ts';
 import { decompressed as decompress } from '../batch-compression.ts';
 import { CliError } from '../cli-error.ts';
-import { changeCluster } from '../read-options.ts';
+import { changeCluster } from '../output-options.ts';
 import { oneLine } from '../output/table.ts';
 import type { ChangeOptions, DeadLetterTopic, Letter } from './dead-letter-topic.ts';
 

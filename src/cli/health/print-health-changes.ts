@@ -15,7 +15,7 @@ import {
 import type { ConnectionFactory } from '../connect/connection-factory.ts';
 import { orAborted, unlessInterrupted } from '../shutdown-signals.ts';
 import { withCommandName } from '../output/command-name.ts';
-import type { ReadingOptions } from '../read-options.ts';
+import type { ReadingOptions } from '../output-options.ts';
 import { writeOutput } from '../output/stdout.ts';
 import { oneLine } from '../output/table.ts';
 

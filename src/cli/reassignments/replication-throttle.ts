@@ -6,7 +6,7 @@ import { listMoves, movePartitions } from '../../broker/admin-operation-registry
 import type { MoveOptions as Settings } from '../../broker/admin-operations/reassign-partitions.ts';
 import type { CopyRate } from '../../model/replication-throttle-rate.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
-import { changeCluster, printStep, type ReadingOptions } from '../read-options.ts';
+import { changeCluster, printStep, type ReadingOptions } from '../output-options.ts';
 import type { Column } from '../output/table.ts';
 
 export const RATE_HELP =

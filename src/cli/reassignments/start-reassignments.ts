@@ -14,7 +14,7 @@ import type { CopyRate } from '../../model/replication-throttle-rate.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
 import { parseInteger } from '../option-value-parsers.ts';
 import type { BrokerOption } from '../connect/broker-urls.ts';
-import { addReadingOptions, changeCluster, printStep, readFromCluster } from '../read-options.ts';
+import { addReadingOptions, changeCluster, printStep, readFromCluster } from '../output-options.ts';
 import { printNotice } from '../output/stdout.ts';
 import { renderTable, type Column } from '../output/table.ts';
 import { changeRates, parseRate, RATE_HELP } from './replication-throttle.ts';

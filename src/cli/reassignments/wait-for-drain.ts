@@ -9,7 +9,7 @@ import type { NodeId } from '../../model/ids.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import type { BrokerOption } from '../connect/broker-urls.ts';
 import { CliError } from '../cli-error.ts';
-import { readFromCluster } from '../read-options.ts';
+import { readFromCluster } from '../output-options.ts';
 
 const WAIT_MS_MAX = 120_000;
 const POLL_MS = 250;

@@ -12,7 +12,7 @@ import { progressOfMove } from '../../cluster/reassignments/reassignment-progres
 import { showTopicPartition } from '../../model/topic-partition.ts';
 import { CliError } from '../cli-error.ts';
 import { mayReadAgain } from '../connect/cluster-client.ts';
-import { printStep, readFromCluster, type ReadingOptions } from '../read-options.ts';
+import { printStep, readFromCluster, type ReadingOptions } from '../output-options.ts';
 import { printNotice } from '../output/stdout.ts';
 import { renderTable, type Column } from '../output/table.ts';
 import { rateColumns, RateMeter } from './replication-throttle.ts';

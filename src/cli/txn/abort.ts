@@ -8,7 +8,7 @@ import { showTopicPartition, type TopicPartition } from '../../model/topic-parti
 import { CliError } from '../cli-error.ts';
 import { confirm, type ConfirmOptions } from '../confirm.ts';
 import { withCommandName } from '../output/command-name.ts';
-import { changeCluster, readFromCluster, type ReadingOptions } from '../read-options.ts';
+import { changeCluster, readFromCluster, type ReadingOptions } from '../output-options.ts';
 import { writeOutput } from '../output/stdout.ts';
 import { oneLine, renderJson } from '../output/table.ts';
 import { findTopic } from '../find-topic.ts';

@@ -21,7 +21,7 @@ import type { SendOptions } from './producer-batch.ts';
 import type { Partitioner } from './partitioners.ts';
 import type { ProducerSettings } from './producer-settings.ts';
 import { SendBuffer } from './send-buffer.ts';
-import { type Queued, TopicSendQueue } from './send-queue.ts';
+import { type Queued, TopicSendQueue } from './topic-send-queue.ts';
 import { throwWithCallers } from './send-errors.ts';
 
 type RecordsByPartition = ReadonlyMap<number, readonly NewRecord[]>;

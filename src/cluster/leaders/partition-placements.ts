@@ -10,7 +10,7 @@ import {
   type PartitionId,
   type TopicPartition,
 } from '../../model/topic-partition.ts';
-import { unknownTopic } from '../errors.ts';
+import { unknownTopic } from '../topic-errors.ts';
 import type { LeaderLookup } from './leader-lookup.ts';
 import { METADATA_PARTITION, type MetadataPartition } from '../metadata/metadata-partition.ts';
 

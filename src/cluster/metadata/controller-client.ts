@@ -25,7 +25,7 @@ import type {
   CreatedTopic,
   CreateTopicRequest,
 } from '../../api/broker-api.ts';
-import { illegalName } from '../errors.ts';
+import { illegalName } from '../topic-errors.ts';
 import { RemoteBroker } from '../remote-broker.ts';
 import type { LeaderLookup } from '../leaders/leader-lookup.ts';
 import {

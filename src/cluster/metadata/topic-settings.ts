@@ -19,7 +19,7 @@ import type { LogSettings, Retention } from '../../storage/log.ts';
 import type { ConfigEntry } from '../../api/broker-api.ts';
 import { describeBrokerConfig } from '../effective-configs.ts';
 import { copyRateSet } from '../reassignments/replication-throttle-rate.ts';
-import { unknownTopic } from '../errors.ts';
+import { unknownTopic } from '../topic-errors.ts';
 import type { MetadataPartition } from './metadata-partition.ts';
 import type { WriteRules } from '../replicas/partition-service.ts';
 import { checkTiering, wantsTiering } from '../../metadata/tiered-storage-config.ts';

@@ -8,7 +8,7 @@ import { frameOf, pictureAt, type Frame } from './simulation-snapshot.ts';
 import type { TimelineFrame, LogEvent, Timeline } from './playback-types.ts';
 import type { Scenario } from './scenario.ts';
 import { ScenarioScript } from './scenario-script.ts';
-import { TutorialCluster } from './simulated-cluster.ts';
+import { TutorialCluster } from './tutorial-cluster.ts';
 
 interface Kept extends Frame {
   readonly hasMoved: boolean;

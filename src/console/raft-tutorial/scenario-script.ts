@@ -5,7 +5,7 @@
  */
 import type { Decision } from './simulation-action-types.ts';
 import type { Chapter } from './scenario.ts';
-import type { TutorialCluster } from './simulated-cluster.ts';
+import type { TutorialCluster } from './tutorial-cluster.ts';
 
 const REST_TICKS = 20;
 

@@ -2,7 +2,7 @@
  * A scripted scenario. Each chapter defines the actions at its start and the condition for its end.
  */
 import type { Decision } from './simulation-action-types.ts';
-import type { Setup, TutorialCluster } from './simulated-cluster.ts';
+import type { Setup, TutorialCluster } from './tutorial-cluster.ts';
 
 export interface Scenario {
   /** The scenario's name in the page URL. */

@@ -10,7 +10,7 @@ import type {
   ServerPicture,
 } from '../raft-diagram/diagram-model.ts';
 import type { SimulatedNode } from './simulated-node.ts';
-import type { Flight, TutorialCluster } from './simulated-cluster.ts';
+import type { Flight, TutorialCluster } from './tutorial-cluster.ts';
 
 export interface Frame {
   readonly servers: readonly ServerPicture[];

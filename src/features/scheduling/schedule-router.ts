@@ -10,7 +10,7 @@ import { rejectWriteToStreams } from '../../metadata/durable-stream-topics.ts';
 import { topicConfigOf } from '../../metadata/topic-configs.ts';
 import type { Clock } from '../../platform/clock.ts';
 import { partitionForKey, type StateTopic } from '../../cluster/coordinator/state-topic.ts';
-import { rejectWriteToInternalTopic, unknownTopic } from '../../cluster/errors.ts';
+import { rejectWriteToInternalTopic, unknownTopic } from '../../cluster/topic-errors.ts';
 import type {
   CancelRequest,
   ListRequest,

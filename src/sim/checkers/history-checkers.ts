@@ -4,7 +4,7 @@ import { GroupDeliversAll } from './group-delivers-all.ts';
 import { HighWatermarkMonotone } from './high-watermark-monotone.ts';
 import { NoDuplicate, type Origin } from './no-duplicate.ts';
 import { NoPhantomRead } from './no-phantom-read.ts';
-import { ServedBatchesAreValid } from './valid-crc.ts';
+import { ServedBatchesAreValid } from './served-batches-are-valid.ts';
 import { OffsetDense } from './offset-dense.ts';
 import { OffsetStable } from './offset-stable.ts';
 import type { CoverageCounts } from './coverage-counts.ts';

@@ -429,12 +429,7 @@ export const BROKER_MUTANTS: Mutants = {
         replace: 'this.connectingFor !== undefined) return;',
       },
     ],
-    finders: [
-      tests(
-        'unit/client/cluster/broker-connections-and-metadata.test.ts',
-        'is reopened even if the producer was',
-      ),
-    ],
+    finders: [tests('unit/client/cluster/cluster.test.ts', 'is reopened even if the producer was')],
   },
   'last-address-only': {
     what: 'a newly registered address replaces the one that works',

@@ -43,7 +43,7 @@ export const COMPACTION_MUTANTS: Mutants = {
         replace: 'return first.cleanEnd;',
       },
     ],
-    finders: [{ kind: 'tests', file: 'unit/host/poll-replica-compaction-progress.test.ts' }],
+    finders: [{ kind: 'tests', file: 'unit/host/compaction-poller.test.ts' }],
   },
   'restored-counts-as-compacted': {
     what: 'a log counts as compacted after a restore from backups changed its records',

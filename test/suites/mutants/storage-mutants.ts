@@ -473,7 +473,7 @@ export const STORAGE_MUTANTS: Mutants = {
         replace: 'fault =',
       },
     ],
-    finders: [{ kind: 'tests', file: 'unit/storage/recovery/repair-log-from-replica.test.ts' }],
+    finders: [{ kind: 'tests', file: 'unit/storage/recovery/log-repairer.test.ts' }],
   },
   'old-damage-stays': {
     what: 'an unreadable old range is not repaired',

@@ -1,6 +1,6 @@
 import { between, type Decision } from '../simulation-action-types.ts';
 import type { Chapter, Scenario } from '../scenario.ts';
-import type { TutorialCluster } from '../simulated-cluster.ts';
+import type { TutorialCluster } from '../tutorial-cluster.ts';
 import { areCaughtUp, campaign, committed, isLeader, termsOf } from './raft-state-predicates.ts';
 
 const OTHERS = [2, 3, 4, 5];

@@ -1,5 +1,5 @@
 import type { Scenario } from '../scenario.ts';
-import type { TutorialCluster } from '../simulated-cluster.ts';
+import type { TutorialCluster } from '../tutorial-cluster.ts';
 import { areCaughtUp, campaign, isLeader } from './raft-state-predicates.ts';
 
 const OLD = [1, 2, 3];

@@ -1,7 +1,7 @@
 /** Predicates on the servers' state, used by the scenario scripts. */
 import type { Decision } from '../simulation-action-types.ts';
 import { TIMES } from '../raft-timeouts.ts';
-import type { TutorialCluster } from '../simulated-cluster.ts';
+import type { TutorialCluster } from '../tutorial-cluster.ts';
 
 export function isLeader(world: TutorialCluster, id: number): boolean {
   return world.server(id).raft?.role === 'leader';

@@ -6,7 +6,7 @@ import { CliError } from '../../../../src/cli/cli-error.ts';
 import { buildProgram, helpCommandFor } from '../../../../src/cli/command-registry.ts';
 import { renderError } from '../../../../src/cli/output/render-error.ts';
 import { invariant } from '../../../../src/base/invariant.ts';
-import { unknownTopic } from '../../../../src/cluster/errors.ts';
+import { unknownTopic } from '../../../../src/cluster/topic-errors.ts';
 import { BrokerError } from '../../../../src/model/errors.ts';
 import { DiskFault } from '../../../../src/platform/disk.ts';
 

@@ -14,7 +14,7 @@ import { HighWatermarkMonotone } from '../../../../src/sim/checkers/high-waterma
 import { LivenessAfterHeal } from '../../../../src/sim/checkers/liveness-after-heal.ts';
 import { NoDuplicate } from '../../../../src/sim/checkers/no-duplicate.ts';
 import { NoPhantomRead } from '../../../../src/sim/checkers/no-phantom-read.ts';
-import { ServedBatchesAreValid } from '../../../../src/sim/checkers/valid-crc.ts';
+import { ServedBatchesAreValid } from '../../../../src/sim/checkers/served-batches-are-valid.ts';
 import { OffsetDense } from '../../../../src/sim/checkers/offset-dense.ts';
 import { OffsetStable } from '../../../../src/sim/checkers/offset-stable.ts';
 import {
