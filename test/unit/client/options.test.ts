@@ -212,10 +212,13 @@ describe('any other unknown option', () => {
   it('gets a warning if it names topics for a worker to pause or resume', () => {
     const warnings: string[] = [];
     const kafka = new Kafka({ brokers: ['ws://unused.invalid'], ...logTo(warnings) });
-    const { pause, resume } = kafka.shareConsumer({ groupId });
-    pause();
+    const worker: Record<'pause' | 'resume', (topics?: unknown) => void> = kafka.shareConsumer({
+      groupId,
+    });
+    worker.pause();
     expect(warnings).toEqual([]);
-    for (const call of [pause, resume]) (call as Untyped)([{ topic }]);
+    worker.pause([{ topic }]);
+    worker.resume([{ topic }]);
     expect(warnings).toEqual([expect.stringContaining('all of its topics')]);
   });
 
