@@ -239,9 +239,9 @@ export async function withPlanted<T>(
     invariant(parts.length === 2, `${file} has "${search}" once`);
     writeFileSync(path, parts.join(replace));
     const core = (await import(pathToFileURL(join(directory, 'raft/raft-node.ts')).href)) as {
-      readonly Raft: typeof RaftNode;
+      readonly RaftNode: typeof RaftNode;
     };
-    return use(core.Raft);
+    return use(core.RaftNode);
   } finally {
     removeSync(directory);
   }
