@@ -193,6 +193,10 @@ describe('after a failed send', () => {
     ['a missing compression codec', { ...to(OUT, 'x'), compression: CompressionTypes.ZSTD }],
   ])('the transaction can only be aborted, whatever caused the failure (here: %s)', (_, record) =>
     withTopics(async (world) => {
+      // Node writes zstd since version 22.15.
+      const zstd = CompressionCodecs[CompressionTypes.ZSTD];
+      delete CompressionCodecs[CompressionTypes.ZSTD];
+      onTestFinished(() => void (zstd && (CompressionCodecs[CompressionTypes.ZSTD] = zstd)));
       await anyBroker(world).alterTopicConfig('out', { 'max.message.bytes': '1100' });
       const producer = await producerOf(world.kafka, { batchBytes: 1 });
       const epochs = new Set<number>();
