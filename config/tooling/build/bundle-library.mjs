@@ -124,8 +124,8 @@ function chunkGroups(entries) {
       priority: 1,
     },
     // `resumable-stream` shares only these modules with the client, and must not load the rest of it.
-    { name: 'async', test: /(?:timers|abort-signal-listeners)\.ts$/, priority: 1 },
-    { name: 'options', test: /(?:model[\\/](?:options|duration)|nearest-name)\.ts$/, priority: 1 },
+    { name: 'async', test: /(?:platform[\\/]timers|abort-signal-listeners)\.ts$/, priority: 1 },
+    { name: 'options', test: /(?:model[\\/](?:option-checker|duration)|nearest-name)\.ts$/, priority: 1 },
     { name: 'shared-client', test: (id) => id.startsWith(client) && !entries.includes(id) },
   ];
 }
