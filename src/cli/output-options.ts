@@ -21,12 +21,14 @@ export interface ReadingOptions extends BrokerOption, FormatOption {}
 /** The help of `--json` for a command that has no text output. */
 export const ALWAYS_JSON = 'has no effect, because the output is always JSON';
 
-/** Adds `--json`, and `--format json` as a hidden alias. Both set `options.format`. */
+/** Adds `--json`, and `--format json` as an alias. Both set `options.format`. */
 export function addFormatOption(command: Command, help = 'print JSON instead of text'): Command {
   return command
     .addOption(new Option('--json', help).implies({ format: 'json' }))
     .addOption(
-      new Option('--format <format>').choices(['text', 'json']).default('text').hideHelp(),
+      new Option('--format <format>', 'json is the same as --json')
+        .choices(['text', 'json'])
+        .default('text'),
     );
 }
 

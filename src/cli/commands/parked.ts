@@ -48,7 +48,7 @@ const COLUMNS: readonly Column<ReturnType<typeof rowOf>>[] = [
 
 export function registerParked(program: Command): void {
   const parked = program
-    .command('parked', { hidden: true })
+    .command('parked')
     .description('an alias of "group dead-letters" that takes the topic of a consumer group');
   const list = parked.command('list').description('list the dead letters in a topic');
   addReadingOptions(list.argument('<topic>')).action(
