@@ -52,7 +52,7 @@ test('tab completion offers every command except the hidden ones', async () => {
   const program = await buildProgram();
   const names = program.commands.map((command) => command.name());
   const all = await offered('flotilla ');
-  expect(all).toEqual([...names.filter((name) => !['complete', 'parked'].includes(name)), 'help']);
+  expect(all).toEqual([...names.filter((name) => name !== 'complete'), 'help']);
 });
 
 test('tab completion uses the connection options that appear earlier on the command line', async () => {
