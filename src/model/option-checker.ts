@@ -6,7 +6,7 @@
 import { editDistance, nearestName } from '../base/nearest-name.ts';
 
 /** Patterns match a key in lower case, without dots, dashes and underscores. */
-interface Rule {
+export interface Rule {
   /** Set if the option decides which records are handled, or when. Matches other names for it. */
   readonly aliases?: RegExp;
   /** Matches the values that mean the default, and can therefore be ignored. */

@@ -1,6 +1,9 @@
 /** The low-level client for Node. In a browser, use browser.ts, which has the same functions. */
+import { knownOptions } from '../../model/option-checker.ts';
 import { installGroupCodec } from '../group-codec.ts';
+import { SSL } from '../node/ssl-options.ts';
 import { socketsWith } from '../node/web-socket.ts';
+import { CONNECTION_RULES, connectionChecker } from '../options/connection.ts';
 import {
   openAnyConnection,
   openConnection,
@@ -19,6 +22,10 @@ export interface ConnectOptions extends CommonConnectOptions {
 
 installGroupCodec();
 
+const CONNECT = knownOptions<ConnectOptions>('connect()', {
+  ...CONNECTION_RULES,
+  ssl: { fields: SSL },
+});
 const USUAL = { clock: systemClock, transactionCodec, askShare };
 
 /**
@@ -26,6 +33,7 @@ const USUAL = { clock: systemClock, transactionCodec, askShare };
  * or `host:port`. Rejects with a BrokerError on failure.
  */
 export function connect(url: string, options: ConnectOptions = {}): Promise<FlotillaConnection> {
+  connectionChecker.check(CONNECT, options);
   const { createSocket = socketsWith(options.ssl) } = options;
   return openConnection(createSocket, secured(url, options), { ...USUAL, ...options });
 }
@@ -35,6 +43,7 @@ export function connectAny(
   urls: readonly string[],
   options: ConnectOptions = {},
 ): Promise<FlotillaConnection> {
+  connectionChecker.check(CONNECT, options);
   const { createSocket = socketsWith(options.ssl) } = options;
   const all = urls.map((url) => secured(url, options));
   return openAnyConnection(createSocket, all, { ...USUAL, ...options });

@@ -29,7 +29,7 @@ import { checkRun } from './validate-run-options.ts';
 import { SubscribedTopics } from './subscribed-topics.ts';
 import type { KnownOptions, OptionChecker } from '../../model/option-checker.ts';
 import { CONNECT } from '../options/client.ts';
-import { CONSUMER, PAUSE, RUN, SEEK, STREAM, SUBSCRIBE } from '../options/consumer.ts';
+import { COMMIT, CONSUMER, PAUSE, RUN, SEEK, STREAM, SUBSCRIBE } from '../options/consumer.ts';
 
 type TopicAndPartitions = { topic: string; partitions?: number[] };
 
@@ -175,6 +175,7 @@ export class FlotillaConsumer {
   }
 
   async commitOffsets(offsets: TopicPartitionOffsetAndMetadata[] = []): Promise<void> {
+    for (const entry of offsets) this.context.client.checker.check(COMMIT, entry);
     const commits = commitsOf(offsets);
     const run = this.running();
     if (commits.length > 0) await run.commitOffsets(commits);

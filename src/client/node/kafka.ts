@@ -7,6 +7,7 @@ import { installCodecs } from './load-compression-codecs.ts';
 import { wantNativeChecksum } from './native-checksum.ts';
 import { nodePlatform } from './node-platform.ts';
 import { Spans } from './spans.ts';
+import { SSL } from './ssl-options.ts';
 import { traceConsumer, traceProducer, traceQueue } from './tracing.ts';
 import { socketsWith } from './web-socket.ts';
 
@@ -26,6 +27,7 @@ export class Kafka extends IsomorphicKafka {
         ? { ...nodePlatform, LeaderRoutes: undefined }
         : nodePlatform,
     );
+    this.context.checker.check(SSL, config.ssl);
     wantNativeChecksum();
     this.spans =
       config.tracing === false ? undefined : new Spans(this.context.clientId, this.context.brokers);

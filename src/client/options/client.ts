@@ -1,5 +1,6 @@
 /** The options of the `Kafka` constructor, and those that all clients share. */
 import { knownOptions, PLAIN } from '../../model/option-checker.ts';
+import type { SASLOptions } from '../types/authentication-options.ts';
 import type { Abortable, KafkaConfig, RetryOptions } from '../types/config.ts';
 
 export const RETRY = {
@@ -11,6 +12,20 @@ export const RETRY = {
     retries: PLAIN,
     restartOnFailure: PLAIN,
   }),
+};
+
+export const LOGIN = {
+  sasl: {
+    fields: knownOptions<SASLOptions>('sasl', {
+      mechanism: PLAIN,
+      username: PLAIN,
+      password: PLAIN,
+      oauthBearerProvider: PLAIN,
+    }),
+  },
+  getToken: PLAIN,
+  authenticationTimeout: PLAIN,
+  reauthenticationThreshold: PLAIN,
 };
 
 export const KAFKA = knownOptions<KafkaConfig>('new Kafka()', {
@@ -29,10 +44,7 @@ export const KAFKA = knownOptions<KafkaConfig>('new Kafka()', {
   tracing: PLAIN,
   clock: PLAIN,
   random: PLAIN,
-  sasl: PLAIN,
-  getToken: PLAIN,
-  authenticationTimeout: PLAIN,
-  reauthenticationThreshold: PLAIN,
+  ...LOGIN,
 });
 
 export const CONNECT = knownOptions<Abortable>('connect()', { signal: PLAIN });

@@ -15,6 +15,7 @@ import type {
   RetryLater,
   StreamOptions,
   TopicPartitionOffset,
+  TopicPartitionOffsetAndMetadata,
 } from '../types/consumer.ts';
 import { RETRY } from './client.ts';
 
@@ -116,6 +117,12 @@ export const SEEK = knownOptions<TopicPartitionOffset>(
   { topic: PLAIN, partition: PLAIN, offset: PLAIN },
   // These come with the offsets from the admin client.
   { ignored: ['high', 'low', 'metadata'] },
+);
+
+export const COMMIT = knownOptions<TopicPartitionOffsetAndMetadata>(
+  'commitOffsets()',
+  { topic: PLAIN, partition: PLAIN, offset: PLAIN, metadata: PLAIN },
+  { ignored: ['high', 'low'] },
 );
 
 export const PAUSE = knownOptions<Parameters<Consumer['pause']>[0][number]>('pause() or resume()', {

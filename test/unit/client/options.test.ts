@@ -5,7 +5,13 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type * as kafkajs from 'kafkajs';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { Kafka, logLevel, type KafkaConfig } from '../../../src/client/index.ts';
+import {
+  connect,
+  connectAny,
+  Kafka,
+  logLevel,
+  type KafkaConfig,
+} from '../../../src/client/index.ts';
 import { createResumableStreamContext } from '../../../src/resumable-stream/index.ts';
 import { simulate, type SimulatedCluster } from '../../../src/testing/index.ts';
 
@@ -382,6 +388,50 @@ it("durations may be strings, acks may be 'all', and handlers may be synchronous
     await cluster.until(() => values.length === 1);
     expect(() => kafka.producer(untyped({ lingerMs: '2 sec' }))).toThrow("such as '30s'");
   }));
+
+describe('an unknown key gets one warning', () => {
+  const sasl = { mechanism: 'plain', username: 'ann', password: 'secret' } as const;
+
+  it("in ssl and sasl, unless it is one of Node's TLS options", () => {
+    const warnings: string[] = [];
+    const create = (config: object) =>
+      new Kafka({ brokers: ['unused.invalid'], ...logTo(warnings), ...config });
+    create({ sasl, ssl: { ca: '', pfx: '', minVersion: 'TLSv1.3', checkServerIdentity: String } });
+    expect(warnings).toEqual([]);
+    create({ sasl: { ...sasl, pasword: 'secret' }, ssl: { serverName: 'secret' } });
+    expect(warnings).toEqual([
+      expect.stringMatching(/^sasl .*"pasword".*"password"/),
+      expect.stringMatching(/^ssl .*"serverName".*"servername"/),
+    ]);
+    expect(String(warnings)).not.toContain('secret');
+  });
+
+  it('in connect and connectAny', async () => {
+    const warn = vi.spyOn(console, 'warn').mockReturnValue();
+    onTestFinished(() => warn.mockRestore());
+    const createSocket = () => Promise.reject(new Error('No network.'));
+    const options = { createSocket, sasl, requestTimeout: 1 };
+    await expect(connect('unused.invalid', options)).rejects.toThrow('No network');
+    const more = untyped({ ...options, ssl: { caFile: 'ca.pem' } });
+    await expect(connectAny(['unused.invalid'], more)).rejects.toThrow('No network');
+    expect(warn.mock.calls.flat()).toEqual([
+      expect.stringContaining('"requestTimeoutMs"'),
+      expect.stringContaining('"caFile"'),
+    ]);
+  });
+
+  it('in the entries of commitOffsets', () =>
+    withKafka(async (kafka, warnings) => {
+      await using consumer = kafka.consumer({ groupId });
+      await consumer.connect();
+      await consumer.subscribe({ topic });
+      await consumer.run({ eachMessage });
+      const entry = { topic, partition: 0, offset: '0', high: '0', low: '0', metaData: 'a' };
+      await consumer.commitOffsets([entry]);
+      await consumer.commitOffsets([entry]);
+      expect(warnings).toEqual([expect.stringMatching(/"metaData".*"metadata"/)]);
+    }));
+});
 
 it('the one option that has no rule does not compile', { timeout: 120_000 }, () => {
   const directory = mkdtempSync(resolve('node_modules/.options-'));
