@@ -18,7 +18,11 @@ import { listenForAbort } from '../../base/abort-signal-listeners.ts';
 import { TABLE } from '../options/reader.ts';
 
 /** Converts the value of a record that is not a tombstone. */
-type Decode<Value> = (partition: number, message: KafkaMessage) => Promise<Value>;
+type Decode<Value> = (
+  partition: number,
+  message: KafkaMessage,
+  signal: AbortSignal,
+) => Promise<Value>;
 
 export class TopicTable<Value = Bytes> implements Table<Value> {
   readonly topic: string;
@@ -103,7 +107,8 @@ export class TopicTable<Value = Bytes> implements Table<Value> {
   }
 
   private async follow(reader: TopicReader, decode: Decode<Value> | undefined): Promise<void> {
-    for await (const batch of reader.batches(this.lifetime.signal)) {
+    const { signal } = this.lifetime;
+    for await (const batch of reader.batches(signal)) {
       if (batch === 'current') {
         this.found.loaded();
         this.loaded.resolve();
@@ -115,7 +120,8 @@ export class TopicTable<Value = Bytes> implements Table<Value> {
         if (key === null || (this.wantedKeys && !isWanted(this.wantedKeys, key))) continue;
         // Copy the value, because the message is a view that would keep its whole batch alive.
         const copy = value && this.context.platform.toBytes(new Uint8Array(value));
-        const stored = copy && decode ? await decode(partition, { ...message, value: copy }) : copy;
+        const stored =
+          copy && decode ? await decode(partition, { ...message, value: copy }, signal) : copy;
         this.apply(keyText(key), partition, message, (stored ?? undefined) as Value | undefined);
       }
     }

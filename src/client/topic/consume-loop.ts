@@ -7,7 +7,7 @@ import { onAbort } from '../../base/abort-signal-listeners.ts';
 import type { Clock } from '../../platform/clock.ts';
 import { type Deferred, deferred } from '../deferred.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
-import { throwIfAborted, unlessAborted } from '../retry.ts';
+import { isRetriable, throwIfAborted, unlessAborted } from '../retry.ts';
 import type {
   Consumer,
   EachBatchPayload,
@@ -149,7 +149,7 @@ export class ConsumeLoop<Value> implements TopicLoop<Value> {
     if (topic === own) return this.offer(this.decode(partition, message), heartbeat);
     // The retry topic belongs to the group, whose other members may read other topics.
     const error = new Error(`It was retried, but reached a consumer of ${own}.`);
-    return Promise.reject(this.invalid(error));
+    return Promise.reject(this.undecodable(error));
   }
 
   private decode(partition: number, message: KafkaMessage): MaybePromise<TopicRecord<Value>> {
@@ -173,7 +173,7 @@ export class ConsumeLoop<Value> implements TopicLoop<Value> {
     const { signal } = this.ending;
     const value = isPromise(decoded)
       ? await unlessAborted(decoded, signal).catch((error: Error) => {
-          throw this.invalid(error);
+          throw this.undecodable(error);
         })
       : decoded;
     for (;;) {
@@ -191,8 +191,9 @@ export class ConsumeLoop<Value> implements TopicLoop<Value> {
   }
 
   /** Returns the error for the handler to throw. */
-  private invalid(error: Error): Error {
-    if (this.options.deadLetters && !this.ended) return deadLetterError(error);
+  private undecodable(error: Error): Error {
+    if (this.options.deadLetters && !this.ended && !isRetriable(error))
+      return deadLetterError(error);
     this.end(error);
     return error;
   }

@@ -1,4 +1,4 @@
-import { KafkaJSNonRetriableError } from '../errors.ts';
+import { KafkaJSError, KafkaJSNonRetriableError } from '../errors.ts';
 
 export interface InvalidRecordFacts {
   readonly topic: string;
@@ -18,11 +18,9 @@ export class FlotillaInvalidRecord extends KafkaJSNonRetriableError {
   /** The first invalid field, such as `items.0.price`. Undefined if the whole value is invalid. */
   readonly field: string | undefined;
 
-  constructor(reason: string, { topic, partition, offset, field, cause }: InvalidRecordFacts) {
-    const subject =
-      offset === undefined
-        ? `value for ${topic}`
-        : `record at offset ${offset} of ${topic}/${partition}`;
+  constructor(reason: string, facts: InvalidRecordFacts) {
+    const { topic, partition, offset, field, cause } = facts;
+    const subject = subjectOf(facts);
     super(`Invalid ${subject}${field === undefined ? '' : `, field ${field}`}: ${reason}`, {
       cause,
     });
@@ -31,6 +29,19 @@ export class FlotillaInvalidRecord extends KafkaJSNonRetriableError {
     this.offset = offset;
     this.field = field;
   }
+}
+
+/** The error for a codec or validator that failed without finding the value invalid. */
+export function temporaryError(reason: string, facts: InvalidRecordFacts): KafkaJSError {
+  const message = `The codec or schema failed on the ${subjectOf(facts)}: ${reason}`;
+  const { cause, ...position } = facts;
+  return Object.assign(new KafkaJSError(message, { retriable: true, cause }), position);
+}
+
+function subjectOf({ topic, partition, offset }: InvalidRecordFacts): string {
+  return offset === undefined
+    ? `value for ${topic}`
+    : `record at offset ${offset} of ${topic}/${partition}`;
 }
 
 /** Thrown where the record's position is not known. `ValueFormat` adds it. */

@@ -4,6 +4,7 @@
  * compaction had removed that record, even after a valid one had replaced it.
  */
 import type { ClientContext } from '../client-context.ts';
+import { retry } from '../retry.ts';
 import { TopicTable } from '../topic-reader/topic-table.ts';
 import type { BytesLike } from '../types/bytes.ts';
 import type { TableChange, TableOptions } from '../types/topic-reader.ts';
@@ -19,11 +20,13 @@ export class TypedTable<Value> extends TopicTable<Value> {
     resources: Resources,
   ) {
     resources.checkOpen();
-    super(context, format.topic, options, async (partition, message) => {
+    super(context, format.topic, options, async (partition, message, signal) => {
+      const decode = async () => format.decode(partition, message);
       try {
-        return (await format.decode(partition, message)).value as Value;
+        return (await retry(context.platform, context.retry, decode, signal)).value as Value;
       } catch (error) {
-        return error as Value;
+        if (error instanceof FlotillaInvalidRecord) return error as Value;
+        throw error;
       }
     });
     resources.add(this);

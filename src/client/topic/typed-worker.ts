@@ -1,6 +1,7 @@
 /** A share consumer that subscribes to one topic and decodes its jobs. */
 import { Closed } from '../closed.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
+import { isRetriable } from '../retry.ts';
 import type { ShareConsumer, SharedMessage } from '../types/share.ts';
 import { deadLetterError } from './errors.ts';
 import type { Resources } from './resources.ts';
@@ -91,6 +92,6 @@ async function decode<Value>(
       reject,
     };
   } catch (error) {
-    throw deadLetterError(error as Error);
+    throw isRetriable(error) ? error : deadLetterError(error as Error);
   }
 }

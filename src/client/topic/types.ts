@@ -28,7 +28,10 @@ export interface SchemaIssue {
 /** Converts values to bytes and back. It never sees a tombstone. */
 export interface TopicCodec<Input = unknown> {
   readonly encode: (value: Input) => BytesLike | Promise<BytesLike>;
-  /** Returns the value or a promise of it, and throws if the bytes are invalid. */
+  /**
+   * Returns the value or a promise of it. A throw means that the bytes are invalid, and a rejected
+   * promise is a temporary failure, unless the error's `retriable` says otherwise.
+   */
   readonly decode: (bytes: Bytes) => unknown;
 }
 
@@ -86,7 +89,7 @@ export interface ConsumeOptions extends Abortable, ConsumerConfig {
    */
   fromBeginning?: boolean;
   /**
-   * Write a record that cannot be decoded to the group's dead letters instead of throwing.
+   * Write an invalid record to the group's dead letters instead of throwing.
    * @default false
    */
   deadLetters?: boolean;
@@ -106,7 +109,7 @@ export type TopicJob<Value> = TopicRecord<Value> &
 export interface TopicWorker<Value> extends Omit<ShareConsumer, 'subscribe' | 'run' | 'messages'> {
   /**
    * Connects, and resolves once the worker is running. A job is complete when the handler returns,
-   * and is retried if it throws. A job that cannot be decoded is rejected.
+   * and is retried if it throws. An invalid job is rejected.
    */
   run(handler: (job: TopicJob<Value>) => unknown): Promise<void>;
 }

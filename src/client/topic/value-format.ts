@@ -2,7 +2,7 @@
  * Applies a topic's codec and schema. Both may be asynchronous. If neither is, no promise is
  * created, because that would cost about as much as parsing a small record.
  */
-import { reasonOf } from '../consumer/handler-failure-policy.ts';
+import { isFinal, reasonOf } from '../consumer/handler-failure-policy.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 import { checkBoolean } from '../options/topic.ts';
 import type { ClientPlatform } from '../platform-interface.ts';
@@ -10,7 +10,7 @@ import { encodeText } from '../producer/encode-message.ts';
 import { keyText } from '../topic-reader/key-text.ts';
 import type { Bytes, BytesLike } from '../types/bytes.ts';
 import type { KafkaMessage } from '../types/consumer.ts';
-import { FlotillaInvalidRecord, InvalidValue } from './errors.ts';
+import { FlotillaInvalidRecord, InvalidValue, temporaryError } from './errors.ts';
 import { jsonCodec } from './json-codec.ts';
 import type {
   SchemaResult,
@@ -74,14 +74,14 @@ export class ValueFormat<Value> {
         if (this.hasTombstones && !hasKey) throw new InvalidValue('A tombstone needs a key.');
         return this.tombstone();
       }
-      const encoded = andThen(this.codec.encode(value), this.verify);
+      const encoded = afterCall(this.codec.encode(value), this.verify);
       return isPromise(encoded) ? encoded.then(undefined, fail) : encoded;
     } catch (error) {
       return fail(error);
     }
   }
 
-  /** Throws or rejects with FlotillaInvalidRecord. */
+  /** Throws or rejects with FlotillaInvalidRecord, or with a retriable KafkaJSError. */
   decode(partition: number, message: KafkaMessage): MaybePromise<TopicRecord<Value>> {
     try {
       const value = message.value === null ? this.tombstone() : this.parse(message.value);
@@ -107,11 +107,11 @@ export class ValueFormat<Value> {
   };
 
   private parse(bytes: Bytes): MaybePromise<unknown> {
-    return andThen(this.codec.decode(bytes), this.validate);
+    return afterCall(this.codec.decode(bytes), this.validate);
   }
 
   private readonly validate = (decoded: unknown): MaybePromise<unknown> =>
-    this.schema ? andThen(this.schema.validate(decoded), outputOf) : present(decoded);
+    this.schema ? afterCall(this.schema.validate(decoded), outputOf) : present(decoded);
 
   private tombstone(): null {
     if (this.hasTombstones) return null;
@@ -125,10 +125,33 @@ export class ValueFormat<Value> {
   }
 
   private fail(error: unknown, partition?: number, offset?: string): never {
-    const detail = error instanceof InvalidValue ? { field: error.field } : { cause: error };
     const { topic } = this;
+    if ((error as { retriable?: unknown } | null | undefined)?.retriable === true) {
+      const cause = error instanceof Rejection ? error.cause : error;
+      throw temporaryError(reasonOf(cause), { topic, partition, offset, cause });
+    }
+    const detail = error instanceof InvalidValue ? { field: error.field } : { cause: error };
     throw new FlotillaInvalidRecord(reasonOf(error), { topic, partition, offset, ...detail });
   }
+}
+
+class Rejection extends Error {
+  readonly retriable = true;
+}
+
+/**
+ * `andThen` for the result of the application's codec or validator. An asynchronous one may depend
+ * on a service, so its rejection says nothing about the value unless it has `retriable: false`. The
+ * error's class does not help: an outage can cause a TypeError in `fetch`, or a SyntaxError.
+ */
+function afterCall<T, Next>(
+  result: MaybePromise<T>,
+  next: (value: T) => MaybePromise<Next>,
+): MaybePromise<Next> {
+  if (!isPromise(result)) return next(result);
+  return result.then(next, (cause: unknown) => {
+    throw isFinal(cause) ? cause : new Rejection(undefined, { cause });
+  });
 }
 
 /** Equals `keyText(key)`, whose TextDecoder is several times slower than a Buffer's `toString`. */

@@ -373,6 +373,82 @@ describe('a worker', () => {
     }));
 });
 
+describe('a codec or validator that fails', () => {
+  const outage = new TypeError('Failed to fetch');
+  const group = { groupId: 'cooks', fromBeginning: true };
+
+  /** Fails the first time that it sees the value `b`. */
+  function failingOnce(fail: () => unknown = () => Promise.reject(outage)) {
+    let calls = 0;
+    const decode = (value: unknown) =>
+      String(value) === 'b' && (calls += 1) === 1 ? fail() : String(value);
+    return { encode: String, decode };
+  }
+
+  const throwing = (error: Error) => () => {
+    throw error;
+  };
+  const flagged = (retriable: boolean) => Object.assign(new Error('No.'), { retriable });
+
+  it.each([
+    ['throws', true, throwing(outage)],
+    ['throws with retriable: true', false, throwing(flagged(true))],
+    ['rejects', false, () => Promise.reject(outage)],
+    ['rejects with retriable: false', true, () => Promise.reject(flagged(false))],
+  ])('and %s makes the value invalid: %s', (_, isInvalid, fail) =>
+    withKafka(async (kafka) => {
+      await sendRaw(kafka, ['b', 'b']);
+      const schema = { '~standard': { version: 1, validate: fail as () => never } } as const;
+      const name = isInvalid ? 'FlotillaInvalidRecord' : 'KafkaJSError';
+      const error = { name, retriable: !isInvalid, cause: expect.any(Error) };
+      for (const options of [
+        { codec: { encode: fail as () => never, decode: fail } },
+        { codec: { encode: String, decode: String }, schema },
+      ]) {
+        await using orders = kafka.topic('orders', options);
+        await expect(orders.send({ value: 'b' })).rejects.toMatchObject(error);
+        await expect(valuesOf(orders.read(ALL))).rejects.toMatchObject(error);
+      }
+    }),
+  );
+
+  it('temporarily ends the loop at that record, and writes no dead letter', () =>
+    withKafka(async (kafka) => {
+      await sendRaw(kafka, ['a', 'a'], ['b', 'b'], ['c', 'c']);
+      await using orders = kafka.topic('orders', { codec: failingOnce() });
+      const loop = orders.consume({ ...group, deadLetters: true });
+      await loop.next();
+      await expect(loop.next()).rejects.toMatchObject({
+        message: expect.stringContaining('offset 1 of orders/0'),
+        cause: outage,
+      });
+      const next = await orders.consume({ ...group, deadLetters: true }).next();
+      expect(next.value).toMatchObject({ offset: '1', value: 'b' });
+      expect(await stored(kafka, 'cooks.parked')).toEqual([]);
+      expect(await stored(kafka, 'cooks.retry.0ms')).toEqual([]);
+    }));
+
+  it('temporarily costs a job one attempt', () =>
+    withKafka(async (kafka, cluster) => {
+      await sendRaw(kafka, ['b', 'b']);
+      await using orders = kafka.topic('orders', { codec: failingOnce() });
+      const attempts: number[] = [];
+      await orders.worker(group).run(({ attempt }) => attempts.push(attempt));
+      await cluster.sleep('10s');
+      expect(attempts).toEqual([2]);
+    }));
+
+  it('temporarily is retried by a table, until the retries run out', () =>
+    withKafka(async (kafka) => {
+      await sendRaw(kafka, ['b', 'b']);
+      await using table = kafka.topic('orders', { codec: failingOnce() }).table();
+      await table.ready;
+      expect(table.get('b')).toBe('b');
+      const codec = { encode: String, decode: () => Promise.reject(outage) };
+      await expect(kafka.topic('orders', { codec }).table().ready).rejects.toThrow(outage.message);
+    }));
+});
+
 describe('close', () => {
   /** Starts one of everything, and returns promises that resolve when they have ended. */
   function startAll(orders: Topic<unknown>): Promise<unknown>[] {
