@@ -15,7 +15,7 @@ This page lists every command of the \`flotilla\` CLI. In a checkout, run them w
 
 If \`flotilla\` is on your \`PATH\`, \`source <(flotilla completion bash)\` enables tab completion for commands, options and names. zsh and fish are also supported.
 
-With \`--json\`, standard output has only JSON, and progress and errors go to standard error. \`--format json\` means the same. Commands that run a server or print a file in another format have no \`--json\`.`;
+With \`--json\`, standard output has only JSON, and progress and errors go to standard error. \`--format json\` means the same. Only \`completion\`, which prints a shell script, has no \`--json\`.`;
 
 const ENVIRONMENT: readonly Parameter[] = [
   ['BROKERS', 'the default for `--broker`'],

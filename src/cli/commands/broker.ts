@@ -147,6 +147,13 @@ const STOP_WITH_STDIN = [
   'also stop when standard input closes ("flotilla dev" uses this)',
 ] as const;
 
+function addJsonLogOption(command: Command): Command {
+  return addFormatOption(command, 'log JSON lines even in a terminal').hook('preAction', () => {
+    // Every logger of the process chooses its format by this flag.
+    if (command.opts<FormatOption>().format === 'json') process.stdout.isTTY = false;
+  });
+}
+
 function registerStart(broker: Command): void {
   const start = broker
     .command('start')
@@ -167,7 +174,7 @@ function registerStart(broker: Command): void {
       parseId,
     )
     .option(...STOP_WITH_STDIN);
-  addLocalOptions(start).action(async (options: StartOptions) => {
+  addJsonLogOption(addLocalOptions(start)).action(async (options: StartOptions) => {
     const interrupted = stopOf(options);
     const config = await readBrokerConfig(options);
     // Start watching for the stop file (created by `broker stop`) before formatting the data
@@ -240,7 +247,7 @@ function registerJoin(broker: Command): void {
     .option('--config <file>', 'configuration file, such as config/broker.yaml')
     .option('--data <directory>', 'an empty directory; overrides data.dir')
     .option(...STOP_WITH_STDIN);
-  addLocalOptions(join).action(async (options: Options) => {
+  addJsonLogOption(addLocalOptions(join)).action(async (options: Options) => {
     const stop = stopOf(options);
     const config = await readBrokerConfig(options);
     const { joinCluster } = await import('../broker/join-cluster.ts');

@@ -44,11 +44,13 @@ export function registerDev(program: Command): void {
       `Kafka port of broker 1 (default: HTTP port + ${KAFKA_PORT_DISTANCE})`,
       parsePort,
     )
-    .option('-v, --verbose', "show the brokers' logs here instead of writing them to files")
-    .action(async (options: DevOptions) => {
+    .option('-v, --verbose', "show the brokers' logs here instead of writing them to files");
+  addFormatOption(dev, 'print the brokers as JSON when the cluster is ready').action(
+    async (options: DevOptions) => {
       const { runDev } = await import('../dev/run-local-cluster.ts');
       await runDev(options, interruption());
-    });
+    },
+  );
   registerControl(dev, 'kill', 'kill a broker of the running "flotilla dev", as in a crash');
   registerControl(dev, 'restart', 'restart a broker of the running "flotilla dev"');
 }

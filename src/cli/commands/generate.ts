@@ -1,7 +1,7 @@
 import { InvalidArgumentError, type Command } from 'commander';
 import { writeOutput } from '../output/stdout.ts';
 import { renderJson } from '../output/table.ts';
-import { addFormatOption, ALWAYS_JSON } from '../output-options.ts';
+import { addFormatOption, ALWAYS_JSON, type FormatOption } from '../output-options.ts';
 
 export function registerGenerate(program: Command): void {
   const generate = program
@@ -13,13 +13,12 @@ export function registerGenerate(program: Command): void {
       const { grafanaDashboard } = await import('../generate/grafana-dashboard.ts');
       await writeOutput(renderJson(grafanaDashboard()));
     });
-  generate
-    .command('prometheus-rules')
+  addFormatOption(generate.command('prometheus-rules'), 'print JSON instead of YAML')
     .description('print alert rules to list under rule_files in prometheus.yml')
     .option('--job <name>', 'job_name of the brokers in prometheus.yml', parseJob, 'flotilla')
-    .action(async ({ job }: { readonly job: string }) => {
+    .action(async ({ job, format }: FormatOption & { readonly job: string }) => {
       const { prometheusRules } = await import('../generate/prometheus-rules.ts');
-      await writeOutput(prometheusRules(job));
+      await writeOutput(prometheusRules(job, format));
     });
 }
 

@@ -2,9 +2,10 @@ import { Argument, Option, type Command } from 'commander';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import { parseInteger, parsePort, parseTopicPartition } from '../option-value-parsers.ts';
 import { interruption, Interrupted, orAborted } from '../shutdown-signals.ts';
-import { printNotice, writeOutput } from '../output/stdout.ts';
+import { addFormatOption, printResult, type FormatOption } from '../output-options.ts';
+import { printNotice } from '../output/stdout.ts';
 
-interface OpenOptions {
+interface OpenOptions extends FormatOption {
   readonly partition?: TopicPartition;
   readonly at?: number;
   readonly port?: number;
@@ -17,7 +18,7 @@ const SECONDS_MAX = 900;
 
 export function registerSim(program: Command): void {
   const sim = program.command('sim').description('replay simulated runs of a cluster');
-  sim
+  const open = sim
     .command('open')
     .description('replay the Raft group of a partition from a simulated run in the browser')
     .addArgument(
@@ -36,12 +37,12 @@ export function registerSim(program: Command): void {
         parseInteger(0, SECONDS_MAX),
       ),
     )
-    .addOption(new Option('--port <port>', 'default: any free port').argParser(parsePort))
-    .action(openSeed);
+    .addOption(new Option('--port <port>', 'default: any free port').argParser(parsePort));
+  addFormatOption(open).action(openSeed);
 }
 
 /** Loads the simulator and the server lazily, because no other command needs them. */
-async function openSeed(seed: number, { partition, at, port }: OpenOptions): Promise<void> {
+async function openSeed(seed: number, { partition, at, port, format }: OpenOptions): Promise<void> {
   const signal = interruption();
   const [{ recordSeed }, { serveRecording }] = await Promise.all([
     import('../sim/record-seed.ts'),
@@ -52,7 +53,11 @@ async function openSeed(seed: number, { partition, at, port }: OpenOptions): Pro
   const recording = await orAborted(recordSeed({ seed, partition: name, atSeconds: at }), signal);
   if (recording === undefined) throw new Interrupted('interrupted');
   const server = await serveRecording(recording, port);
-  await writeOutput(`${recording.name} of seed ${seed}: ${server.url}\nPress Ctrl-C to stop.\n`);
+  await printResult(
+    { format },
+    { seed, partition: recording.name, url: server.url },
+    `${recording.name} of seed ${seed}: ${server.url}\nPress Ctrl-C to stop.`,
+  );
   await orAborted(new Promise(() => undefined), signal);
   await server.close();
 }

@@ -42,6 +42,8 @@ export interface DevBrokersOptions {
   readonly layout: DevLayout;
   readonly cluster: DevCluster;
   readonly isVerbose: boolean;
+  /** Gets the brokers' logs if `isVerbose` is set. */
+  readonly logOutput: NodeJS.WritableStream;
   /** The file of `--config`. */
   readonly configFile?: string | undefined;
   readonly printNotice: (line: string) => void;
@@ -66,7 +68,7 @@ export class DevBrokers {
     this.nodes = options.cluster.brokers.map((broker) => nodeOf(options.layout, broker));
     this.client = new ClusterClient(this.nodes.map((node) => node.url));
     this.processes = this.nodes.map((node) => {
-      const show = (line: string) => process.stdout.write(`broker ${node.nodeId} | ${line}\n`);
+      const show = (line: string) => options.logOutput.write(`broker ${node.nodeId} | ${line}\n`);
       return new BrokerProcess({
         args: ['--config', node.configPath],
         output: options.isVerbose ? { stdout: show, stderr: show } : { logPath: node.logPath },

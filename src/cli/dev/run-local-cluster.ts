@@ -5,6 +5,7 @@ import { CliError } from '../cli-error.ts';
 import { withCommandName } from '../output/command-name.ts';
 import { shellOf } from '../output/platform-shell-commands.ts';
 import { writeOutput } from '../output/stdout.ts';
+import { printJson, printStep, type FormatOption } from '../output-options.ts';
 import { renderBanner } from './startup-banner.ts';
 import {
   DATA_DIRECTORY_DEFAULT,
@@ -27,7 +28,7 @@ import { DEV_HOST, makeDataDirectory, nodeOf, shortPath, type DevLayout } from '
 import { readRunningDev, removeRunningDev, writeRunningDev } from './discovery-file.ts';
 import { readUserSettings } from './broker-settings.ts';
 
-export interface DevOptions {
+export interface DevOptions extends FormatOption {
   readonly brokers?: number;
   readonly data: string;
   readonly config?: string;
@@ -66,12 +67,13 @@ export async function runDev(options: DevOptions, interrupted: AbortSignal): Pro
       layout,
       cluster,
       isVerbose: options.verbose === true,
+      logOutput: options.format === 'json' ? process.stderr : process.stdout,
       configFile: options.config,
-      printNotice: (line) => void writeOutput(withCommandName(`${line}\n`)).catch(() => undefined),
+      printNotice: (line) => void printStep(options, line).catch(() => undefined),
       dataOption,
     });
     try {
-      await serve(brokers, { directory, dataOption, interrupted });
+      await serve(brokers, { directory, dataOption, interrupted, format: options.format });
     } finally {
       removeRunningDev(directory);
       await brokers.stop();
@@ -81,7 +83,7 @@ export async function runDev(options: DevOptions, interrupted: AbortSignal): Pro
   }
 }
 
-interface Setting {
+interface Setting extends FormatOption {
   readonly directory: string;
   readonly dataOption: string;
   readonly interrupted: AbortSignal;
@@ -102,7 +104,7 @@ async function serve(brokers: DevBrokers, setting: Setting): Promise<void> {
   if (interrupted.aborted) return;
   const control = await serveControl(path, (nodeId, command) => brokers[command](nodeId));
   try {
-    const banner = renderBanner({
+    const banner = {
       brokers: brokers.nodes.map((node) => ({
         nodeId: node.nodeId,
         pid: brokers.pidOf(node.nodeId),
@@ -116,10 +118,11 @@ async function serve(brokers: DevBrokers, setting: Setting): Promise<void> {
       dataDirectory: directory,
       brokerOption: dataOption === '' ? '' : ` --broker ${urlsOf(brokers)}`,
       dataOption,
-    });
-    await writeOutput(withCommandName(banner));
+    };
+    if (setting.format === 'text') await writeOutput(withCommandName(renderBanner(banner)));
+    await printJson(setting, { directory, brokers: banner.brokers });
     await untilAborted(interrupted);
-    await writeOutput('\nStopping all brokers.\n');
+    await printStep(setting, '\nStopping all brokers.');
   } finally {
     control.close();
   }

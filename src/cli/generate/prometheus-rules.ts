@@ -1,5 +1,6 @@
 /** Generates Prometheus alert rules, each with a plain description and a command to run next. */
 import { stringify } from 'yaml';
+import { renderJson, type OutputFormat } from '../output/table.ts';
 import { LIMIT_WARNING_RATIO } from '../../api/views/limits.ts';
 
 export interface AlertRule {
@@ -163,6 +164,7 @@ export function alertRules(job: string): AlertRule[] {
   }));
 }
 
-export function prometheusRules(job: string): string {
-  return stringify({ groups: [{ name: 'flotilla', rules: alertRules(job) }] }, { lineWidth: 0 });
+export function prometheusRules(job: string, format: OutputFormat = 'text'): string {
+  const file = { groups: [{ name: 'flotilla', rules: alertRules(job) }] };
+  return format === 'json' ? renderJson(file) : stringify(file, { lineWidth: 0 });
 }

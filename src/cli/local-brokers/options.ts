@@ -5,12 +5,14 @@
 import { Option, type Command } from 'commander';
 import { join, resolve } from 'node:path';
 import { parseInteger } from '../option-value-parsers.ts';
+import type { OutputFormat } from '../output/table.ts';
 
 export interface LocalOptions {
   readonly config?: string;
   readonly data?: string;
   readonly brokers?: number;
   readonly portStep?: number;
+  readonly format?: OutputFormat;
   /** Set by the supervisor: which of the machine's brokers this process is, from 1. */
   readonly localBroker?: number;
 }

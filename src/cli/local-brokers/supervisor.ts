@@ -75,11 +75,12 @@ async function runBrokers(
   const mayStart = await Promise.all(
     configs.map(async ({ dataDir }, at) => at === 0 || (await hasJoined(dataDir))),
   );
+  const args = [...startArguments(options), ...(options.format === 'json' ? ['--json'] : [])];
   const failed = new AbortController();
   const brokers: SupervisedBroker[] = configs.map(
     ({ dataDir }, at) =>
       new SupervisedBroker({
-        args: [...startArguments(options), '--local-broker', String(at + 1)],
+        args: [...args, '--local-broker', String(at + 1)],
         logger: logger.child({ localBroker: at + 1, data: dataDir }),
         canRestart: () => at === 0 || isFormatted(dataDir),
         onMessage: (message) => {

@@ -11,17 +11,17 @@ import { startCluster } from '../../../src/testing/index.ts';
 import { eventually } from '../../support/eventually.ts';
 import { flotilla } from '../../support/run-command.ts';
 
-/** These run a server, or print a file in another format. */
-const WITHOUT_JSON = [
-  ...['dev', 'broker start', 'broker join', 'sim open'],
-  ...['completion', 'complete', 'generate prometheus-rules'],
-];
+/** A shell reads their output. */
+const WITHOUT_JSON = ['completion', 'complete'];
+
+/** These run until they are stopped. See cli/json-servers.test.ts. */
+const SERVERS = ['dev', 'broker start'];
 
 /** These need a state that is costly to set up, or are benchmarks. Only their flags are checked. */
 const NOT_RUN = [
   ...['produce', 'dev kill', 'dev restart', 'txn describe', 'txn abort', 'cluster recover'],
   ...['bench consume', 'bench e2e', 'bench ceil', 'broker replace', 'broker from-backup'],
-  ...['log dump', 'log export', 'group dead-letters show'],
+  ...['broker join', 'sim open', 'log dump', 'log export', 'group dead-letters show'],
 ];
 
 const ID = 'AAAAAAAAAAAAAAAAAAAAAw';
@@ -93,6 +93,7 @@ const RUN = `
   broker check-config
   cert dev --directory $DIR/certificates
   generate grafana-dashboard
+  generate prometheus-rules
   debug bundle --output $DIR/bundle.tar.gz
   doctor`
   .trim()
@@ -114,7 +115,7 @@ it.each([[['--json']], [['--format', 'json']]])('every command accepts %j', asyn
 it('has a case for every command', async () => {
   const names = withActions(await buildProgram()).map(([name]) => name);
   const others = names.filter((name) => !RUN.some((line) => `${line} `.startsWith(`${name} `)));
-  expect(others.toSorted()).toEqual([...WITHOUT_JSON, ...NOT_RUN].toSorted());
+  expect(others.toSorted()).toEqual([...WITHOUT_JSON, ...SERVERS, ...NOT_RUN].toSorted());
 });
 
 it('prints one JSON document with --json', { timeout: 600_000 }, async () => {

@@ -183,7 +183,9 @@ test.runIf(process.platform === 'linux')(
 
 test('out-of-range ports are rejected before anything is started', async () => {
   const options = { data: directory, httpPort: 65_535 };
-  await expect(runDev(options, new AbortController().signal)).rejects.toThrow(
+  await expect(
+    runDev({ ...options, format: 'text' }, new AbortController().signal),
+  ).rejects.toThrow(
     'Port 66535, for the peers of broker 1, is above 65535, the highest possible port.',
   );
 });
@@ -195,6 +197,7 @@ test('a dev broker whose data directory was deleted is not started again, becaus
     layout: { directory, httpPort: 8081, kafkaPort: 9092 },
     cluster,
     isVerbose: false,
+    logOutput: process.stdout,
     printNotice: (line) => told.push(line),
     dataOption: '',
   });
@@ -216,6 +219,7 @@ test('without --config, a restart keeps the edits to the settings of that broker
     layout: { directory, httpPort: 8081, kafkaPort: 9092 },
     cluster: makeCluster(1, 9081),
     isVerbose: false,
+    logOutput: process.stdout,
     printNotice: () => undefined,
     dataOption: '',
   });
@@ -255,6 +259,8 @@ test.each([
   writeFileSync(config, text);
   // With this port, no broker could start even if the file were accepted.
   const options = { data, config, httpPort: 65_535 };
-  await expect(runDev(options, new AbortController().signal)).rejects.toThrow(error);
+  await expect(
+    runDev({ ...options, format: 'text' }, new AbortController().signal),
+  ).rejects.toThrow(error);
   expect(existsSync(data)).toBe(false);
 });
