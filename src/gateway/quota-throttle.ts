@@ -47,6 +47,10 @@ export class QuotaThrottle {
     return this.modules.quotas?.areSet === true || this.client.principal().grants !== undefined;
   }
 
+  get isHolding(): boolean {
+    return this.held.size > 0;
+  }
+
   get isWaiting(): boolean {
     return this.timer !== undefined;
   }
@@ -56,7 +60,7 @@ export class QuotaThrottle {
    * quota. The caller must not serve the client while `isWaiting` is true.
    */
   use(clientId: string, used: Used): number {
-    return Math.min(this.charge(clientId, used, false), REPORTED_MS_MAX);
+    return Math.min(this.charge(clientId, used), REPORTED_MS_MAX);
   }
 
   /**
@@ -71,18 +75,22 @@ export class QuotaThrottle {
   }
 
   /**
-   * Delays the response, for protocols that cannot report a throttle time. The session keeps
-   * executing the client's other requests, so the delay and the debt are capped.
+   * Delays the response, for protocols that cannot report a throttle time. `chargedMs` is the
+   * throttle time of any usage that was recorded before the request was executed.
    */
-  hold(clientId: string, used: Used, response: () => void): void {
-    const waitMs = this.isStopped ? 0 : this.charge(clientId, used, true);
+  hold(clientId: string, used: Used, response: () => void, chargedMs = 0): void {
+    this.delay(this.isStopped ? 0 : Math.max(this.charge(clientId, used), chargedMs), response);
+  }
+
+  /** Delays the response by `waitMs`, but not for so long that the client would time out. */
+  delay(waitMs: number, response: () => void): void {
     if (waitMs === 0 || this.holdsNothing) return response();
     const release = (): void => {
       this.held.delete(release);
       timer.cancel();
       response();
     };
-    const timer = this.modules.clock.setTimer(waitMs, release);
+    const timer = this.modules.clock.setTimer(Math.min(waitMs, THROTTLE_MS_MAX), release);
     this.held.add(release);
   }
 
@@ -102,14 +110,14 @@ export class QuotaThrottle {
     this.letGo();
   }
 
-  private charge(clientId: string, used: Used, isCapped: boolean): number {
+  private charge(clientId: string, used: Used): number {
     const { clock, quotas } = this.modules;
     const { name: user, grants } = this.client.principal();
     if (quotas === undefined || !this.hasQuotas) return 0;
     const client = { user, clientId, grants };
     let waitMs = 0;
     for (const [limit, amount] of Object.entries(used) as [QuotaLimit, number][]) {
-      const method = isCapped || limit === 'request_percentage' ? 'useCapped' : 'use';
+      const method = limit === 'request_percentage' ? 'useCapped' : 'use';
       waitMs = Math.max(waitMs, quotas[method](client, limit, amount));
     }
     const untilMs = clock.monotonic() + waitMs;

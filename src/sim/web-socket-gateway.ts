@@ -18,6 +18,7 @@ import { noMeter } from './observers.ts';
 export interface SessionGatewayModules {
   readonly broker: BrokerApi;
   readonly metadataCaughtUp?: () => Promise<void>;
+  readonly quotas?: SessionModules['quotas'];
   readonly clock: Clock;
   readonly logger: Logger;
   readonly network: Network;
@@ -31,12 +32,13 @@ export interface SessionGateway {
 }
 
 export async function openSessionGateway(
-  { broker, metadataCaughtUp, clock, logger, network }: SessionGatewayModules,
+  { broker, metadataCaughtUp, quotas, clock, logger, network }: SessionGatewayModules,
   address: Address,
 ): Promise<SessionGateway> {
   const modules: SessionModules = {
     broker,
     metadataCaughtUp,
+    quotas,
     clock,
     logger,
     meter: createSessionMeter(noMeter),

@@ -105,6 +105,7 @@ export class ClientWorld implements World {
     const modules = {
       broker: cluster.broker(id),
       metadataCaughtUp: () => cluster.broker(id).own.metadataCaughtUp(),
+      quotas: cluster.node(id).quotas,
       clock: simulation.clock(host),
       logger: traceLogger(() => undefined, {}),
       network: simulation.network.node(host),

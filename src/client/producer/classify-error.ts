@@ -60,6 +60,16 @@ export function expired(cause: Error, retryCount = 0): Error {
   return new KafkaJSNumberOfRetriesExceeded(cause, { retryCount, retryTime: 0 });
 }
 
+/**
+ * True if the client's own quota delays the batch. Only the message shows this, because an
+ * overloaded broker and a topic that is being restored use the same error code.
+ */
+export function isOverQuota(error: Error): boolean {
+  return (
+    typeOf(error) === 'THROTTLING_QUOTA_EXCEEDED' && error.message.includes('(producer_byte_rate)')
+  );
+}
+
 export function isLostConnection(error: Error): boolean {
   return error instanceof KafkaJSConnectionError;
 }

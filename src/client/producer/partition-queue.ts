@@ -71,7 +71,7 @@ export interface PartitionQueueOptions {
   readonly deadlineMs: number;
   /**
    * If set, a batch may wait in the queue indefinitely, and its timeout starts only when it leaves
-   * the queue. It is then checked only between attempts.
+   * the queue. It is then checked only between attempts, and restarts while a quota delays it.
    */
   readonly hasNoQueueTimeout?: boolean;
   /**
@@ -220,15 +220,18 @@ export class PartitionQueue {
       if (this.awaitingResponse > 0 && connection !== this.connection) return;
       const batch = this.queue.shift()!;
       this.sent.push(batch);
-      if (this.options.hasNoQueueTimeout === true) {
-        batch.timedFrom = this.options.cluster.options.platform.clock.monotonic();
-      }
+      this.restartTimeout(batch);
       this.options.observer?.left(this.partition, batch);
       const { compression, isIdempotent } = batch.options;
       const isReady = compression === 0 && (this.sequencer.isReady || !isIdempotent);
       if (connection === undefined || !isReady) return void this.retryFailed();
       this.transmit(batch, connection);
     }
+  }
+
+  private restartTimeout(batch: ProducerBatch): void {
+    const { hasNoQueueTimeout, cluster } = this.options;
+    if (hasNoQueueTimeout === true) batch.timedFrom = cluster.options.platform.clock.monotonic();
   }
 
   private route(): FlotillaConnection | undefined {
@@ -322,7 +325,11 @@ export class PartitionQueue {
   private noteFailure(batch: ProducerBatch, error: Error): void {
     this.options.observer?.failed(error);
     batch.error = this.lastError = error;
-    batch.failedAttempts += 1;
+    if (classify.isOverQuota(error)) {
+      // As in Kafka, throttling uses up no retries. The broker has already delayed its response.
+      this.backoff = this.newBackoff();
+      this.restartTimeout(batch);
+    } else batch.failedAttempts += 1;
     batch.isRefused = batch.isSettled || (!isRetriable(error) && !classify.isSequenceError(error));
   }
 
@@ -446,7 +453,7 @@ export class PartitionQueue {
     const { clock } = this.options.cluster.options.platform;
     const ageMs = clock.monotonic() - head.timedFrom;
     if (failedAttempts > retriesMax || ageMs > this.options.deliveryTimeoutMs) {
-      const facts = { retryCount: failedAttempts - 1, retryTime: this.backoff.next() };
+      const facts = { retryCount: Math.max(failedAttempts - 1, 0), retryTime: this.backoff.next() };
       // Even if the broker rejected the last attempt, an earlier attempt might have been written.
       // In that case, report the outcome as unknown.
       const mayHaveBeenWritten = head.hasUnknownOutcome && !classify.isOutcomeUnknown(error);

@@ -3,12 +3,11 @@ import type { RequestKind } from '../../protocol/client-frame.ts';
 import type { Used } from '../quota-throttle.ts';
 import type { ResponseChunks } from './execute-request.ts';
 
+/** Excludes produced bytes, which `QuotaAdmission` charges before the request is executed. */
 export function usedBy(
   kind: RequestKind,
-  bytes: number,
   { chunks, takenMs }: { readonly chunks: ResponseChunks; readonly takenMs: number },
 ): Used {
-  if (kind === 'produce') return { request_percentage: takenMs, producer_byte_rate: bytes };
   if (kind !== 'fetch') return { request_percentage: takenMs };
   return { request_percentage: takenMs, consumer_byte_rate: sizeOf(chunks) };
 }

@@ -11,7 +11,7 @@
  * Requests reach the broker in arrival order, and responses are sent as soon as they are ready.
  * When too much is in flight or the client does not read, the session stops reading instead of
  * rejecting requests that were already sent. Subscription pushes are interleaved with the responses
- * (subscriptions.ts).
+ * (subscriptions.ts). A client far over its quota does get rejections (quota-admission.ts).
  */
 import { BoundedQueue } from '../../base/bounded-queue.ts';
 import { MalformedBytes } from '../../base/byte-reader.ts';
@@ -64,6 +64,7 @@ import type { SessionMeter } from './session-metrics.ts';
 import type { FanOut } from './fan-out.ts';
 import type { SharedViews } from '../shared-views.ts';
 import type { PendingLogins } from '../pending-logins.ts';
+import { QuotaAdmission, type Admission } from './quota-admission.ts';
 import { sizeOf, usedBy } from './request-quota-cost.ts';
 import { Subscriptions, type SubscriptionSession } from './subscriptions.ts';
 import { Watches, type WatchingSession } from './watches.ts';
@@ -140,6 +141,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
   private readonly access: SessionAccess<BrokerApi>;
   private readonly login: Login;
   private readonly throttle: QuotaThrottle;
+  private readonly admission: QuotaAdmission | undefined;
   private readonly outbox: SendQueue;
   private readonly inFlight: InFlightRequests;
   private readonly subscriptions: Subscriptions;
@@ -193,6 +195,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
         proceed: () => this.subscriptions.resume(),
       },
     );
+    this.admission = modules.quotas && new QuotaAdmission(modules.quotas, clock, this.throttle);
     const { broker, rights } = this.access;
     this.subscriptions = new Subscriptions({ ...modules, clock, broker, access: rights }, this);
     const { clientRoute = STRAIGHT, views } = modules;
@@ -207,7 +210,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
       signal: this.disconnected.signal,
       host: remote.host,
       waitMsMax: limits.waitMsMax,
-      fetchShare: (bytes) => this.inFlight.fetchShare(bytes, this.outbox.unsentBytes),
+      fetchShare: (bytes) => this.fetchShare(bytes),
     });
     this.outbox = new SendQueue(connection, clock, limits, {
       giveUp: (reason) => this.end(CLOSE.tryAgainLater, reason),
@@ -283,7 +286,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
       if (!this.hasSent && this.connection.bufferedBytes === 0) {
         this.send(encodeResponse(0, { onTheWay: {} }));
       }
-      if (this.isPaused || this.throttle.isWaiting) this.busy();
+      if (this.isPaused || this.throttle.isWaiting || this.throttle.isHolding) this.busy();
     });
   }
 
@@ -387,7 +390,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
     this.modules.meter.requested(kind);
     let fetchBytes = 0;
     let countsAs = kind;
-    let isScheduling = false;
+    let admission: Admission | undefined;
     let partition: TopicPartition | undefined;
     let response: Promise<ResponseChunks>;
     const startedMs = this.modules.clock.monotonic();
@@ -397,36 +400,61 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
       if (kind === 'addCredit') return this.subscriptions.addCredit(frame);
       fetchBytes = this.admitFetch(frame);
       if (frame.produce) partition = partitionFromWire(frame.produce);
-      if (kind === 'administer') isScheduling = isScheduleRequest(frame.administer!);
-      if (kind === 'share') {
-        const request = this.shares.admit(frame.share!);
-        if (request.kind === 'fetch') [countsAs, fetchBytes] = ['fetch', request.bytesMax];
-        response = this.shares.answer(this.broker(), correlationId, request);
-      } else response = this.dispatch(kind, frame);
+      const share = kind === 'share' ? this.shares.admit(frame.share!) : undefined;
+      if (share?.kind === 'fetch') [countsAs, fetchBytes] = ['fetch', share.bytesMax];
+      admission = this.checkQuota(countsAs, frame, message.size);
+      if (admission?.kind === 'rejected') response = admission.rejection;
+      else if (kind === 'share')
+        response = this.shares.answer(this.broker(), correlationId, share!);
+      else response = this.dispatch(kind, frame);
     } catch (error) {
       return this.fail(kind, correlationId, error);
     }
     // Read `size` here, so that the callbacks below do not capture `message`. Otherwise the message
     // would stay in memory even after its bytes no longer count toward the in-flight limits.
-    const { size } = message;
+    let { size } = message;
+    if (admission?.kind === 'rejected') {
+      // Only the correlation id is kept until the rejection is sent.
+      [size, fetchBytes, partition] = [0, 0, undefined];
+      this.busy();
+    }
+    const admitted = admission?.kind === 'admitted' ? admission : undefined;
     this.inFlight.add(correlationId, { kind: countsAs, frameBytes: size, fetchBytes, partition });
     const takenMs = this.modules.clock.monotonic() - startedMs;
     response
       .then(
         (chunks) => {
           this.inFlight.executed(correlationId);
-          const used = usedBy(isScheduling ? 'produce' : countsAs, size, { chunks, takenMs });
-          this.throttle.hold(this.clientName, used, () =>
-            this.finish(correlationId, () => this.succeed(kind, correlationId, chunks)),
+          const used = usedBy(countsAs, { chunks, takenMs });
+          this.throttle.hold(
+            this.clientName,
+            used,
+            () => this.finish(correlationId, () => this.succeed(kind, correlationId, chunks)),
+            admitted?.throttleMs,
           );
-          if (this.throttle.isWaiting) this.busy();
+          if (this.throttle.isWaiting || this.throttle.isHolding) this.busy();
         },
         (error: unknown) => {
+          if (admitted) this.admission?.failed(admitted.charge, asBrokerError(error));
           this.inFlight.executed(correlationId);
           this.finish(correlationId, () => this.fail(kind, correlationId, error));
         },
       )
       .catch(this.guard.fail);
+  }
+
+  /** Returns undefined if no byte rate quota can apply to the request. */
+  private checkQuota(kind: RequestKind, frame: ClientFrame, bytes: number): Admission | undefined {
+    if (this.admission?.isNeeded !== true) return undefined;
+    const isWrite =
+      kind === 'produce' || (kind === 'administer' && isScheduleRequest(frame.administer!));
+    if (!isWrite && kind !== 'fetch') return undefined;
+    const { name: user, grants } = this.access.principal;
+    const client = { user, clientId: this.clientName, grants };
+    const limit = isWrite ? 'producer_byte_rate' : 'consumer_byte_rate';
+    const request = frame.produce ?? frame.fetch;
+    const partition = request ? partitionFromWire(request) : undefined;
+    return this.admission.admit({ client, limit, bytes: isWrite ? bytes : 0 }, partition);
   }
 
   private dispatch(
@@ -473,11 +501,16 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
   private admitFetch(frame: ClientFrame): number {
     const { fetch } = frame;
     if (!fetch) return 0;
-    const bytesMax = this.inFlight.fetchShare(fetch.bytesMax ?? 0, this.outbox.unsentBytes);
+    const bytesMax = this.fetchShare(fetch.bytesMax ?? 0);
     fetch.bytesMax = bytesMax;
     fetch.bytesMin = Math.min(fetch.bytesMin ?? 0, bytesMax);
     fetch.waitMsMax = Math.min(fetch.waitMsMax ?? 0, this.modules.limits.waitMsMax);
     return bytesMax;
+  }
+
+  private fetchShare(wantedBytes: number): number {
+    const quotaBytes = Math.ceil(this.throttle.atOnce(this.clientName, 'consumer_byte_rate'));
+    return this.inFlight.fetchShare(Math.min(wantedBytes, quotaBytes), this.outbox.unsentBytes);
   }
 
   private async handleHello(frame: ClientFrame): Promise<ResponseChunks> {
@@ -604,6 +637,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
     this.login.stop();
     this.outbox.stop();
     this.throttle.stop();
+    this.admission?.stop();
     this.subscriptions.stop();
     this.watches.stop();
     this.modules.budget.cancel(this.proceed);

@@ -1,6 +1,6 @@
 // Tests that quotas set with AlterClientQuotas apply to both Kafka and WebSocket clients. The
 // clients in these tests far exceed their quotas. A Kafka client gets a throttle time in the
-// response, while a WebSocket client only sees delayed responses.
+// response, while a WebSocket client sees delayed responses.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import {
   connect,

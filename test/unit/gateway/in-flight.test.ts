@@ -175,30 +175,6 @@ describe('the in-flight limits', () => {
     expect(modules.budget.isExhausted).toBe(true);
   });
 
-  it.each([
-    [5, 1000, 1],
-    [5, 10_000, 5],
-    [50, 10_000, 50],
-  ])(
-    'let %i pipelined writes of %i bytes reach %i times a quota of 1,000 bytes per second',
-    async (requests, bytes, factor) => {
-      const broker = brokerWith({ produce: () => Promise.resolve(RECEIPT) });
-      const quotas = byteQuota('test', clock);
-      new Session({ ...sessionModules(broker, clock, logger), quotas }, connection);
-      ask(1, HELLO);
-      await settle();
-      connection.take();
-      let [sent, answered] = [0, 0];
-      for (let second = 0; second < 600; second += 1) {
-        while (sent < answered + requests) ask(2 + sent++, produce(bytes));
-        await settle();
-        clock.pass(1000);
-        answered += connection.take().length;
-      }
-      expect((answered * bytes) / 600_000 / factor).toBeCloseTo(1, 1);
-    },
-  );
-
   it('are bypassed at shutdown, so a throttled client gets its pending response immediately', async () => {
     const broker = brokerWith({ produce: () => Promise.resolve(RECEIPT) });
     const modules = { ...sessionModules(broker, clock, logger), quotas: byteQuota('test', clock) };

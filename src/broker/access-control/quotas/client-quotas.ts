@@ -47,12 +47,8 @@ const SECOND_MS = 1000;
 const BURST_S = 1;
 /** The longest delay of a response. A longer one could make the client time out and retry. */
 export const THROTTLE_MS_MAX = 10_000;
-/** The longest throttle time of `useCapped`. That of `request_percentage` matches Kafka's. */
-const CAP_MS: Readonly<Record<QuotaLimit, number>> = {
-  producer_byte_rate: THROTTLE_MS_MAX,
-  consumer_byte_rate: THROTTLE_MS_MAX,
-  request_percentage: 1000,
-};
+/** The longest throttle time of `useCapped`. It matches Kafka's for `request_percentage`. */
+const CAP_MS = 1000;
 /**
  * The maximum number of accounts, which needs a bound because a client can choose any client id.
  * At the limit, the half with the least debt is dropped.
@@ -93,8 +89,7 @@ export class ClientQuotas {
    * because the debt could otherwise grow forever.
    */
   useCapped(client: QuotaClient, limit: QuotaLimit, amount: number): number {
-    const capMs = CAP_MS[limit];
-    return amount <= 0 ? 0 : Math.min(this.charge(client, limit, amount, capMs), capMs);
+    return amount <= 0 ? 0 : Math.min(this.charge(client, limit, amount, CAP_MS), CAP_MS);
   }
 
   /** The time until the client is within its quota again. */

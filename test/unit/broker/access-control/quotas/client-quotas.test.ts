@@ -52,7 +52,7 @@ describe('a client', () => {
     set({ user: 'alice', limits: { [RATE]: 1000 } });
     expect(quotas.use(alice, RATE, 101_000)).toBe(100_000);
     clock.pass(30_000);
-    expect(quotas.useCapped(alice, RATE, 5000)).toBe(10_000);
+    expect(quotas.useCapped(alice, RATE, 5000)).toBe(1000);
     expect(quotas.throttleMs(alice, RATE)).toBe(70_000);
     quotas.use(alice, RATE, -20_000);
     expect(quotas.throttleMs(alice, RATE)).toBe(50_000);
@@ -106,7 +106,6 @@ describe('a client', () => {
     expect(quotas.use(alice, RATE, 100)).toBe(100);
     clock.pass(60_000);
     expect(quotas.use(alice, RATE, 1000)).toBe(0);
-    expect(quotas.useCapped(alice, RATE, 1e9)).toBe(10_000);
   });
 
   it('shares a user quota with other clients of that user, and a client id quota with other clients that use that id', () => {

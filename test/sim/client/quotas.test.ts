@@ -1,0 +1,123 @@
+// Goal: a client over its byte rate quota slows down to that quota, and nothing fails.
+// Method: the real client and simulated brokers. Rates are measured through a single broker.
+import { expect, it } from 'vitest';
+import { changeQuotas } from '../../../src/broker/admin-operation-registry.ts';
+import type { Kafka } from '../../../src/client/kafka.ts';
+import type { QuotaLimit } from '../../../src/model/quotas.ts';
+import { hostOf } from '../../../src/sim/sim-cluster.ts';
+import { ClientWorld, TOPIC } from '../../support/client-world.ts';
+import { GATEWAY_PORT } from '../../support/resuming-reader.ts';
+import { readAll } from '../../support/sim-broker.ts';
+
+const RATE = 1000;
+const BYTES = 10_000;
+const range = (length: number): number[] => Array.from({ length }, (_, at) => at);
+const record = (at: number, partition = 0, bytes = BYTES) => ({
+  topic: TOPIC,
+  messages: [{ partition, value: String(at).padEnd(bytes) }],
+});
+
+async function throttled(world: ClientWorld, limit: QuotaLimit): Promise<Kafka> {
+  await world.cluster.broker(1).ask(changeQuotas, [{ clientId: 'app', limits: { [limit]: RATE } }]);
+  await world.pause(1000);
+  const brokers = [`ws://${hostOf(1)}:${GATEWAY_PORT}`];
+  return world.kafka({ isBrowser: true, config: { clientId: 'app', brokers } });
+}
+
+async function written(world: ClientWorld, partition = 0): Promise<number[]> {
+  return (await readAll(world.cluster.broker(1), TOPIC, partition)).map(Number);
+}
+
+function expectQuota(bytes: number, tookMs: number): void {
+  const share = (bytes * 1000) / tookMs / RATE;
+  expect(share).toBeGreaterThan(0.8);
+  expect(share).toBeLessThan(1.2);
+}
+
+it.each([
+  { name: 'one producer', count: 1, config: {} },
+  { name: 'ten producers', count: 10, config: {} },
+  { name: 'no retries', count: 1, config: { idempotent: false, retry: { retries: 0 } } },
+])('ten partitions share the quota, and no send times out, with $name', ({ count, config }) =>
+  ClientWorld.run({ partitions: 10 }, async (world) => {
+    const kafka = await throttled(world, 'producer_byte_rate');
+    const producers = range(count).map(() => kafka.producer(config));
+    for (const producer of producers) await producer.connect();
+    const startedMs = world.now;
+    const sends = range(10).map(async (partition) => {
+      for (const at of range(3)) await producers[partition % count]!.send(record(at, partition));
+    });
+    await Promise.all(sends);
+    expectQuota(30 * BYTES, world.now - startedMs);
+    for (const partition of range(10)) expect(await written(world, partition)).toEqual(range(3));
+  }),
+);
+
+it('pipelined batches are written once and in order, at the rate of the quota', () =>
+  ClientWorld.run({}, async (world) => {
+    const kafka = await throttled(world, 'producer_byte_rate');
+    const producer = kafka.producer({ batchBytes: BYTES, deliveryTimeoutMs: 600_000 });
+    await producer.connect();
+    const startedMs = world.now;
+    await Promise.all(range(30).map((at) => producer.send(record(at))));
+    expectQuota(30 * BYTES, world.now - startedMs);
+    expect(await written(world)).toEqual(range(30));
+  }));
+
+it('a throttled producer loses and duplicates nothing while each broker restarts', () =>
+  ClientWorld.run({ partitions: 3 }, async (world) => {
+    await throttled(world, 'producer_byte_rate');
+    const kafka = world.kafka({ config: { clientId: 'app' } });
+    const producer = kafka.producer({ batchBytes: BYTES, deliveryTimeoutMs: 600_000 });
+    await producer.connect();
+    const sends = range(30).map((at) => producer.send(record(Math.floor(at / 3), at % 3)));
+    for (const id of world.cluster.ids) {
+      await world.pause(15_000);
+      world.cluster.kill(id);
+      await world.pause(3000);
+      await world.start(id);
+    }
+    await Promise.all(sends);
+    for (const partition of range(3)) expect(await written(world, partition)).toEqual(range(10));
+  }));
+
+it('a send that the quota delays beyond deliveryTimeoutMs fails, and is not written', () =>
+  ClientWorld.run({}, async (world) => {
+    const kafka = await throttled(world, 'producer_byte_rate');
+    const producer = kafka.producer({ deliveryTimeoutMs: 25_000 });
+    await producer.connect();
+    await producer.send(record(0, 0, 6 * BYTES));
+    await expect(producer.send(record(1))).rejects.toThrow('producer_byte_rate');
+    await world.pause(30_000);
+    await producer.send(record(2));
+    expect(await written(world)).toEqual([0, 2]);
+  }));
+
+it.each(['consumer', 'shareConsumer'] as const)('a throttled %s gets every record once', (kind) =>
+  ClientWorld.run({}, async (world) => {
+    const kafka = await throttled(world, 'consumer_byte_rate');
+    const producer = kafka.producer();
+    await producer.connect();
+    const seen: number[] = [];
+    const note = async (value: unknown): Promise<void> => void seen.push(Number(String(value)));
+    if (kind === 'consumer') {
+      const consumer = kafka.consumer({ groupId: 'readers' });
+      await consumer.connect();
+      await consumer.subscribe({ topics: [TOPIC], fromBeginning: true });
+      await consumer.run({ eachMessage: ({ message }) => note(message.value) });
+    } else {
+      const worker = kafka.shareConsumer({ groupId: 'workers' });
+      await worker.subscribe({ topics: [TOPIC] });
+      await worker.run(({ value }) => note(value));
+    }
+    await world.pause(5000);
+    const startedMs = world.now;
+    for (const at of range(4)) {
+      await producer.send(record(at, 0, 6 * BYTES));
+      await world.until(() => seen.length > at, 120_000);
+    }
+    // A read is charged afterwards, so the last record has not been waited for.
+    expectQuota(18 * BYTES, world.now - startedMs);
+    expect(seen).toEqual(range(4));
+  }),
+);
