@@ -14,6 +14,7 @@ import { createAcls } from '../../../src/broker/admin-operation-registry.ts';
 import { CLUSTER_NAME } from '../../../src/model/acl.ts';
 import { TestAuthority, type CertificateFiles } from '../../support/certificates.ts';
 import { ClusterProcesses } from '../../support/cluster-processes.ts';
+import { eventually } from '../../support/eventually.ts';
 import { freePorts, HOST } from '../../support/free-ports.ts';
 import { flotilla } from '../../support/run-command.ts';
 
@@ -141,6 +142,33 @@ describe('HTTP and WebSocket clients', () => {
     expect(await topicsOf(sslOf(alice))).toBe(1);
     expect(await topicsOf(sslOf(bob))).toBe(0);
     expect(await topicsOf({ ca })).toBe(1);
+  });
+
+  it('connect to a partition leader over wss with their certificate, although it also offers ws', async () => {
+    const topic = 'direct';
+    await cluster.createTopic(topic, 1);
+    const urls = securePorts.map((port) => `wss://${HOST}:${port}`);
+    const used = new Set<string>();
+    let isDirect = false;
+    // At least one of the two starts on a follower. Only alice may write to this topic.
+    const writers = urls.slice(0, 2).map(async (url) => {
+      await using producer = new FlotillaKafka({ brokers: [url], ssl: sslOf(alice) }).producer({
+        batchBytes: 100,
+      });
+      producer.on('producer.network.request', ({ payload }) => {
+        used.add(payload.broker);
+        isDirect ||= payload.apiName === 'Produce' && payload.broker !== url;
+      });
+      await producer.connect();
+      const send = () => producer.send({ topic, messages: [{ value: 'x'.repeat(100) }] });
+      await eventually(async () => {
+        await Promise.all(Array.from({ length: 20 }, send));
+        expect(isDirect).toBe(true);
+      });
+      await send();
+    });
+    await Promise.all(writers);
+    expect(urls).toEqual(expect.arrayContaining([...used]));
   });
 
   it('are authorized as the user in their certificate even when their connection is tunneled to another broker', async () => {
