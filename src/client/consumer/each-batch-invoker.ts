@@ -66,10 +66,11 @@ export class EachBatchInvoker {
     const { topic, partition } = batch;
     const heartbeat = heartbeatOf(host, worker);
     const pause = (): (() => void) => host.pause(worker.tp);
+    const eachMessage = this.config.eachMessage!.bind(this.config);
     for (const message of batch.iterate()) {
       if (!host.isRunning() || worker.isStale || host.isPaused(worker.tp)) return;
       try {
-        await this.config.eachMessage!({ topic, partition, message, attempt: 1, heartbeat, pause });
+        await eachMessage({ topic, partition, message, attempt: 1, heartbeat, pause });
       } catch (error) {
         if (!worker.isRevoked)
           logFailure(this.context, 'eachMessage', error, {

@@ -56,33 +56,33 @@ export class KafkaBatch implements Batch {
   }
 
   get messages(): KafkaMessage[] {
-    if (this.decoded !== undefined) return this.decoded;
-    const messages: KafkaMessage[] = [];
-    for (const { bytes, from } of this.taken.batches) {
-      decodeInto(messages, this.toBytes(bytes), from);
-    }
-    this.decoded = messages;
-    return messages;
+    return (this.decoded ??= [...this.decode(toMessage)]);
   }
 
   /** Decodes one message at a time. Throws a KafkaJSError if a batch cannot be read. */
-  *iterate(): Generator<KafkaMessage, void, undefined> {
-    if (this.decoded) return yield* this.decoded;
-    for (const record of this.records()) yield toMessage(record);
+  iterate(): Iterable<KafkaMessage> {
+    return this.decoded ?? this.decode(toMessage);
   }
 
   /** The records as stored in the log, with all headers in their original order. */
-  *records(): Generator<RecordView, void, undefined> {
-    for (const { bytes, from } of this.taken.batches) {
-      const records = recordsOf(this.toBytes(bytes));
-      for (const record of records) if (record.offset >= from) yield record;
-    }
+  records(): Iterable<RecordView> {
+    return this.decode((record) => record);
   }
 
-  /** The leader epoch at which the record before `offset` was written. */
+  /**
+   * The leader epoch at which the record before `offset` was written. This is a binary search,
+   * because it runs for every record, and each record may have its own batch.
+   */
   leaderEpochBefore(offset: number): number {
     const { batches } = this.taken;
-    return leaderEpochAt((batches.find(({ end }) => end >= offset) ?? batches.at(-1)!).bytes);
+    let low = 0;
+    let high = batches.length - 1;
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if (batches[middle]!.end < offset) low = middle + 1;
+      else high = middle;
+    }
+    return leaderEpochAt(batches[low]!.bytes);
   }
 
   isEmpty(): boolean {
@@ -107,37 +107,19 @@ export class KafkaBatch implements Batch {
     const first = this.firstOffset();
     return first === null ? '0' : String(this.taken.highWatermark - 1 - Number(first));
   }
-}
 
-function* recordsOf(bytes: Uint8Array): Generator<RecordView, void, undefined> {
-  try {
-    yield* intactRecords(bytes);
-  } catch (error) {
-    throw toClientError(error);
-  }
-}
-
-/**
- * Decodes the records from offset `from` onward and appends them to `messages`. The result is the
- * same as with `iterate`, but this avoids the overhead of its nested generators.
- */
-function decodeInto(messages: KafkaMessage[], bytes: Bytes, from: number): void {
-  try {
-    for (const record of intactRecords(bytes)) {
-      if (record.offset >= from) messages.push(toMessage(record));
+  private *decode<T>(convert: (record: RecordView) => T): Generator<T, void, undefined> {
+    try {
+      for (const { bytes, from } of this.taken.batches) {
+        if (!crcIsTrue(bytes)) throw new MalformedBytes('its checksum is wrong');
+        for (const record of iterateRecords(this.toBytes(bytes))) {
+          if (record.offset >= from) yield convert(record);
+        }
+      }
+    } catch (error) {
+      throw error instanceof MalformedBytes ? unreadableBatch(error.message, error) : error;
     }
-  } catch (error) {
-    throw toClientError(error);
   }
-}
-
-function intactRecords(bytes: Uint8Array): Generator<RecordView, void, undefined> {
-  if (!crcIsTrue(bytes)) throw new MalformedBytes('its checksum is wrong');
-  return iterateRecords(bytes);
-}
-
-function toClientError(error: unknown): unknown {
-  return error instanceof MalformedBytes ? unreadableBatch(error.message, error) : error;
 }
 
 /**

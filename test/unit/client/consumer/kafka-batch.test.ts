@@ -55,6 +55,27 @@ describe('a batch', () => {
     expect(Object.entries(messages[0]!.headers).at(-1)).toEqual(['__proto__', Buffer.from('x')]);
   });
 
+  it('finds the leader epoch of a record without scanning the stored batches', () => {
+    let lookups = 0;
+    const batches = Array.from({ length: 1000 }, (_, epoch) => {
+      const bytes = batchOf([{}, {}]);
+      stampBatch(bytes, 2 * epoch, epoch);
+      return {
+        bytes,
+        from: 2 * epoch,
+        get end() {
+          lookups += 1;
+          return endOf(bytes);
+        },
+      };
+    });
+    const taken = { log: 0, batches, highWatermark: 2000 };
+    const batch = new KafkaBatch({ topic: 't', partition: 1 }, taken, toBytes);
+    const epochs = [0, 1, 2, 3, 1000, 1001, 2000, 5000].map((at) => batch.leaderEpochBefore(at));
+    expect(epochs).toEqual([0, 0, 0, 1, 499, 500, 999, 999]);
+    expect(lookups).toBeLessThan(100);
+  });
+
   it('starts at the requested offset, and reports its lag', () => {
     const batch = kafkaBatch(batchOf([{}, {}, {}, {}]), 12);
     expect(batch.messages.map(({ offset }) => offset)).toEqual(['12', '13']);
