@@ -155,6 +155,7 @@ export class Subscription implements FetchReceiver {
    * notified of such stalls.
    */
   private readonly stall: StallTracker | undefined;
+  private lastBatchBytes = 0;
   private polledAtMs = 0;
   private backoffMs = BACKOFF_MS_MIN;
   private backoffTimer: Timer | undefined;
@@ -331,8 +332,12 @@ export class Subscription implements FetchReceiver {
     }
   }
 
+  /**
+   * Leaves room for the batch that overdraws the credit. A read of exactly the credit would end
+   * just short of it, and that one batch would need a second read.
+   */
   private readBytes(bytesMax: number): number {
-    const wanted = Math.min(Math.max(this.credit.bytes, 1), bytesMax);
+    const wanted = Math.min(Math.max(this.credit.bytes, 1) + this.lastBatchBytes, bytesMax);
     return Math.ceil(wanted / READ_BYTES_STEP) * READ_BYTES_STEP;
   }
 
@@ -384,6 +389,7 @@ export class Subscription implements FetchReceiver {
       bytes -= batch.length;
       records -= recordsCountAt(batch);
       this.position.pass(batch);
+      this.lastBatchBytes = batch.length;
       count += 1;
     }
     this.credit.bytes = bytes;

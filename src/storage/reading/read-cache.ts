@@ -16,6 +16,11 @@ import type { BatchRange } from './log-tail-cache.ts';
  * reads pass without a second consumer, caching stops.
  */
 const RECENT_READS_MAX = 64;
+/**
+ * How many reads are cached after an offset was read twice. A single consumer does that too, when
+ * it restarts or a response is dropped, so only a cache hit keeps the cache on for longer.
+ */
+const TRIAL_READS = 4;
 const KEPT_BYTES_MAX = 8 * 1024 * 1024;
 
 type Batches = readonly Uint8Array[];
@@ -86,7 +91,9 @@ export class ReadCache {
   }
 
   private async readFirst(range: BatchRange, readDisk: () => Promise<Batches>): Promise<Batches> {
-    if (this.history.some(({ from }) => from === range.from)) this.readsToKeep = RECENT_READS_MAX;
+    if (this.history.some(({ from }) => from === range.from)) {
+      this.readsToKeep = Math.max(this.readsToKeep, TRIAL_READS);
+    }
     this.drop(range.from);
     const reading = readDisk();
     const read: SharedRead = { range, batches: reading, bytes: 0 };

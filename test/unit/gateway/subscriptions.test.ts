@@ -195,6 +195,15 @@ describe('a new subscription', () => {
 describe('flow-control credit', () => {
   beforeEach(() => open());
 
+  it('a grant of bytes takes one read, including the batch that overdraws it', async () => {
+    log.appendCopies(10, 50_000);
+    expect(offsets(await subscribe(5, { earliest: {}, creditBytes: 50_000 }))).toEqual([0]);
+    const { length } = log.fetched;
+    ask(6, { addCredit: { subscription: 5, bytes: 120_000 } });
+    expect(offsets(await take())).toEqual([1, 2, 3]);
+    expect(log.fetched).toHaveLength(length + 1);
+  });
+
   it('a subscription that has used up its record credit pauses at a batch boundary, and fetches nothing while it is paused', async () => {
     for (let i = 0; i < 10; i += 1) log.append(4);
     const frames = await subscribe(5, { earliest: {}, creditRecords: 6 });

@@ -73,6 +73,13 @@ describe('consumers of one partition', () => {
     expect(disk.reads).toBeLessThan(55);
   });
 
+  it('are not assumed for long when a single consumer repeats one read', async () => {
+    const disk = new Disk();
+    await disk.read(0);
+    await disk.consume();
+    expect(disk.budget.bytes).toBeLessThanOrEqual(4 * 10 * LARGEST);
+  });
+
   it.each([
     { distanceMiB: 4, isCached: true },
     { distanceMiB: 20, isCached: false },
