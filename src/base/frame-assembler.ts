@@ -23,8 +23,8 @@ const LARGE_FRAME_BYTES = 128 * 1024;
  */
 const FRAME_BUFFER_BYTES_MIN = 64 * 1024;
 /**
- * The maximum initial size of the buffer for a large frame. The initial size is based on the peer's
- * previous large frame. The length in the frame header is not trusted, because a peer could
+ * The maximum initial size of the buffer for a large frame. The initial size is at most twice the
+ * peer's largest frame so far. The length in the frame header is not trusted, because a peer could
  * otherwise force a large allocation by sending only a header.
  */
 const TRUSTED_BYTES_MAX = 4 * 1024 * 1024;
@@ -172,7 +172,7 @@ export class FrameAssembler {
   private takeFrameBuffer(): Uint8Array {
     const frame = this.frameBuffer!;
     this.heldBytes -= frame.length;
-    this.trustedBytes = Math.min(frame.length, TRUSTED_BYTES_MAX);
+    this.trustedBytes = Math.min(Math.max(this.trustedBytes, 2 * frame.length), TRUSTED_BYTES_MAX);
     this.frameBuffer = undefined;
     this.frameBufferUsed = 0;
     return frame;

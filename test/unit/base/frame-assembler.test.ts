@@ -125,7 +125,7 @@ describe('a frame assembler', () => {
       expect(allocated.length).toBeLessThan(8);
     });
 
-    it('is allocated at its full size up front if the previous frame was at least as large, up to 4 MiB', () => {
+    it('is allocated at its full size up front if an earlier frame was at least half as large, up to 4 MiB', () => {
       const assembler = new FrameAssembler(64 * MIB, allocate);
       const send = (bytes: number): number | undefined => {
         allocated.length = 0;
@@ -138,10 +138,10 @@ describe('a frame assembler', () => {
       send(MIB);
       expect(send(MIB)).toBe(MIB);
       expect(allocated).toHaveLength(1);
-      expect(send(8 * MIB)).toBe(MIB);
+      expect(send(8 * MIB)).toBe(2 * MIB);
       expect(send(8 * MIB)).toBe(4 * MIB);
       expect(send(200 * KIB)).toBe(200 * KIB);
-      expect(send(MIB)).toBe(200 * KIB);
+      expect(send(MIB)).toBe(MIB);
     });
 
     it('can be filled directly from the socket only while the frame is incomplete', () => {
