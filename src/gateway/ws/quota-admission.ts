@@ -18,6 +18,13 @@ import { BrokerError, ERRORS } from '../../model/errors.ts';
 import type { QuotaLimit } from '../../model/quotas.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import type { Clock } from '../../platform/clock.ts';
+import {
+  BATCH_HEADER_BYTES,
+  baseSequenceAt,
+  producerEpochAt,
+  producerIdAt,
+  type BatchProducer,
+} from '../../record/batch-header.ts';
 import type { QuotaThrottle } from '../quota-throttle.ts';
 
 interface Charge {
@@ -32,6 +39,8 @@ interface Reservation extends Charge {
   readonly dueMs: number;
   /** Set while a rejection is delayed. Later requests share it, so that they cannot overtake. */
   rejection?: Promise<never> | undefined;
+  /** The first batch of the last rejection, and how long its retry is expected. */
+  expected?: (BatchProducer & { readonly untilMs: number }) | undefined;
 }
 
 export type Admission =
@@ -40,6 +49,8 @@ export type Admission =
 
 /** Beyond this many on a connection, a request is rejected at once and reserves nothing. */
 const RESERVATIONS_MAX = 1024;
+/** A retry that takes longer than this may have gone to another broker. */
+const RETRY_MS_MAX = 5000;
 /** Longer than the name of any valid partition. The topic has not been validated yet. */
 const NAME_LENGTH_MAX = 300;
 
@@ -61,7 +72,7 @@ export class QuotaAdmission {
   }
 
   /** `partition` is undefined for share fetches and scheduled records. */
-  admit(charge: Charge, partition: TopicPartition | undefined): Admission {
+  admit(charge: Charge, partition: TopicPartition | undefined, batch?: Uint8Array): Admission {
     const { quotas, reservations } = this;
     const { limit, bytes } = charge;
     const name = partition ? showTopicPartition(partition) : '';
@@ -70,6 +81,7 @@ export class QuotaAdmission {
     if (reservation?.rejection) return { kind: 'rejected', rejection: reservation.rejection };
     const { client } = reservation ?? charge;
     const nowMs = this.clock.monotonic();
+    if (reservation && overtakes(producerOf(batch), reservation, nowMs)) throw quotaExceeded(limit);
     // Check the throttle time even with a reservation, because the quota may have been raised.
     const waitMs = Math.min(
       quotas.throttleMs(client, limit) - THROTTLE_MS_MAX,
@@ -87,6 +99,9 @@ export class QuotaAdmission {
       reservations.set(key, reservation);
       quotas.use(client, limit, bytes);
     }
+    const producer = producerOf(batch);
+    const untilMs = nowMs + Math.min(waitMs, THROTTLE_MS_MAX) + RETRY_MS_MAX;
+    reservation.expected = producer && { ...producer, untilMs };
     return { kind: 'rejected', rejection: this.rejectLater(reservation, waitMs) };
   }
 
@@ -115,7 +130,35 @@ export class QuotaAdmission {
   }
 }
 
-/** Producers look for the name in parentheses (`isOverQuota`), so keep it in the message. */
+/** The batch has not been validated yet. */
+function producerOf(batch: Uint8Array | undefined): BatchProducer | undefined {
+  if (batch === undefined || batch.length < BATCH_HEADER_BYTES) return undefined;
+  return {
+    id: producerIdAt(batch),
+    epoch: producerEpochAt(batch),
+    baseSequence: baseSequenceAt(batch),
+  };
+}
+
+/**
+ * True for a batch that was sent before its producer received the rejection of an earlier one. It
+ * must not use up the reservation. Also, the leader has not seen the earlier batch, so it might
+ * accept this one as the producer's first (`UnknownProducers`).
+ */
+function overtakes(
+  batch: BatchProducer | undefined,
+  { expected }: Reservation,
+  nowMs: number,
+): boolean {
+  if (batch === undefined || expected === undefined || nowMs >= expected.untilMs) return false;
+  return (
+    batch.id === expected.id &&
+    batch.epoch === expected.epoch &&
+    batch.baseSequence > expected.baseSequence
+  );
+}
+
+/** Clients look for the name in parentheses (`isOverQuota`, `isThrottled`), so keep it. */
 function quotaExceeded(limit: QuotaLimit): BrokerError {
   return new BrokerError(
     'THROTTLING_QUOTA_EXCEEDED',

@@ -454,7 +454,8 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
     const limit = isWrite ? 'producer_byte_rate' : 'consumer_byte_rate';
     const request = frame.produce ?? frame.fetch;
     const partition = request ? partitionFromWire(request) : undefined;
-    return this.admission.admit({ client, limit, bytes: isWrite ? bytes : 0 }, partition);
+    const charge = { client, limit, bytes: isWrite ? bytes : 0 } as const;
+    return this.admission.admit(charge, partition, frame.produce?.records ?? undefined);
   }
 
   private dispatch(

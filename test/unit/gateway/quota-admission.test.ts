@@ -4,6 +4,7 @@ import { beforeEach, expect, it } from 'vitest';
 import { Session, type SessionModules } from '../../../src/gateway/ws/session.ts';
 import { BrokerError } from '../../../src/model/errors.ts';
 import { encodeRequest, type Request } from '../../../src/protocol/client-frame.ts';
+import { stampProducer } from '../../../src/record/batch-header.ts';
 import { batchOf, brokerWith, fetchResult, RECEIPT, recordingLogger } from './broker.ts';
 import { byteQuota } from './byte-quota.ts';
 import { ManualClock, RecordingConnection, settle } from './recording-connection.ts';
@@ -113,4 +114,28 @@ it('a draining session sends its rejections at once, and leaves no timer', async
   expect(connection.take().slice(1)).toMatchObject([{ response: 'produce' }, REJECTED]);
   expect(connection.closes).toMatchObject([{ code: 1001 }]);
   expect(clock.pendingTimers).toBe(0);
+});
+
+it.each([
+  ['is rejected if it was already on its way', 1, 0, 1],
+  ['is executed if it has a new epoch', 1, 1, 2],
+  ['is executed if the rejected one does not come back', 10_000, 0, 2],
+])('the batch after a rejected one %s', async (_, laterMs, epoch, expected) => {
+  const batch = (baseSequence: number, epoch: number): Request => {
+    const records = batchOf(100);
+    stampProducer(records, { id: 7, epoch, baseSequence });
+    return { produce: { topic: 't', records } };
+  };
+  const { ask, connection } = await connect();
+  ask(produce(11_000));
+  ask(batch(0, 0));
+  clock.pass(100);
+  await settle();
+  expect(connection.take()).toMatchObject([REJECTED]);
+  clock.pass(laterMs);
+  ask(batch(1, epoch));
+  await settle();
+  expect(executed).toBe(expected);
+  ask(batch(0, epoch));
+  expect(executed).toBeGreaterThanOrEqual(2);
 });
