@@ -5,6 +5,7 @@
 import type { BrokerApi } from '../../src/api/broker-api.ts';
 import type { NodeId } from '../../src/model/ids.ts';
 import { BatchBuilder } from '../../src/record/batch-builder.ts';
+import { baseOffsetAt, lastOffsetDeltaAt } from '../../src/record/batch-header.ts';
 import { iterateRecords } from '../../src/record/iterate-records.ts';
 import { SimCluster, type SimClusterOptions } from '../../src/sim/sim-cluster.ts';
 import { Simulation } from '../../src/sim/simulation.ts';
@@ -70,8 +71,9 @@ export async function readAll(
       for (const record of iterateRecords(bytes)) {
         if (record.offset < next) continue;
         values.push(new TextDecoder().decode(record.value ?? undefined));
-        next = record.offset + 1;
       }
+      // A transaction marker arrives as an empty batch.
+      next = baseOffsetAt(bytes) + lastOffsetDeltaAt(bytes) + 1;
     }
     if (next >= highWatermark) return values;
   }

@@ -8,6 +8,7 @@ import { BatchBuilder, type NewRecord } from '../../record/batch-builder.ts';
 import { compressBatch } from '../codecs/batch-compression.ts';
 import { CompressionCodecs } from '../codecs/compression-codecs.ts';
 import { CompressionTypes } from '../kafkajs-enums.ts';
+import { retryWhileThrottled } from '../quota-retry.ts';
 import type { Bytes } from '../types/bytes.ts';
 
 const WRITE_TIMEOUT_MS = 30_000;
@@ -33,7 +34,9 @@ export class OrderedBatches {
   async write(broker: Pick<BrokerApi, 'produce'>): Promise<void> {
     for (const { tp, builder } of this.all) {
       const records = await packed(builder.finish());
-      await broker.produce({ ...tp, acks: -1, records, timeoutMs: WRITE_TIMEOUT_MS });
+      await retryWhileThrottled(() =>
+        broker.produce({ ...tp, acks: -1, records, timeoutMs: WRITE_TIMEOUT_MS }),
+      );
     }
   }
 }

@@ -6,6 +6,7 @@ import { guarded } from '../../protocol/client-frame.ts';
 import { flotilla } from '../../protocol/generated/cluster.js';
 import type { Cluster } from '../cluster/cluster.ts';
 import { wholeNumber } from '../parse-numbers.ts';
+import { retryWhileThrottled } from '../quota-retry.ts';
 import type { PartitionMetadata } from '../types/producer.ts';
 import type { Partitioner } from './partitioners.ts';
 import type { CancelCall, ScheduleCall } from './schedule-arguments.ts';
@@ -90,10 +91,12 @@ async function send(
   request: flotilla.cluster.v1.ClusterRequest.$Properties,
 ) {
   const bytes = ClusterRequest.encode(request).finish();
-  const response = await cluster.request('Produce', (broker) => {
-    if (signal.aborted) throw signal.reason as Error;
-    return broker.administer(bytes);
-  });
+  const response = await cluster.request('Produce', (broker) =>
+    retryWhileThrottled(() => {
+      if (signal.aborted) throw signal.reason as Error;
+      return broker.administer(bytes);
+    }),
+  );
   return guarded('a response', () => ClusterResponse.decode(response));
 }
 

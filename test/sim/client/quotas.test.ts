@@ -9,6 +9,9 @@ import { ClientWorld, TOPIC } from '../../support/client-world.ts';
 import { GATEWAY_PORT } from '../../support/resuming-reader.ts';
 import { readAll } from '../../support/sim-broker.ts';
 
+// Clients cannot load modules in virtual time.
+await import('../../../src/client/producer/scheduled-records.ts');
+
 const RATE = 1000;
 const BYTES = 10_000;
 const range = (length: number): number[] => Array.from({ length }, (_, at) => at);
@@ -120,4 +123,87 @@ it.each(['consumer', 'shareConsumer'] as const)('a throttled %s gets every recor
     expectQuota(18 * BYTES, world.now - startedMs);
     expect(seen).toEqual(range(4));
   }),
+);
+
+it('a throttled consumer stays in its group, and its commits are not delayed', () =>
+  ClientWorld.run({}, async (world) => {
+    const kafka = await throttled(world, 'consumer_byte_rate');
+    const producer = kafka.producer();
+    await producer.connect();
+    await producer.send(record(0, 0, 20 * BYTES));
+    const consumer = kafka.consumer({ groupId: 'readers' });
+    let joins = 0;
+    consumer.on(consumer.events.GROUP_JOIN, () => (joins += 1));
+    await consumer.connect();
+    await consumer.subscribe({ topics: [TOPIC], fromBeginning: true });
+    await consumer.run({ autoCommit: false, eachMessage: async () => {} });
+    await world.pause(100_000);
+    const startedMs = world.now;
+    await consumer.commitOffsets([{ topic: TOPIC, partition: 0, offset: '1' }]);
+    expect(world.now - startedMs).toBeLessThan(500);
+    expect(joins).toBe(1);
+  }));
+
+it.each(['acks=0', 'a transaction'])('throttled writes stay in order with %s', (mode) =>
+  ClientWorld.run({}, async (world) => {
+    const kafka = await throttled(world, 'producer_byte_rate');
+    const acks = mode === 'acks=0' ? 0 : -1;
+    const config = acks === 0 ? { idempotent: false } : { transactionalId: 'id' };
+    const producer = kafka.producer({ ...config, batchBytes: BYTES });
+    await producer.connect();
+    const send = (sender: Pick<typeof producer, 'send'>) =>
+      Promise.all(
+        range(5).map((at) => sender.send({ ...record(at, 0, at ? 6000 : 25_000), acks })),
+      );
+    await (acks === 0 ? send(producer) : producer.transaction(send));
+    await world.pause(1000);
+    expect(await written(world)).toEqual(range(5));
+  }),
+);
+
+it.each([1e6, null])('a rejected send proceeds when the quota changes to %s', (rate) =>
+  ClientWorld.run({}, async (world) => {
+    const producer = (await throttled(world, 'producer_byte_rate')).producer();
+    await producer.connect();
+    await producer.send(record(0, 0, 50 * BYTES));
+    const sent = producer.send(record(1));
+    await world.pause(15_000);
+    const limits = { producer_byte_rate: rate };
+    await world.cluster.broker(1).ask(changeQuotas, [{ clientId: 'app', limits }]);
+    expect(await world.time(sent)).toBeLessThan(11_000);
+    expect(await written(world)).toEqual(range(2));
+  }),
+);
+
+it('throttling does not use up the retries of schedule', () =>
+  ClientWorld.run({}, async (world) => {
+    const producer = (await throttled(world, 'producer_byte_rate')).producer();
+    await producer.connect();
+    await Promise.all(
+      range(20).map((at) => producer.schedule({ ...record(at, 0, 5000), delay: 1 })),
+    );
+    await world.pause(5000);
+    expect((await written(world)).sort((a, b) => a - b)).toEqual(range(20));
+  }));
+
+it.each(['producer_byte_rate', 'consumer_byte_rate'] as const)(
+  'a dead letter is retried once under a %s quota',
+  (limit) =>
+    ClientWorld.run({}, async (world) => {
+      const groupId = 'workers';
+      const worker = world.kafka().shareConsumer({ groupId });
+      await worker.subscribe({ topics: [TOPIC] });
+      await worker.run((job) => job.reject('No.'));
+      await world.pause(5000);
+      const producer = world.kafka().producer();
+      await producer.connect();
+      await producer.send(record(7, 0, 6 * BYTES));
+      await world.pause(10_000);
+      await worker.disconnect();
+      const admin = (await throttled(world, limit)).admin();
+      await admin.connect();
+      expect((await admin.retryDeadLetters({ groupId })).retried).toHaveLength(1);
+      expect((await admin.retryDeadLetters({ groupId })).retried).toEqual([]);
+      expect(await written(world)).toEqual([7, 7]);
+    }),
 );

@@ -1,3 +1,4 @@
+import { isThrottled } from '../../../client/quota-retry.ts';
 import { BrokerError } from '../../../model/errors.ts';
 import type { Source, UseSource } from './broker-fetch-interface.ts';
 
@@ -28,6 +29,7 @@ export function retryingSource(connected: () => Promise<Source>, signal: AbortSi
       } catch (error) {
         const isUnknown =
           error instanceof BrokerError && error.errorName === 'UNKNOWN_TOPIC_OR_PARTITION';
+        if (isThrottled(error)) firstFailureMs = undefined;
         firstFailureMs ??= performance.now();
         const sinceMs = performance.now() - firstFailureMs;
         const mayPass = error instanceof BrokerError && error.retriable;

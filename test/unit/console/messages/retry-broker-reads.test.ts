@@ -1,0 +1,21 @@
+// Goal: the console keeps reading under a quota. Method: a read that fails for a minute of fake time.
+import { expect, it, onTestFinished, vi } from 'vitest';
+import type { Source } from '../../../../src/console/messages/reader/broker-fetch-interface.ts';
+import { retryingSource } from '../../../../src/console/messages/reader/retry-broker-reads.ts';
+import { BrokerError } from '../../../../src/model/errors.ts';
+
+it.each([
+  ['This client has exceeded its quota (consumer_byte_rate).', 'succeeds'],
+  ['The broker is overloaded.', 'fails'],
+])('a read that gets "%s" for a minute %s', async (message, expected) => {
+  vi.useFakeTimers();
+  onTestFinished(() => void vi.useRealTimers());
+  const untilMs = performance.now() + 60_000;
+  const use = retryingSource(async () => ({}) as Source, new AbortController().signal);
+  const outcome = use(async () => {
+    if (performance.now() < untilMs) throw new BrokerError('THROTTLING_QUOTA_EXCEEDED', message);
+    return 'succeeds';
+  }).catch(() => 'fails');
+  await vi.advanceTimersByTimeAsync(62_000);
+  expect(await outcome).toBe(expected);
+});
