@@ -19,11 +19,6 @@ import type { SegmentFiles } from './segments/segment-files.ts';
 /** The maximum size of one synced write. The rest of the queue waits for the next write. */
 const WRITE_BYTES_MAX = 8 * 1024 * 1024;
 /**
- * Writes larger than this bypass the shared journal. They are large enough to justify their own
- * sync, and going through the journal would only make the broker write them twice.
- */
-const JOURNAL_WRITE_BYTES_MAX = 32 * 1024;
-/**
  * Limits how many bytes a log can have waiting in the shared journal, as a multiple of
  * `settleBytes`. At `settleBytes`, the log starts copying those entries to its own files in the
  * background. At this multiple, new appends wait for that copy to finish.
@@ -111,8 +106,10 @@ export class LogWriter {
   }
 
   get isForJournal(): boolean {
-    const { first } = this.modules.queue;
-    return first?.kind === 'append' && this.journalBytesMax > 0 && isSmall(first.entries);
+    const { journal, queue } = this.modules;
+    const { first } = queue;
+    if (first?.kind !== 'append' || this.journalBytesMax === 0) return false;
+    return fitsIn(first.entries, journal!.appendBytesMax);
   }
 
   /**
@@ -123,7 +120,7 @@ export class LogWriter {
     const { journal, queue, space } = this.modules;
     const { first } = queue;
     if (first?.kind !== 'append' || journal?.takesMore !== true) return 0;
-    if (!space.isPriorityOnly) return JOURNAL_WRITE_BYTES_MAX;
+    if (!space.isPriorityOnly) return journal.appendBytesMax;
     const { entries } = first;
     // The disk is full, and only its reserved space is left. If `write` has obtained permission for
     // this append to use that space (`borrowed`), the whole append can be written.
@@ -132,7 +129,7 @@ export class LogWriter {
     // are always allowed to use the reserved space.
     const bytes =
       this.borrowed?.entries === entries ? this.borrowed.bytes : bytesOfFirstMarkers(entries);
-    return Math.min(bytes, JOURNAL_WRITE_BYTES_MAX);
+    return Math.min(bytes, journal.appendBytesMax);
   }
 
   /**
@@ -366,11 +363,11 @@ function bytesOf(entries: readonly LogEntry[]): number {
   return entries.reduce((sum, entry) => sum + entryBytesOf(entry), 0);
 }
 
-function isSmall(entries: readonly LogEntry[]): boolean {
+function fitsIn(entries: readonly LogEntry[], bytesMax: number): boolean {
   let bytes = 0;
   for (const entry of entries) {
     bytes += entryBytesOf(entry);
-    if (bytes > JOURNAL_WRITE_BYTES_MAX) return false;
+    if (bytes > bytesMax) return false;
   }
   return true;
 }

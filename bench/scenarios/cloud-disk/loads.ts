@@ -16,6 +16,7 @@ const KIB = 1024;
  */
 export const LOADS: Readonly<Record<string, DiskLoad>> = {
   many: { name: '100 partitions, 16 KiB', partitions: 100, batchBytes: 16 * KIB, inFlight: 500 },
+  few: { name: '12 partitions, 16 KiB', partitions: 12, batchBytes: 16 * KIB, inFlight: 60 },
   small: { name: '100 partitions, 1 KiB', partitions: 100, batchBytes: 1, inFlight: 256 },
   one: { name: '1 partition, 16 KiB', partitions: 1, batchBytes: 16 * KIB, inFlight: 5 },
   large: { name: '1 partition, 256 KiB', partitions: 1, batchBytes: 256 * KIB, inFlight: 5 },

@@ -65,6 +65,8 @@ export interface EntrySource {
 /** The operations that the shared journal provides to each partition. */
 export interface JournalLink {
   readonly takesMore: boolean;
+  /** A log writes larger appends to its own files. */
+  readonly appendBytesMax: number;
   readonly settleBytes: number;
   /** Resolves when the chunks are durable. */
   put(chunks: readonly Uint8Array[], observer?: Partial<WriteObserver>): Promise<void>;
@@ -192,6 +194,10 @@ export class JournalMember {
    */
   get takesMore(): boolean {
     return this.place.takesMore;
+  }
+
+  get appendBytesMax(): number {
+    return this.place.appendBytesMax;
   }
 
   /**

@@ -61,6 +61,20 @@ export interface JournalOptions {
 /** The maximum size of one journal write. Any remaining entries wait for the next write. */
 const WRITE_BYTES_MAX = 8 * 1024 * 1024;
 /**
+ * Larger appends bypass the journal. It saves the CPU time of a sync but writes each byte twice, so
+ * it takes more only from a disk with throughput to spare. Neither limit may exceed RUN_BYTES_MAX.
+ */
+const APPEND_BYTES_MAX = 32 * 1024;
+const FAST_DISK_APPEND_BYTES_MAX = 128 * 1024;
+/**
+ * A disk counts as fast while one of its recent journal writes was this quick; a busy event loop
+ * delays most of them. Network volumes must not qualify, because their throughput is capped.
+ */
+const FAST_WRITE_MS = 0.5;
+const RECENT_WRITES = 256;
+/** A journal write of this size shows that the disk is behind, however fast it was before. */
+const BACKLOG_BYTES = 1024 * 1024;
+/**
  * If there are more journal files than this, the partition logs bypass the journal until they have
  * moved their older entries to their own segment files.
  */
@@ -100,6 +114,8 @@ export class Journal implements JournalLink {
   private waiting: JournalWrite[] = [];
   private writing: Promise<void> | undefined;
   private isAllowed = false;
+  /** For how many more writes the disk counts as fast. */
+  private fastWritesLeft = 0;
   private timer: Timer | undefined;
 
   private constructor(options: JournalOptions, found: FoundJournal) {
@@ -155,6 +171,10 @@ export class Journal implements JournalLink {
 
   get takesMore(): boolean {
     return this.isAllowed && !this.files.hasFailedFile && this.files.count <= FILES_MAX;
+  }
+
+  get appendBytesMax(): number {
+    return this.fastWritesLeft > 0 ? FAST_DISK_APPEND_BYTES_MAX : APPEND_BYTES_MAX;
   }
 
   get settleBytes(): number {
@@ -304,14 +324,23 @@ export class Journal implements JournalLink {
   }
 
   private write(writes: readonly JournalWrite[]): Promise<void> {
+    const { clock } = this.options;
+    const startMs = clock.monotonic();
     return this.files.write(this.frame, {
       started: (number) => {
         for (const write of writes) write.started(number);
       },
       taken: (number) => {
+        this.noteSpeed(clock.monotonic() - startMs);
         for (const write of writes) write.taken(number);
       },
     });
+  }
+
+  private noteSpeed(writeMs: number): void {
+    if (this.frame.bytes >= BACKLOG_BYTES) this.fastWritesLeft = 0;
+    else if (writeMs < FAST_WRITE_MS) this.fastWritesLeft = RECENT_WRITES;
+    else if (this.fastWritesLeft > 0) this.fastWritesLeft -= 1;
   }
 
   private warn(error: unknown): void {

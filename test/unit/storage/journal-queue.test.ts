@@ -73,7 +73,7 @@ describe('a log that is waiting for the next write to the shared journal', () =>
 
   it('writes a large batch directly to its own segment files, bypassing the journal', async () => {
     log.append(maker.batches(1));
-    log.append(maker.batches(1, { valueBytes: 40_000 }));
+    log.append(maker.batches(1, { valueBytes: 160_000 }));
     await goOn();
     expect(written).toEqual(['journal', 'journal', 'own']);
     expect(log.unsyncedBytes).toBe(0);

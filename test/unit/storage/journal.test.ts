@@ -51,6 +51,44 @@ describe('the journal (the write-ahead log that all partitions share)', () => {
     }
   });
 
+  it('takes appends of 100 kB only while the disk is fast, and loses none as that changes', async () => {
+    const running = await new Process(disk).start({ count: 1, fileBytes: 1 << 24 });
+    const maker = makers[0]!;
+    let syncMs = 0;
+    let lastPath = '';
+    disk.onOperation(({ operation, path }) => {
+      if (operation === 'sync') running.nowMs += syncMs;
+      if (operation === 'write') lastPath = path;
+    });
+    const isJournaled = async (valueBytes: number): Promise<boolean> => {
+      running.logs[0]!.append([maker.batch({ valueBytes })]);
+      await running.recorders[0]!.synced();
+      const image = disk.clone('power', { data: 'synced', entries: 'synced' });
+      const { logs } = await new Process(image).start({ count: 1 });
+      expect(logs[0]!.lastPosition).toEqual(maker.position);
+      return lastPath.startsWith(JOURNAL);
+    };
+    expect(await isJournaled(10)).toBe(true);
+    expect(await isJournaled(100_000)).toBe(true);
+    expect(await isJournaled(200_000)).toBe(false);
+    syncMs = 1;
+    for (let n = 0; n < 255; n += 1) await running.appendToEach(makers);
+    expect(await isJournaled(100_000)).toBe(true);
+    expect(await isJournaled(100_000)).toBe(false);
+    syncMs = 0.2;
+    expect(await isJournaled(10)).toBe(true);
+    expect(await isJournaled(100_000)).toBe(true);
+  });
+
+  it('takes only small appends again once a fast disk has a backlog', async () => {
+    const running = await new Process(disk).start({ count: 12, fileBytes: 1 << 24 });
+    makers = running.logs.map(() => new EntryMaker());
+    await running.appendToEach(makers);
+    expect(running.journal.appendBytesMax).toBe(128 * 1024);
+    await running.appendToEach(makers, { batches: 1100 });
+    expect(running.journal.appendBytesMax).toBe(32 * 1024);
+  });
+
   it('leaves no journal files behind after a clean shutdown', async () => {
     const running = await new Process(disk).start();
     await running.appendToEach(makers);
