@@ -28,7 +28,7 @@ test('a restore does not outrun local retention', () =>
   withArchive({ settings: { 'log.retention.check.interval.ms': 300_000 } }, async (world) => {
     await world.create('orders', TIERED);
     // Records of this size bypass the journal, which local retention does not look at.
-    for (let n = 0; n < 30; n += 1) await world.write('orders', null, 'x'.repeat(40_000));
+    for (let n = 0; n < 30; n += 1) await world.write('orders', null, 'x'.repeat(160_000));
     await world.caughtUp('orders');
     let localRecordsMax = 0;
     await world.restore({ topic: 'orders', as: 'copy' }, (call) => {

@@ -9,7 +9,7 @@ const TP = { topic: 'orders', partition: 0 };
 test('a leader without loaded indexes resumes where the follower stopped, in messages of limited size', async () => {
   const limits = { host: { appendBytesMax: 20_000, tailCacheBytes: 0 } };
   await inWorld({ brokers: 3, limits, virtualMsMax: 300_000 }, async ({ simulation, cluster }) => {
-    const configs = { 'segment.bytes': String(2 ** 20), 'retention.ms': '-1' };
+    const configs = { 'segment.bytes': String(2 ** 22), 'retention.ms': '-1' };
     await cluster
       .broker(1)
       .createTopic({ name: TP.topic, partitionCount: 1, replicationFactor: 3, configs });
@@ -19,7 +19,8 @@ test('a leader without loaded indexes resumes where the follower stopped, in mes
       cluster.replicas(id).find(({ options }) => options.name === 'orders/0');
     const write = async (count: number): Promise<void> => {
       for (let sent = 0; sent < count; sent += 1) {
-        const records = batchOf('x'.repeat(40_000));
+        // Batches of this size bypass the journal, so each gets its own index entry.
+        const records = batchOf('x'.repeat(160_000));
         await cluster.broker(leader).produce({ ...TP, acks: -1, records, timeoutMs: 5000 });
       }
     };
