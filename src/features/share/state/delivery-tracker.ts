@@ -491,9 +491,11 @@ export class DeliveryTracker {
 
   /**
    * Makes an acquired record available again without counting the delivery attempt. The stored
-   * state has not counted the attempt either, so nothing has to be written.
+   * state has not counted it either. But a stored lock must be removed there, or the record would
+   * be locked again when the state is next loaded.
    */
   private unacquire(offset: number, entry: Entry): void {
+    if (entry.lease?.isKept) this.version += 1;
     entry.attempts -= 1;
     this.move(offset, entry, 'available');
   }
