@@ -44,6 +44,8 @@ export interface ReadInputOptions {
 type TakeLine = (bytes: Uint8Array, line: number, nowMs: number) => void;
 
 const CARRIAGE_RETURN = 13;
+const LONE_RETURNS =
+  "The input has carriage returns but no line feeds, so it counts as one line. To split it, pipe it through: tr '\\r' '\\n'";
 /**
  * How many bytes of JSON input to allow per byte of record data. JSON escaping needs up to six
  * bytes per byte, and each record header adds overhead.
@@ -67,6 +69,8 @@ export async function readInput(
   const { isText, chunks } = await recognise(input, encoding, printNotice);
   const take =
     format === 'json' ? takeJson(options, producer, report) : takeText(options, producer, report);
+  const writesEmptyLines = format === 'text' && options.separator === undefined;
+  let [hasEmptyLine, hasReturns] = [false, false];
   let nowMs = 0;
   const mustStop = (): boolean => stopsOnError && report.rejectedRecords > 0;
   const splitter = new LineSplitter(lineBytesMax, {
@@ -74,7 +78,14 @@ export async function readInput(
       if (mustStop()) return;
       report.lines += 1;
       const hasReturn = isText && bytes.at(-1) === CARRIAGE_RETURN;
-      take(hasReturn ? bytes.subarray(0, -1) : bytes, report.lines, nowMs);
+      const line = hasReturn ? bytes.subarray(0, -1) : bytes;
+      if (line.length === 0 && writesEmptyLines && !hasEmptyLine) {
+        hasEmptyLine = true;
+        printNotice(
+          `Line ${report.lines} is empty. Empty lines are written as empty records, which a consumer that expects JSON cannot read. To skip them, pipe the input through: grep .`,
+        );
+      }
+      take(line, report.lines, nowMs);
     },
     tooLong: (sizeBytes) => {
       if (mustStop()) return;
@@ -86,10 +97,12 @@ export async function readInput(
     for await (const chunk of chunks) {
       nowMs = Date.now();
       splitter.push(chunk);
+      if (report.lines === 0) hasReturns ||= chunk.subarray(0, -1).includes(CARRIAGE_RETURN);
       await producer.ready();
       if (mustStop()) break;
     }
     nowMs = Date.now();
+    if (report.lines === 0 && hasReturns && encoding !== 'bytes') printNotice(LONE_RETURNS);
     if (!interrupted.aborted) splitter.end();
   } finally {
     // Flush even if reading the input failed.

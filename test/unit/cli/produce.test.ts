@@ -85,6 +85,22 @@ test('every input line is written as a record in order, and the summary shows th
   );
 });
 
+test('empty lines are written, with one warning that names the first', async () => {
+  const { exitCode, said } = await produce(new MemoryBroker(), '{}\n\n{}\n\n');
+  expect(exitCode).toBe(0);
+  expect(said.match(/Line \d is empty/g)).toEqual(['Line 2 is empty']);
+  expect(said).toContain('4 records');
+});
+
+test.each([
+  ['a\rb\r', true],
+  ['a\rb\n', false],
+  ['a\r', false],
+])('input %j gets the warning about lone carriage returns: %s', async (input, warns) => {
+  const { said } = await produce(new MemoryBroker(), input);
+  expect(said.includes('carriage returns but no line feeds')).toBe(warns);
+});
+
 test('empty input produces no records', async () => {
   const broker = new MemoryBroker();
   const { exitCode, said } = await produce(broker, '');
