@@ -7,6 +7,8 @@ import type { ProducerIdentity } from '../../model/transaction-types.ts';
 import { sleep, withTimeout } from '../../platform/timers.ts';
 import type { NewRecord } from '../../record/batch-builder.ts';
 import type { Cluster } from '../cluster/cluster.ts';
+import { DECOMPRESSED_BYTES_MAX } from '../../record/iterate-records.ts';
+import { protocolError } from '../error-mapping.ts';
 import { compressBatch, decompressBatch } from '../codecs/batch-compression.ts';
 import { KafkaJSNonRetriableError, KafkaJSStaleTopicMetadataAssignment } from '../errors.ts';
 import { wholeNumber } from '../parse-numbers.ts';
@@ -126,6 +128,7 @@ export class RecordSender {
     const nowMs = clock.now();
     const records = messages.map((message) => encodeMessage(message, nowMs));
     const bytes = bytesMaxOf(records);
+    if (options.compression !== 0 && bytes > DECOMPRESSED_BYTES_MAX) records.forEach(checkReadable);
     const startedMs = clock.monotonic();
     const bufferDeadlineMs = startedMs + this.settings.bufferWaitMsMax;
     return { topic, messages, records, bytes, options, startedMs, bufferDeadlineMs };
@@ -323,5 +326,15 @@ function unknownPartitions(
   return new KafkaJSStaleTopicMetadataAssignment(
     `Topic ${topic} has ${partitions.length} partitions, numbered from 0; there is no partition ${unknown.join(', ')}.`,
     { topic, unknownPartitions: unknown },
+  );
+}
+
+/** Brokers limit only the compressed size, so they would store a record that no client can read. */
+function checkReadable(record: NewRecord): void {
+  const bytes = bytesMaxOf([record]);
+  if (bytes <= DECOMPRESSED_BYTES_MAX) return;
+  throw protocolError(
+    'MESSAGE_TOO_LARGE',
+    `A record has about ${bytes} bytes before compression; consumers decompress at most ${DECOMPRESSED_BYTES_MAX}.`,
   );
 }
