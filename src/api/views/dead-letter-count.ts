@@ -11,7 +11,7 @@ export interface DeadLetterSource {
 export interface DeadLetterCount extends DeadLetterSource {
   readonly count: number;
   /** Set if the count is only a bound, because the topic is too large to count exactly. */
-  readonly bound?: 'at least' | 'up to';
+  readonly bound?: 'at least';
 }
 
 export function showDeadLetters({ groupId, topic, count, bound }: DeadLetterCount): string {
@@ -19,7 +19,10 @@ export function showDeadLetters({ groupId, topic, count, bound }: DeadLetterCoun
   return `Group ${groupId} has ${amount} in ${topic}.`;
 }
 
-/** Adds a notice about the dead letters to a group's findings, before the one that says "fine". */
+/**
+ * Adds a notice about the dead letters to a group's findings. Brokers do not count them, so the
+ * finding of a healthy queue advises checking for them. A count replaces that advice.
+ */
 export function withDeadLetters(
   findings: readonly Finding[],
   counts: readonly DeadLetterCount[],
@@ -34,5 +37,12 @@ export function withDeadLetters(
       command: `npx flotilla group dead-letters list ${shellOperand(one.groupId)}`,
     }));
   const isFine = ({ level }: Finding): boolean => level === 'fine';
-  return [...findings.filter((one) => !isFine(one)), ...notices, ...findings.filter(isFine)];
+  const isCounted = counts.some(
+    ({ groupType, count, bound }) => groupType === 'share' && (count > 0 || bound === undefined),
+  );
+  const fine = findings.filter(isFine).map((finding) => {
+    const { next: _, command: __, ...withoutAdvice } = finding;
+    return isCounted ? withoutAdvice : finding;
+  });
+  return [...findings.filter((one) => !isFine(one)), ...notices, ...fine];
 }

@@ -4,13 +4,16 @@ import type { BrokerApi } from '../../api/broker-api.ts';
 import { showPartitions } from '../../api/views/group-diagnostic-finding.ts';
 import { countOf } from '../../base/format-units.ts';
 import { shellOperand, shellWord } from '../../base/shell-quoting.ts';
+import { DeadLetterReader } from '../../client/dead-letters/dead-letter-reader.ts';
+import type { DeadLetter } from '../../client/dead-letters/formats.ts';
+import { listDeadLetters } from '../../client/dead-letters/list-dead-letters.ts';
 import { jsonLineOf } from '../../record/json-line.ts';
 import type { RecordView } from '../../record/iterate-records.ts';
 import { CliError } from '../cli-error.ts';
 import { addYesOption } from '../confirm.ts';
 import { base64Of } from '../consume/output-formats.ts';
-import type { ChangeOptions, Letter } from '../dead-letters/dead-letter-topic.ts';
-import { findDeadLetterTopic } from '../dead-letters/find-topic.ts';
+import { changeDeadLetters, checkRetry, type ChangeOptions } from '../dead-letters/change.ts';
+import { openDeadLetters } from '../dead-letters/find-topic.ts';
 import {
   type Action,
   addSelection,
@@ -35,7 +38,7 @@ interface Options extends ReadingOptions {
   readonly topic?: string;
 }
 
-const COLUMNS: readonly Column<Letter>[] = [
+const COLUMNS: readonly Column<DeadLetter>[] = [
   { head: 'RECORD', cell: (letter) => letter.id },
   { head: 'GIVEN-UP', cell: (letter) => timeOf(letter) },
   { head: 'ATTEMPTS', cell: (letter) => letter.attempts },
@@ -80,9 +83,9 @@ function subcommand(parent: Command, name: string, description: string): Command
 }
 
 async function find(broker: BrokerApi, groupId: string, options: Options, ids?: readonly string[]) {
-  const topic = await findDeadLetterTopic(broker, groupId, options.topic);
+  const queue = await openDeadLetters(broker, groupId, options.topic);
   const letters = select(
-    await topic.list(broker),
+    await listDeadLetters(broker, queue),
     ids,
     (missing) =>
       new CliError(
@@ -90,7 +93,7 @@ async function find(broker: BrokerApi, groupId: string, options: Options, ids?: 
         `list them with: ${listCommand(groupId, options)}`,
       ),
   );
-  return { topic, letters };
+  return { queue, letters };
 }
 
 export function listCommand(groupId: string, { topic }: Pick<Options, 'topic'>): string {
@@ -104,9 +107,10 @@ function registerShow(parent: Command): void {
     command.argument('<record>', 'the id from the list, such as orders/0/17'),
   ).action(async (groupId: string, id: string, options: Options) => {
     const { letter, record } = await readFromCluster(options, async (broker) => {
-      const { topic, letters } = await find(broker, groupId, options, [id]);
+      const { queue, letters } = await find(broker, groupId, options, [id]);
       const last = letters.at(-1)!;
-      return { letter: last, record: await topic.recordOf(broker, last) };
+      const records = new DeadLetterReader(broker, queue.decompress);
+      return { letter: last, record: await records.failedRecordOf(queue.groupType, last) };
     });
     await writeOutput((options.format === 'json' ? jsonOf : renderLetter)(letter, record));
   });
@@ -116,13 +120,13 @@ function registerShow(parent: Command): void {
  * Renders a dead letter as JSON. The `record` field has the format that `consume --json`
  * prints and `produce --json` reads.
  */
-function jsonOf(letter: Letter, record: RecordView | undefined): string {
+function jsonOf(letter: DeadLetter, record: RecordView | undefined): string {
   const { source } = letter;
   const line = record && jsonLineOf(source, { ...record, offset: source.offset }, base64Of);
   return renderJson({ ...letter, record: line === undefined ? null : JSON.parse(line) });
 }
 
-function renderLetter(letter: Letter, record: RecordView | undefined): string {
+function renderLetter(letter: DeadLetter, record: RecordView | undefined): string {
   const { id, attempts, reason, place, hasRecord } = letter;
   const text = (bytes: Uint8Array | null) => (bytes === null ? '-' : Buffer.from(bytes).toString());
   const copy = record === undefined ? 'is gone' : 'was read from its topic';
@@ -138,7 +142,7 @@ function renderLetter(letter: Letter, record: RecordView | undefined): string {
   return lines.map((line) => `${oneLine(line)}\n`).join('');
 }
 
-function timeOf({ atMs }: Letter): string {
+function timeOf({ atMs }: DeadLetter): string {
   return new Date(atMs).toJSON() ?? '-';
 }
 
@@ -151,10 +155,10 @@ function addChange(command: Command, action: Action): void {
   addReadingOptions(addYesOption(command)).action(
     async (groupId: string, ids: string[], options: All) => {
       const selected = selectedIds(ids, options, listCommand(groupId, options));
-      const { topic, letters, warning } = await readFromCluster(options, async (broker) => {
+      const { queue, letters, warning } = await readFromCluster(options, async (broker) => {
         const found = await find(broker, groupId, options, selected);
         const isRetry = action === RETRY && found.letters.length > 0;
-        const checked = isRetry ? await found.topic.checkRetry(broker, found.letters) : undefined;
+        const checked = isRetry ? await checkRetry(broker, found.queue, found.letters) : undefined;
         return { ...found, warning: checked };
       });
       if (options.dryRun === true) await printRows(options.format, COLUMNS, letters);
@@ -165,7 +169,7 @@ function addChange(command: Command, action: Action): void {
       await confirmAction(action, { columns: COLUMNS, rows: letters, question }, options);
       const done = { count: 0 };
       try {
-        await topic.change(action.name, letters, options, done);
+        await changeDeadLetters(action.name, { queue, letters }, options, done);
       } finally {
         const text = `${action.done} ${countOf(done.count, 'dead letter')} of ${oneLine(groupId)}.`;
         await printResult(options, { groupId, ...done }, text);

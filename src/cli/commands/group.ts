@@ -49,7 +49,7 @@ import { renderJson, renderTable, type Column } from '../output/table.ts';
 import { registerDeadLetters } from './dead-letters.ts';
 import { registerGroupConfig } from './group-config.ts';
 import { partitionSizes } from '../../broker/admin-operations/describe-topic-sizes.ts';
-import { parkedTopicOf } from '../../client/consumer/retries/retry-headers.ts';
+import { lookUpDeadLetters } from '../dead-letters/find-topic.ts';
 import { countDeadLetters } from '../../client/dead-letters/count-dead-letters.ts';
 import { decompressed } from '../batch-compression.ts';
 import { isBrokerError } from '../connect/cluster-client.ts';
@@ -270,14 +270,14 @@ function registerExplain(group: Command): void {
   });
 }
 
-/** Counts the dead letters in `GROUP.parked`, if that topic exists and the user may read it. */
+/** Counts the group's dead letters, if it has a topic for them and the user may read it. */
 async function deadLettersOf(broker: BrokerApi, groupId: string): Promise<DeadLetterCount[]> {
-  const topic = parkedTopicOf(groupId);
   try {
-    const { sizes } = await partitionSizes(broker, topic);
+    const source = await lookUpDeadLetters(broker, groupId);
+    if (source.topic === undefined) return [];
+    const { sizes } = await partitionSizes(broker, source.topic);
     const offsets = sizes.reduce((sum, one) => sum + one.endOffset - one.startOffset, 0);
     const sizeBytes = sizes.reduce((sum, one) => sum + one.sizeBytes, 0);
-    const source = { groupId, groupType: 'consumer', topic } as const;
     return [
       await countDeadLetters(broker, source, { offsets, sizeBytes, decompress: decompressed }),
     ];

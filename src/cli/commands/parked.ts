@@ -8,14 +8,16 @@ import { DEAD_LETTER_HEADERS } from '../../api/share/requests.ts';
 import { countOf } from '../../base/format-units.ts';
 import { shellOperand } from '../../base/shell-quoting.ts';
 import { isRetryHeader } from '../../client/consumer/retries/retry-headers.ts';
+import type { DeadLetter } from '../../client/dead-letters/formats.ts';
+import {
+  listDeadLetters,
+  type DeadLetterQueue,
+} from '../../client/dead-letters/list-dead-letters.ts';
 import { recordsOf } from '../../client/dead-letters/scan-partition-records.ts';
 import { decompressed } from '../batch-compression.ts';
 import { CliError } from '../cli-error.ts';
 import { addYesOption } from '../confirm.ts';
-import {
-  ConsumerGroupLetters,
-  type ConsumerLetter,
-} from '../dead-letters/consumer-group-letters.ts';
+import { changeDeadLetters, checkRetry } from '../dead-letters/change.ts';
 import {
   type Action,
   addSelection,
@@ -78,10 +80,10 @@ function registerChange(parked: Command, action: Action): void {
           `${topic} has no parked record ${missing.join(', ')}${group === undefined ? '' : ' of that group'}.`,
           `list them with: ${list}`,
         );
-      const source = new ConsumerGroupLetters(topic, group);
+      const queue = queueIn(topic, group);
       const letters = await readFromCluster(options, async (broker) => {
         const found = select(await lettersIn(broker, topic, group), selected, notFound);
-        if (action === RETRY) await source.checkRetry(broker, found);
+        if (action === RETRY) await checkRetry(broker, queue, found);
         return found;
       });
       const question = `${action.verb} ${countOf(letters.length, 'record')}?`;
@@ -91,11 +93,15 @@ function registerChange(parked: Command, action: Action): void {
         options,
       );
       const done = { count: 0 };
-      await source.change(action.name, letters, options, done);
+      await changeDeadLetters(action.name, { queue, letters }, options, done);
       const text = `${action.done} ${countOf(done.count, 'record')} of ${topic}.`;
       await printResult(options, { topic, ...done }, text);
     },
   );
+}
+
+function queueIn(topic: string, groupId: string | undefined): DeadLetterQueue {
+  return { groupId, groupType: 'consumer', topic, decompress: decompressed };
 }
 
 /** Throws for the topic of a share group, where an empty list would hide its dead letters. */
@@ -103,9 +109,9 @@ async function lettersIn(
   broker: BrokerApi,
   topic: string,
   groupId?: string,
-): Promise<ConsumerLetter[]> {
+): Promise<DeadLetter[]> {
   const { partitions } = await findTopic(broker, topic);
-  const letters = await new ConsumerGroupLetters(topic, groupId).list(broker);
+  const letters = await listDeadLetters(broker, queueIn(topic, groupId));
   if (letters.length > 0) return letters;
   for (const { partition } of partitions) {
     const records = recordsOf(broker, { topic, partition }, { decompress: decompressed });
@@ -123,7 +129,7 @@ async function lettersIn(
   return [];
 }
 
-function rowOf({ id, atMs, attempts, reason, key, retryIn }: ConsumerLetter) {
+function rowOf({ id, atMs, attempts, reason, key, retryIn }: DeadLetter) {
   return {
     record: id,
     parkedAt: new Date(atMs).toJSON(),

@@ -1,9 +1,9 @@
 /** How `retry` and `delete` select dead letters, by id or with `--all`, and confirm the choice. */
 import type { Command } from 'commander';
+import type { DeadLetter } from '../../client/dead-letters/formats.ts';
 import { CliError } from '../cli-error.ts';
 import { confirm, type ConfirmOptions } from '../confirm.ts';
 import { renderTable, type Column } from '../output/table.ts';
-import type { Letter } from './dead-letter-topic.ts';
 
 export interface Action {
   readonly name: 'retry' | 'delete';
@@ -60,11 +60,11 @@ export function selectedIds(
 }
 
 /** Returns the dead letters with these ids, or all for undefined. Throws if an id is missing. */
-export function select<Found extends Letter>(
-  letters: readonly Found[],
+export function select(
+  letters: readonly DeadLetter[],
   ids: readonly string[] | undefined,
   notFound: (missing: readonly string[]) => CliError,
-): readonly Found[] {
+): readonly DeadLetter[] {
   if (ids === undefined) return letters;
   const missing = new Set(ids);
   const selected = letters.filter(({ id }) => missing.has(id));

@@ -49,6 +49,8 @@ export function createAdmin(context: ClientContext, config: AdminConfig): Admin 
     listGroups: () => groups.listGroups(cluster),
     describeGroups: (groupIds) => groups.describeGroups(cluster, groupIds),
     deleteGroups: (groupIds) => groups.deleteGroups(cluster, groupIds),
+    listDeadLetters: async (requested) => (await share()).listDeadLetters(cluster, requested),
+    deleteDeadLetters: async (requested) => (await share()).deleteDeadLetters(cluster, requested),
     retryDeadLetters: async (requested) => (await share()).retryDeadLetters(cluster, requested),
     describeShareGroup: async (groupId) => (await share()).describeShareGroup(cluster, groupId),
     fetchShareGroupOffsets: async (requested) =>

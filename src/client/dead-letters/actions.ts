@@ -1,160 +1,195 @@
 /**
- * Retries or deletes dead letters. In both cases, a receipt record is written to mark the dead
- * letters as resolved.
- *
- * A retry writes the record back to its source topic, and writes the receipt only after that record
- * is committed. An interruption between the two writes therefore loses nothing, but the next
+ * Retries or deletes dead letters. A retry writes the record first, and the receipt only after that
+ * record is committed. An interruption between the two writes therefore loses nothing, but the next
  * attempt writes the record again.
  */
-import type { BrokerApi } from '../../api/broker-api.ts';
-import { showTopicPartition } from '../../model/topic-partition.ts';
+import type { ShareApi } from '../../api/broker-api.ts';
+import { countOf } from '../../base/format-units.ts';
+import { BrokerError } from '../../model/errors.ts';
+import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
+import type { NewRecord } from '../../record/batch-builder.ts';
 import type { RecordView } from '../../record/iterate-records.ts';
-import { OrderedBatches, sizeOf } from './ordered-batches.ts';
-import type { Reader } from './scan-partition-records.ts';
+import { partitionForKey } from '../../record/murmur2.ts';
+import { groupOfParkedTopic, toHeaders } from '../consumer/retries/retry-headers.ts';
 import { DeadLetterReader } from './dead-letter-reader.ts';
-import {
-  headersOfRecord,
-  PUT_BACK_HEADER,
-  SETTLED_HEADER,
-  type DeadLetter,
-  type DeadLetterQueue,
-} from './list-dead-letters.ts';
-
-type Writer = Reader & Pick<BrokerApi, 'produce'>;
+import { failedRecordIn, PUT_BACK_HEADER, retryFactsIn, type DeadLetter } from './formats.ts';
+import type { DeadLetterQueue } from './list-dead-letters.ts';
+import { OrderedBatches, sizeOf } from './ordered-batches.ts';
+import { ReceiptWriter, type Writer } from './receipt-writer.ts';
+import { partitionCountOf } from './scan-partition-records.ts';
 
 /**
- * The result of processing one chunk of dead letters. Stopping between two chunks leaves nothing
- * half done.
+ * Why a dead letter cannot be retried. It stays listed.
+ *
+ * - `foreign`: the record would go to a topic that the group does not read.
+ * - `mismatched`: its copy of the record differs from the original.
+ * - `unverified`: the original is deleted or not readable, and `trustsCopies` is not set.
+ * - `lacking`: the original is gone, and the dead letter has no copy.
  */
+export type SkipReason = 'foreign' | 'mismatched' | 'unverified' | 'lacking';
+
+/** The result for some of the dead letters. Stopping between two steps leaves nothing half done. */
 export interface Step {
   readonly settled: readonly DeadLetter[];
-  /**
-   * Dead letters that cannot be retried, because the original record is gone and they hold no copy
-   * of it. They stay unresolved, as do those in the next two lists.
-   */
-  readonly lacking: readonly DeadLetter[];
-  /**
-   * Dead letters whose copy of the record cannot be verified, because the original record has been
-   * deleted or this client is not authorized to read it. With the option `trustsCopies`, such a
-   * copy is retried without verification.
-   */
-  readonly unverified: readonly DeadLetter[];
-  /** Dead letters whose copy of the record differs from the original record. */
-  readonly mismatched: readonly DeadLetter[];
+  readonly skipped: readonly { readonly id: string; readonly reason: SkipReason }[];
 }
+
+type Retry = { readonly tp: TopicPartition; readonly record: NewRecord } | SkipReason;
 
 const STEP_LETTERS_MAX = 100;
 const STEP_BYTES_MAX = 512 * 1024;
 const encoder = new TextEncoder();
 
-/**
- * Writes each dead letter's record back to its source partition as a new record, with a fresh
- * attempt count.
- *
- * The record is read from the source topic, although the dead letter can hold a copy. Anyone with
- * write access to the dead-letter topic could forge that copy, and an operator's retry would then
- * write it to the source topic.
- *
- * If the original has been deleted, or this client is not authorized to read it, the copy is used
- * only if `trustsCopies` is set.
- */
+/** Delivers each dead letter's record to its group again, with a fresh attempt count. */
 export async function* putBack(
-  broker: Writer,
-  { groupId, decompress, trustsCopies = false, now = Date.now }: DeadLetterQueue,
+  broker: Writer & ShareApi,
+  queue: DeadLetterQueue,
   letters: readonly DeadLetter[],
 ): AsyncGenerator<Step, void, undefined> {
-  const records = new DeadLetterReader(broker, decompress);
-  const mark = { key: PUT_BACK_HEADER, value: encoder.encode(groupId) };
-  for (const some of stepsOf(letters)) {
+  const foreign = await findForeign(broker, queue, letters);
+  if (foreign.size > 0) {
+    yield { settled: [], skipped: [...foreign].map(({ id }) => ({ id, reason: 'foreign' })) };
+  }
+  const retryOf =
+    queue.groupType === 'share' ? toSource(broker, queue) : toRetryTopic(broker, queue);
+  const own = letters.filter((letter) => !foreign.has(letter));
+  for (const { some, receipts } of chunksOf(broker, queue, own)) {
     for (let at = 0; at < some.length;) {
-      const step = emptyStep();
+      const settled: DeadLetter[] = [];
+      const skipped: Step['skipped'][number][] = [];
       const batches = new OrderedBatches();
       for (let bytes = 0; at < some.length && bytes < STEP_BYTES_MAX; at += 1) {
         const letter = some[at]!;
-        const record = await recordToPutBack(records, letter, trustsCopies);
-        step[typeof record === 'string' ? record : 'settled'].push(letter);
-        if (typeof record === 'string') continue;
-        const { key, value } = record;
-        const headers = [...headersOfRecord(record), mark];
-        const again = { key, value, headers, timestampMs: now() };
-        batches.add({ topic: letter.source.topic, partition: letter.source.partition }, again);
-        bytes += sizeOf(again);
+        const retry = await retryOf(letter);
+        if (typeof retry === 'string') {
+          skipped.push({ id: letter.id, reason: retry });
+          continue;
+        }
+        settled.push(letter);
+        batches.add(retry.tp, retry.record);
+        bytes += sizeOf(retry.record);
       }
+      if (settled.length > 0) await receipts.requireWritable();
       await batches.write(broker);
-      await writeReceipt(broker, step.settled, now());
-      yield step;
+      await receipts.settle(settled).catch((error: unknown) => {
+        throw stillListed(error, settled);
+      });
+      yield { settled, skipped };
     }
   }
-}
-
-async function recordToPutBack(
-  records: DeadLetterReader,
-  letter: DeadLetter,
-  trustsCopies: boolean,
-): Promise<RecordView | Exclude<keyof Step, 'settled'>> {
-  const original = await records.originalOf(letter);
-  if (original !== 'gone') return original;
-  if (!letter.hasRecord) return 'lacking';
-  return trustsCopies ? ((await records.of(letter)) ?? 'lacking') : 'unverified';
-}
-
-function emptyStep(): Record<keyof Step, DeadLetter[]> {
-  return { settled: [], lacking: [], unverified: [], mismatched: [] };
 }
 
 export async function* discard(
   broker: Writer,
-  { now = Date.now }: DeadLetterQueue,
+  queue: DeadLetterQueue,
   letters: readonly DeadLetter[],
 ): AsyncGenerator<Step, void, undefined> {
-  for (const settled of stepsOf(letters)) {
-    await writeReceipt(broker, settled, now());
-    yield { ...emptyStep(), settled };
+  for (const { some, receipts } of chunksOf(broker, queue, letters)) {
+    await receipts.settle(some);
+    yield { settled: some, skipped: [] };
   }
 }
 
 /**
- * Splits the dead letters into chunks that are processed one at a time. All dead letters in a chunk
- * have the same source partition and the same dead-letter partition.
- *
- * Suppose that a chunk covered two partitions, and only one of them accepted its write. Repeating
- * the chunk would then write duplicates to that partition.
+ * Finds the dead letters whose retry would write to a topic that the group does not read. A forged
+ * dead letter could otherwise make an operator write to any topic.
  */
-function* stepsOf(letters: readonly DeadLetter[]): Generator<DeadLetter[], void, undefined> {
+export async function findForeign(
+  broker: ShareApi,
+  { groupType, topic, groupId = groupOfParkedTopic(topic) }: DeadLetterQueue,
+  letters: readonly DeadLetter[],
+): Promise<ReadonlySet<DeadLetter>> {
+  if (groupId === undefined || letters.length === 0) return new Set(letters);
+  if (groupType === 'consumer') {
+    return new Set(letters.filter((one) => one.retryIn === undefined || one.groupId !== groupId));
+  }
+  // Only a fetch or a seek sets a start offset, and both require read permission. A subscription
+  // proves nothing, because a member can subscribe to any topic that it can see.
+  const { partitions } = await broker.share<'offsets'>({ kind: 'offsets', groupId });
+  const read = new Set(
+    partitions.flatMap((one) => (one.startOffset === undefined ? [] : one.topic)),
+  );
+  return new Set(letters.filter(({ source }) => !read.has(source.topic)));
+}
+
+/**
+ * A share group's record goes to its source partition, where other groups read it too. So the
+ * record is taken from there, and not from the copy, which could be forged.
+ */
+function toSource(broker: Writer, queue: DeadLetterQueue) {
+  const { groupId, decompress, trustsCopies = false, now = Date.now } = queue;
+  const records = new DeadLetterReader(broker, decompress);
+  const mark = { key: PUT_BACK_HEADER, value: encoder.encode(groupId) };
+  const recordOf = async (letter: DeadLetter): Promise<RecordView | SkipReason> => {
+    const original = await records.originalOf(letter);
+    if (original !== 'gone') return original;
+    if (!letter.hasRecord) return 'lacking';
+    return trustsCopies ? ((await records.of(letter)) ?? 'lacking') : 'unverified';
+  };
+  return async (letter: DeadLetter): Promise<Retry> => {
+    const found = await recordOf(letter);
+    if (typeof found === 'string') return found;
+    const { key, value, headers } = failedRecordIn('share', found);
+    const { topic, partition } = letter.source;
+    const record = { key, value, headers: [...headers, mark], timestampMs: now() };
+    return { tp: { topic, partition }, record };
+  };
+}
+
+/** A consumer group's record goes to the group's own retry topic, and is due at once. */
+function toRetryTopic(broker: Writer, { decompress, now = Date.now }: DeadLetterQueue) {
+  const records = new DeadLetterReader(broker, decompress);
+  const partitionCounts = new Map<string, number>();
+  return async (letter: DeadLetter): Promise<Retry> => {
+    const stored = await records.of(letter);
+    const found = stored && retryFactsIn(stored);
+    if (stored === undefined || found === undefined) return 'lacking';
+    const topic = letter.retryIn!;
+    const count = partitionCounts.get(topic) ?? (await partitionCountOf(broker, topic));
+    partitionCounts.set(topic, count);
+    const { retryIn: _, ...facts } = found;
+    const timestampMs = now();
+    const added = Object.entries(toHeaders({ ...facts, failures: 0, dueMs: timestampMs })).map(
+      ([name, text]) => ({ key: name, value: encoder.encode(text) }),
+    );
+    const { key, value, headers } = failedRecordIn('consumer', stored);
+    return {
+      tp: { topic, partition: partitionForKey(key ?? encoder.encode(letter.id), count) },
+      record: { key, value, headers: [...headers, ...added], timestampMs },
+    };
+  };
+}
+
+/**
+ * Splits the dead letters into chunks from one dead-letter partition, in the order in which their
+ * records are read.
+ *
+ * A share group's chunk also has one source partition. If it had two, and only one accepted its
+ * write, repeating the chunk would write duplicates that every group receives.
+ */
+function* chunksOf(broker: Writer, queue: DeadLetterQueue, letters: readonly DeadLetter[]) {
+  const readFrom = (letter: DeadLetter) => letter[queue.groupType === 'share' ? 'source' : 'place'];
   const byPartitions = new Map<string, DeadLetter[]>();
   for (const letter of letters) {
-    const name = `${showTopicPartition(letter.source)} ${letter.place.partition}`;
+    const name = `${showTopicPartition(readFrom(letter))} ${letter.place.partition}`;
     if (!byPartitions.has(name)) byPartitions.set(name, []);
     byPartitions.get(name)!.push(letter);
   }
+  const writers: ReceiptWriter[] = [];
   for (const all of byPartitions.values()) {
-    all.sort((a, b) => a.source.offset - b.source.offset);
+    all.sort((a, b) => readFrom(a).offset - readFrom(b).offset);
+    const { partition } = all[0]!.place;
+    const receipts = (writers[partition] ??= new ReceiptWriter(broker, queue, partition));
     for (let at = 0; at < all.length; at += STEP_LETTERS_MAX) {
-      yield all.slice(at, at + STEP_LETTERS_MAX);
+      yield { some: all.slice(at, at + STEP_LETTERS_MAX), receipts };
     }
   }
 }
 
-async function writeReceipt(
-  broker: Writer,
-  letters: readonly DeadLetter[],
-  nowMs: number,
-): Promise<void> {
-  if (letters.length === 0) return;
-  const { topic, partition, offset } = letters[0]!.place;
-  const offsets = letters.flatMap(({ place, repeats }) => [place.offset, ...repeats]);
-  const receipt = new OrderedBatches();
-  receipt.add(
-    { topic, partition },
-    {
-      // Give the receipt a unique key and a non-null value, so that compaction does not remove it.
-      key: encoder.encode(`${SETTLED_HEADER} ${offset}`),
-      value: new Uint8Array(),
-      headers: [{ key: SETTLED_HEADER, value: encoder.encode(offsets.join(',')) }],
-      // Make the receipt at least as new as the dead letters that it resolves, even if the local
-      // clock is behind. Otherwise, retention could delete the receipt before those dead letters.
-      timestampMs: letters.reduce((latest, { atMs }) => Math.max(latest, atMs), nowMs),
-    },
-  );
-  await receipt.write(broker);
+function stillListed(error: unknown, letters: readonly DeadLetter[]): unknown {
+  if (!(error instanceof Error)) return error;
+  const what = `${countOf(letters.length, 'dead letter')} went back to the group but may still be listed, so another retry would deliver duplicates. The receipt failed: ${error.message}`;
+  return error instanceof BrokerError
+    ? new BrokerError(error.errorName, what)
+    : new Error(what, { cause: error });
 }

@@ -6,7 +6,13 @@ import { BrokerError } from '../../model/errors.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
 import type { RecordView } from '../../record/iterate-records.ts';
 import { recordsOf, type Reader, type ScanOptions } from './scan-partition-records.ts';
-import { fingerprintOf, type DeadLetter, type RecordLocation } from './list-dead-letters.ts';
+import {
+  failedRecordIn,
+  fingerprintOf,
+  type DeadLetter,
+  type GroupType,
+  type RecordLocation,
+} from './formats.ts';
 
 /**
  * The result of looking up a dead letter's original record in the source topic.
@@ -56,6 +62,12 @@ export class DeadLetterReader {
    */
   of({ hasRecord, place, source }: DeadLetter): Promise<RecordView | undefined> {
     return this.at(hasRecord ? place : source);
+  }
+
+  /** Like `of`, but without what was added to the record when it became a dead letter. */
+  async failedRecordOf(groupType: GroupType, letter: DeadLetter): Promise<RecordView | undefined> {
+    const stored = await this.of(letter);
+    return stored && failedRecordIn(groupType, stored);
   }
 
   async originalOf({ hasRecord, fingerprint, source }: DeadLetter): Promise<Original> {

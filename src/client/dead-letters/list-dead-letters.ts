@@ -1,17 +1,17 @@
 /**
- * Lists the unresolved dead letters of a share group. Several groups may share a dead-letter topic,
- * and records cannot be removed from a log. So retrying or deleting dead letters appends a receipt
- * to the same partition: a record that lists their offsets and marks them as resolved. The receipt
- * comes after the dead letters in the log, so retention never removes it before them.
+ * Lists the dead letters of a group that are not settled yet. A dead-letter topic is append-only,
+ * and several groups may share it. Retrying or deleting a dead letter settles it by appending a
+ * receipt (receipt-writer.ts).
  */
+import type { TopicPartition } from '../../model/topic-partition.ts';
 import {
-  showTopicPartition,
-  topicNameFault,
-  type TopicPartition,
-} from '../../model/topic-partition.ts';
-import { murmur2 } from '../../record/murmur2.ts';
-import type { RecordHeader, RecordView } from '../../record/iterate-records.ts';
-import { DEAD_LETTER_HEADERS, type PartitionProgress } from '../../api/share/requests.ts';
+  hasLetterHeaders,
+  letterIn,
+  textOf,
+  wholeNumber,
+  type DeadLetter,
+  type GroupType,
+} from './formats.ts';
 import {
   partitionCountOf,
   recordsOf,
@@ -19,69 +19,24 @@ import {
   type ScanOptions,
 } from './scan-partition-records.ts';
 
-/**
- * This header identifies a receipt, which is a record that marks dead letters as resolved. The
- * header's value is a comma-separated list of the offsets of those dead letters.
- */
+/** The header of a receipt. Its value lists the offsets of the settled dead letters, with commas. */
 export const SETTLED_HEADER = '__dlq.settled.offsets';
-/**
- * This header marks a dead letter that was written back to its source topic for a retry. Its value
- * is the id of the group that is retrying, so that other groups can skip the record.
- */
-export const PUT_BACK_HEADER = '__dlq.put.back.for';
-
-export interface RecordLocation extends TopicPartition {
-  readonly offset: number;
-}
-
-/**
- * A summary of one dead letter. It omits the record's value, so that a large number of dead letters
- * fits in memory.
- */
-export interface DeadLetter {
-  /** The topic, partition and offset of the original record, for example `orders/0/17`. */
-  readonly id: string;
-  readonly source: RecordLocation;
-  /**
-   * Where the dead letter is stored in the dead-letter topic. A broker can write the same dead
-   * letter more than once, and `repeats` lists the offsets of the extra copies.
-   */
-  readonly place: RecordLocation;
-  readonly repeats: readonly number[];
-  readonly atMs: number;
-  readonly attempts: number;
-  readonly reason: string;
-  /** The beginning of the key, as text. */
-  readonly key: string | undefined;
-  /**
-   * True if the dead letter contains a copy of the record. Otherwise only the source topic has it.
-   */
-  readonly hasRecord: boolean;
-  /** A hash of the key and value. */
-  readonly fingerprint: string;
-}
 
 export interface DeadLetterQueue extends Pick<ScanOptions, 'decompress'> {
-  readonly groupId: string;
+  /** Undefined selects the dead letters of all groups of that type. */
+  readonly groupId: string | undefined;
+  readonly groupType: GroupType;
   /** The dead-letter topic. */
   readonly topic: string;
   /**
-   * If true, a dead letter can be retried even if its original record has been deleted, or this
-   * client is not authorized to read it. The retry then uses the copy of the record inside the dead
-   * letter. This is a risk, because anyone who can write to `topic` can forge that copy.
+   * Lets a share group's retry use the copy in the dead letter if the original record is deleted or
+   * not readable. This is a risk, because anyone who can write to `topic` can forge that copy.
    */
   readonly trustsCopies?: boolean;
   /** Supplies the timestamps of written records. Default: `Date.now`. */
   readonly now?: () => number;
 }
 
-const KEY_BYTES_SHOWN = 100;
-const PARTITION_MAX = 0x7fff_ffff;
-const NO_BYTES = new Uint8Array();
-const OWN_HEADERS: ReadonlySet<string> = new Set([
-  ...Object.values(DEAD_LETTER_HEADERS),
-  PUT_BACK_HEADER,
-]);
 const decoder = new TextDecoder();
 
 /**
@@ -90,103 +45,74 @@ const decoder = new TextDecoder();
  */
 export async function listDeadLetters(
   broker: Reader,
-  { groupId, topic, decompress }: DeadLetterQueue,
+  queue: DeadLetterQueue,
   lastOffsets?: number,
 ): Promise<DeadLetter[]> {
-  const scan = { decompress, from: lastOffsets && -lastOffsets };
+  const { groupId, groupType, topic } = queue;
   const found: DeadLetter[][] = [];
   const count = await partitionCountOf(broker, topic);
   for (let partition = 0; partition < count; partition += 1) {
-    const tp = { topic, partition };
-    const open = new Map<number, Found>();
-    for await (const record of recordsOf(broker, tp, scan)) {
-      const group = textOf(record, DEAD_LETTER_HEADERS.group);
-      if (group === groupId) {
-        const letter = letterIn(record, tp);
-        if (letter) open.set(record.offset, letter);
-      } else if (group === undefined) {
-        // A record without a group header might be a receipt, which lists the offsets of resolved
-        // dead letters.
-        //
-        // A dead letter always has a group header, so it is never treated as a receipt. Otherwise,
-        // a producer could forge a receipt by putting the receipt header on a record that then gets
-        // dead-lettered.
-        const settled = textOf(record, SETTLED_HEADER)?.split(',') ?? [];
-        for (const offset of settled) open.delete(wholeNumber(offset) ?? -1);
-      }
-    }
-    found.push(withoutRepeats(open.values()));
+    const open = await unsettledIn(broker, queue, { topic, partition }, lastOffsets);
+    const own = open.filter((letter) => groupId === undefined || letter.groupId === groupId);
+    found.push(withoutRepeats(own, groupType));
   }
   return found.flat();
 }
 
-/**
- * Returns the topics that the group is known to have had permission to read. These are the topics
- * in which it has a start offset, because only a fetch or a seek sets one, and both require read
- * permission. A subscription proves nothing, because a member can subscribe to any topic that it
- * can see.
- */
-export function topicsRead(partitions: readonly PartitionProgress[]): ReadonlySet<string> {
-  return new Set(
-    partitions.flatMap(({ topic, startOffset }) => (startOffset === undefined ? [] : topic)),
-  );
-}
-
-/** The headers that the record had before it became a dead letter. */
-export function headersOfRecord({ headers }: Pick<RecordView, 'headers'>): RecordHeader[] {
-  return headers.filter(({ key }) => !OWN_HEADERS.has(key));
-}
-
-type Found = DeadLetter & { readonly repeats: number[] };
-
-export function fingerprintOf({ key, value }: RecordView): string {
-  return `${murmur2(key ?? NO_BYTES)} ${murmur2(value ?? NO_BYTES)}`;
-}
-
-/**
- * Merges duplicate dead letters. A dead letter's id is the topic, partition and offset of the
- * original record. A re-created topic reuses those offsets for different records, so two dead
- * letters count as duplicates only if their contents match too.
- */
-function withoutRepeats(all: Iterable<Found>): DeadLetter[] {
-  const firsts = new Map<string, Found>();
-  for (const letter of all) {
-    const identity = `${letter.id} ${letter.fingerprint}`;
-    const first = firsts.get(identity);
-    if (first === undefined) firsts.set(identity, letter);
-    else first.repeats.push(letter.place.offset);
+async function unsettledIn(
+  broker: Reader,
+  { groupType, decompress }: DeadLetterQueue,
+  tp: TopicPartition,
+  lastOffsets: number | undefined,
+): Promise<DeadLetter[]> {
+  const open = new Map<number, DeadLetter>();
+  const sinceTombstone = new Map<string, DeadLetter[]>();
+  const scan = { decompress, from: lastOffsets && -lastOffsets };
+  for await (const record of recordsOf(broker, tp, scan)) {
+    const letter = letterIn(groupType, record, tp);
+    if (letter !== undefined) {
+      open.set(record.offset, letter);
+      if (groupType === 'share') continue;
+      if (!sinceTombstone.has(letter.id)) sinceTombstone.set(letter.id, []);
+      sinceTombstone.get(letter.id)!.push(letter);
+    }
+    // A dead letter is never a receipt. Otherwise, a producer could forge one by putting the
+    // receipt header on a record that then fails.
+    if (hasLetterHeaders(record)) continue;
+    const settled = textOf(record, SETTLED_HEADER);
+    if (settled !== undefined) {
+      for (const offset of settled.split(',')) open.delete(wholeNumber(offset) ?? -1);
+    } else if (record.key !== null && record.value === null) {
+      // Older tools write a plain tombstone. They saw only the latest dead letter with that key.
+      const id = decoder.decode(record.key);
+      const same = sinceTombstone.get(id) ?? [];
+      for (const one of same) {
+        if (identityOf(one) === identityOf(same.at(-1)!)) open.delete(one.place.offset);
+      }
+      sinceTombstone.delete(id);
+    }
   }
-  return [...firsts.values()];
+  return [...open.values()];
 }
 
-/** Returns undefined if the record is not a valid dead letter. */
-function letterIn(record: RecordView, tp: TopicPartition): Found | undefined {
-  const header = (what: keyof typeof DEAD_LETTER_HEADERS) =>
-    textOf(record, DEAD_LETTER_HEADERS[what]);
-  const topic = header('topic');
-  const [partition, offset] = [wholeNumber(header('partition')), wholeNumber(header('offset'))];
-  if (topic === undefined || partition === undefined || offset === undefined) return undefined;
-  if (topicNameFault(topic) !== undefined || partition > PARTITION_MAX) return undefined;
-  const { key, value } = record;
-  return {
-    id: `${showTopicPartition({ topic, partition })}/${offset}`,
-    source: { topic, partition, offset },
-    place: { ...tp, offset: record.offset },
-    repeats: [],
-    atMs: record.timestampMs,
-    attempts: wholeNumber(header('attempts')) ?? 0,
-    reason: header('reason') ?? '',
-    key: key === null ? undefined : decoder.decode(key.subarray(0, KEY_BYTES_SHOWN)),
-    hasRecord: key !== null || value !== null || headersOfRecord(record).length > 0,
-    fingerprint: fingerprintOf(record),
-  };
+/**
+ * Merges the copies of each dead letter. The last copy stands for those of a consumer group,
+ * because compaction may remove the earlier ones.
+ */
+function withoutRepeats(all: readonly DeadLetter[], groupType: GroupType): DeadLetter[] {
+  const copies = new Map<string, DeadLetter[]>();
+  for (const letter of all) {
+    const identity = identityOf(letter);
+    if (!copies.has(identity)) copies.set(identity, []);
+    copies.get(identity)!.push(letter);
+  }
+  return [...copies.values()].map((same) => {
+    const letter = groupType === 'share' ? same.shift()! : same.pop()!;
+    return { ...letter, repeats: same.map(({ place }) => place.offset) };
+  });
 }
 
-function textOf({ headers }: RecordView, name: string): string | undefined {
-  const value = headers.findLast(({ key }) => key === name)?.value ?? null;
-  return value === null ? undefined : decoder.decode(value);
-}
-
-function wholeNumber(text = ''): number | undefined {
-  return /^\d{1,15}$/.test(text) ? Number(text) : undefined;
+/** The id is not enough, because a recreated topic uses the same offsets for other records. */
+function identityOf({ groupId, id, fingerprint }: DeadLetter): string {
+  return JSON.stringify([groupId, id, fingerprint]);
 }

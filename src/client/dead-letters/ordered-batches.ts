@@ -2,7 +2,7 @@
  * Writes records when an operator retries or deletes dead letters. It sends produce requests
  * directly over a broker connection, and preserves the record order within each partition.
  */
-import type { BrokerApi } from '../../api/broker-api.ts';
+import type { BrokerApi, ProduceRequest } from '../../api/broker-api.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import { BatchBuilder, type NewRecord } from '../../record/batch-builder.ts';
 import { compressBatch } from '../codecs/batch-compression.ts';
@@ -32,13 +32,19 @@ export class OrderedBatches {
   }
 
   async write(broker: Pick<BrokerApi, 'produce'>): Promise<void> {
-    for (const { tp, builder } of this.all) {
-      const records = await packed(builder.finish());
-      await retryWhileThrottled(() =>
-        broker.produce({ ...tp, acks: -1, records, timeoutMs: WRITE_TIMEOUT_MS }),
-      );
-    }
+    for (const { tp, builder } of this.all) await writeBatch(broker, tp, builder);
   }
+}
+
+export async function writeBatch(
+  broker: Pick<BrokerApi, 'produce'>,
+  target: TopicPartition & Pick<ProduceRequest, 'ifEndOffset'>,
+  builder: BatchBuilder,
+): Promise<void> {
+  const records = await packed(builder.finish());
+  await retryWhileThrottled(() =>
+    broker.produce({ ...target, acks: -1, records, timeoutMs: WRITE_TIMEOUT_MS }),
+  );
 }
 
 /**

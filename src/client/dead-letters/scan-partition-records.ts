@@ -3,7 +3,7 @@
  * any `BrokerApi` implementation.
  */
 import type { BrokerApi } from '../../api/broker-api.ts';
-import { BrokerError } from '../../model/errors.ts';
+import { BrokerError, type ErrorName } from '../../model/errors.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import { baseOffsetAt, lastOffsetDeltaAt } from '../../record/batch-header.ts';
 import { iterateRecords, type RecordView } from '../../record/iterate-records.ts';
@@ -28,7 +28,7 @@ export async function partitionCountOf(
   topic: string,
 ): Promise<number> {
   const [found] = await broker.describeTopics([topic]);
-  if (found?.error) throw new BrokerError(found.error.name as 'UNKNOWN_TOPIC_OR_PARTITION');
+  if (found?.error) throw new BrokerError(found.error.name as ErrorName, found.error.message);
   return found?.partitions.length ?? 0;
 }
 

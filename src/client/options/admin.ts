@@ -26,6 +26,7 @@ type Rules<Name extends AdminCall> = Parameters<typeof knownOptions<Options<Name
 const DRY_RUN = /^(?:dryrun|validateonly)$/;
 const VALIDATE_ONLY = flag(false, DRY_RUN);
 const SET_OFFSETS = { groupId: PLAIN, topic: PLAIN, partitions: PLAIN };
+const DEAD_LETTER_GROUP = { groupId: PLAIN, deadLetterTopic: decisive(/^(?:parkin|dlq)$/) };
 const RESET_OFFSETS = {
   groupId: PLAIN,
   topic: PLAIN,
@@ -76,10 +77,16 @@ const RULES: { readonly [Name in AdminCall]: Rules<Name> } = {
   setShareGroupOffsets: SET_OFFSETS,
   resetShareGroupOffsets: RESET_OFFSETS,
   deleteShareGroupOffsets: { groupId: PLAIN, topics: PLAIN },
-  retryDeadLetters: { groupId: PLAIN, ids: decisive(/^id$/), trustCopies: { isFlag: true } },
+  listDeadLetters: { ...DEAD_LETTER_GROUP, withRecords: { isFlag: true } },
+  retryDeadLetters: { ...DEAD_LETTER_GROUP, ids: decisive(/^id$/), trustCopies: { isFlag: true } },
+  deleteDeadLetters: { ...DEAD_LETTER_GROUP, ids: decisive(/^id$/) },
 };
 
 const NO_DRY_RUN = [DRY_RUN, 'this call has no dry run'] as const;
+const NO_FILTER = [
+  /^(?:topics?|partitions?|offsets?|keys?|since|limit)$/,
+  'select them with ids',
+] as const;
 const PARTITION = /^partitions?$/;
 /** Without these, a call would change more than the caller selected. */
 const UNSUPPORTED: Partial<Record<AdminCall, (readonly [RegExp, string])[]>> = {
@@ -89,9 +96,8 @@ const UNSUPPORTED: Partial<Record<AdminCall, (readonly [RegExp, string])[]>> = {
     'use setShareGroupOffsets()',
   ]),
   deleteShareGroupOffsets: [[PARTITION, 'it deletes the offsets of whole topics']],
-  retryDeadLetters: [
-    [/^(?:topics?|partitions?|offsets?|keys?|since|limit)$/, 'select them with ids'],
-  ],
+  retryDeadLetters: [NO_FILTER],
+  deleteDeadLetters: [NO_FILTER],
 };
 
 export const ADMIN_CALLS = (Object.keys(RULES) as AdminCall[]).map((name) => {

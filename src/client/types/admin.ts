@@ -20,7 +20,13 @@ import type {
 import type { GivenNumber } from './bytes.ts';
 import type { PartitionMetadata, PartitionOffset } from './producer.ts';
 import type { GroupDescription } from './group-description.ts';
-import type { RetriedDeadLetters, ShareGroupDescription, SharePartitionOffsets } from './share.ts';
+import type {
+  DeadLetterGroup,
+  ListedDeadLetter,
+  RetriedDeadLetters,
+  ShareGroupDescription,
+  SharePartitionOffsets,
+} from './share.ts';
 
 export interface AdminConfig {
   retry?: RetryOptions;
@@ -282,21 +288,23 @@ export interface Admin {
     earliest?: boolean;
   }): Promise<void>;
   deleteShareGroupOffsets(options: { groupId: string; topics: string[] }): Promise<void>;
+  /** Lists the dead letters of a consumer group or a queue that are not retried or deleted yet. */
+  listDeadLetters(
+    options: DeadLetterGroup & { withRecords?: boolean },
+  ): Promise<ListedDeadLetter[]>;
   /**
-   * Retries the group's dead letters by writing their records to the source topics again. Other
-   * groups that consume those topics also receive the records again.
+   * Delivers dead letters to their group again. `ids` selects them, such as `orders/0/17`. The
+   * default is all of them.
    *
-   * `ids` selects the dead letters to retry, such as `orders/0/17`. The default is all of them.
-   *
-   * Each record is normally read from its source topic. If it has been deleted there, or this
-   * client is not authorized to read it, `trustCopies` allows the copy in the dead letter to be
-   * used.
+   * A consumer group's records go to its retry topic. A queue's records go to their source topic,
+   * where other groups also receive them again. Each is read from that topic. If it is deleted or
+   * not readable there, `trustCopies` allows the copy in the dead letter to be used.
    */
-  retryDeadLetters(options: {
-    groupId: string;
-    ids?: string[];
-    trustCopies?: boolean;
-  }): Promise<RetriedDeadLetters>;
+  retryDeadLetters(
+    options: DeadLetterGroup & { ids?: string[]; trustCopies?: boolean },
+  ): Promise<RetriedDeadLetters>;
+  /** Removes dead letters from the list without retrying them. Ids that are not listed are ignored. */
+  deleteDeadLetters(options: DeadLetterGroup & { ids: string[] }): Promise<{ deleted: string[] }>;
   status(): AsyncIterableIterator<ClientStatus>;
   [Symbol.asyncDispose](): Promise<void>;
 }

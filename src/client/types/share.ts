@@ -1,3 +1,4 @@
+import type { Bytes } from './bytes.ts';
 import type { Duration } from '../../model/duration.ts';
 import type { Logger, RetryOptions } from './config.ts';
 import type { KafkaMessage, TopicPartitions } from './consumer.ts';
@@ -157,13 +158,33 @@ export interface ShareConsumerPayloads {
   failed: { message: SharedMessage; error: Error; isRejected: boolean };
 }
 
+export interface DeadLetterGroup {
+  groupId: string;
+  /** Default: a queue's current dead-letter topic, or else the group id followed by `.parked`. */
+  deadLetterTopic?: string;
+}
+
+export interface ListedDeadLetter {
+  /** The topic, partition and offset of the record that failed, such as `orders/0/17`. */
+  id: string;
+  topic: string;
+  partition: number;
+  offset: string;
+  /** When the record became a dead letter, in ms since the Unix epoch. */
+  failedAt: number;
+  attempts: number;
+  reason: string;
+  /** Set with the option `withRecords`, unless the record no longer exists. */
+  record?: { key: Bytes | null; value: Bytes | null };
+}
+
 export interface RetriedDeadLetters {
   /** The ids of the retried dead letters, such as `orders/0/17`. */
   retried: string[];
   /**
    * The dead letters that were not retried, each with a reason:
    *
-   * - `foreign`: the group does not read the source topic.
+   * - `foreign`: the record would go to a topic that the group does not read.
    * - `mismatched`: the dead letter differs from the original record.
    * - `unverified`: the original record is gone. The dead letter has a copy, but `trustCopies` is
    * not set.

@@ -1,45 +1,32 @@
-/**
- * Lists a share group's dead letters with their reasons. The page reads them from the topic when it
- * opens and on refresh.
- */
+/** Lists a group's dead letters with their reasons, and retries or deletes them. */
 import { useSignal } from '@preact/signals';
-import { useEffect } from 'preact/hooks';
 import { shellOperand } from '../../base/shell-quoting.ts';
 import { countOf } from '../../base/format-units.ts';
-import { decompressBatch } from '../../client/codecs/batch-compression.ts';
-import {
-  listDeadLetters,
-  type DeadLetter,
-  type DeadLetterQueue,
-} from '../../client/dead-letters/list-dead-letters.ts';
-import { putBack } from '../../client/dead-letters/actions.ts';
-import type { BrokerError } from '../../model/errors.ts';
+import type { DeadLetter } from '../../client/dead-letters/formats.ts';
+import type { DeadLetterQueue } from '../../client/dead-letters/list-dead-letters.ts';
 import { Button } from '../components/button.tsx';
 import { Command } from '../components/copyable-cli-command.tsx';
-import { PutBackDialog } from '../components/form-dialog.tsx';
+import { FormDialog, PutBackDialog } from '../components/form-dialog.tsx';
 import { Failure, Loading } from '../components/states.tsx';
 import { Age } from '../components/time.tsx';
 import { UserText } from '../components/untrusted-text.tsx';
-import { connection } from '../broker-client/broker-connection.ts';
 import { blockedReason } from '../broker-client/permission-denied-reasons.ts';
-import type { ViewError } from '../broker-client/use-api-subscription.ts';
-import { write } from '../broker-client/send-mutating-request.ts';
 import { href } from '../router.ts';
 import { count } from '../format-values.ts';
-import type { GroupView } from './response-types.ts';
+import { changeDeadLetters } from './change-dead-letters.ts';
+import { LAST_OFFSETS, type GroupLetters } from './use-group-letters.ts';
 
-/**
- * The page reads only this many offsets at the end of each partition. To list all dead letters, use
- * `flotilla group dead-letters list`.
- */
-const LAST_OFFSETS = 2000;
 const SHOWN_FIRST = 20;
 
-export function DeadLetters({ group, topic }: { readonly group: GroupView; topic: string }) {
-  const queue = { groupId: group.groupId, topic, decompress: decompressBatch };
-  const { found, refresh } = useLetters(queue);
+interface Choice {
+  readonly action: 'retry' | 'delete';
+  readonly letter: DeadLetter;
+}
+
+export function DeadLetters({ queue, found, count: counted, refresh }: GroupLetters) {
+  const { groupId, topic } = queue;
   const shownMax = useSignal(SHOWN_FIRST);
-  const chosen = useSignal<DeadLetter | undefined>(undefined);
+  const chosen = useSignal<Choice | undefined>(undefined);
   const letters = Array.isArray(found) ? found : [];
   return (
     <>
@@ -56,7 +43,7 @@ export function DeadLetters({ group, topic }: { readonly group: GroupView; topic
           <Letter
             key={JSON.stringify(letter.place)}
             letter={letter}
-            choose={() => (chosen.value = letter)}
+            choose={(action) => (chosen.value = { action, letter })}
           />
         ))}
       </ul>
@@ -65,16 +52,17 @@ export function DeadLetters({ group, topic }: { readonly group: GroupView; topic
           <Button onClick={() => (shownMax.value += 100)}>Show more</Button>
         </p>
       )}
-      <p class="quiet">
-        This page reads the last {count(LAST_OFFSETS)} records of each partition. To list all dead
-        letters:{' '}
-        <Command line={`npx flotilla group dead-letters list ${shellOperand(group.groupId)}`} />
-      </p>
+      {counted?.bound && (
+        <p class="quiet">
+          This page reads the last {count(LAST_OFFSETS)} records of each partition. To list all dead
+          letters:{' '}
+          <Command line={`npx flotilla group dead-letters list ${shellOperand(groupId)}`} />
+        </p>
+      )}
       {chosen.value && (
-        <PutBack
-          group={group}
+        <Confirm
           queue={queue}
-          letter={chosen.value}
+          {...chosen.value}
           onClose={() => {
             chosen.value = undefined;
             refresh();
@@ -85,31 +73,16 @@ export function DeadLetters({ group, topic }: { readonly group: GroupView; topic
   );
 }
 
-/** Loads the dead letters, newest first. */
-function useLetters(queue: DeadLetterQueue) {
-  const found = useSignal<DeadLetter[] | ViewError | undefined>(undefined);
-  const refreshCount = useSignal(0);
-  const broker = connection.value;
-  useEffect(() => {
-    if (broker === undefined) return;
-    let isWanted = true;
-    void listDeadLetters(broker, queue, LAST_OFFSETS)
-      .then(
-        (letters) => letters.toReversed().toSorted((a, b) => b.atMs - a.atMs),
-        ({ errorName: name = 'UNKNOWN_SERVER_ERROR', message }: Partial<BrokerError> & Error) => ({
-          name,
-          message,
-        }),
-      )
-      .then((outcome) => isWanted && (found.value = outcome));
-    return () => void (isWanted = false);
-  }, [broker, queue.topic, refreshCount.value]);
-  return { found: found.value, refresh: () => void (refreshCount.value += 1) };
-}
-
-function Letter({ letter, choose }: { readonly letter: DeadLetter; readonly choose: () => void }) {
+function Letter({
+  letter,
+  choose,
+}: {
+  readonly letter: DeadLetter;
+  readonly choose: (action: Choice['action']) => void;
+}) {
   const { id, attempts, atMs, key, reason } = letter;
   const { topic, partition, offset } = letter.hasRecord ? letter.place : letter.source;
+  const whyNot = blockedReason('write', `topic ${letter.place.topic}`, undefined);
   return (
     <li>
       <a href={href`/topics/${topic}?partition=${partition}&at=${offset}`}>
@@ -125,64 +98,58 @@ function Letter({ letter, choose }: { readonly letter: DeadLetter; readonly choo
       </span>
       <div class="reason">
         <UserText text={reason} />
-        <Button whyNot={blockedReason('write', `topic ${topic}`, undefined)} onClick={choose}>
+        <Button whyNot={whyNot} onClick={() => choose('retry')}>
           Retry
+        </Button>
+        <Button whyNot={whyNot} onClick={() => choose('delete')}>
+          Delete
         </Button>
       </div>
     </li>
   );
 }
 
-interface PutBackProps {
-  readonly group: GroupView;
+interface ConfirmProps extends Choice {
   readonly queue: DeadLetterQueue;
-  readonly letter: DeadLetter;
   readonly onClose: () => void;
 }
 
-function PutBack({ group, queue, letter, onClose }: PutBackProps) {
-  const { source, place } = letter;
-  const submit = ({ isTrusted }: { readonly isTrusted: boolean }): Promise<void> =>
-    write(async (broker) => {
-      // Check that the group reads the topic that the dead letter names as its source. Otherwise
-      // anyone who can write a dead letter could trick this user into writing to any topic.
-      if (
-        !group.partitions.some(({ topic, offset }) => topic === source.topic && offset !== null)
-      ) {
-        throw new Error('The group does not read that topic, so it would not receive the record.');
-      }
-      const remaining = (await listDeadLetters(broker, queue, 2 * LAST_OFFSETS)).filter(
-        (one) =>
-          one.place.partition === place.partition &&
-          [one.place.offset, ...one.repeats].includes(place.offset),
-      );
-      if (remaining.length === 0)
-        throw new Error('This dead letter has already been retried or deleted.');
-      for await (const step of putBack(broker, { ...queue, trustsCopies: isTrusted }, remaining)) {
-        if (step.lacking.length > 0) throw new Error('The record no longer exists in any topic.');
-        if (step.mismatched.length > 0) {
-          throw new Error(
-            'The dead letter differs from the record at that offset: it is forged, or the topic was recreated.',
-          );
-        }
-        if (step.unverified.length > 0) {
-          throw new Error(
-            'The original record is gone, so the copy in the dead letter cannot be verified. Check it, then select the checkbox.',
-          );
-        }
-      }
-    });
+function Confirm({ action, queue, letter, onClose }: ConfirmProps) {
+  const selection = { place: letter.place, lastOffsets: 2 * LAST_OFFSETS };
+  const submit = (trustsCopies: boolean) =>
+    changeDeadLetters(action, { ...queue, trustsCopies }, selection);
+  if (action === 'delete') {
+    return (
+      <FormDialog
+        title="Delete this dead letter?"
+        action="Delete"
+        kind="danger"
+        onClose={onClose}
+        submit={() => submit(false)}
+      >
+        <p>
+          <UserText text={letter.id} /> leaves the list, and the group will not receive it again.
+        </p>
+      </FormDialog>
+    );
+  }
+  const isShare = queue.groupType === 'share';
   return (
     <PutBackDialog
       title="Retry this record?"
       trustLabel={
-        letter.hasRecord && 'Trust the copy in the dead letter if the original record is gone'
+        isShare &&
+        letter.hasRecord &&
+        'Trust the copy in the dead letter if the original record is gone'
       }
       onClose={onClose}
-      submit={submit}
+      submit={({ isTrusted }) => submit(isTrusted)}
     >
-      <UserText text={letter.id} /> is appended as a new record to <UserText text={source.topic} />,
-      with a fresh set of attempts. All other consumers of that topic will also receive it again.
+      <UserText text={letter.id} /> is appended as a new record to{' '}
+      <UserText text={letter.retryIn ?? letter.source.topic} />, with a fresh set of attempts.{' '}
+      {isShare
+        ? 'All other consumers of that topic will also receive it again.'
+        : 'Only this group receives it.'}
     </PutBackDialog>
   );
 }

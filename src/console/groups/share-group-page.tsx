@@ -15,6 +15,7 @@ import { UserText } from '../components/untrusted-text.tsx';
 import { count, duration } from '../format-values.ts';
 import { LAST_HEARTBEAT, MEMBER_COLUMNS, partitionColumns } from './columns.tsx';
 import { DeadLetters } from './dead-letters.tsx';
+import type { GroupLetters } from './use-group-letters.ts';
 import { GroupState } from './group-state-badge.tsx';
 import { nameOf, type GroupView, type MemberRow, type RecordsRow } from './response-types.ts';
 
@@ -33,7 +34,13 @@ const STATES: Readonly<Record<RecordsRow['state'], readonly [word: string, tone:
 
 type Range = RecordsRow & { readonly name: string };
 
-export function Queue({ group }: { readonly group: GroupView }) {
+export function Queue({
+  group,
+  letters,
+}: {
+  readonly group: GroupView;
+  readonly letters: GroupLetters | undefined;
+}) {
   const { groupId, state, members, partitions, lag, rules } = group;
   const ranges = partitions.flatMap(
     (one) => one.records?.map((range) => ({ ...range, name: nameOf(one) })) ?? [],
@@ -85,8 +92,8 @@ export function Queue({ group }: { readonly group: GroupView }) {
       </section>
       <section>
         <h2>Dead letters</h2>
-        {rules?.deadLetterTopic ? (
-          <DeadLetters key={groupId} group={group} topic={rules.deadLetterTopic} />
+        {letters ? (
+          <DeadLetters key={groupId} {...letters} />
         ) : (
           <p class="quiet">
             {rules

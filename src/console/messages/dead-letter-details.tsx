@@ -9,14 +9,12 @@ import {
   factsIn,
   groupOfParkedTopic,
   groupOfRetryTopic,
-  parkedId,
   type RetryFacts,
 } from '../../client/consumer/retries/retry-headers.ts';
 import { Button } from '../components/button.tsx';
 import { PutBackDialog } from '../components/form-dialog.tsx';
 import { UserText } from '../components/untrusted-text.tsx';
 import { blockedReason } from '../broker-client/permission-denied-reasons.ts';
-import { write } from '../broker-client/send-mutating-request.ts';
 import type { ProduceTarget } from './produce-dialog.tsx';
 import type { ReadRecord } from './reader/read-record.ts';
 
@@ -35,9 +33,11 @@ export function parkedFacts({ headers }: ReadRecord): RetryFacts | undefined {
 
 export function Parked({
   target,
+  record,
   facts,
 }: {
   readonly target: ProduceTarget;
+  readonly record: ReadRecord;
   readonly facts: RetryFacts;
 }) {
   const isOpen = useSignal(false);
@@ -54,7 +54,12 @@ export function Parked({
         Retry
       </Button>
       {isOpen.value && (
-        <PutBack topic={target.topic} facts={facts} onClose={() => (isOpen.value = false)} />
+        <PutBack
+          topic={target.topic}
+          record={record}
+          facts={facts}
+          onClose={() => (isOpen.value = false)}
+        />
       )}
     </div>
   );
@@ -62,10 +67,12 @@ export function Parked({
 
 function PutBack({
   topic,
+  record,
   facts,
   onClose,
 }: {
   readonly topic: string;
+  readonly record: ReadRecord;
   readonly facts: RetryFacts;
   readonly onClose: () => void;
 }) {
@@ -79,25 +86,28 @@ function PutBack({
   return (
     <PutBackDialog
       title="Retry this record?"
-      allLabel="Also retry all other dead letters of this topic"
+      allLabel="Also retry all other dead letters of this group"
       trustLabel={trustLabel}
       onClose={onClose}
       submit={async ({ isAll, isTrusted }) => {
-        const { changeParked, retryParked } =
-          await import('../../client/dead-letters/parked-records.ts');
-        const ids = isAll ? undefined : [parkedId(facts)];
-        const options = {
-          ids,
-          groupId: isTrusted ? owner : undefined,
+        if (trustLabel && !isTrusted) {
+          throw new Error(
+            `${topic} is not named after that group. Check the record, then select the checkbox.`,
+          );
+        }
+        const { changeDeadLetters } = await import('../groups/change-dead-letters.ts');
+        const queue = {
+          groupId: owner,
+          groupType: 'consumer',
+          topic,
           decompress: decompressBatch,
-        };
-        const count = await write((broker) => changeParked(broker, topic, retryParked, options));
-        if (count === 0) throw new Error('This dead letter has already been retried or deleted.');
+        } as const;
+        await changeDeadLetters('retry', queue, { place: isAll ? undefined : record });
       }}
     >
       It is written to <UserText text={facts.retryIn ?? ''} />. Its group processes it again
-      immediately, as if it were new. It is then no longer a dead letter, although this topic may
-      still show it for a while.
+      immediately, as if it were new. It is then no longer a dead letter, although it stays in this
+      topic.
     </PutBackDialog>
   );
 }

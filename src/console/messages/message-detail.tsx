@@ -66,7 +66,7 @@ function WholeMessage({
   const parked = parkedFacts(record);
   return (
     <div class="message-detail">
-      {parked !== undefined && <Parked target={target} facts={parked} />}
+      {parked !== undefined && <Parked target={target} record={record} facts={parked} />}
       <dl class="message-facts">
         <dt>Position</dt>
         <dd>

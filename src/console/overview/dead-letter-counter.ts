@@ -1,10 +1,10 @@
 /** Finds the dead-letter topics and counts their records. Loaded lazily, because it needs the codecs. */
 import { decompressBatch as decompress } from '../../client/codecs/batch-compression.ts';
-import { groupOfParkedTopic, parkedTopicOf } from '../../client/consumer/retries/retry-headers.ts';
+import { groupOfParkedTopic } from '../../client/consumer/retries/retry-headers.ts';
 import type { GroupView } from '../groups/response-types.ts';
 import type { connection } from '../broker-client/broker-connection.ts';
 import type { GroupsView } from '../response-types.ts';
-import type { TopicSummaries, TopicSummary, TopicView } from '../topics/response-types.ts';
+import type { TopicSummaries, TopicSummary } from '../topics/response-types.ts';
 import type { DeadLetterCount } from '../../api/views/dead-letter-count.ts';
 import { countDeadLetters } from '../../client/dead-letters/count-dead-letters.ts';
 
@@ -15,14 +15,11 @@ const GROUPS_MAX = 20;
 
 export class DeadLetterCounter {
   private readonly broker: Connection;
-  /** Set if only this consumer group is counted. */
-  private readonly groupId: string | undefined;
   /** The counts of the previous call. A topic is read again only if it has changed. */
   private previous = new Map<string, DeadLetterCount>();
 
-  constructor(broker: Connection, groupId: string | undefined) {
+  constructor(broker: Connection) {
     this.broker = broker;
-    this.groupId = groupId;
   }
 
   /**
@@ -45,19 +42,7 @@ export class DeadLetterCounter {
     return [...counts.values()];
   }
 
-  private async sourceOf(groupId: string): Promise<Source[]> {
-    const name = parkedTopicOf(groupId);
-    const view = await this.view<TopicView>(`/v1/topics/${encodeURIComponent(name)}`);
-    let [written, records] = [0, 0];
-    for (const { startOffset, endOffset } of view?.partitions ?? []) {
-      written += endOffset ?? 0;
-      records += (endOffset ?? 0) - (startOffset ?? 0);
-    }
-    return [{ groupId, groupType: 'consumer', topic: { name, written, records } }];
-  }
-
   private async sources(): Promise<Source[]> {
-    if (this.groupId !== undefined) return await this.sourceOf(this.groupId);
     const topics = (await this.view<TopicSummaries>('/v1/topics?summary'))?.topics ?? [];
     const sources = topics
       .flatMap((topic): Source[] => {

@@ -7,15 +7,15 @@ const INTERVAL_MS = 15_000;
 
 /**
  * Returns the dead letter counts, which are refreshed periodically. The list is empty until the
- * first count is complete. `groupId` limits the list to that consumer group.
+ * first count is complete.
  */
-export function useDeadLetters(groupId?: string): readonly DeadLetterCount[] {
+export function useDeadLetters(): readonly DeadLetterCount[] {
   const counts = useSignal<readonly DeadLetterCount[]>([]);
   const broker = connection.value;
   useEffect(() => {
     if (broker === undefined) return undefined;
     const counter = import('./dead-letter-counter.ts').then(
-      ({ DeadLetterCounter }) => new DeadLetterCounter(broker, groupId),
+      ({ DeadLetterCounter }) => new DeadLetterCounter(broker),
     );
     let isActive = true;
     let timer: ReturnType<typeof setTimeout> | undefined;
@@ -32,7 +32,6 @@ export function useDeadLetters(groupId?: string): readonly DeadLetterCount[] {
       isActive = false;
       clearTimeout(timer);
     };
-  }, [broker, groupId, counts]);
-  // After a change of `groupId`, the signal has the previous group's counts for a moment.
-  return counts.value.filter((one) => one.groupId === (groupId ?? one.groupId));
+  }, [broker, counts]);
+  return counts.value;
 }

@@ -66,9 +66,7 @@ function diskWarning(broker: WarningSources['brokers'][number]): Warning[] {
 }
 
 function deadLetterWarning(letters: DeadLetterCount): Warning {
-  const { groupId, groupType, topic } = letters;
-  const page = groupType === 'share' ? ['groups', groupId] : ['topics', topic];
-  return { text: showDeadLetters(letters), page };
+  return { text: showDeadLetters(letters), page: ['groups', letters.groupId] };
 }
 
 function versionWarning(brokers: WarningSources['brokers']): Warning[] {

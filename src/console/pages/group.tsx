@@ -22,7 +22,8 @@ import { Timeline } from '../groups/event-history.tsx';
 import { useView } from '../broker-client/use-api-subscription.ts';
 import { count } from '../format-values.ts';
 import { withDeadLetters } from '../../api/views/dead-letter-count.ts';
-import { useDeadLetters } from '../overview/use-dead-letters.ts';
+import { DeadLetters } from '../groups/dead-letters.tsx';
+import { useGroupLetters, type GroupLetters } from '../groups/use-group-letters.ts';
 
 const PARTITIONS: readonly Column<PartitionRow>[] = [
   ...partitionColumns('Committed'),
@@ -76,8 +77,9 @@ export function Group({ groupId }: { readonly groupId: string }) {
   const path = `/v1/groups/${encodeURIComponent(groupId)}`;
   const view = useView<GroupView>(path, 2000);
   const explanation = useView<ExplanationView>(`${path}/explain`, 3000);
-  const deadLetters = useDeadLetters(groupId);
   const isMissing = view.value.error?.name === 'GROUP_ID_NOT_FOUND';
+  const letters = useGroupLetters(groupId, isMissing ? 'missing' : view.value.value);
+  const counts = letters?.count ? [letters.count] : [];
   return (
     <>
       <div>
@@ -96,17 +98,22 @@ export function Group({ groupId }: { readonly groupId: string }) {
           <section aria-label="Diagnosis">
             <Show view={explanation}>
               {({ findings, notAsked }) => (
-                <Findings findings={withDeadLetters(findings, deadLetters)} notAsked={notAsked} />
+                <Findings findings={withDeadLetters(findings, counts)} notAsked={notAsked} />
               )}
             </Show>
           </section>
           <Show view={view}>
             {(group) =>
-              group.type === 'share' ? <Queue group={group} /> : <Details group={group} />
+              group.type === 'share' ? (
+                <Queue group={group} letters={letters} />
+              ) : (
+                <Details group={group} letters={letters} />
+              )
             }
           </Show>
         </>
       )}
+      {isMissing && <ConsumerLetters letters={letters} />}
       <section>
         <h2>History</h2>
         <Timeline groupId={groupId} />
@@ -115,7 +122,22 @@ export function Group({ groupId }: { readonly groupId: string }) {
   );
 }
 
-function Details({ group }: { readonly group: GroupView }) {
+interface LettersProps {
+  readonly letters: GroupLetters | undefined;
+}
+
+/** Most consumer groups have no dead-letter topic, so the section appears only once it is read. */
+function ConsumerLetters({ letters }: LettersProps) {
+  if (letters?.count === undefined) return null;
+  return (
+    <section>
+      <h2>Dead letters</h2>
+      <DeadLetters key={letters.queue.groupId} {...letters} />
+    </section>
+  );
+}
+
+function Details({ group, letters }: { readonly group: GroupView } & LettersProps) {
   const { state, members, partitions, lag, protocolName } = group;
   const reads = (memberId: string): readonly PartitionRow[] =>
     partitions.filter((one) => one.memberId === memberId);
@@ -172,6 +194,7 @@ function Details({ group }: { readonly group: GroupView }) {
           empty={<Empty>The group has not committed any offsets yet.</Empty>}
         />
       </section>
+      <ConsumerLetters letters={letters} />
       <section>
         <h2>Reset offsets</h2>
         <MoveOffsets group={group} />

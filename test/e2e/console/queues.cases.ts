@@ -39,6 +39,8 @@ export const cases: ConsoleCases = (rig) => {
       await page.getByRole('button', { name: 'Refresh' }).click();
       await letters.getByText(MARKUP).waitFor({ timeout: 2000 });
     });
+    await page.getByText('Group mailer has 1 dead letter in dlq.mailer.').waitFor();
+    expect(await page.getByText('Check whether there are any').count()).toBe(0);
     await rig().check(page);
     await letters.getByRole('button', { name: 'Retry' }).click();
     await page.getByRole('dialog').getByText('All other consumers').waitFor();

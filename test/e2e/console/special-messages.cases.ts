@@ -115,6 +115,7 @@ export const cases: ConsoleCases = (rig) => {
     const diagnosis = page.getByRole('region', { name: 'Diagnosis' });
     await diagnosis.getByText('Group kitchen has 2 dead letters in kitchen.parked.').waitFor();
     await diagnosis.getByText('group dead-letters list kitchen').waitFor();
+    await page.getByRole('list', { name: 'Dead letters' }).getByText('orders/0/1').waitFor();
     await rig().check(page);
     await page.getByRole('link', { name: 'Topics' }).click();
     await page.getByRole('link', { name: 'kitchen.parked' }).click();

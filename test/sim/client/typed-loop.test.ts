@@ -1,13 +1,8 @@
 // Goal: the loop of a typed topic never skips a record, and repeats one only where the reference
 // says so. Method: real clients against simulated brokers, under both group protocols. The last test
 // injects random faults; set FLOTILLA_RUNS=100 to try more seeds.
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
-import {
-  changeParked,
-  readParked,
-  retryParked,
-} from '../../../src/client/dead-letters/parked-records.ts';
 import type { ConsumeOptions, Topic } from '../../../src/client/index.ts';
 import type { Clock } from '../../../src/platform/clock.ts';
 import { ClientWorld, TOPIC } from '../../support/client-world.ts';
@@ -44,9 +39,15 @@ async function memberCount(world: ClientWorld): Promise<number> {
 }
 
 async function retryAll(world: ClientWorld): Promise<void> {
-  // The retried records get the time of the system's clock.
-  using _ = vi.spyOn(Date, 'now').mockReturnValue(world.simulation.clock('admin').now());
-  await changeParked(world.cluster.broker(1), 'g.parked', retryParked, {});
+  await using admin = world.kafka().admin();
+  await admin.connect();
+  await admin.retryDeadLetters({ groupId: 'g' });
+}
+
+async function deadLetters(world: ClientWorld) {
+  await using admin = world.kafka().admin();
+  await admin.connect();
+  return await admin.listDeadLetters({ groupId: 'g' });
 }
 
 describe.each(['classic', 'consumer'] as const)('with the %s protocol', (groupProtocol) => {
@@ -140,11 +141,10 @@ describe.each(['classic', 'consumer'] as const)('with the %s protocol', (groupPr
       const strict = start(ordersOn(world), { deadLetters: true }, (id) => id === 2 && 'break');
       await strict.ended;
       expect(strict.seen).toEqual([0, 2]);
-      const broker = world.cluster.broker(1);
-      const { value: parked } = await readParked(broker, 'g.parked').next();
+      const [parked] = await deadLetters(world);
       expect(parked).toMatchObject({
         id: 'orders/0/1',
-        facts: { reason: expect.stringContaining('field id') },
+        reason: expect.stringContaining('field id'),
       });
 
       const lenient = start(world.kafka().topic<{ id: unknown }>(TOPIC), { deadLetters: true });
@@ -162,7 +162,7 @@ describe.each(['classic', 'consumer'] as const)('with the %s protocol', (groupPr
       const other = start(world.kafka().topic<{ id: unknown }>('other'), { deadLetters: true });
       await retryAll(world);
       await world.pause(15_000);
-      const { value: parked } = await readParked(broker, 'g.parked').next();
+      const [parked] = await deadLetters(world);
       expect([other.seen, parked?.id]).toEqual([[], 'orders/0/0']);
     }));
 

@@ -7,10 +7,11 @@ import type { BrokerApi } from '../../../src/api/broker-api.ts';
 import {
   listDeadLetters,
   SETTLED_HEADER,
-  type DeadLetter,
 } from '../../../src/client/dead-letters/list-dead-letters.ts';
 import { discard, putBack, type Step } from '../../../src/client/dead-letters/actions.ts';
-import { ShareGroupLetters } from '../../../src/cli/dead-letters/share-group-letters.ts';
+import type { DeadLetter } from '../../../src/client/dead-letters/formats.ts';
+import { checkRetry } from '../../../src/cli/dead-letters/change.ts';
+import { BrokerError } from '../../../src/model/errors.ts';
 import { BatchBuilder } from '../../../src/record/batch-builder.ts';
 import { DEAD_LETTER_HEADERS } from '../../../src/api/share/requests.ts';
 import {
@@ -24,7 +25,7 @@ import {
 } from '../../support/share-stage.ts';
 import { A, type Stage } from '../../support/transaction-stage.ts';
 
-const MAILBOX = { groupId: QUEUE, topic: LETTERS.topic, now: () => 0 };
+const MAILBOX = { groupId: QUEUE, groupType: 'share', topic: LETTERS.topic, now: () => 0 } as const;
 
 async function rejectAll(queue: ShareStage, stage: Stage, count: number): Promise<Member> {
   await queue.add(numbered(count));
@@ -34,15 +35,25 @@ async function rejectAll(queue: ShareStage, stage: Stage, count: number): Promis
   return member;
 }
 
-async function run(steps: AsyncIterable<Step>): Promise<Record<keyof Step, string[]>> {
-  const all: Step[] = [];
-  for await (const step of steps) all.push(step);
-  const ids = (what: keyof Step) => all.flatMap((step) => step[what].map(({ id }) => id));
+async function run(steps: AsyncIterable<Step>): Promise<Record<string, string[]>> {
+  const ids: Record<string, string[]> = {};
+  for await (const { settled, skipped } of steps) {
+    for (const { id } of settled) (ids['settled'] ??= []).push(id);
+    for (const { id, reason } of skipped) (ids[reason] ??= []).push(id);
+  }
+  return ids;
+}
+
+function withProduce(
+  { broker }: Stage,
+  produce: BrokerApi['produce'],
+): Parameters<typeof putBack>[0] {
   return {
-    settled: ids('settled'),
-    lacking: ids('lacking'),
-    unverified: ids('unverified'),
-    mismatched: ids('mismatched'),
+    describeTopics: (names) => broker.describeTopics(names),
+    listOffsets: (request) => broker.listOffsets(request),
+    fetch: (request) => broker.fetch(request),
+    share: (request) => broker.share(request),
+    produce,
   };
 }
 
@@ -117,6 +128,8 @@ it.each([false, true])(
     onShareStage({}, async (queue, stage) => {
       await queue.useDeadLetters();
       await queue.add(['lamp=80']);
+      await (await queue.join('ann')).fetch();
+      await stage.pause(1000);
       await write(stage, { offset: '0' }, 'lamp=1');
       // Offset 1 is the log end offset, so it has never held a record.
       await write(stage, { offset: '1' }, 'lamp=2');
@@ -162,34 +175,31 @@ it('requeuing reads the original record from the source topic if the dead letter
     expect(await run(putBack(stage.broker, MAILBOX, await open(stage)))).toEqual({
       settled: ['orders/0/1', 'orders/0/2'],
       lacking: ['orders/0/0'],
-      unverified: [],
-      mismatched: [],
     });
     expect(seen(await member.fetch())).toEqual(['j1#1', 'j2#1']);
     expect(await open(stage)).toMatchObject([{ id: 'orders/0/0', hasRecord: false }]);
   }));
 
 it.each([
-  ['the second batch of records', 3, 0],
-  ['the receipt that marks the second batch as resolved', 4, 100],
+  ['the second batch of records', 4, 0, /^cut$/],
+  [
+    'the receipt that marks the second batch as resolved',
+    5,
+    100,
+    /^100 dead letters went back.*cut$/,
+  ],
 ])(
   'requeuing dead letters loses no record if a write fails partway through (here the write of %s)',
-  (_what, failingWrite, repeated) =>
+  (_what, failingWrite, repeated, message) =>
     onShareStage({}, async (queue, stage) => {
       await queue.useDeadLetters();
       await rejectAll(queue, stage, 250);
       const { broker } = stage;
       let writes = 0;
-      const failing: Parameters<typeof putBack>[0] = {
-        describeTopics: (names) => broker.describeTopics(names),
-        listOffsets: (request) => broker.listOffsets(request),
-        fetch: (request) => broker.fetch(request),
-        produce: (request): ReturnType<BrokerApi['produce']> =>
-          (writes += 1) === failingWrite
-            ? Promise.reject(new Error('cut'))
-            : broker.produce(request),
-      };
-      await expect(run(putBack(failing, MAILBOX, await open(stage)))).rejects.toThrow('cut');
+      const failing = withProduce(stage, (request) =>
+        (writes += 1) === failingWrite ? Promise.reject(new Error('cut')) : broker.produce(request),
+      );
+      await expect(run(putBack(failing, MAILBOX, await open(stage)))).rejects.toThrow(message);
       await run(putBack(broker, MAILBOX, await open(stage)));
       const back = (await stage.values(A)).slice(250);
       expect(new Set(back)).toEqual(new Set(numbered(250)));
@@ -203,9 +213,10 @@ it('a dead letter is not requeued if the share group does not consume the topic 
     await queue.useDeadLetters();
     await queue.join('ann');
     await write(stage, { topic: 'payments' }, 'x');
-    const topic = new ShareGroupLetters(MAILBOX.topic, MAILBOX.groupId);
     const letters = await open(stage);
-    await expect(topic.checkRetry(stage.broker, letters)).rejects.toThrow('does not read payments');
+    await expect(checkRetry(stage.broker, MAILBOX, letters)).rejects.toThrow(
+      'does not read payments',
+    );
   }));
 
 it('requeuing a dead letter is rejected until the group has fetched from the source topic', () =>
@@ -213,10 +224,30 @@ it('requeuing a dead letter is rejected until the group has fetched from the sou
     await queue.useDeadLetters();
     const member = await queue.join('ann');
     await write(stage, {}, 'x');
-    const topic = new ShareGroupLetters(MAILBOX.topic, MAILBOX.groupId);
     const letters = await open(stage);
-    await expect(topic.checkRetry(stage.broker, letters)).rejects.toThrow('does not read orders');
+    await expect(checkRetry(stage.broker, MAILBOX, letters)).rejects.toThrow(
+      'does not read orders',
+    );
     await member.fetch();
     await stage.pause(1000);
-    await topic.checkRetry(stage.broker, letters);
+    await checkRetry(stage.broker, MAILBOX, letters);
   }));
+
+it.each([LETTERS.topic, A.topic])(
+  'a retry without permission to write %s puts nothing back',
+  (denied) =>
+    onShareStage({}, async (queue, stage) => {
+      await queue.useDeadLetters();
+      await rejectAll(queue, stage, 3);
+      const limited = withProduce(stage, (request) =>
+        request.topic === denied
+          ? Promise.reject(new BrokerError('TOPIC_AUTHORIZATION_FAILED'))
+          : stage.broker.produce(request),
+      );
+      await expect(run(putBack(limited, MAILBOX, await open(stage)))).rejects.toMatchObject({
+        errorName: 'TOPIC_AUTHORIZATION_FAILED',
+      });
+      expect(await stage.values(A)).toHaveLength(3);
+      expect(await open(stage)).toHaveLength(3);
+    }),
+);

@@ -2,7 +2,8 @@
 // Method: a simulated cluster, behind a connection whose group requests fail.
 import { expect, test } from 'vitest';
 import type { BrokerApi } from '../../../src/api/broker-api.ts';
-import { findDeadLetterTopic } from '../../../src/cli/dead-letters/find-topic.ts';
+import { openDeadLetters } from '../../../src/cli/dead-letters/find-topic.ts';
+import { listDeadLetters } from '../../../src/client/dead-letters/list-dead-letters.ts';
 import { BrokerError } from '../../../src/model/errors.ts';
 import { simulate } from '../../../src/testing/index.ts';
 
@@ -26,10 +27,10 @@ test.each(['GROUP_AUTHORIZATION_FAILED', 'COORDINATOR_NOT_AVAILABLE'] as const)(
       const broker: BrokerApi = await cluster.client();
       broker.group = () => Promise.reject(new BrokerError(errorName));
       for (const topic of [undefined, 'dlq.mailer']) {
-        const found = await findDeadLetterTopic(broker, 'mailer', topic);
-        expect(await found.list(broker)).toMatchObject([{ id: 'mails/0/0' }]);
+        const found = await openDeadLetters(broker, 'mailer', topic);
+        expect(await listDeadLetters(broker, found)).toMatchObject([{ id: 'mails/0/0' }]);
       }
-      await expect(findDeadLetterTopic(broker, 'other', undefined)).rejects.toMatchObject({
+      await expect(openDeadLetters(broker, 'other', undefined)).rejects.toMatchObject({
         errorName,
       });
     }),

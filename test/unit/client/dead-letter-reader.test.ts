@@ -3,10 +3,7 @@
 // Method: a fake partition in which some offsets have been removed.
 import { expect, test, vi } from 'vitest';
 import { DeadLetterReader } from '../../../src/client/dead-letters/dead-letter-reader.ts';
-import {
-  fingerprintOf,
-  type DeadLetter,
-} from '../../../src/client/dead-letters/list-dead-letters.ts';
+import { fingerprintOf, type DeadLetter } from '../../../src/client/dead-letters/formats.ts';
 import type { Reader } from '../../../src/client/dead-letters/scan-partition-records.ts';
 import { BrokerError, type ErrorName } from '../../../src/model/errors.ts';
 import { BatchBuilder } from '../../../src/record/batch-builder.ts';

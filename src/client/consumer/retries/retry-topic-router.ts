@@ -170,7 +170,9 @@ export class RetryTopicRouter {
       );
       throw new KafkaJSError(error as Error, { retriable: true, cause: error });
     }
-    if (isLast) this.context.logger.warn(`Parked a record in ${parkIn}`, facts);
+    if (!isLast) return;
+    const logged = { topic, partition, offset, recordTimestamp: timestamp, failures, reason };
+    this.context.logger.warn(`Parked a record in ${parkIn}`, logged);
   }
 
   private async write(topic: string, message: Message): Promise<void> {

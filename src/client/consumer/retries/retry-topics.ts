@@ -7,6 +7,7 @@ import { largestBatchOf } from '../../admin/largest-batch.ts';
 import { createTopics, listTopics } from '../../admin/topics.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { KafkaJSNonRetriableError } from '../../errors.ts';
+import { parkedTopicOf } from './retry-headers.ts';
 
 const UNITS = [
   ['d', 86_400_000],
@@ -19,6 +20,8 @@ const UNITS = [
  * a while.
  */
 const AWAY_MS_MAX = 30 * 86_400_000;
+/** The configs of a dead-letter topic. */
+const APPEND_ONLY = { 'cleanup.policy': 'delete', 'retention.ms': '-1' };
 
 /**
  * Returns the name of the group's retry topic for this delay, such as `kitchen.retry.5s`. Equal
@@ -55,20 +58,35 @@ export async function openRetryTopics(
   for (const [name, ms] of retries) {
     if (!existing.has(name)) await create(name, { 'retention.ms': ms + AWAY_MS_MAX });
   }
-  if (!existing.has(parkIn)) {
-    // `parkIn` is the dead letter topic, which holds the records that failed permanently. It is
-    // compacted and keyed by each record's original location, so that a single record can be
-    // removed with a tombstone.
-    await create(parkIn, { 'cleanup.policy': 'compact' }).catch(() =>
-      // A cluster whose upgrade is not finalized rejects compacted topics. In that case, create the
-      // topic with unlimited retention instead.
-      create(parkIn, { 'retention.ms': -1 }),
-    );
-  }
+  if (!existing.has(parkIn)) await create(parkIn, APPEND_ONLY);
+  else if (parkIn !== parkedTopicOf(groupId)) await stopCompaction(cluster, parkIn);
   const prefix = `${groupId}.retry.`;
   const isOwn = (name: string): boolean =>
     name.startsWith(prefix) && /^\d+(?:ms|s|m|h|d)$/.test(name.slice(prefix.length));
   return [...new Set([...retries.keys(), ...[...existing].filter(isOwn)])];
+}
+
+/**
+ * Older consumers create a compacted dead-letter topic. If groups share it, compaction keeps only
+ * one group's dead letter for each record.
+ */
+async function stopCompaction(cluster: Cluster, topic: string): Promise<void> {
+  const entries = await cluster
+    .request('DescribeConfigs', (broker) => broker.describeTopicConfig(topic), { retry: false })
+    .catch(() => []);
+  const policy = entries.find(({ name }) => name === 'cleanup.policy')?.value ?? '';
+  if (!policy.includes('compact')) return;
+  const changes = policy.includes('delete') ? { 'cleanup.policy': 'delete' } : APPEND_ONLY;
+  const { logger } = cluster.options;
+  try {
+    await cluster.request('AlterConfigs', (broker) => broker.alterTopicConfig(topic, changes));
+    logger.info('Turned off compaction of the dead-letter topic', { topic });
+  } catch (error) {
+    logger.warn(
+      `${topic} is compacted, so groups that share it can lose dead letters. Set its cleanup.policy to delete and its retention.ms to -1.`,
+      { error: String(error) },
+    );
+  }
 }
 
 async function createTopic(

@@ -105,15 +105,12 @@ describeInBoth('a record whose handler fails', () => {
     }
   });
 
-  it('is moved to a non-compacted dead-letter topic if the cluster does not support compacted topics', async () => {
+  it('is moved to a dead-letter topic that keeps every record', async () => {
     await worldWith(['a']);
     const { api } = world.broker;
     const createTopic = api.createTopic.bind(api);
     const made: unknown[] = [];
     api.createTopic = async (request) => {
-      if (request.configs?.['cleanup.policy'] === 'compact') {
-        throw new BrokerError('UNSUPPORTED_VERSION');
-      }
       made.push([request.name, request.configs]);
       return createTopic(request);
     };
@@ -126,7 +123,7 @@ describeInBoth('a record whose handler fails', () => {
     await world.until(() => recordsOf('g.parked').length === 1);
     expect(made).toEqual([
       ['g.retry.10ms', { 'retention.ms': String(30 * 86_400_000 + 10) }],
-      ['g.parked', { 'retention.ms': '-1' }],
+      ['g.parked', { 'cleanup.policy': 'delete', 'retention.ms': '-1' }],
     ]);
   });
 

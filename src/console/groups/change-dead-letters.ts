@@ -1,0 +1,45 @@
+import { discard, putBack, type SkipReason } from '../../client/dead-letters/actions.ts';
+import type { DeadLetter } from '../../client/dead-letters/formats.ts';
+import {
+  listDeadLetters,
+  type DeadLetterQueue,
+} from '../../client/dead-letters/list-dead-letters.ts';
+import { withShareApi } from '../../client/share/send-request.ts';
+import { write } from '../broker-client/send-mutating-request.ts';
+
+const SKIPPED: Readonly<Record<SkipReason, string>> = {
+  foreign: 'The record would go to a topic that this group does not read.',
+  lacking: 'The record no longer exists in any topic.',
+  mismatched:
+    'The dead letter differs from the record at that offset: it is forged, or the topic was recreated.',
+  unverified:
+    'The original record is gone, so the copy in the dead letter cannot be verified. Check it, then select the checkbox.',
+};
+
+interface Selection {
+  /** The partition and offset of one dead letter in its topic. Undefined selects all of them. */
+  readonly place: { readonly partition: number; readonly offset: number } | undefined;
+  /** How many offsets to search at the end of each partition. Default: all. */
+  readonly lastOffsets?: number;
+}
+
+/** Lists the dead letters again first, because someone else may have settled them meanwhile. */
+export function changeDeadLetters(
+  action: 'retry' | 'delete',
+  queue: DeadLetterQueue,
+  { place, lastOffsets }: Selection,
+): Promise<void> {
+  const isSelected = (one: DeadLetter): boolean =>
+    place === undefined ||
+    (one.place.partition === place.partition &&
+      [one.place.offset, ...one.repeats].includes(place.offset));
+  return write(async (broker) => {
+    const letters = (await listDeadLetters(broker, queue, lastOffsets)).filter(isSelected);
+    if (letters.length === 0)
+      throw new Error('This dead letter has already been retried or deleted.');
+    const change = action === 'retry' ? putBack : discard;
+    for await (const { skipped } of change(withShareApi(broker), queue, letters)) {
+      if (skipped[0] !== undefined) throw new Error(SKIPPED[skipped[0].reason]);
+    }
+  });
+}

@@ -1,0 +1,80 @@
+import { useSignal } from '@preact/signals';
+import { useEffect } from 'preact/hooks';
+import type { DeadLetterCount, DeadLetterSource } from '../../api/views/dead-letter-count.ts';
+import { decompressBatch } from '../../client/codecs/batch-compression.ts';
+import { parkedTopicOf } from '../../client/consumer/retries/retry-headers.ts';
+import type { DeadLetter } from '../../client/dead-letters/formats.ts';
+import {
+  listDeadLetters,
+  type DeadLetterQueue,
+} from '../../client/dead-letters/list-dead-letters.ts';
+import type { BrokerError } from '../../model/errors.ts';
+import { topicNameFault } from '../../model/topic-partition.ts';
+import { connection } from '../broker-client/broker-connection.ts';
+import { useView, type ViewError } from '../broker-client/use-api-subscription.ts';
+import type { TopicView } from '../topics/response-types.ts';
+import type { GroupView } from './response-types.ts';
+
+/** The page reads only this many offsets at the end of each partition. */
+export const LAST_OFFSETS = 2000;
+const INTERVAL_MS = 5000;
+
+export interface GroupLetters {
+  readonly queue: DeadLetterQueue & DeadLetterSource;
+  /** The dead letters, newest first. Undefined while they are loading. */
+  readonly found: DeadLetter[] | ViewError | undefined;
+  readonly count: DeadLetterCount | undefined;
+  readonly refresh: () => void;
+}
+
+/**
+ * Loads a group's dead letters, and again whenever their topic grows. Returns undefined if the
+ * group has no dead-letter topic. `group` is 'missing' if it does not exist, which its dead letters
+ * still can.
+ */
+export function useGroupLetters(
+  groupId: string,
+  group: GroupView | 'missing' | undefined,
+): GroupLetters | undefined {
+  const queue = group && queueOf(groupId, group);
+  const view = useView<TopicView>(queue && `/v1/topics/${queue.topic}`, INTERVAL_MS).value;
+  const partitions = view.value?.partitions;
+  const ends = partitions?.map(({ endOffset }) => endOffset).join();
+  const loaded = useSignal<{ groupId: string; found: GroupLetters['found'] } | undefined>(
+    undefined,
+  );
+  const refreshCount = useSignal(0);
+  const broker = connection.value;
+  useEffect(() => {
+    if (broker === undefined || !queue || ends === undefined) return undefined;
+    let isWanted = true;
+    void listDeadLetters(broker, queue, LAST_OFFSETS)
+      .then(
+        (letters) => letters.toReversed().toSorted((a, b) => b.atMs - a.atMs),
+        ({ errorName: name = 'UNKNOWN_SERVER_ERROR', message }: Partial<BrokerError> & Error) => ({
+          name,
+          message,
+        }),
+      )
+      .then((found) => isWanted && (loaded.value = { groupId, found }));
+    return () => void (isWanted = false);
+  }, [broker, groupId, queue?.topic, ends, refreshCount.value]);
+  if (!queue) return undefined;
+  if (queue.groupType === 'consumer' && view.error?.name === 'UNKNOWN_TOPIC_OR_PARTITION')
+    return undefined;
+  const found = loaded.value?.groupId === groupId ? loaded.value.found : view.error;
+  const isPartial = partitions?.some(
+    (one) => (one.endOffset ?? 0) - (one.startOffset ?? 0) > LAST_OFFSETS,
+  );
+  const count = Array.isArray(found)
+    ? { ...queue, count: found.length, ...(isPartial && { bound: 'at least' as const }) }
+    : undefined;
+  return { queue, found, count, refresh: () => void (refreshCount.value += 1) };
+}
+
+function queueOf(groupId: string, group: GroupView | 'missing'): GroupLetters['queue'] | undefined {
+  const isShare = group !== 'missing' && group.type === 'share';
+  const topic = isShare ? group.rules?.deadLetterTopic : parkedTopicOf(groupId);
+  if (!topic || topicNameFault(topic) !== undefined) return undefined;
+  return { groupId, groupType: isShare ? 'share' : 'consumer', topic, decompress: decompressBatch };
+}
