@@ -10,7 +10,11 @@ import { CliError } from '../cli-error.ts';
 import { findTopic } from '../find-topic.ts';
 import { noSuchGroup } from '../group/reset-offsets.ts';
 
-export function lookUpDeadLetters(broker: BrokerApi, groupId: string, topic?: string) {
+export function lookUpDeadLetters(
+  broker: BrokerApi,
+  groupId: string,
+  topic?: string,
+): ReturnType<typeof findDeadLetterTopic> {
   const configs = () => broker.ask(groupConfigs, { groupId });
   return findDeadLetterTopic(broker, { groupId, topic, decompress, groupConfigs: configs });
 }

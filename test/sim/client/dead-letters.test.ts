@@ -73,8 +73,13 @@ it('the admin client lists, retries and deletes the dead letters of a consumer g
     const group = await failing(world);
     expect(await admin.listDeadLetters({ groupId, withRecords: true })).toMatchObject([
       {
-        ...{ id: 'orders/0/0', topic: TOPIC, partition: 0, offset: '0', attempts: 1 },
-        ...{ reason: 'No funds.', record: { key: Buffer.from('ann'), value: Buffer.from('tea') } },
+        id: 'orders/0/0',
+        topic: TOPIC,
+        partition: 0,
+        offset: '0',
+        attempts: 1,
+        reason: 'No funds.',
+        record: { key: Buffer.from('ann'), value: Buffer.from('tea') },
       },
       { record: { key: null, value: null } },
       { id: 'orders/0/2' },
