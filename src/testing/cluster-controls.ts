@@ -3,6 +3,7 @@
  * time. They work for brokers on the real clock (test-cluster.ts) and on a virtual one
  * (simulated-cluster.ts).
  */
+import { changeQuotas } from '../broker/admin-operations/change-quotas.ts';
 import {
   connect,
   connectAny,
@@ -44,6 +45,22 @@ export interface CrashOptions {
 }
 
 const CRASH_OPTIONS = knownOptions<CrashOptions>('crash', { tornWrite: PLAIN });
+
+/** Null removes a limit. */
+export interface QuotaOptions {
+  /** Default: each client id that has no quota of its own. */
+  readonly clientId?: string;
+  readonly producer_byte_rate?: number | null;
+  readonly consumer_byte_rate?: number | null;
+  readonly request_percentage?: number | null;
+}
+
+const QUOTA_OPTIONS = knownOptions<QuotaOptions>('setQuota', {
+  clientId: PLAIN,
+  producer_byte_rate: PLAIN,
+  consumer_byte_rate: PLAIN,
+  request_percentage: PLAIN,
+});
 
 export interface ClientOptions {
   /** Connects to this broker. Default: any running broker. */
@@ -173,6 +190,21 @@ export abstract class ClusterControls {
    */
   slowDisk(id: number, ms: number): void {
     this.slot(id).syncDelayMs = millisecondsOf(ms);
+  }
+
+  /**
+   * Sets quotas on each broker, like `flotilla quota set`. Limits that are not named stay as they
+   * are. The change needs a controller.
+   */
+  async setQuota(options: QuotaOptions): Promise<void> {
+    rejectUnknownOptions(QUOTA_OPTIONS, options);
+    const { clientId = null, ...limits } = options;
+    const connection = await this.client();
+    try {
+      await connection.ask(changeQuotas, [{ clientId, limits }]);
+    } finally {
+      await connection.close();
+    }
   }
 
   /** Cuts the leader of this partition off from all other brokers. Returns its id. */

@@ -117,6 +117,7 @@ export class SimulatedBroker implements Slot {
     await cluster.startBroker(id);
     const modules = {
       broker: cluster.node(id).broker,
+      quotas: cluster.node(id).quotas,
       clock: simulation.clock(name),
       logger: traceLogger((line) => simulation.trace(line), { node: id }),
       network: simulation.network.node(name),
