@@ -20,6 +20,7 @@ import {
 } from '../cluster/replicas/replica-replacer.ts';
 import { copyRateOf } from '../cluster/reassignments/replication-throttle-rate.ts';
 import { AutomaticReassignments } from '../cluster/reassignments/automatic-reassignments.ts';
+import { ConnectivityTracker } from '../cluster/leaders/connectivity-tracker.ts';
 import type { ClusterContext } from '../cluster/context.ts';
 
 export interface BackgroundTasksModules extends ClusterContext {
@@ -32,6 +33,7 @@ export interface BackgroundTasksModules extends ClusterContext {
 export class BackgroundTasks {
   readonly balance: LeaderBalancer;
   readonly automatic: AutomaticReassignments;
+  readonly connectivity: ConnectivityTracker;
   private readonly deletions: DeletionPropagation;
   private readonly moves: ReassignmentExecutor;
   private readonly members: QuorumReconciler;
@@ -58,6 +60,7 @@ export class BackgroundTasks {
         },
       },
     );
+    this.connectivity = new ConnectivityTracker(modules);
     this.deletions = new DeletionPropagation(modules);
     this.moves = new ReassignmentExecutor({
       ...modules,
@@ -80,11 +83,13 @@ export class BackgroundTasks {
   start(): void {
     const { balance, deletions, members, renewal, automatic } = this;
     for (const task of [balance, deletions, members, renewal, automatic]) task.start();
+    this.connectivity.start();
   }
 
   stop(): void {
     const { balance, deletions, members, renewal, automatic, moves } = this;
     for (const task of [balance, deletions, members, renewal, automatic, moves]) task.stop();
+    this.connectivity.stop();
   }
 
   peerOpened(peer: NodeId): void {

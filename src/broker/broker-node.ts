@@ -281,6 +281,7 @@ export class BrokerNode {
         streamService: this.streams,
         producerIds,
         balance: this.tasks.balance,
+        connectivity: this.tasks.connectivity,
         pendingGrowths: () => this.tasks.automatic.pendingGrowths(),
         history,
         traffic,

@@ -64,6 +64,7 @@ import {
 } from '../cluster/replicas/import-batches.ts';
 import { PartialBatches } from '../cluster/replicas/partial-batches.ts';
 import { clockAheadMs } from '../cluster/cluster-time.ts';
+import type { Connectivity } from '../cluster/leaders/connectivity.ts';
 import type { ClusterContext } from '../cluster/context.ts';
 import type { ProduceTrace } from '../model/produce-latency-trace.ts';
 import type { Clock } from '../platform/clock.ts';
@@ -93,6 +94,7 @@ export interface BrokerModules extends ClusterContext {
   readonly streamService: StreamService;
   readonly producerIds: ProducerIdAllocator;
   readonly balance: LeaderBalancer;
+  readonly connectivity: OperationContext['connectivity'];
   readonly pendingGrowths: OperationContext['pendingGrowths'];
   readonly authorizer: AclAuthorizer;
   readonly history: BrokerHistory;
@@ -533,6 +535,10 @@ export class Broker implements LocalBroker {
     const coordinator = brokers.find((broker) => broker.nodeId === nodeId);
     if (coordinator === undefined) throw new BrokerError('COORDINATOR_NOT_AVAILABLE');
     return coordinator;
+  }
+
+  connectivity(): Connectivity {
+    return this.modules.connectivity;
   }
 
   isLeaderProxy(nodeId: NodeId): boolean | undefined {

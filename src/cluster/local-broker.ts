@@ -30,6 +30,7 @@ import type {
   ProduceRequest,
   ShareApi,
 } from '../api/broker-api.ts';
+import type { Connectivity } from './leaders/connectivity.ts';
 
 export type TopicConfigDecision = (
   entries: readonly ConfigEntry[],
@@ -53,6 +54,7 @@ export interface LocalBroker extends BrokerApi, ShareApi {
    * unlimited, and undefined restores the configured value.
    */
   limitCopies(rate: number | undefined): Promise<void>;
+  connectivity(): Connectivity;
   /**
    * Whether the broker `nodeId` accepts Kafka requests for any partition and forwards them to the
    * real leader. Undefined if the answer is not known yet.

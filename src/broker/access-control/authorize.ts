@@ -62,6 +62,7 @@ export function guarded(broker: LocalBroker, access: Access): LocalBroker {
     },
     limitCopies: (rate) =>
       change('alter-configs', CLUSTER, () => broker.limitCopies(rate), { copyRate: rate }),
+    connectivity: () => broker.connectivity(),
     isLeaderProxy: (nodeId) => broker.isLeaderProxy(nodeId),
     lostMsAgo: (nodeId) => broker.lostMsAgo(nodeId),
     findTransactionCoordinator: (transactionalId) =>

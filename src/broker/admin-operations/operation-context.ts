@@ -4,6 +4,7 @@
  */
 import type { BrokerApi, ShareApi } from '../../api/broker-api.ts';
 import type { BrokerConfig } from '../../config/resolved-config.ts';
+import type { ConnectivityTracker } from '../../cluster/leaders/connectivity-tracker.ts';
 import type { MultiRaftHost } from '../../host/multi-raft-host.ts';
 import type { EntriesChange, EntryBefore } from '../../metadata/entries.ts';
 import type { MetadataImage } from '../../metadata/metadata-image.ts';
@@ -39,6 +40,7 @@ export interface OperationContext extends StreamWriteContext {
   readonly clock: Clock;
   readonly randomBytes: (length: number) => Uint8Array;
   readonly host: MultiRaftHost;
+  readonly connectivity: ConnectivityTracker;
   readonly authorizer: Pick<AclAuthorizer, 'acls' | 'explain'>;
   readonly history: Pick<HistoryReader, 'read'>;
   readonly leaderTerms: Pick<LeaderChangeTracker, 'of'>;

@@ -6,6 +6,7 @@ import { BrokerError } from '../../model/errors.ts';
 import type { NodeId } from '../../model/ids.ts';
 import { withTimeout } from '../../platform/timers.ts';
 import { RemoteBroker } from '../../cluster/remote-broker.ts';
+import { linksQuery } from '../../cluster/leaders/connectivity-tracker.ts';
 import { UNREADABLE, type BrokerResult } from '../../cluster/query-result.ts';
 import * as operations from '../admin-operation-registry.ts';
 import { cutQuery } from '../../features/archive/cut-query.ts';
@@ -25,6 +26,7 @@ const QUERIES: readonly AdminQuery[] = [
   appendOnce,
   schedulerCall,
   cutQuery,
+  linksQuery,
   ...Object.values<Operation>(operations).flatMap(({ question }) => question ?? []),
 ];
 const RESPONSE_MS_MAX = 1000;

@@ -1,8 +1,14 @@
 /**
- * Describes brokers to Kafka clients: only the live ones, at the addresses that this client can
- * reach.
+ * Describes brokers to Kafka clients: only those that may be running, at the addresses that this
+ * client can reach.
  */
-import type { BrokerDescription, ClusterDescription } from '../../api/broker-api.ts';
+import type {
+  BrokerDescription,
+  ClusterDescription,
+  TopicDescription,
+} from '../../api/broker-api.ts';
+import type { Connectivity } from '../../cluster/leaders/connectivity.ts';
+import type { LocalBroker } from '../../cluster/local-broker.ts';
 import type { NodeId } from '../../model/ids.ts';
 import { addressThrough } from '../../model/advertised-listeners.ts';
 import { NAMED_BROKER_PORT, nameOfBroker } from '../../protocol/kafka/web-socket-constants.ts';
@@ -43,6 +49,20 @@ export const byName: Naming = ({ nodeId, rack = null }) => ({
   rack,
 });
 
+/** Describes the cluster, with the brokers that this one cannot reach but that may be running. */
+export async function clusterOf(broker: LocalBroker): Promise<ClusterDescription> {
+  return broker.connectivity().completeCluster(await broker.describeCluster());
+}
+
+/** Describes topics, with the leaders that only this broker's peers can reach. */
+export async function topicsOf(
+  broker: LocalBroker,
+  names?: readonly string[],
+): Promise<TopicDescription[]> {
+  const topics = await broker.describeTopics(names);
+  return topics.map((topic) => broker.connectivity().completeTopic(topic));
+}
+
 /** Like Kafka, omits brokers that are down, because a client could not connect to them. */
 export function kafkaNodes({ brokers, nodeId }: ClusterDescription, nodeOf: Naming): KafkaNode[] {
   return brokers
@@ -52,10 +72,21 @@ export function kafkaNodes({ brokers, nodeId }: ClusterDescription, nodeOf: Nami
 
 /**
  * Returns the controller id to report to a client. This is the leader of the metadata partition if
- * that broker is in `nodes`. Otherwise this broker reports itself, which works because every broker
- * forwards admin requests to the real controller.
+ * that broker is in `nodes`. Otherwise any broker will do, because they all forward admin requests.
+ * A broker that is cut off cannot, so it names one that it does not reach.
  */
-export function controllerIdOf(cluster: ClusterDescription, nodes: readonly KafkaNode[]): number {
-  const isListed = nodes.some(({ nodeId }) => nodeId === cluster.controller);
-  return isListed ? cluster.controller! : cluster.nodeId;
+export function controllerIdOf(
+  cluster: ClusterDescription,
+  nodes: readonly KafkaNode[],
+  connectivity: Connectivity,
+): number {
+  if (nodes.some(({ nodeId }) => nodeId === cluster.controller)) return cluster.controller!;
+  return beyondReach(nodes, connectivity)[0]?.nodeId ?? cluster.nodeId;
+}
+
+/** If this broker is cut off, returns the brokers among which a majority may be working. */
+export function beyondReach(nodes: readonly KafkaNode[], connectivity: Connectivity): KafkaNode[] {
+  return connectivity.isCutOff()
+    ? nodes.filter(({ nodeId }) => !connectivity.isReached(nodeId))
+    : [];
 }

@@ -5,6 +5,7 @@ import type { KafkaRequest } from '../../protocol/kafka/frames.ts';
 import type { ApiName, ResponseDraft } from '../../protocol/kafka/api-registry.ts';
 import type { Naming } from './advertised-brokers.ts';
 import type { Workarounds } from './client-recognizer.ts';
+import type { ClientRedirect } from './client-redirect.ts';
 import type { ClientFetchSession } from './fetch-session-cache.ts';
 import type { RetriedRequests } from './retried-requests.ts';
 import type { ConnectionTransactions } from './late-requests.ts';
@@ -54,6 +55,7 @@ export interface CallContext {
    */
   readonly retried: RetriedRequests;
   readonly reads: ReadAhead;
+  readonly redirect: ClientRedirect;
   readonly transactions: ConnectionTransactions;
   readonly fetchSession: ClientFetchSession;
   /** The share sessions of all connections. */

@@ -4,6 +4,7 @@
  */
 import type { Authorizer } from '../../broker/access-control/authorizer-types.ts';
 import type { ClientQuotas } from '../../broker/access-control/quotas/client-quotas.ts';
+import type { Connectivity } from '../../cluster/leaders/connectivity.ts';
 import type { LocalBroker } from '../../cluster/local-broker.ts';
 import type { Clock } from '../../platform/clock.ts';
 import { ConnectionGuard, INTERNAL_ERROR } from '../../platform/connection-guard.ts';
@@ -50,6 +51,7 @@ export class KafkaSessions {
   private readonly modules: KafkaSessionModules;
   private readonly addresses: AddressLimits;
   private readonly drainMs: number;
+  private readonly stopRedirecting: () => void;
   private isClosing = false;
   private emptied = (): void => undefined;
 
@@ -79,6 +81,9 @@ export class KafkaSessions {
       autoCreatesTopics: options.autoCreatesTopics,
       diskSpace: options.diskSpace,
     };
+    this.stopRedirecting = this.connectivity.whilePartial(() => {
+      for (const session of [...this.sessions]) session.guard.run(() => session.redirect.check());
+    });
     meter.gauge('flotilla_kafka_connections', 'Open Kafka client connections.', [], () => [
       { labels: {}, value: this.sessions.size },
     ]);
@@ -100,6 +105,10 @@ export class KafkaSessions {
       [],
       () => [{ labels: {}, value: shareSessions.size }],
     );
+  }
+
+  get connectivity(): Connectivity {
+    return this.modules.broker.connectivity();
   }
 
   get limits(): KafkaLimits {
@@ -151,6 +160,7 @@ export class KafkaSessions {
   /** Stops accepting clients, and finishes the requests in flight for up to `drainMs`. */
   async close(): Promise<void> {
     this.isClosing = true;
+    this.stopRedirecting();
     if (this.sessions.size === 0) return;
     const empty = new Promise<void>((resolve) => (this.emptied = resolve));
     const deadline = this.modules.clock.setTimer(this.drainMs, () => {

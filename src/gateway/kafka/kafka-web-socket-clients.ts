@@ -3,8 +3,9 @@
  * URL names the broker that the client wants. If that is another broker, the connection is relayed
  * to it.
  *
- * While that broker is unreachable, this broker responds in its place, with not-leader errors that
- * name the current leaders. This redirects the client faster than closing the connection would.
+ * While that broker is down, this broker responds in its place, with not-leader errors that name
+ * the current leaders. This redirects the client faster than closing the connection would. If that
+ * broker may be running behind a broken link, the client is refused, so that it tries its next URL.
  */
 import type { FrameBudget } from '../../base/frame-budget.ts';
 import type { NodeId } from '../../model/ids.ts';
@@ -20,6 +21,7 @@ import type { SessionConnection } from '../session-connection-type.ts';
 import { rejectConnection } from '../reject-connection.ts';
 import { byName } from './advertised-brokers.ts';
 import { ByteStream } from './byte-stream.ts';
+import { UNREACHABLE_BROKERS } from './client-redirect.ts';
 import { Relay } from './relay.ts';
 import type { KafkaSession } from './session.ts';
 import type { KafkaSessions } from './kafka-sessions.ts';
@@ -82,6 +84,16 @@ export class KafkaWebSocketClients {
       });
       return client;
     });
+  }
+
+  /** Why a client that wants this broker should use another URL. Undefined if it need not. */
+  refusalOf(wanted: number): string | undefined {
+    const { others, sessions } = this.modules;
+    const broker = wanted as NodeId;
+    if (!others.isKnown(broker) || others.isConnected(broker)) return undefined;
+    const { connectivity } = sessions;
+    if (!connectivity.isPartial() || !connectivity.mayBeRunning(broker)) return undefined;
+    return `This broker cannot reach broker ${broker}; connect through another one.`;
   }
 
   /**
@@ -155,6 +167,7 @@ export class KafkaWebSocketClients {
     const clock = sessions.guardOf(connection).clock(this.modules.clock);
     const check = (): void => {
       if (others.isConnected(broker)) session.drain(`broker ${broker} can be reached again`);
+      else if (this.refusalOf(broker) !== undefined) session.drain(UNREACHABLE_BROKERS);
       else timer = clock.setTimer(PLACEHOLDER_CHECK_MS, check);
     };
     let timer = clock.setTimer(PLACEHOLDER_CHECK_MS, check);

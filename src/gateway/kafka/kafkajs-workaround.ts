@@ -8,42 +8,56 @@
  * names a single broker as the leader of all partitions, and that broker forwards requests to the
  * real leaders.
  */
-import type { ClusterDescription } from '../../api/broker-api.ts';
+import type { ClusterDescription, TopicDescription } from '../../api/broker-api.ts';
 import type { LocalBroker } from '../../cluster/local-broker.ts';
 import type { NodeId } from '../../model/ids.ts';
 import { murmur2 } from '../../record/murmur2.ts';
-import { kafkaNodes, type KafkaNode } from './advertised-brokers.ts';
+import { beyondReach, clusterOf, kafkaNodes, type KafkaNode } from './advertised-brokers.ts';
 import type { CallContext } from './handler-types.ts';
+
+interface ClusterView {
+  readonly cluster: ClusterDescription;
+  readonly nodes: readonly KafkaNode[];
+  /** The topics that the client has requested. */
+  readonly topics?: readonly TopicDescription[];
+}
 
 /**
  * Chooses the broker that is reported to this kafkajs client as the leader of every partition.
  * Returns undefined if the real leaders must be reported.
  *
  * The choice is based on a hash of the client id, which spreads clients across brokers. Every
- * broker makes the same choice while the chosen broker is up. Switching brokers could reorder the
- * client's writes and would interrupt its long polls.
+ * broker makes the same choice while the chosen broker reaches all running brokers. Switching
+ * brokers could reorder the client's writes and would interrupt its long polls.
  */
 export function oneLeaderFor(
   clientId: string | null,
-  {
-    cluster,
-    nodes,
-  }: { readonly cluster: ClusterDescription; readonly nodes: readonly KafkaNode[] },
-  broker: Pick<LocalBroker, 'isLeaderProxy'>,
+  { cluster, nodes, topics = [] }: ClusterView,
+  broker: Pick<LocalBroker, 'isLeaderProxy' | 'connectivity'>,
 ): NodeId | undefined {
-  const connected = cluster.brokers.filter(({ isConnected }) => isConnected);
-  // Disable the workaround if any connected broker runs an older version. That broker would report
+  const connectivity = broker.connectivity();
+  const choose = (candidates: readonly KafkaNode[]): NodeId | undefined =>
+    greatestOf(candidates, ({ nodeId }) => weightOf(clientId ?? '', nodeId))?.nodeId;
+  // A broker that is cut off keeps only the clients for which it can still do something.
+  const others = beyondReach(nodes, connectivity);
+  const hasLeader = ({ partitions }: TopicDescription): boolean =>
+    partitions.some(({ leader }) => leader !== undefined);
+  if (others.length > 0 && !topics.some(hasLeader)) return choose(others);
+  const listed = cluster.brokers.filter(({ isConnected }) => isConnected);
+  // Disable the workaround if any listed broker runs an older version. That broker would report
   // the real leaders, and reject requests for partitions that it does not lead.
-  if (connected.some(({ nodeId }) => broker.isLeaderProxy(nodeId) === false)) return undefined;
-  const proxies = nodes.filter(({ nodeId }) => broker.isLeaderProxy(nodeId) === true);
-  return greatestOf(proxies, ({ nodeId }) => weightOf(clientId ?? '', nodeId))?.nodeId;
+  if (listed.some(({ nodeId }) => broker.isLeaderProxy(nodeId) === false)) return undefined;
+  const proxies = nodes.filter(
+    ({ nodeId }) => connectivity.isReached(nodeId) && broker.isLeaderProxy(nodeId) === true,
+  );
+  return choose(proxies.filter(({ nodeId }) => connectivity.reachesAll(nodeId))) ?? choose(proxies);
 }
 
 /** Whether this broker should forward the client's read to the partition leader. */
 export async function isForwarded(clientId: string | null, at: CallContext): Promise<boolean> {
   const { broker, nodeOf, workarounds } = at;
   if (workarounds.forwardsReads !== 'if-misdirected') return workarounds.forwardsReads === 'always';
-  const cluster = await broker.describeCluster();
+  const cluster = await clusterOf(broker);
   const nodes = kafkaNodes(cluster, nodeOf);
   return oneLeaderFor(clientId, { cluster, nodes }, broker) === cluster.nodeId;
 }
@@ -52,7 +66,7 @@ export async function isForwarded(clientId: string | null, at: CallContext): Pro
  * Scores a broker for a client. The client uses the broker with the highest score (rendezvous
  * hashing). So when a broker joins or leaves, clients move only to or from that broker.
  */
-function weightOf(clientId: string, nodeId: NodeId): number {
+export function weightOf(clientId: string, nodeId: NodeId): number {
   return murmur2(new TextEncoder().encode(`${nodeId} ${clientId}`)) >>> 0;
 }
 

@@ -4,7 +4,7 @@
  */
 import { ERRORS } from '../../model/errors.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
-import { kafkaNodes, type KafkaNode } from './advertised-brokers.ts';
+import { clusterOf, kafkaNodes, topicsOf, type KafkaNode } from './advertised-brokers.ts';
 import type { CallContext } from './handler-types.ts';
 
 export interface LeaderHint {
@@ -29,10 +29,10 @@ export class LeaderHints {
       errorCode === ERRORS.FENCED_LEADER_EPOCH.code;
     if (!this.isWanted || !isRequesting) return undefined;
     const { broker, nodeOf } = this.at;
-    const [topic] = await broker.describeTopics([tp.topic]);
+    const [topic] = await topicsOf(broker, [tp.topic]);
     const partition = topic?.partitions[tp.partition];
     if (partition?.leader === undefined) return undefined;
-    const nodes = kafkaNodes(await broker.describeCluster(), nodeOf);
+    const nodes = kafkaNodes(await clusterOf(broker), nodeOf);
     const node = nodes.find(({ nodeId }) => nodeId === partition.leader);
     if (node === undefined) return undefined;
     this.hinted.set(node.nodeId, node);

@@ -52,6 +52,7 @@ import type { Naming } from './advertised-brokers.ts';
 import { Disconnect, type CallContext, type ClientFacts } from './handler-types.ts';
 import { handleRequest, SERVED } from './handle-request.ts';
 import { ClientRecognizer } from './client-recognizer.ts';
+import { ClientRedirect, REDIRECT_CLOSE_CODE } from './client-redirect.ts';
 import { LoginExpired } from './connection-errors.ts';
 import { ClientFetchSession, type FetchSessions } from './fetch-session-cache.ts';
 import { RetriedRequests } from './retried-requests.ts';
@@ -127,6 +128,7 @@ const HEADER_BYTES_MIN = 8;
 
 export class KafkaSession implements ConnectionHandlers {
   readonly guard: ConnectionGuard;
+  readonly redirect: ClientRedirect;
   private readonly modules: KafkaSessionModules;
   private readonly connection: SessionConnection;
   private readonly nodeOf: Naming;
@@ -202,6 +204,12 @@ export class KafkaSession implements ConnectionHandlers {
       broker: this.access.broker,
       clock,
       gone: this.disconnected.signal,
+    });
+    this.redirect = new ClientRedirect({
+      clock,
+      connectivity: () => modules.broker.connectivity(),
+      drain: (reason) => this.drain(reason),
+      end: (reason) => this.end(reason, REDIRECT_CLOSE_CODE),
     });
     const { rights } = this.access;
     // All sessions use the same `SharedFetches` object, but their clients have different
@@ -470,6 +478,7 @@ export class KafkaSession implements ConnectionHandlers {
       nodeOf: this.nodeOf,
       retried: this.retried,
       reads: this.reads,
+      redirect: this.redirect,
       fetchSession: this.fetchSession,
       shareSessions: this.modules.shareSessions,
       transactions: this.transactions,

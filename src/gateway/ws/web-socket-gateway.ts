@@ -67,6 +67,8 @@ interface ClientSession {
 
 /** Accepts clients of the `kafka` subprotocol. */
 export interface KafkaOverWebSocket {
+  /** Why a client that wants this broker should use another URL. Undefined if it need not. */
+  refusalOf(broker: number): string | undefined;
   /**
    * Starts a Kafka session on the connection. `broker` is the id of the broker that the client
    * asked for, or undefined if any broker will do. `login` is set only if the listener requires
@@ -299,6 +301,10 @@ export class WebSocketGateway {
       return [403, `This broker does not allow web pages of ${headers.origin} to connect.`];
     }
     if (this.isClosing) return [503, 'The broker is stopping.'];
+    const unreachable = query.has(BROKER_PARAMETER)
+      ? this.kafka?.refusalOf(Number(broker))
+      : undefined;
+    if (unreachable !== undefined) return [503, unreachable];
     const connections = this.clients.size + this.httpReaders();
     if (connections >= this.limits.connectionsMax) {
       return [503, `This broker has ${connections} connections, the maximum.`];

@@ -5,7 +5,7 @@
  */
 import { BrokerError } from '../../../model/errors.ts';
 import { operationsOn } from '../authorized-operations.ts';
-import { controllerIdOf, kafkaNodes, type KafkaNode } from '../advertised-brokers.ts';
+import { clusterOf, controllerIdOf, kafkaNodes, type KafkaNode } from '../advertised-brokers.ts';
 import type { Handler } from '../handler-types.ts';
 import { adminError, NO_ERROR } from '../error-codes.ts';
 
@@ -13,7 +13,7 @@ const [BROKERS, CONTROLLERS] = [1, 2];
 
 export const describeCluster: Handler<'DescribeCluster'> = async ({ body }, at) => {
   const { broker, nodeOf, access } = at;
-  const cluster = await broker.describeCluster();
+  const cluster = await clusterOf(broker);
   const { clusterId } = cluster;
   if (body.endpointType !== BROKERS) {
     const rejection = new BrokerError(
@@ -30,7 +30,7 @@ export const describeCluster: Handler<'DescribeCluster'> = async ({ body }, at) 
   return {
     errorCode: NO_ERROR,
     clusterId,
-    controllerId: controllerIdOf(cluster, nodes),
+    controllerId: controllerIdOf(cluster, nodes, broker.connectivity()),
     brokers: shown.map((node) => {
       const { nodeId, ...place } = node;
       return { brokerId: nodeId, ...place, isFenced: !isUp(node) };

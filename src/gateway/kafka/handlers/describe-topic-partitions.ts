@@ -5,7 +5,7 @@ import type { TopicDescription } from '../../../api/broker-api.ts';
 import { isOwnTopic } from '../../../model/topic-partition.ts';
 import type { RequestBody, ResponseDraft } from '../../../protocol/kafka/api-registry.ts';
 import { operationsOn } from '../authorized-operations.ts';
-import { kafkaNodes, type KafkaNode } from '../advertised-brokers.ts';
+import { clusterOf, kafkaNodes, topicsOf, type KafkaNode } from '../advertised-brokers.ts';
 import type { Handler } from '../handler-types.ts';
 import { errorNamed, NO_ERROR } from '../error-codes.ts';
 import { describedPartition } from '../partition-metadata-responses.ts';
@@ -32,11 +32,9 @@ export const describeTopicPartitions: Handler<'DescribeTopicPartitions'> = async
   { broker, nodeOf, access },
 ) => {
   const { topics: requested, cursor, responsePartitionLimit } = body;
-  const nodes = kafkaNodes(await broker.describeCluster(), nodeOf);
+  const nodes = kafkaNodes(await clusterOf(broker), nodeOf);
   const names = requested.length === 0 ? undefined : requested.map(({ name }) => name);
-  const topics = (await broker.describeTopics(names)).toSorted((a, b) =>
-    compareNames(a.name, b.name),
-  );
+  const topics = (await topicsOf(broker, names)).toSorted((a, b) => compareNames(a.name, b.name));
   let left = Math.min(Math.max(responsePartitionLimit, 1), PARTITIONS_MAX);
   const drafts: TopicDraft[] = [];
   for (const topic of topics) {

@@ -149,7 +149,7 @@ async function readAll(request: Request, at: CallContext): Promise<readonly Resp
       : forwardsReads === 'always';
   const reader = forwards ? at.reads : at.broker.own;
   const { bytesMin, bytesMax, room, waitMsMax, signal } = limitsOf(body, at);
-  const outcomes = await reader.read({
+  const reading = reader.read({
     bytesMin,
     bytesMax,
     room,
@@ -159,6 +159,9 @@ async function readAll(request: Request, at: CallContext): Promise<readonly Resp
     waitMsMax: names.includes(undefined) ? 0 : waitMsMax,
     first: client.fetches % Math.max(partitions.length, 1),
   });
+  // A forwarded fetch reports no error for an unreachable leader, so the client would stay here.
+  const lacksLeader = () => partitions.some((tp) => at.broker.connectivity().lacksLeader(tp));
+  const outcomes = await (forwards ? at.redirect.during(reading, lacksLeader) : reading);
   const reported =
     emptyBatchAs === undefined
       ? outcomes

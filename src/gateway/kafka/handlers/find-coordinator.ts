@@ -5,7 +5,8 @@
  */
 import { BrokerError } from '../../../model/errors.ts';
 import type { KafkaNode } from '../advertised-brokers.ts';
-import type { CallContext, Handler } from '../handler-types.ts';
+import { REDIRECT_CLOSE_CODE, UNREACHABLE_BROKERS } from '../client-redirect.ts';
+import { Disconnect, type CallContext, type Handler } from '../handler-types.ts';
 import { groupError, NO_ERROR, type Rejection } from '../error-codes.ts';
 import { asFinal } from '../transactions.ts';
 
@@ -57,6 +58,10 @@ async function find(
     }
     return { ...node, errorCode: NO_ERROR, errorMessage: null };
   } catch (error) {
+    // After an error code, kafkajs would ask this broker five more times.
+    if (error instanceof BrokerError && error.retriable && broker.connectivity().isPartial()) {
+      throw new Disconnect(UNREACHABLE_BROKERS, REDIRECT_CLOSE_CODE);
+    }
     return {
       nodeId: -1,
       host: '',

@@ -29,7 +29,10 @@ function identityFor(
   // If there is no controller, retry here instead of returning an error. No retriable error works
   // for all clients: sarama gives up on COORDINATOR_LOAD_IN_PROGRESS, and the Java producer fails
   // internally on COORDINATOR_NOT_AVAILABLE.
-  if (transactionalId === null) return at.retried.ask(() => at.broker.initProducerId());
+  if (transactionalId === null) {
+    const identity = at.retried.ask(() => at.broker.initProducerId());
+    return at.redirect.during(identity, () => at.broker.connectivity().lacksController());
+  }
   // Some clients send 0 to mean that they have no producer id, so treat 0 that way. This is safe
   // because a transactional producer never gets producer id 0.
   const named =

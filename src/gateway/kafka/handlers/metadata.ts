@@ -10,7 +10,13 @@ import { isOwnTopic } from '../../../model/topic-partition.ts';
 import type { RequestBody, ResponseDraft } from '../../../protocol/kafka/api-registry.ts';
 import { CLOSE } from '../../websocket-close-codes.ts';
 import { operationsOn } from '../authorized-operations.ts';
-import { controllerIdOf, kafkaNodes, type KafkaNode } from '../advertised-brokers.ts';
+import {
+  clusterOf,
+  controllerIdOf,
+  kafkaNodes,
+  topicsOf,
+  type KafkaNode,
+} from '../advertised-brokers.ts';
 import { Disconnect, type CallContext, type Handler } from '../handler-types.ts';
 import { errorNamed, NO_ERROR } from '../error-codes.ts';
 import { lostNodes } from '../librdkafka-workaround.ts';
@@ -19,25 +25,31 @@ import { isNameHidden, NO_ID } from '../topic-ids.ts';
 import { describedPartition } from '../partition-metadata-responses.ts';
 
 type TopicDraft = ResponseDraft<'Metadata'>['topics'][number];
+/** `hidden` is the response for a topic id whose name is unknown or must not be shown. */
+type RequestedTopic = TopicDescription | { readonly hidden: TopicDraft };
 
 export const metadata: Handler<'Metadata'> = async (request, at) => {
   const { version, body } = request;
   const requested = version === 0 && body.topics?.length === 0 ? null : body.topics;
   const mayCreate = at.autoCreatesTopics && body.allowAutoTopicCreation;
-  const cluster = await at.broker.describeCluster();
+  const cluster = await clusterOf(at.broker);
   const nodes = kafkaNodes(cluster, at.nodeOf);
   // This broker knows nothing of the cluster yet, so the client should ask another one.
   if (nodes.length === 0) {
     throw new Disconnect('this broker has not found its cluster yet', CLOSE.tryAgainLater);
   }
+  const found: readonly RequestedTopic[] =
+    requested === null
+      ? await topicsOf(at.broker)
+      : await requestedTopics(requested, { version, at, mayCreate });
+  const described = found.filter((one) => 'partitions' in one);
+  if (described.some(lacksLeader)) at.redirect.respondedWithoutLeader();
   const { seesOneLeader, failsOnLeaderlessPartition } = at.workarounds;
-  const leader = seesOneLeader && oneLeaderFor(request.clientId, { cluster, nodes }, at.broker);
+  const view = { cluster, nodes, topics: described };
+  const leader = seesOneLeader && oneLeaderFor(request.clientId, view, at.broker);
   const hasErrors = leader === undefined && !failsOnLeaderlessPartition;
   const naming = { nodes, leader, hasErrors };
-  const topics =
-    requested === null
-      ? (await at.broker.describeTopics()).map((topic) => topicOf(topic, naming))
-      : await requestedTopics(requested, { version, at, naming, mayCreate });
+  const topics = found.map((one) => ('partitions' in one ? topicOf(one, naming) : one.hidden));
   const operationsOf = (name: string): Partial<TopicDraft> =>
     body.includeTopicAuthorizedOperations
       ? { topicAuthorizedOperations: operationsOn({ kind: 'topic', name }, at.access) }
@@ -45,7 +57,7 @@ export const metadata: Handler<'Metadata'> = async (request, at) => {
   return {
     brokers: [...nodes, ...lostNodes(cluster, at)],
     clusterId: cluster.clusterId,
-    controllerId: controllerIdOf(cluster, nodes),
+    controllerId: controllerIdOf(cluster, nodes, at.broker.connectivity()),
     topics: topics.map((topic) => ({ ...topic, ...operationsOf(topic.name ?? '') })),
     ...(body.includeClusterAuthorizedOperations
       ? { clusterAuthorizedOperations: operationsOn({ kind: 'cluster' }, at.access) }
@@ -56,14 +68,13 @@ export const metadata: Handler<'Metadata'> = async (request, at) => {
 interface RequestContext {
   readonly version: number;
   readonly at: CallContext;
-  readonly naming: LeaderNaming;
   readonly mayCreate: boolean;
 }
 
 async function requestedTopics(
   requested: NonNullable<RequestBody<'Metadata'>['topics']>,
-  { version, at, naming, mayCreate }: RequestContext,
-): Promise<TopicDraft[]> {
+  { version, at, mayCreate }: RequestContext,
+): Promise<RequestedTopic[]> {
   // A topic is requested by id if its name is null. The Java client sends an empty name instead of
   // null, so an empty name with an id counts too.
   const isById = requested.map(
@@ -73,15 +84,24 @@ async function requestedTopics(
     isById[index] ? at.broker.own.topicName(topicId) : name!,
   );
   const known = names.filter((name) => name !== undefined);
-  const described = new Map((await at.broker.describeTopics(known)).map((one) => [one.name, one]));
+  const described = new Map((await topicsOf(at.broker, known)).map((one) => [one.name, one]));
   if (mayCreate) await createMissing(described, at);
   return requested.map(({ topicId }, index) => {
     const name = names[index];
-    if (name === undefined) return unknownId(topicId, version);
-    const topic = topicOf(described.get(name)!, naming);
+    if (name === undefined) return { hidden: unknownId(topicId, version) };
+    const topic = described.get(name)!;
     if (!isById[index] || !isNameHidden(name, at.access)) return topic;
-    return { ...unknownId(topicId, version), errorCode: topic.errorCode };
+    return { hidden: { ...unknownId(topicId, version), errorCode: errorCodeOf(topic) } };
   });
+}
+
+function lacksLeader({ error, partitions }: TopicDescription): boolean {
+  if (error?.name === 'LEADER_NOT_AVAILABLE') return true;
+  return partitions.some(({ leader }) => leader === undefined);
+}
+
+function errorCodeOf({ error }: TopicDescription): number {
+  return error === undefined ? NO_ERROR : errorNamed(error).code;
 }
 
 /**
@@ -113,7 +133,7 @@ async function create(
       return;
     }
   }
-  const [created] = await broker.describeTopics([name]);
+  const [created] = await topicsOf(broker, [name]);
   topics.set(name, created!);
 }
 
@@ -129,9 +149,9 @@ interface LeaderNaming {
 }
 
 function topicOf(topic: TopicDescription, { nodes, leader, hasErrors }: LeaderNaming): TopicDraft {
-  const { name, topicId = NO_ID, error, partitions } = topic;
+  const { name, topicId = NO_ID, partitions } = topic;
   return {
-    errorCode: error === undefined ? NO_ERROR : errorNamed(error).code,
+    errorCode: errorCodeOf(topic),
     name,
     topicId,
     isInternal: isOwnTopic(name),

@@ -10,7 +10,12 @@ import type { Acks, ProduceReceipt } from '../../../api/broker-api.ts';
 import { BrokerError } from '../../../model/errors.ts';
 import type { TransactionClaim } from '../../../model/transaction-types.ts';
 import type { RequestBody, ResponseDraft } from '../../../protocol/kafka/api-registry.ts';
-import { BATCH_HEADER_BYTES, producerEpochAt, producerIdAt } from '../../../record/batch-header.ts';
+import {
+  BATCH_HEADER_BYTES,
+ 
+  producerEpochAt,
+  producerIdAt,
+} from '../../../record/batch-header.ts';
 import { isInTransaction } from '../../../record/transaction-marker.ts';
 import { CLOSE } from '../../websocket-close-codes.ts';
 import { Disconnect, type CallContext, type Handler } from '../handler-types.ts';
@@ -56,7 +61,10 @@ export const produce: Handler<'Produce'> = async ({ version, body }, at) => {
         };
   if (transaction?.reusesSequences) rejectStaleConnection(topicData, at);
   const produceContext = { at, version, acks, timeoutMs, hints, transaction };
-  const responses = await Promise.all(topicData.map((topic) => writeTopic(topic, produceContext)));
+  const responses = await at.redirect.during(
+    Promise.all(topicData.map((topic) => writeTopic(topic, produceContext))),
+    () => topicData.some((topic) => lacksLeader(topic, produceContext)),
+  );
   if (acks !== 0) return { responses, nodeEndpoints: hints.endpoints };
   for (const { partitionResponses } of responses) {
     const failed = partitionResponses.find(({ errorCode }) => errorCode !== NO_ERROR);
@@ -85,9 +93,21 @@ function rejectStaleConnection(
   throw new Disconnect(reason, CLOSE.tryAgainLater);
 }
 
+function nameOf(topic: TopicData, { at, version }: ProduceContext): string | undefined {
+  return version >= IDS_FROM ? at.broker.own.topicName(topic.topicId) : topic.name;
+}
+
+function lacksLeader(data: TopicData, produceContext: ProduceContext): boolean {
+  const topic = nameOf(data, produceContext);
+  if (topic === undefined) return false;
+  const connectivity = produceContext.at.broker.connectivity();
+  return data.partitionData.some(({ index }) =>
+    connectivity.lacksLeader({ topic, partition: index }),
+  );
+}
+
 async function writeTopic(topic: TopicData, produceContext: ProduceContext): Promise<TopicOutcome> {
-  const { at, version } = produceContext;
-  const name = version >= IDS_FROM ? at.broker.own.topicName(topic.topicId) : topic.name;
+  const name = nameOf(topic, produceContext);
   const partitionResponses = topic.partitionData.map((data) => write(name, data, produceContext));
   return {
     name: topic.name,

@@ -10,6 +10,7 @@ import { nodeId, term } from '../../../../src/model/ids.ts';
 import { CLUSTER_ID, TOPIC_ID } from '../broker.ts';
 import { settle } from '../recording-connection.ts';
 import { localBroker, SessionWorld } from './session-world.ts';
+import { FULL_CONNECTIVITY } from './session-world.ts';
 
 /** The brokers in `down` are not connected to the responding broker. */
 function clusterOf(count: number, down: readonly number[] = []): ClusterDescription {
@@ -34,7 +35,7 @@ function leaderOf(cluster: ClusterDescription, asked: Asked = {}): number | unde
   return oneLeaderFor(
     clientId,
     { cluster, nodes: kafkaNodes(cluster, byAddress('PLAINTEXT')) },
-    { isLeaderProxy: asked.isLeaderProxy ?? (() => true) },
+    { isLeaderProxy: asked.isLeaderProxy ?? (() => true), connectivity: () => FULL_CONNECTIVITY },
   );
 }
 

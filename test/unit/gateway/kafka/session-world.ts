@@ -13,6 +13,7 @@ import { RejectionLog } from '../../../../src/gateway/rejection-log.ts';
 import { SharedFetches } from '../../../../src/gateway/shared-fetches.ts';
 import { PendingLogins } from '../../../../src/gateway/pending-logins.ts';
 import type { Authentication } from '../../../../src/model/sasl-authentication-interfaces.ts';
+import type { Connectivity } from '../../../../src/cluster/leaders/connectivity.ts';
 import { BrokerError } from '../../../../src/model/errors.ts';
 import { decodeResponse, encodeRequest } from '../../../../src/protocol/kafka/frames.ts';
 import type {
@@ -26,6 +27,19 @@ import { ManualClock, RecordingConnection } from '../recording-connection.ts';
 
 const CLIENT_ID = 'test';
 
+export const FULL_CONNECTIVITY: Connectivity = {
+  isCutOff: () => false,
+  isPartial: () => false,
+  whilePartial: () => () => undefined,
+  isReached: () => true,
+  mayBeRunning: () => true,
+  reachesAll: () => true,
+  lacksLeader: () => false,
+  lacksController: () => false,
+  completeCluster: (cluster) => cluster,
+  completeTopic: (topic) => topic,
+};
+
 export function localBroker(
   own: Partial<OwnReplicas> = {},
   others: Partial<Omit<LocalBroker, 'own'>> = {},
@@ -36,6 +50,7 @@ export function localBroker(
     deleteRecords: others.deleteRecords ?? refuse,
     limitCopies: others.limitCopies ?? refuse,
     changeTopicConfig: others.changeTopicConfig ?? refuse,
+    connectivity: others.connectivity ?? (() => FULL_CONNECTIVITY),
     isLeaderProxy: others.isLeaderProxy ?? (() => true),
     lostMsAgo: others.lostMsAgo ?? (() => undefined),
     findTransactionCoordinator: others.findTransactionCoordinator ?? refuse,

@@ -1,0 +1,38 @@
+/**
+ * What this broker can tell Kafka clients about the brokers that it cannot reach. A client believes
+ * whichever broker it asks, and forgets the brokers that are not listed. So "I cannot reach it"
+ * must not be reported as "it is down":
+ *
+ * - While a link is down, the broker asks its other peers which brokers they reach, and which
+ *   partitions those lead.
+ * - A broker that finds no majority of the metadata voters that way is cut off. It cannot tell
+ *   which brokers are running, and lists them all.
+ */
+import type { ClusterDescription, TopicDescription } from '../../api/broker-api.ts';
+import type { NodeId } from '../../model/ids.ts';
+import type { TopicPartition } from '../../model/topic-partition.ts';
+
+export interface Connectivity {
+  /** True if neither this broker nor its peers reach a majority of the metadata voters. */
+  isCutOff(): boolean;
+  /**
+   * True if this broker has been unable to reach a broker for a while, and that broker may be
+   * running. Clients may then be better served elsewhere.
+   */
+  isPartial(): boolean;
+  /** Calls the listener twice a second while `isPartial`. Returns a function that removes it. */
+  whilePartial(listener: () => void): () => void;
+  /** True if this broker or one of its peers is connected to the broker. */
+  isReached(broker: NodeId): boolean;
+  /** Whether to list the broker to Kafka clients. */
+  mayBeRunning(broker: NodeId): boolean;
+  /** False if the broker is known to lack a link to a running broker. */
+  reachesAll(broker: NodeId): boolean;
+  /** True if this broker knows the partition, but cannot reach a leader of it. */
+  lacksLeader(tp: TopicPartition): boolean;
+  lacksController(): boolean;
+  /** Returns the description with `isConnected` set for every broker that may be running. */
+  completeCluster(cluster: ClusterDescription): ClusterDescription;
+  /** Adds the leaders that only this broker's peers can reach. */
+  completeTopic(topic: TopicDescription): TopicDescription;
+}

@@ -1,0 +1,153 @@
+// Goal: a broker that cannot reach others does not report them as down, sends away the Kafka
+// clients that it cannot serve, and keeps those that it can.
+// Method: three simulated brokers with cut links, and clients that reach all of them.
+// `npm run suite -- split-network` does the same with real clients.
+import { describe, expect, test } from 'vitest';
+import { hostOf } from '../../../src/sim/sim-cluster.ts';
+import { ProfiledClient, type ProfileName } from '../../support/kafka-client-profiles.ts';
+import { nameOf } from '../../support/kafka-gateway-world.ts';
+import { batchOf, inWorld, pause, type World } from '../../support/sim-broker.ts';
+
+/** Partition N is led by broker N + 1. */
+const SPREAD = 'spread';
+/** Its only replica is on broker 1. */
+const LOCAL = 'local';
+
+interface SplitWorld extends World {
+  readonly cut: (broker: number, ...others: number[]) => void;
+  readonly wait: (ms: number) => Promise<void>;
+  readonly connect: (name: ProfileName, broker?: number) => Promise<ProfiledClient>;
+}
+
+function split(script: (world: SplitWorld) => Promise<void>): Promise<void> {
+  return inWorld({ brokers: 3, hasGateways: true }, async (world) => {
+    const { cluster, simulation } = world;
+    const placed = [1, 2, 3].map((id) => [id, (id % 3) + 1, ((id + 1) % 3) + 1]);
+    await cluster.broker(1).createTopic({ name: SPREAD, placed });
+    await cluster.broker(1).createTopic({ name: LOCAL, placed: [[1]] });
+    await cluster.broker(1).findCoordinator('any');
+    await pause(simulation, 1000);
+    await script({
+      ...world,
+      cut: (id, ...others) =>
+        others.forEach((other) => simulation.network.partition(hostOf(id), hostOf(other))),
+      wait: (ms) => pause(simulation, ms),
+      connect: (name, broker = 1) => ProfiledClient.connect(world, name, { broker }),
+    });
+  });
+}
+
+async function metadata({ raw, profile }: ProfiledClient, name = SPREAD) {
+  const response = await raw.ask('Metadata', profile.Metadata, { topics: [{ name }] });
+  return {
+    brokers: response.brokers.map(({ nodeId }) => nodeId),
+    controller: response.controllerId,
+    leaders: response.topics[0]!.partitions.map(({ leaderId }) => leaderId),
+  };
+}
+
+function write({ raw, profile }: ProfiledClient, name: string): Promise<string> {
+  const topicData = [{ name, partitionData: [{ index: 0, records: batchOf('a') }] }];
+  return raw.ask('Produce', profile.Produce, { acks: -1, timeoutMs: 30_000, topicData }).then(
+    ({ responses }) => nameOf(responses[0]!.partitionResponses[0]!),
+    () => 'disconnected',
+  );
+}
+
+describe('a broker that is cut off from its peers', () => {
+  test('lists all brokers, and then closes the connection so that the client asks another', () =>
+    split(async ({ cut, wait, connect }) => {
+      cut(1, 2, 3);
+      await wait(5000);
+      const client = await connect('librdkafka');
+      const seen = await metadata(client);
+      expect(seen).toEqual({ brokers: [1, 2, 3], controller: 2, leaders: [-1, -1, -1] });
+      await wait(1000);
+      expect(client.raw.isClosed).toBe(true);
+      expect((await metadata(await connect('librdkafka', 2))).brokers).toEqual([2, 3]);
+    }));
+
+  test('gives kafkajs the same leader as the majority does', () =>
+    split(async ({ cut, wait, connect }) => {
+      cut(1, 2, 3);
+      await wait(5000);
+      const { leaders } = await metadata(await connect('kafkajs', 2));
+      expect((await metadata(await connect('kafkajs'))).leaders).toEqual(leaders);
+    }));
+
+  test('disconnects clients that wait for a leader, a coordinator or a producer id', () =>
+    split(async ({ cut, wait, connect, simulation }) => {
+      const [producer, consumer] = [await connect('librdkafka'), await connect('kafkajs')];
+      cut(1, 2, 3);
+      const cutMs = simulation.now;
+      const written = write(producer, SPREAD);
+      const fetchForever = async (): Promise<never> => {
+        for (;;) await consumer.fetch([{ topic: SPREAD, partition: 1 }], { maxWaitMs: 5000 });
+      };
+      await expect(fetchForever()).rejects.toThrow();
+      expect(await written).toBe('disconnected');
+      expect(simulation.now - cutMs).toBeLessThan(7000);
+      await wait(1000);
+      const [member, idempotent] = [await connect('kafkajs'), await connect('kafkajs')];
+      const request = { transactionalId: null, transactionTimeoutMs: 1 };
+      await expect(member.raw.ask('FindCoordinator', 2, { key: 'any' })).rejects.toThrow();
+      await expect(idempotent.raw.ask('InitProducerId', 1, request)).rejects.toThrow();
+    }));
+
+  test('keeps serving a partition that it can commit', () =>
+    split(async ({ cut, wait, connect }) => {
+      const clients = [await connect('librdkafka'), await connect('kafkajs')];
+      cut(1, 2, 3);
+      await wait(5000);
+      for (const client of [...clients, await connect('kafkajs')]) {
+        for (let second = 0; second < 4; second += 1) {
+          expect((await metadata(client, LOCAL)).leaders).toEqual([1]);
+          expect(await write(client, LOCAL)).toBe('ok');
+          const [fetched] = await client.fetch([{ topic: LOCAL, partition: 0 }]);
+          expect(fetched!.highWatermark).toBeGreaterThan(second);
+          await wait(1000);
+        }
+      }
+    }));
+});
+
+describe('with one broken link', () => {
+  test('every broker reports all brokers, all leaders and the controller', () =>
+    split(async ({ cut, wait, connect }) => {
+      const before = await metadata(await connect('librdkafka'));
+      expect(before.leaders).toEqual([1, 2, 3]);
+      cut(1, 2);
+      await wait(5000);
+      for (const broker of [1, 2, 3]) {
+        const client = await connect('librdkafka', broker);
+        expect(await metadata(client)).toEqual(before);
+        await wait(1000);
+        expect(client.raw.isClosed).toBe(false);
+      }
+    }));
+
+  test.each([
+    [1, 2, 3],
+    [1, 3, 2],
+    [2, 3, 1],
+  ])('between %i and %i, every broker sends kafkajs to broker %i', (one, other, third) =>
+    split(async ({ cut, wait, connect }) => {
+      cut(one, other);
+      await wait(5000);
+      for (const broker of [1, 2, 3]) {
+        const { leaders } = await metadata(await connect('kafkajs', broker));
+        expect(leaders).toEqual([third, third, third]);
+      }
+    }),
+  );
+});
+
+test('a dead broker is not listed, and costs no client its connection', () =>
+  split(async ({ cluster, wait, connect }) => {
+    cluster.kill(1);
+    await wait(5000);
+    const client = await connect('librdkafka', 2);
+    expect(await metadata(client, LOCAL)).toMatchObject({ brokers: [2, 3], leaders: [-1] });
+    await wait(5000);
+    expect(client.raw.isClosed).toBe(false);
+  }));
