@@ -74,6 +74,12 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     command: script('test/suites/chaos/main.ts'),
     ci: [['--smoke', '--seed', '1792698757']],
   },
+  'split-network': {
+    finds: 'clients that stall while a broker is cut off from its peers (--short); needs root',
+    takes: '5 min',
+    command: script('test/suites/split-network/main.ts'),
+    ci: [['--short']],
+  },
   'storage-crashes': {
     finds: 'records lost to a crash, or to a failing or damaged disk',
     takes: '1 min',
