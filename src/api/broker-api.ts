@@ -212,6 +212,11 @@ export interface ProduceRequest extends TopicPartition {
    * the risk of writing a retry twice. Brokers set it for Kafka clients.
    */
   readonly resumesSequence?: boolean | undefined;
+  /**
+   * Declares that the producer will not send or resend an earlier batch to this partition. A leader
+   * that does not know the producer can then let it continue its sequence at the first attempt.
+   */
+  readonly isEarliest?: boolean | undefined;
 }
 
 export interface ProduceReceipt {

@@ -32,6 +32,8 @@ export interface Append {
    * retry of a batch from before the eviction is written again.
    */
   readonly resumesSequence?: boolean | undefined;
+  /** As in `ProduceRequest`. */
+  readonly isEarliest?: boolean | undefined;
   /**
    * True if the batch looks like a retry but contains different records. This happens when kafkajs
    * reuses sequence numbers (reused-sequences.ts). The leader then appends the batch

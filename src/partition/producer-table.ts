@@ -58,6 +58,11 @@ export interface KnownProducer {
    * wrong.
    */
   seenMs: number;
+  /**
+   * The producer's first batch in this log, if that did not start at sequence 0. It is not stored in
+   * a checkpoint.
+   */
+  readonly resumedWith?: Sequence;
 }
 
 /**
@@ -240,7 +245,9 @@ export class ProducerTable {
       return;
     }
     if (this.producers.size >= PRODUCERS_MAX) this.evictIdle(0.9 * PRODUCERS_MAX);
-    this.producers.set(batch.producerId, { batches: [batch], committed: 0, seenMs: nowMs });
+    const known = { batches: [batch], committed: 0, seenMs: nowMs };
+    const hasResumed = batch.baseSequence !== 0;
+    this.producers.set(batch.producerId, hasResumed ? { ...known, resumedWith: batch } : known);
   }
 
   /**
@@ -356,15 +363,21 @@ function isSameSequence(batch: ProducedBatch, wanted: Sequence): boolean {
 /**
  * True if the batch is older than all batches that are remembered for this producer. Such a batch
  * is a duplicate: the oldest remembered batch is committed, so all earlier batches are committed
- * too.
+ * too, unless they precede the batch with which the producer resumed.
  *
  * Sequence numbers wrap around, so a number counts as older only if it is behind by less than half
  * of the sequence number range.
  */
-function isForgotten({ batches, committed }: KnownProducer, wanted: Sequence): boolean {
+function isForgotten(producer: KnownProducer, wanted: Sequence): boolean {
+  const { batches, committed, resumedWith } = producer;
   const oldest = batches[0]!;
   if (committed < REMEMBERED_BATCHES || oldest.producerEpoch !== wanted.producerEpoch) return false;
-  const behind = (oldest.baseSequence - wanted.baseSequence + SEQUENCES) % SEQUENCES;
+  const behindOldest = ({ baseSequence }: Sequence): number =>
+    (oldest.baseSequence - baseSequence + SEQUENCES) % SEQUENCES;
+  const behind = behindOldest(wanted);
+  if (resumedWith?.producerEpoch === wanted.producerEpoch && behind > behindOldest(resumedWith)) {
+    return false;
+  }
   return behind >= wanted.count && behind < SEQUENCES / 2;
 }
 

@@ -152,10 +152,7 @@ export class Producers {
     else if (!this.admissions.has({ ...sequence, transactionalId })) throw notAdmitted();
     if (append.isRenumbered === true) return undefined;
     if (append.reusesSequences === true && this.repeatsAborted(sequence)) return undefined;
-    // A transactional batch of an evicted producer cannot be a retry, because a producer with an
-    // open transaction is never evicted.
-    const resumes = append.resumesSequence === true || transactionalId !== undefined;
-    const earlier = this.judge(sequence, append.hasPast, resumes);
+    const earlier = this.judge(sequence, append);
     // Reject a retry of a batch that may have been aborted. Acknowledging it would confirm records
     // that consumers never receive.
     if (earlier !== undefined && this.mayBeAborted(earlier, append)) throw abortedBefore(sequence);
@@ -197,19 +194,17 @@ export class Producers {
    * Checks a batch's producer epoch and sequence number on the leader. If the batch is new, returns
    * undefined. If it is a retry, returns the original batch. If it must be rejected, throws a
    * BrokerError.
-   *
-   * `hasPast` is true if this topic was deleted and recreated, and the producer might have written
-   * to the old topic. `resumes` is true if the producer may continue its sequence after it was
-   * evicted (`Append.resumesSequence`).
    */
-  judge(sequence: Sequence, hasPast = false, resumes = false): ProducedBatch | undefined {
-    const { table, unknownProducers } = this;
-    if (hasPast || resumes) {
-      if (table.knows(sequence.producerId)) unknownProducers.refuseBeforeBeginning(sequence);
-      else if (sequence.baseSequence === 0) unknownProducers.startAtZero(sequence);
-      else if (table.isComplete ? hasPast : resumes) return unknownProducers.admit(sequence);
+  judge(sequence: Sequence, append: Partial<Append> = {}): ProducedBatch | undefined {
+    const { table } = this;
+    // A transactional batch of an evicted producer cannot be a retry, because a producer with an
+    // open transaction is never evicted.
+    const resumes = append.resumesSequence === true || append.transactionalId !== undefined;
+    if (table.knows(sequence.producerId) || !(table.isComplete ? append.hasPast : resumes)) {
+      return table.judge(sequence, this.dates.now());
     }
-    return table.judge(sequence, this.dates.now());
+    this.unknownProducers.admit(sequence, append.isEarliest === true);
+    return undefined;
   }
 
   /**

@@ -67,6 +67,7 @@ export const produceRequest = {
       reusesSequences: request.transaction?.reusesSequences ?? null,
       ifEndOffset: request.ifEndOffset === undefined ? null : endOffset(request.ifEndOffset),
       resumesSequence: request.resumesSequence ?? null,
+      isEarliest: request.isEarliest ? true : null,
       records: request.records,
     };
   },
@@ -91,6 +92,7 @@ export const produceRequest = {
       // null.
       ifEndOffset: wire.ifEndOffset ?? undefined,
       resumesSequence: wire.resumesSequence || undefined,
+      isEarliest: wire.isEarliest || undefined,
       records: wire.records ?? NO_BYTES,
     };
   },

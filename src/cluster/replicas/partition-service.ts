@@ -193,6 +193,7 @@ export class PartitionService {
       isRenumbered: looksRepeated === true && (await isRenumbered(replica, sequence, records)),
       hasPast: header.producerId < (rules.producersBefore ?? 0),
       resumesSequence: request.resumesSequence,
+      isEarliest: request.isEarliest,
       ifEndOffset: request.ifEndOffset,
       wait: waitsForSync(replica, acks)
         ? {

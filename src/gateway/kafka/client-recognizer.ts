@@ -89,6 +89,11 @@ export interface Workarounds {
    * error, which the client reports immediately.
    */
   readonly retriesUnsupportedVersion?: true;
+  /**
+   * The client sends a batch to a new leader while an earlier one is still in flight to the old
+   * leader. So one connection does not show which batch is the earliest (write-order.ts).
+   */
+  readonly writesToTwoLeaders?: true;
 }
 
 const KAFKAJS_ADMIN_OR_SARAMA: Workarounds = { failsOnLeaderlessPartition: true };
@@ -110,6 +115,7 @@ const PLATFORMATIC: Workarounds = {
 const KAFKA_PYTHON_2_0: Workarounds = { emptyBatchAs: 'earlier-record', exposesMarkers: true };
 const LIBRDKAFKA: Workarounds = { retriesUnsupportedVersion: true };
 const LIBRDKAFKA_2_10: Workarounds = { ...LIBRDKAFKA, seesLostBrokers: true };
+const JAVA: Workarounds = { writesToTwoLeaders: true };
 const TAKEN_FOR_KAFKAJS: Workarounds = { forwardsReads: 'if-misdirected' };
 const KAFKA_GO_READER: Workarounds = { ...TAKEN_FOR_KAFKAJS, emptyBatchAs: 'earlier-record' };
 const NO_WORKAROUNDS: Workarounds = {};
@@ -208,6 +214,7 @@ export class ClientRecognizer {
     this.observe(request);
     const { name, version } = request;
     if (softwareName === 'platformatic-kafka') return PLATFORMATIC;
+    if (softwareName === 'apache-kafka-java') return JAVA;
     if (LIBRDKAFKA_NAMES.test(softwareName)) {
       const isNew = name === 'Metadata' && version >= LIBRDKAFKA_2_10_METADATA_VERSION;
       return isNew ? LIBRDKAFKA_2_10 : LIBRDKAFKA;

@@ -13,6 +13,7 @@ import type { KafkaLimits } from './limits.ts';
 import type { SaslAuthenticator } from './sasl-authenticator.ts';
 import type { ReadAhead } from './read-ahead.ts';
 import type { ShareSessions } from './share-sessions.ts';
+import type { WriteOrder } from './write-order.ts';
 
 export { Disconnect } from './connection-errors.ts';
 
@@ -54,6 +55,7 @@ export interface CallContext {
    * leaders. It retries writes after a leader change.
    */
   readonly retried: RetriedRequests;
+  readonly writeOrder: WriteOrder;
   readonly reads: ReadAhead;
   readonly redirect: ClientRedirect;
   readonly transactions: ConnectionTransactions;

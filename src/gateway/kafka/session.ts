@@ -65,6 +65,7 @@ import { ResponseQueue } from './response-queue.ts';
 import { hasAcknowledgements } from './share-acknowledgements.ts';
 import type { ShareSessions } from './share-sessions.ts';
 import { IdleTimeout } from './idle-timeout.ts';
+import { WriteOrder } from './write-order.ts';
 
 export interface KafkaSessionModules {
   /** The broker without permission checks. */
@@ -144,6 +145,7 @@ export class KafkaSession implements ConnectionHandlers {
   private readonly reads: ReadAhead;
   private readonly fetchSession: ClientFetchSession;
   private readonly transactions: ConnectionTransactions;
+  private readonly writeOrder = new WriteOrder();
   private readonly recognizer = new ClientRecognizer();
   private readonly disconnected = new AbortController();
   private readonly leaving = new AbortController();
@@ -477,6 +479,7 @@ export class KafkaSession implements ConnectionHandlers {
       served: SERVED,
       nodeOf: this.nodeOf,
       retried: this.retried,
+      writeOrder: this.writeOrder,
       reads: this.reads,
       redirect: this.redirect,
       fetchSession: this.fetchSession,

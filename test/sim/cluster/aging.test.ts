@@ -135,11 +135,11 @@ describe('idempotent producers', () => {
         const broker = world.cluster.broker(1);
         await broker.createTopic({ name: TOPIC, partitionCount: 1, replicationFactor: 1 });
         for (let id = 0; id < 100; id += 1) await broker.produce(write(id, 0));
-        for (const later of ['NOT_ENOUGH_REPLICAS', 'OUT_OF_ORDER_SEQUENCE_NUMBER']) {
+        for (let attempt = 0; attempt < 2; attempt += 1) {
           const burst = broker.produce(write(0, 0, { records: batchOf('x'.repeat(9900)) }));
           expect(await sendAsKafka(world, 0)).toBe('THROTTLING_QUOTA_EXCEEDED');
           await burst;
-          expect(await sendAsKafka(world, 1)).toBe(later);
+          expect(await sendAsKafka(world, 1)).toBe('OUT_OF_ORDER_SEQUENCE_NUMBER');
         }
         for (const sequence of [0, 1]) expect(await sendAsKafka(world, sequence)).toBe('no error');
       }));

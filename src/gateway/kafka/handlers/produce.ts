@@ -12,7 +12,7 @@ import type { TransactionClaim } from '../../../model/transaction-types.ts';
 import type { RequestBody, ResponseDraft } from '../../../protocol/kafka/api-registry.ts';
 import {
   BATCH_HEADER_BYTES,
- 
+  NONE,
   producerEpochAt,
   producerIdAt,
 } from '../../../record/batch-header.ts';
@@ -128,18 +128,24 @@ function startWrite(
   if (!isAcks(acks)) throw new BrokerError('INVALID_REQUIRED_ACKS');
   const records = data.records ?? NO_BYTES;
   data.records = null;
-  const request = {
-    topic,
-    partition: data.index,
-    acks,
-    timeoutMs,
-    records,
-    // Some clients also send their transactional id with non-transactional records. Ignore it in
-    // that case, so that the write needs no permission for that id.
-    transaction: transaction && isInTransaction(records) ? transaction : undefined,
-    resumesSequence: true,
+  const send = (isEarliest: boolean): Promise<ProduceReceipt> => {
+    const request = {
+      topic,
+      partition: data.index,
+      acks,
+      timeoutMs,
+      records,
+      // Some clients also send their transactional id with non-transactional records. Ignore it in
+      // that case, so that the write needs no permission for that id.
+      transaction: transaction && isInTransaction(records) ? transaction : undefined,
+      resumesSequence: true,
+      isEarliest,
+    };
+    return version < HINTS_FROM ? at.retried.write(request) : at.broker.own.produce(request);
   };
-  return version < HINTS_FROM ? at.retried.write(request) : at.broker.own.produce(request);
+  const hasSequence = records.length >= BATCH_HEADER_BYTES && producerIdAt(records) !== NONE;
+  if (!hasSequence || at.workarounds.writesToTwoLeaders) return send(false);
+  return at.writeOrder.track({ topic, partition: data.index }, send);
 }
 
 /** `topic` is undefined if the request has an unknown topic id. */
@@ -151,7 +157,10 @@ async function write(
   const { at, version, hints } = produceContext;
   const { index: partition } = data;
   try {
-    if (topic === undefined) throw unknownTopicId();
+    if (topic === undefined) {
+      at.writeOrder.loseTrack();
+      throw unknownTopicId();
+    }
     const receipt = await startWrite(topic, data, produceContext);
     return {
       index: partition,

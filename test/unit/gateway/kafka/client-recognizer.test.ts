@@ -108,8 +108,8 @@ test.each([
     12,
     { needsCoordinatorForwarding: true, reusesSequences: true, failsOnLeaderHints: true },
   ],
-  ['apache-kafka-java', 13, {}],
-  ['apache-kafka-java', 6, {}],
+  ['apache-kafka-java', 13, { writesToTwoLeaders: true }],
+  ['apache-kafka-java', 6, { writesToTwoLeaders: true }],
 ])(
   "a client's workarounds are chosen from its software name (%s) and its Metadata request version (%d)",
   (name, version, expected) => {
