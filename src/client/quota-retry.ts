@@ -1,25 +1,18 @@
-/** Retries for the calls that use a connection directly and count toward a byte rate quota. */
-import { BrokerError } from '../model/errors.ts';
+import { isThrottled } from '../model/quota-error.ts';
+
+/** One retry is usually enough. An older broker needs one for every 10 s of throttle time. */
+const ATTEMPTS_MAX = 30;
 
 /**
- * Repeats `request` while the client's own quota rejects it. A rejected request was not executed,
- * and it needs no backoff, because the broker delays the rejection.
+ * Repeats a request that the client's quota has rejected, for callers that use a connection
+ * directly. It needs no backoff, because the connection waits for the throttle time.
  */
-export async function retryWhileThrottled<T>(request: () => Promise<T>): Promise<T> {
-  for (;;) {
+export async function retryIfThrottled<T>(request: () => Promise<T>): Promise<T> {
+  for (let attempt = 1; ; attempt += 1) {
     try {
       return await request();
     } catch (error) {
-      if (!isThrottled(error)) throw error;
+      if (!isThrottled(error) || attempt === ATTEMPTS_MAX) throw error;
     }
   }
-}
-
-/** Only the message shows this, because an overloaded broker uses the same error code. */
-export function isThrottled(error: unknown): boolean {
-  return (
-    error instanceof BrokerError &&
-    error.errorName === 'THROTTLING_QUOTA_EXCEEDED' &&
-    /\((?:producer|consumer)_byte_rate\)/.test(error.message)
-  );
 }

@@ -23,20 +23,14 @@ export interface ThrottledClient {
 /** Kafka's `throttle_time_ms` is an int32. */
 const REPORTED_MS_MAX = 2 ** 31 - 1;
 
-export type Used = Partial<Readonly<Record<QuotaLimit, number>>>;
+type Used = Partial<Readonly<Record<QuotaLimit, number>>>;
 
 export class QuotaThrottle {
   private readonly modules: QuotaThrottleModules;
   private readonly client: ThrottledClient;
   private timer: Timer | undefined;
   private untilMs = 0;
-  /**
-   * The responses that are being delayed. Their number is bounded by the client's limit on
-   * in-flight requests.
-   */
-  private readonly held = new Set<() => void>();
   private isStopped = false;
-  private holdsNothing = false;
 
   constructor(modules: QuotaThrottleModules, client: ThrottledClient) {
     this.modules = modules;
@@ -45,10 +39,6 @@ export class QuotaThrottle {
 
   get hasQuotas(): boolean {
     return this.modules.quotas?.areSet === true || this.client.principal().grants !== undefined;
-  }
-
-  get isHolding(): boolean {
-    return this.held.size > 0;
   }
 
   get isWaiting(): boolean {
@@ -74,40 +64,10 @@ export class QuotaThrottle {
     return (quotas.perSecond({ user, clientId, grants }, limit) * THROTTLE_MS_MAX) / 1000;
   }
 
-  /**
-   * Delays the response, for protocols that cannot report a throttle time. `chargedMs` is the
-   * throttle time of any usage that was recorded before the request was executed.
-   */
-  hold(clientId: string, used: Used, response: () => void, chargedMs = 0): void {
-    this.delay(this.isStopped ? 0 : Math.max(this.charge(clientId, used), chargedMs), response);
-  }
-
-  /** Delays the response by `waitMs`, but not for so long that the client would time out. */
-  delay(waitMs: number, response: () => void): void {
-    if (waitMs === 0 || this.holdsNothing) return response();
-    const release = (): void => {
-      this.held.delete(release);
-      timer.cancel();
-      response();
-    };
-    const timer = this.modules.clock.setTimer(Math.min(waitMs, THROTTLE_MS_MAX), release);
-    this.held.add(release);
-  }
-
-  /**
-   * Sends all delayed responses and stops delaying new ones. Called when the connection is about to
-   * close.
-   */
-  letGo(): void {
-    this.holdsNothing = true;
-    for (const release of [...this.held]) release();
-  }
-
   stop(): void {
     this.isStopped = true;
     this.timer?.cancel();
     this.timer = undefined;
-    this.letGo();
   }
 
   private charge(clientId: string, used: Used): number {

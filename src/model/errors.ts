@@ -636,6 +636,8 @@ export class BrokerError extends Error {
    * completed, such as append and sync.
    */
   declare trace?: ProduceTrace;
+  /** Set if the client's own quota rejected the request: how long to wait before the next one. */
+  declare throttleMs?: number;
 
   constructor(errorName: ErrorName, detail?: string, logRange?: LogRange) {
     super(detail ?? ERRORS[errorName].message);

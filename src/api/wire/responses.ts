@@ -34,7 +34,17 @@ export const errorResponse = {
     const { code, errorName, message, retriable, logRange = null, trace, faultyRecords } = error;
     const how = trace === undefined ? null : traceToWire(trace);
     const faulty = faultyRecords === undefined ? {} : { faultyRecords: [...faultyRecords] };
-    return { code, name: errorName, message, retriable, logRange, trace: how, ...faulty };
+    const throttle = error.throttleMs === undefined ? {} : { throttleMs: error.throttleMs };
+    return {
+      code,
+      name: errorName,
+      message,
+      retriable,
+      logRange,
+      trace: how,
+      ...faulty,
+      ...throttle,
+    };
   },
   /** Finds the error by its name, or by its code if a newer broker sends a name that is not known here. */
   fromWire(wire: flotilla.v1.ErrorResponse.$Properties): BrokerError {
@@ -43,6 +53,7 @@ export const errorResponse = {
       const range = logRange ? logRangeFromWire(logRange) : undefined;
       const error = new BrokerError(name as keyof typeof ERRORS, message ?? undefined, range);
       if (wire.faultyRecords?.length) error.faultyRecords = wire.faultyRecords;
+      if (typeof wire.throttleMs === 'number') error.throttleMs = wire.throttleMs;
       if (wire.trace) error.trace = traceFromWire(wire.trace);
       return error;
     }

@@ -5,6 +5,7 @@
  * Each batch has one record, whose value carries a sequence number. The consumer uses that number
  * to look up the record's send time, even if the partition also contains unrelated records.
  */
+import { retryIfThrottled } from '../../client/quota-retry.ts';
 import type { Histogram } from 'hdr-histogram-js';
 import { SeededRandom } from '../../base/seeded-random.ts';
 import type { ProduceReceipt } from '../../api/broker-api.ts';
@@ -78,15 +79,20 @@ class E2eSender implements Sender {
     const sentAt = clock.monotonic();
     this.buildMs += sentAt - builtFrom;
     this.waiting.set(number, { done, sentAt });
-    this.route.connection
-      .produce({ ...this.tp, acks: this.options.acks, records, timeoutMs: REQUEST_TIMEOUT_MS })
-      .then(
-        (receipt) => {
-          this.waitedFor.add(receipt.waitedFor);
-          this.receiptMicros.recordValue(Math.round((clock.monotonic() - sentAt) * 1000));
-        },
-        (error: unknown) => this.settle(number, error),
-      );
+    retryIfThrottled(() =>
+      this.route.connection.produce({
+        ...this.tp,
+        acks: this.options.acks,
+        records,
+        timeoutMs: REQUEST_TIMEOUT_MS,
+      }),
+    ).then(
+      (receipt) => {
+        this.waitedFor.add(receipt.waitedFor);
+        this.receiptMicros.recordValue(Math.round((clock.monotonic() - sentAt) * 1000));
+      },
+      (error: unknown) => this.settle(number, error),
+    );
   };
 
   batchBuildMicros(): number {

@@ -2,6 +2,7 @@
  * `flotilla bench produce` measures records per second and the acknowledgment latency of each
  * batch.
  */
+import { retryIfThrottled } from '../../client/quota-retry.ts';
 import type { ProduceReceipt } from '../../api/broker-api.ts';
 import { buildBatches } from './prebuilt-batches.ts';
 import { REQUEST_TIMEOUT_MS, type OpenSender } from './run-benchmark.ts';
@@ -25,12 +26,18 @@ export const openProduceSender: OpenSender = async (target, options, { clock }) 
     send(sequence, done) {
       const { connection, partition } = routes[sequence % routes.length]!;
       const records = set.batches[sequence % set.batches.length]!;
-      connection
-        .produce({ topic, partition, acks: options.acks, records, timeoutMs: REQUEST_TIMEOUT_MS })
-        .then((receipt) => {
-          waitedFor.add(receipt.waitedFor);
-          done();
-        }, done);
+      retryIfThrottled(() =>
+        connection.produce({
+          topic,
+          partition,
+          acks: options.acks,
+          records,
+          timeoutMs: REQUEST_TIMEOUT_MS,
+        }),
+      ).then((receipt) => {
+        waitedFor.add(receipt.waitedFor);
+        done();
+      }, done);
     },
   };
 };

@@ -21,7 +21,7 @@ export interface StallDetectorOptions {
 
 /**
  * The explanation to show when records are unacknowledged and no error was received. It mentions
- * quotas because a broker throttles a client by delaying its responses.
+ * quotas because a throttled client waits before it sends.
  */
 const SILENCE = 'A majority has not acknowledged them, or a quota is throttling this client';
 const CHECK_INTERVAL_MS = 250;

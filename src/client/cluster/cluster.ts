@@ -12,6 +12,7 @@
 import type { TopicDescription } from '../../api/broker-api.ts';
 import { listenForAbort } from '../../base/abort-signal-listeners.ts';
 import { BrokerError } from '../../model/errors.ts';
+import { isThrottled } from '../../model/quota-error.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import { sleep, withTimeout } from '../../platform/timers.ts';
 import type { Clock } from '../../platform/clock.ts';
@@ -354,7 +355,7 @@ export class Cluster {
       const error = toKafkaJSError(cause, connection.url);
       if (connection === this.current) {
         this.failed(connection, error, about === undefined ? { startedMs } : { startedMs, about });
-      } else if (isRetriable(error)) this.routes?.failed(connection);
+      } else if (isRetriable(error) && !isThrottled(cause)) this.routes?.failed(connection);
       throw error;
     }
   }

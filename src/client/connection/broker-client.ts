@@ -5,7 +5,7 @@
  *
  * Every request ends with a response, a timeout, or the loss of the connection. REQUEST_TIMED_OUT
  * and NETWORK_EXCEPTION can occur after the request was sent, so the outcome of a write is then
- * unknown.
+ * unknown. Under a quota, writes and fetches first wait for their turn (request-throttle.ts).
  */
 import { MalformedBytes } from '../../base/byte-reader.ts';
 import type * as api from '../../api/broker-api.ts';
@@ -50,6 +50,7 @@ import {
   transferMs,
 } from './dead-connection-detector.ts';
 import { PendingRequests } from './pending-requests.ts';
+import { RequestThrottle } from './request-throttle.ts';
 import type { AskShare } from '../share/send-request.ts';
 import { splitBatches } from './split-batches.ts';
 import type { SubscribeOptions, Subscription } from './partition-subscription.ts';
@@ -98,6 +99,10 @@ export class BrokerClient implements api.BrokerApi {
   /** Resolves with the reason as soon as no more requests can be sent. */
   readonly closed: Promise<string>;
   handshakeMs = 0;
+  /** @internal */
+  readonly writes: RequestThrottle;
+  /** @internal */
+  readonly fetches: RequestThrottle;
   private readonly clock: Clock;
   private readonly connection: Connection;
   private readonly options: BrokerClientOptions;
@@ -118,6 +123,8 @@ export class BrokerClient implements api.BrokerApi {
     this.connection = connection;
     this.clock = clock;
     this.options = options;
+    this.writes = new RequestThrottle('producer_byte_rate', clock);
+    this.fetches = new RequestThrottle('consumer_byte_rate', clock);
     this.pending = new PendingRequests(
       clock,
       (id) => this.subscriptions.has(id) || this.views.has(id),
@@ -163,7 +170,8 @@ export class BrokerClient implements api.BrokerApi {
   async sendHello(clientVersion: string, login?: HelloLogin): Promise<ResponseOf<'hello'>> {
     const version = { protocolVersionMin: PROTOCOL_VERSION, protocolVersionMax: PROTOCOL_VERSION };
     const { clientName } = this.options;
-    const hello = { clientName, clientVersion, ...version, ...login, tellOnTheWay: true };
+    const notices = { tellOnTheWay: true, tellThrottle: true };
+    const hello = { clientName, clientVersion, ...version, ...login, ...notices };
     const startedMs = this.clock.monotonic();
     const response = await this.call('hello', { hello }, HELLO_MS_MAX);
     this.handshakeMs = this.clock.monotonic() - startedMs;
@@ -241,13 +249,17 @@ export class BrokerClient implements api.BrokerApi {
   async produce(request: api.ProduceRequest): Promise<api.ProduceReceipt> {
     const produce = requests.produceRequest.toWire(request);
     return responses.produceReceipt.fromWire(
-      await this.call('produce', { produce }, this.timeoutMs(request.timeoutMs)),
+      await this.writes.run(request.records, () =>
+        this.call('produce', { produce }, this.timeoutMs(request.timeoutMs)),
+      ),
     );
   }
 
   async fetch(request: api.FetchRequest): Promise<api.FetchResult> {
     const fetch = requests.fetchRequest.toWire(request);
-    const answer = await this.call('fetch', { fetch }, this.timeoutMs(request.waitMsMax));
+    const answer = await this.fetches.run(NO_BYTES, () =>
+      this.call('fetch', { fetch }, this.timeoutMs(request.waitMsMax)),
+    );
     return responses.fetchHeader.fromWire(answer, splitBatches(answer.records ?? NO_BYTES));
   }
 
@@ -434,8 +446,12 @@ export class BrokerClient implements api.BrokerApi {
       this.closeOnViolation(error.message);
       return;
     }
-    const { correlationId, error, draining, onTheWay } = frame;
-    if (error) return this.pending.reject(correlationId, responses.errorResponse.fromWire(error));
+    const { correlationId, error, draining, onTheWay, throttle } = frame;
+    if (error) return this.pending.reject(correlationId, this.errorOf(error));
+    if (throttle) {
+      const throttled = throttle.isRead ? this.fetches : this.writes;
+      return throttled.update(throttle.waitMs ?? 0, throttle.bytesPerSecond ?? 0);
+    }
     if (draining) return this.drain(draining.withinMs ?? 0);
     if (onTheWay) {
       // A transport that shows partial messages needs no estimate of the transfer time.
@@ -445,6 +461,14 @@ export class BrokerClient implements api.BrokerApi {
     const fault = this.subscriptions.receive(frame) ?? this.views.receive(frame);
     if (fault !== undefined) this.closeOnViolation(fault);
     else this.pending.resolve(correlationId, frame);
+  }
+
+  private errorOf(wire: NonNullable<ServerFrame['error']>): BrokerError {
+    const error = responses.errorResponse.fromWire(wire);
+    // An older broker delays a quota's rejection instead of marking it. Assume that this is one.
+    const isOlder = this.serverHello?.features.includes('throttle') === false;
+    if (isOlder && error.errorName === 'THROTTLING_QUOTA_EXCEEDED') error.throttleMs = 0;
+    return error;
   }
 
   private drain(withinMs: number): void {
@@ -474,6 +498,8 @@ export class BrokerClient implements api.BrokerApi {
     this.liveness.stop();
     this.drainListeners.clear();
     this.pending.rejectAll(lost(reason));
+    this.writes.stop();
+    this.fetches.stop();
     this.subscriptions.endAll(lost(reason));
     this.views.endAll(lost(reason));
     this.announceClosed(reason);

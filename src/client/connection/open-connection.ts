@@ -71,6 +71,10 @@ export interface FlotillaConnection extends BrokerApi, ShareApi {
   readonly closed: Promise<string>;
   /** The round-trip time of the hello request. */
   readonly handshakeMs: number;
+  /** @internal */
+  readonly writes: BrokerClient['writes'];
+  /** @internal */
+  readonly fetches: BrokerClient['fetches'];
   /** Sends a ClusterRequest of cluster.proto and returns the ClusterResponse. */
   administer(request: Uint8Array): Promise<Uint8Array>;
   /**

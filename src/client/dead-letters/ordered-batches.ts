@@ -8,7 +8,7 @@ import { BatchBuilder, type NewRecord } from '../../record/batch-builder.ts';
 import { compressBatch } from '../codecs/batch-compression.ts';
 import { CompressionCodecs } from '../codecs/compression-codecs.ts';
 import { CompressionTypes } from '../kafkajs-enums.ts';
-import { retryWhileThrottled } from '../quota-retry.ts';
+import { retryIfThrottled } from '../quota-retry.ts';
 import type { Bytes } from '../types/bytes.ts';
 
 const WRITE_TIMEOUT_MS = 30_000;
@@ -42,7 +42,7 @@ export async function writeBatch(
   builder: BatchBuilder,
 ): Promise<void> {
   const records = await packed(builder.finish());
-  await retryWhileThrottled(() =>
+  await retryIfThrottled(() =>
     broker.produce({ ...target, acks: -1, records, timeoutMs: WRITE_TIMEOUT_MS }),
   );
 }

@@ -7,7 +7,7 @@ import { BrokerError, type ErrorName } from '../../model/errors.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import { baseOffsetAt, lastOffsetDeltaAt } from '../../record/batch-header.ts';
 import { iterateRecords, type RecordView } from '../../record/iterate-records.ts';
-import { retryWhileThrottled } from '../quota-retry.ts';
+import { retryIfThrottled } from '../quota-retry.ts';
 
 export type Reader = Pick<BrokerApi, 'describeTopics' | 'listOffsets' | 'fetch'>;
 
@@ -42,7 +42,7 @@ export async function* recordsOf(
   let offset = Math.max(start, from < 0 ? end + from : from);
   while (offset < end) {
     const request = { ...tp, offset, bytesMin: 0, bytesMax: FETCH_BYTES, waitMsMax: 0 };
-    const { batches } = await retryWhileThrottled(() => broker.fetch(request));
+    const { batches } = await retryIfThrottled(() => broker.fetch(request));
     if (batches.length === 0) return;
     for (const batch of batches) {
       const plain = decompress === undefined ? batch : await decompress(batch);

@@ -4,6 +4,8 @@
  */
 import type { Acks } from '../../api/broker-api.ts';
 import { errorNameOf, ERRORS } from '../../model/errors.ts';
+import { isThrottled, quotaExceeded } from '../../model/quota-error.ts';
+import { toKafkaJSError } from '../error-mapping.ts';
 import {
   KafkaJSConnectionError,
   KafkaJSError,
@@ -60,14 +62,13 @@ export function expired(cause: Error, retryCount = 0): Error {
   return new KafkaJSNumberOfRetriesExceeded(cause, { retryCount, retryTime: 0 });
 }
 
-/**
- * True if the client's own quota delays the batch. Only the message shows this, because an
- * overloaded broker and a topic that is being restored use the same error code.
- */
 export function isOverQuota(error: Error): boolean {
-  return (
-    typeOf(error) === 'THROTTLING_QUOTA_EXCEEDED' && error.message.includes('(producer_byte_rate)')
-  );
+  return isThrottled(error.cause);
+}
+
+/** The cause of a failure at the delivery deadline, if the quota kept the batch from being sent. */
+export function overQuota(): Error {
+  return toKafkaJSError(quotaExceeded('producer_byte_rate', 0));
 }
 
 export function isLostConnection(error: Error): boolean {

@@ -17,7 +17,8 @@
  * In a transaction, only the coordinator can bump the epoch, so a gap fails all later batches.
  *
  * At its delivery deadline, a batch fails for its senders at once and is never sent again. If it is
- * in flight, it stays in `sent` until the response shows whether it left a gap.
+ * in flight, it stays in `sent` until the response shows whether it left a gap. A batch that
+ * the connection still holds back for a quota is withdrawn, so its outcome is known.
  */
 import { invariant } from '../../base/invariant.ts';
 import type { ProduceReceipt, ProducerIdentity } from '../../api/broker-api.ts';
@@ -93,6 +94,11 @@ export interface PartitionQueueOptions {
  * that is rejected on every attempt.
  */
 const PERSISTENT_ERROR_RETRIES_MAX = 5;
+/**
+ * Under a quota, batches are often sent just before their deadline. They get this much more time,
+ * so that a written batch is not reported as failed.
+ */
+const OVERDUE_MS = 2000;
 
 export class PartitionQueue {
   readonly topic: string;
@@ -169,6 +175,7 @@ export class PartitionQueue {
     this.linger?.cancel();
     this.expiry?.cancel();
     this.lifetime.abort(error);
+    this.withdrawHeld();
     for (const batch of [...this.sent.splice(0), ...this.queue.takeAll()]) {
       const isOpen = batch.hasUnknownOutcome || batch.isAwaitingResponse;
       this.settle(batch, { kind: 'failed', error: isOpen ? outcomeUnknown(error) : error });
@@ -198,18 +205,37 @@ export class PartitionQueue {
 
   private expireUpTo(startedMs: number): void {
     const { queue, options } = this;
-    const due = this.sent.filter(
-      ({ isSettled, timedFrom }) => !isSettled && timedFrom <= startedMs,
-    );
+    const isDue = ({ isSettled, timedFrom }: ProducerBatch) => !isSettled && timedFrom <= startedMs;
+    const writes = this.connection?.writes;
+    const quotaError = writes?.isHolding ? classify.overQuota() : undefined;
+    // Withdraw the later batches too, because their sequence numbers would follow a gap.
+    if (this.sent.some(isDue)) this.withdrawHeld();
+    for (const batch of this.sent.filter(isDue)) {
+      if (!writes?.hasQuota || !batch.isAwaitingResponse || batch.isOverdue) continue;
+      batch.isOverdue = true;
+      batch.timedFrom += OVERDUE_MS;
+    }
+    const due = this.sent.filter(isDue);
     while (queue.head !== undefined && queue.head.timedFrom <= startedMs) due.push(queue.shift()!);
     for (const batch of due) {
-      const cause = batch.error ?? this.lastError ?? classify.timedOut(options.deadlineMs);
+      const cause =
+        batch.error ??
+        this.lastError ??
+        (batch.isAwaitingResponse ? undefined : quotaError) ??
+        classify.timedOut(options.deadlineMs);
       const isOpen = batch.hasUnknownOutcome || batch.isAwaitingResponse;
       const reportsUnknownOutcome = cause === this.lastError && classify.isOutcomeUnknown(cause);
       const last = isOpen && !reportsUnknownOutcome ? outcomeUnknown(cause) : cause;
       const error = classify.expired(last, Math.max(batch.failedAttempts - 1, 0));
       if (!batch.isAwaitingResponse) batch.refuse(error);
       this.settle(batch, { kind: 'failed', error });
+    }
+  }
+
+  /** Takes back the batches that the connection has not sent. Each then fails as throttled. */
+  private withdrawHeld(): void {
+    for (const batch of this.sent) {
+      if (this.connection?.writes.withdraw(batch.bytes)) batch.isAwaitingResponse = false;
     }
   }
 
@@ -248,7 +274,8 @@ export class PartitionQueue {
       isIdle ||
       (head.options.isIdempotent &&
         this.sent[0]!.options.isIdempotent &&
-        length < this.options.maxInFlight);
+        length < this.options.maxInFlight &&
+        this.connection?.writes.isHolding !== true);
     if (!hasTurn) return false;
     const waitMs = this.queue.waitMs(isIdle);
     if (waitMs !== undefined && waitMs > 0) this.armLinger(waitMs);
@@ -326,7 +353,7 @@ export class PartitionQueue {
     this.options.observer?.failed(error);
     batch.error = this.lastError = error;
     if (classify.isOverQuota(error)) {
-      // As in Kafka, throttling uses up no retries. The broker has already delayed its response.
+      // As in Kafka, throttling uses up no retries. The connection waits before it resends.
       this.backoff = this.newBackoff();
       this.restartTimeout(batch);
     } else batch.failedAttempts += 1;

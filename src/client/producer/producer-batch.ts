@@ -45,6 +45,8 @@ export class ProducerBatch {
    */
   isSealed = false;
   isAwaitingResponse = false;
+  /** True if it was in flight at its deadline, and got more time for the response. */
+  isOverdue = false;
   /** When the batch was last sent, on the monotonic clock. */
   sentAt = 0;
   /** The time from which the delivery timeout is measured, on the monotonic clock. */

@@ -2,11 +2,12 @@
  * Implements `producer.schedule` and `producer.cancelScheduled`. A browser loads this file only
  * when one of them is called.
  */
+import { listenForAbort } from '../../base/abort-signal-listeners.ts';
 import { guarded } from '../../protocol/client-frame.ts';
 import { flotilla } from '../../protocol/generated/cluster.js';
 import type { Cluster } from '../cluster/cluster.ts';
 import { wholeNumber } from '../parse-numbers.ts';
-import { retryWhileThrottled } from '../quota-retry.ts';
+import { retryIfThrottled } from '../quota-retry.ts';
 import type { PartitionMetadata } from '../types/producer.ts';
 import type { Partitioner } from './partitioners.ts';
 import type { CancelCall, ScheduleCall } from './schedule-arguments.ts';
@@ -92,9 +93,11 @@ async function send(
 ) {
   const bytes = ClusterRequest.encode(request).finish();
   const response = await cluster.request('Produce', (broker) =>
-    retryWhileThrottled(() => {
+    retryIfThrottled(() => {
       if (signal.aborted) throw signal.reason as Error;
-      return broker.administer(bytes);
+      if (!request.scheduleRecords) return broker.administer(bytes);
+      const unlisten = listenForAbort(signal, () => broker.writes.withdraw(bytes));
+      return broker.writes.run(bytes, () => broker.administer(bytes)).finally(unlisten);
     }),
   );
   return guarded('a response', () => ClusterResponse.decode(response));

@@ -42,6 +42,16 @@ export class Fetcher {
   }
 
   /**
+   * If the broker throttles fetches, returns a promise for the end of that time. The connection
+   * must not hold a share fetch itself, because `release` could overtake it.
+   */
+  throttled(): Promise<unknown> | undefined {
+    const { fetches } = this.connection;
+    if (!fetches.isHolding) return undefined;
+    return fetches.run(new Uint8Array(), () => Promise.resolve()).catch(() => undefined);
+  }
+
+  /**
    * Sends one share fetch request and returns its response. Returns undefined if `release` was
    * called before the response arrived, in which case the broker has taken the records back.
    */

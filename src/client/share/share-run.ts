@@ -293,7 +293,14 @@ export class ShareRun {
       demand,
       wasBlocked ? 1 : Infinity,
     );
-    if (capacity > 0) void this.fetch(fetcher, capacity);
+    if (capacity <= 0) return;
+    const throttled = fetcher.throttled();
+    if (throttled === undefined) return void this.fetch(fetcher, capacity);
+    fetcher.isBusy = true;
+    void throttled.then(() => {
+      fetcher.isBusy = false;
+      this.proceed();
+    });
   }
 
   private async fetch(fetcher: Fetcher, capacity: number): Promise<void> {

@@ -10,7 +10,7 @@ import type { BrokerApi, FetchRequest, FetchResult } from '../../api/broker-api.
 import type { Clock } from '../../platform/clock.ts';
 import { fetchInTime, fetchKey } from '../shared-fetches.ts';
 import { PushFrames } from './push-frames.ts';
-import { sizeOf } from './request-quota-cost.ts';
+import { sizeOf } from './execute-request.ts';
 
 /**
  * Receives the outcome of a fetch. Exactly one of the two methods is called for each fetch. Neither

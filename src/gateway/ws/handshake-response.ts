@@ -17,6 +17,7 @@ const FEATURES = [
   'transactions',
   'consumer-protocol',
   'share-groups',
+  'throttle',
 ];
 /**
  * This feature is advertised only if the gateway serves JSON views that clients can subscribe to

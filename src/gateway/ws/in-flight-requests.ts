@@ -112,17 +112,10 @@ export class InFlightRequests {
     budget.take(frameBytes);
   }
 
-  /**
-   * Called when the broker has executed the request. Releases the request's memory right away,
-   * because a quota might delay the response.
-   */
-  executed(correlationId: number): void {
-    this.free(this.requests.get(correlationId));
-  }
-
   remove(correlationId: number): void {
     const request = this.requests.get(correlationId);
     if (request === undefined) return;
+    this.free(request);
     this.requests.delete(correlationId);
     if (request.isStuck) this.stuck -= 1;
     else this.frameBytes -= request.frameBytes;
@@ -189,8 +182,8 @@ export class InFlightRequests {
     if (this.isFull) this.watch();
   }
 
-  private free(request: Request | undefined): void {
-    if (request?.holdsMemory !== true) return;
+  private free(request: Request): void {
+    if (!request.holdsMemory) return;
     request.holdsMemory = false;
     this.modules.budget.giveBack(request.frameBytes);
   }

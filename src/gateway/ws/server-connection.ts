@@ -2,7 +2,7 @@
  * The broker's end of a WebSocket connection. Frames from a server are not masked (RFC 6455), so
  * the broker can build a frame once and send it to many clients.
  */
-import { sizeOf } from './request-quota-cost.ts';
+import { sizeOf } from './execute-request.ts';
 import { FRAGMENT_BYTES_MIN, WsConnection } from './ws-connection.ts';
 
 /** The first byte of a final binary frame (RFC 6455, section 5.2). */

@@ -11,7 +11,7 @@
  * Requests reach the broker in arrival order, and responses are sent as soon as they are ready.
  * When too much is in flight or the client does not read, the session stops reading instead of
  * rejecting requests that were already sent. Subscription pushes are interleaved with the responses
- * (subscriptions.ts). A client far over its quota does get rejections (quota-admission.ts).
+ * (subscriptions.ts). Only a client that ignores its quota gets rejections (byte-rate-throttle.ts).
  */
 import { BoundedQueue } from '../../base/bounded-queue.ts';
 import { MalformedBytes } from '../../base/byte-reader.ts';
@@ -22,7 +22,7 @@ import { isScheduleRequest } from '../../broker/admin-operations/dispatch.ts';
 import { guardedApi } from '../../broker/access-control/authorize.ts';
 import { partitionFromWire } from '../../api/wire/requests.ts';
 import * as responses from '../../api/wire/responses.ts';
-import { BrokerError } from '../../model/errors.ts';
+import { BrokerError, ERRORS } from '../../model/errors.ts';
 import type { Offset } from '../../model/ids.ts';
 import { UNNAMED_LISTENER } from '../../model/advertised-listeners.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
@@ -54,7 +54,7 @@ import { STRAIGHT, type ClientRoute } from '../advertised-broker-addresses.ts';
 import { CLOSE } from '../websocket-close-codes.ts';
 import { brokerFor } from '../console-access.ts';
 import { Login } from './login.ts';
-import { errorFrame, handleOperation, type ResponseChunks } from './execute-request.ts';
+import { errorFrame, handleOperation, sizeOf, type ResponseChunks } from './execute-request.ts';
 import { asBrokerError, isOfLogin, NO_LOGIN, REFUSALS } from './session-errors.ts';
 import { SendQueue } from '../send-queue.ts';
 import { SessionAccess } from '../session-access.ts';
@@ -64,8 +64,7 @@ import type { SessionMeter } from './session-metrics.ts';
 import type { FanOut } from './fan-out.ts';
 import type { SharedViews } from '../shared-views.ts';
 import type { PendingLogins } from '../pending-logins.ts';
-import { QuotaAdmission, type Admission } from './quota-admission.ts';
-import { sizeOf, usedBy } from './request-quota-cost.ts';
+import { ByteRateThrottle, type ThrottledSession } from './byte-rate-throttle.ts';
 import { Subscriptions, type SubscriptionSession } from './subscriptions.ts';
 import { Watches, type WatchingSession } from './watches.ts';
 import { connectionEndOf, type ConnectionEnd } from '../classify-disconnect-reason.ts';
@@ -140,8 +139,12 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
   private readonly connection: SessionConnection;
   private readonly access: SessionAccess<BrokerApi>;
   private readonly login: Login;
+  /** Pauses subscriptions and views. */
   private readonly throttle: QuotaThrottle;
-  private readonly admission: QuotaAdmission | undefined;
+  /** Pauses reading, for `request_percentage`. */
+  private readonly requestThrottle: QuotaThrottle;
+  private readonly writes: ByteRateThrottle | undefined;
+  private readonly fetches: ByteRateThrottle | undefined;
   private readonly outbox: SendQueue;
   private readonly inFlight: InFlightRequests;
   private readonly subscriptions: Subscriptions;
@@ -153,6 +156,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
   private isPaused = false;
   private clientName = '';
   private sendsProgressNotices = false;
+  private sendsThrottleNotices = false;
   private noticeTimer: Timer | undefined;
   private hasSent = false;
   private readonly helloTimer: Timer;
@@ -188,14 +192,27 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
       },
       known,
     );
-    this.throttle = new QuotaThrottle(
-      { ...modules, clock },
-      {
-        principal: () => this.access.principal,
-        proceed: () => this.subscriptions.resume(),
-      },
+    const { quotas } = modules;
+    const principal = (): Principal => this.access.principal;
+    const resumePushes = (): void => this.subscriptions.resume();
+    this.throttle = new QuotaThrottle({ quotas, clock }, { principal, proceed: resumePushes });
+    this.requestThrottle = new QuotaThrottle(
+      { quotas, clock },
+      { principal, proceed: this.proceed },
     );
-    this.admission = modules.quotas && new QuotaAdmission(modules.quotas, clock, this.throttle);
+    const throttled: ThrottledSession | undefined = quotas && {
+      quotas,
+      clock,
+      client: () => ({
+        user: principal().name,
+        clientId: this.clientName,
+        grants: principal().grants,
+      }),
+      takesNotices: () => this.sendsThrottleNotices && this.state !== 'ended',
+      notify: (throttle) => this.send(encodeResponse(0, { throttle })),
+    };
+    this.writes = throttled && new ByteRateThrottle('producer_byte_rate', throttled);
+    this.fetches = throttled && new ByteRateThrottle('consumer_byte_rate', throttled);
     const { broker, rights } = this.access;
     this.subscriptions = new Subscriptions({ ...modules, clock, broker, access: rights }, this);
     const { clientRoute = STRAIGHT, views } = modules;
@@ -262,7 +279,8 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
     if (this.state === 'open') {
       this.state = 'draining';
       this.send(encodeResponse(0, { draining: { withinMs } }));
-      this.throttle.letGo();
+      this.writes?.stop();
+      this.fetches?.stop();
     } else if (this.state === 'greeting') this.stop();
     this.stopWhenDrained();
   }
@@ -274,7 +292,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
 
   /**
    * Called when the client has to wait for responses: a large message from it is still arriving,
-   * reading is paused, or it has exceeded its quota.
+   * reading is paused, or a rejection is delayed.
    */
   busy(): void {
     if (!this.sendsProgressNotices || this.noticeTimer !== undefined) return;
@@ -286,7 +304,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
       if (!this.hasSent && this.connection.bufferedBytes === 0) {
         this.send(encodeResponse(0, { onTheWay: {} }));
       }
-      if (this.isPaused || this.throttle.isWaiting || this.throttle.isHolding) this.busy();
+      if (this.isPaused || this.writes?.isDelaying || this.fetches?.isDelaying) this.busy();
     });
   }
 
@@ -390,7 +408,8 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
     this.modules.meter.requested(kind);
     let fetchBytes = 0;
     let countsAs = kind;
-    let admission: Admission | undefined;
+    let quota: ByteRateThrottle | undefined;
+    let rejection: Promise<never> | undefined;
     let partition: TopicPartition | undefined;
     let response: Promise<ResponseChunks>;
     const startedMs = this.modules.clock.monotonic();
@@ -402,8 +421,9 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
       if (frame.produce) partition = partitionFromWire(frame.produce);
       const share = kind === 'share' ? this.shares.admit(frame.share!) : undefined;
       if (share?.kind === 'fetch') [countsAs, fetchBytes] = ['fetch', share.bytesMax];
-      admission = this.checkQuota(countsAs, frame, message.size);
-      if (admission?.kind === 'rejected') response = admission.rejection;
+      quota = this.quotaFor(countsAs, frame);
+      rejection = quota?.check();
+      if (rejection !== undefined) response = rejection;
       else if (kind === 'share')
         response = this.shares.answer(this.broker(), correlationId, share!);
       else response = this.dispatch(kind, frame);
@@ -413,49 +433,39 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
     // Read `size` here, so that the callbacks below do not capture `message`. Otherwise the message
     // would stay in memory even after its bytes no longer count toward the in-flight limits.
     let { size } = message;
-    if (admission?.kind === 'rejected') {
+    if (rejection !== undefined) {
       // Only the correlation id is kept until the rejection is sent.
       [size, fetchBytes, partition] = [0, 0, undefined];
-      this.busy();
+      if (quota!.isDelaying) this.busy();
     }
-    const admitted = admission?.kind === 'admitted' ? admission : undefined;
+    // A write is charged before its response, so that pipelined writes cannot exceed the quota.
+    const writtenBytes = countsAs === 'fetch' ? 0 : size;
+    if (writtenBytes > 0) quota?.charge(writtenBytes);
     this.inFlight.add(correlationId, { kind: countsAs, frameBytes: size, fetchBytes, partition });
-    const takenMs = this.modules.clock.monotonic() - startedMs;
+    if (this.requestThrottle.hasQuotas) {
+      const takenMs = this.modules.clock.monotonic() - startedMs;
+      this.requestThrottle.use(this.clientName, { request_percentage: takenMs });
+    }
     response
       .then(
         (chunks) => {
-          this.inFlight.executed(correlationId);
-          const used = usedBy(countsAs, { chunks, takenMs });
-          this.throttle.hold(
-            this.clientName,
-            used,
-            () => this.finish(correlationId, () => this.succeed(kind, correlationId, chunks)),
-            admitted?.throttleMs,
-          );
-          if (this.throttle.isWaiting || this.throttle.isHolding) this.busy();
+          if (countsAs === 'fetch') quota?.charge(sizeOf(chunks));
+          this.finish(correlationId, () => this.succeed(kind, correlationId, chunks));
         },
         (error: unknown) => {
-          if (admitted) this.admission?.failed(admitted.charge, asBrokerError(error));
-          this.inFlight.executed(correlationId);
+          const isUnwritten = ERRORS[asBrokerError(error).errorName].written === 'no';
+          if (writtenBytes > 0 && isUnwritten) quota?.refund(writtenBytes);
           this.finish(correlationId, () => this.fail(kind, correlationId, error));
         },
       )
       .catch(this.guard.fail);
   }
 
-  /** Returns undefined if no byte rate quota can apply to the request. */
-  private checkQuota(kind: RequestKind, frame: ClientFrame, bytes: number): Admission | undefined {
-    if (this.admission?.isNeeded !== true) return undefined;
-    const isWrite =
-      kind === 'produce' || (kind === 'administer' && isScheduleRequest(frame.administer!));
-    if (!isWrite && kind !== 'fetch') return undefined;
-    const { name: user, grants } = this.access.principal;
-    const client = { user, clientId: this.clientName, grants };
-    const limit = isWrite ? 'producer_byte_rate' : 'consumer_byte_rate';
-    const request = frame.produce ?? frame.fetch;
-    const partition = request ? partitionFromWire(request) : undefined;
-    const charge = { client, limit, bytes: isWrite ? bytes : 0 } as const;
-    return this.admission.admit(charge, partition, frame.produce?.records ?? undefined);
+  private quotaFor(kind: RequestKind, frame: ClientFrame): ByteRateThrottle | undefined {
+    if (kind === 'fetch') return this.fetches;
+    if (kind === 'produce') return this.writes;
+    const mayCount = kind === 'administer' && this.throttle.hasQuotas;
+    return mayCount && isScheduleRequest(frame.administer!) ? this.writes : undefined;
   }
 
   private dispatch(
@@ -517,9 +527,10 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
   private async handleHello(frame: ClientFrame): Promise<ResponseChunks> {
     checkVersion(frame);
     this.state = 'open';
-    const { clientName, clientVersion, tellOnTheWay } = frame.hello!;
+    const { clientName, clientVersion, tellOnTheWay, tellThrottle } = frame.hello!;
     this.clientName = clientName ?? '';
     this.sendsProgressNotices = tellOnTheWay === true;
+    this.sendsThrottleNotices = tellThrottle === true;
     this.modules.logger.debug('client-hello', {
       client: shorten(clientName),
       version: shorten(clientVersion),
@@ -605,7 +616,8 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
   }
 
   private isFull(): boolean {
-    return this.inFlight.isFull || this.outbox.isCongested || this.login.isUndecided;
+    const { inFlight, outbox, login, requestThrottle } = this;
+    return inFlight.isFull || outbox.isCongested || login.isUndecided || requestThrottle.isWaiting;
   }
 
   private updateFlow(): void {
@@ -638,7 +650,9 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
     this.login.stop();
     this.outbox.stop();
     this.throttle.stop();
-    this.admission?.stop();
+    this.requestThrottle.stop();
+    this.writes?.stop();
+    this.fetches?.stop();
     this.subscriptions.stop();
     this.watches.stop();
     this.modules.budget.cancel(this.proceed);

@@ -78,14 +78,15 @@ describe('a WebSocket client', () => {
   });
   afterAll(() => client?.close());
 
-  it('that exceeds its quota has its responses delayed, and still receives every record', async () => {
+  it('that exceeds its quota waits before its next write, and still receives every record', async () => {
     await limit('slow', 'producer_byte_rate', RATE);
     await limit('slow', 'consumer_byte_rate', RATE);
     const startedMs = performance.now();
     const records = oneRecord('x'.repeat(BYTES), 1);
     const tp = { topic: 't', partition: 0 };
     await client.produce({ ...tp, acks: -1, timeoutMs: 30_000, records });
-    // The request is worth two seconds of quota and the burst allowance covers one, so the delay is
+    await client.produce({ ...tp, acks: -1, timeoutMs: 30_000, records: oneRecord('x', 1) });
+    // The first write is worth two seconds of quota and the burst allowance covers one, so the delay is
     // about one second. The test sets no upper bound, because that would depend on the machine's
     // speed.
     expect(performance.now() - startedMs).toBeGreaterThan(900);
@@ -98,12 +99,12 @@ describe('a WebSocket client', () => {
         creditRecords: 100,
         onRecords: (batches) => {
           count += batches.length;
-          if (count >= 3) resolve();
+          if (count >= 4) resolve();
         },
         onEnded: reject,
       });
       subscription.started.catch(reject);
     });
-    expect(count).toBe(3);
+    expect(count).toBe(4);
   });
 });

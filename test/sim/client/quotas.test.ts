@@ -1,8 +1,9 @@
-// Goal: a client over its byte rate quota slows down to that quota, and nothing fails.
+// Goal: a client over its byte rate quota slows down to that quota, and knows every outcome.
 // Method: the real client and simulated brokers. Rates are measured through a single broker.
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { changeQuotas } from '../../../src/broker/admin-operation-registry.ts';
 import type { Kafka } from '../../../src/client/kafka.ts';
+import { Session } from '../../../src/gateway/ws/session.ts';
 import type { QuotaLimit } from '../../../src/model/quotas.ts';
 import { hostOf } from '../../../src/sim/sim-cluster.ts';
 import { ClientWorld, TOPIC } from '../../support/client-world.ts';
@@ -20,8 +21,8 @@ const record = (at: number, partition = 0, bytes = BYTES) => ({
   messages: [{ partition, value: String(at).padEnd(bytes) }],
 });
 
-async function throttled(world: ClientWorld, limit: QuotaLimit): Promise<Kafka> {
-  await world.cluster.broker(1).ask(changeQuotas, [{ clientId: 'app', limits: { [limit]: RATE } }]);
+async function throttled(world: ClientWorld, limit: QuotaLimit, rate = RATE): Promise<Kafka> {
+  await world.cluster.broker(1).ask(changeQuotas, [{ clientId: 'app', limits: { [limit]: rate } }]);
   await world.pause(1000);
   const brokers = [`ws://${hostOf(1)}:${GATEWAY_PORT}`];
   return world.kafka({ isBrowser: true, config: { clientId: 'app', brokers } });
@@ -51,7 +52,8 @@ it.each([
       for (const at of range(3)) await producers[partition % count]!.send(record(at, partition));
     });
     await Promise.all(sends);
-    expectQuota(30 * BYTES, world.now - startedMs);
+    // Each connection's last batch is acknowledged without a wait.
+    expectQuota((30 - count) * BYTES, world.now - startedMs);
     for (const partition of range(10)) expect(await written(world, partition)).toEqual(range(3));
   }),
 );
@@ -63,7 +65,8 @@ it('pipelined batches are written once and in order, at the rate of the quota', 
     await producer.connect();
     const startedMs = world.now;
     await Promise.all(range(30).map((at) => producer.send(record(at))));
-    expectQuota(30 * BYTES, world.now - startedMs);
+    // The last batch is acknowledged without a wait.
+    expectQuota(29 * BYTES, world.now - startedMs);
     expect(await written(world)).toEqual(range(30));
   }));
 
@@ -207,3 +210,100 @@ it.each(['producer_byte_rate', 'consumer_byte_rate'] as const)(
       expect(await written(world)).toEqual([7, 7]);
     }),
 );
+
+it('at twice the quota for five minutes, every outcome is exact and no batch is uploaded twice', () =>
+  ClientWorld.run({ partitions: 3 }, async (world) => {
+    const [rate, seconds] = [20_000, 300];
+    const uploaded = { bytes: 0 };
+    const { frame } = Session.prototype;
+    using _ = vi.spyOn(Session.prototype, 'frame').mockImplementation(function (
+      this: Session,
+      bytes,
+    ) {
+      uploaded.bytes += bytes.length;
+      frame.call(this, bytes);
+    });
+    const producer = (await throttled(world, 'producer_byte_rate', rate)).producer();
+    await producer.connect();
+    const acknowledged: number[] = [];
+    const errors: Error[] = [];
+    const sends = [];
+    for (const at of range(seconds * 4)) {
+      const sent = producer.send(record(at, at % 3, rate / 2));
+      sends.push(
+        sent.then(
+          () => acknowledged.push(at),
+          (error: Error) => errors.push(error),
+        ),
+      );
+      await world.pause(250);
+    }
+    const share = (acknowledged.length * (rate / 2)) / seconds / rate;
+    await Promise.all(sends);
+    const all = (await Promise.all(range(3).map((partition) => written(world, partition)))).flat();
+    expect(all.toSorted((a, b) => a - b)).toEqual(acknowledged.toSorted((a, b) => a - b));
+    expect(errors.length).toBeGreaterThan(100);
+    for (const { cause } of errors)
+      expect(cause).toMatchObject({ type: 'THROTTLING_QUOTA_EXCEEDED' });
+    expect(uploaded.bytes / (all.length * (rate / 2))).toBeGreaterThan(1);
+    expect(uploaded.bytes / (all.length * (rate / 2))).toBeLessThan(1.2);
+    expect(share).toBeGreaterThan(0.9);
+    expect(share).toBeLessThan(1.2);
+  }));
+
+it('a batch that is in flight at its deadline because of the quota is acknowledged', () =>
+  ClientWorld.run({}, async (world) => {
+    const kafka = await throttled(world, 'producer_byte_rate');
+    const producer = kafka.producer({ deliveryTimeoutMs: 20_000 });
+    await producer.connect();
+    await producer.send(record(0, 0, 2 * BYTES));
+    // The throttle time ends about 900 ms before the deadline, and the broker then needs longer.
+    const sent = producer.send(record(1));
+    await world.pause(19_000);
+    world.freeze(1);
+    await world.pause(1100);
+    world.thaw(1);
+    await sent;
+  }));
+
+it('under a quota, each job runs once although its lock is shorter than the throttle time', () =>
+  ClientWorld.run({}, async (world) => {
+    const kafka = await throttled(world, 'consumer_byte_rate', BYTES);
+    const producer = kafka.producer();
+    await producer.connect();
+    for (const at of range(60)) await producer.send(record(at));
+    const runs: number[] = [];
+    const startedMs = world.now;
+    for (const _ of range(3)) {
+      const worker = kafka.shareConsumer({
+        groupId: 'workers',
+        handlerTimeout: '5s',
+        concurrency: 10,
+      });
+      await worker.subscribe({ topics: [TOPIC] });
+      await worker.run(async ({ value }) => {
+        runs.push(Number(String(value)));
+        await world.pause(200);
+      });
+    }
+    await world.until(() => new Set(runs).size === 60, 90_000);
+    expect(world.now - startedMs).toBeGreaterThan(25_000);
+    await world.pause(30_000);
+    expect(runs).toHaveLength(60);
+  }));
+
+it('under a quota, a consumer writes each dead letter once', () =>
+  ClientWorld.run({}, async (world) => {
+    const producer = world.kafka().producer();
+    await producer.connect();
+    for (const at of range(3)) await producer.send(record(at, 0, 2 * BYTES));
+    const consumer = (await throttled(world, 'producer_byte_rate')).consumer({ groupId: 'g' });
+    await consumer.connect();
+    await consumer.subscribe({ topics: [TOPIC], fromBeginning: true });
+    await consumer.run({
+      retryLater: { delays: [0] },
+      eachMessage: () => Promise.reject(Object.assign(new Error('No.'), { retriable: false })),
+    });
+    await world.pause(120_000);
+    expect((await readAll(world.cluster.broker(1), 'g.parked', 0)).map(Number)).toEqual(range(3));
+  }));

@@ -8,7 +8,6 @@ import type { SessionLimits } from '../../../src/gateway/ws/limits.ts';
 import { Session } from '../../../src/gateway/ws/session.ts';
 import { encodeRequest, type Request } from '../../../src/protocol/client-frame.ts';
 import { batchOf, brokerWith, RECEIPT, recordingLogger } from './broker.ts';
-import { byteQuota } from './byte-quota.ts';
 import { holdingBroker } from './holding-broker.ts';
 import { ManualClock, RecordingConnection, settle } from './recording-connection.ts';
 import { sessionModules } from './session-modules.ts';
@@ -149,47 +148,6 @@ describe('the in-flight limits', () => {
     modules.budget.take(999);
     expect(modules.budget.isExhausted).toBe(false);
     expect(clock.pendingTimers).toBe(0);
-  });
-
-  it('do not count a finished request while a quota delays its response', async () => {
-    const broker = brokerWith({ produce: () => Promise.resolve(RECEIPT) });
-    const quotas = byteQuota('test', clock);
-    const modules = { ...sessionModules(broker, clock, logger, { budgetBytes: 1000 }), quotas };
-    const [throttled, other] = [new RecordingConnection(), new RecordingConnection()];
-    for (const each of [throttled, other]) {
-      new Session(modules, each);
-      each.deliver(encodeRequest(1, HELLO));
-      await settle();
-      each.take();
-    }
-    throttled.deliver(encodeRequest(2, produce(2000)));
-    other.deliver(encodeRequest(2, { describeCluster: {} }));
-    await settle();
-    expect(throttled.take()).toEqual([]);
-    expect(other.take()).toMatchObject([{ correlationId: 2, response: 'describeCluster' }]);
-    clock.pass(2000);
-    expect(throttled.take()).toMatchObject([{ correlationId: 2, response: 'produce' }]);
-    // Check that the request's bytes were not released twice. If they had been, taking the full
-    // 1,000 bytes would not exhaust the budget.
-    modules.budget.take(1000);
-    expect(modules.budget.isExhausted).toBe(true);
-  });
-
-  it('are bypassed at shutdown, so a throttled client gets its pending response immediately', async () => {
-    const broker = brokerWith({ produce: () => Promise.resolve(RECEIPT) });
-    const modules = { ...sessionModules(broker, clock, logger), quotas: byteQuota('test', clock) };
-    const session = new Session(modules, connection);
-    ask(1, HELLO);
-    await settle();
-    ask(2, produce(40_000));
-    await settle();
-    connection.take();
-    session.drain(1000);
-    expect(connection.take()).toMatchObject([
-      { correlationId: 0, response: 'draining' },
-      { correlationId: 2, response: 'produce' },
-    ]);
-    expect(connection.closes).toMatchObject([{ code: 1001 }]);
   });
 
   it('reject a fetch with a retriable THROTTLING_QUOTA_EXCEEDED error if too many fetches are already in flight', async () => {

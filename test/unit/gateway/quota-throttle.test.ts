@@ -34,32 +34,6 @@ it('a client that exceeds a quota of 1000 bytes per second is throttled for 1 ms
   expect([throttle.isWaiting, seen]).toEqual([false, ['proceed']]);
 });
 
-it('responses to a client that exceeds its quota are delayed, and are released when the connection ends', () => {
-  const answer = (name: string) => () => void seen.push(name);
-  throttle.hold('app', produced(1000), answer('first'));
-  throttle.hold('app', produced(500), answer('second'));
-  throttle.hold('other', produced(1e9), answer('of another'));
-  throttle.hold('app', produced(5000), answer('third'));
-  expect(seen).toEqual(['first', 'of another']);
-  clock.pass(500);
-  expect(seen.slice(2)).toEqual(['second']);
-  throttle.stop();
-  expect(seen.slice(3)).toEqual(['third']);
-  expect([throttle.isWaiting, clock.pendingTimers]).toEqual([false, 0]);
-  throttle.hold('app', produced(5000), answer('late'));
-  expect(seen.slice(4)).toEqual(['late']);
-});
-
-it('throttled responses are no longer delayed once the connection is being drained', () => {
-  const answer = (name: string) => () => void seen.push(name);
-  throttle.hold('app', produced(1500), answer('first'));
-  throttle.letGo();
-  throttle.hold('app', produced(1500), answer('second'));
-  expect(seen).toEqual(['first', 'second']);
-  // The client is still throttled, so its subscriptions do not get any more records yet.
-  expect(throttle.isWaiting).toBe(true);
-});
-
 it('a Kafka connection or a subscription waits for its whole debt, however long that takes', () => {
   expect(throttle.use('app', produced(101_000))).toBe(100_000);
   for (let second = 1; second < 100; second += 1) clock.pass(1000);

@@ -45,7 +45,7 @@ interface Found {
 const SECOND_MS = 1000;
 /** The burst that a client may use without being throttled, in seconds of its quota. */
 const BURST_S = 1;
-/** The longest delay of a response. A longer one could make the client time out and retry. */
+/** The longest step of a wait. Delaying a response for longer could make the client time out. */
 export const THROTTLE_MS_MAX = 10_000;
 /** The longest throttle time of `useCapped`. It matches Kafka's for `request_percentage`. */
 const CAP_MS = 1000;

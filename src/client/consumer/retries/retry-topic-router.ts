@@ -44,6 +44,8 @@ export interface AttemptedRecord extends TopicPartition {
  * write, and orchestrators kill a process after 30 s.
  */
 const WRITE_MS_MAX = 10_000;
+/** A copy that has not been sent by then is dropped, because the next attempt writes another. */
+const DELIVERY_MS_MAX = 8000;
 const CLOSE_MS_MAX = 1000;
 /**
  * Values larger than this are compressed when they are written to a retry topic, because a record
@@ -67,7 +69,10 @@ export class RetryTopicRouter {
   constructor(context: ConsumerContext, options: WantedTopics) {
     this.context = context;
     this.options = options;
-    this.producer = createProducer(context.client, { allowAutoTopicCreation: false });
+    this.producer = createProducer(context.client, {
+      allowAutoTopicCreation: false,
+      deliveryTimeoutMs: DELIVERY_MS_MAX,
+    });
   }
 
   /**

@@ -1,4 +1,4 @@
-import { isThrottled } from '../../../client/quota-retry.ts';
+import { isThrottled } from '../../../model/quota-error.ts';
 import { BrokerError } from '../../../model/errors.ts';
 import type { Source, UseSource } from './broker-fetch-interface.ts';
 

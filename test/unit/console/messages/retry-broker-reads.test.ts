@@ -3,17 +3,18 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import type { Source } from '../../../../src/console/messages/reader/broker-fetch-interface.ts';
 import { retryingSource } from '../../../../src/console/messages/reader/retry-broker-reads.ts';
 import { BrokerError } from '../../../../src/model/errors.ts';
+import { quotaExceeded } from '../../../../src/model/quota-error.ts';
 
 it.each([
-  ['This client has exceeded its quota (consumer_byte_rate).', 'succeeds'],
-  ['The broker is overloaded.', 'fails'],
-])('a read that gets "%s" for a minute %s', async (message, expected) => {
+  ['its quota', 'succeeds', quotaExceeded('consumer_byte_rate', 1000)],
+  ['an overloaded broker', 'fails', new BrokerError('THROTTLING_QUOTA_EXCEEDED')],
+])('a read that %s rejects for a minute %s', async (_, expected, error) => {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
   const untilMs = performance.now() + 60_000;
   const use = retryingSource(async () => ({}) as Source, new AbortController().signal);
   const outcome = use(async () => {
-    if (performance.now() < untilMs) throw new BrokerError('THROTTLING_QUOTA_EXCEEDED', message);
+    if (performance.now() < untilMs) throw error;
     return 'succeeds';
   }).catch(() => 'fails');
   await vi.advanceTimersByTimeAsync(62_000);

@@ -4,7 +4,6 @@ import { beforeEach, expect, it } from 'vitest';
 import { Session, type SessionModules } from '../../../src/gateway/ws/session.ts';
 import { BrokerError } from '../../../src/model/errors.ts';
 import { encodeRequest, type Request } from '../../../src/protocol/client-frame.ts';
-import { stampProducer } from '../../../src/record/batch-header.ts';
 import { batchOf, brokerWith, fetchResult, RECEIPT, recordingLogger } from './broker.ts';
 import { byteQuota } from './byte-quota.ts';
 import { ManualClock, RecordingConnection, settle } from './recording-connection.ts';
@@ -36,14 +35,16 @@ beforeEach(() => {
   modules = { ...sessionModules(broker, clock, recordingLogger(), limits), quotas };
 });
 
-async function connect() {
+async function connect(tellThrottle = false) {
   const connection = new RecordingConnection();
   const session = new Session(modules, connection);
   let id = 0;
   const ask = (request: Request, count = 1): void => {
     for (let at = 0; at < count; at += 1) connection.deliver(encodeRequest((id += 1), request));
   };
-  ask({ hello: { clientName: 'test', protocolVersionMin: 1, protocolVersionMax: 1 } });
+  ask({
+    hello: { clientName: 'test', protocolVersionMin: 1, protocolVersionMax: 1, tellThrottle },
+  });
   await settle();
   connection.take();
   return { connection, session, ask };
@@ -59,7 +60,7 @@ it.each([
   ['fetch', 1, 50],
 ])('%s keeps to the quota with %i in flight on %i connections', async (kind, requests, count) => {
   const request = kind === 'produce' ? produce() : { fetch: { topic: 't', bytesMax: BYTES } };
-  const clients = await Promise.all(Array.from({ length: count }, connect));
+  const clients = await Promise.all(Array.from({ length: count }, () => connect()));
   for (const { ask } of clients) ask(request, requests);
   for (let second = 0; second < 3000; second += 5) {
     await settle();
@@ -75,25 +76,77 @@ it('rejected writes do not count as bytes in flight, so other requests pass', as
   ask(produce(), 100);
   ask({ describeCluster: {} });
   await settle();
-  expect(connection.take()).toMatchObject([{ response: 'describeCluster' }]);
-  expect(executed).toBe(2);
+  const responses = connection.take().map(({ response }) => response);
+  expect(responses.toSorted()).toEqual(['describeCluster', 'produce']);
 });
 
-it('a write does not overtake one whose rejection has not been sent', async () => {
-  const [first, second] = [await connect(), await connect()];
-  first.ask(produce(12_000));
-  first.ask(produce(100_000));
-  second.ask(produce(100));
-  first.session.stop();
-  clock.pass(5000);
-  expect(debtMs()).toBeLessThan(10_000);
-  second.ask(produce(100));
-  clock.pass(5000);
+it('a write is acknowledged at once, after a notice with the time to wait', async () => {
+  const { ask, connection } = await connect(true);
+  ask(produce(), 2);
   await settle();
-  expect(second.connection.take()).toMatchObject([REJECTED, REJECTED]);
-  second.ask(produce(100));
-  expect(executed).toBe(2);
+  const [notice, ...responses] = connection.take();
+  expect(notice).toMatchObject({
+    correlationId: 0,
+    throttle: { bytesPerSecond: 1000, waitMs: debtMs() },
+  });
+  expect(responses.toSorted((a, b) => a.correlationId - b.correlationId)).toMatchObject([
+    { response: 'produce' },
+    { error: { ...REJECTED.error, throttleMs: debtMs() } },
+  ]);
 });
+
+it('a client that ignores the notices keeps to the quota', async () => {
+  const { ask } = await connect(true);
+  for (let second = 0; second < 300; second += 1) {
+    ask(produce(1000), 5);
+    await settle();
+    clock.pass(1000);
+  }
+  expect(executed).toBeGreaterThan(270);
+  expect(executed).toBeLessThan(330);
+});
+
+it('a client that opens a new connection for each write keeps to the quota', async () => {
+  for (let second = 0; second < 300; second += 1) {
+    const { ask, session } = await connect(true);
+    ask(produce());
+    await settle();
+    session.stop();
+    clock.pass(1000);
+  }
+  expect(executed).toBeLessThan(33);
+});
+
+it('a connection that has waited gets its turn, although another has used the quota', async () => {
+  const [first, second] = [await connect(true), await connect(true)];
+  first.ask(produce());
+  second.ask(produce(50_000));
+  expect(executed).toBe(1);
+  clock.pass(debtMs());
+  second.ask(produce(50_000));
+  first.ask(produce());
+  expect(executed).toBe(3);
+});
+
+it.each([
+  [produce(), '(producer_byte_rate)'],
+  [{ fetch: { topic: 't', bytesMax: BYTES } }, '(consumer_byte_rate)'],
+])(
+  'an older client gets a delayed rejection with the text that it looks for (%#)',
+  async (request, text) => {
+    const { ask, connection } = await connect();
+    ask(request);
+    await settle();
+    ask(request);
+    await settle();
+    expect(connection.take()).toHaveLength(1);
+    clock.pass(10_000);
+    await settle();
+    expect(connection.take()).toMatchObject([
+      { error: { message: expect.stringContaining(text) } },
+    ]);
+  },
+);
 
 it.each([
   ['LEADER_NOT_AVAILABLE', false],
@@ -111,31 +164,11 @@ it('a draining session sends its rejections at once, and leaves no timer', async
   await settle();
   session.drain(1000);
   await settle();
-  expect(connection.take().slice(1)).toMatchObject([{ response: 'produce' }, REJECTED]);
+  expect(connection.take()).toMatchObject([
+    { response: 'produce' },
+    { response: 'draining' },
+    REJECTED,
+  ]);
   expect(connection.closes).toMatchObject([{ code: 1001 }]);
   expect(clock.pendingTimers).toBe(0);
-});
-
-it.each([
-  ['is rejected if it was already on its way', 1, 0, 1],
-  ['is executed if it has a new epoch', 1, 1, 2],
-  ['is executed if the rejected one does not come back', 10_000, 0, 2],
-])('the batch after a rejected one %s', async (_, laterMs, epoch, expected) => {
-  const batch = (baseSequence: number, epoch: number): Request => {
-    const records = batchOf(100);
-    stampProducer(records, { id: 7, epoch, baseSequence });
-    return { produce: { topic: 't', records } };
-  };
-  const { ask, connection } = await connect();
-  ask(produce(11_000));
-  ask(batch(0, 0));
-  clock.pass(100);
-  await settle();
-  expect(connection.take()).toMatchObject([REJECTED]);
-  clock.pass(laterMs);
-  ask(batch(1, epoch));
-  await settle();
-  expect(executed).toBe(expected);
-  ask(batch(0, epoch));
-  expect(executed).toBeGreaterThanOrEqual(2);
 });
