@@ -7,7 +7,7 @@ import type { BrokerApi } from '../../../src/api/broker-api.ts';
 import type { SessionLimits } from '../../../src/gateway/ws/limits.ts';
 import { Session } from '../../../src/gateway/ws/session.ts';
 import { encodeRequest, type Request } from '../../../src/protocol/client-frame.ts';
-import { batchOf, brokerWith, RECEIPT, recordingLogger } from './broker.ts';
+import { batchOf, brokerWith, recordingLogger } from './broker.ts';
 import { holdingBroker } from './holding-broker.ts';
 import { ManualClock, RecordingConnection, settle } from './recording-connection.ts';
 import { sessionModules } from './session-modules.ts';
