@@ -215,7 +215,7 @@ it('at twice the quota for five minutes, every outcome is exact and no batch is 
   ClientWorld.run({ partitions: 3 }, async (world) => {
     const [rate, seconds] = [20_000, 300];
     const uploaded = { bytes: 0 };
-    const { frame } = Session.prototype;
+    const frame = Reflect.get(Session.prototype, 'frame');
     using _ = vi.spyOn(Session.prototype, 'frame').mockImplementation(function (
       this: Session,
       bytes,

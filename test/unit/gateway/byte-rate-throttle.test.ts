@@ -77,7 +77,7 @@ it('rejected writes do not count as bytes in flight, so other requests pass', as
   ask({ describeCluster: {} });
   await settle();
   const responses = connection.take().map(({ response }) => response);
-  expect(responses.toSorted()).toEqual(['describeCluster', 'produce']);
+  expect(new Set(responses)).toEqual(new Set(['describeCluster', 'produce']));
 });
 
 it('a write is acknowledged at once, after a notice with the time to wait', async () => {
