@@ -1,10 +1,10 @@
 /**
- * Compares the loop of a typed topic with `eachMessage`.
+ * Compares the ways to consume a typed topic with `eachMessage`.
  * Usage: `npm run bench -- typed-topic [ROUNDS] [RECORDS]`.
  *
- * Both read the same small records from one broker, decode the key, parse the value as JSON and, in
+ * All read the same small records from one broker, decode the key, parse the value as JSON and, in
  * one of two variants, validate it with the same zod schema. They do no other work, which is the
- * worst case for the loop. The time runs from the first record to the last. Every round runs both,
+ * worst case for the client. The time runs from the first record to the last. Every round runs all,
  * in alternating order, and the first round is a warm-up.
  */
 import { z } from 'zod';
@@ -54,6 +54,22 @@ const withEachMessage: Consume = async (kafka, groupId, schema, count) => {
   await consumer.closed;
 };
 
+const withRun: Consume = async (kafka, groupId, schema, count) => {
+  const consumer = kafka.topic<Order>(TOPIC, { schema }).consumer({ groupId, fromBeginning: true });
+  await consumer.run(async ({ key, value }) => {
+    if (count(key, value)) void consumer.stop();
+  });
+  await consumer.closed;
+};
+
+const withRunBatch: Consume = async (kafka, groupId, schema, count) => {
+  const consumer = kafka.topic<Order>(TOPIC, { schema }).consumer({ groupId, fromBeginning: true });
+  await consumer.runBatch(async (records) => {
+    for (const { key, value } of records) if (count(key, value)) void consumer.stop();
+  });
+  await consumer.closed;
+};
+
 const withLoop: Consume = async (kafka, groupId, schema, count) => {
   await using orders = kafka.topic<Order>(TOPIC, { schema });
   for await (const { key, value } of orders.consume({ groupId, fromBeginning: true })) {
@@ -91,15 +107,17 @@ async function recordsPerSecond(kafka: Client.Kafka, consume: Consume, schema: S
 }
 
 async function compare(kafka: Client.Kafka, title: string, schema: Schema): Promise<void> {
-  const [baseline, loop] = await takeTurns(
-    [withEachMessage, withLoop],
+  const forms = Object.entries({ run: withRun, runBatch: withRunBatch, loop: withLoop });
+  const [baseline, ...rates] = await takeTurns(
+    [withEachMessage, ...forms.map(([, consume]) => consume)],
     { rounds: ROUNDS, warmUps: 1 },
     (consume) => recordsPerSecond(kafka, consume, schema),
   );
   console.log(`${title}; median (min to max) of ${ROUNDS} rounds`);
   console.log(`  eachMessage, records/s: ${showSpread(baseline!)}`);
-  console.log(`  loop, records/s: ${showSpread(loop!)}`);
-  console.log(`  loop / eachMessage: ${showSpread(ratiosOf(loop!, baseline!), 2)}`);
+  for (const [at, [name]] of forms.entries()) {
+    console.log(`  ${name} / eachMessage: ${showSpread(ratiosOf(rates[at]!, baseline!), 2)}`);
+  }
 }
 
 async function main(): Promise<void> {

@@ -2,10 +2,12 @@
  * The shared context that a Kafka object passes to the producers, consumers and admins that it
  * creates.
  */
-import { Cluster } from './cluster/cluster.ts';
+import { ClientCluster } from './cluster/client-cluster.ts';
+import type { ClusterOptions } from './cluster/cluster.ts';
 import { logLevel } from './kafkajs-enums.ts';
 import { KafkaJSNonRetriableError, KafkaJSNotImplemented } from './errors.ts';
 import { clientEvents, EventEmitter } from './instrumentation-events.ts';
+import { Lifecycle } from './lifecycle.ts';
 import type { LocalMembers } from './local-members.ts';
 import { createLogger } from './logger.ts';
 import { optionalDuration } from './parse-numbers.ts';
@@ -36,10 +38,11 @@ export interface ClientContext {
    * to detect rebalances.
    */
   readonly members: LocalMembers;
+  readonly lifecycle: Lifecycle;
 }
 
 export interface ClientParts<Namespace extends string, Payloads extends object> {
-  readonly cluster: Cluster;
+  readonly cluster: ClientCluster;
   readonly emitter: EventEmitter<Payloads & ClientPayloadsOf<Namespace>>;
   readonly logger: Logger;
 }
@@ -72,7 +75,7 @@ export function createParts<Namespace extends string, Payloads extends object = 
     logger,
   });
   const networkTypes = [names.REQUEST, names.REQUEST_TIMEOUT, names.REQUEST_QUEUE_SIZE];
-  const cluster = new Cluster({
+  const options: ClusterOptions = {
     ...context,
     logger,
     metadataMaxAgeMs: optionalDuration(config, 'metadataMaxAge', METADATA_MAX_AGE_MS),
@@ -86,9 +89,9 @@ export function createParts<Namespace extends string, Payloads extends object = 
       requestTimeout: (payload) => emitter.emit(names.REQUEST_TIMEOUT, payload),
       queueSize: (payload) => emitter.emit(names.REQUEST_QUEUE_SIZE, payload),
     },
-  });
+  };
   return {
-    cluster,
+    cluster: new ClientCluster(options, context.lifecycle),
     logger,
     emitter: emitter as unknown as ClientParts<Namespace, Payloads>['emitter'],
   };
@@ -124,6 +127,7 @@ export function contextOf(config: KafkaConfig, defaults: ClientPlatform): Client
     probeIntervalMs: optionalDuration(config, 'probeIntervalMs', PROBE_INTERVAL_MS, 100),
     retry: retryOptions(config.retry),
     members: { running: new Set(), histories: new Set(), hasTransactions: false },
+    lifecycle: new Lifecycle(clock, 'The Kafka object'),
   };
 }
 

@@ -3,13 +3,17 @@
  * without a group.
  */
 import { type ClientContext, contextOf } from './client-context.ts';
+import { CLOSE } from './options/client.ts';
+import { optionalDuration } from './parse-numbers.ts';
 import type { ClientPlatform } from './platform-interface.ts';
 import { createProducer } from './producer/producer.ts';
 import { readRecords } from './topic-reader/record-async-iterator.ts';
 import { TopicTable } from './topic-reader/topic-table.ts';
-import type { KafkaConfig, Logger } from './types/config.ts';
+import type { CloseOptions, KafkaConfig, Logger } from './types/config.ts';
 import type { Producer, ProducerConfig } from './types/producer.ts';
 import type { ReadOptions, RecordLoop, Table, TableOptions } from './types/topic-reader.ts';
+
+const GRACE_MS = 30_000;
 
 export class KafkaCore {
   protected readonly context: ClientContext;
@@ -38,5 +42,20 @@ export class KafkaCore {
 
   logger(): Logger {
     return this.context.logger;
+  }
+
+  /**
+   * Closes everything that was created from this object, within `graceMs` (default: 30 s).
+   * Consumers and workers stop first, and their running handlers may still send. Then producers
+   * flush. Do not await this in a handler or in the body of a loop, because it waits for them.
+   */
+  async close(options: CloseOptions = {}): Promise<void> {
+    const { checker, lifecycle } = this.context;
+    checker.check(CLOSE, options);
+    await lifecycle.close(optionalDuration(options, 'graceMs', GRACE_MS));
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
   }
 }

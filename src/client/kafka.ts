@@ -3,7 +3,7 @@ import { createAdmin } from './admin/admin.ts';
 import { createConsumer } from './consumer/index.ts';
 import { KafkaCore } from './kafka-core.ts';
 import { createShareConsumer } from './share/consumer.ts';
-import { TypedTopic } from './topic/typed-topic.ts';
+import { type Tracer, TypedTopic } from './topic/typed-topic.ts';
 import type { Topic, TopicOptions } from './topic/types.ts';
 import type { Admin, AdminConfig } from './types/admin.ts';
 import type { Consumer, ConsumerConfig } from './types/consumer.ts';
@@ -24,7 +24,7 @@ export class Kafka extends KafkaCore {
     options?: TopicOptions<Input, Value> & { tombstones?: false },
   ): Topic<Value, Input>;
   topic(name: string, options: TopicOptions = {}): Topic<unknown> {
-    return new TypedTopic(this, this.context, name, options);
+    return new TypedTopic(this.context, this.tracer(), name, options);
   }
 
   /**
@@ -45,5 +45,10 @@ export class Kafka extends KafkaCore {
 
   admin(config: AdminConfig = {}): Admin {
     return createAdmin(this.context, config);
+  }
+
+  /** @internal */
+  protected tracer(): Tracer | undefined {
+    return undefined;
   }
 }

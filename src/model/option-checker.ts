@@ -132,11 +132,11 @@ export class OptionChecker {
     if (isHarmless && !Object.hasOwn(given, key)) return;
     const value = given[key];
     if (value === undefined || value === null) return;
-    if (known.isStrict || (name !== undefined && isLost(known, given, name, value))) {
-      throw this.noOption(known, key, adviceFor(known, key, name));
-    }
     if (instead !== undefined && !matches(usual, value)) {
       throw this.noOption(known, key, `${instead}.`);
+    }
+    if (known.isStrict || (name !== undefined && isLost(known, given, name, value))) {
+      throw this.noOption(known, key, adviceFor(known, key, name));
     }
     const message = () =>
       `${known.call} ignores the unknown option "${key}"; ${adviceFor(known, key, name)}`;

@@ -38,7 +38,7 @@ interface NodeIncarnation {
   readonly lifetime: Lifetime;
 }
 
-const LATENCY_US = [150, 600] as const;
+export const LATENCY_US = [150, 600] as const;
 const LOOPBACK_LATENCY_US = [20, 60] as const;
 const CONNECT_TIMEOUT_US = 2_000_000;
 const CONNECT_RETRY_US = 200_000;

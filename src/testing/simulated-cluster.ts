@@ -2,6 +2,7 @@ import { BrokerError } from '../model/errors.ts';
 import type { Connection } from '../platform/network.ts';
 import type { Random } from '../platform/random.ts';
 import { hostOf } from '../sim/sim-cluster.ts';
+import { LATENCY_US } from '../sim/sim-network.ts';
 import type { Simulation } from '../sim/simulation.ts';
 import { ClusterControls, type ClientEnvironment } from './cluster-controls.ts';
 import { millisecondsOf, type Duration } from './parse-duration.ts';
@@ -66,6 +67,17 @@ export class SimulatedCluster extends ClusterControls {
     const ask = async (): Promise<true | undefined> => ((await isTrue()) ? true : undefined);
     if ((await until(clock, millisecondsOf(withinMax), ask)) === true) return;
     throw new TestingError(`The condition was not met within ${withinMax} of virtual time.`);
+  }
+
+  /** Delays each frame between the clients and the brokers by this much, in each direction. */
+  slowClients(duration: Duration): void {
+    const { network } = this.simulation;
+    const extraUs = Math.round(millisecondsOf(duration) * 1000);
+    for (const { id } of this.brokers) {
+      for (const link of [network.link(CLIENT, hostOf(id)), network.link(hostOf(id), CLIENT)]) {
+        link.latencyUs = [LATENCY_US[0] + extraUs, LATENCY_US[1] + extraUs];
+      }
+    }
   }
 
   /**

@@ -46,6 +46,7 @@ export function consumerHeartbeatFromWire(wire: WireRequest): ConsumerHeartbeatR
     ...(wire.owned && { owned: list(wire.owned.topics, partitionsFromWire) }),
     ...numberIn(wire, 'sessionTimeoutMs'),
     ...numberIn(wire, 'waitMs'),
+    ...textIn(wire, 'reason'),
   };
 }
 

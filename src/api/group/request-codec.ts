@@ -250,6 +250,7 @@ function fetchToWire(request: GroupRequestOf<'fetch-offsets'>): NonNullable<Wire
     generationId: generationId ?? null,
     all: partitions === undefined,
     partitions: (partitions ?? []).map(partitionToWire),
+    keepsZero: request.keepsZero ?? null,
   };
 }
 
@@ -261,5 +262,6 @@ function fetchFromWire(wire: NonNullable<Wire['fetchOffsets']>): GroupRequestOf<
     ...(typeof memberId === 'string' ? { memberId: text(memberId) } : {}),
     ...(typeof generationId === 'number' ? { generationId } : {}),
     ...(wire.all ? {} : { partitions: list(wire.partitions, partitionFromWire) }),
+    ...(wire.keepsZero === true && { keepsZero: true }),
   };
 }

@@ -192,6 +192,8 @@ export interface ConsumerHeartbeatRequest {
    * to the member. Otherwise, the member is fenced.
    */
   readonly owned?: readonly PartitionsOfTopic[];
+  /** Flotilla's client only: why the member leaves, for the group's history. */
+  readonly reason?: string;
   /**
    * Flotilla's client only: overrides the group's session timeout, within
    * group.min.session.timeout.ms and group.max.session.timeout.ms.
@@ -276,6 +278,11 @@ export interface FetchOffsetsRequest {
    * group has offsets.
    */
   readonly partitions?: readonly TopicPartition[];
+  /**
+   * Returns a committed offset of 0 as it is, instead of the log start offset. The client then
+   * notices that records were deleted before the group read them.
+   */
+  readonly keepsZero?: true;
 }
 
 export interface CommittedOffset extends TopicPartition {

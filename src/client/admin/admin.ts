@@ -24,6 +24,7 @@ export function createAdmin(context: ClientContext, config: AdminConfig): Admin 
     await cluster.disconnect();
     if (wasOpen) emitter.emit(ADMIN_EVENTS.DISCONNECT, null);
   };
+  cluster.closeWith({ stage: 'connections', stop: disconnect });
   const admin: Admin = {
     connect: async (options) => {
       await cluster.connect(options);

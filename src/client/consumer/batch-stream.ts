@@ -6,7 +6,7 @@
  * loop can finish its current batch before the stream ends.
  *
  * Stopping the consumer does not wait for the loop. The loop's own body might be stopping the
- * consumer, and waiting would then deadlock.
+ * consumer, and waiting would then deadlock. The member keeps its partitions until the body ends.
  */
 import { deferred, type Deferred } from '../deferred.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
@@ -19,6 +19,8 @@ export interface StreamSource {
   start(handle: (payload: EachBatchPayload, worker: PartitionWorker) => Promise<void>): void;
   /** Stops the consumer, which in turn calls `end` on the stream. */
   stop(): Promise<void>;
+  /** Completes a stop that was waiting for the loop's body. Returns undefined if there is none. */
+  bodyEnded(): Promise<void> | undefined;
   /**
    * Commits the offsets that have been processed. Rejects if the worker's partition has been
    * revoked.
@@ -64,10 +66,16 @@ export class BatchStream implements AsyncIterableIterator<StreamBatch> {
   private waiting: Deferred<Result> | undefined;
   private state: 'new' | 'open' | 'ending' | 'over' = 'new';
   private failure: Error | undefined;
+  private isIterated = false;
 
   constructor(source: StreamSource, signal: AbortSignal | undefined) {
     this.source = source;
     this.signal = signal;
+  }
+
+  /** True while the body of a `for await` loop has a batch. */
+  get isInBody(): boolean {
+    return this.isIterated && this.currentOffer !== undefined;
   }
 
   /** Requesting the next batch marks the previous one as processed. */
@@ -75,6 +83,8 @@ export class BatchStream implements AsyncIterableIterator<StreamBatch> {
     if (this.waiting) throw new KafkaJSNonRetriableError('Request one batch at a time.');
     if (this.state === 'new') this.open();
     this.looping?.resolve();
+    const stopped = this.source.bodyEnded();
+    if (stopped) await stopped;
     const { currentOffer } = this;
     this.currentOffer = undefined;
     if (currentOffer) resolve(currentOffer);
@@ -99,6 +109,9 @@ export class BatchStream implements AsyncIterableIterator<StreamBatch> {
    */
   async return(): Promise<Result> {
     this.looping?.resolve();
+    this.isIterated = false;
+    const stopped = this.source.bodyEnded();
+    if (stopped) await stopped;
     if (this.state === 'new') this.end();
     else if (this.state !== 'over') await this.source.stop();
     return OVER;
@@ -124,6 +137,7 @@ export class BatchStream implements AsyncIterableIterator<StreamBatch> {
   }
 
   [Symbol.asyncIterator](): this {
+    this.isIterated = true;
     return this;
   }
 

@@ -76,8 +76,8 @@ export class ClassicMember {
     this.step({ kind: 'subscription-changed', topicsDiffer });
   }
 
-  leave(): LeaveRequest | undefined {
-    const [effect] = this.membership.step({ kind: 'leave' }, this.nowMs());
+  leave(failure: string | undefined): LeaveRequest | undefined {
+    const [effect] = this.membership.step({ kind: 'leave', failure }, this.nowMs());
     this.timer?.cancel();
     if (effect?.kind !== 'leave') return undefined;
     return (connection) =>

@@ -73,7 +73,7 @@ export type MemberInput =
   /** The subscribed topics or their partitions have changed. */
   | { readonly kind: 'subscription-changed'; readonly topicsDiffer: boolean }
   | { readonly kind: 'tick' }
-  | { readonly kind: 'leave' };
+  | { readonly kind: 'leave'; readonly failure?: string | undefined };
 
 export type MemberEffect =
   | { readonly kind: 'join'; readonly request: number; readonly body: JoinGroupRequest }
@@ -150,7 +150,7 @@ export class ClassicMembership {
     this.effects = [];
     const { kind } = this.state;
     // A failed member may still be in the group. The only thing it can do is leave.
-    if (kind === 'failed' && input.kind === 'leave') this.leave();
+    if (kind === 'failed' && input.kind === 'leave') this.leave(input.failure);
     else if (kind !== 'failed' && kind !== 'left') this.take(input, nowMs);
     return this.effects;
   }
@@ -193,7 +193,7 @@ export class ClassicMembership {
       case 'tick':
         return this.tick(nowMs);
       case 'leave':
-        return this.leave();
+        return this.leave(input.failure);
     }
   }
 
@@ -347,11 +347,11 @@ export class ClassicMembership {
     if (topicsDiffer || this.state.generation.leader === this.memberId) this.revoke('rebalance');
   }
 
-  private leave(): void {
+  private leave(failure: string | undefined): void {
     const { groupId, groupInstanceId } = this.options;
     // A static member does not leave. It stays in the group until its session times out (KIP-345).
     if (this.memberId !== '' && groupInstanceId === undefined) {
-      const members = [{ memberId: this.memberId, reason: 'the consumer is stopping' }];
+      const members = [{ memberId: this.memberId, reason: failure ?? 'the consumer is stopping' }];
       this.effects.push({ kind: 'leave', body: { kind: 'leave', groupId, members } });
     }
     this.state = { kind: 'left' };

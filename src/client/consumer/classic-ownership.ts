@@ -73,9 +73,9 @@ export class ClassicOwnership extends GroupOwnership<Session> {
     if (change !== 'none') this.member.subscriptionChanged(change === 'topics');
   }
 
-  protected override leave(): Promise<void> {
+  protected override leave(failure: string | undefined): Promise<void> {
     this.adopting = undefined;
-    return super.leave();
+    return super.leave(failure);
   }
 
   protected sendCommit({ generation }: Session, offsets: readonly OffsetToCommit[]): Promise<void> {

@@ -1,5 +1,5 @@
 /** The state and settings shared by the components of one consumer. */
-import type { Cluster } from '../cluster/cluster.ts';
+import type { ClientCluster } from '../cluster/client-cluster.ts';
 import { type ClientContext, createParts, METADATA_MAX_AGE_MS } from '../client-context.ts';
 import { toKafkaJSError } from '../error-mapping.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
@@ -50,7 +50,7 @@ export interface ConsumerContext {
    */
   readonly client: ClientContext;
   readonly platform: ClientPlatform;
-  readonly cluster: Cluster;
+  readonly cluster: ClientCluster;
   readonly emitter: EventEmitter<ConsumerPayloads>;
   readonly logger: Logger;
   readonly clientId: string;

@@ -5,14 +5,17 @@
 import type { OffsetToCommit } from '../../api/group/requests.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import type { Timer } from '../../platform/clock.ts';
+import { backoffMs, Condition } from '../../platform/timers.ts';
 import { protocolError } from '../error-mapping.ts';
 import { handlersInGroup } from '../local-members.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 import { optionalNumber } from '../parse-numbers.ts';
+import { RETRIES } from '../retry.ts';
 import type { ConsumerConfig } from '../types/consumer.ts';
 import type { Offsets } from '../types/producer.ts';
 import { EachBatchInvoker, type RunConfig, type RunnerHost } from './each-batch-invoker.ts';
 import type { ConsumerContext } from './consumer-context.ts';
+import { deadLetterError, retryAfter } from './handler-failure-policy.ts';
 import { OwnedPartitions, type PartitionStart } from './owned-partitions.ts';
 import { commitsOf } from './validate-offset-arguments.ts';
 import type { CreateOwnership, MemberIds, Ownership } from './partition-assignment-interface.ts';
@@ -20,7 +23,7 @@ import type { FeedStart } from './partition-fetcher.ts';
 import type { TopicPartitionMap } from './topic-partition-map.ts';
 import { PartitionWorker, type Worker, type WorkerOptions } from './partition-worker.ts';
 import type { PausedPartitions } from './paused-partitions.ts';
-import type { RetryTopicRouter } from './retries/retry-topic-router.ts';
+import type { AttemptedRecord, RetryTopicRouter } from './retries/retry-topic-router.ts';
 import { SessionLease } from './session-lease.ts';
 import { ShutdownDeadline } from './shutdown-deadline.ts';
 import { isByRecord, retryTopicsOf } from './validate-run-options.ts';
@@ -51,6 +54,13 @@ export interface RunOptions {
   readonly failed: (error: Error) => void;
 }
 
+/**
+ * A member learns from its subscriptions that a topic was deleted or recreated. While it reads no
+ * partition of a topic, it asks this often instead.
+ */
+const UNREAD_TOPIC_CHECK_MS = 3000;
+const START_CHECKS = { initialMs: 5, maxMs: 100 };
+
 export class ConsumerRun {
   readonly ownership: Ownership;
   private readonly options: RunOptions;
@@ -62,7 +72,9 @@ export class ConsumerRun {
   private retries: RetryTopicRouter | undefined;
   private isRunning = true;
   private isCheckingTopics = false;
+  private topicsCheckedMs = 0;
   private timer: Timer | undefined;
+  private readonly stopped: Condition;
 
   constructor(options: RunOptions) {
     this.options = options;
@@ -72,16 +84,19 @@ export class ConsumerRun {
       : optionalNumber(run, 'partitionsConsumedConcurrently', 1, 1);
     this.lease = new SessionLease(context, () => this.wake());
     this.deadline = new ShutdownDeadline(context.platform.clock);
+    this.stopped = new Condition(context.platform.clock);
     this.runnerHost = {
-      deadline: this.deadline,
       isSubscribed: (topic) => topics.has(topic),
       isRunning: () => this.isRunning,
-      isPaused: (tp) => options.paused.isPaused(tp),
+      isPaused: (tp) => this.isPaused(tp),
       pause: (tp) => this.pause(tp),
       commitIfDue: () => this.ownership.commitIfDue(),
       autoCommitIfDue: () => this.ownership.autoCommitIfDue(),
       commit: (offsets, worker) => this.commit(offsets, worker),
       uncommittedOffsets: () => this.ownership.uncommittedOffsets(),
+      retries: () => this.retries,
+      movesFailed: (error, failures) => this.movesFailed(error, failures),
+      moveFailed: (record, error) => this.moveFailed(record, error),
     };
     const runner = new EachBatchInvoker(context, run, this.runnerHost);
     this.createWorker = (worker, { start }) =>
@@ -116,17 +131,27 @@ export class ConsumerRun {
   async start(): Promise<void> {
     await this.prepare();
     if (!this.isRunning) return;
+    this.topicsCheckedMs = this.options.context.platform.clock.monotonic();
     this.watchTopics();
     await this.ownership.start();
+    const { topicRun } = this.options.run;
+    if (topicRun && (await this.startOffsetsCommitted())) topicRun.started();
   }
 
-  async stop(): Promise<void> {
+  /** `failure` is the reason for leaving the group. */
+  async stop(failure: string | undefined): Promise<void> {
     this.isRunning = false;
+    this.stopped.notifyAll();
     this.timer?.cancel();
     const { deadline, retries } = this;
     deadline.start();
-    await this.ownership.stop();
+    await this.ownership.stop(failure);
     if (retries) await deadline.run(() => retries.close()).catch(() => undefined);
+  }
+
+  /** Makes `stop` give up on the running handlers. Their records stay uncommitted. */
+  abandonHandlers(): void {
+    this.deadline.grace.abort();
   }
 
   seek(tp: TopicPartition, start: FeedStart): void {
@@ -154,9 +179,15 @@ export class ConsumerRun {
     await this.ownership.commitResolved();
   }
 
+  /** Never rejects, because the final commit repeats it. */
+  async commitFinished(): Promise<void> {
+    const { autoCommit = true } = this.options.run;
+    if (autoCommit) await this.ownership.commitResolved().catch(() => undefined);
+  }
+
   private async prepare(): Promise<void> {
     const { context, config, run, topics } = this.options;
-    if (!isByRecord(run)) return topics.setOwn([]);
+    if (!isByRecord(run) && !run.retryLater) return topics.setOwn([]);
     const { createRecordWorkers, RetryTopicRouter: NewRetries } =
       await import('./lazy-features.ts');
     const wanted = run.retryLater && retryTopicsOf(run.retryLater, config.groupId);
@@ -167,7 +198,36 @@ export class ConsumerRun {
     if (!this.isRunning) return;
     await topics.setOwn(own, wanted ? [wanted.parkIn] : []);
     const { retries, runnerHost: host } = this;
-    this.createWorker = createRecordWorkers({ context, run, host, retries });
+    if (isByRecord(run)) this.createWorker = createRecordWorkers({ context, run, host, retries });
+  }
+
+  /** Returns false if the run ends first. */
+  private async startOffsetsCommitted(): Promise<boolean> {
+    for (let checks = 0; this.isRunning; checks += 1) {
+      const { consumption } = this.ownership;
+      if (consumption?.partitions.every((tp) => consumption.positions.hasCommitted(tp)))
+        return true;
+      await this.stopped.wait({ timeoutMs: backoffMs(checks, START_CHECKS) });
+    }
+    return false;
+  }
+
+  private movesFailed(error: unknown, failures: number): boolean {
+    const { context, run } = this.options;
+    if (this.retries === undefined) return false;
+    if (!run.topicRun?.retriesInPlace) return true;
+    const rules = { retriesMax: context.retry.retries ?? RETRIES, backOffMs: () => 0 };
+    return retryAfter(error, failures + 1, rules) instanceof Error;
+  }
+
+  private moveFailed(record: AttemptedRecord, error: unknown): Promise<void> {
+    const failure = this.options.run.topicRun?.retriesInPlace ? deadLetterError(error) : error;
+    return this.deadline.run(() => this.retries!.handOver(record, failure));
+  }
+
+  private isPaused(tp: TopicPartition): boolean {
+    const { paused, run } = this.options;
+    return paused.isPaused(tp) || run.topicRun?.isPaused() === true;
   }
 
   private async commit(offsets: Offsets, worker: PartitionWorker): Promise<void> {
@@ -187,14 +247,23 @@ export class ConsumerRun {
   }
 
   private consume(partitions: readonly PartitionStart[], progressed: () => void): OwnedPartitions {
-    const { context, config, topics, paused, handlers } = this.options;
+    const { context, config, run, topics, handlers } = this.options;
+    const { topicRun } = run;
+    // An offset beyond the end of the log is from another log, so all records of this one are new.
+    const resetsToStart = topicRun !== undefined && context.settings.gapPolicy === 'continue';
     return new OwnedPartitions(
       context,
       {
         concurrency: this.concurrency,
         createWorker: this.createWorker,
-        resetTo: (topic) => topics.startOf(topic),
-        isPaused: (tp) => paused.isPaused(tp),
+        resetTo: (topic) => (resetsToStart ? 'earliest' : topics.startOf(topic)),
+        commitsEveryStart: topicRun !== undefined,
+        startedAtEnd: (tp, offset) => {
+          context.logger.info('Starting at the end of the partition', { ...tp, offset });
+          topicRun?.startedAtEnd(tp, offset);
+        },
+        graceOver: this.deadline.grace.signal,
+        isPaused: (tp) => this.isPaused(tp),
         isExpired: () => this.lease.isExpired(),
         metadataIsStale: () => void this.checkTopics(),
         failed: (error) => this.fail(error),
@@ -224,10 +293,23 @@ export class ConsumerRun {
 
   private watchTopics(): void {
     const { platform, settings } = this.options.context;
-    this.timer = platform.clock.setTimer(settings.metadataMaxAge, () => {
-      void this.checkTopics();
+    const { clock } = platform;
+    const dueMs = this.topicsCheckedMs + settings.metadataMaxAge;
+    const delayMs = Math.max(Math.min(dueMs - clock.monotonic(), UNREAD_TOPIC_CHECK_MS), 0);
+    this.timer = clock.setTimer(delayMs, () => {
+      if (delayMs < UNREAD_TOPIC_CHECK_MS || this.hasUnreadTopic()) {
+        this.topicsCheckedMs = clock.monotonic();
+        void this.checkTopics();
+      }
       this.watchTopics();
     });
+  }
+
+  private hasUnreadTopic(): boolean {
+    const { consumption } = this.ownership;
+    if (consumption === undefined || !this.options.context.cluster.isConnected()) return false;
+    const read = new Set(consumption.partitions.map(({ topic }) => topic));
+    return this.options.topics.named.some((name) => !read.has(name));
   }
 
   /** Checks for new partitions, and for new topics that match a pattern. */

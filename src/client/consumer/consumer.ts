@@ -27,6 +27,7 @@ import { groupByTopic, TopicPartitionMap } from './topic-partition-map.ts';
 import { PausedPartitions } from './paused-partitions.ts';
 import { checkRun } from './validate-run-options.ts';
 import { SubscribedTopics } from './subscribed-topics.ts';
+import { CONSUMER_FAILED } from '../../model/leave-reasons.ts';
 import type { KnownOptions, OptionChecker } from '../../model/option-checker.ts';
 import { CONNECT } from '../options/client.ts';
 import { COMMIT, CONSUMER, PAUSE, RUN, SEEK, STREAM, SUBSCRIBE } from '../options/consumer.ts';
@@ -34,6 +35,7 @@ import { COMMIT, CONSUMER, PAUSE, RUN, SEEK, STREAM, SUBSCRIBE } from '../option
 type TopicAndPartitions = { topic: string; partitions?: number[] };
 
 const RESTART_MS = 300;
+const LEAVE_REASON_LENGTH_MAX = 200;
 
 export class FlotillaConsumer {
   readonly closed = new Closed();
@@ -52,6 +54,8 @@ export class FlotillaConsumer {
   private current: ConsumerRun | undefined;
   private stopping: Promise<void> | undefined;
   private streaming: BatchStream | undefined;
+  /** Set while a stop waits for the body of a loop over `streaming`. */
+  private postponed: { readonly finish: () => Promise<void>; readonly timer: Timer } | undefined;
   private restartTimer: Timer | undefined;
   /** True if the consumer has crashed and will restart automatically. */
   private isRestarting = false;
@@ -69,20 +73,28 @@ export class FlotillaConsumer {
     this.createOwnership = createOwnership;
     this.given.set(CONSUMER, config);
     this.topics = new SubscribedTopics(context);
+    context.cluster.closeWith({
+      stage: 'handlers',
+      stop: () => this.drain(),
+      abandonHandlers: () => this.abandonHandlers(),
+    });
   }
 
   async connect(options?: Abortable): Promise<void> {
     const { cluster, emitter } = this.context;
     this.context.client.checker.check(CONNECT, options);
+    if (this.postponed) await this.finishPostponed();
     const isNew = !cluster.isOpen();
     this.closed.reopen();
     await cluster.connect(options);
     if (isNew) emitter.emit('consumer.connect', null);
   }
 
-  async disconnect(): Promise<void> {
+  /** The group's history shows `failure` as the reason for leaving. */
+  async disconnect(failure?: string): Promise<void> {
+    if (this.streaming?.isInBody) return this.postpone(() => this.disconnect());
     const { cluster, emitter } = this.context;
-    await this.stop();
+    await this.stop(failure);
     const wasOpen = cluster.isOpen();
     await cluster.disconnect();
     if (!this.isCrashing && !cluster.isOpen()) this.closed.settle();
@@ -122,7 +134,8 @@ export class FlotillaConsumer {
     await this.runChecked(run);
   }
 
-  private async runChecked(run: RunConfig): Promise<void> {
+  async runChecked(run: RunConfig): Promise<void> {
+    if (this.postponed) await this.finishPostponed();
     if (this.stopping) {
       const { stops } = this;
       await this.stopping;
@@ -145,6 +158,7 @@ export class FlotillaConsumer {
       {
         start: (eachBatch) => this.runStream(stream, { ...run, eachBatch }),
         stop: () => this.stop(),
+        bodyEnded: () => (this.streaming === stream ? this.finishPostponed() : undefined),
         commitResolved: async (worker) => this.running().commitResolved(worker),
       },
       signal,
@@ -156,12 +170,29 @@ export class FlotillaConsumer {
    * Stops consuming and waits for running handlers. If the application reads records by iterating
    * over a stream, this does not wait for that loop to end.
    */
-  async stop(): Promise<void> {
+  async stop(failure?: string): Promise<void> {
+    if (this.streaming?.isInBody)
+      return this.postpone(this.postponed?.finish ?? (() => this.stop()));
     this.stops += 1;
     this.isRestarting = false;
-    const halted = this.halt();
+    const halted = this.halt(failure);
     this.streaming?.end();
     await halted;
+  }
+
+  /** Makes a `stop` in progress give up on the running handlers. */
+  abandonHandlers(): void {
+    if (this.stopping) this.current?.abandonHandlers();
+  }
+
+  /** Commits what the handlers have finished, without waiting for the running ones. */
+  async commitFinished(): Promise<void> {
+    await this.current?.commitFinished();
+  }
+
+  /** Rechecks the partitions, because `TopicRun.isPaused` has changed. */
+  wake(): void {
+    this.current?.wake();
   }
 
   seek(position: TopicPartitionOffset): void {
@@ -204,6 +235,35 @@ export class FlotillaConsumer {
     if (groupId === undefined) throw new KafkaJSNonRetriableError('This consumer has no group.');
     const { groups } = await describeGroups(this.context.cluster, [groupId]);
     return groups[0]!;
+  }
+
+  /** Like `disconnect`, but waits for the body of a loop too, and commits its batch. */
+  private async drain(): Promise<void> {
+    this.stops += 1;
+    if (this.streaming?.isInBody) await this.halt(undefined);
+    this.streaming?.end();
+    await this.disconnect();
+  }
+
+  /** Stops delivering and commits now, but keeps the partitions while the loop's body runs. */
+  private async postpone(finish: () => Promise<void>): Promise<void> {
+    const { platform, settings } = this.context;
+    const timer =
+      this.postponed?.timer ??
+      platform.clock.setTimer(settings.rebalanceTimeout, () => void this.finishPostponed());
+    this.postponed = { finish, timer };
+    this.stops += 1;
+    void this.halt(undefined);
+    await this.commitFinished();
+  }
+
+  private finishPostponed(): Promise<void> | undefined {
+    const { postponed } = this;
+    if (postponed === undefined) return undefined;
+    this.postponed = undefined;
+    postponed.timer.cancel();
+    this.streaming?.end();
+    return postponed.finish();
   }
 
   private runStream(stream: BatchStream, run: RunConfig): void {
@@ -264,21 +324,21 @@ export class FlotillaConsumer {
     }
   }
 
-  private halt(): Promise<void> {
+  private halt(failure: string | undefined): Promise<void> {
     this.restartTimer?.cancel();
-    this.stopping ??= this.end().finally(() => {
+    this.stopping ??= this.end(failure).finally(() => {
       this.stopping = undefined;
     });
     return this.stopping;
   }
 
-  private async end(): Promise<void> {
+  private async end(failure: string | undefined): Promise<void> {
     const { current } = this;
     if (current === undefined) return;
     // As in kafkajs, stopping the consumer resets the set of paused partitions. The application
     // code that would have resumed them might no longer be running.
     this.pauses = new PausedPartitions();
-    await current.stop();
+    await current.stop(failure && `${CONSUMER_FAILED}${failure}`.slice(0, LEAVE_REASON_LENGTH_MAX));
     this.current = undefined;
     this.context.emitter.emit('consumer.stop', null);
   }
@@ -291,7 +351,7 @@ export class FlotillaConsumer {
     this.isRestarting = true;
     this.isCrashing = true;
     logger.error(`Crash: ${error.name}: ${error.message}`, { groupId, stack: error.stack });
-    await this.halt();
+    await this.halt(error.message);
     const restart = await this.shouldRestart(error);
     if (!restart) {
       this.isRestarting = false;

@@ -8,19 +8,30 @@ import type { ConsumerContext } from './consumer-context.ts';
 import { reasonOf } from './handler-failure-policy.ts';
 import type { KafkaBatch } from './kafka-batch.ts';
 import type { PartitionWorker } from './partition-worker.ts';
-import type { ShutdownDeadline } from './shutdown-deadline.ts';
+import type { AttemptedRecord, RetryTopicRouter } from './retries/retry-topic-router.ts';
 
 /**
- * The config of `consumer.run`, as the client library uses it internally. It differs from the
- * public type only in that `eachBatch` takes the partition's worker as a second argument.
+ * The config of `consumer.run`, as the client library uses it internally.
  */
 export interface RunConfig extends Omit<ConsumerRunConfig, 'eachBatch'> {
-  eachBatch?: (payload: EachBatchPayload, worker: PartitionWorker) => unknown;
+  eachBatch?: (payload: EachBatchPayload, worker: PartitionWorker, host: RunnerHost) => unknown;
+  topicRun?: TopicRun;
+}
+
+/** What the consumer of a typed topic adds to the kafkajs API. */
+export interface TopicRun {
+  /** Pauses all partitions. Unlike `consumer.pause`, it also holds after a restart. */
+  readonly isPaused: () => boolean;
+  /** Called when each of the member's partitions has a committed offset. */
+  readonly started: () => void;
+  /** Called when a partition without a committed offset skips the records before `offset`. */
+  readonly startedAtEnd: (tp: TopicPartition, offset: number) => void;
+  /** A failed record is retried in place, which keeps its key in order, and then is a dead letter. */
+  readonly retriesInPlace: boolean;
 }
 
 /** The consumer operations that a handler can trigger. */
 export interface RunnerHost {
-  readonly deadline: ShutdownDeadline;
   isSubscribed(topic: string): boolean;
   isRunning(): boolean;
   isPaused(tp: TopicPartition): boolean;
@@ -38,6 +49,12 @@ export interface RunnerHost {
    */
   commit(offsets: Offsets, worker: PartitionWorker): Promise<void>;
   uncommittedOffsets(): Offsets;
+  /** Undefined unless the consumer has retry topics. */
+  retries(): RetryTopicRouter | undefined;
+  /** False if a record that has failed `failures` times before this error is retried in place. */
+  movesFailed(error: unknown, failures: number): boolean;
+  /** Writes the record to its next retry topic, or makes it a dead letter. */
+  moveFailed(record: AttemptedRecord, error: unknown): Promise<void>;
 }
 
 export class EachBatchInvoker {
@@ -67,13 +84,16 @@ export class EachBatchInvoker {
     const heartbeat = heartbeatOf(host, worker);
     const pause = (): (() => void) => host.pause(worker.tp);
     const eachMessage = this.config.eachMessage!.bind(this.config);
+    let isFirst = true;
     for (const message of batch.iterate()) {
       if (!host.isRunning() || worker.isStale || host.isPaused(worker.tp)) return;
+      if (!isFirst && worker.isTurnOver) return;
+      isFirst = false;
       try {
         await eachMessage({ topic, partition, message, attempt: 1, heartbeat, pause });
       } catch (error) {
         if (!worker.isRevoked)
-          logFailure(this.context, 'eachMessage', error, {
+          logFailure(this.context, this.config, error, {
             topic,
             partition,
             offset: message.offset,
@@ -92,10 +112,10 @@ export class EachBatchInvoker {
     let sawStopSignal = false;
     const notify = (isOver: boolean): boolean => (sawStopSignal ||= isOver);
     try {
-      await this.config.eachBatch!(this.batchPayload(batch, worker, notify), worker);
+      await this.config.eachBatch!(this.batchPayload(batch, worker, notify), worker, this.host);
     } catch (error) {
       if (!worker.isRevoked)
-        logFailure(this.context, 'eachBatch', error, {
+        logFailure(this.context, this.config, error, {
           topic,
           partition,
           offset: batch.firstOffset(),
@@ -150,10 +170,11 @@ export function heartbeatOf(
 
 export function logFailure(
   { logger }: ConsumerContext,
-  handler: string,
+  { topicRun, eachMessage }: RunConfig,
   error: unknown,
   where: object,
 ): void {
+  const handler = topicRun ? 'The handler' : eachMessage ? 'eachMessage' : 'eachBatch';
   const { stack } = error instanceof Error ? error : {};
   logger.error(`${handler} failed: ${reasonOf(error)}`, { ...where, stack });
 }

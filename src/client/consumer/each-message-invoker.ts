@@ -57,7 +57,7 @@ export function createRecordWorkers(
 function recordHandler(options: RecordHandlerOptions): RecordHandler {
   const { context, run, host, retries } = options;
   return {
-    async handle(message, worker) {
+    async handle(message, worker, failures) {
       const { tp } = worker;
       // A record from a retry topic is passed to the handler as it appeared on its first attempt.
       const record = retries?.read(tp, message) ?? { ...tp, message, attempt: 1 };
@@ -69,9 +69,9 @@ function recordHandler(options: RecordHandlerOptions): RecordHandler {
       } catch (error) {
         if (worker.isRevoked) throw error;
         const { offset } = record.message;
-        logFailure(context, 'eachMessage', error, { topic, partition, offset, attempt });
-        if (retries === undefined) throw error;
-        await host.deadline.run(() => retries.handOver(record, error));
+        logFailure(context, run, error, { topic, partition, offset, attempt });
+        if (!host.movesFailed(error, failures)) throw error;
+        await host.moveFailed(record, error);
       }
     },
     delayMs: (message, tp) => retries?.delayMs(tp, message, (one) => host.isPaused(one)) ?? 0,

@@ -178,10 +178,11 @@ export class GroupOffsets {
     isWanted: () => boolean,
   ): Promise<readonly CommittedOffset[]> {
     const groupId = this.options.config.groupId!;
-    const { cluster, logger, platform } = this.options.context;
+    const { cluster, logger, platform, settings } = this.options.context;
+    const exact = settings.gapPolicy === 'continue' && ({ keepsZero: true } as const);
     for (let isFirst = true; isWanted(); isFirst = false) {
       const { offsets } = await cluster.request('OffsetFetch', (broker) =>
-        broker.group<'fetch-offsets'>({ kind: 'fetch-offsets', groupId, partitions }),
+        broker.group<'fetch-offsets'>({ kind: 'fetch-offsets', groupId, partitions, ...exact }),
       );
       const unstable = offsets.filter(({ isUnstable }) => isUnstable);
       if (unstable.length === 0) return offsets;

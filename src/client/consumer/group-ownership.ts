@@ -41,7 +41,7 @@ interface GroupMembership {
   readonly memberId: string;
   start(): void;
   /** Stops the heartbeats. Returns undefined if the coordinator need not be notified. */
-  leave(): LeaveRequest | undefined;
+  leave(failure: string | undefined): LeaveRequest | undefined;
 }
 
 const LEAVE_ATTEMPTS_MAX = 2;
@@ -109,8 +109,8 @@ export abstract class GroupOwnership<Session extends ActiveSession>
     return this.firstAssignment.promise;
   }
 
-  stop(): Promise<void> {
-    this.stopping ??= this.leave();
+  stop(failure?: string): Promise<void> {
+    this.stopping ??= this.leave(failure);
     return this.stopping;
   }
 
@@ -156,19 +156,20 @@ export abstract class GroupOwnership<Session extends ActiveSession>
 
   /**
    * Stops consuming, waits for the running handlers, and then commits offsets. `waitMsMax` limits
-   * the wait, which is unlimited by default.
+   * the wait, which is unlimited by default. Returns false if a handler is still running.
    */
-  protected async endSession(waitMsMax?: number): Promise<void> {
+  protected async endSession(waitMsMax?: number): Promise<boolean> {
     const { session } = this;
-    if (session === undefined) return;
+    if (session === undefined) return true;
     const isIdle = await session.consumption.stop(waitMsMax);
     await this.offsets.lastCommit(isIdle, session.committer.finish());
     session.committer.close();
     if (this.session === session) this.session = undefined;
+    return isIdle;
   }
 
-  protected async leave(): Promise<void> {
-    await this.endSession();
+  protected async leave(failure: string | undefined): Promise<void> {
+    const isIdle = await this.endSession();
     // Keep this member registered in `running` until its message handlers finish. Suppose that a
     // handler sends offsets to a transaction after the member has left. If the transaction could
     // not find the member in `running`, it would skip the membership check. It could then commit
@@ -177,8 +178,10 @@ export abstract class GroupOwnership<Session extends ActiveSession>
     const { running } = this.context.client.members;
     void Promise.all(this.abandonedHandlers).then(() => running.delete(this));
     const { member, host } = this;
-    const request = member.leave();
-    const hasLeft = request === undefined || (await this.sendLeave(request));
+    const request = member.leave(failure);
+    // Leaving would hand a record that is still being handled to another member at once. Instead,
+    // the session expires as after a crash, which gives the process time to exit.
+    const hasLeft = request === undefined || (isIdle && (await this.sendLeave(request)));
     host.memberIds[member.protocol] = hasLeft ? undefined : member.memberId;
     this.firstAssignment.resolve();
   }

@@ -65,3 +65,8 @@ export function isFinal(thrown: unknown): boolean {
   const { retriable } = Object(thrown) as { retriable?: unknown };
   return retriable === false && !(thrown instanceof KafkaJSError);
 }
+
+/** Returns the error with which a handler makes its record a dead letter. See `isFinal`. */
+export function deadLetterError(cause: unknown): Error {
+  return Object.assign(new Error(reasonOf(cause), { cause }), { retriable: false });
+}

@@ -10,6 +10,7 @@ import { withTimeout } from '../../platform/timers.ts';
 import type { Timer } from '../../platform/clock.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import { deferred } from '../deferred.ts';
+import { unlessAborted } from '../retry.ts';
 import { asKafkaJSError, type ConsumerContext } from './consumer-context.ts';
 import { PartitionFetcher, type FeedStart } from './partition-fetcher.ts';
 import { TopicPartitionMap } from './topic-partition-map.ts';
@@ -28,6 +29,12 @@ export interface OwnedPartitionsOptions {
   readonly createWorker: (options: WorkerOptions, partition: PartitionStart) => Worker;
   /** Where to continue if the requested offset no longer exists. */
   readonly resetTo: (topic: string) => 'earliest' | 'latest';
+  /** If true, a start at the beginning is committed too, so that later deletions are noticed. */
+  readonly commitsEveryStart: boolean;
+  /** Called when a partition without a committed offset starts at its end. */
+  readonly startedAtEnd: (tp: TopicPartition, offset: number) => void;
+  /** Ends every wait for running handlers. */
+  readonly graceOver: AbortSignal;
   readonly isPaused: (tp: TopicPartition) => boolean;
   /** True while the group may have given the partitions to another member (session-lease.ts). */
   readonly isExpired: () => boolean;
@@ -215,7 +222,11 @@ export class OwnedPartitions {
   }
 
   private ended(handlers: Promise<void>[], waitMsMax: number | undefined): Promise<boolean> {
-    const done = Promise.all(handlers).then(() => true);
+    if (handlers.length === 0) return Promise.resolve(true);
+    const done = unlessAborted(Promise.all(handlers), this.options.graceOver).then(
+      () => true,
+      () => false,
+    );
     if (waitMsMax === undefined) return done;
     return withTimeout(this.context.platform.clock, waitMsMax, done, () => false);
   }
@@ -239,6 +250,7 @@ export class OwnedPartitions {
         // the application processes the batch.
         batchBytesMax: () => creditBytes / 2,
         ready: (ready) => this.enqueue(ready),
+        isContended: () => this.queue.size + this.urgent.size > 0,
         failed: options.failed,
         progressed: options.progressed,
       },
@@ -271,6 +283,8 @@ export class OwnedPartitions {
     const about = showTopicPartition(tp);
     const nodeId = (): number => cluster.connectionFor(tp)?.hello.nodeId ?? -1;
     let waitingSinceMs = platform.clock.monotonic();
+    /** The start of a gap, until the subscription has restarted somewhere else. */
+    let gapFrom: number | undefined;
     return new PartitionFetcher(
       {
         tp,
@@ -288,7 +302,16 @@ export class OwnedPartitions {
         started: (end, at) => {
           cluster.pushed(about);
           emitter.emit('consumer.fetch_start', { nodeId: nodeId() });
-          if (end !== undefined && this.positions.startAt(tp, end, at)) options.progressed();
+          if (end === 'latest' && gapFrom !== undefined) {
+            const skipped = { ...tp, from: gapFrom, to: at };
+            logger.warn('Skipped to the end of the partition, as fromBeginning is false', skipped);
+          } else if (end === 'latest' && !this.positions.hasCommitted(tp)) {
+            options.startedAtEnd(tp, at);
+          }
+          gapFrom = undefined;
+          if (end === undefined) return;
+          const isOptional = end === 'earliest' && !options.commitsEveryStart;
+          if (this.positions.startAt(tp, at, isOptional)) options.progressed();
         },
         received: (numberOfBatches, leaderEpoch) => {
           cluster.routes?.succeeded(tp, leaderEpoch);
@@ -300,6 +323,7 @@ export class OwnedPartitions {
         },
         gap: (gap) => {
           logger.warn('Records were deleted before this consumer read them', { ...tp, ...gap });
+          gapFrom = gap.from;
           const to = gap.kind === 'gap' ? String(gap.to) : null;
           emitter.emit('consumer.gap', { ...tp, kind: gap.kind, from: String(gap.from), to });
         },

@@ -58,8 +58,11 @@ export interface Ownership {
   readonly consumption: OwnedPartitions | undefined;
   /** Resolves after the first assignment, or when it is clear that none will come. */
   start(): Promise<void>;
-  /** Waits for the handlers, commits, and releases the partitions. Never rejects. */
-  stop(): Promise<void>;
+  /**
+   * Waits for the handlers, commits, and releases the partitions. Never rejects. The group's
+   * history shows `failure` as the reason for leaving.
+   */
+  stop(failure?: string): Promise<void>;
   /** True if a rebalance is in progress and might still assign this partition to the consumer. */
   awaits?(tp: TopicPartition): boolean;
   topicsChanged(change: TopicsChange): void;

@@ -57,6 +57,8 @@ export interface WorkerOptions extends RetryRules {
   readonly batchBytesMax: () => number;
   /** Notifies the consumer that this worker is ready, so that it can call `process`. */
   readonly ready: (worker: Worker) => void;
+  /** True if another partition is waiting for a free handler. */
+  readonly isContended: () => boolean;
   /** Called when the handler failed and the retries are used up or cannot help. */
   readonly failed: (error: Error) => void;
   /** Called when there may be something to commit. */
@@ -70,6 +72,11 @@ export type HandleBatch = (batch: KafkaBatch, worker: PartitionWorker) => Promis
  * delay, possibly together with newer ones.
  */
 const STALL_MS = 100;
+/**
+ * How long a partition keeps its handler while others are waiting. Each turn decodes its batch
+ * again, so much shorter turns would cost throughput.
+ */
+const TURN_MS = 100;
 
 export class PartitionWorker implements Worker {
   readonly tp: TopicPartition;
@@ -91,6 +98,7 @@ export class PartitionWorker implements Worker {
   private isHeld = false;
   private failures = 0;
   private failedAt = -1;
+  private turnEndMs = 0;
   /** The timer that delays the next batch. */
   private pauseTimer: Timer | undefined;
 
@@ -114,6 +122,17 @@ export class PartitionWorker implements Worker {
   /** True if the partition is being revoked, or may already belong to another member. */
   get isRevoked(): boolean {
     return this.isStopped || this.options.isExpired();
+  }
+
+  /** True if the handler should return, so that another partition is served. */
+  get isTurnOver(): boolean {
+    const { isContended, clock } = this.options;
+    return isContended() && clock.monotonic() >= this.turnEndMs;
+  }
+
+  /** How often the handler has failed at the current position. */
+  get failuresHere(): number {
+    return this.position > this.failedAt ? 0 : this.failures;
   }
 
   /**
@@ -177,6 +196,7 @@ export class PartitionWorker implements Worker {
     const batch = new KafkaBatch(this.tp, taken, this.options.toBytes);
     this.batch = batch;
     this.position = from;
+    this.turnEndMs = this.options.clock.monotonic() + TURN_MS;
     this.options.positions.begin(this.tp, from);
     try {
       if (batch.isCompressed) await batch.decompress();
@@ -202,15 +222,16 @@ export class PartitionWorker implements Worker {
     // Do not retry if the partition was revoked. Its new owner starts at the committed offset.
     // If only the lease has expired, the records are delivered again once it is renewed.
     if (this.isRevoked) return;
-    this.failures = this.position > this.failedAt ? 1 : this.failures + 1;
+    this.failures = this.failuresHere + 1;
     this.failedAt = this.position;
     const next = retryAfter(error, this.failures, this.options);
     if (typeof next === 'number') this.pause(next);
     else this.options.failed(next);
   }
 
-  private pause(ms: number): void {
-    this.pauseTimer = this.options.clock.setTimer(ms, () => {
+  /** Delays the next batch, unless it is already delayed. */
+  pause(ms: number): void {
+    this.pauseTimer ??= this.options.clock.setTimer(ms, () => {
       this.pauseTimer = undefined;
       this.wake();
     });

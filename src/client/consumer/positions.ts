@@ -98,6 +98,10 @@ export class Positions {
     return view;
   }
 
+  hasCommitted(tp: TopicPartition): boolean {
+    return this.entries.get(tp)?.committed !== undefined;
+  }
+
   /** True if the partition's processed offset (`resolved`) differs from its committed offset. */
   isUncommitted(tp: TopicPartition): boolean {
     const entry = this.entries.get(tp);
@@ -127,14 +131,14 @@ export class Positions {
    * "earliest" or "latest". This offset is included in the next commit, so that a restarted
    * consumer starts at the same place.
    *
-   * Returns false if there is nothing to commit. For example, a new consumer that starts at
-   * "earliest" would start there again after a restart anyway.
+   * Returns false if there is nothing to commit. With `isOptional`, that includes a partition that
+   * has no position yet, which would start at "earliest" again after a restart anyway.
    */
-  startAt(tp: TopicPartition, end: 'earliest' | 'latest', at: number): boolean {
+  startAt(tp: TopicPartition, at: number, isOptional: boolean): boolean {
     const entry = this.entries.get(tp);
     if (entry === undefined) return false;
     const { resolved, committed, records } = entry;
-    if (end === 'earliest' && (resolved ?? committed ?? records) === undefined) return false;
+    if (isOptional && (resolved ?? committed ?? records) === undefined) return false;
     entry.records = undefined;
     entry.floor = 0;
     this.resolve(tp, at);

@@ -17,8 +17,11 @@ import type { FeedLink, FeedStart, PartitionFetcher, TakenBatches } from './part
 import type { Worker, WorkerOptions } from './partition-worker.ts';
 
 export interface RecordHandler {
-  /** Calls the application's handler for one record, and rejects if the handler fails. */
-  handle(message: KafkaMessage, worker: RecordWorker): Promise<void>;
+  /**
+   * Calls the application's handler for one record, and rejects if the handler fails. `failures`
+   * counts this worker's earlier calls for that record.
+   */
+  handle(message: KafkaMessage, worker: RecordWorker, failures: number): Promise<void>;
   /**
    * Returns how many milliseconds the worker must wait before it handles this record. Infinity
    * means that the wait has no known end, so the worker must check again later.
@@ -229,7 +232,7 @@ export class RecordWorker implements Worker {
     const work: HandlerCall = { epoch: job.batch.epoch, isFinished: undefined, ended: undefined };
     this.handlerCalls.set(job.offset, work);
     this.lookAhead();
-    const failure = await this.handler.handle(job.message, this).then(
+    const failure = await this.handler.handle(job.message, this, job.failures).then(
       () => undefined,
       (error: unknown) => ({ error }),
     );

@@ -49,8 +49,8 @@ class NewOrClassic implements Ownership {
     await this.classicStart;
   }
 
-  stop(): Promise<void> {
-    return this.current.stop();
+  stop(failure?: string): Promise<void> {
+    return this.current.stop(failure);
   }
 
   awaits(tp: TopicPartition): boolean {

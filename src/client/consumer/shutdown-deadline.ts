@@ -15,6 +15,8 @@ const BUDGET_MS = 8000;
 const GRACE_MS = 300;
 
 export class ShutdownDeadline {
+  /** Aborted when the application's grace period for running handlers is over. */
+  readonly grace = new AbortController();
   private readonly clock: Clock;
   /** The calls in flight. They have a timer once the consumer is stopping. */
   private readonly calls = new Map<AbortController, Timer | undefined>();

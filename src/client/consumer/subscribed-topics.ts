@@ -46,6 +46,11 @@ export class SubscribedTopics {
     return [...this.topics.keys()];
   }
 
+  /** The topics that were subscribed to by name. */
+  get named(): string[] {
+    return this.names.filter((name) => this.topics.get(name)!.isNamed);
+  }
+
   get partitions(): TopicPartition[] {
     return [...this.topics].flatMap(([topic, { partitions }]) =>
       partitions.map((partition) => ({ topic, partition })),

@@ -6,7 +6,8 @@ import type { RunConfig } from './each-batch-invoker.ts';
 import type { WantedTopics } from './retries/retry-topics.ts';
 
 /** True if records are delivered individually and can finish out of order. */
-export function isByRecord({ concurrency, retryLater }: RunConfig): boolean {
+export function isByRecord({ concurrency, retryLater, eachBatch, topicRun }: RunConfig): boolean {
+  if (topicRun && eachBatch) return false;
   // A `concurrency` of NaN typically comes from an unset variable. Treat it as set, so that the
   // caller validates and rejects it instead of silently ignoring it.
   return (concurrency ?? 0) !== 0 || Boolean(retryLater);
@@ -20,7 +21,7 @@ export function checkRun(run: RunConfig, { groupId }: ConsumerConfig): void {
     throw new KafkaJSNonRetriableError('run needs a function as eachMessage or eachBatch.');
   }
   const option = concurrency ? 'concurrency' : retryLater ? 'retryLater' : undefined;
-  if (option === undefined) return;
+  if (option === undefined || run.topicRun) return;
   if (typeof eachMessage !== 'function') {
     throw new KafkaJSNonRetriableError(
       `${option} works with eachMessage only: eachBatch handles the records of a batch itself.`,

@@ -1,4 +1,5 @@
 import { Kafka as IsomorphicKafka } from '../kafka.ts';
+import type { Tracer } from '../topic/typed-topic.ts';
 import type { KafkaConfig } from '../types/config.ts';
 import type { Consumer, ConsumerConfig } from '../types/consumer.ts';
 import type { Producer, ProducerConfig } from '../types/producer.ts';
@@ -8,7 +9,7 @@ import { wantNativeChecksum } from './native-checksum.ts';
 import { nodePlatform } from './node-platform.ts';
 import { Spans } from './spans.ts';
 import { SSL } from './ssl-options.ts';
-import { traceConsumer, traceProducer, traceQueue } from './tracing.ts';
+import { traceConsumer, traceHandlers, traceProducer, traceQueue, traceSender } from './tracing.ts';
 import { socketsWith } from './web-socket.ts';
 
 installCodecs();
@@ -46,6 +47,19 @@ export class Kafka extends IsomorphicKafka {
   override shareConsumer(config: ShareConsumerConfig): ShareConsumer {
     const worker = super.shareConsumer(config);
     return this.spans ? traceQueue(worker, this.spans, config.groupId) : worker;
+  }
+
+  /** @internal */
+  protected override tracer(): Tracer | undefined {
+    const { spans } = this;
+    return (
+      spans && {
+        sender: (sender) => traceSender(sender, spans),
+        producer: (producer) => traceProducer(producer, spans),
+        handlers: (run, groupId) => traceHandlers(run, spans, groupId),
+        worker: (worker, groupId) => traceQueue(worker, spans, groupId),
+      }
+    );
   }
 }
 

@@ -5,6 +5,7 @@
  * The application can register an OpenTelemetry SDK at any time, so every call checks whether one
  * is registered.
  */
+import type { RunConfig } from '../consumer/each-batch-invoker.ts';
 import type { Consumer, ConsumerRunConfig } from '../types/consumer.ts';
 import type { Producer, Transaction } from '../types/producer.ts';
 import type { ShareConsumer, SharedMessage } from '../types/share.ts';
@@ -54,7 +55,7 @@ function markHandled<Result>(promise: Promise<Result>): Promise<Result> {
   return promise;
 }
 
-function traceSender<Traced extends Sender>(sender: Traced, spans: Spans): Traced {
+export function traceSender<Traced extends Sender>(sender: Traced, spans: Spans): Traced {
   const { send, sendBatch } = sender;
   sender.send = (record) =>
     isTracing() && hasMessages(record)
@@ -90,15 +91,16 @@ function hasMessages(record: { readonly messages?: unknown } | undefined): boole
 
 export function traceConsumer(consumer: Consumer, spans: Spans, groupId?: string): Consumer {
   const run = consumer.run.bind(consumer);
-  consumer.run = (config) => run(config && traceHandlers(config, spans, groupId));
+  consumer.run = (config) =>
+    run(config && (traceHandlers(config, spans, groupId) as ConsumerRunConfig));
   return consumer;
 }
 
-function traceHandlers(
-  config: ConsumerRunConfig,
+export function traceHandlers(
+  config: RunConfig,
   spans: Spans,
   groupId: string | undefined,
-): ConsumerRunConfig {
+): RunConfig {
   const { eachMessage, eachBatch } = config;
   const traced = copyOf(config);
   if (typeof eachMessage === 'function') {
@@ -110,8 +112,10 @@ function traceHandlers(
   }
   if (typeof eachBatch === 'function') {
     const handle = eachBatch.bind(config);
-    traced.eachBatch = (payload) =>
-      isTracing() ? spans.processBatch(payload, groupId, () => handle(payload)) : handle(payload);
+    traced.eachBatch = (payload, ...rest) =>
+      isTracing()
+        ? spans.processBatch(payload, groupId, () => handle(payload, ...rest))
+        : handle(payload, ...rest);
   }
   return traced;
 }

@@ -1,7 +1,7 @@
 /** The options of the `Kafka` constructor, and those that all clients share. */
 import { knownOptions, PLAIN } from '../../model/option-checker.ts';
 import type { SASLOptions } from '../types/authentication-options.ts';
-import type { Abortable, KafkaConfig, RetryOptions } from '../types/config.ts';
+import type { Abortable, CloseOptions, KafkaConfig, RetryOptions } from '../types/config.ts';
 
 export const RETRY = {
   fields: knownOptions<RetryOptions>('retry', {
@@ -46,5 +46,7 @@ export const KAFKA = knownOptions<KafkaConfig>('new Kafka()', {
   random: PLAIN,
   ...LOGIN,
 });
+
+export const CLOSE = knownOptions<CloseOptions>('close()', { graceMs: PLAIN }, { isStrict: true });
 
 export const CONNECT = knownOptions<Abortable>('connect()', { signal: PLAIN });

@@ -7,12 +7,13 @@ import {
 } from '../../model/option-checker.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 import type {
+  RunBatchOptions,
   ScheduledTopicMessage,
   TopicOptions,
   TopicScheduleOptions,
   TopicSendOptions,
 } from '../topic/types.ts';
-import { CONSUMER } from './consumer.ts';
+import { CONSUMER, RUN } from './consumer.ts';
 import { MESSAGE, PRODUCER } from './producer.ts';
 import { SHARE_CONSUMER } from './queue.ts';
 import { TABLE } from './reader.ts';
@@ -22,7 +23,7 @@ const STRICT = { isStrict: true };
 /** A strict copy of the options of an existing call, with the options in `added`. */
 function derive(call: string, { rules }: KnownOptions, added: string[] = []): KnownOptions {
   const copy = new Map(rules);
-  for (const name of added) copy.set(name, PLAIN);
+  for (const name of added) copy.set(name, RUN.rules.get(name) ?? PLAIN);
   for (const [name, rule] of copy) {
     if (rule.fields) copy.set(name, { ...rule, fields: { ...rule.fields, ...STRICT } });
   }
@@ -44,7 +45,7 @@ export const TOPIC = knownOptions<TopicOptions>(
 export const TOPIC_MESSAGE = derive('A message', MESSAGE);
 export const TOPIC_SEND = knownOptions<TopicSendOptions>(
   'send()',
-  { acks: PLAIN, timeout: PLAIN, compression: PLAIN, signal: PLAIN },
+  { acks: PLAIN, timeout: PLAIN, compression: PLAIN, signal: PLAIN, transaction: PLAIN },
   STRICT,
 );
 export const TOPIC_SCHEDULED_MESSAGE = knownOptions<ScheduledTopicMessage<unknown>>(
@@ -57,13 +58,22 @@ export const TOPIC_SCHEDULE = knownOptions<TopicScheduleOptions>(
   { delay: PLAIN, at: PLAIN },
   STRICT,
 );
-export const TOPIC_CONSUME = derive('consume()', CONSUMER, [
-  'fromBeginning',
-  'deadLetters',
-  'signal',
+const CONSUMING = ['fromBeginning', 'deadLetters', 'signal'];
+export const TOPIC_CONSUME: KnownOptions = {
+  ...derive('consume()', CONSUMER, CONSUMING),
+  unsupported: [
+    [/^(?:concurrency|retrylater)$/, 'use consumer(options).run(handler)'],
+    [/^(?:maxrecords|batchsize|eachbatch)$/, 'use consumer(options).runBatch(handler)'],
+  ],
+};
+export const TOPIC_CONSUMER = derive('consumer()', CONSUMER, [
+  ...CONSUMING,
+  'concurrency',
+  'retryLater',
 ]);
+export const RUN_BATCH = knownOptions<RunBatchOptions>('runBatch()', { maxRecords: PLAIN }, STRICT);
 export const TOPIC_TABLE = derive('table()', TABLE);
-export const TOPIC_WORKER = derive('worker()', SHARE_CONSUMER, ['fromBeginning']);
+export const TOPIC_WORKER = derive('worker()', SHARE_CONSUMER, ['fromBeginning', 'signal']);
 
 export function checkOptions(checker: OptionChecker, known: KnownOptions, options: unknown): void {
   if (typeof options !== 'object' || options === null) {

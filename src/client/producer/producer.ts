@@ -96,6 +96,11 @@ class FlotillaProducer {
     const { settings } = this;
     const { cluster } = this.parts;
     this.sender = new RecordSender(cluster, settings, partitioner);
+    cluster.closeWith({
+      stage: 'connections',
+      stop: () => this.disconnect(),
+      abort: () => this.failSends(),
+    });
     const sending = {
       sender: this.sender,
       settings,
@@ -139,12 +144,16 @@ class FlotillaProducer {
     const scheduled = Promise.allSettled(this.scheduled);
     const drained = Promise.all([this.sender.flush(), this.transactions?.finish(), scheduled]);
     await withTimeout(platform.clock, requestTimeoutMs, drained, () => undefined);
-    const error = new KafkaJSNonRetriableError('The producer was disconnected in the meantime.');
-    this.sender.close(error);
-    this.transactions?.close(error);
+    this.failSends();
     await cluster.disconnect();
     this.state = 'disconnected';
     emitter.emit(PRODUCER_EVENTS.DISCONNECT, null);
+  }
+
+  private failSends(): void {
+    const error = new KafkaJSNonRetriableError('The producer was disconnected in the meantime.');
+    this.sender.close(error);
+    this.transactions?.close(error);
   }
 
   async transaction<Result>(

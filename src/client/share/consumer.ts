@@ -54,6 +54,11 @@ export function createShareConsumer(
     if (loading) await (await loading).stop(options ?? {});
     else closed.settle();
   };
+  cluster.closeWith({
+    stage: 'handlers',
+    stop: () => stop(),
+    abandonHandlers: () => void stop({ graceMs: 0 }),
+  });
   const setPaused = (wanted: boolean, topics: unknown): void => {
     // A consumer takes a list of topics here.
     if (Array.isArray(topics)) {

@@ -2,7 +2,7 @@
 import type { RateLimit } from '../../api/share/rate-window.ts';
 import type { Duration } from '../../model/duration.ts';
 import { backoffMs } from '../../platform/timers.ts';
-import type { Cluster } from '../cluster/cluster.ts';
+import type { ClientCluster } from '../cluster/client-cluster.ts';
 import type { EventEmitter } from '../instrumentation-events.ts';
 import type { ClientPlatform } from '../platform-interface.ts';
 import type { Logger } from '../types/config.ts';
@@ -23,7 +23,7 @@ export interface ShareSettings {
 
 export interface ShareContext extends ShareSettings {
   readonly platform: ClientPlatform;
-  readonly cluster: Cluster;
+  readonly cluster: ClientCluster;
   readonly logger: Logger;
   readonly checker: OptionChecker;
   readonly emitter: EventEmitter<ShareConsumerPayloads>;

@@ -55,8 +55,10 @@ export class ShareWorker {
       throw rejection('fromBeginning must be the same for all topics of a share consumer.');
     }
     try {
-      await cluster.connect();
-      for (const topic of to.topics) await cluster.topics.partitionsOf(topic, { create });
+      await cluster.untilReachable(async () => {
+        await cluster.connect();
+        for (const topic of to.topics) await cluster.topics.partitionsOf(topic, { create });
+      });
     } catch (error) {
       // `subscribe` connected implicitly, so it must also disconnect on failure. The application
       // never called `connect`, and would not know that it has to disconnect.

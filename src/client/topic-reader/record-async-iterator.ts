@@ -2,6 +2,8 @@
 import { listenForAbort } from '../../base/abort-signal-listeners.ts';
 import { checkName } from '../admin/validate-arguments.ts';
 import type { ClientContext } from '../client-context.ts';
+import { KafkaJSNonRetriableError } from '../errors.ts';
+import type { Resource } from '../lifecycle.ts';
 import { throwIfAborted } from '../retry.ts';
 import type { ReadOptions, ReadRecord, RecordLoop } from '../types/topic-reader.ts';
 import { TopicReader } from './topic-reader.ts';
@@ -20,12 +22,24 @@ export function readRecords(
   const { signal } = options;
   const lifetime = new AbortController();
   let hasLeft = false;
+  /** Set if `close()` interrupted a read with `until`, whose result must not look complete. */
+  let interrupted: Error | undefined;
+  const resource: Resource = {
+    stage: 'calls',
+    stop: () => {
+      if (wanted.isBounded) {
+        interrupted = new KafkaJSNonRetriableError(`close() interrupted the read of ${topic}.`);
+      }
+      return leave();
+    },
+  };
 
   async function* records(): AsyncGenerator<ReadRecord, undefined, undefined> {
     const giveUp = (): void => lifetime.abort(signal?.reason);
     const unlisten = listenForAbort(signal, giveUp);
     if (signal?.aborted) giveUp();
     try {
+      context.lifecycle.add(resource);
       const reader = new TopicReader(context, topic, wanted);
       for await (const batch of reader.batches(lifetime.signal)) {
         if (batch === 'current') continue;
@@ -42,6 +56,7 @@ export function readRecords(
       if (!hasLeft) throw error;
     } finally {
       unlisten();
+      context.lifecycle.delete(resource);
     }
     return undefined;
   }
@@ -53,8 +68,12 @@ export function readRecords(
     lifetime.abort();
     return loop.return(undefined);
   };
+  const unlessInterrupted = <Step>(step: Step): Step => {
+    if (interrupted) throw interrupted;
+    return step;
+  };
   return {
-    next: () => loop.next(),
+    next: () => (wanted.isBounded ? loop.next().then(unlessInterrupted) : loop.next()),
     return: leave,
     [Symbol.asyncIterator]() {
       return this;

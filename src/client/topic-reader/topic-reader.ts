@@ -5,7 +5,7 @@
  */
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import type { Timer } from '../../platform/clock.ts';
-import type { Cluster } from '../cluster/cluster.ts';
+import type { ClientCluster } from '../cluster/client-cluster.ts';
 import { asKafkaJSError } from '../consumer/consumer-context.ts';
 import { typeOf } from '../consumer/kafka-error-name.ts';
 import { KafkaBatch } from '../consumer/kafka-batch.ts';
@@ -54,7 +54,7 @@ export class TopicReader {
   protected readonly context: ClientContext;
   private readonly topic: string;
   private readonly wanted: WantedRecords;
-  protected readonly cluster: Cluster;
+  protected readonly cluster: ClientCluster;
   private readonly logger: Logger;
   private readonly states = new Map<number, PartitionState>();
   /** Partitions with buffered records, in round-robin order. */
@@ -88,8 +88,10 @@ export class TopicReader {
   async *batches(signal: AbortSignal): AsyncGenerator<KafkaBatch | 'current', void, undefined> {
     let unlisten = (): void => undefined;
     try {
-      await this.cluster.connect({ signal });
-      await this.open(signal);
+      await this.cluster.untilReachable(async () => {
+        await this.cluster.connect({ signal });
+        await this.open(signal);
+      });
       unlisten = this.cluster.onConnection({
         connected: (link) => {
           for (const { feed } of this.states.values()) feed.attach(this.withOptions(link));

@@ -6,6 +6,7 @@ import type { ClientContext } from '../client-context.ts';
 import { checkName } from '../admin/validate-arguments.ts';
 import { asKafkaJSError } from '../consumer/consumer-context.ts';
 import { type Deferred, deferred } from '../deferred.ts';
+import type { Resource } from '../lifecycle.ts';
 import { encodeText } from '../producer/encode-message.ts';
 import type { Bytes, BytesLike } from '../types/bytes.ts';
 import type { KafkaMessage } from '../types/consumer.ts';
@@ -31,7 +32,8 @@ export class TopicTable<Value = Bytes> implements Table<Value> {
   private readonly readers = new Set<Changes<Value>>();
   private readonly lifetime = new AbortController();
   private readonly loaded: Deferred<void> = deferred();
-  protected readonly following: Promise<void>;
+  private readonly ended: Deferred<void> = deferred();
+  private readonly following: Promise<void>;
   private readonly wantedKeys: WantedKeys | undefined;
   private failure: Error | undefined;
 
@@ -48,23 +50,32 @@ export class TopicTable<Value = Bytes> implements Table<Value> {
     const wanted = wantedRecords(options, context.platform.clock.now());
     this.wantedKeys = wanted.keys;
     const reader = new TopicReader(context, topic, { ...wanted, marksNow: true });
+    const resource: Resource = { stage: 'calls', stop: () => this.close() };
+    context.lifecycle.add(resource);
     const unlisten = listenForAbort(options.signal, () => this.lifetime.abort());
     if (options.signal?.aborted) this.lifetime.abort();
     this.following = this.follow(reader, decode)
       .catch((error: unknown) => this.end(error))
-      .finally(unlisten);
+      .finally(() => {
+        unlisten();
+        context.lifecycle.delete(resource);
+      });
   }
 
   get ready(): Promise<void> {
     return this.loaded.promise;
   }
 
+  get closed(): Promise<void> {
+    return this.ended.promise;
+  }
+
   get size(): number {
-    return this.found.size;
+    return this.current().size;
   }
 
   get(key: BytesLike): Value | undefined {
-    return this.found.get(keyText(encodeText(key)));
+    return this.current().get(keyText(encodeText(key)));
   }
 
   has(key: BytesLike): boolean {
@@ -72,7 +83,7 @@ export class TopicTable<Value = Bytes> implements Table<Value> {
   }
 
   keys(): IterableIterator<string> {
-    return this.found.keys();
+    return this.current().keys();
   }
 
   *values(): Generator<Value, undefined, undefined> {
@@ -80,7 +91,7 @@ export class TopicTable<Value = Bytes> implements Table<Value> {
   }
 
   entries(): IterableIterator<[string, Value]> {
-    return this.found.entries();
+    return this.current().entries();
   }
 
   [Symbol.iterator](): IterableIterator<[string, Value]> {
@@ -104,6 +115,12 @@ export class TopicTable<Value = Bytes> implements Table<Value> {
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
+  }
+
+  /** A table that has failed no longer follows its topic, so its values may be stale. */
+  private current(): LatestByKey<Value> {
+    if (this.failure) throw this.failure;
+    return this.found;
   }
 
   private async follow(reader: TopicReader, decode: Decode<Value> | undefined): Promise<void> {
@@ -144,6 +161,8 @@ export class TopicTable<Value = Bytes> implements Table<Value> {
     }
     this.loaded.reject(this.failure ?? asKafkaJSError(new Error('The table was closed.')));
     for (const reader of this.readers) reader.end(this.failure);
+    if (this.failure) this.ended.reject(this.failure);
+    else this.ended.resolve();
   }
 }
 

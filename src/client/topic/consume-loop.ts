@@ -3,96 +3,76 @@
  * handler passes a record to the loop, and does not return while the loop's body has it. Commits,
  * rebalances and session expiry therefore treat the body like any other handler.
  */
-import { onAbort } from '../../base/abort-signal-listeners.ts';
-import type { Clock } from '../../platform/clock.ts';
 import { type Deferred, deferred } from '../deferred.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
-import { isRetriable, throwIfAborted, unlessAborted } from '../retry.ts';
-import type {
-  Consumer,
-  EachBatchPayload,
-  EachMessagePayload,
-  KafkaMessage,
-} from '../types/consumer.ts';
-import { deadLetterError } from './errors.ts';
-import type { Resources } from './resources.ts';
-import type { TopicLoop, TopicRecord } from './types.ts';
-import { isPromise, type MaybePromise, type ValueFormat } from './value-format.ts';
-
-export interface ConsumeLoopOptions<Value> {
-  readonly consumer: Consumer;
-  readonly clock: Clock;
-  readonly format: ValueFormat<Value>;
-  readonly resources: Resources;
-  readonly fromBeginning: boolean;
-  readonly deadLetters: boolean;
-  readonly signal: AbortSignal | undefined;
-}
+import { throwIfAborted, unlessAborted } from '../retry.ts';
+import { TypedConsumer, type TypedConsumerParts } from './typed-consumer.ts';
+import type { ConsumeOptions, TopicLoop, TopicRecord } from './types.ts';
 
 type Step<Value> = IteratorResult<TopicRecord<Value>, undefined>;
 type Pending<T> = Omit<Deferred<T>, 'promise'>;
-/**
- * Marks the current record as handled, and returns the next one if it is ready. Resuming the
- * handler for each record instead would lower the throughput by more than a tenth.
- */
-type Advance<Value> = () => TopicRecord<Value> | undefined;
 
 const DONE = { done: true, value: undefined } as const;
-/**
- * How often a handler checks within a batch whether a commit is due. If the body never waits for
- * I/O, waiting for that commit is what lets the heartbeat timer run.
- */
-const COMMIT_CHECK_MS = 100;
 
 export class ConsumeLoop<Value> implements TopicLoop<Value> {
-  private readonly options: ConsumeLoopOptions<Value>;
-  private readonly ending = new AbortController();
+  private readonly consumer: TypedConsumer<Value>;
   private isStarted = false;
+  /** True once a `for await` has taken the loop. It reports the end of its body. */
+  private isIterated = false;
   /** The loop's call of `next` that waits for a record. */
   private request: Pending<Step<Value>> | undefined;
   /** Defined while a handler waits for such a call. */
   private requested: Deferred<void> | undefined;
   /** The handler call of the record that the loop's body has. */
-  private current: (Pending<void> & { readonly advance: Advance<Value> | undefined }) | undefined;
-  /** Defined once the loop is ending. Resolves when the consumer has disconnected. */
+  private current: Pending<void> | undefined;
+  /** True if the current record must be delivered again, even if the body finishes. */
+  private isInterrupted = false;
+  /** Defined once the consumer is known to be stopping. Never rejects. */
   private ended: Promise<void> | undefined;
   private failure: Error | undefined;
-  private unlisten: (() => void) | undefined;
 
-  constructor(options: ConsumeLoopOptions<Value>) {
-    this.options = options;
+  constructor(parts: TypedConsumerParts<Value>, options: ConsumeOptions) {
+    const closeLoop = (graceMs: number | undefined): Promise<unknown> =>
+      graceMs === undefined ? this.return() : this.end();
+    this.consumer = new TypedConsumer({ ...parts, closeLoop }, options);
   }
 
   next(): Promise<Step<Value>> {
     if (this.request) {
       return Promise.reject(new KafkaJSNonRetriableError('Request one record at a time.'));
     }
-    const value = this.current?.advance?.();
-    if (value) return Promise.resolve({ done: false, value });
-    this.current?.resolve();
-    this.current = undefined;
+    this.endBody(!this.isInterrupted);
     if (this.ended) return this.lastStep();
     const step = new Promise<Step<Value>>((resolve, reject) => {
       this.request = { resolve, reject };
     });
     this.requested?.resolve();
     this.requested = undefined;
-    if (!this.isStarted) this.consume().catch((error: Error) => this.end(error));
+    if (!this.isStarted) void this.consume();
     return step;
   }
 
-  /** Does not wait for the loop's body, which may be the caller. */
+  /**
+   * Ends the loop from anywhere. It cannot wait for the loop's body, which may be the caller. So
+   * the member keeps its partitions in the background until the body ends.
+   */
   async return(): Promise<Step<Value>> {
-    this.end();
-    // The consumer is stopping by now, so it neither retries the record nor commits its offset.
-    this.current?.reject(new KafkaJSNonRetriableError('The loop ended during this record.'));
-    this.current = undefined;
-    await this.ended;
+    if (!this.isIterated || this.current === undefined) return this.leave();
+    const { consumer } = this;
+    this.isInterrupted = true;
+    void this.end(consumer.context.settings.rebalanceTimeout);
+    await consumer.core.commitFinished();
     return DONE;
   }
 
-  [Symbol.asyncIterator](): this {
-    return this;
+  [Symbol.asyncIterator](): AsyncIterableIterator<TopicRecord<Value>> {
+    this.isIterated = true;
+    const iterator: AsyncIterableIterator<TopicRecord<Value>> = {
+      next: () => this.next(),
+      return: () => this.leave(),
+      [Symbol.asyncIterator]: () => iterator,
+    };
+    return iterator;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -100,121 +80,67 @@ export class ConsumeLoop<Value> implements TopicLoop<Value> {
   }
 
   private async consume(): Promise<void> {
-    const { consumer, format, resources, fromBeginning, deadLetters, signal } = this.options;
+    const { consumer } = this;
     this.isStarted = true;
-    resources.add(this);
-    if (signal) this.unlisten = onAbort(signal, () => this.end());
-    // `connect` and `run` would connect a consumer that `end` has already disconnected.
-    if (this.ended) return;
-    await consumer.connect();
-    await consumer.subscribe({ topics: [format.topic], fromBeginning });
-    if (this.ended) return;
-    await consumer.run(
-      deadLetters
-        ? // Nothing is retried automatically. The retry topic is for what an operator retries.
-          { retryLater: { delays: [0] }, eachMessage: (payload) => this.handleMessage(payload) }
-        : { eachBatchAutoResolve: false, eachBatch: (payload) => this.handleBatch(payload) },
-    );
-    await consumer.closed;
-  }
-
-  private async handleBatch(payload: EachBatchPayload): Promise<void> {
-    const { batch, resolveOffset, isStale, heartbeat, commitOffsetsIfNecessary } = payload;
-    const { partition, messages } = batch;
-    const { clock } = this.options;
-    let at = 0;
-    let record: MaybePromise<TopicRecord<Value>> | undefined = this.decode(partition, messages[0]!);
-    let checkMs = 0;
-    const advance: Advance<Value> = () => {
-      resolveOffset(messages[at]!.offset);
-      const message = messages[(at += 1)];
-      record = message && !this.ended && !isStale() ? this.decode(partition, message) : undefined;
-      if (!isPromise(record)) return clock.monotonic() < checkMs ? record : undefined;
-      // `offer` handles a rejection, but only after the commit.
-      record.then(undefined, () => undefined);
-      return undefined;
-    };
-    for (;;) {
-      checkMs = clock.monotonic() + COMMIT_CHECK_MS;
-      await this.offer(record, heartbeat, advance);
-      if (record === undefined) return;
-      // A failed commit is repeated by the consumer, which crashes if the failure is permanent.
-      await commitOffsetsIfNecessary().catch(() => undefined);
-    }
-  }
-
-  private handleMessage(payload: EachMessagePayload): Promise<void> {
-    const { topic, partition, message, heartbeat } = payload;
-    const own = this.options.format.topic;
-    if (topic === own) return this.offer(this.decode(partition, message), heartbeat);
-    // The retry topic belongs to the group, whose other members may read other topics.
-    const error = new Error(`It was retried, but reached a consumer of ${own}.`);
-    return Promise.reject(this.undecodable(error));
-  }
-
-  private decode(partition: number, message: KafkaMessage): MaybePromise<TopicRecord<Value>> {
     try {
-      return this.options.format.decode(partition, message);
+      await consumer.runEach((record, heartbeat, ending) => this.offer(record, heartbeat, ending));
+      await consumer.closed;
     } catch (error) {
-      return Promise.reject(error);
+      this.failure = error as Error;
     }
+    void this.end();
   }
 
-  /**
-   * Waits for the validator and for the loop, passes the record on, and resolves when the body is
-   * done. The loop may still be busy if its body has outlasted a rebalance, because the consumer
-   * then moves on to its new partitions.
-   */
-  private async offer(
-    decoded: MaybePromise<TopicRecord<Value>>,
+  /** Passes the record to the loop, and resolves when the body is done. */
+  private offer(
+    value: TopicRecord<Value>,
     heartbeat: () => Promise<void>,
-    advance?: Advance<Value>,
+    ending: AbortSignal,
   ): Promise<void> {
-    const { signal } = this.ending;
-    const value = isPromise(decoded)
-      ? await unlessAborted(decoded, signal).catch((error: Error) => {
-          throw this.undecodable(error);
-        })
-      : decoded;
-    for (;;) {
-      // This rejects if the partition has been revoked in the meantime.
-      await heartbeat();
-      throwIfAborted(signal);
-      if (this.request) break;
-      await unlessAborted((this.requested ??= deferred()).promise, signal);
+    const { request } = this;
+    if (request === undefined) {
+      // The body has outlasted a rebalance, and the consumer has moved on to its new partitions.
+      return unlessAborted((this.requested ??= deferred()).promise, ending).then(async () => {
+        await heartbeat();
+        throwIfAborted(ending);
+        return this.offer(value, heartbeat, ending);
+      });
     }
-    this.request.resolve({ done: false, value });
     this.request = undefined;
-    await new Promise<void>((resolve, reject) => {
-      this.current = { resolve, reject, advance };
+    request.resolve({ done: false, value });
+    return new Promise<void>((resolve, reject) => {
+      this.current = { resolve, reject };
     });
   }
 
-  /** Returns the error for the handler to throw. */
-  private undecodable(error: Error): Error {
-    if (this.options.deadLetters && !this.ended && !isRetriable(error))
-      return deadLetterError(error);
-    this.end(error);
-    return error;
+  private async leave(): Promise<Step<Value>> {
+    const ended = this.end();
+    this.endBody(false);
+    await ended;
+    return DONE;
+  }
+
+  /** A record is unhandled only while the consumer is stopping, so it is not retried. */
+  private endBody(isHandled: boolean): void {
+    const { current } = this;
+    this.current = undefined;
+    if (isHandled) current?.resolve();
+    else current?.reject(new KafkaJSNonRetriableError('The loop ended during this record.'));
   }
 
   /** The consumer waits for the current record, then commits and leaves the group. */
-  private end(failure?: Error): void {
-    if (this.ended) return;
-    const { consumer, resources } = this.options;
-    this.failure = failure;
-    this.unlisten?.();
-    this.ended = consumer.disconnect().finally(() => resources.delete(this));
-    this.ending.abort();
+  private end(graceMs = Infinity): Promise<void> {
+    this.ended ??= this.consumer.stop({ graceMs });
     const { request } = this;
     this.request = undefined;
     if (request) this.lastStep().then(request.resolve, request.reject);
+    return this.ended;
   }
 
   private async lastStep(): Promise<Step<Value>> {
+    await this.ended;
     const { failure } = this;
     this.failure = undefined;
-    await this.ended;
     if (failure) throw failure;
     return DONE;
   }

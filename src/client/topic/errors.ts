@@ -1,4 +1,6 @@
+import { shellOperand } from '../../base/shell-quoting.ts';
 import { KafkaJSError, KafkaJSNonRetriableError } from '../errors.ts';
+import type { Path } from './fields.ts';
 
 export interface InvalidRecordFacts {
   readonly topic: string;
@@ -44,20 +46,33 @@ function subjectOf({ topic, partition, offset }: InvalidRecordFacts): string {
     : `record at offset ${offset} of ${topic}/${partition}`;
 }
 
-/** Thrown where the record's position is not known. `ValueFormat` adds it. */
-export class InvalidValue extends Error {
-  readonly field: string | undefined;
-
-  constructor(reason: string, path: readonly PropertyKey[] = []) {
-    super(reason);
-    this.field = path.length === 0 ? undefined : path.map(String).join('.');
-  }
+/** Adds the ways to get past the record to the error that stops a group's consumer. */
+export function withRemedy(error: FlotillaInvalidRecord, groupId: string): FlotillaInvalidRecord {
+  const { topic, partition, offset, message } = error;
+  const seek = `-t ${topic} -p ${partition} --to ${Number(offset) + 1} --execute`;
+  error.message = `${message.replace(/\.$/, '')}. To move such records to the group's dead letters, set deadLetters: true. To skip this one, stop the group and run: npx flotilla group seek ${shellOperand(groupId, seek)}`;
+  // Node prints the stack of an uncaught error, which has the old message.
+  error.stack &&= error.stack.replace(message, () => error.message);
+  return error;
 }
 
-/**
- * Returns the error with which a handler makes its record a dead letter. The consumers ignore
- * `retriable: false` on the client's own errors (see `isFinal`).
- */
-export function deadLetterError(cause: Error): Error {
-  return Object.assign(new Error(cause.message, { cause }), { retriable: false });
+/** Thrown where the record's position is not known. `ValueFormat` adds it. */
+export class InvalidValue extends Error {
+  readonly path: Path;
+
+  constructor(reason: string, path: Path = []) {
+    super(reason);
+    this.path = path;
+  }
+
+  /** For a Date or a bigint that the schema does not restore from its text. */
+  static storedAsText(value: unknown, path: Path, issue?: string): InvalidValue {
+    const type = typeof value === 'bigint' ? 'bigint' : 'Date';
+    const reason = `A ${type} is stored as a string, so the schema must convert it back, as z.coerce.${type.toLowerCase()}() does.`;
+    return new InvalidValue(issue === undefined ? reason : `${issue}. ${reason}`, path);
+  }
+
+  get field(): string | undefined {
+    return this.path.length === 0 ? undefined : this.path.map(String).join('.');
+  }
 }

@@ -1,23 +1,35 @@
 /** The default codec of a typed topic. It rejects what JSON would silently change or drop. */
+import type { Bytes } from '../types/bytes.ts';
 import { InvalidValue } from './errors.ts';
-import type { TopicCodec } from './types.ts';
+import { type Field, tagOf } from './fields.ts';
+import { LargeIntegers } from './large-integers.ts';
 
 const strictUtf8 = new TextDecoder('utf-8', { fatal: true });
+/** Matches what needs a closer look: invalid UTF-8, and an integer that may have been rounded. */
+const SUSPICIOUS = /\ufffd|\d{16}/;
 
-export const jsonCodec: TopicCodec = {
-  encode(value) {
-    const json = jsonOf(value, []);
-    // Every reader would reject the text `null`.
-    if (json === null) throw new InvalidValue('Its toJSON returns null.');
-    checkJson(json, [], []);
-    return JSON.stringify(value);
-  },
-  decode(bytes) {
-    const text = bytes.toString();
-    // `toString` is faster than the strict decoder, but replaces invalid bytes with U+FFFD.
-    return JSON.parse(text.includes('\ufffd') ? strictUtf8.decode(bytes) : text) as unknown;
-  },
-};
+/** A bigint is rejected, unless the caller collects them. It is then written as a string. */
+export function encodeJson(value: unknown, bigInts?: Field[]): string {
+  const json = jsonOf(value, []);
+  // Every reader would reject the text `null`.
+  if (json === null) throw new InvalidValue('Its toJSON returns null.');
+  checkJson(json, [], [], bigInts);
+  if (!bigInts?.length) return JSON.stringify(value);
+  return JSON.stringify(value, (_, one: unknown) => (typeof one === 'bigint' ? String(one) : one));
+}
+
+/** Returns the value, or `LargeIntegers`. */
+export function decodeJson(bytes: Bytes): unknown {
+  const lenient = bytes.toString();
+  if (!SUSPICIOUS.test(lenient)) {
+    if (lenient === '') throw new InvalidValue('The value is empty, which is not JSON.');
+    return JSON.parse(lenient) as unknown;
+  }
+  // `toString` is faster than the strict decoder, but replaces invalid bytes with U+FFFD.
+  const text = lenient.includes('\ufffd') ? strictUtf8.decode(bytes) : lenient;
+  const parsed = JSON.parse(text) as unknown;
+  return LargeIntegers.in(text, parsed) ?? parsed;
+}
 
 /** Applies `toJSON` as `JSON.stringify` does. Bytes are left for `checkJson` to reject. */
 function jsonOf(value: unknown, path: readonly PropertyKey[]): unknown {
@@ -28,10 +40,19 @@ function jsonOf(value: unknown, path: readonly PropertyKey[]): unknown {
   return json;
 }
 
-function checkJson(value: unknown, path: PropertyKey[], parents: object[]): void {
+function checkJson(
+  value: unknown,
+  path: PropertyKey[],
+  parents: object[],
+  bigInts?: Field[],
+): void {
   const type = typeof value;
   if (value === null || type === 'string' || type === 'boolean' || Number.isFinite(value)) return;
   if (typeof value === 'number' || value === undefined) throw notJson(String(value), path);
+  if (type === 'bigint') {
+    if (bigInts) return void bigInts.push({ path: [...path], value });
+    throw notJson('a BigInt without a schema that converts it, such as z.coerce.bigint()', path);
+  }
   const object = value as Record<PropertyKey, unknown>;
   const tag = tagOf(value);
   if (tag !== 'Object' && tag !== 'Array') throw notJson(`a value of type ${tag}`, path);
@@ -41,14 +62,10 @@ function checkJson(value: unknown, path: PropertyKey[], parents: object[]): void
     path.push(key);
     const json = jsonOf(object[key], path);
     // An omitted property is read as undefined again, but an array element would become null.
-    if (json !== undefined || tag === 'Array') checkJson(json, path, parents);
+    if (json !== undefined || tag === 'Array') checkJson(json, path, parents, bigInts);
     path.pop();
   }
   parents.pop();
-}
-
-function tagOf(value: unknown): string {
-  return Object.prototype.toString.call(value).slice('[object '.length, -1);
 }
 
 function notJson(what: string, path: readonly PropertyKey[]): InvalidValue {

@@ -9,17 +9,10 @@ import { TopicTable } from '../topic-reader/topic-table.ts';
 import type { BytesLike } from '../types/bytes.ts';
 import type { TableChange, TableOptions } from '../types/topic-reader.ts';
 import { FlotillaInvalidRecord } from './errors.ts';
-import type { Resources } from './resources.ts';
 import type { ValueFormat } from './value-format.ts';
 
 export class TypedTable<Value> extends TopicTable<Value> {
-  constructor(
-    context: ClientContext,
-    format: ValueFormat<unknown>,
-    options: TableOptions,
-    resources: Resources,
-  ) {
-    resources.checkOpen();
+  constructor(context: ClientContext, format: ValueFormat<unknown>, options: TableOptions) {
     super(context, format.topic, options, async (partition, message, signal) => {
       const decode = async () => format.decode(partition, message);
       try {
@@ -29,8 +22,6 @@ export class TypedTable<Value> extends TopicTable<Value> {
         throw error;
       }
     });
-    resources.add(this);
-    void this.following.then(() => resources.delete(this));
   }
 
   override get(key: BytesLike): Value | undefined {

@@ -2,13 +2,17 @@
 import type { KnownOptions } from '../../model/option-checker.ts';
 import { checkName } from '../admin/validate-arguments.ts';
 import type { ClientContext } from '../client-context.ts';
+import type { RunConfig } from '../consumer/each-batch-invoker.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
+import { Lifecycle } from '../lifecycle.ts';
+import { CLOSE } from '../options/client.ts';
 import { READ } from '../options/reader.ts';
 import {
   checkBoolean,
   checkOptions,
   TOPIC,
   TOPIC_CONSUME,
+  TOPIC_CONSUMER,
   TOPIC_MESSAGE,
   TOPIC_SCHEDULE,
   TOPIC_SCHEDULED_MESSAGE,
@@ -16,13 +20,19 @@ import {
   TOPIC_TABLE,
   TOPIC_WORKER,
 } from '../options/topic.ts';
-import type { Consumer, ConsumerConfig } from '../types/consumer.ts';
-import type { Message, Producer, ProducerConfig, RecordMetadata } from '../types/producer.ts';
-import type { ShareConsumer, ShareConsumerConfig } from '../types/share.ts';
-import type { ReadOptions, RecordLoop, Table, TableOptions } from '../types/topic-reader.ts';
+import { optionalDuration } from '../parse-numbers.ts';
+import { createProducer } from '../producer/producer.ts';
+import { openTransactionOf } from '../producer/transaction/open-transaction.ts';
+import { createShareConsumer } from '../share/consumer.ts';
+import { readRecords } from '../topic-reader/record-async-iterator.ts';
+import type { CloseOptions } from '../types/config.ts';
+import type { Message, Producer, RecordMetadata, Sender } from '../types/producer.ts';
+import type { ShareConsumer } from '../types/share.ts';
+import type { ReadOptions, Table, TableOptions } from '../types/topic-reader.ts';
 import { ConsumeLoop } from './consume-loop.ts';
-import { closedError, Resources } from './resources.ts';
+import { all, andThen, isPromise, type MaybePromise } from './maybe-promise.ts';
 import { TopicSender } from './topic-sender.ts';
+import { TypedConsumer, type TypedConsumerParts } from './typed-consumer.ts';
 import { TypedTable } from './typed-table.ts';
 import { typedWorker } from './typed-worker.ts';
 import type {
@@ -30,6 +40,8 @@ import type {
   Receipt,
   ScheduledTopicMessage,
   Topic,
+  TopicConsumer,
+  TopicConsumerOptions,
   TopicLoop,
   TopicMessage,
   TopicOptions,
@@ -39,41 +51,47 @@ import type {
   TopicWorker,
   TopicWorkerOptions,
 } from './types.ts';
-import { andThen, copyIfBytes, isPromise, type MaybePromise, ValueFormat } from './value-format.ts';
+import { copyIfBytes, ValueFormat } from './value-format.ts';
 
-/** The `Kafka` object. In Node, its methods add tracing. */
-interface Clients {
-  producer(config: ProducerConfig): Producer;
-  consumer(config: ConsumerConfig): Consumer;
-  shareConsumer(config: ShareConsumerConfig): ShareConsumer;
-  read(topic: string, options: ReadOptions): RecordLoop;
+/** Adds OpenTelemetry spans, which only the Node build has. */
+export interface Tracer {
+  sender<Traced extends Sender>(sender: Traced): Traced;
+  producer(producer: Producer): Producer;
+  handlers(run: RunConfig, groupId: string): RunConfig;
+  worker(worker: ShareConsumer, groupId: string): ShareConsumer;
 }
 
 type OneOrMany<T> = T | readonly T[];
 
 export class TypedTopic<Value, Input> implements Topic<Value, Input> {
   readonly name: string;
-  private readonly clients: Clients;
+  private readonly tracer: Tracer | undefined;
+  /** The client's context, with a lifecycle for what this object starts. */
   private readonly context: ClientContext;
   private readonly format: ValueFormat<Value>;
   private readonly sender: TopicSender;
-  private readonly resources: Resources;
-  private closing: Promise<void> | undefined;
-  /** Stays true at the start of `close`, because running jobs may still send. */
-  private canSend = true;
 
-  constructor(clients: Clients, context: ClientContext, name: string, options: TopicOptions) {
+  constructor(
+    client: ClientContext,
+    tracer: Tracer | undefined,
+    name: string,
+    options: TopicOptions,
+  ) {
     checkName('topic', name);
     if ((options as { '~standard'?: unknown } | null)?.['~standard']) {
       throw new KafkaJSNonRetriableError('Pass the schema as an option: topic(name, { schema }).');
     }
-    checkOptions(context.checker, TOPIC, options);
+    checkOptions(client.checker, TOPIC, options);
+    const owner = `The object for topic ${name}`;
+    const lifecycle = new Lifecycle(client.platform.clock, owner, client.lifecycle);
+    const context = { ...client, lifecycle };
     this.name = name;
-    this.clients = clients;
+    this.tracer = tracer;
     this.context = context;
-    this.format = new ValueFormat(name, options, context.platform);
-    this.sender = new TopicSender(clients.producer(options.producer ?? {}));
-    this.resources = new Resources(name);
+    this.format = new ValueFormat(name, options, context);
+    const config = options.producer ?? {};
+    const producer = createProducer(context, config);
+    this.sender = new TopicSender(tracer?.producer(producer) ?? producer, context, config);
   }
 
   send(all: readonly TopicMessage<Input>[], options?: TopicSendOptions): Promise<RecordMetadata[]>;
@@ -87,12 +105,15 @@ export class TypedTopic<Value, Input> implements Topic<Value, Input> {
     options: TopicSendOptions = {},
   ): Promise<Receipt | RecordMetadata[]> {
     this.check(TOPIC_SEND, options);
-    const call = { ...options, topic: this.name };
-    const receipts = await this.sender.submit(
-      this.encode(TOPIC_MESSAGE, given),
-      (producer, messages) => producer.send({ ...call, messages }),
-      options.signal ?? undefined,
-    );
+    const { transaction, ...rest } = options;
+    const send = (sender: Sender, messages: Message[]): Promise<RecordMetadata[]> =>
+      sender.send({ ...rest, topic: this.name, messages });
+    const receipts = await (transaction
+      ? openTransactionOf(transaction).sendWhenReady(
+          async () => this.encode(TOPIC_MESSAGE, given),
+          (sender, messages) => send(this.tracer?.sender(sender) ?? sender, messages),
+        )
+      : this.sender.submit(this.encode(TOPIC_MESSAGE, given), send, options.signal ?? undefined));
     if (Array.isArray(given)) return receipts;
     const { partition, baseOffset } = receipts[0]!;
     return { partition, offset: baseOffset };
@@ -116,34 +137,20 @@ export class TypedTopic<Value, Input> implements Topic<Value, Input> {
     return this.sender.submit([], (producer) => producer.cancelScheduled(call));
   }
 
+  consumer(options: TopicConsumerOptions): TopicConsumer<Value> {
+    return new TypedConsumer(this.consumerParts(TOPIC_CONSUMER, options), options);
+  }
+
   consume(options: ConsumeOptions): TopicLoop<Value> {
-    this.check(TOPIC_CONSUME, options);
-    const { fromBeginning, deadLetters, signal, ...config } = options;
-    if (!config.groupId) {
-      throw new KafkaJSNonRetriableError('consume() needs a groupId; read() works without one.');
-    }
-    return new ConsumeLoop({
-      consumer: this.clients.consumer(config),
-      clock: this.context.platform.clock,
-      format: this.format,
-      resources: this.resources,
-      fromBeginning: checkBoolean('fromBeginning', fromBeginning) ?? false,
-      deadLetters: checkBoolean('deadLetters', deadLetters) ?? false,
-      signal,
-    });
+    return new ConsumeLoop(this.consumerParts(TOPIC_CONSUME, options), options);
   }
 
   read(options: ReadOptions = {}): TopicLoop<Value> {
     this.check(READ, options);
-    const { format, resources } = this;
-    const source = this.clients.read(this.name, options);
+    const { format } = this;
+    const source = readRecords(this.context, this.name, options);
     async function* decoded(): AsyncGenerator<TopicRecord<Value>, undefined, undefined> {
-      resources.add(loop);
-      try {
-        for await (const record of source) yield format.decode(record.partition, record);
-      } finally {
-        resources.delete(loop);
-      }
+      for await (const record of source) yield format.decode(record.partition, record);
     }
     const records = decoded();
     const leave = async (): Promise<IteratorResult<TopicRecord<Value>, undefined>> => {
@@ -162,26 +169,27 @@ export class TypedTopic<Value, Input> implements Topic<Value, Input> {
 
   table(options: TableOptions = {}): Table<NonNullable<Value>> {
     this.check(TOPIC_TABLE, options);
-    return new TypedTable(this.context, this.format, options, this.resources);
+    return new TypedTable(this.context, this.format, options);
   }
 
   worker(options: TopicWorkerOptions): TopicWorker<Value> {
     this.check(TOPIC_WORKER, options);
-    const { fromBeginning, ...config } = options;
-    return typedWorker(
-      this.clients.shareConsumer(config),
-      this.format,
-      checkBoolean('fromBeginning', fromBeginning) ?? true,
-      this.resources,
-    );
+    const { fromBeginning, signal, ...config } = options;
+    const consumer = createShareConsumer(this.context, config);
+    return typedWorker({
+      consumer: this.tracer?.worker(consumer, config.groupId) ?? consumer,
+      format: this.format,
+      lifecycle: this.context.lifecycle,
+      fromBeginning: checkBoolean('fromBeginning', fromBeginning) ?? true,
+      signal,
+    });
   }
 
-  close(): Promise<void> {
-    this.closing ??= this.resources.close().then(() => {
-      this.canSend = false;
-      return this.sender.close(this.context.platform.clock, this.context.requestTimeoutMs);
-    });
-    return this.closing;
+  async close(given?: CloseOptions): Promise<void> {
+    // A listener for SIGTERM gets the name of the signal.
+    const options = typeof given === 'string' ? {} : (given ?? {});
+    this.check(CLOSE, options);
+    await this.context.lifecycle.close(optionalDuration(options, 'graceMs', undefined));
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -209,8 +217,19 @@ export class TypedTopic<Value, Input> implements Topic<Value, Input> {
       void Promise.allSettled(encoded.filter(isPromise));
       throw error;
     }
-    if (!encoded.some(isPromise)) return encoded as Message[];
-    return Promise.all(encoded.map((message) => Promise.resolve(message)));
+    return all(encoded);
+  }
+
+  private consumerParts(known: KnownOptions, options: ConsumeOptions): TypedConsumerParts<Value> {
+    this.check(known, options);
+    const { groupId } = options;
+    if (!groupId || typeof groupId !== 'string') {
+      throw new KafkaJSNonRetriableError(
+        `${known.call} needs a groupId; read() works without one.`,
+      );
+    }
+    const trace = (run: RunConfig): RunConfig => this.tracer?.handlers(run, groupId) ?? run;
+    return { client: this.context, format: this.format, trace };
   }
 
   private check(known: KnownOptions, options: unknown): void {
@@ -218,7 +237,7 @@ export class TypedTopic<Value, Input> implements Topic<Value, Input> {
   }
 
   private checkCanSend(): void {
-    if (!this.canSend) throw closedError(this.name);
+    this.context.lifecycle.checkOpen('calls');
   }
 }
 

@@ -1,19 +1,26 @@
 /** A share consumer that subscribes to one topic and decodes its jobs. */
+import { onAbort } from '../../base/abort-signal-listeners.ts';
 import { Closed } from '../closed.ts';
+import { deadLetterError } from '../consumer/handler-failure-policy.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
+import type { Lifecycle, Resource } from '../lifecycle.ts';
 import { isRetriable } from '../retry.ts';
 import type { ShareConsumer, SharedMessage } from '../types/share.ts';
-import { deadLetterError } from './errors.ts';
-import type { Resources } from './resources.ts';
 import type { TopicJob, TopicWorker } from './types.ts';
 import type { ValueFormat } from './value-format.ts';
 
-export function typedWorker<Value>(
-  consumer: ShareConsumer,
-  format: ValueFormat<Value>,
-  fromBeginning: boolean,
-  resources: Resources,
-): TopicWorker<Value> {
+export interface TypedWorkerOptions<Value> {
+  readonly consumer: ShareConsumer;
+  readonly format: ValueFormat<Value>;
+  readonly lifecycle: Lifecycle;
+  readonly fromBeginning: boolean;
+  readonly signal: AbortSignal | undefined;
+}
+
+export function typedWorker<Value>(parts: TypedWorkerOptions<Value>): TopicWorker<Value> {
+  const { consumer, format, lifecycle, fromBeginning, signal } = parts;
+  const resource: Resource = { stage: 'handlers', stop: () => stop() };
+  let unlisten: (() => void) | undefined;
   // The consumer's own `closed` does not cover a failure to subscribe.
   const closed = new Closed();
   /** Identifies the call of `run` that has not been stopped. */
@@ -31,7 +38,8 @@ export function typedWorker<Value>(
       throw error;
     }
     if (running) return;
-    resources.delete(worker);
+    unlisten?.();
+    lifecycle.delete(resource);
     closed.settle();
   };
 
@@ -43,7 +51,9 @@ export function typedWorker<Value>(
     closed.reopen();
     const call = (running = {});
     try {
-      resources.add(worker);
+      lifecycle.add(resource);
+      unlisten?.();
+      if (signal) unlisten = onAbort(signal, () => void stop());
       await stopping;
       if (running === call) await consumer.subscribe({ topics: [format.topic], fromBeginning });
       if (running === call) await consumer.run(async (job) => handler(await decode(format, job)));
@@ -55,7 +65,7 @@ export function typedWorker<Value>(
     }
   };
 
-  const worker: TopicWorker<Value> = {
+  return {
     run,
     stop,
     get closed() {
@@ -69,7 +79,6 @@ export function typedWorker<Value>(
     status: () => consumer.status(),
     [Symbol.asyncDispose]: () => stop(),
   };
-  return worker;
 }
 
 async function decode<Value>(
@@ -92,6 +101,6 @@ async function decode<Value>(
       reject,
     };
   } catch (error) {
-    throw isRetriable(error) ? error : deadLetterError(error as Error);
+    throw isRetriable(error) ? error : deadLetterError(error);
   }
 }

@@ -1,9 +1,21 @@
 /** The public types of `kafka.topic()`. */
 import type { Duration } from '../../model/duration.ts';
 import type { Bytes, BytesLike } from '../types/bytes.ts';
-import type { Abortable } from '../types/config.ts';
-import type { ConsumerConfig, MessageHeaders } from '../types/consumer.ts';
-import type { Message, ProducerConfig, ProducerRecord, RecordMetadata } from '../types/producer.ts';
+import type { Abortable, CloseOptions } from '../types/config.ts';
+import type {
+  Consumer,
+  ConsumerConfig,
+  GapPolicy,
+  MessageHeaders,
+  RetryLater,
+} from '../types/consumer.ts';
+import type {
+  Message,
+  ProducerConfig,
+  ProducerRecord,
+  RecordMetadata,
+  Transaction,
+} from '../types/producer.ts';
 import type { ShareConsumer, ShareConsumerConfig, SharedMessage } from '../types/share.ts';
 import type { ReadOptions, Table, TableOptions } from '../types/topic-reader.ts';
 
@@ -55,7 +67,13 @@ export interface ScheduledTopicMessage<Input> extends Omit<TopicMessage<Input>, 
   id?: string;
 }
 
-export type TopicSendOptions = Pick<ProducerRecord, 'acks' | 'timeout' | 'compression' | 'signal'>;
+export interface TopicSendOptions extends Pick<
+  ProducerRecord,
+  'acks' | 'timeout' | 'compression' | 'signal'
+> {
+  /** Writes the records as part of this transaction, through its producer. */
+  transaction?: Transaction;
+}
 
 export type TopicScheduleOptions =
   | { delay: Duration; at?: undefined }
@@ -89,13 +107,76 @@ export interface ConsumeOptions extends Abortable, ConsumerConfig {
    */
   fromBeginning?: boolean;
   /**
-   * Write an invalid record to the group's dead letters instead of throwing.
+   * Write an invalid record to the group's dead letters instead of stopping. So is a record whose
+   * handler still throws after `retry.retries` retries.
    * @default false
    */
   deadLetters?: boolean;
+  /**
+   * What to do when unread records have been deleted. By default, the consumer reports them and
+   * continues at the oldest record that exists.
+   * @default 'continue'
+   */
+  gapPolicy?: GapPolicy;
 }
 
-export interface TopicWorkerOptions extends ShareConsumerConfig {
+export interface TopicConsumerOptions extends ConsumeOptions {
+  /**
+   * How many handler calls run at the same time. Records with the same key stay in order, and
+   * `runBatch` has one call for each partition at most.
+   * @default 1
+   */
+  concurrency?: number;
+  /**
+   * Retries a failed record after these delays, and then makes it a dead letter. Later records with
+   * its key do not wait for it.
+   */
+  retryLater?: RetryLater;
+}
+
+export interface ConsumedRecord<Value> extends TopicRecord<Value> {
+  /** Starts at 1, and increases each time that the record returns from a retry topic. */
+  readonly attempt: number;
+}
+
+export interface RunBatchOptions {
+  /**
+   * The most records in one call. The consumer does not wait for a batch to fill.
+   * @default 500
+   */
+  maxRecords?: number;
+}
+
+export interface TopicConsumer<Value>
+  extends Pick<Consumer, 'on' | 'logger' | 'status'>, AsyncDisposable {
+  /**
+   * Connects, joins the group, and resolves once the group has a start offset for this member's
+   * partitions. A record is committed after the handler has returned, and is retried if it throws.
+   */
+  run(handler: (record: ConsumedRecord<Value>) => unknown): Promise<void>;
+  /** Like `run`, but each call gets consecutive records of one partition. */
+  runBatch(
+    handler: (records: ConsumedRecord<Value>[]) => unknown,
+    options?: RunBatchOptions,
+  ): Promise<void>;
+  /**
+   * Waits up to `graceMs` for running handlers, commits, leaves the group and disconnects. Do not
+   * await this in a handler, which it would wait for.
+   */
+  stop(options?: CloseOptions): Promise<void>;
+  /** An alias of `stop()`. */
+  disconnect(): Promise<void>;
+  /**
+   * Resolves when the consumer has stopped, and rejects if an error stopped it. Await it, so that a
+   * failure ends the program with an error.
+   */
+  readonly closed: Promise<void>;
+  /** Starts no handler until `resume` is called. The member keeps its partitions. */
+  pause(): void;
+  resume(): void;
+}
+
+export interface TopicWorkerOptions extends Abortable, ShareConsumerConfig {
   /**
    * Start at the oldest job if the group has never read the topic.
    * @default true
@@ -136,8 +217,10 @@ export interface Topic<Value, Input = Value> extends AsyncDisposable {
   ): Promise<{ ids: string[] }>;
   /** Resolves with the ids that were still pending. */
   cancelScheduled(ids: string[]): Promise<{ cancelled: string[] }>;
+  /** Creates a member of a group, which passes records or batches to a handler. */
+  consumer(options: TopicConsumerOptions): TopicConsumer<Value>;
   /**
-   * Consumes as a member of a group. A record counts as handled when the loop asks for the next
+   * Consumes in a loop, as a member of a group. A record counts as handled when the loop asks for the next
    * one. Leaving the loop commits the handled records, so the current one is delivered again.
    * Aborting `signal` ends the loop after the current record.
    */
@@ -148,6 +231,9 @@ export interface Topic<Value, Input = Value> extends AsyncDisposable {
   table(options?: TableOptions): Table<NonNullable<Value>>;
   /** Creates a queue worker, like `kafka.shareConsumer()`. */
   worker(options: TopicWorkerOptions): TopicWorker<Value>;
-  /** Ends this object's loops, tables and workers, waits for its sends, and disconnects. */
-  close(): Promise<void>;
+  /**
+   * Like `kafka.close()`, for what this object has started. Without `graceMs`, it waits for all
+   * handlers, but not for the body of a loop, which may call it.
+   */
+  close(options?: CloseOptions): Promise<void>;
 }

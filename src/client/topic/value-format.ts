@@ -1,37 +1,26 @@
-/**
- * Applies a topic's codec and schema. Both may be asynchronous. If neither is, no promise is
- * created, because that would cost about as much as parsing a small record.
- */
+/** Applies a topic's codec and schema. */
+import type { ClientContext } from '../client-context.ts';
 import { isFinal, reasonOf } from '../consumer/handler-failure-policy.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
-import { checkBoolean } from '../options/topic.ts';
-import type { ClientPlatform } from '../platform-interface.ts';
+import { checkBoolean, TOPIC } from '../options/topic.ts';
 import { encodeText } from '../producer/encode-message.ts';
 import { keyText } from '../topic-reader/key-text.ts';
 import type { Bytes, BytesLike } from '../types/bytes.ts';
 import type { KafkaMessage } from '../types/consumer.ts';
 import { FlotillaInvalidRecord, InvalidValue, temporaryError } from './errors.ts';
-import { jsonCodec } from './json-codec.ts';
-import type {
-  SchemaResult,
-  StandardSchema,
-  TopicCodec,
-  TopicOptions,
-  TopicRecord,
-} from './types.ts';
+import { type Field, isSame, tagOf, valueAt, withFields } from './fields.ts';
+import { decodeJson, encodeJson } from './json-codec.ts';
+import { LargeIntegers } from './large-integers.ts';
+import { andThen, isPromise, type MaybePromise, orElse } from './maybe-promise.ts';
+import { SchemaDefaults } from './schema-defaults.ts';
+import type { SchemaResult, TopicCodec, TopicOptions, TopicRecord } from './types.ts';
+import { type Validator, validatorOf } from './validator.ts';
 
-export type MaybePromise<T> = T | Promise<T>;
-
-/** `instanceof` would miss a promise from another realm, such as Jest's. */
-export function isPromise<T>(value: MaybePromise<T>): value is Promise<T> {
-  return typeof (value as Partial<Promise<T>> | null | undefined)?.then === 'function';
-}
-
-export function andThen<T, Next>(
-  value: MaybePromise<T>,
-  next: (value: T) => MaybePromise<Next>,
-): MaybePromise<Next> {
-  return isPromise(value) ? value.then(next) : next(value);
+/** A value as it is stored, as the codec decodes it, and as a reader gets it. */
+interface Encoded {
+  readonly bytes: BytesLike;
+  readonly input: unknown;
+  readonly output: unknown;
 }
 
 export function copyIfBytes<T>(value: T): T | Uint8Array {
@@ -40,51 +29,60 @@ export function copyIfBytes<T>(value: T): T | Uint8Array {
 
 export class ValueFormat<Value> {
   readonly topic: string;
-  private readonly schema: StandardSchema['~standard'] | undefined;
-  private readonly codec: TopicCodec;
+  private readonly context: ClientContext;
+  private readonly validator: Validator | undefined;
+  /** Undefined for JSON. */
+  private readonly codec: TopicCodec | undefined;
+  private readonly defaults: SchemaDefaults;
   private readonly hasTombstones: boolean;
-  private readonly toBytes: ClientPlatform['toBytes'];
 
-  constructor(topic: string, options: TopicOptions, { toBytes }: ClientPlatform) {
+  constructor(topic: string, options: TopicOptions, context: ClientContext) {
+    const codec = options.codec ?? undefined;
     this.topic = topic;
-    this.schema = options.schema?.['~standard'];
-    this.codec = options.codec ?? jsonCodec;
+    this.context = context;
+    this.validator = options.schema == null ? undefined : validatorOf(options.schema);
+    this.codec = codec;
     this.hasTombstones = checkBoolean('tombstones', options.tombstones) ?? false;
-    this.toBytes = toBytes;
-    if (options.schema != null && typeof this.schema?.validate !== 'function') {
-      throw new KafkaJSNonRetriableError(
-        'schema must be a Standard Schema, such as a schema of zod or valibot.',
-      );
-    }
-    if (typeof this.codec.encode !== 'function' || typeof this.codec.decode !== 'function') {
+    if (codec !== undefined && [codec.encode, codec.decode].some((f) => typeof f !== 'function')) {
       throw new KafkaJSNonRetriableError('codec must have the functions encode and decode.');
     }
+    this.defaults = new SchemaDefaults({
+      validate: this.validate,
+      readBack: (input) => andThen(this.readBack(input), ({ output }) => output),
+      unstable: (field) =>
+        this.warnOnce(
+          `The schema of ${topic} gives ${field} another value on every read; set it in the message, or make it a default without a transform.`,
+        ),
+    });
   }
 
   /**
-   * Encodes the schema's input, because a reader passes the bytes through the schema again. The
-   * schema validates the decoded bytes instead of `value`, so it rejects what a reader would reject,
-   * such as a Date that JSON has turned into a string.
+   * Encodes the schema's input with its defaults, because a reader passes the bytes through the
+   * schema again.
    */
   encode(value: unknown, hasKey: boolean): MaybePromise<BytesLike | null> {
-    const fail = (error: unknown): never => this.fail(error);
-    try {
+    return orElse<BytesLike | null>(() => {
       if (value === undefined) throw new InvalidValue('The message has no value.');
       if (value === null) {
         if (this.hasTombstones && !hasKey) throw new InvalidValue('A tombstone needs a key.');
         return this.tombstone();
       }
-      const encoded = afterCall(this.codec.encode(value), this.verify);
-      return isPromise(encoded) ? encoded.then(undefined, fail) : encoded;
-    } catch (error) {
-      return fail(error);
-    }
+      if (this.validator === undefined) return this.bytesOf(value);
+      return andThen(this.readBack(value), (encoded) =>
+        andThen(this.defaults.find(encoded.input, encoded.output), (fields) =>
+          this.withDefaults(encoded, fields),
+        ),
+      );
+    }, this.fail);
   }
 
   /** Throws or rejects with FlotillaInvalidRecord, or with a retriable KafkaJSError. */
   decode(partition: number, message: KafkaMessage): MaybePromise<TopicRecord<Value>> {
     try {
-      const value = message.value === null ? this.tombstone() : this.parse(message.value);
+      const value =
+        message.value === null
+          ? this.tombstone()
+          : afterCall(this.inputOf(message.value), this.validateDecoded);
       if (!isPromise(value)) return this.recordOf(partition, message, value);
       return value.then(
         (resolved) => this.recordOf(partition, message, resolved),
@@ -95,23 +93,97 @@ export class ValueFormat<Value> {
     }
   }
 
-  private readonly verify = (encoded: BytesLike): MaybePromise<BytesLike> => {
-    if (typeof encoded !== 'string' && !ArrayBuffer.isView(encoded)) {
+  private bytesOf(value: unknown, bigInts?: Field[]): MaybePromise<BytesLike> {
+    if (this.codec === undefined) return encodeJson(value, bigInts);
+    return afterCall(this.codec.encode(value), (encoded) => {
+      // The codec may reuse its buffer for the next value, before the producer has this one.
+      if (typeof encoded === 'string' || ArrayBuffer.isView(encoded)) return copyIfBytes(encoded);
       throw new InvalidValue('The codec must encode it as a string or as bytes.');
-    }
-    // The codec may reuse its buffer for the next value, before the producer has this one.
-    const copy = copyIfBytes(encoded);
-    if (this.schema === undefined) return copy;
-    const bytes = encodeText(copy);
-    return andThen(this.parse(this.toBytes(bytes)), () => bytes);
-  };
-
-  private parse(bytes: Bytes): MaybePromise<unknown> {
-    return afterCall(this.codec.decode(bytes), this.validate);
+    });
   }
 
-  private readonly validate = (decoded: unknown): MaybePromise<unknown> =>
-    this.schema ? afterCall(this.schema.validate(decoded), outputOf) : present(decoded);
+  private inputOf(bytes: Bytes): unknown {
+    return this.codec === undefined ? decodeJson(bytes) : this.codec.decode(bytes);
+  }
+
+  /**
+   * The schema validates the decoded bytes instead of `value`, so it rejects what a reader would
+   * reject, such as a Date that JSON has turned into a string.
+   */
+  private readBack(value: unknown): MaybePromise<Encoded> {
+    const bigInts: Field[] = [];
+    const verify = (bytes: Uint8Array, decoded: unknown): MaybePromise<Encoded> =>
+      andThen(this.validateDecoded(decoded), (output) => {
+        for (const { path, value: big } of bigInts) {
+          const read = valueAt(output, path) ?? big;
+          if (typeof read !== 'bigint') throw InvalidValue.storedAsText(big, path);
+        }
+        return {
+          bytes,
+          output,
+          input: decoded instanceof LargeIntegers ? decoded.rounded : decoded,
+        };
+      });
+    return andThen(this.bytesOf(value, bigInts), (encoded) => {
+      const bytes = encodeText(encoded);
+      const decoded = this.inputOf(this.context.platform.toBytes(bytes));
+      return orElse(
+        () => afterCall(decoded, (input) => verify(bytes, input)),
+        (error) => {
+          if (this.codec || !(error instanceof InvalidValue)) throw error;
+          const given = valueAt(value, error.path);
+          const isText = typeof valueAt(decoded, error.path) === 'string';
+          const isChanged = isText && (typeof given === 'bigint' || tagOf(given) === 'Date');
+          throw isChanged ? InvalidValue.storedAsText(given, error.path, error.message) : error;
+        },
+      );
+    });
+  }
+
+  /** Leaves out a default that would change what readers get. */
+  private withDefaults(plain: Encoded, fields: readonly Field[]): MaybePromise<BytesLike> {
+    if (fields.length === 0) return plain.bytes;
+    const filled = orElse<Encoded | undefined>(
+      () => this.readBack(withFields(plain.input, fields)),
+      (error) => {
+        if (!(error instanceof InvalidValue)) throw error;
+        return undefined;
+      },
+    );
+    return andThen(filled, (encoded) => {
+      if (encoded === undefined) return plain.bytes;
+      const kept = fields.filter(({ path, value }) => isSame(valueAt(encoded.output, path), value));
+      return kept.length === fields.length ? encoded.bytes : this.withDefaults(plain, kept);
+    });
+  }
+
+  private readonly validateDecoded = (decoded: unknown): MaybePromise<unknown> => {
+    if (!(decoded instanceof LargeIntegers)) return this.validate(decoded);
+    if (this.validator) return decoded.validate(this.validate);
+    if (decoded.foreign.length > 0) {
+      this.warnOnce(
+        `A record of ${this.topic} has an integer that was rounded; to read it exactly, use a schema with z.coerce.bigint().`,
+      );
+    }
+    return decoded.rounded;
+  };
+
+  private readonly validate = (input: unknown): MaybePromise<unknown> => {
+    if (this.validator === undefined) return present(input);
+    const result = this.validator(input);
+    if (!isPromise(result)) return this.outputOf(result, input);
+    return afterCall(result, (resolved) => this.outputOf(resolved, input));
+  };
+
+  private outputOf(result: SchemaResult<unknown>, input: unknown): unknown {
+    if (!result.issues) return present(result.value);
+    const { message = 'The schema rejected it.', path = [] } = result.issues[0] ?? {};
+    // Some validators return a subclass of Array, whose `map` would call its constructor.
+    const keys = Array.from(path, (step) => (typeof step === 'object' ? step.key : step));
+    const isLarge = this.codec === undefined && typeof valueAt(input, keys) === 'bigint';
+    const hint = '. A number cannot hold this integer; use z.coerce.bigint()';
+    throw new InvalidValue(isLarge ? message + hint : message, keys);
+  }
 
   private tombstone(): null {
     if (this.hasTombstones) return null;
@@ -124,7 +196,11 @@ export class ValueFormat<Value> {
     return { topic: this.topic, partition, offset, key, value: value as Value, headers, timestamp };
   }
 
-  private fail(error: unknown, partition?: number, offset?: string): never {
+  private warnOnce(message: string): void {
+    this.context.checker.warnOnce(TOPIC, message.slice(0, 100), () => message);
+  }
+
+  private readonly fail = (error: unknown, partition?: number, offset?: string): never => {
     const { topic } = this;
     if ((error as { retriable?: unknown } | null | undefined)?.retriable === true) {
       const cause = error instanceof Rejection ? error.cause : error;
@@ -132,7 +208,7 @@ export class ValueFormat<Value> {
     }
     const detail = error instanceof InvalidValue ? { field: error.field } : { cause: error };
     throw new FlotillaInvalidRecord(reasonOf(error), { topic, partition, offset, ...detail });
-  }
+  };
 }
 
 class Rejection extends Error {
@@ -158,14 +234,6 @@ function afterCall<T, Next>(
 function textOf(key: Bytes): string {
   const text = key.toString();
   return text.includes('\ufffd') ? keyText(key) : text;
-}
-
-function outputOf(result: SchemaResult<unknown>): unknown {
-  if (!result.issues) return present(result.value);
-  const { message = 'The schema rejected it.', path = [] } = result.issues[0] ?? {};
-  // Some validators return a subclass of Array, whose `map` would call its constructor.
-  const keys = Array.from(path, (step) => (typeof step === 'object' ? step.key : step));
-  throw new InvalidValue(message, keys);
 }
 
 /** A reader could not tell JSON's `null` from a tombstone, so it is not a valid value. */

@@ -150,3 +150,8 @@ export interface Logger {
 export interface Abortable {
   signal?: AbortSignal;
 }
+
+export interface CloseOptions {
+  /** The time limit, in ms or as a duration. Handlers that outlast it are not committed. */
+  graceMs?: Duration;
+}

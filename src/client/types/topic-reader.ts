@@ -64,6 +64,11 @@ export interface Table<Value = Bytes>
    * is closed before that.
    */
   readonly ready: Promise<void>;
+  /**
+   * Resolves when the table is closed. Rejects if it fails, for example because its topic was
+   * deleted. Reading from the table then throws the same error.
+   */
+  readonly closed: Promise<void>;
   readonly size: number;
   get(key: BytesLike): Value | undefined;
   has(key: BytesLike): boolean;

@@ -63,7 +63,7 @@ export async function handleRequest(
       // error if retention has deleted the first records.
       //
       // Only admin tools omit the list, and they get the offsets exactly as committed.
-      if (request.partitions === undefined) return response;
+      if (request.partitions === undefined || request.keepsZero) return response;
       return { ...response, offsets: await modules.logStarts.clampToLogStart(response.offsets) };
     }
     case 'heartbeat':

@@ -163,6 +163,16 @@ function idleMembers({ group, partitions }: GroupView): Finding[] {
   const readers = new Set(partitions.flatMap(({ memberId }) => memberId ?? []));
   const idle = group.members.length - readers.size;
   if (idle <= 0) return [];
+  if (readers.size === 0 && group.protocolType === 'consumer' && !group.hasHiddenTopics) {
+    return [
+      {
+        kind: 'no-partitions',
+        level: 'problem',
+        text: `Group ${group.groupId} is not consuming: it has ${countOf(idle, 'member')}, but no partitions.`,
+        next: 'If a topic was created after they joined, restart the consumers, or wait for their next metadata refresh.',
+      },
+    ];
+  }
   const read = partitions.filter(({ memberId }) => memberId !== undefined).length;
   return [
     {

@@ -3,6 +3,7 @@
  * what the events show. A closed connection means that the process exited. Missing heartbeats on an
  * open connection can mean either a network failure or a blocking handler.
  */
+import { CONSUMER_FAILED } from '../../../model/leave-reasons.ts';
 import type { BrokerEvent, Leadership } from '../../../api/views/history.ts';
 import { showDuration } from '../../../base/format-units.ts';
 import { explainTakeover } from './explain-coordinator-failover.ts';
@@ -142,6 +143,14 @@ interface Leaving {
 function explainLeaving({ who, at, reason, isMissed }: Leaving): Omit<Finding, 'atMs'> {
   const given = reason.replace(/^it left(: )?/, '');
   const givenReason = given === '' ? '' : ` Its reason: ${given.replace(/\.$/, '')}.`;
+  if (given.startsWith(CONSUMER_FAILED)) {
+    return {
+      kind: 'member-failed',
+      level: isMissed ? 'problem' : 'notice',
+      text: `${who} stopped at ${at} because of an error: ${given.slice(CONSUMER_FAILED.length).replace(/\.$/, '')}.`,
+      next: "See the consumer's log for the whole error. It may fail on the same record at its next start.",
+    };
+  }
   if (/poll/i.test(given)) {
     return {
       kind: 'handler-slow',

@@ -83,13 +83,14 @@ export class IncrementalMember {
     this.timer = clock.setTimer(delayMs, () => this.step({ kind: 'tick' }));
   }
 
-  leave(): LeaveRequest | undefined {
+  leave(failure: string | undefined): LeaveRequest | undefined {
     const { clock } = this.context.platform;
     const [effect] = this.membership.step({ kind: 'leave' }, clock.monotonic());
     this.timer?.cancel();
     this.unlisten?.();
     if (effect?.kind !== 'leave') return undefined;
-    return (connection) => this.send(connection, effect.body);
+    const body = { ...effect.body, ...(failure !== undefined && { reason: failure }) };
+    return (connection) => this.send(connection, body);
   }
 
   private async beat(request: number, body: ConsumerHeartbeatRequest): Promise<void> {

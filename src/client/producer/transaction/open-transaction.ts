@@ -10,7 +10,7 @@
 import type { ProducerIdentity } from '../../../model/transaction-types.ts';
 import { FlotillaOutcomeUnknown, KafkaJSNonRetriableError } from '../../errors.ts';
 import type { LocalMembers } from '../../local-members.ts';
-import type { Transaction } from '../../types/producer.ts';
+import type { Sender, Transaction } from '../../types/producer.ts';
 import { ValidatingSender, type ValidatingSenderOptions } from '../validating-sender.ts';
 import type { RecordSender } from '../record-sender.ts';
 import type { CoordinatorClient } from './coordinator-client.ts';
@@ -19,6 +19,16 @@ import { throwWithCallers } from '../send-errors.ts';
 
 export interface TransactionOptions extends ValidatingSenderOptions {
   readonly members: LocalMembers;
+}
+
+const byMethods = new WeakMap<Transaction, OpenTransaction>();
+
+export function openTransactionOf(transaction: Transaction): OpenTransaction {
+  const open = byMethods.get(transaction);
+  if (open) return open;
+  throw new KafkaJSNonRetriableError(
+    'transaction must be one that producer.transaction() has begun.',
+  );
 }
 
 export class OpenTransaction {
@@ -33,7 +43,10 @@ export class OpenTransaction {
   settled: Promise<unknown> = Promise.resolve();
   private readonly link: CoordinatorClient;
   private readonly offsets: OffsetCommits;
+  private readonly checked: ValidatingSender;
   private readonly inFlight = new Set<Promise<void>>();
+  /** Settles when the latest call of `sendWhenReady` has sent. */
+  private lastReady: Promise<unknown> | undefined;
   /** The error that prevents a commit. */
   private failure: Error | undefined;
   /** The error that left the commit's outcome unknown. */
@@ -45,6 +58,7 @@ export class OpenTransaction {
     this.sender = options.sender.inEpoch(identity, () => link.use());
     this.offsets = new OffsetCommits(link, { ...transaction, ...identity }, options.members);
     const checked = new ValidatingSender({ ...options, sender: this.sender, transaction });
+    this.checked = checked;
     this.methods = {
       send: (record) => this.track(() => checked.send(record)),
       sendBatch: (batch) => this.track(() => checked.sendBatch(batch)),
@@ -53,6 +67,29 @@ export class OpenTransaction {
       abort: () => this.ending(this.abort()),
       isActive: () => this.state === 'open',
     };
+    byMethods.set(this.methods, this);
+  }
+
+  /**
+   * Sends messages that must be encoded first. The calls stay in order, and `commit` waits for them
+   * and fails with them, as for any other send.
+   */
+  sendWhenReady<Ready, Result>(
+    prepare: () => Promise<Ready>,
+    send: (sender: Sender, ready: Ready) => Promise<Result>,
+  ): Promise<Result> {
+    const { checked } = this;
+    const sender: Sender = {
+      send: (record) => checked.send(record),
+      sendBatch: (batch) => checked.sendBatch(batch),
+    };
+    return this.track(async () => {
+      const turn = Promise.all([prepare(), this.lastReady]).then(([ready]) => ({
+        sent: send(sender, ready),
+      }));
+      this.lastReady = turn;
+      return (await turn).sent;
+    });
   }
 
   /**

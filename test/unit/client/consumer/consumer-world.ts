@@ -5,6 +5,7 @@
 import { afterAll, beforeAll, describe, it } from 'vitest';
 import type { ClientContext } from '../../../../src/client/client-context.ts';
 import { createConsumer } from '../../../../src/client/consumer/index.ts';
+import { Lifecycle } from '../../../../src/client/lifecycle.ts';
 import { createLogger } from '../../../../src/client/logger.ts';
 import { createShareConsumer } from '../../../../src/client/share/consumer.ts';
 import type {
@@ -176,6 +177,7 @@ export class ConsumerWorld {
       requestTimeoutMs: 30_000,
       retry: { initialRetryTime: 100, retries: 3 },
       members: { running: new Set(), histories: new Set(), hasTransactions: false },
+      lifecycle: new Lifecycle(clock, 'The client'),
     };
   }
 }

@@ -22,6 +22,7 @@ it('a failed record is still retried after a log truncation removes only the rec
   const worker = new RecordWorker(
     {
       tp,
+      isContended: () => false,
       positions,
       clock,
       progressed: nothing,

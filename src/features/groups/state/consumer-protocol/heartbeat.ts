@@ -7,6 +7,7 @@ import type { ConsumerHeartbeatRequest } from '../../../../api/group/requests.ts
 import type { CoordinatorStep } from '../coordinator-step.ts';
 import { invalid } from '../validate-requests.ts';
 import { isWellFormed } from '../../../../base/well-formed-unicode.ts';
+import { because } from '../join-group.ts';
 import { requireCapacity } from './size-limits.ts';
 import { setProgress } from './changes.ts';
 import { sortedNames } from './classic-bytes.ts';
@@ -221,7 +222,7 @@ function leave(step: CoordinatorStep, request: GuardedHeartbeat, token: number):
       revoking: NO_GRANTS,
     });
   } else {
-    remove(step, group, member, { loss: 'left', why: 'it left' });
+    remove(step, group, member, { loss: 'left', why: `it left${because(request)}` });
     afterLoss(step, group, 'a member left');
   }
   step.answer(token, { kind: 'consumer-heartbeat', memberId, memberEpoch, heartbeatIntervalMs: 0 });

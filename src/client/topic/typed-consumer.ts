@@ -1,0 +1,310 @@
+/**
+ * Implements `topic.consumer()`: the kafkajs consumer, with decoded records and the lifecycle of a
+ * worker. The loop of `topic.consume()` runs on it too.
+ */
+import { onAbort } from '../../base/abort-signal-listeners.ts';
+import type { TopicPartition } from '../../model/topic-partition.ts';
+import type { ClientContext } from '../client-context.ts';
+import { Closed } from '../closed.ts';
+import { FlotillaConsumer } from '../consumer/consumer.ts';
+import { type ConsumerContext, createConsumerContext } from '../consumer/consumer-context.ts';
+import type { RunConfig } from '../consumer/each-batch-invoker.ts';
+import { deadLetterError, isFinal } from '../consumer/handler-failure-policy.ts';
+import type { AttemptedRecord } from '../consumer/retries/retry-topic-router.ts';
+import { checkProtocol, groupOwnership } from '../consumer/select-group-protocol.ts';
+import { retryTopicsOf } from '../consumer/validate-run-options.ts';
+import { deferred } from '../deferred.ts';
+import { KafkaJSNonRetriableError } from '../errors.ts';
+import type { Resource } from '../lifecycle.ts';
+import { checkBoolean, checkOptions, RUN_BATCH } from '../options/topic.ts';
+import { STOP } from '../options/queue.ts';
+import { optionalDuration, wholeNumber } from '../parse-numbers.ts';
+import { isRetriable, throwIfAborted, unlessAborted } from '../retry.ts';
+import type { CloseOptions, Logger } from '../types/config.ts';
+import type { AttemptPayload, ConsumerConfig, RetryLater } from '../types/consumer.ts';
+import { BatchHandler, type BatchHandlerOptions } from './batch-handler.ts';
+import { FlotillaInvalidRecord, withRemedy } from './errors.ts';
+import { isPromise, type MaybePromise, orElse } from './maybe-promise.ts';
+import type {
+  ConsumedRecord,
+  RunBatchOptions,
+  TopicConsumer,
+  TopicConsumerOptions,
+  TopicRecord,
+} from './types.ts';
+import type { ValueFormat } from './value-format.ts';
+
+export interface TypedConsumerParts<Value> {
+  readonly client: ClientContext;
+  readonly format: ValueFormat<Value>;
+  readonly trace: (run: RunConfig) => RunConfig;
+  /** Set by a loop, which decides how to close, and cannot retry a record. */
+  readonly closeLoop?: Resource['stop'];
+}
+
+/** One call of `run` or `runBatch`. */
+interface Run {
+  readonly ending: AbortController;
+  unlisten?: () => void;
+  stopped?: Promise<void>;
+  failure?: Error | undefined;
+  hasWarned?: boolean;
+}
+
+/** `heartbeat` rejects if the record's partition has been revoked. */
+type RecordHandler<Value> = (
+  record: ConsumedRecord<Value>,
+  heartbeat: () => Promise<void>,
+  ending: AbortSignal,
+) => unknown;
+
+const BATCH_RECORDS_MAX = 500;
+const SLOW_STOP_MS = 10_000;
+
+export class TypedConsumer<Value> implements TopicConsumer<Value> {
+  readonly context: ConsumerContext;
+  readonly core: FlotillaConsumer;
+  private readonly parts: TypedConsumerParts<Value>;
+  private readonly groupId: string;
+  private readonly fromBeginning: boolean | undefined;
+  private readonly concurrency: number | undefined;
+  private readonly retryLater: RetryLater | undefined;
+  private readonly retriesInPlace: boolean;
+  private readonly signal: AbortSignal | undefined;
+  private readonly resource: Resource;
+  private readonly ended = new Closed();
+  private last: Run | undefined;
+  private isPaused = false;
+
+  constructor(parts: TypedConsumerParts<Value>, options: TopicConsumerOptions) {
+    const { fromBeginning, deadLetters, concurrency, retryLater, signal, ...given } = options;
+    const config: ConsumerConfig = { ...given, gapPolicy: given.gapPolicy ?? 'continue' };
+    checkProtocol(config);
+    if (retryLater) retryTopicsOf(retryLater, given.groupId);
+    if (retryLater && deadLetters === false) {
+      throw new KafkaJSNonRetriableError('retryLater ends in dead letters; remove deadLetters.');
+    }
+    this.parts = parts;
+    this.groupId = given.groupId;
+    this.fromBeginning = checkBoolean('fromBeginning', fromBeginning);
+    this.concurrency = concurrency == null ? undefined : wholeNumber('concurrency', concurrency, 1);
+    this.retriesInPlace = checkBoolean('deadLetters', deadLetters) === true && !retryLater;
+    // This retry topic is only for the dead letters that an operator retries.
+    this.retryLater = this.retriesInPlace ? { delays: [0] } : (retryLater ?? undefined);
+    this.signal = signal ?? undefined;
+    this.context = createConsumerContext(parts.client, config);
+    this.core = new FlotillaConsumer(this.context, config, groupOwnership);
+    this.resource = {
+      stage: 'handlers',
+      stop: parts.closeLoop ?? (() => this.stop()),
+      abandonHandlers: () => this.core.abandonHandlers(),
+    };
+    this.context.cluster.closeWith(this.resource);
+  }
+
+  get closed(): Promise<void> {
+    return this.ended.promise;
+  }
+
+  async run(handler: (record: ConsumedRecord<Value>) => unknown, options?: unknown): Promise<void> {
+    checkHandler('run', 'record', handler, options);
+    await this.runEach((record) => handler(record));
+  }
+
+  runEach(handler: RecordHandler<Value>): Promise<void> {
+    const { concurrency } = this;
+    const run = newRun();
+    const { signal } = run.ending;
+    const fail = (error: unknown): never => {
+      throw this.undecodable(run, error as Error);
+    };
+    const eachMessage = (payload: AttemptPayload): unknown => {
+      const { heartbeat } = payload;
+      const record = orElse(() => this.decode(run, payload), fail);
+      if (!isPromise(record)) return handler(record, heartbeat, signal);
+      return record.then((decoded) => heartbeat().then(() => handler(decoded, heartbeat, signal)));
+    };
+    return this.start(run, { eachMessage, ...(concurrency && { concurrency }) });
+  }
+
+  async runBatch(
+    handler: (records: ConsumedRecord<Value>[]) => unknown,
+    options: RunBatchOptions = {},
+  ): Promise<void> {
+    checkHandler('runBatch', 'records', handler);
+    checkOptions(this.parts.client.checker, RUN_BATCH, options);
+    const run = newRun();
+    const batches: BatchHandlerOptions<Value> = {
+      handler,
+      recordsMax: wholeNumber('maxRecords', options.maxRecords ?? BATCH_RECORDS_MAX, 1),
+      retriesInPlace: this.retriesInPlace,
+      decode: (record) => this.decode(run, record),
+      undecodable: (error) => this.undecodable(run, error),
+    };
+    await this.start(run, {
+      eachBatch: (...turn) => new BatchHandler(batches, ...turn).run(),
+      eachBatchAutoResolve: false,
+      partitionsConsumedConcurrently: this.concurrency ?? 1,
+    });
+  }
+
+  async stop(options: CloseOptions = {}): Promise<void> {
+    const { checker, platform } = this.parts.client;
+    checker.check(STOP, options);
+    const graceMs = optionalDuration(options, 'graceMs', undefined);
+    if (this.last === undefined) return this.ended.settle();
+    const stopped = this.end(this.last);
+    const timer = platform.clock.setTimer(graceMs ?? SLOW_STOP_MS, () => {
+      if (graceMs !== undefined) return this.core.abandonHandlers();
+      this.logger().warn(
+        'Still stopping; set graceMs to limit the wait for handlers, and do not await this in one',
+      );
+    });
+    await stopped.finally(() => timer.cancel());
+  }
+
+  disconnect(): Promise<void> {
+    return this.stop();
+  }
+
+  pause(): void {
+    this.isPaused = true;
+  }
+
+  resume(): void {
+    this.isPaused = false;
+    this.core.wake();
+  }
+
+  readonly on: TopicConsumer<Value>['on'] = (type, listener) =>
+    this.context.emitter.on(type, listener);
+
+  logger(): Logger {
+    return this.context.logger;
+  }
+
+  status(): ReturnType<TopicConsumer<Value>['status']> {
+    return this.context.cluster.status();
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.stop();
+  }
+
+  private async start(run: Run, handlers: RunConfig): Promise<void> {
+    const { last: before, signal } = this;
+    if (before && !before.stopped) {
+      throw new KafkaJSNonRetriableError('The consumer is already running.');
+    }
+    this.last = run;
+    this.ended.reopen();
+    try {
+      if (signal) run.unlisten = onAbort(signal, () => void this.end(run));
+      throwIfAborted(run.ending.signal);
+      this.parts.client.lifecycle.add(this.resource);
+      await before?.stopped;
+      await this.join(run, handlers);
+    } catch (error) {
+      await this.end(run, error as Error);
+      if (run.failure) throw run.failure;
+    }
+  }
+
+  /** Rejects as soon as the run is ending, so that nothing connects again after that. */
+  private async join(run: Run, handlers: RunConfig): Promise<void> {
+    const { core, retryLater, retriesInPlace, fromBeginning = false } = this;
+    const { signal } = run.ending;
+    await this.context.cluster.untilReachable(async () => {
+      throwIfAborted(signal);
+      await unlessAborted(core.connect(), signal);
+      await core.subscribe({ topics: [this.parts.format.topic], fromBeginning });
+    });
+    throwIfAborted(signal);
+    const started = deferred<void>();
+    const topicRun = {
+      retriesInPlace,
+      isPaused: () => this.isPaused,
+      started: started.resolve,
+      startedAtEnd: (tp: TopicPartition, offset: number) => this.startedAtEnd(run, tp, offset),
+    };
+    core.closed.promise.catch((error: Error) => this.end(run, error));
+    await core.runChecked(
+      this.parts.trace({ ...handlers, ...(retryLater && { retryLater }), topicRun }),
+    );
+    await unlessAborted(started.promise, signal);
+  }
+
+  private startedAtEnd(run: Run, tp: TopicPartition, offset: number): void {
+    if (this.fromBeginning !== undefined || offset === 0 || run.hasWarned) return;
+    run.hasWarned = true;
+    this.logger().warn(
+      `Group ${this.groupId} has no committed offset, so it skips the existing records of ${tp.topic}; set fromBeginning to true to read them, or to false to hide this warning`,
+      { ...tp, offset },
+    );
+  }
+
+  private decode(run: Run, record: AttemptedRecord): MaybePromise<ConsumedRecord<Value>> {
+    const { topic, partition, message, attempt } = record;
+    const { format } = this.parts;
+    // The retry topic belongs to the group, whose other members may read other topics.
+    if (topic !== format.topic) {
+      throw deadLetterError(
+        new Error(`It was retried, but reached a consumer of ${format.topic}.`),
+      );
+    }
+    const decoded = format.decode(partition, message);
+    if (!isPromise(decoded)) return withAttempt(decoded, attempt);
+    return unlessAborted(decoded, run.ending.signal).then((one) => withAttempt(one, attempt));
+  }
+
+  /** Returns the error that the record fails with, and stops the consumer if it cannot go on. */
+  private undecodable(run: Run, error: Error): Error {
+    if (run.stopped || isFinal(error)) return error;
+    if (isRetriable(error) && !this.parts.closeLoop) return error;
+    if (!(error instanceof FlotillaInvalidRecord)) void this.end(run, error);
+    else if (this.retryLater) return deadLetterError(error);
+    else void this.end(run, withRemedy(error, this.groupId));
+    return error;
+  }
+
+  /** The consumer waits for its handlers, commits and leaves the group. */
+  private end(run: Run, failure?: Error): Promise<void> {
+    if (run.stopped) return run.stopped;
+    run.failure = failure;
+    run.unlisten?.();
+    // Others can read the reason for leaving, so it must not quote a record.
+    const isInvalid = failure instanceof FlotillaInvalidRecord;
+    const reason = isInvalid
+      ? `invalid record at offset ${failure.offset} of ${failure.topic}/${failure.partition}`
+      : failure?.message;
+    // A loop throws the error, but nothing may be waiting for `closed`.
+    if (isInvalid && !this.parts.closeLoop) this.logger().error(failure.message);
+    run.stopped = this.core.disconnect(reason).then(() => {
+      if (this.last !== run) return;
+      this.parts.client.lifecycle.delete(this.resource);
+      this.ended.settle(failure);
+    });
+    run.ending.abort();
+    return run.stopped;
+  }
+}
+
+function withAttempt<Value>(record: TopicRecord<Value>, attempt: number): ConsumedRecord<Value> {
+  const { topic, partition, offset, key, value, headers, timestamp } = record;
+  return { topic, partition, offset, key, value, headers, timestamp, attempt };
+}
+
+function newRun(): Run {
+  return { ending: new AbortController() };
+}
+
+function checkHandler(call: string, parameter: string, handler: unknown, extra?: unknown): void {
+  if (typeof handler !== 'function') {
+    throw new KafkaJSNonRetriableError(
+      `${call} expects a function: ${call}(async (${parameter}) => { ... }).`,
+    );
+  }
+  if (extra !== undefined) {
+    throw new KafkaJSNonRetriableError(`${call} takes no options; pass them to consumer().`);
+  }
+}

@@ -1,0 +1,328 @@
+// Goal: the handler form of a typed topic commits a record only after it was handled or became a
+// dead letter, and no form of consuming skips records or falls silent. Method: real clients against
+// simulated brokers.
+import { describe, expect, it } from 'vitest';
+import { z } from 'zod';
+import { explanationOf } from '../../../src/broker/diagnostics/groups/collect-diagnosis-input.ts';
+import { viewGroup } from '../../../src/broker/diagnostics/groups/group-view.ts';
+import type { Topic, TopicConsumerOptions, TopicRecord } from '../../../src/client/index.ts';
+import { ClientWorld, TOPIC } from '../../support/client-world.ts';
+
+const Order = z.object({ id: z.number() });
+type Order = z.infer<typeof Order>;
+type Options = Partial<TopicConsumerOptions>;
+
+const GROUP = { groupId: 'g', fromBeginning: true };
+const range = (end: number, start = 0): number[] =>
+  Array.from({ length: end - start }, (_, at) => start + at);
+
+function ordersOn(world: ClientWorld, logs: string[] = []): Topic<Order> {
+  const logCreator = () => (entry: { log: object }) => void logs.push(JSON.stringify(entry.log));
+  return world.kafka({ config: { logLevel: 2, logCreator } }).topic(TOPIC, { schema: Order });
+}
+
+/** A string makes an invalid record. */
+async function fill(world: ClientWorld, ids: (number | string)[], partition = 0): Promise<void> {
+  await using raw = world.kafka().topic(TOPIC);
+  await raw.send(ids.map((id) => ({ key: `k${Number(id) % 5}`, value: { id }, partition })));
+}
+
+async function withAdmin<T>(
+  world: ClientWorld,
+  call: (admin: ReturnType<ReturnType<ClientWorld['kafka']>['admin']>) => Promise<T>,
+): Promise<T> {
+  await using admin = world.kafka({ host: 'admin' }).admin();
+  await admin.connect();
+  return await call(admin);
+}
+
+async function committed(world: ClientWorld): Promise<number> {
+  const [topic] = await withAdmin(world, (admin) =>
+    admin.fetchOffsets({ groupId: 'g', topics: [TOPIC] }),
+  );
+  return Number(topic!.partitions.find(({ partition }) => partition === 0)!.offset);
+}
+
+async function deadLetters(world: ClientWorld): Promise<unknown[]> {
+  const ids = [];
+  for await (const { value } of world.kafka().read('g.parked', { until: 'now' })) {
+    ids.push((JSON.parse(String(value)) as { id: unknown }).id);
+  }
+  return ids;
+}
+
+/** Each form passes its records to `handle` one after the other, and returns when it has ended. */
+const FORMS = {
+  async run(orders: Topic<Order>, options: Options, handle: (one: TopicRecord<Order>) => unknown) {
+    const consumer = orders.consumer({ groupId: 'g', ...options });
+    await consumer.run(handle);
+    await consumer.closed;
+  },
+  async runBatch(
+    orders: Topic<Order>,
+    options: Options,
+    handle: (one: TopicRecord<Order>) => unknown,
+  ) {
+    const consumer = orders.consumer({ groupId: 'g', ...options });
+    const handleAll = async (records: TopicRecord<Order>[]): Promise<void> => {
+      for (const record of records) await handle(record);
+    };
+    await consumer.runBatch(handleAll, { maxRecords: 4 });
+    await consumer.closed;
+  },
+  async consume(
+    orders: Topic<Order>,
+    options: Options,
+    handle: (one: TopicRecord<Order>) => unknown,
+  ) {
+    for await (const record of orders.consume({ groupId: 'g', ...options })) await handle(record);
+  },
+};
+
+describe.each(Object.entries(FORMS))('%s', (_form, consume) => {
+  it.each([0, 1])('continues after a trim of its committed offset %i, and reports it', (from) =>
+    ClientWorld.run({}, async (world) => {
+      await fill(world, range(1001));
+      await withAdmin(world, async (admin) => {
+        const at = (offset: string) => ({ topic: TOPIC, partitions: [{ partition: 0, offset }] });
+        await admin.setOffsets({ groupId: 'g', ...at(String(from)) });
+        await admin.deleteTopicRecords(at('2'));
+      });
+      const [seen, logs]: [number[], string[]] = [[], []];
+      void consume(ordersOn(world, logs), {}, ({ value }) => seen.push(value.id));
+      await world.pause(10_000);
+      expect(seen).toEqual(range(1001, 2));
+      expect(logs).toEqual([expect.stringMatching(`deleted.*"from":${from},"to":2`)]);
+    }),
+  );
+
+  it('serves a partition within a moment, although another has a backlog', () =>
+    ClientWorld.run({ partitions: 2 }, async (world) => {
+      await fill(world, range(10_000));
+      const seen: number[] = [];
+      void consume(ordersOn(world), GROUP, ({ value }) => (seen.push(value.id), world.pause(50)));
+      await world.until(() => seen.length > 0);
+      await fill(world, [-1], 1);
+      expect(await world.time(world.until(() => seen.includes(-1)))).toBeLessThan(500);
+      await world.pause(2000);
+      expect(seen.filter((id) => id >= 0)).toEqual(range(seen.length - 1));
+    }));
+
+  it('stops at an invalid record, and says how to get past it', () =>
+    ClientWorld.run({}, async (world) => {
+      await fill(world, [0, 1, 'secret', 3]);
+      const seen: number[] = [];
+      const ended = consume(ordersOn(world), GROUP, ({ value }) => seen.push(value.id));
+      await expect(ended).rejects.toMatchObject({
+        name: 'FlotillaInvalidRecord',
+        message: expect.stringMatching(/deadLetters: true.*group seek g -t orders -p 0 --to 3/),
+      });
+      expect([seen, await committed(world)]).toEqual([[0, 1], 2]);
+    }));
+
+  it('moves invalid records to the dead letters', () =>
+    ClientWorld.run({}, async (world) => {
+      await fill(world, ['a', 1, 'b', 'c', 4]);
+      const seen: number[] = [];
+      const options = { ...GROUP, deadLetters: true };
+      void consume(ordersOn(world), options, ({ value }) => seen.push(value.id));
+      await world.pause(10_000);
+      const result = [seen, await deadLetters(world), await committed(world)];
+      expect(result).toEqual([[1, 4], ['a', 'b', 'c'], 5]);
+    }));
+});
+
+describe.each(['run', 'runBatch'] as const)('a handler of %s that throws', (form) => {
+  /** Fails `count` times at the id 2. Returns the ids that have succeeded. */
+  function start(world: ClientWorld, options: Options, count: number, error = new Error('No.')) {
+    const state = { done: new Set<number>(), failures: 0, ended: Promise.resolve() };
+    state.ended = FORMS[form](ordersOn(world), { ...GROUP, ...options }, ({ value }) => {
+      if (value.id === 2 && state.failures < count) throw ((state.failures += 1), error);
+      state.done.add(value.id);
+    });
+    return state;
+  }
+
+  it('gets its record again, through restarts, and nothing after it is committed', () =>
+    ClientWorld.run({}, async (world) => {
+      await fill(world, range(10));
+      const { done } = start(world, {}, 9);
+      await world.pause(12_000);
+      expect(await committed(world)).toBe(form === 'run' ? 2 : 0);
+      await world.until(() => done.size === 10);
+      expect([...done]).toEqual(range(10));
+    }));
+
+  it('stops the consumer if it has a bug', () =>
+    ClientWorld.run({}, async (world) => {
+      await fill(world, range(10));
+      await expect(start(world, {}, 1, new TypeError('Oops.')).ended).rejects.toThrow('Oops.');
+      expect(await committed(world)).toBe(form === 'run' ? 2 : 0);
+    }));
+
+  it.each([
+    [3, [], [0, 1, 2, 3, 4, 5, 6, 7, 8, 9]],
+    [Infinity, [2], [0, 1, 3, 4, 5, 6, 7, 8, 9]],
+  ])('%d times with deadLetters leaves %j, and keeps its key in order', (count, dead, handled) =>
+    ClientWorld.run({}, async (world) => {
+      await fill(world, range(10));
+      const { done } = start(world, { deadLetters: true }, count);
+      await world.pause(6000);
+      expect(done.has(7) && !done.has(2)).toBe(false);
+      await world.pause(30_000);
+      expect([...done].toSorted((a, b) => a - b)).toEqual(handled);
+      expect([await deadLetters(world), await committed(world)]).toEqual([dead, 10]);
+    }),
+  );
+
+  it('gets its record again after the delay of retryLater, while the others go on', () =>
+    ClientWorld.run({}, async (world) => {
+      await fill(world, range(10));
+      const retryLater = { delays: ['20s' as const] };
+      const { done } = start(world, { retryLater }, form === 'run' ? 1 : 2);
+      await world.pause(15_000);
+      expect([done.size, await committed(world)]).toEqual([9, 10]);
+      await world.pause(15_000);
+      expect([done.size, await deadLetters(world)]).toEqual([10, []]);
+    }));
+});
+
+it('concurrency overlaps different keys, and keeps each key in order', () =>
+  ClientWorld.run({}, async (world) => {
+    await fill(world, range(100));
+    const running = new Set<string | null>();
+    const done: number[] = [];
+    let widest = 0;
+    const consumer = ordersOn(world).consumer({ ...GROUP, concurrency: 4 });
+    await consumer.run(async ({ key, value }) => {
+      expect(running.has(key)).toBe(false);
+      widest = Math.max(widest, running.add(key).size);
+      await world.pause(1 + ((value.id * 7) % 30));
+      running.delete(key);
+      done.push(value.id);
+    });
+    await world.until(() => done.length === 100);
+    await consumer.stop();
+    expect(done.filter((id) => id % 5 === 3)).toEqual(range(20).map((at) => 5 * at + 3));
+    expect([widest, await committed(world)]).toEqual([4, 100]);
+  }));
+
+it('runBatch fills its batches up to maxRecords', () =>
+  ClientWorld.run({}, async (world) => {
+    await fill(world, range(250));
+    const sizes: number[] = [];
+    const consumer = ordersOn(world).consumer(GROUP);
+    await consumer.runBatch((records) => sizes.push(records.length), { maxRecords: 100 });
+    await world.pause(2000);
+    expect([sizes, await committed(world)]).toEqual([[100, 100, 50], 250]);
+  }));
+
+describe.each(['classic', 'consumer'] as const)('with the %s protocol', (groupProtocol) => {
+  it('a new group that starts at the end says so, and misses nothing sent after run', () =>
+    ClientWorld.run({}, async (world) => {
+      await fill(world, range(3));
+      const logs: string[] = [];
+      await ordersOn(world, logs).consumer({ groupId: 'g', groupProtocol }).run(String);
+      world.simulation.killNode('client');
+      expect(logs).toEqual([expect.stringMatching(/skips the existing records.*"offset":3/)]);
+      expect(await committed(world)).toBe(3);
+    }));
+
+  it.each([
+    [0, 1],
+    [10_000, 1],
+    [10_000, 3],
+  ])('a topic recreated after %i ms with %i partitions is read within seconds', (ms, count) =>
+    ClientWorld.run({}, async (world) => {
+      const seen: number[] = [];
+      const consumers = [1, 2].map(() => ordersOn(world).consumer({ groupId: 'g', groupProtocol }));
+      await Promise.all(consumers.map((one) => one.run(({ value }) => seen.push(value.id))));
+      await fill(world, range(3));
+      await world.until(() => seen.length === 3);
+      await withAdmin(world, async (admin) => {
+        await admin.deleteTopics({ topics: [TOPIC] });
+        await world.pause(ms);
+        await admin.createTopics({ topics: [{ topic: TOPIC, numPartitions: count }] });
+      });
+      await fill(world, range(10, 3), count - 1);
+      await world.until(() => seen.length >= 10, 12_000);
+      expect(seen).toEqual(range(10));
+    }),
+  );
+
+  it("the group's diagnosis names the failure, without quoting the record", () =>
+    ClientWorld.run({}, async (world) => {
+      await fill(world, ['secret']);
+      await FORMS.run(ordersOn(world), { ...GROUP, groupProtocol }, String).catch(String);
+      const text = JSON.stringify(await explanationOf(world.cluster.broker(1), 'g'));
+      expect(text).toContain('because of an error: invalid record at offset 0 of orders/0');
+      expect(text).not.toContain('secret');
+    }));
+});
+
+it('a consumer that resets to the end after a trim logs the whole range that it skips', () =>
+  ClientWorld.run({}, async (world) => {
+    await fill(world, range(100));
+    await withAdmin(world, async (admin) => {
+      const at = (offset: string) => ({ topic: TOPIC, partitions: [{ partition: 0, offset }] });
+      await admin.setOffsets({ groupId: 'g', ...at('1') });
+      await admin.deleteTopicRecords(at('2'));
+    });
+    const logs: string[] = [];
+    await ordersOn(world, logs).consumer({ groupId: 'g', gapPolicy: 'reset' }).run(String);
+    await world.pause(1000);
+    expect(logs.at(-1)).toMatch(/Skipped to the end.*"from":1,"to":100/);
+  }));
+
+it('pause holds before run and through a restart, and a stopped consumer runs again', () =>
+  ClientWorld.run({}, async (world) => {
+    await fill(world, range(3));
+    const seen: number[] = [];
+    const consumer = ordersOn(world).consumer({ ...GROUP, retry: { retries: 0 } });
+    consumer.pause();
+    await consumer.run(({ value }) => {
+      if (seen.push(value.id) !== 2) return;
+      consumer.pause();
+      throw new Error('Once.');
+    });
+    await expect(consumer.run(String)).rejects.toThrow('already running');
+    for (const expected of [[], [0, 1], [0, 1, 1, 2]]) {
+      await world.pause(15_000);
+      expect(seen).toEqual(expected);
+      consumer.resume();
+    }
+    await Promise.all([consumer.stop(), consumer.closed]);
+    await fill(world, [3]);
+    await consumer.run(({ value }) => seen.push(value.id));
+    await world.until(() => seen.length === 5);
+    expect((await viewGroup(world.cluster.broker(1), 'g'))!.group.members).toHaveLength(1);
+  }));
+
+it('a group that has not noticed its recreated topic is not called caught up', () =>
+  ClientWorld.run({}, async (world) => {
+    await ordersOn(world).consumer(GROUP).run(String);
+    await withAdmin(world, (admin) => admin.deleteTopics({ topics: [TOPIC] }));
+    await world.pause(10_000);
+    world.simulation.suspendNode('client');
+    await withAdmin(world, (admin) => admin.createTopics({ topics: [{ topic: TOPIC }] }));
+    expect(await explanationOf(world.cluster.broker(1), 'g')).toMatchObject({
+      isWell: false,
+      findings: [{ kind: 'no-partitions' }],
+    });
+  }));
+
+it('a table whose topic is recreated fails visibly', () =>
+  ClientWorld.run({}, async (world) => {
+    await fill(world, [1]);
+    const table = ordersOn(world).table();
+    await table.ready;
+    await withAdmin(world, async (admin) => {
+      await admin.deleteTopics({ topics: [TOPIC] });
+      await admin.createTopics({ topics: [{ topic: TOPIC }] });
+    });
+    expect(await world.time(table.closed)).toBeLessThan(10_000);
+    await expect(table.closed).rejects.toThrow(TOPIC);
+    for (const read of [() => table.get('k1'), () => table.size, () => [...table]]) {
+      expect(read).toThrow(TOPIC);
+    }
+  }));
