@@ -1,0 +1,128 @@
+/** The processes of the accounting test. Each has its own client, and uses only the public API. */
+import { z } from 'zod';
+import type { Kafka, TopicConsumerOptions, TopicRecord } from '../../../src/client/index.ts';
+import type { SimulatedCluster } from '../../../src/testing/simulated-cluster.ts';
+import type { Ledger, Order } from './ledger.ts';
+
+export const FORMS = ['loop', 'run', 'concurrent', 'batch'] as const;
+export const ENDINGS = ['topic.close', 'kafka.close', 'signal', 'crash'] as const;
+export type Form = (typeof FORMS)[number];
+export type Ending = (typeof ENDINGS)[number];
+
+export interface Shop {
+  readonly cluster: SimulatedCluster;
+  readonly orders: Ledger;
+  readonly jobs: Ledger;
+  readonly options: Pick<TopicConsumerOptions, 'groupProtocol' | 'deadLetters' | 'retryLater'>;
+  /** The member that is handling each key. */
+  readonly handling: Map<string, Application>;
+  /** Each record fails by chance at most once. */
+  readonly failedOnce: Set<number>;
+  /** Errors that ended a consumer or a worker. */
+  readonly failures: unknown[];
+  isFixed: boolean;
+}
+
+const SLOW_HANDLER_MS = 4000;
+
+export class Application {
+  /** Resolves when the application has joined its group. */
+  readonly started: Promise<void>;
+  private readonly shop: Shop;
+  private readonly kafka: Kafka;
+  private readonly topic;
+  private readonly stop = new AbortController();
+  private isClosing = false;
+  private hasCrashed = false;
+
+  constructor(shop: Shop, form: Form | 'worker') {
+    this.shop = shop;
+    this.kafka = shop.cluster.kafka({ logLevel: 2, logCreator: () => this.readLog });
+    const flaw = z.enum(['invalid', 'poison']).optional();
+    const schema = z
+      .object({ id: z.number(), flaw })
+      .refine((order) => order.flaw !== 'invalid' || shop.isFixed);
+    this.topic = this.kafka.topic(form === 'worker' ? 'jobs' : 'orders', { schema });
+    this.started = this.start(form).catch((error: unknown) => this.failed(error));
+  }
+
+  async end(how: Ending): Promise<void> {
+    this.isClosing = true;
+    if (how === 'signal') return this.stop.abort();
+    if (how === 'topic.close') return this.topic.close();
+    this.hasCrashed = how === 'crash';
+    await this.kafka.close(this.hasCrashed ? { graceMs: 0 } : {});
+  }
+
+  private async start(form: Form | 'worker'): Promise<void> {
+    const { signal } = this.stop;
+    const options = { ...this.shop.options, groupId: 'billing', signal };
+    if (form === 'loop') return void this.loop(options).catch((error) => this.failed(error));
+    if (form === 'worker') {
+      const retryDelay = (): number => 500;
+      const worker = this.topic.worker({ groupId: 'mailer', attempts: 2, retryDelay, signal });
+      return worker.run((job) => this.handle([job], this.shop.jobs));
+    }
+    const consumer = this.topic.consumer({ ...options, ...(form !== 'run' && { concurrency: 4 }) });
+    consumer.closed.catch((error: unknown) => this.failed(error));
+    const { orders } = this.shop;
+    if (form !== 'batch') return consumer.run((record) => this.handle([record], orders));
+    return consumer.runBatch((records) => this.handle(records, orders), { maxRecords: 8 });
+  }
+
+  /** Starts again after each `break` and each exception. */
+  private async loop({ retryLater, ...options }: TopicConsumerOptions): Promise<void> {
+    const { orders, cluster } = this.shop;
+    const deadLetters = Boolean(options.deadLetters ?? retryLater);
+    while (!this.isClosing) {
+      try {
+        for await (const record of this.topic.consume({ ...options, deadLetters })) {
+          // A loop cannot give up on a record, so it treats poison as the fixed handlers do.
+          await this.handle([{ ...record, value: { id: record.value.id } }], orders);
+          if (cluster.random.integer(0, 59) === 0) break;
+        }
+      } catch (error) {
+        if (!(error instanceof Declined)) throw error;
+      }
+    }
+  }
+
+  private async handle(records: TopicRecord<Order>[], ledger: Ledger): Promise<void> {
+    const { cluster, handling, failedOnce, options, isFixed } = this.shop;
+    const isOrdered = ledger === this.shop.orders;
+    const keys = records.filter(({ value }) => isOrdered && !this.mayBeMoved(value));
+    for (const { key, value } of keys) {
+      const other = handling.get(key!);
+      if (other && !other.hasCrashed) ledger.overlaps.push(`${key}: ${value.id} overlaps`);
+    }
+    for (const { key } of keys) handling.set(key!, this);
+    const isSlow = cluster.random.integer(0, 14) === 0;
+    await cluster.sleep(cluster.random.integer(1, isSlow ? SLOW_HANDLER_MS : 60));
+    for (const { key } of keys) if (handling.get(key!) === this) handling.delete(key!);
+    if (this.hasCrashed) return new Promise(() => undefined);
+    for (const { value } of records) {
+      const isUnlucky = !failedOnce.has(value.id) && cluster.random.integer(0, 49) === 0;
+      if (!isUnlucky && (isFixed || value.flaw !== 'poison')) continue;
+      failedOnce.add(value.id);
+      if (options.retryLater && records.length === 1) ledger.moved.add(value.id);
+      throw new Declined();
+    }
+    for (const { key, value } of records) ledger.effects.push({ key: key!, id: value.id });
+  }
+
+  private mayBeMoved({ id, flaw }: Order): boolean {
+    return flaw !== undefined || this.shop.orders.moved.has(id);
+  }
+
+  private failed(error: unknown): void {
+    if (!this.isClosing) this.shop.failures.push(error);
+  }
+
+  private readonly readLog = ({ log }: { log: Record<string, unknown> }): void => {
+    const { topic, partition, kind, from, to } = log;
+    if (topic !== 'orders' || kind !== 'gap') return;
+    this.shop.orders.reportGap(Number(partition), Number(from), Number(to));
+  };
+}
+
+class Declined extends Error {}
