@@ -6,8 +6,7 @@ import { json } from 'node:stream/consumers';
 import { kafka } from './kafka.mjs';
 
 const BODY_BYTES_MAX = 10_000;
-const producer = kafka.producer({ bufferWaitMsMax: 0 });
-await producer.connect();
+const orders = kafka.topic('orders', { producer: { bufferWaitMsMax: 0 } });
 
 async function take({ method, url, headers }, body) {
   if (method !== 'POST' || url !== '/orders') return [404, { error: 'Use POST /orders.' }];
@@ -17,8 +16,7 @@ async function take({ method, url, headers }, body) {
     return [400, { error: 'An order needs a customer, a product and cents.' }];
   }
   const id = headers['idempotency-key'] ?? randomUUID();
-  const value = JSON.stringify({ id, customer, product, cents });
-  await producer.send({ topic: 'orders', messages: [{ key: customer, value }] });
+  await orders.send({ key: customer, value: { id, customer, product, cents } });
   return [202, { id }];
 }
 
@@ -27,4 +25,4 @@ const server = createServer((request, response) => {
     response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
   take(request, request).then(answer, (error) => answer([503, { error: error.message }]));
 }).listen(process.env.PORT ?? 3000, '127.0.0.1');
-process.once('SIGTERM', () => server.close(() => producer.disconnect()));
+process.once('SIGTERM', () => server.close(() => kafka.close()));

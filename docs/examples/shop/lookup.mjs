@@ -3,9 +3,8 @@ import { kafka } from './kafka.mjs';
 
 const [customer, since = '24h'] = process.argv.slice(2);
 const receipts = new Map();
-for await (const { value } of kafka.read('receipts', { key: customer, since, until: 'now' })) {
-  const receipt = JSON.parse(String(value));
-  receipts.set(receipt.id, receipt); // a repeated order has the same id
+for await (const { value } of kafka.topic('receipts').read({ key: customer, since, until: 'now' })) {
+  receipts.set(value.id, value); // a repeated order has the same id
 }
 for (const { id, product, cents, isPaid } of receipts.values()) {
   console.log(id, product, cents / 100, isPaid ? 'paid' : 'declined');

@@ -2,19 +2,19 @@
 import { kafka } from './kafka.mjs';
 
 const BANK = process.env.BANK ?? 'http://127.0.0.1:3001';
-const consumer = kafka.consumer({ groupId: 'payments' });
-const producer = kafka.producer();
-await Promise.all([consumer.connect(), producer.connect()]);
-await consumer.subscribe({ topics: ['orders'], fromBeginning: true });
-await consumer.run({
+const receipts = kafka.topic('receipts');
+const payments = kafka.topic('orders').consumer({
+  groupId: 'payments',
+  fromBeginning: true,
   concurrency: 50,
   retryLater: { delays: ['1s', '5s', '30s'] },
-  eachMessage: async ({ message }) => {
-    const order = JSON.parse(String(message.value));
-    const value = JSON.stringify({ ...order, isPaid: await charge(order) });
-    await producer.send({ topic: 'receipts', messages: [{ key: order.customer, value }] });
-  },
 });
+process.once('SIGTERM', () => kafka.close({ graceMs: 10_000 }));
+
+await payments.run(async ({ value: order }) => {
+  await receipts.send({ key: order.customer, value: { ...order, isPaid: await charge(order) } });
+});
+await payments.closed;
 
 /** A killed worker may have asked already. The bank charges once for each key, however often it is asked. */
 async function charge({ id, cents }) {
@@ -23,8 +23,3 @@ async function charge({ id, cents }) {
   if (ok || status === 402) return ok;
   throw new Error(`The bank answered ${status}.`);
 }
-
-process.once('SIGTERM', async () => {
-  await consumer.disconnect();
-  await producer.disconnect();
-});

@@ -18,7 +18,10 @@ async function start(guide: string, name: string, url: string) {
   const shown = blocks[blocks.findIndex(({ code }) => code.includes(`node ${name}`)) + 1]!;
   const directory = await projectDirectory();
   ensureSymlinkSync(join(ROOT, 'node_modules/zod'), join(directory, 'node_modules/zod'));
-  outputFileSync(join(directory, name), blocks[at]!.code.replace('ws://127.0.0.1:8081', url));
+  outputFileSync(
+    join(directory, name),
+    blocks[at]!.code.replaceAll(/ws:\/\/127\.0\.0\.1:808\d/g, url),
+  );
   const child = spawn(process.execPath, [name], { cwd: directory });
   onTestFinished(() => {
     child.kill('SIGKILL');
@@ -37,36 +40,34 @@ async function start(guide: string, name: string, url: string) {
 }
 
 it.each([
+  ['README.md', 'hello.mjs'],
   ['docs/guides/produce.md', 'produce.mjs'],
   ['docs/guides/typed-topics.md', 'typed.mjs'],
 ])('the program in %s prints the documented output and exits', async (guide, name) => {
-  await using cluster = await startCluster({ brokers: 1, topics: { purchases: 3, tips: 1 } });
+  await using cluster = await startCluster({
+    brokers: 1,
+    topics: { orders: 1, purchases: 3, tips: 1 },
+  });
   const program = await start(guide, name, cluster.url);
   expect(await program.exitCode, program.stderr).toBe(0);
   expect(program.stdout).toBe(program.documented);
 });
 
-it('the consumers in the consume guide exit with 0 on Ctrl-C, and with 1 on a malformed record', async () => {
+it('the consumer in the consume guide exits with 0 on Ctrl-C, and with 1 on a malformed record', async () => {
   await using cluster = await startCluster({ brokers: 1, topics: { meals: 1 } });
   await using producer = cluster.kafka().producer();
   await producer.connect();
   const send = (value: string) => producer.send({ topic: 'meals', messages: [{ value }] });
   for (const dish of ['soup', 'salad']) await send(JSON.stringify({ dish }));
 
-  const loop = await start('docs/guides/consume.md', 'kitchen.mjs', cluster.url);
-  const handler = await start('docs/guides/consume.md', 'handler.mjs', cluster.url);
-  await eventually(() => expect(loop.stdout).toBe(loop.documented));
-  await eventually(() => expect(handler.stdout).toBe('soup\nsalad\n'));
-  for (const program of [loop, handler]) {
-    program.interrupt();
-    expect(await program.exitCode, program.stderr).toBe(0);
-  }
+  const first = await start('docs/guides/consume.md', 'kitchen.mjs', cluster.url);
+  await eventually(() => expect(first.stdout).toBe(first.documented));
+  first.interrupt();
+  expect(await first.exitCode, first.stderr).toBe(0);
 
   await send('cake');
-  for (const name of ['kitchen.mjs', 'handler.mjs']) {
-    const program = await start('docs/guides/consume.md', name, cluster.url);
-    expect(await program.exitCode).toBe(1);
-    expect(program.stderr).toContain('not valid JSON');
-    expect(program.stdout).not.toMatch(/soup|salad/);
-  }
+  const second = await start('docs/guides/consume.md', 'kitchen.mjs', cluster.url);
+  expect(await second.exitCode).toBe(1);
+  expect(second.stderr).toMatch(/not valid JSON.*deadLetters: true/);
+  expect(second.stdout).toBe('');
 });

@@ -16,7 +16,7 @@ let directory: string;
 beforeAll(async () => {
   directory = await projectDirectory();
   cluster = await startCluster();
-  const pages = ['docs/guides/queues.md', 'docs/guides/dead-letters.md']
+  const pages = ['docs/guides/queues.md', 'docs/guides/dead-letters.md', 'docs/reference/queues.md']
     .map((page) => readFileSync(join(ROOT, page), 'utf8'))
     .join('');
   for (const [, name, code] of pages.matchAll(/```js\n\/\/ (\S+)\n([^]*?)```/g)) {
@@ -44,7 +44,7 @@ it('the email worker example in the docs sends one email, succeeds with another 
   const letters: string[] = [];
   await using reader = start('dead-letters.mjs', letters);
   await reader.finish();
-  expect(letters).toEqual([expect.stringMatching(/^nobody: .*Invalid address\./)]);
+  expect(letters).toEqual([expect.stringMatching(/nobody.*Invalid address\./)]);
 });
 
 it('the example loop in the queue documentation processes orders, and stops on Ctrl-C', async () => {
