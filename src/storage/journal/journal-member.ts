@@ -77,6 +77,8 @@ export interface JournalLink {
    */
   hold(write: number): void;
   release(write: number): void;
+  /** Called when the partition's log has copied entries to its own files, or has closed. */
+  settled(member: JournalMember): void;
   now(): { readonly wallMs: number; readonly monotonicMs: number };
   /**
    * Registers the partition with the journal. Called each time the partition's log opens, because
@@ -240,6 +242,7 @@ export class JournalMember {
     this.settling = undefined;
     const unwritten = this.entries[this.writes.indexOf(undefined)];
     if (unwritten !== undefined) this.truncateAfter(unwritten.prev);
+    this.place.settled(this);
   }
 
   /**
@@ -345,6 +348,7 @@ export class JournalMember {
     this.writes = this.writes.slice(count);
     this.sinceMs = this.place.now().monotonicMs;
     this.holdOldest();
+    this.place.settled(this);
   }
 
   private truncateAfter(to: Position): void {

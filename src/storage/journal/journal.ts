@@ -29,6 +29,7 @@ import {
   type FoundJournal,
   type JournalTail,
 } from './journal-reader.ts';
+import { SettleQueue } from './settle-queue.ts';
 
 /**
  * The name of the journal directory within a data directory. It cannot collide with a partition
@@ -111,6 +112,7 @@ export class Journal implements JournalLink {
   private readonly files: JournalFiles;
   private readonly members = new Map<string, JournalMember>();
   private readonly frame = new FrameBuilder();
+  private readonly settles: SettleQueue;
   private waiting: JournalWrite[] = [];
   private writing: Promise<void> | undefined;
   private isAllowed = false;
@@ -120,6 +122,7 @@ export class Journal implements JournalLink {
 
   private constructor(options: JournalOptions, found: FoundJournal) {
     this.options = options;
+    this.settles = new SettleQueue(options.clock);
     const drawSalt = (): number => options.random.uint32();
     this.files = new JournalFiles({ ...options, drawSalt }, found);
     for (const [key, part] of found.parts) {
@@ -262,6 +265,10 @@ export class Journal implements JournalLink {
     this.files.release(write);
   }
 
+  settled(member: JournalMember): void {
+    this.settles.settled(member);
+  }
+
   now(): { readonly wallMs: number; readonly monotonicMs: number } {
     const { clock } = this.options;
     return { wallMs: clock.now(), monotonicMs: clock.monotonic() };
@@ -366,11 +373,13 @@ export class Journal implements JournalLink {
     if (file === undefined) return;
     for (const [key, member] of this.members) {
       if (member.isAttached) {
-        if (member.from !== undefined && member.from < file) member.askToSettle();
+        if (member.from !== undefined && member.from < file) this.settles.add(member);
       } else if (member.from === undefined && !member.isIn(this.files.oldest)) {
         this.members.delete(key);
       }
     }
+    // A whole file has filled up before the logs were done with the previous one.
+    if (this.files.count > 2) this.settles.startOverdue(0);
     this.copyUnopened(file);
   }
 
@@ -398,7 +407,8 @@ export class Journal implements JournalLink {
     const waiting = [...this.members.values()].filter(({ entries }) => entries.length > 0);
     const due = waiting.filter(({ isAttached, sinceMs }) => isAttached && sinceMs <= before);
     const atOnce = Math.max(SETTLE_LOGS_MIN, Math.ceil(waiting.length * SETTLE_SHARE));
-    for (const member of due.slice(0, atOnce)) member.askToSettle();
+    this.settles.startOverdue();
+    for (const member of due.slice(0, atOnce)) this.settles.add(member);
     // An old journal file cannot be removed while it holds entries of a log that is not open. Such
     // entries are normally copied forward whenever a new journal file is started. But with more
     // than FILES_MAX files, the journal rejects appends and never starts a new file. So copy the
