@@ -84,7 +84,10 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     finds: 'records lost to a crash, or to a failing or damaged disk',
     takes: '1 min',
     command: script('test/suites/storage-crashes/main.ts'),
-    ci: [['--images', '4000']],
+    ci: [
+      ['--images', '4000'],
+      ['faults', '--seed', '70030', '--images', '1'],
+    ],
   },
   fuzz: {
     finds: 'input that makes a decoder crash or hang',

@@ -428,8 +428,20 @@ function isPrefixOf(content: LogContent, state: LogContent): boolean {
     behind[0]?.prev ?? state.entries.at(-1)?.end ?? state.base.position,
   );
   if (!isBoundary) return false;
-  if (entries.length > behind.length) return false;
-  return entries.every((entry, i) => isSameEntry(entry, behind[i]!));
+  const end = entries.at(-1)?.end ?? at;
+  const prefix = behind.filter(({ prev }) => isBefore(prev, end));
+  const last = prefix.at(-1);
+  // The log may have stored this gap as several, and lost the later ones.
+  if (last?.kind === 'gap' && isBefore(end, last.end)) prefix[prefix.length - 1] = { ...last, end };
+  const [found, wanted] = [withJoinedGaps(entries), withJoinedGaps(prefix)];
+  return found.length === wanted.length && found.every((one, i) => isSameEntry(one, wanted[i]!));
+}
+
+/** Adjacent gaps mean the same as one gap, and the log may store them either way. */
+export function withJoinedGaps(entries: readonly LogEntry[]): LogEntry[] {
+  const joined: LogEntry[] = [];
+  for (const entry of entries) joinGaps(joined, entry);
+  return joined;
 }
 
 function isSameEntry(a: LogEntry, b: LogEntry): boolean {

@@ -17,6 +17,7 @@ import { SimRandom } from '../../../src/sim/sim-random.ts';
 import { LogDamage } from '../../../src/storage/log.ts';
 import {
   checkRecovered,
+  withJoinedGaps,
   LogRig,
   openLog,
   turnsOfTimers,
@@ -130,7 +131,11 @@ async function checkServed(rig: LogRig): Promise<void> {
   try {
     const entries = await log.readEntries(base.position, syncedPosition);
     const wanted = rig.now.entries.filter(({ end }) => isAtOrBefore(end, syncedPosition));
-    assert.deepEqual(entries, wanted, 'what is served is what was appended');
+    assert.deepEqual(
+      withJoinedGaps(entries),
+      withJoinedGaps(wanted),
+      'what is served is what was appended',
+    );
   } catch (error) {
     if (!(error instanceof DiskFault || error instanceof LogDamage)) throw error;
   }
