@@ -3,7 +3,10 @@ import type { NodeId } from '../model/ids.ts';
 import type { RaftNode } from '../raft/raft-node.ts';
 import type { ReplicaOptions } from './replica-options.ts';
 
-/** Picks the follower that is closest to the log end. Returns undefined if none is reachable. */
+/**
+ * Picks the follower that is closest to the log end, and avoids a slow disk. Returns undefined if
+ * none is reachable.
+ */
 export function successorOf(
   { raft, options }: { readonly raft: RaftNode; readonly options: ReplicaOptions },
   isConnected: (broker: NodeId) => boolean = () => true,
@@ -16,5 +19,7 @@ export function successorOf(
       ({ nodeId, ticksSinceContact }) =>
         ticksSinceContact <= electionTicksMax && isConnected(nodeId),
     )
-    .toSorted((a, b) => a.ticksSinceCaughtUp - b.ticksSinceCaughtUp)[0]?.nodeId;
+    .toSorted(
+      (a, b) => Number(a.isSlow) - Number(b.isSlow) || a.ticksSinceCaughtUp - b.ticksSinceCaughtUp,
+    )[0]?.nodeId;
 }

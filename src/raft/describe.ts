@@ -8,7 +8,8 @@ import type { RoleName } from './effects.ts';
 import { nextIndexOf, type Peer, type Progress } from './follower-progress.ts';
 import { leaderOf, type RaftState } from './state.ts';
 
-/** How a leader sees one follower. */
+/** How a leader sees one follower. */ import { transferTicks } from './leadership-transfer.ts';
+
 export interface FollowerView {
   readonly nodeId: NodeId;
   readonly directoryId: ReplicaId['directoryId'];
@@ -29,6 +30,8 @@ export interface FollowerView {
   readonly copiedBytes: number;
   /** True if the follower's disk is full (disk-backpressure.ts). */
   readonly lacksRoom: boolean;
+  /** True if the follower's last sync took longer than a leadership transfer may. */
+  readonly isSlow: boolean;
   /**
    * The number of ticks since the follower last responded. Infinity if it has not responded in this
    * term.
@@ -131,10 +134,10 @@ export function describe(raft: RaftState): RaftDescription {
 
 export function followersOf(raft: RaftState): readonly FollowerView[] {
   if (raft.role.kind !== 'leader') return [];
-  return [...raft.role.peers.values()].map((peer) => viewOf(peer, raft.log.base.position));
+  return [...raft.role.peers.values()].map((peer) => viewOf(peer, raft));
 }
 
-function viewOf(peer: Peer, base: Position): FollowerView {
+function viewOf(peer: Peer, raft: RaftState): FollowerView {
   const { progress } = peer;
   return {
     nodeId: peer.nodeId,
@@ -142,11 +145,13 @@ function viewOf(peer: Peer, base: Position): FollowerView {
     isVoter: peer.isVoter,
     progress: progress.kind,
     match: peer.matchIndex,
-    next: nextIndexOf(progress, base),
+    next: nextIndexOf(progress, raft.log.base.position),
     inFlightBytes: inFlightBytesOf(progress),
     allowance: peer.allowance,
     copiedBytes: peer.copiedBytes,
     lacksRoom: peer.lacksRoom,
+    isSlow:
+      peer.roundTicks > raft.settings.electionTicksMax && peer.roundTicks > transferTicks(raft),
     ticksSinceContact: peer.ticksSinceContact,
     ticksSinceCaughtUp: peer.ticksSinceCaughtUp,
   };

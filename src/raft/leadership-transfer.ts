@@ -13,15 +13,19 @@ import { timeoutForTransfer } from './request-vote.ts';
  */
 const TRANSFER_SYNCS = 5;
 
+/** How long a transfer may take. */
+export function transferTicks(raft: RaftState): number {
+  const syncTicks = raft.role.kind === 'leader' ? followerSyncTicks(raft, raft.role) : 0;
+  return Math.max(raft.settings.electionTicksMax, TRANSFER_SYNCS * syncTicks);
+}
+
 export function transferRequested(raft: RaftState, to: NodeId): void {
   const outcome = immediateOutcome(raft, to);
   if (outcome !== undefined) {
     raft.outbox.emit({ kind: 'transfer-ended', to, outcome });
     return;
   }
-  const syncTicks = raft.role.kind === 'leader' ? followerSyncTicks(raft, raft.role) : 0;
-  const ticksLeft = Math.max(raft.settings.electionTicksMax, TRANSFER_SYNCS * syncTicks);
-  raft.transfer = { to, ticksLeft };
+  raft.transfer = { to, ticksLeft: transferTicks(raft) };
   raft.settings.trace?.({ mark: 'transfer/begun', text: `transfer to ${to} -> no proposals` });
   sendTimeoutNowIfCaughtUp(raft);
 }

@@ -13,6 +13,7 @@ import type { PartitionId } from '../../model/topic-partition.ts';
 import type { Replica } from '../../partition/replica.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
 import type { Logger } from '../../platform/logger.ts';
+import type { FollowerView } from '../../raft/describe.ts';
 import { BackoffByKey } from './backoff-by-key.ts';
 
 export interface LeaderBalancerOptions {
@@ -58,6 +59,8 @@ interface Move {
 /** The maximum number of concurrent leadership transfers from this broker. */
 const AT_ONCE = 5;
 const BETWEEN_ROUNDS_MS = 250;
+/** For how long one slow sync rules out a follower. */
+const SLOW_DISK_MS = 60_000;
 
 export class LeaderBalancer {
   /**
@@ -85,6 +88,8 @@ export class LeaderBalancer {
    */
   private readonly pauses = new BackoffByKey<BalancedReplica>();
   private readonly brokerPauses = new BackoffByKey<NodeId>();
+  /** For each partition, the end offset of its preferred leader's last slow sync. */
+  private readonly slowSyncs = new WeakMap<BalancedReplica, { offset: number; seenMs: number }>();
   private timer: Timer | undefined;
   private stopped = false;
 
@@ -167,8 +172,22 @@ export class LeaderBalancer {
     return (
       follower !== undefined &&
       follower.ticksSinceContact <= electionTicksMin &&
+      !this.hasSlowDisk(replica, follower) &&
       follower.ticksSinceCaughtUp <= electionTicksMin
     );
+  }
+
+  /**
+   * A slow follower of a quiet partition is caught up most of the time, but a transfer to it would
+   * time out. Only a write shows that it has recovered, so an idle partition tries again later.
+   */
+  private hasSlowDisk(replica: BalancedReplica, { isSlow, match }: FollowerView): boolean {
+    if (!isSlow) return false;
+    const nowMs = this.modules.clock.monotonic();
+    const known = this.slowSyncs.get(replica);
+    if (known?.offset === match.nextOffset) return nowMs - known.seenMs < SLOW_DISK_MS;
+    this.slowSyncs.set(replica, { offset: match.nextOffset, seenMs: nowMs });
+    return true;
   }
 
   /**

@@ -2,7 +2,7 @@
 // brokers keep up.
 // Method: simulated brokers with small limits. Every operation on the disk of one broker takes 100
 // ms.
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { BrokerError } from '../../../src/model/errors.ts';
 import type { Replica } from '../../../src/partition/replica.ts';
 import { hostOf } from '../../../src/sim/sim-cluster.ts';
@@ -86,3 +86,21 @@ test('a broker whose writes are blocked by a full disk still learns that a topic
     expect(disk.describe().join()).not.toContain('/data/t-0');
   });
 });
+
+test('the balancer does not return a quiet partition to a slow disk', () =>
+  inWorld({ brokers: 3 }, async ({ cluster, simulation }) => {
+    const broker = cluster.broker(2);
+    await cluster.broker(1).createTopic({ name: 't', placed: [[1, 2, 3]] });
+    await pause(simulation, 2000);
+    simulation.disk(hostOf(1)).slowDown([2000, 2000]);
+    const transfers = [2, 3].flatMap((id) =>
+      cluster.replicas(id).map((replica) => vi.spyOn(replica, 'transferLeadership')),
+    );
+    for (let count = 0; count < 12; count += 1) {
+      const request = { topic: 't', partition: 0, acks: -1 as const, timeoutMs: 10_000 };
+      await broker.produce({ ...request, records: batchOf('v') }).catch(() => undefined);
+      await pause(simulation, 7000);
+    }
+    expect(await leaderOf(broker, 't')).not.toBe(1);
+    expect(transfers.flatMap(({ mock }) => mock.calls)).toEqual([]);
+  }));

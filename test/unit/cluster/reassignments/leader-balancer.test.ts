@@ -22,11 +22,17 @@ class Led {
   readonly raft = {
     currentTerm: term(1),
     followers: () => [
-      { nodeId: PREFERRED, ticksSinceContact: 0, ticksSinceCaughtUp: this.ticksBehind },
+      {
+        nodeId: PREFERRED,
+        ticksSinceContact: 0,
+        ticksSinceCaughtUp: this.ticksBehind,
+        ...this.lastWrite,
+      },
     ],
   };
   isServing = true;
   ticksBehind = 0;
+  lastWrite = { isSlow: false, match: { nextOffset: 0 } };
   private readonly transfer: (to: NodeId) => Promise<void>;
 
   constructor(partition: number, transfer: (led: Led, to: NodeId) => Promise<void>) {
@@ -117,6 +123,25 @@ describe('leadership returns to the preferred leader', () => {
     balance.peerOpened(PREFERRED);
     await run(5 * CHECK_MS);
     expect(begunMs).toEqual([3 * CHECK_MS]);
+  });
+
+  it('only after its disk has synced a write quickly', async () => {
+    const { run, begunMs, led } = rig();
+    for (let nextOffset = 1; nextOffset <= 30; nextOffset += 1) {
+      led[0]!.lastWrite = { isSlow: true, match: { nextOffset } };
+      await run(CHECK_MS);
+    }
+    expect(begunMs).toEqual([]);
+    led[0]!.lastWrite = { isSlow: false, match: { nextOffset: 31 } };
+    await run(3 * CHECK_MS);
+    expect(begunMs).toHaveLength(1);
+  });
+
+  it('a minute after a slow sync, if no write has shown since then how fast its disk is', async () => {
+    const { run, begunMs, led } = rig();
+    led[0]!.lastWrite.isSlow = true;
+    await run(120_000);
+    expect(begunMs).toEqual([60_000 + 2 * CHECK_MS]);
   });
 
   it('only after the preferred leader has caught up', async () => {
