@@ -97,7 +97,8 @@ function requestFromWire(wire: WireRequest): TransactionRequest {
   const { init, add, end, terminate, describe, list, abortHanging } = wire;
   if (init) {
     const current = init.current ? { current: identityOf(init.current) } : {};
-    return { kind: 'init', ...nameOf(init), timeoutMs: init.timeoutMs ?? 0, ...current };
+    const token = init.token ? { token: init.token } : {};
+    return { kind: 'init', ...nameOf(init), timeoutMs: init.timeoutMs ?? 0, ...current, ...token };
   }
   if (add) {
     const group = typeof add.groupId === 'string' ? { groupId: add.groupId } : {};

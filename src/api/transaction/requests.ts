@@ -48,6 +48,11 @@ export interface InitRequest {
    * (KIP-360). The request is rejected if another producer has taken over the transactional id.
    */
   readonly current?: ProducerIdentity;
+  /**
+   * A random number above 0 that identifies a producer without `current`. A second request with the
+   * same token is a retry, and fences nobody.
+   */
+  readonly token?: number;
 }
 
 /**

@@ -4,6 +4,7 @@
 // time, and count the sockets that a client opens.
 import { describe, expect, it } from 'vitest';
 import type { Connection } from '../../../src/platform/network.ts';
+import type { TransactionRequest } from '../../../src/api/transaction/requests.ts';
 import { hostOf } from '../../../src/sim/sim-cluster.ts';
 import { ClientWorld, TOPIC } from '../../support/client-world.ts';
 import { GATEWAY_PORT } from '../../support/resuming-reader.ts';
@@ -318,6 +319,33 @@ it.each([2, 3])('a producer does not fence itself when its frozen broker %i resu
     expect(written).toMatchObject([{ errorCode: 0 }]);
   }),
 );
+
+it('a late copy of its first InitProducerId does not fence a producer, even after a failover', () =>
+  ClientWorld.run({}, async (world) => {
+    const gateway = world.cluster.broker(1);
+    const transaction = gateway.transaction.bind(gateway);
+    const inits: TransactionRequest[] = [];
+    gateway.transaction = (request) => {
+      if (request.kind === 'init') inits.push(request);
+      return transaction(request);
+    };
+    const producer = world.kafkaOn(1).producer({ transactionalId: 't' });
+    await producer.connect();
+    const open = await producer.transaction();
+    await open.send(RECORD);
+    await transaction(inits[0]!);
+    await open.commit();
+    const { nodeId } = await gateway.findTransactionCoordinator('t');
+    await world.stop(nodeId);
+    await world.pause(3000);
+    await world.cluster.broker(nodeId === 1 ? 2 : 1).transaction(inits[0]!);
+    const written = await producer.transaction((next) => next.send(RECORD));
+    expect(written).toMatchObject([{ errorCode: 0 }]);
+    const successor = world.kafka().producer({ transactionalId: 't' });
+    await successor.connect();
+    await successor.transaction((next) => next.send(RECORD));
+    await expect(producer.transaction((next) => next.send(RECORD))).rejects.toThrow();
+  }));
 
 it('a client does not return to a broker that is cut off from the others', () =>
   ClientWorld.run({}, async (world) => {

@@ -31,6 +31,8 @@ export class CoordinatorClient {
    * must not initialize again, because that would fence the other one.
    */
   private fenced: Error | undefined;
+  /** Identifies this producer until it has an id (`InitRequest.token`). */
+  private token = 0;
   private lifetime = new AbortController();
 
   constructor(cluster: Cluster, settings: ProducerSettings, transactionalId: string) {
@@ -148,13 +150,15 @@ export class CoordinatorClient {
   private async init(): Promise<void> {
     const { transactionalId, identity } = this;
     const timeoutMs = Math.min(this.settings.transactionTimeout, 2 ** 31 - 1);
-    const current = identity === undefined ? {} : { current: identity };
+    const { random } = this.cluster.options.platform;
+    this.token ||= random.uint32() * 2 ** 20 + random.integer(1, 2 ** 20 - 1);
+    const sender = identity === undefined ? { token: this.token } : { current: identity };
     this.adopt(
       await this.request('InitProducerId', async (broker) => {
-        // Without `current`, a request that a frozen broker executes after the retry would fence
-        // this producer. So send it only to a broker that has just responded.
+        // Older brokers ignore the token, so a request that a frozen one executes after the retry
+        // would fence this producer. Send it only to a broker that has just responded.
         if (identity === undefined) await broker.describeCluster();
-        return broker.transaction<'init'>({ kind: 'init', transactionalId, timeoutMs, ...current });
+        return broker.transaction<'init'>({ kind: 'init', transactionalId, timeoutMs, ...sender });
       }),
     );
   }

@@ -55,11 +55,18 @@ const NEEDS_ID = { kind: 'needs-id' } as const;
 
 export function init(
   state: TransactionState | undefined,
-  { timeoutMs, current: named }: InitRequest,
+  { timeoutMs, current: named, token }: InitRequest,
   context: Context,
 ): Step<ProducerIdentity> {
   const { nowMs, freshProducerId } = context;
-  const idle = { phase: 'Empty', hasTimedOut: false, timeoutMs, updatedMs: nowMs } as const;
+  const initToken = named === undefined ? token : state?.initToken;
+  const idle = {
+    phase: 'Empty',
+    hasTimedOut: false,
+    timeoutMs,
+    updatedMs: nowMs,
+    initToken,
+  } as const;
   if (state === undefined) {
     if (freshProducerId === undefined) return NEEDS_ID;
     return answered({
@@ -72,6 +79,9 @@ export function init(
       startedMs: undefined,
     });
   }
+  // This may be a late copy, whose producer has moved on. So leave an open transaction alone.
+  const isCopy = named === undefined && token !== undefined && token === state.initToken;
+  if (isCopy) return usable(state, context);
   const isRetry = named !== undefined && isSame(named, state.previous);
   if (named !== undefined && !isRetry && !isCurrent(named, state)) throw fenced();
   if (isEnding(state)) return WAIT;

@@ -43,6 +43,7 @@ const VALUE = new Message(
     previousId: int64({ tag: 1001, default: -1 }),
     previousEpoch: int16({ tag: 1002, default: -1 }),
     hasTimedOut: bool({ tag: 1003 }),
+    initToken: int64({ tag: 1004 }),
   },
   parseVersions('1'),
   VALUE_VERSION,
@@ -55,11 +56,12 @@ export function encodeTransactionKey(transactionalId: string): Uint8Array {
 }
 
 export function encodeTransactionValue(state: TransactionState): Uint8Array {
-  const { phase, partitions, previous, startedMs = -1, ...same } = state;
+  const { phase, partitions, previous, startedMs = -1, initToken = 0, ...same } = state;
   const writer = new WireWriter().int16(VALUE_VERSION);
   VALUE.write(writer, VALUE_VERSION, {
     ...same,
     startedMs,
+    initToken,
     status: TRANSACTION_PHASES.indexOf(phase),
     topics: byTopic(partitions),
     previousId: previous?.producerId ?? -1,
@@ -79,12 +81,13 @@ export function decodeTransactionKey(bytes: Uint8Array): string {
 /** Throws MalformedBytes if the value is invalid or has a newer format version. */
 export function decodeTransactionValue(bytes: Uint8Array): TransactionState {
   const value = VALUE.read(readerOf(bytes, VALUE_VERSION), VALUE_VERSION);
-  const { status, topics, previousId, previousEpoch, startedMs, ...same } = value;
+  const { status, topics, previousId, previousEpoch, startedMs, initToken, ...same } = value;
   const phase = TRANSACTION_PHASES[status];
   if (phase === undefined)
     throw new MalformedBytes(`a transaction has the unknown state ${status}`);
   return {
     ...same,
+    ...(initToken !== 0 && { initToken }),
     phase,
     startedMs: startedMs === -1 ? undefined : startedMs,
     previous: previousId < 0 ? undefined : { producerId: previousId, producerEpoch: previousEpoch },

@@ -21,6 +21,8 @@ export interface TransactionState extends ProducerIdentity {
    * was made to fence the producer.
    */
   readonly previous: ProducerIdentity | undefined;
+  /** The `InitRequest.token` with which the current producer took over the transactional id. */
+  readonly initToken?: number | undefined;
   /** True if the coordinator aborted the last transaction because it timed out. */
   readonly hasTimedOut: boolean;
   /**
