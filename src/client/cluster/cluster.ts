@@ -15,6 +15,7 @@ import { BrokerError } from '../../model/errors.ts';
 import { isThrottled } from '../../model/quota-error.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import { sleep, withTimeout } from '../../platform/timers.ts';
+import { startPauseTolerantTimer } from '../../platform/pause-tolerant-timer.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { ClientPlatform } from '../platform-interface.ts';
 import { type Deferred, deferred } from '../deferred.ts';
@@ -468,20 +469,30 @@ export class Cluster {
     const giveUp = (): void => round.abort();
     if (signal.aborted) giveUp();
     const unlisten = listenForAbort(signal, giveUp);
+    const { clock } = platform;
+    const { roundMs } = this;
+    const timeOut = (reason: string): void =>
+      round.abort(new BrokerError('NETWORK_EXCEPTION', reason));
     // Brokers are tried `NEXT_BROKER_MS` apart, so extend the timeout to give the last one its full
     // time.
-    const roundMsMax = this.roundMs + NEXT_BROKER_MS * (urls.length - 1);
-    const timer = platform.clock.setTimer(roundMsMax, () => {
-      if (!only) this.roundMs = Math.max(this.roundMs, Math.min(this.roundMs * 2, ROUND_MS_MAX));
-      giveUp();
+    let timer = startPauseTolerantTimer(clock, roundMs + NEXT_BROKER_MS * (urls.length - 1), () => {
+      if (!only) this.roundMs = Math.max(this.roundMs, Math.min(roundMs * 2, ROUND_MS_MAX));
+      timeOut(`no response within ${roundMs} ms (connectionTimeout).`);
     });
+    const loginStarted = (): void => {
+      timer.cancel();
+      const loginMs = Math.max(roundMs, ROUND_MS_MAX);
+      const reason = `the login did not finish within ${loginMs} ms.`;
+      timer = startPauseTolerantTimer(clock, loginMs, () => timeOut(reason));
+    };
     try {
       return await openAnyConnection(platform.createSocket, urls, {
         clientName: clientId,
         requestTimeoutMs,
-        clock: platform.clock,
+        clock,
         signal: round.signal,
         login,
+        loginStarted,
         transactionCodec,
       });
     } catch (error) {

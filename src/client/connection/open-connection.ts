@@ -6,8 +6,9 @@ import type { BrokerApi, ShareApi } from '../../api/broker-api.ts';
 import { messageOf } from '../../base/error-message.ts';
 import { listenForAbort } from '../../base/abort-signal-listeners.ts';
 import { BrokerError } from '../../model/errors.ts';
-import type { Clock } from '../../platform/clock.ts';
+import type { Clock, Timer } from '../../platform/clock.ts';
 import type { Connection } from '../../platform/network.ts';
+import { startPauseTolerantTimer } from '../../platform/pause-tolerant-timer.ts';
 import { BrokerClient } from './broker-client.ts';
 import type { SilenceListener } from './dead-connection-detector.ts';
 import type { ServerHello } from './handshake-response.ts';
@@ -61,6 +62,8 @@ export type TimedConnectOptions = ConnectOptions & {
    * options.
    */
   readonly login?: Authenticator | undefined;
+  /** Called when a broker has responded to the hello request, and the login is still to come. */
+  readonly loginStarted?: () => void;
 };
 
 export interface FlotillaConnection extends BrokerApi, ShareApi {
@@ -139,7 +142,7 @@ export async function openConnection(
   const unlisten = listenForAbort(signal, abandon);
   try {
     const sendHello = login
-      ? login.sendHello(client, CLIENT_VERSION)
+      ? login.sendHello(client, CLIENT_VERSION, options.loginStarted)
       : client.sendHello(CLIENT_VERSION);
     const hello = client.begin(await sendHello);
     return Object.assign(client, { hello, url });
@@ -165,7 +168,10 @@ export async function prepareLogin(options: LoginSettings): Promise<Authenticato
 
 /**
  * Connects to the first broker that responds. Brokers are tried in order, and the next attempt
- * starts as soon as one fails or is briefly silent. Once one succeeds, the others are aborted.
+ * starts as soon as one fails or is briefly silent. Once one responds, the others are aborted, so
+ * that the client logs in only once. They get another chance if that login breaks off.
+ *
+ * If `signal` is aborted with a BrokerError, that is reported as the cause.
  */
 export async function openAnyConnection(
   createSocket: CreateSocket,
@@ -174,54 +180,59 @@ export async function openAnyConnection(
 ): Promise<FlotillaConnection> {
   const { clock, signal } = options;
   const login = options.login ?? (hasLogin(options) ? await prepareLogin(options) : undefined);
-  const race = new AbortController();
-  const giveUp = (): void => race.abort();
-  const unlisten = listenForAbort(signal, giveUp);
-  if (signal?.aborted) giveUp();
-  const connection = await new Promise<FlotillaConnection>((resolve, reject) => {
-    const failures: string[] = [];
-    let started = 0;
-    let isDone = false;
-
+  const untried = [...urls];
+  const failures: string[] = [];
+  const attempts = new Map<AbortController, string>();
+  let next: Timer | undefined;
+  const abortOthers = (kept?: AbortController): void => {
+    next?.cancel();
+    for (const [attempt, url] of attempts) {
+      if (attempt === kept) continue;
+      attempts.delete(attempt);
+      untried.push(url);
+      attempt.abort();
+    }
+  };
+  const unlisten = listenForAbort(signal, () => attempts.forEach((_, attempt) => attempt.abort()));
+  return new Promise<FlotillaConnection>((resolve, reject) => {
     const fail = (url: string, error: unknown): void => {
-      if (isLoginRejected(error)) return refuse(error);
-      const what = messageOf(error);
+      if (isLoginRejected(error)) return reject(error);
+      const what = messageOf(signal?.reason instanceof BrokerError ? signal.reason : error);
       failures.push(what.includes(url) ? what : `${url}: ${what}`);
-      if (failures.length === urls.length) rejectAll();
-      else tryNext();
+      tryNext();
     };
-    const succeed = (connection: FlotillaConnection): void => {
-      if (isDone) return void connection.close();
-      isDone = true;
-      resolve(connection);
-    };
-    const refuse = (error: BrokerError): void => {
-      isDone = true;
-      reject(error);
-    };
-    const rejectAll = (): void =>
-      reject(
-        new BrokerError(
-          'NETWORK_EXCEPTION',
-          `No broker is reachable. ${failures.join(' ')}`.trim(),
-        ),
-      );
     const tryNext = (): void => {
-      const url = urls[started];
-      if (isDone || url === undefined) return;
-      started += 1;
-      const timer = clock.setTimer(NEXT_BROKER_MS, tryNext);
-      openConnection(createSocket, url, { ...options, login, signal: race.signal })
-        .then(succeed, (error: unknown) => fail(url, error))
-        .finally(() => timer.cancel());
+      next?.cancel();
+      const url = signal?.aborted ? undefined : untried.shift();
+      if (url === undefined) {
+        const message = `No broker is reachable. ${failures.join(' ')}`.trim();
+        if (attempts.size === 0) reject(new BrokerError('NETWORK_EXCEPTION', message));
+        return;
+      }
+      const attempt = new AbortController();
+      attempts.set(attempt, url);
+      // A client that is short of CPU time must not mistake its own delay for a silent broker.
+      next = startPauseTolerantTimer(clock, NEXT_BROKER_MS, tryNext);
+      const loginStarted = (): void => {
+        if (!attempts.has(attempt)) return;
+        abortOthers(attempt);
+        options.loginStarted?.();
+      };
+      const own = { ...options, login, loginStarted, signal: attempt.signal };
+      openConnection(createSocket, url, own).then(
+        (connection) => {
+          if (!attempts.delete(attempt)) return void connection.close();
+          abortOthers();
+          resolve(connection);
+        },
+        (error: unknown) => attempts.delete(attempt) && fail(url, error),
+      );
     };
-    if (urls.length === 0) rejectAll();
     tryNext();
   }).finally(() => {
-    race.abort();
+    abortOthers();
     unlisten();
   });
-  return connection;
 }
 
 /**

@@ -46,15 +46,22 @@ export class Authenticator {
   /**
    * Sends the hello request that opens a connection, and then authenticates. A client with
    * credentials calls this instead of `BrokerClient.sendHello`. Returns the broker's hello response
-   * for the authenticated connection.
+   * for the authenticated connection. Calls `loginStarted` before a SASL exchange.
    */
-  async sendHello(client: BrokerClient, clientVersion: string): Promise<HelloResponse> {
+  async sendHello(
+    client: BrokerClient,
+    clientVersion: string,
+    loginStarted?: () => void,
+  ): Promise<HelloResponse> {
     const { token } = this.first;
     let hello = await client.sendHello(
       clientVersion,
       token ? { token } : { willAuthenticate: true },
     );
-    if (!token) hello = await exchange(client, this.first, hello);
+    if (!token) {
+      loginStarted?.();
+      hello = await exchange(client, this.first, hello);
+    }
     this.renewInTime(client, hello);
     return hello;
   }
