@@ -2,6 +2,7 @@
  * Lets a running broker respond to brokers whose data directory is still empty, and add them to its
  * cluster.
  */
+import { isFormationFrame } from '../../host/peers/handshake-frame-codec.ts';
 import { isLoopback } from '../../config/classify-listener-addresses.ts';
 import { seedsOf } from '../../config/parse-seed-addresses.ts';
 import type { BrokerRegistration } from '../../metadata/entities.ts';
@@ -10,7 +11,6 @@ import type { Connection } from '../../platform/network.ts';
 import { requireCertificateFor, requireOwnHost, respond } from './formation-rpc.ts';
 import type { MemberParts } from './required-broker-components.ts';
 import {
-  isFormationFrame,
   rejection,
   type FormationRequest,
   type FormationResponse,

@@ -1,12 +1,16 @@
 /** The peer listener of a broker whose data directory is not formatted yet. */
 import type { BrokerConfig } from '../../config/resolved-config.ts';
-import { decodeHello, encodeHello, type Hello } from '../../host/peers/handshake-frame-codec.ts';
+import {
+  decodeHello,
+  encodeHello,
+  isFormationFrame,
+  type Hello,
+} from '../../host/peers/handshake-frame-codec.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { Disk } from '../../platform/disk.ts';
 import type { Logger } from '../../platform/logger.ts';
 import type { Connection, Network } from '../../platform/network.ts';
 import type { Random } from '../../platform/random.ts';
-import { isFormationFrame } from './messages.ts';
 
 export interface EmptyBrokerModules {
   readonly clock: Clock;

@@ -60,7 +60,9 @@ export function sendRequest(
           }
         },
         closed: () =>
-          fail('it closed the connection; check that it also has seeds, and the same peer.ssl'),
+          fail(
+            'it closed the connection; unless it is starting, check that it also has seeds, and the same peer.ssl',
+          ),
       });
       open = connection;
       if (isDone) connection.close('the request timed out');

@@ -8,6 +8,7 @@
 import { ByteReader, MalformedBytes } from '../../base/byte-reader.ts';
 import { ByteWriter } from '../../base/byte-writer.ts';
 import { uuidToBytes } from '../../base/kafka-uuid-base64url.ts';
+import { FORMATION_MAGIC } from '../../host/peers/handshake-frame-codec.ts';
 import type { BrokerRegistration } from '../../metadata/entities.ts';
 import {
   decodeMetadataRequest,
@@ -86,20 +87,11 @@ export interface Rejection {
   readonly reason: string;
 }
 
-/**
- * The magic number that starts each of these frames ("FLFM" in ASCII). It distinguishes them from
- * the regular handshake between brokers.
- */
-const MAGIC = 0x464c464d;
 const VERSION = 1;
 const REQUEST_KINDS = ['status', 'prepare', 'join'] as const;
 const RESPONSE_KINDS = ['empty', 'member', 'joined', 'rejected'] as const;
 const ID_BYTES = 16;
 const REASON_LENGTH_MAX = 2000;
-
-export function isFormationFrame(frame: Uint8Array): boolean {
-  return frame.length >= 4 && new ByteReader(frame).uint32() === MAGIC;
-}
 
 export function encodeRequest(request: FormationRequest): Uint8Array {
   const writer = startFrame(REQUEST_KINDS.indexOf(request.kind));
@@ -168,11 +160,12 @@ export function rejection(cause: unknown): Rejection {
 }
 
 function startFrame(kind: number): ByteWriter {
-  return new ByteWriter(128).uint32(MAGIC).uint16(VERSION).uint8(kind);
+  return new ByteWriter(128).uint32(FORMATION_MAGIC).uint16(VERSION).uint8(kind);
 }
 
 function readKind<Kind>(reader: ByteReader, kinds: readonly Kind[]): Kind {
-  if (reader.uint32() !== MAGIC) throw new MalformedBytes('this is not a Flotilla broker');
+  if (reader.uint32() !== FORMATION_MAGIC)
+    throw new MalformedBytes('this is not a Flotilla broker');
   const version = reader.uint16();
   if (version !== VERSION) {
     throw new MalformedBytes(`formation protocol version ${version} is not supported`);

@@ -12,17 +12,12 @@ import { NodeDisk } from '../../nodejs/node-disk.ts';
 import { createLogger } from '../../nodejs/logger.ts';
 import { PrometheusMeter } from '../../nodejs/prometheus-meter.ts';
 import { NodeRandom } from '../../nodejs/node-random.ts';
-import { Backoff } from '../../platform/timers.ts';
 import { openTls } from '../../server.ts';
 import { TcpNetwork } from '../../transport/tcp-network.ts';
+import { WaitingLog } from './waiting-log.ts';
 
 const FRAME_BYTES_MAX = 1024 * 1024;
 const CONNECTIONS_MAX = 1024;
-/**
- * The backoff for the "waiting for cluster" warning. The first one is delayed, because short waits
- * are normal while the brokers of a cluster start.
- */
-const WARNINGS = { initialMs: 5000, maxMs: 60_000 };
 
 export async function whileEmpty<T>(
   config: BrokerConfig,
@@ -38,14 +33,11 @@ export async function whileEmpty<T>(
     connectionsMax: CONNECTIONS_MAX,
     logger,
   });
-  const warnings = new Backoff(WARNINGS);
-  let warnAtMs = clock.monotonic() + warnings.next();
+  const log = new WaitingLog(clock, logger);
   let reasons: readonly string[] = ['This broker is looking for the other brokers.'];
   const waiting = (latest: readonly string[]): void => {
     reasons = latest;
-    if (clock.monotonic() < warnAtMs) return;
-    logger.warn('waiting-for-cluster', { reasons });
-    warnAtMs = clock.monotonic() + warnings.next();
+    log.update(latest);
   };
   let closeProbes: (() => Promise<void>) | undefined;
   try {

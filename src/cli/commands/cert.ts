@@ -51,10 +51,12 @@ ssl.certificate.location: ${join(directory, 'broker.pem')}
 ssl.key.location: ${join(directory, 'broker.key')}
 ssl.ca.location: ${join(directory, 'ca.pem')}
 ssl.client.auth: required
-ssl.principal.mapping.rules: RULE:^CN=([^,]+)$/$1/
-listener.security.protocol.map: HTTP:SSL,PLAINTEXT:SSL
 peer.ssl: required
-super.users: User:${ADMIN}
+super.users: User:CN=${ADMIN}
+
+Unless the configuration names listeners of its own, also turn on TLS for the default ones:
+
+listener.security.protocol.map: HTTP:SSL,PLAINTEXT:SSL
 
 Next: npx flotilla broker start --config broker.yaml
 

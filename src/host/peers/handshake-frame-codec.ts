@@ -143,6 +143,13 @@ export function encodeHello(opening: Opening): Uint8Array {
   return writer.finish();
 }
 
+/** "FLFM", the start of a new broker's request to a seed (broker/cluster-formation/messages.ts). */
+export const FORMATION_MAGIC = 0x464c464d;
+
+export function isFormationFrame(frame: Uint8Array): boolean {
+  return frame.length >= 4 && new ByteReader(frame).uint32() === FORMATION_MAGIC;
+}
+
 export function decodeHello(frame: Uint8Array): Opening {
   const reader = new ByteReader(frame);
   if (reader.uint32() !== MAGIC) throw new MalformedBytes('this is not a Flotilla broker');

@@ -20,6 +20,7 @@ import { startPauseTolerantTimer } from '../../platform/pause-tolerant-timer.ts'
 import {
   decodeHello,
   encodeHello,
+  isFormationFrame,
   type Hello,
   type Opening,
   type PassedClient,
@@ -254,7 +255,11 @@ function runHandshake(
       frame: (frame) => {
         if (state === 'ended' || state === 'open') return;
         const isFirst = called === undefined && state === 'waiting';
-        if (isFirst && modules.otherProtocol?.(connection, frame) === true) {
+        const isTaken = isFirst && modules.otherProtocol?.(connection, frame) === true;
+        if (isTaken || (isFirst && isFormationFrame(frame))) {
+          // A seed listens before it can admit brokers. The sender retries, and reports a lasting
+          // failure itself.
+          if (!isTaken) connection.close('this broker does not admit brokers');
           state = 'ended';
           timer.cancel();
           resolve();

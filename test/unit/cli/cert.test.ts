@@ -79,3 +79,13 @@ it('running the cert command again signs new user certificates with the existing
   );
   expect(read('eve.key')).toBe('precious');
 });
+
+it("the cert command prints no setting for every broker that contradicts the manual's", () => {
+  const [forAll] = describeCertificates('certificates', ['broker.pem']).split('Unless');
+  const settings = forAll!.split('\n').filter((line) => /^[\w.]+: /.test(line));
+  expect(settings).toContain('super.users: User:CN=admin');
+  for (const page of ['three-hosts', 'security']) {
+    const text = readFileSync(new URL(`../../../docs/operate/${page}.md`, import.meta.url), 'utf8');
+    expect(text.split('\n')).toEqual(expect.arrayContaining(settings));
+  }
+});

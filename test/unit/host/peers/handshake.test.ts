@@ -2,6 +2,7 @@
 // rejected receives the reason.
 // Method: two brokers on a simulated network. Invalid input is sent over a raw connection.
 import { describe, expect, test } from 'vitest';
+import { encodeRequest } from '../../../../src/broker/cluster-formation/messages.ts';
 import {
   decodeHello,
   encodeHello,
@@ -266,6 +267,14 @@ describe('a connection that is not from a broker', () => {
     await sleep(clock, 3100);
     return { ended, answers };
   }
+
+  test('is closed without a complaint if it comes from a new broker that cannot be admitted yet', () =>
+    play({}, async (sides) => {
+      const frame = encodeRequest({ kind: 'status', seedHost: hostOf(2) });
+      const { ended } = await raw(sides, (connection) => connection.send([frame]));
+      expect(ended).toBe(true);
+      expect(sides.listener.refusals).toEqual([]);
+    }));
 
   test.each<[string, Uint8Array, RegExp]>([
     ['an empty frame', new Uint8Array(), /cut short|end of|past|bytes/],
