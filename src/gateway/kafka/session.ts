@@ -358,7 +358,8 @@ export class KafkaSession implements ConnectionHandlers {
    */
   private handleUnknown({ key, version, correlationId }: UnknownRequest): void {
     if (key !== APIS.ApiVersions.key) {
-      throw new Disconnect(`a request of API ${key} in version ${version}, which is not supported`);
+      const reason = `a request of API ${key} in version ${version}, which is not supported`;
+      throw new Disconnect(key === UPDATE_FEATURES_KEY ? NO_UPDATE_FEATURES : reason);
     }
     const { min, max } = APIS.ApiVersions.announced;
     const response = encodeResponse(
@@ -573,6 +574,9 @@ export class KafkaSession implements ConnectionHandlers {
   }
 }
 
+const UPDATE_FEATURES_KEY = 57;
+const NO_UPDATE_FEATURES =
+  'UpdateFeatures is not supported; to finish an upgrade, run: npx flotilla cluster upgrade --finalize';
 const STOPPING = 'the broker is stopping';
 const WAITING: ReadonlySet<ApiName> = new Set<ApiName>(['Fetch', 'JoinGroup', 'SyncGroup']);
 

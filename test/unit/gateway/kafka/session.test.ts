@@ -288,6 +288,11 @@ describe('malformed or oversized frames', () => {
     return world.closeReason;
   };
 
+  it("include UpdateFeatures, for which the reason names Flotilla's command", async () => {
+    const frame = Buffer.from([0, 57, 0, 0, 0, 0, 0, 1, 0, 0]);
+    expect(await closed(frame)).toMatch(/UpdateFeatures.*cluster upgrade --finalize/);
+  });
+
   it('make the broker close the connection', async () => {
     expect(await closed(new Uint8Array(0))).toMatch(/without a header/);
     expect(await closed(Buffer.from('GET / HTTP/1.1\r\n'))).toMatch(/not supported/);
