@@ -6,11 +6,13 @@ import { describeMachine, type MachineReport } from '../../src/cli/bench/machine
 import { parseAmount } from '../../src/cli/bench/option-value-parsers.ts';
 import { CliError } from '../../src/cli/cli-error.ts';
 import { interruption } from '../../src/cli/shutdown-signals.ts';
+import { BrokerNetwork, NETWORK_PROGRAMS } from '../../test/support/broker-network.ts';
 import { ROOT } from '../../test/support/built-command.ts';
+import { inNamespaces, missingPrograms } from '../../test/support/namespaces.ts';
 import { kafkaVersion, missingKafka } from '../peers/install.ts';
 import { assertOneCommit, refuse, replaceBetweenMarkers } from '../compare/publish.ts';
 import { JavaClient, javaCommand } from '../compare/java-client.ts';
-import { startFlotillaBrokers, startKafkaBrokers } from './availability/brokers.ts';
+import { NODE_IDS, startFlotillaBrokers, startKafkaBrokers } from './availability/brokers.ts';
 import { FAULTS, type Fault } from './availability/faults.ts';
 import { PROBE } from './availability/history.ts';
 import { measure, type MeasureOptions, type SystemResult } from './availability/measure.ts';
@@ -38,6 +40,17 @@ await benchCommand('availability')
 async function run(flags: Flags): Promise<void> {
   const missing = process.platform === 'linux' ? missingKafka() : 'The benchmark requires Linux.';
   if (missing !== undefined) throw new CliError(missing);
+  const lacking = missingPrograms(...NETWORK_PROGRAMS);
+  if (lacking.length > 0) throw new CliError(`The benchmark needs ${lacking.join(', ')}.`);
+  // `inNamespaces` repeats the command line, from which bench/main.ts has taken the name.
+  process.argv.splice(2, 0, 'availability');
+  process.exitCode = await inNamespaces((directory) =>
+    compare(flags, new BrokerNetwork(directory, NODE_IDS)),
+  );
+}
+
+/** Returns the exit code. */
+async function compare(flags: Flags, network: BrokerNetwork): Promise<number> {
   const machine = await describeMachine();
   if (flags.write) assertPublishable(flags, machine);
   const signal = interruption();
@@ -48,7 +61,7 @@ async function run(flags: Flags): Promise<void> {
       console.error(`${((performance.now() - startMs) / 1000).toFixed(0)} s: ${name}: ${line}`);
     try {
       using java = await JavaClient.start(directory, []);
-      return { name, ...(await system(java, { ...flags, directory, signal, log })) };
+      return { name, ...(await system(java, { ...flags, directory, network, signal, log })) };
     } finally {
       rmSync(directory, { recursive: true, force: true });
     }
@@ -61,23 +74,23 @@ async function run(flags: Flags): Promise<void> {
     throw new CliError('The slow disks delayed no sync of Flotilla, so their rows are invalid.');
   if (flags.write)
     writeFileSync(PAGE, replaceBetweenMarkers(readFileSync(PAGE, 'utf8'), table, 'availability'));
-  if (ours.lost > 0) process.exitCode = 1;
+  return ours.lost > 0 ? 1 : 0;
 }
 
 async function measureFlotilla(java: JavaClient, options: MeasureOptions): Promise<SystemResult> {
-  await using brokers = await startFlotillaBrokers(options.directory);
+  await using brokers = await startFlotillaBrokers(options.directory, { network: options.network });
   const probeCommand = flotillaProbeCommand(brokers.cluster.urls);
-  return await measure(brokers, { probeCommand, warmUpSeconds: 60 }, java, options);
+  return await measure(brokers, { probeCommand, warmUpSeconds: 40 }, java, options);
 }
 
 async function measureKafka(java: JavaClient, options: MeasureOptions): Promise<SystemResult> {
-  await using brokers = await startKafkaBrokers(options.directory);
+  await using brokers = await startKafkaBrokers(options.directory, options.network);
   const words = Object.entries({ ...PROBE, servers: brokers.servers }).map((pair) =>
     pair.join('='),
   );
   const probeCommand = [...javaCommand(options.directory, ['-Xmx512M']), 'Probe', ...words];
   // The JVM takes longer than V8 to compile a broker.
-  return await measure(brokers, { probeCommand, warmUpSeconds: 140 }, java, options);
+  return await measure(brokers, { probeCommand, warmUpSeconds: 80 }, java, options);
 }
 
 function assertPublishable({ faults, scale }: Flags, machine: MachineReport): void {

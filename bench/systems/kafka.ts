@@ -52,17 +52,23 @@ export interface KafkaNode {
   start(wrapper: readonly string[]): ServerProcess;
 }
 
-/** Formats the data directories. `heap` is 1G in kafka-server-start.sh. */
+interface KafkaOptions {
+  readonly config: Record<string, number>;
+  /** It is 1G in kafka-server-start.sh. */
+  readonly heap: string;
+  readonly hostOf?: (nodeId: number) => string;
+}
+
+/** Formats the data directories. */
 export async function formatKafka(
   directory: string,
-  { config, heap }: { readonly config: Record<string, number>; readonly heap: string },
+  { config, heap, hostOf = () => HOST }: KafkaOptions,
 ): Promise<KafkaNode[]> {
   const ports = await freePorts(2 * NODE_IDS.length);
-  const addresses = ports.map((port) => `${HOST}:${port}`);
   const nodes = NODE_IDS.map((id, i) => ({
     id,
-    listener: addresses[2 * i]!,
-    controller: addresses[2 * i + 1]!,
+    listener: `${hostOf(id)}:${ports[2 * i]}`,
+    controller: `${hostOf(id)}:${ports[2 * i + 1]}`,
     data: join(directory, `kafka-${id}`),
     configPath: join(directory, `kafka-${id}.properties`),
   }));

@@ -1,5 +1,6 @@
 /** Three brokers of Flotilla or Apache Kafka, with the controls that the faults need. */
 import { CliError } from '../../../src/cli/cli-error.ts';
+import type { BrokerNetwork } from '../../../test/support/broker-network.ts';
 import { ClusterProcesses, type ClusterOptions } from '../../../test/support/cluster-processes.ts';
 import { formatKafka } from '../../systems/kafka.ts';
 import type { ServerProcess } from '../../systems/server-process.ts';
@@ -23,15 +24,24 @@ export interface FlotillaBrokers extends Brokers {
   readonly cluster: ClusterProcesses;
 }
 
+interface FlotillaOptions extends ClusterOptions {
+  readonly wrapper?: readonly string[];
+  /** Without it, the brokers listen on the loopback address. */
+  readonly network?: BrokerNetwork;
+}
+
 export async function startFlotillaBrokers(
   directory: string,
-  { wrapper = [], ...options }: ClusterOptions & { readonly wrapper?: readonly string[] } = {},
+  { wrapper = [], network, ...options }: FlotillaOptions = {},
 ): Promise<FlotillaBrokers> {
   const disk = disksIn(directory, 'flotilla');
   const cluster = await ClusterProcesses.start({
     ...options,
     root: directory,
-    environmentOf: (nodeId) => ({ wrapper: [...disk(nodeId).wrapper, ...wrapper] }),
+    environmentOf: (nodeId) => ({
+      wrapper: [...(network?.wrapperOf(nodeId) ?? []), ...disk(nodeId).wrapper, ...wrapper],
+      ...(network && { host: network.hostOf(nodeId), settings: { 'allow.unauthenticated': true } }),
+    }),
   });
   return {
     cluster,
@@ -51,12 +61,19 @@ export async function startFlotillaBrokers(
 }
 
 /** Starts Kafka with its default settings. The brokers may not be ready yet when this resolves. */
-export async function startKafkaBrokers(directory: string): Promise<Brokers> {
+export async function startKafkaBrokers(
+  directory: string,
+  network: BrokerNetwork,
+): Promise<Brokers> {
   const disk = disksIn(directory, 'kafka');
-  const nodes = await formatKafka(directory, { config: {}, heap: '1G' });
+  const hostOf = (nodeId: number): string => network.hostOf(nodeId);
+  const nodes = await formatKafka(directory, { config: {}, heap: '1G', hostOf });
   const running = new Map<number, ServerProcess>();
   const start = (nodeId: number): void =>
-    void running.set(nodeId, nodes[nodeId - 1]!.start(disk(nodeId).wrapper));
+    void running.set(
+      nodeId,
+      nodes[nodeId - 1]!.start([...network.wrapperOf(nodeId), ...disk(nodeId).wrapper]),
+    );
   NODE_IDS.forEach(start);
   return {
     servers: nodes.map(({ listener }) => listener).join(','),

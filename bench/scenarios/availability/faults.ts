@@ -1,10 +1,13 @@
 /** The faults of the availability benchmark and of the soak test. */
+import { bothWays, type BrokerNetwork } from '../../../test/support/broker-network.ts';
 import { NODE_IDS, type Brokers } from './brokers.ts';
 
 export const SLOW_SYNC_MS = 700;
 
 export interface FaultContext {
   readonly brokers: Brokers;
+  /** The network of the brokers, which a fault with `needsNetwork` requires. */
+  readonly network?: BrokerNetwork;
   /** The broker that a fault of a single broker affects. */
   readonly victim: number;
   /** The brokers that a rolling restart includes. */
@@ -22,6 +25,7 @@ export interface Fault {
   readonly title: string;
   /** The duration in the benchmark. Undefined if the fault takes as long as the brokers need. */
   readonly seconds?: number;
+  readonly needsNetwork?: true;
   /** Causes the fault, and ends it again. */
   run(context: FaultContext): Promise<void>;
 }
@@ -31,26 +35,26 @@ export const FAULTS: readonly Fault[] = [
   {
     name: 'overload',
     title: 'Five times the sustainable load',
-    seconds: 15,
+    seconds: 10,
     run: (context) => context.overload(),
   },
   {
     name: 'slow-disk',
     title: 'One slow disk',
-    seconds: 15,
+    seconds: 10,
     run: (context) => slowDown([context.victim], context),
   },
   {
     name: 'slow-disks',
     title: 'All disks slow',
-    seconds: 20,
+    seconds: 15,
     run: (context) => slowDown(NODE_IDS, context),
   },
   {
     name: 'freeze',
     title: 'Frozen broker',
     // Longer than the 30 s after which Kafka's clients give up on a request.
-    seconds: 40,
+    seconds: 35,
     async run(context) {
       const pid = context.brokers.pid(context.victim);
       process.kill(pid, 'SIGSTOP');
@@ -58,6 +62,21 @@ export const FAULTS: readonly Fault[] = [
         await context.hold();
       } finally {
         process.kill(pid, 'SIGCONT');
+      }
+    },
+  },
+  {
+    name: 'isolate',
+    title: 'Isolated broker',
+    seconds: 35,
+    needsNetwork: true,
+    async run(context) {
+      const network = context.network!;
+      network.drop(bothWays(network.routesFrom(context.victim)));
+      try {
+        await context.hold();
+      } finally {
+        network.drop([]);
       }
     },
   },

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { CliError } from '../../../src/cli/cli-error.ts';
+import type { BrokerNetwork } from '../../../test/support/broker-network.ts';
 import type { JavaClient } from '../../compare/java-client.ts';
 import type { ClientOptions } from '../../compare/rows.ts';
 import { NODE_IDS, type Brokers } from './brokers.ts';
@@ -15,12 +16,13 @@ const OVERLOAD_FACTOR = 5;
 /** Small batches warm up the same code, without leaving gigabytes for the kernel to write back. */
 const WARM_UP_LOAD = { recordBytes: 100, 'batch.size': 2048 };
 const SUSTAINED_SECONDS = 10;
-const QUIET_SECONDS = 3;
+const QUIET_SECONDS = 2;
 const START_MS_MAX = 60_000;
 const RECOVERY_MS_MAX = 30_000;
 
 export interface MeasureOptions {
   readonly directory: string;
+  readonly network: BrokerNetwork;
   readonly faults: readonly Fault[];
   /** Multiplies the duration of the warm-up and of each fault. */
   readonly scale: number;
@@ -51,7 +53,7 @@ export async function measure(
   brokers: Brokers,
   { probeCommand, warmUpSeconds }: { probeCommand: readonly string[]; warmUpSeconds: number },
   java: JavaClient,
-  { directory, faults, scale, signal, log }: MeasureOptions,
+  { directory, network, faults, scale, signal, log }: MeasureOptions,
 ): Promise<SystemResult> {
   const send = (command: string, options: ClientOptions = {}): Promise<Record<string, number>> =>
     java.send(command, { servers: brokers.servers, ...options });
@@ -86,6 +88,7 @@ export async function measure(
     const startMs = Date.now();
     await fault.run({
       brokers,
+      network,
       victim: NODE_IDS.find((nodeId) => nodeId !== controller)!,
       restarted: NODE_IDS,
       hold: () => wait(seconds * scale),

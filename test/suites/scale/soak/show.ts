@@ -20,6 +20,7 @@ import { assertNone, percentile, showCount, showSeconds } from '../figures.ts';
 import { BURST_TOPIC, Churn, CHURN_TOPIC } from './churn.ts';
 import { trendsOf, type Sample } from './trends.ts';
 
+const LOCAL_FAULTS = FAULTS.filter(({ needsNetwork }) => !needsNetwork);
 const MINUTES = Number(process.env['SOAK_MINUTES'] ?? 30);
 /** This broker is never killed or restarted, because a restart would hide a leak. */
 const SURVIVOR = 3;
@@ -87,12 +88,12 @@ async function soak(directory: string, tell: (line: string) => void): Promise<st
 
   try {
     for (let round = 0; Date.now() - beginMs < MINUTES * 60_000; round += 1) {
-      const fault = FAULTS[round % FAULTS.length]!;
+      const fault = LOCAL_FAULTS[round % LOCAL_FAULTS.length]!;
       const victims = fault.name === 'kill' ? RESTARTED : NODE_IDS;
       const startMs = Date.now();
       await fault.run({
         brokers,
-        victim: victims[Math.floor(round / FAULTS.length) % victims.length]!,
+        victim: victims[Math.floor(round / LOCAL_FAULTS.length) % victims.length]!,
         restarted: RESTARTED,
         hold: () => sleep(FAULT_MS),
         overload: () => churn.burst(sleep(BURST_MS)),
