@@ -329,10 +329,14 @@
 # one machine.
 # remote.storage.url:
 
-# The address of an S3-compatible server. If it is not set, the broker uses Amazon's S3.
+# The address of an S3-compatible server. For a server that needs the bucket in its host name,
+# write https://{bucket}.host. If it is not set, the broker uses AWS_ENDPOINT_URL_S3 or
+# AWS_ENDPOINT_URL, and otherwise Amazon's S3. With NODE_USE_ENV_PROXY=1, Node 24 and later use
+# the proxy variables.
 # remote.storage.endpoint:
 
-# The region of the bucket. If it is not set, the broker uses AWS_REGION, and otherwise us-east-1.
+# The region of the bucket. If it is not set, the broker uses AWS_REGION or AWS_DEFAULT_REGION,
+# and otherwise us-east-1.
 # remote.storage.region:
 
 # A file with the keys for S3, in the format of ~/.aws/credentials. The broker uses its default

@@ -301,7 +301,7 @@ async function loadArchive(
   if (config.remoteStorageUrl === undefined) return undefined;
   const { Archiver } = await import('./features/archive/archiver.ts');
   const { checkNewArchiveLocation } = await import('./features/archive/startup-check.ts');
-  const { openObjectStore } = await import('./nodejs/object-stores/store-factory.ts');
+  const { endpointOf, openObjectStore } = await import('./nodejs/object-stores/store-factory.ts');
   const location = {
     url: config.remoteStorageUrl,
     endpoint: config.remoteStorageEndpoint,
@@ -311,7 +311,8 @@ async function loadArchive(
     kmsKeyId: config.remoteStorageKmsKeyId,
   };
   const probed = openObjectStore(location, process.env);
-  await checkNewArchiveLocation(probed, config, meta, nodeModules).finally(() => probed.close());
+  const effective = { ...config, remoteStorageEndpoint: endpointOf(location, process.env) };
+  await checkNewArchiveLocation(probed, effective, meta, nodeModules).finally(() => probed.close());
   return (modules) => new Archiver(openObjectStore(location, process.env), modules);
 }
 

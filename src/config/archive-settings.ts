@@ -7,7 +7,7 @@ export const ENDPOINT_FORMAT = 'an address such as https://host:9000, without a 
 
 const S3_URL = /^s3:\/\/[a-z0-9][a-z0-9.-]{1,62}(?:\/\w[\w.=-]*)*\/?$/;
 const FILE_URL = /^file:\/\/\/(?:[^?#%]|%20)+$/;
-const ENDPOINT = /^https?:\/\/(?:[\w.-]+|\[[\da-f:]+\])(?::\d{1,5})?\/?$/i;
+const ENDPOINT = /^https?:\/\/(?:(?:\{bucket\}\.)?[\w.-]+|\[[\da-f:]+\])(?::\d{1,5})?\/?$/i;
 
 export function isStoreUrl(text: string): boolean {
   return S3_URL.test(text) || FILE_URL.test(text);
@@ -26,7 +26,7 @@ export const ARCHIVE_SETTINGS = {
   'remote.storage.endpoint': {
     schema: z.string().refine(isEndpoint).describe(ENDPOINT_FORMAT),
     default: undefined,
-    doc: "The address of an S3-compatible server. If it is not set, the broker uses Amazon's S3.",
+    doc: "The address of an S3-compatible server. For a server that needs the bucket in its host name, write `https://{bucket}.host`. If it is not set, the broker uses `AWS_ENDPOINT_URL_S3` or `AWS_ENDPOINT_URL`, and otherwise Amazon's S3. With `NODE_USE_ENV_PROXY=1`, Node 24 and later use the proxy variables.",
   },
   'remote.storage.region': {
     schema: z
@@ -34,7 +34,7 @@ export const ARCHIVE_SETTINGS = {
       .regex(/^[\w-]{1,64}$/)
       .describe('a region such as eu-west-1'),
     default: undefined,
-    doc: 'The region of the bucket. If it is not set, the broker uses `AWS_REGION`, and otherwise us-east-1.',
+    doc: 'The region of the bucket. If it is not set, the broker uses `AWS_REGION` or `AWS_DEFAULT_REGION`, and otherwise us-east-1.',
   },
   'remote.storage.credentials.location': {
     schema: z.string().min(1),

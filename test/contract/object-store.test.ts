@@ -15,6 +15,11 @@ import { credentialsFrom } from '../../src/nodejs/object-stores/s3-credentials.t
 import { S3Store, type S3Options } from '../../src/nodejs/object-stores/s3-store.ts';
 import { MemoryBucket } from '../support/memory-bucket.ts';
 import { OBJECT_STORE_CASES } from './object-store.cases.ts';
+import { s3Mock, type Quirks } from '../support/s3-mock.ts';
+import { StoreMisconfigured, type ObjectStore } from '../../src/platform/object-store.ts';
+import { openObjectStore } from '../../src/nodejs/object-stores/store-factory.ts';
+import { withStore } from '../../src/cli/restore/archive-location-options.ts';
+import { purgeTopic } from '../../src/features/archive/format/purge.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'flotilla-store-'));
 const bucket = new MemoryBucket();
@@ -84,17 +89,83 @@ describe('the S3 client', () => {
 
   test('passes the startup check on a server that throttles every other write', async () => {
     let puts = 0;
-    const store = await storeAt(({ method, url, headers }, response) => {
-      const isConditional = 'if-match' in headers || 'if-none-match' in headers;
-      if (method === 'PUT' && ++puts % 2 === 0)
-        response.writeHead(429, { 'retry-after': '0' }).end();
-      else if (method === 'PUT') response.writeHead(isConditional ? 412 : 200, { etag: 'e' }).end();
-      else if (url!.includes('?'))
-        response.end('<IsTruncated>false</IsTruncated></ListBucketResult>');
-      else response.writeHead(404).end('<Error><Code>NoSuchKey</Code></Error>');
-    });
-    await probeStore(store, 'cluster', 1);
-    expect(puts).toBe(5);
+    const faultOf = (method: string) =>
+      method === 'PUT' && ++puts % 2 === 0 ? ([429, ''] as const) : undefined;
+    await probeStore(await storeAt(s3Mock({ faultOf })), 'cluster', 1);
+    expect(puts).toBeGreaterThan(5);
+  });
+
+  test('updates objects on a server that takes an ETag only without its quotes', async () => {
+    const objects = new Map<string, Uint8Array>();
+    const server = s3Mock({ ifMatch: 'bare' }, objects);
+    await probeStore(await storeAt(server), 'cluster', 1);
+    expect(objects.size).toBe(0);
+    // A broker that has restarted skips the startup check.
+    const store = await storeAt(server);
+    const ifMatch = (await store.put('head', [Uint8Array.of(1)]))!;
+    expect(await store.put('head', [Uint8Array.of(2)], { ifMatch })).toBeDefined();
+    expect(await store.put('head', [Uint8Array.of(3)], { ifMatch })).toBeUndefined();
+  });
+
+  const NO_DECRYPT =
+    '<Code>AccessDenied</Code><Message>KEYID is not authorized to perform: kms:Decrypt</Message>';
+  test.each<[Quirks, RegExp]>([
+    [{ ifMatch: 'never' }, /rejects a conditional write whose condition holds/],
+    [{ ifMatch: 'bare is ignored' }, /ignores conditional writes/],
+    [{ listsNothing: true }, /does not list a new object/],
+    [
+      {
+        faultOf: (method, key) =>
+          method === 'GET' && key.includes('probe') ? [403, NO_DECRYPT] : undefined,
+      },
+      /\(AccessDenied: \*\*\* is not authorized to perform: kms:Decrypt\); allow the keys kms:Decrypt$/,
+    ],
+  ])(
+    'fails the startup check on a server that could not hold an archive (%j)',
+    async (quirks, reason) => {
+      const check = probeStore(await storeAt(s3Mock(quirks)), 'cluster', 1);
+      await expect(check).rejects.toThrow(reason);
+      await expect(check).rejects.toBeInstanceOf(StoreMisconfigured);
+    },
+  );
+
+  test.each([
+    [{}, 'https://bucket.s3.us-east-1.amazonaws.com'],
+    [{ AWS_DEFAULT_REGION: 'eu-west-1' }, 'https://bucket.s3.eu-west-1.amazonaws.com'],
+    [
+      { AWS_REGION: 'eu-west-2', AWS_DEFAULT_REGION: 'eu-west-1' },
+      'https://bucket.s3.eu-west-2.amazonaws.com',
+    ],
+    [{ AWS_ENDPOINT_URL: 'https://all.test' }, 'https://all.test/bucket'],
+    [
+      { AWS_ENDPOINT_URL: 'https://all.test', AWS_ENDPOINT_URL_S3: 'https://s3.test/' },
+      'https://s3.test/bucket',
+    ],
+    [{ AWS_ENDPOINT_URL: 'https://{bucket}.all.test' }, 'https://bucket.all.test'],
+  ])('derives the address of the bucket from %j, without connecting', (environment, bucketUrl) => {
+    expect(openObjectStore({ url: 's3://bucket' }, environment)).toMatchObject({ bucketUrl });
+    const own = openObjectStore({ url: 's3://bucket', endpoint: 'https://own.test' }, environment);
+    expect(own).toMatchObject({ bucketUrl: 'https://own.test/bucket' });
+  });
+
+  test('lets a purge finish on a server that fails every third request, but not without permission', async () => {
+    let [requests, isDenied] = [0, false];
+    const objects = new Map(Array.from({ length: 6 }, (_, n) => [`c/t/0/${n}`, new Uint8Array()]));
+    const faultOf = () => {
+      if (isDenied) return [403, '<Code>AccessDenied</Code>'] as const;
+      return requests++ % 3 === 0 ? ([503, '<Code>SlowDown</Code>'] as const) : undefined;
+    };
+    const { origin: endpoint } = new URL((await storeAt(s3Mock({ faultOf }, objects))).bucketUrl);
+    const credentialsFile = join(directory, 'keys');
+    writeFileSync(credentialsFile, 'aws_access_key_id = a\naws_secret_access_key = b\n');
+    const purge = async (store: ObjectStore): Promise<void> => {
+      await purgeTopic(store, 'c', { topicId: 't', partitionCount: 1 });
+      isDenied = true;
+      await store.delete('other');
+    };
+    const location = { from: 's3://bucket', endpoint, credentialsFile };
+    await expect(withStore(location, purge, { mayDelete: true })).rejects.toThrow(/status 403/);
+    expect(objects.size).toBe(0);
   });
 
   test('meets a bucket policy that requires encryption headers, and otherwise names the setting', async () => {

@@ -36,6 +36,7 @@ export class MemoryBucket {
   /** Called after each change. */
   changed: (key: string) => void = () => undefined;
   ignoresConditions = false;
+  rejectsUpdates = false;
   private writes = 0;
 
   keys(prefix = ''): string[] {
@@ -61,6 +62,7 @@ export class MemoryBucket {
       put: (key, chunks, condition) =>
         send('put', key, () => {
           const expected = typeof condition === 'object' ? condition.ifMatch : undefined;
+          if (expected !== undefined && this.rejectsUpdates) return undefined;
           const isChecked = condition !== undefined && !this.ignoresConditions;
           if (isChecked && this.objects.get(key)?.etag !== expected) return undefined;
           const etag = String(++this.writes);

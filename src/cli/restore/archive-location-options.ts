@@ -4,7 +4,11 @@ import { NewerFormat } from '../../features/archive/format/metadata-file-format.
 import { ArchiveDamage } from '../../features/archive/format/stored-partition.ts';
 import { ENDPOINT_FORMAT, isEndpoint } from '../../config/archive-settings.ts';
 import { MetadataTooNew } from '../../metadata/records.ts';
-import { ObjectStoreError, type ObjectStore } from '../../platform/object-store.ts';
+import {
+  ObjectStoreError,
+  type ObjectStore,
+  StoreMisconfigured,
+} from '../../platform/object-store.ts';
 import { CliError } from '../cli-error.ts';
 import { retrying } from '../connect/cluster-client.ts';
 import { installNatives } from '../native-modules.ts';
@@ -18,6 +22,7 @@ export interface SourceOptions {
 }
 
 const RETRY_MS_MAX = 120_000;
+const FIRST_RETRY_MS_MAX = 1000;
 
 export function addSourceOptions(command: Command): Command {
   return command
@@ -25,7 +30,10 @@ export function addSourceOptions(command: Command): Command {
       '--from <url>',
       'the remote.storage.url of the archive: s3://... or file:///...',
     )
-    .option('--endpoint <url>', "the address of an S3-compatible server (default: Amazon's S3)")
+    .option(
+      '--endpoint <url>',
+      "the address of an S3-compatible server (env AWS_ENDPOINT_URL; default: Amazon's S3)",
+    )
     .option('--region <region>', 'the region of the bucket (env AWS_REGION)', parseRegion)
     .option(
       '--credentials-file <path>',
@@ -55,7 +63,7 @@ export async function withStore<T>(
   let store: ObjectStore | undefined;
   try {
     store = openObjectStore({ ...location, url }, process.env);
-    return await use(mayDelete ? store : readOnly(store));
+    return await use(withRetries(store, mayDelete));
   } catch (error) {
     const kinds = [ObjectStoreError, ArchiveDamage, NewerFormat, MetadataTooNew];
     if (!kinds.some((kind) => error instanceof kind)) throw error;
@@ -68,16 +76,15 @@ export async function withStore<T>(
 }
 
 /**
- * Returns a read-only wrapper for the store. Until the first request succeeds, failures are not
- * retried, so that a wrong command-line option is reported immediately. After that, failed requests
- * are retried.
+ * Wraps the store so that it retries, and never writes. Until a request has succeeded, it gives up
+ * quickly, so that a wrong command-line option is reported at once.
  */
-function readOnly(store: ObjectStore): ObjectStore {
+function withRetries(store: ObjectStore, mayDelete: boolean): ObjectStore {
   let hasWorked = false;
-  const read = async <T>(request: () => Promise<T>): Promise<T> => {
+  const send = async <T>(request: () => Promise<T>, retriesRefusals = hasWorked): Promise<T> => {
     const result = await retrying(request, {
-      giveUpAfterMs: RETRY_MS_MAX,
-      mayRepeat: () => hasWorked,
+      giveUpAfterMs: hasWorked ? RETRY_MS_MAX : FIRST_RETRY_MS_MAX,
+      mayRepeat: (error) => retriesRefusals || !(error instanceof StoreMisconfigured),
     });
     hasWorked = true;
     return result;
@@ -85,10 +92,11 @@ function readOnly(store: ObjectStore): ObjectStore {
   const reject = () => Promise.reject(new ObjectStoreError('the archive is open for reading only'));
   return {
     url: store.url,
-    get: (key, range) => read(() => store.get(key, range)),
-    list: (prefix, after) => read(() => store.list(prefix, after)),
+    get: (key, range) => send(() => store.get(key, range)),
+    list: (prefix, after) => send(() => store.list(prefix, after)),
     put: reject,
-    delete: reject,
+    // Keys that can read may lack the permission to delete, which no retry changes.
+    delete: mayDelete ? (key) => send(() => store.delete(key), false) : reject,
     close: () => store.close(),
   };
 }

@@ -145,7 +145,14 @@ export class ManifestCache {
   }
 
   async commit(update: ManifestUpdate): Promise<StoredHead> {
-    const written = await this.write(() => update.commit());
+    const written = await this.write(async () => {
+      const stored = await update.commit();
+      if (stored !== undefined || (await this.stored.readHead()).etag !== update.base.etag)
+        return stored;
+      throw new ObjectStoreError(
+        'the server rejected a conditional write, although the head has not changed',
+      );
+    });
     const { causes, retainedAtMs, base } = update;
     const gap = written.head.gaps?.at(-1);
     if (gap !== undefined && gap.from >= base.head.end) {

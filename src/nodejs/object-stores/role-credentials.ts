@@ -19,10 +19,15 @@ const ROLE_VARIABLES = [
 export function roleCredentials(region: string): () => Promise<S3Credentials> {
   let loading: ReturnType<typeof loadProvider> | undefined;
   let hasWorked = false;
+  // After a failed refresh, the provider only warns, and keeps returning the old keys.
+  let warning: string | undefined;
+  const warn = (text: unknown): void => void (warning = String(text));
   return async () => {
-    const provider = await (loading ??= loadProvider(region));
+    const provider = await (loading ??= loadProvider(region, warn));
     try {
-      const { accessKeyId, secretAccessKey, sessionToken } = await provider();
+      const { accessKeyId, secretAccessKey, sessionToken, expiration } = await provider();
+      const isExpired = expiration !== undefined && expiration.getTime() <= Date.now();
+      if (isExpired && warning !== undefined) throw new Error(`they have expired. ${warning}`);
       hasWorked = true;
       return { accessKeyId, secretAccessKey, ...(sessionToken ? { sessionToken } : {}) };
     } catch (error) {
@@ -36,7 +41,7 @@ export function roleCredentials(region: string): () => Promise<S3Credentials> {
   };
 }
 
-async function loadProvider(region: string) {
+async function loadProvider(region: string, warn: (text: unknown) => void) {
   const { defaultProvider } = await import('@aws-sdk/credential-provider-node').catch(
     (error: unknown) => {
       const isMissing = (error as { code?: unknown }).code === 'ERR_MODULE_NOT_FOUND';
@@ -51,7 +56,9 @@ async function loadProvider(region: string) {
     requestTimeout: STS_TIMEOUT_MS,
     throwOnRequestTimeout: true,
   };
-  return defaultProvider({ clientConfig: { region, requestHandler } });
+  const ignore = (): void => undefined;
+  const logger = { debug: ignore, info: ignore, error: ignore, warn };
+  return defaultProvider({ logger, clientConfig: { region, requestHandler } });
 }
 
 /** True if STS does not let this identity assume the role. */

@@ -19,13 +19,13 @@ import {
   type StoredObject,
 } from '../../platform/object-store.ts';
 import type { S3Credentials } from './s3-credentials.ts';
-import { errorCodeOf, parseListPage, type ListPage } from './s3-xml.ts';
+import { errorCodeOf, parseListPage, type ListPage, errorMessageOf } from './s3-xml.ts';
 
 export interface S3Options {
   readonly bucket: string;
   /** The prefix of every object key. It is either empty or ends with a slash. */
   readonly prefix: string;
-  /** The URL of an S3-compatible server. Undefined for Amazon S3 itself. */
+  /** The URL of an S3-compatible server, whose host may start with `{bucket}`. Undefined for Amazon S3. */
   readonly endpoint: string | undefined;
   readonly region: string;
   readonly credentials: () => Promise<S3Credentials>;
@@ -42,6 +42,8 @@ interface Response {
   readonly retryAfter: string | undefined;
   readonly date: string | undefined;
   readonly body: Buffer;
+  /** The keys that signed the request. An error response may quote them. */
+  readonly credentials: S3Credentials;
 }
 
 const TIMEOUT_MS = 60_000;
@@ -64,6 +66,7 @@ const HINTS: Readonly<Record<string, string>> = {
   AccessDenied: 'allow the keys to get, put, delete and list objects',
   InvalidAccessKeyId: 'check the access key id',
   SignatureDoesNotMatch: 'check the secret access key',
+  ExpiredToken: 'renew AWS_SESSION_TOKEN, or check that the keys of the IAM role can be refreshed',
   RequestTimeTooSkewed: 'correct the clock of this machine',
   NoSuchBucket: 'create the bucket, or correct the URL',
   NotImplemented: 'use a server that supports conditional writes',
@@ -76,13 +79,15 @@ const ENCRYPTION_HINT = ', and set remote.storage.encryption if the bucket polic
 export class S3Store implements ObjectStore {
   readonly url: string;
   private readonly options: S3Options;
-  private readonly bucketUrl: string;
+  readonly bucketUrl: string;
   private readonly transport: typeof http | typeof https;
   private readonly agent: http.Agent;
   private readonly signingKeys = new Map<string, ArrayBuffer>();
   private readonly closing = new AbortController();
   /** How far the server's clock is ahead. It is measured when the server rejects a request's time. */
   private clockSkewMs = 0;
+  /** Whether the server takes an ETag only without its quotes, as Ceph does. Undefined until known. */
+  private needsBareEtags: boolean | undefined;
 
   constructor(options: S3Options) {
     this.options = options;
@@ -91,7 +96,11 @@ export class S3Store implements ObjectStore {
     this.transport = this.bucketUrl.startsWith('https:') ? https : http;
     // Close idle connections after 4 seconds. S3 closes them after a few seconds, and a request
     // fails if it reuses a connection that S3 has just closed.
-    this.agent = new this.transport.Agent({ keepAlive: true, timeout: 4000 });
+    const idle = { keepAlive: true, timeout: 4000 };
+    // Node gives the proxy variables to its global agent only, if NODE_USE_ENV_PROXY is set.
+    const { proxyEnv } =
+      (this.transport.globalAgent as { options?: { proxyEnv?: NodeJS.ProcessEnv } }).options ?? {};
+    this.agent = new this.transport.Agent({ ...idle, ...(proxyEnv && { proxyEnv }) });
     // Every throttled request listens to the signal.
     setMaxListeners(0, this.closing.signal);
   }
@@ -110,6 +119,24 @@ export class S3Store implements ObjectStore {
     key: string,
     chunks: readonly Uint8Array[],
     condition?: PutCondition,
+  ): Promise<string | undefined> {
+    if (typeof condition !== 'object') return this.putOnce(key, chunks, condition);
+    const bare = { ifMatch: condition.ifMatch.replaceAll('"', '') };
+    const { needsBareEtags } = this;
+    const etag = await this.putOnce(key, chunks, needsBareEtags === true ? bare : condition);
+    if (etag !== undefined) this.needsBareEtags ??= false;
+    if (etag !== undefined || needsBareEtags !== undefined) return etag;
+    // Only a condition that holds is tried again, in case a server ignores one without quotes.
+    if ((await this.get(key))?.etag !== condition.ifMatch) return undefined;
+    const second = await this.putOnce(key, chunks, bare);
+    if (second !== undefined) this.needsBareEtags = true;
+    return second;
+  }
+
+  private async putOnce(
+    key: string,
+    chunks: readonly Uint8Array[],
+    condition: PutCondition | undefined,
   ): Promise<string | undefined> {
     // Some servers accept a wrong x-amz-checksum-crc32c, but all of them verify Content-MD5.
     const headers: Record<string, string> = {
@@ -191,10 +218,11 @@ export class S3Store implements ObjectStore {
     unsigned: Record<string, string>,
     chunks: readonly Uint8Array[],
   ): Promise<Response> {
-    const { region, credentials, timeoutMs = TIMEOUT_MS } = this.options;
+    const { region, timeoutMs = TIMEOUT_MS } = this.options;
+    const credentials = await this.options.credentials();
     if (this.signingKeys.size > SIGNING_KEYS_MAX) this.signingKeys.clear();
     const { url, headers } = await new AwsV4Signer({
-      ...(await credentials()),
+      ...credentials,
       method,
       url: `${this.bucketUrl}/${path}`,
       headers: unsigned,
@@ -222,7 +250,10 @@ export class S3Store implements ObjectStore {
         request.on('error', reject);
         request.on('response', (response) => {
           progressed();
-          readResponse(response, progressed).then(resolve, reject);
+          readResponse(response, progressed).then(
+            (read) => resolve({ ...read, credentials }),
+            reject,
+          );
         });
         writeBody(request, chunks, progressed).catch(reject);
       });
@@ -254,7 +285,10 @@ async function md5Of(chunks: readonly Uint8Array[]): Promise<string> {
 }
 
 function bucketUrlOf({ bucket, endpoint, region }: S3Options): string {
-  if (endpoint !== undefined) return `${endpoint.replace(/\/$/, '')}/${bucket}`;
+  if (endpoint !== undefined) {
+    const server = endpoint.replace(/\/$/, '');
+    return server.includes('{bucket}') ? server.replace('{bucket}', bucket) : `${server}/${bucket}`;
+  }
   const host = `s3.${region}.amazonaws.com`;
   // Put a bucket name that contains dots in the path instead of the host name, because Amazon's
   // wildcard TLS certificate would not match that host name.
@@ -288,7 +322,7 @@ async function writeBody(
 async function readResponse(
   response: http.IncomingMessage,
   progressed: () => void,
-): Promise<Response> {
+): Promise<Omit<Response, 'credentials'>> {
   const chunks: Buffer[] = [];
   let length = 0;
   for await (const chunk of response as AsyncIterable<Buffer>) {
@@ -319,12 +353,21 @@ function isNoSuchKey({ status, body }: Response): boolean {
   return status === 404 && errorCodeOf(body.toString()) === 'NoSuchKey';
 }
 
-function rejection(method: string, { status, body }: Response): ObjectStoreError {
-  const code = errorCodeOf(body.toString('utf8', 0, 4096));
-  const detail = code === undefined ? '' : ` (${code})`;
-  const hint = code !== undefined && Object.hasOwn(HINTS, code) ? `; ${HINTS[code]}` : '';
-  const isDeniedWrite = method === 'PUT' && code === 'AccessDenied';
-  const message = `a ${method} request failed with status ${status}${detail}${hint}${isDeniedWrite ? ENCRYPTION_HINT : ''}`;
+function rejection(method: string, { status, body, credentials }: Response): ObjectStoreError {
+  const xml = body.toString('utf8', 0, 4096);
+  const code = errorCodeOf(xml);
+  const explanation = errorMessageOf(xml, Object.values(credentials));
+  const detail = [code, explanation].filter(Boolean).join(': ');
+  const hint = hintOf(method, code, explanation);
+  const message = `a ${method} request failed with status ${status}${detail && ` (${detail})`}${hint && `; ${hint}`}`;
   const isPermanent = MISCONFIGURED_STATUSES.has(status) && code !== 'RequestTimeout';
   return isPermanent ? new StoreMisconfigured(message) : new ObjectStoreError(message);
+}
+
+function hintOf(method: string, code = '', explanation = ''): string {
+  if (code !== 'AccessDenied') return Object.hasOwn(HINTS, code) ? HINTS[code]! : '';
+  // The server has named what is missing, and a guess would contradict it.
+  const [action] = /\b(?:kms|s3):[A-Z]\w+/.exec(explanation) ?? [];
+  if (action !== undefined && action !== 's3:PutObject') return `allow the keys ${action}`;
+  return `${HINTS[code]}${method === 'PUT' ? ENCRYPTION_HINT : ''}`;
 }

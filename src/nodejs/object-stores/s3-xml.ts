@@ -7,6 +7,10 @@ export interface ListPage {
   readonly token: string | undefined;
 }
 
+const MESSAGE_LENGTH_MAX = 600;
+/** Replacing a shorter key would garble ordinary words. */
+const SECRET_LENGTH_MIN = 5;
+
 const ENTITIES: Readonly<Record<string, string>> = {
   amp: '&',
   lt: '<',
@@ -35,9 +39,20 @@ export function parseListPage(xml: string): ListPage {
   return { keys, token };
 }
 
-/** Returns only the code, because the rest of an error response may contain the access key id. */
 export function errorCodeOf(xml: string): string | undefined {
   return /<Code>([\w.]{1,64})<\/Code>/.exec(xml)?.[1];
+}
+
+/** The server's own explanation, on one line and without `secrets`, which it may quote. */
+export function errorMessageOf(xml: string, secrets: readonly string[]): string | undefined {
+  const [text] = textsOf(xml, 'Message');
+  const words = secrets.filter((secret) => secret.length >= SECRET_LENGTH_MIN);
+  return words
+    .reduce((left, secret) => left?.replaceAll(secret, '***'), text as string | undefined)
+    ?.replaceAll(/[\s\p{Cc}]+/gu, ' ')
+    .trim()
+    .replace(/\.$/, '')
+    .slice(0, MESSAGE_LENGTH_MAX);
 }
 
 function textsOf(xml: string, tag: string): string[] {

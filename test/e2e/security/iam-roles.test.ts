@@ -113,6 +113,18 @@ test('an outage of STS is transient, but a denied role is a misconfiguration', a
   await expect(open().get('a')).rejects.toBeInstanceOf(StoreMisconfigured);
 });
 
+test('keys that could not be refreshed fail with the reason once they have expired', async () => {
+  const { mock, open } = await startMock('web identity');
+  const warn = vi.spyOn(console, 'warn');
+  const store = open();
+  await store.get('a');
+  mock.status = 503;
+  vi.useFakeTimers({ toFake: ['Date'], now: Date.now() + 2 * 3_600_000 });
+  onTestFinished(() => void vi.useRealTimers());
+  await expect(store.get('a')).rejects.toThrow(/they have expired.*ServiceUnavailable/);
+  expect(warn).not.toHaveBeenCalled();
+});
+
 test('having neither keys nor a role is a misconfiguration', async () => {
   const { open } = await startMock();
   await expect(open().get('a')).rejects.toBeInstanceOf(StoreMisconfigured);
