@@ -3,7 +3,7 @@ import { endBySignal } from '../nodejs/exit-by-signal.ts';
 import { Interrupted } from './shutdown-signals.ts';
 import { buildProgram, helpCommandFor } from './command-registry.ts';
 import { renderError } from './output/render-error.ts';
-import { isOutputPending, OutputClosed, printNotice } from './output/stdout.ts';
+import { isOutputPending, OutputClosed, printLines } from './output/stdout.ts';
 
 async function main(): Promise<number> {
   const words = process.argv.slice(2);
@@ -18,7 +18,7 @@ async function main(): Promise<number> {
       isDebug: process.env['FLOTILLA_DEBUG'] === '1',
       helpCommand: helpCommandFor(program, words),
     });
-    if (text !== '') printNotice(text);
+    if (text !== '') printLines(text);
     return exitCode;
   }
 }

@@ -8,7 +8,7 @@ import {
   retrying,
   retryingAtStart,
 } from './connect/cluster-client.ts';
-import { printNotice, writeOutput } from './output/stdout.ts';
+import { printLines, writeOutput } from './output/stdout.ts';
 import { renderJson, renderTable, type Column, type OutputFormat } from './output/table.ts';
 import { withCommandName } from './output/command-name.ts';
 
@@ -62,7 +62,7 @@ export async function printResult(
  * output has only the document from `printJson` or `printResult`.
  */
 export async function printStep({ format }: FormatOption, text: string): Promise<void> {
-  if (format === 'json') printNotice(text.trimEnd());
+  if (format === 'json') printLines(text.trimEnd());
   else await writeOutput(`${withCommandName(text.trimEnd())}\n`);
 }
 

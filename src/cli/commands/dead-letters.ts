@@ -162,7 +162,7 @@ function addChange(command: Command, action: Action): void {
         return { ...found, warning: checked };
       });
       if (options.dryRun === true) await printRows(options.format, COLUMNS, letters);
-      if (warning !== undefined) printNotice(oneLine(warning));
+      if (warning !== undefined) printNotice(warning);
       if (options.dryRun === true)
         return printNotice(`${action.refused.slice(0, -1)}: this is a dry run.`);
       const question = `${action.verb} ${countOf(letters.length, 'dead letter')}?`;

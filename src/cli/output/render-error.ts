@@ -7,6 +7,7 @@ import { CommanderError } from 'commander';
 import type { ErrorName } from '../../model/errors.ts';
 import { CliError } from '../cli-error.ts';
 import { splitStep } from '../error-hint.ts';
+import { oneLine } from './table.ts';
 
 export interface RenderedError {
   /** The error text to print. Empty if help was shown and there is nothing more to print. */
@@ -128,9 +129,9 @@ function asOneSentence(message: string): string {
 }
 
 function formatError(sentence: string, next?: string, exitCode = 1): RenderedError {
-  const oneLine = sentence.replaceAll(/\s*\n\s*/g, ' ').trim();
-  const ended = /[.?!)]$/.test(oneLine) ? oneLine : `${oneLine}.`;
-  const text = next === undefined ? `Error: ${ended}` : `Error: ${ended}\nNext: ${next}`;
+  const joined = oneLine(sentence.replaceAll(/\s*\n\s*/g, ' ').trim());
+  const ended = /[.?!)]$/.test(joined) ? joined : `${joined}.`;
+  const text = next === undefined ? `Error: ${ended}` : `Error: ${ended}\nNext: ${oneLine(next)}`;
   return { text, exitCode };
 }
 

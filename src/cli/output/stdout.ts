@@ -8,6 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { isatty } from 'node:tty';
 import { promisify } from 'node:util';
 import { withCommandName } from './command-name.ts';
+import { oneLine } from './table.ts';
 
 const writeSome = promisify(write);
 
@@ -64,10 +65,18 @@ async function writeFrom(bytes: Uint8Array, at: number): Promise<number> {
   }
 }
 
-/** Prints progress, notices and counts to stderr, so that they never mix with the data. */
+/**
+ * Prints progress, notices and counts to stderr, so that they never mix with the data. A notice may
+ * quote names that clients chose, so its control characters are replaced, line breaks included.
+ */
 export function printNotice(line: string): void {
+  printLines(oneLine(line));
+}
+
+/** Prints a table or an error to stderr. Its line breaks must be the command's own. */
+export function printLines(text: string): void {
   try {
-    process.stderr.write(`${withCommandName(line)}\n`);
+    process.stderr.write(`${withCommandName(text).split('\n').map(oneLine).join('\n')}\n`);
   } catch {
     // Ignore the error if stderr is closed. The command must keep writing its data to stdout.
   }

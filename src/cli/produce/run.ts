@@ -14,7 +14,7 @@ import {
 import { compressorOf } from '../batch-compression.ts';
 import { unlessInterrupted } from '../shutdown-signals.ts';
 import { installNatives } from '../native-modules.ts';
-import { printNotice } from '../output/stdout.ts';
+import { printNotice, printLines } from '../output/stdout.ts';
 import { findTopic } from '../find-topic.ts';
 import type { Encoding } from './stdin-encoding.ts';
 import { LineProducer } from './line-producer.ts';
@@ -82,7 +82,7 @@ export async function runProduce(run: ProduceRun): Promise<number> {
     );
   }
   const compress = await compressorOf(options.compression ?? 'none');
-  const { partitionCount, messageBytesMax, needsKeys } = await unlessInterrupted(
+  const { partitionCount, messageBytesMax, needsKeys, retentionMs } = await unlessInterrupted(
     readLimits(client, topic, partition),
     interrupted,
   );
@@ -93,7 +93,10 @@ export async function runProduce(run: ProduceRun): Promise<number> {
     );
   }
   const report = new ProduceReport(topic, options.acks, printAboveProgress);
-  const traces = options.trace === true ? new TraceReport(printAboveProgress) : undefined;
+  const traces =
+    options.trace === true
+      ? new TraceReport((text) => printAboveProgress(text, printLines))
+      : undefined;
   const producer = new LineProducer({
     kafka: await run.kafka(),
     topic,
@@ -131,6 +134,8 @@ export async function runProduce(run: ProduceRun): Promise<number> {
       messageBytesMax,
       isCompressed: compress !== undefined,
       stopsOnError: options.stopOnError === true,
+      topic,
+      retentionMs,
       printNotice: printAboveProgress,
     };
     await Promise.race([readInput(pumping, producer, report), watch.givenUp]);
@@ -147,11 +152,18 @@ export async function runProduce(run: ProduceRun): Promise<number> {
   return interrupted.aborted ? 130 : 0;
 }
 
+interface Rules {
+  readonly messageBytesMax: number;
+  readonly needsKeys: boolean;
+  /** -1 if records do not expire, or if the config cannot be read. */
+  readonly retentionMs: number;
+}
+
 async function readLimits(
   client: ClusterClient,
   topic: string,
   partition: number | undefined,
-): Promise<{ partitionCount: number; messageBytesMax: number; needsKeys: boolean }> {
+): Promise<{ partitionCount: number } & Rules> {
   const read = async (broker: BrokerApi) => {
     const found = await findTopic(broker, topic, partition);
     return { partitionCount: found.partitions.length, ...(await readRules(broker, topic)) };
@@ -164,21 +176,21 @@ async function readLimits(
  * to describe the topic's configs gets the default limit. The broker still rejects batches above
  * the real limit.
  */
-async function readRules(
-  broker: BrokerApi,
-  topic: string,
-): Promise<{ messageBytesMax: number; needsKeys: boolean }> {
+async function readRules(broker: BrokerApi, topic: string): Promise<Rules> {
   const configs = await broker.describeTopicConfig(topic).catch((error: unknown) => {
     if (error instanceof BrokerError && error.errorName === 'TOPIC_AUTHORIZATION_FAILED') return [];
     throw error;
   });
   const valueOf = (name: string) => configs.find((config) => config.name === name)?.value;
   const needsKeys = valueOf('cleanup.policy')?.includes('compact') === true;
+  const isDeleted = valueOf('cleanup.policy')?.includes('delete') === true;
+  const retentionMs = isDeleted ? Number(valueOf('retention.ms') ?? -1) : -1;
   const messageBytesMax = valueOf('max.message.bytes');
-  if (messageBytesMax !== undefined) return { messageBytesMax: Number(messageBytesMax), needsKeys };
+  if (messageBytesMax !== undefined)
+    return { messageBytesMax: Number(messageBytesMax), needsKeys, retentionMs };
   // Loaded lazily, because the module is slow to load.
   const { SETTINGS } = await import('../../config/settings.ts');
-  return { messageBytesMax: SETTINGS['message.max.bytes'].default, needsKeys };
+  return { messageBytesMax: SETTINGS['message.max.bytes'].default, needsKeys, retentionMs };
 }
 
 const CLEAR_LINE = '\r\u001b[K';
@@ -187,8 +199,9 @@ const CLEAR_LINE = '\r\u001b[K';
  * Prints a message without garbling the progress line. It clears that line first, and the next
  * progress update redraws it below the message.
  */
-function printAboveProgress(line: string): void {
-  printNotice(process.stderr.isTTY ? `${CLEAR_LINE}${line}` : line);
+function printAboveProgress(line: string, print = printNotice): void {
+  if (process.stderr.isTTY) process.stderr.write(CLEAR_LINE);
+  print(line);
 }
 
 function showProgress(report: ProduceReport): () => void {

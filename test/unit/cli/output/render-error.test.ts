@@ -1,7 +1,7 @@
 // Goal: the CLI prints an error as one sentence, usually followed by a suggested next step. It
 // prints a stack trace only in debug mode.
 // Method: render each kind of error and check the resulting text.
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { CliError } from '../../../../src/cli/cli-error.ts';
 import { buildProgram, helpCommandFor } from '../../../../src/cli/command-registry.ts';
 import { renderError } from '../../../../src/cli/output/render-error.ts';
@@ -9,6 +9,7 @@ import { invariant } from '../../../../src/base/invariant.ts';
 import { unknownTopic } from '../../../../src/cluster/topic-errors.ts';
 import { BrokerError } from '../../../../src/model/errors.ts';
 import { DiskFault } from '../../../../src/platform/disk.ts';
+import { printNotice } from '../../../../src/cli/output/stdout.ts';
 
 const text = (error: unknown) => renderError(error).text;
 
@@ -113,4 +114,15 @@ test('usage errors are rendered in the same format as other errors', async () =>
   );
   expect((await usage('leadres')).text).toContain('Did you mean leaders?');
   expect((await usage('dev', '--brokers', '0')).text).toContain('from 1 to 9');
+});
+
+test('a name that a client chose cannot control the terminal through an error or a notice', () => {
+  const group = 'g\u001b[31m\r\nFAKE LINE';
+  expect(text(new CliError(`The group ${group} is in use.`, `stop ${group}`))).toBe(
+    'Error: The group g?[31m FAKE LINE is in use.\nNext: stop g?[31m??FAKE LINE',
+  );
+  const stderr = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+  printNotice(`The group ${group} is in use.`);
+  expect(stderr.mock.calls).toEqual([['The group g?[31m??FAKE LINE is in use.\n']]);
+  stderr.mockRestore();
 });
