@@ -7,6 +7,8 @@ export interface ArchiveStatus {
   readonly lagMs: number;
   /** The number of partitions whose uploads have stopped until an operator acts. */
   readonly stoppedPartitions: number;
+  /** The first of those that `archive repair` can resume, as `topic/partition`. */
+  readonly diverged?: readonly string[] | undefined;
   /**
    * The age of the newest catalog, a periodic snapshot of everything that a restore needs besides
    * the records. Only the controller reports it.
@@ -28,7 +30,8 @@ export interface ArchiveProblem {
 export type ArchiveRepair =
   | { readonly kind: 'none' }
   | { readonly kind: 'gap'; readonly from: number; readonly to: number }
-  | ({ readonly kind: 'cut' } & DroppedRange)
+  /** `generation` is the URL of the archive that keeps the range. Older brokers drop it instead. */
+  | ({ readonly kind: 'cut'; readonly generation?: string } & DroppedRange)
   | ({ readonly kind: 'reset'; readonly logStartOffset: number } & DroppedRange)
   /** A reset of a head that is missing or corrupt. */
   | { readonly kind: 'unreadable'; readonly logStartOffset: number };

@@ -1,6 +1,7 @@
 /** What `flotilla cluster recover` shows and does. */
 import type { NodeId } from '../model/ids.ts';
 import type { TopicPartition } from '../model/topic-partition.ts';
+import type { BrokerAddresses } from '../model/advertised-listeners.ts';
 
 export interface RecoveryRequest {
   /**
@@ -18,6 +19,8 @@ export interface LostPartition extends TopicPartition {
   readonly endOffset?: number;
   /** Set if a group had committed a later offset. New records continue there. */
   readonly nextOffset?: number;
+  /** Where the archive ends, if that is beyond the replica. The recovery takes those records. */
+  readonly archiveEnd?: number;
   /** Why the partition cannot be recovered. */
   readonly obstacle?: string;
 }
@@ -33,4 +36,13 @@ export interface RecoveryPlan {
   readonly recovered: readonly LostPartition[];
   /** True if a recovery has begun, and has steps left or is waiting for a commit. */
   readonly isUnfinished: boolean;
+  // Only a plan has the following fields, and older brokers send none of them.
+  /** The client addresses of the lost brokers that are not fenced yet. */
+  readonly contacts?: readonly (BrokerAddresses & { readonly nodeId: NodeId })[];
+  /** How long ago the responding broker last heard from a lost one, or last ran. */
+  readonly ageMs?: number;
+  /** The archived topics that the surviving metadata lacks. */
+  readonly forgottenTopics?: readonly string[];
+  /** Why the archive could not be compared with the survivors. */
+  readonly archiveProblem?: string;
 }

@@ -28,6 +28,7 @@ export { openTransactions } from './admin-operations/list-open-transactions.ts';
 export { describePartitionHistory } from './admin-operations/partition-history.ts';
 export { describeRaftGroup } from './admin-operations/describe-raft-group.ts';
 export { recoverCluster } from './admin-operations/recover-cluster.ts';
+export { flushArchive } from './admin-operations/flush-archive.ts';
 export { registerBroker } from './admin-operations/register-broker.ts';
 export { repairArchive, resetArchive, resetBucket } from './admin-operations/reset-archive.ts';
 export { beginRestore, finishRestore, importRecords } from './admin-operations/restore.ts';

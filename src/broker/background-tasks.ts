@@ -22,6 +22,8 @@ import { copyRateOf } from '../cluster/reassignments/replication-throttle-rate.t
 import { AutomaticReassignments } from '../cluster/reassignments/automatic-reassignments.ts';
 import { ConnectivityTracker } from '../cluster/leaders/connectivity-tracker.ts';
 import type { ClusterContext } from '../cluster/context.ts';
+import { FENCE_FORMAT } from '../storage/directory-format.ts';
+import { fencedBrokers } from '../metadata/fenced-brokers.ts';
 
 export interface BackgroundTasksModules extends ClusterContext {
   readonly image: () => MetadataImage;
@@ -105,7 +107,8 @@ export class BackgroundTasks {
   metadataChanged(): void {
     const { image, host } = this.modules;
     const { level } = image();
-    const format = formatOfLevel(level);
+    const fenceFormat = fencedBrokers(image()).length > 0 ? FENCE_FORMAT : 1;
+    const format = Math.max(formatOfLevel(level), fenceFormat);
     if (format > 1) host.raiseFormat(format);
     else if (level >= JOURNAL_LEVEL) host.useJournal();
     this.automatic.metadataChanged();

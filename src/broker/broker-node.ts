@@ -85,6 +85,7 @@ import {
 } from '../features/archive/archiver-interface.ts';
 import { brokerSettings } from './admin-operations/describe-broker-settings.ts';
 import type { ClusterContext } from '../cluster/context.ts';
+import { shellOperand } from '../base/shell-quoting.ts';
 
 export interface BrokerNodeModules {
   readonly clock: Clock;
@@ -241,6 +242,7 @@ export class BrokerNode {
       brokersExpected: meta.voters.length,
       metadataCaughtUp: () => this.broker.own.metadataCaughtUp(),
       skippedSince: skippedTime.since,
+      lastRanAtMs: skippedTime.lastRanAtMs,
       takeProducerId: () => producerIds.take(),
       askBroker: (to, query, requested) => this.broker.askBroker(to, query, requested),
       replicaOf: (tp) => this.broker.own.replicaOf(tp),
@@ -310,17 +312,37 @@ export class BrokerNode {
     });
     this.archive = this.createArchive();
     this.excluded = host.excluded.then(async (rejection) => {
-      const canRejoin = rejection.cause === 'removed' && config.seeds.length > 0;
-      const error = canRejoin
-        ? new StorageRefused(
-            `Broker ${meta.nodeId} was removed from the cluster, which no longer uses its data; to add it again as a new broker, empty ${config.dataDir} (in Kubernetes, delete this pod's claim and then the pod).`,
-          )
-        : exclusion(rejection, config.dataDir);
+      const error =
+        rejection.cause === 'removed' ? this.removal() : exclusion(rejection, config.dataDir);
       this.exclusion = error.message;
       logger.error('broker-excluded', { reason: error.message });
       await this.stop();
       return error;
     });
+  }
+
+  /** Only a broker that has seen its own removal knows that its replicas were moved first. */
+  private removal(): StorageRefused {
+    const { meta, config } = this;
+    const { dataDir } = config;
+    const image = this.metadata.storedImage;
+    const rejoin =
+      config.seeds.length > 0
+        ? `empty ${dataDir} (in Kubernetes, delete this pod's claim and then the pod)`
+        : 'let it join with an empty directory: npx flotilla broker join';
+    if (image.brokerState(meta.nodeId) === 'removed') {
+      return new StorageRefused(
+        `Broker ${meta.nodeId} was removed from the cluster, which no longer uses its data; to add it again as a new broker, ${rejoin}.`,
+      );
+    }
+    const { yieldedTo } = this.host.peers;
+    const why =
+      yieldedTo === undefined
+        ? ''
+        : ` It and broker ${yieldedTo} were recovered separately, and only that broker's cluster continues.`;
+    return new StorageRefused(
+      `Broker ${meta.nodeId} was removed from the cluster.${why} If a recovery has fenced it, ${dataDir} may hold the last copy of acknowledged records; save each topic with "npx flotilla log export --data ${shellOperand(dataDir)} --topic TOPIC", and only then, to add it again as a new broker, ${rejoin}.`,
+    );
   }
 
   /** A broker that was down may have old passwords, so logins wait until it has caught up. */
@@ -454,6 +476,10 @@ export class BrokerNode {
   private async join(metadataSegmentBytes: number): Promise<void> {
     const { host, metadata } = this;
     host.peers.onOpened((peer) => this.tasks.peerOpened(peer));
+    host.peers.isComplete = () => {
+      const { brokers } = metadata.storedImage;
+      return brokers.length > 0 && !brokers.some(({ nodeId }) => host.peers.isRemoved(nodeId));
+    };
     host.fetchFromOtherReplicas = (...missing) => fetchFromOtherReplicas(host, ...missing);
     host.placement = {
       replicasOf: ({ topicId, partition }) =>

@@ -1,20 +1,27 @@
 /** The work of `archive purge`. */
-import { purgeHistory, purgeTopic } from '../features/archive/format/purge.ts';
+import { purgeHistory, purgeTopic, purgePartitions } from '../features/archive/format/purge.ts';
 import { ArchiveDamage } from '../features/archive/format/stored-partition.ts';
 import { countOf } from '../base/format-units.ts';
 import { deletedTopicOf } from '../metadata/archive-entries.ts';
 import type { ObjectStore } from '../platform/object-store.ts';
 import { CliError } from './cli-error.ts';
 import type { ArchiveReader } from './restore/archive-reader.ts';
+import { findCatalog, listCatalogs } from '../features/archive/format/catalog.ts';
+import { uuid } from '../model/ids.ts';
 
-/** Purges the topic `name` and the deleted topics that had this name. Yields each step. */
+/**
+ * Purges the topic `name`, its generations, and the deleted and forgotten topics that had this name.
+ * A forgotten topic can also be named by its ID. Yields each step.
+ */
 export async function* purgeArchive(
   store: ObjectStore,
   source: ArchiveReader,
   name: string,
 ): AsyncGenerator<{ readonly objects: number; readonly text: string }> {
   const [newest, ...older] = await source.catalogs();
-  const { image } = await source.readCatalog(newest!);
+  const { image, forgotten = [] } = await source.readCatalog(newest!);
+  const lost = forgotten.filter((one) => [one.name, one.topicId].includes(name));
+  const setAside = await setAsideTopics(source, name);
   const topic = image.topic(name);
   const topicIds = new Set<string>();
   for (const ref of older) {
@@ -26,7 +33,7 @@ export async function* purgeArchive(
       if (!(error instanceof ArchiveDamage)) throw error;
     }
   }
-  if (topic === undefined && topicIds.size === 0) {
+  if (topic === undefined && topicIds.size + lost.length + setAside.length === 0) {
     throw new CliError(`No catalog has a topic ${name}.`);
   }
   for (const topicId of topicIds) {
@@ -38,6 +45,25 @@ export async function* purgeArchive(
       text: `Erased the deleted topic ${name} (${topicId}): ${countOf(objects, 'object')}.`,
     };
   }
+  for (const { topicId, partitionCount } of lost) {
+    const known = image.topicById(uuid(topicId))?.partitions.length ?? 0;
+    const objects = await purgePartitions(store, source.clusterId, topicId, [
+      known,
+      partitionCount,
+    ]);
+    yield {
+      objects,
+      text: `Erased the lost partitions of ${name} (${topicId}): ${countOf(objects, 'object')}.`,
+    };
+  }
+  for (const { generation, topicId } of setAside) {
+    const objects = await purgeTopic(generation, source.clusterId, { topicId, partitionCount: 0 });
+    if (objects > 0)
+      yield {
+        objects,
+        text: `Erased ${countOf(objects, 'object')} of ${name} from ${generation.url}.`,
+      };
+  }
   if (topic === undefined) return;
   for (const partition of topic.partitions.keys()) {
     const stored = source.partition({ topicId: topic.topicId, partition });
@@ -47,4 +73,17 @@ export async function* purgeArchive(
       text: `Erased ${countOf(objects, 'object')} of ${name}/${partition}. The archive still has the records from offset ${startOffset}.`,
     };
   }
+}
+
+async function setAsideTopics(source: ArchiveReader, name: string) {
+  const found: { readonly generation: ObjectStore; readonly topicId: string }[] = [];
+  for (const generation of await source.generations()) {
+    const topicIds = new Set<string>();
+    for (const ref of await listCatalogs(generation, source.clusterId)) {
+      const topic = (await findCatalog(generation, ref))?.image.topic(name);
+      if (topic !== undefined) topicIds.add(topic.topicId);
+    }
+    for (const topicId of topicIds) found.push({ generation, topicId });
+  }
+  return found;
 }

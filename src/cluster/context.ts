@@ -45,6 +45,8 @@ export interface ClusterContext {
    * not count toward the age of a record or a committed offset.
    */
   readonly skippedSince: (dateMs: number) => number;
+  /** When this broker last ran before this start. */
+  readonly lastRanAtMs: number;
   readonly takeProducerId: ProducerIdAllocator['take'];
   readonly askBroker: AskBroker;
   /** Finds this broker's replica. Throws a BrokerError if it has none. */

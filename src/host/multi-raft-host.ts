@@ -46,6 +46,7 @@ import { ReplicaReopener } from './replica-reopener.ts';
 import { Ticker } from './ticker.ts';
 import type { StartHistoryUpdater } from './files/start-history-updater.ts';
 import type { RemoteLog } from '../partition/remote-log.ts';
+import { BrokerError } from '../model/errors.ts';
 
 export type { HostLimits, HostOptions, PartitionSpec } from './multi-raft-options.ts';
 
@@ -267,6 +268,14 @@ export class MultiRaftHost {
    * True if the data directory's format allows the offset gaps that compaction leaves in a log.
    * Versions that cannot read such gaps refuse to open this format.
    */
+  /** Durably rejects these brokers, also if an older release is started on this directory. */
+  async fence(lost: readonly NodeId[]): Promise<void> {
+    if (!(await this.files.lockFence())) {
+      throw new BrokerError('KAFKA_STORAGE_ERROR', 'The fence cannot be stored; check the disk.');
+    }
+    await this.peers.fence(lost);
+  }
+
   get hasGaps(): boolean {
     return this.files.hasGaps;
   }

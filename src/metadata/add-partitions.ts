@@ -9,6 +9,7 @@ import { candidatesFor } from './placement-candidates.ts';
 import { placeReplicas } from './replica-placement.ts';
 import { DONE, type MetadataRequestOf } from './controller-requests.ts';
 import { rejectChangeOfStreams } from './durable-stream-topics.ts';
+import { growthRecords } from './pending-replicas.ts';
 
 /**
  * Adds partitions to a topic. The new partitions have the same replication factor as partition 0.
@@ -43,11 +44,16 @@ export function addPartitions(
           ...candidatesFor(replicationFactor, image, context),
           topic: targetsOf(topic),
           partitionCount: added,
-          replicationFactor,
         })
       : placeManually(image, placed, replicationFactor);
   checkBrokerCapacity(image, partitions, context);
   if (validateOnly === true) return { response: DONE, records: [] };
   const { topicId } = topic;
-  return { response: DONE, records: [{ kind: 'partitions-added', topicId, partitions }] };
+  return {
+    response: DONE,
+    records: [
+      { kind: 'partitions-added', topicId, partitions },
+      ...growthRecords(topicId, partitions[0]!.length, replicationFactor),
+    ],
+  };
 }

@@ -101,6 +101,12 @@ export function restoreMarkOf(
   return readJson(image, { kind, key: name }) as RestoreMark | undefined;
 }
 
+/** The sources of the topics that were restored completely. */
+export function restoredSources(image: Entries): Set<string> {
+  const names = [...image.entries(RESTORED).keys()];
+  return new Set(names.map((name) => restoreMarkOf(image, RESTORED, name)!.source));
+}
+
 export function isRestoring(image: Entries, { name, topicId }: Topic): boolean {
   if (image.entries(RESTORING).size === 0) return false;
   return restoreMarkOf(image, RESTORING, name)?.topicId === topicId;

@@ -18,6 +18,7 @@ import type { MetadataRequestOf } from './controller-requests.ts';
 import { STREAMS_CONFIG } from './durable-stream-topics.ts';
 import { checkTopicConfigs, topicConfigOf } from './topic-configs.ts';
 import { checkTiering } from './tiered-storage-config.ts';
+import { growthRecords } from './pending-replicas.ts';
 
 export function createTopic(
   image: MetadataImage,
@@ -36,6 +37,8 @@ export function createTopic(
   checkTiering({ image, before: new Map() }, configs, context.config);
   checkBrokerCapacity(image, partitions, context);
   const { topicId, name } = request;
+  const wanted = request.placed ? replicationFactor : wantedFactor(image, request, context);
+  const growth = growthRecords(topicId, replicationFactor, wanted);
   const lineage = image.hadTopic(name) ? { producersBefore: image.nextProducerId } : {};
   const topic: Topic = { topicId, name, partitions, configs, ...lineage };
   return {
@@ -48,12 +51,16 @@ export function createTopic(
         replicationFactor,
         warnings: [
           ...placementWarnings(image, partitions),
-          ...shortageWarnings(request, context, replicationFactor),
+          ...shortageWarnings(request, context, wanted),
+          ...growth.map(
+            () =>
+              `The topic has replication factor ${replicationFactor} until the lost brokers are replaced, and then gets ${wanted}.`,
+          ),
           ...warningsOf(topic, context, replicationFactor),
         ],
       },
     },
-    records: request.validateOnly === true ? [] : [{ kind: 'topic-created', topic }],
+    records: request.validateOnly === true ? [] : [{ kind: 'topic-created', topic }, ...growth],
   };
 }
 
@@ -84,16 +91,22 @@ function replicasOf(
     }
     return placeManually(image, placed);
   }
-  const replicationFactor =
-    request.replicationFactor ?? defaultReplicationFactor(image, context.config);
+  const replicationFactor = wantedFactor(image, request, context);
   checkRegistered(replicationFactor, image, context);
   checkReplicationFactor(replicationFactor, image.brokers.length);
   return placeReplicas({
     ...candidatesFor(replicationFactor, image, context),
     topic: [],
     partitionCount,
-    replicationFactor,
   });
+}
+
+function wantedFactor(
+  image: MetadataImage,
+  { replicationFactor }: MetadataRequestOf<'create-topic'>,
+  { config }: MetadataContext,
+): number {
+  return replicationFactor ?? defaultReplicationFactor(image, config);
 }
 
 function checkName(name: string, isInternal: boolean): void {

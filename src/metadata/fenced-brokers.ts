@@ -20,3 +20,8 @@ export function isFenced(image: Pick<MetadataImage, 'entries'>, id: NodeId): boo
 export function fencedBrokers(image: Pick<MetadataImage, 'entries'>): NodeId[] {
   return Array.from(image.entries(KIND).keys(), (key) => nodeId(Number(key)));
 }
+
+/** The brokers that can still respond, vote and take replicas. */
+export function unfencedBrokers(image: Pick<MetadataImage, 'entries' | 'brokers'>) {
+  return image.brokers.filter((broker) => !isFenced(image, broker.nodeId));
+}

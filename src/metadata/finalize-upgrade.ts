@@ -6,6 +6,7 @@ import { isClientsScheduleTopic } from './topic-lookup.ts';
 import type { MetadataImage } from './metadata-image.ts';
 import { METADATA_LEVEL } from './metadata-feature-level.ts';
 import { DONE, type MetadataRequestOf } from './controller-requests.ts';
+import { unfencedBrokers } from './fenced-brokers.ts';
 
 /**
  * Handles a request to finalize an upgrade, which raises the cluster's metadata level (feature
@@ -72,7 +73,7 @@ function brokersBehind(
   { metadataMembers }: MetadataContext,
   wanted: number,
 ): NodeId[] {
-  const older = image.brokers.filter(({ level = 0 }) => level < wanted);
+  const older = unfencedBrokers(image).filter(({ level = 0 }) => level < wanted);
   const unknown = [...metadataMembers].filter((id) => image.broker(id) === undefined);
   return [...older.map(({ nodeId }) => nodeId), ...unknown].toSorted((a, b) => a - b);
 }

@@ -1,6 +1,6 @@
 /**
- * An internal topic is created with at most as many replicas as there are brokers. These functions
- * find the topics that can have more now, and plan the moves that add them.
+ * An internal topic is created with at most as many replicas as there are brokers, and so is
+ * any topic after a recovery (pending-replicas.ts). These functions find the topics that can have more now, and plan the moves that add them.
  */
 import type { BrokerConfig } from '../config/resolved-config.ts';
 import type { NodeId } from '../model/ids.ts';
@@ -15,6 +15,7 @@ import type { MetadataImage } from './metadata-image.ts';
 import { eligibleBrokersOf, placementsOf } from './plan-automatic-reassignments.ts';
 import { MOVES_MAX } from './reassign-partitions.ts';
 import { replicationReason } from './reassignment-reasons.ts';
+import { pendingFactorOf } from './pending-replicas.ts';
 
 export const SCHEDULE_REPLICATION_FACTOR = 3;
 
@@ -45,7 +46,7 @@ export function growthsOf(image: MetadataImage, config: ReplicationSettings): Gr
   // than one, and losing either of them would stop the partition.
   const oddCount = brokerCount % 2 === 0 ? brokerCount - 1 : brokerCount;
   return image.topics.flatMap((topic) => {
-    const configured = configuredFactorOf(topic, config);
+    const configured = configuredFactorOf(topic, config) ?? pendingFactorOf(image, topic.topicId);
     if (configured === undefined) return [];
     const replicationFactor = configured <= brokerCount ? configured : oddCount;
     const hasTooFew = targetsOf(topic).some(({ length }) => length < replicationFactor);

@@ -1,46 +1,32 @@
 /**
  * Selects the brokers on which new replicas can be placed. A removed broker is never selected. A
- * draining broker is selected only if there are too few active brokers.
+ * draining broker is selected only if there are too few active brokers. After a recovery, the
+ * replication factor is limited to the brokers that are not fenced.
  */
 import type { BrokerConfig } from '../config/resolved-config.ts';
-import { BrokerError } from '../model/errors.ts';
 import type { MetadataContext } from './controller-handler-types.ts';
-import { isFenced } from './fenced-brokers.ts';
 import type { MetadataImage } from './metadata-image.ts';
 import type { PartitionReplicas, PlacementOptions } from './replica-placement.ts';
+import { unfencedBrokers } from './fenced-brokers.ts';
 
 export function candidatesFor(
-  replicationFactor: number,
+  wanted: number,
   image: MetadataImage,
   context: MetadataContext,
-): Pick<PlacementOptions, 'brokers' | 'unreachable' | 'rackOf' | 'cluster'> {
-  const { brokers } = image;
+): Pick<PlacementOptions, 'brokers' | 'unreachable' | 'rackOf' | 'cluster' | 'replicationFactor'> {
+  const brokers = unfencedBrokers(image);
+  const hasFenced = brokers.length < image.brokers.length;
+  const replicationFactor = hasFenced ? Math.min(wanted, brokers.length) : wanted;
   const active = brokers.filter(({ nodeId }) => image.brokerState(nodeId) === 'active');
-  const chosen =
-    active.length >= replicationFactor ? active : withFewestFenced(replicationFactor, image);
+  const chosen = active.length >= replicationFactor ? active : brokers;
   const draining = brokers.filter((broker) => !active.includes(broker));
   return {
+    replicationFactor,
     brokers: chosen.map(({ nodeId, directoryId }) => ({ nodeId, directoryId })),
     unreachable: new Set([...context.unreachable, ...draining.map(({ nodeId }) => nodeId)]),
     rackOf: (id) => image.broker(id)?.rack,
     cluster: image.allTargets(),
   };
-}
-
-/** Fenced brokers never vote, so a new partition needs a majority without them to elect a leader. */
-function withFewestFenced(
-  replicationFactor: number,
-  image: MetadataImage,
-): MetadataImage['brokers'] {
-  const fenced = image.brokers.filter(({ nodeId }) => isFenced(image, nodeId));
-  const others = image.brokers.filter((broker) => !fenced.includes(broker));
-  if (fenced.length > 0 && others.length <= replicationFactor / 2) {
-    throw new BrokerError(
-      'INVALID_REPLICATION_FACTOR',
-      `A new partition with ${replicationFactor} replicas would have no majority; first replace the lost brokers (${fenced.map(({ nodeId }) => nodeId).join(', ')}).`,
-    );
-  }
-  return [...others, ...fenced].slice(0, Math.max(replicationFactor, others.length));
 }
 
 /**

@@ -27,6 +27,7 @@ import {
 const RETRY_MS = 5000;
 const EXACT_FORMAT = 2;
 const GAPS_FORMAT = 3;
+export const FENCE_FORMAT = 6;
 
 export interface DirectoryFormatModules {
   readonly disk: Disk;
@@ -126,6 +127,14 @@ export class DirectoryFormat {
       this.raising = undefined;
       this.raise(this.wanted);
     });
+  }
+
+  /** Like `raise`, but resolves with whether the format is durable after one attempt. */
+  async raiseNow(version: number): Promise<boolean> {
+    await this.raising;
+    this.raise(version);
+    await this.raising;
+    return this.meta.formatVersion >= version;
   }
 
   private get isRaised(): boolean {

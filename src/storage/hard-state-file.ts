@@ -222,6 +222,6 @@ function hasBlockAfter(bytes: Uint8Array, from: number): boolean {
 function damaged(path: string, what: string): StorageRefused {
   return new StorageRefused(
     `${path} is damaged (${what}), so this broker no longer knows its votes and must not take part: ` +
-      'restore the disk, or format the broker again with a new directory id.',
+      'restore the disk, or save its records with "npx flotilla log export" and format the broker again with a new directory id.',
   );
 }

@@ -57,7 +57,7 @@ export async function openHardStateStore(options: HardStateOptions): Promise<Har
   if (bytes === undefined && options.create !== true) {
     throw new StorageRefused(
       `${path} is missing, so this broker no longer knows its votes and must not take part: ` +
-        'restore it, or format the broker again with a new directory id.',
+        'restore it, or save its records with "npx flotilla log export" and format the broker again with a new directory id.',
     );
   }
   const decoded = bytes && decodeHardStateFile(bytes, path);

@@ -37,6 +37,7 @@ import {
   beginRestore,
   finishRestore,
   importRecords,
+  flushArchive,
   repairArchive,
   resetArchive,
   resetBucket,
@@ -507,6 +508,12 @@ const CLIENTS: Readonly<Record<string, readonly Case<Broker, Answer>[]>> = {
     {
       ask: (broker) => broker.ask(finishRestore, { name: 'orders', topicId: DIRECTORY }),
       answer: { changed: {} },
+    },
+  ],
+  'flush-archive': [
+    {
+      ask: (broker) => broker.ask(flushArchive, { topic: 'orders', partitions: [0, 2] }),
+      answer: { flushedAtMs: 1_800_000_000_000 },
     },
   ],
   'repair-archive': [

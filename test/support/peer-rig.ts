@@ -98,6 +98,7 @@ export class PeerSide {
       clock: this.clock,
       ...opened,
       self,
+      isComplete: () => false,
       expectedDirectory: (peer) => idOf('D', peer),
       isRemoved: () => false,
       hosts: () => [hostOf(1), hostOf(2)],

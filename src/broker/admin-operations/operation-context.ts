@@ -38,6 +38,7 @@ export interface OperationContext extends StreamWriteContext {
   readonly self: NodeId;
   readonly config: BrokerConfig;
   readonly clock: Clock;
+  readonly lastRanAtMs: number;
   readonly randomBytes: (length: number) => Uint8Array;
   readonly host: MultiRaftHost;
   readonly connectivity: ConnectivityTracker;

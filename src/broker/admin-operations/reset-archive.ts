@@ -52,7 +52,7 @@ const repairOnLeader: AdminQuery<RepairRequest, ArchiveRepair> = {
   },
 };
 
-/** Cuts a diverged archive or records a gap, or only says what that or a reset would drop. */
+/** Sets aside a diverged history or records a gap, or only says what that or a reset would do. */
 export const repairArchive = operation({
   name: 'repair-archive',
   needs: 'alter',
@@ -135,7 +135,7 @@ function repairFromWire(wire: NonNullable<WireRequest['repairArchive']>): Repair
   return { ...partitionRequest.fromWire(wire), mode };
 }
 
-function archivedReplica(broker: OperationContext, tp: TopicPartition) {
+export function archivedReplica(broker: OperationContext, tp: TopicPartition) {
   const archive = broker.archive();
   const replica = broker.replicaOf(tp);
   if (archive === undefined) throw noArchive();
@@ -145,6 +145,6 @@ function archivedReplica(broker: OperationContext, tp: TopicPartition) {
   return { archive, replica };
 }
 
-function noArchive(): BrokerError {
+export function noArchive(): BrokerError {
   return new BrokerError('INVALID_REQUEST', 'There is no archive; set remote.storage.url first.');
 }

@@ -40,6 +40,8 @@ interface BeginRestoreRequest {
   readonly validateOnly: boolean;
   /** The time of the catalog whose transaction cut the restore uses. */
   readonly cutMs?: number;
+  /** With `validateOnly`, also accepts an earlier restore of the same topic to another time. */
+  readonly acceptsAnyTime?: boolean;
 }
 
 interface RestoreState {
@@ -47,6 +49,8 @@ interface RestoreState {
   readonly isComplete: boolean;
   /** That of the first attempt. A resumed restore must leave out the same transactions. */
   readonly cutMs?: number;
+  /** With `acceptsAnyTime`, the time that the earlier restore goes back to. */
+  readonly atMs?: number;
 }
 
 const SOURCE_LENGTH_MAX = 255;
@@ -68,16 +72,18 @@ export const beginRestore = operation({
         configs: wire.configs ?? {},
         validateOnly: wire.validateOnly ?? false,
         ...cutOf(wire),
+        ...(wire.acceptsAnyTime === true && { acceptsAnyTime: true }),
       };
     },
     (request) => request,
   ),
   answer: responseIn(
     'restoreState',
-    ({ topicId, isComplete, cutMs }): RestoreState => ({
+    ({ topicId, isComplete, cutMs, atMs }): RestoreState => ({
       topicId: idFromWire(topicId),
       isComplete: isComplete ?? false,
       ...cutOf({ cutMs }),
+      ...(atMs ? { atMs } : {}),
     }),
     (state) => ({ ...state, topicId: idToWire(state.topicId) }),
   ),
@@ -91,7 +97,7 @@ async function begin(
   request: BeginRestoreRequest,
 ): Promise<RestoreState> {
   const { image, caughtUp, changeMetadata } = broker;
-  const { source, cutMs, ...requested } = request;
+  const { source, cutMs, acceptsAnyTime, ...requested } = request;
   const { name, configs } = requested;
   // If the archived topic stored durable streams, create the restored topic with an internal
   // request. Only an internal request may set `STREAMS_CONFIG`, the config that identifies such a
@@ -108,6 +114,11 @@ async function begin(
   const started = restoreMarkOf(image(), RESTORING, name);
   if (existing !== undefined) {
     const mark = started ?? restoreMarkOf(image(), RESTORED, name);
+    const [cluster, sourceId, time] = mark?.source.split('/') ?? [];
+    const isSameTopic = time !== undefined && source.startsWith(`${cluster}/${sourceId}/`);
+    if (acceptsAnyTime === true && request.validateOnly && isSameTopic) {
+      return { topicId: existing.topicId, isComplete: started === undefined, atMs: Number(time) };
+    }
     if (mark?.topicId === existing.topicId && mark.source === source) {
       const isComplete = started === undefined;
       const { partitionCount, validateOnly } = request;

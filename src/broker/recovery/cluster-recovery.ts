@@ -8,7 +8,8 @@
  * 3. The metadata records the fence, so that brokers that join later learn of it.
  * 4. The partitions of `__consumer_offsets` get leaders, and then all others.
  *
- * A partition that has no replica left first gets an empty one.
+ * A partition that has no replica left first gets an empty one. Before a replica leads, it receives
+ * the archived records that it lacks.
  */
 import type { LostPartition, RecoveryPlan } from '../../api/recovery-plan.ts';
 import { BrokerLoads } from '../../metadata/broker-loads.ts';
@@ -48,9 +49,14 @@ import {
   newVoters,
   type SurvivingReplica,
 } from './surviving-replicas.ts';
+import { isArchivedTopic } from '../../metadata/archive-entries.ts';
+import { withTimeout } from '../../platform/timers.ts';
+import { messageOf } from '../../base/error-message.ts';
+import { listenersOf } from '../../model/advertised-listeners.ts';
 
 /** Keeps a query, and the list in a response, well below the size limit of a frame's header. */
 const PARTITIONS_AT_ONCE = 500;
+const ARCHIVE_MS_MAX = 8000;
 /**
  * The lost metadata may have assigned producer ids that the surviving logs contain. A new producer
  * with such an id would have its batches dropped as duplicates, so the recovery skips this many.
@@ -92,7 +98,53 @@ export class ClusterRecovery {
   }
 
   async plan(): Promise<RecoveryPlan> {
-    return this.planOf(await this.examineAll(), []);
+    const plan = this.planOf(await this.examineAll(), []);
+    const contacts = this.image.brokers
+      .filter(({ nodeId }) => this.lost.includes(nodeId) && !this.isFencedHere(nodeId))
+      .map((one) => {
+        const { nodeId, host, httpPort } = one;
+        return { nodeId, host, httpPort, listeners: listenersOf(one, 'http') };
+      });
+    if (plan.partitionCount === 0) return { ...plan, contacts };
+    return { ...plan, contacts, ...this.age(), ...(await this.compareWithArchive(plan)) };
+  }
+
+  private age(): Pick<RecoveryPlan, 'ageMs'> {
+    const { host, clock, lastRanAtMs } = this.broker;
+    if (this.lost.length === 0) return {};
+    const ages = this.lost.flatMap((id) => host.peers.lostMsAgo(id) ?? []);
+    const ageMs = ages.length > 0 ? Math.min(...ages) : clock.now() - lastRanAtMs;
+    return { ageMs: Math.max(0, Math.round(ageMs)) };
+  }
+
+  private async compareWithArchive({ partitions }: RecoveryPlan): Promise<Partial<RecoveryPlan>> {
+    const { broker, image } = this;
+    const archive = broker.archive();
+    if (archive === undefined) return {};
+    const rows = partitions.filter(({ topic }) => isArchivedTopic(topic) && image.topic(topic));
+    const ids = rows.map(({ topic, partition }) => ({
+      topicId: image.topic(topic)!.topicId,
+      partition,
+    }));
+    try {
+      const comparison = archive.compare(ids, image);
+      const { ends, forgotten } = await withTimeout(
+        broker.clock,
+        ARCHIVE_MS_MAX,
+        comparison,
+        () => {
+          throw new Error('it does not respond in time');
+        },
+      );
+      const withEnd = (row: LostPartition): LostPartition => {
+        const archiveEnd = ends[rows.indexOf(row)] ?? 0;
+        return archiveEnd > (row.endOffset ?? 0) ? { ...row, archiveEnd } : row;
+      };
+      const forgottenTopics = forgotten.slice(0, PARTITIONS_AT_ONCE);
+      return { partitions: partitions.map(withEnd), forgottenTopics };
+    } catch (error) {
+      return { archiveProblem: messageOf(error) };
+    }
   }
 
   /** Takes the next step, and returns the state from before it. */
@@ -225,7 +277,8 @@ export class ClusterRecovery {
         const isStreams = this.image.topic(one.topic)?.configs.get(STREAMS_CONFIG) === STREAMS_LOG;
         const endOffsetMin = isStreams ? offsetAfterRestore(end, this.broker.clock.now()) : read;
         return {
-          row: { ...rowOf(one)!, ...(read > end && { nextOffset: read }) },
+          row: rowOf(one)!,
+          read,
           forced: {
             id: one.id,
             last: chosen.last,
@@ -238,8 +291,13 @@ export class ClusterRecovery {
     const recovered = this.survivors.map(async (id) => {
       const own = leaders.filter(({ row }) => row.broker === id);
       const forces = own.map(({ forced }) => forced);
-      const { forced } = await this.ask(id, { lost: this.lost, fences: true, forces });
-      return own.filter((_, at) => forced[at]).map(({ row }) => row);
+      const { forced, ends } = await this.ask(id, { lost: this.lost, fences: true, forces });
+      return own.flatMap(({ row, read }, at) => {
+        const endOffset = ends?.[at] ?? row.endOffset!;
+        return forced[at]
+          ? { ...row, endOffset, ...(read > endOffset && { nextOffset: read }) }
+          : [];
+      });
     });
     return (await Promise.all(recovered)).flat();
   }
@@ -255,7 +313,9 @@ export class ClusterRecovery {
       for (const [partition, replicas] of partitions.entries()) {
         const id = { topicId, partition };
         const ids = replicas.map(({ nodeId }) => nodeId);
-        const hasLeader = this.broker.host.leadership.get(partitionKey(id))?.leader !== undefined;
+        // A replica that imports from the archive has a leader, but no in-sync replicas.
+        const row = this.broker.host.leadership.get(partitionKey(id));
+        const hasLeader = row?.leader !== undefined && row.inSync.length > 0;
         if (hasLeader && ids.every((one) => survivors.includes(one))) continue;
         suspects.push({ topic, partition, id, brokers: ids });
       }
@@ -359,7 +419,7 @@ async function highestCommittedOffsets({
   for (const { groupId, type } of (await group({ kind: 'list' })).groups) {
     if (type === 'share') {
       const { partitions } = await share({ kind: 'offsets', groupId });
-      for (const one of partitions) add(one, one.startOffset);
+      for (const one of partitions) add(one, one.nextOffset ?? one.startOffset);
       continue;
     }
     const { offsets } = await group({ kind: 'fetch-offsets', groupId });

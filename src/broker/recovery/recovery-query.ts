@@ -1,13 +1,15 @@
 /** What the broker that runs a recovery asks of each surviving broker. */
 import type { MultiRaftHost } from '../../host/multi-raft-host.ts';
-import type { NodeId, Term } from '../../model/ids.ts';
+import { type NodeId, type Term, term } from '../../model/ids.ts';
 import type { ReplicaId } from '../../model/log-entry.ts';
 import { isSamePosition } from '../../model/log-position.ts';
 import type { PositionAndTerm } from '../../model/term-runs.ts';
 import { partitionKey, type PartitionId } from '../../model/topic-partition.ts';
-import type { AdminQuery } from '../admin-operations/operation-context.ts';
+import type { AdminQuery, OperationContext } from '../admin-operations/operation-context.ts';
 import { survivingReplicaOf, type SurvivingReplica } from './surviving-replicas.ts';
 import { readJson, textIn } from '../../cluster/broker-query.ts';
+import { withTimeout } from '../../platform/timers.ts';
+import type { Replica } from '../../partition/replica.ts';
 
 export interface ForcedLeader {
   readonly id: PartitionId;
@@ -37,6 +39,8 @@ export interface RecoveryAnswer {
   readonly connected?: NodeId;
   /** For each of `forces`, whether the election has begun. */
   readonly forced: readonly boolean[];
+  /** Where each of those logs ended at its election. Older brokers do not send this. */
+  readonly ends?: readonly (number | null)[];
   readonly described: readonly LocalReplica[];
 }
 
@@ -49,30 +53,55 @@ export const recoveryQuery: AdminQuery<RecoveryQuery, RecoveryAnswer> = {
       readJson(recovery, ({ lost }: RecoveryQuery) => Array.isArray(lost)),
   },
   own: textIn('recovery'),
-  answer: async ({ host }, { lost, fences = false, forces = [], describes = [] }) => {
+  answer: async (broker, { lost, fences = false, forces = [], describes = [] }) => {
+    const { host, clock } = broker;
     const connected = lost.find((id) => host.peers.isConnected(id));
     if (connected !== undefined) return { connected, forced: [], described: [] };
-    if (fences) await host.peers.fence(lost);
+    if (fences) await host.fence(lost);
+    const ends = await Promise.all(
+      forces.map((one) => withTimeout(clock, IMPORT_WAIT_MS, force(broker, one), () => null)),
+    );
     return {
-      forced: forces.map((one) => force(host, one)),
+      forced: ends.map((end) => end !== null),
+      ends,
       described: describes.map((id) => describe(host, id)),
     };
   },
 };
 
-function force(
-  host: MultiRaftHost,
-  { id, last, term, voters, endOffsetMin }: ForcedLeader,
-): boolean {
-  const replica = host.replica(partitionKey(id));
-  if (replica === undefined || replica.role === 'failed') return false;
+/** An import that takes longer continues after the response, and so does its election. */
+const IMPORT_WAIT_MS = 3000;
+const elections = new WeakMap<Replica, Promise<number | null>>();
+
+/** Resolves with the end of the log once the election has begun, or with null if it has not. */
+async function force(broker: OperationContext, leader: ForcedLeader): Promise<number | null> {
+  const { id, last } = leader;
+  const replica = broker.host.replica(partitionKey(id));
+  if (replica === undefined || replica.role === 'failed') return null;
+  const running = elections.get(replica);
+  if (running !== undefined) return running;
   const { raft } = replica;
   const isUnchanged =
     isSamePosition(raft.lastPosition, last.position) && raft.termAt(last.position) === last.term;
-  if (!isUnchanged || !raft.canForceElection(term)) return false;
+  if (!isUnchanged || !raft.canForceElection(leader.term)) return null;
+  const election = importAndElect(broker, replica, leader).finally(() => elections.delete(replica));
+  elections.set(replica, election);
+  return election;
+}
+
+async function importAndElect(
+  { host, archive }: OperationContext,
+  replica: Replica,
+  { term: first, voters, endOffsetMin }: ForcedLeader,
+): Promise<number | null> {
+  // The archive is the leader of the first term, and this replica of the next.
+  await archive()?.importInto(replica, first);
+  const next = term(first + 1);
+  if (replica.role === 'failed' || !replica.raft.canForceElection(next)) return null;
   const forced = { voters, endOffsetMin: host.hasGaps ? endOffsetMin : 0 };
-  replica.step({ kind: 'election-forced', term, forced });
-  return true;
+  const { logEndOffset } = replica;
+  replica.step({ kind: 'election-forced', term: next, forced });
+  return logEndOffset;
 }
 
 function describe(host: MultiRaftHost, id: PartitionId): LocalReplica {

@@ -42,10 +42,22 @@ import {
   withStore,
   type SourceOptions,
 } from '../restore/archive-location-options.ts';
-import type { ArchiveRepair, ArchiveStatus, RepairMode } from '../../api/archive-status.ts';
+import type { ArchiveRepair, ArchiveStatus } from '../../api/archive-status.ts';
+import { restoreCommandOf } from '../../features/archive/format/forgotten-topics.ts';
+import { withCluster } from '../connect/broker-urls.ts';
+import {
+  isBrokerError,
+  mayReadAgain,
+  retrying,
+  retryingAtStart,
+  type UseBroker,
+} from '../connect/cluster-client.ts';
+import { showPartitions } from '../../api/views/group-diagnostic-finding.ts';
 
 type RepairOptions = ReadingOptions & ConfirmOptions & { readonly dryRun?: boolean };
 type StatusRow = Partial<ArchiveStatus> & { readonly nodeId: number };
+
+const REPAIR_MS_MAX = 30 * 60_000;
 
 const STATUS_COLUMNS: readonly Column<StatusRow>[] = [
   { head: 'BROKER', cell: (row) => row.nodeId },
@@ -79,10 +91,14 @@ export function registerArchive(program: Command): void {
       archive
         .command('repair')
         .description(
-          'resume the uploads of a partition, and keep the archived records that match its log',
+          'resume stopped uploads, and set aside the archived records that the log does not have',
         )
-        .argument('<topic/partition>', undefined, parseTopicPartition)
-        .option('--dry-run', 'only show what would be dropped'),
+        .argument(
+          '[topic/partition]',
+          'default: all whose archive differs from the log',
+          parseTopicPartition,
+        )
+        .option('--dry-run', 'only show what would be set aside'),
     ),
   ).action(repair);
   addYesOption(
@@ -138,8 +154,15 @@ async function status(options: ReadingOptions): Promise<void> {
 async function check(
   options: SourceOptions & Pick<ReadingOptions, 'format'> & { readonly topic?: string },
 ): Promise<void> {
-  const { catalogMs, partitions } = await withStore(options, async (store) =>
-    checkArchive(await ArchiveReader.find(store, options.clusterId), options.topic),
+  const { catalogMs, partitions, forgotten, generations } = await withStore(
+    options,
+    async (store) => {
+      const source = await ArchiveReader.find(store, options.clusterId);
+      return {
+        ...(await checkArchive(source, options.topic)),
+        generations: await source.generations(),
+      };
+    },
   );
   await printRows(options.format, CHECK_COLUMNS, partitions);
   for (const partition of partitions) {
@@ -149,6 +172,13 @@ async function check(
       );
     }
   }
+  for (const one of forgotten) {
+    printNotice(
+      `The cluster's metadata has lost the topic ${one.name ?? one.topicId}, or partitions of it. To get the records back: ${restoreCommandOf(one, options.from)}`,
+    );
+  }
+  for (const { url } of generations)
+    printNotice(`${url} has records that a repair has set aside; "restore --from" reads them.`);
   printNotice(`The newest catalog is from ${new Date(catalogMs).toISOString()}.`);
   const failed = partitions.filter(({ problem }) => problem !== undefined);
   if (failed.length === 0) return;
@@ -165,21 +195,47 @@ async function check(
   );
 }
 
-async function repair(tp: TopicPartition, options: RepairOptions): Promise<void> {
-  const name = showTopicPartition(tp);
-  const ask = (mode: RepairMode) =>
-    changeCluster(options, (broker) => broker.ask(repairArchive, { ...tp, mode }));
-  const plan = await ask('plan-repair');
-  await printStep(options, describeRepair(name, plan));
-  if (plan.kind === 'none' || options.dryRun === true)
-    return printJson(options, { ...tp, plan, isDone: false });
-  await confirm(`Repair the archive of ${name}?`, options);
-  await ask('repair');
-  await printResult(
-    options,
-    { ...tp, plan, isDone: true },
-    `Repaired the archive of ${name}. Its leader is uploading again.`,
-  );
+async function repair(tp: TopicPartition | undefined, options: RepairOptions): Promise<void> {
+  const results = await withCluster(options, async (client) => {
+    // A repair is safe to repeat, and its copy can take longer than one request.
+    const use: UseBroker = (call) =>
+      retrying(() => client.use(call), retryingAtStart(mayReadAgain));
+    const plans = [];
+    for (const one of tp === undefined ? await divergedPartitions(use) : [tp]) {
+      const plan = await use((broker) =>
+        broker.ask(repairArchive, { ...one, mode: 'plan-repair' }),
+      );
+      await printStep(options, describeRepair(showTopicPartition(one), plan));
+      plans.push({ ...one, plan, isDone: false });
+    }
+    const needed = plans.filter(({ plan }) => plan.kind !== 'none');
+    if (plans.length === 0) await printStep(options, 'No archive differs from its log.');
+    if (needed.length === 0 || options.dryRun === true) return plans;
+    await confirm(
+      `Repair the archive of ${showPartitions(needed.map(showTopicPartition))}?`,
+      options,
+    );
+    for (const one of needed) {
+      const request = { topic: one.topic, partition: one.partition, mode: 'repair' } as const;
+      await retrying(() => use((broker) => broker.ask(repairArchive, request)), {
+        giveUpAfterMs: REPAIR_MS_MAX,
+        mayRepeat: (error) => isBrokerError(error) && error.errorName === 'REQUEST_TIMED_OUT',
+      });
+      one.isDone = true;
+      await printStep(
+        options,
+        `Repaired the archive of ${showTopicPartition(one)}. Its leader is uploading again.`,
+      );
+    }
+    return plans;
+  });
+  await printJson(options, tp === undefined ? results : results[0]!);
+}
+
+async function divergedPartitions(use: UseBroker): Promise<TopicPartition[]> {
+  const loads = await use((broker) => broker.ask(listLoads, {}));
+  const names = loads.flatMap((load) => ('own' in load && load.own.archive?.diverged) || []);
+  return names.toSorted().map((name) => parseTopicPartition(name));
 }
 
 async function reset(
@@ -236,7 +292,7 @@ async function purge(
   options: SourceOptions & ConfirmOptions & FormatOption,
 ): Promise<void> {
   await confirm(
-    `Erase the deleted records of ${topic}, and all deleted topics of that name? They cannot be restored afterward.`,
+    `Erase the deleted and set-aside records of ${topic}, and all deleted or lost topics of that name? They cannot be restored afterward.`,
     options,
   );
   let objects = 0;

@@ -2,19 +2,21 @@
 import type { Command } from 'commander';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { LostPartition, RecoveryPlan } from '../../api/recovery-plan.ts';
-import { countOf } from '../../base/format-units.ts';
+import { countOf, showDuration } from '../../base/format-units.ts';
 import { recoverCluster } from '../../broker/admin-operation-registry.ts';
 import { NODE_ID_MAX, nodeId, type NodeId } from '../../model/ids.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
 import { CliError } from '../cli-error.ts';
 import { confirm } from '../confirm.ts';
-import { withCluster } from '../connect/broker-urls.ts';
+import { withCluster, resolveBrokerUrls } from '../connect/broker-urls.ts';
 import { mayReadAgain, retrying } from '../connect/cluster-client.ts';
 import { parseInteger } from '../option-value-parsers.ts';
 import { addReadingOptions, readFromCluster, type ReadingOptions } from '../output-options.ts';
 import { writeOutput } from '../output/stdout.ts';
 import { withCommandName } from '../output/command-name.ts';
-import { renderJson, renderTable, type Column } from '../output/table.ts';
+import { renderJson, renderTable, type Column, oneLine } from '../output/table.ts';
+import { ConnectionFactory, isLoginRejected } from '../connect/connection-factory.ts';
+import { requireLost, type Identify } from '../lost-brokers.ts';
 
 interface RecoverOptions extends ReadingOptions {
   readonly yes?: boolean;
@@ -23,7 +25,8 @@ interface RecoverOptions extends ReadingOptions {
 }
 
 const POLL_MS = 200;
-/** How long the recovery may go on without giving any partition a leader. */
+const CONTACT_MS_MAX = 10_000;
+/** How long the recovery may go on without giving any partition a leader or archived records. */
 const STALL_MS_MAX = 120_000;
 
 const COLUMNS: readonly Column<LostPartition>[] = [
@@ -51,8 +54,13 @@ export function registerRecover(cluster: Command): void {
 
 async function recover(options: RecoverOptions): Promise<void> {
   const isJson = options.format === 'json';
-  const plan = await readFromCluster(options, (broker) => broker.ask(recoverCluster, {}));
+  const [plan, cluster] = await readFromCluster(options, (broker) =>
+    Promise.all([broker.ask(recoverCluster, {}), broker.describeCluster()]),
+  );
   const isNeeded = plan.partitionCount > 0 || plan.isUnfinished;
+  const check = () =>
+    requireLost(plan, cluster, resolveBrokerUrls(options).urls, (url) => identify(url, options));
+  if (isNeeded) await check();
   if (!isJson) await writeOutput(withCommandName(isNeeded ? showPlan(plan) : showNothing(plan)));
   if (!isNeeded || options.dryRun === true) {
     if (isJson) await writeOutput(renderJson(plan));
@@ -66,6 +74,8 @@ async function recover(options: RecoverOptions): Promise<void> {
     ...options,
     refused: 'Nothing was changed.',
   });
+  // The question may have been open for a long time.
+  if (options.yes !== true) await check();
   const result = await runToEnd(lost, options);
   await writeOutput(isJson ? renderJson(result) : withCommandName(showResult(result)));
   if (result.partitionCount === 0) return;
@@ -75,9 +85,24 @@ async function recover(options: RecoverOptions): Promise<void> {
   );
 }
 
+async function identify(url: string, options: RecoverOptions): ReturnType<Identify> {
+  const opening = new ConnectionFactory(options).connect([url]);
+  const describing = opening.then(
+    (connection) => connection.describeCluster(),
+    (error: unknown) => (isLoginRejected(error) ? ('rejected' as const) : undefined),
+  );
+  const found = await Promise.race([
+    describing.catch(() => 'rejected' as const),
+    sleep(CONTACT_MS_MAX, undefined, { ref: false }),
+  ]);
+  opening.then((connection) => connection.close()).catch(() => undefined);
+  return found;
+}
+
 function runToEnd(lost: readonly NodeId[], options: RecoverOptions): Promise<RecoveryPlan> {
   return withCluster(options, async (client) => {
     const recovered = new Map<string, LostPartition>();
+    let endsBefore = '';
     for (let progressMs = performance.now(); performance.now() - progressMs < STALL_MS_MAX;) {
       // Each step is safe to repeat.
       const plan = await retrying(
@@ -90,7 +115,9 @@ function runToEnd(lost: readonly NodeId[], options: RecoverOptions): Promise<Rec
       if (!plan.isUnfinished) return { ...plan, recovered: [...recovered.values()] };
       const before = recovered.size;
       for (const row of plan.recovered) recovered.set(showTopicPartition(row), row);
-      if (recovered.size > before) progressMs = performance.now();
+      const ends = plan.partitions.map(({ endOffset }) => endOffset).join();
+      if (recovered.size > before || ends !== endsBefore) progressMs = performance.now();
+      endsBefore = ends;
       await sleep(POLL_MS);
     }
     throw new CliError(
@@ -100,8 +127,9 @@ function runToEnd(lost: readonly NodeId[], options: RecoverOptions): Promise<Rec
   });
 }
 
-function lossOf({ broker, endOffset, nextOffset, obstacle }: LostPartition): string {
+function lossOf({ broker, endOffset, nextOffset, archiveEnd, obstacle }: LostPartition): string {
   if (obstacle !== undefined) return `not recovered: ${obstacle}`;
+  if (archiveEnd !== undefined) return `offsets from ${archiveEnd}, where the archive ends`;
   if (broker === undefined || (endOffset === 0 && nextOffset === undefined)) return 'all records';
   if (endOffset === undefined) return 'its newest records';
   const read = nextOffset === undefined ? '' : `; a group had read up to ${nextOffset - 1}`;
@@ -114,14 +142,23 @@ function showNothing({ lost }: RecoveryPlan): string {
   return `${text}To replace ${brokersOf(lost)}: npx flotilla broker replace ${lost[0]} NEW-ID\n`;
 }
 
-function showPlan({ survivors, lost, partitions, partitionCount }: RecoveryPlan): string {
+function showPlan(plan: RecoveryPlan): string {
+  const { survivors, lost, partitions, partitionCount, ageMs, archiveProblem } = plan;
+  const { forgottenTopics = [] } = plan;
   const more = partitionCount - partitions.length;
   const lines = [
     `Surviving: ${brokersOf(survivors)}. Unreachable: ${lost.length === 0 ? 'none' : brokersOf(lost)}.\n`,
+    ageMs === undefined ? '' : `The last contact with them was about ${showDuration(ageMs)} ago.\n`,
     partitionCount === 0 ? 'An earlier recovery has not finished.\n' : '',
     partitionCount === 0 ? '' : `\n${renderTable(COLUMNS, partitions)}`,
     more === 0 ? '' : `And ${more} more.\n`,
-    '\nRecords that only the unreachable brokers have are lost, even if they were acknowledged.\n',
+    forgottenTopics.length === 0
+      ? ''
+      : `\nThe surviving metadata lacks these topics, or partitions of them, which stay in the archive: ${forgottenTopics.join(', ')}.\n`,
+    archiveProblem === undefined
+      ? ''
+      : `\nThe archive cannot be read, so its newer records may not come back: ${oneLine(archiveProblem)}.\n`,
+    '\nRecords and topics that only the unreachable brokers have are lost, even if they were acknowledged.\n',
     lost.length === 0
       ? ''
       : 'These brokers can never rejoin with their data. Start any that still has its disk instead.\n',
@@ -136,7 +173,7 @@ function showResult({ lost, recovered, partitions }: RecoveryPlan): string {
     `\nRecovered ${countOf(recovered.length, 'partition')}.`,
     lost.length === 0
       ? '\n'
-      : ` They have too few replicas until you replace ${brokersOf(lost)}.\nStart each with an empty directory. Without seeds, join it and run: npx flotilla broker replace ${lost[0]} NEW-ID\n`,
+      : ` They have too few replicas until you replace ${brokersOf(lost)}.\nIf a disk still exists, first save its records with "npx flotilla log export".\nThen start each with an empty directory. Without seeds, join it and run: npx flotilla broker replace ${lost[0]} NEW-ID\n`,
   ].join('');
 }
 

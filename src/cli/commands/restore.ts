@@ -28,7 +28,8 @@ interface RestoreOptions extends ReadingOptions, SourceOptions {
   readonly topic?: string;
   readonly as?: string;
   readonly catalog?: number;
-  readonly at?: number;
+  readonly at?: { readonly atMs: number; readonly isRelative: boolean };
+  readonly partialTransactions?: boolean;
   readonly newestOffsets?: boolean;
   readonly dryRun?: boolean;
   readonly skipDamaged?: boolean;
@@ -54,14 +55,14 @@ export function registerRestore(program: Command): void {
         .command('restore')
         .description('copy a backup into a running cluster, with the same offsets'),
     )
-      .option('--topic <name>', 'restore only this topic, which may have been deleted')
+      .option('--topic <name>', 'restore only this topic, by name or ID; it may have been deleted')
       .option('--as <name>', 'give that topic another name')
       .addOption(
         new Option(
           '--at <time>',
           'restore the last archived state before this time, such as 2026-01-31T12:00Z or 2026-01-31 (UTC)',
         )
-          .argParser(parseRestoreTime)
+          .argParser((text) => ({ atMs: parseRestoreTime(text), isRelative: isRelative(text) }))
           .conflicts('catalog'),
       )
       .option(
@@ -79,6 +80,10 @@ export function registerRestore(program: Command): void {
         '--newest-offsets',
         'do not rewind groups and transactions for a partition whose archive is behind',
       )
+      .option(
+        '--partial-transactions',
+        'also restore the last transactions, which may be incomplete',
+      )
       .option('--dry-run', 'show what would be restored, and change nothing'),
   ).action(run);
 }
@@ -91,6 +96,11 @@ function parseRestoreTime(text: string): number {
   throw new InvalidArgumentError('It must be a time such as 2026-01-31T12:00Z or 15m (ago).');
 }
 
+function isRelative(text: string): boolean {
+  const nowMs = Date.now();
+  return parseTime(dateInUtc(text), nowMs) !== parseTime(dateInUtc(text), nowMs + 1000);
+}
+
 async function run(options: RestoreOptions): Promise<void> {
   const { topic, as, catalog: catalogMs, config: configs } = options;
   if (as !== undefined && topic === undefined) {
@@ -101,7 +111,8 @@ async function run(options: RestoreOptions): Promise<void> {
     as,
     catalogMs,
     configs,
-    atMs: options.at,
+    ...options.at,
+    keepsPartialTransactions: options.partialTransactions,
     skipsDamaged: options.skipDamaged,
     usesNewestOffsets: options.newestOffsets,
   };
@@ -129,6 +140,12 @@ async function run(options: RestoreOptions): Promise<void> {
   );
   const text = 'partitions' in result ? showPreview(result) : showSummary(result);
   await printResult(options, result, text);
+  const isChosenTime = (options.at ?? catalogMs) !== undefined;
+  if ('partitions' in result || result.omittedRecords === 0 || isChosenTime) return;
+  throw new CliError(
+    `The restore has finished, but the archive holds ${countOf(result.omittedRecords, 'record')} of later transactions that it left out.`,
+    'use the topics as they are, or copy those records too with: --topic NAME --as NAME-all --partial-transactions',
+  );
 }
 
 function progressPrinter(): RestoreJob['progress'] {
@@ -155,9 +172,13 @@ function showSummary(summary: RestoreSummary): string {
   );
 }
 
-function showPoint({ catalogMs, pointMs }: Pick<RestoreSummary, 'catalogMs' | 'pointMs'>): string {
+function showPoint({ catalogMs, pointMs, isBeforeUncut }: RestoreSummary | RestorePreview): string {
   if (pointMs === catalogMs) return '';
-  return `Group offsets and transactions are as of ${new Date(pointMs).toISOString()}, because later records are not all archived.\n`;
+  const why =
+    isBeforeUncut === true
+      ? 'the brokers could not record a later transaction cut'
+      : 'later records are not all archived';
+  return `Group offsets and transactions are as of ${new Date(pointMs).toISOString()}, because ${why}.\n`;
 }
 
 function showPreview(preview: RestorePreview): string {

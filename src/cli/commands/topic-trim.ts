@@ -3,7 +3,7 @@ import { InvalidArgumentError, type Command } from 'commander';
 import type { BrokerApi, ListOffsetsRequest } from '../../api/broker-api.ts';
 import { countOf } from '../../base/format-units.ts';
 import { shellOperand } from '../../base/shell-quoting.ts';
-import { deleteRecords, listLoads } from '../../broker/admin-operation-registry.ts';
+import { deleteRecords, listLoads, flushArchive } from '../../broker/admin-operation-registry.ts';
 import { parsePosition } from '../../model/position.ts';
 import { dateInUtc } from '../../model/time.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
@@ -46,6 +46,7 @@ const COLUMNS: readonly Column<Trim>[] = [
   { head: 'END', cell: (trim) => trim.endOffset },
 ];
 const LOOKUPS_AT_ONCE = 32;
+const CLOCK_SKEW_MS_MAX = 60_000;
 
 export function registerTrim(topic: Command): void {
   const command = topic
@@ -64,20 +65,30 @@ export function registerTrim(topic: Command): void {
 function parseCutoff(text: string): Cutoff {
   const position = parsePosition(dateInUtc(text), Date.now());
   if (position?.kind === 'offset') return position;
-  if (position?.kind === 'time') return { kind: 'timestamp', timestampMs: position.timestampMs };
+  if (position?.kind === 'time') {
+    const { timestampMs } = position;
+    // A mistyped year would delete every record.
+    if (timestampMs > Date.now() + CLOCK_SKEW_MS_MAX)
+      throw new InvalidArgumentError('It must not be in the future.');
+    return { kind: 'timestamp', timestampMs };
+  }
   throw new InvalidArgumentError(
     'It must be an offset, or a time such as 2026-01-31T12:00Z or 7d (ago).',
   );
 }
 
 async function run(name: string, options: TrimOptions): Promise<void> {
-  const { topicId, trims, undo } = await readFromCluster(options, (broker) =>
+  const { topicId, trims, isExcluded } = await readFromCluster(options, (broker) =>
     plan(broker, name, options),
   );
   if (trims.length === 0)
     return printResult(options, [], `Topic ${name} has no records before that point.`);
   await printStep(options, renderTable(COLUMNS, trims));
-  printNotice(undo);
+  printNotice(
+    isExcluded
+      ? 'This cannot be undone: remote.log.copy.disable keeps the topic out of the backup.'
+      : await readFromCluster(options, (broker) => prepareUndo(broker, name, trims)),
+  );
   await confirm(`Delete ${recordsIn(trims)} of topic ${name}?`, options);
   const partitions = trims.map(({ partition, beforeOffset }) => ({ partition, beforeOffset }));
   const kept = await changeCluster(options, (broker) =>
@@ -121,7 +132,7 @@ async function plan(broker: BrokerApi, name: string, { before, partition }: Trim
   return {
     topicId: topic.topicId!,
     trims: trims.filter(({ startOffset, beforeOffset }) => beforeOffset > startOffset),
-    undo: await undoAdvice(broker, name, configs.get('remote.log.copy.disable') === 'true'),
+    isExcluded: configs.get('remote.log.copy.disable') === 'true',
   };
 }
 
@@ -138,23 +149,33 @@ async function trimOf(broker: BrokerApi, tp: TopicPartition, before: Cutoff): Pr
   return { ...tp, startOffset, beforeOffset, endOffset };
 }
 
-async function undoAdvice(broker: BrokerApi, name: string, isExcluded: boolean): Promise<string> {
-  if (isExcluded)
-    return 'This cannot be undone: remote.log.copy.disable keeps the topic out of the backup.';
+/** Archives the records that are about to be deleted, and says how to get them back. */
+async function prepareUndo(broker: BrokerApi, topic: string, trims: readonly Trim[]) {
   // A user who may delete records need not be allowed to describe the cluster.
   const loads = await broker.ask(listLoads, {}).catch((error: unknown) => {
     if (isBrokerError(error) && !error.retriable) return undefined;
     throw error;
   });
-  if (loads === undefined)
-    return 'Only a backup can undo this; check it with: npx flotilla archive status';
-  const [url] = loads.flatMap((load) => ('own' in load && load.own.archive?.url) || []);
-  if (url === undefined) return 'This cannot be undone: the cluster has no backup.';
-  // The archive dates the trim by the brokers' median clock. A later time would not undo it.
-  const times = loads.flatMap((load) => ('own' in load && load.own.timeMs) || []);
-  const nowMs = times.toSorted((a, b) => a - b)[(times.length - 1) >> 1] ?? Date.now();
-  const topics = `--topic ${shellOperand(name)} --as ${shellOperand(`${name}-before`)}`;
-  return `The backup keeps the records that it has uploaded for remote.delete.delay.ms, a day by default. To get them back: npx flotilla restore --from ${shellOperand(url)} ${topics} --at ${new Date(nowMs).toISOString()}`;
+  const [url] = loads?.flatMap((load) => ('own' in load && load.own.archive?.url) || []) ?? [];
+  if (loads !== undefined && url === undefined)
+    return 'This cannot be undone: the cluster has no backup.';
+  const topics = `--topic ${shellOperand(topic)} --as ${shellOperand(`${topic}-before`)}`;
+  const commandAt = (atMs: number): string =>
+    `npx flotilla restore --from ${url === undefined ? 'URL' : shellOperand(url)} ${topics} --at ${new Date(atMs).toISOString()}`;
+  try {
+    const partitions = trims.map(({ partition }) => partition);
+    const atMs = await broker.ask(flushArchive, { topic, partitions });
+    return `The backup keeps these records for remote.delete.delay.ms, a day by default. To get them back: ${commandAt(atMs)}`;
+  } catch (error) {
+    // A trim may be what frees a full disk, so it has to work without the bucket.
+    if (!isBrokerError(error)) throw error;
+    if (loads === undefined)
+      return 'Only a backup can undo this; check it with: npx flotilla archive status';
+    // The archive dates the trim by the brokers' median clock. A later time would not undo it.
+    const times = loads.flatMap((load) => ('own' in load && load.own.timeMs) || []);
+    const nowMs = times.toSorted((a, b) => a - b)[(times.length - 1) >> 1] ?? Date.now();
+    return `Warning: the newest records are not in the backup, so deleting them cannot be undone. ${error.message} To get the others back within remote.delete.delay.ms: ${commandAt(nowMs)}`;
+  }
 }
 
 /** Transaction markers and compacted records also take up offsets, so this is an upper bound. */

@@ -4,6 +4,7 @@ import {
   listCatalogs,
   type Catalog,
   type CatalogRef,
+  listArchivedTopics,
 } from '../../features/archive/format/catalog.ts';
 import { ownerKey } from '../../features/archive/format/object-key-layout.ts';
 import { ArchiveDamage, StoredPartition } from '../../features/archive/format/stored-partition.ts';
@@ -11,6 +12,9 @@ import { MalformedBytes } from '../../base/byte-reader.ts';
 import type { PartitionId } from '../../model/topic-partition.ts';
 import type { ObjectStore } from '../../platform/object-store.ts';
 import { CliError } from '../cli-error.ts';
+import { uuid } from '../../model/ids.ts';
+import { listGenerations } from '../../features/archive/format/generation.ts';
+import { isUuidText } from '../../base/kafka-uuid-base64url.ts';
 
 export class ArchiveReader {
   readonly clusterId: string;
@@ -68,6 +72,17 @@ export class ArchiveReader {
       if (!(error instanceof MalformedBytes)) throw error;
       throw new ArchiveDamage(`${this.store.url}/${key} is not usable: ${error.message}`);
     }
+  }
+
+  /** The number of archived partitions of a topic ID. It is 0 for anything else, such as a name. */
+  async partitionCountOf(topicId = ''): Promise<number> {
+    if (!isUuidText(topicId)) return 0;
+    return (await listArchivedTopics(this.store, this.clusterId)).get(uuid(topicId)) ?? 0;
+  }
+
+  /** The earlier histories that `archive repair` has set aside. */
+  generations(): Promise<ObjectStore[]> {
+    return listGenerations(this.store, this.clusterId);
   }
 
   partition(id: PartitionId): StoredPartition {

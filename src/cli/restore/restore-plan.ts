@@ -4,7 +4,7 @@ import type { Catalog, CatalogRef } from '../../features/archive/format/catalog.
 import { EMPTY_HEAD, type Head } from '../../features/archive/format/partition-manifest.ts';
 import { ArchiveDamage } from '../../features/archive/format/stored-partition.ts';
 import { targetOf } from '../../metadata/apply-reassignment-records.ts';
-import { DELETED_TOPICS, restoreSourceOf } from '../../metadata/archive-entries.ts';
+import { DELETED_TOPICS, restoreSourceOf, deletedTopicOf } from '../../metadata/archive-entries.ts';
 import type { Topic } from '../../metadata/entities.ts';
 import { isOwnTopic, SCHEDULE_TOPIC } from '../../model/topic-partition.ts';
 import { CliError } from '../cli-error.ts';
@@ -12,10 +12,12 @@ import { orDamage } from './partition-reader.ts';
 import type { ArchivedTopic, RestoreJob } from './restore-context.ts';
 import { headAt, requireRestorableTime } from './restore-time.ts';
 import { readTargetDefaults, topicConfigsOf } from './topic-configs.ts';
+import { beginRestore } from '../../broker/admin-operation-registry.ts';
+import { uuid } from '../../model/ids.ts';
 
 export interface RestoreRequest {
   /**
-   * The topic to restore. If undefined, all topics are restored, along with users, ACLs, quotas and
+   * The name or ID of the topic to restore. If undefined, all topics are restored, along with users, ACLs, quotas and
    * group configs.
    */
   readonly topic?: string | undefined;
@@ -27,6 +29,10 @@ export interface RestoreRequest {
   readonly catalogMs?: number | undefined;
   /** Restores the last archived state before this time, including what was deleted since. */
   readonly atMs?: number | undefined;
+  /** True if `atMs` was given as an age, so that the same command means another time in each run. */
+  readonly isRelative?: boolean | undefined;
+  /** Also restores the transactions after the cut, of which the archive may have only parts. */
+  readonly keepsPartialTransactions?: boolean | undefined;
   /** Does not let a partition whose archive is far behind rewind the groups and transactions. */
   readonly usesNewestOffsets?: boolean | undefined;
   /** Overrides the archived configs of the restored topics. */
@@ -42,6 +48,7 @@ export interface RestorePlan extends Omit<Selection, 'archived'> {
 }
 
 const REQUESTS_AT_ONCE = 16;
+const REPLICAS = 3;
 
 export async function planRestore(job: RestoreJob, request: RestoreRequest): Promise<RestorePlan> {
   const { atMs } = request;
@@ -58,7 +65,30 @@ export async function planRestore(job: RestoreJob, request: RestoreRequest): Pro
   const topics = await mapConcurrently(archived, 1, (one) => read(one, request.as ?? one.name));
   if (atMs !== undefined && request.topic !== undefined) requireRecords(newest, topics[0]!);
   const schedule = newest.image.topic(SCHEDULE_TOPIC);
-  return { newest, catalogs, topics, schedule: schedule && (await read(schedule, schedule.name)) };
+  const isUncut = selection.isUncut || request.keepsPartialTransactions === true;
+  return {
+    newest,
+    catalogs,
+    topics,
+    isUncut,
+    schedule: schedule && (await read(schedule, schedule.name)),
+  };
+}
+
+/** A restore to a relative time continues an interrupted one with the time of its first run. */
+export async function withResumedTime(job: RestoreJob, request: RestoreRequest) {
+  if (request.isRelative !== true) return request;
+  const quiet = { ...job, warn: () => undefined };
+  const { requests } = await beginRequests(quiet, await planRestore(quiet, request), request);
+  const states = await mapConcurrently(requests, REQUESTS_AT_ONCE, (one) =>
+    job.use((broker) => broker.ask(beginRestore, { ...one, acceptsAnyTime: true })),
+  );
+  const { atMs } = states.find((one) => !one.isComplete && one.atMs !== undefined) ?? {};
+  if (atMs === undefined) return request;
+  job.warn(
+    `Continuing the interrupted restore, which goes back to ${new Date(atMs).toISOString()}.`,
+  );
+  return { ...request, atMs };
 }
 
 /** The restored ranges that retention deleted from the log before they were uploaded. */
@@ -106,6 +136,8 @@ interface Selection {
    */
   readonly catalogs: readonly CatalogRef[];
   readonly archived: readonly Topic[];
+  /** True if every archived transaction is restored, because no catalog has a cut for the last ones. */
+  readonly isUncut: boolean;
 }
 
 /**
@@ -119,6 +151,8 @@ async function selectTopics(
 ): Promise<Selection> {
   const catalogs = await source.catalogs(request.atMs ?? request.catalogMs);
   let unfinished: { readonly selection: Selection; readonly sourceId: string } | undefined;
+  let first: Selection | undefined;
+  const partitionCount = await source.partitionCountOf(request.topic);
   for (const [at, ref] of catalogs.entries()) {
     const newest = await orDamage(source.readCatalog(ref));
     if (newest instanceof ArchiveDamage) {
@@ -130,11 +164,19 @@ async function selectTopics(
       continue;
     }
     const topics = newest.image.topics.filter(({ name }) => !isOwnTopic(name));
-    const archived = topics.filter(({ name }) => name === (request.topic ?? name));
-    const selection = { newest, catalogs: catalogs.slice(at), archived };
+    const archived = topics.filter(({ name, topicId }) =>
+      [name, topicId].includes(request.topic ?? name),
+    );
+    const selection = { newest, catalogs: catalogs.slice(at), archived, isUncut: false };
+    first ??= selection;
     if (request.topic === undefined) return selection;
     const [topic] = archived;
     if (topic === undefined) continue;
+    const isListed = first.newest.image.topicById(topic.topicId) !== undefined;
+    const isDeleted = deletedTopicOf(first.newest.image, topic.topicId) !== undefined;
+    if ((!isListed && !isDeleted) || partitionCount > topic.partitions.length) {
+      return { ...selection, archived: [withPartitions(topic, partitionCount)], isUncut: true };
+    }
     if (unfinished !== undefined) {
       if (topic.topicId === unfinished.sourceId) return selection;
       continue;
@@ -144,10 +186,26 @@ async function selectTopics(
     unfinished = { selection, sourceId };
   }
   if (unfinished !== undefined) return unfinished.selection;
+  if (first !== undefined && partitionCount > 0) {
+    // The metadata was lost before a catalog listed the topic, so its name and configs are unknown.
+    const [name, partitions] = [request.topic!, [first.newest.image.brokers.slice(0, REPLICAS)]];
+    const topic = { topicId: uuid(name), name, partitions, configs: new Map() };
+    return { ...first, archived: [withPartitions(topic, partitionCount)], isUncut: true };
+  }
   throw new CliError(
     `The archive has no topic ${request.topic}${request.atMs === undefined ? '' : ' before that time'}.`,
     'check the name; a deleted topic is kept for remote.delete.delay.ms.',
   );
+}
+
+/** Adds the archived partitions that no catalog lists. */
+function withPartitions(topic: Topic, count: number): Topic {
+  const length = Math.max(count, topic.partitions.length);
+  const partitions = Array.from(
+    { length },
+    (_, at) => topic.partitions[at] ?? topic.partitions[0]!,
+  );
+  return { ...topic, partitions };
 }
 
 /** Lists the deleted topics that had the name of the selected one, and can still be restored. */

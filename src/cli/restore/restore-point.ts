@@ -25,6 +25,8 @@ export interface RestorePoint {
   readonly heldBackBy: readonly string[];
   /** The partitions that lack records of this catalog. */
   readonly incomplete: readonly string[];
+  /** True if a newer catalog has all its records archived, but has no transaction cut. */
+  readonly isBeforeUncut?: boolean;
 }
 
 /** Partitions upload once per catalog, so a healthy archive has the records of the third newest. */
@@ -52,7 +54,7 @@ export async function findRestorePoint(
     const heldBackBy = isRewound ? lagging : [];
     oldest = { catalog, timeMs: ref.timeMs, hasCut: false, isRewound, heldBackBy, incomplete };
     if (!incomplete.every((name) => ignored.has(name))) continue;
-    if (catalog.transactions) return { ...oldest, hasCut: true };
+    if (catalog.transactions) return { ...oldest, hasCut: true, isBeforeUncut: uncut.length > 0 };
     uncut.push(oldest);
     const isOldFormat = catalog.transactions === undefined;
     if (isOldFormat || uncut.length > (ignoresLag ? 0 : UNCUT_CATALOGS_MAX)) break;

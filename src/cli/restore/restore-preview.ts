@@ -5,7 +5,13 @@ import { showTopicPartition } from '../../model/topic-partition.ts';
 import { orDamage } from './partition-reader.ts';
 import type { ArchivedTopic, RestoreJob } from './restore-context.ts';
 import { planGroups, warnOfRewinds, type GroupPlan } from './restore-group-offsets.ts';
-import { beginRequests, gapsOf, planRestore, type RestoreRequest } from './restore-plan.ts';
+import {
+  beginRequests,
+  gapsOf,
+  planRestore,
+  type RestoreRequest,
+  withResumedTime,
+} from './restore-plan.ts';
 import { findRestorePoint, warnOfRestorePoint } from './restore-point.ts';
 import { beginRestore } from '../../broker/admin-operation-registry.ts';
 import { isBrokerError } from '../connect/cluster-client.ts';
@@ -25,6 +31,7 @@ export interface RestorePreview {
   readonly catalogMs: number;
   /** The time of the catalog that supplies the group offsets and the transaction cut. */
   readonly pointMs: number;
+  readonly isBeforeUncut?: boolean;
   readonly topics: number;
   readonly partitions: readonly PartitionPreview[];
   readonly groups: readonly GroupPlan[];
@@ -36,8 +43,9 @@ const OBSTACLES: ReadonlySet<string> = new Set(['TOPIC_ALREADY_EXISTS', 'INVALID
 
 export async function previewRestore(
   job: RestoreJob,
-  request: RestoreRequest,
+  asked: RestoreRequest,
 ): Promise<RestorePreview> {
+  const request = await withResumedTime(job, asked);
   const plan = await planRestore(job, request);
   const { requests } = await beginRequests(job, plan, request);
   await mapConcurrently(requests, REQUESTS_AT_ONCE, async (one) => {
@@ -62,6 +70,7 @@ export async function previewRestore(
   return {
     catalogMs: plan.catalogs[0]!.timeMs,
     pointMs: point.timeMs,
+    ...(point.isBeforeUncut === true && { isBeforeUncut: true }),
     topics: plan.topics.length,
     partitions: partitions.filter(
       (one) => one.topic !== plan.schedule?.name || one.endOffset > 0 || one.damage.length > 0,

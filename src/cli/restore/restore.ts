@@ -22,6 +22,7 @@ import {
   planRestore,
   type RestorePlan,
   type RestoreRequest,
+  withResumedTime,
 } from './restore-plan.ts';
 import {
   cutOf,
@@ -37,6 +38,8 @@ export interface RestoreSummary {
   readonly catalogMs: number;
   /** The time of the catalog that supplied the group offsets and the transaction cut. */
   readonly pointMs: number;
+  /** True if that catalog was chosen because the newer ones have no transaction cut. */
+  readonly isBeforeUncut?: boolean;
   /** The records that this run left out, because their transactions committed after the cut. */
   readonly omittedRecords: number;
   readonly topics: number;
@@ -57,7 +60,8 @@ const REQUESTS_AT_ONCE = 16;
  * compaction. Each retry rereads every partition's list of archived objects and resumes. The
  * restore fails if the same error occurs twice in a row.
  */
-export async function restore(job: RestoreJob, request: RestoreRequest): Promise<RestoreSummary> {
+export async function restore(job: RestoreJob, asked: RestoreRequest): Promise<RestoreSummary> {
+  const request = await withResumedTime(job, asked);
   const damage = new DamageReport(request.skipsDamaged === true, job.warn);
   for (let previous = ''; ;) {
     try {
@@ -92,7 +96,12 @@ async function attempt(
   for (const topic of topics) warnOfDifferences(job, topic, newest, brokerCount);
   warnOfDefaults(job, topics, request.configs, defaults);
 
-  const { bytes, intact, omittedRecords } = await restoreAllRecords(job, topics, point, damage);
+  const { bytes, intact, omittedRecords } = await restoreAllRecords(
+    job,
+    topics,
+    plan.isUncut ? undefined : point,
+    damage,
+  );
   if (request.topic === undefined) await restoreGroupConfigs(job, newest.image);
   const groups = await restoreGroups(job, planGroups(intact, newest, point.catalog));
   const scheduledRecords = await restoreScheduled(job, intact, plan.schedule, damage);
@@ -106,6 +115,7 @@ async function attempt(
   }
   const counts = {
     pointMs: point.timeMs,
+    ...(point.isBeforeUncut === true && { isBeforeUncut: true }),
     omittedRecords,
     skippedRanges: damage.rangeCount,
     topics: topics.length,
@@ -142,7 +152,7 @@ async function choosePoint(
 function warnOfDifferences(
   { warn }: RestoreJob,
   { archived, name, heads }: RestoredTopic,
-  { image }: Catalog,
+  newest: Catalog,
   brokerCount: number,
 ): void {
   const replicas = targetOf(archived, 0).length;
@@ -152,22 +162,23 @@ function warnOfDifferences(
     );
   }
   if (heads.length === 0) warn(`${name} is empty, because it has remote.log.copy.disable=true.`);
-  if (isRestoring(image, archived))
+  if (isRestoring(newest.image, archived))
     warn(`${name} may be incomplete, because it was itself being restored.`);
   for (const [partition, head] of heads.entries()) {
     for (const { from, to } of gapsOf(head))
       warn(`Offsets ${from} to ${to - 1} of ${name}/${partition} were never uploaded.`);
   }
   if (heads.some(({ hasDiverged }) => hasDiverged)) {
-    warn(`The archive of ${name} had stopped, because it no longer matched the log.`);
+    const parts = usesTransactions(newest) ? ' Its last transactions may be partial.' : '';
+    warn(`The archive of ${name} had stopped, because it no longer matched the log.${parts}`);
   }
 }
 
-/** `intact` has the topics that no damage has stopped. */
+/** Without a `point`, all transactions are kept. `intact` has the topics that no damage has stopped. */
 async function restoreAllRecords(
   job: RestoreJob,
   topics: readonly RestoredTopic[],
-  point: RestorePoint,
+  point: RestorePoint | undefined,
   damage: DamageReport,
 ): Promise<
   Pick<RestoreSummary, 'bytes' | 'omittedRecords'> & { readonly intact: readonly RestoredTopic[] }
@@ -187,7 +198,9 @@ async function restoreAllRecords(
       const reason = topic.headDamage.get(partition);
       if (reason !== undefined) onDamage({ from: 0, to: undefined, reason });
       if (end === 0) return;
-      const cut = cutOf(point, topic.archived.topicId, partition);
+      // The catalogs since a divergence have the cuts of the other history.
+      const isCut = point !== undefined && !topic.heads[partition]!.hasDiverged;
+      const cut = isCut ? cutOf(point, topic.archived.topicId, partition) : undefined;
       const omitted = await restoreRecords(job, topic, partition, { cut, advanced, onDamage });
       omittedRecords += omitted;
     });

@@ -1,5 +1,5 @@
 /** Reads everything that a restore would read, and verifies its checksums. */
-import type { CatalogRef } from '../../features/archive/format/catalog.ts';
+import type { CatalogRef, ForgottenTopic } from '../../features/archive/format/catalog.ts';
 import { bytesOf, type Head } from '../../features/archive/format/partition-manifest.ts';
 import {
   ArchiveDamage,
@@ -34,10 +34,14 @@ const BEHIND = 'uploads are behind';
 export async function checkArchive(
   source: ArchiveReader,
   topicName: string | undefined,
-): Promise<{ readonly catalogMs: number; readonly partitions: readonly CheckedPartition[] }> {
+): Promise<{
+  readonly catalogMs: number;
+  readonly partitions: readonly CheckedPartition[];
+  readonly forgotten: readonly ForgottenTopic[];
+}> {
   const catalogs = await source.catalogs();
   const [newest] = catalogs;
-  const { image, ends } = await source.readCatalog(newest!);
+  const { image, ends, forgotten = [] } = await source.readCatalog(newest!);
   const copied = new Set(ends.map(({ topicId }) => topicId));
   const due = await readDueEnds(source, catalogs);
   const topics = image.topics
@@ -60,7 +64,7 @@ export async function checkArchive(
     const time = new Date(due!.timeMs).toISOString();
     return { ...found, problem: `${BEHIND}: the log had reached offset ${end} by ${time}` };
   });
-  return { catalogMs: newest!.timeMs, partitions };
+  return { catalogMs: newest!.timeMs, partitions, forgotten };
 }
 
 export function isBehind({ problem }: CheckedPartition): boolean {

@@ -8,7 +8,8 @@
  * Second, if a destination broker dies before it has finished copying, the controller picks another
  * destination. It does not do this if an operator chose the broker.
  *
- * Third, it adds replicas to internal topics that were created while the cluster was smaller.
+ * Third, it adds replicas to internal topics that were created while the cluster was smaller, and
+ * to topics that were created before the lost brokers of a recovery were replaced.
  */
 import { messageOf } from '../../base/error-message.ts';
 import type { MultiRaftHost } from '../../host/multi-raft-host.ts';
@@ -27,6 +28,7 @@ import { partitionKey } from '../../model/topic-partition.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
 import type { Logger } from '../../platform/logger.ts';
 import { METADATA_PARTITION } from '../metadata/metadata-partition.ts';
+import { settledEntries } from '../../metadata/pending-replicas.ts';
 
 export interface AutomaticReassignmentsModules {
   readonly clock: Clock;
@@ -217,6 +219,12 @@ export class AutomaticReassignments {
       };
       if (plan(image()) !== undefined) await change(plan);
     }
+    if (settledEntries(image()).length === 0) return;
+    await change((latest) => ({
+      kind: 'change-entries',
+      set: [],
+      removed: settledEntries(latest),
+    }));
   }
 
   /** True if no partition is moving, and no broker is down or about to leave. */

@@ -53,6 +53,8 @@ export interface SkippedTimeModules {
 }
 
 export class ClockJumps {
+  /** When this broker last ran before this start, or before a longer stop within the last day. */
+  readonly lastRanAtMs: number;
   private readonly modules: SkippedTimeModules;
   private skips: readonly Skip[];
   private dateMs: number;
@@ -64,6 +66,7 @@ export class ClockJumps {
     this.modules = modules;
     this.skips = file.skips;
     this.dateMs = file.dateMs;
+    this.lastRanAtMs = file.skips[0]?.fromMs ?? file.dateMs;
     this.monotonicMs = modules.clock.monotonic();
     this.state = new CoalescingStateWriter(() => {
       const { dateMs, skips } = this;

@@ -5,7 +5,7 @@
 import type { BrokerApi, ShareApi } from '../../api/broker-api.ts';
 import type { MetadataImage } from '../../metadata/metadata-image.ts';
 import { BrokerError } from '../../model/errors.ts';
-import type { NodeId, Uuid } from '../../model/ids.ts';
+import type { NodeId, Uuid, Term } from '../../model/ids.ts';
 import type { RemoteLog } from '../../partition/remote-log.ts';
 import type { Replica } from '../../partition/replica.ts';
 import type { BrokerResult } from '../../cluster/query-result.ts';
@@ -14,6 +14,7 @@ import type { ArchiveRepair, ArchiveStatus, RepairMode } from '../../api/archive
 import type { QuerySettings } from './cleanup-defaults.ts';
 import type { Load } from '../../api/views/brokers.ts';
 import type { ClusterContext } from '../../cluster/context.ts';
+import type { PartitionId } from '../../model/topic-partition.ts';
 
 export interface ArchiveHost {
   start(): void;
@@ -29,6 +30,22 @@ export interface ArchiveHost {
   /** Empties the archive of a partition that this broker leads. */
   reset(replica: Replica): Promise<void>;
   repair(replica: Replica, mode: RepairMode): Promise<ArchiveRepair>;
+  /**
+   * Uploads the records of a partition that this broker leads, or writes a catalog if `replica` is
+   * that of the metadata. Resolves with the time, by the archive's clock, at which that was done.
+   */
+  flush(replica: Replica): Promise<number>;
+  /** Gives a replica without a leader the archived records that it lacks. Never rejects. */
+  importInto(replica: Replica, term: Term): Promise<void>;
+  /** Says what the archive has, for the plan of a recovery that would continue from `image`. */
+  compare(ids: readonly PartitionId[], image: MetadataImage): Promise<ArchiveComparison>;
+}
+
+export interface ArchiveComparison {
+  /** Where the archive of each partition ends, if it has one that can be imported. */
+  readonly ends: readonly (number | undefined)[];
+  /** The archived topics that `image` lacks, by name or else by ID. */
+  readonly forgotten: readonly string[];
 }
 
 /** The archive has its own `limits`, and is built after the broker. */

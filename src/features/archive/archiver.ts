@@ -5,21 +5,25 @@
  */
 import { DownloadCache } from './format/download-cache.ts';
 import { bytesOf } from './format/partition-manifest.ts';
-import { ArchiveDamage } from './format/stored-partition.ts';
+import { ArchiveDamage, StoredPartition } from './format/stored-partition.ts';
 import { mapConcurrently, ConcurrencyLimiter } from './format/concurrency-limiter.ts';
 import { messageOf } from '../../base/error-message.ts';
 import { shellOperand } from '../../base/shell-quoting.ts';
-import { showDuration } from '../../base/format-units.ts';
-import { isRestoring } from '../../metadata/archive-entries.ts';
+import { showDuration, countOf } from '../../base/format-units.ts';
+import { isRestoring, restoredSources } from '../../metadata/archive-entries.ts';
 import { TRANSACTION_CUT_LEVEL } from '../../metadata/metadata-feature-level.ts';
 import { BrokerError } from '../../model/errors.ts';
-import { partitionKey } from '../../model/topic-partition.ts';
+import { partitionKey, type PartitionId } from '../../model/topic-partition.ts';
 import type { RemoteLog } from '../../partition/remote-log.ts';
 import type { Replica } from '../../partition/replica.ts';
 import type { Timer } from '../../platform/clock.ts';
-import type { ObjectStore } from '../../platform/object-store.ts';
+import {
+  type ObjectStore,
+  ObjectStoreError,
+  StoreMisconfigured,
+} from '../../platform/object-store.ts';
 import { METADATA_PARTITION } from '../../cluster/metadata/metadata-partition.ts';
-import type { ArchiveHost, ArchiveHostModules } from './archiver-interface.ts';
+import type { ArchiveHost, ArchiveHostModules, ArchiveComparison } from './archiver-interface.ts';
 import { ArchiveLag } from './archive-lag.ts';
 import { BucketCheck } from './bucket-check.ts';
 import { CompactionHold } from './compaction-hold.ts';
@@ -31,7 +35,7 @@ import { dropArchivedSegments, exceedsRetention } from './local-retention.ts';
 import { registerArchiveMetrics } from './metrics.ts';
 import { HeadConflict, ManifestCache } from './manifest-cache.ts';
 import { PartitionUploader } from './partition-uploader.ts';
-import { PeriodicTask } from './periodic-task.ts';
+import { PeriodicTask, retryDelayMs } from './periodic-task.ts';
 import { RemoteReader, storageError, type ReadCaches } from './remote-reader.ts';
 import { SharedCleanup } from './shared-cleanup.ts';
 import type {
@@ -40,6 +44,13 @@ import type {
   ArchiveStatus,
   RepairMode,
 } from '../../api/archive-status.ts';
+import { ArchiveImport } from './archive-import.ts';
+import type { ForgottenTopic } from './format/catalog.ts';
+import { findForgottenTopics, restoreCommandOf } from './format/forgotten-topics.ts';
+import type { Term } from '../../model/ids.ts';
+import type { MetadataImage } from '../../metadata/metadata-image.ts';
+import { sleep } from '../../platform/timers.ts';
+import { showPartitions } from '../../api/views/group-diagnostic-finding.ts';
 
 interface Partition {
   readonly head: ManifestCache;
@@ -62,6 +73,9 @@ interface ControllerTerm {
   readonly cleanup: PeriodicTask;
   /** How many catalogs in a row have no transaction cut. */
   uncutCatalogs: number;
+  readonly writing: ConcurrencyLimiter;
+  /** Undefined until the bucket has been searched. */
+  forgotten?: readonly ForgottenTopic[];
   newest?: { readonly timeMs: number; readonly writtenAtMs: number };
 }
 
@@ -74,8 +88,8 @@ const LOG_EVERY_MS = 60_000;
  */
 const INTERVALS_BEHIND_MAX = 3;
 const LAG_MS_MIN = 60_000;
-/** Half of the number that a restore passes over to find a transaction cut. */
-const UNCUT_CATALOGS_MAX = 6;
+const DIVERGED_SHOWN_MAX = 1000;
+const IMPORT_RETRIES_MAX = 8;
 
 export class Archiver implements ArchiveHost {
   private readonly context: ArchiveContext;
@@ -88,6 +102,7 @@ export class Archiver implements ArchiveHost {
   private readonly partitions = new WeakMap<Replica, Partition>();
   private readonly loggedAtMs = new Map<string, number>();
   private readonly uploading = new Set<Replica>();
+  private readonly imports: ConcurrencyLimiter;
   private uploaders: readonly PartitionUploader[] = [];
   /**
    * The partitions that are due for an upload, sorted so that the one with the largest lag is last.
@@ -114,6 +129,7 @@ export class Archiver implements ArchiveHost {
     const context = { ...modules, store, limits, cleanup, deleteDelay, failed, uploaded };
     this.context = context;
     this.bucket = new BucketCheck(context);
+    this.imports = new ConcurrencyLimiter(limits.uploadsMax);
     const downloads = {
       ...modules,
       pool: new ConcurrencyLimiter(limits.downloadsMax),
@@ -168,6 +184,58 @@ export class Archiver implements ArchiveHost {
     return this.asLeader(replica, (uploader) => uploader.repairHead(mode));
   }
 
+  async importInto(replica: Replica, term: Term): Promise<void> {
+    const { context } = this;
+    if (context.settings.archive(replica.options.id.topicId)?.isCopied !== true) return;
+    for (let failures = 0; ; failures += 1) {
+      try {
+        return await this.imports.run(() => new ArchiveImport(replica, term, context).run());
+      } catch (error) {
+        context.failed('archive-import-failed', error, replica.options.name);
+        // The partition has to come back even without its archive, which then keeps the records.
+        const isTransient =
+          error instanceof ObjectStoreError && !(error instanceof StoreMisconfigured);
+        if (!isTransient || failures === IMPORT_RETRIES_MAX || this.isStopped) return;
+      }
+      await sleep(context.clock, retryDelayMs(failures, context));
+    }
+  }
+
+  async compare(ids: readonly PartitionId[], image: MetadataImage): Promise<ArchiveComparison> {
+    const { context } = this;
+    const { store, clusterId, limits } = context;
+    const [ends, forgotten] = await Promise.all([
+      mapConcurrently(ids, limits.downloadsMax, async (id) => {
+        const head = await new StoredPartition(store, clusterId, id).findHead();
+        return head?.hasDiverged === false ? head.end : undefined;
+      }),
+      findForgottenTopics(context, () => Promise.resolve(image)),
+    ]);
+    return { ends, forgotten: forgotten.map(({ name, topicId }) => name ?? topicId) };
+  }
+
+  async flush(replica: Replica): Promise<number> {
+    const { bucket, context } = this;
+    if (!bucket.isVerified) {
+      throw storageError(replica, this.verification.problem ?? 'the bucket is not verified yet');
+    }
+    if (replica.key === partitionKey(METADATA_PARTITION)) {
+      const controller = this.updateController();
+      if (controller === undefined) throw new BrokerError('NOT_CONTROLLER');
+      await this.writeCatalog(controller).catch((error: unknown) => {
+        throw error instanceof BrokerError ? error : storageError(replica, error);
+      });
+      return controller.newest!.timeMs;
+    }
+    await this.asLeader(replica, (uploader) => uploader.flush(() => this.upload(uploader)));
+    return context.deleteDelay.now();
+  }
+
+  private upload(uploader: PartitionUploader): void {
+    if (!this.due.includes(uploader)) this.due.push(uploader);
+    this.startUploads();
+  }
+
   private async asLeader<T>(
     replica: Replica,
     work: (uploader: PartitionUploader) => Promise<T>,
@@ -194,7 +262,14 @@ export class Archiver implements ArchiveHost {
       catalogAgeMs:
         catalogAtMs === undefined ? undefined : Math.round(clock.monotonic() - catalogAtMs),
     };
-    return { ...status, problem: this.problemOf(status) };
+    const diverged = this.diverged.slice(0, DIVERGED_SHOWN_MAX);
+    return { ...status, ...(diverged.length > 0 && { diverged }), problem: this.problemOf(status) };
+  }
+
+  private get diverged(): string[] {
+    return this.uploaders
+      .filter(({ replica }) => this.partitionOf(replica).head.current?.hasDiverged)
+      .map(({ replica }) => replica.options.name);
   }
 
   private problemOf({ url, lagMs, catalogAgeMs = 0 }: ArchiveStatus): ArchiveProblem | undefined {
@@ -207,6 +282,11 @@ export class Archiver implements ArchiveHost {
     const stopped = this.uploaders.find(({ failure }) => failure?.isDamage);
     if (stopped !== undefined) {
       const { name } = stopped.replica.options;
+      const { diverged } = this;
+      if (diverged.length > 1) {
+        const text = `has stopped archiving ${showPartitions(diverged)}: their archives have records that their logs do not have`;
+        return { text, command: 'npx flotilla archive repair' };
+      }
       const text = `has stopped archiving ${name}: ${stopped.failure!.reason}`;
       const reset = `npx flotilla archive reset ${shellOperand(name)}`;
       return { text, command: stopped.failure!.command ?? reset };
@@ -229,15 +309,32 @@ export class Archiver implements ArchiveHost {
       };
     }
     const { uncutCatalogs = 0 } = this.controller ?? {};
-    if (uncutCatalogs >= UNCUT_CATALOGS_MAX) {
+    if (uncutCatalogs >= INTERVALS_BEHIND_MAX) {
       const text = `has recorded no transaction cut in ${uncutCatalogs} catalogs, so a restore may lose transactions or parts of them: commits are too slow, or a coordinator is unavailable`;
       return { text, command };
     }
-    if (catalogAgeMs <= lagMsMax) return undefined;
+    if (catalogAgeMs <= lagMsMax) return this.forgottenProblem();
     const why = this.controller?.catalogs.problem ?? 'the bucket does not respond';
     return {
       text: `has not archived the metadata for ${showDuration(catalogAgeMs)}: ${why}`,
       command,
+    };
+  }
+
+  /** A topic that was restored is no longer a problem, although its objects stay. */
+  private forgottenProblem(): ArchiveProblem | undefined {
+    const { image, clusterId, store } = this.context;
+    const { forgotten = [] } = this.controller ?? {};
+    if (forgotten.length === 0) return undefined;
+    const restored = restoredSources(image());
+    const [first, ...others] = forgotten.filter(
+      (one) => !restored.has(`${clusterId}/${one.topicId}`),
+    );
+    if (first === undefined) return undefined;
+    const more = others.length === 0 ? '' : ` and ${countOf(others.length, 'other topic')}`;
+    return {
+      text: `has found archived records of the topic ${first.name ?? first.topicId}${more}, which the metadata has lost; restore them, or erase them with \`archive purge\``,
+      command: restoreCommandOf(first, store.url),
     };
   }
 
@@ -264,16 +361,35 @@ export class Archiver implements ArchiveHost {
       this.dropSegments(replicas.filter((one) => this.isRestoring(one))),
     );
     void this.followerRefresh.runIfDue(() => this.refreshFollowerHeads(replicas));
-    void controller?.catalogs.runIfDue(async () => {
-      const { timeMs, hasCut } = await writeCatalog(context, bucket, controller.newest?.timeMs);
+    void controller?.catalogs.runIfDue(() => this.writeCatalog(controller));
+    void controller?.cleanup.runIfDue(async () => {
+      await deleteOldCatalogs(context, await this.findForgotten(controller));
+      await purgeDeletedTopics(context);
+    });
+  }
+
+  /** Catalogs are written one at a time, so that a later one never has an earlier state. */
+  private writeCatalog(controller: ControllerTerm): Promise<void> {
+    const { context, bucket } = this;
+    return controller.writing.run(async () => {
+      const forgotten =
+        controller.forgotten?.length === 0 ? [] : await this.findForgotten(controller);
+      const previousMs = controller.newest?.timeMs;
+      const { timeMs, hasCut } = await writeCatalog(context, bucket, previousMs, forgotten);
       controller.newest = { timeMs, writtenAtMs: context.clock.monotonic() };
       const isCutMissing = !hasCut && context.image().level >= TRANSACTION_CUT_LEVEL;
       controller.uncutCatalogs = isCutMissing ? controller.uncutCatalogs + 1 : 0;
     });
-    void controller?.cleanup.runIfDue(async () => {
-      await deleteOldCatalogs(context);
-      await purgeDeletedTopics(context);
-    });
+  }
+
+  private async findForgotten(controller: ControllerTerm): Promise<readonly ForgottenTopic[]> {
+    const { context } = this;
+    const readImage = () => context.metadataCaughtUp().then(context.image);
+    return (controller.forgotten = await findForgottenTopics(
+      context,
+      readImage,
+      controller.forgotten,
+    ));
   }
 
   private startUploads(): void {
@@ -346,6 +462,7 @@ export class Archiver implements ArchiveHost {
     return (this.controller = {
       term,
       uncutCatalogs: 0,
+      writing: new ConcurrencyLimiter(1),
       sinceMs: clock.monotonic(),
       catalogs: new PeriodicTask('archive-catalog-failed', config.remoteUploadIntervalMs, context),
       cleanup: new PeriodicTask('archive-cleanup-failed', limits.cleanupIntervalMs, context),

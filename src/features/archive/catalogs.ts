@@ -3,7 +3,12 @@
  * snapshot of everything that a restore needs besides the records, such as the metadata and the
  * group offsets.
  */
-import { encodeCatalog, listCatalogs, type GroupOffsets } from './format/catalog.ts';
+import {
+  encodeCatalog,
+  listCatalogs,
+  type GroupOffsets,
+  type ForgottenTopic,
+} from './format/catalog.ts';
 import { catalogKey } from './format/object-key-layout.ts';
 import { mapConcurrently } from './format/concurrency-limiter.ts';
 import type { Ends, TransactionCut } from './format/transaction-cut.ts';
@@ -27,6 +32,7 @@ export async function writeCatalog(
   context: ArchiveContext,
   bucket: Pick<BucketCheck, 'requireOwner'>,
   previousMs: number | undefined,
+  forgotten: readonly ForgottenTopic[],
 ): Promise<{ readonly timeMs: number; readonly hasCut: boolean }> {
   const { store, clusterId } = context;
   await bucket.requireOwner();
@@ -55,7 +61,15 @@ export async function writeCatalog(
   // Check again, because collecting the catalog can take seconds.
   await bucket.requireOwner();
   await store.put(catalogKey(clusterId, timeMs), [
-    encodeCatalog({ image, groups, ends, transactions, defaults, deleteDelayMs }),
+    encodeCatalog({
+      image,
+      groups,
+      ends,
+      transactions,
+      defaults,
+      deleteDelayMs,
+      ...(forgotten.length > 0 && { forgotten }),
+    }),
   ]);
   return { timeMs, hasCut: transactions !== null };
 }
@@ -142,14 +156,19 @@ async function endsOf(topics: readonly Topic[], { broker }: ArchiveContext): Pro
 /**
  * Deletes old catalogs (archived snapshots of metadata and group offsets). A catalog is kept for
  * `remote.delete.delay.ms` after it was superseded, so the newest one is never deleted.
+ * The last catalog that lists a forgotten topic is kept as long as that topic's objects are.
  */
-export async function deleteOldCatalogs(context: ArchiveContext): Promise<void> {
+export async function deleteOldCatalogs(
+  context: ArchiveContext,
+  forgotten: readonly ForgottenTopic[],
+): Promise<void> {
   const { store, clusterId, deleteDelay } = context;
   const catalogs = await listCatalogs(store, clusterId);
   for (const [at, { timeMs: supersededMs }] of catalogs.slice(1).entries()) {
     if (!(await deleteDelay.hasPassedSince(supersededMs))) return;
     // An interrupted restore of a deleted topic resumes from a catalog that still lists the topic.
     if (heldTopicIds(context).length > 0) return;
-    await store.delete(catalogs[at]!.key);
+    const { key, timeMs } = catalogs[at]!;
+    if (!forgotten.some(({ catalogMs }) => catalogMs === timeMs)) await store.delete(key);
   }
 }

@@ -1,4 +1,7 @@
-/** `archive repair`: makes a head consistent with the leader's log, and keeps the intact objects. */
+/**
+ * `archive repair`: makes a head consistent with the leader's log. Archived records that the log
+ * does not have move to a generation first, so a repair loses nothing.
+ */
 import type { ArchiveRepair } from '../../api/archive-status.ts';
 import { ObjectBuilder } from './format/object-format.ts';
 import { bytesOf, type Head, type ObjectRef } from './format/partition-manifest.ts';
@@ -9,6 +12,7 @@ import { endOffsetOf } from '../../storage/reading/find-timestamp.ts';
 import { checksumOf } from './batch-checksum.ts';
 import type { RoundModules } from './upload-cycle.ts';
 import { readLogPart } from './log-source.ts';
+import { GenerationWriter } from './generation-writer.ts';
 
 interface Cut {
   readonly offset: number;
@@ -44,11 +48,17 @@ export async function repairHead(
     for (const batch of kept) builder.add(batch);
   }
   const bytes = bytesOf(entries) - bytesOf(update.entries) - builder.bytes;
+  const from = Math.max(start, offset);
+  const isKept = entries.some(({ to }) => to > from);
+  const generation = isKept
+    ? await GenerationWriter.find(replica.options.id, base.head, context)
+    : undefined;
   if (!validateOnly) {
+    await generation?.write(head.stored, from);
     if (builder.bytes > 0) await update.upload(builder);
     await head.commit(update);
   }
-  return { kind: 'cut', from: Math.max(start, offset), to: end, bytes };
+  return { kind: 'cut', from, to: end, bytes, ...(generation && { generation: generation.url }) };
 }
 
 /** What `archive reset` would drop. */

@@ -21,12 +21,16 @@ import { repairObjects } from './object-repair.ts';
 import type { ManifestCache } from './manifest-cache.ts';
 import { retryDelayMs } from './periodic-task.ts';
 import { RepairableDamage, runRound, type RoundModules } from './upload-cycle.ts';
+import { BrokerError } from '../../model/errors.ts';
+import { sleep } from '../../platform/timers.ts';
 
 /** Limits how long one partition holds up the uploads of the others. */
 const SWEEP_DELETES_MAX = 200;
 const SWEEPS_PER_DELAY = 4;
 const BACKLOG_OBJECTS_MAX = 8;
 const RECHECK_MS_MAX = 60_000;
+const FLUSH_MS_MAX = 10_000;
+const FLUSH_POLL_MS = 50;
 
 /**
  * Uploads one partition to the archive. An instance lasts for one term of the partition's leader.
@@ -53,6 +57,7 @@ export class PartitionUploader {
   private unfinishedSweep: Sweep | undefined;
   private sweepStartedMs = 0;
   private deleteFailures = 0;
+  private repairing: Promise<ArchiveRepair> | undefined;
   private failures = 0;
   // The due times of the next retry, the next upload and the next cleanup of orphaned objects, on
   // the monotonic clock.
@@ -175,9 +180,35 @@ export class PartitionUploader {
 
   async repairHead(mode: RepairMode): Promise<ArchiveRepair> {
     if (mode === 'plan-reset') return planReset(this.modules);
-    const repair = await repairHead(this.modules, mode === 'plan-repair');
-    if (mode === 'repair') this.resume();
+    if (mode === 'plan-repair') return repairHead(this.modules, true);
+    // Copying to a generation can outlast the request, whose retry then waits for the same repair.
+    this.repairing ??= repairHead(this.modules, false).finally(() => (this.repairing = undefined));
+    const repair = await this.repairing;
+    this.resume();
     return repair;
+  }
+
+  /** Resolves when the archive has every committed record. `start` runs a round that is due. */
+  async flush(start: () => void): Promise<void> {
+    const { replica, head, context } = this;
+    const { clock } = context;
+    const [end, deadlineMs] = [replica.highWatermark, clock.monotonic() + FLUSH_MS_MAX];
+    const isDone = (): boolean => head.current?.hasDiverged === false && head.current.end >= end;
+    while (end > 0 && !isDone()) {
+      if (this.failure?.isDamage === true) throw new Error(this.failure.reason);
+      if (!replica.isServing) throw new BrokerError('NOT_LEADER_OR_FOLLOWER');
+      const isHeld = replica.lastStableOffset < end;
+      if (clock.monotonic() > deadlineMs) {
+        const why = this.failure?.reason ?? (isHeld ? 'a transaction is open' : 'it is too slow');
+        throw new BrokerError(
+          'REQUEST_TIMED_OUT',
+          `The upload of ${replica.options.name} has not finished: ${why}.`,
+        );
+      }
+      if (replica.lastStableOffset > (head.current?.end ?? 0)) this.roundAtMs = -Infinity;
+      start();
+      await sleep(clock, FLUSH_POLL_MS);
+    }
   }
 
   private resume(): void {

@@ -9,6 +9,7 @@ import {
   readCleanupDefaults,
   type CleanupDefaults,
 } from './cleanup-defaults.ts';
+import { unfencedBrokers } from '../../metadata/fenced-brokers.ts';
 
 export interface TopicCleanup {
   readonly isCompacted: boolean;
@@ -39,7 +40,7 @@ export class SharedCleanup {
    */
   defaults(): Promise<CleanupDefaults | undefined> {
     const { clock, image } = this.modules;
-    const [atMs, brokerCount] = [clock.monotonic(), image().brokers.length];
+    const [atMs, brokerCount] = [clock.monotonic(), unfencedBrokers(image()).length];
     if (this.latest?.brokerCount !== brokerCount || atMs - this.latest.atMs > CACHE_MS) {
       this.latest = { atMs, brokerCount, defaults: this.query() };
     }
@@ -62,7 +63,7 @@ export class SharedCleanup {
 
   private async query(): Promise<CleanupDefaults | undefined> {
     const { querySettings, image } = this.modules;
-    const { brokers } = image();
+    const brokers = unfencedBrokers(image());
     const all = await readCleanupDefaults(querySettings, brokers).catch(() => []);
     if (all.length > brokers.length / 2) return mergeCleanupDefaults(all);
     this.latest = undefined;

@@ -6,7 +6,7 @@ import { generationOf, replicaOfGeneration } from '../../model/replica-generatio
 import { partitionKey, type PartitionId, type PartitionKey } from '../../model/topic-partition.ts';
 import type { Logger } from '../../platform/logger.ts';
 import type { SlabUsage } from '../../storage/memory/slab-pool.ts';
-import { DirectoryFormat } from '../../storage/directory-format.ts';
+import { DirectoryFormat, FENCE_FORMAT } from '../../storage/directory-format.ts';
 import type { HardStateStore } from '../../storage/hard-state.ts';
 import { TombstonedPartitions } from './tombstoned-partitions.ts';
 import type { HostOptions, PartitionSpec } from '../multi-raft-options.ts';
@@ -98,6 +98,11 @@ export class ReplicaFiles {
    */
   raiseFormat(version: number): void {
     this.format.raise(version);
+  }
+
+  /** Locks out the releases that would accept fenced brokers. Resolves with false if that failed. */
+  lockFence(): Promise<boolean> {
+    return this.format.raiseNow(FENCE_FORMAT);
   }
 
   get hasGaps(): boolean {

@@ -288,7 +288,7 @@ function readCount(text: string | undefined): number | undefined {
 function damaged(path: string): StorageRefused {
   return new StorageRefused(
     `${path} is damaged, so this broker cannot show that its data directory is the newest and must not take part: ` +
-      'restore the disk, or format the broker again with a new directory id.',
+      'restore the disk, or save its records with "npx flotilla log export" and format the broker again with a new directory id.',
   );
 }
 

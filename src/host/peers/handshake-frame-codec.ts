@@ -64,7 +64,13 @@ export type Opening =
   | { readonly kind: 'hello'; readonly hello: Hello }
   /** The connecting broker sends this to accept the hello of the broker that it dialed. */
   | { readonly kind: 'welcome' }
-  | { readonly kind: 'refusal'; readonly reason: string; readonly cause?: RefusalCause };
+  | {
+      readonly kind: 'refusal';
+      readonly reason: string;
+      readonly cause?: RefusalCause;
+      /** With `removed`: the sender's cluster has no fenced broker that is still to be replaced. */
+      readonly isComplete?: true;
+    };
 
 /** "FLPR" in ASCII. */
 const MAGIC = 0x464c5052;
@@ -98,6 +104,7 @@ const TAG_CAUSE = 5;
  */
 const TAG_CERTIFIED_NAME = 6;
 const TAG_PIECES = 7;
+const TAG_COMPLETE = 8;
 /** The latest time that a Date can represent. */
 const DATE_MS_MAX = 8.64e15;
 const ID_BYTES = 16;
@@ -112,6 +119,7 @@ export function encodeHello(opening: Opening): Uint8Array {
     if (opening.cause !== undefined) {
       writer.uint8(TAG_CAUSE).uint16(1).uint8(CAUSES.indexOf(opening.cause));
     }
+    if (opening.isComplete) writer.uint8(TAG_COMPLETE).uint16(0);
     return writer.finish();
   }
   const { hello } = opening;
@@ -210,9 +218,10 @@ function readLogin(reader: ByteReader): NonNullable<PassedClient['login']> {
   return { isEncrypted: reader.uint8() === 1, listener: reader.string() };
 }
 
-function readCause(reader: ByteReader): { cause?: RefusalCause } {
-  const cause = CAUSES[readTagged(reader).get(TAG_CAUSE)?.uint8() ?? CAUSES.length];
-  return cause === undefined ? {} : { cause };
+function readCause(reader: ByteReader): { cause?: RefusalCause; isComplete?: true } {
+  const fields = readTagged(reader);
+  const cause = CAUSES[fields.get(TAG_CAUSE)?.uint8() ?? CAUSES.length];
+  return { ...(cause && { cause }), ...(fields.has(TAG_COMPLETE) && { isComplete: true }) };
 }
 
 function readTagged(reader: ByteReader): Map<number, ByteReader> {

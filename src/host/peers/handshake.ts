@@ -53,6 +53,8 @@ export interface HandshakeModules {
   readonly expectedDirectory: (peer: NodeId) => Uuid | undefined;
   /** True if the broker was removed from this cluster and may not rejoin. */
   readonly isRemoved: (peer: NodeId) => boolean;
+  /** False while the cluster has a fenced broker that is not replaced yet. */
+  readonly isComplete: () => boolean;
   /**
    * Returns the host names and addresses of the cluster's brokers. The TLS certificate of a
    * connecting broker must be valid for one of them.
@@ -99,6 +101,7 @@ export type OtherProtocol = (connection: Connection, frame: Uint8Array) => boole
 export interface Refusal {
   readonly reason: string;
   readonly cause?: RefusalCause;
+  readonly isComplete?: true;
 }
 
 const HANDSHAKE_MS_MAX = 3000;
@@ -339,7 +342,10 @@ async function refusalFor(
     const reason = `broker ${hello.nodeId} belongs to cluster ${hello.clusterId}, not to ${clusterId}`;
     return { reason };
   }
-  if (modules.isRemoved(hello.nodeId)) return removedFrom(clusterId, hello.nodeId);
+  if (modules.isRemoved(hello.nodeId)) {
+    const refusal = removedFrom(clusterId, hello.nodeId);
+    return modules.isComplete() ? { ...refusal, isComplete: true } : refusal;
+  }
   const uncertified = certificateFault(modules, hello, connection);
   if (uncertified !== undefined) return { reason: uncertified };
   const fault = faultOf(modules, hello, expected);
@@ -360,7 +366,7 @@ async function refusalFor(
 export function removedFrom(clusterId: Uuid, peer: NodeId): Refusal {
   const reason =
     `broker ${peer} was removed from cluster ${clusterId}, and its id cannot be reused; ` +
-    'to bring the machine back, let it join with an empty directory: npx flotilla broker join';
+    'save any records that only it has with "npx flotilla log export", then let it join with an empty directory: npx flotilla broker join';
   return { reason, cause: 'removed' };
 }
 

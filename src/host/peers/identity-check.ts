@@ -94,7 +94,7 @@ export function exclusion({ reason, cause }: Refusal, directory: string): Storag
   const sentence = `${reason.charAt(0).toUpperCase()}${reason.slice(1)}`;
   if (cause !== 'outdated') return new StorageRefused(`${sentence}.`);
   return new StorageRefused(
-    `${sentence}; if the directories of all brokers come from one backup, confirm that for each of them with: npx flotilla broker from-backup --data ${directory}`,
+    `${sentence}. If the cluster was recovered from a copy, this directory may hold the last copy of acknowledged records; save each topic with "npx flotilla log export --data ${directory} --topic TOPIC". If the directories of all brokers come from one backup, confirm that for each of them with: npx flotilla broker from-backup --data ${directory}`,
   );
 }
 

@@ -122,6 +122,12 @@ export class PeerConnections {
   private readonly absent = new Map<NodeId, string>();
   private readonly lostAtMs = new Map<NodeId, number>();
   private readonly shownRefusals = new Set<string>();
+  /** The fenced brokers that were found to have fenced this one too. */
+  readonly rivals = new Set<NodeId>();
+  /** The rival because of which this broker has stopped. */
+  yieldedTo: NodeId | undefined;
+  /** Whether the metadata shows that every fenced broker has been replaced. The broker sets this. */
+  isComplete = (): boolean => false;
 
   constructor(options: PeerConnectionsOptions, modules: PeerConnectionsModules) {
     this.options = options;
@@ -147,6 +153,7 @@ export class PeerConnections {
       self: options.self,
       expectedDirectory: (peer) => this.directories.get(peer),
       isRemoved: (peer) => this.removed.has(peer),
+      isComplete: () => this.isComplete(),
       hosts: () => this.discovery.hosts(),
       linkOf: (peer) => this.links.get(peer),
       unknownPeers: this.unknownPeers,
@@ -304,8 +311,37 @@ export class PeerConnections {
    * Notifies a broker that it has been removed from the cluster, if that broker is still running.
    */
   async sendRemovalNotice(leaver: RemovedBroker): Promise<void> {
-    if (this.removed.has(leaver.nodeId))
-      await sendRemovalNotice(leaver, this.options.self, this.modules);
+    if (!this.removed.has(leaver.nodeId)) return;
+    const refusal = await sendRemovalNotice(leaver, this.options.self, this.modules);
+    if (refusal?.cause === 'removed') await this.resolveConflict(leaver.nodeId, refusal);
+  }
+
+  /**
+   * Two parts of a cluster have fenced each other. If only one has replaced its lost brokers, it
+   * continues, and otherwise the one with the lowest running broker. The other waits for a second
+   * notice, which gives the first time to find and report the conflict too.
+   */
+  private async resolveConflict(rival: NodeId, { isComplete }: Refusal): Promise<void> {
+    const { self } = this.options;
+    if (!this.rivals.has(rival)) {
+      this.rivals.add(rival);
+      return this.modules.logger.error('recovered-twice', { rival });
+    }
+    const own = [...this.connected().keys()];
+    const isTie = this.isComplete() === (isComplete === true);
+    const continues = isTie ? Math.min(self.nodeId, ...own) < rival : this.isComplete();
+    if (continues || this.yieldedTo !== undefined) return;
+    this.yieldedTo = rival;
+    // The rival does not know the brokers that have joined this part, so it cannot fence them.
+    const notices = own.map((nodeId) => {
+      const [directoryId, [address]] = [
+        this.directories.get(nodeId)!,
+        this.discovery.addressesOf(nodeId),
+      ];
+      return sendRemovalNotice({ nodeId, directoryId, address: address! }, self, this.modules);
+    });
+    await Promise.all(notices);
+    this.exclude(removedFrom(self.clusterId, self.nodeId));
   }
 
   /** True if the broker, which may be this one, is known to have left the cluster permanently. */
@@ -643,15 +679,15 @@ interface RemovedBroker {
  * them.
  *
  * Another broker might have taken over its address, so the notice is sent only after the
- * recipient's identity is confirmed.
+ * recipient's identity is confirmed. Returns the recipient's refusal, if it rejects the sender.
  */
 async function sendRemovalNotice(
   { nodeId, directoryId, address }: RemovedBroker,
   self: Hello,
   modules: Pick<IdentityCheckModules, 'clock' | 'network'>,
-): Promise<void> {
+): Promise<Refusal | undefined> {
   const answer = await askAt(address, self, modules);
-  if (answer === undefined) return;
+  if (answer === undefined) return undefined;
   const { connection, opening } = answer;
   const hello = opening?.kind === 'hello' ? opening.hello : undefined;
   if (
@@ -662,4 +698,5 @@ async function sendRemovalNotice(
     connection.send([encodeHello({ kind: 'refusal', ...removedFrom(self.clusterId, nodeId) })]);
   }
   connection.close('the connection was only for a single query');
+  return opening?.kind === 'refusal' ? opening : undefined;
 }

@@ -30,7 +30,7 @@ const CHECKSUM = 'crc32c=';
  * identity.
  */
 export function rejoinAdvice(id: NodeId): string {
-  return `Empty its data directory, start it with "npx flotilla broker join", then replace the old broker with it: npx flotilla broker replace ${id} NEW-ID`;
+  return `Save any records that it still has with "npx flotilla log export". Empty its data directory, start it with "npx flotilla broker join", then replace the old broker with it: npx flotilla broker replace ${id} NEW-ID`;
 }
 
 export class PeerIdentities {
@@ -99,7 +99,7 @@ async function readIdentities(
   if (header !== (old === undefined ? HEADER : OLD_HEADER) || !fields.every(isRow)) {
     throw new StorageRefused(
       `${path} is damaged, so this broker no longer knows which brokers to trust and must not take part: ` +
-        'restore it from a copy, or format the broker again with a new directory id.',
+        'restore it from a copy, or save its records with "npx flotilla log export" and format the broker again with a new directory id.',
     );
   }
   const known = fields.map(([node, directory, format]) => ({

@@ -319,6 +319,6 @@ export function frameAfter(
 function damaged(place: string): StorageRefused {
   return new StorageRefused(
     `The journal is damaged (${place}), so this broker no longer knows all that it acknowledged and must not take part: ` +
-      'restore the disk, or format the broker again with a new directory id.',
+      'restore the disk, or save its records with "npx flotilla log export" and format the broker again with a new directory id.',
   );
 }

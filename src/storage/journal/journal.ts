@@ -441,7 +441,7 @@ async function requireBounds({
   if (bounds === 'missing') {
     throw new StorageRefused(
       `${data}/${JOURNAL_FILES} is missing, so this broker cannot tell whether it has all that it acknowledged: ` +
-        'restore the disk, or format the broker again with a new directory id.',
+        'restore the disk, or save its records with "npx flotilla log export" and format the broker again with a new directory id.',
     );
   }
   if (bounds !== 'damaged') return bounds;

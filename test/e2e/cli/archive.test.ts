@@ -1,4 +1,4 @@
-// Goal: `archive repair`, `archive reset` and `archive purge` work as the manual types them.
+// Goal: the commands that change an archive, or recover with it, work as the manual types them.
 // Method: the built CLI against a test cluster that archives to a directory.
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -43,4 +43,35 @@ it('shows what a reset drops, keeps it, and erases it on request', async () => {
   );
   expect(retainedHeads()).toEqual([]);
   expect(await run('archive reset --bucket')).toContain('has started a new archive');
+});
+
+it('undoes a trim of records that were not archived yet, and refuses to give up a running majority', async () => {
+  const directory = mkdtempSync(join(tmpdir(), 'flotilla-archive-'));
+  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  const config = { 'remote.storage.url': pathToFileURL(directory).href };
+  await using cluster = await startCluster({ brokers: 3, config });
+  const run = async (words: string, { input = '', url = cluster.url } = {}): Promise<string> => {
+    const env = { FLOTILLA_BROKERS: url };
+    const { stdout, stderr } = await flotilla(words.split(' '), { env, input });
+    return stdout.toString() + stderr;
+  };
+  await expect
+    .poll(() => readdirSync(directory, { recursive: true }).join(), { timeout: 30_000 })
+    .toContain('catalog');
+  await run('topic create orders --partitions 1');
+  await run('produce orders', { input: 'tea\nmilk\n' });
+  const [undo] = /restore --from .*/.exec(await run('topic trim orders --before 2 --yes'))!;
+  await run(undo);
+  expect(await run('consume orders-before -o start -e')).toContain('tea\nmilk\n');
+  expect(await run('archive repair')).toContain('No archive differs from its log');
+
+  cluster.partition([3], [1, 2]);
+  const isolated = { url: cluster.brokers[2]!.url };
+  await expect
+    .poll(() => run('cluster health', isolated), { timeout: 30_000 })
+    .toMatch(/Broker 1 cannot[^]*Broker 2 cannot/);
+  await expect
+    .poll(() => run('cluster recover --yes', isolated), { timeout: 30_000 })
+    .toMatch(/Broker \d is not lost: it responds at/);
+  cluster.heal();
 });

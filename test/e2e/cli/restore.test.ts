@@ -4,9 +4,12 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test, onTestFinished } from 'vitest';
 import { ClusterProcesses } from '../../support/cluster-processes.ts';
 import { flotilla } from '../../support/run-command.ts';
+import { withArchive } from '../../support/archive-world.ts';
+import { ScriptedProducer } from '../../support/transaction-world.ts';
+import { DirectoryStore } from '../../../src/nodejs/object-stores/directory-store.ts';
 
 const bucket = mkdtempSync(join(tmpdir(), 'flotilla-restore-'));
 const url = pathToFileURL(bucket).href;
@@ -102,4 +105,35 @@ test('--skip-damaged finishes a restore that a missing object has stopped', asyn
   const { code, text } = await run(`${restore} --skip-damaged`);
   expect([code, text]).toEqual([0, expect.stringContaining('Skipping offsets 0 to 0 of mails/0')]);
   expect(await valuesOf('mails')).toMatch(/^second\n/);
+});
+
+test('a restore that leaves out later transactions fails, and a flag brings them back', async () => {
+  const directory = mkdtempSync(join(tmpdir(), 'flotilla-restore-'));
+  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  const objects = await withArchive({}, async (world) => {
+    await world.create('pay');
+    const producer = await world.use((one) => ScriptedProducer.start(one, 'teller'));
+    await world.sleep(2000);
+    world.bucket.faultOf = (_, key) => (key.includes('/catalog/') ? 'fail' : undefined);
+    await producer.send({ topic: 'pay', partition: 0 }, 'late');
+    await producer.end('commit');
+    await world.caughtUp('pay');
+    return world.bucket.objects;
+  });
+  const store = new DirectoryStore(directory);
+  for (const [key, { bytes }] of objects) await store.put(key, [bytes]);
+  const restore = `restore --from ${store.url} --topic pay --config retention.ms=-1`;
+  expect(await run(restore)).toEqual({
+    code: 1,
+    text: expect.stringMatching(/holds 1 record[^]*--partial-transactions/),
+  });
+  expect((await run(`${restore} --as pay-all --partial-transactions`)).code).toBe(0);
+  expect(await valuesOf('pay-all')).toContain('late');
+});
+
+test('importing records that are older than the retention warns once', async () => {
+  await cluster.createTopic('imported', 1, { 'retention.ms': '86400000' });
+  const line = `{"timestampMs":${Date.now() - 40 * 86_400_000},"value":"old"}\n`;
+  const { text } = await run('produce imported --json', line.repeat(3));
+  expect(text.match(/--set retention.ms=-1/g)).toHaveLength(1);
 });

@@ -63,6 +63,7 @@ it('deletes nothing if the request is wrong for any partition', async () => {
     ['kept --before 7', 'kept/1 ends at offset 5'],
     ['kept --before 1 --partition 2', 'has no partition 2'],
     ['kept --before yesterday', 'must be an offset, or a time'],
+    ['kept --before 2999-12-01', 'must not be in the future'],
     ['table --before 0', 'cleanup.policy is compact'],
   ] as const) {
     const { code, text } = await run(`topic trim ${words} --yes`);

@@ -32,6 +32,7 @@ import {
   finishRestore,
   importRecords,
   recoverCluster,
+  flushArchive,
   repairArchive,
   resetArchive,
   resetBucket,
@@ -205,6 +206,7 @@ const CLUSTER: Readonly<Record<string, Ask>> = {
   'finish-restore': (client, { topic: name }) =>
     client.ask(finishRestore, { name, topicId: BROKER.directoryId }),
   'recover-cluster': (client) => client.ask(recoverCluster, { lost: [] }),
+  'flush-archive': (client, { topic }) => client.ask(flushArchive, { topic, partitions: [0] }),
   'repair-archive': (client, names) =>
     client.ask(repairArchive, { ...partitionOf(names), mode: 'repair' }),
   'reset-archive': (client, names) => client.ask(resetArchive, partitionOf(names)),

@@ -16,8 +16,10 @@ import {
   TIERED,
   withArchive,
   type ArchiveWorld,
+  DELETE_DELAY_MS,
 } from '../../support/archive-world.ts';
 import { copyDirectory, removeDirectory } from '../../support/directory-copy.ts';
+import { Operator } from '../../support/operator.ts';
 
 const ORDERS = { topic: 'orders', partition: 0 };
 const RARE_SWEEPS = { archiveLimits: { sweepIntervalMs: 1000 * 86_400_000 } };
@@ -179,32 +181,38 @@ test.each([
   ['tiered', 60, TIERED],
   ['plain', 7, SMALL_SEGMENTS],
   ['compacted', 60, COMPACTED],
-])('a repair cuts a diverged %s topic with %i new records where it differs', (_, count, configs) =>
-  withArchive({}, async (world) => {
-    await putDirectoryBack(world, configs, count);
-    const { broker } = world;
-    expect((await broker.clusterHealth()).commands).toEqual([
-      'npx flotilla archive repair orders/0',
-    ]);
-    const [before, atMs] = [await world.head('orders'), world.nowMs - 1000];
-    const plan = await broker.ask(repairArchive, { ...ORDERS, mode: 'plan-repair' });
-    expect(describeRepair('orders/0', plan)).toContain('drops offsets 80 to 99');
-    expect(await world.head('orders')).toEqual(before);
-    expect(await broker.ask(repairArchive, { ...ORDERS, mode: 'repair' })).toEqual(plan);
-    await world.caughtUp('orders');
-    const rows = await world.read('orders');
-    expect(rows).toHaveLength(80 + count);
-    expect(await world.archived('orders')).toEqual(rows);
-    expect((await world.archived('orders', atMs)).at(-1)).toEqual([
-      99,
-      'undone 19',
-      'undone'.padEnd(100),
-    ]);
-    expect(await reasonsOf(world)).toBe('');
-    expect(await broker.ask(repairArchive, { ...ORDERS, mode: 'repair' })).toEqual({
-      kind: 'none',
-    });
-  }),
+])(
+  'a repair sets aside where a diverged %s topic with %i new records differs',
+  (_, count, configs) =>
+    withArchive({}, async (world) => {
+      await putDirectoryBack(world, configs, count);
+      const { broker } = world;
+      expect((await broker.clusterHealth()).commands).toEqual([
+        'npx flotilla archive repair orders/0',
+      ]);
+      const [before, atMs] = [await world.head('orders'), world.nowMs - 1000];
+      const plan = await broker.ask(repairArchive, { ...ORDERS, mode: 'plan-repair' });
+      expect(describeRepair('orders/0', plan)).toContain('sets aside offsets 80 to 99');
+      expect(await world.head('orders')).toEqual(before);
+      expect(await broker.ask(repairArchive, { ...ORDERS, mode: 'repair' })).toEqual(plan);
+      await world.caughtUp('orders');
+      const rows = await world.read('orders');
+      expect(rows).toHaveLength(80 + count);
+      expect(await world.archived('orders')).toEqual(rows);
+      expect((await world.archived('orders', atMs)).at(-1)).toEqual([
+        99,
+        'undone 19',
+        'undone'.padEnd(100),
+      ]);
+      expect(await reasonsOf(world)).toBe('');
+      expect(await broker.ask(repairArchive, { ...ORDERS, mode: 'repair' })).toEqual({
+        kind: 'none',
+      });
+
+      await world.sleep(DELETE_DELAY_MS + 10_000);
+      const copy = await new Operator(world, []).restore(1, describeRepair('orders/0', plan));
+      expect(copy).toEqual(Array.from({ length: 20 }, () => 'undone'.padEnd(100)));
+    }),
 );
 
 test.each([7, 60])(
@@ -341,4 +349,15 @@ test('the objects of failed rounds are deleted while rounds keep failing', () =>
     await world.fill('orders', 1);
     await world.sleep(20_000);
     expect(world.bucket.keys(prefix).length - length).toBeLessThan(10);
+  }));
+
+test('a store that rejects every update of a head is reported, and no other broker is blamed', () =>
+  withArchive({}, async (world) => {
+    await archive(world, {});
+    world.bucket.rejectsUpdates = true;
+    await world.fill('orders', 1);
+    await world.sleep(2000);
+    expect(world.logLines.join()).toMatch(
+      /archive-upload-failed.*although the head has not changed/,
+    );
   }));

@@ -3,7 +3,16 @@
 // `npm run suite -- archive --recovery 1..500` runs more.
 import { expect, test } from 'vitest';
 import { runRecoveryScenario } from '../../support/recovery-scenario.ts';
+import { runWrongGuessScenario } from '../../support/wrong-guess-scenario.ts';
 
 test.each([5, 7, 8])('the cluster matches the model after the actions of seed %i', async (seed) => {
   expect(await runRecoveryScenario(seed)).not.toBe('');
 });
+
+// `npm run suite -- archive --wrong-guesses 1..300` runs more.
+test.each([1, 3, 4])(
+  'an operator who follows the advice loses nothing, with seed %i',
+  async (seed) => {
+    expect(await runWrongGuessScenario(seed)).not.toBe('');
+  },
+);

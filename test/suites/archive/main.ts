@@ -20,16 +20,18 @@ import { INSTALL_MINIO, SECRET_KEY, startMinio, type Minio } from '../../support
 import { runRecoveryScenario } from '../../support/recovery-scenario.ts';
 import { runDrill, type Bucket } from './drill.ts';
 import { runRecoveryDrill } from './recovery-drill.ts';
+import { runWrongGuessScenario } from '../../support/wrong-guess-scenario.ts';
 
 const { values } = commandLine({
   usage:
-    'npm run suite -- archive [--only CLIENT,...] | --drill MEGABYTES | --seeds FIRST..LAST | --recovery FIRST..LAST',
+    'npm run suite -- archive [--only CLIENT,...] | --drill MEGABYTES | --seeds FIRST..LAST | --recovery FIRST..LAST | --wrong-guesses FIRST..LAST',
   takesNames: false,
   options: {
     drill: { type: 'string' },
     only: { type: 'string' },
     seeds: { type: 'string' },
     recovery: { type: 'string' },
+    'wrong-guesses': { type: 'string' },
   },
 });
 const drillBytes = 1e6 * Number(values.drill ?? 40);
@@ -109,6 +111,8 @@ async function drill(): Promise<void> {
 await installNatives();
 if (values.seeds !== undefined) await simulate(values.seeds, runArchiveScenario);
 if (values.recovery !== undefined) await simulate(values.recovery, runRecoveryScenario);
-if ((values.seeds ?? values.recovery) === undefined) await drill();
+const guesses = values['wrong-guesses'];
+if (guesses !== undefined) await simulate(guesses, runWrongGuessScenario);
+if ((values.seeds ?? values.recovery ?? guesses) === undefined) await drill();
 for (const line of results.summary()) console.log(line);
 process.exit(results.hasFailed ? 1 : 0);

@@ -16,6 +16,7 @@ import { nodeId } from '../../../src/model/ids.ts';
 import { generationOf, replicaOfGeneration } from '../../../src/model/replica-generation.ts';
 import { flotilla } from '../../../src/protocol/generated/metadata.js';
 import { brokerOf, contextOf, idOf, Metadata } from './samples.ts';
+import { fenceEntry } from '../../../src/metadata/fenced-brokers.ts';
 
 const { MetadataSnapshot } = flotilla.metadata.v1;
 
@@ -69,6 +70,21 @@ function replicasOf(metadata: Metadata, partition: number, topic = 'demo'): numb
 }
 
 describe('the metadata level (feature version)', () => {
+  it('rises without the brokers that a recovery has fenced', () => {
+    const metadata = new Metadata(0);
+    for (const id of [1, 2])
+      metadata.handle({ kind: 'register-broker', broker: { ...brokerOf(id), level: 9 } });
+    metadata.handle(register(3));
+    metadata.handle({ kind: 'finalize-upgrade', isAutomatic: true, level: 9 });
+    metadata.handle({
+      kind: 'change-entries',
+      set: [1, 2].map(nodeId).map(fenceEntry),
+      removed: [],
+    });
+    metadata.handle(FINALIZE);
+    expect(metadata.image.level).toBe(METADATA_LEVEL);
+  });
+
   it('rises only when every broker supports it', () => {
     const metadata = new Metadata(2);
     metadata.handle(register(3));

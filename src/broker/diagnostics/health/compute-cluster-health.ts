@@ -24,6 +24,7 @@ import {
   withoutLeader,
   type Reason,
   type ReplicaQueries,
+  type UnhealthyPartition,
 } from './unhealthy-partitions.ts';
 import type { ArchiveStatus } from '../../../api/archive-status.ts';
 import { hasArchive } from '../../../metadata/archive-entries.ts';
@@ -95,7 +96,10 @@ export async function clusterHealthOf(
   // If brokers are down, their absence explains the leaderless partitions. In that case, only
   // suggest starting those brokers, and suggest no command for the partitions.
   const isExplained = away.length > 0;
-  const reasons = withoutLeader(unhealthy, { isExplained });
+  const reasons = [
+    ...recoveryReasons(unhealthy, host),
+    ...withoutLeader(unhealthy, { isExplained }),
+  ];
   reasons.push(...absenceReasons(away, host.peers, questions));
   const outOfSync = new OutOfSync(away.map(({ nodeId }) => nodeId));
   if (host.leadership.get(partitionKey(METADATA_PARTITION))?.leader === undefined) {
@@ -136,6 +140,25 @@ export async function clusterHealthOf(
     partitionsWithoutLeader: unhealthy.filter(({ hasLeader }) => !hasLeader).length,
     partitionsUnderReplicated: unhealthy.filter(({ hasLeader }) => hasLeader).length,
   };
+}
+
+/** Replacing the lost brokers does not help a partition that the recovery has not reached. */
+function recoveryReasons(unhealthy: readonly UnhealthyPartition[], host: MultiRaftHost): Reason[] {
+  const isMostlyFenced = (ids: readonly NodeId[]): boolean =>
+    ids.length > 0 && 2 * ids.filter((id) => host.peers.isRemoved(id)).length >= ids.length;
+  const voters = host.replica(partitionKey(METADATA_PARTITION))?.raft.configuration.voters ?? [];
+  const isUnfinished =
+    isMostlyFenced(voters.map(({ nodeId }) => nodeId)) ||
+    unhealthy.some(
+      ({ hasLeader, missing }) => !hasLeader && missing.some((id) => host.peers.isRemoved(id)),
+    );
+  if (!isUnfinished) return [];
+  return [
+    {
+      text: 'A recovery has not finished, so some partitions cannot elect a leader.',
+      command: 'npx flotilla cluster recover',
+    },
+  ];
 }
 
 /**
@@ -220,7 +243,7 @@ function overdueReasons(all: readonly Overdue[]): Reason[] {
 
 function growthReason({ topic, replicationFactor }: Growth): Reason {
   return {
-    text: `The internal topic ${topic} has fewer than ${replicationFactor} replicas; the controller adds them when enough brokers are reachable.`,
+    text: `The topic ${topic} has fewer than ${replicationFactor} replicas; the controller adds them when enough brokers are reachable.`,
     command: `npx flotilla topic describe ${shellOperand(topic)}`,
   };
 }
@@ -356,7 +379,10 @@ function rackReasons(image: MetadataImage): Reason[] {
 /** Explains why brokers are unreachable, and how to bring each of them back. */
 export function absenceReasons(
   away: readonly Pick<BrokerRegistration, 'nodeId' | 'host'>[],
-  peers: Pick<MultiRaftHost['peers'], 'absences' | 'insecurityOf' | 'isRemoved' | 'unanswered'>,
+  peers: Pick<
+    MultiRaftHost['peers'],
+    'absences' | 'insecurityOf' | 'isRemoved' | 'rivals' | 'unanswered'
+  >,
   { startOf }: { readonly startOf: (nodeId: NodeId) => string },
 ): Reason[] {
   const reasons: Reason[] = [];
@@ -367,8 +393,11 @@ export function absenceReasons(
   for (const { nodeId, host } of away) {
     if (absences.has(nodeId)) continue;
     if (peers.isRemoved(nodeId)) {
+      const conflict = peers.rivals.has(nodeId)
+        ? ' It was recovered separately, and may have acknowledged other records at the same offsets.'
+        : '';
       reasons.push({
-        text: `Broker ${nodeId} was declared lost, and has not been replaced. Start it with an empty directory; without seeds, join it and then replace it.`,
+        text: `Broker ${nodeId} was declared lost, and has not been replaced.${conflict} If its disk still exists, first save its records with \`log export\`. Then start it with an empty directory; without seeds, join it and then replace it.`,
         command: `npx flotilla broker replace ${nodeId} NEW-ID`,
       });
       continue;

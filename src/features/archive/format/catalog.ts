@@ -7,8 +7,9 @@ import { MalformedBytes } from '../../../base/byte-reader.ts';
 import { MetadataImage } from '../../../metadata/metadata-image.ts';
 import { listAll, type ObjectStore } from '../../../platform/object-store.ts';
 import { decodeDocument, encodeDocument } from './metadata-file-format.ts';
-import { catalogPrefix, timeOfCatalog } from './object-key-layout.ts';
+import { catalogPrefix, timeOfCatalog, markerPrefix, parseMarkerKey } from './object-key-layout.ts';
 import { ENDS, TRANSACTION_CUT } from './transaction-cut.ts';
+import type { Uuid } from '../../../model/ids.ts';
 
 const count = z.int().min(0);
 
@@ -19,6 +20,15 @@ const GROUP = z.object({
   offsets: z.array(
     z.object({ topicId: z.string(), partition: count, offset: count, metadata: z.string() }),
   ),
+});
+
+/** A topic with archived partitions that the metadata lacks, although nobody deleted them. */
+const FORGOTTEN_TOPIC = z.object({
+  topicId: z.string(),
+  partitionCount: count,
+  /** The name and the time of the last catalog that lists the topic, if there is one. */
+  name: z.string().optional(),
+  catalogMs: count.optional(),
 });
 
 const CONTENT = z.object({
@@ -43,10 +53,12 @@ const CONTENT = z.object({
   defaults: z.record(z.string(), z.string()).optional(),
   /** How long the archive keeps what it drops. Absent if an older version wrote the catalog. */
   deleteDelayMs: count.optional(),
+  forgotten: z.array(FORGOTTEN_TOPIC).readonly().optional(),
 });
 
 const STORED = CONTENT.extend({ metadata: z.string() });
 
+export type ForgottenTopic = z.infer<typeof FORGOTTEN_TOPIC>;
 export type GroupOffsets = z.infer<typeof GROUP>;
 export type Catalog = z.infer<typeof CONTENT> & { readonly image: MetadataImage };
 
@@ -80,4 +92,25 @@ export async function listCatalogs(store: ObjectStore, clusterId: string): Promi
     if (timeMs !== undefined) catalogs.push({ key, timeMs });
   }
   return catalogs;
+}
+
+/** Undefined if the catalog is corrupt, or was deleted after it was listed. */
+export async function findCatalog(store: ObjectStore, { key }: CatalogRef) {
+  const found = await store.get(key);
+  try {
+    return found && decodeCatalog(found.bytes);
+  } catch (error) {
+    if (error instanceof MalformedBytes) return undefined;
+    throw error;
+  }
+}
+
+/** Returns the number of partitions by topic ID, up to the last one that was ever archived. */
+export async function listArchivedTopics(store: ObjectStore, clusterId: string) {
+  const counts = new Map<Uuid, number>();
+  for await (const key of listAll(store, markerPrefix(clusterId))) {
+    const id = parseMarkerKey(key);
+    if (id) counts.set(id.topicId, Math.max(counts.get(id.topicId) ?? 0, id.partition + 1));
+  }
+  return counts;
 }

@@ -1,7 +1,8 @@
 /** Where things are stored in the bucket (docs/internals/formats/archive.md). */
-import { uuidToText } from '../../../base/kafka-uuid-base64url.ts';
+import { uuidToText, isUuidText } from '../../../base/kafka-uuid-base64url.ts';
 import type { PartitionId } from '../../../model/topic-partition.ts';
 import type { Random } from '../../../platform/random.ts';
+import { uuid } from '../../../model/ids.ts';
 
 export const OWNER = 'owner';
 export const HEAD = 'head';
@@ -38,7 +39,21 @@ export function probeKey(clusterId: string, nodeId: number): string {
  * topic's key prefix, so that it survives an accidental deletion of that prefix.
  */
 export function partitionMarkerKey(clusterId: string, topicId: string, partition: number): string {
-  return `${clusterId}/partitions/${topicId}.${partition}`;
+  return `${markerPrefix(clusterId)}${topicId}.${partition}`;
+}
+
+export function markerPrefix(clusterId: string): string {
+  return `${clusterId}/partitions/`;
+}
+
+/** Undefined for any key that `partitionMarkerKey` did not generate. */
+export function parseMarkerKey(key: string): PartitionId | undefined {
+  const [, topicId = '', partition] = /\/partitions\/([\w-]+)\.(\d{1,9})$/.exec(key) ?? [];
+  return isUuidText(topicId) ? { topicId: uuid(topicId), partition: Number(partition) } : undefined;
+}
+
+export function generationsPrefix(clusterId: string): string {
+  return `${clusterId}/generations/`;
 }
 
 export function catalogPrefix(clusterId: string): string {

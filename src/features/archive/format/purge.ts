@@ -2,7 +2,7 @@
 import { listAll, type ObjectStore } from '../../../platform/object-store.ts';
 import { mapConcurrently } from './concurrency-limiter.ts';
 import { planSweep } from './delete-orphaned-objects.ts';
-import { HEAD, topicPrefix } from './object-key-layout.ts';
+import { HEAD, topicPrefix, partitionMarkerKey } from './object-key-layout.ts';
 import type { StoredPartition } from './stored-partition.ts';
 
 const DELETES_AT_ONCE = 8;
@@ -35,6 +35,24 @@ export async function purgeTopic(
   for await (const key of listAll(store, prefix)) {
     await store.delete(key);
     objects += 1;
+  }
+  return objects;
+}
+
+/** Deletes the partitions from `first` up to `end`, which no broker has, and counts their objects. */
+export async function purgePartitions(
+  store: ObjectStore,
+  clusterId: string,
+  topicId: string,
+  [first, end]: readonly [first: number, end: number],
+): Promise<number> {
+  let objects = 0;
+  for (let partition = first; partition < end; partition += 1) {
+    for await (const key of listAll(store, `${topicPrefix(clusterId, topicId)}${partition}/`)) {
+      await store.delete(key);
+      objects += 1;
+    }
+    await store.delete(partitionMarkerKey(clusterId, topicId, partition));
   }
   return objects;
 }

@@ -71,6 +71,12 @@ export class StoredPartition {
     return { head: this.decode(HEAD, () => decodeHead(bytes)), etag };
   }
 
+  /** Unlike `readHead`, this does not take objects without a head for damage. */
+  async findHead(): Promise<Head | undefined> {
+    const found = await this.store.get(this.prefix + HEAD);
+    return found && this.decode(HEAD, () => decodeHead(found.bytes));
+  }
+
   /**
    * Returns the earliest head that has every record that the archive had at `timeMs`: the first one
    * that was retained since then, or else the current one. It can also have later records.
@@ -202,6 +208,10 @@ export class StoredPartition {
 
   async writeObject(name: string, chunks: readonly Uint8Array[]): Promise<void> {
     await this.store.put(this.prefix + name, chunks);
+  }
+
+  async copyObject(name: string, target: StoredPartition): Promise<void> {
+    await target.writeObject(name, [await this.get(name)]);
   }
 
   deleteObject(name: string): Promise<void> {

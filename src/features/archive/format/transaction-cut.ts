@@ -49,7 +49,10 @@ export function archivedTransactionBatch(batch: Uint8Array): Uint8Array {
 
 /** True if the archived batch belongs to a transaction that committed after the cut. */
 export function isAfterCut(batch: Uint8Array, { end, open }: PartitionCut): boolean {
-  const producerId = producerIdAt(batch);
-  if (producerId < 0 || baseSequenceAt(batch) !== TRANSACTIONAL_SEQUENCE) return false;
-  return baseOffsetAt(batch) >= (open.get(producerId) ?? end);
+  if (!isArchivedTransaction(batch)) return false;
+  return baseOffsetAt(batch) >= (open.get(producerIdAt(batch)) ?? end);
+}
+
+export function isArchivedTransaction(batch: Uint8Array): boolean {
+  return producerIdAt(batch) >= 0 && baseSequenceAt(batch) === TRANSACTIONAL_SEQUENCE;
 }

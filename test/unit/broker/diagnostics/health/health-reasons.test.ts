@@ -2,7 +2,7 @@
 // fix it.
 // Method: calls the health checks directly, with made-up data about the other brokers.
 import { expect, it } from 'vitest';
-import { nodeId } from '../../../../../src/model/ids.ts';
+import { nodeId, type NodeId } from '../../../../../src/model/ids.ts';
 import {
   clockReasons,
   absenceReasons,
@@ -13,6 +13,7 @@ it('the health report lists each unavailable broker, with either the cause or a 
   const peers = {
     absences: new Map([[nodeId(4), 'broker 4 has an older copy']]),
     insecurityOf: (id: number) => (id === 3 ? noTls : undefined),
+    rivals: new Set<NodeId>(),
     isRemoved: (id: number) => id === 5,
     unanswered: new Map(),
   };

@@ -1,0 +1,193 @@
+/**
+ * Lets the archive count as a replica in `cluster recover`. Before a replica is made the leader, it
+ * receives the archived records that it lacks, as a follower would from a leader of its own term.
+ * No client sees the log until it is complete, and an interrupted import continues from its end.
+ */
+import { offset, type Term } from '../../model/ids.ts';
+import type { LogEntry } from '../../model/log-entry.ts';
+import { isBefore, later, position, type Position } from '../../model/log-position.ts';
+import { batchesWithin } from '../../partition/reader.ts';
+import type { Replica } from '../../partition/replica.ts';
+import { sleep } from '../../platform/timers.ts';
+import type { AppendEntriesRequest, InstallSnapshotRequest } from '../../raft/messages.ts';
+import {
+  baseOffsetAt,
+  leaderEpochAt,
+  stampBatch,
+  stampProducer,
+} from '../../record/batch-header.ts';
+import { endOffsetOf } from '../../storage/reading/find-timestamp.ts';
+import { checksumOf } from './batch-checksum.ts';
+import type { ArchiveContext } from './context.ts';
+import { bytesOf, type Head, type ObjectRef } from './format/partition-manifest.ts';
+import { StoredPartition } from './format/stored-partition.ts';
+import { isArchivedTransaction } from './format/transaction-cut.ts';
+import { HeadConflict } from './manifest-cache.ts';
+
+const APPEND_BYTES = 1024 * 1024;
+/** A tiered partition that lacks more than this serves the records from the archive instead. */
+const TIERED_OBJECTS_MAX = 8;
+const POLL_MS = 20;
+const WRITE_MS_MAX = 10 * 60_000;
+const NO_PRODUCER = { id: -1, epoch: -1, baseSequence: -1 };
+
+export class ArchiveImport {
+  private readonly replica: Replica;
+  private readonly term: Term;
+  private readonly context: ArchiveContext;
+  private readonly stored: StoredPartition;
+
+  /** No server may have used `term`. */
+  constructor(replica: Replica, term: Term, context: ArchiveContext) {
+    this.replica = replica;
+    this.term = term;
+    this.context = context;
+    this.stored = new StoredPartition(context.store, context.clusterId, replica.options.id);
+  }
+
+  /** Changes nothing if the archive has another history than the log. */
+  async run(): Promise<void> {
+    const { replica, stored, term } = this;
+    const { head, etag } = await stored.readHead();
+    if (head.hasDiverged || etag === undefined) return;
+    const from = await this.findStart(head);
+    if (from === undefined || from.nextOffset >= head.end) return;
+    // The imported entries get another term than their originals. If the import stays incomplete,
+    // this term also tells the next leader that its log lacks archived records.
+    const adopted = { ...head, version: head.version + 1, term, lastBatch: undefined };
+    if ((await stored.writeHead(adopted, etag)) === undefined) throw new HeadConflict();
+    if (this.isServedRemotely(head, from)) await this.startAt(head.end);
+    else await this.copy(head, from);
+    this.context.logger.info('archive-imported', {
+      partition: replica.options.name,
+      offsets: `${Math.max(from.nextOffset, head.start)} to ${head.end - 1}`,
+    });
+  }
+
+  /**
+   * Returns the position up to which the log agrees with the archive. Later entries are from a
+   * deposed leader, and were never committed. Undefined if the two have different histories.
+   */
+  private async findStart(head: Head): Promise<Position | undefined> {
+    const { raft, log } = this.replica;
+    if (raft.termAt(position(head.end, 0)) === head.term) return raft.lastPosition;
+    const logEnd = raft.lastPosition.nextOffset;
+    const objects: ObjectRef[] = [];
+    for await (const object of this.stored.objectsOf(head.entries, log.logStartOffset)) {
+      if (object.from >= logEnd) break;
+      objects.push(object);
+    }
+    let conflict: number | undefined;
+    for (const object of objects.toReversed()) {
+      for (const one of (await this.stored.readObject(object)).toReversed()) {
+        const first = baseOffsetAt(one);
+        if (first >= logEnd || first < log.logStartOffset) continue;
+        if ((raft.termAt(position(first + 1, 0)) ?? Infinity) < leaderEpochAt(one)) {
+          conflict = first;
+          continue;
+        }
+        return (await this.mayBeInLog(one)) ? this.boundaryBefore(conflict) : undefined;
+      }
+    }
+    return this.boundaryBefore(conflict);
+  }
+
+  private async boundaryBefore(conflict: number | undefined): Promise<Position | undefined> {
+    const { raft, log } = this.replica;
+    if (conflict === undefined) return raft.lastPosition;
+    if (conflict < raft.commitIndex.nextOffset) return undefined;
+    const at = later(position(conflict, 0), raft.commitIndex);
+    await log.loadIndex(at);
+    return later(log.boundaryAtOrBefore(at), raft.commitIndex);
+  }
+
+  /** Directories that were put back elect the same terms again, so the term alone proves nothing. */
+  private async mayBeInLog(archived: Uint8Array): Promise<boolean> {
+    const { log, logEndOffset } = this.replica;
+    if (endOffsetOf(archived) > logEndOffset) return false;
+    if (isArchivedTransaction(archived)) return true;
+    const [logged] = await log.readBatches(offset(baseOffsetAt(archived)), logEndOffset, 1);
+    const [own, other] = [logged && checksumOf(logged), checksumOf(archived)];
+    if (own === undefined || other === undefined || own.offset > other.offset) return true;
+    return own.offset === other.offset && own.crc === other.crc;
+  }
+
+  private isServedRemotely({ isTiered, entries }: Head, from: Position): boolean {
+    const { replica, context } = this;
+    if (!isTiered || !context.settings.hasRemoteLog(replica.options.id.topicId)) return false;
+    const bytes = bytesOf(entries.filter(({ to }) => to > from.nextOffset));
+    return replica.logEndOffset === 0 || bytes > TIERED_OBJECTS_MAX * context.limits.objectBytes;
+  }
+
+  private startAt(end: number): Promise<void> {
+    const { term, replica } = this;
+    const base = { position: position(end, 0), term, configuration: replica.raft.configuration };
+    const state = new Uint8Array();
+    return this.deliver(
+      { kind: 'install-snapshot', term, base, logStartOffset: end, state },
+      base.position,
+    );
+  }
+
+  private async copy(head: Head, from: Position): Promise<void> {
+    let prev = from;
+    const first = Math.max(from.nextOffset, head.start);
+    for await (const object of this.stored.objectsOf(head.entries, first)) {
+      let left = (await this.stored.readObject(object)).filter(
+        (one) => baseOffsetAt(one) >= from.nextOffset && endOffsetOf(one) > first,
+      );
+      while (left.length > 0) {
+        const batches = batchesWithin(left, APPEND_BYTES);
+        prev = await this.append(prev, batches, endOffsetOf(batches.at(-1)!));
+        left = left.slice(batches.length);
+      }
+    }
+    if (prev.nextOffset < head.end) await this.append(prev, [], head.end);
+  }
+
+  /** Offsets below `end` that have no batch become gaps. */
+  private async append(from: Position, batches: readonly Uint8Array[], end: number) {
+    const { term, replica } = this;
+    const entries: LogEntry[] = [];
+    let prev = from;
+    const skipTo = (to: number): void => {
+      if (to <= prev.nextOffset) return;
+      entries.push({ kind: 'gap', prev, end: position(to, 0), term });
+      prev = position(to, 0);
+    };
+    for (const batch of batches) {
+      const bytes = new Uint8Array(batch);
+      skipTo(baseOffsetAt(bytes));
+      stampBatch(bytes, baseOffsetAt(bytes), term);
+      // The mark of an archived transaction is not a valid sequence number.
+      if (isArchivedTransaction(bytes)) stampProducer(bytes, NO_PRODUCER);
+      entries.push({ kind: 'batch', prev, end: position(endOffsetOf(bytes), 0), term, bytes });
+      prev = position(endOffsetOf(bytes), 0);
+    }
+    skipTo(end);
+    const previous = { prevLogIndex: from, prevLogTerm: replica.termAt(from)! };
+    await this.deliver(
+      { kind: 'append-entries', term, ...previous, entries, leaderCommit: prev, readContext: 0 },
+      prev,
+    );
+    return prev;
+  }
+
+  /** Repeats the message until the log is durable up to `end`, because a follower may drop it. */
+  private async deliver(
+    message: AppendEntriesRequest | InstallSnapshotRequest,
+    end: Position,
+  ): Promise<void> {
+    const { replica, term } = this;
+    const { clock, self, host } = this.context;
+    const deadlineMs = clock.monotonic() + WRITE_MS_MAX;
+    while (replica.termAt(end) !== term || isBefore(replica.raft.durable, end)) {
+      const isReplaced = host.replica(replica.key) !== replica || replica.raft.currentTerm > term;
+      if (isReplaced || replica.role === 'failed' || clock.monotonic() > deadlineMs) {
+        throw new Error(replica.obstacle ?? 'the replica does not accept the records');
+      }
+      replica.step({ kind: 'received', from: self, message });
+      await sleep(clock, POLL_MS);
+    }
+  }
+}

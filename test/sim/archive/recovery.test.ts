@@ -1,0 +1,299 @@
+// Goal: the archive counts as a replica in a recovery, and keeps whatever a rewind leaves behind.
+// Method: simulated brokers lose disks or get old directories back, and an operator follows the advice.
+import { expect, test } from 'vitest';
+import { flushArchive, recoverCluster } from '../../../src/broker/admin-operation-registry.ts';
+import { purgeArchive } from '../../../src/cli/archive-purge.ts';
+import { ArchiveReader } from '../../../src/cli/restore/archive-reader.ts';
+import { checkArchive } from '../../../src/cli/restore/verify-archive-checksums.ts';
+import { nodeId } from '../../../src/model/ids.ts';
+import { DATA_DIRECTORY, hostOf } from '../../../src/sim/sim-cluster.ts';
+import {
+  DELETE_DELAY_MS,
+  SMALL_SEGMENTS,
+  TIERED,
+  withArchive,
+  type ArchiveWorld,
+} from '../../support/archive-world.ts';
+import { copyDirectory, removeDirectory } from '../../support/directory-copy.ts';
+import { BrokerClient, Operator } from '../../support/operator.ts';
+import { batchOf } from '../../support/sim-broker.ts';
+import { ScriptedProducer } from '../../support/transaction-world.ts';
+
+const ORDERS = { topic: 'orders', partition: 0 };
+const THREE = { brokers: 3, settings: { 'raft.tick.ms': 100, 'raft.heartbeat.ms': 300 } };
+
+const valuesOf = (from: number, to: number) =>
+  Array.from({ length: to - from }, (_, at) => `${from + at}`.padEnd(100, '.'));
+
+async function send(world: ArchiveWorld, from: number, to: number, id = 1): Promise<void> {
+  for (let at = from; at < to; at += 5)
+    await new BrokerClient(world, id).send('orders', ...valuesOf(at, at + 5));
+}
+
+/** Loses brokers 1 and 2, and starts broker 3 if it is down. */
+async function loseMajority(world: ArchiveWorld): Promise<Operator> {
+  for (const id of [1, 2]) world.cluster.kill(id, 'power');
+  if (!world.cluster.isRunning(3)) await world.cluster.startBroker(3);
+  await world.sleep(5000);
+  return new Operator(world, ['orders']);
+}
+
+async function expectWhole(world: ArchiveWorld, count: number): Promise<void> {
+  await send(world, count, count + 5, 3);
+  await world.caughtUp('orders');
+  const expected = valuesOf(0, count + 5);
+  expect(await new BrokerClient(world, 3).values('orders')).toEqual(expected);
+  expect((await world.archived('orders')).map(([, , value]) => value)).toEqual(expected);
+}
+
+test.each([
+  ['tiered', TIERED],
+  ['plain', SMALL_SEGMENTS],
+])('a %s topic whose only replica is lost comes back from the archive', (_, configs) =>
+  withArchive(THREE, async (world) => {
+    await world.use((one) => one.createTopic({ name: 'orders', placed: [[1]], configs }));
+    await send(world, 0, 200);
+    await world.caughtUp('orders');
+    const operator = await loseMajority(world);
+    const { partitions } = await world.broker.ask(recoverCluster, {});
+    expect(partitions).toContainEqual({ ...ORDERS, archiveEnd: 200 });
+    await operator.recover(3);
+    await expectWhole(world, 200);
+  }),
+);
+
+test.each([
+  ['tiered', 20, TIERED],
+  ['tiered', 200, TIERED],
+  ['plain', 200, SMALL_SEGMENTS],
+])(
+  'a stale survivor of a %s topic gets the %i records that were archived without it',
+  (_, count, configs) =>
+    withArchive(THREE, async (world) => {
+      await world.create('orders', configs);
+      await send(world, 0, 50);
+      await world.sleep(1000);
+      world.cluster.kill(3);
+      await world.create('late');
+      await new BrokerClient(world, 1).send('late', 'only in the archive');
+      await send(world, 50, 50 + count);
+      await world.caughtUp('orders', 'late');
+      const operator = await loseMajority(world);
+      const plan = await world.broker.ask(recoverCluster, {});
+      expect(plan.partitions).toContainEqual({ ...ORDERS, broker: 3, archiveEnd: 50 + count });
+      expect(plan.forgottenTopics).toEqual(['late']);
+      expect(plan.ageMs).toBeGreaterThan(5000);
+      await operator.recover(3);
+      await expectWhole(world, 50 + count);
+    }),
+);
+
+test('archived records replace those that a deposed survivor never committed, which are set aside', () =>
+  withArchive(THREE, async (world) => {
+    const { cluster, simulation } = world;
+    await world.create('orders');
+    await send(world, 0, 10);
+    await world.use((one) => one.transferLeadership(ORDERS, nodeId(3)));
+    await world.sleep(1000);
+    for (const id of [1, 2]) simulation.network.partition(hostOf(3), hostOf(id));
+    const records = batchOf(...Array.from({ length: 30 }, () => 'never acknowledged'));
+    await expect(
+      cluster.broker(3).produce({ ...ORDERS, records, acks: -1, timeoutMs: 3000 }),
+    ).rejects.toThrow();
+    await send(world, 10, 20);
+    await world.sleep(3000);
+    const operator = await loseMajority(world);
+    await operator.recover(3);
+    await expectWhole(world, 20);
+    await operator.export(3, `${DATA_DIRECTORY}/set-aside/1`);
+    expect(operator.saved).toContain('never acknowledged');
+  }));
+
+test('an import continues after the survivor has crashed in the middle of it', () =>
+  withArchive(THREE, async (world) => {
+    await world.create('orders');
+    await world.sleep(1000);
+    world.cluster.kill(3);
+    await send(world, 0, 200);
+    await world.caughtUp('orders');
+    const prefix = await world.prefix('orders');
+    const operator = await loseMajority(world);
+    let reads = 0;
+    world.bucket.faultOf = (method, key) =>
+      method === 'get' && key.startsWith(prefix) && /\/0\/\d/.test(key) && ++reads > 5
+        ? 'fail'
+        : undefined;
+    void operator.recover(3).catch(() => undefined);
+    await world.until('the import is under way', () => reads > 5);
+    world.cluster.kill(3, 'power');
+    world.bucket.faultOf = () => undefined;
+    await operator.start(3);
+    await world.sleep(3000);
+    expect((await world.broker.clusterHealth()).commands).toContain('npx flotilla cluster recover');
+    await operator.recover(3);
+    await expectWhole(world, 200);
+  }));
+
+test('a recovery finishes without the bucket, and the archived records are set aside later', () =>
+  withArchive(THREE, async (world) => {
+    await world.create('orders');
+    await world.sleep(1000);
+    world.cluster.kill(3);
+    await send(world, 0, 20);
+    await world.caughtUp('orders');
+    const operator = await loseMajority(world);
+    world.bucket.faultOf = () => 'fail';
+    expect((await world.broker.ask(recoverCluster, {})).archiveProblem).toContain('timed out');
+    await operator.recover(3);
+    await send(world, 100, 130, 3);
+    world.bucket.faultOf = () => undefined;
+    await operator.followAdvice(3);
+    expect(await operator.restore(3, operator.notes[0]!)).toEqual(valuesOf(0, 20));
+  }));
+
+test('one survivor restores a topic and runs its first queue and transaction, and replicas follow', () =>
+  withArchive(THREE, async (world) => {
+    await world.create('orders');
+    await send(world, 0, 10);
+    await world.caughtUp('orders');
+    const operator = await loseMajority(world);
+    await operator.recover(3);
+    await world.restore({ topic: 'orders', as: 'orders-before' });
+    expect(await world.read('orders-before')).toHaveLength(10);
+    await world.create('jobs');
+    const producer = await world.use((one) => ScriptedProducer.start(one, 'first'));
+    await world.use(() => producer.send({ topic: 'jobs', partition: 0 }, 'a=job'));
+    await producer.end('commit');
+    expect(await new BrokerClient(world, 3).work()).toHaveLength(1);
+    await operator.followAdvice(3);
+    await world.sleep(6000);
+    expect(world.image.topics.map(({ partitions }) => partitions[0]!.length)).toEqual([
+      3, 3, 3, 3, 3,
+    ]);
+    expect(world.image.entries('pending-replicas').size).toBe(0);
+  }));
+
+/** Runs `lost` on a single broker, and then puts back the directory from before. */
+async function rewind(world: ArchiveWorld, lost: () => Promise<void>): Promise<void> {
+  const { cluster } = world;
+  const disk = world.simulation.disk(hostOf(1));
+  const [data, copy] = [
+    { disk, path: DATA_DIRECTORY },
+    { disk, path: '/copy' },
+  ];
+  await world.sleep(1000);
+  await cluster.stopBroker(1);
+  await copyDirectory(data, copy);
+  await cluster.startBroker(1);
+  await world.sleep(2000);
+  await lost();
+  await cluster.stopBroker(1);
+  await removeDirectory(data);
+  await copyDirectory(copy, data);
+  await cluster.startBroker(1);
+  await world.sleep(5000);
+}
+
+async function commit(world: ArchiveWorld, topic: string, count: number): Promise<void> {
+  const producer = await world.use((one) => ScriptedProducer.start(one, 'teller'));
+  for (let n = 0; n < count; n += 1) {
+    await world.use(() => producer.send({ topic, partition: 0 }, `payment ${n}`));
+    await world.use(() => producer.end('commit'));
+  }
+}
+
+test('the transactions that a rewound log lacks are restored before its repair, and after it', () =>
+  withArchive({}, async (world) => {
+    await world.create('pay');
+    await rewind(world, async () => {
+      await commit(world, 'pay', 20);
+      await world.caughtUp('pay');
+    });
+    expect(await world.restore({ topic: 'pay', as: 'before' })).toMatchObject({
+      omittedRecords: 0,
+    });
+    expect(await world.read('before')).toHaveLength(20);
+    const operator = new Operator(world, []);
+    await operator.followAdvice(1);
+    await world.sleep(DELETE_DELAY_MS + 10_000);
+    expect(await operator.restore(1, operator.notes[0]!)).toHaveLength(20);
+    await purge(world, 'pay');
+    expect(await operator.restore(1, operator.notes[0]!)).toEqual([]);
+  }));
+
+async function purge({ bucket }: ArchiveWorld, name: string): Promise<void> {
+  const store = bucket.store();
+  for await (const _ of purgeArchive(store, await ArchiveReader.find(store), name));
+}
+
+test.each([
+  ['a catalog lists it', 'late'],
+  ['no catalog lists it', undefined],
+])('a topic that the metadata forgot is reported and stays restorable, if %s', (_, name) =>
+  withArchive({}, async (world) => {
+    await rewind(world, async () => {
+      if (name === undefined)
+        world.bucket.faultOf = (__, key) => (key.includes('/catalog/') ? 'fail' : undefined);
+      await world.create('late');
+      await commit(world, 'late', 3);
+      await world.caughtUp('late');
+      await world.cluster.stopBroker(1);
+      world.bucket.faultOf = () => undefined;
+    });
+    await world.sleep(DELETE_DELAY_MS + 10_000);
+    const { reasons, commands } = await world.broker.clusterHealth();
+    expect(reasons).toEqual([expect.stringContaining('which the metadata has lost')]);
+    const { forgotten } = await checkArchive(
+      await ArchiveReader.find(world.bucket.store()),
+      undefined,
+    );
+    expect(forgotten.map((one) => one.name)).toEqual([name]);
+    if (name !== undefined) {
+      await world.restore({ topic: name });
+      expect(await world.read(name)).toHaveLength(3);
+    }
+    expect(await new Operator(world, []).restore(1, commands![0]!)).toHaveLength(3);
+    expect((await world.broker.clusterHealth()).reasons).toEqual([]);
+    await purge(world, forgotten[0]!.topicId);
+    expect(world.bucket.keys().join()).not.toContain(forgotten[0]!.topicId);
+  }),
+);
+
+test('a flush lets a restore undo the trim of a topic that is younger than the last catalog', () =>
+  withArchive({ brokers: 3, settings: { 'remote.upload.interval.ms': 300_000 } }, async (world) => {
+    await world.sleep(3000);
+    await world.create('orders');
+    await send(world, 0, 100);
+    await world.sleep(2000);
+    await commit(world, 'orders', 50);
+    await world.sleep(200);
+    const atMs = await world.useGateway((one) =>
+      one.ask(flushArchive, { topic: 'orders', partitions: [0] }),
+    );
+    await world.broker.deleteRecords({
+      ...ORDERS,
+      beforeOffset: await world.offset('orders', 'latest'),
+    });
+    await world.restore({ topic: 'orders', as: 'before', atMs });
+    expect(await world.read('before')).toHaveLength(150);
+  }));
+
+test('an interrupted restore to a relative time resumes with the time of its first run', () =>
+  withArchive({}, async (world) => {
+    await world.create('orders');
+    await send(world, 0, 50);
+    await world.caughtUp('orders');
+    const request = { topic: 'orders', as: 'before', isRelative: true };
+    const interrupted: typeof world.useGateway = (call) =>
+      world.image.topic('before') ? Promise.reject(new Error('Ctrl-C')) : world.useGateway(call);
+    await expect(
+      world.restore({ ...request, atMs: Math.floor(world.nowMs) }, interrupted),
+    ).rejects.toThrow('Ctrl-C');
+    await world.sleep(100);
+    await send(world, 50, 60);
+    await world.caughtUp('orders');
+    const again = () => world.restore({ ...request, atMs: Math.floor(world.nowMs) });
+    await again();
+    expect(await world.read('before')).toHaveLength(50);
+    await expect(again()).rejects.toThrow('already exists');
+  }));
