@@ -86,7 +86,9 @@ async function recover(options: RecoverOptions): Promise<void> {
 }
 
 async function identify(url: string, options: RecoverOptions): ReturnType<Identify> {
-  const opening = new ConnectionFactory(options).connect([url]);
+  const factory = new ConnectionFactory(options);
+  // A broker without a controller cannot check a password, but it still rejects having none.
+  const opening = factory.connect([url]).catch(() => factory.connectWithoutLogin(url));
   const describing = opening.then(
     (connection) => connection.describeCluster(),
     (error: unknown) => (isLoginRejected(error) ? ('rejected' as const) : undefined),

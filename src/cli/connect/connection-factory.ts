@@ -22,6 +22,11 @@ export class ConnectionFactory {
     return this.logins[0]!;
   }
 
+  async connectWithoutLogin(url: string): Promise<FlotillaConnection> {
+    const { connectAny } = await import('../../client/connection/node-connection.ts');
+    return connectAny([url], { ssl: tlsOptions() });
+  }
+
   readonly connect = async (urls: readonly string[]): Promise<FlotillaConnection> => {
     const { connectAny } = await import('../../client/connection/node-connection.ts');
     const login = await this.login();
