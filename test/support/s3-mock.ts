@@ -5,7 +5,7 @@ import { buffer } from 'node:stream/consumers';
 
 export interface Quirks {
   /** `bare` accepts an ETag in `If-Match` only without quotes, as Ceph does. */
-  readonly ifMatch?: 'bare' | 'never' | 'bare is ignored';
+  readonly ifMatch?: 'bare' | 'always' | 'never' | 'bare is ignored';
   readonly listsNothing?: boolean;
   /** Returns a status and an error's XML fields to fail the request with. */
   readonly faultOf?: (method: string, key: string) => readonly [number, string] | undefined;
@@ -17,6 +17,7 @@ export function s3Mock(
 ): RequestListener {
   const etagOf = (bytes: Uint8Array) => `"${createHash('md5').update(bytes).digest('hex')}"`;
   const holds = (ifMatch: string, found: Uint8Array | undefined): boolean => {
+    if (quirks.ifMatch === 'always') return true;
     if (quirks.ifMatch === 'bare is ignored') return !ifMatch.startsWith('"');
     if (found === undefined || quirks.ifMatch === 'never') return false;
     return etagOf(found) === (quirks.ifMatch === 'bare' ? `"${ifMatch}"` : ifMatch);

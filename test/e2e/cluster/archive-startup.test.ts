@@ -16,6 +16,7 @@ import { NodeDisk } from '../../../src/nodejs/node-disk.ts';
 import { startBroker } from '../../../src/server.ts';
 import { isUnused } from '../../../src/storage/meta-properties.ts';
 import { freePorts, HOST } from '../../support/free-ports.ts';
+import { s3Mock } from '../../support/s3-mock.ts';
 
 async function formattedBroker() {
   const directory = mkdtempSync(join(tmpdir(), 'flotilla-archive-startup-'));
@@ -55,11 +56,6 @@ function failWith(status: number, code: string): RequestListener {
   return (_, response) => response.writeHead(status).end(`<Error><Code>${code}</Code></Error>`);
 }
 
-const ignoreConditions: RequestListener = (request, response) => {
-  if (request.method === 'GET') failWith(404, 'NoSuchKey')(request, response);
-  else response.writeHead(200, { etag: '"1"' }).end();
-};
-
 test.each([
   ['the bucket does not exist', failWith(404, 'NoSuchBucket'), /create the bucket/],
   [
@@ -69,7 +65,7 @@ test.each([
   ],
   [
     'the server ignores the preconditions of conditional writes',
-    ignoreConditions,
+    s3Mock({ ifMatch: 'always' }),
     /ignores conditional writes/,
   ],
 ])(
