@@ -298,7 +298,8 @@ export class PartitionQueue {
     const { topic, partition } = this;
     const { acks, timeoutMs, transaction } = batch.options;
     const { isTraced: trace } = batch;
-    const plain = { topic, partition, acks, timeoutMs, records: batch.bytes!, trace };
+    const isEarliest = batch === this.sent[0];
+    const plain = { topic, partition, acks, timeoutMs, records: batch.bytes!, trace, isEarliest };
     const request = transaction ? { ...plain, transaction } : plain;
     this.options.cluster
       .send('Produce', connection, (broker) => broker.produce(request), {

@@ -1,6 +1,7 @@
-// Goal: an evicted Kafka producer continues at its first attempt, but never ahead of an earlier batch.
+// Goal: an evicted producer continues at its first attempt, but never ahead of an earlier batch.
 // Method: three simulated brokers that have evicted a producer, and a client whose writes are forwarded.
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
+import { ClientWorld } from '../../support/client-world.ts';
 import { ProfiledClient, type ProfileName } from '../../support/kafka-client-profiles.ts';
 import { nameOf } from '../../support/kafka-gateway-world.ts';
 import { producedBatch } from '../../support/producer-batches.ts';
@@ -77,4 +78,19 @@ test.each(['has failed', 'is unanswered'])('a batch does not overtake one that %
 test('a Java producer, which may have an earlier batch at another broker, has to resend once', () =>
   afterEviction('java', async ({ send }) => {
     expect([await send(1), await send(1)]).toEqual(['NOT_ENOUGH_REPLICAS', 'ok']);
+  }));
+
+test('flotilla/client continues in a recreated topic at its first attempt', () =>
+  ClientWorld.run({}, async (world) => {
+    const broker = world.cluster.broker(1);
+    const producer = world.kafkaOn(1).producer();
+    await producer.connect();
+    await producer.send({ topic: TOPIC, messages: [{ value: 'old' }] });
+    await broker.deleteTopic(TOPIC);
+    await broker.createTopic({ name: TOPIC, partitionCount: 1 });
+    await world.pause(1000);
+    const produce = vi.spyOn(broker, 'produce');
+    await producer.send({ topic: TOPIC, messages: [{ value: 'new' }] });
+    expect(produce).toHaveBeenCalledTimes(1);
+    expect(await readAll(broker, TOPIC)).toEqual(['new']);
   }));
