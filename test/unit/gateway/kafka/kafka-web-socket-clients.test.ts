@@ -19,7 +19,7 @@ import { decodeResponse, encodeRequest } from '../../../../src/protocol/kafka/fr
 import type { Address } from '../../../../src/platform/network.ts';
 import { recordingLogger, silentMeter } from '../broker.ts';
 import { ManualClock, RecordingConnection, settle } from '../recording-connection.ts';
-import { localBroker } from './session-world.ts';
+import { FULL_CONNECTIVITY, localBroker } from './session-world.ts';
 
 const STALL_MS = 1000;
 
@@ -27,6 +27,7 @@ const STALL_MS = 1000;
 class World {
   readonly clock = new ManualClock();
   readonly connected = new Set([1, 2]);
+  readonly connectivity = { ...FULL_CONNECTIVITY };
   readonly opened: { broker: number; client: Address; tunnel: Tunnel }[] = [];
   /**
    * A fake connection to the other broker. Tests attach it to the tunnel that forwards a client's
@@ -38,7 +39,7 @@ class World {
   arrive: AcceptTunnel = () => {
     throw new Error('nobody takes tunnels');
   };
-  private readonly clients: KafkaWebSocketClients;
+  readonly clients: KafkaWebSocketClients;
 
   constructor() {
     const { clock } = this;
@@ -50,7 +51,10 @@ class World {
         drainMs: 100,
       },
       {
-        broker: localBroker({}, { describeTopics: async () => [] }),
+        broker: localBroker(
+          {},
+          { describeTopics: async () => [], connectivity: () => this.connectivity },
+        ),
         clock,
         logger: recordingLogger(),
         meter: {
@@ -141,6 +145,21 @@ test("a broker proxies a client's connection to the requested broker, and passes
   expect(Buffer.from(world.far.sent[0]!)).toEqual(Buffer.from('\0piece'));
   world.far.deliver(Buffer.from('\0answer'));
   expect(String(connection.sent[0])).toBe('answer');
+});
+
+test('a broker does not stand in for one that may be running behind a broken link', async () => {
+  const world = new World();
+  const { connection } = world.accept(3);
+  expect(world.clients.refusalOf(3)).toBeUndefined();
+  world.connectivity.isPartial = () => true;
+  expect([1, 2, 3].map((broker) => world.clients.refusalOf(broker))).toEqual([
+    undefined,
+    undefined,
+    expect.stringContaining('cannot reach broker 3'),
+  ]);
+  world.clock.pass(250);
+  await settle();
+  expect(connection.closes).toMatchObject([{ code: 1001 }]);
 });
 
 test('a client must log in if its listener requires it, even when its connection is relayed to another broker', async () => {
