@@ -36,7 +36,7 @@ public final class JavaProbe {
               else System.err.println(clientId + ": " + error);
             });
       }
-      LockSupport.parkNanos(200_000_000);
+      LockSupport.parkNanos(500_000_000);
     }
   }
 

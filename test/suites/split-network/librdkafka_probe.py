@@ -21,8 +21,9 @@ def produce(client_id, topic, config):
     while True:
         for partition in range(3):
             producer.produce(topic, client_id, partition=partition, on_delivery=acknowledged)
-        time.sleep(0.2)
-        producer.poll(0)
+        for _ in range(5):
+            time.sleep(0.1)
+            producer.poll(0)
 
 
 def consume(client_id, topic, config):

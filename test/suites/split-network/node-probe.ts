@@ -33,7 +33,7 @@ async function run(line: string): Promise<void> {
   const producer = kafka.producer();
   await producer.connect();
   const write = async (partition: number): Promise<void> => {
-    for (; ; await sleep(200)) {
+    for (; ; await sleep(500)) {
       await producer.send({ topic, messages: [{ partition, value: clientId }] }).then(
         () => report(partition),
         (error: unknown) => console.error(`${clientId}: ${String(error)}`),

@@ -4,7 +4,7 @@
  *
  *   produce|consume CLIENT_ID TOPIC ADDRESS,ADDRESS,...
  *
- * A producer writes to each of the three partitions five times a second. A consumer has a group of
+ * A producer writes to each of the three partitions twice a second. A consumer has a group of
  * its own, and starts at the end. For every acknowledged or delivered record, the probe prints:
  *
  *   CLIENT_ID PARTITION NOW_MS
@@ -88,7 +88,7 @@ export class Probe implements Disposable {
   /** What the client has logged last, or else what the process has. */
   errorsOf(clientId: string): string {
     const own = this.errors.filter((line) => line.includes(clientId));
-    return (own.length > 0 ? own : this.errors).slice(-25).join('\n');
+    return (own.length > 0 ? own : this.errors).slice(-8).join('\n');
   }
 
   /** Whether the client has made progress in every partition since that time. */
