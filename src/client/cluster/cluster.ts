@@ -97,6 +97,11 @@ const KAFKA_PORT_HINT =
  */
 const ROUND_MS_MAX = 8000;
 /**
+ * How long the other brokers have to respond before the client falls back on the one that it is
+ * leaving. A broker that is cut off is idle, so it would otherwise respond first.
+ */
+const ISOLATED_BROKER_MS = 3000;
+/**
  * The maximum backoff between rounds of connection attempts. Each delay is chosen at random below
  * an upper bound, and that bound doubles until it reaches this value.
  */
@@ -154,6 +159,8 @@ export class Cluster {
   private roundMs: number;
   /** The URL that the client tried first. See preferred-broker.ts. */
   private preferred: string | undefined;
+  /** The URL of the broker that the client is leaving because it seems to be cut off. */
+  private isolated: string | undefined;
   /** How many consecutive connections ended within `STEADY_MS`. */
   private shortLivedConnections = 0;
   /** When `current` was established. */
@@ -407,6 +414,7 @@ export class Cluster {
     );
     this.closeInTime(connection);
     if (connection.url === this.preferred) this.preferred = undefined;
+    this.isolated = connection.url;
     this.brokers.left(connection.url, clock.monotonic());
     void this.reconnect();
   }
@@ -475,7 +483,10 @@ export class Cluster {
       round.abort(new BrokerError('NETWORK_EXCEPTION', reason));
     // Brokers are tried `NEXT_BROKER_MS` apart, so extend the timeout to give the last one its full
     // time.
-    let timer = startPauseTolerantTimer(clock, roundMs + NEXT_BROKER_MS * (urls.length - 1), () => {
+    const isLastIsolated = urls.length > 1 && urls.at(-1) === this.isolated;
+    const lastBrokerMs = isLastIsolated ? ISOLATED_BROKER_MS : NEXT_BROKER_MS;
+    const startsMs = NEXT_BROKER_MS * (urls.length - 2) + lastBrokerMs;
+    let timer = startPauseTolerantTimer(clock, roundMs + startsMs, () => {
       if (!only) this.roundMs = Math.max(this.roundMs, Math.min(roundMs * 2, ROUND_MS_MAX));
       timeOut(`no response within ${roundMs} ms (connectionTimeout).`);
     });
@@ -493,6 +504,7 @@ export class Cluster {
         signal: round.signal,
         login,
         loginStarted,
+        lastBrokerMs,
         transactionCodec,
       });
     } catch (error) {
@@ -523,6 +535,7 @@ export class Cluster {
   private adopt(connection: FlotillaConnection): void {
     if (!this.lifetime) return void connection.close();
     this.current = connection;
+    this.isolated = undefined;
     this.connectedMs = this.options.platform.clock.monotonic();
     this.brokerHealth.moved();
     this.options.logger.debug('Connected', { broker: connection.url });

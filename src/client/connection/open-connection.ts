@@ -64,6 +64,8 @@ export type TimedConnectOptions = ConnectOptions & {
   readonly login?: Authenticator | undefined;
   /** Called when a broker has responded to the hello request, and the login is still to come. */
   readonly loginStarted?: () => void;
+  /** How long to wait for the other brokers before trying the last one in parallel. */
+  readonly lastBrokerMs?: number;
 };
 
 export interface FlotillaConnection extends BrokerApi, ShareApi {
@@ -178,12 +180,13 @@ export async function openAnyConnection(
   urls: readonly string[],
   options: TimedConnectOptions,
 ): Promise<FlotillaConnection> {
-  const { clock, signal } = options;
+  const { clock, signal, lastBrokerMs = NEXT_BROKER_MS } = options;
   const login = options.login ?? (hasLogin(options) ? await prepareLogin(options) : undefined);
   const untried = [...urls];
   const failures: string[] = [];
   const attempts = new Map<AbortController, string>();
   let next: Timer | undefined;
+  const waitMs = (): number => (untried.length === 1 ? lastBrokerMs : NEXT_BROKER_MS);
   const abortOthers = (kept?: AbortController): void => {
     next?.cancel();
     for (const [attempt, url] of attempts) {
@@ -199,7 +202,7 @@ export async function openAnyConnection(
       if (isLoginRejected(error)) return reject(error);
       const what = messageOf(signal?.reason instanceof BrokerError ? signal.reason : error);
       failures.push(what.includes(url) ? what : `${url}: ${what}`);
-      tryNext();
+      if (attempts.size === 0 || waitMs() === NEXT_BROKER_MS) tryNext();
     };
     const tryNext = (): void => {
       next?.cancel();
@@ -212,7 +215,7 @@ export async function openAnyConnection(
       const attempt = new AbortController();
       attempts.set(attempt, url);
       // A client that is short of CPU time must not mistake its own delay for a silent broker.
-      next = startPauseTolerantTimer(clock, NEXT_BROKER_MS, tryNext);
+      next = startPauseTolerantTimer(clock, waitMs(), tryNext);
       const loginStarted = (): void => {
         if (!attempts.has(attempt)) return;
         abortOthers(attempt);

@@ -347,6 +347,19 @@ it('a late copy of its first InitProducerId does not fence a producer, even afte
     await expect(producer.transaction((next) => next.send(RECORD))).rejects.toThrow();
   }));
 
+it('a client leaves a broker that is cut off, although the others are slower to respond', () =>
+  ClientWorld.run({}, async (world) => {
+    const { network } = world.simulation;
+    const producer = world.kafkaOn(1).producer();
+    await producer.connect();
+    await producer.send(RECORD);
+    for (const id of [2, 3]) {
+      network.partition(hostOf(1), hostOf(id));
+      network.link('client', hostOf(id)).latencyUs = [400_000, 400_000];
+    }
+    expect(await world.time(producer.send(RECORD))).toBeLessThan(15_000);
+  }));
+
 it('a client does not return to a broker that is cut off from the others', () =>
   ClientWorld.run({}, async (world) => {
     const producer = world.kafkaOn(1).producer();
