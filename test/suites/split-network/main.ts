@@ -36,12 +36,13 @@ const FAULTS: Readonly<Record<string, (network: BrokerNetwork, brokers: Brokers)
   'controller-link': (_, [controller, second]) => bothWays([[controller, second]]),
 };
 const SHORT_FAULTS = ['isolated-controller', 'controller-link'];
+const SHORT_LIBRARIES = ['flotilla', 'kafkajs', 'librdkafka', 'java'];
 
 const USAGE = `npm run suite -- split-network [--short] [--faults NAMES] [--only NAMES]
 
 Fails if a client has a gap of more than ${GAP_MS_MAX / 1000} s during a cut of ${CUT_MS / 1000} s.
 
-  --short   runs two faults, and only requires that every client works again during the cut
+  --short   runs two faults and four libraries, and only requires that every client works again
   --faults  some of ${Object.keys(FAULTS).join(',')}
   --only    some of ${LIBRARIES.map(({ name }) => name).join(',')}
 
@@ -179,7 +180,8 @@ async function main(): Promise<number> {
   const { values } = parseArgs({ options: { help: flag, short: flag, faults: text, only: text } });
   const { help, short = false } = values;
   const faults = values.faults?.split(',') ?? (short ? SHORT_FAULTS : Object.keys(FAULTS));
-  const names = values.only?.split(',') ?? LIBRARIES.map(({ name }) => name);
+  const all = LIBRARIES.map(({ name }) => name);
+  const names = values.only?.split(',') ?? (short ? SHORT_LIBRARIES : all);
   const wanted = LIBRARIES.filter(({ name }) => names.includes(name));
   if (help || wanted.length < names.length || !faults.every((one) => Object.hasOwn(FAULTS, one))) {
     console.log(USAGE);

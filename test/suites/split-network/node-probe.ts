@@ -43,10 +43,16 @@ async function run(line: string): Promise<void> {
   await Promise.all([0, 1, 2].map(write));
 }
 
+/** A client that fails to start is started again, as an application would be. */
+function start(line: string): void {
+  run(line).catch((error: unknown) => {
+    console.error(`${line}: ${String(error)}`);
+    setTimeout(() => start(line), 1000);
+  });
+}
+
 // Load the library now, so that a new client's gap does not include that time.
 await clientOf('unused', ['ws://unused']);
 createInterface({ input: process.stdin })
-  .on('line', (line) => {
-    run(line).catch((error: unknown) => console.error(`${line}: ${String(error)}`));
-  })
+  .on('line', start)
   .on('close', () => process.exit());
