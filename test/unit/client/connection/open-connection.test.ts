@@ -2,7 +2,6 @@
 // Method: three gateway sessions with a password login, in virtual time.
 import { expect, it } from 'vitest';
 import { Kafka } from '../../../../src/client/kafka.ts';
-import '../../../../src/client/login/authenticator.ts';
 import { Session } from '../../../../src/gateway/ws/session.ts';
 import type { Authentication } from '../../../../src/model/sasl-authentication-interfaces.ts';
 import type { Clock } from '../../../../src/platform/clock.ts';
@@ -12,6 +11,9 @@ import { authenticationOf } from '../../../support/known-clients.ts';
 import { settle } from '../../../support/settle.ts';
 import { brokerWith, recordingLogger } from '../../gateway/broker.ts';
 import { sessionModules } from '../../gateway/session-modules.ts';
+
+// A client cannot load modules in virtual time.
+await import('../../../../src/client/login/authenticator.ts');
 
 const HOSTS = ['b1', 'b2', 'b3'];
 
