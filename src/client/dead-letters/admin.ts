@@ -1,11 +1,14 @@
 /** The admin client's methods for the dead letters of consumer groups and share groups. */
+import type { ShareApi } from '../../api/broker-api.ts';
+import { BrokerError } from '../../model/errors.ts';
 import { groupEntries } from '../admin/group-configs.ts';
 import { checkName, checkNames } from '../admin/validate-arguments.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { decompressBatch } from '../codecs/batch-compression.ts';
 import { parkedTopicOf } from '../consumer/retries/retry-headers.ts';
+import { toKafkaJSError } from '../error-mapping.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
-import { withShareApi } from '../share/send-request.ts';
+import { askShare } from '../share/send-request.ts';
 import type { Admin } from '../types/admin.ts';
 import type { DeadLetterGroup, ListedDeadLetter, RetriedDeadLetters } from '../types/share.ts';
 import { discard, putBack } from './actions.ts';
@@ -13,6 +16,7 @@ import { DeadLetterReader } from './dead-letter-reader.ts';
 import { findDeadLetterTopic } from './find-topic.ts';
 import type { DeadLetter } from './formats.ts';
 import { listDeadLetters as list, type DeadLetterQueue } from './list-dead-letters.ts';
+import type { Writer } from './receipt-writer.ts';
 
 export async function listDeadLetters(
   cluster: Cluster,
@@ -45,9 +49,8 @@ export async function retryDeadLetters(
 ): Promise<RetriedDeadLetters> {
   if (ids !== undefined) checkNames('id', ids);
   const { queue, letters } = await find(cluster, group, ids);
-  const broker = withShareApi(await cluster.connection());
+  const broker = brokerOf(cluster, queue);
   const outcome: RetriedDeadLetters = { retried: [], skipped: [] };
-  // Errors are not retried, because the failed attempt may already have written its records.
   for await (const step of putBack(broker, { ...queue, trustsCopies: trustCopies }, letters)) {
     for (const { id } of step.settled) outcome.retried.push(id);
     for (const skipped of step.skipped) outcome.skipped.push(skipped);
@@ -61,10 +64,11 @@ export async function deleteDeadLetters(
 ): Promise<{ deleted: string[] }> {
   checkNames('id', ids);
   const { queue, letters } = await find(cluster, group, ids);
-  // A second receipt for the same offsets changes nothing, so errors can be retried.
-  await cluster.request('Produce', async (broker) => {
-    for await (const _ of discard(broker, queue, letters));
-  });
+  try {
+    for await (const _ of discard(brokerOf(cluster, queue), queue, letters));
+  } catch (error) {
+    throw toKafkaJSError(error);
+  }
   return { deleted: letters.map(({ id }) => id) };
 }
 
@@ -91,4 +95,32 @@ async function find(
   const all = await cluster.request('Fetch', (broker) => list(broker, queue));
   const wanted = ids && new Set(ids);
   return { queue, letters: all.filter(({ id }) => wanted?.has(id) ?? true) };
+}
+
+/**
+ * Sends each request on the current connection, because the client may switch brokers during a long
+ * call. Reads and receipts are retried. A record is not, because it may have been written.
+ */
+function brokerOf(cluster: Cluster, { topic }: DeadLetterQueue): Writer & ShareApi {
+  const request: Cluster['request'] = (...all) =>
+    cluster.request(...all).catch((error: unknown) => {
+      throw brokerErrorIn(error) ?? error;
+    });
+  return {
+    describeTopics: (names) => request('Metadata', (broker) => broker.describeTopics(names)),
+    listOffsets: (wanted) => request('ListOffsets', (broker) => broker.listOffsets(wanted)),
+    fetch: (wanted) => request('Fetch', (broker) => broker.fetch(wanted)),
+    share: (wanted) => request('DescribeShareGroupOffsets', (broker) => askShare(broker, wanted)),
+    produce: (wanted) =>
+      request(
+        'Produce',
+        (broker) => broker.produce(wanted),
+        wanted.topic === topic ? {} : { retry: false },
+      ),
+  };
+}
+
+function brokerErrorIn(error: unknown): BrokerError | undefined {
+  if (error instanceof BrokerError) return error;
+  return error instanceof Error ? brokerErrorIn(error.cause) : undefined;
 }

@@ -2,7 +2,6 @@
  * Sends share group requests over one connection. They are encoded and decoded here rather than in
  * the connection class, so that applications without share groups do not have to bundle the codec.
  */
-import type { BrokerApi, ShareApi } from '../../api/broker-api.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { decodeShareResponse, encodeShareRequest } from '../../api/share/codec.ts';
 import type {
@@ -40,16 +39,3 @@ export async function askShare<Kind extends ShareRequestKind>(
 }
 
 export type AskShare = typeof askShare;
-
-type Writer = Pick<BrokerApi, 'describeTopics' | 'listOffsets' | 'fetch' | 'produce'>;
-
-/** The part of a connection that the dead-letter tools use, with share group requests enabled. */
-export function withShareApi(connection: ShareConnection & Writer): Writer & ShareApi {
-  return {
-    describeTopics: (names) => connection.describeTopics(names),
-    listOffsets: (request) => connection.listOffsets(request),
-    fetch: (request) => connection.fetch(request),
-    produce: (request) => connection.produce(request),
-    share: (request) => askShare(connection, request),
-  };
-}

@@ -4,7 +4,7 @@ import {
   listDeadLetters,
   type DeadLetterQueue,
 } from '../../client/dead-letters/list-dead-letters.ts';
-import { withShareApi } from '../../client/share/send-request.ts';
+import { askShare } from '../../client/share/send-request.ts';
 import { write } from '../broker-client/send-mutating-request.ts';
 
 const SKIPPED: Readonly<Record<SkipReason, string>> = {
@@ -37,8 +37,15 @@ export function changeDeadLetters(
     const letters = (await listDeadLetters(broker, queue, lastOffsets)).filter(isSelected);
     if (letters.length === 0)
       throw new Error('This dead letter has already been retried or deleted.');
+    const writer: Parameters<typeof putBack>[0] = {
+      describeTopics: (names) => broker.describeTopics(names),
+      listOffsets: (request) => broker.listOffsets(request),
+      fetch: (request) => broker.fetch(request),
+      produce: (request) => broker.produce(request),
+      share: (request) => askShare(broker, request),
+    };
     const change = action === 'retry' ? putBack : discard;
-    for await (const { skipped } of change(withShareApi(broker), queue, letters)) {
+    for await (const { skipped } of change(writer, queue, letters)) {
       if (skipped[0] !== undefined) throw new Error(SKIPPED[skipped[0].reason]);
     }
   });

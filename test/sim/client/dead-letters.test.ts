@@ -2,6 +2,7 @@
 // beside older tools, which read the topic as a table by key.
 // Method: real consumers and the admin client, on simulated brokers.
 import { expect, it } from 'vitest';
+import { changeQuotas } from '../../../src/broker/admin-operation-registry.ts';
 import { putBack } from '../../../src/client/dead-letters/actions.ts';
 import { listDeadLetters } from '../../../src/client/dead-letters/list-dead-letters.ts';
 import { recordsOf } from '../../../src/client/dead-letters/scan-partition-records.ts';
@@ -221,4 +222,23 @@ it('send rejects a compressed record that no consumer could decompress', () =>
   withAdmin(async (world) => {
     const sent = send(world, [{ value: Buffer.alloc(65 << 20) }], TOPIC, 1);
     await expect(sent).rejects.toMatchObject({ type: 'MESSAGE_TOO_LARGE', retriable: false });
+  }));
+
+it('a retry continues on another broker if its own stops meanwhile', () =>
+  ClientWorld.run({}, async (world) => {
+    await send(world, [{ value: Buffer.alloc(20_000) }]);
+    const group = await failing(world);
+    group.isRepaired = true;
+    const admin = world.kafkaOn(1, { config: { clientId: 'tool' } }).admin();
+    await admin.connect();
+    // The quota keeps the call waiting between its reads.
+    await world.cluster
+      .broker(1)
+      .ask(changeQuotas, [{ clientId: 'tool', limits: { consumer_byte_rate: 1000 } }]);
+    await world.pause(1000);
+    const retry = admin.retryDeadLetters({ groupId });
+    await world.pause(5000);
+    await world.stop(1);
+    expect((await retry).retried).toEqual(['orders/0/0']);
+    await world.until(() => group.handled.length > 0);
   }));
