@@ -1,7 +1,8 @@
 // Goal: whatever users do with the public API, every acknowledged record ends up handled, listed as a
 // dead letter, deleted on request or reported as lost, and the effects of a key stay in order.
 // Method: random sequences of sends, consumers of every form, queue workers, closes, crashes, trims,
-// dead-letter commands and broker kills, over slow links. ACCOUNTING_SEEDS=1..500 runs more seeds.
+// dead-letter commands, quotas and broker kills, over slow links. ACCOUNTING_SEEDS=1..500 runs more
+// seeds.
 import { expect, it } from 'vitest';
 import type { Admin, Kafka } from '../../../src/client/index.ts';
 import { simulate } from '../../../src/testing/index.ts';
@@ -50,6 +51,7 @@ class Scenario {
   async run(): Promise<void> {
     const { cluster, shop, members, workers } = this;
     cluster.slowClients(this.pick([0, 5, 50]));
+    await this.setQuota();
     await this.admin.connect();
     // The group starts at the end, so the first member must have its start offsets.
     members.push(new Application(shop, 'run'));
@@ -77,6 +79,7 @@ class Scenario {
       () => this.retryDeadLetters(topic()),
       () => this.deleteDeadLetters(topic()),
       () => this.killBroker(),
+      () => this.setQuota(),
     ];
   }
 
@@ -152,6 +155,14 @@ class Scenario {
       const { id } = JSON.parse(String(record.value)) as Order;
       this.shop[name].moved.add(id);
       return [{ name: letterId, id }];
+    });
+  }
+
+  /** All clients share it. The lowest rates are below what the scenario offers. */
+  private setQuota(): Promise<void> {
+    return this.cluster.setQuota({
+      producer_byte_rate: this.pick([null, 100, 1000]),
+      consumer_byte_rate: this.pick([null, 200, 2000]),
     });
   }
 
