@@ -14,16 +14,16 @@ it('in the example from the retries guide, a failed order is redelivered after a
   const page = readFileSync(join(ROOT, 'docs/guides/retries.md'), 'utf8');
   const [, name, code] = /```js\n\/\/ (\S+)\n([^]*?)```/.exec(page)!;
   const directory = await projectDirectory();
-  await using cluster = await startCluster({ topics: { orders: 1 } });
+  await using cluster = await startCluster({ topics: { charges: 1 } });
   await using producer = cluster.kafka().producer();
   await producer.connect();
-  await producer.send({ topic: 'orders', messages: [{ key: 'ann', value: 'tea' }] });
+  await producer.send({ topic: 'charges', messages: [{ key: 'ann', value: '{"item":"tea"}' }] });
   outputFileSync(join(directory, name!), code!.replace('ws://127.0.0.1:8081', cluster.url));
   const program = spawn(process.execPath, [name!], { cwd: directory });
   try {
     let output = '';
     program.stdout.on('data', (text: Buffer) => (output += text.toString()));
-    const expected = [1, 2].map((attempt) => `attempt ${attempt} to charge tea for orders/0/0\n`);
+    const expected = [1, 2].map((attempt) => `attempt ${attempt} to charge tea for charges/0/0\n`);
     await eventually(() => expect(output).toBe(expected.join('')));
   } finally {
     program.kill('SIGKILL');
