@@ -92,6 +92,10 @@ describe('a broker that is cut off from its peers', () => {
       const request = { transactionalId: null, transactionTimeoutMs: 1 };
       await expect(member.raw.ask('FindCoordinator', 2, { key: 'any' })).rejects.toThrow();
       await expect(idempotent.raw.ask('InitProducerId', 1, request)).rejects.toThrow();
+      const { raw } = await connect('kafkajs');
+      const topics = [{ name: SPREAD, partitions: [{ partitionIndex: 1, timestamp: -1 }] }];
+      await expect(raw.ask('ListOffsets', 3, { replicaId: -1, topics })).rejects.toThrow();
+      expect(raw.isClosed).toBe(true);
     }));
 
   test('keeps serving a partition that it can commit', () =>

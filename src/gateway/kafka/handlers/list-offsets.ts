@@ -54,14 +54,17 @@ interface RequestContext {
 async function find(
   tp: TopicPartition,
   { partitionIndex, timestamp, currentLeaderEpoch }: RequestedPartition,
-  { at: { broker, retried }, isForAny, version, readCommitted }: RequestContext,
+  { at: { broker, retried, redirect }, isForAny, version, readCommitted }: RequestContext,
 ): Promise<Found> {
   try {
     const at = timeOf(timestamp, version);
     const check = currentLeaderEpoch < 0 ? {} : { currentLeaderEpoch };
     const found =
       isForAny && at.kind !== 'latest-timestamp' && at.kind !== 'tier'
-        ? await retried.ask(() => broker.listOffsets({ ...tp, at, readCommitted }))
+        ? await redirect.during(
+            retried.ask(() => broker.listOffsets({ ...tp, at, readCommitted })),
+            () => broker.connectivity().lacksLeader(tp),
+          )
         : await broker.own.listOffsets({ ...tp, at, readCommitted, ...check });
     return {
       partitionIndex,
