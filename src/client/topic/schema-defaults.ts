@@ -21,12 +21,14 @@ export interface SchemaRuns {
 
 /** Only a transform that invents names adds more kinds of fields than this. */
 const KINDS_MAX = 1000;
+/** The keys on the way to a field may be data, so further paths to one name share a verdict. */
+const PATHS_MAX = 16;
 const NO_VALUE = Symbol('no value');
 
 export class SchemaDefaults {
   private readonly runs: SchemaRuns;
-  /** By depth and name, because the keys on the way to a field may be data. */
-  private readonly isDefault = new Map<string, MaybePromise<boolean>>();
+  /** By depth and name, and then by path. */
+  private readonly verdicts = new Map<string, Map<string, MaybePromise<boolean>>>();
 
   constructor(runs: SchemaRuns) {
     this.runs = runs;
@@ -43,30 +45,39 @@ export class SchemaDefaults {
   }
 
   private classify(input: unknown, field: Field): MaybePromise<boolean> {
-    const { isDefault } = this;
+    const { verdicts } = this;
     const kind = `${field.path.length} ${String(field.path.at(-1))}`;
-    if (!isDefault.has(kind) && isDefault.size < KINDS_MAX) {
+    if (!verdicts.has(kind) && verdicts.size < KINDS_MAX) verdicts.set(kind, new Map());
+    const isDefault = verdicts.get(kind);
+    if (isDefault === undefined) return false;
+    // The elements of an array share a verdict.
+    const own = field.path.join('.').replace(/\d+/g, '0');
+    const path = isDefault.has(own) || isDefault.size < PATHS_MAX ? own : '';
+    if (!isDefault.has(path)) {
       const verdict = this.test(input, field);
-      isDefault.set(kind, verdict);
+      isDefault.set(path, verdict);
       verdict.then(
-        (known) => isDefault.set(kind, known),
-        () => isDefault.delete(kind),
+        (known) => isDefault.set(path, known),
+        () => isDefault.delete(path),
       );
     }
-    return isDefault.get(kind) ?? false;
+    return isDefault.get(path)!;
   }
 
   private async test(input: unknown, { path, value }: Field): Promise<boolean> {
     const { validate, readBack, unstable } = this.runs;
     const keepsValue = async (run: typeof validate, given: unknown): Promise<boolean> => {
-      try {
-        const changed = given === undefined ? input : withFields(input, [{ path, value: given }]);
-        return isSame(valueAt(await run(changed), path), value);
-      } catch (error) {
-        // An outage must not be remembered as a verdict.
-        if (given !== NO_VALUE && (error as { retriable?: unknown }).retriable === true)
-          throw error;
-        return false;
+      const changed = given === undefined ? input : withFields(input, [{ path, value: given }]);
+      for (let isFirst = true; ; isFirst = false) {
+        try {
+          return isSame(valueAt(await run(changed), path), value);
+        } catch (error) {
+          const isTemporary = (error as { retriable?: unknown }).retriable === true;
+          if (given === NO_VALUE || !isTemporary) return false;
+          // An outage must not be remembered as a verdict. It fails the unchanged input too.
+          await run(input);
+          if (!isFirst) return false;
+        }
       }
     };
     if (await keepsValue(validate, NO_VALUE)) return false;

@@ -54,6 +54,33 @@ describe('defaults', () => {
     }),
   );
 
+  it('are stored although a transform adds a field with the same name elsewhere', () =>
+    withKafka(async (kafka) => {
+      const schema = z.object({
+        customer: z.object({ name: z.string() }).transform((one) => ({ ...one, id: one.name })),
+        order: z.object({ id: z.string().default(nextId) }),
+      });
+      const orders = kafka.topic('orders', { schema });
+      await orders.send({ value: { customer: { name: 'Ann' }, order: {} } });
+      const { order } = (await read(orders))[0]!;
+      expect(await read(kafka.topic('orders'))).toEqual([{ customer: { name: 'Ann' }, order }]);
+    }));
+
+  it('are left out if an asynchronous codec rejects them', () =>
+    withKafka(async (kafka) => {
+      const schema = z.object({ n: z.number(), tags: z.array(z.string()).default([]) });
+      const codec = {
+        encode: (value: object) =>
+          'tags' in value
+            ? Promise.reject(new Error('Unknown field.'))
+            : Promise.resolve(JSON.stringify(value)),
+        decode: (bytes: unknown) => JSON.parse(String(bytes)) as { n: number },
+      };
+      const orders = kafka.topic('orders', { schema, codec });
+      await orders.send({ value: { n: 1 } });
+      expect(await read(orders)).toEqual([{ n: 1, tags: [] }]);
+    }));
+
   it('are stored even if two runs of the schema would give the same', () =>
     withKafka(async (kafka) => {
       let nowMs = 5;
