@@ -83,6 +83,7 @@ export class ClassicOwnership extends GroupOwnership<Session> {
   }
 
   private async adopt(generation: Generation): Promise<void> {
+    if (this.stopping) return;
     this.adopting = generation;
     try {
       const assignment = this.assignmentOf(generation);

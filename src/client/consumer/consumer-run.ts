@@ -10,7 +10,7 @@ import { protocolError } from '../error-mapping.ts';
 import { handlersInGroup } from '../local-members.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 import { optionalNumber } from '../parse-numbers.ts';
-import { RETRIES } from '../retry.ts';
+import { RETRIES, unlessAborted } from '../retry.ts';
 import type { ConsumerConfig } from '../types/consumer.ts';
 import type { Offsets } from '../types/producer.ts';
 import { EachBatchInvoker, type RunConfig, type RunnerHost } from './each-batch-invoker.ts';
@@ -63,6 +63,8 @@ const START_CHECKS = { initialMs: 5, maxMs: 100 };
 
 export class ConsumerRun {
   readonly ownership: Ownership;
+  /** If true, `stop` also waits for the handlers that have outlasted a rebalance or a session. */
+  awaitsZombies = false;
   private readonly options: RunOptions;
   private readonly runnerHost: RunnerHost;
   private readonly concurrency: number;
@@ -122,6 +124,7 @@ export class ConsumerRun {
           options.looping(),
           ...options.handlers.values().flatMap((all) => [...all]),
         ],
+        zombiesEnded: () => this.zombiesEnded(),
         failed: (error) => this.fail(error),
       },
     });
@@ -199,6 +202,15 @@ export class ConsumerRun {
     await topics.setOwn(own, wanted ? [wanted.parkIn] : []);
     const { retries, runnerHost: host } = this;
     if (isByRecord(run)) this.createWorker = createRecordWorkers({ context, run, host, retries });
+  }
+
+  private async zombiesEnded(): Promise<boolean> {
+    const zombies = this.options.handlers.values().flatMap((all) => [...all]);
+    if (!this.awaitsZombies || zombies.length === 0) return true;
+    return unlessAborted(Promise.all(zombies), this.deadline.grace.signal).then(
+      () => true,
+      () => false,
+    );
   }
 
   /** Returns false if the run ends first. */

@@ -237,12 +237,18 @@ export class FlotillaConsumer {
     return groups[0]!;
   }
 
-  /** Like `disconnect`, but waits for the body of a loop too, and commits its batch. */
-  private async drain(): Promise<void> {
+  /**
+   * Like `disconnect`, but also waits for the handlers from earlier assignments, and for the body of
+   * a loop, whose batch it commits.
+   */
+  async drain(failure?: string): Promise<void> {
     this.stops += 1;
+    if (this.current) this.current.awaitsZombies = true;
     if (this.streaming?.isInBody) await this.halt(undefined);
+    this.postponed?.timer.cancel();
+    this.postponed = undefined;
     this.streaming?.end();
-    await this.disconnect();
+    await this.disconnect(failure);
   }
 
   /** Stops delivering and commits now, but keeps the partitions while the loop's body runs. */

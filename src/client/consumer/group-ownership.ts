@@ -169,7 +169,7 @@ export abstract class GroupOwnership<Session extends ActiveSession>
   }
 
   protected async leave(failure: string | undefined): Promise<void> {
-    const isIdle = await this.endSession();
+    const isIdle = (await this.endSession()) && (await this.host.zombiesEnded());
     // Keep this member registered in `running` until its message handlers finish. Suppose that a
     // handler sends offsets to a transaction after the member has left. If the transaction could
     // not find the member in `running`, it would skip the membership check. It could then commit

@@ -50,6 +50,11 @@ export interface OwnershipHost {
    * a handler.
    */
   runningHandlers(): Promise<void>[];
+  /**
+   * Waits for the handlers from earlier assignments, if the stop must. Returns false if it has
+   * given up on one.
+   */
+  zombiesEnded(): Promise<boolean>;
   failed(error: Error): void;
 }
 

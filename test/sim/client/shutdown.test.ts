@@ -1,7 +1,8 @@
 // Goal: every way of closing keeps a partition while its record is being handled, `kafka.close()`
 // ends everything in order and in time, and a first call waits for the brokers. Method: real clients
 // against simulated brokers.
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
+import { deferred } from '../../../src/client/deferred.ts';
 import type { Topic } from '../../../src/client/index.ts';
 import type { Kafka } from '../../../src/client/kafka.ts';
 import type { Connection } from '../../../src/platform/network.ts';
@@ -109,6 +110,72 @@ it.each(Object.entries(WAYS))('%s does not reorder the records of a key', (_, st
   }),
 );
 
+describe.each(['classic', 'consumer'] as const)('with the %s protocol', (groupProtocol) => {
+  const options = { ...GROUP, groupProtocol };
+
+  it('a grace period that ends during a rebalance does not hand over a partition', () =>
+    ClientWorld.run({ partitions: 2 }, async (world) => {
+      const other = world.kafka({ host: 'b' }).topic(TOPIC);
+      await other.send([0, 1].map((partition) => ({ partition, value: partition })));
+      const state = { running: 0, isRebalancing: false, taken: 0 };
+      const orders = world.kafka({ host: 'a' }).topic(TOPIC);
+      const first = orders.consumer({ ...options, concurrency: 2 });
+      await first.run(() => new Promise(() => (state.running += 1)));
+      await world.until(() => state.running === 2);
+      first.on('consumer.rebalancing', () => (state.isRebalancing = true));
+      void other.consumer(options).run(() => (state.taken += 1));
+      await world.until(() => state.isRebalancing);
+      await first.stop({ graceMs: 500 });
+      await world.pause(6000);
+      expect(state.taken).toBe(0);
+      await world.until(() => state.taken === 2);
+    }));
+
+  it.each([
+    ['typed', 2000],
+    ['typed', Infinity],
+    ['raw', 2000],
+  ])('kafka.close() waits for a %s handler from an expired session, for %d ms', (form, ms) =>
+    ClientWorld.run({}, async (world) => {
+      const kafka = world.kafka({ host: 'a' });
+      const orders = kafka.topic<string>(TOPIC);
+      await orders.send({ value: 'placed' });
+      const state = { joins: 0, calls: 0, sent: '', taken: 0 };
+      const mayFinish = deferred<void>();
+      const handle = async (): Promise<void> => {
+        state.calls += 1;
+        await mayFinish.promise;
+        state.sent = await orders.send({ value: 'paid' }).then(() => 'sent', String);
+      };
+      const config = { groupId: 'g', groupProtocol };
+      const [typed, raw] = [orders.consumer(options), kafka.consumer(config)];
+      for (const one of [typed, raw]) one.on('consumer.group_join', () => (state.joins += 1));
+      if (form === 'typed') await typed.run(handle);
+      else {
+        await raw.connect();
+        await raw.subscribe({ topics: [TOPIC], fromBeginning: true });
+        await raw.run({ eachMessage: handle });
+      }
+      await world.until(() => state.calls === 1);
+      state.joins = 0;
+      world.simulation.suspendNode('a');
+      await world.pause(60_000);
+      world.simulation.resumeNode('a');
+      await world.until(() => state.joins > 0);
+
+      const closed = kafka.close({ graceMs: 5000 });
+      const next = world.kafka({ host: 'b' }).topic(TOPIC).consumer(options);
+      void next.run(() => (state.taken += 1));
+      await world.pause(Math.min(ms, 9000));
+      expect(state.taken).toBe(0);
+      if (ms < Infinity) mayFinish.resolve();
+      expect(await world.time(Promise.all([closed, typed.stop()]))).toBeLessThan(1000);
+      expect(state).toMatchObject({ calls: 1, sent: ms < Infinity ? 'sent' : '' });
+      await world.until(() => state.taken > 0);
+    }),
+  );
+});
+
 describe('kafka.close()', () => {
   it('lets handlers read and send, commits them, flushes, and releases everything', () =>
     ClientWorld.run({}, async (world) => {
@@ -154,6 +221,26 @@ describe('kafka.close()', () => {
       await next.run(({ value }) => again.push(value));
       await world.pause(5000);
       expect(again).toEqual([]);
+    }));
+
+  it('leaves no timer of a stream that was disconnected during its body', () =>
+    ClientWorld.run({}, async (world) => {
+      await world.kafka({ host: 'b' }).topic(TOPIC).send({ value: 'placed' });
+      const clock = world.simulation.clock('a');
+      let fired = 0;
+      const counting = Object.assign(Object.create(clock) as typeof clock, {
+        setTimer: (ms: number, act: () => void) => clock.setTimer(ms, () => ((fired += 1), act())),
+      });
+      vi.spyOn(world.simulation, 'clock').mockReturnValueOnce(counting);
+      const kafka = world.kafka({ host: 'a' });
+      let bodies = 0;
+      const consumer = await streamOn(kafka, () => new Promise(() => (bodies += 1)));
+      await world.until(() => bodies === 1);
+      await consumer.disconnect();
+      await kafka.close({ graceMs: 1000 });
+      const before = fired;
+      await world.pause(61_000);
+      expect([before > 0, fired]).toEqual([true, before]);
     }));
 
   it('fails a read with until, whose result would look complete', () =>

@@ -185,6 +185,8 @@ export class IncrementalOwnership extends GroupOwnership<Session> {
     await this.offsets.lastCommit(isIdle, committer.flush());
     if (this.session !== session) return;
     this.fenceTransactions(session, read, isIdle);
+    // After a stop has given up on a handler, its partition moves only when the session expires.
+    if (!isIdle && this.host.deadline.grace.signal.aborted) return;
     consumption.remove(read);
     for (const grant of read) session.grants.delete(grant);
     if (!this.stopping) this.reportAssignment(session);
