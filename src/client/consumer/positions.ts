@@ -61,6 +61,9 @@ interface Entry {
   didSeek: boolean;
 }
 
+/** The start of the commit metadata that `OffsetTracker` writes. */
+const FINISHED_LIST = /^finished \d+\/\d+:/;
+
 export class Positions {
   private readonly entries = new TopicPartitionMap<Entry>();
 
@@ -271,7 +274,11 @@ export class Positions {
         const isKnown = progress.offset === committed && progress.metadata === note;
         return isKnown ? [] : [{ ...tp, ...progress }];
       }
-      if (resolved === undefined || resolved === committed || resolved < floor) return [];
+      if (resolved === undefined || resolved === committed || resolved < floor) {
+        // This consumer handles the finished records again, and may stop among them. If the list
+        // stayed, the next consumer would skip the rest, and leave a key at an earlier record.
+        return FINISHED_LIST.test(note) ? [{ ...tp, offset: committed!, metadata: '' }] : [];
+      }
       const epoch = leaderEpoch === undefined ? {} : { leaderEpoch };
       return [{ ...tp, offset: resolved, ...epoch, metadata: '' }];
     });

@@ -94,13 +94,15 @@ export class BatchHandler<Value> {
 
   /** Passes the records of a failed group one at a time, so that only the failing ones move. */
   private async findFailing(entries: readonly Entry<Value>[]): Promise<void> {
+    // The retries of the group count for each of its records.
+    const failures = this.worker.failuresHere;
     for (const { offset, raw, record } of entries) {
       if (!this.mayDeliver) return;
       try {
         await this.options.handler([record]);
         this.payload.resolveOffset(offset);
       } catch (error) {
-        if (this.worker.isRevoked) throw error;
+        if (!this.movesFailed(error, failures)) throw error;
         await this.host.moveFailed(raw, error);
         this.payload.resolveOffset(offset);
         // The cause may be an outage, so the remaining records get retries of their own.
@@ -115,7 +117,7 @@ export class BatchHandler<Value> {
     this.payload.resolveOffset(offset);
   }
 
-  private movesFailed(error: unknown): boolean {
-    return !this.worker.isRevoked && this.host.movesFailed(error, this.worker.failuresHere);
+  private movesFailed(error: unknown, failures = this.worker.failuresHere): boolean {
+    return !this.worker.isRevoked && this.host.movesFailed(error, failures);
   }
 }

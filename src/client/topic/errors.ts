@@ -47,10 +47,17 @@ function subjectOf({ topic, partition, offset }: InvalidRecordFacts): string {
 }
 
 /** Adds the ways to get past the record to the error that stops a group's consumer. */
-export function withRemedy(error: FlotillaInvalidRecord, groupId: string): FlotillaInvalidRecord {
+export function withRemedy(
+  error: FlotillaInvalidRecord,
+  groupId: string,
+  isConcurrent: boolean,
+): FlotillaInvalidRecord {
   const { topic, partition, offset, message } = error;
   const seek = `-t ${topic} -p ${partition} --to ${Number(offset) + 1} --execute`;
-  error.message = `${message.replace(/\.$/, '')}. To move such records to the group's dead letters, set deadLetters: true. To skip this one, stop the group and run: npx flotilla group seek ${shellOperand(groupId, seek)}`;
+  const first = isConcurrent
+    ? 'first run the consumer without concurrency until it stops here, because earlier records may be unhandled. Then '
+    : '';
+  error.message = `${message.replace(/\.$/, '')}. To move such records to the group's dead letters, set deadLetters: true. To skip this one, ${first}stop the group and run: npx flotilla group seek ${shellOperand(groupId, seek)}`;
   // Node prints the stack of an uncaught error, which has the old message.
   error.stack &&= error.stack.replace(message, () => error.message);
   return error;

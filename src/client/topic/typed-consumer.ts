@@ -49,6 +49,8 @@ interface Run {
   stopped?: Promise<void>;
   failure?: Error | undefined;
   hasWarned?: boolean;
+  /** True if a record can overtake earlier ones of its partition. */
+  isConcurrent?: boolean;
 }
 
 /** `heartbeat` rejects if the record's partition has been revoked. */
@@ -113,7 +115,7 @@ export class TypedConsumer<Value> implements TopicConsumer<Value> {
 
   runEach(handler: RecordHandler<Value>): Promise<void> {
     const { concurrency } = this;
-    const run = newRun();
+    const run = { ...newRun(), isConcurrent: concurrency !== undefined };
     const { signal } = run.ending;
     const fail = (error: unknown): never => {
       throw this.undecodable(run, error as Error);
@@ -263,7 +265,7 @@ export class TypedConsumer<Value> implements TopicConsumer<Value> {
     if (isRetriable(error) && !this.parts.closeLoop) return error;
     if (!(error instanceof FlotillaInvalidRecord)) void this.end(run, error);
     else if (this.retryLater) return deadLetterError(error);
-    else void this.end(run, withRemedy(error, this.groupId));
+    else void this.end(run, withRemedy(error, this.groupId, run.isConcurrent === true));
     return error;
   }
 
@@ -279,7 +281,7 @@ export class TypedConsumer<Value> implements TopicConsumer<Value> {
       : failure?.message;
     // A loop throws the error, but nothing may be waiting for `closed`.
     if (isInvalid && !this.parts.closeLoop) this.logger().error(failure.message);
-    run.stopped = this.core.disconnect(reason).then(() => {
+    run.stopped = this.core.drain(reason).then(() => {
       if (this.last !== run) return;
       this.parts.client.lifecycle.delete(this.resource);
       this.ended.settle(failure);

@@ -207,6 +207,54 @@ it('concurrency overlaps different keys, and keeps each key in order', () =>
     expect([widest, await committed(world)]).toEqual([4, 100]);
   }));
 
+it('an invalid record that overtakes others is not to be skipped before they are handled', () =>
+  ClientWorld.run({}, async (world) => {
+    await fill(world, [0, 5, 10, 'invalid']);
+    const ended = FORMS.run(ordersOn(world), { ...GROUP, concurrency: 4 }, () => world.pause(100));
+    await expect(ended).rejects.toThrow(/without concurrency.*--to 4/);
+    expect(await committed(world)).toBe(1);
+    await expect(FORMS.run(ordersOn(world), GROUP, String)).rejects.toThrow('this one, stop');
+    expect(await committed(world)).toBe(3);
+  }));
+
+it('runBatch retries a record that fails once while it looks for a dead letter', () =>
+  ClientWorld.run({}, async (world) => {
+    await fill(world, [0, 5, 10, 15]);
+    const done: number[] = [];
+    let calls = 0;
+    const consumer = ordersOn(world).consumer({ ...GROUP, deadLetters: true });
+    await consumer.runBatch((records) => {
+      const ids = records.map(({ value }) => value.id);
+      calls += 1;
+      if (ids.includes(15)) throw Object.assign(new Error('Never.'), { retriable: false });
+      if (calls === 2) throw new Error('Not now.');
+      done.push(...ids);
+    });
+    await world.pause(10_000);
+    expect([done, await deadLetters(world)]).toEqual([[0, 5, 10], [15]]);
+  }));
+
+it('a key ends at its last record if members with and without concurrency take turns', () =>
+  ClientWorld.run({}, async (world) => {
+    await fill(world, [0, 1, 6]);
+    const applied: number[] = [];
+    const apply = (id: number, failing?: number): void => {
+      if (id === failing) throw new Error('Not now.');
+      applied.push(id);
+    };
+    const concurrent = ordersOn(world).consumer({ ...GROUP, concurrency: 4 });
+    await concurrent.run(({ value }) => apply(value.id, 0));
+    await world.until(() => applied.length === 2);
+    await concurrent.stop();
+    const batches = ordersOn(world).consumer(GROUP);
+    await batches.runBatch((records) => records.forEach(({ value }) => apply(value.id, 6)));
+    await world.until(() => applied.length > 2);
+    await batches.stop();
+    await concurrent.run(({ value }) => apply(value.id));
+    await world.pause(2000);
+    expect([applied.findLast((id) => id > 0), await committed(world)]).toEqual([6, 3]);
+  }));
+
 it('runBatch fills its batches up to maxRecords', () =>
   ClientWorld.run({}, async (world) => {
     await fill(world, range(250));
