@@ -21,7 +21,7 @@ import { BrokerError } from '../../src/model/errors.ts';
 import { BatchBuilder } from '../../src/record/batch-builder.ts';
 import { endOffsetOf } from '../../src/storage/reading/find-timestamp.ts';
 import { ClusterProcesses } from '../../test/support/cluster-processes.ts';
-import { startMinio } from '../../test/support/minio.ts';
+import { startMinio } from '../../test/support/s3-servers.ts';
 import { flotilla } from '../../test/support/run-command.ts';
 import { cpuSecondsOf, metricsOf, totalOf } from '../support/broker-metrics.ts';
 import { slowSyncWrapper } from './cloud-disk/slow-sync.ts';

@@ -103,7 +103,7 @@ export const SUITES: Readonly<Record<string, Suite>> = {
   },
   archive: {
     finds:
-      'records that a backup or restore loses, on real brokers and MinIO (or --drill, --seeds, --recovery)',
+      'records that a backup or restore loses, on real brokers and MinIO (or --drill, --seeds, --recovery, --wrong-guesses)',
     takes: '3 min',
     command: script('test/suites/archive/main.ts'),
   },

@@ -18,7 +18,7 @@ import { startClients } from '../interop/clients.ts';
 import type { Results } from '../interop/results.ts';
 import { builtCommand } from '../../support/built-command.ts';
 import { ClusterProcesses } from '../../support/cluster-processes.ts';
-import { SECRET_KEY } from '../../support/minio.ts';
+import { SECRET_KEY } from '../../support/s3-servers.ts';
 import { flotilla } from '../../support/run-command.ts';
 import { keyedBatchOf } from '../../support/sim-broker.ts';
 import { startConsumers, startOrders } from './workload.ts';

@@ -1,6 +1,6 @@
 /**
- * `npm run suite -- archive` runs the object store contract tests against a real S3 server (MinIO),
- * and then tests restoring a cluster from its archive. If MinIO is not installed, the contract
+ * `npm run suite -- archive` runs the object store contract tests against a real S3 server (MinIO, or SeaweedFS with
+ * `--store seaweedfs`), and then tests restoring a cluster from its archive. If the server is not installed, the contract
  * tests are skipped and the archive is kept in a local directory. `--drill 2000` runs only the
  * recovery drill, with 2 GB.
  */
@@ -16,19 +16,28 @@ import { Results } from '../interop/results.ts';
 import { runArchiveScenario } from '../../support/archive-scenario.ts';
 import { ClusterProcesses } from '../../support/cluster-processes.ts';
 import { commandLine } from '../../support/command-line.ts';
-import { INSTALL_MINIO, SECRET_KEY, startMinio, type Minio } from '../../support/minio.ts';
+import {
+  INSTALL_MINIO,
+  SECRET_KEY,
+  startMinio,
+  type S3Server,
+  INSTALL_SEAWEEDFS,
+  startSeaweedFs,
+} from '../../support/s3-servers.ts';
 import { runRecoveryScenario } from '../../support/recovery-scenario.ts';
 import { runDrill, type Bucket } from './drill.ts';
 import { runRecoveryDrill } from './recovery-drill.ts';
 import { runWrongGuessScenario } from '../../support/wrong-guess-scenario.ts';
+import { probeStore } from '../../../src/features/archive/format/store-check.ts';
 
 const { values } = commandLine({
   usage:
-    'npm run suite -- archive [--only CLIENT,...] | --drill MEGABYTES | --seeds FIRST..LAST | --recovery FIRST..LAST | --wrong-guesses FIRST..LAST',
+    'npm run suite -- archive [--only CLIENT,...] [--store minio|seaweedfs] | --drill MEGABYTES | --seeds FIRST..LAST | --recovery FIRST..LAST | --wrong-guesses FIRST..LAST',
   takesNames: false,
   options: {
     drill: { type: 'string' },
     only: { type: 'string' },
+    store: { type: 'string' },
     seeds: { type: 'string' },
     recovery: { type: 'string' },
     'wrong-guesses': { type: 'string' },
@@ -36,6 +45,12 @@ const { values } = commandLine({
 });
 const drillBytes = 1e6 * Number(values.drill ?? 40);
 assert.ok(drillBytes >= 1e7, '--drill takes a number of megabytes, at least 10.');
+const STORES = {
+  minio: { name: 'MinIO', start: startMinio, install: INSTALL_MINIO },
+  seaweedfs: { name: 'SeaweedFS', start: startSeaweedFs, install: INSTALL_SEAWEEDFS },
+};
+const store = STORES[(values.store ?? 'minio') as keyof typeof STORES];
+assert.ok(store, '--store takes minio or seaweedfs.');
 const results = new Results((line) => console.log(line));
 
 async function simulate(
@@ -48,14 +63,17 @@ async function simulate(
   }
 }
 
-async function checkContract(minio: Minio): Promise<void> {
-  const open = () => openObjectStore({ ...minio, url: `${minio.url}/contract` }, {});
+async function checkContract(server: S3Server): Promise<void> {
+  const open = () => openObjectStore({ ...server, url: `${server.url}/contract` }, {});
   for (const [name, run] of Object.entries(OBJECT_STORE_CASES)) {
-    await results.try(`MinIO ${name}`, () => run(open, 1005));
+    await results.try(`${store.name} ${name}`, () => run(open, 1005));
   }
+  await results.try(`${store.name} passes the startup check`, () =>
+    probeStore(open(), 'cluster', 1),
+  );
 }
 
-async function checkStartup(minio: Minio, directory: string): Promise<void> {
+async function checkStartup(server: S3Server, directory: string): Promise<void> {
   const wrongKeys = join(directory, 'wrong-credentials');
   writeFileSync(wrongKeys, `aws_access_key_id = test\naws_secret_access_key = ${SECRET_KEY}-old\n`);
   const mistakes = {
@@ -64,7 +82,7 @@ async function checkStartup(minio: Minio, directory: string): Promise<void> {
   };
   for (const [name, mistake] of Object.entries(mistakes)) {
     await results.try(`${name} stops the first start`, async () => {
-      const settings = { ...bucketOf(minio, directory).settings, ...mistake };
+      const settings = { ...bucketOf(server, directory).settings, ...mistake };
       await using cluster = await ClusterProcesses.format({ brokers: 1, settings });
       cluster.startBroker(1);
       await cluster.until('the broker has exited', async () => !cluster.isRunning(1));
@@ -75,12 +93,12 @@ async function checkStartup(minio: Minio, directory: string): Promise<void> {
   }
 }
 
-function bucketOf(minio: Minio | undefined, directory: string, name = 'drill'): Bucket {
+function bucketOf(server: S3Server | undefined, directory: string, name = 'drill'): Bucket {
   const url =
-    minio === undefined ? pathToFileURL(join(directory, name)).href : `${minio.url}/${name}`;
-  if (minio === undefined)
+    server === undefined ? pathToFileURL(join(directory, name)).href : `${server.url}/${name}`;
+  if (server === undefined)
     return { settings: { 'remote.storage.url': url }, options: ['--from', url] };
-  const { endpoint, credentialsFile } = minio;
+  const { endpoint, credentialsFile } = server;
   return {
     settings: {
       'remote.storage.url': url,
@@ -94,15 +112,15 @@ function bucketOf(minio: Minio | undefined, directory: string, name = 'drill'): 
 async function drill(): Promise<void> {
   const directory = mkdtempSync(join(tmpdir(), 'flotilla-archive-'));
   try {
-    await using minio = await startMinio(directory);
-    if (minio === undefined) results.skip(`MinIO: not on this machine (${INSTALL_MINIO})`);
+    await using server = await store.start(directory);
+    if (server === undefined) results.skip(`${store.name}: not on this machine (${store.install})`);
     else if (values.drill === undefined) {
-      await checkContract(minio);
-      await checkStartup(minio, directory);
+      await checkContract(server);
+      await checkStartup(server, directory);
     }
     const clients = (values.only ?? 'flotilla,kafkajs,confluent,java').split(',');
-    if (values.drill === undefined) await runDrill(bucketOf(minio, directory), clients, results);
-    await runRecoveryDrill(bucketOf(minio, directory, 'recovery'), drillBytes, results);
+    if (values.drill === undefined) await runDrill(bucketOf(server, directory), clients, results);
+    await runRecoveryDrill(bucketOf(server, directory, 'recovery'), drillBytes, results);
   } finally {
     rmSync(directory, { recursive: true, force: true });
   }

@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { pipeline } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { TestAuthority } from '../../support/certificates.ts';
-import { SECRET_KEY, startMinio } from '../../support/minio.ts';
+import { SECRET_KEY, startMinio } from '../../support/s3-servers.ts';
 import { NAMESPACE, startControlPlane, type Api } from './control-plane.ts';
 import { Load } from './load.ts';
 import { NODE_IP, PodRunner, type RunningPod } from './pod-runner.ts';
