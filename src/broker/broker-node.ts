@@ -66,7 +66,7 @@ import { AssignedPartitions } from '../cluster/replicas/assigned-partitions.ts';
 import { ClientQuotas } from './access-control/quotas/client-quotas.ts';
 import { RecentTraffic } from './diagnostics/recent-traffic.ts';
 import { ProducerIdAllocator } from '../cluster/metadata/producer-id-allocator.ts';
-import { ownLoad, listLoads } from './admin-operations/list-loads.ts';
+import { ownLoad } from './admin-operations/list-loads.ts';
 import { ClusterTime } from '../cluster/cluster-time.ts';
 import { Schedulers } from '../features/scheduling/schedulers.ts';
 import { createShares } from '../features/share/create-shares.ts';
@@ -224,6 +224,12 @@ export class BrokerNode {
       hasTopic: (topicId) => this.metadata.image.topicById(topicId) !== undefined,
     });
     const producerIds = new ProducerIdAllocator(() => this.admin.allocateProducerIds());
+    const clusterTime = new ClusterTime({
+      clock,
+      image: () => this.metadata.image,
+      timeOf: async (to) => (await this.broker.askBroker(to, ownLoad, {})).timeMs,
+      skippedSince: skippedTime.since,
+    });
     const cluster: ClusterContext = {
       ...modules,
       config,
@@ -234,14 +240,10 @@ export class BrokerNode {
       admin: this.admin,
       settings: this.settings,
       limits: this.limits,
-      clusterTime: new ClusterTime({
-        clock,
-        image: () => this.metadata.image,
-        timeOf: async (to) => (await this.broker.askBroker(to, ownLoad, {})).timeMs,
-      }),
+      clusterTime,
       brokersExpected: meta.voters.length,
       metadataCaughtUp: () => this.broker.own.metadataCaughtUp(),
-      skippedSince: skippedTime.since,
+      skippedSince: clusterTime.skippedSince,
       lastRanAtMs: skippedTime.lastRanAtMs,
       takeProducerId: () => producerIds.take(),
       askBroker: (to, query, requested) => this.broker.askBroker(to, query, requested),
@@ -308,6 +310,7 @@ export class BrokerNode {
       ...modules,
       host,
       skippedTime,
+      clusterTime,
       settings: this.settings,
     });
     this.archive = this.createArchive();
@@ -409,7 +412,6 @@ export class BrokerNode {
       queryCut: (request, brokers) =>
         broker.context.queryEach(cutQueryFor(request), request, brokers),
       querySettings: (nodeId) => broker.ask(brokerSettings, { nodeId }),
-      queryLoads: () => broker.ask(listLoads, {}),
     });
     host.remoteLogOf = (replica) => {
       const { topicId } = replica.options.id;

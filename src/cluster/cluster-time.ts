@@ -1,13 +1,14 @@
 /**
  * The wall clock time that the brokers agree on, for decisions that one wrong clock must not
- * change. It is the median of their clocks, measured on demand.
+ * change. It is the median of their clocks, measured on demand. It is also the source of ages,
+ * which leave out the time that this broker has skipped (replicas/clock-jumps.ts).
  */
-import { isFenced } from '../metadata/fenced-brokers.ts';
 import type { MetadataImage } from '../metadata/metadata-image.ts';
 import type { NodeId } from '../model/ids.ts';
 import { BrokerError } from '../model/errors.ts';
 import type { Clock } from '../platform/clock.ts';
 import { Condition } from '../platform/timers.ts';
+import { unfencedBrokers } from '../metadata/fenced-brokers.ts';
 
 /** An even number of clocks has two medians. The caller uses the one that is safe for it. */
 export interface TimeRange {
@@ -27,6 +28,7 @@ export interface ClusterTimeModules {
   readonly image: () => MetadataImage;
   /** Resolves with a broker's wall clock time, or with undefined if it is too old to report it. */
   readonly timeOf: (broker: NodeId) => Promise<number | undefined>;
+  readonly skippedSince: (dateMs: number) => number;
 }
 
 const MEASUREMENT_AGE_MS_MAX = 5000;
@@ -85,6 +87,32 @@ export class ClusterTime {
     return this.lastKnown();
   }
 
+  /** Resolves when `now` and `ageOf` rest on a measurement, or when none can be had. */
+  async ready(): Promise<void> {
+    if (this.last === undefined || this.jumpMs() !== 0) await this.read().catch(() => undefined);
+  }
+
+  /** The time to store with something that expires. The later median makes nothing expire early. */
+  now(): number {
+    return Math.floor(this.estimate().latestMs);
+  }
+
+  /** How old something of that date certainly is. Nothing ages before the first measurement. */
+  readonly ageOf = (dateMs: number): number => {
+    const { earliestMs } = this.estimate();
+    const ageMs = earliestMs - dateMs;
+    if (this.last === undefined) return Math.min(ageMs, 0);
+    // The skipped time is by this broker's clock, so it comes off the age by that clock.
+    const ownAgeMs = Math.max(this.clock.now(), earliestMs) - dateMs;
+    return Math.min(ageMs, ownAgeMs - this.modules.skippedSince(dateMs));
+  };
+
+  /** For code that counts by this broker's clock: the part of that age that `ageOf` leaves out. */
+  readonly skippedSince = (dateMs: number): number => {
+    const ownAgeMs = this.clock.now() - dateMs;
+    return Math.max(0, Math.round(ownAgeMs - this.ageOf(dateMs)));
+  };
+
   /** Extrapolates the last measurement. A later jump of this broker's clock does not affect it. */
   lastKnown(): TimeRange {
     const nowMs = this.clock.now() - this.jumpMs();
@@ -106,9 +134,8 @@ export class ClusterTime {
   private async measure(): Promise<void> {
     const { clock } = this;
     const start = { wallMs: clock.now(), monotonicMs: clock.monotonic() };
-    const image = this.modules.image();
     // Fenced brokers never respond, and a recovery can leave a single broker.
-    const brokers = image.brokers.filter(({ nodeId }) => !isFenced(image, nodeId));
+    const brokers = unfencedBrokers(this.modules.image());
     const clocksMin = brokers.length > 2 ? 2 : 1;
     const ahead: number[] = [];
     const responded = new Condition(clock);

@@ -40,10 +40,7 @@ export interface ClusterContext {
   readonly brokersExpected: number;
   /** Resolves when this broker's metadata has everything that was committed before the call. */
   readonly metadataCaughtUp: () => Promise<void>;
-  /**
-   * Returns how many milliseconds the wall clock has jumped forward since `dateMs`. That time does
-   * not count toward the age of a record or a committed offset.
-   */
+  /** `ClusterTime.skippedSince`, for the coordinators, whose rules count by their own clock. */
   readonly skippedSince: (dateMs: number) => number;
   /** When this broker last ran before this start. */
   readonly lastRanAtMs: number;

@@ -46,8 +46,8 @@ export interface CompactionRules {
    * The key is the part of `bytes` from `keyStart` up to, but not including, `keyEnd`.
    */
   readonly newestOf: (bytes: Uint8Array, keyStart: number, keyEnd: number) => number | undefined;
-  /** Tombstones whose delete horizon is at or before this time may be removed. */
-  readonly nowMs: number;
+  /** True if the tombstones with this delete horizon may be removed. */
+  readonly hasPassed: (horizonMs: number) => boolean;
   /**
    * The delete horizon that this compaction pass sets on batches that need one. A batch's
    * tombstones can be removed after its delete horizon.
@@ -198,7 +198,7 @@ class BatchCompactor {
     const newest = rules.newestOf(bytes, keyStart, keyStart + cursor.keyLength);
     if (newest !== undefined && newest > offset) return false;
     if (cursor.valueLength >= 0) return true;
-    const isOver = this.horizonMs !== undefined && rules.nowMs >= this.horizonMs;
+    const isOver = this.horizonMs !== undefined && rules.hasPassed(this.horizonMs);
     if (isOver && offset < rules.cleanEverywhere) return false;
     this.hasDeletion = true;
     return true;

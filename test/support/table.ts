@@ -179,6 +179,10 @@ async function compact(replica: Replica, clock: Clock): Promise<void> {
   const options = { memoryBytes: 1 << 20, deleteRetentionMs: 0, batchBytesMax: 1 << 20 };
   const hash = new SipHash(new Uint8Array(SIP_KEY_BYTES));
   const rate = new CompactionThrottle(Infinity, clock);
-  const modules = { clock, hash, rate, shouldContinue: () => true };
+  const time = {
+    now: () => Math.floor(clock.now()),
+    ageOf: (dateMs: number) => clock.now() - dateMs,
+  };
+  const modules = { clock, time, hash, rate, shouldContinue: () => true };
   expect(await new CompactionPass(replica, options, modules).run(log.rewriter.closed)).toBe(true);
 }

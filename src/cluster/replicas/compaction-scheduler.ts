@@ -18,7 +18,7 @@ import type { Clock, Timer } from '../../platform/clock.ts';
 import type { Logger } from '../../platform/logger.ts';
 import type { Random } from '../../platform/random.ts';
 import { LogDamage } from '../../storage/log.ts';
-import type { ClockJumps } from './clock-jumps.ts';
+import type { ClusterTime } from '../cluster-time.ts';
 
 export interface CompactionSchedulerOptions {
   /** How long to wait before checking again when no log needs compaction. */
@@ -34,7 +34,7 @@ export interface CompactionSchedulerModules {
   readonly random: Pick<Random, 'bytes'>;
   readonly logger: Logger;
   readonly replicas: () => Iterable<Replica>;
-  readonly skippedTime: Pick<ClockJumps, 'since'>;
+  readonly clusterTime: Pick<ClusterTime, 'now' | 'ageOf'>;
   /** Resolves when this broker has all metadata that was committed before the call. */
   readonly metadataCaughtUp: () => Promise<void>;
   /**
@@ -127,7 +127,7 @@ export class CompactionScheduler {
   }
 
   private inspect(replica: Replica, committed = replica.commitIndex): Candidate | undefined {
-    const { clock, settingsOf, skippedTime } = this.modules;
+    const { clock, settingsOf, clusterTime } = this.modules;
     const settings = settingsOf(replica);
     if (settings === undefined || replica.faultReason !== undefined) {
       replica.compaction.status = undefined;
@@ -141,7 +141,7 @@ export class CompactionScheduler {
     // cannot be closed then. Compacting the closed segments may still free some space.
     const segments = { closed, open: replica.log.isWaiting ? undefined : open, compacted };
     const need = needOf(segments, wanted, {
-      nowMs: clock.now() - skippedTime.since(0),
+      ageOf: clusterTime.ageOf,
       committed,
       firstOpenOffset: replica.producers?.firstUndecidedOffset,
       heldFrom: replica.compaction.heldFrom,
@@ -224,7 +224,7 @@ export class CompactionScheduler {
   private async passOver(candidate: Candidate | undefined): Promise<void> {
     if (candidate === undefined || !candidate.need.isDue || candidate.need.needsOpen) return;
     const { replica, settings, need: ready } = candidate;
-    const { clock, logger, random, skippedTime } = this.modules;
+    const { clock, logger, random, clusterTime } = this.modules;
     const { rewriter } = replica.log;
     const options = {
       memoryBytes: this.options.memoryBytes,
@@ -234,7 +234,7 @@ export class CompactionScheduler {
     const shouldContinue = (): boolean => this.shouldContinue(replica);
     this.hash ??= new SipHash(random.bytes(SIP_KEY_BYTES));
     const { hash, rate } = this;
-    const modules = { clock, hash, rate, shouldContinue, skippedSince: skippedTime.since };
+    const modules = { clock, hash, rate, shouldContinue, time: clusterTime };
     const startedMs = clock.monotonic();
     const pass = new CompactionPass(replica, options, modules);
     if (!(await pass.run(ready.segments))) return;

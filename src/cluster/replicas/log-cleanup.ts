@@ -5,6 +5,7 @@ import type { Replica } from '../../partition/replica.ts';
 import type { TopicSettings } from '../metadata/topic-settings.ts';
 import { CompactionScheduler, type CompactionSchedulerModules } from './compaction-scheduler.ts';
 import { Retention } from './retention.ts';
+import type { ClockJumps } from './clock-jumps.ts';
 
 export interface LogCleanupModules extends Omit<
   CompactionSchedulerModules,
@@ -12,6 +13,7 @@ export interface LogCleanupModules extends Omit<
 > {
   readonly host: MultiRaftHost;
   readonly settings: TopicSettings;
+  readonly skippedTime: Pick<ClockJumps, 'since'>;
 }
 
 export class LogCleanup {

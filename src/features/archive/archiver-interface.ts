@@ -12,7 +12,6 @@ import type { BrokerResult } from '../../cluster/query-result.ts';
 import type { CutRequest, CutResponse } from './cut-messages.ts';
 import type { ArchiveRepair, ArchiveStatus, RepairMode } from '../../api/archive-status.ts';
 import type { QuerySettings } from './cleanup-defaults.ts';
-import type { Load } from '../../api/views/brokers.ts';
 import type { ClusterContext } from '../../cluster/context.ts';
 import type { PartitionId } from '../../model/topic-partition.ts';
 
@@ -58,7 +57,7 @@ export interface ArchiveHostModules extends Omit<ClusterContext, 'limits' | 'bro
     brokers?: readonly NodeId[],
   ) => Promise<readonly BrokerResult<CutResponse>[]>;
   readonly querySettings: QuerySettings;
-  readonly queryLoads: () => Promise<readonly BrokerResult<Load>[]>;
+
   readonly image: () => MetadataImage;
 }
 

@@ -46,18 +46,18 @@ export async function purgeDeletedTopics(context: ArchiveContext): Promise<void>
 async function advance(
   topicId: string,
   deleted: DeletedTopic,
-  { store, clusterId, clock, limits, skippedSince, deleteDelay, logger }: ArchiveContext,
+  { store, clusterId, clusterTime, limits, deleteDelay, logger }: ArchiveContext,
 ): Promise<DeletedTopic | undefined> {
   const { partitionCount, sinceMs, emptyAtMs } = deleted;
-  const ageOf = (dateMs: number): number => clock.now() - dateMs - skippedSince(dateMs);
+
   if (sinceMs === undefined) return { partitionCount, sinceMs: await deleteDelay.now() };
   if (!(await deleteDelay.hasPassedSince(sinceMs))) return deleted;
   const prefix = topicPrefix(clusterId, topicId);
   if ((await store.list(prefix)).length === 0) {
     // A delayed upload may still create an object, so the cleanup is finished only after the
     // topic's key prefix has stayed empty for a while.
-    if (emptyAtMs === undefined) return { ...deleted, emptyAtMs: Math.floor(clock.now()) };
-    if (ageOf(emptyAtMs) < limits.cleanupIntervalMs) return deleted;
+    if (emptyAtMs === undefined) return { ...deleted, emptyAtMs: clusterTime.now() };
+    if (clusterTime.ageOf(emptyAtMs) < limits.cleanupIntervalMs) return deleted;
     // Delete the marker objects last. A marker records that a partition was archived, so a restore
     // fails if it finds the marker without the data. If the markers were deleted first, a restore
     // could silently create an empty topic.

@@ -24,7 +24,7 @@ const KEEP_NOTHING = { retentionMs: -1, retentionBytes: 0 };
 export function* expiredSegments(
   { log }: Replica,
   { retentionMs, retentionBytes }: Retention,
-  { clock, skippedSince }: Pick<ArchiveContext, 'clock' | 'skippedSince'>,
+  { clusterTime }: Pick<ArchiveContext, 'clusterTime'>,
 ): Generator<SegmentView> {
   const segments = segmentsOf(log);
   let bytesLeft = bytesOf(segments);
@@ -36,8 +36,7 @@ export function* expiredSegments(
       segment.maxTimestampMs >= 0 ? segment.maxTimestampMs : segment.createdMs,
       segments[at + 1]?.createdMs ?? Infinity,
     );
-    const isTooOld =
-      retentionMs >= 0 && clock.now() - newestMs - skippedSince(newestMs) > retentionMs;
+    const isTooOld = retentionMs >= 0 && clusterTime.ageOf(newestMs) > retentionMs;
     if (!isTooOld && (retentionBytes < 0 || bytesLeft < retentionBytes)) return;
     yield segment;
   }

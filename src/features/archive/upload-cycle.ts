@@ -180,10 +180,11 @@ async function dropExpired(
   limit: number,
   { replica, context }: RoundModules,
 ): Promise<void> {
-  const { clock, settings, cleanup, skippedSince, metadataCaughtUp } = context;
+  const { clusterTime, settings, cleanup, metadataCaughtUp } = context;
+  await clusterTime.ready();
   const { topicId } = replica.options.id;
   let retention = settings.archive(topicId)?.retention;
-  const nowMs = clock.now();
+
   // The retention size covers the archive plus the local segments that come after it. Skip local
   // segments that are already fully or partly archived, so that no record is counted twice.
   const unarchivedBytes = bytesOf(
@@ -194,7 +195,7 @@ async function dropExpired(
     if (to > limit) return false;
     if (retentionBytes >= 0 && bytesLeft + unarchivedBytes >= retentionBytes) return true;
     const newestMs = maxTimestampMs >= 0 ? maxTimestampMs : update.next.completeAtMs;
-    return retentionMs >= 0 && nowMs - newestMs - skippedSince(newestMs) > retentionMs;
+    return retentionMs >= 0 && clusterTime.ageOf(newestMs) > retentionMs;
   };
   const [first] = update.entries;
   if (first === undefined) return;
@@ -240,7 +241,9 @@ async function upload(
   const { end } = update.next;
   const completeMs = end >= highWatermark ? startedMs : backlog.completeAt(end);
   if (end > from && completeMs !== undefined) {
-    update.next.completeAtMs = Math.floor(clock.now() - (clock.monotonic() - completeMs));
+    update.next.completeAtMs = Math.floor(
+      context.clusterTime.now() - (clock.monotonic() - completeMs),
+    );
   }
   return end >= before;
 }

@@ -50,14 +50,16 @@ export class PartitionReads {
 
   /**
    * Asks the leader to extend the stream's TTL if an extension is due, or to delete the stream if
-   * it appears to have expired. The leader decides by its own clock, so all brokers agree on
+   * it appears to have expired. The leader decides, so all brokers agree on
    * whether the stream exists.
    */
   async refresh(name: string, extendsTtl: boolean): Promise<void> {
     const { partition } = this;
+    const { clusterTime } = partition.modules;
+    await clusterTime.ready();
     const row = partition.table.get(name);
     if (row === undefined) return;
-    const isDue = extendsTtl && isTouchDue(row, partition.modules.clock.now());
+    const isDue = extendsTtl && isTouchDue(row, clusterTime.now());
     if (!isDue && !partition.isExpired(row)) return;
     const op = extendsTtl ? 'touch' : 'expire';
     const key = `${op} ${name}`;

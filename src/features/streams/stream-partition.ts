@@ -94,8 +94,8 @@ export class StreamPartition {
   }
 
   isExpired(row: StreamRow): boolean {
-    const { clock, skippedSince } = this.modules;
-    return isExpired(row, { nowMs: clock.now(), retentionMs: this.retentionMs, skippedSince });
+    const { ageOf } = this.modules.clusterTime;
+    return isExpired(row, { retentionMs: this.retentionMs, ageOf });
   }
 
   /** Fetches batches below the high watermark, from the local replica if it has them. */

@@ -144,6 +144,7 @@ export class StreamWriter {
     const { partition, replica } = this;
     let taken: readonly Pending[] | undefined;
     try {
+      await partition.modules.clusterTime.ready();
       await partition.reach(replica.logEndOffset);
       // Nothing is awaited between this leadership check and the append, so a request is only ever
       // written in the leader term for which it was sent (write-forwarding.ts).
@@ -185,7 +186,7 @@ export class StreamWriter {
     const { table, modules } = this.partition;
     const plan: Plan = {
       builder: new BatchBuilder(),
-      nowMs: Math.floor(modules.clock.now()),
+      nowMs: modules.clusterTime.now(),
       startOffset: this.startOffset,
       rows: new Map(),
       producers: new Map(),

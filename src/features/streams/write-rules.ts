@@ -212,27 +212,19 @@ export function isTouchDue({ ttlSeconds, usedMs }: StreamRow, nowMs: number): bo
 }
 
 export interface ExpiryClock {
-  readonly nowMs: number;
   /** The topic's `retention.ms`, or -1 for no limit. */
   readonly retentionMs: number;
-  /**
-   * Returns how far the wall clock has jumped forward since `dateMs`. That time does not count
-   * toward expiry.
-   */
-  readonly skippedSince: (dateMs: number) => number;
+  readonly ageOf: (dateMs: number) => number;
 }
 
-export function isExpired(row: StreamRow, clock: ExpiryClock): boolean {
-  const { nowMs, retentionMs, skippedSince } = clock;
+export function isExpired(row: StreamRow, { retentionMs, ageOf }: ExpiryClock): boolean {
   const { createdMs, usedMs, ttlSeconds, expiresAtMs } = row;
-  const hasPassed = (sinceMs: number, atMs: number): boolean =>
-    nowMs >= atMs && nowMs - skippedSince(sinceMs) >= atMs;
   return (
     // A stream expires after 110% of its TTL. A read restarts the TTL, but `usedMs` is updated at
     // most once per 10% of the TTL (see `isTouchDue`). With a TTL of 100 s, the last read can
     // therefore be up to 10 s later than `usedMs`.
-    (ttlSeconds !== undefined && hasPassed(usedMs, usedMs + ttlSeconds * 1100)) ||
-    (expiresAtMs !== undefined && hasPassed(createdMs, expiresAtMs)) ||
-    (retentionMs >= 0 && hasPassed(createdMs, createdMs + retentionMs))
+    (ttlSeconds !== undefined && ageOf(usedMs) >= ttlSeconds * 1100) ||
+    (expiresAtMs !== undefined && ageOf(createdMs) >= expiresAtMs - createdMs) ||
+    (retentionMs >= 0 && ageOf(createdMs) >= retentionMs)
   );
 }

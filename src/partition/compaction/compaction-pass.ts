@@ -22,6 +22,7 @@ import type { Replica } from '../replica.ts';
 import { abortedAmong } from '../transactions/find-aborted-batches.ts';
 import type { CompactionThrottle } from './compaction-throttle.ts';
 import { keysIn, OffsetMap } from './offset-map.ts';
+import { hasPassed } from './compaction-priority.ts';
 
 export interface PassOptions {
   /** The memory budget for the map from each key to its newest offset. */
@@ -34,11 +35,8 @@ export interface PassModules {
   readonly clock: Clock;
   readonly hash: KeyedHash;
   readonly rate: CompactionThrottle;
-  /**
-   * Returns how far the wall clock has jumped forward since `dateMs`, in milliseconds (see
-   * `ClockJumps`). That time does not count toward the age of a record.
-   */
-  readonly skippedSince?: (dateMs: number) => number;
+  /** The cluster's time, and the age of a date (cluster/cluster-time.ts). */
+  readonly time: { now(): number; readonly ageOf: (dateMs: number) => number };
   /** Returns false when the pass must stop. */
   readonly shouldContinue: () => boolean;
 }
@@ -123,15 +121,15 @@ export class CompactionPass {
       this.replica.commitIndex,
       openInBases,
     );
-    const { clock, skippedSince = () => 0 } = this.modules;
+    const { clock, time } = this.modules;
     const { batchBytesMax, deleteRetentionMs } = this.options;
-    const nowMs = Math.floor(clock.now());
+    const nowMs = time.now();
     const left = await this.copy(end, {
       before,
       batchBytesMax,
       isMarkerNeeded,
       newestOf: (bytes, keyStart, keyEnd) => newest.get(bytes, keyStart, keyEnd),
-      nowMs: nowMs - skippedSince(0),
+      hasPassed: (horizonMs) => hasPassed(horizonMs, deleteRetentionMs, time.ageOf),
       newHorizonMs: nowMs + deleteRetentionMs,
       cleanEverywhere: cleanEverywhere.offset,
       pause: () => this.pause(0),

@@ -15,7 +15,7 @@ export interface CompactionSettings {
 }
 
 export interface CompactionInput {
-  readonly nowMs: number;
+  readonly ageOf: (dateMs: number) => number;
   readonly committed: Position;
   /**
    * The start of the earliest open transaction. The outcome of the records from this offset on is
@@ -53,7 +53,7 @@ export function needOf(
   input: CompactionInput,
 ): CompactionNeed {
   const {
-    nowMs,
+    ageOf,
     committed,
     cleanEverywhere,
     firstOpenOffset = Infinity,
@@ -64,7 +64,7 @@ export function needOf(
     isAtOrBefore(to, committed) &&
     to.nextOffset <= firstOpenOffset &&
     to.nextOffset <= heldFrom &&
-    (settings.minCompactionLagMs === 0 || maxTimestampMs <= nowMs - settings.minCompactionLagMs);
+    (settings.minCompactionLagMs === 0 || ageOf(maxTimestampMs) >= settings.minCompactionLagMs);
   const mayClose = open !== undefined && isOldEnough(open) && isLeft(open, settings, input);
   const all = mayClose ? [...closed, open] : closed;
   const firstTooRecent = all.findIndex((segment) => !isOldEnough(segment));
@@ -75,13 +75,13 @@ export function needOf(
   const bytes = sum(ripe, (segment) => segment.bytes);
   const dirtyRatio = bytes === 0 ? 0 : dirtyBytes / bytes;
   const oldestMs = dirty[0]?.createdMs;
-  const isTooOld = oldestMs !== undefined && nowMs - oldestMs > settings.maxCompactionLagMs;
+  const isTooOld = oldestMs !== undefined && ageOf(oldestMs) > settings.maxCompactionLagMs;
   // A compaction pass is also due once all tombstones have expired. It waits for the last tombstone
   // to expire, so that one pass can remove them all.
   const areDeletionsOver =
     lastDeletion >= 0 &&
     lastDeletion < Math.min(cleanEverywhere, ripe.at(-1)?.to.nextOffset ?? 0) &&
-    nowMs >= horizonMs;
+    hasPassed(horizonMs, settings.deleteRetentionMs, ageOf);
   const isDirty = dirtyRatio > settings.minCleanableDirtyRatio || isTooOld;
   // If the only goal is to remove expired tombstones, skip the segments that have never been
   // compacted. Those segments might hold newer tombstones, which would then require yet another
@@ -106,6 +106,15 @@ export function needOf(
   };
 }
 
+/** Time that was skipped after a delete horizon was set does not count toward it. */
+export function hasPassed(
+  horizonMs: number,
+  retentionMs: number,
+  ageOf: CompactionInput['ageOf'],
+): boolean {
+  return ageOf(horizonMs - retentionMs) >= retentionMs;
+}
+
 /**
  * True if the active segment is idle or old enough to be rolled, so that it can be compacted. Kafka
  * rolls a segment only on the next write. With that rule, an idle topic would never be compacted.
@@ -113,9 +122,9 @@ export function needOf(
 function isLeft(
   open: SegmentView,
   { segmentMs, maxCompactionLagMs }: CompactionSettings,
-  { nowMs, idleMs }: CompactionInput,
+  { ageOf, idleMs }: CompactionInput,
 ): boolean {
-  const ageMs = nowMs - open.createdMs;
+  const ageMs = ageOf(open.createdMs);
   return idleMs >= IDLE_MS || ageMs >= segmentMs || ageMs > maxCompactionLagMs;
 }
 

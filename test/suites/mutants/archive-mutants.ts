@@ -190,8 +190,8 @@ export const ARCHIVE_MUTANTS: Mutants = {
     'retention',
     [
       'features/archive/upload-cycle.ts',
-      'nowMs - newestMs - skippedSince(newestMs) > retentionMs',
-      'nowMs - newestMs > retentionMs',
+      'clusterTime.ageOf(newestMs) > retentionMs',
+      'context.clock.now() - newestMs > retentionMs',
     ],
     'keeps its archived records if the wall clock jumps ahead',
   ),

@@ -26,7 +26,7 @@ it('expired tombstones do not trigger compaction until their segments are older 
   const passed = { passedTo: offset(20), cleanEnd: offset(20), lastPassMs: NOW_MS - 1000 };
   const compacted = { ...passed, lastDeletion: 15, horizonMs: NOW_MS };
   const question = {
-    nowMs: NOW_MS,
+    ageOf: (dateMs: number) => NOW_MS - dateMs,
     committed: position(20, 0),
     cleanEverywhere: offset(20),
     idleMs: 0,
@@ -44,7 +44,7 @@ it('a compaction pass that is needed only to remove tombstones skips the segment
   const passed = { passedTo: offset(20), cleanEnd: offset(20), lastPassMs: NOW_MS - 1000 };
   const compacted = { ...passed, lastDeletion: 15, horizonMs: NOW_MS };
   const question = {
-    nowMs: NOW_MS,
+    ageOf: (dateMs: number) => NOW_MS - dateMs,
     committed: position(30, 0),
     cleanEverywhere: offset(20),
     idleMs: 0,
@@ -60,7 +60,7 @@ it.each([{ minCleanableDirtyRatio: 0.3 }, { maxCompactionLagMs: 4999 }])(
     const passed = { passedTo: offset(20), cleanEnd: offset(20), lastPassMs: NOW_MS - 1000 };
     const compacted = { ...passed, lastDeletion: 15, horizonMs: NOW_MS };
     const question = {
-      nowMs: NOW_MS,
+      ageOf: (dateMs: number) => NOW_MS - dateMs,
       committed: position(30, 0),
       cleanEverywhere: offset(20),
       idleMs: 0,

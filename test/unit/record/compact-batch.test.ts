@@ -39,7 +39,7 @@ function rules(
   return {
     before: 10_000,
     newestOf: (bytes, start, end) => newest[textOf(bytes.subarray(start, end))!],
-    nowMs: T + DAY_MS,
+    hasPassed: (ms) => ms <= T + DAY_MS,
     newHorizonMs: T + 2 * DAY_MS,
     cleanEverywhere: 10_000,
     pause: () => Promise.resolve(),
@@ -132,12 +132,12 @@ it('compaction keeps a tombstone until it has expired and no replica has an olde
     [BASE + 1, 'b', '2', 9],
   ];
   expect(shown(first.bytes)).toEqual(whole);
-  const later = { nowMs: horizonMs, cleanEverywhere: BASE };
+  const later = { hasPassed: (ms: number) => ms <= horizonMs, cleanEverywhere: BASE };
   expect(
     (
       await compactBatch(
         first.bytes!,
-        rules({}, { ...later, nowMs: horizonMs - 1, cleanEverywhere: 9000 }),
+        rules({}, { ...later, hasPassed: () => false, cleanEverywhere: 9000 }),
       )
     ).bytes,
   ).toBe(first.bytes);

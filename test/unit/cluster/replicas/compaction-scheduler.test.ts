@@ -64,7 +64,10 @@ function start(...replicas: readonly FakeReplica[]) {
       random: { bytes: (length) => new Uint8Array(length) },
       logger: SILENT_LOGGER,
       replicas: () => replicas as unknown as Replica[],
-      skippedTime: { since: () => 0 },
+      clusterTime: {
+        now: () => Math.floor(clock.now()),
+        ageOf: (dateMs: number) => clock.now() - dateMs,
+      },
       metadataCaughtUp,
       settingsOf: (replica) => (replica as unknown as FakeReplica).settings,
     },

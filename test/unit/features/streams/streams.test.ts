@@ -276,11 +276,10 @@ describe('the producers of a stream', () => {
 });
 
 describe('the state of a stream', () => {
-  test('does not expire early when the wall clock jumps forward', () => {
+  test('expires by its age, whatever the wall clock shows', () => {
     for (const row of [createdRow({ ttlSeconds: 60 }), createdRow({ expiresAtMs: 60_000 })]) {
-      const clock = { nowMs: 10_000_000, retentionMs: 60_000 };
-      expect(isExpired(row, { ...clock, skippedSince: () => 9_990_000 })).toBe(false);
-      expect(isExpired(row, { ...clock, retentionMs: -1, skippedSince: () => 0 })).toBe(true);
+      expect(isExpired(row, { retentionMs: 60_000, ageOf: () => 10_000 })).toBe(false);
+      expect(isExpired(row, { retentionMs: -1, ageOf: () => 10_000_000 })).toBe(true);
     }
   });
 });
