@@ -289,7 +289,12 @@ export class Archiver implements ArchiveHost {
       }
       const text = `has stopped archiving ${name}: ${stopped.failure!.reason}`;
       const reset = `npx flotilla archive reset ${shellOperand(name)}`;
-      return { text, command: stopped.failure!.command ?? reset };
+      const { command } = stopped.failure!;
+      if (command !== undefined) return { text, command };
+      return {
+        text: `${text}; before a reset, save what is readable with \`restore --skip-damaged\``,
+        command: reset,
+      };
     }
     const { remoteUploadIntervalMs: intervalMs } = this.context.config;
     const lagMsMax = Math.max(INTERVALS_BEHIND_MAX * intervalMs, LAG_MS_MIN);

@@ -145,14 +145,7 @@ export class ManifestCache {
   }
 
   async commit(update: ManifestUpdate): Promise<StoredHead> {
-    const written = await this.write(async () => {
-      const stored = await update.commit();
-      if (stored !== undefined || (await this.stored.readHead()).etag !== update.base.etag)
-        return stored;
-      throw new ObjectStoreError(
-        'the server rejected a conditional write, although the head has not changed',
-      );
-    });
+    const written = await this.write(() => this.store(update));
     const { causes, retainedAtMs, base } = update;
     const gap = written.head.gaps?.at(-1);
     if (gap !== undefined && gap.from >= base.head.end) {
@@ -222,6 +215,16 @@ export class ManifestCache {
     if (await hasOtherBatch(replica, lastBatch)) return false;
     this.matchedBatch = lastBatch;
     return true;
+  }
+
+  /** Returns undefined only if the head has really changed, so that a faulty store is reported. */
+  private async store(update: ManifestUpdate): Promise<StoredHead | undefined> {
+    const written = await update.commit();
+    if (written !== undefined || (await this.stored.readHead()).etag !== update.base.etag)
+      return written;
+    throw new ObjectStoreError(
+      'the server rejected a conditional write, although the head has not changed',
+    );
   }
 
   private logDrop(cause: string, before: Head | undefined, after: Head, timeMs: number): void {

@@ -120,7 +120,13 @@ export class SecureCluster implements AsyncDisposable {
     };
     const options = { env, input, cwd: this.processes.directory, msMax: WAIT_MS_MAX };
     const { code, stdout, stderr } = await flotilla([...words.split(' '), ...more], options);
-    assert.equal(code, 0, `${words}: ${stderr}${stdout.toString()}`);
+    // A cluster that is lost under load has archived parts of transactions after its last cut.
+    const expected = /^Left out \d+ records? of later/m.test(stdout.toString()) ? 1 : 0;
+    assert.equal(
+      code,
+      words === 'restore' ? expected : 0,
+      `${words}: ${stderr}${stdout.toString()}`,
+    );
     return stderr + stdout.toString();
   }
 

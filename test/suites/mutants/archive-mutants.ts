@@ -117,8 +117,8 @@ export const ARCHIVE_MUTANTS: Mutants = {
     'retention',
     [
       'features/archive/manifest-cache.ts',
-      'const written = await this.write(() => update.commit());',
-      'for (const one of update.base.head.entries) if (one.to <= update.next.start) await this.stored.deleteObject(one.name); const written = await this.write(() => update.commit());',
+      'const written = await this.write(() => this.store(update));',
+      'for (const one of update.base.head.entries) if (one.to <= update.next.start) await this.stored.deleteObject(one.name); const written = await this.write(() => this.store(update));',
     ],
     'injected with seed 32',
     'sim/archive/faults.test.ts',
