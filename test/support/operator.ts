@@ -141,7 +141,7 @@ export class Operator {
       throw error;
     }
     if (steps === Infinity) await recover(cluster.broker(id), simulation);
-    for (let step = 0; step < steps && steps < Infinity; step += 1) {
+    for (let left = steps === Infinity ? 0 : steps; left > 0; left -= 1) {
       await client.use((broker) => broker.ask(recoverCluster, { lost: plan.lost }));
       await client.sleep(200);
     }
@@ -230,7 +230,7 @@ export class Operator {
         clock: simulation.clock('cli'),
         random: simulation.random('export'),
         write: async (_from, records) => {
-          for (const { value } of records) this.saved.add(new TextDecoder().decode(value!));
+          for (const { value } of records) this.saved.add(new TextDecoder().decode(value));
         },
         notice: () => undefined,
         fault: (text) => assert.fail(text),

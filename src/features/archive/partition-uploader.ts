@@ -194,7 +194,8 @@ export class PartitionUploader {
     const { clock } = context;
     const [end, deadlineMs] = [replica.highWatermark, clock.monotonic() + FLUSH_MS_MAX];
     const isDone = (): boolean => head.current?.hasDiverged === false && head.current.end >= end;
-    while (end > 0 && !isDone()) {
+    if (end === 0) return;
+    while (!isDone()) {
       if (this.failure?.isDamage === true) throw new Error(this.failure.reason);
       if (!replica.isServing) throw new BrokerError('NOT_LEADER_OR_FOLLOWER');
       const isHeld = replica.lastStableOffset < end;

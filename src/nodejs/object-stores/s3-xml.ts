@@ -48,7 +48,7 @@ export function errorMessageOf(xml: string, secrets: readonly string[]): string 
   const [text] = textsOf(xml, 'Message');
   const words = secrets.filter((secret) => secret.length >= SECRET_LENGTH_MIN);
   return words
-    .reduce((left, secret) => left?.replaceAll(secret, '***'), text as string | undefined)
+    .reduce((left, secret) => left?.replaceAll(secret, '***'), text)
     ?.replaceAll(/[\s\p{Cc}]+/gu, ' ')
     .trim()
     .replace(/\.$/, '')
