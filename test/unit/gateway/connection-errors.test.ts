@@ -137,7 +137,7 @@ describe('the HTTP listener closes the connection and keeps serving', () => {
     [
       'a WebSocket session cannot start',
       upgrade(KAFKA_SUBPROTOCOL),
-      { kafka: { accept: throwBug } },
+      { kafka: { accept: throwBug, refusalOf: () => undefined } },
     ],
     [
       'the checks of an upgrade throw',

@@ -30,6 +30,7 @@ beforeEach(async () => {
   const known = authenticationOf({ tokens: TOKENS, passwords: { carol: 'secret' } }, systemClock);
   const answer = () => Promise.reject(new BrokerError('LEADER_NOT_AVAILABLE'));
   const kafka: KafkaOverWebSocket = {
+    refusalOf: () => undefined,
     accept: (connection, _broker, login) => {
       kafkaLogins.push(login);
       connection.handle({ frame: () => undefined, closed: () => undefined });

@@ -127,7 +127,7 @@ describe('what JSON cannot carry', () => {
     [z.coerce.number(), 5n, 'z.coerce.bigint()'],
   ])('is rejected with the working form (%#)', (schema, value, form) =>
     withKafka(async (kafka) => {
-      const orders: Topic<unknown> = kafka.topic('orders', { schema: schema as StandardSchema });
+      const orders: Topic<unknown> = kafka.topic('orders', { schema });
       await expect(orders.send({ value })).rejects.toThrow(form);
     }),
   );
