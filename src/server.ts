@@ -359,6 +359,8 @@ async function openGateways(
       frameBudget: modules.kafkaFrameBudget,
       authentication,
     }),
+    loadJsonSockets: async (shared) =>
+      (await import('./json-socket/json-sockets.ts')).jsonSockets(shared),
     authentication,
     readiness: () => node.readiness(),
     brokerReadiness: lazyBrokerProbe(node),

@@ -13,6 +13,10 @@ export interface ClientPlatform {
   readonly logCreator: logCreator;
   /** Browsers omit it, so they keep one connection and do not load its code. */
   readonly LeaderRoutes?: typeof LeaderRoutes | undefined;
+  /** True inside a broker, where there is no other broker to switch to. */
+  readonly isEmbedded?: boolean;
+  /** Takes an unexpected error of background work, which is otherwise an unhandled rejection. */
+  readonly onBug?: (error: unknown) => void;
   /**
    * Converts bytes to the type that the application receives (a Buffer in Node), without copying
    * them.

@@ -62,8 +62,11 @@ export function principalBy(
   return logInAtOnce(authentication, originOf(request, policy), credentials);
 }
 
-/** Returns the error message for an unauthenticated request, which explains how to log in. */
-export function howToLogIn(request: IncomingMessage, policy: LoginPolicy): string {
+/**
+ * Returns the error message for an unauthenticated request, which explains how to log in.
+ * `otherWay` is a clause with one more way to send a token.
+ */
+export function howToLogIn(request: IncomingMessage, policy: LoginPolicy, otherWay = ''): string {
   const offered = policy.authentication?.mechanisms(originOf(request, policy)) ?? [];
   const schemes = [
     ...(offered.includes('OAUTHBEARER') ? ['Bearer TOKEN'] : []),
@@ -72,7 +75,7 @@ export function howToLogIn(request: IncomingMessage, policy: LoginPolicy): strin
   if (schemes.length === 0) {
     return 'This listener requires a SASL mechanism that HTTP does not support; use another listener.';
   }
-  return `This listener requires a login, in the header Authorization: ${schemes.join(', or ')}.`;
+  return `This listener requires a login, in the header Authorization: ${schemes.join(', or ')}${offered.includes('OAUTHBEARER') ? otherWay : ''}.`;
 }
 
 /**

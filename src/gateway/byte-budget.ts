@@ -1,6 +1,6 @@
 /** Limits the total request bytes that all sessions of a gateway hold at once. */
 export class ByteBudget {
-  private readonly bytesMax: number;
+  readonly bytesMax: number;
   private used = 0;
   private waiting = new Set<() => void>();
   /**

@@ -57,7 +57,11 @@ const TIMESTAMP_MS_MAX = 2 ** 52 - 2;
  * Throws a `NoRecord` error if the line is invalid.
  */
 export function parseJsonRecord(line: Uint8Array, nowMs: number): JsonRecord {
-  const fields = fieldsOf(line);
+  return recordOf(fieldsOf(line), line, nowMs);
+}
+
+/** The second half of `parseJsonRecord`, for a caller that has fields of its own in the line. */
+export function recordOf(fields: Fields, line: Uint8Array, nowMs: number): JsonRecord {
   checkNames(fields, FIELDS);
   const value = valueOf(fields, line);
   const key = bytesOf(fields, 'key');
@@ -88,7 +92,7 @@ export function parseJsonRecord(line: Uint8Array, nowMs: number): JsonRecord {
   return { record: { ...record, headers: headersOf(headers) }, partition };
 }
 
-function fieldsOf(line: Uint8Array): Fields {
+export function fieldsOf(line: Uint8Array): Fields {
   let parsed: unknown;
   try {
     parsed = JSON.parse(decoder.decode(line));

@@ -95,7 +95,9 @@ function checkFrame(bytes: Uint8Array, bytesMax: number): void {
     throw new BrokerError('UNSUPPORTED_FOR_MESSAGE_FORMAT');
   }
   if (bytes.length < BATCH_HEADER_BYTES) {
-    throw invalidRecord(`A record batch has at least 61 bytes; this one has ${bytes.length}`);
+    throw invalidRecord(
+      `A record batch has at least 61 bytes; this one has ${bytes.length}. To write plain values, use JSON at /v1/topics/TOPIC/records`,
+    );
   }
   const declaredBytes = batchSizeAt(bytes);
   if (declaredBytes < BATCH_HEADER_BYTES) {

@@ -25,6 +25,7 @@ export interface SessionGatewayModules {
 }
 
 export interface SessionGateway {
+  readonly modules: SessionModules;
   /**
    * Stops accepting connections, and notifies clients that the broker will stop within `withinMs`.
    */
@@ -59,6 +60,7 @@ export async function openSessionGateway(
     lifetime.addEventListener('abort', () => sessions.delete(session), { once: true });
   });
   return {
+    modules,
     drain: async (withinMs) => {
       await listener.close();
       for (const session of sessions) session.drain(withinMs);

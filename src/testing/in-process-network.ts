@@ -11,7 +11,7 @@ import {
   type Network,
 } from '../platform/network.ts';
 import { never, type Lifetime } from '../sim/lifetime.ts';
-import { InProcessConnection } from './in-process-connection.ts';
+import { InProcessConnection } from '../gateway/in-process-connection.ts';
 
 const HOST = '127.0.0.1';
 /**

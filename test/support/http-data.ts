@@ -8,6 +8,7 @@ import {
   type HttpGateway,
   type HttpGatewayOptions,
 } from '../../src/gateway/http/server.ts';
+import { jsonSockets } from '../../src/json-socket/json-sockets.ts';
 import type { RestartableBroker } from '../../src/testing/restartable-broker.ts';
 import type { TestCluster } from '../../src/testing/test-cluster.ts';
 import { AdvanceableClock } from '../../src/testing/advanceable-clock.ts';
@@ -50,6 +51,7 @@ export async function startListener(
     quotas,
     streams,
     authentication: authenticationOf({ tokens: tokens ?? {} }, clock),
+    loadJsonSockets: async (modules) => jsonSockets(modules),
     readiness: () => [],
     metricsText: () => Promise.resolve(''),
     clock,

@@ -394,6 +394,7 @@ export class Cluster {
     error: Error,
     requested: { readonly startedMs: number; readonly about?: string },
   ): void {
+    if (this.options.platform.isEmbedded) return;
     this.brokerHealth.failed(error, requested);
     if (this.brokerHealth.isLost(this.options.platform.clock.monotonic()))
       this.leaveIsolatedBroker(connection);
@@ -539,13 +540,15 @@ export class Cluster {
     this.connectedMs = this.options.platform.clock.monotonic();
     this.brokerHealth.moved();
     this.options.logger.debug('Connected', { broker: connection.url });
-    void connection.closed.then((reason) => this.lost(connection, reason));
+    connection.closed.then((why) => this.lost(connection, why)).catch(this.options.platform.onBug);
     connection.onDraining((withinMs) => this.leave(connection, withinMs));
     const { signal } = this.lifetime;
-    connection.onSilence({
-      probeMs: this.options.probeIntervalMs,
-      silent: () => void this.leaveSilentBroker(connection, signal),
-    });
+    if (!this.options.platform.isEmbedded) {
+      connection.onSilence({
+        probeMs: this.options.probeIntervalMs,
+        silent: () => void this.leaveSilentBroker(connection, signal),
+      });
+    }
     if (connection.url !== this.preferred) this.returnToPreferred(connection, signal);
     this.brokers.follow(connection, this.options.platform.clock);
     this.feed.push({ kind: 'connected', broker: connection.url });

@@ -93,17 +93,21 @@ export class ClassicMember {
   }
 
   private execute(effect: MemberEffect): void {
+    const { onBug } = this.context.platform;
     switch (effect.kind) {
       case 'join':
       case 'sync':
       case 'heartbeat':
-        return void this.request(effect);
+        return void this.request(effect).catch(onBug);
       case 'assign':
-        return void this.assign(effect);
+        return void this.assign(effect).catch(onBug);
       case 'adopt':
         return this.options.adopt(effect.generation);
       case 'revoke':
-        return void this.options.revoke(effect.reason).then(() => this.step({ kind: 'revoked' }));
+        return void this.options
+          .revoke(effect.reason)
+          .then(() => this.step({ kind: 'revoked' }))
+          .catch(onBug);
       case 'fail':
         return this.options.failed(failureOf(effect));
       case 'leave':

@@ -63,7 +63,7 @@ export class ClassicOwnership extends GroupOwnership<Session> {
       lease: host.lease,
       protocols: () => this.assigners.map((one) => one.protocol({ topics: host.topics.names })),
       assign: (protocolName, members) => this.assign(protocolName, members),
-      adopt: (generation) => void this.adopt(generation),
+      adopt: (generation) => void this.adopt(generation).catch(context.platform.onBug),
       revoke: (reason) => this.revoke(reason),
       failed: (error) => this.fail(error),
     });

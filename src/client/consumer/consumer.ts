@@ -80,6 +80,11 @@ export class FlotillaConsumer {
     });
   }
 
+  /** The memory of the records that a consumer with `concurrency` holds. */
+  get heldBytes(): number {
+    return this.current?.ownership.consumption?.heldBytes ?? 0;
+  }
+
   async connect(options?: Abortable): Promise<void> {
     const { cluster, emitter } = this.context;
     this.context.client.checker.check(CONNECT, options);
@@ -317,7 +322,7 @@ export class FlotillaConsumer {
       memberIds: this.memberIds,
       looping: () => this.streaming?.looping?.promise ?? Promise.resolve(),
       paused: this.pauses,
-      failed: (error) => void this.crash(error, started, run),
+      failed: (error) => void this.crash(error, started, run).catch(context.platform.onBug),
     });
     // Set before the first await, so that `seek` works right after `run`.
     this.current = started;

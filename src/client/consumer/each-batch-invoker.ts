@@ -16,6 +16,15 @@ import type { AttemptedRecord, RetryTopicRouter } from './retries/retry-topic-ro
 export interface RunConfig extends Omit<ConsumerRunConfig, 'eachBatch'> {
   eachBatch?: (payload: EachBatchPayload, worker: PartitionWorker, host: RunnerHost) => unknown;
   topicRun?: TopicRun;
+  batchHooks?: BatchHooks;
+}
+
+/** Lets a broker bound the memory of a consumer with `concurrency` that runs inside it. */
+export interface BatchHooks {
+  /** Replaces the decompression. Returns undefined if the batch can be decoded at once. */
+  readonly prepare: (batch: KafkaBatch) => Promise<void> | undefined;
+  /** Called when all records of a batch are finished. */
+  readonly ended: () => void;
 }
 
 /** What the consumer of a typed topic adds to the kafkajs API. */

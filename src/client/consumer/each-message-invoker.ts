@@ -76,7 +76,9 @@ function recordHandler(options: RecordHandlerOptions): RecordHandler {
     },
     delayMs: (message, tp) => retries?.delayMs(tp, message, (one) => host.isPaused(one)) ?? 0,
     finished: () => host.autoCommitIfDue(),
-    batchBegins: (batch) => reportBatch(context, batch),
+    prepare:
+      run.batchHooks?.prepare ?? ((batch) => (batch.isCompressed ? batch.decompress() : undefined)),
+    batchBegins: (batch) => run.batchHooks?.ended ?? reportBatch(context, batch),
     isUrgent: (topic) => retries?.isOwn(topic) === true,
   };
 }

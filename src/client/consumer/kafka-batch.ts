@@ -2,7 +2,7 @@
  * Presents record batches to the application as kafkajs does. Records are decoded on first access.
  */
 import { MalformedBytes } from '../../base/byte-reader.ts';
-import { crcIsTrue, leaderEpochAt } from '../../record/batch-header.ts';
+import { crcIsTrue, leaderEpochAt, recordsCountAt } from '../../record/batch-header.ts';
 import {
   iterateRecords,
   type RecordHeader,
@@ -16,6 +16,9 @@ import type { TopicPartition } from '../../model/topic-partition.ts';
 import type { TakenBatches } from './partition-fetcher.ts';
 
 type ToBytes = (bytes: Uint8Array) => Bytes;
+
+/** An estimate of the memory that a decoded record takes besides its bytes. */
+const RECORD_OVERHEAD_BYTES = 500;
 
 export class KafkaBatch implements Batch {
   readonly topic: string;
@@ -41,15 +44,23 @@ export class KafkaBatch implements Batch {
     return this.taken.batches.some(({ bytes }) => isCompressed(bytes));
   }
 
+  /** An estimate of the memory that the batch takes once it is decompressed and decoded. */
+  get decodedBytes(): number {
+    return this.taken.batches.reduce(
+      (sum, { bytes }) => sum + bytes.length + recordsCountAt(bytes) * RECORD_OVERHEAD_BYTES,
+      0,
+    );
+  }
+
   /**
    * Must be called before the records are accessed, because codecs are asynchronous. Rejects with a
    * KafkaJSError if a batch cannot be read.
    */
-  async decompress(): Promise<void> {
+  async decompress(bytesMax?: number): Promise<void> {
     const batches = await Promise.all(
       this.taken.batches.map(async (batch) => ({
         ...batch,
-        bytes: await decompressBatch(batch.bytes, this.toBytes),
+        bytes: await decompressBatch(batch.bytes, this.toBytes, bytesMax),
       })),
     );
     this.taken = { ...this.taken, batches };

@@ -123,6 +123,10 @@ export class OwnedPartitions {
     return this.workers.partitions();
   }
 
+  get heldBytes(): number {
+    return this.workers.values().reduce((sum, { heldBytes = 0 }) => sum + heldBytes, 0);
+  }
+
   /** Starts consuming additional partitions that have been assigned to this consumer. */
   add(partitions: readonly PartitionStart[]): void {
     const share = this.creditBytes(this.workers.size + partitions.length);
@@ -253,6 +257,7 @@ export class OwnedPartitions {
         isContended: () => this.queue.size + this.urgent.size > 0,
         failed: options.failed,
         progressed: options.progressed,
+        onBug: context.platform.onBug,
       },
       partition,
     );
@@ -295,6 +300,7 @@ export class OwnedPartitions {
         resetTo: options.resetTo(tp.topic),
         readUncommitted: context.settings.readUncommitted,
         clock: platform.clock,
+        onBug: platform.onBug,
         backOffMs: (retry) => Math.min(context.backOffMs(retry), REJECTED_MS_MAX),
       },
       {
@@ -381,13 +387,16 @@ export class OwnedPartitions {
     if (atWork.size === 0) running.set(tp, atWork);
     this.handling.add(handled);
     atWork.add(handled);
-    void worker.process().then(() => {
-      this.handling.delete(handled);
-      atWork.delete(handled);
-      if (atWork.size === 0) running.delete(tp);
-      this.dispatch();
-      ended();
-    });
+    worker
+      .process()
+      .then(() => {
+        this.handling.delete(handled);
+        atWork.delete(handled);
+        if (atWork.size === 0) running.delete(tp);
+        this.dispatch();
+        ended();
+      })
+      .catch(this.context.platform.onBug);
   }
 }
 

@@ -63,6 +63,7 @@ export interface FeedOptions {
   readonly clock: Clock;
   /** The backoff before the n-th consecutive retry, counting from 1. */
   readonly backOffMs: (retry: number) => number;
+  readonly onBug?: ((error: unknown) => void) | undefined;
 }
 
 /** The subset of a broker connection that `PartitionFetcher` uses. */
@@ -157,6 +158,10 @@ export class PartitionFetcher {
     return this.held.length > 0;
   }
 
+  get heldBytes(): number {
+    return this.usedBytes;
+  }
+
   /** Switches to this connection. If it is undefined, waits for the next one. */
   attach(link: FeedLink | undefined): void {
     if (this.state.kind === 'closed') return;
@@ -224,7 +229,7 @@ export class PartitionFetcher {
   }
 
   private subscribe(link: FeedLink): void {
-    const { tp, clock, creditBytes, creditRecords, readUncommitted } = this.options;
+    const { tp, clock, creditBytes, creditRecords, readUncommitted, onBug } = this.options;
     const askedMs = clock.monotonic();
     this.leftBytes = Math.max(creditBytes - this.usedBytes, 0);
     this.leftRecords = Math.max(creditRecords - this.usedRecords, 0);
@@ -237,7 +242,7 @@ export class PartitionFetcher {
         if (state === this.state) act();
       };
       if (isStarted) actIfCurrent();
-      else subscription.started.then(actIfCurrent, () => undefined);
+      else subscription.started.then(actIfCurrent, () => undefined).catch(onBug);
     };
     const subscription = link.subscribe({
       ...tp,
@@ -253,15 +258,17 @@ export class PartitionFetcher {
     });
     const state: State = { kind: 'subscribed', link, subscription };
     this.state = state;
-    subscription.started.then(
-      (start) => {
-        isStarted = true;
-        if (state === this.state) this.started(start, link);
-      },
-      (error: unknown) => {
-        if (state === this.state) this.ended(error as BrokerError, { link, sinceMs: askedMs });
-      },
-    );
+    subscription.started
+      .then(
+        (start) => {
+          isStarted = true;
+          if (state === this.state) this.started(start, link);
+        },
+        (error: unknown) => {
+          if (state === this.state) this.ended(error as BrokerError, { link, sinceMs: askedMs });
+        },
+      )
+      .catch(onBug);
   }
 
   private startPosition(): Pick<SubscribeOptions, 'start' | 'lastEpoch' | 'topicId'> {

@@ -5,6 +5,7 @@
  */
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
+import type { ClientPlatform } from '../platform-interface.ts';
 import type { Bytes } from '../types/bytes.ts';
 import { retryAfter, type RetryRules } from './handler-failure-policy.ts';
 import { KafkaBatch } from './kafka-batch.ts';
@@ -21,6 +22,8 @@ export interface Worker {
    * of the consumer's own retry topics.
    */
   readonly isUrgent: boolean;
+  /** The memory of the fetched records. Only a `RecordWorker` counts it. */
+  readonly heldBytes?: number;
   /**
    * Makes the worker read over this connection. If `link` is undefined, the worker waits for the
    * next connection.
@@ -61,6 +64,7 @@ export interface WorkerOptions extends RetryRules {
   readonly isContended: () => boolean;
   /** Called when the handler failed and the retries are used up or cannot help. */
   readonly failed: (error: Error) => void;
+  readonly onBug?: ClientPlatform['onBug'];
   /** Called when there may be something to commit. */
   readonly progressed: () => void;
 }

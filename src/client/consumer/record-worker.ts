@@ -32,6 +32,8 @@ export interface RecordHandler {
    * returns a promise for the worker to await.
    */
   finished(): Promise<void> | undefined;
+  /** Decompresses the batch. Returns undefined if it can be decoded at once. */
+  prepare(batch: KafkaBatch): Promise<void> | undefined;
   /** Called when a batch starts. Returns a function to call when all its records are finished. */
   batchBegins(batch: KafkaBatch): (() => void) | undefined;
   isUrgent(topic: string): boolean;
@@ -46,6 +48,8 @@ interface OpenBatch {
   readonly end: number;
   readonly epoch: number;
   readonly ended: (() => void) | undefined;
+  /** The memory that decoding has added. */
+  readonly extraBytes: number;
   unfinished: number;
 }
 
@@ -129,6 +133,7 @@ export class RecordWorker implements Worker {
    */
   private deferredJobs: Job[] = [];
   private runningCount = 0;
+  private extraBytes = 0;
   /**
    * Set while a fetched batch is being decompressed, or is waiting for a retry because it could not
    * be decoded. The worker takes no other batch from the fetch buffer in the meantime.
@@ -167,6 +172,10 @@ export class RecordWorker implements Worker {
     return this.isOpen && !this.options.isPaused() && this.delayMs() <= 0;
   }
 
+  get heldBytes(): number {
+    return this.feed.heldBytes + this.extraBytes;
+  }
+
   /** True if the partition is being revoked, or may already belong to another member. */
   get isRevoked(): boolean {
     return this.isStopped || this.options.isExpired();
@@ -192,10 +201,12 @@ export class RecordWorker implements Worker {
   hold(until: Promise<unknown>): void {
     if (this.knowsHandlerCalls) return;
     this.isHeld = true;
-    void until.finally(() => {
-      this.isHeld = false;
-      this.wake();
-    });
+    until
+      .finally(() => {
+        this.isHeld = false;
+        this.wake();
+      })
+      .catch(this.options.onBug);
   }
 
   /**
@@ -293,14 +304,19 @@ export class RecordWorker implements Worker {
       const taken = this.feed.take(0);
       if (taken === undefined) return;
       const batch = new KafkaBatch(this.tp, taken, this.options.toBytes);
-      if (batch.isCompressed) void this.decompress(batch, taken);
+      const prepared = this.handler.prepare(batch);
+      if (prepared) this.openWhen(prepared, batch, taken).catch(this.options.onBug);
       else this.open(batch, taken);
     }
   }
 
-  private async decompress(batch: KafkaBatch, taken: TakenBatches): Promise<void> {
+  private async openWhen(
+    prepared: Promise<void>,
+    batch: KafkaBatch,
+    taken: TakenBatches,
+  ): Promise<void> {
     this.opening = taken;
-    const failure = await batch.decompress().then(
+    const failure = await prepared.then(
       () => undefined,
       (error: unknown) => ({ error }),
     );
@@ -333,7 +349,9 @@ export class RecordWorker implements Worker {
     const epoch = batch.leaderEpochBefore(end);
     records.enter(from, epoch);
     const ended = this.handler.batchBegins(batch);
-    const open: OpenBatch = { taken, end, epoch, ended, unfinished: 0 };
+    const extraBytes = batch.decodedBytes - taken.batches[0]!.bytes.length;
+    const open: OpenBatch = { taken, end, epoch, ended, extraBytes, unfinished: 0 };
+    this.extraBytes += extraBytes;
     const jobs: Job[] = [];
     for (const message of messages) {
       const offset = Number(message.offset);
@@ -392,7 +410,8 @@ export class RecordWorker implements Worker {
     this.wake();
   }
 
-  private close({ taken, end, ended }: OpenBatch): void {
+  private close({ taken, end, ended, extraBytes }: OpenBatch): void {
+    this.extraBytes -= extraBytes;
     this.feed.putBack(taken, end);
     ended?.();
   }
@@ -445,6 +464,7 @@ export class RecordWorker implements Worker {
     this.seekTo = undefined;
     this.opening = undefined;
     this.records = undefined;
+    this.extraBytes = 0;
     if (typeof start === 'object') this.follow(new OffsetTracker(start));
     this.feed.close();
     this.feed = this.openFeed(start);

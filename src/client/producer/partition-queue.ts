@@ -31,6 +31,7 @@ import type { CompressionTypes } from '../kafkajs-enums.ts';
 import { FlotillaOutcomeUnknown, KafkaJSNumberOfRetriesExceeded } from '../errors.ts';
 import type { FlotillaConnection } from '../connection/open-connection.ts';
 import { JitteredBackoff, isRetriable, type RetrySettings } from '../retry.ts';
+import type { ClientPlatform } from '../platform-interface.ts';
 import { BatchQueue } from './batch-queue.ts';
 import type { ProducerBatch, SendOptions } from './producer-batch.ts';
 import type { Outcome, SliceOwner } from './batch-result.ts';
@@ -157,10 +158,16 @@ export class PartitionQueue {
     if (this.isScheduled) return;
     this.isScheduled = true;
     // Defer to a microtask, so that all records added synchronously share a batch.
-    void Promise.resolve().then(() => {
-      this.isScheduled = false;
-      this.sendReadyBatches();
-    });
+    Promise.resolve()
+      .then(() => {
+        this.isScheduled = false;
+        this.sendReadyBatches();
+      })
+      .catch(this.onBug);
+  }
+
+  private get onBug(): ClientPlatform['onBug'] {
+    return this.options.cluster.options.platform.onBug;
   }
 
   /** Sends the queued records without waiting for more. */
@@ -250,7 +257,7 @@ export class PartitionQueue {
       this.options.observer?.left(this.partition, batch);
       const { compression, isIdempotent } = batch.options;
       const isReady = compression === 0 && (this.sequencer.isReady || !isIdempotent);
-      if (connection === undefined || !isReady) return void this.retryFailed();
+      if (connection === undefined || !isReady) return void this.retryFailed().catch(this.onBug);
       this.transmit(batch, connection);
     }
   }
@@ -308,7 +315,8 @@ export class PartitionQueue {
       .then(
         (receipt) => this.handleResponse(batch, receipt),
         (error: Error) => this.handleResponse(batch, error),
-      );
+      )
+      .catch(this.onBug);
   }
 
   private seal(batch: ProducerBatch): void {
@@ -329,7 +337,8 @@ export class PartitionQueue {
       this.noteFailure(batch, response);
       if (this.state === 'sending') this.state = 'settling';
     }
-    if (this.state === 'settling' && this.awaitingResponse === 0) void this.retryFailed();
+    if (this.state === 'settling' && this.awaitingResponse === 0)
+      void this.retryFailed().catch(this.onBug);
     else this.sendReadyBatches();
   }
 

@@ -27,11 +27,12 @@ export function checkHost(
 export async function authenticate(
   request: IncomingMessage,
   listener: ListenerContext,
+  otherWay = '',
 ): Promise<Principal> {
   if (listener.authentication === undefined) return principalWithoutLogin(request, listener);
   const principal = await principalOf(request, listener);
   if (principal !== undefined) return principal;
-  throw new HttpError(401, 'SASL_AUTHENTICATION_FAILED', howToLogIn(request, listener));
+  throw new HttpError(401, 'SASL_AUTHENTICATION_FAILED', howToLogIn(request, listener, otherWay));
 }
 
 /** The user that the client's certificate names, or the anonymous user. */

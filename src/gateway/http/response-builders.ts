@@ -15,10 +15,12 @@ export interface HttpResponse {
 /** An error with its own status code, for failures that have no Kafka error code. */
 export class HttpError extends Error {
   override readonly name = 'HttpError';
+  readonly errorName: string;
   readonly response: HttpResponse;
 
   constructor(status: number, errorName: string, message: string, headers: HttpHeaders = {}) {
     super(message);
+    this.errorName = errorName;
     this.response = { ...httpError(status, errorName, message), headers };
   }
 }

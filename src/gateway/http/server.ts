@@ -44,6 +44,7 @@ import {
   type ListenerContext,
   type KafkaOverWebSocket,
 } from '../ws/web-socket-gateway.ts';
+import type { LoadJsonSockets } from '../ws/json-upgrade.ts';
 import { SESSION_LIMITS, type SessionLimits } from '../ws/limits.ts';
 import { ByteBudget } from '../byte-budget.ts';
 import { createSessionMeter } from '../ws/session-metrics.ts';
@@ -109,6 +110,8 @@ export interface HttpGatewayOptions {
    * WebSocket subprotocol.
    */
   readonly kafka?: KafkaOverWebSocket;
+  /** If undefined, JSON over WebSocket is not served. */
+  readonly loadJsonSockets?: LoadJsonSockets;
   /**
    * Returns the reasons why this broker is not ready, one sentence each. The list is empty if the
    * broker is ready.
@@ -361,6 +364,8 @@ function createGateway(
     serverVersion,
     consoleWrites,
     viewSource: viewsOf(options),
+    streamsTopic: options.streams?.topic,
+    loadJsonSockets: options.loadJsonSockets,
   };
   const gateway = new WebSocketGateway(modules, limits);
   meter.gauge('flotilla_websocket_connections', 'Open WebSocket connections.', [], () => [

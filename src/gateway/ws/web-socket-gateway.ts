@@ -25,6 +25,13 @@ import { SharedViews, type ViewSource } from '../shared-views.ts';
 import { withStreamViews } from '../stream-views.ts';
 import type { StreamService } from '../../features/streams/durable-streams-interface.ts';
 import { PendingLogins, pendingLoginsWithin } from '../pending-logins.ts';
+import {
+  type AcceptJsonSocket,
+  JSON_SUBPROTOCOL,
+  type JsonSocketModules,
+  type LoadJsonSockets,
+  TextConnection,
+} from './json-upgrade.ts';
 import { ServerConnection } from './server-connection.ts';
 import type { WsConnection } from './ws-connection.ts';
 
@@ -57,7 +64,7 @@ export const GATEWAY_LIMITS: GatewayLimits = {
 };
 
 /** The operations that the gateway calls on a client's session, mainly at shutdown. */
-interface ClientSession {
+export interface ClientSession {
   /** Finishes the requests in flight, and then closes the connection. */
   drain(withinMs: number): void;
   stop(): void;
@@ -107,6 +114,8 @@ type Seen = Pick<WsConnection, 'writes' | 'receivedBytes'>;
  */
 export const PREFIX_HINT = 'If a proxy keeps a path prefix, set http.path.prefix.';
 
+const JSON_HINT = `For JSON, connect to /v1/topics/TOPIC/records, with the subprotocol ${JSON_SUBPROTOCOL} or none.`;
+
 /** A client that leaves this many consecutive pings unanswered is considered dead. */
 const UNANSWERED_PINGS_MAX = 2;
 /**
@@ -138,6 +147,7 @@ type Rejection = readonly [status: number, sentence: string];
 type AcceptedClient = ListenerContext & {
   readonly principal: Principal | undefined;
   readonly guard: ConnectionGuard;
+  readonly acceptJson?: AcceptJsonSocket;
 };
 
 export type GatewayModules = Omit<
@@ -152,6 +162,9 @@ export type GatewayModules = Omit<
   readonly viewSource: ViewSource;
   readonly rejections: RejectionLog;
   readonly kafka?: KafkaOverWebSocket;
+  readonly loadJsonSockets?: LoadJsonSockets | undefined;
+  /** The topic of durable streams, which a JSON socket never creates. */
+  readonly streamsTopic?: string | undefined;
   /** The number of long-lived HTTP reads, which count against `connectionsMax` too. */
   readonly httpReaders?: () => number;
 };
@@ -164,7 +177,9 @@ export class WebSocketGateway {
   readonly fanOut: FanOut;
   readonly allowance: Allowance;
   private readonly httpReaders: () => number;
-  private readonly modules: SessionModules;
+  private readonly modules: JsonSocketModules;
+  private readonly loadJsonSockets: LoadJsonSockets | undefined;
+  private jsonSockets: Promise<AcceptJsonSocket> | undefined;
   private readonly rejections: RejectionLog;
   private readonly kafka: KafkaOverWebSocket | undefined;
   /** The subprotocols that this gateway accepts. */
@@ -179,12 +194,18 @@ export class WebSocketGateway {
   constructor(modules: GatewayModules, limits: GatewayLimits) {
     this.rejections = modules.rejections;
     this.kafka = modules.kafka;
-    this.protocols = modules.kafka ? [SUBPROTOCOL, KAFKA_SUBPROTOCOL] : [SUBPROTOCOL];
+    this.loadJsonSockets = modules.loadJsonSockets;
+    this.protocols = [
+      SUBPROTOCOL,
+      ...(modules.kafka ? [KAFKA_SUBPROTOCOL] : []),
+      ...(modules.loadJsonSockets ? [JSON_SUBPROTOCOL] : []),
+    ];
     this.allowance = new Allowance(limits.subscriptionsOfAllMax);
     this.fanOut = new FanOut(modules.broker, modules.clock);
     this.httpReaders = modules.httpReaders ?? (() => 0);
     this.modules = {
       ...modules,
+      streamsTopic: modules.streamsTopic,
       fanOut: this.fanOut,
       views: new SharedViews(
         withStreamViews(modules.viewSource, modules.broker.streamService),
@@ -232,9 +253,14 @@ export class WebSocketGateway {
     // The `ws` library adds its own error listener later. Until then, an unhandled socket error
     // would crash the process.
     stream.on('error', () => stream.destroy());
+    const guard = socketGuard(request.socket, this.modules.logger);
+    if (this.wantsJson(request)) {
+      return void this.upgradeToJson(request, stream, head, listenerContext, guard).catch(
+        guard.fail,
+      );
+    }
     const rejection = this.rejectionOf(request, listenerContext);
     if (rejection !== undefined) return this.reject(request, stream, rejection, listenerContext);
-    const guard = socketGuard(request.socket, this.modules.logger);
     const accept = guard.wrap((principal?: Principal): void =>
       this.server.handleUpgrade(request, stream, head, (socket) =>
         this.open(socket, request, stream, { ...listenerContext, principal, guard }),
@@ -282,29 +308,60 @@ export class WebSocketGateway {
     deadline.cancel();
   }
 
+  /** A client without a subprotocol gets JSON on any path, so that it can read its mistake. */
+  private wantsJson({ headers }: IncomingMessage): boolean {
+    const offers = headers['sec-websocket-protocol'];
+    if (offers === undefined) return this.loadJsonSockets !== undefined;
+    return this.chosenOf(offersOf(offers)) === JSON_SUBPROTOCOL;
+  }
+
+  /** The socket checks its path, origin and login itself. */
+  private async upgradeToJson(
+    request: IncomingMessage,
+    stream: Duplex,
+    head: Buffer,
+    listenerContext: ListenerContext,
+    guard: ConnectionGuard,
+  ): Promise<void> {
+    const acceptJson = await (this.jsonSockets ??= this.loadJsonSockets!(this.modules));
+    const rejection = this.overloadOf(request);
+    if (rejection !== undefined) return this.reject(request, stream, rejection, listenerContext);
+    const accepted = { ...listenerContext, principal: undefined, guard, acceptJson };
+    this.server.handleUpgrade(request, stream, head, (socket) =>
+      this.open(socket, request, stream, accepted),
+    );
+  }
+
   private rejectionOf(
     request: IncomingMessage,
     listenerContext: ListenerContext,
   ): Rejection | undefined {
-    const { headers, socket } = request;
+    const { headers } = request;
     const protocol = this.chosenOf(offersOf(headers['sec-websocket-protocol']));
     const query = queryOf(request.url ?? '');
     if (query === undefined || (protocol === SUBPROTOCOL && request.url !== '/')) {
-      return [404, `WebSocket clients connect to the path /. ${PREFIX_HINT}`];
+      return [404, `Binary WebSocket clients connect to the path /. ${JSON_HINT} ${PREFIX_HINT}`];
     }
     if (protocol === undefined) {
-      return [400, `The WebSocket subprotocol must be ${this.protocols.join(' or ')}.`];
+      return [
+        400,
+        `The WebSocket subprotocol must be ${this.protocols.join(' or ')}. ${JSON_HINT}`,
+      ];
     }
     const broker = query.get(BROKER_PARAMETER) ?? '0';
     if (!/^\d{1,10}$/.test(broker)) return [400, `"${broker}" is not a node id.`];
     if (!mayConnect(listenerContext, headers.origin, headers.host)) {
       return [403, `This broker does not allow web pages of ${headers.origin} to connect.`];
     }
-    if (this.isClosing) return [503, 'The broker is stopping.'];
     const unreachable = query.has(BROKER_PARAMETER)
       ? this.kafka?.refusalOf(Number(broker))
       : undefined;
-    if (unreachable !== undefined) return [503, unreachable];
+    if (unreachable !== undefined && !this.isClosing) return [503, unreachable];
+    return this.overloadOf(request);
+  }
+
+  private overloadOf({ socket }: IncomingMessage): Rejection | undefined {
+    if (this.isClosing) return [503, 'The broker is stopping.'];
     const connections = this.clients.size + this.httpReaders();
     if (connections >= this.limits.connectionsMax) {
       return [503, `This broker has ${connections} connections, the maximum.`];
@@ -352,12 +409,17 @@ export class WebSocketGateway {
   ): void {
     const { remoteAddress = '', remotePort = 0 } = request.socket;
     const remote = { host: remoteAddress, port: remotePort };
-    const connection = new ServerConnection(socket, stream, remote, acceptedClient.certifiedName);
+    const { acceptJson, certifiedName } = acceptedClient;
+    const Kind = acceptJson ? TextConnection : ServerConnection;
+    const connection = new Kind(socket, stream, remote, certifiedName);
+    const offers = offersOf(request.headers['sec-websocket-protocol']);
     const client: Client = {
-      session: this.sessionOn(connection, acceptedClient, {
-        protocol: socket.protocol,
-        url: request.url ?? '/',
-      }),
+      session: acceptJson
+        ? acceptJson({ request, listener: acceptedClient, connection, offers })
+        : this.sessionOn(connection, acceptedClient, {
+            protocol: socket.protocol,
+            url: request.url ?? '/',
+          }),
       socket,
       connection,
       guard: acceptedClient.guard,
@@ -467,7 +529,7 @@ function seenOf({ writes, receivedBytes }: WsConnection): Seen {
   return { writes, receivedBytes };
 }
 
-function offersOf(header: string | undefined): Iterable<string> {
+function offersOf(header: string | undefined): string[] {
   return (header ?? '').split(',').map((name) => name.trim());
 }
 

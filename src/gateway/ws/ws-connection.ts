@@ -37,7 +37,8 @@ const LOW_MARK_FRAMES = HIGH_MARK_FRAMES / 2;
 export const FRAGMENT_BYTES_MIN = 16 * KIB;
 /** The most that a socket delivers in one read. */
 const READ_BYTES_MAX = 64 * KIB;
-const TEXT_FRAME = 'this protocol has no text frames; send binary frames';
+const TEXT_FRAME =
+  'this protocol has binary frames; for JSON, connect to /v1/topics/TOPIC/records without a subprotocol';
 /** A close frame's payload is at most 125 bytes, 2 of which hold the code. */
 const REASON_BYTES_MAX = 123;
 
@@ -59,7 +60,8 @@ type CountingStream = Duplex & Partial<Pick<Socket, 'bytesRead' | 'bytesWritten'
 export class WsConnection implements Connection {
   readonly remote: Address;
   readonly certifiedName: string | undefined;
-  private readonly socket: WebSocket;
+  protected readonly takesText: boolean = false;
+  protected readonly socket: WebSocket;
   /**
    * The socket that carries the WebSocket. Writes are buffered with `cork()`, so that everything
    * sent in one turn of the event loop is written in one system call.
@@ -164,7 +166,7 @@ export class WsConnection implements Connection {
       this.unreadBytes = 0;
       this.wholeBytes = this.receivedBytes;
       if (this.isClosing) return;
-      if (!isBinary) return this.close(TEXT_FRAME, CLOSE.textFrame);
+      if (!isBinary && !this.takesText) return this.close(TEXT_FRAME, CLOSE.textFrame);
       if (!Array.isArray(data)) return handlers.frame(plainBytes(data as Buffer));
       const pieces = (data as Buffer[]).map(plainBytes);
       if (pieces.length === 1) handlers.frame(pieces[0]!);

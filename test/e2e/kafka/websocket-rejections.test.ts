@@ -88,7 +88,7 @@ describe('the WebSocket upgrade', () => {
 
   it('without a supported subprotocol is rejected with a message that lists both supported subprotocols', async () => {
     for (const protocols of [[], ['Kafka'], ['kafka.v1']]) {
-      expect(await attempt('/', protocols)).toBe(
+      expect(await attempt('/', protocols)).toContain(
         '400 The WebSocket subprotocol must be flotilla.v1 or kafka.',
       );
     }
@@ -98,8 +98,8 @@ describe('the WebSocket upgrade', () => {
     for (const broker of ['-1', '1.5', 'one', '', '99999999999']) {
       expect(await attempt(`/?broker=${broker}`)).toBe(`400 "${broker}" is not a node id.`);
     }
-    expect(await attempt('/kafka?broker=1')).toBe(
-      '404 WebSocket clients connect to the path /. If a proxy keeps a path prefix, set http.path.prefix.',
+    expect(await attempt('/kafka?broker=1')).toMatch(
+      /^404 Binary WebSocket clients connect to the path \/\. .* set http\.path\.prefix\.$/,
     );
     expect(await attempt('/?broker=1', ['flotilla.v1'])).toMatch(/^404 /);
   });
@@ -125,7 +125,7 @@ describe.each(['/', '/?broker=2'])(
       [
         'sends a text frame',
         [VERSIONS.toString('latin1')],
-        [1003, /^this protocol has no text frames/],
+        [1003, /^this protocol has binary frames/],
       ],
       ['sends a message that is too large', [Buffer.alloc(MESSAGE_BYTES_MAX + 1)], [1009, /^/]],
       [

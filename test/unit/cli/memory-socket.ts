@@ -9,7 +9,7 @@ import type { KafkaConfig } from '../../../src/client/types/config.ts';
 import { Session } from '../../../src/gateway/ws/session.ts';
 import { nodeId } from '../../../src/model/ids.ts';
 import type { Connection } from '../../../src/platform/network.ts';
-import { InProcessConnection } from '../../../src/testing/in-process-connection.ts';
+import { InProcessConnection } from '../../../src/gateway/in-process-connection.ts';
 import { brokerWith, CLUSTER_ID, recordingLogger } from '../gateway/broker.ts';
 import { sessionModules } from '../gateway/session-modules.ts';
 import type { MemoryBroker } from './memory-broker.ts';

@@ -127,8 +127,8 @@ describe('a WebSocket upgrade', () => {
   it('that does not offer the flotilla.v1 subprotocol is rejected with a message that names that subprotocol', async () => {
     const gateway = await start();
     for (const protocols of [[], ['flotilla.v2'], ['Flotilla.v1'], ['flotilla.v1x']]) {
-      expect(await attempt(gateway, { protocols })).toBe(
-        '400 The WebSocket subprotocol must be flotilla.v1.',
+      expect(await attempt(gateway, { protocols })).toContain(
+        '400 The WebSocket subprotocol must be flotilla.v1. For JSON, connect to /v1/topics/',
       );
     }
   });

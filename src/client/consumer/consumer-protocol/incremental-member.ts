@@ -71,9 +71,9 @@ export class IncrementalMember {
   }
 
   step(input: MemberInput): void {
-    const { clock } = this.context.platform;
+    const { clock, onBug } = this.context.platform;
     for (const effect of this.membership.step(input, clock.monotonic())) {
-      if (effect.kind === 'heartbeat') void this.beat(effect.request, effect.body);
+      if (effect.kind === 'heartbeat') this.beat(effect.request, effect.body).catch(onBug);
       else if (effect.kind !== 'leave') this.notify(effect);
     }
     this.timer?.cancel();

@@ -83,22 +83,23 @@ export class IncrementalOwnership extends GroupOwnership<Session> {
   }
 
   private execute(effect: OwnerEffect): void {
+    const { onBug } = this.context.platform;
     if (effect.kind === 'fail') return this.fail(effect.error);
-    if (effect.kind === 'drop') return void this.drop();
+    if (effect.kind === 'drop') return void this.drop().catch(onBug);
     if (this.stopping) return;
     switch (effect.kind) {
       case 'joined':
-        void this.refreshTopics();
+        this.refreshTopics().catch(onBug);
         return this.begin();
       case 'adopt':
-        return void this.adopt(this.session!, effect.partitions);
+        return void this.adopt(this.session!, effect.partitions).catch(onBug);
       case 'release':
-        return void this.release(this.session!, effect.partitions);
+        return void this.release(this.session!, effect.partitions).catch(onBug);
       case 'settled':
         this.session!.hasSettled = true;
         return this.completeIfAdopted(this.session!);
       case 'use-classic':
-        void this.stop();
+        this.stop().catch(onBug);
         return this.useClassic(effect.error.message);
     }
   }

@@ -4,31 +4,19 @@
  * backpressure.
  */
 import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http';
-import type { BrokerApi } from '../../../api/broker-api.ts';
-import type { Access, Authorizer } from '../../../broker/access-control/authorizer-types.ts';
-import { guardedApi } from '../../../broker/access-control/authorize.ts';
-import { BrokerError } from '../../../model/errors.ts';
 import type { Principal } from '../../../model/principal.ts';
 import { abortable } from '../../../platform/timers.ts';
-import type { Clock, Timer } from '../../../platform/clock.ts';
+import type { Timer } from '../../../platform/clock.ts';
 import type { ConnectionGuard } from '../../../platform/connection-guard.ts';
-import { SessionAccess } from '../../session-access.ts';
 import type { ListenerContext } from '../../ws/web-socket-gateway.ts';
 import type { HttpHeaders } from '../response-builders.ts';
 import { browserHeaders, CACHE_CONTROL } from './browser-policy.ts';
 import { ENDED, type BodyReader } from './body-reader.ts';
-import { RequestQuota, type QuotaModules } from './request-quota.ts';
+import { ClientCall, type ClientCallModules } from './client-call.ts';
 import { EVENT_STREAM, KEEP_ALIVE_COMMENT } from './server-sent-events.ts';
 import { watchSlowReader } from './slow-reader.ts';
 
-export interface AuthenticatedRequestModules extends QuotaModules {
-  /**
-   * Direct access to the broker API. Calls through this object are not checked against the client's
-   * permissions.
-   */
-  readonly broker: BrokerApi;
-  readonly authorizer?: Authorizer | undefined;
-  readonly clock: Clock;
+export interface AuthenticatedRequestModules extends ClientCallModules {
   readonly bodies: BodyReader;
   readonly limits: { readonly stallMsMax: number; readonly pingMs: number };
   /**
@@ -51,39 +39,21 @@ export function pathOf({ url = '' }: IncomingMessage): string {
   return queryAt === -1 ? url : url.slice(0, queryAt);
 }
 
-export class AuthenticatedRequest {
+export class AuthenticatedRequest extends ClientCall {
   readonly headers: IncomingHttpHeaders;
-  readonly listener: ListenerContext;
-  readonly clock: Clock;
-  readonly access: Access;
-  readonly quota: RequestQuota;
   /** True once the handler has started a Server-Sent Events response. */
   isEventStream = false;
   private readonly modules: AuthenticatedRequestModules;
   private readonly exchange: HttpExchange;
-  private readonly principal: Principal;
-  private readonly session: SessionAccess<BrokerApi>;
-  /**
-   * The controller behind `signal`. It is created on first use, because an AbortSignal is expensive
-   * and most writes need none.
-   */
-  private lifetime: AbortController | undefined;
-  private abortReason: unknown;
-  private readonly cleanups: (() => void)[] = [];
   private keepAlive: Timer | undefined;
   private bodyBytes = 0;
 
   constructor(modules: AuthenticatedRequestModules, exchange: HttpExchange, principal: Principal) {
-    const { request, response, listener, guard } = exchange;
+    super(modules, exchange, principal);
+    const { request, response, guard } = exchange;
     this.modules = modules;
     this.exchange = exchange;
-    this.principal = principal;
     this.headers = request.headers;
-    this.listener = listener;
-    this.clock = guard.clock(modules.clock);
-    this.session = new SessionAccess(modules, principal, guardedApi);
-    this.access = this.session.rights;
-    this.quota = new RequestQuota(modules, principal, this);
     if (response.destroyed) this.abort(ENDED);
     else
       response.on(
@@ -105,32 +75,11 @@ export class AuthenticatedRequest {
     return new URLSearchParams(/\?.*/s.exec(this.exchange.request.url ?? '')?.[0]);
   }
 
-  /** The broker API, wrapped so that every call checks this client's permissions. */
-  get broker(): BrokerApi {
-    return this.session.broker;
-  }
-
-  /**
-   * Aborted when the client disconnects. For a long-lived read, it is also aborted at shutdown and
-   * when the client's login ends.
-   */
-  get signal(): AbortSignal {
-    this.lifetime ??= new AbortController();
-    if (this.abortReason !== undefined) this.lifetime.abort(this.abortReason);
-    return this.lifetime.signal;
-  }
-
-  abort(reason: unknown): void {
-    this.abortReason ??= reason;
-    this.lifetime?.abort(reason);
-  }
-
-  /** Releases everything that the request holds. Called once, when its handler has returned. */
-  finish(): void {
-    this.abort(ENDED);
+  /** Called once, when the request's handler has returned. */
+  override finish(): void {
+    super.finish();
     this.keepAlive?.cancel();
     this.releaseBody();
-    for (const cleanup of this.cleanups) cleanup();
   }
 
   /**
@@ -176,19 +125,8 @@ export class AuthenticatedRequest {
 
   /** Marks the request as a long-lived read. Throws if the broker has too many connections. */
   becomeReader(): void {
-    const { clock, principal, listener, cleanups } = this;
-    cleanups.push(this.modules.admitReader(this));
-    const logOut = (reason: string) => (): void =>
-      this.abort(new BrokerError('SASL_AUTHENTICATION_FAILED', reason));
-    const unwatch = listener.authentication?.onUserGone?.(
-      principal,
-      logOut('The user was removed.'),
-    );
-    if (unwatch !== undefined) cleanups.push(unwatch);
-    if (principal.expiresAtMs === undefined) return;
-    const leftMs = Math.max(0, principal.expiresAtMs - clock.now());
-    const expiry = clock.setTimer(leftMs, logOut('The login has expired.'));
-    cleanups.push(() => expiry.cancel());
+    this.cleanups.push(this.modules.admitReader(this));
+    this.endWithLogin();
   }
 
   /** Sends the headers of a streamed 200 response. */

@@ -45,7 +45,11 @@ export interface RequestDispatcherModules extends Omit<
 /** The number of pipelined requests that may wait on one connection. */
 const PIPELINED_MAX = 32;
 
-const STOPPING = new HttpError(503, 'BROKER_STOPPING', 'The broker is stopping; try another one.');
+export const STOPPING = new HttpError(
+  503,
+  'BROKER_STOPPING',
+  'The broker is stopping; try another one.',
+);
 
 export class RequestDispatcher {
   private readonly modules: RequestDispatcherModules & AuthenticatedRequestModules;

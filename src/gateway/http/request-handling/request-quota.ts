@@ -23,7 +23,7 @@ export interface QuotaModules {
 }
 
 /** HTTP requests have no client id, so quotas use this fixed one. */
-const CLIENT_ID = 'http';
+export const CLIENT_ID = 'http';
 /** The longest time that a request waits for the usage of earlier requests. */
 const QUEUE_MS_MAX = 5000;
 /** The same for a client that does not retry a 429. `fetch` gives up after five minutes. */

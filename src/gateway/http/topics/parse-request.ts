@@ -17,6 +17,8 @@ const CREDENTIALS = /^(?:(?:proxy-)?authorization|cookie)$/;
 const REASON_LENGTH_MAX = 300;
 const JSON_LINES_TYPE = /^application\/(?:x-ndjson|ndjson|jsonl)\s*(?:;|$)/i;
 
+export const READ_PARAMETERS = ['since', 'until', 'key', 'keyPrefix', 'partition'];
+
 export type Since = Extract<Position, { kind: 'end' | 'time' | 'offsets' }>;
 
 export interface ReadOptions {
@@ -35,7 +37,7 @@ export function parseReadOptions(
   lastEventId: string | undefined,
   nowMs: number,
 ): ReadOptions {
-  checkParameters(query, ['since', 'until', 'key', 'keyPrefix', 'partition']);
+  checkParameters(query, READ_PARAMETERS);
   if ((query.get('until') ?? 'now') !== 'now') {
     throw invalidRequest('"until" must be "now". Omit it to wait for new records.');
   }
@@ -172,7 +174,7 @@ function partitionOf(query: URLSearchParams): number | undefined {
  * Rejects unknown query parameters. If they were ignored, a misspelled filter would return the
  * wrong records, and a misspelled `key` would write records without the intended key.
  */
-function checkParameters(query: URLSearchParams, known: readonly string[]): void {
+export function checkParameters(query: URLSearchParams, known: readonly string[]): void {
   for (const [name, value] of query) {
     if (!known.includes(name)) {
       throw invalidRequest(`"${name}" is not a query parameter here; use ${known.join(', ')}.`);

@@ -7,6 +7,7 @@ import { BatchBuilder } from '../../../record/batch-builder.ts';
 import { partitionForKey } from '../../../record/murmur2.ts';
 import type { JsonRecord } from '../../json-record.ts';
 import type { AuthenticatedRequest } from '../request-handling/authenticated-request.ts';
+import type { ClientCall } from '../request-handling/client-call.ts';
 import { json, statusOf, type HttpResponse } from '../response-builders.ts';
 import { parseRecords, parseWriteOptions } from './parse-request.ts';
 import {
@@ -44,9 +45,7 @@ export async function writeRecords(
   access.check('write', topicOf({ topic }));
   const options = parseWriteOptions(query, headers);
   const partitionCount = (await findOrCreateTopic(call, topic, modules)).partitions.length;
-  const configs = await modules.broker.describeTopicConfig(topic);
-  const bytesMax = Number(configs.find(({ name }) => name === 'max.message.bytes')!.value);
-  return call.withBody(bytesMax, (body) => {
+  return call.withBody(await messageBytesMaxOf(topic, modules), (body) => {
     for (const { value } of options.headers) call.quota.charge('producer_byte_rate', value!.length);
     const records = parseRecords(body, options, clock.now());
     const { requests, placements } = buildBatches(topic, partitionCount, records);
@@ -57,8 +56,13 @@ export async function writeRecords(
   });
 }
 
-async function findOrCreateTopic(
-  call: AuthenticatedRequest,
+export async function messageBytesMaxOf(topic: string, modules: WriteModules): Promise<number> {
+  const configs = await modules.broker.describeTopicConfig(topic);
+  return Number(configs.find(({ name }) => name === 'max.message.bytes')!.value);
+}
+
+export async function findOrCreateTopic(
+  call: ClientCall,
   topic: string,
   modules: WriteModules,
 ): Promise<TopicDescription> {

@@ -25,6 +25,7 @@ import type { Allowance } from '../../ws/limits.ts';
 import { ReadPosition } from '../../ws/read-position.ts';
 import { SubscriptionReads } from '../../ws/subscription-reads.ts';
 import type { AuthenticatedRequest } from '../request-handling/authenticated-request.ts';
+import type { ClientCall } from '../request-handling/client-call.ts';
 import { EVENT_STREAM, namedEvent } from '../request-handling/server-sent-events.ts';
 import { HttpError, invalidRequest, noContent, type HttpResponse } from '../response-builders.ts';
 import { parseReadOptions, type ReadOptions, type Since } from './parse-request.ts';
@@ -45,6 +46,15 @@ export interface ReadModules extends LookupModules {
    * subscription.
    */
   readonly allowance: Allowance;
+}
+
+/** Where the lines go: an HTTP response, or a JSON socket. */
+export interface RecordSink {
+  readonly sendsEvents: boolean;
+  /** True if the offsets come from an event id. */
+  readonly isResumed: boolean;
+  /** Resolves when it can take more. It calls `authorize` during a long wait. */
+  send(text: string, authorize: () => void): Promise<void>;
 }
 
 interface PartitionCursor {
@@ -84,20 +94,29 @@ export async function readRecords(
   const lastEventId = call.headers['last-event-id']?.toString();
   const options = parseReadOptions(call.query, lastEventId, call.clock.now());
   call.becomeReader();
-  const reader = new TopicReader(call, topic, options, modules);
+  const sendsEvents = call.headers.accept?.includes(EVENT_STREAM) === true;
+  const reader = new TopicReader(call, topic, options, modules, {
+    sendsEvents,
+    isResumed: Boolean(lastEventId),
+    send: (text, authorize) => call.send(text, authorize),
+  });
   // Only the last chunk shows that an export in JSON lines is complete. SSE has the `end` event.
-  if (options.isBounded && !reader.sendsEvents && !call.supportsChunks) {
+  if (options.isBounded && !sendsEvents && !call.supportsChunks) {
     const reason =
       'until=now needs HTTP/1.1, because over HTTP/1.0 a truncated response looks complete. In nginx, set proxy_http_version 1.1.';
     throw new HttpError(505, 'HTTP_VERSION_NOT_SUPPORTED', reason);
   }
   // An EventSource gives up after a 429, so its events are only delayed.
-  if (!reader.sendsEvents) call.quota.check('consumer_byte_rate');
+  if (!sendsEvents) call.quota.check('consumer_byte_rate');
   try {
     await reader.open();
     // The client has reconnected but has nothing left to read. Respond with 204, which is how a
     // server stops an EventSource from reconnecting.
     if (lastEventId && reader.isComplete) return noContent();
+    call.startResponse(sendsEvents ? EVENT_STREAM : 'application/x-ndjson');
+    // JSON allows spaces before the next record, whereas an empty line is not valid JSON. Exports
+    // get none, because they could end with a line of spaces.
+    if (!sendsEvents && !options.isBounded) call.keepAliveWith(' ');
     await reader.run();
     return undefined;
   } finally {
@@ -105,9 +124,10 @@ export async function readRecords(
   }
 }
 
-class TopicReader {
-  readonly sendsEvents: boolean;
-  private readonly call: AuthenticatedRequest;
+export class TopicReader {
+  private readonly sendsEvents: boolean;
+  private readonly sink: RecordSink;
+  private readonly call: ClientCall;
   private readonly topic: string;
   private readonly options: ReadOptions;
   private readonly modules: ReadModules;
@@ -121,16 +141,18 @@ class TopicReader {
   private queue: Promise<unknown> = Promise.resolve();
 
   constructor(
-    call: AuthenticatedRequest,
+    call: ClientCall,
     topic: string,
     options: ReadOptions,
     modules: ReadModules,
+    sink: RecordSink,
   ) {
     this.call = call;
     this.topic = topic;
     this.options = options;
     this.modules = modules;
-    this.sendsEvents = call.headers.accept?.includes(EVENT_STREAM) === true;
+    this.sink = sink;
+    this.sendsEvents = sink.sendsEvents;
   }
 
   get isComplete(): boolean {
@@ -146,7 +168,7 @@ class TopicReader {
     const description = await findTopic(this.call, this.topic, this.modules);
     // A time of day such as 14:30 looks like offsets. An event id is not checked, because it may
     // name a new partition that this broker does not know yet.
-    if (since.kind === 'offsets' && !this.call.headers['last-event-id']) {
+    if (since.kind === 'offsets' && !this.sink.isResumed) {
       for (const one of since.offsets.keys()) {
         checkPartition(this.topic, one, description.partitions.length);
       }
@@ -158,7 +180,6 @@ class TopicReader {
 
   async run(): Promise<void> {
     const { call, cursors, sendsEvents, options } = this;
-    call.startResponse(sendsEvents ? EVENT_STREAM : 'application/x-ndjson');
     // Send an event id right away, so that the client can resume even if it is disconnected before
     // the first record. Some clients ignore the id of an event without data.
     if (sendsEvents) {
@@ -171,9 +192,6 @@ class TopicReader {
       if (sendsEvents) await this.send(`id: ${this.eventId()}\n${namedEvent('end', '{}')}`);
       return;
     }
-    // JSON allows spaces before the next record, whereas an empty line is not valid JSON. Exports
-    // get none, because they could end with a line of spaces.
-    if (!sendsEvents) call.keepAliveWith(' ');
     for (let added = [...cursors]; ;) {
       for (const cursor of added) this.follow(cursor).catch((error) => call.abort(error));
       await sleep(call.clock, NEW_PARTITIONS_CHECK_MS, call.signal);
@@ -322,7 +340,7 @@ class TopicReader {
 
   private send(text: string): Promise<void> {
     const { call, topic } = this;
-    return call.send(text, () => call.access.check('read', topicOf({ topic })));
+    return this.sink.send(text, () => call.access.check('read', topicOf({ topic })));
   }
 
   /** Encodes about `bytesMax` of records and advances the position past them. */
@@ -386,6 +404,6 @@ class TopicReader {
   }
 }
 
-function toBase64({ buffer, byteOffset, length }: Uint8Array): string {
+export function toBase64({ buffer, byteOffset, length }: Uint8Array): string {
   return Buffer.from(buffer, byteOffset, length).toString('base64');
 }

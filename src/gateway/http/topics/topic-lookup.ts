@@ -2,7 +2,7 @@
 import type { TopicDescription } from '../../../api/broker-api.ts';
 import { BrokerError, type ErrorName } from '../../../model/errors.ts';
 import { backoffMs, sleep } from '../../../platform/timers.ts';
-import type { AuthenticatedRequest } from '../request-handling/authenticated-request.ts';
+import type { ClientCall } from '../request-handling/client-call.ts';
 
 /** How long a request waits for a partition to get a leader. */
 export const FAILOVER_MS_MAX = 20_000;
@@ -15,7 +15,7 @@ export interface LookupModules {
 
 /** Rejects with a BrokerError if this broker does not know the topic, or the client may not see it. */
 export async function describeTopic(
-  { broker }: AuthenticatedRequest,
+  { broker }: ClientCall,
   topic: string,
 ): Promise<TopicDescription> {
   const [found] = await broker.describeTopics([topic]);
@@ -29,7 +29,7 @@ export async function describeTopic(
  * tries again. A Kafka client would retry an unknown topic itself, but an HTTP client does not.
  */
 export async function findTopic(
-  call: AuthenticatedRequest,
+  call: ClientCall,
   topic: string,
   { metadataCaughtUp }: LookupModules,
 ): Promise<TopicDescription> {
@@ -56,7 +56,7 @@ export function checkPartition(topic: string, partition: number, partitionCount:
 
 /** Repeats `attempt` while it fails with a retriable error that `isSafe` accepts. */
 export async function retryDuringFailover<T>(
-  { clock, signal }: AuthenticatedRequest,
+  { clock, signal }: ClientCall,
   attempt: () => Promise<T>,
   isSafe: (error: BrokerError) => boolean = () => true,
 ): Promise<T> {

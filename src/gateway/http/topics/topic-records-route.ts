@@ -5,9 +5,13 @@ import { writeRecords, type WriteModules } from './produce-records-handler.ts';
 
 const PATH = /^\/v1\/topics\/([a-zA-Z0-9._-]{1,249})\/records$/;
 
+export function topicOfPath(path: string): string | undefined {
+  return PATH.exec(path)?.[1];
+}
+
 export function topicsApi(modules: ReadModules & WriteModules): DataApi {
   return (path) => {
-    const topic = PATH.exec(path)?.[1];
+    const topic = topicOfPath(path);
     if (topic === undefined) return undefined;
     const methods = new Map<string, DataHandler>([
       ['GET', (call) => readRecords(call, topic, modules)],

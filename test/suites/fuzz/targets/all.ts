@@ -10,6 +10,7 @@ import { hardState, indexFiles, logFiles, metaProperties, startsFile } from './f
 import { formationRequest, formationResponse } from './formation.ts';
 import { historyFile } from './history.ts';
 import { httpEvent, httpRecords, httpReadQuery, streamRequest } from './http-data.ts';
+import { jsonFrames, jsonUrl } from './json-socket.ts';
 import { journalFile } from './journal.ts';
 import { kafkaRequest, kafkaResponse } from './kafka-codec.ts';
 import { kafkaSession, wsSession } from './sessions.ts';
@@ -106,6 +107,8 @@ export const TARGETS: readonly Target[] = [
   commandArguments,
   httpPath,
   httpRecords,
+  jsonFrames,
+  jsonUrl,
   httpReadQuery,
   httpEvent,
   streamRequest,

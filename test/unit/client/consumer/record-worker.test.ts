@@ -60,6 +60,7 @@ it('a failed record is still retried after a log truncation removes only the rec
     },
     {
       finished: nothing,
+      prepare: nothing,
       batchBegins: nothing,
       delayMs: () => 0,
       isUrgent: () => false,

@@ -1,15 +1,18 @@
 import type { Address, Connection, ConnectionHandlers } from '../platform/network.ts';
 
 export interface InProcessConnectionOptions {
-  readonly node: number;
+  /** The broker of a test cluster that this end belongs to. */
+  readonly node?: number;
   readonly remote: Address;
   /**
    * Returns true while the link is cut, in which case no data arrives at this end of the
    * connection.
    */
-  readonly isCut: () => boolean;
+  readonly isCut?: () => boolean;
   /** Called when this end of the connection has closed and has no more data to deliver. */
-  readonly gone: () => void;
+  readonly gone?: () => void;
+  /** Replaces `setImmediate`, for the simulator. */
+  readonly later?: (work: () => void) => unknown;
 }
 
 type Arrival =
@@ -29,7 +32,7 @@ const BUFFERED_BYTES_MAX = 136 * 1024 * 1024;
  * event loop, as from a socket.
  */
 export class InProcessConnection implements Connection {
-  readonly node: number;
+  readonly node: number | undefined;
   readonly remote: Address;
   private peer: InProcessConnection | undefined;
   private handlers: ConnectionHandlers | undefined;
@@ -40,9 +43,11 @@ export class InProcessConnection implements Connection {
   private wantsDrained = false;
   private closeReason: string | undefined;
   private readonly options: InProcessConnectionOptions;
+  private readonly later: (work: () => void) => unknown;
 
   constructor(options: InProcessConnectionOptions) {
     this.options = options;
+    this.later = options.later ?? ((work) => setImmediate(work));
     this.node = options.node;
     this.remote = options.remote;
   }
@@ -109,7 +114,7 @@ export class InProcessConnection implements Connection {
   wake(): void {
     if (this.isWaking || this.arrivals.length === 0) return;
     this.isWaking = true;
-    setImmediate(() => {
+    this.later(() => {
       this.isWaking = false;
       this.deliver();
     });
@@ -130,7 +135,7 @@ export class InProcessConnection implements Connection {
       taken < this.arrivals.length &&
       !this.isPaused &&
       this.handlers !== undefined &&
-      !isCut()
+      !isCut?.()
     ) {
       const arrival = this.arrivals[taken]!;
       taken += 1;
@@ -146,7 +151,7 @@ export class InProcessConnection implements Connection {
   private flowed(): void {
     if (!this.wantsDrained || this.bufferedBytes > LOW_MARK_BYTES) return;
     this.wantsDrained = false;
-    setImmediate(() => {
+    this.later(() => {
       if (this.closeReason === undefined) this.handlers?.drained?.();
     });
   }
@@ -160,13 +165,13 @@ export class InProcessConnection implements Connection {
     this.closeReason ??= reason;
     this.arrivals = [];
     this.arrivedBytes = 0;
-    this.options.gone();
+    this.options.gone?.();
     this.peer?.flowed();
   }
 
   /** Runs in a later turn of the event loop, so that callbacks are never invoked synchronously. */
   private notifyClosed(reason: string): void {
-    setImmediate(() => this.handlers?.closed(reason));
+    this.later(() => this.handlers?.closed(reason));
   }
 }
 

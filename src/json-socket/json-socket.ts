@@ -1,0 +1,286 @@
+/**
+ * One JSON socket: its login, its role and its end. Browsers hide the status of a failed upgrade, so
+ * every mistake is reported afterward, in a frame. Every error ends the socket.
+ *
+ *   opening --logged in, topic found--> open --error, shutdown or close--> ending --> ended
+ */
+import { onAbort } from '../base/abort-signal-listeners.ts';
+import { topicOf } from '../broker/access-control/authorizer-types.ts';
+import { authenticate } from '../gateway/http/identify-client.ts';
+import { checkBrowserRequest } from '../gateway/http/request-handling/browser-policy.ts';
+import { ENDED } from '../gateway/http/request-handling/body-reader.ts';
+import { ClientCall } from '../gateway/http/request-handling/client-call.ts';
+import { STOPPING } from '../gateway/http/request-handling/request-dispatcher.ts';
+import { HttpError } from '../gateway/http/response-builders.ts';
+import {
+  findOrCreateTopic,
+  messageBytesMaxOf,
+} from '../gateway/http/topics/produce-records-handler.ts';
+import { SendQueue } from '../gateway/send-queue.ts';
+import { CLOSE } from '../gateway/websocket-close-codes.ts';
+import {
+  type JsonSocketModules,
+  type JsonUpgrade,
+  TOKEN_PREFIX,
+} from '../gateway/ws/json-upgrade.ts';
+import type { ClientSession } from '../gateway/ws/web-socket-gateway.ts';
+import type { Timer } from '../platform/clock.ts';
+import { ConnectionGuard } from '../platform/connection-guard.ts';
+import type { Logger } from '../platform/logger.ts';
+import { Condition } from '../platform/timers.ts';
+import { EmbeddedClient } from './embedded-client.ts';
+import { errorFrame, failureOf } from './failure.ts';
+import { Member } from './member.ts';
+import { Reader } from './reader.ts';
+import { parseSocketUrl, type SocketRequest } from './requests.ts';
+import type { Role, RoleHost } from './role.ts';
+import type { Holder, SharedMemory } from './shared-memory.ts';
+import { Writer } from './writer.ts';
+
+/** Longer than the wait for a failover, whose error says more. */
+const OPEN_MS_MAX = 30_000;
+const EVICTED = new HttpError(
+  503,
+  'TOO_MUCH_MEMORY',
+  'The JSON sockets of this broker hold too many records, and this one holds the most; connect again, and acknowledge sooner.',
+);
+
+export class JsonSocket implements ClientSession, RoleHost, Holder {
+  readonly guard: ConnectionGuard;
+  readonly memory: SharedMemory;
+  /** Undefined until the client has logged in. */
+  private login: ClientCall | undefined;
+  private readonly modules: JsonSocketModules;
+  private readonly upgrade: JsonUpgrade;
+  private readonly outbox: SendQueue;
+  private readonly room: Condition;
+  private readonly openTimer: Timer;
+  private role: Role | undefined;
+  private state: 'opening' | 'open' | 'ending' | 'ended' = 'opening';
+  /** The socket is paused while it opens, so these are at most what one read has delivered. */
+  private readonly early: Uint8Array[] = [];
+  private isPaused = false;
+  private isGone = false;
+
+  constructor(modules: JsonSocketModules, memory: SharedMemory, upgrade: JsonUpgrade) {
+    const { connection } = upgrade;
+    this.modules = modules;
+    this.memory = memory;
+    this.upgrade = upgrade;
+    this.guard = new ConnectionGuard(modules.logger, connection.remote.host, () =>
+      this.close(new Error('Logged.'), { isLogged: true }),
+    );
+    const clock = this.guard.clock(modules.clock);
+    this.room = new Condition(clock);
+    this.outbox = new SendQueue(connection, clock, modules.limits, {
+      giveUp: (reason) => this.close(new HttpError(503, 'SLOW_READER', `${reason}.`)),
+      tookToSend: (seconds) => modules.meter.tookToSend(seconds),
+    });
+    this.openTimer = clock.setTimer(OPEN_MS_MAX, () =>
+      this.close(new HttpError(504, 'REQUEST_TIMED_OUT', 'The broker could not open the socket.')),
+    );
+    connection.handle(
+      this.guard.handlers({
+        frame: (frame) => this.receive(frame),
+        written: () => this.flowed(() => this.outbox.written()),
+        drained: () => this.flowed(() => this.outbox.drained()),
+        closed: () => this.gone(),
+      }),
+    );
+    this.update();
+    this.run()
+      .catch((error: unknown) => this.fail(error))
+      .catch(this.guard.fail);
+  }
+
+  get call(): ClientCall {
+    return this.login!;
+  }
+
+  get logger(): Logger {
+    return this.modules.logger;
+  }
+
+  get hasRoom(): boolean {
+    return this.isGone || this.outbox.hasCapacityWith(0);
+  }
+
+  roomChanged(): Promise<unknown> {
+    this.outbox.awaitCapacity();
+    return this.room.wait();
+  }
+
+  send(frames: readonly string[]): void {
+    if (!this.isGone && this.state !== 'ended') {
+      this.modules.meter.sent(this.outbox.send(frames.map((frame) => Buffer.from(frame))));
+    }
+    this.update();
+  }
+
+  update(): void {
+    const { state, role, outbox } = this;
+    if (state === 'ended') return;
+    this.memory.hold(this, (role?.heldBytes ?? 0) + outbox.unsentBytes);
+    const shouldPause = state === 'opening' || (state === 'open' && role!.isFull);
+    if (shouldPause && !this.hasRoom) outbox.awaitCapacity();
+    if (shouldPause === this.isPaused || this.state === 'ended') return;
+    this.isPaused = shouldPause;
+    if (shouldPause) this.upgrade.connection.pause();
+    else this.upgrade.connection.resume();
+  }
+
+  fail(error: unknown, isSent = false, ackMsMax = 0): void {
+    if (this.state === 'opening') return this.close(error);
+    if (this.state !== 'open') return;
+    this.state = 'ending';
+    const finished = this.role!.finish(ackMsMax);
+    this.call.abort(error);
+    this.room.notifyAll();
+    this.update();
+    // Closing allows the client only a moment to read what is left.
+    const until = (): boolean => this.isGone || this.outbox.unsentBytes === 0;
+    finished
+      .then(() => this.room.wait({ until, timeoutMs: this.modules.limits.stallMsMax }))
+      .then(() => this.close(error, { isSent }))
+      .catch(this.guard.fail);
+  }
+
+  embed({ isFull = (): boolean => false } = {}): EmbeddedClient {
+    const { modules, call, guard } = this;
+    return new EmbeddedClient({
+      modules,
+      call,
+      guard,
+      isFull,
+      remote: this.upgrade.connection.remote,
+      received: () => this.update(),
+      lost: (error) => this.close(error),
+    });
+  }
+
+  /** A member gets half of the time for its acknowledgements, and the rest for its last commit. */
+  drain(withinMs: number): void {
+    this.fail(STOPPING, false, withinMs / 2);
+  }
+
+  stop(): void {
+    this.close(STOPPING);
+  }
+
+  evict(): void {
+    this.guard.run(() => this.close(EVICTED));
+  }
+
+  private async run(): Promise<void> {
+    const { modules, upgrade, guard } = this;
+    const { request, listener, offers } = upgrade;
+    checkBrowserRequest(request, listener, modules.rejections);
+    const wanted = parseSocketUrl(request.url ?? '', modules.clock.now());
+    const token = offers.find((offer) => offer.startsWith(TOKEN_PREFIX));
+    if (token) request.headers.authorization = `Bearer ${token.slice(TOKEN_PREFIX.length)}`;
+    const principal = await authenticate(
+      request,
+      listener,
+      ', or offer the subprotocols json and bearer.TOKEN',
+    );
+    if (this.state === 'ended') return;
+    const waitForQuota = (timeoutMs: number, signal: AbortSignal): Promise<unknown> =>
+      this.room.wait({ until: () => false, timeoutMs, signal });
+    const call = new ClientCall({ ...modules, waitForQuota }, { listener, guard }, principal);
+    this.login = call;
+    call.endWithLogin();
+    onAbort(
+      call.signal,
+      guard.wrap(() => this.fail(call.signal.reason)),
+    );
+    await this.play(wanted);
+  }
+
+  private async play(wanted: SocketRequest): Promise<void> {
+    const { modules, call } = this;
+    const { topic } = wanted;
+    call.access.check(wanted.kind === 'writer' ? 'write' : 'read', topicOf({ topic }));
+    if (wanted.kind === 'reader') {
+      const reader = new Reader(this, topic, wanted.options, modules);
+      this.open(reader);
+      await reader.run();
+      return this.fail(ENDED);
+    }
+    // A producer would retry an unknown topic in silence.
+    const { partitions } = await findOrCreateTopic(call, topic, modules);
+    const frameBytesMax = await messageBytesMaxOf(topic, modules);
+    call.signal.throwIfAborted();
+    if (wanted.kind === 'member') {
+      const member = new Member(this, wanted);
+      this.open(member);
+      return member.run();
+    }
+    const writer = new Writer(this, { topic, partitionCount: partitions.length, frameBytesMax });
+    this.role = writer;
+    await writer.start();
+    this.open(writer);
+  }
+
+  private open(role: Role): void {
+    if (this.state === 'ended') return;
+    this.role = role;
+    this.state = 'open';
+    this.openTimer.cancel();
+    for (const frame of this.early.splice(0)) this.take(frame);
+    if (this.isGone) this.fail(ENDED);
+    this.update();
+  }
+
+  private receive(frame: Uint8Array): void {
+    this.modules.meter.received(frame.length);
+    if (this.state === 'opening') this.early.push(frame);
+    else if (this.state !== 'ended') this.take(frame);
+  }
+
+  private take(frame: Uint8Array): void {
+    try {
+      this.role!.frame(frame);
+    } catch (error) {
+      this.fail(error);
+    }
+    if (this.role instanceof Writer) this.update();
+  }
+
+  private flowed(notify: () => void): void {
+    notify();
+    if (this.outbox.unsentBytes === 0 || this.isPaused) this.update();
+    if (this.hasRoom) this.room.notifyAll();
+  }
+
+  /** The frames of a client that has closed without waiting for its receipts are still written. */
+  private gone(): void {
+    this.isGone = true;
+    this.outbox.stop();
+    this.room.notifyAll();
+    if (this.state !== 'opening' || this.early.length === 0) this.fail(ENDED);
+  }
+
+  /** `ENDED` is the normal end. */
+  private close(error: unknown, { isSent = false, isLogged = false } = {}): void {
+    if (this.state === 'ended') return;
+    this.state = 'ended';
+    const { modules, outbox } = this;
+    const { connection } = this.upgrade;
+    const { message, code } =
+      error === ENDED ? { message: '', code: CLOSE.normal } : failureOf(error);
+    if (code === CLOSE.serverError && !isLogged) {
+      modules.logger.error('connection-failed', { remote: connection.remote.host, error });
+    }
+    if (!this.isGone) {
+      if (!isSent && error !== ENDED) connection.send([Buffer.from(errorFrame(error))]);
+      modules.meter.ended(code);
+      connection.close(message, code);
+    }
+    outbox.stop();
+    this.openTimer.cancel();
+    this.memory.hold(this, 0);
+    this.login?.finish();
+    this.role?.abort();
+    this.room.notifyAll();
+  }
+}

@@ -1,0 +1,310 @@
+// Goal: a bare WebSocket can write, read and be a member of a group, under the same rules as other
+// clients, and every mistake gets one sentence. Method: real sockets to an in-process cluster.
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { RecordWorker } from '../../../src/client/consumer/record-worker.ts';
+import { CompressionTypes } from '../../../src/client/kafkajs-enums.ts';
+import { PartitionQueue } from '../../../src/client/producer/partition-queue.ts';
+import { startCluster, type TestCluster } from '../../../src/testing/index.ts';
+import { eventually } from '../../support/eventually.ts';
+import { addAcls, nodeOf, startListener } from '../../support/http-data.ts';
+import { endOf, type JsonClient, jsonClient } from '../../support/json-socket.ts';
+import { recordingLogger } from '../../support/recording-logger.ts';
+
+let cluster: TestCluster;
+let topics = 0;
+
+beforeAll(async () => {
+  cluster = await startCluster({ config: { 'auto.create.topics.enable': false } });
+  await addAcls(cluster, 'allow User:a all topic *', 'allow User:a all group *');
+});
+afterAll(() => cluster[Symbol.asyncDispose]());
+
+const range = (end: number): number[] => Array.from({ length: end }, (_, at) => at);
+const valuesOf = ({ frames }: JsonClient): number[] => frames.map(({ value }) => Number(value));
+const urlOf = (topic: string, query = '', base = cluster.urls[0]!): string =>
+  `${base.replace('http:', 'ws:')}/v1/topics/${topic}/records${query}`;
+
+async function newTopic(partitionCount = 1, count = 0, keys = count): Promise<string> {
+  const name = `topic-${(topics += 1)}`;
+  await nodeOf(cluster).broker.createTopic({ name, partitionCount });
+  await cluster.ready(name);
+  await using topic = cluster.kafka().topic(name);
+  if (count > 0)
+    await topic.send(range(count).map((value) => ({ key: `k${value % keys}`, value })));
+  return name;
+}
+
+async function committed(topic: string, groupId = topic): Promise<number[]> {
+  await using admin = cluster.kafka().admin();
+  await admin.connect();
+  const [found] = await admin.fetchOffsets({ groupId, topics: [topic] });
+  return found!.partitions.map(({ offset }) => Number(offset));
+}
+
+describe('a writer', () => {
+  it('gets one receipt for each frame, in order, and a reader gets the same records', async () => {
+    const topic = await newTopic(3);
+    using writer = await jsonClient(urlOf(topic));
+    writer.send('{"id":"a","partition":1,"value":{"n":12345678901234567890},"timestampMs":0}');
+    writer.send({ partition: 1, key: 'k', valueBase64: '/w==', headers: { h: null } });
+    for (const id of range(3000)) writer.send({ id, key: `k${id}`, value: 'x' });
+    await eventually(() => expect(writer.frames).toHaveLength(3002));
+    expect(writer.frames.slice(0, 2)).toEqual([
+      { id: 'a', partition: 1, offset: 0 },
+      { partition: 1, offset: 1 },
+    ]);
+    expect(writer.frames.slice(2).map(({ id }) => id)).toEqual(range(3000));
+
+    using reader = await jsonClient(urlOf(topic, '?since=beginning&until=now'));
+    expect(await endOf(reader)).toBe('1000');
+    expect(reader.frames).toHaveLength(3002);
+    expect(reader.frames.filter(({ partition }) => partition === 1).slice(0, 2)).toMatchObject([
+      { value: '{"n":12345678901234567890}', timestampMs: 0 },
+      { key: 'k', valueBase64: '/w==', headers: [{ key: 'h', value: null }] },
+    ]);
+  });
+
+  it('gets the receipts of earlier frames before an error, and later frames are dropped', async () => {
+    const topic = await newTopic();
+    using writer = await jsonClient(urlOf(topic));
+    for (const frame of [{ value: 'a' }, { id: 2, valeu: 'b' }, { value: 'c' }]) writer.send(frame);
+    expect(await endOf(writer)).toMatch(/^1008 INVALID_RECORD: .*nearest name is "value"/);
+    expect(writer.frames).toMatchObject([{ offset: 0 }, { id: 2 }]);
+    using reader = await jsonClient(urlOf(topic, '?since=beginning&until=now'));
+    await reader.closed;
+    expect(reader.frames).toHaveLength(1);
+  });
+
+  it('that closes without waiting still has its frames written', async () => {
+    const topic = await newTopic();
+    using reader = await jsonClient(urlOf(topic, '?since=beginning'));
+    using writer = await jsonClient(urlOf(topic));
+    writer.send({ value: '7' });
+    writer.socket.close();
+    await eventually(() => expect(valuesOf(reader)).toEqual([7]));
+  });
+
+  it("is neither duplicated nor reordered by a leader's failure, and a member goes on", async () => {
+    const topic = await newTopic();
+    const leader = await cluster.leaderOf(topic);
+    const other = cluster.urls[leader % 3];
+    using writer = await jsonClient(urlOf(topic, '', other));
+    using member = await jsonClient(urlOf(topic, `?group=${topic}`, other), { acks: true });
+    for (const id of range(4000)) writer.send({ id, key: 'k', value: String(id) });
+    await new Promise((resolve) => writer.socket.once('message', resolve));
+    await cluster.kill(leader);
+    await eventually(() => expect(writer.frames).toHaveLength(4000));
+    expect(writer.frames.map(({ offset }) => offset)).toEqual(range(4000));
+    await eventually(() => expect(valuesOf(member)).toEqual(range(4000)));
+    await cluster.restart(leader);
+    await cluster.ready();
+  });
+});
+
+describe('a member', () => {
+  it('has at most its window and one record of each key, and commits what it acknowledges', async () => {
+    const topic = await newTopic(1, 10, 4);
+    using member = await jsonClient(urlOf(topic, `?group=${topic}&window=3`));
+    await eventually(() => expect(valuesOf(member)).toEqual([0, 1, 2]));
+    expect(member.frames[0]).toMatchObject({
+      topic,
+      partition: 0,
+      offset: 0,
+      key: 'k0',
+      headers: [],
+    });
+    member.send({ ack: 'unknown' });
+    member.send({ ack: member.frames[1]!.ack });
+    member.send({ ack: member.frames[2]!.ack });
+    await eventually(() => expect(valuesOf(member)).toEqual([0, 1, 2, 3, 5]));
+    member.send({ ack: member.frames[0]!.ack });
+    member.socket.close();
+    await eventually(async () => expect(await committed(topic)).toEqual([3]));
+
+    using next = await jsonClient(urlOf(topic, `?group=${topic}&window=1`), { acks: true });
+    await eventually(() => expect(valuesOf(next)).toEqual([3, 4, 5, 6, 7, 8, 9]));
+  });
+
+  it('shares a group with the client', async () => {
+    const topic = await newTopic(2);
+    await using kafka = cluster.kafka();
+    const seen: unknown[] = [];
+    await kafka
+      .topic(topic)
+      .consumer({ groupId: topic, heartbeatInterval: 100 })
+      .run(({ value }) => seen.push(value));
+    using member = await jsonClient(urlOf(topic, `?group=${topic}`), { acks: true });
+    let sent = 0;
+    await eventually(async () => {
+      await kafka.topic(topic).send([0, 1].map((partition) => ({ partition, value: sent++ })));
+      expect(member.frames).not.toEqual([]);
+    });
+    const all = () => [...seen, ...valuesOf(member)].map(Number).toSorted((a, b) => a - b);
+    await eventually(() => expect(all()).toEqual(range(sent)));
+  });
+
+  it('that does not acknowledge is told which frame is missing', async () => {
+    const topic = await newTopic(1, 1);
+    await using listener = await startListener(cluster, {});
+    using member = await jsonClient(urlOf(topic, `?group=${topic}`, listener.url));
+    await eventually(() => expect(member.frames).toHaveLength(1));
+    await listener.clock.advance(61_000);
+    expect(await endOf(member)).toMatch(/^1008 ACK_TIMED_OUT: .*\{"ack":"0-0"\}/);
+  });
+
+  it('can acknowledge while its broker stops', async () => {
+    const topic = await newTopic(1, 2);
+    const listener = await startListener(cluster, { limits: { drainMs: 30_000 } });
+    using member = await jsonClient(urlOf(topic, `?group=${topic}&window=1`, listener.url));
+    await eventually(() => expect(member.frames).toHaveLength(1));
+    const stopped = listener.gateway.close();
+    member.send({ ack: member.frames[0]!.ack });
+    expect(await endOf(member)).toMatch(/^1001 BROKER_STOPPING/);
+    await stopped;
+    expect([member.frames.length, await committed(topic)]).toEqual([2, [1]]);
+  });
+
+  it('that holds the most is closed when memory runs out, and others go on', async () => {
+    const [large, small] = [await newTopic(), await newTopic(1, 100)];
+    await using topic = cluster.kafka().topic(large);
+    await topic.send({ value: 'x'.repeat(3_000_000) }, { compression: CompressionTypes.GZIP });
+    const limits = { bytesInFlightOfAllMax: 20_000_000 };
+    await using listener = await startListener(cluster, { limits });
+    const open = (name: string, group: string, acks = false) =>
+      jsonClient(urlOf(name, `?group=${group}`, listener.url), { acks });
+    const silent = await Promise.all(range(6).map((at) => open(large, `silent-${at}`)));
+    expect(await Promise.race(silent.map(endOf))).toMatch(/^1013 TOO_MUCH_MEMORY/);
+    using member = await open(small, small, true);
+    await eventually(() => expect(member.frames).toHaveLength(100));
+    for (const one of silent) one.socket.terminate();
+  });
+});
+
+it.each([
+  ['/', undefined, '1008 NOT_FOUND: For JSON, connect to /v1/topics/TOPIC/records'],
+  ['/v1/topics/nothing/records', undefined, '1008 UNKNOWN_TOPIC_OR_PARTITION'],
+  ['/v1/topics/nothing/records?group=g', undefined, '1008 UNKNOWN_TOPIC_OR_PARTITION'],
+  ['?groupId=g', undefined, '"groupId" is not a query parameter here; use group'],
+  ['?group=', undefined, 'must name a consumer group'],
+  ['?group=g&window=1001', undefined, 'from 1 to 1000'],
+  ['?group=g&since=now', undefined, '"since" is not a query parameter here'],
+  ['?until=now', undefined, 'To read, add "since"'],
+  ['?access_token=secret', undefined, 'A token does not belong in the URL'],
+  ['', 'tea', '1008 INVALID_RECORD: The frame is not a record, such as {"value":"tea"}'],
+  ['', { value: 5 }, 'must be a string, such as "5"'],
+  ['', { id: {}, value: 'a' }, 'its "id" must be a number'],
+  ['', { value: 'a', partition: 9 }, 'has no partition 9'],
+  ['', { value: 'a'.repeat(1_100_000) }, '1008 MESSAGE_TOO_LARGE'],
+  ['', { ack: '0-0' }, 'add ?group=NAME'],
+  ['?group=mistaken', { ack: 5 }, 'A member sends only {"ack":"..."}'],
+  ['?since=now', { ack: '0-0' }, 'only reads'],
+])('the mistake in %j with frame %# gets one sentence', async (where, frame, expected) => {
+  const url = where.startsWith('/') ? cluster.urls[0] + where : urlOf(await newTopic(), where);
+  using client = await jsonClient(url);
+  if (frame !== undefined) client.send(frame);
+  const end = await endOf(client);
+  expect(end).toContain(expected);
+  expect(end).not.toContain('secret');
+});
+
+describe('logins', () => {
+  it('take a token from the header or a subprotocol, which is neither echoed nor logged', async () => {
+    const topic = await newTopic();
+    const { logger, events } = recordingLogger();
+    await using listener = await startListener(cluster, {
+      tokens: { s3cret: { user: 'a' } },
+      logger,
+    });
+    const url = urlOf(topic, '', listener.url);
+    const ways = [
+      { protocols: ['bearer.s3cret', 'json'] },
+      { headers: { Authorization: 'Bearer s3cret' } },
+    ];
+    for (const way of ways) {
+      using writer = await jsonClient(url, way);
+      writer.send({ value: 'a' });
+      await eventually(() => expect(writer.frames).toMatchObject([{ partition: 0 }]));
+      expect(writer.socket.protocol).toBe(way.protocols ? 'json' : '');
+    }
+    expect(await endOf(await jsonClient(url))).toMatch(/^4401 .*bearer\.TOKEN/);
+    const wrong = await jsonClient(url, { protocols: ['json', 'bearer.s3cret2'] });
+    expect(await endOf(wrong)).toMatch(/^4401 SASL_AUTHENTICATION_FAILED/);
+    await expect(jsonClient(url, { protocols: ['bearer.s3cret'] })).rejects.toThrow('404');
+    const foreign = await jsonClient(url, { ...ways[0], headers: { Origin: 'https://a.example' } });
+    expect(await endOf(foreign)).toMatch(/^1008 FORBIDDEN_ORIGIN/);
+    expect(JSON.stringify(events)).toContain('a.example');
+    expect(JSON.stringify(events)).not.toContain('s3cret');
+  });
+
+  it("limit the keys and groups, and end with the token after the member's commit", async () => {
+    const topic = await newTopic(1, 4, 2);
+    const grants = [
+      { operations: ['read', 'write'], topic, key: 'k1' },
+      { operations: ['read'], group: topic },
+    ];
+    const tokens = { t: { user: 'a', grants, lifetimeMs: 9000 } };
+    await using listener = await startListener(cluster, { tokens });
+    const open = (query: string, name = topic) =>
+      jsonClient(urlOf(name, query, listener.url), { protocols: ['json', 'bearer.t'], acks: true });
+    using writer = await open('');
+    for (const key of ['k1', 'k0']) writer.send({ id: key, key, value: '5' });
+    expect(await endOf(writer)).toMatch(/^1008 TOPIC_AUTHORIZATION_FAILED/);
+    expect(writer.frames).toMatchObject([{ id: 'k1', offset: 4 }, { id: 'k0' }]);
+    expect(await endOf(await open('?since=now', await newTopic()))).toMatch(/^1008 TOPIC_AUTH/);
+    expect(await endOf(await open('?group=other'))).toMatch(/^1008 GROUP_AUTHORIZATION_FAILED/);
+    const longer = { t: { ...tokens.t, lifetimeMs: 3_600_000 } };
+    await using patient = await startListener(cluster, { tokens: longer });
+    const url = urlOf(topic, `?group=${topic}`, patient.url);
+    using member = await jsonClient(url, { protocols: ['json', 'bearer.t'], acks: true });
+    await eventually(async () => expect(await committed(topic)).toEqual([5]));
+    expect(valuesOf(member)).toEqual([1, 3, 5]);
+    await patient.clock.advance(3_600_000);
+    expect(await endOf(member)).toMatch(/^4401 .*expired/);
+  });
+
+  it("apply a token's byte rate", async () => {
+    const topic = await newTopic();
+    const grants = [{ operations: ['write'], topic, bytesPerSecond: 100 }];
+    await using listener = await startListener(cluster, { tokens: { t: { user: 'a', grants } } });
+    using writer = await jsonClient(urlOf(topic, '', listener.url), {
+      protocols: ['json', 'bearer.t'],
+    });
+    writer.send({ value: 'x'.repeat(100_000) });
+    await eventually(() => expect(writer.frames).toHaveLength(1));
+    writer.send({ value: 'late' });
+    await eventually(async () => {
+      await listener.clock.advance(10_000);
+      expect(writer.frames).toHaveLength(2);
+    });
+    expect(await endOf(writer)).toMatch(/^1013 THROTTLING_QUOTA_EXCEEDED/);
+  });
+});
+
+it('sockets count against connections.max', async () => {
+  const topic = await newTopic();
+  await using listener = await startListener(cluster, { limits: { connectionsMax: 1 } });
+  using _first = await jsonClient(urlOf(topic, '', listener.url));
+  await expect(jsonClient(urlOf(topic, '', listener.url))).rejects.toThrow('503');
+});
+
+// Vitest fails the run on an unhandled rejection, which would stop a real broker.
+it.each([
+  ['', PartitionQueue.prototype, 'handleResponse'],
+  ['?group=buggy', RecordWorker.prototype, 'finish'],
+  ['?group=buggier', RecordWorker.prototype, 'readMore'],
+])('a bug in the client of %j ends only its socket (%#)', async (query, target, method) => {
+  const topic = await newTopic(1, 1);
+  const { logger, events } = recordingLogger();
+  await using listener = await startListener(cluster, { logger });
+  using other = await jsonClient(urlOf(topic, '?since=beginning', listener.url));
+  using _ = vi
+    .spyOn(target as never as Record<string, () => void>, method)
+    .mockImplementation(() => {
+      throw new TypeError('A bug.');
+    });
+  using client = await jsonClient(urlOf(topic, query, listener.url), { acks: true });
+  if (query === '') client.send({ value: '1' });
+  expect(await endOf(client)).toMatch(/^1011 UNKNOWN_SERVER_ERROR: an internal error/);
+  expect(JSON.stringify(events)).toContain('connection-failed');
+  expect(other.socket.readyState).toBe(other.socket.OPEN);
+});
