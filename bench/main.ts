@@ -16,12 +16,13 @@ const SCENARIOS: Readonly<Record<string, string>> = {
   compaction: 'whether compaction keeps up, and what it adds to latency',
   cores: 'several brokers per machine',
   'fan-out': 'pushes to many WebSocket subscribers',
+  'json-socket': 'JSON over a bare WebSocket, compared with the client',
   queue: 'job queues, compared with BullMQ',
   'queue-neighbours': 'how a busy queue slows down offset commits',
   'start-cluster': 'the startup of a test cluster, and the time to the first record',
   streams: 'durable streams',
   tls: 'the cost of TLS',
-  'typed-topic': "a typed topic's loop, compared with eachMessage",
+  'typed-topic': 'the consumers of a typed topic, compared with eachMessage',
 };
 
 const MICRO = readdirSync(new URL('micro/', import.meta.url)).flatMap(

@@ -1,13 +1,20 @@
 // Goal: whatever users do with the public API, every acknowledged record ends up handled, listed as a
 // dead letter, deleted on request or reported as lost, and the effects of a key stay in order.
-// Method: random sequences of sends, consumers of every form, queue workers, closes, crashes, trims,
-// dead-letter commands, quotas and broker kills, over slow links. ACCOUNTING_SEEDS=1..500 runs more
-// seeds.
+// Method: random sequences of sends, consumers of every form, JSON sockets, queue workers, closes,
+// crashes, trims, dead-letter commands, quotas and broker kills, over slow links.
+// ACCOUNTING_SEEDS=1..500 runs more seeds.
 import { expect, it } from 'vitest';
 import type { Admin, Kafka } from '../../../src/client/index.ts';
 import { simulate } from '../../../src/testing/index.ts';
 import type { SimulatedCluster } from '../../../src/testing/simulated-cluster.ts';
-import { Application, ENDINGS, FORMS, type Shop } from '../../support/accounting/applications.ts';
+import {
+  Application,
+  ENDINGS,
+  FORMS,
+  type Member,
+  type Shop,
+} from '../../support/accounting/applications.ts';
+import { JsonMember, writeJson } from '../../support/accounting/json-clients.ts';
 import { Ledger, type Order } from '../../support/accounting/ledger.ts';
 
 const [FIRST = 1, LAST = 6] = process.env['ACCOUNTING_SEEDS']?.split('..').map(Number) ?? [];
@@ -25,7 +32,7 @@ class Scenario {
   private readonly kafka: Kafka;
   private readonly admin: Admin;
   private readonly topics;
-  private readonly members: Application[] = [];
+  private readonly members: Member[] = [];
   private readonly workers: Application[] = [];
   private readonly sends: Promise<unknown>[] = [];
   private nextId = 0;
@@ -54,13 +61,15 @@ class Scenario {
     await this.setQuota();
     await this.admin.connect();
     // The group starts at the end, so the first member must have its start offsets.
-    members.push(new Application(shop, 'run'));
+    const first = new Application(shop, 'run');
+    members.push(first);
     workers.push(new Application(shop, 'worker'));
-    await Promise.all([...members, ...workers].map(({ started }) => started));
+    await Promise.all([first, ...workers].map(({ started }) => started));
     members.push(this.newMember());
     const steps = this.steps();
     for (let step = 0; step < STEPS; step += 1) {
       this.send(this.pick(['orders', 'orders', 'jobs']));
+      if (step % 3 === 0) this.sendJson(`socket${step}`);
       await cluster.sleep(cluster.random.integer(0, 1500));
       await this.pick(steps)();
     }
@@ -100,8 +109,14 @@ class Scenario {
     }
   }
 
+  private sendJson(key: string): void {
+    const length = this.cluster.random.integer(1, 12);
+    const orders = Array.from({ length }, () => ({ id: (this.nextId += 1) }));
+    this.sends.push(writeJson(this.shop, key, orders));
+  }
+
   /** As in a deployment, the successor may start before the old process has ended. */
-  private async replace(all: Application[], create: () => Application): Promise<void> {
+  private async replace(all: Member[], create: () => Member): Promise<void> {
     const [old] = all.splice(this.cluster.random.integer(0, all.length - 1), 1);
     const ended = old!.end(this.pick(ENDINGS));
     if (this.pick([true, false])) await ended;
@@ -201,7 +216,10 @@ class Scenario {
     return Boolean(this.shop.options.deadLetters ?? this.shop.options.retryLater);
   }
 
-  private newMember(): Application {
+  /** A JSON member does not read retry topics, so only groups without them have such members. */
+  private newMember(): Member {
+    const mayBeJson = !this.shop.options.retryLater;
+    if (mayBeJson && this.pick([true, false, false])) return new JsonMember(this.shop);
     return new Application(this.shop, this.pick(FORMS));
   }
 

@@ -12,6 +12,7 @@ import { showExactlyOnce } from './exactly-once/show.ts';
 import { showGroup } from './group.ts';
 import { showIdleConnections } from './idle-connections.ts';
 import { showIdleConsumers } from './idle-consumers.ts';
+import { showJsonMembers } from './json-members.ts';
 import { showKafkaFailover } from './kafka-failover.ts';
 import { showKafkaGroup } from './kafka-group.ts';
 import { showKafkaIdempotent } from './kafka-idempotent.ts';
@@ -56,6 +57,7 @@ const ITEMS: Readonly<Record<string, Item>> = {
   console: showConsole,
   'slow-subscriber': showSlowSubscriber,
   'slow-consumers': showSlowConsumers,
+  'json-members': showJsonMembers,
   unauthenticated: showUnauthenticated,
   disconnects: showDisconnects,
   group: showGroup,

@@ -15,7 +15,7 @@ export interface Shop {
   readonly jobs: Ledger;
   readonly options: Pick<TopicConsumerOptions, 'groupProtocol' | 'deadLetters' | 'retryLater'>;
   /** The member that is handling each key. */
-  readonly handling: Map<string, Application>;
+  readonly handling: Map<string, Pick<Member, 'hasCrashed'>>;
   /** Each record fails by chance at most once. */
   readonly failedOnce: Set<number>;
   /** Errors that ended a consumer or a worker. */
@@ -25,7 +25,13 @@ export interface Shop {
 
 const SLOW_HANDLER_MS = 4000;
 
-export class Application {
+/** A process that handles records. */
+export interface Member {
+  readonly hasCrashed: boolean;
+  end(how: Ending): Promise<void>;
+}
+
+export class Application implements Member {
   /** Resolves when the application has joined its group. */
   readonly started: Promise<void>;
   private readonly shop: Shop;
@@ -33,7 +39,7 @@ export class Application {
   private readonly topic;
   private readonly stop = new AbortController();
   private isClosing = false;
-  private hasCrashed = false;
+  hasCrashed = false;
 
   constructor(shop: Shop, form: Form | 'worker') {
     this.shop = shop;
