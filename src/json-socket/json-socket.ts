@@ -23,7 +23,7 @@ import {
   type JsonUpgrade,
   TOKEN_PREFIX,
 } from '../gateway/ws/json-upgrade.ts';
-import type { ClientSession } from '../gateway/ws/web-socket-gateway.ts';
+import type { ClientSession } from '../gateway/ws/client-session.ts';
 import type { Timer } from '../platform/clock.ts';
 import { ConnectionGuard } from '../platform/connection-guard.ts';
 import type { Logger } from '../platform/logger.ts';

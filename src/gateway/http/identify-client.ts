@@ -4,7 +4,7 @@ import { initialPrincipal, type Principal } from '../../model/principal.ts';
 import { isHostAllowed } from '../allowed-origins.ts';
 import type { RejectionLog } from '../rejection-log.ts';
 import { howToLogIn, isBrowser, principalOf } from '../authenticate-http-request.ts';
-import type { ListenerContext } from '../ws/web-socket-gateway.ts';
+import type { ListenerContext } from '../ws/client-session.ts';
 import { HttpError } from './response-builders.ts';
 
 /** Throws an HttpError if the Host header suggests DNS rebinding. */

@@ -41,9 +41,9 @@ import {
   WebSocketGateway,
   type GatewayLimits,
   type GatewayModules,
-  type ListenerContext,
   type KafkaOverWebSocket,
 } from '../ws/web-socket-gateway.ts';
+import type { ListenerContext } from '../ws/client-session.ts';
 import type { LoadJsonSockets } from '../ws/json-upgrade.ts';
 import { SESSION_LIMITS, type SessionLimits } from '../ws/limits.ts';
 import { ByteBudget } from '../byte-budget.ts';

@@ -7,7 +7,7 @@ import type { Random } from '../../platform/random.ts';
 import type { RejectionLog } from '../rejection-log.ts';
 import type { SessionConnection } from '../session-connection-type.ts';
 import type { SessionModules } from './session.ts';
-import type { ClientSession, ListenerContext } from './web-socket-gateway.ts';
+import type { ClientSession, ListenerContext } from './client-session.ts';
 import { WsConnection } from './ws-connection.ts';
 
 export const JSON_SUBPROTOCOL = 'json';

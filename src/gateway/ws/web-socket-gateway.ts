@@ -12,10 +12,9 @@ import type { Timer } from '../../platform/clock.ts';
 import { socketGuard, type ConnectionGuard } from '../../platform/connection-guard.ts';
 import { SUBPROTOCOL } from '../../protocol/client-frame.ts';
 import { BROKER_PARAMETER, KAFKA_SUBPROTOCOL } from '../../protocol/kafka/web-socket-constants.ts';
-import type { ClientRoute } from '../advertised-broker-addresses.ts';
 import { AddressLimits, type AddressLimitsOptions } from '../address-limits.ts';
 import { mayConnect } from '../allowed-origins.ts';
-import { challengesOf, principalOf, type LoginPolicy } from '../authenticate-http-request.ts';
+import { challengesOf, principalOf } from '../authenticate-http-request.ts';
 import type { RejectionLog } from '../rejection-log.ts';
 import { Allowance, SUBSCRIPTIONS_OF_ALL_MAX } from './limits.ts';
 import { CLOSE } from '../websocket-close-codes.ts';
@@ -32,6 +31,7 @@ import {
   type LoadJsonSockets,
   TextConnection,
 } from './json-upgrade.ts';
+import type { ClientSession, ListenerContext } from './client-session.ts';
 import { ServerConnection } from './server-connection.ts';
 import type { WsConnection } from './ws-connection.ts';
 
@@ -62,15 +62,6 @@ export const GATEWAY_LIMITS: GatewayLimits = {
   drainMs: SETTINGS['websocket.drain.ms'].default,
   subscriptionsOfAllMax: SUBSCRIPTIONS_OF_ALL_MAX,
 };
-
-/** The operations that the gateway calls on a client's session, mainly at shutdown. */
-export interface ClientSession {
-  /** Finishes the requests in flight, and then closes the connection. */
-  drain(withinMs: number): void;
-  stop(): void;
-  /** Called for each part of a large message from the client, except the last. */
-  busy?(): void;
-}
 
 /** Accepts clients of the `kafka` subprotocol. */
 export interface KafkaOverWebSocket {
@@ -130,16 +121,6 @@ const READ_RATE_MIN = 8;
 const READ_MS_MAX = 300_000;
 /** A smaller read from the socket could be a pong instead of part of a message. */
 const PART_BYTES_MIN = 256;
-
-/**
- * Describes how a client connected: the listener with its login rules, and the URL path prefix if
- * the client came through a proxy.
- */
-export type ListenerContext = LoginPolicy &
-  ClientRoute & {
-    /** The user that the client's certificate names. */
-    readonly certifiedName?: string | undefined;
-  };
 
 type Rejection = readonly [status: number, sentence: string];
 

@@ -12,7 +12,7 @@ import { TestAuthority } from '../../support/certificates.ts';
 import { chromiumPath } from '../../support/chromium.ts';
 import { codeBlocks } from '../../support/code-blocks.ts';
 import { eventually } from '../../support/eventually.ts';
-import { startListener } from '../../support/http-data.ts';
+import { addAcls, startListener } from '../../support/http-data.ts';
 import { jsonClient } from '../../support/json-socket.ts';
 
 /** Another Python may come first in the path, but only this one has Debian's packages. */
@@ -20,10 +20,6 @@ const PYTHON = '/usr/bin/python3';
 const hasPython = spawnSync(PYTHON, ['-c', 'import websocket']).status === 0;
 const BLOCKS = codeBlocks(readFileSync(join(ROOT, 'docs/guides/json-socket.md'), 'utf8'));
 const PATH = '/v1/topics/orders/records';
-const GRANTS = [
-  { operations: ['read', 'write'], topic: 'orders' },
-  { operations: ['read'], group: 'kitchen' },
-];
 
 function example(containing: string, url: string): string {
   const { code } = BLOCKS.find((block) => block.code.includes(containing))!;
@@ -59,10 +55,15 @@ it.runIf(chromiumPath).each(['cookie', 'token'])(
   'a page writes, reads and commits over TLS, with a %s',
   async (login) => {
     await using cluster = await startCluster({ brokers: 1, topics: { orders: 1 } });
+    await addAcls(
+      cluster,
+      'allow User:page all topic orders',
+      'allow User:page read group kitchen',
+    );
     const { certificate, key } = new TestAuthority().issue('server');
     const tls = { options: { cert: certificate, key }, guard: () => {}, userOf: () => undefined };
     await using listener = await startListener(cluster, {
-      tokens: { secret: { user: 'page', grants: GRANTS } },
+      tokens: { secret: { user: 'page' } },
       listeners: [{ host: '127.0.0.1', port: 0, protocol: 'SASL_SSL', tls }],
     });
     const browser = await chromium.launch({

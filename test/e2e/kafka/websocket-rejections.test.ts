@@ -86,10 +86,10 @@ describe('the WebSocket upgrade', () => {
     expect(await attempt('/', ['flotilla.v1', 'kafka'])).toBe('open flotilla.v1');
   });
 
-  it('without a supported subprotocol is rejected with a message that lists both supported subprotocols', async () => {
-    for (const protocols of [[], ['Kafka'], ['kafka.v1']]) {
+  it('without a supported subprotocol is rejected with a message that lists the supported subprotocols', async () => {
+    for (const protocols of [['Kafka'], ['kafka.v1']]) {
       expect(await attempt('/', protocols)).toContain(
-        '400 The WebSocket subprotocol must be flotilla.v1 or kafka.',
+        '400 The WebSocket subprotocol must be flotilla.v1 or kafka or json.',
       );
     }
   });

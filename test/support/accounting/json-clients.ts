@@ -4,7 +4,7 @@
  */
 import type { IncomingMessage } from 'node:http';
 import { RejectionLog } from '../../../src/gateway/rejection-log.ts';
-import type { ListenerContext } from '../../../src/gateway/ws/web-socket-gateway.ts';
+import type { ListenerContext } from '../../../src/gateway/ws/client-session.ts';
 import { jsonSockets } from '../../../src/json-socket/json-sockets.ts';
 import { SILENT_LOGGER } from '../../../src/platform/logger.ts';
 import type { Connection } from '../../../src/platform/network.ts';

@@ -197,7 +197,7 @@ describe('a connection', () => {
     const gateway = await start();
     const socket = await openWithHandshake(gateway);
     socket.send('{"produce":{}}');
-    expect(await closing(socket)).toEqual([1003, expect.stringContaining('text frames')]);
+    expect(await closing(socket)).toEqual([1003, expect.stringContaining('for JSON')]);
     await expectServes(gateway);
   });
 

@@ -9,8 +9,8 @@ import {
   GATEWAY_LIMITS,
   WebSocketGateway,
   type GatewayModules,
-  type ListenerContext,
 } from '../../../src/gateway/ws/web-socket-gateway.ts';
+import type { ListenerContext } from '../../../src/gateway/ws/client-session.ts';
 import { SLICE_PUSHES } from '../../../src/gateway/ws/fan-out.ts';
 import { ServerConnection } from '../../../src/gateway/ws/server-connection.ts';
 import { WsConnection } from '../../../src/gateway/ws/ws-connection.ts';

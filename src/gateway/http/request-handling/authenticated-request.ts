@@ -8,7 +8,7 @@ import type { Principal } from '../../../model/principal.ts';
 import { abortable } from '../../../platform/timers.ts';
 import type { Timer } from '../../../platform/clock.ts';
 import type { ConnectionGuard } from '../../../platform/connection-guard.ts';
-import type { ListenerContext } from '../../ws/web-socket-gateway.ts';
+import type { ListenerContext } from '../../ws/client-session.ts';
 import type { HttpHeaders } from '../response-builders.ts';
 import { browserHeaders, CACHE_CONTROL } from './browser-policy.ts';
 import { ENDED, type BodyReader } from './body-reader.ts';

@@ -10,7 +10,7 @@ import type { Principal } from '../../../model/principal.ts';
 import type { Clock } from '../../../platform/clock.ts';
 import type { ConnectionGuard } from '../../../platform/connection-guard.ts';
 import { SessionAccess } from '../../session-access.ts';
-import type { ListenerContext } from '../../ws/web-socket-gateway.ts';
+import type { ListenerContext } from '../../ws/client-session.ts';
 import { ENDED } from './body-reader.ts';
 import { RequestQuota, type QuotaModules } from './request-quota.ts';
 

@@ -3,7 +3,7 @@
 import * as v from 'valibot';
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
-import type { StandardSchema, Topic } from '../../../../src/client/index.ts';
+import type { Topic } from '../../../../src/client/index.ts';
 import type { Kafka } from '../../../../src/client/kafka.ts';
 import { simulate } from '../../../../src/testing/index.ts';
 
