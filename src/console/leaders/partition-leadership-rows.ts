@@ -4,6 +4,7 @@
  */
 import type { LeaderMap, LeaderRow, TopicLeaders } from '../../api/views/partition-leader-map.ts';
 import { internalTopicsLast } from '../../model/topic-partition.ts';
+import type { ClusterView } from '../response-types.ts';
 
 export interface MapRow {
   readonly topic: string;
@@ -77,18 +78,43 @@ export function matching(rows: readonly MapRow[], { topic, broker }: MapFilter):
   );
 }
 
-export function brokersOf(rows: readonly MapRow[]): number[] {
-  const brokers = new Set<number>();
-  for (const { replicas } of rows) for (const id of replicas) brokers.add(id);
-  return [...brokers].toSorted((a, b) => a - b);
+export interface MapBroker {
+  readonly id: number;
+  /** Why the broker is not expected to lead anything. */
+  readonly status: 'down' | 'draining' | undefined;
 }
 
-/** True for changes worth highlighting. Lag is ignored, because it changes constantly. */
-export function hasChanged(before: MapRow, { leader, term, replicas, inSync }: MapRow): boolean {
-  return (
-    before.leader !== leader ||
-    before.term !== term ||
-    String(before.replicas) !== String(replicas) ||
-    String(before.inSync) !== String(inSync)
-  );
+/** Includes the registered brokers that have no replicas, because they affect the balance. */
+export function brokersOf(
+  rows: readonly MapRow[],
+  registered: readonly Pick<
+    ClusterView['brokers'][number],
+    'nodeId' | 'isConnected' | 'isDraining'
+  >[],
+): MapBroker[] {
+  const statuses = new Map<number, MapBroker['status']>();
+  for (const { replicas, leader } of rows) {
+    for (const id of replicas) statuses.set(id, undefined);
+    if (leader !== null) statuses.set(leader, undefined);
+  }
+  for (const { nodeId, isConnected, isDraining } of registered) {
+    if (isConnected) statuses.set(nodeId, isDraining ? 'draining' : undefined);
+    else statuses.set(nodeId, 'down');
+  }
+  return Array.from(statuses, ([id, status]) => ({ id, status })).toSorted((a, b) => a.id - b.id);
+}
+
+export function nameOf({ topic, partition }: MapRow): string {
+  return `${topic}/${partition}`;
+}
+
+/** Groups rows by a key, in the order in which the keys first appear. */
+export function groupBy<Row, Key>(rows: Iterable<Row>, keyOf: (row: Row) => Key): Map<Key, Row[]> {
+  const groups = new Map<Key, Row[]>();
+  for (const row of rows) {
+    const key = keyOf(row);
+    if (!groups.has(key)) groups.set(key, []);
+    groups.get(key)!.push(row);
+  }
+  return groups;
 }

@@ -5,11 +5,15 @@ import { countOf } from '../../base/format-units.ts';
 import { Badge, type Tone } from '../components/badge.tsx';
 import { Empty, Show } from '../components/states.tsx';
 import { Table, type Column } from '../components/table.tsx';
-import { MapCanvas } from '../leaders/leadership-map-canvas.tsx';
+import { now } from '../components/time.tsx';
+import { LeaderChanges, type Changes } from '../leaders/leader-changes.ts';
+import { LeaderMatrix } from '../leaders/leader-matrix.tsx';
+import { Summary } from '../leaders/summary.tsx';
 import {
   brokersOf,
   isIn,
   matching,
+  nameOf,
   rowsOf,
   STATES,
   stateOf,
@@ -17,11 +21,16 @@ import {
   type MapState,
 } from '../leaders/partition-leadership-rows.ts';
 import { useView } from '../broker-client/use-api-subscription.ts';
+import type { ClusterView } from '../response-types.ts';
 import { href, parameter, setParameter } from '../router.ts';
 import { count } from '../format-values.ts';
 import '../leaders/leaders.css';
 
-const LABELS: Readonly<Record<MapState, string>> = {
+const FILTERS = [...STATES, 'changed'] as const;
+type Filter = (typeof FILTERS)[number];
+
+const LABELS: Readonly<Record<Filter, string>> = {
+  changed: 'New leader',
   'no-leader': 'No leader',
   'under-replicated': 'Under-replicated',
   moving: 'Moving',
@@ -42,13 +51,17 @@ export function Leaders() {
 function LeadershipMap({ map }: { readonly map: LeaderMap }) {
   const topic = parameter('topic') ?? '';
   const broker = Number(parameter('broker')) || undefined;
-  const state = STATES.find((one) => one === parameter('state'));
+  const state = FILTERS.find((one) => one === parameter('state'));
   const all = useMemo(() => rowsOf(map), [map]);
-  const brokers = useMemo(() => brokersOf(all), [all]);
+  const registered = useView<ClusterView>('/v1/cluster').value.value?.brokers;
+  const brokers = useMemo(() => brokersOf(all, registered ?? []), [all, registered]);
+  const history = useMemo(() => new LeaderChanges(), []);
+  const changes = useMemo(() => history.update(all, Date.now()), [all]);
+  const recent = history.recent(now.value);
   const named = useMemo(() => matching(all, { topic, broker }), [all, topic, broker]);
   const shown = useMemo(
-    () => (state === undefined ? named : named.filter((row) => isIn(state, row))),
-    [named, state],
+    () => (state === undefined ? named : select(named, state, recent)),
+    [named, state, recent],
   );
   if (all.length === 0) {
     return (
@@ -60,6 +73,7 @@ function LeadershipMap({ map }: { readonly map: LeaderMap }) {
   return (
     <section class="leaders">
       <h1>Leadership map</h1>
+      <Summary rows={all} brokers={brokers} changes={changes} />
       <div class="map-filters">
         <input
           type="search"
@@ -74,20 +88,20 @@ function LeadershipMap({ map }: { readonly map: LeaderMap }) {
           onChange={({ currentTarget: { value } }) => setParameter('broker', value || undefined)}
         >
           <option value="">All brokers</option>
-          {brokers.map((id) => (
+          {brokers.map(({ id }) => (
             <option key={id} value={id}>
               Broker {id}
             </option>
           ))}
         </select>
-        <States rows={named} chosen={state} />
+        <States rows={named} recent={recent} chosen={state} />
       </div>
-      <MapCanvas rows={shown} brokers={brokers} />
+      {shown.length > 0 && <LeaderMatrix rows={shown} brokers={brokers} recent={recent} />}
       <Table
         label="Partitions"
         rows={shown}
         columns={COLUMNS}
-        keyOf={({ topic: name, partition }) => `${name}/${partition}`}
+        keyOf={nameOf}
         hrefOf={({ topic: name, partition }) => href`/topics/${name}/${partition}`}
         empty="No partitions match the filters."
       />
@@ -99,16 +113,24 @@ function LeadershipMap({ map }: { readonly map: LeaderMap }) {
   );
 }
 
+function select(rows: readonly MapRow[], filter: Filter, recent: Changes): MapRow[] {
+  return rows.filter((row) =>
+    filter === 'changed' ? row.leader !== null && recent.has(nameOf(row)) : isIn(filter, row),
+  );
+}
+
 function States({
   rows,
+  recent,
   chosen,
 }: {
   readonly rows: readonly MapRow[];
-  readonly chosen: MapState | undefined;
+  readonly recent: Changes;
+  readonly chosen: Filter | undefined;
 }) {
   const counts = useMemo(
-    () => STATES.map((state) => [state, rows.filter((row) => isIn(state, row)).length] as const),
-    [rows],
+    () => FILTERS.map((state) => [state, select(rows, state, recent).length] as const),
+    [rows, recent],
   );
   return (
     <div class="map-states" role="group" aria-label="Filter by state">
@@ -135,8 +157,8 @@ function States({
 }
 
 const COLUMNS: readonly Column<MapRow>[] = [
-  { title: 'Partition', value: ({ topic, partition }) => `${topic}/${partition}`, weight: 4.6 },
-  { title: 'Leader', value: ({ leader }) => leader, isNumber: true, weight: 1.5 },
+  { title: 'Partition', value: nameOf, weight: 4.6 },
+  { title: 'Leader', value: ({ leader }) => leader, isNumber: true, weight: 1.8 },
   { title: 'Epoch', value: ({ term }) => term, isNumber: true, isExtra: true },
   {
     title: 'Followers',
