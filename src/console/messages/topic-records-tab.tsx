@@ -27,6 +27,8 @@ import { viewErrorOf } from './view-error.ts';
 import { whenConnected } from './when-connected.ts';
 
 const END: Position = { kind: 'end' };
+/** The URL parameters whose controls a phone hides behind the Options button. */
+const OPTIONS = ['at', 'columns', 'partition', 'order'];
 
 interface MessagesProps extends ProduceTarget {
   /** The current end offset of each partition. Null if it is unknown. */
@@ -43,6 +45,8 @@ export function Messages({ topic, partitionCount, allowed, endOffsets }: Message
   const columns = useSignal<readonly FieldColumn[]>([]);
   const columnsError = useSignal<string | undefined>(undefined);
   const search = useSignal<Search | undefined>(undefined);
+  /** On a phone, only the search field is shown until the user asks for the other controls. */
+  const areToolsOpen = useSignal(false);
   // Track only the URL parameters that define the search. Opening a record changes the URL too, but
   // that must not restart the search.
   const wanted = useComputed(() =>
@@ -81,10 +85,19 @@ export function Messages({ topic, partitionCount, allowed, endOffsets }: Message
     ({ partition, at }) => at < (endOffsets[partition] ?? Infinity),
   );
   const isNewestFirst = parameter('order') !== 'oldest';
+  const optionCount = OPTIONS.filter((name) => parameter(name) !== undefined).length;
   return (
     <div class="messages">
-      <div class="message-tools">
+      <div class={areToolsOpen.value ? 'message-tools open' : 'message-tools'}>
         <FilterField error={filterError.value} />
+        <button
+          type="button"
+          class="button tools-toggle"
+          aria-expanded={areToolsOpen.value}
+          onClick={() => (areToolsOpen.value = !areToolsOpen.value)}
+        >
+          Options{optionCount > 0 && ` (${optionCount})`}
+        </button>
         <ParameterField
           name="at"
           label="Jump to an offset or a time"

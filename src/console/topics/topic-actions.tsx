@@ -1,6 +1,6 @@
 /** The actions that apply to a whole topic. */
 import { useSignal } from '@preact/signals';
-import { Button } from '../components/button.tsx';
+import { Menu } from '../components/menu.tsx';
 import { blockedReason, type BlockedReason } from '../broker-client/permission-denied-reasons.ts';
 import { AddPartitions } from './add-partitions.tsx';
 import { contentsOf } from './contents.ts';
@@ -16,19 +16,29 @@ export function TopicActions({ topic }: { readonly topic: TopicView }) {
   const whyBlocked = (operation: string) => blockedReason(operation, `topic ${name}`, allowed);
   const onClose = (): void => void (open.value = undefined);
   return (
-    <div class="topic-actions">
-      <Button whyNot={whyBlocked('alter')} onClick={() => (open.value = 'add-partitions')}>
-        Add partitions
-      </Button>
-      <Button
-        whyNot={whyBlocked('delete') ?? compactedReason(topic)}
-        onClick={() => (open.value = 'empty')}
-      >
-        Empty
-      </Button>
-      <Button kind="danger" whyNot={whyBlocked('delete')} onClick={() => (open.value = 'delete')}>
-        Delete
-      </Button>
+    <div>
+      <Menu
+        label="Actions"
+        items={[
+          {
+            label: 'Add partitions',
+            whyNot: whyBlocked('alter'),
+            onSelect: () => (open.value = 'add-partitions'),
+          },
+          {
+            label: 'Empty topic',
+            isDestructive: true,
+            whyNot: whyBlocked('delete') ?? compactedReason(topic),
+            onSelect: () => (open.value = 'empty'),
+          },
+          {
+            label: 'Delete topic',
+            isDestructive: true,
+            whyNot: whyBlocked('delete'),
+            onSelect: () => (open.value = 'delete'),
+          },
+        ]}
+      />
       {open.value === 'add-partitions' && (
         <AddPartitions topic={name} partitionCount={partitions.length} onClose={onClose} />
       )}

@@ -78,6 +78,19 @@ export const cases: ConsoleCases = (rig) => {
     ]);
   });
 
+  it('a phone shows the first record in the upper half of the screen, and the other controls on request', async () => {
+    await write(1, { value: 'tea' });
+    const page = await open('/topics/orders');
+    await page.setViewportSize({ width: 360, height: 800 });
+    const record = await page.locator('.message-table tbody').first().boundingBox();
+    expect(record!.y).toBeLessThan(400);
+    expect(await page.getByRole('combobox', { name: 'Order' }).isVisible()).toBe(false);
+    await page.getByRole('button', { name: 'Options' }).click();
+    await page.getByRole('combobox', { name: 'Order' }).selectOption('oldest');
+    await page.getByRole('button', { name: 'Options (1)' }).click();
+    await rig().check(page);
+  });
+
   it('the console adds partitions to a topic, lists the groups that read the topic, deletes its records, and deletes the topic', async () => {
     await write(0, { value: 'a' }, { value: 'b' });
     const member = { groupId: 'billing', generationId: -1, memberId: '' };
@@ -85,7 +98,18 @@ export const cases: ConsoleCases = (rig) => {
     await persistently(() => client.group({ kind: 'commit-offsets', ...member, offsets }), sleep);
     const page = await open('/topics/orders');
     await page.getByText(/read by billing/).waitFor();
-    await page.getByRole('button', { name: 'Add partitions' }).click();
+    const actions = page.getByRole('button', { name: 'Actions' });
+    const choose = async (name: string): Promise<void> => {
+      await actions.click();
+      await page.getByRole('button', { name }).click();
+    };
+    await actions.press('Enter');
+    await rig().check(page);
+    await page.keyboard.press('Tab');
+    await page.keyboard.press('Escape');
+    await page.getByRole('button', { name: 'Delete topic' }).waitFor({ state: 'detached' });
+    expect(await page.locator(':focus').innerText()).toBe('Actions');
+    await choose('Add partitions');
     await page.getByRole('spinbutton', { name: 'Total partitions' }).fill('3');
     await page.getByRole('button', { name: 'Add 1 partition' }).click();
     await page.getByText(/· 3 partitions/).waitFor();
@@ -93,7 +117,7 @@ export const cases: ConsoleCases = (rig) => {
     await page.getByRole('gridcell', { name: 'billing' }).waitFor();
     await rig().check(page);
 
-    await page.getByRole('button', { name: 'Empty' }).click();
+    await choose('Empty topic');
     await page.getByText(/^Group billing reads it, and has not read \d records? yet/).waitFor();
     await page.getByRole('button', { name: /^Delete \d records$/ }).click();
     await page.getByText(/^0 records/).waitFor();
@@ -102,7 +126,7 @@ export const cases: ConsoleCases = (rig) => {
       offset: 2,
     });
 
-    await page.getByRole('button', { name: 'Delete', exact: true }).click();
+    await choose('Delete topic');
     await page
       .getByText('No consumer group reads it.')
       .or(page.getByText('Group billing'))
@@ -110,7 +134,7 @@ export const cases: ConsoleCases = (rig) => {
     await rig().check(page);
     // Pressing Enter right away must not delete anything.
     await page.keyboard.press('Enter');
-    await page.getByRole('button', { name: 'Delete', exact: true }).click();
+    await choose('Delete topic');
     await page.getByRole('button', { name: 'Delete the topic' }).click();
     await page.getByText('There are no topics yet.').waitFor();
   });
@@ -211,7 +235,8 @@ export const cases: ConsoleCases = (rig) => {
       },
     ]);
     const page = await rig().open('/topics/orders', { url: strict.url });
-    await page.getByRole('button', { name: 'Delete', exact: true }).press('Enter');
+    await page.getByRole('button', { name: 'Actions' }).press('Enter');
+    await page.getByRole('button', { name: 'Delete topic' }).press('Enter');
     await page.getByText('npx flotilla acl add User:ANONYMOUS delete topic orders').waitFor();
     await rig().check(page);
     await page.evaluate('location.hash = "/access"');
