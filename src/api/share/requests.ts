@@ -6,6 +6,8 @@
  * The group coordinator tracks the members and stores the delivery progress. The partition leader
  * hands out the records. An error for the whole request is thrown as a BrokerError, and an error
  * for one partition is returned with that partition.
+ *
+ * protocol/share.proto documents the fields that have the same name there.
  */
 import type { ErrorName } from '../../model/errors.ts';
 import type { Uuid } from '../../model/ids.ts';
@@ -87,9 +89,6 @@ export interface TopicShare {
  */
 export interface HeartbeatRequest extends ShareMember {
   readonly kind: 'heartbeat';
-  /**
-   * The member's current epoch, or 0 to join and -1 to leave. Leaving does not release any records.
-   */
   readonly memberEpoch: number;
   /**
    * The subscribed topics, which need not exist yet. Required for a join, and otherwise undefined
@@ -99,20 +98,8 @@ export interface HeartbeatRequest extends ShareMember {
   readonly rackId?: string | undefined;
   readonly clientId: string;
   readonly clientHost: string;
-  /**
-   * If true, the group starts at the earliest offset when it first subscribes to a topic. The group
-   * config share.auto.offset.reset takes precedence if it is set.
-   */
   readonly fromBeginning?: boolean | undefined;
-  /**
-   * If true, the member is assigned all partitions of its topics instead of a subset. Flotilla's
-   * own share consumer sets this, because it fetches from whole topics.
-   */
   readonly takesAll?: boolean | undefined;
-  /**
-   * Set if the group has a rate limit that all members share. The member then asks the coordinator
-   * for permits to start processing records.
-   */
   readonly permits?: PermitsWanted | undefined;
 }
 
@@ -120,12 +107,7 @@ export interface HeartbeatResponse {
   readonly kind: 'heartbeat';
   readonly memberEpoch: number;
   readonly heartbeatIntervalMs: number;
-  /** The member's new assignment. Undefined if the assignment has not changed. */
   readonly assignment?: readonly TopicShare[] | undefined;
-  /**
-   * How many records the group's rate limit allows this member to start processing. Older brokers
-   * omit this field.
-   */
   readonly permits?: Permits | undefined;
 }
 
@@ -138,7 +120,6 @@ export interface DescribeRequest {
 export interface DescribeResponse {
   readonly kind: 'describe';
   readonly state: 'Empty' | 'Stable';
-  /** The group epoch, which also serves as the assignment epoch. */
   readonly groupEpoch: number;
   readonly members: readonly MemberDescription[];
   /**
@@ -165,7 +146,6 @@ export interface MemberDescription {
 export interface OffsetsRequest {
   readonly kind: 'offsets';
   readonly groupId: string;
-  /** If true, also asks the partition leaders which members hold which records. */
   readonly withRecords?: boolean | undefined;
 }
 
@@ -176,32 +156,13 @@ export interface OffsetsResponse {
 
 export interface PartitionProgress extends TopicPartition {
   readonly topicId: Uuid;
-  /**
-   * The offset of the first unfinished record. Undefined if no member has fetched from the
-   * partition yet.
-   */
   readonly startOffset?: number | undefined;
-  /** The offset at which new deliveries continue. No record at or after it has been delivered. */
   readonly nextOffset?: number | undefined;
-  /** How many records before `nextOffset` are not finished. */
   readonly unfinished: number;
-  /**
-   * The number of unfinished records plus the offsets from `nextOffset` to the end of the log.
-   * Undefined if the leader did not respond.
-   */
   readonly lag?: number | undefined;
-  /** The first few ranges of unfinished records. Set only if the request has `withRecords`. */
   readonly records?: readonly UnfinishedRecords[] | undefined;
-  /**
-   * A sentence that explains why the partition is blocked. Set only if the request has
-   * `withRecords`.
-   */
   readonly obstacle?: string | undefined;
   readonly removed?: Removed | undefined;
-  /**
-   * True if the topic is compacted, in which case a record disappears once a later record has the
-   * same key.
-   */
   readonly isCompacted?: boolean | undefined;
 }
 
@@ -232,15 +193,10 @@ export type RecordState = (typeof RECORD_STATES)[number];
 
 export interface UnfinishedRecords extends OffsetRange {
   readonly state: RecordState;
-  /** The number of delivery attempts, including the one in progress. */
   readonly attempts: number;
-  /** The member that has acquired the records. */
   readonly memberId?: string | undefined;
-  /** The time left until the record lock expires or the retry delay ends. */
   readonly leftMs?: number | undefined;
-  /** How long the member has held the first of these records. */
   readonly heldMs?: number | undefined;
-  /** Why the last attempt failed. */
   readonly reason?: string | undefined;
 }
 
@@ -292,50 +248,16 @@ export interface FetchRequest extends ShareMember {
    * them, and waits for unknown topics and leaderless partitions.
    */
   readonly topics?: readonly string[] | undefined;
-  /**
-   * The partitions to fetch from. Clients that find the leaders themselves set this instead of
-   * `topics`. If any of these partitions has an error, the fetch stops waiting for records.
-   */
   readonly partitions?: readonly SharedPartition[] | undefined;
   readonly recordsMax: number;
-  /**
-   * How many extra records to prefetch beyond `recordsMax`. Older brokers ignore this field.
-   *
-   * If the member dies, each prefetched record loses a delivery attempt even though it was never
-   * processed. To limit that harm, the broker adds extra records only if every record in the
-   * response is on its first attempt.
-   */
   readonly aheadMax?: number | undefined;
-  /**
-   * The sequence number of this fetch. A member numbers its fetches across all its connections,
-   * starting at 1.
-   */
   readonly fetchNumber?: number | undefined;
-  /**
-   * Set if the member has received no response to its earlier fetches from this number on. Their
-   * records are released without counting an attempt. Older brokers ignore this field.
-   */
   readonly firstLostFetch?: number | undefined;
-  /**
-   * If true, the fetch skips records of open and aborted transactions, unless the group sets
-   * share.isolation.level. Older brokers ignore this field.
-   */
   readonly prefersCommitted?: boolean | undefined;
-  /**
-   * True if the member's locks must survive a lost connection or a leader change. The broker
-   * persists such locks, and keeps them valid for LOCK_GRACE_MS after either event. In return, the
-   * member renews them every few seconds. Older brokers ignore this field.
-   */
   readonly keepsLocks?: boolean | undefined;
-  /** If true, the response may exceed `recordsMax` in order to end at a batch boundary. */
   readonly takesWholeBatches?: boolean | undefined;
-  /** The size limit of the response. The first batch is returned even if it exceeds the limit. */
   readonly bytesMax: number;
   readonly waitMsMax: number;
-  /**
-   * How long the acquired records stay locked. Defaults to the group's
-   * share.record.lock.duration.ms.
-   */
   readonly lockMs?: number | undefined;
 }
 
@@ -364,18 +286,8 @@ export interface OffsetRange {
 }
 
 export interface AcquiredRecords extends OffsetRange {
-  /** The number of this delivery attempt, starting at 1. Kafka calls it the delivery count. */
   readonly attempt: number;
-  /**
-   * True if this is the record's last delivery attempt, and the record is suspected of crashing its
-   * consumers.
-   *
-   * A member that fetches with the `keepsLocks` option must not process any other record at the
-   * same time. It must also renew the lock just before it starts on this record. The broker counts
-   * the attempt only when it receives that renewal.
-   */
   readonly isSuspect?: boolean | undefined;
-  /** True if the previous attempt ended without an acknowledgement. */
   readonly wasAbandoned?: boolean | undefined;
 }
 
@@ -387,37 +299,11 @@ export const ACKNOWLEDGE_TYPES = ['gap', 'accept', 'release', 'reject', 'renew']
 export type AcknowledgeType = (typeof ACKNOWLEDGE_TYPES)[number];
 
 export interface Acknowledgement extends OffsetRange {
-  /** The acknowledgement types: either one for the whole range, or one per offset. */
   readonly types: readonly AcknowledgeType[];
-  /**
-   * Applies to `release` acknowledgements. The records are not redelivered until this many
-   * milliseconds have passed.
-   */
   readonly afterMs?: number | undefined;
-  /**
-   * Applies to `release` acknowledgements. True if the records were never passed to a handler. The
-   * broker then does not count the delivery as an attempt, although older brokers still do.
-   */
   readonly isUnstarted?: boolean | undefined;
-  /**
-   * Applies to `release` acknowledgements. If true, the records are not redelivered until `afterMs`
-   * has passed, and the delivery does not count as an attempt. Older brokers count it anyway.
-   */
   readonly isPostponed?: boolean | undefined;
-  /**
-   * The `fetchNumber` of the latest fetch to which this acknowledgement applies. It keeps a delayed
-   * acknowledgement from affecting a later delivery of the same record.
-   *
-   * Suppose that this field is 5, but the member has acquired the record again in fetch 6. If
-   * `isUnstarted` is set, the broker skips that record. Otherwise, it rejects the request.
-   *
-   * Older brokers ignore this field unless `isUnstarted` is set.
-   */
   readonly upToFetch?: number | undefined;
-  /**
-   * Applies to `release` and `reject` acknowledgements, and says why processing failed. The reason
-   * is shown to operators and stored in the dead letter.
-   */
   readonly reason?: string | undefined;
 }
 
@@ -458,10 +344,6 @@ export interface AcknowledgeResponse {
  */
 export interface ReleaseRequest extends ShareMember {
   readonly kind: 'release';
-  /**
-   * True if the member has discarded the response to its last fetch without processing it. That
-   * fetch then does not count as a delivery attempt for its records.
-   */
   readonly ignoresLastFetch?: boolean | undefined;
 }
 

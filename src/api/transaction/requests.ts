@@ -1,6 +1,8 @@
 /**
  * The transaction requests of producers, operators and brokers, and their responses, independent of
  * any wire format. codec.ts encodes them. A rejected request throws a BrokerError.
+ *
+ * protocol/transaction.proto documents the fields that have the same name there.
  */
 import type { ErrorName } from '../../model/errors.ts';
 import type { PartitionId, TopicPartition } from '../../model/topic-partition.ts';
@@ -43,15 +45,7 @@ export interface InitRequest {
   readonly kind: 'init';
   readonly transactionalId: string;
   readonly timeoutMs: number;
-  /**
-   * The producer's current id and epoch. An existing producer sends them to bump its own epoch
-   * (KIP-360). The request is rejected if another producer has taken over the transactional id.
-   */
   readonly current?: ProducerIdentity;
-  /**
-   * A random number above 0 that identifies a producer without `current`. A second request with the
-   * same token is a retry, and fences nobody.
-   */
   readonly token?: number;
 }
 
@@ -62,23 +56,13 @@ export interface InitRequest {
 export interface AddRequest extends TransactionalProducer {
   readonly kind: 'add';
   readonly partitions: readonly TopicPartition[];
-  /** The consumer group whose offsets this transaction will commit, if any. */
   readonly groupId?: string;
 }
 
 export interface EndRequest extends TransactionalProducer {
   readonly kind: 'end';
   readonly outcome: TransactionOutcome;
-  /**
-   * If true, the next transaction gets a new producer epoch (KIP-890), so that a delayed request of
-   * this transaction cannot become part of the next one.
-   */
   readonly raisesEpoch: boolean;
-  /**
-   * Identifies the transaction to end, if known. The coordinator numbers the transactions of each
-   * transactional id consecutively. If a later transaction has already begun, the request fails
-   * with TRANSACTION_ABORTABLE.
-   */
   readonly transactionNumber?: number | undefined;
 }
 
@@ -95,9 +79,7 @@ export interface DescribeRequest {
 
 export interface ListRequest {
   readonly kind: 'list';
-  /** Lists only the transactions in these states. An empty list matches all states. */
   readonly phases: readonly TransactionPhase[];
-  /** Lists only the transactions of these producers. An empty list matches all producers. */
   readonly producerIds: readonly number[];
 }
 
@@ -107,11 +89,6 @@ export interface ListRequest {
  */
 export interface AbortHangingRequest extends TopicPartition, ProducerIdentity {
   readonly kind: 'abort-hanging';
-  /**
-   * The coordinator epoch to write into the abort marker. Kafka's tools set this field. The abort
-   * is rejected if the producer's last marker in the partition has a higher epoch. Defaults to the
-   * epoch of that last marker.
-   */
   readonly coordinatorEpoch?: number;
 }
 
@@ -139,22 +116,13 @@ export interface TransactionListing {
   readonly transactionalId: string;
   readonly producerId: number;
   readonly phase: TransactionPhase;
-  /** How long the transaction has been open. Undefined if none is open. */
   readonly openMs?: number;
 }
 
 export interface TransactionDescription extends TransactionListing {
   readonly producerEpoch: number;
   readonly timeoutMs: number;
-  /**
-   * The start time of the open transaction, or of the most recent one if none is open. Undefined if
-   * no transaction has been started.
-   */
   readonly startedMs?: number;
-  /**
-   * The partitions in the transaction. While the transaction is ending, this lists only those that
-   * still lack their commit or abort marker.
-   */
   readonly partitions: readonly TopicPartition[];
 }
 
