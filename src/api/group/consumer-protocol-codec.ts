@@ -100,6 +100,9 @@ function topicFromWire(wire: WireTopic): AssignedTopic {
 }
 
 function topicIdOf(value: Maybe<string>): Uuid {
-  if (!/^[\w-]{22}$/.test(value ?? '')) throw new MalformedBytes('a topic id is not an id');
-  return value as Uuid;
+  const id = value ?? '';
+  if (/^[\w-]{22}$/.test(id)) return id as Uuid;
+  throw new MalformedBytes(
+    `topic_id must be the topic's 22-character id from the assignment, not ${JSON.stringify(id.slice(0, 100))}`,
+  );
 }

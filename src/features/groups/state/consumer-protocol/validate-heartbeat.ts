@@ -46,12 +46,12 @@ export function checkHeartbeat(request: ConsumerHeartbeatRequest, settings: Grou
   }
 }
 
-function checkJoin(request: ConsumerHeartbeatRequest): void {
-  if (!isFull(request)) {
-    throw invalid(
-      'A join needs a rebalance timeout, topics or a regex, and an empty list of owned partitions.',
-    );
+function checkJoin({ rebalanceTimeoutMs, topics, regex, owned }: ConsumerHeartbeatRequest): void {
+  if (rebalanceTimeoutMs === undefined) throw invalid('A join needs a rebalance timeout.');
+  if ((topics ?? regex) === undefined) throw invalid('A join needs topics or a regex.');
+  if (owned === undefined) {
+    throw invalid('A join needs the list of owned partitions to be present and empty.');
   }
-  if (request.owned!.some(({ partitions }) => partitions.length > 0))
+  if (owned.some(({ partitions }) => partitions.length > 0))
     throw invalid('A member that joins must own no partitions.');
 }
