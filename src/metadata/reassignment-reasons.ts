@@ -3,7 +3,8 @@
  *
  * The reason also shows who chose the target brokers (see `isPlanned`). If the cluster chose them,
  * it can replace a target broker that dies. If an operator or a tool chose them, they are never
- * replaced, because the exact placement might matter.
+ * replaced, because the exact placement might matter. The reasons are stored in the metadata, so
+ * test/golden/released-names.txt pins them.
  */
 import type { NodeId } from '../model/ids.ts';
 

@@ -1,8 +1,5 @@
 import { BrokerError } from './errors.ts';
-
-/** Older clients recognize a quota error by these exact texts in its message. */
-const PRODUCER_QUOTA_MARK = '(producer_byte_rate)';
-const CONSUMER_QUOTA_MARK = '(consumer_byte_rate)';
+import { CONSUMER_QUOTA_MARK, PRODUCER_QUOTA_MARK } from './parsed-messages.ts';
 
 export type ByteRate = 'producer_byte_rate' | 'consumer_byte_rate';
 

@@ -33,6 +33,7 @@ import {
   NOT_FORMATTED,
   type EmptyBrokerModules,
 } from './formation-listener.ts';
+import { WIPED } from '../../model/parsed-messages.ts';
 
 const RETRY_MS = 250;
 const SILENT_VOTER_TIMEOUT_MS = 30_000;
@@ -42,12 +43,6 @@ const SILENT_VOTER_TIMEOUT_MS = 30_000;
  * exists.
  */
 const MEMBER_MEMORY_MS = 15_000;
-/**
- * A voter rejects a broker whose data directory differs from the one that it remembers, and the
- * error message contains this text. Released versions send no error code for this case, so the text
- * is the only way to recognize it.
- */
-const WIPED = 'wiped or replaced';
 const ADVICE =
   'Start this broker with FLOTILLA_SEEDS, or with "npx flotilla broker join", so that it joins under a new id. If a majority of the brokers has lost its data for good, continue with the remaining brokers: npx flotilla cluster recover';
 

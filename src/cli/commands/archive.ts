@@ -11,6 +11,7 @@ import {
 } from '../../broker/admin-operation-registry.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
+import { UNKNOWN_KIND } from '../../model/parsed-messages.ts';
 import type { ObjectStore } from '../../platform/object-store.ts';
 import { parseTopicPartition } from '../option-value-parsers.ts';
 import { purgeArchive } from '../archive-purge.ts';
@@ -284,7 +285,7 @@ async function reset(
 /** The first error comes from an older leader, and the second from an older gateway. */
 function isFromOlderBroker(error: unknown): boolean {
   if (!(error instanceof BrokerError)) return false;
-  return error.errorName === 'UNSUPPORTED_VERSION' || error.message.includes('of an unknown kind');
+  return error.errorName === 'UNSUPPORTED_VERSION' || error.message.includes(UNKNOWN_KIND);
 }
 
 async function purge(

@@ -30,6 +30,12 @@ import {
   type TransactionsView,
 } from '../../broker/diagnostics/health/list-open-transactions.ts';
 import { adviceFor } from '../../broker/diagnostics/health/transaction-advice.ts';
+import {
+  clockReasonPrefix,
+  faultReasonPrefix,
+  MISSING_REPLICA,
+  MISSING_REPLICAS,
+} from '../../model/parsed-messages.ts';
 
 const RESPONSE_MS_MAX = 5000;
 const CONCURRENT_REQUESTS_MAX = 16;
@@ -209,16 +215,16 @@ function isExplained({ name, broker, finding }: Check, { away, reasons }: KnownC
     case 'health':
       // Treat a "missing replica" failure as a duplicate. It is caused by a problem with a broker,
       // and the health report already lists that problem.
-      return / missing (?:its replica|their replicas) on broker /.test(finding);
+      return finding.includes(MISSING_REPLICA) || finding.includes(MISSING_REPLICAS);
     case 'websocket':
     case 'kafka-port':
       return broker !== undefined && away.includes(broker);
     case 'ready':
       return reasons.length > 0;
     case 'clock':
-      return isReported(`The clock of broker ${broker} `);
+      return broker !== undefined && isReported(clockReasonPrefix(broker));
     case 'disk-space':
-      return isReported(`Broker ${broker}, `, ' disk ');
+      return broker !== undefined && isReported(faultReasonPrefix(broker), ' disk ');
     case 'settings':
       return isReported(finding.slice(0, finding.indexOf(' ')));
     default:

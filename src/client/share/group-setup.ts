@@ -4,6 +4,7 @@
  */
 import { deadLetterTopicConfigs } from '../../model/dead-letter-topic.ts';
 import type { GroupConfigEntry } from '../../model/group-configs.ts';
+import { NO_SUCH_TOPIC } from '../../model/parsed-messages.ts';
 import { largestBatchOf } from '../admin/largest-batch.ts';
 import { changeGroupConfigs, groupEntries } from '../admin/group-configs.ts';
 import { createTopics } from '../admin/topics.ts';
@@ -97,7 +98,7 @@ async function lacksTopic(change: Promise<void>): Promise<boolean> {
     await change;
     return false;
   } catch (error) {
-    if (typeOf(error) === 'INVALID_CONFIG' && /There is no topic/.test(String(error))) return true;
+    if (typeOf(error) === 'INVALID_CONFIG' && String(error).includes(NO_SUCH_TOPIC)) return true;
     throw error;
   }
 }

@@ -3,6 +3,7 @@ import { shellOperand } from '../../../base/shell-quoting.ts';
 import { countOf, showCount, showDuration } from '../../../base/format-units.ts';
 import { createDeadLetterTopic } from '../../../model/dead-letter-topic.ts';
 import { showTopicPartition, type TopicPartition } from '../../../model/topic-partition.ts';
+import { DEAD_LETTERS_OF, RECORD_LOCKS_LIMIT } from '../../../model/parsed-messages.ts';
 import type { UnfinishedRecords } from '../../../api/share/requests.ts';
 import {
   memberAt,
@@ -30,11 +31,11 @@ const FAILURES_MIN = 2;
  */
 const HOLDERS_MAX = 5;
 /**
- * Leaders report why delivery is blocked as free text (share/share-partition.ts). These patterns
+ * Leaders report why delivery is blocked as free text (share/share-partition.ts). These functions
  * classify that text.
  */
-const LETTERS_FAIL = /^Dead letters of /;
-const LOCKS_TAKEN = /share\.partition\.max\.record\.locks/;
+const isLetterFailure = (obstacle: string): boolean => obstacle.startsWith(DEAD_LETTERS_OF);
+const isLockLimit = (obstacle: string): boolean => obstacle.includes(RECORD_LOCKS_LIMIT);
 
 export function explainRecords(view: GroupView): Finding[] {
   const ranges = view.partitions.flatMap(rangesOf);
@@ -59,12 +60,15 @@ function failuresOf({ state, attempts }: UnfinishedRecords): number {
   return state === 'acquired' ? attempts - 1 : attempts;
 }
 
-function heldUpBy({ partitions }: GroupView, what: RegExp): PartitionView[] {
-  return partitions.filter(({ delivery }) => what.test(delivery?.obstacle ?? ''));
+function heldUpBy(
+  { partitions }: GroupView,
+  matches: (obstacle: string) => boolean,
+): PartitionView[] {
+  return partitions.filter(({ delivery }) => matches(delivery?.obstacle ?? ''));
 }
 
 function blockedLetters(view: GroupView): Finding[] {
-  const blocked = heldUpBy(view, LETTERS_FAIL);
+  const blocked = heldUpBy(view, isLetterFailure);
   if (blocked.length === 0) return [];
   const partitions = blocked.map(showTopicPartition);
   const waiting = recordsIn(blocked.flatMap(rangesOf).filter(({ state }) => state === 'archiving'));
@@ -85,7 +89,7 @@ function blockedLetters(view: GroupView): Finding[] {
 function otherBlocker({ partitions: all }: GroupView): Finding[] {
   const held = all.filter(({ delivery, fault }) => {
     const obstacle = fault === undefined ? delivery?.obstacle : undefined;
-    return obstacle !== undefined && !LETTERS_FAIL.test(obstacle) && !LOCKS_TAKEN.test(obstacle);
+    return obstacle !== undefined && !isLetterFailure(obstacle) && !isLockLimit(obstacle);
   });
   if (held.length === 0) return [];
   const partitions = held.map(showTopicPartition);
@@ -107,7 +111,7 @@ function otherBlocker({ partitions: all }: GroupView): Finding[] {
  * throughput.
  */
 function locksTaken(view: GroupView): Finding[] {
-  const full = heldUpBy(view, LOCKS_TAKEN);
+  const full = heldUpBy(view, isLockLimit);
   if (full.length === 0) return [];
   const partitions = full.map(showTopicPartition);
   const ranges = full.flatMap(rangesOf);

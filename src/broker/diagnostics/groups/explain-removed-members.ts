@@ -3,7 +3,11 @@
  * what the events show. A closed connection means that the process exited. Missing heartbeats on an
  * open connection can mean either a network failure or a blocking handler.
  */
-import { CONSUMER_FAILED } from '../../../model/leave-reasons.ts';
+import {
+  CONSUMER_FAILED,
+  GIVE_PARTITIONS_BACK,
+  MEMBER_LEFT,
+} from '../../../model/leave-reasons.ts';
 import type { BrokerEvent, Leadership } from '../../../api/views/history.ts';
 import { showDuration } from '../../../base/format-units.ts';
 import { explainTakeover } from './explain-coordinator-failover.ts';
@@ -104,7 +108,7 @@ function explainLoss(loss: Loss, context: LossContext): Finding {
     case 'session':
       return { ...about, ...explainSilence(loss, who, context) };
     case 'rejoin':
-      if (reason.includes('give partitions back')) {
+      if (reason.includes(GIVE_PARTITIONS_BACK)) {
         return {
           ...about,
           kind: 'handler-slow',
@@ -141,7 +145,7 @@ interface Leaving {
 }
 
 function explainLeaving({ who, at, reason, isMissed }: Leaving): Omit<Finding, 'atMs'> {
-  const given = reason.replace(/^it left(: )?/, '');
+  const given = reason.replace(new RegExp(`^${MEMBER_LEFT}(: )?`), '');
   const givenReason = given === '' ? '' : ` Its reason: ${given.replace(/\.$/, '')}.`;
   if (given.startsWith(CONSUMER_FAILED)) {
     return {

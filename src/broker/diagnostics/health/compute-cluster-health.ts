@@ -11,6 +11,7 @@ import {
   showTopicPartition,
   type TopicPartition,
 } from '../../../model/topic-partition.ts';
+import { clockReasonPrefix, faultReasonPrefix } from '../../../model/parsed-messages.ts';
 import type { MultiRaftHost } from '../../../host/multi-raft-host.ts';
 import type { MetadataImage } from '../../../metadata/metadata-image.ts';
 import type { Growth } from '../../../metadata/internal-topic-growth.ts';
@@ -221,7 +222,7 @@ async function reasonsOf(
 }
 
 function faultReason(nodeId: NodeId, { partition, reason }: LeaderBlocker): Reason {
-  const text = `Broker ${nodeId}, ${partition}: ${reason.replace(/\.$/, '')}.`;
+  const text = `${faultReasonPrefix(nodeId)}${partition}: ${reason.replace(/\.$/, '')}.`;
   return includesAdvice(reason)
     ? { text }
     : { text, command: `npx flotilla raft describe ${shellOperand(partition)}` };
@@ -352,7 +353,7 @@ export function clockReasons(ahead: ReadonlyMap<NodeId, number>): Reason[] {
     return [
       {
         text:
-          `The clock of broker ${nodeId} is ${how} that of broker ${usual}, but retention, tokens and certificates need the right time; ` +
+          `${clockReasonPrefix(nodeId)}is ${how} that of broker ${usual}, but retention, tokens and certificates need the right time; ` +
           'synchronize both machines with the same NTP servers.',
       },
     ];

@@ -8,6 +8,7 @@ import {
   showTopicPartition,
   type TopicPartition,
 } from '../../../model/topic-partition.ts';
+import { MISSING_REPLICA, MISSING_REPLICAS } from '../../../model/parsed-messages.ts';
 import type { ReplicaDescription } from '../../../api/broker-api.ts';
 import { showPartitions } from '../../../api/views/group-diagnostic-finding.ts';
 import { progressOfMove } from '../../../cluster/reassignments/reassignment-progress.ts';
@@ -67,8 +68,8 @@ export async function underReplicated(
     }
   }
   const together = Array.from(byBrokers, ([brokers, found]): Reason => {
-    const lack = found.length === 1 ? 'is missing its replica' : 'are missing their replicas';
-    return { text: `${named(found)} ${lack} on broker ${brokers}.` };
+    const lack = found.length === 1 ? MISSING_REPLICA : MISSING_REPLICAS;
+    return { text: `${named(found)} ${lack}${brokers}.` };
   });
   const shown = single.slice(0, Math.max(0, shownMax - together.length));
   const reasons = [...together, ...(await Promise.all(shown.map((one) => moves.reasonOf(one))))];

@@ -1,4 +1,5 @@
 import { BrokerError, type ErrorName } from '../../../model/errors.ts';
+import { MEMBER_LEFT } from '../../../model/leave-reasons.ts';
 import type { Group } from './group.ts';
 import { because } from './join-group.ts';
 import { rebalance, removeMember } from './rebalance.ts';
@@ -66,7 +67,7 @@ function leave(step: CoordinatorStep, group: Group, leaving: Leaving): ErrorName
         ? group.staticMember(groupInstanceId)
         : group.existingMember(leaving);
     if (current === undefined) return 'UNKNOWN_MEMBER_ID';
-    const why = `it left${because(leaving)}`;
+    const why = `${MEMBER_LEFT}${because(leaving)}`;
     removeMember(step, group, current, { loss: 'left', why });
     return undefined;
   } catch (error) {

@@ -7,6 +7,7 @@
  * when to rejoin.
  */
 import { BrokerError, type ErrorName } from '../../../../model/errors.ts';
+import { MEMBER_LEFT } from '../../../../model/leave-reasons.ts';
 import { because, issueMemberId } from '../join-group.ts';
 import type {
   HeartbeatRequest,
@@ -168,7 +169,7 @@ function leave(
       : group.byInstance.get(groupInstanceId);
   if (member === undefined) return 'UNKNOWN_MEMBER_ID';
   if (memberId !== '' && memberId !== member.memberId) return 'FENCED_INSTANCE_ID';
-  remove(step, group, member, { loss: 'left', why: `it left${because(leaving)}` });
+  remove(step, group, member, { loss: 'left', why: `${MEMBER_LEFT}${because(leaving)}` });
   return undefined;
 }
 

@@ -3,6 +3,7 @@
  * partitions that it owns, or leaves.
  */
 import { BrokerError } from '../../../../model/errors.ts';
+import { MEMBER_LEFT } from '../../../../model/leave-reasons.ts';
 import type { ConsumerHeartbeatRequest } from '../../../../api/group/requests.ts';
 import type { CoordinatorStep } from '../coordinator-step.ts';
 import { invalid } from '../validate-requests.ts';
@@ -222,7 +223,7 @@ function leave(step: CoordinatorStep, request: GuardedHeartbeat, token: number):
       revoking: NO_GRANTS,
     });
   } else {
-    remove(step, group, member, { loss: 'left', why: `it left${because(request)}` });
+    remove(step, group, member, { loss: 'left', why: `${MEMBER_LEFT}${because(request)}` });
     afterLoss(step, group, 'a member left');
   }
   step.answer(token, { kind: 'consumer-heartbeat', memberId, memberEpoch, heartbeatIntervalMs: 0 });

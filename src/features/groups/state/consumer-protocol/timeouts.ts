@@ -12,6 +12,7 @@ import { releaseDue } from './long-poll-heartbeats.ts';
 import { remove } from './membership.ts';
 import { resolveSome, searchAllSoon } from './resolve-regex-subscriptions.ts';
 import { assignIfDue } from './target-assignment.ts';
+import { GIVE_PARTITIONS_BACK } from '../../../../model/leave-reasons.ts';
 
 export function wakeConsumers(step: CoordinatorStep, group: ConsumerGroup): void {
   group.wakeAtMs = Number.POSITIVE_INFINITY;
@@ -60,7 +61,7 @@ function missedDeadline(
   if (awaited === undefined || awaited.byMs > step.nowMs) return undefined;
   if (awaited.kind === 'sync')
     return { loss: 'sync', why: 'it joined but did not fetch its assignment' };
-  const what = awaited.kind === 'join' ? 'rejoin' : 'give partitions back';
+  const what = awaited.kind === 'join' ? 'rejoin' : GIVE_PARTITIONS_BACK;
   const why = `it did not ${what} within ${profile.rebalanceTimeoutMs} ms: its handler may take longer than max.poll.interval`;
   return { loss: 'rejoin', why };
 }
