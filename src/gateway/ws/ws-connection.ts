@@ -24,10 +24,10 @@ const HIGH_MARK_BYTES = 8 * 1024 * KIB;
 const LOW_MARK_BYTES = HIGH_MARK_BYTES / 2;
 /**
  * The high and low limits for the number of frames in the send queue. They are the byte limits
- * divided by 8 KiB, because even a 20-byte frame can keep 8 KiB in memory. A small frame is a slice
- * of a shared 8 KiB block, and prevents the whole block from being freed.
+ * divided by the size of Node's buffer pool, which depends on its version. Even a 20-byte frame is
+ * a slice of a pooled block, and prevents the whole block from being freed.
  */
-const HIGH_MARK_FRAMES = HIGH_MARK_BYTES / (8 * KIB);
+const HIGH_MARK_FRAMES = HIGH_MARK_BYTES / Buffer.poolSize;
 const LOW_MARK_FRAMES = HIGH_MARK_FRAMES / 2;
 /**
  * A batch of at least this size is sent as a separate WebSocket fragment, which avoids a copy. A

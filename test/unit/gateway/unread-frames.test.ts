@@ -63,7 +63,7 @@ async function connect() {
   const answerWhile = async (mayProceed: () => boolean): Promise<void> => {
     for (let sent = 0; sent < 5000 && mayProceed(); sent += 1) {
       answer();
-      for (let other = 0; other < 3; other += 1) Buffer.allocUnsafe(3000);
+      for (let other = 0; other < 3; other += 1) Buffer.allocUnsafe(Buffer.poolSize * 0.375);
       await nextTurn();
     }
   };
@@ -89,7 +89,7 @@ test('the gateway leaves send buffer space for responses, even if thousands of s
   const { outbox, answer } = await connect();
   for (let pushed = 0; pushed < 3000 && outbox.hasCapacityWith(0); pushed += 1) answer();
   await nextTurn();
-  for (let sent = 0; sent < 512; sent += 1) answer();
+  for (let sent = 0; sent < (4 * MIB) / Buffer.poolSize; sent += 1) answer();
   expect([outbox.hasCapacityWith(0), outbox.isCongested]).toEqual([false, false]);
   answer();
   expect(outbox.isCongested).toBe(true);
