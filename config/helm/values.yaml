@@ -60,6 +60,7 @@ spread:
   nodes: ScheduleAnyway
 nodeSelector: {}
 tolerations: []
+podLabels: {}
 podAnnotations: {}
 priorityClassName: ''
 

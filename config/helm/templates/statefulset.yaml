@@ -14,7 +14,8 @@ spec:
     matchLabels: {{- include "flotilla.brokerLabels" . | nindent 6 }}
   template:
     metadata:
-      labels: {{- include "flotilla.brokerLabels" . | nindent 8 }}
+      {{- /* The chart's own labels win, because the selectors depend on them. */}}
+      labels: {{- merge (include "flotilla.brokerLabels" . | fromYaml) (.Values.podLabels | default dict) | toYaml | nindent 8 }}
       annotations:
         {{- include "flotilla.files" . | nindent 8 }}
         {{- with .Values.podAnnotations }}

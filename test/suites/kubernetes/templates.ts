@@ -6,7 +6,9 @@ import { parseAllDocuments } from 'yaml';
 interface Manifest {
   readonly kind: string;
   readonly metadata: { readonly name: string; readonly annotations?: object };
-  readonly spec: { readonly template: { readonly spec: Pod } };
+  readonly spec: {
+    readonly template: { readonly metadata: { readonly labels: object }; readonly spec: Pod };
+  };
 }
 
 interface Pod {
@@ -29,9 +31,11 @@ function render(values: object) {
     stdio: 'pipe',
   });
   const manifests = parseAllDocuments(text).map((one) => one.toJS() as Manifest);
-  const pod = manifests.find(({ kind }) => kind === 'StatefulSet')!.spec.template.spec;
+  const { spec: pod, metadata } = manifests.find(({ kind }) => kind === 'StatefulSet')!.spec
+    .template;
   const account = manifests.find(({ kind }) => kind === 'ServiceAccount')?.metadata;
-  return { account, kinds: manifests.map(({ kind }) => kind), pod, broker: pod.containers[0] };
+  const kinds = manifests.map(({ kind }) => kind);
+  return { account, kinds, pod, labels: metadata.labels, broker: pod.containers[0] };
 }
 
 export function checkTemplates(): void {
@@ -62,6 +66,10 @@ export function checkTemplates(): void {
   // A release of an older chart that is upgraded with --reuse-values lacks the value.
   assert.equal(render({ backup: null }).broker.envFrom, undefined);
   assert.throws(() => render({ extraVolumes: [{ name: 'data' }] }), /extraVolumes/);
+  // A parent chart sets `enabled`. A user's label cannot replace one that a selector needs.
+  const podLabels = { team: 'shop', 'app.kubernetes.io/component': 'other' };
+  const { labels } = render({ podLabels: null });
+  assert.deepEqual(render({ enabled: true, podLabels }).labels, { ...labels, team: 'shop' });
   checkServiceAccount();
 }
 
