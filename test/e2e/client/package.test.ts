@@ -15,11 +15,9 @@ import { bytesBelow, CLIENT_BYTES_MAX } from '../../suites/packages/sizes.ts';
 import { builtCommand, ROOT } from '../../support/built-command.ts';
 import { ClusterProcesses } from '../../support/cluster-processes.ts';
 import { projectDirectory } from '../../support/project-directory.ts';
+import { readJson } from '../../tidy/sources.ts';
 
-const manifest = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as {
-  version: string;
-  dependencies: Record<string, string>;
-};
+const manifest = readJson('package.json') as { version: string };
 const built = join(dirname(await builtCommand()), '../..');
 const project = await projectDirectory();
 const modules = join(project, 'node_modules');
@@ -65,15 +63,19 @@ it('flotilla/resumable-stream does not load the Kafka client', async () => {
   expect(await loadedBy('resumable-stream')).not.toContain('shared-client');
 });
 
+function installedVersion(name: string): string {
+  return (readJson(`node_modules/${name}/package.json`) as { version: string }).version;
+}
+
 it('the client package lists the libraries that it bundles, with their versions', () => {
   const readme = readFileSync(join(modules, 'flotilla-client', 'README.md'), 'utf8');
   for (const name of ['fzstd', 'protobufjs'])
-    expect(readme).toContain(`- \`${name}@${manifest.dependencies[name]}\``);
+    expect(readme).toContain(`- \`${name}@${installedVersion(name)}\``);
 });
 
 it('the library of the full package bundles only jose', () => {
   const licenses = readFileSync(join(built, 'dist/library/LICENSES'), 'utf8');
-  expect(licenses.match(/^\S+@\d\S*$/gm)).toEqual([`jose@${manifest.dependencies['jose']}`]);
+  expect(licenses.match(/^\S+@\d\S*$/gm)).toEqual([`jose@${installedVersion('jose')}`]);
 });
 
 it.each(['flotilla/client', 'flotilla-client'])(
