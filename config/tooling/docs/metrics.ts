@@ -53,7 +53,7 @@ function row({ name, type, labels, help }: MetricDescription): string {
   return `| \`${name}\` | ${type} | ${labels.map((label) => `\`${label}\``).join(', ')} | ${help} |`;
 }
 
-async function registeredMetrics(): Promise<readonly MetricDescription[]> {
+export async function registeredMetrics(): Promise<readonly MetricDescription[]> {
   const directory = mkdtempSync(join(tmpdir(), 'flotilla-metrics-doc-'));
   try {
     const port = (await freePorts(1))[0]!;

@@ -10,18 +10,14 @@ import { acceptBackup } from '../../../src/host/files/from-backup.ts';
 import { namesIn, removeTree } from '../../../src/host/files/partition-directories.ts';
 import { SimCluster } from '../../../src/sim/sim-cluster.ts';
 import { Simulation } from '../../../src/sim/simulation.ts';
-import { replaceFile } from '../../../src/storage/disk/checksummed-binary-file.ts';
+import { restoreTree, type Tree } from '../../support/release-directory.ts';
 import { batchOf, pause, readAll, type World } from '../../support/sim-broker.ts';
 import { settle } from '../../support/settle.ts';
 
 const TOPIC = 'orders';
 const PARTITIONS = [0, 1, 2, 3, 4, 5];
 const FIXTURE = new URL('../../golden/storage/killed-with-2-threads.json.gz', import.meta.url);
-/** The content of each path in base64, or null for a directory. */
-const TREE = JSON.parse(gunzipSync(readFileSync(FIXTURE)).toString()) as Record<
-  string,
-  string | null
->;
+const TREE = JSON.parse(gunzipSync(readFileSync(FIXTURE)).toString()) as Tree;
 
 const diskOf = ({ simulation }: World) => simulation.disk('broker-1');
 
@@ -34,13 +30,7 @@ function withCrashedDirectory(script: (world: World) => Promise<void>): Promise<
   const cluster = new SimCluster(simulation, { brokers: 1, settings: { threads: 2 } });
   const disk = diskOf({ simulation, cluster });
   const run = async (): Promise<void> => {
-    for (const [path, content] of Object.entries(TREE)) {
-      const slash = path.lastIndexOf('/');
-      const [parent, name] = [path.slice(0, slash) || '/', path.slice(slash + 1)];
-      if (content === null) await disk.makeDirectory(path);
-      else await replaceFile(disk, parent, name, Buffer.from(content, 'base64'));
-      await disk.syncDirectory(parent);
-    }
+    await restoreTree(disk, TREE);
     await script({ simulation, cluster });
   };
   return simulation.run(run(), 120_000);

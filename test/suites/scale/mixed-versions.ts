@@ -11,9 +11,9 @@ import { BrokerError } from '../../../src/model/errors.ts';
 import { nodeId, uuid } from '../../../src/model/ids.ts';
 import { builtCommand } from '../../support/built-command.ts';
 import { ClusterProcesses } from '../../support/cluster-processes.ts';
-import { commandOf } from './released.ts';
+import { commandOf, NEWEST_RELEASE, releaseAt, type Release } from './released.ts';
 
-const RELEASE = { commit: '3c4b02e', main: 'dist/command/main.js' };
+const RELEASES = [releaseAt('3c4b02e'), NEWEST_RELEASE];
 const OLD_BROKER = 2;
 
 const TP = { topic: 'numbers', partition: 0 };
@@ -42,7 +42,7 @@ const UNKNOWN_BROKER = {
 };
 
 /**
- * The admin requests that the earlier release supports, in the order in which they are sent.
+ * The admin requests that both earlier releases support, in the order in which they are sent.
  * `registerBroker` must come last, because it registers a broker that does not exist and so cannot
  * respond to later requests.
  */
@@ -77,7 +77,13 @@ const REQUESTS: Partial<Readonly<Record<keyof typeof operations, unknown>>> = {
 const ALL = new Map<string, Operation>(Object.entries(operations));
 
 export async function showMixedVersions(tell: (line: string) => void): Promise<string> {
-  const [released, current] = [commandOf(RELEASE, tell), await builtCommand()];
+  const results: string[] = [];
+  for (const release of RELEASES) results.push(await mixWith(release, tell));
+  return results.join('; ');
+}
+
+async function mixWith(release: Release, tell: (line: string) => void): Promise<string> {
+  const [released, current] = [commandOf(release, tell), await builtCommand()];
   const commands = new Map([1, OLD_BROKER, 3].map((id) => [id, released]));
   await using cluster = await ClusterProcesses.start({ commandOf: (id) => commands.get(id)! });
   await cluster.until('all brokers have registered', () =>
@@ -98,7 +104,7 @@ export async function showMixedVersions(tell: (line: string) => void): Promise<s
     }
   }
   const count = Object.keys(REQUESTS).length;
-  return `one broker at ${RELEASE.commit} and two at this release: each responds to all ${count} operations`;
+  return `one broker at ${release.commit} and two at this release: each responds to all ${count} operations`;
 }
 
 /**

@@ -8,9 +8,9 @@ import { Kafka, logLevel } from '../../../src/client/index.ts';
 import { METADATA_LEVEL } from '../../../src/metadata/metadata-feature-level.ts';
 import { builtCommand } from '../../support/built-command.ts';
 import { ClusterProcesses } from '../../support/cluster-processes.ts';
-import { commandOf } from './released.ts';
+import { commandOf, releaseAt } from './released.ts';
 
-const RELEASE = { commit: '7db2504b2', main: 'dist/command/main.js' };
+const RELEASE = releaseAt('7db2504b2');
 const TOPIC = 'jobs';
 const JOBS_PER_STAGE = 300;
 const SCHEDULED_PER_STAGE = 30;

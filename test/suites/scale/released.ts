@@ -1,4 +1,4 @@
-/** Builds earlier releases from this repository's history. */
+/** Lists the earlier releases, and builds them from this repository's history. */
 import { ensureDirSync } from 'fs-extra/esm';
 import { execFileSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
@@ -6,14 +6,42 @@ import { join } from 'node:path';
 import { ROOT } from '../../support/built-command.ts';
 
 export interface Release {
+  readonly version: string;
   readonly commit: string;
-  readonly main: string;
+  /** The highest metadata level that the release supports, which determines its features. */
+  readonly level: number;
+  /** The CLI's entry point, if it is not `MAIN`. */
+  readonly main?: string;
+}
+
+const MAIN = 'dist/command/main.js';
+
+/** Oldest first. Several builds report the same version, so tests name a release by its commit. */
+const RELEASES: readonly Release[] = [
+  { version: '0.1.0', commit: 'ac51eae', level: 0, main: 'dist/cli/main.js' },
+  { version: '0.1.0', commit: '3c4b02e', level: 2 },
+  { version: '0.1.0', commit: '548e66a8', level: 6 },
+  { version: '0.5.0', commit: 'ea8a2d86', level: 9 },
+  { version: '0.5.0', commit: '7db2504b2', level: 10 },
+  { version: '0.6.0', commit: 'b41c3dc5d', level: 11 },
+];
+
+export const NEWEST_RELEASE = RELEASES.at(-1)!;
+
+export function releaseAt(commit: string): Release {
+  const release = RELEASES.find((one) => one.commit === commit);
+  if (release !== undefined) return release;
+  const known = RELEASES.map((one) => `${one.commit} (${one.version})`);
+  throw new Error(`${commit} is not a release; choose one of ${known.join(', ')}`);
 }
 
 /**
  * Returns the path of the release's CLI entry point. Builds the release first if it is not cached.
  */
-export function commandOf({ commit, main: file }: Release, tell: (line: string) => void): string {
+export function commandOf(
+  { commit, main: file = MAIN }: Release,
+  tell: (line: string) => void,
+): string {
   const directory = join(ROOT, 'node_modules/.cache', `flotilla-${commit}`);
   const main = join(directory, file);
   if (existsSync(main)) return main;

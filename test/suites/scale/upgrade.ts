@@ -4,7 +4,7 @@
  *
  * - Partition reassignment, compaction and transactions work.
  * - A running group can switch to the new consumer protocol.
- * - The earlier release refuses to start on the upgraded data.
+ * - The earlier release refuses to start on the upgraded data, if its format is newer.
  *
  * A separate, shorter test upgrades from the earlier multithreaded release. Set `UPGRADE_FROM` to a
  * commit to test only that release.
@@ -13,6 +13,13 @@ import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { listMoves, movePartitions } from '../../../src/broker/admin-operation-registry.ts';
+import {
+  COMPACTION_LEVEL,
+  formatOfLevel,
+  GROUPS_LEVEL,
+  METADATA_LEVEL,
+  TRANSACTIONS_LEVEL,
+} from '../../../src/metadata/metadata-feature-level.ts';
 import { builtCommand } from '../../support/built-command.ts';
 import { ClusterProcesses } from '../../support/cluster-processes.ts';
 import { flotilla } from '../../support/run-command.ts';
@@ -20,22 +27,11 @@ import { History } from '../../e2e/cluster/history.ts';
 import { compactTable, refuseCompaction } from './compaction.ts';
 import { ConvertedGroup } from './converted-group.ts';
 import { assertNone, showCount } from './figures.ts';
-import { commandOf, type Release } from './released.ts';
+import { commandOf, NEWEST_RELEASE, releaseAt, type Release } from './released.ts';
 import { refuseTransactions, runTransactions } from './transactions.ts';
 
-interface OldRelease extends Release {
-  /**
-   * True if the release supports partition reassignment. If it does not, the upgraded cluster must
-   * reject reassignments until the upgrade is finalized.
-   */
-  readonly canMove: boolean;
-}
-
-const RELEASES: readonly OldRelease[] = [
-  { commit: 'ac51eae', main: 'dist/cli/main.js', canMove: false },
-  { commit: '3c4b02e', main: 'dist/command/main.js', canMove: true },
-];
-const WITH_THREADS: Release = { commit: '548e66a8', main: 'dist/command/main.js' };
+const WITH_THREADS = releaseAt('548e66a8');
+const RELEASES = [releaseAt('ac51eae'), releaseAt('3c4b02e'), NEWEST_RELEASE, WITH_THREADS];
 const PARTITIONS = 3;
 const REFUSAL_MS_MAX = 30_000;
 /**
@@ -47,13 +43,11 @@ const WAIT_MS_MAX = 180_000;
 export async function showUpgrade(tell: (line: string) => void): Promise<string> {
   const results: string[] = [];
   const { UPGRADE_FROM: only } = process.env;
-  for (const release of RELEASES) {
-    if (only === undefined || only === release.commit) {
-      results.push(await upgradeFrom(release, tell));
-    }
+  for (const release of only === undefined ? RELEASES : [releaseAt(only)]) {
+    results.push(
+      await (release === WITH_THREADS ? upgradeFromThreads(tell) : upgradeFrom(release, tell)),
+    );
   }
-  if (only === undefined || only === WITH_THREADS.commit)
-    results.push(await upgradeFromThreads(tell));
   return results.join('; ');
 }
 
@@ -99,8 +93,8 @@ async function upgradeFromThreads(tell: (line: string) => void): Promise<string>
   );
 }
 
-async function upgradeFrom(release: OldRelease, tell: (line: string) => void): Promise<string> {
-  const { commit, canMove } = release;
+async function upgradeFrom(release: Release, tell: (line: string) => void): Promise<string> {
+  const { commit, level } = release;
   const [released, current] = [commandOf(release, tell), await builtCommand()];
   const commands = new Map([1, 2, 3].map((nodeId) => [nodeId, released]));
   await using cluster = await ClusterProcesses.start({
@@ -121,16 +115,17 @@ async function upgradeFrom(release: OldRelease, tell: (line: string) => void): P
     tell(`all brokers run ${command === current ? 'this release' : commit}`);
   }
   const move = [{ topic: 'numbers', partition: 0, replicas: [1, 2] }];
-  if (!canMove) {
+  // Until the upgrade is finalized, the cluster must reject what the earlier release lacks.
+  if (level === 0) {
     const refusal = await cluster
       .client()
       .then((one) => one.ask(movePartitions, { moves: move, reason: 'too early' }))
       .then(() => 'the request was not rejected', String);
     if (!refusal.includes('cluster upgrade --finalize')) throw new Error(refusal);
   }
-  await refuseCompaction(cluster);
-  await refuseTransactions(cluster, tell);
-  await group.refuseConversion();
+  if (level < COMPACTION_LEVEL) await refuseCompaction(cluster);
+  if (level < TRANSACTIONS_LEVEL) await refuseTransactions(cluster, tell);
+  if (level < GROUPS_LEVEL) await group.refuseConversion();
   const env = { FLOTILLA_BROKERS: cluster.urls.join(',') };
   const finalized = await flotilla(['cluster', 'upgrade', '--finalize'], { env });
   if (finalized.code !== 0) throw new Error(finalized.stderr);
@@ -146,15 +141,17 @@ async function upgradeFrom(release: OldRelease, tell: (line: string) => void): P
   await history.stopReaders();
   const { violations, figures } = await history.check();
   assertNone(violations);
-  await cluster.stopBroker(1);
-  const { configPath } = cluster.place(1);
-  const old = spawnSync(process.execPath, [released, 'broker', 'start', '--config', configPath], {
-    encoding: 'utf8',
-    timeout: REFUSAL_MS_MAX,
-  });
-  const said = `${old.stdout}${old.stderr}`;
-  if (old.status !== 1 || !said.includes('has format version')) {
-    throw new Error(`${commit} did not reject the data of a finalized upgrade: ${said}`);
+  if (formatOfLevel(level) < formatOfLevel(METADATA_LEVEL)) {
+    await cluster.stopBroker(1);
+    const { configPath } = cluster.place(1);
+    const old = spawnSync(process.execPath, [released, 'broker', 'start', '--config', configPath], {
+      encoding: 'utf8',
+      timeout: REFUSAL_MS_MAX,
+    });
+    const said = `${old.stdout}${old.stderr}`;
+    if (old.status !== 1 || !said.includes('has format version')) {
+      throw new Error(`${commit} did not reject the data of a finalized upgrade: ${said}`);
+    }
   }
   return (
     `three brokers upgraded from ${commit} to this release, rolled back, and upgraded again under load: ` +
