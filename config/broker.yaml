@@ -520,6 +520,19 @@
 # been idle for longer must reconnect.
 # transactional.id.expiration.ms: 604800000
 
+# Number of partitions of __transaction_state, and so the number of coordinators that share the
+# transactional IDs. Applies only when the first producer creates the topic. The default in Kafka
+# is 50.
+# transaction.state.log.num.partitions: 6
+
+# Replication factor of __transaction_state, or the number of brokers if that is lower. The
+# controller adds replicas as brokers join, but never removes any.
+# transaction.state.log.replication.factor: 3
+
+# __transaction_state starts a new segment file at this size. Applies only when the first producer
+# creates the topic.
+# transaction.state.log.segment.bytes: 16777216
+
 ## Scheduled records
 
 # The maximum number of pending scheduled records in the cluster. Topics with few records share a
@@ -542,19 +555,6 @@
 # The maximum number of durable streams in the cluster. Every broker needs about 250 bytes of
 # memory per stream. With 0, no stream can be created.
 # streams.max: 500000
-
-# Number of partitions of __transaction_state, and so the number of coordinators that share the
-# transactional IDs. Applies only when the first producer creates the topic. The default in Kafka
-# is 50.
-# transaction.state.log.num.partitions: 6
-
-# Replication factor of __transaction_state, or the number of brokers if that is lower. The
-# controller adds replicas as brokers join, but never removes any.
-# transaction.state.log.replication.factor: 3
-
-# __transaction_state starts a new segment file at this size. Applies only when the first producer
-# creates the topic.
-# transaction.state.log.segment.bytes: 16777216
 
 ## Raft
 

@@ -333,6 +333,22 @@ export const SETTINGS = {
     unit: 'ms',
     doc: 'How long a coordinator keeps a transactional ID after its last transaction. A producer that has been idle for longer must reconnect.',
   },
+  'transaction.state.log.num.partitions': {
+    schema: z.int().min(1).max(1000),
+    default: 6,
+    doc: 'Number of partitions of `__transaction_state`, and so the number of coordinators that share the transactional IDs. Applies only when the first producer creates the topic. The default in Kafka is 50.',
+  },
+  'transaction.state.log.replication.factor': {
+    schema: z.int().min(1).max(0x7fff),
+    default: 3,
+    doc: 'Replication factor of `__transaction_state`, or the number of brokers if that is lower. The controller adds replicas as brokers join, but never removes any.',
+  },
+  'transaction.state.log.segment.bytes': {
+    schema: z.int().min(1024).max(INT32_MAX),
+    default: 16 * MIB,
+    unit: 'bytes',
+    doc: '`__transaction_state` starts a new segment file at this size. Applies only when the first producer creates the topic.',
+  },
   'scheduled.records.max': {
     schema: z.int().min(0).max(60_000_000),
     default: 3_000_000,
@@ -360,22 +376,6 @@ export const SETTINGS = {
     schema: z.int().min(0).max(10_000_000),
     default: 500_000,
     doc: 'The maximum number of durable streams in the cluster. Every broker needs about 250 bytes of memory per stream. With 0, no stream can be created.',
-  },
-  'transaction.state.log.num.partitions': {
-    schema: z.int().min(1).max(1000),
-    default: 6,
-    doc: 'Number of partitions of `__transaction_state`, and so the number of coordinators that share the transactional IDs. Applies only when the first producer creates the topic. The default in Kafka is 50.',
-  },
-  'transaction.state.log.replication.factor': {
-    schema: z.int().min(1).max(0x7fff),
-    default: 3,
-    doc: 'Replication factor of `__transaction_state`, or the number of brokers if that is lower. The controller adds replicas as brokers join, but never removes any.',
-  },
-  'transaction.state.log.segment.bytes': {
-    schema: z.int().min(1024).max(INT32_MAX),
-    default: 16 * MIB,
-    unit: 'bytes',
-    doc: '`__transaction_state` starts a new segment file at this size. Applies only when the first producer creates the topic.',
   },
 
   'raft.tick.ms': {

@@ -117,7 +117,10 @@ describe.skipIf(!canRun)('behind nginx', () => {
       await follower.goto(url);
       follower.on('console', (message) => message.type() === 'log' && values.push(message.text()));
       const opened = follower.waitForResponse((response) => response.url().includes(ORDERS));
-      const example = blockOf('docs/guides/http.md', 'js').replace('http://127.0.0.1:8081', url);
+      const example = blockOf('docs/guides/http.md', 'js').replace(
+        'http://127.0.0.1:8081/v1/topics/snacks/records',
+        url + ORDERS,
+      );
       await follower.evaluate(`{ ${example} }`);
       await opened;
       followers.push(values);

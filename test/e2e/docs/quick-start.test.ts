@@ -165,7 +165,8 @@ it.skipIf(chromiumPath === undefined)(
     const link = /<(http:\S+#\/topics\/\S+)>/.exec(QUICK_START)!;
     const beforeLink = codeBlocks(QUICK_START.slice(0, link.index)).findLast(isShell)!.code;
     const seen: string[] = [];
-    await follow(QUICK_START, 'bash', async (code, port) => {
+    // The README's topics change which brokers lead the topics that are created after them.
+    await follow(README + QUICK_START, 'bash', async (code, port) => {
       if (code === beforeLink) {
         await page.goto(withPorts(link[1]!, port));
         await page.getByText(/^Broker 3 has been the leader since/).waitFor();
