@@ -4,7 +4,13 @@ import { showPartitions } from '../../api/views/group-diagnostic-finding.ts';
 import { countOf } from '../../base/format-units.ts';
 import { shellOperand } from '../../base/shell-quoting.ts';
 import { sharesOf } from '../../broker/diagnostics/groups/describe-share-group.ts';
-import { discard, findForeign, putBack, type Step } from '../../client/dead-letters/actions.ts';
+import {
+  checkSubscribed,
+  discard,
+  findForeign,
+  putBack,
+  type Step,
+} from '../../client/dead-letters/actions.ts';
 import type { DeadLetter } from '../../client/dead-letters/formats.ts';
 import type { DeadLetterQueue } from '../../client/dead-letters/list-dead-letters.ts';
 import type { Writer } from '../../client/dead-letters/receipt-writer.ts';
@@ -35,6 +41,8 @@ export async function checkRetry(
 ): Promise<string | undefined> {
   const [foreign] = await findForeign(sharesOf(broker), queue, letters);
   if (foreign !== undefined) throw foreignError(queue, foreign);
+  const refusal = await checkSubscribed(broker, queue, letters);
+  if (refusal) throw new CliError(oneLine(refusal.problem), refusal.next);
   return queue.groupType === 'share' ? await otherReaders(broker, queue, letters) : undefined;
 }
 

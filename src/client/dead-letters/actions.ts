@@ -3,7 +3,7 @@
  * record is committed. An interruption between the two writes therefore loses nothing, but the next
  * attempt writes the record again.
  */
-import type { ShareApi } from '../../api/broker-api.ts';
+import type { BrokerApi, ShareApi } from '../../api/broker-api.ts';
 import { countOf } from '../../base/format-units.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
@@ -16,7 +16,7 @@ import { failedRecordIn, PUT_BACK_HEADER, retryFactsIn, type DeadLetter } from '
 import type { DeadLetterQueue } from './list-dead-letters.ts';
 import { OrderedBatches, sizeOf } from './ordered-batches.ts';
 import { ReceiptWriter, type Writer } from './receipt-writer.ts';
-import { partitionCountOf } from './scan-partition-records.ts';
+import { partitionCountOf, type Reader } from './scan-partition-records.ts';
 
 /**
  * Why a dead letter cannot be retried. It stays listed.
@@ -110,6 +110,39 @@ export async function findForeign(
     partitions.flatMap((one) => (one.startOffset === undefined ? [] : one.topic)),
   );
   return new Set(letters.filter(({ source }) => !read.has(source.topic)));
+}
+
+/** Why a retry must not start, and what to do about it. */
+export interface Refusal {
+  readonly problem: string;
+  readonly next: string;
+}
+
+/**
+ * Refuses a retry whose records would wait in a retry topic that none of the group's members reads.
+ * A group that has no members, or that cannot be inspected, may read the topic later.
+ */
+export async function checkSubscribed(
+  broker: Reader & Pick<BrokerApi, 'group'>,
+  { topic: parked, groupId = groupOfParkedTopic(parked) }: DeadLetterQueue,
+  letters: readonly DeadLetter[],
+): Promise<Refusal | undefined> {
+  const wanted = new Set(letters.flatMap((one) => (one.groupId === groupId && one.retryIn) || []));
+  if (groupId === undefined || wanted.size === 0) return undefined;
+  const { members } = await broker
+    .group<'inspect'>({ kind: 'inspect', groupId })
+    .catch((error: unknown) => {
+      if (error instanceof BrokerError) return { members: [] };
+      throw error;
+    });
+  const topic = [...wanted].find((name) => !members.some(({ topics }) => topics.includes(name)));
+  if (members.length === 0 || topic === undefined) return undefined;
+  // Subscriptions omit the topics that the caller may not describe. For those, this call throws.
+  await partitionCountOf(broker, topic);
+  return {
+    problem: `Nothing was retried: the records would wait in ${topic}, which no member of group ${groupId} reads.`,
+    next: 'run a consumer of the group with deadLetters or retryLater, then retry again.',
+  };
 }
 
 /**

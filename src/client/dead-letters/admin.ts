@@ -11,7 +11,7 @@ import { KafkaJSNonRetriableError } from '../errors.ts';
 import { askShare } from '../share/send-request.ts';
 import type { Admin } from '../types/admin.ts';
 import type { DeadLetterGroup, ListedDeadLetter, RetriedDeadLetters } from '../types/share.ts';
-import { discard, putBack } from './actions.ts';
+import { checkSubscribed, discard, putBack } from './actions.ts';
 import { DeadLetterReader } from './dead-letter-reader.ts';
 import { findDeadLetterTopic } from './find-topic.ts';
 import type { DeadLetter } from './formats.ts';
@@ -49,6 +49,10 @@ export async function retryDeadLetters(
 ): Promise<RetriedDeadLetters> {
   if (ids !== undefined) checkNames('id', ids);
   const { queue, letters } = await find(cluster, group, ids);
+  const refusal = await cluster.request('DescribeGroups', (one) =>
+    checkSubscribed(one, queue, letters),
+  );
+  if (refusal) throw new KafkaJSNonRetriableError(`${refusal.problem} Next: ${refusal.next}`);
   const broker = brokerOf(cluster, queue);
   const outcome: RetriedDeadLetters = { retried: [], skipped: [] };
   for await (const step of putBack(broker, { ...queue, trustsCopies: trustCopies }, letters)) {

@@ -296,9 +296,12 @@ export interface Admin {
    * Delivers dead letters to their group again. `ids` selects them, such as `orders/0/17`. The
    * default is all of them.
    *
-   * A consumer group's records go to its retry topic. A queue's records go to their source topic,
-   * where other groups also receive them again. Each is read from that topic. If it is deleted or
-   * not readable there, `trustCopies` allows the copy in the dead letter to be used.
+   * A consumer group's records go to its retry topic. If the group has members and none of them
+   * reads that topic, this throws.
+   *
+   * A queue's records go to their source topic, where other groups also receive them again. Each is
+   * read from that topic. If it is deleted or not readable there, `trustCopies` allows the copy in
+   * the dead letter to be used.
    */
   retryDeadLetters(
     options: DeadLetterGroup & { ids?: string[]; trustCopies?: boolean },

@@ -1,4 +1,9 @@
-import { discard, putBack, type SkipReason } from '../../client/dead-letters/actions.ts';
+import {
+  checkSubscribed,
+  discard,
+  putBack,
+  type SkipReason,
+} from '../../client/dead-letters/actions.ts';
 import type { DeadLetter } from '../../client/dead-letters/formats.ts';
 import {
   listDeadLetters,
@@ -37,6 +42,8 @@ export function changeDeadLetters(
     const letters = (await listDeadLetters(broker, queue, lastOffsets)).filter(isSelected);
     if (letters.length === 0)
       throw new Error('This dead letter has already been retried or deleted.');
+    const refusal = action === 'retry' && (await checkSubscribed(broker, queue, letters));
+    if (refusal) throw new Error(`${refusal.problem} Next: ${refusal.next}`);
     const writer: Parameters<typeof putBack>[0] = {
       describeTopics: (names) => broker.describeTopics(names),
       listOffsets: (request) => broker.listOffsets(request),

@@ -17,7 +17,7 @@ import {
   type Finding,
 } from '../../../api/views/group-diagnostic-finding.ts';
 import type { GroupFacts } from './group-diagnosis-input.ts';
-import type { GroupView } from './group-view.ts';
+import type { GroupView, PartitionView } from './group-view.ts';
 
 const RANK: Readonly<Record<Finding['level'], number>> = { problem: 0, notice: 1, fine: 2 };
 const RECENT_MS = 600_000;
@@ -58,6 +58,7 @@ function explainConsumers(facts: GroupFacts): Finding[] {
     ...lost,
     ...frequentRebalances(facts),
     ...idleMembers(view),
+    ...unreadRetries(view),
     ...growingLag(facts),
   ];
   if (!hasMembers && !lost.some(({ level }) => level === 'problem')) findings.push(noMembers(view));
@@ -184,10 +185,32 @@ function idleMembers({ group, partitions }: GroupView): Finding[] {
   ];
 }
 
+/** True for a retry topic of the group, if the group has members and none subscribes to it. */
+function isUnreadRetry({ group, signs }: GroupView, { topic }: PartitionView): boolean {
+  if (!topic.startsWith(`${group.groupId}.retry.`) || !signs?.members.length) return false;
+  return !signs.members.some(({ topics }) => topics.includes(topic));
+}
+
+function unreadRetries(view: GroupView): Finding[] {
+  const unread = view.partitions.filter((one) => Boolean(one.lag) && isUnreadRetry(view, one));
+  if (unread.length === 0) return [];
+  const lag = lagOf({ partitions: unread });
+  const names = unread.map(showTopicPartition);
+  return [
+    {
+      kind: 'unread-retries',
+      level: 'problem',
+      partitions: names,
+      text: `${countOf(lag, 'record')} ${lag === 1 ? 'is' : 'are'} waiting for a retry in ${showPartitions(names)}, which no member subscribes to.`,
+      next: 'Run a consumer of the group with deadLetters or retryLater. Other consumers do not read retry topics.',
+    },
+  ];
+}
+
 /** Reports a group that is consuming, but not fast enough. */
 function growingLag(facts: GroupFacts): Finding[] {
   const growing = facts.view.partitions.filter(
-    ({ trend, heldAt }) => trend === 'growing' && heldAt === undefined,
+    (one) => one.trend === 'growing' && one.heldAt === undefined && !isUnreadRetry(facts.view, one),
   );
   if (growing.length === 0) return [];
   const lag = lagOf({ partitions: growing });
