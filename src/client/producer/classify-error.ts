@@ -5,7 +5,7 @@
 import type { Acks } from '../../api/broker-api.ts';
 import { errorNameOf, ERRORS } from '../../model/errors.ts';
 import { isThrottled, quotaExceeded } from '../../model/quota-error.ts';
-import { toKafkaJSError } from '../error-mapping.ts';
+import { protocolError, toKafkaJSError } from '../error-mapping.ts';
 import {
   KafkaJSConnectionError,
   KafkaJSError,
@@ -79,5 +79,18 @@ export function isLostConnection(error: Error): boolean {
  * True for errors that clear up eventually, so a producer with unlimited retries waits them out.
  */
 export function isTransient(error: Error): boolean {
-  return !isSequenceError(error) && typeOf(error) !== 'UNKNOWN_TOPIC_OR_PARTITION';
+  return !isSequenceError(error) && !isUnknownPartition(error);
+}
+
+export function isUnknownPartition(error: Error): boolean {
+  return typeOf(error) === 'UNKNOWN_TOPIC_OR_PARTITION';
+}
+
+/** A batch is only queued for a partition that existed, so an unknown one has been deleted. */
+export function explained(error: Error): Error {
+  if (!isUnknownPartition(error)) return error;
+  return protocolError(
+    'UNKNOWN_TOPIC_OR_PARTITION',
+    `The topic was deleted or recreated after the producer chose the partition of these records, so they were not written. ${error.message}`,
+  );
 }

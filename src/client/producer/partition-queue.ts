@@ -125,6 +125,8 @@ export class PartitionQueue {
   private expiry: Timer | undefined;
   /** The last failure since a batch was written. */
   private lastError: Error | undefined;
+  /** The offset of the last batch that was written. */
+  private lastOffset = -1;
   private isScheduled = false;
   /**
    * False after the first batch without a sequence number. A change of route could duplicate such a
@@ -348,6 +350,11 @@ export class PartitionQueue {
     this.lastError = undefined;
     if (receipt && this.mayGoDirect)
       this.options.cluster.routes?.succeeded(this, receipt.leaderEpoch);
+    if (receipt && receipt.waitedFor !== 'sent') {
+      // Offsets go back if the topic was recreated, possibly with another number of partitions.
+      if (receipt.baseOffset <= this.lastOffset) this.options.cluster.topics.forget(this.topic);
+      this.lastOffset = receipt.lastOffset;
+    }
     this.settle(batch, { kind: 'written', receipt });
   }
 
@@ -362,6 +369,7 @@ export class PartitionQueue {
   private noteFailure(batch: ProducerBatch, error: Error): void {
     this.options.observer?.failed(error);
     batch.error = this.lastError = error;
+    if (classify.isUnknownPartition(error)) this.options.cluster.topics.forget(this.topic);
     if (classify.isOverQuota(error)) {
       // As in Kafka, throttling uses up no retries. The connection waits before it resends.
       this.backoff = this.newBackoff();
@@ -494,7 +502,7 @@ export class PartitionQueue {
       // Even if the broker rejected the last attempt, an earlier attempt might have been written.
       // In that case, report the outcome as unknown.
       const mayHaveBeenWritten = head.hasUnknownOutcome && !classify.isOutcomeUnknown(error);
-      const last = mayHaveBeenWritten ? outcomeUnknown(error) : error;
+      const last = mayHaveBeenWritten ? outcomeUnknown(error) : classify.explained(error);
       head.refuse(new KafkaJSNumberOfRetriesExceeded(last, facts));
     } else if (head.options.transaction) {
       // In a transaction, the producer cannot start a new epoch by itself, so
