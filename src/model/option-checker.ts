@@ -14,6 +14,8 @@ export interface Rule {
   readonly isFlag?: boolean;
   /** The options of a nested object, or of each element of an array. */
   readonly fields?: KnownOptions;
+  /** A valid value, for the warning about one that is not an object. */
+  readonly example?: string;
 }
 
 interface Extras {
@@ -112,14 +114,22 @@ export class OptionChecker {
     else if (rule !== PLAIN) this.checkValue(key, given[key], rule);
   }
 
-  private checkValue(key: string, value: unknown, { isFlag, fields }: Rule): void {
+  private checkValue(key: string, value: unknown, { isFlag, fields, example }: Rule): void {
     // A string from an environment variable would count as true.
     if (isFlag && typeof value === 'string' && OFF.test(value)) {
       throw new this.Invalid(`Invalid ${key} '${value}': it must be true or false.`);
     }
-    if (fields === undefined) return;
-    if (!Array.isArray(value)) return this.check(fields, value);
-    for (const element of value) this.check(fields, element);
+    if (fields === undefined || value === undefined) return;
+    if (Array.isArray(value)) {
+      for (const element of value) if (typeof element === 'object') this.check(fields, element);
+    } else if (typeof value === 'object') this.check(fields, value);
+    else if (example !== undefined) {
+      this.warnOnce(
+        fields,
+        '',
+        () => `${key} is ignored unless it is an object, such as ${key}: ${example}.`,
+      );
+    }
   }
 
   private checkUnknown(known: KnownOptions, given: Given, key: string): void {
@@ -190,6 +200,10 @@ function matches(pattern: RegExp, value: unknown): boolean {
 }
 
 function adviceFor({ rules }: KnownOptions, key: string, meant: string | undefined): string {
+  for (const [outer, { fields }] of rules) {
+    const isNested = fields?.call === outer && fields.rules.has(key);
+    if (isNested && meant === undefined) return `did you mean ${outer}: { ${key} }?`;
+  }
   const name = meant ?? nearestName(key, rules.keys());
   if (name === undefined) return `it knows ${[...rules.keys()].join(', ')}.`;
   return `did you mean "${name}"?`;

@@ -68,7 +68,7 @@ export class BrokerList {
     const given = await this.given();
     if (!Array.isArray(given)) {
       throw new KafkaJSNonRetriableError(
-        'No brokers are configured; set `brokers` to one or more URLs, such as ws://127.0.0.1:8081.',
+        "brokers must be an array of URLs, such as ['ws://127.0.0.1:8081'] or list.split(',').",
       );
     }
     const configured = given.map((url: string) => this.secured(url));

@@ -46,7 +46,9 @@ export function retryTopicsOf(retryLater: RetryLater, groupId: string | undefine
   }
   const { delays, parkIn = `${groupId}.parked` } = retryLater;
   if (!Array.isArray(delays) || delays.length === 0) {
-    throw new KafkaJSNonRetriableError("retryLater needs delays, such as ['1s', '5s', '30s'].");
+    throw new KafkaJSNonRetriableError(
+      "retryLater needs delays, such as { delays: ['1s', '5s', '30s'] }.",
+    );
   }
   const delaysMs = delays.map((delay) => {
     const ms = durationMsOf(delay);

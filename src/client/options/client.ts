@@ -4,6 +4,7 @@ import type { SASLOptions } from '../types/authentication-options.ts';
 import type { Abortable, CloseOptions, KafkaConfig, RetryOptions } from '../types/config.ts';
 
 export const RETRY = {
+  example: '{ retries: 3 }',
   fields: knownOptions<RetryOptions>('retry', {
     maxRetryTime: PLAIN,
     initialRetryTime: PLAIN,

@@ -39,7 +39,12 @@ const TOPIC_PRODUCER: KnownOptions = {
 
 export const TOPIC = knownOptions<TopicOptions>(
   'topic()',
-  { schema: PLAIN, codec: PLAIN, tombstones: PLAIN, producer: { fields: TOPIC_PRODUCER } },
+  {
+    schema: PLAIN,
+    codec: PLAIN,
+    tombstones: PLAIN,
+    producer: { fields: TOPIC_PRODUCER, example: '{ lingerMs: 5 }' },
+  },
   STRICT,
 );
 export const TOPIC_MESSAGE = derive('A message', MESSAGE);
@@ -62,7 +67,7 @@ const CONSUMING = ['fromBeginning', 'deadLetters', 'signal'];
 export const TOPIC_CONSUME: KnownOptions = {
   ...derive('consume()', CONSUMER, CONSUMING),
   unsupported: [
-    [/^(?:concurrency|retrylater)$/, 'use consumer(options).run(handler)'],
+    [/^(?:concurrency|retrylater|parkin)$/, 'use consumer(options).run(handler)'],
     [/^(?:maxrecords|batchsize|eachbatch)$/, 'use consumer(options).runBatch(handler)'],
   ],
 };

@@ -137,11 +137,13 @@ export class TypedTopic<Value, Input> implements Topic<Value, Input> {
     return this.sender.submit([], (producer) => producer.cancelScheduled(call));
   }
 
-  consumer(options: TopicConsumerOptions): TopicConsumer<Value> {
+  consumer(options: TopicConsumerOptions, extra?: unknown): TopicConsumer<Value> {
+    rejectHandler('consumer', extra);
     return new TypedConsumer(this.consumerParts(TOPIC_CONSUMER, options), options);
   }
 
-  consume(options: ConsumeOptions): TopicLoop<Value> {
+  consume(options: ConsumeOptions, extra?: unknown): TopicLoop<Value> {
+    rejectHandler('consume', extra, 'consumer');
     return new ConsumeLoop(this.consumerParts(TOPIC_CONSUME, options), options);
   }
 
@@ -172,7 +174,8 @@ export class TypedTopic<Value, Input> implements Topic<Value, Input> {
     return new TypedTable(this.context, this.format, options);
   }
 
-  worker(options: TopicWorkerOptions): TopicWorker<Value> {
+  worker(options: TopicWorkerOptions, extra?: unknown): TopicWorker<Value> {
+    rejectHandler('worker', extra);
     this.check(TOPIC_WORKER, options);
     const { fromBeginning, signal, ...config } = options;
     const consumer = createShareConsumer(this.context, config);
@@ -239,6 +242,13 @@ export class TypedTopic<Value, Input> implements Topic<Value, Input> {
   private checkCanSend(): void {
     this.context.lifecycle.checkOpen('calls');
   }
+}
+
+function rejectHandler(call: string, extra: unknown, instead = call): void {
+  if (typeof extra !== 'function') return;
+  throw new KafkaJSNonRetriableError(
+    `${call}() takes no handler; use ${instead}(options).run(handler).`,
+  );
 }
 
 function snapshotOf(message: TopicMessage<unknown>): Omit<Message, 'value'> {

@@ -550,3 +550,41 @@ it('every call rejects unknown and malformed options', () =>
       });
     }
   }));
+
+describe('a mistake in a call', () => {
+  it.each([
+    [{ retries: 3 }, 'did you mean retry: { retries }?'],
+    [{ parkIn: 'dead' }, 'did you mean retryLater: { parkIn }?'],
+    [{ retryLater: ['1s'] }, "{ delays: ['1s'"],
+    [{ retryLater: '1s' }, "{ delays: ['1s'"],
+  ])('such as the option %j gets the right form', (options, advice) =>
+    withKafka(async (kafka) => {
+      const orders = kafka.topic('orders');
+      expect(() => orders.consumer({ groupId: 'g', ...(options as object) })).toThrow(advice);
+    }),
+  );
+
+  it('such as a number for retry gets one warning', () =>
+    withKafka(async (_, cluster) => {
+      const logs: string[] = [];
+      const logCreator = () => (entry: { log: { message: string } }) =>
+        void logs.push(entry.log.message);
+      const orders = cluster.kafka({ logLevel: 2, logCreator }).topic('orders');
+      for (const retry of [0, 1]) orders.consumer({ groupId: 'g', retry: retry as never });
+      expect(logs).toEqual([expect.stringContaining('retry: { retries: 3 }')]);
+    }));
+
+  it('such as one string of brokers is named', () =>
+    withKafka(async (_, cluster) => {
+      const kafka = cluster.kafka({ brokers: 'ws://broker-1,ws://broker-2' as never });
+      await expect(kafka.topic('orders').send({ value: 1 })).rejects.toThrow('must be an array');
+    }));
+
+  it.each(['consumer', 'consume', 'worker'] as const)('such as a handler for %s throws', (call) =>
+    withKafka(async (kafka) => {
+      const orders = kafka.topic('orders');
+      const create = () => Reflect.apply(orders[call], orders, [{ groupId: 'g' }, String]);
+      expect(create).toThrow('(options).run(handler)');
+    }),
+  );
+});
