@@ -87,6 +87,8 @@ export class ConsumerRun {
     this.lease = new SessionLease(context, () => this.wake());
     this.deadline = new ShutdownDeadline(context.platform.clock);
     this.stopped = new Condition(context.platform.clock);
+    // With `retryLater`, the attempt selects the next delay, so only a retry topic may raise it.
+    const countsFailures = run.topicRun && (run.topicRun.retriesInPlace || !run.retryLater);
     this.runnerHost = {
       isSubscribed: (topic) => topics.has(topic),
       isRunning: () => this.isRunning,
@@ -97,6 +99,8 @@ export class ConsumerRun {
       commit: (offsets, worker) => this.commit(offsets, worker),
       uncommittedOffsets: () => this.ownership.uncommittedOffsets(),
       retries: () => this.retries,
+      withFailures: (record, failures) =>
+        failures > 0 && countsFailures ? { ...record, attempt: record.attempt + failures } : record,
       movesFailed: (error, failures) => this.movesFailed(error, failures),
       moveFailed: (record, error) => this.moveFailed(record, error),
     };

@@ -185,6 +185,10 @@ export class FlotillaConsumer {
     await halted;
   }
 
+  get hasRunningHandlers(): boolean {
+    return this.handlers.values().some((running) => running.size > 0);
+  }
+
   /** Makes a `stop` in progress give up on the running handlers. */
   abandonHandlers(): void {
     if (this.stopping) this.current?.abandonHandlers();

@@ -60,6 +60,11 @@ export interface RunnerHost {
   uncommittedOffsets(): Offsets;
   /** Undefined unless the consumer has retry topics. */
   retries(): RetryTopicRouter | undefined;
+  /** Adds the calls that have failed in place to `attempt`, if this consumer counts them. */
+  withFailures<Attempted extends { attempt: number }>(
+    record: Attempted,
+    failures: number,
+  ): Attempted;
   /** False if a record that has failed `failures` times before this error is retried in place. */
   movesFailed(error: unknown, failures: number): boolean;
   /** Writes the record to its next retry topic, or makes it a dead letter. */
@@ -99,7 +104,8 @@ export class EachBatchInvoker {
       if (!isFirst && worker.isTurnOver) return;
       isFirst = false;
       try {
-        await eachMessage({ topic, partition, message, attempt: 1, heartbeat, pause });
+        const payload = { topic, partition, message, attempt: 1, heartbeat, pause };
+        await eachMessage(host.withFailures(payload, worker.failuresHere));
       } catch (error) {
         if (!worker.isRevoked)
           logFailure(this.context, this.config, error, {

@@ -60,7 +60,8 @@ function recordHandler(options: RecordHandlerOptions): RecordHandler {
     async handle(message, worker, failures) {
       const { tp } = worker;
       // A record from a retry topic is passed to the handler as it appeared on its first attempt.
-      const record = retries?.read(tp, message) ?? { ...tp, message, attempt: 1 };
+      const read = retries?.read(tp, message) ?? { ...tp, message, attempt: 1 };
+      const record = host.withFailures(read, failures);
       const { topic, partition, attempt } = record;
       const heartbeat = heartbeatOf(host, worker);
       const pause = (): (() => void) => host.pause({ topic, partition });

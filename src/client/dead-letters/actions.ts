@@ -113,7 +113,7 @@ export async function findForeign(
 }
 
 /** Why a retry must not start, and what to do about it. */
-export interface Refusal {
+interface Refusal {
   readonly problem: string;
   readonly next: string;
 }

@@ -79,8 +79,11 @@ export class BatchHandler<Value> {
     this.entries = [];
     if (!this.mayDeliver) return false;
     if (entries.length === 0) return true;
+    const failures = worker.failuresHere;
     try {
-      await this.options.handler(entries.map(({ record }) => record));
+      await this.options.handler(
+        entries.map(({ record }) => this.host.withFailures(record, failures)),
+      );
     } catch (error) {
       if (!this.movesFailed(error)) throw error;
       if (entries.length > 1) await this.findFailing(entries);
@@ -99,11 +102,11 @@ export class BatchHandler<Value> {
     for (const { offset, raw, record } of entries) {
       if (!this.mayDeliver) return;
       try {
-        await this.options.handler([record]);
+        await this.options.handler([this.host.withFailures(record, failures + 1)]);
         this.payload.resolveOffset(offset);
       } catch (error) {
         if (!this.movesFailed(error, failures)) throw error;
-        await this.host.moveFailed(raw, error);
+        await this.host.moveFailed(this.host.withFailures(raw, failures + 1), error);
         this.payload.resolveOffset(offset);
         // The cause may be an outage, so the remaining records get retries of their own.
         if (this.options.retriesInPlace && !isFinal(error)) return;
@@ -113,7 +116,7 @@ export class BatchHandler<Value> {
 
   private async move(offset: string, raw: AttemptedRecord, error: unknown): Promise<void> {
     if (!this.movesFailed(error)) throw error;
-    await this.host.moveFailed(raw, error);
+    await this.host.moveFailed(this.host.withFailures(raw, this.worker.failuresHere), error);
     this.payload.resolveOffset(offset);
   }
 

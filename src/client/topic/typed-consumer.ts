@@ -4,6 +4,7 @@
  */
 import { onAbort } from '../../base/abort-signal-listeners.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
+import { sleep } from '../../platform/timers.ts';
 import type { ClientContext } from '../client-context.ts';
 import { Closed } from '../closed.ts';
 import { FlotillaConsumer } from '../consumer/consumer.ts';
@@ -49,6 +50,7 @@ interface Run {
   stopped?: Promise<void>;
   failure?: Error | undefined;
   hasWarned?: boolean;
+  hasWarnedOfStop?: boolean;
   /** True if a record can overtake earlier ones of its partition. */
   isConcurrent?: boolean;
 }
@@ -61,7 +63,8 @@ type RecordHandler<Value> = (
 ) => unknown;
 
 const BATCH_RECORDS_MAX = 500;
-const SLOW_STOP_MS = 10_000;
+const SLOW_STOP_MS = 3000;
+const PAUSE_CHECK_MS = 100;
 
 export class TypedConsumer<Value> implements TopicConsumer<Value> {
   readonly context: ConsumerContext;
@@ -96,9 +99,10 @@ export class TypedConsumer<Value> implements TopicConsumer<Value> {
     this.signal = signal ?? undefined;
     this.context = createConsumerContext(parts.client, config);
     this.core = new FlotillaConsumer(this.context, config, groupOwnership);
+    const { closeLoop } = parts;
     this.resource = {
       stage: 'handlers',
-      stop: parts.closeLoop ?? (() => this.stop()),
+      stop: (graceMs) => (closeLoop ? this.warnIfSlow(closeLoop(graceMs)) : this.stop()),
       abandonHandlers: () => this.core.abandonHandlers(),
     };
     this.context.cluster.closeWith(this.resource);
@@ -124,7 +128,13 @@ export class TypedConsumer<Value> implements TopicConsumer<Value> {
       const { heartbeat } = payload;
       const record = orElse(() => this.decode(run, payload), fail);
       if (!isPromise(record)) return handler(record, heartbeat, signal);
-      return record.then((decoded) => heartbeat().then(() => handler(decoded, heartbeat, signal)));
+      return record.then(async (decoded) => {
+        // The consumer may have been paused, or lost the partition, during the validation.
+        for (await heartbeat(); this.isPaused; await heartbeat()) {
+          await sleep(this.parts.client.platform.clock, PAUSE_CHECK_MS, signal);
+        }
+        return handler(decoded, heartbeat, signal);
+      });
     };
     return this.start(run, { eachMessage, ...(concurrency && { concurrency }) });
   }
@@ -156,13 +166,14 @@ export class TypedConsumer<Value> implements TopicConsumer<Value> {
     const graceMs = optionalDuration(options, 'graceMs', undefined);
     if (this.last === undefined) return this.ended.settle();
     const stopped = this.end(this.last);
-    const timer = platform.clock.setTimer(graceMs ?? SLOW_STOP_MS, () => {
-      if (graceMs !== undefined) return this.core.abandonHandlers();
-      this.logger().warn(
-        'Still stopping; set graceMs to limit the wait for handlers, and do not await this in one',
-      );
-    });
-    await stopped.finally(() => timer.cancel());
+    const timer =
+      graceMs === undefined
+        ? undefined
+        : platform.clock.setTimer(graceMs, () => this.core.abandonHandlers());
+    // A loop also stops its consumer in the background, where nothing waits for the body.
+    await (this.parts.closeLoop ? stopped : this.warnIfSlow(stopped)).finally(() =>
+      timer?.cancel(),
+    );
   }
 
   disconnect(): Promise<void> {
@@ -234,6 +245,19 @@ export class TypedConsumer<Value> implements TopicConsumer<Value> {
       this.parts.trace({ ...handlers, ...(retryLater && { retryLater }), topicRun }),
     );
     await unlessAborted(started.promise, signal);
+  }
+
+  /** A slow handler cannot be told from one that awaits its own consumer's stop. */
+  private async warnIfSlow(stopped: Promise<unknown>): Promise<void> {
+    const run = this.last;
+    const timer = this.parts.client.platform.clock.setTimer(SLOW_STOP_MS, () => {
+      if (!run || run.hasWarnedOfStop || !this.core.hasRunningHandlers) return;
+      run.hasWarnedOfStop = true;
+      this.logger().warn(
+        'Waiting for a handler or loop body to finish before stopping; if it awaits close() or stop(), it waits for itself, so remove that await',
+      );
+    });
+    await stopped.finally(() => timer.cancel());
   }
 
   private startedAtEnd(run: Run, tp: TopicPartition, offset: number): void {

@@ -135,7 +135,10 @@ export interface TopicConsumerOptions extends ConsumeOptions {
 }
 
 export interface ConsumedRecord<Value> extends TopicRecord<Value> {
-  /** Starts at 1, and increases each time that the record returns from a retry topic. */
+  /**
+   * Starts at 1, and increases with each retry. Retries in place are counted for the whole batch of
+   * `runBatch`, and from 1 again after a restart or a rebalance.
+   */
   readonly attempt: number;
 }
 

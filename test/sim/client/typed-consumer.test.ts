@@ -5,7 +5,10 @@ import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { explanationOf } from '../../../src/broker/diagnostics/groups/collect-diagnosis-input.ts';
 import { viewGroup } from '../../../src/broker/diagnostics/groups/group-view.ts';
+import { checkRetry } from '../../../src/cli/dead-letters/change.ts';
+import { listDeadLetters } from '../../../src/client/dead-letters/list-dead-letters.ts';
 import type { Topic, TopicConsumerOptions, TopicRecord } from '../../../src/client/index.ts';
+import type { ConsumedRecord } from '../../../src/client/topic/types.ts';
 import { ClientWorld, TOPIC } from '../../support/client-world.ts';
 
 const Order = z.object({ id: z.number() });
@@ -175,6 +178,31 @@ describe.each(['run', 'runBatch'] as const)('a handler of %s that throws', (form
     }),
   );
 
+  it.each([{}, { concurrency: 2 }, { deadLetters: true }])('sees its attempts with %j', (options) =>
+    ClientWorld.run({}, async (world) => {
+      await fill(world, [0, 5]);
+      const seen: string[] = [];
+      void FORMS[form](ordersOn(world), { ...GROUP, ...options }, (record) => {
+        const { value, attempt } = record as ConsumedRecord<Order>;
+        seen.push(`${value.id}:${attempt}`);
+        if (value.id === 0 && attempt < 3) throw new Error('Not yet.');
+      });
+      await world.pause(10_000);
+      expect(seen).toEqual(['0:1', '0:2', '0:3', form === 'run' ? '5:1' : '5:3']);
+    }),
+  );
+
+  it.each([[[2]], [[1, 2]]])('has all its calls counted in the dead letter, among %j', (ids) =>
+    ClientWorld.run({}, async (world) => {
+      await fill(world, ids);
+      const state = start(world, { deadLetters: true, retry: { retries: 2 } }, Infinity);
+      await world.pause(10_000);
+      const letters = await withAdmin(world, (admin) => admin.listDeadLetters({ groupId: 'g' }));
+      expect(state.failures).toBeGreaterThanOrEqual(3);
+      expect(letters).toMatchObject([{ attempts: state.failures }]);
+    }),
+  );
+
   it('gets its record again after the delay of retryLater, while the others go on', () =>
     ClientWorld.run({}, async (world) => {
       await fill(world, range(10));
@@ -298,6 +326,39 @@ describe.each(['classic', 'consumer'] as const)('with the %s protocol', (groupPr
     }),
   );
 
+  it('dead letters are not left in silence in a retry topic that no member reads', () =>
+    ClientWorld.run({}, async (world) => {
+      await fill(world, ['a', 'b']);
+      const broker = world.cluster.broker(1);
+      const seen: unknown[] = [];
+      const run = async (topic: Pick<Topic<{ id: unknown }>, 'consumer'>, deadLetters: boolean) => {
+        const consumer = topic.consumer({ ...GROUP, groupProtocol, deadLetters });
+        await consumer.run(({ value }) => seen.push(value.id));
+        await world.pause(20_000);
+        return consumer;
+      };
+      const retry = (id: string) =>
+        withAdmin(world, (admin) => admin.retryDeadLetters({ groupId: 'g', ids: [id] }));
+      await (await run(ordersOn(world), true)).stop();
+      await retry('orders/0/0');
+
+      const plain = await run(world.kafka().topic<{ id: unknown }>(TOPIC), false);
+      await expect(retry('orders/0/1')).rejects.toThrow(/g\.retry\.0ms.*deadLetters/);
+      const queue = { groupId: 'g', groupType: 'consumer', topic: 'g.parked' } as const;
+      const letters = await listDeadLetters(broker, queue);
+      expect(letters).toHaveLength(1);
+      await expect(checkRetry(broker, queue, letters)).rejects.toThrow('g.retry.0ms');
+      const { findings } = (await explanationOf(broker, 'g'))!;
+      expect(findings[0]).toMatchObject({ kind: 'unread-retries', level: 'problem' });
+      expect(findings.map(({ kind }) => kind)).not.toContain('falls-behind');
+      await plain.stop();
+
+      await run(world.kafka().topic<{ id: unknown }>(TOPIC), true);
+      await retry('orders/0/1');
+      await world.until(() => seen.length === 2);
+      expect(seen).toEqual(['a', 'b']);
+    }));
+
   it("the group's diagnosis names the failure, without quoting the record", () =>
     ClientWorld.run({}, async (world) => {
       await fill(world, ['secret']);
@@ -374,3 +435,79 @@ it('a table whose topic is recreated fails visibly', () =>
       expect(read).toThrow(TOPIC);
     }
   }));
+
+it.each(['stop', 'close', 'loop'])('awaiting its own end (%s) gets one early warning', (how) =>
+  ClientWorld.run({}, async (world) => {
+    await fill(world, [0]);
+    const logs: string[] = [];
+    const orders = ordersOn(world, logs);
+    let isWaiting = false;
+    const wait = (end: Promise<void>) => ((isWaiting = true), end);
+    const close = () => wait(orders.close({ graceMs: 30_000 }));
+    if (how === 'loop') void FORMS.consume(orders, GROUP, close);
+    else {
+      const consumer = orders.consumer(GROUP);
+      void consumer.run(how === 'stop' ? () => wait(consumer.stop()) : close);
+    }
+    await world.until(() => isWaiting);
+    for (const ms of [4000, 10_000]) {
+      await world.pause(ms);
+      expect(logs).toEqual([expect.stringContaining('waits for itself')]);
+    }
+  }),
+);
+
+it.each(['resume', 'stop'] as const)('a record validated during a pause waits for %s', (end) =>
+  ClientWorld.run({}, async (world) => {
+    await fill(world, [0]);
+    const seen: number[] = [];
+    const validate = async (value: unknown) => (consumer.pause(), { value: value as Order });
+    const schema = { '~standard': { version: 1, validate } } as const;
+    const orders: Topic<Order, unknown> = world.kafka().topic(TOPIC, { schema });
+    const consumer = orders.consumer({ ...GROUP, deadLetters: true, retry: { retries: 0 } });
+    await consumer.run(({ value }) => seen.push(value.id));
+    await world.pause(5000);
+    expect(seen).toEqual([]);
+    await consumer[end]();
+    await world.pause(5000);
+    const handled = end === 'resume' ? [0] : [];
+    const result = [seen, await committed(world), await deadLetters(world)];
+    expect(result).toEqual([handled, handled.length, []]);
+  }),
+);
+
+describe('a producer whose topic is recreated', () => {
+  const KEYS = ['ann', 'bob', 'cy', 'di', 'ed'];
+  const sendAll = (orders: Topic<unknown>) =>
+    Promise.all(KEYS.map((key) => orders.send({ key, value: 1 }).then((r) => r.partition, String)));
+  const recreate = (world: ClientWorld, numPartitions: number) =>
+    withAdmin(world, async (admin) => {
+      await admin.deleteTopics({ topics: [TOPIC] });
+      await admin.createTopics({ topics: [{ topic: TOPIC, numPartitions }] });
+    });
+
+  it.each([true, false])(
+    'uses the added partitions after one write (idempotent: %s)',
+    (idempotent) =>
+      ClientWorld.run({}, async (world) => {
+        const orders = world.kafka().topic(TOPIC, { producer: { idempotent } });
+        await sendAll(orders);
+        await recreate(world, 3);
+        await sendAll(orders);
+        expect(await sendAll(orders)).toEqual([2, 0, 1, 1, 2]);
+      }),
+  );
+
+  it.each([0, 5])('says why a partition is gone, and stops using it (%i retries)', (retries) =>
+    ClientWorld.run({ partitions: 3 }, async (world) => {
+      const producer = { idempotent: retries > 0, retry: { retries } };
+      const orders = world.kafka().topic(TOPIC, { producer });
+      await world.pause(2000);
+      await orders.send({ key: 'ann', value: 1 });
+      await recreate(world, 1);
+      await world.pause(2000);
+      await expect(orders.send({ key: 'ann', value: 1 })).rejects.toThrow('deleted or recreated');
+      expect(await sendAll(orders)).toEqual([0, 0, 0, 0, 0]);
+    }),
+  );
+});
