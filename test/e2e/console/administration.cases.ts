@@ -81,9 +81,9 @@ export const cases: ConsoleCases = (rig) => {
   it('a phone shows the first record in the upper half of the screen, and the other controls on request', async () => {
     await write(1, { value: 'tea' });
     const page = await open('/topics/orders');
-    await page.setViewportSize({ width: 360, height: 800 });
+    await page.setViewportSize({ width: 390, height: 844 });
     const record = await page.locator('.message-table tbody').first().boundingBox();
-    expect(record!.y).toBeLessThan(400);
+    expect(record!.y).toBeLessThan(844 / 2);
     expect(await page.getByRole('combobox', { name: 'Order' }).isVisible()).toBe(false);
     await page.getByRole('button', { name: 'Options' }).click();
     await page.getByRole('combobox', { name: 'Order' }).selectOption('oldest');

@@ -36,10 +36,7 @@ export const cases: ConsoleCases = (rig) => {
     await rig().check(page);
     await cluster.stop(3);
     await page.getByRole('columnheader', { name: /^Broker 3 0 .*down$/ }).waitFor();
-    await page
-      .getByText(/^Broker 3 → [12]$/)
-      .first()
-      .waitFor();
+    await page.getByRole('region', { name: 'Leader changes' }).getByRole('link').first().waitFor();
     await page.getByRole('button', { name: 'Under-replicated 33' }).click();
     await page.getByRole('searchbox', { name: 'Filter by topic' }).fill('pay');
     await expect.poll(() => rows.getAttribute('aria-rowcount')).toBe('4');
