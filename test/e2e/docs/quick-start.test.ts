@@ -56,8 +56,9 @@ async function createProject(blocks: readonly CodeBlock[], port: number): Promis
       *) echo "Unexpected command: npm $*" >&2; exit 1 ;;
     esac`,
     // Setting FLOTILLA_BROKERS stops commands from falling back to the default ports, even if the
-    // test's cluster has failed.
-    npx: `[ "$1" = flotilla ] || exit 1
+    // test's cluster has failed. wscat would need a download; json-socket.test.ts covers its route.
+    npx: `[ "$1 $2" = '--yes wscat' ] && exit 0
+    [ "$1" = flotilla ] || exit 1
     shift
     export FLOTILLA_BROKERS=${[0, 1, 2].map((i) => `ws://127.0.0.1:${port + i}`).join(',')}
     [ "$1" = bench ] && set -- "$@" --records 100 --warmup 0 --no-ceil

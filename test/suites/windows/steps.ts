@@ -117,14 +117,14 @@ export function stepsOf(wine: Wine): Record<string, () => Promise<void>> {
   };
 }
 
-/** Runs the README's commands, apart from npm's, in the syntax of cmd.exe. */
+/** Runs the README's commands, apart from npm's and those that download a package, in the syntax of cmd.exe. */
 async function runReadme(wine: Wine): Promise<string> {
   const blocks = codeBlocks(readFileSync(join(ROOT, 'README.md'), 'utf8'));
   wine.write('hello.mjs', blocks.find(({ code }) => code.startsWith('// hello.mjs'))!.code);
   const lines = blocks
     .filter(isShell)
     .flatMap(({ code }) => code.trim().split('\n'))
-    .filter((line) => !line.startsWith('npm '));
+    .filter((line) => !/^(?:npm|npx --yes) /.test(line));
   let output = '';
   for (const line of lines) {
     output += await wine.run(
