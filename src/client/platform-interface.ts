@@ -13,8 +13,11 @@ export interface ClientPlatform {
   readonly logCreator: logCreator;
   /** Browsers omit it, so they keep one connection and do not load its code. */
   readonly LeaderRoutes?: typeof LeaderRoutes | undefined;
-  /** True inside a broker, where there is no other broker to switch to. */
-  readonly isEmbedded?: boolean;
+  /**
+   * Set inside a broker, where there is no other broker to switch to. The client calls `isolated`
+   * instead, once it has not reached a leader or a coordinator for `isolatedMs`.
+   */
+  readonly embedded?: { readonly isolatedMs: number; readonly isolated: () => void };
   /** Takes an unexpected error of background work, which is otherwise an unhandled rejection. */
   readonly onBug?: (error: unknown) => void;
   /**

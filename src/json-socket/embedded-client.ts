@@ -23,6 +23,8 @@ export interface EmbeddedClientOptions {
   readonly received: () => void;
   /** While this is true, subscriptions push no records. Call `resume` when that changes. */
   readonly isFull: () => boolean;
+  /** Called if the broker cannot reach a leader or the coordinator. The client keeps retrying. */
+  readonly isolated: (error: BrokerError) => void;
   /** Called if the client needs its connection after that has closed. It is never opened again. */
   readonly lost: (error: BrokerError) => void;
 }
@@ -31,6 +33,11 @@ export interface EmbeddedClientOptions {
 const PUSH_BYTES_MAX = 64 * 1024;
 /** The socket has its own timeouts for a client that does not read or acknowledge. */
 const STALL_MS_MAX = 86_400_000;
+const ISOLATED_MS = 30_000;
+const ISOLATED = new BrokerError(
+  'LEADER_NOT_AVAILABLE',
+  `This broker has not reached a leader or the group's coordinator for ${ISOLATED_MS / 1000} seconds; connect again, to another broker if there is one.`,
+);
 
 export class EmbeddedClient {
   readonly context: ClientContext;
@@ -39,7 +46,7 @@ export class EmbeddedClient {
   private isClosing = false;
 
   constructor(options: EmbeddedClientOptions) {
-    const { modules, call, guard } = options;
+    const { modules, call, guard, isolated } = options;
     this.options = options;
     this.context = contextOf(
       { brokers: ['ws://embedded'], clientId: CLIENT_ID, logLevel: logLevel.NOTHING },
@@ -49,7 +56,7 @@ export class EmbeddedClient {
         random: modules.simulated?.random ?? nodePlatform.random,
         createSocket: async () => this.connect(),
         LeaderRoutes: undefined,
-        isEmbedded: true,
+        embedded: { isolatedMs: ISOLATED_MS, isolated: () => isolated(ISOLATED) },
         onBug: guard.fail,
       },
     );

@@ -44,6 +44,11 @@ const EVICTED = new HttpError(
   'TOO_MUCH_MEMORY',
   'The JSON sockets of this broker hold too many records, and this one holds the most; connect again, and acknowledge sooner.',
 );
+const TOO_MANY_LOGINS = new HttpError(
+  503,
+  'TOO_MANY_LOGINS',
+  'Too many clients are waiting for their login, and this one has waited the longest; connect again.',
+);
 
 export class JsonSocket implements ClientSession, RoleHost, Holder {
   readonly guard: ConnectionGuard;
@@ -61,6 +66,7 @@ export class JsonSocket implements ClientSession, RoleHost, Holder {
   private readonly early: Uint8Array[] = [];
   private isPaused = false;
   private isGone = false;
+  private endPendingLogin: () => void = () => undefined;
 
   constructor(modules: JsonSocketModules, memory: SharedMemory, upgrade: JsonUpgrade) {
     const { connection } = upgrade;
@@ -145,13 +151,15 @@ export class JsonSocket implements ClientSession, RoleHost, Holder {
       .catch(this.guard.fail);
   }
 
-  embed({ isFull = (): boolean => false } = {}): EmbeddedClient {
+  embed(options?: Parameters<RoleHost['embed']>[0]): EmbeddedClient {
     const { modules, call, guard } = this;
     return new EmbeddedClient({
       modules,
       call,
       guard,
-      isFull,
+      isFull: () => false,
+      isolated: () => undefined,
+      ...options,
       remote: this.upgrade.connection.remote,
       received: () => this.update(),
       lost: (error) => this.close(error),
@@ -178,11 +186,16 @@ export class JsonSocket implements ClientSession, RoleHost, Holder {
     const wanted = parseSocketUrl(request.url ?? '', modules.clock.now());
     const token = offers.find((offer) => offer.startsWith(TOKEN_PREFIX));
     if (token) request.headers.authorization = `Bearer ${token.slice(TOKEN_PREFIX.length)}`;
+    if (listener.authentication) {
+      const evict = guard.wrap(() => this.close(TOO_MANY_LOGINS));
+      this.endPendingLogin = modules.pendingLogins.enter(evict);
+    }
     const principal = await authenticate(
       request,
       listener,
       ', or offer the subprotocols json and bearer.TOKEN',
     );
+    this.endPendingLogin();
     if (this.state === 'ended') return;
     const waitForQuota = (timeoutMs: number, signal: AbortSignal): Promise<unknown> =>
       this.room.wait({ until: () => false, timeoutMs, signal });
@@ -278,6 +291,7 @@ export class JsonSocket implements ClientSession, RoleHost, Holder {
     }
     outbox.stop();
     this.openTimer.cancel();
+    this.endPendingLogin();
     this.memory.hold(this, 0);
     this.login?.finish();
     this.role?.abort();

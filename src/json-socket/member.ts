@@ -72,8 +72,12 @@ export class Member implements Role {
     installGroupCodec();
     this.host = host;
     this.options = options;
-    // Each partition may exceed its credit by a batch, so the credit alone is no bound.
-    this.client = host.embed({ isFull: () => this.heldBytes > 4 * maxBytes });
+    this.client = host.embed({
+      // Each partition may exceed its credit by a batch, so the credit alone is no bound.
+      isFull: () => this.heldBytes > 4 * maxBytes,
+      // Otherwise the member would wait in silence, because a consumer retries without a limit.
+      isolated: (error) => host.fail(error),
+    });
     const context = createConsumerContext(this.client.context, config);
     this.consumer = new FlotillaConsumer(context, config, groupOwnership);
     // A frame would break the clients that acknowledge whatever they receive.

@@ -32,5 +32,5 @@ export interface RoleHost {
   update(): void;
   /** Ends the socket, after the role has finished. `isSent` means that it has the error frame. */
   fail(error: unknown, isSent?: boolean): void;
-  embed(options?: Partial<Pick<EmbeddedClientOptions, 'isFull'>>): EmbeddedClient;
+  embed(options?: Partial<Pick<EmbeddedClientOptions, 'isFull' | 'isolated'>>): EmbeddedClient;
 }

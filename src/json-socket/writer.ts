@@ -3,8 +3,8 @@
  * duplicates nor reorders them. Receipts follow the order of the frames.
  */
 import { createProducer } from '../client/producer/producer.ts';
-import type { IHeaders, Producer } from '../client/types/producer.ts';
-import { checkPartition } from '../gateway/http/topics/topic-lookup.ts';
+import type { IHeaders, Producer, RecordMetadata } from '../client/types/producer.ts';
+import { checkPartition, describeTopic } from '../gateway/http/topics/topic-lookup.ts';
 import { keyFilter, keyNotAllowed } from '../record/key-filter.ts';
 import type { RecordHeader } from '../record/record-cursor.ts';
 import { Condition } from '../platform/timers.ts';
@@ -40,11 +40,15 @@ export class Writer implements Role {
   private readonly producer: Producer;
   private readonly pending = new Set<Pending>();
   private readonly answered: Condition;
+  private partitionCount: number;
+  /** Set while a frame's partition is looked up. Later frames wait for it, and fail with it. */
+  private lookup: Promise<void> | undefined;
   private isFinishing = false;
 
   constructor(host: RoleHost, options: WriterOptions) {
     this.host = host;
     this.options = options;
+    this.partitionCount = options.partitionCount;
     this.answered = new Condition(host.call.clock);
     this.client = host.embed();
     this.producer = createProducer(this.client.context, {
@@ -73,15 +77,18 @@ export class Writer implements Role {
       host.call.clock.now(),
     );
     const { key, value, headers, timestampMs } = record;
-    this.check(id, key, partition);
+    this.checkKey(id, key);
+    if (partition !== undefined && partition >= this.partitionCount) this.lookUp(partition);
     const entry: Pending = { bytes: frame.length + FRAME_OVERHEAD_BYTES, response: undefined };
     this.pending.add(entry);
     this.heldBytes += entry.bytes;
     // To the producer, the number 0 means the current time.
     const timestamp = timestampMs === 0 ? '0' : timestampMs;
     const message = { key, value, timestamp, ...(headers && { headers: byName(headers) }) };
-    this.producer
-      .send({ topic, messages: [partition === undefined ? message : { ...message, partition }] })
+    const messages = [partition === undefined ? message : { ...message, partition }];
+    const send = (): Promise<RecordMetadata[]> => this.producer.send({ topic, messages });
+    const sent = this.lookup ? this.lookup.then(send) : send();
+    sent
       .then(
         ([receipt]) => {
           const { partition: written, baseOffset } = receipt!;
@@ -109,15 +116,29 @@ export class Writer implements Role {
   }
 
   /** The broker would reject the whole batch of a forbidden key, and with it other frames. */
-  private check(id: FrameId, key: Uint8Array | null, partition: number | undefined): void {
-    const { topic, partitionCount } = this.options;
+  private checkKey(id: FrameId, key: Uint8Array | null): void {
+    const { topic } = this.options;
     const allowed = this.host.call.access.allowedKeys('write', topic);
-    try {
-      if (allowed && !keyFilter(allowed)(key)) throw keyNotAllowed(topic, allowed);
-      if (partition !== undefined) checkPartition(topic, partition, partitionCount);
-    } catch (error) {
-      throw new FrameError(id, error);
-    }
+    if (allowed && !keyFilter(allowed)(key))
+      throw new FrameError(id, keyNotAllowed(topic, allowed));
+  }
+
+  /** The partition may have been added since the socket opened. */
+  private lookUp(partition: number): void {
+    const { topic } = this.options;
+    const lookup = Promise.resolve(this.lookup).then(async () => {
+      if (partition >= this.partitionCount) {
+        this.partitionCount = (await describeTopic(this.host.call, topic)).partitions.length;
+      }
+      checkPartition(topic, partition, this.partitionCount);
+    });
+    this.lookup = lookup;
+    lookup.then(
+      () => {
+        if (this.lookup === lookup) this.lookup = undefined;
+      },
+      () => undefined,
+    );
   }
 
   private respond(entry: Pending, response: string): void {

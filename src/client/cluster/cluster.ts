@@ -394,10 +394,13 @@ export class Cluster {
     error: Error,
     requested: { readonly startedMs: number; readonly about?: string },
   ): void {
-    if (this.options.platform.isEmbedded) return;
-    this.brokerHealth.failed(error, requested);
-    if (this.brokerHealth.isLost(this.options.platform.clock.monotonic()))
-      this.leaveIsolatedBroker(connection);
+    const { clock, embedded } = this.options.platform;
+    const nowMs = clock.monotonic();
+    // Inside a broker, one long request may only mean that the whole process was paused.
+    this.brokerHealth.failed(error, embedded ? { ...requested, startedMs: nowMs } : requested);
+    if (!this.brokerHealth.isLost(nowMs, embedded?.isolatedMs)) return;
+    if (embedded) embedded.isolated();
+    else this.leaveIsolatedBroker(connection);
   }
 
   /**
@@ -543,7 +546,7 @@ export class Cluster {
     connection.closed.then((why) => this.lost(connection, why)).catch(this.options.platform.onBug);
     connection.onDraining((withinMs) => this.leave(connection, withinMs));
     const { signal } = this.lifetime;
-    if (!this.options.platform.isEmbedded) {
+    if (!this.options.platform.embedded) {
       connection.onSilence({
         probeMs: this.options.probeIntervalMs,
         silent: () => void this.leaveSilentBroker(connection, signal),

@@ -73,8 +73,9 @@ export class IsolatedBrokerDetector {
     this.outSinceMs.set(about, Math.min(this.outSinceMs.get(about) ?? startedMs, startedMs));
   }
 
-  isLost(nowMs: number): boolean {
-    return this.longest(nowMs) !== undefined;
+  /** `graceMs` replaces the wait that doubles. */
+  isLost(nowMs: number, graceMs?: number): boolean {
+    return this.longest(nowMs, graceMs) !== undefined;
   }
 
   /**
@@ -108,9 +109,9 @@ export class IsolatedBrokerDetector {
     this.outSinceMs.clear();
   }
 
-  private longest(nowMs: number): string | undefined {
+  private longest(nowMs: number, graceMs?: number): string | undefined {
     for (const [about, sinceMs] of this.outSinceMs) {
-      if (nowMs - sinceMs >= this.graceMsFor(about)) return about;
+      if (nowMs - sinceMs >= (graceMs ?? this.graceMsFor(about))) return about;
     }
     return undefined;
   }

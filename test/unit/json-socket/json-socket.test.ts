@@ -4,6 +4,7 @@ import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { RecordWorker } from '../../../src/client/consumer/record-worker.ts';
 import { CompressionTypes } from '../../../src/client/kafkajs-enums.ts';
 import { PartitionQueue } from '../../../src/client/producer/partition-queue.ts';
+import type { Authentication } from '../../../src/model/sasl-authentication-interfaces.ts';
 import { startCluster, type TestCluster } from '../../../src/testing/index.ts';
 import { eventually } from '../../support/eventually.ts';
 import { addAcls, nodeOf, startListener } from '../../support/http-data.ts';
@@ -84,6 +85,30 @@ describe('a writer', () => {
     await eventually(() => expect(valuesOf(reader)).toEqual([7]));
   });
 
+  it('can use a partition that was added later, and nothing follows an unknown one', async () => {
+    const topic = await newTopic();
+    using writer = await jsonClient(urlOf(topic));
+    writer.send({ value: '0' });
+    await eventually(() => expect(writer.frames).toHaveLength(1));
+    await using admin = cluster.kafka().admin();
+    await admin.connect();
+    await admin.createPartitions({ topicPartitions: [{ topic, count: 2 }] });
+    await nodeOf(cluster).broker.own.metadataCaughtUp();
+    for (const [id, partition] of [1, 0, 1, 2, 0].entries()) {
+      writer.send({ id, partition, value: String(id + 1) });
+    }
+    expect(await endOf(writer)).toMatch(/^1008 .*no partition 2; its last partition is 1/);
+    expect(writer.frames.slice(1, 5)).toMatchObject([
+      { id: 0, partition: 1, offset: 0 },
+      { id: 1, partition: 0, offset: 1 },
+      { id: 2, partition: 1, offset: 1 },
+      { id: 3, error: { name: 'UNKNOWN_TOPIC_OR_PARTITION' } },
+    ]);
+    using reader = await jsonClient(urlOf(topic, '?since=beginning&until=now'));
+    await reader.closed;
+    expect(valuesOf(reader).toSorted((a, b) => a - b)).toEqual(range(4));
+  });
+
   it("is neither duplicated nor reordered by a leader's failure, and a member goes on", async () => {
     const topic = await newTopic();
     const leader = await cluster.leaderOf(topic);
@@ -150,6 +175,24 @@ describe('a member', () => {
     await eventually(() => expect(member.frames).toHaveLength(1));
     await listener.clock.advance(61_000);
     expect(await endOf(member)).toMatch(/^1008 ACK_TIMED_OUT: .*\{"ack":"0-0"\}/);
+  });
+
+  it('is told to reconnect if its broker is cut off from the others', async () => {
+    const topic = await newTopic(1, 1);
+    await using listener = await startListener(cluster, {});
+    using member = await jsonClient(urlOf(topic, `?group=${topic}`, listener.url), { acks: true });
+    await eventually(async () => expect(await committed(topic)).toEqual([1]));
+    cluster.partition(1, [2, 3]);
+    try {
+      await eventually(async () => {
+        await listener.clock.advance(3000);
+        expect(member.frames).toHaveLength(2);
+      });
+    } finally {
+      cluster.heal();
+      await cluster.ready();
+    }
+    expect(await endOf(member)).toMatch(/^1013 LEADER_NOT_AVAILABLE: .*another broker/);
   });
 
   it('can acknowledge while its broker stops', async () => {
@@ -260,6 +303,22 @@ describe('logins', () => {
     expect(valuesOf(member)).toEqual([1, 3, 5]);
     await patient.clock.advance(3_600_000);
     expect(await endOf(member)).toMatch(/^4401 .*expired/);
+  });
+
+  it('that are pending have a limit, at which the oldest one is closed', async () => {
+    const authentication: Authentication = {
+      mechanisms: () => ['OAUTHBEARER'],
+      begin: () => ({ answer: () => new Promise(() => undefined) }),
+    };
+    const limits = { pendingLoginsMax: 1 };
+    await using listener = await startListener(cluster, { tokens: {}, authentication, limits });
+    const open = () =>
+      jsonClient(urlOf('any', '', listener.url), { protocols: ['json', 'bearer.t'] });
+    using first = await open();
+    using second = await open();
+    await listener.clock.advance(30_000);
+    expect(await endOf(first)).toMatch(/^1013 TOO_MANY_LOGINS/);
+    expect(await endOf(second)).toMatch(/^1013 REQUEST_TIMED_OUT/);
   });
 
   it("apply a token's byte rate", async () => {
