@@ -543,7 +543,9 @@ export class Cluster {
     this.connectedMs = this.options.platform.clock.monotonic();
     this.brokerHealth.moved();
     this.options.logger.debug('Connected', { broker: connection.url });
-    connection.closed.then((why) => this.lost(connection, why)).catch(this.options.platform.onBug);
+    void connection.closed
+      .then((why) => this.lost(connection, why))
+      .catch(this.options.platform.onBug);
     connection.onDraining((withinMs) => this.leave(connection, withinMs));
     const { signal } = this.lifetime;
     if (!this.options.platform.embedded) {

@@ -387,7 +387,7 @@ export class OwnedPartitions {
     if (atWork.size === 0) running.set(tp, atWork);
     this.handling.add(handled);
     atWork.add(handled);
-    worker
+    void worker
       .process()
       .then(() => {
         this.handling.delete(handled);

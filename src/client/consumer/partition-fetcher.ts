@@ -242,7 +242,7 @@ export class PartitionFetcher {
         if (state === this.state) act();
       };
       if (isStarted) actIfCurrent();
-      else subscription.started.then(actIfCurrent, () => undefined).catch(onBug);
+      else void subscription.started.then(actIfCurrent, () => undefined).catch(onBug);
     };
     const subscription = link.subscribe({
       ...tp,
@@ -258,7 +258,7 @@ export class PartitionFetcher {
     });
     const state: State = { kind: 'subscribed', link, subscription };
     this.state = state;
-    subscription.started
+    void subscription.started
       .then(
         (start) => {
           isStarted = true;

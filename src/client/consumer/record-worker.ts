@@ -201,7 +201,7 @@ export class RecordWorker implements Worker {
   hold(until: Promise<unknown>): void {
     if (this.knowsHandlerCalls) return;
     this.isHeld = true;
-    until
+    void until
       .finally(() => {
         this.isHeld = false;
         this.wake();
@@ -305,7 +305,7 @@ export class RecordWorker implements Worker {
       if (taken === undefined) return;
       const batch = new KafkaBatch(this.tp, taken, this.options.toBytes);
       const prepared = this.handler.prepare(batch);
-      if (prepared) this.openWhen(prepared, batch, taken).catch(this.options.onBug);
+      if (prepared) void this.openWhen(prepared, batch, taken).catch(this.options.onBug);
       else this.open(batch, taken);
     }
   }

@@ -357,7 +357,7 @@ it.each([
   await using listener = await startListener(cluster, { logger });
   using other = await jsonClient(urlOf(topic, '?since=beginning', listener.url));
   using _ = vi
-    .spyOn(target as never as Record<string, () => void>, method)
+    .spyOn(target as unknown as Record<string, () => void>, method)
     .mockImplementation(() => {
       throw new TypeError('A bug.');
     });

@@ -73,7 +73,7 @@ export class IncrementalMember {
   step(input: MemberInput): void {
     const { clock, onBug } = this.context.platform;
     for (const effect of this.membership.step(input, clock.monotonic())) {
-      if (effect.kind === 'heartbeat') this.beat(effect.request, effect.body).catch(onBug);
+      if (effect.kind === 'heartbeat') void this.beat(effect.request, effect.body).catch(onBug);
       else if (effect.kind !== 'leave') this.notify(effect);
     }
     this.timer?.cancel();

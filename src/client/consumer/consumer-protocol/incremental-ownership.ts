@@ -89,7 +89,7 @@ export class IncrementalOwnership extends GroupOwnership<Session> {
     if (this.stopping) return;
     switch (effect.kind) {
       case 'joined':
-        this.refreshTopics().catch(onBug);
+        void this.refreshTopics().catch(onBug);
         return this.begin();
       case 'adopt':
         return void this.adopt(this.session!, effect.partitions).catch(onBug);
@@ -99,7 +99,7 @@ export class IncrementalOwnership extends GroupOwnership<Session> {
         this.session!.hasSettled = true;
         return this.completeIfAdopted(this.session!);
       case 'use-classic':
-        this.stop().catch(onBug);
+        void this.stop().catch(onBug);
         return this.useClassic(effect.error.message);
     }
   }
