@@ -13,7 +13,7 @@ import type { PartitionId } from '../../model/topic-partition.ts';
 import type { ObjectStore } from '../../platform/object-store.ts';
 import { CliError } from '../cli-error.ts';
 import { uuid } from '../../model/ids.ts';
-import { listGenerations } from '../../features/archive/format/generation.ts';
+import { generationAt, listGenerations } from '../../features/archive/format/generation.ts';
 import { isUuidText } from '../../base/kafka-uuid-base64url.ts';
 
 export class ArchiveReader {
@@ -78,6 +78,11 @@ export class ArchiveReader {
   async partitionCountOf(topicId = ''): Promise<number> {
     if (!isUuidText(topicId)) return 0;
     return (await listArchivedTopics(this.store, this.clusterId)).get(uuid(topicId)) ?? 0;
+  }
+
+  /** Undefined unless this archive is itself one that `archive repair` has set aside. */
+  get generation(): number | undefined {
+    return generationAt(this.store.url, this.clusterId);
   }
 
   /** The earlier histories that `archive repair` has set aside. */

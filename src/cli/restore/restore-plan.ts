@@ -114,10 +114,10 @@ export async function beginRequests(
 ) {
   const { brokers } = await job.use((broker) => broker.describeCluster());
   const defaults = { source: newest.defaults, target: await readTargetDefaults(job, brokers) };
-  const requests = topics.map(({ archived, name }) => ({
+  const requests = topics.map(({ archived, name, heads }) => ({
     name,
     // With the time in the source, a restore to another time cannot pass for a resumed one.
-    source: [job.source.clusterId, archived.topicId, ...(atMs === undefined ? [] : [atMs])].join(
+    source: [originOf(job, heads), archived.topicId, ...(atMs === undefined ? [] : [atMs])].join(
       '/',
     ),
     partitionCount: archived.partitions.length,
@@ -126,6 +126,16 @@ export async function beginRequests(
     validateOnly: true,
   }));
   return { requests, defaults, brokerCount: brokers.length };
+}
+
+/**
+ * A generation has other records than the archive under the same cluster and topic IDs, and a later
+ * repair can add partitions to it. A restore of one such state must not pass for that of another.
+ */
+function originOf({ source }: RestoreJob, heads: readonly Head[]): string {
+  const { clusterId, generation } = source;
+  if (generation === undefined) return clusterId;
+  return `${clusterId}.${generation}.${heads.filter(({ version }) => version > 0).length}`;
 }
 
 interface Selection {

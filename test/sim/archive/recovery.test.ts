@@ -1,10 +1,16 @@
 // Goal: the archive counts as a replica in a recovery, and keeps whatever a rewind leaves behind.
 // Method: simulated brokers lose disks or get old directories back, and an operator follows the advice.
 import { expect, test } from 'vitest';
-import { flushArchive, recoverCluster } from '../../../src/broker/admin-operation-registry.ts';
+import {
+  flushArchive,
+  recoverCluster,
+  repairArchive,
+} from '../../../src/broker/admin-operation-registry.ts';
 import { purgeArchive } from '../../../src/cli/archive-purge.ts';
 import { ArchiveReader } from '../../../src/cli/restore/archive-reader.ts';
+import { restore } from '../../../src/cli/restore/restore.ts';
 import { checkArchive } from '../../../src/cli/restore/verify-archive-checksums.ts';
+import { generationOf } from '../../../src/features/archive/format/generation.ts';
 import { nodeId } from '../../../src/model/ids.ts';
 import { DATA_DIRECTORY, hostOf } from '../../../src/sim/sim-cluster.ts';
 import {
@@ -219,6 +225,49 @@ test('the transactions that a rewound log lacks are restored before its repair, 
     expect(await operator.restore(1, operator.notes[0]!)).toHaveLength(20);
     await purge(world, 'pay');
     expect(await operator.restore(1, operator.notes[0]!)).toEqual([]);
+  }));
+
+async function restoreGeneration(world: ArchiveWorld, number: number, as: string) {
+  const { clusterId } = await world.broker.describeCluster();
+  const source = await ArchiveReader.find(generationOf(world.bucket.store(), clusterId, number));
+  return restore({ ...(await world.restoreJob()), source }, { topic: 'orders', as });
+}
+
+async function repair(world: ArchiveWorld, partition: number): Promise<void> {
+  const request = { topic: 'orders', partition, mode: 'repair' } as const;
+  await world.use((broker) => broker.ask(repairArchive, request));
+}
+
+test('the restore of one generation does not pass for that of the next', () =>
+  withArchive({}, async (world) => {
+    await world.create('orders');
+    for (const count of [10, 20]) {
+      await rewind(world, async () => {
+        await send(world, 0, count);
+        await world.caughtUp('orders');
+      });
+      await repair(world, 0);
+    }
+    await restoreGeneration(world, 1, 'before');
+    expect(await restoreGeneration(world, 1, 'before')).toMatchObject({ skippedTopics: 1 });
+    await expect(restoreGeneration(world, 2, 'before')).rejects.toThrow('already exists');
+    await restoreGeneration(world, 2, 'second');
+    expect(await world.read('second')).toHaveLength(20);
+  }));
+
+test('a generation that has gained a partition does not count as restored', () =>
+  withArchive({}, async (world) => {
+    await world.create('orders', {}, 2);
+    await rewind(world, async () => {
+      for (const partition of [0, 1]) await world.fill('orders', 10, partition);
+      await world.caughtUp('orders');
+    });
+    await repair(world, 0);
+    await restoreGeneration(world, 1, 'before');
+    await repair(world, 1);
+    await expect(restoreGeneration(world, 1, 'before')).rejects.toThrow('already exists');
+    await restoreGeneration(world, 1, 'second');
+    expect(await world.read('second', 1)).toHaveLength(10);
   }));
 
 async function purge({ bucket }: ArchiveWorld, name: string): Promise<void> {

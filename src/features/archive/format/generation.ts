@@ -20,6 +20,12 @@ export function generationOf(store: ObjectStore, clusterId: string, number: numb
   };
 }
 
+/** The number of the generation at `url`, or undefined if that is a cluster's own archive. */
+export function generationAt(url: string, clusterId: string): number | undefined {
+  const [, parent, number] = /^(.*\/)(\d{1,9})\/?$/.exec(url) ?? [];
+  return parent?.endsWith(`/${generationsPrefix(clusterId)}`) ? Number(number) : undefined;
+}
+
 export async function listGenerations(store: ObjectStore, clusterId: string) {
   const prefix = generationsPrefix(clusterId);
   const generations: ObjectStore[] = [];
