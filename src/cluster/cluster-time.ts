@@ -16,11 +16,15 @@ export interface TimeRange {
   readonly latestMs: number;
 }
 
-interface Measurement {
+interface ClockReading {
   readonly monotonicMs: number;
   readonly wallMs: number;
+}
+
+interface Measurement extends ClockReading {
   /** How far the medians were ahead of this broker's clock. */
   readonly ahead: TimeRange;
+  readonly brokerCount: number;
 }
 
 export interface ClusterTimeModules {
@@ -64,7 +68,7 @@ export class ClusterTime {
    * without further measurements, so an idle cluster sends no queries.
    */
   get isKnown(): boolean {
-    if (this.last === undefined || this.jumpMs() !== 0) return false;
+    if (this.last === undefined || this.isOutdated()) return false;
     const { earliestMs, latestMs } = this.last.ahead;
     return this.isRecent() || Math.max(-earliestMs, latestMs) <= DRIFT_MS_MAX;
   }
@@ -81,7 +85,7 @@ export class ClusterTime {
 
   /** Rejects with a BrokerError if there is no second clock to compare with. */
   async read(): Promise<TimeRange> {
-    if (!this.isRecent() || this.jumpMs() !== 0) {
+    if (!this.isRecent() || this.isOutdated()) {
       await (this.measuring ??= this.measure().finally(() => (this.measuring = undefined)));
     }
     return this.lastKnown();
@@ -89,7 +93,7 @@ export class ClusterTime {
 
   /** Resolves when `now` and `ageOf` rest on a measurement, or when none can be had. */
   async ready(): Promise<void> {
-    if (this.last === undefined || this.jumpMs() !== 0) await this.read().catch(() => undefined);
+    if (this.last === undefined || this.isOutdated()) await this.read().catch(() => undefined);
   }
 
   /** The time to store with something that expires. The later median makes nothing expire early. */
@@ -125,7 +129,13 @@ export class ClusterTime {
     return this.clock.monotonic() - monotonicMs < MEASUREMENT_AGE_MS_MAX;
   }
 
-  private jumpMs(since: Omit<Measurement, 'ahead'> | undefined = this.last): number {
+  /** A single broker always agrees with itself, so brokers that join may outvote its clock. */
+  private isOutdated(): boolean {
+    const { brokerCount = 0 } = this.last ?? {};
+    return this.jumpMs() !== 0 || unfencedBrokers(this.modules.image()).length > brokerCount;
+  }
+
+  private jumpMs(since: ClockReading | undefined = this.last): number {
     if (since === undefined) return 0;
     const ms = this.clock.now() - since.wallMs - (this.clock.monotonic() - since.monotonicMs);
     return Math.abs(ms) > DRIFT_MS_MAX ? ms : 0;
@@ -155,6 +165,6 @@ export class ClusterTime {
     }
     ahead.sort((a, b) => a - b);
     const [earliestMs, latestMs] = [ahead[(ahead.length - 1) >> 1]!, ahead[ahead.length >> 1]!];
-    this.last = { ...start, ahead: { earliestMs, latestMs } };
+    this.last = { ...start, ahead: { earliestMs, latestMs }, brokerCount: brokers.length };
   }
 }

@@ -1,6 +1,8 @@
 // Goal: neither one wrong clock nor earlier downtime changes the age of what is written.
 // Method: simulated brokers, whose wall clocks are set apart or jump while they are stopped.
 import { expect, test } from 'vitest';
+import type { Broker } from '../../../src/broker/broker.ts';
+import type { ClusterContext } from '../../../src/cluster/context.ts';
 import { BatchBuilder } from '../../../src/record/batch-builder.ts';
 import { hostOf } from '../../../src/sim/sim-cluster.ts';
 import { inWorld, pause, readAll } from '../../support/sim-broker.ts';
@@ -30,6 +32,23 @@ test.each([-2, 2])('streams keep their TTL although one clock is off by %i hours
     },
   ),
 );
+
+test('brokers that join outvote the wrong clock of a broker that was alone', () =>
+  inWorld({ brokers: 1 }, async ({ cluster, simulation }) => {
+    await cluster.stopBroker(1);
+    simulation.skewOf(hostOf(1)).wallMs += 2 * HOUR_MS;
+    await cluster.startBroker(1);
+    await pause(simulation, 2000);
+    const { clusterTime } = (cluster.broker(1) as Broker).context as unknown as ClusterContext;
+    const aheadMs = async () => {
+      await clusterTime.ready();
+      return clusterTime.now() - simulation.clock('cli').now();
+    };
+    expect(await aheadMs()).toBeGreaterThan(HOUR_MS);
+    for (const id of [2, 3]) await cluster.join(id);
+    await pause(simulation, 10_000);
+    expect(await aheadMs()).toBeLessThan(60_000);
+  }));
 
 test('records that are written after a long stop are compacted after their own lag', () =>
   inWorld(
