@@ -264,10 +264,6 @@ export class MultiRaftHost {
     this.files.raiseFormat(version);
   }
 
-  /**
-   * True if the data directory's format allows the offset gaps that compaction leaves in a log.
-   * Versions that cannot read such gaps refuse to open this format.
-   */
   /** Durably rejects these brokers, also if an older release is started on this directory. */
   async fence(lost: readonly NodeId[]): Promise<void> {
     if (!(await this.files.lockFence())) {
@@ -276,6 +272,10 @@ export class MultiRaftHost {
     await this.peers.fence(lost);
   }
 
+  /**
+   * True if the data directory's format allows the offset gaps that compaction leaves in a log.
+   * Versions that cannot read such gaps refuse to open this format.
+   */
   get hasGaps(): boolean {
     return this.files.hasGaps;
   }
