@@ -43,6 +43,8 @@ export interface RecoveryPlan {
   readonly ageMs?: number;
   /** The archived topics that the surviving metadata lacks. */
   readonly forgottenTopics?: readonly string[];
+  /** The archived retention configs that the surviving metadata lacks, as `topic name=value`. */
+  readonly forgottenConfigs?: readonly string[];
   /** Why the archive could not be compared with the survivors. */
   readonly archiveProblem?: string;
 }

@@ -128,7 +128,7 @@ export class ClusterRecovery {
     }));
     try {
       const comparison = archive.compare(ids, image);
-      const { ends, forgotten } = await withTimeout(
+      const { ends, forgotten, configs } = await withTimeout(
         broker.clock,
         ARCHIVE_MS_MAX,
         comparison,
@@ -141,7 +141,8 @@ export class ClusterRecovery {
         return archiveEnd > (row.endOffset ?? 0) ? { ...row, archiveEnd } : row;
       };
       const forgottenTopics = forgotten.slice(0, PARTITIONS_AT_ONCE);
-      return { partitions: partitions.map(withEnd), forgottenTopics };
+      const forgottenConfigs = configs.slice(0, PARTITIONS_AT_ONCE);
+      return { partitions: partitions.map(withEnd), forgottenTopics, forgottenConfigs };
     } catch (error) {
       return { archiveProblem: messageOf(error) };
     }

@@ -146,7 +146,7 @@ function showNothing({ lost }: RecoveryPlan): string {
 
 function showPlan(plan: RecoveryPlan): string {
   const { survivors, lost, partitions, partitionCount, ageMs, archiveProblem } = plan;
-  const { forgottenTopics = [] } = plan;
+  const { forgottenTopics = [], forgottenConfigs = [] } = plan;
   const more = partitionCount - partitions.length;
   const lines = [
     `Surviving: ${brokersOf(survivors)}. Unreachable: ${lost.length === 0 ? 'none' : brokersOf(lost)}.\n`,
@@ -157,6 +157,9 @@ function showPlan(plan: RecoveryPlan): string {
     forgottenTopics.length === 0
       ? ''
       : `\nThe surviving metadata lacks these topics, or partitions of them, which stay in the archive: ${forgottenTopics.join(', ')}.\n`,
+    forgottenConfigs.length === 0
+      ? ''
+      : `\nThe archive has these configs, but the surviving metadata has others, which may delete records: ${forgottenConfigs.join(', ')}. Set them again after the recovery. "npx flotilla restore --at" brings back deleted records for remote.delete.delay.ms, a day by default.\n`,
     archiveProblem === undefined
       ? ''
       : `\nThe archive cannot be read, so its newer records may not come back: ${oneLine(archiveProblem)}.\n`,

@@ -45,6 +45,8 @@ export interface ArchiveComparison {
   readonly ends: readonly (number | undefined)[];
   /** The archived topics that `image` lacks, by name or else by ID. */
   readonly forgotten: readonly string[];
+  /** The retention configs of the newest catalog that `image` lacks, as `topic name=value`. */
+  readonly configs: readonly string[];
 }
 
 /** The archive has its own `limits`, and is built after the broker. */

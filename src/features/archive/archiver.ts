@@ -46,7 +46,11 @@ import type {
 } from '../../api/archive-status.ts';
 import { ArchiveImport } from './archive-import.ts';
 import type { ForgottenTopic } from './format/catalog.ts';
-import { findForgottenTopics, restoreCommandOf } from './format/forgotten-topics.ts';
+import {
+  findForgottenConfigs,
+  findForgottenTopics,
+  restoreCommandOf,
+} from './format/forgotten-topics.ts';
 import type { Term } from '../../model/ids.ts';
 import type { MetadataImage } from '../../metadata/metadata-image.ts';
 import { sleep } from '../../platform/timers.ts';
@@ -204,14 +208,15 @@ export class Archiver implements ArchiveHost {
   async compare(ids: readonly PartitionId[], image: MetadataImage): Promise<ArchiveComparison> {
     const { context } = this;
     const { store, clusterId, limits } = context;
-    const [ends, forgotten] = await Promise.all([
+    const [ends, forgotten, configs] = await Promise.all([
       mapConcurrently(ids, limits.downloadsMax, async (id) => {
         const head = await new StoredPartition(store, clusterId, id).findHead();
         return head?.hasDiverged === false ? head.end : undefined;
       }),
       findForgottenTopics(context, () => Promise.resolve(image)),
+      findForgottenConfigs(context, image),
     ]);
-    return { ends, forgotten: forgotten.map(({ name, topicId }) => name ?? topicId) };
+    return { ends, forgotten: forgotten.map(({ name, topicId }) => name ?? topicId), configs };
   }
 
   async flush(replica: Replica): Promise<number> {

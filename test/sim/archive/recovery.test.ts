@@ -94,6 +94,18 @@ test.each([
     }),
 );
 
+test('the plan names the retention configs that a stale survivor would take back', () =>
+  withArchive(THREE, async (world) => {
+    await world.create('orders', { 'retention.bytes': '2048' });
+    await world.sleep(1000);
+    world.cluster.kill(3);
+    await world.use((one) => one.alterTopicConfig('orders', { 'retention.bytes': '-1' }));
+    await world.sleep(10_000);
+    await loseMajority(world);
+    const plan = await world.broker.ask(recoverCluster, {});
+    expect(plan.forgottenConfigs).toEqual(['orders retention.bytes=-1']);
+  }));
+
 test('archived records replace those that a deposed survivor never committed, which are set aside', () =>
   withArchive(THREE, async (world) => {
     const { cluster, simulation } = world;
