@@ -129,13 +129,12 @@ export class InProcessConnection implements Connection {
   }
 
   private deliver(): void {
-    const { isCut } = this.options;
     let taken = 0;
     while (
       taken < this.arrivals.length &&
       !this.isPaused &&
       this.handlers !== undefined &&
-      !isCut?.()
+      !this.options.isCut?.()
     ) {
       const arrival = this.arrivals[taken]!;
       taken += 1;

@@ -19,7 +19,7 @@ import { jsonClient } from '../../support/json-socket.ts';
 const PYTHON = '/usr/bin/python3';
 const hasPython = spawnSync(PYTHON, ['-c', 'import websocket']).status === 0;
 const BLOCKS = codeBlocks(readFileSync(join(ROOT, 'docs/guides/json-socket.md'), 'utf8'));
-const PATH = '/v1/topics/orders/records';
+const PATH = '/v1/topics/drinks/records';
 
 function example(containing: string, url: string): string {
   const { code } = BLOCKS.find((block) => block.code.includes(containing))!;
@@ -29,14 +29,14 @@ function example(containing: string, url: string): string {
 async function committed(cluster: TestCluster, groupId: string): Promise<string | undefined> {
   await using admin = cluster.kafka().admin();
   await admin.connect();
-  const [orders] = await admin.fetchOffsets({ groupId, topics: ['orders'] });
-  return orders?.partitions[0]?.offset;
+  const [drinks] = await admin.fetchOffsets({ groupId, topics: ['drinks'] });
+  return drinks?.partitions[0]?.offset;
 }
 
 it.runIf(hasPython)(
   "the guide's Python member receives the guide's frame, and commits it (needs python3-websocket)",
   async () => {
-    await using cluster = await startCluster({ brokers: 1, topics: { orders: 1 } });
+    await using cluster = await startCluster({ brokers: 1, topics: { drinks: 1 } });
     using writer = await jsonClient(cluster.url + PATH);
     writer.send(/-x '(.*)'/.exec(example('wscat', ''))![1]);
     const receipt = example('Created topic', '').split('\n')[1]!;
@@ -54,10 +54,10 @@ it.runIf(hasPython)(
 it.runIf(chromiumPath).each(['cookie', 'token'])(
   'a page writes, reads and commits over TLS, with a %s',
   async (login) => {
-    await using cluster = await startCluster({ brokers: 1, topics: { orders: 1 } });
+    await using cluster = await startCluster({ brokers: 1, topics: { drinks: 1 } });
     await addAcls(
       cluster,
-      'allow User:page all topic orders',
+      'allow User:page all topic drinks',
       'allow User:page read group kitchen',
     );
     const { certificate, key } = new TestAuthority().issue('server');
