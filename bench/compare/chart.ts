@@ -49,7 +49,7 @@ export function renderChart(results: Results): string {
     y += ROW_HEIGHT;
   }
   const footer = [
-    `Bars are medians of ${countRounds(results.settings.rounds)}, and whiskers show the range. Overlapping ranges are a tie.`,
+    `Bars are medians of ${countRounds(results.settings.rounds)}, and whiskers show the range. A winner is better in nine rounds of ten.`,
     'Each row has its own linear scale, which starts at zero. Higher throughput and lower latency are better.',
   ];
   parts.push(...footer.map((line, i) => text(MARGIN, y + 12 + 17 * i, line, 'note')));
@@ -101,7 +101,7 @@ function renderRow(verdict: Verdict, top: number, results: Results): string[] {
       `<text x="${BAR.x + BAR.widthMax + 10}" y="${y + 11}">${value} <tspan class="note">(${formatRange(spread)})</tspan></text>`,
     ];
   });
-  const style = winner === 'tie' ? 'note' : 'strong';
+  const style = winner === 'unclear' ? 'note' : 'strong';
   return [
     text(MARGIN, top + 19, row.title),
     ...bars,
@@ -110,7 +110,7 @@ function renderRow(verdict: Verdict, top: number, results: Results): string[] {
 }
 
 function describe({ row, winner, ratio }: Verdict, { names }: Results): string {
-  if (winner === 'tie') return 'tie';
+  if (winner === 'unclear') return winner;
   const factor = Math.max(ratio.median, 1 / ratio.median);
   const name = names[winner].split(' ')[0];
   return `${name} ${factor.toFixed(factor < 1.1 ? 2 : 1)}× ${isLatency(row) ? 'lower' : 'higher'}`;

@@ -61,10 +61,10 @@ export const compareCommand = benchCommand()
   .option('--rows <names>', 'comma-separated rows; a trailing * matches a prefix', (text) =>
     text.split(','),
   )
-  .option('--seconds <s>', 'duration of each measurement', parseAmount(1, 600), 4)
-  .option('--rounds <n>', 'measurements per row and system', parseInteger(1, 100), 5)
+  .option('--seconds <s>', 'duration of each measurement', parseAmount(1, 600), 3)
+  .option('--rounds <n>', 'measurements per row and system', parseInteger(1, 100), 10)
   .option('--warmup <s>', 'longest warm-up per system; 0 skips it', parseAmount(0, 7200), 900)
-  .option('--minutes <n>', 'start no measurement after this time', parseAmount(1, 6000), 75)
+  .option('--minutes <n>', 'start no measurement after this time', parseAmount(1, 6000), 120)
   .option('--build <main.js>', 'measure this build instead of the checkout', parseBuild)
   .option('--against <main.js>', 'compare with this build instead of Kafka', parseBuild)
   .option('--cpu-prof <directory>', "write V8 CPU profiles of Flotilla's brokers", (path) =>

@@ -4,16 +4,17 @@ import {
   isSynced,
   measurementsOf,
   NODE_ROWS,
+  SLOWEST_SHARE,
   stacksOf,
+  type NodeFigures,
   type NodeResults,
   type NodeRow,
   type Stack,
 } from './node/plan.ts';
 import type { Results } from './results.ts';
-import { selectRows } from './rows.ts';
 import { formatNumber, formatRange, UNITS, type Spread } from './format.ts';
 import { countRounds, describeRun, markdownTable } from './table.ts';
-import { isLatency, judge, spreadOf, winnerOf } from './verdict.ts';
+import { isLatency, spreadOf } from './verdict.ts';
 
 interface Cell extends Spread {
   readonly stack: Stack;
@@ -43,44 +44,61 @@ export function renderNodeMarkdown(results: Results, node: NodeResults): string 
   ]);
   const { machine, settings, names } = results;
   const versions = `Compared with ${[names.theirs, ...node.versions].join(', ')}.`;
-  return [describeRun({ machine, settings }), table, versions].join('\n\n');
+  return [describeRun({ machine, settings }), table, renderCpu(node), versions].join('\n\n');
 }
 
-export function renderSummary(results: Results, node: NodeResults): string {
+/** On separate machines, the larger of the two shares limits the throughput. */
+function renderCpu(node: NodeResults): string {
+  const rows = NODE_ROWS.filter((row) => !isLatency(row) && node.loads.includes(row.load));
+  const show = (stack: Stack, { load }: NodeRow): string => {
+    const figures = measurementsOf(node, stack, load).map((one) => one.figures);
+    const client = figures.flatMap(({ clientMicros }) => clientMicros ?? []);
+    const servers = figures.flatMap(({ serversMicros }) => serversMicros ?? []);
+    if (client.length === 0) return '';
+    return [client, servers].map((values) => formatNumber(spreadOf(values).median)).join(' + ');
+  };
+  return markdownTable([
+    ['CPU per record in µs: client + three servers', 'Syncs', ...rows.map(({ title }) => title)],
+    ['---', '---', ...rows.map(() => '--:')],
+    ...node.stacks.map((stack) => [
+      stack.name,
+      isSynced(stack) ? 'yes' : 'no',
+      ...rows.map((row) => show(stack, row)),
+    ]),
+  ]);
+}
+
+export function renderSummary(node: NodeResults): string {
   const rows = NODE_ROWS.filter(({ figure }) => figure !== 'p99Ms');
   const peers = node.stacks.filter(({ server }) => server !== 'ours');
-  const columns = [[FLOTILLA], peers.filter((one) => !isSynced(one)), peers.filter(isSynced)];
+  const columns = [[FLOTILLA], peers.filter(isSynced), peers.filter((one) => !isSynced(one))];
   const show = (row: NodeRow, cell: Cell | undefined): string => {
     if (cell === undefined) return 'not measured';
     const value = `${formatNumber(cell.median)} ${UNITS[row.figure]}`;
     return cell.stack === FLOTILLA ? value : `${value} (${cell.stack.name})`;
   };
-  const table = markdownTable([
-    ['From Node', 'Flotilla, synced', 'Best peer, not synced', 'Best peer, synced'],
+  return markdownTable([
+    ['From Node', 'Flotilla, synced', 'Best peer, synced', 'Best peer, not synced'],
     ['---', '--:', '--:', '--:'],
     ...rows.map((row) => [
       row.title,
       ...columns.map((stacks) => show(row, bestOf(node, stacks, row))),
     ]),
   ]);
-  const nodeLosses = NODE_ROWS.filter((row) => {
-    const [ours, best] = [cellOf(node, FLOTILLA, row), bestOf(node, peers, row)];
-    return ours && best && winnerOf(row, ours, best) === 'theirs';
-  }).map(({ title }) => title);
-  const javaLosses = selectRows(results.settings.rows)
-    .filter((row) => judge(row, results)?.winner === 'theirs')
-    .map(({ title, load }) => (load.isCloud ? `${title} with cloud delays` : title));
-  return `${table}\n\nFrom Node, Flotilla ${describeLosses(nodeLosses)}. With Kafka's Java client, it ${describeLosses(javaLosses)}.`;
-}
-
-function describeLosses(titles: readonly string[]): string {
-  if (titles.length === 0) return 'wins or ties every row';
-  return `loses at: ${titles.map((title) => title[0]!.toLowerCase() + title.slice(1)).join('; ')}`;
 }
 
 function cellOf(node: NodeResults, stack: Stack, { load, figure }: NodeRow): Cell | undefined {
-  const values = measurementsOf(node, stack, load).flatMap(({ figures }) => figures[figure] ?? []);
-  return values.length === 0 ? undefined : { ...spreadOf(values), stack, rounds: values.length };
+  const rounds = measurementsOf(node, stack, load).map(({ figures }) => figures);
+  const values = rounds.flatMap((figures) => figures[figure] ?? []);
+  if (values.length === 0) return undefined;
+  const cell = { ...spreadOf(values), stack, rounds: values.length };
+  return figure === 'p99Ms' ? { ...cell, median: pooledP99(rounds) ?? cell.median } : cell;
+}
+
+/** The median of the rounds would hide a pause that occurs in only some of them. */
+function pooledP99(rounds: readonly NodeFigures[]): number | undefined {
+  const slowest = rounds.flatMap(({ slowestMs = [] }) => slowestMs).sort((a, b) => b - a);
+  return slowest[Math.floor((slowest.length / SLOWEST_SHARE) * 0.01)];
 }
 
 function bestOf(node: NodeResults, stacks: readonly Stack[], row: NodeRow): Cell | undefined {

@@ -14,7 +14,7 @@ import { renderNodeMarkdown, renderSummary } from './node-table.ts';
 import { DISTURBANCE_PERCENT_MAX, isDisturbed, renderMarkdown } from './table.ts';
 
 const CHART = join('docs', 'benchmarks.svg');
-const ROUNDS_MIN = 3;
+const ROUNDS_MIN = 10;
 /**
  * The largest fraction of measurements that may be affected by background CPU load. The published
  * results are medians, so a few such measurements do no harm.
@@ -32,7 +32,7 @@ export function publish(results: Results, root: string, isForced = false): void 
       bench: renderMarkdown(results),
       node: renderNodeMarkdown(results, node),
     },
-    'README.md': { bench: `${renderSummary(results, node)}\n\n${image}` },
+    'README.md': { bench: `${renderSummary(node)}\n\n${image}` },
   });
   const files = pages.map(([page, sections]) => {
     const path = join(root, page);

@@ -52,7 +52,7 @@ function cellsOf(row: Row, results: Results): string[] {
   const { ours, theirs, ratio, winner, rounds } = verdict;
   const value = (spread: Spread): string =>
     `${formatNumber(spread.median)} ${UNITS[row.figure]} (${formatRange(spread)})`;
-  const better = winner === 'tie' ? 'tie' : results.names[winner];
+  const better = winner === 'unclear' ? winner : results.names[winner];
   return [
     value(ours),
     value(theirs),

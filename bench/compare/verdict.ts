@@ -17,9 +17,11 @@ export interface Verdict {
    * change in the machine's speed does not distort the ratio.
    */
   readonly ratio: Spread;
-  /** It is a tie if the ranges of the two systems overlap. */
-  readonly winner: Side | 'tie';
+  readonly winner: Side | 'unclear';
 }
+
+/** Of two equal systems, one wins nine of ten rounds in about one run of fifty. */
+const WINS_SHARE_MIN = 0.9;
 
 export function isLatency({ figure }: Pick<Row, 'figure'>): boolean {
   return figure === 'p50Ms' || figure === 'p99Ms';
@@ -40,18 +42,16 @@ export function judge(row: Row, { measurements }: Results): Verdict | undefined 
   if (pairs.length === 0) return undefined;
   const ours = spreadOf(pairs.map((pair) => pair.ours));
   const theirs = spreadOf(pairs.map((pair) => pair.theirs));
-  const ratio = spreadOf(pairs.map((pair) => pair.ours / pair.theirs));
-  return { row, rounds: pairs.length, ours, theirs, ratio, winner: winnerOf(row, ours, theirs) };
+  const ratios = pairs.map((pair) => pair.ours / pair.theirs);
+  const ratio = spreadOf(ratios);
+  return { row, rounds: pairs.length, ours, theirs, ratio, winner: winnerOf(row, ratios) };
 }
 
-export function winnerOf(
-  row: Pick<Row, 'figure'>,
-  ours: Spread,
-  theirs: Spread,
-): Verdict['winner'] {
-  if (ours.min > theirs.max) return isLatency(row) ? 'theirs' : 'ours';
-  if (ours.max < theirs.min) return isLatency(row) ? 'ours' : 'theirs';
-  return 'tie';
+function winnerOf(row: Row, ratios: readonly number[]): Verdict['winner'] {
+  const needed = Math.ceil(ratios.length * WINS_SHARE_MIN);
+  if (ratios.filter((one) => one > 1).length >= needed) return isLatency(row) ? 'theirs' : 'ours';
+  if (ratios.filter((one) => one < 1).length >= needed) return isLatency(row) ? 'ours' : 'theirs';
+  return 'unclear';
 }
 
 export function spreadOf(values: readonly number[]): Spread {

@@ -1,6 +1,6 @@
 /**
  * Compares the speed, CPU time and memory of several builds under the same loads:
- * `npm run bench -- builds OLD/dist/command/main.js NEW/dist/command/main.js [--rounds 5]
+ * `npm run bench -- builds OLD/dist/command/main.js NEW/dist/command/main.js [--rounds 10]
  * [--seconds 2] [--loads small,read]`
  *
  * Each build gets its own three-broker cluster. All clusters stay up, and every round measures them
@@ -23,6 +23,8 @@ import { selectRows, type Row } from '../compare/rows.ts';
 import { benchCommand, parseCount } from '../support/arguments.ts';
 import { takeTurns } from '../support/rounds.ts';
 import { median, ratiosOf, showSpread } from '../support/statistics.ts';
+import { SlowDisk } from '../systems/slow-disk.ts';
+import { type NodeJob, NodeLoads } from './builds/node-loads.ts';
 import { parseAmount } from '../../src/cli/bench/option-value-parsers.ts';
 
 const KIB = 1024;
@@ -37,6 +39,8 @@ const WAIT_MS_MAX = 300_000;
 const signal = interruption();
 let javaClient: Promise<JavaClient> | undefined;
 let topicCount = 0;
+/** The client of each cluster's own build. */
+const nodeLoads = new Map<ClusterProcesses, NodeLoads>();
 
 interface Flags {
   readonly rounds: number;
@@ -44,6 +48,7 @@ interface Flags {
   readonly warm: number;
   readonly loads: string;
   readonly partitions: number;
+  readonly syncMs?: number;
 }
 
 /** The figures of one run, by name. */
@@ -69,17 +74,34 @@ const LOADS: Readonly<Record<string, Load>> = {
   read: { name: 'reading 16 KiB batches', measure: reading(16 * KIB) },
   'read-large': { name: 'reading 1 MiB batches', measure: reading(MIB) },
   idle: { name: 'idle partitions', measure: idle },
+  'node-single': fromNode('concurrent single sends', { command: 'single' }),
+  'node-strings': fromNode('the same with 100-byte strings', {
+    command: 'single',
+    value: 'string',
+  }),
+  'node-json': fromNode('the same with JSON', { command: 'single', value: 'json' }),
+  'node-typed': fromNode('the same through a typed topic', { command: 'single', value: 'typed' }),
+  'node-lone': fromNode('one send at a time', { command: 'lone' }),
+  'node-batched': fromNode('batched sends', { command: 'batched' }),
+  'node-consume': fromNode('consuming with commits', { command: 'consume' }),
+  'node-latency': fromNode('end to end, 1 partition', { command: 'latency' }, 1),
+  'node-latency-12': fromNode('end to end, 12 partitions', { command: 'latency' }),
 };
 
 const program = benchCommand('builds')
   .argument('<builds...>', 'main.js of each build, the oldest first')
-  .option('--rounds <n>', 'number of rounds per load', parseCount, 5)
+  .option('--rounds <n>', 'number of rounds per load', parseCount, 10)
   .option('--seconds <s>', 'duration of each run', parseAmount(0.1, 600), 2)
   .option(
     '--warm <s>',
     'duration of the warm-up with the first load, while V8 compiles',
     parseAmount(0, 7200),
     0,
+  )
+  .option(
+    '--sync-ms <ms>',
+    'make every sync take this long; needs a C compiler',
+    parseAmount(0, 1000),
   )
   .option('--partitions <n>', 'number of partitions for the `idle` load', parseCount, 1000)
   .option(
@@ -96,8 +118,13 @@ await main(program.args, program.opts<Flags>());
  * Returns the options for a cluster that runs one build. `main` is the path of that build's
  * main.js.
  */
-function options(main: string): ClusterOptions {
-  return { commandOf: () => main, waitMsMax: WAIT_MS_MAX };
+function options(main: string, disk: SlowDisk | undefined): ClusterOptions {
+  return {
+    commandOf: () => main,
+    waitMsMax: WAIT_MS_MAX,
+    settings: { 'group.initial.rebalance.delay.ms': 0 },
+    environmentOf: () => (disk ? { wrapper: disk.wrapper } : {}),
+  };
 }
 
 async function main(builds: readonly string[], flags: Flags): Promise<void> {
@@ -106,16 +133,25 @@ async function main(builds: readonly string[], flags: Flags): Promise<void> {
     .map((key) => LOADS[key] ?? kafkaLoad(selectRows([key])[0]!));
   const clusters: ClusterProcesses[] = [];
   try {
-    for (const build of builds) clusters.push(await ClusterProcesses.start(options(build)));
+    const disk = flags.syncMs ? new SlowDisk(directory, 'all') : undefined;
+    for (const build of builds) {
+      const cluster = await ClusterProcesses.start(options(build, disk));
+      clusters.push(cluster);
+      nodeLoads.set(cluster, new NodeLoads(cluster, build));
+    }
+    disk?.setSyncMs(flags.syncMs!);
     if (chosen.some(({ measure }) => measure === idle)) {
       await Promise.all(clusters.map((one) => one.createTopic('idle', flags.partitions)));
     }
     const measured = await measureAll(clusters, chosen, flags);
-    console.log('Medians, with the ratio to the previous build and its range over the rounds.\n');
+    console.log(
+      'Medians, with the ratio to the previous build, its range, and the rounds in which it is above 1.\n',
+    );
     console.log(`| load | figure |${builds.map((_, at) => ` build ${at + 1} |`).join('')}`);
     console.log(`| --- | --- |${' --: |'.repeat(builds.length)}`);
     for (const [at, { name }] of chosen.entries()) console.log(renderRows(name, measured[at]!));
   } finally {
+    for (const loads of nodeLoads.values()) loads[Symbol.dispose]();
     for (const cluster of clusters) await cluster.stop();
     (await javaClient)?.[Symbol.dispose]();
     rmSync(directory, { recursive: true, force: true });
@@ -134,7 +170,8 @@ async function measureAll(
   const measured: Sample[][][] = [];
   for (const { name, measure } of loads) {
     console.error(name);
-    measured.push(await takeTurns(clusters, flags, (cluster) => measure(cluster, flags)));
+    const rounds = { ...flags, warmUps: 1 };
+    measured.push(await takeTurns(clusters, rounds, (cluster) => measure(cluster, flags)));
   }
   return measured;
 }
@@ -174,11 +211,19 @@ function renderRows(name: string, builds: readonly (readonly Sample[])[]): strin
       const value = median(values).toFixed(1);
       const baseline = builds[at - 1]?.map((sample) => sample[figure]!);
       const ratios = baseline && ratiosOf(values, baseline);
-      return ratios?.every(Number.isFinite) ? `${value}; ${showSpread(ratios, 2)}` : value;
+      if (!ratios?.every(Number.isFinite)) return value;
+      const above = ratios.filter((ratio) => ratio > 1).length;
+      return `${value}; ${showSpread(ratios, 2)}; ${above}/${ratios.length}`;
     });
     return `| ${[name, figure, ...cells].join(' | ')} |`;
   });
   return rows.join('\n');
+}
+
+function fromNode(name: string, load: NodeJob, partitions = 12): Load {
+  const measure: Measure = (cluster, { seconds }) =>
+    nodeLoads.get(cluster)!.measure(load, partitions, seconds);
+  return { name, measure };
 }
 
 /** Runs a row of `npm run bench` with its Java client. */

@@ -8,6 +8,7 @@ import { ServerProcess } from './server-process.ts';
 
 export interface NatsCluster extends AsyncDisposable {
   readonly servers: string[];
+  pids(): number[];
 }
 
 /** The servers may not be ready yet when this resolves. */
@@ -31,6 +32,7 @@ export async function startNats(
   });
   return {
     servers,
+    pids: () => processes.flatMap((server) => server.pids()),
     async [Symbol.asyncDispose]() {
       await Promise.all(processes.map((server) => server.kill9()));
     },

@@ -15,6 +15,8 @@ import {
 
 /** A step that has failed this often is not tried again, because each failure may be a timeout. */
 const FAILURES_MAX = 2;
+/** The Java client warms up Kafka's only protocol, but not Flotilla's WebSocket listener. */
+const FLOTILLA_WARM_UPS = 5;
 
 export interface NodeTestbed {
   start(stacks: readonly Stack[]): Promise<void>;
@@ -68,6 +70,8 @@ export class Comparison {
       return done.length < this.options.rounds && !done.some((one) => one.round === round);
     });
     if (round % 2 === 0 && round > 0) stacks.reverse();
+    const cold = stacks.filter(({ library }) => round === 0 && library === 'flotilla');
+    for (let more = 1; more < FLOTILLA_WARM_UPS; more += 1) stacks.push(...cold);
     for (const [at, stack] of stacks.entries()) {
       if (this.options.isOver()) return;
       const what = `node-${load}, ${stack.library} on ${stack.server}`;

@@ -6,7 +6,9 @@ export const BATCH_RECORDS = 500;
 
 export interface Job {
   /** Only NATS needs `create` and `delete`. The Java client manages the other systems' topics. */
-  readonly command: NodeLoad | 'fill' | 'create' | 'delete';
+  readonly command: NodeLoad | 'lone' | 'fill' | 'create' | 'delete';
+  /** Only Flotilla has these: 100 characters, an object as JSON, or the same through a typed topic. */
+  readonly value?: 'string' | 'json' | 'typed' | undefined;
   readonly library: Library;
   /** The file from which the library is resolved. */
   readonly from: string;

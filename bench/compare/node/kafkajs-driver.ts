@@ -1,6 +1,7 @@
 /** The three libraries that have the API of kafkajs. */
 import { createRequire } from 'node:module';
 import type * as KafkaJS from 'kafkajs';
+import type * as Flotilla from '../../../src/client/index.ts';
 import type { Driver, Job } from './driver.ts';
 
 interface Confluent {
@@ -10,15 +11,33 @@ interface Confluent {
   };
 }
 
+const TEXT = 'x'.repeat(100);
+const ORDER = {
+  id: 1,
+  item: 'green tea',
+  quantity: 2,
+  address: { city: 'Lisbon', street: 'Rua da Prata 80' },
+};
+
 export function kafkajsDriver(job: Job): Driver {
   const { topic, library } = job;
   const kafka = clientOf(job);
   return {
     async producer() {
+      if (job.value === 'typed') {
+        const typed = (kafka as unknown as Flotilla.Kafka).topic(topic);
+        return {
+          send: ([one]) => typed.send({ key: one!.key, value: ORDER }),
+          close: () => typed.close(),
+        };
+      }
       const producer = kafka.producer();
       await producer.connect();
+      const textOf = job.value && (job.value === 'json' ? () => JSON.stringify(ORDER) : () => TEXT);
       return {
-        send: (messages) => producer.send({ topic, messages }),
+        send: textOf
+          ? ([one]) => producer.send({ topic, messages: [{ key: one!.key, value: textOf() }] })
+          : (messages) => producer.send({ topic, messages }),
         close: () => producer.disconnect(),
       };
     },

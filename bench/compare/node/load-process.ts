@@ -2,14 +2,14 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { CliError } from '../../../src/cli/cli-error.ts';
-import type { Figures } from '../rows.ts';
 import type { Job } from './driver.ts';
+import type { NodeFigures } from './plan.ts';
 
 const LOADS = fileURLToPath(new URL('loads.ts', import.meta.url));
-const TIMEOUT_MS = 20_000;
+const TIMEOUT_MS = 40_000;
 const FILL_TIMEOUT_MS = 60_000;
 
-type Response = { readonly figures: Figures } | { readonly error: string };
+type Response = { readonly figures: NodeFigures } | { readonly error: string };
 
 export class LoadProcess implements Disposable {
   private readonly wrapper: readonly string[];
@@ -20,7 +20,7 @@ export class LoadProcess implements Disposable {
     this.wrapper = wrapper;
   }
 
-  async run(job: Job): Promise<Figures> {
+  async run(job: Job): Promise<NodeFigures> {
     const timeoutMs = job.command === 'fill' ? FILL_TIMEOUT_MS : TIMEOUT_MS + 3 * job.measureMs;
     const timer = setTimeout(() => this.respond({ error: 'The load timed out.' }), timeoutMs);
     const response = await new Promise<Response>((resolve) => {

@@ -4,10 +4,10 @@
  */
 import { randomBytes, randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Figures } from '../rows.ts';
 import { BATCH_RECORDS, SINGLE_SENDS, type Driver, type Job, type Message } from './driver.ts';
 import { kafkajsDriver } from './kafkajs-driver.ts';
 import { NatsDriver } from './nats-driver.ts';
+import { type NodeFigures, SLOWEST_SHARE } from './plan.ts';
 import { platformaticDriver } from './platformatic-driver.ts';
 
 const VALUE = randomBytes(1024);
@@ -18,15 +18,26 @@ const RAMP_MS = 400;
 const RAMP_RECORDS = 10_000;
 
 let sequence = 0;
+/** The records that the current job has sent or handled. */
+let jobRecords = 0;
 
 process.on('message', (job: Job) => void run(job).then((figures) => process.send!({ figures })));
 process.on('uncaughtException', (error) => process.send!({ error: String(error) }));
 process.on('disconnect', () => process.exit());
 
-async function run(job: Job): Promise<Figures> {
+async function run(job: Job): Promise<NodeFigures> {
+  jobRecords = 0;
+  const before = process.cpuUsage();
+  const figures = await measure(job);
+  const { user, system } = process.cpuUsage(before);
+  return { ...figures, records: jobRecords, clientMicros: (user + system) / jobRecords };
+}
+
+async function measure(job: Job): Promise<NodeFigures> {
   const { command, measureMs } = job;
   const driver = driverOf(job);
   if (command === 'single') return produce(driver, SINGLE_SENDS, 1, measureMs);
+  if (command === 'lone') return produce(driver, 1, 1, measureMs);
   if (command === 'batched') return produce(driver, BATCHED_SENDS, BATCH_RECORDS, measureMs);
   if (command === 'consume') return consume(driver, measureMs);
   if (command === 'latency') return latency(driver, measureMs);
@@ -41,11 +52,12 @@ function driverOf(job: Job): Driver {
 
 function messages(count: number, value = VALUE): Message[] {
   const list: Message[] = [];
+  jobRecords += count;
   for (let i = 0; i < count; i += 1) list.push({ key: KEYS[sequence++ % KEYS.length]!, value });
   return list;
 }
 
-function rate(records: number, ms: number): Figures {
+function rate(records: number, ms: number): NodeFigures {
   const recordsPerSecond = (records * 1000) / ms;
   return { recordsPerSecond, megabytesPerSecond: (recordsPerSecond * VALUE.length) / 1e6 };
 }
@@ -56,9 +68,9 @@ async function produce(
   senders: number,
   size: number,
   measureMs: number,
-): Promise<Figures> {
+): Promise<NodeFigures> {
   const producer = await driver.producer();
-  const phase = async (ms: number): Promise<Figures> => {
+  const phase = async (ms: number): Promise<NodeFigures> => {
     const startMs = performance.now();
     let records = 0;
     const send = async (): Promise<void> => {
@@ -84,17 +96,29 @@ async function fill(driver: Driver): Promise<void> {
   await producer.close();
 }
 
+/** Reads the topic again and again, because a fast client ends before its first full collection. */
+async function consume(driver: Driver, measureMs: number): Promise<NodeFigures> {
+  let [records, ms] = [0, 0];
+  while (ms < measureMs) {
+    const pass = await consumeOnce(driver, measureMs - ms);
+    records += pass.records;
+    ms += pass.ms;
+  }
+  return rate(records, ms);
+}
+
 /** The time starts after `RAMP_RECORDS`, so joining the group and a slow start do not count. */
-async function consume(driver: Driver, measureMs: number): Promise<Figures> {
+async function consumeOnce(driver: Driver, measureMs: number) {
   let records = -RAMP_RECORDS;
   let startMs = 0;
-  let figures: Figures | undefined;
+  let figures: { records: number; ms: number } | undefined;
   const consumer = await driver.consumer(randomUUID(), () => {
     if (records === 0) startMs = performance.now();
     records += 1;
+    jobRecords += 1;
     if (records <= 0 || records % BATCH_RECORDS !== 0) return;
     const ms = performance.now() - startMs;
-    if (records === FILLED_RECORDS - RAMP_RECORDS || ms >= measureMs) figures ??= rate(records, ms);
+    if (records === FILLED_RECORDS - RAMP_RECORDS || ms >= measureMs) figures ??= { records, ms };
   });
   await until(() => figures !== undefined);
   await consumer.close();
@@ -102,7 +126,7 @@ async function consume(driver: Driver, measureMs: number): Promise<Figures> {
 }
 
 /** Sends one record per millisecond. Latency runs from the time a record is due to its handler. */
-async function latency(driver: Driver, measureMs: number): Promise<Figures> {
+async function latency(driver: Driver, measureMs: number): Promise<NodeFigures> {
   // Other libraries have written to the topic before, so each record carries the ID of its run.
   const id = Math.random();
   const latencies: number[] = [];
@@ -129,7 +153,8 @@ async function latency(driver: Driver, measureMs: number): Promise<Figures> {
   await Promise.all([producer.close(), consumer.close()]);
   const sorted = latencies.slice(RAMP_MS).sort((a, b) => a - b);
   const at = (share: number): number => sorted[Math.floor(sorted.length * share)]!;
-  return { p50Ms: at(0.5), p99Ms: at(0.99) };
+  const slowestMs = sorted.slice(-Math.round(sorted.length * SLOWEST_SHARE));
+  return { p50Ms: at(0.5), p99Ms: at(0.99), slowestMs };
 }
 
 async function until(isDone: () => boolean): Promise<void> {

@@ -43,10 +43,22 @@ export const PEERS: readonly Stack[] = [
   { name: 'NATS', library: 'nats', server: 'nats-synced' },
 ];
 
+/** The share of a round's latencies that is kept, from which the p99 of all rounds is taken. */
+export const SLOWEST_SHARE = 0.1;
+
+export interface NodeFigures extends Figures {
+  /** All records of the job, including those of its ramp. */
+  readonly records?: number;
+  /** CPU time per record. */
+  readonly clientMicros?: number;
+  readonly serversMicros?: number;
+  readonly slowestMs?: readonly number[];
+}
+
 export interface NodeMeasurement extends Pick<Stack, 'library' | 'server'> {
   readonly round: number;
   readonly load: NodeLoad;
-  readonly figures: Figures;
+  readonly figures: NodeFigures;
 }
 
 export interface NodeResults {

@@ -4,13 +4,13 @@ import { unlessInterrupted } from '../../../src/cli/shutdown-signals.ts';
 import { builtCommand } from '../../../test/support/built-command.ts';
 import { libraryRoot } from '../../peers/install.ts';
 import type { Side } from '../results.ts';
-import type { Figures } from '../rows.ts';
+import { CpuSnapshot } from '../processes.ts';
 import type { ProcessTestbed } from '../testbed.ts';
 import { startNats, type NatsCluster } from '../../systems/nats.ts';
 import type { NodeTestbed } from './comparison.ts';
 import type { Job } from './driver.ts';
 import { LoadProcess } from './load-process.ts';
-import type { NodeLoad, Server, Stack } from './plan.ts';
+import type { NodeFigures, NodeLoad, Server, Stack } from './plan.ts';
 
 export class NodeProcesses implements NodeTestbed {
   private readonly testbed: ProcessTestbed;
@@ -51,7 +51,7 @@ export class NodeProcesses implements NodeTestbed {
     await this.testbed.flushFileSystem();
   }
 
-  async run(stack: Stack, command: Job['command'], topic: string): Promise<Figures> {
+  async run(stack: Stack, command: Job['command'], topic: string): Promise<NodeFigures> {
     const { settings, clusters, cloud, signal } = this.testbed.parts;
     const { library, server } = stack;
     const build = server === 'ours' ? settings.build : settings.against;
@@ -65,10 +65,16 @@ export class NodeProcesses implements NodeTestbed {
     const client = this.clients.get(key) ?? new LoadProcess(cloud?.wrapper ?? []);
     this.clients.set(key, client);
     const measureMs = Math.round(settings.seconds * 1000);
-    return unlessInterrupted(
+    const pids = (this.nats.get(server) ?? clusters[sideOf(stack)]).pids();
+    const beforeMs = new CpuSnapshot().of(pids);
+    const figures = await unlessInterrupted(
       client.run({ command, library, from, servers, topic, measureMs }),
       signal,
     );
+    const usedMs = new CpuSnapshot().of(pids) - beforeMs;
+    return figures.records
+      ? { ...figures, serversMicros: (usedMs * 1000) / figures.records }
+      : figures;
   }
 
   async stop(): Promise<void> {

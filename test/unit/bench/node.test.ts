@@ -1,11 +1,11 @@
-// Goal: the Node comparison survives a failing peer, and its summary names the best peers and the
-// losses. Method: a fake testbed and fake results.
+// Goal: the Node comparison survives a failing peer, and its summary names the best
+// peers. Method: a fake testbed and fake results.
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { Comparison } from '../../../bench/compare/node/comparison.ts';
 import { FLOTILLA, NODE_MAJOR, PEERS, type NodeResults } from '../../../bench/compare/node/plan.ts';
-import { renderSummary } from '../../../bench/compare/node-table.ts';
+import { renderNodeMarkdown, renderSummary } from '../../../bench/compare/node-table.ts';
 import { ROOT } from '../../support/built-command.ts';
 import { publishableResults } from './results.ts';
 
@@ -43,24 +43,33 @@ const PLAN: NodeResults = {
 
 it('discards the warm-up, and alternates the order', async () => {
   const { results, calls } = await compare(PLAN);
-  expect(calls).toBe('ours theirs ours theirs theirs ours');
+  expect(calls).toBe('ours theirs ours ours ours ours ours theirs theirs ours');
   expect(results.measurements).toHaveLength(4);
 });
 
 it('gives up on a peer after two failures, and measures only that peer when it continues', async () => {
   const { results, calls } = await compare(PLAN, 'theirs');
-  expect(calls).toBe('ours theirs theirs ours ours');
+  expect(calls).toBe('ours theirs theirs ours ours ours ours ours ours');
   expect((await compare(results)).calls).toBe('theirs theirs theirs');
 });
 
 it.each([
-  '| Batched sends | 1 records/s | 5 records/s (NATS) | 8 records/s (NATS) |',
-  '| End-to-end p50 | 1 ms | 2 ms (Kafka, Platformatic) | 6 ms (Kafka, Platformatic) |',
-  'Flotilla loses at: concurrent single sends; batched sends; consuming with commits.',
-  'delivery to 1,000 fetchers',
+  '| Batched sends | 1 records/s | 8 records/s (NATS) | 5 records/s (NATS) |',
+  '| End-to-end p50 | 1 ms | 6 ms (Kafka, Platformatic) | 2 ms (Kafka, Platformatic) |',
 ])('the summary contains %s', (part) => {
   const results = publishableResults();
-  expect(renderSummary(results, results.node!)).toContain(part);
+  expect(renderSummary(results.node!)).toContain(part);
+});
+
+it('takes the p99 from all rounds together, so that a pause in one of them counts', () => {
+  const measurements = [5, 5, 60].map((p99Ms, at) => ({
+    ...FLOTILLA,
+    round: at + 1,
+    load: 'latency' as const,
+    figures: { p99Ms, slowestMs: Array.from({ length: 100 }, (_, i) => (i < 40 ? p99Ms : 1)) },
+  }));
+  const node = { ...PLAN, loads: ['latency' as const], measurements };
+  expect(renderNodeMarkdown(publishableResults(), node)).toContain('| 60 (5 to 60, 3 rounds) |');
 });
 
 it('is published from the Node version of the image', () => {

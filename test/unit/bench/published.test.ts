@@ -1,4 +1,4 @@
-// Goal: the benchmark table and chart show wins, losses and ties as they were measured, and
+// Goal: the benchmark table and chart show wins, losses and unclear rows as they were measured, and
 // misleading results are not published.
 // Method: fake benchmark results, and temporary copies of the documentation pages.
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -23,11 +23,13 @@ describe('the comparison of two systems', () => {
   it.each([
     ['produce-1', [20, 30], [10, 19], 'ours'],
     ['produce-1', [10, 19], [20, 30], 'theirs'],
-    ['produce-1', [20, 30], [10, 20], 'tie'],
+    ['produce-1', [20, 30], [10, 20], 'ours'],
+    ['produce-1', [2, 2, 2, 2, 2, 2, 2, 2, 2, 1], [1, 1, 1, 1, 1, 1, 1, 1, 1, 9], 'ours'],
+    ['produce-1', [2, 2, 2, 2, 2, 2, 2, 2, 1, 1], [1, 1, 1, 1, 1, 1, 1, 1, 9, 9], 'unclear'],
     ['latency-p99', [20, 30], [10, 19], 'theirs'],
     ['latency-p50', [10, 19], [20, 30], 'ours'],
   ])(
-    'names a winner only if the ranges of their results do not overlap (benchmark %s, our results %j, their results %j, winner: %s)',
+    'names a winner only if it is better in nine rounds of ten (benchmark %s, our results %j, their results %j, winner: %s)',
     (name, ours, theirs, winner) => {
       expect(verdictOf(name, ours, theirs)?.winner).toBe(winner);
     },
@@ -57,7 +59,7 @@ describe('the table of benchmark results', () => {
   it.each([
     '| 1 KiB records, 1 partition | 20,400 records/s (20,000 to 22,000) | 10,000 records/s (10,000 to 10,200) | **2.00** (2.00 to 2.20) | Flotilla |',
     '| **0.50** (0.50 to 0.50) | Kafka 4.4.0 |',
-    '| tie (2 rounds) |',
+    '| unclear (2 rounds) |',
     'Skipped `cloud-produce-1`: gcc is not installed.',
     '**Kafka 4.4.0 was not warm** after 60 s.',
   ])('shows the results and the conditions of the run (expected text: %s)', (part) => {
@@ -70,7 +72,7 @@ describe('the chart of benchmark results', () => {
     '>20,400 records/s <tspan class="note">(20,000 to 22,000)<',
     '>Flotilla 2.0× higher<',
     '>Kafka 2.0× higher<',
-    '>tie<',
+    '>unclear<',
     '>Throughput and latency of Flotilla and Kafka 4.4.0<',
     `cores (${MIXED.machine.cpu})`,
     'linear scale',
@@ -118,7 +120,7 @@ describe('publishing benchmark results', () => {
       true,
     );
     expect(readFileSync(join(root, 'docs/reference/benchmarks.md'), 'utf8')).toContain(
-      '| Flotilla | yes | 1 (1 to 1, 4 rounds) |',
+      '| Flotilla | yes | 1 (1 to 1, 9 rounds) |',
     );
   });
 
@@ -127,7 +129,7 @@ describe('publishing benchmark results', () => {
 
   it.each<[string, Partial<Results>]>([
     ['every row', { settings: { ...good.settings, rows: ['produce-1'] } }],
-    ['at least 3 rounds', { settings: { ...good.settings, rounds: 2 } }],
+    ['at least 10 rounds', { settings: { ...good.settings, rounds: 2 } }],
     ['another build', { settings: { ...good.settings, against: 'main.js' } }],
     ['one commit', { machine: { ...good.machine, commit: 'abc123 with changes' } }],
     ['Kafka 4.4.0 was not warm', { warmUps: [{ side: 'theirs', seconds: 900, isWarm: false }] }],

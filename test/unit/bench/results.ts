@@ -62,13 +62,15 @@ export function measured(
   );
 }
 
+const ROUNDS = Array.from({ length: 10 }, (_, at) => at + 1);
+
 /** Every figure of a stack is its position in the table, counting from 1. */
 function nodeResults(): NodeResults {
   const stacks = [FLOTILLA, ...PEERS];
   const measurements = stacks.flatMap(({ library, server }, i) => {
     const figures = { recordsPerSecond: i + 1, p50Ms: i + 1, p99Ms: i + 1 };
     return NODE_LOADS.flatMap((load) =>
-      [1, 2, 3, 4, 5].map((round) => ({ round, load, library, server, figures })),
+      ROUNDS.map((round) => ({ round, load, library, server, figures })),
     );
   });
   return { loads: NODE_LOADS, stacks, versions: [], measurements };
@@ -76,12 +78,16 @@ function nodeResults(): NodeResults {
 
 export function publishableResults(): Results {
   const measurements = loadsOf(ROWS).flatMap(({ name }) =>
-    measured(name, [20, 21, 22, 23, 24], [10, 11, 12, 13, 14]),
+    measured(
+      name,
+      ROUNDS.map((round) => 20 + round),
+      ROUNDS,
+    ),
   );
   return {
     ...resultsOf(
       ROWS.map(({ name }) => name),
-      5,
+      ROUNDS.length,
       measurements,
     ),
     node: nodeResults(),
