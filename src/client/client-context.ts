@@ -103,6 +103,8 @@ export function contextOf(config: KafkaConfig, defaults: ClientPlatform): Client
   const platform = {
     ...defaults,
     clock: config.clock ?? defaults.clock,
+    // Another clock may be a simulation's, whose turns are not those of the event loop.
+    atEndOfTurn: config.clock ? undefined : defaults.atEndOfTurn,
     random: config.random ?? defaults.random,
     createSocket: config.createSocket ?? defaults.createSocket,
   };

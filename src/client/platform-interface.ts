@@ -18,6 +18,11 @@ export interface ClientPlatform {
    * instead, once it has not reached a leader or a coordinator for `isolatedMs`.
    */
   readonly embedded?: { readonly isolatedMs: number; readonly isolated: () => void };
+  /**
+   * Runs `work` once the responses that have arrived together are handled. Browsers omit it, because
+   * their timers are slow, and get a microtask instead.
+   */
+  readonly atEndOfTurn?: ((work: () => void) => unknown) | undefined;
   /** Takes an unexpected error of background work, which is otherwise an unhandled rejection. */
   readonly onBug?: (error: unknown) => void;
   /**

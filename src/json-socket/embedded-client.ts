@@ -54,6 +54,7 @@ export class EmbeddedClient {
         ...nodePlatform,
         clock: call.clock,
         random: modules.simulated?.random ?? nodePlatform.random,
+        atEndOfTurn: modules.simulated?.later ?? nodePlatform.atEndOfTurn,
         createSocket: async () => this.connect(),
         LeaderRoutes: undefined,
         embedded: { isolatedMs: ISOLATED_MS, isolated: () => isolated(ISOLATED) },

@@ -55,6 +55,7 @@ export function clientIn(
       random: simulation.random(host),
       createSocket,
       LeaderRoutes: isBrowser ? undefined : LeaderRoutes,
+      atEndOfTurn: isBrowser ? undefined : (work) => simulation.clock(host).setTimer(0, work),
       logCreator: () => () => undefined,
       toBytes: (bytes) => Buffer.from(bytes),
     },

@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { uniformInteger } from '../../base/uniform-random-integer.ts';
+import { atEndOfTurn } from '../../gateway/ws/end-of-turn.ts';
 import { LeaderRoutes } from '../cluster/leader-routes.ts';
 import { consoleLog } from '../default-json-logger.ts';
 import type { ClientPlatform } from '../platform-interface.ts';
@@ -17,6 +18,7 @@ export const nodePlatform: ClientPlatform = {
   },
   createSocket: socketsWith(),
   LeaderRoutes,
+  atEndOfTurn,
   logCreator: consoleLog,
   toBytes: ({ buffer, byteOffset, length }) => Buffer.from(buffer, byteOffset, length),
 };

@@ -9,6 +9,8 @@ import type { RecordMetadata } from '../types/producer.ts';
 import { ProducerBatch, type SendOptions } from './producer-batch.ts';
 import type { SliceOwner } from './batch-result.ts';
 import type { BufferPool } from './buffer-pool.ts';
+import type { DeliveryOwner } from './delivery.ts';
+import { type SingleSend, SingleSends } from './single-sends.ts';
 
 export interface BatchQueueOptions {
   readonly clock: Clock;
@@ -40,6 +42,7 @@ const FIRST_BATCHES = 3;
 const FIRST_BATCH_BYTES = 64 * 1024;
 /** Replaces both sizes above while the brokers are busy anyway, when small batches only cost CPU. */
 const BUSY_BATCH_BYTES = 256 * 1024;
+const SMALL_BATCH_BYTES = 32 * 1024;
 
 export function bytesMaxOf(records: readonly NewRecord[]): number {
   let bytes = 0;
@@ -67,9 +70,7 @@ export class BatchQueue {
   }
 
   add(records: readonly NewRecord[], options: SendOptions, owner: SliceOwner): void {
-    const last = this.batches.at(-1);
-    let batch =
-      last?.takes(options) && !this.isOld(last, owner) ? last : this.open(options, records, 0);
+    let batch = this.tailFor(options, owner.startedMs) ?? this.open(options, records, 0);
     let firstIndex = batch.recordsCount;
     let metadata: RecordMetadata | undefined = owner.addPartition(this.partition);
     let firstAdded = 0;
@@ -91,13 +92,41 @@ export class BatchQueue {
     batch.endPart(owner, metadata, firstAdded, firstIndex);
   }
 
+  /** Adds the only record of a send. */
+  addSingle(record: NewRecord, send: SingleSend, owner: DeliveryOwner): Promise<RecordMetadata[]> {
+    const { topic, bytes, options, startedMs } = send;
+    const tail = this.tailFor(options, startedMs);
+    const fits = tail !== undefined && tail.sizeBytes + bytes <= tail.bytesMax;
+    const batch = fits ? tail : this.open(options, [record], 0);
+    batch.append(record);
+    batch.singleSends += 1;
+    const last = batch.parts.at(-1)?.owner;
+    if (last instanceof SingleSends) {
+      batch.extendPart();
+      return last.add(bytes);
+    }
+    const sends = new SingleSends(topic, this.partition, startedMs, owner);
+    batch.endPart(sends, undefined, 0, batch.recordsCount - 1);
+    return sends.add(bytes);
+  }
+
   /**
-   * A batch expires with its oldest record. During an outage, later records go into a new batch, so
-   * that they lose at most a tenth of their delivery timeout.
+   * The last batch, if it takes more records. A batch expires with its oldest record. During an outage,
+   * later records go into a new batch, so that they lose at most a tenth of their delivery timeout.
    */
-  private isOld({ timedFrom }: ProducerBatch, { startedMs = 0 }: SliceOwner): boolean {
+  private tailFor(options: SendOptions, startedMs = 0): ProducerBatch | undefined {
     const { lingerMs, deadlineMs = Infinity } = this.options;
-    return startedMs - timedFrom > Math.max(lingerMs, deadlineMs / 10);
+    const last = this.batches.at(-1);
+    if (last === undefined || !last.takes(options)) return undefined;
+    return startedMs - last.timedFrom > Math.max(lingerMs, deadlineMs / 10) ? undefined : last;
+  }
+
+  /** True if nothing urges the first batch, and more records would make it noticeably cheaper. */
+  get mayHeadGrow(): boolean {
+    const { batches, isFlushing, options } = this;
+    if (batches.length !== 1 || isFlushing || options.lingerMs > 0) return false;
+    const { sizeBytes, bytesMax, singleSends } = batches[0]!;
+    return singleSends > 0 && sizeBytes < Math.min(bytesMax, SMALL_BATCH_BYTES);
   }
 
   shift(): ProducerBatch | undefined {
@@ -163,7 +192,8 @@ export class BatchQueue {
     for (let at = first; at < records.length && bytes * 2 <= bytesMax; at += 1) {
       bytes += recordBytesMax(records[at]!);
     }
-    const expected = Math.max(bytes + BATCH_HEADER_BYTES, this.lastBytes, CAPACITY_BYTES_MIN);
+    const likeLast = Math.floor(this.lastBytes * 1.5);
+    const expected = Math.max(bytes + BATCH_HEADER_BYTES, likeLast, CAPACITY_BYTES_MIN);
     const capacityBytes = expected * 2 > bytesMax ? bytesMax : expected;
     const batch = new ProducerBatch(options, {
       openedAt: clock.monotonic(),

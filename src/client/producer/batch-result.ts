@@ -44,5 +44,5 @@ export interface BatchSlice {
   readonly firstAdded: number;
   /** The index of the slice's first record in the batch. */
   readonly firstIndex: number;
-  readonly recordsCount: number;
+  recordsCount: number;
 }

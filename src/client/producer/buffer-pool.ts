@@ -5,7 +5,7 @@
  */
 
 /** Buffers smaller than this are not pooled, because they are cheap to allocate. */
-const BYTES_MIN = 16 * 1024;
+const BYTES_MIN = 4 * 1024;
 const SPARES_MAX = 32;
 
 export class BufferPool {
@@ -24,7 +24,8 @@ export class BufferPool {
       spares.splice(at, 1);
       if (spare !== undefined) return spare;
     }
-    return new Uint8Array(bytes);
+    // With few distinct sizes, a spare usually fits the next batch.
+    return new Uint8Array(2 ** Math.ceil(Math.log2(bytes)));
   }
 
   /**

@@ -7,8 +7,11 @@ import type { Bytes, BytesLike } from '../types/bytes.ts';
 import type { IHeaders, Message, PartitionerArgs } from '../types/producer.ts';
 
 const encoder = new TextEncoder();
+/** Node's `Buffer.from` takes short strings from a pool, where `encode` allocates for each. */
+const { Buffer: NodeBuffer } = globalThis as { Buffer?: { from(text: string): Uint8Array } };
 
 export function encodeText(value: BytesLike): Uint8Array {
+  if (typeof value === 'string' && NodeBuffer) return NodeBuffer.from(value);
   const bytes = bytesOf(value);
   if (bytes !== undefined) return bytes;
   if (typeof value === 'object') checkText(value);

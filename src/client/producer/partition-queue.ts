@@ -37,6 +37,10 @@ import type { ProducerBatch, SendOptions } from './producer-batch.ts';
 import type { Outcome, SliceOwner } from './batch-result.ts';
 import { Sequencer } from './sequencer.ts';
 import type { BufferPool } from './buffer-pool.ts';
+import type { DeliveryOwner } from './delivery.ts';
+import type { SingleSend } from './single-sends.ts';
+import type { SendScheduler } from './send-scheduler.ts';
+import type { RecordMetadata } from '../types/producer.ts';
 import { splitBatch } from './split-batch.ts';
 import * as classify from './classify-error.ts';
 
@@ -88,6 +92,7 @@ export interface PartitionQueueOptions {
   readonly refreshTopic: (topic: string) => Promise<unknown>;
   readonly observer?: PartitionQueueObserver;
   readonly spares?: BufferPool;
+  readonly scheduler: SendScheduler;
 }
 
 /**
@@ -127,7 +132,8 @@ export class PartitionQueue {
   private lastError: Error | undefined;
   /** The offset of the last batch that was written. */
   private lastOffset = -1;
-  private isScheduled = false;
+  /** How long the last batch took, if several sends shared it. */
+  private sharedRoundTripMs: number | undefined;
   /**
    * False after the first batch without a sequence number. A change of route could duplicate such a
    * batch, or overtake it if it has acks=0.
@@ -157,15 +163,14 @@ export class PartitionQueue {
     invariant(this.state !== 'closed', 'a closed queue accepts no records');
     this.mayGoDirect &&= options.isIdempotent;
     this.queue.add(records, options, owner);
-    if (this.isScheduled) return;
-    this.isScheduled = true;
-    // Defer to a microtask, so that all records added synchronously share a batch.
-    Promise.resolve()
-      .then(() => {
-        this.isScheduled = false;
-        this.sendReadyBatches();
-      })
-      .catch(this.onBug);
+    this.options.scheduler.request(this);
+  }
+
+  addSingle(record: NewRecord, send: SingleSend, owner: DeliveryOwner): Promise<RecordMetadata[]> {
+    invariant(this.state !== 'closed', 'a closed queue accepts no records');
+    this.mayGoDirect &&= send.options.isIdempotent;
+    this.options.scheduler.request(this);
+    return this.queue.addSingle(record, send, owner);
   }
 
   private get onBug(): ClientPlatform['onBug'] {
@@ -248,11 +253,14 @@ export class PartitionQueue {
     }
   }
 
-  private sendReadyBatches(): void {
+  sendReadyBatches(): void {
+    const { scheduler } = this.options;
     this.watchDeadline();
     while (this.state === 'sending' && this.canSendHead()) {
       const connection = this.route();
       if (this.awaitingResponse > 0 && connection !== this.connection) return;
+      const { sharedRoundTripMs: tookMs } = this;
+      if (tookMs !== undefined && this.queue.mayHeadGrow && scheduler.holds(this, tookMs)) return;
       const batch = this.queue.shift()!;
       this.sent.push(batch);
       this.restartTimeout(batch);
@@ -260,6 +268,7 @@ export class PartitionQueue {
       const { compression, isIdempotent } = batch.options;
       const isReady = compression === 0 && (this.sequencer.isReady || !isIdempotent);
       if (connection === undefined || !isReady) return void this.retryFailed().catch(this.onBug);
+      if (batch.singleSends > 1) scheduler.sentShared(batch);
       this.transmit(batch, connection);
     }
   }
@@ -310,7 +319,7 @@ export class PartitionQueue {
     const isEarliest = batch === this.sent[0];
     const plain = { topic, partition, acks, timeoutMs, records: batch.bytes!, trace, isEarliest };
     const request = transaction ? { ...plain, transaction } : plain;
-    this.options.cluster
+    void this.options.cluster
       .send('Produce', connection, (broker) => broker.produce(request), {
         about: showTopicPartition(this),
       })
@@ -332,6 +341,10 @@ export class PartitionQueue {
     this.awaitingResponse -= 1;
     batch.isAwaitingResponse = false;
     if (this.state === 'closed') return;
+    const { scheduler, cluster } = this.options;
+    const tookMs = cluster.options.platform.clock.monotonic() - batch.sentAt;
+    this.sharedRoundTripMs = batch.singleSends > 1 ? tookMs : undefined;
+    scheduler.answered(batch);
     if (!(response instanceof Error)) this.written(batch, response);
     else if (classify.isDuplicate(response)) this.written(batch, undefined);
     else {
@@ -341,6 +354,7 @@ export class PartitionQueue {
     }
     if (this.state === 'settling' && this.awaitingResponse === 0)
       void this.retryFailed().catch(this.onBug);
+    else if (this.queue.head?.singleSends) scheduler.request(this);
     else this.sendReadyBatches();
   }
 

@@ -1,6 +1,7 @@
 /** Tracks one `send` to one topic until every batch with its records has an outcome. */
 import type { RecordMetadata } from '../types/producer.ts';
 import type { Outcome, BatchSlice, SliceOwner } from './batch-result.ts';
+import { type Delivery, type DeliveryOwner, metadataOf } from './delivery.ts';
 
 export interface PendingSendOptions {
   readonly topic: string;
@@ -10,14 +11,14 @@ export interface PendingSendOptions {
   readonly startedMs: number;
 }
 
-export class PendingSend implements SliceOwner {
+export class PendingSend implements SliceOwner, Delivery {
   readonly options: PendingSendOptions;
   /**
    * Resolves with the metadata for each partition that was written to, in the order of the
    * `addPartition` calls.
    */
   readonly promise: Promise<RecordMetadata[]>;
-  private readonly owner: { ended(delivery: PendingSend): void };
+  private readonly owner: Pick<DeliveryOwner, 'ended'>;
   private readonly metadata: RecordMetadata[] = [];
   private resolve!: (metadata: RecordMetadata[]) => void;
   private reject!: (error: Error) => void;
@@ -25,13 +26,17 @@ export class PendingSend implements SliceOwner {
   private openParts = 0;
   private error: Error | undefined;
 
-  constructor(options: PendingSendOptions, owner: { ended(delivery: PendingSend): void }) {
+  constructor(options: PendingSendOptions, owner: Pick<DeliveryOwner, 'ended'>) {
     this.options = options;
     this.owner = owner;
     this.promise = new Promise((resolve, reject) => {
       this.resolve = resolve;
       this.reject = reject;
     });
+  }
+
+  get bytes(): number {
+    return this.options.bytes;
   }
 
   get startedMs(): number {
@@ -72,19 +77,17 @@ export class PendingSend implements SliceOwner {
     for (const watcher of this.watchers ?? []) watcher();
   }
 
-  /**
-   * Copies the offsets from the broker's receipt into a partition's result. With acks=0 the offsets
-   * are unknown, so they are omitted, as in kafkajs.
-   */
+  /** Copies the offsets from the broker's receipt into a partition's result. */
   private note(
     metadata: RecordMetadata,
     { firstIndex }: BatchSlice,
     { receipt }: Outcome & { kind: 'written' },
   ): void {
     if (receipt === undefined || receipt.waitedFor === 'sent') return;
-    metadata.baseOffset = String(receipt.baseOffset + firstIndex);
-    metadata.logAppendTime = String(receipt.logAppendTimeMs);
-    metadata.logStartOffset = String(receipt.logStartOffset);
+    Object.assign(
+      metadata,
+      metadataOf(metadata.topicName, metadata.partition, receipt, firstIndex),
+    );
     if (this.options.isTraced && receipt.trace !== undefined) metadata.trace = receipt.trace;
   }
 }

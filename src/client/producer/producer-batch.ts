@@ -52,6 +52,8 @@ export class ProducerBatch {
   /** The time from which the delivery timeout is measured, on the monotonic clock. */
   timedFrom: number;
   isTraced = false;
+  /** The number of sends that have only one record, and have it in this batch. */
+  singleSends = 0;
   /** True if an attempt had an unknown outcome, so the batch may have been written. */
   hasUnknownOutcome = false;
   failedAttempts = 0;
@@ -125,6 +127,11 @@ export class ProducerBatch {
     this.timedFrom = Math.min(this.timedFrom, owner.startedMs ?? Infinity);
     const recordsCount = this.count - firstIndex;
     this.parts.push({ owner, metadata, firstAdded, firstIndex, recordsCount });
+  }
+
+  /** Adds the record that was appended last to the last slice. */
+  extendPart(): void {
+    this.parts.at(-1)!.recordsCount += 1;
   }
 
   takes(options: SendOptions): boolean {

@@ -2,12 +2,13 @@
 import type { ProducerIdentity } from '../../api/broker-api.ts';
 import { type PartitionQueueOptions, PartitionQueue } from './partition-queue.ts';
 import { BufferPool } from './buffer-pool.ts';
+import { SendScheduler } from './send-scheduler.ts';
 
 /**
  * The same options as for a partition queue, except that `identify`, the callback that supplies the
  * producer id, is optional. By default, the id is requested from a broker.
  */
-export type RecordAccumulatorOptions = Omit<PartitionQueueOptions, 'identify'> &
+export type RecordAccumulatorOptions = Omit<PartitionQueueOptions, 'identify' | 'scheduler'> &
   Partial<Pick<PartitionQueueOptions, 'identify'>>;
 
 /** The number of topics at which the accumulator first looks for deleted ones. */
@@ -21,16 +22,18 @@ export class RecordAccumulator {
 
   constructor(options: RecordAccumulatorOptions) {
     const spares = new BufferPool();
-    this.options = { identify: (spentId) => this.identify(spentId), spares, ...options };
+    const scheduler = new SendScheduler(options.cluster.options.platform);
+    this.options = { identify: (spentId) => this.identify(spentId), spares, scheduler, ...options };
     // A transaction cannot change its producer id, so it keeps its queues until it ends.
     this.pruneAt = options.identify ? Infinity : PRUNE_TOPICS_MIN;
   }
 
   to(topic: string, partition: number): PartitionQueue {
+    const known = this.accumulator.get(topic)?.get(partition);
+    if (known !== undefined) return known;
     const accumulator = this.accumulator.get(topic) ?? new Map<number, PartitionQueue>();
     this.accumulator.set(topic, accumulator);
-    const partitionQueue =
-      accumulator.get(partition) ?? new PartitionQueue(topic, partition, this.options);
+    const partitionQueue = new PartitionQueue(topic, partition, this.options);
     accumulator.set(partition, partitionQueue);
     if (this.accumulator.size >= this.pruneAt) void this.prune();
     return partitionQueue;
@@ -45,6 +48,7 @@ export class RecordAccumulator {
   close(error: Error): void {
     for (const partitionQueue of this.all()) partitionQueue.close(error);
     this.accumulator.clear();
+    this.options.scheduler.release();
     this.identity = undefined;
   }
 

@@ -16,6 +16,7 @@ import { isRetriable, pauseBefore, retry, throwIfAborted, unlessAborted } from '
 import type { Message, PartitionMetadata, RecordMetadata } from '../types/producer.ts';
 import { bytesMaxOf } from './batch-queue.ts';
 import { expired, isTransient, timedOut } from './classify-error.ts';
+import type { Delivery, DeliveryOwner } from './delivery.ts';
 import { PendingSend } from './pending-send.ts';
 import { encodeMessage } from './encode-message.ts';
 import { RecordAccumulator, type RecordAccumulatorOptions } from './record-accumulator.ts';
@@ -46,7 +47,7 @@ interface SharedParts {
 /** The retry limit for a topic that does not exist, or does not exist yet. */
 const TOPIC_RETRIES_MAX = 5;
 
-export class RecordSender {
+export class RecordSender implements DeliveryOwner {
   readonly buffer: SendBuffer;
   private readonly cluster: Cluster;
   private readonly settings: ProducerSettings;
@@ -54,7 +55,7 @@ export class RecordSender {
   private readonly accumulator: RecordAccumulator;
   /** A queue for each topic that has waiting sends. */
   private readonly queues = new Map<string, TopicSendQueue<SendRequest>>();
-  private readonly deliveries = new Set<PendingSend>();
+  private readonly deliveries = new Set<Delivery>();
   /** Aborted by `close`. */
   private lifetime = new AbortController();
 
@@ -139,7 +140,10 @@ export class RecordSender {
     if (messages.length === 0) return Promise.resolve([]);
     try {
       throwIfAborted(signal);
-      const delivery = this.sendAtOnce(sending);
+      const isPlain = messages.length === 1 && signal === undefined && !sending.options.isTraced;
+      const single = isPlain ? this.sendSingle(sending) : undefined;
+      if (single !== undefined) return single;
+      const delivery = isPlain ? undefined : this.sendAtOnce(sending);
       const sent =
         delivery !== undefined && signal === undefined
           ? delivery.promise
@@ -194,6 +198,18 @@ export class RecordSender {
     const assignment = this.assign(sending, partitions);
     if (!isKnown(assignment, partitions) || !this.buffer.tryReserve(bytes)) return undefined;
     return this.dispatch(sending, assignment);
+  }
+
+  /** Like `sendAtOnce`, for the most common send, and with less garbage. */
+  private sendSingle(sending: SendRequest): Promise<RecordMetadata[]> | undefined {
+    const { topic, messages, records, bytes } = sending;
+    if (this.queues.has(topic)) return undefined;
+    const partitionMetadata = this.cluster.topics.fresh(topic);
+    if (partitionMetadata === undefined) return undefined;
+    const chosen = this.partitioner({ topic, partitionMetadata, message: messages[0]! });
+    const partition = wholeNumber('partition', chosen, 0);
+    if (!has(partitionMetadata, partition) || !this.buffer.tryReserve(bytes)) return undefined;
+    return this.accumulator.to(topic, partition).addSingle(records[0]!, sending, this);
   }
 
   private queue(topic: string): TopicSendQueue<SendRequest> {
@@ -286,17 +302,21 @@ export class RecordSender {
     const { topic, bytes, options, startedMs } = sending;
     const isTraced = options.isTraced === true;
     const delivery = new PendingSend({ topic, bytes, isTraced, startedMs }, this);
-    this.deliveries.add(delivery);
+    this.began(delivery);
     for (const [partition, records] of assignment) {
       this.accumulator.to(topic, partition).add(records, options, delivery);
     }
     return delivery;
   }
 
+  began(delivery: Delivery): void {
+    this.deliveries.add(delivery);
+  }
+
   /** Called when a delivery has succeeded or failed, to release its buffer space. */
-  ended(delivery: PendingSend): void {
+  ended(delivery: Delivery): void {
     this.deliveries.delete(delivery);
-    this.buffer.release(delivery.options.bytes);
+    this.buffer.release(delivery.bytes);
   }
 }
 

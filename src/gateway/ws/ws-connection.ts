@@ -14,6 +14,7 @@ import {
 } from '../../platform/network.ts';
 import { CLOSE } from '../websocket-close-codes.ts';
 import { plainBytes, joinAdjacentChunks } from '../../base/bytes.ts';
+import { atEndOfTurn } from './end-of-turn.ts';
 
 const KIB = 1024;
 /**
@@ -251,7 +252,7 @@ export class WsConnection implements Connection {
     if (this.isCorked) return;
     this.isCorked = true;
     this.stream.cork();
-    setImmediate(() => this.uncork());
+    atEndOfTurn(() => this.uncork());
   }
 
   private uncork(): void {

@@ -53,6 +53,7 @@ export class ClientWorkload {
           return socket;
         },
         LeaderRoutes,
+        atEndOfTurn: (work) => simulation.clock(host).setTimer(0, work),
         logCreator: () => () => undefined,
         toBytes: (bytes) => bytes as Bytes,
       },

@@ -113,7 +113,7 @@ test('a large pooled buffer is not used for a small batch, and is never handed o
   const spares = new BufferPool();
   const large = new Uint8Array(1024 * KIB);
   spares.giveBack(large);
-  expect(spares.take(100 * KIB).length).toBe(100 * KIB);
+  expect(spares.take(100 * KIB).length).toBe(128 * KIB);
   expect(spares.take(600 * KIB) === large).toBe(true);
   expect(spares.take(600 * KIB) === large).toBe(false);
 });
