@@ -210,5 +210,6 @@ function defaultOf(type: string, mark: Mark): unknown {
 }
 
 function isDefault(value: unknown, type: string): boolean {
+  if (type === 'double') return Object.is(value, 0);
   return type === 'bytes' ? (value as Uint8Array).length === 0 : value === defaultOf(type, '');
 }

@@ -75,7 +75,10 @@ test('"topic trim" and "restore" read a plain date as UTC in every time zone', (
   onTestFinished(() => void vi.unstubAllEnvs());
   const timestampMs = Date.UTC(2026, 0, 31);
   expect(trim('2026-01-31')).toEqual({ kind: 'timestamp', timestampMs });
-  for (const parse of restore) expect(parse('2026-01-31')).toBe(timestampMs);
+  expect(restore.map((parse) => parse('2026-01-31'))).toEqual([
+    { atMs: timestampMs, isRelative: false },
+    timestampMs,
+  ]);
 });
 
 test('"topic trim" and "restore" do not take an offset for a time', () => {
