@@ -130,6 +130,11 @@ export class PartitionQueue {
   private expiry: Timer | undefined;
   /** The last failure since a batch was written. */
   private lastError: Error | undefined;
+  /**
+   * True while the leader may not know this producer. It then accepts a batch that arrives for the
+   * second time, even if an earlier one has not reached it. So only the earliest batch is resent.
+   */
+  private mayBeUnknown = false;
   /** The offset of the last batch that was written. */
   private lastOffset = -1;
   /** How long the last batch took, if several sends shared it. */
@@ -362,6 +367,7 @@ export class PartitionQueue {
     this.sent.splice(this.sent.indexOf(batch), 1);
     this.backoff = this.newBackoff();
     this.lastError = undefined;
+    this.mayBeUnknown = false;
     if (receipt && this.mayGoDirect)
       this.options.cluster.routes?.succeeded(this, receipt.leaderEpoch);
     if (receipt && receipt.waitedFor !== 'sent') {
@@ -383,6 +389,7 @@ export class PartitionQueue {
   private noteFailure(batch: ProducerBatch, error: Error): void {
     this.options.observer?.failed(error);
     batch.error = this.lastError = error;
+    this.mayBeUnknown ||= classify.typeOf(error) === 'NOT_ENOUGH_REPLICAS';
     if (classify.isUnknownPartition(error)) this.options.cluster.topics.forget(this.topic);
     if (classify.isOverQuota(error)) {
       // As in Kafka, throttling uses up no retries. The connection waits before it resends.
@@ -433,7 +440,8 @@ export class PartitionQueue {
     const start = this.sent.findIndex(({ isAwaitingResponse }) => !isAwaitingResponse);
     const waiting = start < 0 ? [] : this.sent.slice(start);
     const refusedAt = waiting.findIndex(({ isRefused }) => isRefused);
-    const inFlightMax = waiting[0]?.options.isIdempotent ? this.options.maxInFlight : 1;
+    const isPipelined = waiting[0]?.options.isIdempotent && !this.mayBeUnknown;
+    const inFlightMax = isPipelined ? this.options.maxInFlight : 1;
     const capacity = Math.max(inFlightMax - this.awaitingResponse, 0);
     return waiting.slice(0, refusedAt < 0 ? capacity : Math.min(refusedAt, capacity));
   }
