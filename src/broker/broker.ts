@@ -257,7 +257,7 @@ export class Broker implements LocalBroker {
 
   async produce(request: api.ProduceRequest): Promise<api.ProduceReceipt> {
     rejectWriteToInternalTopic(request.topic);
-    const { clock, lookup, metadata } = this.modules;
+    const { clock, lookup, metadata, settings } = this.modules;
     const { self } = this.options;
     // Check that the cluster supports conditional appends before forwarding the request, because a
     // leader on an older release would ignore the condition.
@@ -265,6 +265,9 @@ export class Broker implements LocalBroker {
       requireLevel(metadata.image, CONDITIONAL_APPEND_LEVEL, 'Conditional appends work');
     }
     const { id } = this.placements.locate(request);
+    // Even with acks=0, report that a batch is too large, so that the producer can split it.
+    const needsResponse =
+      request.acks !== 0 || request.records.length > settings.writeRules(id.topicId).batchBytesMax;
     const receivedMs = request.trace === true ? clock.monotonic() : undefined;
     const leader = lookup.known(id) ?? (await this.findLeader(id, request));
     // Do not await after this point: the suspended function would keep the batch in memory until
@@ -274,7 +277,7 @@ export class Broker implements LocalBroker {
     if (request.trace === true && request.acks !== 0) {
       return withForwarding(self, clock, () => remote.produce(request));
     }
-    if (request.acks !== 0) return remote.produce(request);
+    if (needsResponse) return remote.produce(request);
     // With acks=0, return immediately, without waiting for the request to be forwarded.
     remote.produce(request).catch(() => undefined);
     return emptyReceipt(term(0));
