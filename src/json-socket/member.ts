@@ -166,7 +166,7 @@ export class Member implements Role {
       return;
     }
     const reason = `A record was not acknowledged within ${ACK_MS_MAX / 1000} seconds; send {"ack":"${ack}"} when you have handled it.`;
-    host.fail(new HttpError(400, 'ACK_TIMED_OUT', reason));
+    host.fail(new HttpError(504, 'ACK_TIMED_OUT', reason));
   }
 
   /** Counts a batch before it is decoded, because its records may take far more memory. */

@@ -99,7 +99,8 @@ export interface ProducerConfig {
   maxInFlightRequests?: number | null;
   /**
    * How many ms a record waits for others to fill its batch. Even with 0, records are batched while
-   * earlier ones are in flight.
+   * earlier ones are in flight. When many sends of one record share small batches, these also wait for
+   * the producer's other partitions, for one round trip and at most 10 ms.
    * @default 0
    */
   lingerMs?: Duration;

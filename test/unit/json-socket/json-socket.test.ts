@@ -174,7 +174,7 @@ describe('a member', () => {
     using member = await jsonClient(urlOf(topic, `?group=${topic}`, listener.url));
     await eventually(() => expect(member.frames).toHaveLength(1));
     await listener.clock.advance(61_000);
-    expect(await endOf(member)).toMatch(/^1008 ACK_TIMED_OUT: .*\{"ack":"0-0"\}/);
+    expect(await endOf(member)).toMatch(/^1013 ACK_TIMED_OUT: .*\{"ack":"0-0"\}/);
   });
 
   it('is told to reconnect if its broker is cut off from the others', async () => {
