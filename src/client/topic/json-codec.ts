@@ -5,8 +5,8 @@ import { type Field, tagOf } from './fields.ts';
 import { LargeIntegers } from './large-integers.ts';
 
 const strictUtf8 = new TextDecoder('utf-8', { fatal: true });
-/** Matches what needs a closer look: invalid UTF-8, and an integer that may have been rounded. */
-const SUSPICIOUS = /\ufffd|\d{16}/;
+/** An integer that may have been rounded. Unlike `\d{16}`, this form lets V8 skip most characters. */
+const SIXTEEN_DIGITS = new RegExp('\\d'.repeat(16));
 
 /** A bigint is rejected, unless the caller collects them. It is then written as a string. */
 export function encodeJson(value: unknown, bigInts?: Field[]): string {
@@ -21,14 +21,11 @@ export function encodeJson(value: unknown, bigInts?: Field[]): string {
 /** Returns the value, or `LargeIntegers`. */
 export function decodeJson(bytes: Bytes): unknown {
   const lenient = bytes.toString();
-  if (!SUSPICIOUS.test(lenient)) {
-    if (lenient === '') throw new InvalidValue('The value is empty, which is not JSON.');
-    return JSON.parse(lenient) as unknown;
-  }
+  if (lenient === '') throw new InvalidValue('The value is empty, which is not JSON.');
   // `toString` is faster than the strict decoder, but replaces invalid bytes with U+FFFD.
   const text = lenient.includes('\ufffd') ? strictUtf8.decode(bytes) : lenient;
   const parsed = JSON.parse(text) as unknown;
-  return LargeIntegers.in(text, parsed) ?? parsed;
+  return SIXTEEN_DIGITS.test(text) ? (LargeIntegers.in(text, parsed) ?? parsed) : parsed;
 }
 
 /** Applies `toJSON` as `JSON.stringify` does. Bytes are left for `checkJson` to reject. */

@@ -25,7 +25,7 @@ import type { CloseOptions, Logger } from '../types/config.ts';
 import type { AttemptPayload, ConsumerConfig, RetryLater } from '../types/consumer.ts';
 import { BatchHandler, type BatchHandlerOptions } from './batch-handler.ts';
 import { FlotillaInvalidRecord, withRemedy } from './errors.ts';
-import { isPromise, type MaybePromise, orElse } from './maybe-promise.ts';
+import { isPromise, type MaybePromise } from './maybe-promise.ts';
 import type {
   ConsumedRecord,
   RunBatchOptions,
@@ -126,7 +126,12 @@ export class TypedConsumer<Value> implements TopicConsumer<Value> {
     };
     const eachMessage = (payload: AttemptPayload): unknown => {
       const { heartbeat } = payload;
-      const record = orElse(() => this.decode(run, payload), fail);
+      let record: MaybePromise<ConsumedRecord<Value>>;
+      try {
+        record = this.decode(run, payload);
+      } catch (error) {
+        return fail(error);
+      }
       if (!isPromise(record)) return handler(record, heartbeat, signal);
       return record.then(async (decoded) => {
         // The consumer may have been paused, or lost the partition, during the validation.
@@ -134,7 +139,7 @@ export class TypedConsumer<Value> implements TopicConsumer<Value> {
           await sleep(this.parts.client.platform.clock, PAUSE_CHECK_MS, signal);
         }
         return handler(decoded, heartbeat, signal);
-      });
+      }, fail);
     };
     return this.start(run, { eachMessage, ...(concurrency && { concurrency }) });
   }

@@ -2,17 +2,11 @@
 import { KafkaJSNonRetriableError } from '../errors.ts';
 import { isPromise, type MaybePromise } from './maybe-promise.ts';
 import type { SchemaIssue, SchemaResult, StandardSchema } from './types.ts';
+import { isSynchronous, type ZodNode } from './zod-internals.ts';
 
 export type Validator = (value: unknown) => MaybePromise<SchemaResult<unknown>>;
 
-interface ZodPayload {
-  readonly value: unknown;
-  readonly issues: unknown[];
-}
-
-interface ZodSchema {
-  /** Missing before zod 4. */
-  readonly _zod?: { run?(payload: ZodPayload, context: { async: true }): MaybePromise<ZodPayload> };
+interface ZodSchema extends ZodNode {
   safeParseAsync?(value: unknown): Promise<{ data?: unknown; error?: { issues: SchemaIssue[] } }>;
 }
 
@@ -38,9 +32,13 @@ export function validatorOf(schema: StandardSchema): Validator {
   // oxlint-disable-next-line no-underscore-dangle -- zod's interface for library authors
   const internals = zod._zod;
   if (typeof internals?.run !== 'function') return validateAsync;
+  // zod uses its compiled parsers only in a synchronous run. A recursive schema may still be
+  // incomplete here, so it is inspected at the first value.
+  let async: boolean | undefined;
   // The issues of a bare run have no messages, so an invalid value is validated again.
   return (value) => {
-    const run = internals.run!({ value, issues: [] }, { async: true });
+    async ??= !isSynchronous(zod);
+    const run = internals.run!({ value, issues: [] }, { async });
     if (!isPromise(run)) return run.issues.length === 0 ? { value: run.value } : validate(value);
     return run.then((done) =>
       done.issues.length === 0 ? { value: done.value } : validateAsync(value),
