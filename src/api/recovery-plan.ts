@@ -43,7 +43,7 @@ export interface RecoveryPlan {
   readonly ageMs?: number;
   /** The archived topics that the surviving metadata lacks. */
   readonly forgottenTopics?: readonly string[];
-  /** The archived retention configs that the surviving metadata lacks, as `topic name=value`. */
+  /** The retention configs that the recovery takes from the archive, as `topic name=value`. */
   readonly forgottenConfigs?: readonly string[];
   /** Why the archive could not be compared with the survivors. */
   readonly archiveProblem?: string;

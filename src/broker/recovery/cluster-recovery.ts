@@ -9,7 +9,7 @@
  * 4. The partitions of `__consumer_offsets` get leaders, and then all others.
  *
  * A partition that has no replica left first gets an empty one. Before a replica leads, it receives
- * the archived records that it lacks.
+ * the archived records that it lacks. The metadata receives the archived retention configs.
  */
 import type { LostPartition, RecoveryPlan } from '../../api/recovery-plan.ts';
 import { BrokerLoads } from '../../metadata/broker-loads.ts';
@@ -141,7 +141,9 @@ export class ClusterRecovery {
         return archiveEnd > (row.endOffset ?? 0) ? { ...row, archiveEnd } : row;
       };
       const forgottenTopics = forgotten.slice(0, PARTITIONS_AT_ONCE);
-      const forgottenConfigs = configs.slice(0, PARTITIONS_AT_ONCE);
+      // Metadata that still has its majority has forgotten nothing.
+      const isMetadataLost = partitions[0]?.topic === METADATA_TOPIC;
+      const forgottenConfigs = isMetadataLost ? configs.slice(0, PARTITIONS_AT_ONCE) : [];
       return { partitions: partitions.map(withEnd), forgottenTopics, forgottenConfigs };
     } catch (error) {
       return { archiveProblem: messageOf(error) };

@@ -159,7 +159,7 @@ function showPlan(plan: RecoveryPlan): string {
       : `\nThe surviving metadata lacks these topics, or partitions of them, which stay in the archive: ${forgottenTopics.join(', ')}.\n`,
     forgottenConfigs.length === 0
       ? ''
-      : `\nThe archive has these configs, but the surviving metadata has others, which may delete records: ${forgottenConfigs.join(', ')}. Set them again after the recovery. "npx flotilla restore --at" brings back deleted records for remote.delete.delay.ms, a day by default.\n`,
+      : `\nThe archive keeps more records than the surviving metadata would, so the recovery sets these configs: ${forgottenConfigs.join(', ')}.\n`,
     archiveProblem === undefined
       ? ''
       : `\nThe archive cannot be read, so its newer records may not come back: ${oneLine(archiveProblem)}.\n`,

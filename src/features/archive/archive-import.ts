@@ -3,6 +3,8 @@
  * receives the archived records that it lacks, as a follower would from a leader of its own term.
  * No client sees the log until it is complete, and an interrupted import continues from its end.
  */
+import { imageOfLog } from '../../cluster/metadata/brokers-in-log.ts';
+import { encodeRecord } from '../../metadata/records.ts';
 import { offset, type Term } from '../../model/ids.ts';
 import type { LogEntry } from '../../model/log-entry.ts';
 import { isBefore, later, position, type Position } from '../../model/log-position.ts';
@@ -10,6 +12,7 @@ import { batchesWithin } from '../../partition/reader.ts';
 import type { Replica } from '../../partition/replica.ts';
 import { sleep } from '../../platform/timers.ts';
 import type { AppendEntriesRequest, InstallSnapshotRequest } from '../../raft/messages.ts';
+import { BatchBuilder } from '../../record/batch-builder.ts';
 import {
   baseOffsetAt,
   leaderEpochAt,
@@ -19,6 +22,7 @@ import {
 import { endOffsetOf } from '../../storage/reading/find-timestamp.ts';
 import { checksumOf } from './batch-checksum.ts';
 import type { ArchiveContext } from './context.ts';
+import { findForgottenConfigs } from './forgotten-configs.ts';
 import { bytesOf, type Head, type ObjectRef } from './format/partition-manifest.ts';
 import { StoredPartition } from './format/stored-partition.ts';
 import { isArchivedTransaction } from './format/transaction-cut.ts';
@@ -45,8 +49,30 @@ export class ArchiveImport {
     this.stored = new StoredPartition(context.store, context.clusterId, replica.options.id);
   }
 
+  /**
+   * Appends the configs to the metadata log. That cannot wait for the election: once there is a
+   * controller, retention applies the old configs, and a new catalog records them.
+   */
+  async importConfigs(): Promise<void> {
+    const { replica, context } = this;
+    // The image must include the uncommitted entries, which may delete a topic.
+    const forgotten = await findForgottenConfigs(context, await imageOfLog(replica));
+    await this.appendAtEnd(
+      forgotten.map(({ topic: { topicId }, changes }) => {
+        const value = encodeRecord({ kind: 'topic-config-changed', topicId, changes });
+        const builder = new BatchBuilder({ capacityBytes: 256 });
+        builder.append({ key: null, value, timestampMs: context.clock.now() });
+        return builder.finish();
+      }),
+    );
+    for (const { topic, changes } of forgotten) {
+      const configs = Array.from(changes, (change) => change.join('=')).join(' ');
+      context.logger.info('archive-configs-imported', { topic: topic.name, configs });
+    }
+  }
+
   /** Changes nothing if the archive has another history than the log. */
-  async run(): Promise<void> {
+  async importRecords(): Promise<void> {
     const { replica, stored, term } = this;
     const { head, etag } = await stored.readHead();
     if (head.hasDiverged || etag === undefined) return;
@@ -143,6 +169,14 @@ export class ArchiveImport {
       }
     }
     if (prev.nextOffset < head.end) await this.append(prev, [], head.end);
+  }
+
+  /** Each batch must have one record. */
+  private async appendAtEnd(batches: readonly Uint8Array[]): Promise<void> {
+    if (batches.length === 0) return;
+    const from = this.replica.raft.lastPosition;
+    for (const [at, batch] of batches.entries()) stampBatch(batch, from.nextOffset + at, this.term);
+    await this.append(from, batches, from.nextOffset + batches.length);
   }
 
   /** Offsets below `end` that have no batch become gaps. */

@@ -34,7 +34,10 @@ export interface ArchiveHost {
    * that of the metadata. Resolves with the time, by the archive's clock, at which that was done.
    */
   flush(replica: Replica): Promise<number>;
-  /** Gives a replica without a leader the archived records that it lacks. Never rejects. */
+  /**
+   * Gives a replica without a leader the archived records that it lacks, or the retention configs if
+   * `replica` is that of the metadata. Never rejects.
+   */
   importInto(replica: Replica, term: Term): Promise<void>;
   /** Says what the archive has, for the plan of a recovery that would continue from `image`. */
   compare(ids: readonly PartitionId[], image: MetadataImage): Promise<ArchiveComparison>;
@@ -45,7 +48,7 @@ export interface ArchiveComparison {
   readonly ends: readonly (number | undefined)[];
   /** The archived topics that `image` lacks, by name or else by ID. */
   readonly forgotten: readonly string[];
-  /** The retention configs of the newest catalog that `image` lacks, as `topic name=value`. */
+  /** The configs that `importInto` would add to `image`, as `topic name=value`. */
   readonly configs: readonly string[];
 }
 

@@ -46,11 +46,8 @@ import type {
 } from '../../api/archive-status.ts';
 import { ArchiveImport } from './archive-import.ts';
 import type { ForgottenTopic } from './format/catalog.ts';
-import {
-  findForgottenConfigs,
-  findForgottenTopics,
-  restoreCommandOf,
-} from './format/forgotten-topics.ts';
+import { findForgottenConfigs } from './forgotten-configs.ts';
+import { findForgottenTopics, restoreCommandOf } from './format/forgotten-topics.ts';
 import type { Term } from '../../model/ids.ts';
 import type { MetadataImage } from '../../metadata/metadata-image.ts';
 import { sleep } from '../../platform/timers.ts';
@@ -190,10 +187,15 @@ export class Archiver implements ArchiveHost {
 
   async importInto(replica: Replica, term: Term): Promise<void> {
     const { context } = this;
-    if (context.settings.archive(replica.options.id.topicId)?.isCopied !== true) return;
+    const isMetadata = replica.key === partitionKey(METADATA_PARTITION);
+    if (!isMetadata && !context.settings.archive(replica.options.id.topicId)?.isCopied) return;
+    const attempt = (): Promise<void> => {
+      const archiveImport = new ArchiveImport(replica, term, context);
+      return isMetadata ? archiveImport.importConfigs() : archiveImport.importRecords();
+    };
     for (let failures = 0; ; failures += 1) {
       try {
-        return await this.imports.run(() => new ArchiveImport(replica, term, context).run());
+        return await this.imports.run(attempt);
       } catch (error) {
         context.failed('archive-import-failed', error, replica.options.name);
         // The partition has to come back even without its archive, which then keeps the records.
@@ -208,7 +210,7 @@ export class Archiver implements ArchiveHost {
   async compare(ids: readonly PartitionId[], image: MetadataImage): Promise<ArchiveComparison> {
     const { context } = this;
     const { store, clusterId, limits } = context;
-    const [ends, forgotten, configs] = await Promise.all([
+    const [ends, forgotten, raised] = await Promise.all([
       mapConcurrently(ids, limits.downloadsMax, async (id) => {
         const head = await new StoredPartition(store, clusterId, id).findHead();
         return head?.hasDiverged === false ? head.end : undefined;
@@ -216,6 +218,9 @@ export class Archiver implements ArchiveHost {
       findForgottenTopics(context, () => Promise.resolve(image)),
       findForgottenConfigs(context, image),
     ]);
+    const configs = raised.flatMap(({ topic, changes }) =>
+      Array.from(changes, ([name, value]) => `${topic.name} ${name}=${value}`),
+    );
     return { ends, forgotten: forgotten.map(({ name, topicId }) => name ?? topicId), configs };
   }
 

@@ -94,16 +94,62 @@ test.each([
     }),
 );
 
-test('the plan names the retention configs that a stale survivor would take back', () =>
+test.each([
+  ['retention.bytes', '2048', '-1', '-1'],
+  ['retention.ms', '15000', null, '-1'],
+  ['cleanup.policy', 'delete', 'compact', ''],
+])('a stale survivor does not delete records by its old %s', (name, old, raised, expected) =>
   withArchive(THREE, async (world) => {
-    await world.create('orders', { 'retention.bytes': '2048' });
+    const limit = name === 'cleanup.policy' ? { 'retention.bytes': '2048' } : {};
+    await world.create('orders', { ...SMALL_SEGMENTS, ...limit, [name]: old });
     await world.sleep(1000);
     world.cluster.kill(3);
-    await world.use((one) => one.alterTopicConfig('orders', { 'retention.bytes': '-1' }));
-    await world.sleep(10_000);
-    await loseMajority(world);
+    await world.use((one) => one.alterTopicConfig('orders', { [name]: raised }));
+    const values = valuesOf(0, 60);
+    for (const value of values) await world.use(() => world.write('orders', value, value));
+    await world.caughtUp('orders');
+    const operator = await loseMajority(world);
     const plan = await world.broker.ask(recoverCluster, {});
-    expect(plan.forgottenConfigs).toEqual(['orders retention.bytes=-1']);
+    // The new controller writes catalogs while the recovery is interrupted.
+    await operator.recover(3, 1);
+    await world.sleep(3000);
+    world.cluster.kill(3, 'power');
+    await operator.start(3);
+    await operator.recover(3);
+    await world.sleep(DELETE_DELAY_MS + 15_000);
+    expect((await world.archived('orders')).map(([, , value]) => value)).toEqual(values);
+    expect(await new BrokerClient(world, 3).values('orders')).toEqual(values);
+    expect(plan.forgottenConfigs).toEqual([`orders ${name}=${expected}`]);
+  }),
+);
+
+test('a survivor that was cut off takes the longer retention, and passes it on', () =>
+  withArchive(THREE, async (world) => {
+    await world.create('orders', { ...SMALL_SEGMENTS, 'retention.bytes': '2048' });
+    await world.sleep(1000);
+    for (const id of [1, 2]) world.simulation.network.partition(hostOf(3), hostOf(id));
+    await world.sleep(5000);
+    await world.broker.alterTopicConfig('orders', { 'retention.bytes': '-1' });
+    await send(world, 0, 60);
+    await world.sleep(3000);
+    const operator = await loseMajority(world);
+    await operator.recover(3);
+    await operator.followAdvice(3);
+    await world.sleep(5000);
+    await expectWhole(world, 60);
+  }));
+
+test('a recovery does not take a shorter retention from the archive', () =>
+  withArchive(THREE, async (world) => {
+    await world.create('orders', { 'retention.bytes': '2048' });
+    await world.sleep(2000);
+    world.bucket.faultOf = (method) => (method === 'put' ? 'fail' : undefined);
+    await world.use((one) => one.alterTopicConfig('orders', { 'retention.bytes': '4096' }));
+    await world.sleep(1000);
+    const operator = await loseMajority(world);
+    world.bucket.faultOf = () => undefined;
+    await operator.recover(3);
+    expect(world.image.topic('orders')!.configs.get('retention.bytes')).toBe('4096');
   }));
 
 test('archived records replace those that a deposed survivor never committed, which are set aside', () =>

@@ -10,8 +10,6 @@ import type { ObjectStore } from '../../../platform/object-store.ts';
 import { findCatalog, listArchivedTopics, listCatalogs, type ForgottenTopic } from './catalog.ts';
 import { topicPrefix } from './object-key-layout.ts';
 
-const RETENTION_CONFIGS = ['cleanup.policy', 'retention.bytes', 'retention.ms'];
-
 /**
  * `readImage` is called after the bucket was listed, so that a new topic is not taken for a
  * forgotten one. Passing an earlier result as `known` saves reading the catalogs again.
@@ -47,22 +45,6 @@ export async function findForgottenTopics(
     if (unnamed.size === 0) break;
   }
   return found;
-}
-
-/** Lists the newest catalog's retention configs that `image` lacks, as `topic name=value`. */
-export async function findForgottenConfigs(
-  { store, clusterId }: { readonly store: ObjectStore; readonly clusterId: string },
-  image: MetadataImage,
-): Promise<string[]> {
-  const newest = (await listCatalogs(store, clusterId)).at(-1);
-  const catalog = newest && (await findCatalog(store, newest));
-  return (catalog?.image.topics ?? []).flatMap(({ topicId, configs }) => {
-    const topic = image.topicById(topicId);
-    if (topic === undefined) return [];
-    return RETENTION_CONFIGS.filter((key) => configs.get(key) !== topic.configs.get(key)).map(
-      (key) => `${topic.name} ${key}=${configs.get(key) ?? '(default)'}`,
-    );
-  });
 }
 
 /** It names the topic by its ID, because another topic may have the name by now. */
