@@ -73,11 +73,19 @@ export class ArchiveImport {
 
   /** Changes nothing if the archive has another history than the log. */
   async importRecords(): Promise<void> {
-    const { replica, stored, term } = this;
-    const { head, etag } = await stored.readHead();
+    const { head, etag } = await this.stored.readHead();
     if (head.hasDiverged || etag === undefined) return;
     const from = await this.findStart(head);
-    if (from === undefined || from.nextOffset >= head.end) return;
+    if (from === undefined) return;
+    // If the deletion has left no batch to compare, only the term shows another history.
+    const last = position(Math.min(from.nextOffset, head.end), 0);
+    const hasLaterTerm = head.term !== 0 && (this.replica.termAt(last) ?? 0) > head.term;
+    if (from.nextOffset < head.end) await this.catchUp(head, etag, from);
+    if (!hasLaterTerm) await this.repeatDeletion(head);
+  }
+
+  private async catchUp(head: Head, etag: string, from: Position): Promise<void> {
+    const { replica, stored, term } = this;
     // The imported entries get another term than their originals. If the import stays incomplete,
     // this term also tells the next leader that its log lacks archived records.
     const adopted = { ...head, version: head.version + 1, term, lastBatch: undefined };
@@ -88,6 +96,16 @@ export class ArchiveImport {
       partition: replica.options.name,
       offsets: `${Math.max(from.nextOffset, head.start)} to ${head.end - 1}`,
     });
+  }
+
+  /** Applies a DeleteRecords request that the replica has missed. */
+  private async repeatDeletion({ start, deletedBefore = 0 }: Head): Promise<void> {
+    const { producers, commitIndex, log } = this.replica;
+    const before = offset(Math.min(start, deletedBefore));
+    if (before <= log.logStartOffset) return;
+    // A restarted replica that has imported nothing learns only at its election what is committed.
+    producers?.receiveDeletion(before, commitIndex);
+    await producers?.deleteBefore(before, commitIndex);
   }
 
   /**

@@ -152,6 +152,51 @@ test('a recovery does not take a shorter retention from the archive', () =>
     expect(world.image.topic('orders')!.configs.get('retention.bytes')).toBe('4096');
   }));
 
+test.each([
+  ['plain', 30, 40, SMALL_SEGMENTS],
+  ['tiered', 30, 40, TIERED],
+  ['plain', 12, 20, SMALL_SEGMENTS],
+  ['plain', 40, 40, SMALL_SEGMENTS],
+])(
+  'a stale survivor of a %s topic repeats the trim before offset %i of %i',
+  (_, beforeOffset, count, configs) =>
+    withArchive(THREE, async (world) => {
+      await world.create('orders', configs);
+      await send(world, 0, 20);
+      await world.sleep(1000);
+      world.cluster.kill(3);
+      await send(world, 20, count);
+      await world.sleep(3000);
+      await world.use((one) => one.deleteRecords({ ...ORDERS, beforeOffset }));
+      await world.caughtUp('orders');
+      const operator = await loseMajority(world);
+      await operator.recover(3);
+      await world.sleep(1000);
+      world.cluster.kill(3, 'power');
+      await operator.start(3);
+      await send(world, count, count + 5, 3);
+      await world.caughtUp('orders');
+      const expected = valuesOf(beforeOffset, count + 5);
+      expect(await new BrokerClient(world, 3).values('orders')).toEqual(expected);
+      expect((await world.archived('orders')).map(([, , value]) => value)).toEqual(expected);
+    }),
+);
+
+test('a survivor keeps the records before the start of the archive if nobody trimmed them', () =>
+  withArchive(THREE, async (world) => {
+    await world.create('orders');
+    await send(world, 0, 20);
+    await world.caughtUp('orders');
+    const stored = await world.stored('orders');
+    const operator = await loseMajority(world);
+    // A leader with a shorter log leaves such a head.
+    const { head, etag } = await stored.readHead();
+    await stored.writeHead({ ...head, version: head.version + 1, start: 10 }, etag);
+    await operator.recover(3);
+    await world.sleep(1000);
+    expect(await new BrokerClient(world, 3).values('orders')).toEqual(valuesOf(0, 20));
+  }));
+
 test('archived records replace those that a deposed survivor never committed, which are set aside', () =>
   withArchive(THREE, async (world) => {
     const { cluster, simulation } = world;

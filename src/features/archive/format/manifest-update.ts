@@ -124,6 +124,8 @@ export class ManifestUpdate {
     this.entries = entries.filter(({ to }) => to <= end);
     const gaps = this.next.gaps?.filter(({ to }) => to <= end);
     Object.assign(this.next, { end, term, lastBatch: undefined, hasDiverged: false, gaps });
+    // The deletion may belong to the other history.
+    this.next.deletedBefore = undefined;
   }
 
   /** Continues the archive at `offset`, and records the offsets before it as a gap. */
@@ -142,6 +144,7 @@ export class ManifestUpdate {
   /** Drops the records before `offset`, which may be beyond the end of the archive. */
   async advanceStart(offset: number, cause: DropCause): Promise<void> {
     if (offset <= this.next.start) return;
+    if (cause === 'delete-records') this.next.deletedBefore = offset;
     if (offset > this.next.end) return this.clear(offset, cause);
     this.causes.add(cause);
     // A page that is dropped as a whole is not read, because it might be damaged.

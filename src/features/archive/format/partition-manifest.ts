@@ -55,6 +55,11 @@ const HEAD = z
      * batch.
      */
     start: count,
+    /**
+     * The offset to which DeleteRecords last moved `start`. Below other starts, a replica may have the
+     * last copy of a record. An older broker drops this when it writes the head.
+     */
+    deletedBefore: count.optional(),
     /** The archive has every committed record from `start` up to this offset, except for `gaps`. */
     end: count,
     /** The Raft term at `end`, or 0 if it is not known. */
