@@ -16,9 +16,11 @@ import { BatchBuilder } from '../../record/batch-builder.ts';
 import {
   baseOffsetAt,
   leaderEpochAt,
+  producerIdAt,
   stampBatch,
   stampProducer,
 } from '../../record/batch-header.ts';
+import { encodeTransactionMarker } from '../../record/transaction-marker.ts';
 import { endOffsetOf } from '../../storage/reading/find-timestamp.ts';
 import { checksumOf } from './batch-checksum.ts';
 import type { ArchiveContext } from './context.ts';
@@ -81,6 +83,7 @@ export class ArchiveImport {
     const last = position(Math.min(from.nextOffset, head.end), 0);
     const hasLaterTerm = head.term !== 0 && (this.replica.termAt(last) ?? 0) > head.term;
     if (from.nextOffset < head.end) await this.catchUp(head, etag, from);
+    await this.commitArchivedTransactions(head);
     if (!hasLaterTerm) await this.repeatDeletion(head);
   }
 
@@ -96,6 +99,39 @@ export class ArchiveImport {
       partition: replica.options.name,
       offsets: `${Math.max(from.nextOffset, head.start)} to ${head.end - 1}`,
     });
+  }
+
+  /**
+   * The archive has only committed batches, and no markers. An open transaction whose first batch is
+   * archived therefore gets a commit marker. Otherwise its coordinator, which has lost the commit too,
+   * would abort the batches that the replica had, and readers would get only the imported ones.
+   */
+  private async commitArchivedTransactions({ entries }: Head): Promise<void> {
+    const { replica, stored, context } = this;
+    const transactions = replica.producers?.transactions;
+    const open = new Map(transactions?.allOpen().map((one) => [one.firstOffset, one]));
+    if (open.size === 0) return;
+    const offsets = [...open.keys()].toSorted((a, b) => a - b);
+    const markers: Uint8Array[] = [];
+    for await (const object of stored.objectsOf(entries, offsets[0])) {
+      if (object.from > offsets.at(-1)!) break;
+      if (!offsets.some((one) => object.from <= one && one < object.to)) continue;
+      for (const batch of await stored.readObject(object)) {
+        const found = open.get(baseOffsetAt(batch));
+        if (found?.producerId !== producerIdAt(batch)) continue;
+        const { producerId, producerEpoch } = found;
+        const coordinatorEpoch = transactions?.markerOf(producerId)?.coordinatorEpoch ?? 0;
+        const marker = {
+          producerId,
+          producerEpoch,
+          coordinatorEpoch,
+          outcome: 'commit',
+          transactionNumber: undefined,
+        } as const;
+        markers.push(encodeTransactionMarker(marker, context.clock.now()));
+      }
+    }
+    await this.appendAtEnd(markers);
   }
 
   /** Applies a DeleteRecords request that the replica has missed. */

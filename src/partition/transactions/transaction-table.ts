@@ -102,6 +102,12 @@ export class TransactionTable {
     return change === undefined ? this.open.get(producerId) : change.open;
   }
 
+  /** All open transactions as of the log end, including uncommitted batches. */
+  allOpen(): OpenTransaction[] {
+    const producerIds = new Set([...this.open.keys(), ...this.uncommittedOf.keys()]);
+    return [...producerIds].flatMap((producerId) => this.openOf(producerId) ?? []);
+  }
+
   /** The producer's last marker as of the log end, including uncommitted batches. */
   markerOf(producerId: number): LastMarker | undefined {
     const change = this.uncommittedOf.get(producerId)?.all.at(-1);

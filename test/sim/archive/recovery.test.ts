@@ -197,6 +197,39 @@ test('a survivor keeps the records before the start of the archive if nobody tri
     expect(await new BrokerClient(world, 3).values('orders')).toEqual(valuesOf(0, 20));
   }));
 
+test.each([
+  ['commit', ['debit', 'credit', 'next', 'later']],
+  ['abort', ['next', 'later']],
+] as const)('a transaction whose %s the survivor has missed stays whole', (outcome, expected) =>
+  withArchive(THREE, async (world) => {
+    await world.create('orders');
+    const options = { timeoutMs: 20_000 };
+    const producer = await world.use((one) => ScriptedProducer.start(one, 'teller', options));
+    producer.broker = world.cluster.broker(1);
+    await world.use(() => producer.send(ORDERS, 'debit'));
+    await world.sleep(1000);
+    world.cluster.kill(3);
+    await world.sleep(3000);
+    await world.use(() => producer.send(ORDERS, 'credit'));
+    await world.use(() => producer.end(outcome));
+    await world.use(() => producer.send(ORDERS, 'next'));
+    await world.use(() => producer.end('commit'));
+    await world.sleep(1000);
+    await world.caughtUp('orders');
+    const operator = await loseMajority(world);
+    await operator.recover(3);
+    // The coordinator aborts the transaction when it times out.
+    await world.sleep(45_000);
+    world.cluster.kill(3, 'power');
+    await operator.start(3);
+    const client = new BrokerClient(world, 3);
+    await client.send('orders', 'later');
+    await world.caughtUp('orders');
+    expect(await client.values('orders')).toEqual(expected);
+    expect((await world.archived('orders')).map(([, , value]) => value)).toEqual(expected);
+  }),
+);
+
 test('archived records replace those that a deposed survivor never committed, which are set aside', () =>
   withArchive(THREE, async (world) => {
     const { cluster, simulation } = world;
