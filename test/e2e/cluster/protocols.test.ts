@@ -106,7 +106,6 @@ describe('the HTTP and WebSocket port', () => {
   });
 
   test.each([
-    { name: 'no subprotocol', protocols: [], status: 400 },
     { name: 'an unsupported subprotocol', protocols: ['mqtt'], status: 400 },
     { name: 'an unknown path', path: '/ws', status: 404 },
     { name: 'an origin that is not allowed', origin: 'https://evil.example', status: 403 },

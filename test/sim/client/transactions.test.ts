@@ -427,7 +427,8 @@ describe('a producer', () => {
         const producer = await producerOf(world.kafka);
         const write = (value: string) => producer.transaction(({ send }) => send(to(OUT, value)));
         await write('a');
-        await pause(world.simulation, 130_000);
+        // The first check that finds it old only starts to compare the brokers' clocks.
+        await pause(world.simulation, 190_000);
         await expect(write('b')).rejects.toMatchObject({ type: 'INVALID_PRODUCER_ID_MAPPING' });
         await write('c');
         expect(await written(world)).toEqual(['a', 'c']);

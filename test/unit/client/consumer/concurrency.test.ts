@@ -320,7 +320,7 @@ it.each<[string, ConsumerRunConfig]>([
     { eachMessage, concurrency: 5, partitionsConsumedConcurrently: 2 },
   ],
   ['needs autoCommit', { eachMessage, concurrency: 5, autoCommit: false }],
-  ["such as ['1s', '5s', '30s']", { eachMessage, retryLater: { delays: [] } }],
+  ["delays: ['1s', '5s', '30s']", { eachMessage, retryLater: { delays: [] } }],
   ['Invalid delay "soon"', { eachMessage, retryLater: { delays: ['soon' as '1s'] } }],
 ])(
   'run() rejects invalid concurrency and retryLater options with the message "%s"',
