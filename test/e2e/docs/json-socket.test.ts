@@ -90,7 +90,8 @@ it.runIf(chromiumPath).each(['cookie', 'token'])(
       );
     }
     expect(await page.evaluate(write)).toBe('{"id":1,"partition":0,"offset":0}');
-    await page.evaluate(example('function join', url).replace("kitchen'", `kitchen'${protocols}`));
+    const content = example('function join', url).replace("kitchen'", `kitchen'${protocols}`);
+    await page.addScriptTag({ content });
     await eventually(async () => expect(await committed(cluster, 'kitchen')).toBe('1'));
     expect(printed).toContain('tea');
   },

@@ -167,7 +167,7 @@ test.each([
       world.cluster.kill(3);
       await send(world, 20, count);
       await world.sleep(3000);
-      await world.use((one) => one.deleteRecords({ ...ORDERS, beforeOffset }));
+      await world.use(() => world.broker.deleteRecords({ ...ORDERS, beforeOffset }));
       await world.caughtUp('orders');
       const operator = await loseMajority(world);
       await operator.recover(3);
