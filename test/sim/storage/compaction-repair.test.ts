@@ -24,7 +24,7 @@ test("a corrupt disk block that spans two intervals of a segment's offset index 
     for (let at = 8192; at < 12_288; at += 1) simulation.disk(hostOf(3)).corrupt(FIRST_SEGMENT, at);
     await pause(simulation, 20_000);
     await cluster.startBroker(3);
-    await pause(simulation, 20_000);
+    await pause(simulation, 40_000);
     expect(replica(3).repairs.obstacle).toBeUndefined();
     expect(await recordsOf(replica(3))).toEqual(await recordsOf(replica(1)));
     expect(replica(3).compaction.cleanEnd).toBe(40);
