@@ -89,8 +89,9 @@ function registerRemove(user: Command): void {
     if (rules.length === 0) return;
     const lines = rules.map((acl) => `npx flotilla acl remove ${showAcl(acl)}`);
     printNotice(
-      `Its permissions remain, and a new user with this name would inherit them. To remove them:\n${lines.join('\n')}`,
+      'Its permissions remain, and a new user with this name would inherit them. To remove them:',
     );
+    for (const line of lines) printNotice(line);
   });
 }
 
