@@ -115,7 +115,7 @@ function registerRemove(command: Command): void {
       await printResult(options, removed, `${outcome}: ${showAcl(acl)}\n`);
       const access = await readFromCluster(options, (broker) => broker.ask(explainAccess, acl));
       if (acl.permission === 'allow' && access.isAllowed)
-        printNotice(answerTo(acl, access, 'may still'));
+        for (const line of answerTo(acl, access, 'may still').split('\n')) printNotice(line);
     },
   );
 }
