@@ -1,4 +1,5 @@
 /** The suites of `npm run suite`. */
+import { Tools } from './chaos/tools.ts';
 import { testFiles, type TestGroup } from './test-files.ts';
 
 type Command = readonly [program: string, ...args: string[]];
@@ -18,6 +19,14 @@ export interface Suite {
 
 const script = (path: string): Command => ['node', '--import', 'tsx', path];
 const tests = (group: TestGroup): Command => ['npm', 'test', '--silent', '--', ...testFiles(group)];
+/**
+ * Keeps a suite's network interfaces off the machine. Chromium aborts its requests whenever an
+ * interface comes or goes, even on loopback, which would fail the suite that runs beside it.
+ */
+const inOwnNetwork = (path: string): Command =>
+  Tools.look().whyNot(['root', 'ip', 'nsenter']) === undefined
+    ? ['unshare', '--net', process.execPath, '--import', 'tsx', path]
+    : script(path);
 const IN_FULL = [[]];
 
 /**
@@ -71,7 +80,7 @@ export const SUITES: Readonly<Record<string, Suite>> = {
   chaos: {
     finds: 'records that real brokers lose or duplicate under real faults (--smoke)',
     takes: '1 min',
-    command: script('test/suites/chaos/main.ts'),
+    command: inOwnNetwork('test/suites/chaos/main.ts'),
     ci: [['--smoke', '--seed', '1792698757']],
   },
   'split-network': {

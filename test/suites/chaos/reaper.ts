@@ -1,5 +1,5 @@
 /**
- * Cleans up the processes, mounts and network devices of a chaos test run. It finds them by the
+ * Cleans up the processes, mounts and network namespaces of a chaos test run. It finds them by the
  * run's name, which each of them is tagged with.
  *
  * The cleanup runs in a separate process (`startReaper`), which waits for a pipe from the test
@@ -53,7 +53,6 @@ export async function reap(directory: string): Promise<void> {
   const deadlineMs = performance.now() + GONE_MS_MAX;
   while (pidsOf(directory).length > 0 && performance.now() < deadlineMs) await sleep(POLL_MS);
   for (const mount of mountsIn(directory)) unmount(mount);
-  for (const name of interfacesOf(directory)) attempt('ip', 'link', 'del', name);
   for (const name of namespacesOf(directory)) attempt('ip', 'netns', 'del', name);
   removeSharedMemory(pids);
   removeSync(directory);
@@ -90,17 +89,6 @@ export function namespacesOf(directory: string): string[] {
   return names.filter((name) => name.startsWith(`${basename(directory)}-`));
 }
 
-/**
- * Returns the network interfaces that belong to the run. The run's name is too long for an
- * interface name, so it is stored in each interface's alias.
- */
-export function interfacesOf(directory: string): string[] {
-  const known = '/sys/class/net';
-  return readdirSync(known).filter(
-    (name) => readIfPresent(`${known}/${name}/ifalias`).trim() === basename(directory),
-  );
-}
-
 /** Removes the shared memory files that libfaketime leaves behind when a process is killed. */
 export function removeSharedMemory(pids: readonly number[]): void {
   if (!existsSync(SHARED_MEMORY)) return;
@@ -116,8 +104,8 @@ function environmentOf(pid: number): string[] {
 }
 
 /**
- * Returns an empty string if the file cannot be read. A process or a network interface can
- * disappear after it was listed, and its files disappear with it.
+ * Returns an empty string if the file cannot be read. A process can end after it was listed, and
+ * its files disappear with it.
  */
 function readIfPresent(path: string): string {
   try {

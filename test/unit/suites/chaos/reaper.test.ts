@@ -1,6 +1,6 @@
 // Goal: the processes and files of a chaos test run are cleaned up, even if the run is killed.
-// Method: real child processes, tagged with the run's environment variable. The cleanup of mounts,
-// network interfaces and namespaces needs root, so it is not tested here.
+// Method: real child processes, tagged with the run's environment variable. The cleanup of mounts
+// and network namespaces needs root, so it is not tested here.
 import { removeSync } from 'fs-extra/esm';
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
