@@ -12,7 +12,7 @@ import { HttpError } from '../gateway/http/response-builders.ts';
 import { toBase64 } from '../gateway/http/topics/read-records.ts';
 import { BrokerError } from '../model/errors.ts';
 import type { Timer } from '../platform/clock.ts';
-import { withTimeout } from '../platform/timers.ts';
+import { Condition, withTimeout } from '../platform/timers.ts';
 import { READ_BYTES_MAX } from '../record/decompression-budget.ts';
 import { jsonLineOf } from '../record/json-line.ts';
 import type { EmbeddedClient } from './embedded-client.ts';
@@ -38,6 +38,8 @@ const PREFETCH_BYTES_MIN = 64 * KIB;
 const PREFETCH_BYTES_PER_RECORD = 2 * KIB;
 /** Decoding a batch of this size in memory blocks the broker for about a millisecond. */
 const CHEAP_BATCH_BYTES_MAX = 1024 * KIB;
+/** A revoked partition frees its batches without notice. */
+const RECHECK_MS = 1000;
 const NOT_ACKNOWLEDGED = new Error('The socket ended before it acknowledged the record.');
 
 export class Member implements Role {
@@ -46,6 +48,8 @@ export class Member implements Role {
   private readonly options: MemberOptions;
   private readonly client: EmbeddedClient;
   private readonly consumer: FlotillaConsumer;
+  private readonly heldBytesMax: number;
+  private readonly freed: Condition;
   /** By ack, oldest first. */
   private readonly unacknowledged = new Map<string, Unacknowledged>();
   /** When the oldest unacknowledged record became the oldest. */
@@ -72,9 +76,11 @@ export class Member implements Role {
     installGroupCodec();
     this.host = host;
     this.options = options;
+    this.heldBytesMax = 4 * maxBytes;
+    this.freed = new Condition(host.call.clock);
     this.client = host.embed({
       // Each partition may exceed its credit by a batch, so the credit alone is no bound.
-      isFull: () => this.heldBytes > 4 * maxBytes,
+      isFull: () => this.heldBytes > this.heldBytesMax,
       // Otherwise the member would wait in silence, because a consumer retries without a limit.
       isolated: (error) => host.fail(error),
     });
@@ -129,6 +135,7 @@ export class Member implements Role {
     this.timer?.cancel();
     for (const { reject } of this.unacknowledged.values()) reject(NOT_ACKNOWLEDGED);
     this.unacknowledged.clear();
+    this.freed.notifyAll();
   }
 
   private get oldestAck(): string | undefined {
@@ -169,31 +176,49 @@ export class Member implements Role {
     host.fail(new HttpError(504, 'ACK_TIMED_OUT', reason));
   }
 
-  /** Counts a batch before it is decoded, because its records may take far more memory. */
   private prepare(batch: KafkaBatch): Promise<void> | undefined {
-    const { host } = this;
     if (!batch.isCompressed && batch.decodedBytes <= CHEAP_BATCH_BYTES_MAX) return undefined;
-    return host.memory.inTurn(async () => {
-      try {
-        if (!this.isFinishing) await batch.decompress(READ_BYTES_MAX);
-        if (batch.decodedBytes > host.memory.bytesMax) throw new Error('It has too many records.');
-        this.decodingBytes = batch.decodedBytes;
-        host.update();
-        if (!this.isFinishing) void batch.messages;
-      } catch (error) {
-        const { topic, partition, endOffset } = batch;
-        const reason = `The broker cannot decode the batch before offset ${endOffset} of ${topic}/${partition}: ${(error as Error).message} Consume it with another client, or skip it with flotilla group seek.`;
-        host.fail(new BrokerError('INVALID_RECORD', reason));
-      } finally {
-        this.decodingBytes = 0;
-      }
-      if (this.isFinishing) throw NOT_ACKNOWLEDGED;
-    });
+    return this.decodeInTurn(batch);
+  }
+
+  /** The credit counts compressed bytes, so it does not bound what the batches expand to. */
+  private async decodeInTurn(batch: KafkaBatch): Promise<void> {
+    const until = (): boolean => this.isFinishing || this.consumer.extraBytes <= this.heldBytesMax;
+    let isDecoded = false;
+    while (!isDecoded) {
+      if (!(await this.freed.wait({ until, timeoutMs: RECHECK_MS }))) continue;
+      // Another partition may have taken the room while this one waited for its turn.
+      isDecoded = await this.host.memory.inTurn(async () => {
+        if (!until()) return false;
+        await this.decode(batch);
+        return true;
+      });
+    }
+    if (this.isFinishing) throw NOT_ACKNOWLEDGED;
+  }
+
+  /** Counts a batch before it is decoded, because its records may take far more memory. */
+  private async decode(batch: KafkaBatch): Promise<void> {
+    const { host } = this;
+    try {
+      if (!this.isFinishing) await batch.decompress(READ_BYTES_MAX);
+      if (batch.decodedBytes > host.memory.bytesMax) throw new Error('It has too many records.');
+      this.decodingBytes = batch.decodedBytes;
+      host.update();
+      if (!this.isFinishing) void batch.messages;
+    } catch (error) {
+      const { topic, partition, endOffset } = batch;
+      const reason = `The broker cannot decode the batch before offset ${endOffset} of ${topic}/${partition}: ${(error as Error).message} Consume it with another client, or skip it with flotilla group seek.`;
+      host.fail(new BrokerError('INVALID_RECORD', reason));
+    } finally {
+      this.decodingBytes = 0;
+    }
   }
 
   private released(): void {
     this.host.update();
     this.client.resume();
+    this.freed.notifyAll();
   }
 }
 

@@ -47,7 +47,7 @@ export class SharedMemory {
    * Decodes one expensive batch at a time, so that their memory is counted before the next one
    * starts. Each is followed by a pause of the same length, which leaves time for Raft.
    */
-  inTurn(decode: () => Promise<void>): Promise<void> {
+  inTurn<T>(decode: () => Promise<T>): Promise<T> {
     let startedMs = 0;
     const decoded = this.decoding.then(() => {
       startedMs = this.clock.monotonic();

@@ -110,6 +110,7 @@ const decoder = new TextDecoder('latin1');
 export class RecordWorker implements Worker {
   readonly tp: TopicPartition;
   readonly isUrgent: boolean;
+  extraBytes = 0;
   private readonly options: WorkerOptions;
   private readonly handler: RecordHandler;
   private feed: PartitionFetcher;
@@ -133,7 +134,6 @@ export class RecordWorker implements Worker {
    */
   private deferredJobs: Job[] = [];
   private runningCount = 0;
-  private extraBytes = 0;
   /**
    * Set while a fetched batch is being decompressed, or is waiting for a retry because it could not
    * be decoded. The worker takes no other batch from the fetch buffer in the meantime.

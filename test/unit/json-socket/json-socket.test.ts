@@ -221,6 +221,23 @@ describe('a member', () => {
     await eventually(() => expect(member.frames).toHaveLength(100));
     for (const one of silent) one.socket.terminate();
   });
+
+  it.each([1, 4])('gets highly compressed batches one at a time from %i partitions', async (n) => {
+    const name = await newTopic(n);
+    await using topic = cluster.kafka().topic(name);
+    for (const at of range(12)) {
+      const record = { partition: at % n, value: 'x'.repeat(2_000_000) };
+      await topic.send(record, { compression: CompressionTypes.GZIP });
+    }
+    const limits = { bytesInFlightOfAllMax: 20_000_000 };
+    await using listener = await startListener(cluster, { limits });
+    using member = await jsonClient(urlOf(name, `?group=${name}`, listener.url));
+    for (const at of range(12)) {
+      await eventually(() => expect(member.frames).toHaveLength(at + 1));
+      member.send({ ack: member.frames[at]!.ack });
+    }
+    expect(member.frames.filter(({ error }) => error)).toEqual([]);
+  });
 });
 
 it.each([
