@@ -1,13 +1,15 @@
 // Goal: the commands that change an archive, or recover with it, work as the manual types them.
 // Method: the built CLI against a test cluster that archives to a directory.
-import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { cpSync, mkdtempSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, it, onTestFinished } from 'vitest';
 import { Kafka, logLevel } from '../../../src/client/index.ts';
 import { startCluster } from '../../../src/testing/index.ts';
+import { ClusterProcesses } from '../../support/cluster-processes.ts';
 import { flotilla } from '../../support/run-command.ts';
+import { WAIT_MS_MAX } from '../../support/time-limits.ts';
 
 it('shows what a reset drops, keeps it, and erases it on request', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'flotilla-archive-'));
@@ -74,4 +76,36 @@ it('undoes a trim of records that were not archived yet, and refuses to give up 
     .poll(() => run('cluster recover --yes', isolated), { timeout: 30_000 })
     .toMatch(/Broker \d is not lost: it responds at/);
   cluster.heal();
+});
+
+it('repairs every partition whose log was rewound, with one command', async () => {
+  const directory = mkdtempSync(join(tmpdir(), 'flotilla-archive-'));
+  onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
+  const url = pathToFileURL(directory).href;
+  const settings = { 'remote.storage.url': url, 'remote.upload.interval.ms': 200 };
+  await using cluster = await ClusterProcesses.start({ brokers: 1, settings });
+  const { dataPath, url: broker } = cluster.place(1);
+  const run = async (words: string, input = ''): Promise<string> => {
+    const env = { FLOTILLA_BROKERS: broker };
+    const { stdout, stderr } = await flotilla(words.split(' '), { env, input });
+    return stdout.toString() + stderr;
+  };
+  const prints = (words: string) => expect.poll(() => run(words), { timeout: WAIT_MS_MAX });
+  const topics = ['mails', 'orders'];
+  for (const topic of topics) await cluster.createTopic(topic);
+  await cluster.stopBroker(1);
+  cpSync(dataPath, `${dataPath}-copy`, { recursive: true });
+  await cluster.restart(1);
+  for (const topic of topics) {
+    await run(`produce ${topic}`, 'tea\nmilk\n');
+    await prints(`archive reset ${topic}/0 --dry-run`).toContain('offsets 0 to 1');
+  }
+  await cluster.stopBroker(1);
+  rmSync(dataPath, { recursive: true });
+  renameSync(`${dataPath}-copy`, dataPath);
+  await cluster.restart(1);
+
+  await prints('archive repair --dry-run').toMatch(/mails\/0[^]*orders\/0/);
+  expect(await run('archive repair --yes')).toMatch(/Repaired.*mails\/0[^]*Repaired.*orders\/0/);
+  await prints('archive repair').toContain('No archive differs from its log');
 });

@@ -176,7 +176,7 @@ test('a restore warns that it goes back, although no partition is behind, to fin
     bucket.objects.set(key, { ...object, bytes });
   }
   await withArchive({ bucket, seed: 2 }, async (world) => {
-    await world.restore();
+    expect(await world.restore()).toMatchObject({ isBeforeUncut: true });
     expect(world.warnings.join()).toMatch(/no transaction cut.*--newest-offsets/);
     expect(world.warnings.join()).toContain('ann goes back');
     expect(world.warnings.join()).toContain('A compacted topic keeps the later transactions');
@@ -192,6 +192,8 @@ test('health reports disks that are too slow for a transaction cut', () =>
       await world.sleep(2000);
       disk.syncDelayMs = 2000;
       await world.until('it is reported', isReported);
+      const { reasons } = await world.broker.clusterHealth();
+      expect(reasons.join()).toContain('no transaction cut in 3 catalogs');
       disk.syncDelayMs = 0;
       await world.until('it is over', async () => !(await isReported()));
     }),

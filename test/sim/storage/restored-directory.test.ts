@@ -254,8 +254,8 @@ describe('a backup of the data directories of all brokers', () => {
       await operator.stop(...ALL);
       for (const id of ALL) await operator.putBack(id);
       await operator.start(3);
-      expect(await operator.startRefused(1)).toContain(
-        'npx flotilla broker from-backup --data /data',
+      expect(await operator.startRefused(1)).toMatch(
+        /last copy.*flotilla log export --data \/data .*flotilla broker from-backup --data \/data/,
       );
       await operator.stop(3);
       for (const id of ALL) {

@@ -14,7 +14,7 @@ const MEMBERS = [
   { count: 100, topic: 'compressed', habit: 'never acknowledges' },
 ] as const;
 const LIGHT_RECORDS = 20;
-const JOINING_AT_ONCE = 50;
+const JOINING_AT_ONCE = 200;
 /** Longer than the timeout for acknowledgements, so every faulty member has ended by then. */
 const MEASURED_MS = 90_000;
 const ALONE_MS = 5000;

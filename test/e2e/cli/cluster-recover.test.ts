@@ -1,0 +1,36 @@
+// Goal: `cluster recover` does not give up a running broker that it cannot log in to.
+// Method: broker 1 restarts with a login on its only listener, and with TLS towards its peers, which
+// cuts it off from them.
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { ClusterProcesses } from '../../support/cluster-processes.ts';
+import { eventually } from '../../support/eventually.ts';
+import { flotilla } from '../../support/run-command.ts';
+
+it('refuses while a lost broker asks for a password, and goes ahead once it has stopped', async () => {
+  await using cluster = await ClusterProcesses.start();
+  await flotilla(['cert', 'dev'], { cwd: cluster.directory });
+  await Promise.all([cluster.kill9(1), cluster.kill9(2)]);
+  const { configPath, host, httpPort } = cluster.place(1);
+  const certificates = join(cluster.directory, 'certificates');
+  const others = readFileSync(configPath, 'utf8').replaceAll(/^http\..*\n/gm, '');
+  writeFileSync(
+    configPath,
+    `${others}http.listeners: SASL_PLAINTEXT://${host}:${httpPort}
+peer.ssl: required
+ssl.certificate.location: ${join(certificates, 'broker.pem')}
+ssl.key.location: ${join(certificates, 'broker.key')}
+ssl.ca.location: ${join(certificates, 'ca.pem')}
+`,
+  );
+  cluster.startBroker(1);
+  const plan = async (): Promise<string> => {
+    const env = { FLOTILLA_BROKERS: cluster.place(3).url };
+    const { stdout, stderr } = await flotilla(['cluster', 'recover', '--dry-run'], { env });
+    return stdout.toString() + stderr;
+  };
+  await eventually(async () => expect(await plan()).toContain('Broker 1 is not lost'));
+  await cluster.kill9(1);
+  expect(await plan()).toContain('Unreachable: brokers 1, 2');
+});
