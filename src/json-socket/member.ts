@@ -135,7 +135,6 @@ export class Member implements Role {
     this.timer?.cancel();
     for (const { reject } of this.unacknowledged.values()) reject(NOT_ACKNOWLEDGED);
     this.unacknowledged.clear();
-    this.freed.notifyAll();
   }
 
   private get oldestAck(): string | undefined {
@@ -183,25 +182,27 @@ export class Member implements Role {
 
   /** The credit counts compressed bytes, so it does not bound what the batches expand to. */
   private async decodeInTurn(batch: KafkaBatch): Promise<void> {
-    const until = (): boolean => this.isFinishing || this.consumer.extraBytes <= this.heldBytesMax;
-    let isDecoded = false;
-    while (!isDecoded) {
-      if (!(await this.freed.wait({ until, timeoutMs: RECHECK_MS }))) continue;
+    const { memory, call } = this.host;
+    const { signal } = call;
+    const until = (): boolean => this.consumer.extraBytes <= this.heldBytesMax;
+    let isDecoded: boolean | undefined;
+    while (!isDecoded && !signal.aborted) {
+      if (!(await this.freed.wait({ until, timeoutMs: RECHECK_MS, signal }))) continue;
       // Another partition may have taken the room while this one waited for its turn.
-      isDecoded = await this.host.memory.inTurn(async () => {
+      isDecoded = await memory.inTurn(signal, async () => {
         if (!until()) return false;
         await this.decode(batch);
         return true;
       });
     }
-    if (this.isFinishing) throw NOT_ACKNOWLEDGED;
+    if (signal.aborted) throw NOT_ACKNOWLEDGED;
   }
 
   /** Counts a batch before it is decoded, because its records may take far more memory. */
   private async decode(batch: KafkaBatch): Promise<void> {
     const { host } = this;
     try {
-      if (!this.isFinishing) await batch.decompress(READ_BYTES_MAX);
+      await batch.decompress(READ_BYTES_MAX);
       if (batch.decodedBytes > host.memory.bytesMax) throw new Error('It has too many records.');
       this.decodingBytes = batch.decodedBytes;
       host.update();

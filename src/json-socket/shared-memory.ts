@@ -5,6 +5,7 @@
  * The size of a batch is known only when it has arrived, and a silent member holds it for a minute.
  * Waiting for room would therefore stall everyone. Instead, the socket that holds the most is closed.
  */
+import { onAbort } from '../base/abort-signal-listeners.ts';
 import type { ByteBudget } from '../gateway/byte-budget.ts';
 import type { Clock } from '../platform/clock.ts';
 import { sleep } from '../platform/timers.ts';
@@ -19,8 +20,9 @@ export class SharedMemory {
   private readonly budget: ByteBudget;
   private readonly clock: Clock;
   private readonly held = new Map<Holder, number>();
+  private readonly turns = new Set<() => Promise<void>>();
   private bytes = 0;
-  private decoding: Promise<unknown> = Promise.resolve();
+  private isDecoding = false;
 
   constructor(budget: ByteBudget, clock: Clock) {
     this.bytesMax = Math.floor(budget.bytesMax / 2);
@@ -46,19 +48,36 @@ export class SharedMemory {
   /**
    * Decodes one expensive batch at a time, so that their memory is counted before the next one
    * starts. Each is followed by a pause of the same length, which leaves time for Raft.
+   *
+   * Resolves with undefined as soon as `signal` aborts. The queue would otherwise keep a closed
+   * socket alive, with records that no longer count.
    */
-  inTurn<T>(decode: () => Promise<T>): Promise<T> {
-    let startedMs = 0;
-    const decoded = this.decoding.then(() => {
-      startedMs = this.clock.monotonic();
-      return decode();
+  inTurn<T>(signal: AbortSignal, decode: () => Promise<T>): Promise<T | undefined> {
+    if (signal.aborted) return Promise.resolve(undefined);
+    return new Promise((resolve, reject) => {
+      const turn = (): Promise<void> => {
+        unlisten();
+        return decode().then(resolve, reject);
+      };
+      const unlisten = onAbort(signal, () => {
+        this.turns.delete(turn);
+        resolve(undefined);
+      });
+      this.turns.add(turn);
+      if (!this.isDecoding) this.takeTurns().catch(reject);
     });
-    const rest = async (): Promise<void> => {
+  }
+
+  private async takeTurns(): Promise<void> {
+    this.isDecoding = true;
+    for (const turn of this.turns) {
+      this.turns.delete(turn);
+      const startedMs = this.clock.monotonic();
+      await turn();
       const tookMs = Math.floor(this.clock.monotonic() - startedMs);
       if (tookMs > 0) await sleep(this.clock, tookMs);
-    };
-    this.decoding = decoded.then(rest, rest);
-    return decoded;
+    }
+    this.isDecoding = false;
   }
 
   private set(holder: Holder, bytes: number): void {

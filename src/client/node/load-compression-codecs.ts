@@ -16,12 +16,26 @@ import { OptionalPackage } from './optional-package.ts';
 const gzip = promisify<Uint8Array, Buffer>(zlib.gzip);
 const gunzip = promisify<Uint8Array, zlib.ZlibOptions, Buffer>(zlib.gunzip);
 const ZSTD_LEVEL = 3;
+const GZIP_CHUNK_BYTES_MAX = 4 * 1024 * 1024;
 
 const gzipCodec: CompressionCodec = {
   compress: ({ buffer }) => gzip(buffer),
   decompress: (bytes, bytesMax = Infinity) =>
-    gunzip(bytes, Number.isFinite(bytesMax) ? { maxOutputLength: Math.max(bytesMax, 1) } : {}),
+    gunzip(bytes, {
+      chunkSize: gzipChunkBytes(bytes),
+      ...(Number.isFinite(bytesMax) && { maxOutputLength: Math.max(bytesMax, 1) }),
+    }),
 };
+
+/**
+ * Each chunk of output costs a round trip to the thread pool, which is slow in a busy process. The
+ * last four bytes of gzip data state its size. They are only a hint, so the result is bounded.
+ */
+function gzipChunkBytes(bytes: Uint8Array): number {
+  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+  const stated = bytes.length < 4 ? 0 : view.getUint32(bytes.length - 4, true);
+  return Math.min(Math.max(stated + 1, zlib.constants.Z_DEFAULT_CHUNK), GZIP_CHUNK_BYTES_MAX);
+}
 
 /**
  * A `catch` handler that only rethrows. It exists because bundlers treat a package as optional if
