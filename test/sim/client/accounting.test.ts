@@ -152,7 +152,16 @@ class Scenario {
 
   private async retryDeadLetters(name: TopicName): Promise<void> {
     if ((await this.list(name)).length === 0) return;
-    await this.admin.retryDeadLetters({ groupId: GROUPS[name], trustCopies: true });
+    const retry = () => this.admin.retryDeadLetters({ groupId: GROUPS[name], trustCopies: true });
+    await retry().catch(async (error: Error) => {
+      // JSON members do not read the retry topic, so the error asks for a consumer that does.
+      if (!this.members.every((member) => member instanceof JsonMember)) throw error;
+      expect(error.message).toContain('run a consumer of the group with deadLetters');
+      const consumer = new Application(this.shop, 'run');
+      this.members.push(consumer);
+      await consumer.started;
+      await retry();
+    });
   }
 
   private async deleteDeadLetters(name: TopicName): Promise<void> {
