@@ -541,6 +541,9 @@ export class PeerConnections {
   private noteRefusal(error: unknown): void {
     if (!(error instanceof HandshakeRejected) || error.theirs === undefined) return;
     const { from, reason, cause } = error.theirs;
+    // A handshake may have begun before this broker fenced the peer. If the peer has fenced this
+    // broker too, `resolveConflict` decides which one stops; otherwise both could.
+    if (from !== undefined && this.removed.has(from)) return;
     if (cause === undefined) this.theirReason = reason;
     else if (cause !== 'outdated') this.exclude({ reason, cause });
     // The peer has reported that its own data directory is outdated, so mark the peer as absent. If

@@ -9,8 +9,9 @@ test.each([5, 7, 8])('the cluster matches the model after the actions of seed %i
   expect(await runRecoveryScenario(seed)).not.toBe('');
 });
 
-// `npm run suite -- archive --wrong-guesses 1..300` runs more.
-test.each([1, 3, 4])(
+// `npm run suite -- archive --wrong-guesses 1..300` runs more. In seed 298, a handshake between two
+// survivors outlasts both of their recoveries.
+test.each([1, 3, 4, 298])(
   'an operator who follows the advice loses nothing, with seed %i',
   async (seed) => {
     expect(await runWrongGuessScenario(seed)).not.toBe('');
