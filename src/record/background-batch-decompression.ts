@@ -11,7 +11,7 @@ import {
 import { decompressInBackground } from './compression.ts';
 import { READ_BYTES_MAX } from './decompression-budget.ts';
 import { RecordCursor } from './record-cursor.ts';
-import { openRecords } from './iterate-records.ts';
+import { openRecords } from './batch-cursor.ts';
 
 /** Called between chunks of work on a batch's records. Resolves when the work may continue. */
 export type Pause = () => Promise<unknown>;

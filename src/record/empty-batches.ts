@@ -10,7 +10,7 @@ import {
   writeBatchHeader,
 } from './batch-header.ts';
 import { CodecMissing } from './compression.ts';
-import { openRecords } from './iterate-records.ts';
+import { openRecords } from './batch-cursor.ts';
 
 /**
  * A batch that decompresses to more than this is not searched for its last record. The last offset

@@ -2,23 +2,8 @@
  * Reads the records of a batch. Offsets and timestamps are returned as absolute values, not deltas.
  * Keys and values are not copied.
  */
-import { MalformedBytes } from '../base/byte-reader.ts';
-import {
-  attributesAt,
-  baseOffsetAt,
-  baseTimestampAt,
-  BATCH_HEADER_BYTES,
-  batchSizeAt,
-  COMPRESSION_MASK,
-  lastOffsetDeltaAt,
-  LOG_APPEND_TIME_BIT,
-  MAGIC_V2,
-  magicAt,
-  maxTimestampAt,
-  recordsCountAt,
-} from './batch-header.ts';
-import { decompressRecords } from './compression.ts';
-import { RecordCursor, type RecordHeader } from './record-cursor.ts';
+import { BatchCursor } from './batch-cursor.ts';
+import type { RecordHeader } from './record-cursor.ts';
 
 export type { RecordHeader } from './record-cursor.ts';
 
@@ -34,12 +19,6 @@ export interface RecordView {
   readonly headers: readonly RecordHeader[];
 }
 
-/**
- * The maximum decompressed size of a batch. Anything larger is treated as a decompression bomb,
- * given that `max.message.bytes` limits the compressed size to 1 MiB by default.
- */
-export const DECOMPRESSED_BYTES_MAX = 64 * 1024 * 1024;
-
 const NO_HEADERS: readonly RecordHeader[] = Object.freeze([]);
 
 /**
@@ -52,56 +31,17 @@ const NO_HEADERS: readonly RecordHeader[] = Object.freeze([]);
  */
 export function* iterateRecords(
   batchBytes: Uint8Array,
-  decompressedBytesMax = DECOMPRESSED_BYTES_MAX,
+  decompressedBytesMax?: number,
 ): Generator<RecordView, void, undefined> {
-  checkFrame(batchBytes);
-  const count = recordsCountAt(batchBytes);
-  const lastOffsetDelta = lastOffsetDeltaAt(batchBytes);
-  if (count === 0 && lastOffsetDelta === -1) return;
-  const baseOffset = baseOffsetAt(batchBytes);
-  const attributes = attributesAt(batchBytes);
-  const baseTimestamp = baseTimestampAt(batchBytes);
-  const appendTime =
-    (attributes & LOG_APPEND_TIME_BIT) === 0 ? undefined : maxTimestampAt(batchBytes);
-  const cursor = openRecords(batchBytes, decompressedBytesMax);
-  let previousDelta = -1;
+  const cursor = new BatchCursor(batchBytes, decompressedBytesMax);
+  const { record } = cursor;
   while (cursor.next()) {
-    const delta = cursor.offsetDelta;
-    if (delta <= previousDelta || delta > lastOffsetDelta) {
-      throw new MalformedBytes(`offset delta ${delta} is out of order or out of the batch`);
-    }
-    previousDelta = delta;
     yield {
-      offset: baseOffset + delta,
-      timestampMs: appendTime ?? baseTimestamp + cursor.timestampDelta,
-      key: cursor.key(),
-      value: cursor.value(),
-      headers: cursor.headersCount === 0 ? NO_HEADERS : cursor.headers(),
+      offset: cursor.offset,
+      timestampMs: cursor.timestampMs,
+      key: record.key(),
+      value: record.value(),
+      headers: record.headersCount === 0 ? NO_HEADERS : record.headers(),
     };
   }
-}
-
-/**
- * Returns a cursor before the first record, decompressing if necessary. The caller must have
- * checked the batch's size and magic.
- */
-export function openRecords(batchBytes: Uint8Array, decompressedBytesMax: number): RecordCursor {
-  const count = recordsCountAt(batchBytes);
-  if (count < 0) throw new MalformedBytes(`a batch has ${count} records`);
-  const compression = attributesAt(batchBytes) & COMPRESSION_MASK;
-  if (compression === 0) return new RecordCursor(batchBytes, BATCH_HEADER_BYTES, count);
-  const compressed = batchBytes.subarray(BATCH_HEADER_BYTES);
-  return new RecordCursor(
-    decompressRecords(compression, compressed, decompressedBytesMax),
-    0,
-    count,
-  );
-}
-
-function checkFrame(batchBytes: Uint8Array): void {
-  if (batchBytes.length < BATCH_HEADER_BYTES) throw new MalformedBytes('a batch is cut off');
-  if (batchSizeAt(batchBytes) !== batchBytes.length) {
-    throw new MalformedBytes('the bytes are not exactly one batch');
-  }
-  if (magicAt(batchBytes) !== MAGIC_V2) throw new MalformedBytes('the batch is not format v2');
 }

@@ -5,7 +5,7 @@
 import { MalformedBytes } from '../base/byte-reader.ts';
 import { BATCH_HEADER_BYTES, recordsCountAt, replaceRecords } from './batch-header.ts';
 import { TooManyBytes } from './compression.ts';
-import { DECOMPRESSED_BYTES_MAX, openRecords } from './iterate-records.ts';
+import { DECOMPRESSED_BYTES_MAX, openRecords } from './batch-cursor.ts';
 import { BrokerError } from '../model/errors.ts';
 import type { AllowedKeys } from '../model/token-permission-restrictions.ts';
 

@@ -12,12 +12,8 @@ import {
   replaceRecords,
 } from './batch-header.ts';
 import { CodecMissing } from './compression.ts';
-import {
-  DECOMPRESSED_BYTES_MAX,
-  iterateRecords,
-  openRecords,
-  type RecordView,
-} from './iterate-records.ts';
+import { DECOMPRESSED_BYTES_MAX, openRecords } from './batch-cursor.ts';
+import { iterateRecords, type RecordView } from './iterate-records.ts';
 
 /** The positions of the records in the uncompressed bytes, in offset order. */
 interface RecordPositions {

@@ -26,7 +26,7 @@ import {
 import { CodecMissing, compressionName, TooManyBytes } from './compression.ts';
 import { READ_BYTES_MAX, type DecompressionBudget } from './decompression-budget.ts';
 import type { RecordCursor } from './record-cursor.ts';
-import { openRecords } from './iterate-records.ts';
+import { openRecords } from './batch-cursor.ts';
 
 /** The maximum number of invalid records listed in an error. */
 const FAULTY_RECORDS_MAX = 100;

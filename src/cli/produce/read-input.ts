@@ -4,7 +4,8 @@
  */
 import { BatchBuilder, recordBytesMax, type NewRecord } from '../../record/batch-builder.ts';
 import { BATCH_HEADER_BYTES } from '../../record/batch-header.ts';
-import { DECOMPRESSED_BYTES_MAX, type RecordHeader } from '../../record/iterate-records.ts';
+import { DECOMPRESSED_BYTES_MAX } from '../../record/batch-cursor.ts';
+import type { RecordHeader } from '../../record/iterate-records.ts';
 import { DECODED_BYTES_MAX } from '../../schema/decoding-limits.ts';
 import { CliError } from '../cli-error.ts';
 import { orAborted } from '../shutdown-signals.ts';

@@ -10,7 +10,7 @@ import {
   replaceRecords,
 } from '../../record/batch-header.ts';
 import { COMPRESSION_NAMES } from '../../record/compression.ts';
-import { DECOMPRESSED_BYTES_MAX } from '../../record/iterate-records.ts';
+import { DECOMPRESSED_BYTES_MAX } from '../../record/batch-cursor.ts';
 import type { CompressionTypes } from '../kafkajs-enums.ts';
 import { unreadableBatch } from '../error-mapping.ts';
 import { KafkaJSError, KafkaJSNotImplemented } from '../errors.ts';

@@ -98,11 +98,17 @@ export class EachBatchInvoker {
     const heartbeat = heartbeatOf(host, worker);
     const pause = (): (() => void) => host.pause(worker.tp);
     const eachMessage = this.config.eachMessage!.bind(this.config);
-    let isFirst = true;
-    for (const message of batch.iterate()) {
-      if (!host.isRunning() || worker.isStale || host.isPaused(worker.tp)) return;
-      if (!isFirst && worker.isTurnOver) return;
-      isFirst = false;
+    const { clock } = this.context.platform;
+    const cursor = batch.cursor();
+    let checkedMs: number | undefined;
+    for (let message = cursor.next(); message !== undefined; message = cursor.next()) {
+      if (!host.isRunning() || worker.isInterrupted || host.isPaused(worker.tp)) return;
+      // The lease and the turn read the clock three times, so check them once per millisecond.
+      const nowMs = clock.now();
+      if (nowMs !== checkedMs) {
+        if (worker.isStale || (checkedMs !== undefined && worker.isTurnOver)) return;
+        checkedMs = nowMs;
+      }
       try {
         const payload = { topic, partition, message, attempt: 1, heartbeat, pause };
         await eachMessage(host.withFailures(payload, worker.failuresHere));
@@ -115,7 +121,7 @@ export class EachBatchInvoker {
           });
         throw error;
       }
-      worker.resolve(Number(message.offset) + 1);
+      worker.resolve(cursor.offset + 1, cursor.leaderEpoch);
       const committing = host.autoCommitIfDue();
       if (committing !== undefined) await committing;
     }

@@ -1,18 +1,13 @@
 /**
  * Presents record batches to the application as kafkajs does. Records are decoded on first access.
  */
-import { MalformedBytes } from '../../base/byte-reader.ts';
-import { crcIsTrue, leaderEpochAt, recordsCountAt } from '../../record/batch-header.ts';
-import {
-  iterateRecords,
-  type RecordHeader,
-  type RecordView,
-} from '../../record/iterate-records.ts';
+import { leaderEpochAt, recordsCountAt } from '../../record/batch-header.ts';
+import { iterateRecords, type RecordView } from '../../record/iterate-records.ts';
 import { decompressBatch, isCompressed } from '../codecs/batch-compression.ts';
-import { unreadableBatch } from '../error-mapping.ts';
 import type { Bytes } from '../types/bytes.ts';
-import type { Batch, KafkaMessage, MessageHeaders } from '../types/consumer.ts';
+import type { Batch, KafkaMessage } from '../types/consumer.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
+import { asUnreadable, MessageCursor, verified } from './message-cursor.ts';
 import type { TakenBatches } from './partition-fetcher.ts';
 
 type ToBytes = (bytes: Uint8Array) => Bytes;
@@ -67,22 +62,38 @@ export class KafkaBatch implements Batch {
   }
 
   get messages(): KafkaMessage[] {
-    return (this.decoded ??= [...this.decode(toMessage)]);
+    if (this.decoded !== undefined) return this.decoded;
+    const [cursor, messages] = [this.cursor(), [] as KafkaMessage[]];
+    for (let message = cursor.next(); message; message = cursor.next()) messages.push(message);
+    return (this.decoded = messages);
+  }
+
+  cursor(): MessageCursor {
+    return new MessageCursor(this.taken.batches, this.toBytes);
   }
 
   /** Decodes one message at a time. Throws a KafkaJSError if a batch cannot be read. */
-  iterate(): Iterable<KafkaMessage> {
-    return this.decoded ?? this.decode(toMessage);
+  *iterate(): Iterable<KafkaMessage> {
+    const cursor = this.cursor();
+    for (let message = cursor.next(); message; message = cursor.next()) yield message;
   }
 
   /** The records as stored in the log, with all headers in their original order. */
-  records(): Iterable<RecordView> {
-    return this.decode((record) => record);
+  *records(): Iterable<RecordView> {
+    try {
+      for (const { bytes, from } of this.taken.batches) {
+        for (const record of iterateRecords(this.toBytes(verified(bytes)))) {
+          if (record.offset >= from) yield record;
+        }
+      }
+    } catch (error) {
+      throw asUnreadable(error);
+    }
   }
 
   /**
    * The leader epoch at which the record before `offset` was written. This is a binary search,
-   * because it runs for every record, and each record may have its own batch.
+   * because `resolveOffset` may run for every record, and each record may have its own batch.
    */
   leaderEpochBefore(offset: number): number {
     const { batches } = this.taken;
@@ -118,49 +129,4 @@ export class KafkaBatch implements Batch {
     const first = this.firstOffset();
     return first === null ? '0' : String(this.taken.highWatermark - 1 - Number(first));
   }
-
-  private *decode<T>(convert: (record: RecordView) => T): Generator<T, void, undefined> {
-    try {
-      for (const { bytes, from } of this.taken.batches) {
-        if (!crcIsTrue(bytes)) throw new MalformedBytes('its checksum is wrong');
-        for (const record of iterateRecords(this.toBytes(bytes))) {
-          if (record.offset >= from) yield convert(record);
-        }
-      }
-    } catch (error) {
-      throw error instanceof MalformedBytes ? unreadableBatch(error.message, error) : error;
-    }
-  }
-}
-
-/**
- * Converts a record to a kafkajs message. The key and value are only cast, because they are views
- * of the batch and already have the right type. Creating new views for them would take a fifth of
- * the decoding time.
- */
-function toMessage(record: RecordView): KafkaMessage {
-  return {
-    key: record.key as Bytes | null,
-    value: record.value as Bytes | null,
-    timestamp: String(record.timestampMs),
-    // These are the record's attributes, not the batch's. The record format reserves a byte for
-    // them, but that byte is unused.
-    attributes: 0,
-    offset: String(record.offset),
-    headers: headersOf(record.headers),
-  };
-}
-
-/** A repeated header key maps to an array. As in kafkajs, a header without a value is null. */
-function headersOf(headers: readonly RecordHeader[]): MessageHeaders {
-  if (headers.length === 0) return {};
-  const byKey = new Map<string, Bytes | Bytes[]>();
-  for (const header of headers) {
-    const value = header.value as Bytes;
-    const before = byKey.get(header.key);
-    if (before === undefined) byKey.set(header.key, value);
-    else if (Array.isArray(before)) before.push(value);
-    else byKey.set(header.key, [before, value]);
-  }
-  return Object.fromEntries(byKey);
 }

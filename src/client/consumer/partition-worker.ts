@@ -122,7 +122,12 @@ export class PartitionWorker implements Worker {
 
   /** Whether the batch that the handler is processing is no longer wanted. */
   get isStale(): boolean {
-    return this.isRevoked || this.seekTo !== undefined;
+    return this.isInterrupted || this.options.isExpired();
+  }
+
+  /** The part of `isStale` that does not depend on the time. */
+  get isInterrupted(): boolean {
+    return this.isStopped || this.seekTo !== undefined;
   }
 
   /** True if the partition is being revoked, or may already belong to another member. */
@@ -186,11 +191,11 @@ export class PartitionWorker implements Worker {
    * Marks all records before offset `next` as processed. Does nothing if a seek is pending or no
    * batch is being processed.
    */
-  resolve(next: number): void {
+  resolve(next: number, leaderEpoch?: number): void {
     const { batch } = this;
     if (batch === undefined || this.seekTo !== undefined) return;
     this.position = next;
-    this.options.positions.resolve(this.tp, next, batch.leaderEpochBefore(next));
+    this.options.positions.resolve(this.tp, next, leaderEpoch ?? batch.leaderEpochBefore(next));
   }
 
   /** Runs the handler over the partition's batches. Never rejects. */

@@ -7,7 +7,7 @@ import type { ProducerIdentity } from '../../model/transaction-types.ts';
 import { sleep, withTimeout } from '../../platform/timers.ts';
 import type { NewRecord } from '../../record/batch-builder.ts';
 import type { Cluster } from '../cluster/cluster.ts';
-import { DECOMPRESSED_BYTES_MAX } from '../../record/iterate-records.ts';
+import { DECOMPRESSED_BYTES_MAX } from '../../record/batch-cursor.ts';
 import { protocolError } from '../error-mapping.ts';
 import { compressBatch, decompressBatch } from '../codecs/batch-compression.ts';
 import { KafkaJSNonRetriableError, KafkaJSStaleTopicMetadataAssignment } from '../errors.ts';

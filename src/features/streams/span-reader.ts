@@ -11,11 +11,8 @@
 import { BrokerError } from '../../model/errors.ts';
 import { baseOffsetAt, maxTimestampAt } from '../../record/batch-header.ts';
 import type { RecordCursor } from '../../record/record-cursor.ts';
-import {
-  DECOMPRESSED_BYTES_MAX,
-  iterateRecords,
-  openRecords,
-} from '../../record/iterate-records.ts';
+import { DECOMPRESSED_BYTES_MAX, openRecords } from '../../record/batch-cursor.ts';
+import { iterateRecords } from '../../record/iterate-records.ts';
 import { endOffsetOf } from '../../storage/reading/find-timestamp.ts';
 import { decodeStreamRecord, type StreamChange } from './stream-record-format.ts';
 import type { StreamRow } from './stream-state-transitions.ts';

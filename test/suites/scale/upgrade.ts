@@ -6,12 +6,16 @@
  * - A running group can switch to the new consumer protocol.
  * - The earlier release refuses to start on the upgraded data, if its format is newer.
  *
+ * The upgrade from the previous release also has an archive, and clients of both releases.
+ *
  * A separate, shorter test upgrades from the earlier multithreaded release. Set `UPGRADE_FROM` to a
  * commit to test only that release.
  */
 import { spawnSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { listMoves, movePartitions } from '../../../src/broker/admin-operation-registry.ts';
 import {
   COMPACTION_LEVEL,
@@ -27,6 +31,7 @@ import { History } from '../../e2e/cluster/history.ts';
 import { compactTable, refuseCompaction } from './compaction.ts';
 import { ConvertedGroup } from './converted-group.ts';
 import { assertNone, showCount } from './figures.ts';
+import { MixedClients } from './mixed-clients.ts';
 import { commandOf, NEWEST_RELEASE, releaseAt, type Release } from './released.ts';
 import { refuseTransactions, runTransactions } from './transactions.ts';
 
@@ -97,10 +102,18 @@ async function upgradeFrom(release: Release, tell: (line: string) => void): Prom
   const { commit, level } = release;
   const [released, current] = [commandOf(release, tell), await builtCommand()];
   const commands = new Map([1, 2, 3].map((nodeId) => [nodeId, released]));
+  const root = mkdtempSync(join(tmpdir(), 'flotilla-upgrade-'));
+  using _ = { [Symbol.dispose]: () => rmSync(root, { recursive: true, force: true }) };
+  const archiveUrl = pathToFileURL(join(root, 'archive')).href;
+  const isPrevious = release === NEWEST_RELEASE;
   await using cluster = await ClusterProcesses.start({
     commandOf: (id) => commands.get(id)!,
     waitMsMax: WAIT_MS_MAX,
+    settings: isPrevious
+      ? { 'remote.storage.url': archiveUrl, 'remote.upload.interval.ms': 2000 }
+      : {},
   });
+  await using clients = isPrevious ? await MixedClients.start(cluster, released) : undefined;
   await cluster.createTopic('numbers', PARTITIONS);
   const history = new History(cluster, 'numbers', PARTITIONS);
   await using group = await ConvertedGroup.start(cluster, 'numbers');
@@ -111,6 +124,7 @@ async function upgradeFrom(release: Release, tell: (line: string) => void): Prom
       await cluster.restart(nodeId);
       await cluster.waitHealthy();
     }
+    await clients?.trim();
     await history.progress(300);
     tell(`all brokers run ${command === current ? 'this release' : commit}`);
   }
@@ -138,6 +152,7 @@ async function upgradeFrom(release: Release, tell: (line: string) => void): Prom
   await group.convert(() => history.progress(300));
   await history.stopProducers();
   const converted = await group.finish();
+  const mixed = clients === undefined ? '' : `; ${await clients.finish(archiveUrl)}`;
   await history.stopReaders();
   const { violations, figures } = await history.check();
   assertNone(violations);
@@ -155,6 +170,6 @@ async function upgradeFrom(release: Release, tell: (line: string) => void): Prom
   }
   return (
     `three brokers upgraded from ${commit} to this release, rolled back, and upgraded again under load: ` +
-    `${showCount(figures.acknowledged)} records acknowledged, 0 lost, ${figures.refused} rejected, ${figures.unknown} with an unknown outcome; once the upgrade was finalized, a partition moved, ${transacted}, ${converted}, and ${compacted}`
+    `${showCount(figures.acknowledged)} records acknowledged, 0 lost, ${figures.refused} rejected, ${figures.unknown} with an unknown outcome; once the upgrade was finalized, a partition moved, ${transacted}, ${converted}, and ${compacted}${mixed}`
   );
 }
