@@ -36,9 +36,9 @@ import type { Segment } from '../segments/segment.ts';
 
 /**
  * Extra bytes to read, because the sparse index may point to a file position before the requested
- * entries.
+ * entries. More would read a batch that does not fit in the response, and read it again next time.
  */
-const SLACK_BYTES = 64 * 1024;
+const SLACK_BYTES = 8 * 1024;
 /**
  * Once a fetch has collected at least one batch, it stops reading when its response has less than
  * this much room left. This avoids reading bytes from disk that would not fit in the response.
