@@ -272,7 +272,7 @@ export class LogWriter {
     if (!isDurable || journal.bytes >= journal.settleBytes * SETTLE_LAG_MAX) {
       return () => this.settle().then(() => this.report(resets));
     }
-    if (journal.bytes >= journal.settleBytes) void this.settleInBackground();
+    if (journal.shouldSettle()) void this.settleInBackground();
     return undefined;
   }
 

@@ -68,6 +68,8 @@ export interface JournalLink {
   /** A log writes larger appends to its own files. */
   readonly appendBytesMax: number;
   readonly settleBytes: number;
+  /** True if a log with this many bytes in the journal should start copying them now. */
+  shouldSettle(bytes: number): boolean;
   /** Resolves when the chunks are durable. */
   put(chunks: readonly Uint8Array[], observer?: Partial<WriteObserver>): Promise<void>;
   enlist(write: JournalWrite): void;
@@ -217,6 +219,10 @@ export class JournalMember {
    */
   get settleBytes(): number {
     return this.place.settleBytes;
+  }
+
+  shouldSettle(): boolean {
+    return this.place.shouldSettle(this.bytes);
   }
 
   /**

@@ -100,6 +100,8 @@ const SETTLE_LOGS_MIN = 8;
  */
 const SETTLE_BYTES_MAX = 1024 * 1024;
 const SETTLE_FILE_SHARE = 0.25;
+/** Under light load, a log settles at this share of the threshold. */
+const SETTLE_EARLY_SHARE = 1 / 8;
 /**
  * `copyUnopened` copies the entries of partitions that are not open to the newest journal file, so
  * that older files can be deleted. It skips the copy if the entries would fill more than this
@@ -267,6 +269,11 @@ export class Journal implements JournalLink {
 
   settled(member: JournalMember): void {
     this.settles.settled(member);
+  }
+
+  shouldSettle(bytes: number): boolean {
+    if (bytes >= this.settleBytes) return true;
+    return bytes >= this.settleBytes * SETTLE_EARLY_SHARE && this.settles.mayStartEarly();
   }
 
   now(): { readonly wallMs: number; readonly monotonicMs: number } {

@@ -7,6 +7,8 @@ import type { JournalMember } from './journal-member.ts';
 
 /** A log waits no longer than this for its turn, so that a slow disk still keeps up. */
 const WAIT_MS_MAX = 1000;
+/** Bounds the additional syncs of `mayStartEarly`. Under heavy load, no pause is this long. */
+const QUIET_MS = 100;
 
 export class SettleQueue {
   private readonly clock: Clock;
@@ -14,6 +16,8 @@ export class SettleQueue {
   private readonly waiting = new Map<JournalMember, number>();
   /** The log that has the turn. */
   private current: JournalMember | undefined;
+  /** When a log last finished a copy, or was allowed to start one early. */
+  private busyMs = -Infinity;
 
   constructor(clock: Clock) {
     this.clock = clock;
@@ -26,7 +30,19 @@ export class SettleQueue {
 
   /** Call this when a log has copied entries, or has closed. */
   settled(member: JournalMember): void {
+    this.busyMs = this.clock.monotonic();
     if (member === this.current) this.advance();
+  }
+
+  /**
+   * True if the caller should copy its entries before it has to. Appends wait for the disk during a
+   * copy, so small copies shorten the slowest appends, but they cost more CPU time per byte.
+   */
+  mayStartEarly(): boolean {
+    const nowMs = this.clock.monotonic();
+    if (nowMs - this.busyMs < QUIET_MS) return false;
+    this.busyMs = nowMs;
+    return true;
   }
 
   /** Starts the logs that have waited too long. Call this periodically. */
