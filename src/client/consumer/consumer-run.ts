@@ -72,6 +72,8 @@ export class ConsumerRun {
   private readonly deadline: ShutdownDeadline;
   private createWorker: (options: WorkerOptions, partition: PartitionStart) => Worker;
   private retries: RetryTopicRouter | undefined;
+  /** Read once, because `isPaused` runs for every record and the config may be a proxy. */
+  private readonly topicRun: RunConfig['topicRun'];
   private isRunning = true;
   private isCheckingTopics = false;
   private topicsCheckedMs = 0;
@@ -88,6 +90,7 @@ export class ConsumerRun {
     this.deadline = new ShutdownDeadline(context.platform.clock);
     this.stopped = new Condition(context.platform.clock);
     // With `retryLater`, the attempt selects the next delay, so only a retry topic may raise it.
+    this.topicRun = run.topicRun;
     const countsFailures = run.topicRun && (run.topicRun.retriesInPlace || !run.retryLater);
     this.runnerHost = {
       isSubscribed: (topic) => topics.has(topic),
@@ -242,8 +245,7 @@ export class ConsumerRun {
   }
 
   private isPaused(tp: TopicPartition): boolean {
-    const { paused, run } = this.options;
-    return paused.isPaused(tp) || run.topicRun?.isPaused() === true;
+    return this.options.paused.isPaused(tp) || this.topicRun?.isPaused() === true;
   }
 
   private async commit(offsets: Offsets, worker: PartitionWorker): Promise<void> {

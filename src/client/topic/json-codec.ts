@@ -5,8 +5,8 @@ import { type Field, tagOf } from './fields.ts';
 import { LargeIntegers } from './large-integers.ts';
 
 const strictUtf8 = new TextDecoder('utf-8', { fatal: true });
-/** An integer that may have been rounded. Unlike `\d{16}`, this form lets V8 skip most characters. */
-const SIXTEEN_DIGITS = new RegExp('\\d'.repeat(16));
+/** An integer with fewer digits is exact as a number. */
+const LARGE_DIGITS = 16;
 
 /** A bigint is rejected, unless the caller collects them. It is then written as a string. */
 export function encodeJson(value: unknown, bigInts?: Field[]): string {
@@ -25,7 +25,22 @@ export function decodeJson(bytes: Bytes): unknown {
   // `toString` is faster than the strict decoder, but replaces invalid bytes with U+FFFD.
   const text = lenient.includes('\ufffd') ? strictUtf8.decode(bytes) : lenient;
   const parsed = JSON.parse(text) as unknown;
-  return SIXTEEN_DIGITS.test(text) ? (LargeIntegers.in(text, parsed) ?? parsed) : parsed;
+  return hasManyDigits(bytes) ? (LargeIntegers.in(text, parsed) ?? parsed) : parsed;
+}
+
+/** Looks at one byte in 16, which is several times faster than a regular expression. */
+function hasManyDigits(bytes: Uint8Array): boolean {
+  for (let end = LARGE_DIGITS; end <= bytes.length;) {
+    let digits = 0;
+    while (digits < LARGE_DIGITS && isDigit(bytes[end - digits - 1]!)) digits += 1;
+    if (digits === LARGE_DIGITS) return true;
+    end += LARGE_DIGITS - digits;
+  }
+  return false;
+}
+
+function isDigit(byte: number): boolean {
+  return byte >= 0x30 && byte <= 0x39;
 }
 
 /** Applies `toJSON` as `JSON.stringify` does. Bytes are left for `checkJson` to reject. */

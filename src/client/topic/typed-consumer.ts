@@ -31,7 +31,6 @@ import type {
   RunBatchOptions,
   TopicConsumer,
   TopicConsumerOptions,
-  TopicRecord,
 } from './types.ts';
 import type { ValueFormat } from './value-format.ts';
 
@@ -283,9 +282,8 @@ export class TypedConsumer<Value> implements TopicConsumer<Value> {
         new Error(`It was retried, but reached a consumer of ${format.topic}.`),
       );
     }
-    const decoded = format.decode(partition, message);
-    if (!isPromise(decoded)) return withAttempt(decoded, attempt);
-    return unlessAborted(decoded, run.ending.signal).then((one) => withAttempt(one, attempt));
+    const decoded = format.decode(partition, message, attempt);
+    return isPromise(decoded) ? unlessAborted(decoded, run.ending.signal) : decoded;
   }
 
   /** Returns the error that the record fails with, and stops the consumer if it cannot go on. */
@@ -318,11 +316,6 @@ export class TypedConsumer<Value> implements TopicConsumer<Value> {
     run.ending.abort();
     return run.stopped;
   }
-}
-
-function withAttempt<Value>(record: TopicRecord<Value>, attempt: number): ConsumedRecord<Value> {
-  const { topic, partition, offset, key, value, headers, timestamp } = record;
-  return { topic, partition, offset, key, value, headers, timestamp, attempt };
 }
 
 function newRun(): Run {

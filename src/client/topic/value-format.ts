@@ -13,7 +13,13 @@ import { decodeJson, encodeJson } from './json-codec.ts';
 import { LargeIntegers } from './large-integers.ts';
 import { andThen, isPromise, type MaybePromise, orElse } from './maybe-promise.ts';
 import { SchemaDefaults } from './schema-defaults.ts';
-import type { SchemaResult, TopicCodec, TopicOptions, TopicRecord } from './types.ts';
+import type {
+  ConsumedRecord,
+  SchemaResult,
+  TopicCodec,
+  TopicOptions,
+  TopicRecord,
+} from './types.ts';
 import { type Validator, validatorOf } from './validator.ts';
 
 /** A value as it is stored, as the codec decodes it, and as a reader gets it. */
@@ -77,15 +83,25 @@ export class ValueFormat<Value> {
   }
 
   /** Throws or rejects with FlotillaInvalidRecord, or with a retriable KafkaJSError. */
-  decode(partition: number, message: KafkaMessage): MaybePromise<TopicRecord<Value>> {
+  decode(partition: number, message: KafkaMessage): MaybePromise<TopicRecord<Value>>;
+  decode(
+    partition: number,
+    message: KafkaMessage,
+    attempt: number,
+  ): MaybePromise<ConsumedRecord<Value>>;
+  decode(
+    partition: number,
+    message: KafkaMessage,
+    attempt?: number,
+  ): MaybePromise<TopicRecord<Value>> {
     try {
       const value =
         message.value === null
           ? this.tombstone()
           : afterCall(this.inputOf(message.value), this.validateDecoded);
-      if (!isPromise(value)) return this.recordOf(partition, message, value);
+      if (!isPromise(value)) return this.recordOf(partition, message, value as Value, attempt);
       return value.then(
-        (resolved) => this.recordOf(partition, message, resolved),
+        (resolved) => this.recordOf(partition, message, resolved as Value, attempt),
         (error: unknown) => this.fail(error, partition, message.offset),
       );
     } catch (error) {
@@ -190,10 +206,18 @@ export class ValueFormat<Value> {
     throw new InvalidValue('A null value is a tombstone; set tombstones: true to allow it.');
   }
 
-  private recordOf(partition: number, message: KafkaMessage, value: unknown): TopicRecord<Value> {
+  private recordOf(
+    partition: number,
+    message: KafkaMessage,
+    value: Value,
+    attempt: number | undefined,
+  ): TopicRecord<Value> | ConsumedRecord<Value> {
+    const { topic } = this;
     const { offset, headers, timestamp } = message;
     const key = message.key && textOf(message.key);
-    return { topic: this.topic, partition, offset, key, value: value as Value, headers, timestamp };
+    // Adding `attempt` afterward would cost a copy, or a change of the object's shape.
+    if (attempt === undefined) return { topic, partition, offset, key, value, headers, timestamp };
+    return { topic, partition, offset, key, value, headers, timestamp, attempt };
   }
 
   private warnOnce(message: string): void {
