@@ -30,7 +30,8 @@ async function run(job: Job): Promise<NodeFigures> {
   const before = process.cpuUsage();
   const figures = await measure(job);
   const { user, system } = process.cpuUsage(before);
-  return { ...figures, records: jobRecords, clientMicros: (user + system) / jobRecords };
+  const [clientMicros, clientBytes] = [(user + system) / jobRecords, process.memoryUsage.rss()];
+  return { ...figures, records: jobRecords, clientMicros, clientBytes };
 }
 
 async function measure(job: Job): Promise<NodeFigures> {

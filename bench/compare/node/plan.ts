@@ -53,6 +53,8 @@ export interface NodeFigures extends Figures {
   readonly clientMicros?: number;
   readonly serversMicros?: number;
   readonly slowestMs?: readonly number[];
+  /** The client's resident memory after the job. */
+  readonly clientBytes?: number;
 }
 
 export interface NodeMeasurement extends Pick<Stack, 'library' | 'server'> {

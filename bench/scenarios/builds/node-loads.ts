@@ -37,11 +37,14 @@ export class NodeLoads implements Disposable {
     const batches = (await batchesSoFar()) - batchesBefore;
     const { records = 0, recordsPerSecond, p50Ms = 0, p99Ms = 0, clientMicros = 0 } = figures;
     if (recordsPerSecond === undefined) return { 'p50 us': p50Ms * 1000, 'p99 us': p99Ms * 1000 };
+    const brokersBytes = await totalOf(cluster, 'process_resident_memory_bytes');
     return {
       'records/s': recordsPerSecond,
       ...(job.command === 'single' && { 'records per batch': records / batches }),
       'client CPU us per record': clientMicros,
       'broker CPU us per record': (brokersMs * 1000) / records,
+      'client resident MB': figures.clientBytes! / 1e6,
+      'resident MB per broker': brokersBytes / pids.length / 1e6,
     };
   }
 
