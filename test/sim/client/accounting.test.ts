@@ -155,7 +155,7 @@ class Scenario {
     const retry = () => this.admin.retryDeadLetters({ groupId: GROUPS[name], trustCopies: true });
     await retry().catch(async (error: Error) => {
       // JSON members do not read the retry topic, so the error asks for a consumer that does.
-      if (!this.members.every((member) => member instanceof JsonMember)) throw error;
+      if (this.members.some((member) => member instanceof Application)) throw error;
       expect(error.message).toContain('run a consumer of the group with deadLetters');
       const consumer = new Application(this.shop, 'run');
       this.members.push(consumer);

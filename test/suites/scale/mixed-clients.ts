@@ -4,6 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { createRequire } from 'node:module';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import * as current from '../../../src/client/index.ts';
 import { readWhole } from '../../e2e/cluster/history.ts';
@@ -30,12 +31,13 @@ export class MixedClients implements AsyncDisposable {
     this.cluster = cluster;
   }
 
-  /** `command` is any file in the package of the earlier release. */
+  /** `command` is the CLI of the earlier release. */
   static async start(cluster: ClusterProcesses, command: string): Promise<MixedClients> {
     await cluster.createTopic(TOPIC, PARTITIONS.length);
     await cluster.createTopic(TRIMMED);
     const clients = new MixedClients(cluster);
-    const released = createRequire(command)('flotilla/client') as typeof current;
+    const require = createRequire(join(command, '../../../package.json'));
+    const released = require('flotilla/client') as typeof current;
     await Promise.all([clients.add('released', released), clients.add('current', current)]);
     return clients;
   }
