@@ -57,6 +57,7 @@ export class Member implements Role {
   private timer: Timer | undefined;
   /** The memory of a batch that is being decoded, which the consumer does not count yet. */
   private decodingBytes = 0;
+  private waitingBatches = 0;
   private isFinishing = false;
 
   constructor(host: RoleHost, options: MemberOptions) {
@@ -176,8 +177,11 @@ export class Member implements Role {
   }
 
   private prepare(batch: KafkaBatch): Promise<void> | undefined {
-    if (!batch.isCompressed && batch.decodedBytes <= CHEAP_BATCH_BYTES_MAX) return undefined;
-    return this.decodeInTurn(batch);
+    const isCheap = !batch.isCompressed && batch.decodedBytes <= CHEAP_BATCH_BYTES_MAX;
+    // Cheap batches would otherwise take all the room that the others wait for.
+    if (isCheap && this.waitingBatches === 0) return undefined;
+    this.waitingBatches += 1;
+    return this.decodeInTurn(batch).finally(() => (this.waitingBatches -= 1));
   }
 
   /** The credit counts compressed bytes, so it does not bound what the batches expand to. */

@@ -71,6 +71,9 @@ export interface RunnerHost {
   moveFailed(record: AttemptedRecord, error: unknown): Promise<void>;
 }
 
+/** A test may have frozen the wall clock, so the checks also run after this many records. */
+const CHECK_EVERY = 16;
+
 export class EachBatchInvoker {
   private readonly context: ConsumerContext;
   private readonly config: RunConfig;
@@ -100,15 +103,16 @@ export class EachBatchInvoker {
     const eachMessage = this.config.eachMessage!.bind(this.config);
     const { clock } = this.context.platform;
     const cursor = batch.cursor();
-    let checkedMs: number | undefined;
+    let [count, checkedMs] = [0, 0];
     for (let message = cursor.next(); message !== undefined; message = cursor.next()) {
       if (!host.isRunning() || worker.isInterrupted || host.isPaused(worker.tp)) return;
       // The lease and the turn read the clock three times, so check them once per millisecond.
       const nowMs = clock.now();
-      if (nowMs !== checkedMs) {
-        if (worker.isStale || (checkedMs !== undefined && worker.isTurnOver)) return;
+      if (nowMs !== checkedMs || count % CHECK_EVERY === 0) {
+        if (worker.isStale || (count > 0 && worker.isTurnOver)) return;
         checkedMs = nowMs;
       }
+      count += 1;
       try {
         const payload = { topic, partition, message, attempt: 1, heartbeat, pause };
         await eachMessage(host.withFailures(payload, worker.failuresHere));

@@ -1,3 +1,6 @@
+/** Fake timers may drop a callback, and a producer would then wait for it forever. */
+const { setImmediate } = globalThis;
+
 /** The work of the callback that is running at the end of a turn, if one is. */
 let running: (() => void)[] | undefined;
 

@@ -222,6 +222,21 @@ describe('a member', () => {
     for (const one of silent) one.socket.terminate();
   });
 
+  it('gives a compressed partition as many turns as an uncompressed one', async () => {
+    const name = await newTopic(2);
+    await using topic = cluster.kafka().topic(name);
+    for (const at of range(24)) {
+      const records = range(600).map(() => ({ partition: at % 2, value: 'x' }));
+      await topic.send(records, {
+        compression: at % 2 ? CompressionTypes.GZIP : CompressionTypes.None,
+      });
+    }
+    using member = await jsonClient(urlOf(name, `?group=${name}&window=10`), { acks: true });
+    await eventually(() => expect(member.frames.length).toBe(24 * 600));
+    const firstHalf = member.frames.slice(0, 12 * 600);
+    expect(firstHalf.filter(({ partition }) => partition === 1).length).toBeGreaterThan(4 * 600);
+  });
+
   it.each([1, 4])('gets highly compressed batches one at a time from %i partitions', async (n) => {
     const name = await newTopic(n);
     await using topic = cluster.kafka().topic(name);
