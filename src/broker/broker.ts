@@ -427,10 +427,21 @@ export class Broker implements LocalBroker {
     }
   }
 
+  /** The default command names this broker's files, so it cannot start another on the same host. */
+  private startCommandOf(nodeId: NodeId): string {
+    const { self, restartCommand } = this.options;
+    const { image } = this.modules.metadata;
+    const isNeighbor = nodeId !== self && image.broker(nodeId)?.host === image.broker(self)?.host;
+    const startsOne = /^npx flotilla broker start(?!.*(?:--brokers|\{id\}))/.test(restartCommand);
+    return isNeighbor && startsOne
+      ? 'npx flotilla broker start --config FILE --data DIRECTORY'
+      : restartCommand.replaceAll('{id}', String(nodeId));
+  }
+
   clusterHealth(): Promise<api.ClusterHealth> {
     const { metadata, host } = this.modules;
     return clusterHealthOf(metadata.image, host, {
-      startOf: (nodeId) => this.options.restartCommand.replaceAll('{id}', String(nodeId)),
+      startOf: (nodeId) => this.startCommandOf(nodeId),
       faultOf: async (nodeId, tp) => {
         const described = await this.describeReplicaOf(nodeId, tp);
         return described.isReachable ? described.fault : described.reason;

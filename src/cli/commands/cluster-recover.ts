@@ -61,6 +61,7 @@ async function recover(options: RecoverOptions): Promise<void> {
   const check = () =>
     requireLost(plan, cluster, resolveBrokerUrls(options).urls, (url) => identify(url, options));
   if (isNeeded) await check();
+  if (isNeeded && options.lost) requireNamed(plan, options.lost);
   if (!isJson) await writeOutput(withCommandName(isNeeded ? showPlan(plan) : showNothing(plan)));
   if (!isNeeded || options.dryRun === true) {
     if (isJson) await writeOutput(renderJson(plan));
@@ -82,6 +83,16 @@ async function recover(options: RecoverOptions): Promise<void> {
   throw new CliError(
     `${countOf(result.partitionCount, 'partition')} could not be recovered.`,
     'repair or stop the broker that is named above, then run the same command again.',
+  );
+}
+
+/** The broker would keep waiting for the others if `named` has a broker of an earlier recovery. */
+function requireNamed({ contacts = [] }: RecoveryPlan, named: readonly NodeId[]): void {
+  const others = contacts.map((one) => one.nodeId).filter((id) => !named.includes(id));
+  if (others.length === 0) return;
+  throw new CliError(
+    `Broker ${others.join(', ')} cannot be reached either, so nothing was changed.`,
+    'start it, or add it to --lost.',
   );
 }
 

@@ -1,5 +1,5 @@
-// Goal: `cluster recover` does not give up a running broker that it cannot log in to.
-// Method: broker 1 restarts with a login on its only listener, and with TLS towards its peers, which
+// Goal: `cluster recover` gives up no broker that runs, or that the user has not named.
+// Method: real brokers. In the first test, broker 1 restarts with a login on its only listener, and with TLS towards its peers, which
 // cuts it off from them.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -33,4 +33,18 @@ ssl.ca.location: ${join(certificates, 'ca.pem')}
   await eventually(async () => expect(await plan()).toContain('Broker 1 is not lost'));
   await cluster.kill9(1);
   expect(await plan()).toContain('Unreachable: brokers 1, 2');
+});
+
+it('is what health points to, and fails at once if --lost leaves out a broker', async () => {
+  await using cluster = await ClusterProcesses.start();
+  await Promise.all([cluster.kill9(1), cluster.kill9(2)]);
+  const run = async (words: string): Promise<string> => {
+    const env = { FLOTILLA_BROKERS: cluster.place(3).url };
+    const { stdout, stderr } = await flotilla(words.split(' '), { env });
+    return stdout.toString() + stderr;
+  };
+  await eventually(async () => expect(await run('cluster health')).toContain('cluster recover'));
+  // All three share this machine, so the survivor's own command line would not start the others.
+  expect(await run('cluster health')).not.toContain(cluster.place(3).configPath);
+  expect(await run('cluster recover --yes --lost 1')).toMatch(/Broker 2 cannot.*\n.*to --lost/);
 });

@@ -38,6 +38,8 @@ import type { BrokerRegistration } from '../../../metadata/entities.ts';
 const REASONS_MAX = 20;
 const OVERDUE_MS_MAX = 5 * 60_000;
 const NO_METADATA = 'The metadata partition has no leader.';
+const IF_LOST =
+  'If a majority is lost for good, `cluster recover --dry-run` shows what a recovery would keep.';
 const SHOW_METADATA = `npx flotilla raft describe ${METADATA_TOPIC}/0`;
 
 interface Asked {
@@ -97,10 +99,9 @@ export async function clusterHealthOf(
   // If brokers are down, their absence explains the leaderless partitions. In that case, only
   // suggest starting those brokers, and suggest no command for the partitions.
   const isExplained = away.length > 0;
-  const reasons = [
-    ...recoveryReasons(unhealthy, host),
-    ...withoutLeader(unhealthy, { isExplained }),
-  ];
+  const reasons = recoveryReasons(unhealthy, host);
+  const isRecovering = reasons.length > 0;
+  reasons.push(...withoutLeader(unhealthy, { isExplained }));
   reasons.push(...absenceReasons(away, host.peers, questions));
   const outOfSync = new OutOfSync(away.map(({ nodeId }) => nodeId));
   if (host.leadership.get(partitionKey(METADATA_PARTITION))?.leader === undefined) {
@@ -109,7 +110,12 @@ export async function clusterHealthOf(
     // instead.
     const [text = NO_METADATA] = brokers.length === 0 ? questions.notReady() : [];
     const isCause = text === NO_METADATA && !isExplained;
-    reasons.push({ text, ...(isCause && { command: SHOW_METADATA }) });
+    const isMajorityAway =
+      text === NO_METADATA && 2 * away.length >= brokers.length && !isRecovering;
+    reasons.push({
+      text: isMajorityAway ? `${text} ${IF_LOST}` : text,
+      ...(isCause && { command: SHOW_METADATA }),
+    });
     const nodeIds = brokers.map(({ nodeId }) => nodeId);
     outOfSync.add(nodeIds, { topic: METADATA_TOPIC, partition: 0 });
   } else {
