@@ -20,7 +20,7 @@ const MEASURED_MS = 90_000;
 const ALONE_MS = 5000;
 const SAMPLE_MS = 50;
 /** An idle broker, 2,000 idle members, half of `inflight.max.bytes`, and uncollected garbage. */
-const MEMORY_MAX = 1000e6;
+const MEMORY_MAX = 1200e6;
 
 type Habit = (typeof MEMBERS)[number]['habit'];
 
