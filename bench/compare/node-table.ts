@@ -98,7 +98,7 @@ function cellOf(node: NodeResults, stack: Stack, { load, figure }: NodeRow): Cel
 /** The median of the rounds would hide a pause that occurs in only some of them. */
 function pooledP99(rounds: readonly NodeFigures[]): number | undefined {
   const slowest = rounds.flatMap(({ slowestMs = [] }) => slowestMs).sort((a, b) => b - a);
-  return slowest[Math.floor((slowest.length / SLOWEST_SHARE) * 0.01)];
+  return slowest[Math.ceil(slowest.length / SLOWEST_SHARE / 100) - 1];
 }
 
 function bestOf(node: NodeResults, stacks: readonly Stack[], row: NodeRow): Cell | undefined {
