@@ -55,18 +55,20 @@ describe('the journal (the write-ahead log that all partitions share)', () => {
     const running = await new Process(disk).start({ count: 1, fileBytes: 1 << 24 });
     const maker = makers[0]!;
     let syncMs = 0;
-    let lastPath = '';
+    let firstPath: string | undefined;
     disk.onOperation(({ operation, path }) => {
       if (operation === 'sync') running.nowMs += syncMs;
-      if (operation === 'write') lastPath = path;
+      if (operation === 'write') firstPath ??= path;
     });
     const isJournaled = async (valueBytes: number): Promise<boolean> => {
+      await settle();
+      firstPath = undefined;
       running.logs[0]!.append([maker.batch({ valueBytes })]);
       await running.recorders[0]!.synced();
       const image = disk.clone('power', { data: 'synced', entries: 'synced' });
       const { logs } = await new Process(image).start({ count: 1 });
       expect(logs[0]!.lastPosition).toEqual(maker.position);
-      return lastPath.startsWith(JOURNAL);
+      return firstPath!.startsWith(JOURNAL);
     };
     expect(await isJournaled(10)).toBe(true);
     expect(await isJournaled(100_000)).toBe(true);
@@ -183,8 +185,9 @@ describe('the journal (the write-ahead log that all partitions share)', () => {
       await settle();
       expect(writes).toEqual([0]);
       const size = await sizeOf(disk, '/data/log-0/00000000000000000000.log');
-      expect(size).toBeGreaterThan(10_000);
-      expect(size).toBeLessThan(15_000);
+      // The copy has only the two entries that there were when it began.
+      expect(size).toBeGreaterThan(2000);
+      expect(size).toBeLessThan(3000);
       await running.stop();
       const next = await new Process(disk).start({ count: 1 });
       expect(next.logs[0]!.lastPosition).toEqual(position(20, 0));
