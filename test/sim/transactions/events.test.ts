@@ -170,7 +170,9 @@ test('a transaction can commit after one of its topics is deleted and recreated,
 test('a commit stays in PrepareCommit while a full disk prevents writing its transaction marker, and completes once there is space', () =>
   onStage({}, async (stage) => {
     const full = { topic: 'full', partition: 0 };
-    await stage.broker.createTopic({ name: full.topic, placed: [[2]] });
+    // The records have timestamps from 1970, which a retention check would delete.
+    const configs = { 'retention.ms': '-1' };
+    await stage.broker.createTopic({ name: full.topic, placed: [[2]], configs });
     const producer = await stage.producer();
     await producer.send(full, 'waits');
     await producer.send(B, 'goes on');
