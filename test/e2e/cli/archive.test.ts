@@ -93,6 +93,8 @@ it('repairs every partition whose log was rewound, with one command', async () =
   const prints = (words: string) => expect.poll(() => run(words), { timeout: WAIT_MS_MAX });
   const topics = ['mails', 'orders'];
   for (const topic of topics) await cluster.createTopic(topic);
+  // A copy from before the archive began would not recognize the bucket.
+  await prints(`archive check --from ${url}`).toMatch(/mails[^]*orders/);
   await cluster.stopBroker(1);
   cpSync(dataPath, `${dataPath}-copy`, { recursive: true });
   await cluster.restart(1);
