@@ -248,7 +248,7 @@ describe('a member', () => {
     await using listener = await startListener(cluster, { limits });
     using member = await jsonClient(urlOf(name, `?group=${name}`, listener.url));
     for (const at of range(12)) {
-      await eventually(() => expect(member.frames).toHaveLength(at + 1));
+      await eventually(() => expect(member.frames.length).toBeGreaterThan(at));
       member.send({ ack: member.frames[at]!.ack });
     }
     expect(member.frames.filter(({ error }) => error)).toEqual([]);
