@@ -80,6 +80,7 @@ export function leadershipOf(replica: Replica): Leadership {
     id: replica.options.id,
     term: raft.currentTerm,
     leader: replica.role === 'failed' ? undefined : raft.leader,
-    inSync: replica.inSyncReplicas(),
+    // The current list could change back before the next heartbeat, and no announcement would follow.
+    inSync: replica.isLeader ? replica.announcedInSync : [],
   };
 }

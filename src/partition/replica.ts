@@ -76,7 +76,8 @@ export class Replica {
   private fault: string | undefined;
   hasDamagedLog = false;
   private stopped = false;
-  private reportedInSync = '';
+  /** The in-sync replicas that the other brokers know. A leader updates them at each heartbeat. */
+  announcedInSync: readonly NodeId[] = [];
   /**
    * The callback that resumes this replica's Raft ticks. It is set only while the replica is idle
    * and the host has stopped ticking it (host/idle-heartbeats.ts).
@@ -579,9 +580,9 @@ export class Replica {
   }
 
   private watchInSync(): void {
-    const shown = this.inSyncReplicas().join(',');
-    if (shown === this.reportedInSync) return;
-    this.reportedInSync = shown;
+    const inSync = this.inSyncReplicas();
+    if (inSync.join() === this.announcedInSync.join()) return;
+    this.announcedInSync = inSync;
     this.modules.leadershipChanged(this);
   }
 

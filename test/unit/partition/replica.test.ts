@@ -1,6 +1,7 @@
 // Goal: every caller that waits on a replica is notified of the outcome. Method: a single-voter
 // replica whose syncs the test controls.
 import { describe, expect, test } from 'vitest';
+import { leadershipOf } from '../../../src/host/leadership-table.ts';
 import type { BrokerError } from '../../../src/model/errors.ts';
 import { nodeId } from '../../../src/model/ids.ts';
 import { configurationOf } from '../../support/log-entries.ts';
@@ -96,4 +97,22 @@ test('a fully caught-up learner is not in sync and does not count toward min.ins
   expect(rig.replica.raft.followers()).toMatchObject([{ nodeId: 2, match: matchIndex }]);
   expect(rig.replica.inSyncReplicas()).toEqual([1]);
   expect(rig.replica.replicasSyncedAt(matchIndex)).toBe(1);
+});
+
+// If the follower dropped out again before the heartbeat, no announcement would correct that peer.
+test('a peer that connects between heartbeats gets the in-sync replicas that the others have', async () => {
+  const rig = await singleReplica();
+  const withLearner = { ...configurationOf(1), learners: configurationOf(2).voters };
+  for (const membership of [withLearner, configurationOf(1, 2)]) {
+    rig.replica.step({ kind: 'membership-proposed', membership });
+    await rig.sync();
+    const { lastPosition: matchIndex, currentTerm: term } = rig.replica.raft;
+    const result = { kind: 'success', matchIndex } as const;
+    const message = { kind: 'append-entries-response', term, readContext: 0, result } as const;
+    rig.replica.step({ kind: 'received', from: nodeId(2), message });
+  }
+  expect(rig.replica.inSyncReplicas()).toEqual([1, 2]);
+  expect(leadershipOf(rig.replica).inSync).toEqual([1]);
+  rig.replica.tick(true);
+  expect(leadershipOf(rig.replica).inSync).toEqual([1, 2]);
 });
