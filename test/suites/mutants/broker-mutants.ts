@@ -49,7 +49,7 @@ export const BROKER_MUTANTS: Mutants = {
       },
     ],
     finders: [
-      { kind: 'swarm', firstSeed: 20_000, seedsMax: 200 },
+      { kind: 'swarm', firstSeed: 20_100, seedsMax: 200 },
       tests('unit/partition/pending-acks.test.ts'),
     ],
   },

@@ -100,7 +100,7 @@ export const STORAGE_MUTANTS: Mutants = {
         replace: 'return;',
       },
     ],
-    finders: [crashes('damage'), swarmFrom(93)],
+    finders: [crashes('damage'), swarmFrom(452)],
   },
   'torn-taken-for-damage': {
     what: 'a torn tail is treated as damage, so every power failure loses the replica',
@@ -178,7 +178,7 @@ export const STORAGE_MUTANTS: Mutants = {
         replace: 'return true;',
       },
     ],
-    finders: [crashes('damage'), { kind: 'swarm', firstSeed: 93, seedsMax: 80 }],
+    finders: [crashes('damage'), { kind: 'swarm', firstSeed: 103, seedsMax: 80 }],
   },
   'name-not-synced': {
     what: 'a new segment is synced, but its directory is not',
