@@ -72,29 +72,35 @@ test("records acquired by a forwarded share fetch are released if the forwarding
     },
   ));
 
-test('only the record that crashes its consumer becomes a dead letter, even if it is fetched together with records from other partitions', () =>
-  onShareStage({}, async (queue, stage) => {
-    await queue.useDeadLetters();
-    await queue.add(['a', 'poison', 'b']);
-    await queue.add(['c', 'd'], B);
-    const member = await queue.join('one');
-    const done: string[] = [];
-    for (let incarnation = 0; incarnation < 20; incarnation += 1) {
-      const held: Job[] = [];
-      for (let more = true; more;) {
-        const jobs = await member.fetch(10, { lockMs: 60_000, waitMsMax: 200 });
-        more = jobs.length > 0;
-        held.push(...jobs);
+// With two attempts, all records of the first crash are on their last attempt at once.
+test.each(['5', '2'])(
+  'only the record that crashes its consumer becomes a dead letter, even if it is fetched together with records from other partitions (%s attempts)',
+  (attempts) =>
+    onShareStage({}, async (queue, stage) => {
+      await queue.useDeadLetters();
+      await queue.configure({ 'share.delivery.count.limit': attempts });
+      await queue.add(['a', 'poison', 'b']);
+      await queue.add(['c', 'd'], B);
+      const member = await queue.join('one');
+      const done: string[] = [];
+      for (let incarnation = 0; incarnation < 20; incarnation += 1) {
+        const held: Job[] = [];
+        for (let more = true; more;) {
+          const jobs = await member.fetch(10, { lockMs: 60_000, waitMsMax: 200 });
+          more = jobs.length > 0;
+          held.push(...jobs);
+        }
+        if (held.some(({ value }) => value === 'poison')) member.reconnect();
+        else
+          for (const job of held) if (!(await member.tell('accept', [job]))) done.push(job.value);
       }
-      if (held.some(({ value }) => value === 'poison')) member.reconnect();
-      else for (const job of held) if (!(await member.tell('accept', [job]))) done.push(job.value);
-    }
-    expect(done.toSorted()).toEqual(['a', 'b', 'c', 'd']);
-    await stage.until(
-      async () => (await queue.letters()).map(({ value, message }) => [value, message]),
-      [['poison', 'The member went away without an acknowledgement.']],
-    );
-  }));
+      expect(done.toSorted()).toEqual(['a', 'b', 'c', 'd']);
+      await stage.until(
+        async () => (await queue.letters()).map(({ value, message }) => [value, message]),
+        [['poison', 'The member went away without an acknowledgement.']],
+      );
+    }),
+);
 
 test('a share group that started at the latest offset skips no records after a leader change', () =>
   onShareStage({}, async (queue, stage) => {
