@@ -587,10 +587,16 @@ describe('a tiered topic', () => {
 
   test('deletes no local records that have not been archived yet', () =>
     withArchive({}, async (world) => {
-      await tier(world);
+      await world.create('orders', { ...TIERED, 'local.retention.bytes': '1000000' });
+      await world.fill('orders', 60);
+      await world.caughtUp('orders');
       world.bucket.faultOf = (method) => (method === 'put' ? 'fail' : undefined);
       await world.fill('orders', 60);
+      // Archived and unarchived segments now expire together.
+      await world.broker.alterTopicConfig('orders', { 'local.retention.bytes': '1024' });
+      await world.until('segments are dropped', () => world.localStart('orders') > 30);
       await world.sleep(3000);
+      expect(world.localStart('orders')).toBeLessThanOrEqual(60);
       expect(await world.read('orders')).toHaveLength(120);
     }));
 

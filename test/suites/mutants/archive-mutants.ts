@@ -25,7 +25,8 @@ export const ARCHIVE_MUTANTS: Mutants = {
     'an archive manifest is replaced even if another writer has changed it',
     'late-completion',
     ['features/archive/format/stored-partition.ts', ': { ifMatch: etag };', ': undefined;'],
-    'deletes orphaned objects but loses no archived',
+    'a manifest update that is in progress',
+    'unit/features/archive/format/delete-orphaned-objects.test.ts',
   ),
   'sweep-ignores-version': mutant(
     'orphan cleanup deletes an object that a delayed manifest write then references',
@@ -110,7 +111,8 @@ export const ARCHIVE_MUTANTS: Mutants = {
       'return this.write(() => this.modules.stored.writeHead(head, this.base.etag));',
       'return this.modules.stored.writeHead(head, this.base.etag).catch(async (error) => { for (const { name } of this.entries) if (name.startsWith(`${this.version}-`)) await this.modules.stored.deleteObject(name); throw error; });',
     ],
-    'deletes orphaned objects but loses no archived',
+    'the manifest is stored but the response is lost',
+    'unit/features/archive/format/delete-orphaned-objects.test.ts',
   ),
   'objects-deleted-before-head': mutant(
     'dropped objects are deleted before the manifest that no longer references them is stored',
