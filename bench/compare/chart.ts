@@ -14,7 +14,7 @@ const TITLE_HEIGHT = 28;
 const HEADER_HEIGHT = 76;
 const GROUP_HEIGHT = 34;
 const ROW_HEIGHT = 42;
-const BAR = { x: 256, widthMax: 150, height: 13, pitch: 16 };
+const BAR = { x: 270, widthMax: 140, height: 13, pitch: 16 };
 const SIDES: readonly Side[] = ['ours', 'theirs'];
 
 /**
@@ -51,9 +51,10 @@ export function renderChart(results: Results): string {
   const footer = [
     `Bars are medians of ${countRounds(results.settings.rounds)}, and whiskers show the range. A winner is better in nine rounds of ten.`,
     'Each row has its own linear scale, which starts at zero. Higher throughput and lower latency are better.',
+    `The machine has ${results.machine.cores} cores (${results.machine.cpu}).`,
   ];
   parts.push(...footer.map((line, i) => text(MARGIN, y + 12 + 17 * i, line, 'note')));
-  const height = TITLE_HEIGHT + y + 42;
+  const height = TITLE_HEIGHT + y + 8 + 17 * footer.length;
   const title = `Throughput and latency of ${results.names.ours} and ${results.names.theirs}`;
   const summary = verdicts.map((one) => `${one.row.title}: ${describe(one, results)}`).join('; ');
   return `<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${WIDTH} ${height}" role="img">
@@ -76,7 +77,7 @@ function renderHeader({ names, machine, warmUps }: Results): string[] {
     ours: `${names.ours} syncs every record before it acknowledges it. A sync takes ${syncMs} ms on this disk.`,
     theirs: `${names.theirs} does not sync: it acknowledges from the page cache, which is its default.`,
   };
-  const setup = `Three ${brokers} each, three replicas, acks=all, and the same Java client, all on one machine with ${machine.cores} cores (${machine.cpu}).`;
+  const setup = `Three ${brokers} each, three replicas, acks=all, and the same Java client, all on one machine.`;
   return [
     ...SIDES.flatMap((side, i) => [
       `<rect class="${side}" x="${MARGIN}" y="${14 + 20 * i}" width="13" height="13" rx="2"/>`,
