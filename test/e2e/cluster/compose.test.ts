@@ -55,7 +55,8 @@ describe.skipIf(!canHaveContainers())('the Docker Compose cluster in config/dock
   }
 
   async function kafkajs(where: string, broker: string): Promise<string> {
-    const command = ['node', '--input-type=module', '-e', KAFKAJS, broker, where];
+    // kafkajs sets a negative timeout, which newer versions of Node warn about.
+    const command = ['node', '--no-warnings', '--input-type=module', '-e', KAFKAJS, broker, where];
     const { code, output } = await containers.runIn(where, command);
     expect(code, output).toBe(0);
     return output.trim();
