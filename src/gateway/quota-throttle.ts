@@ -5,6 +5,7 @@ import {
   type QuotaClient,
 } from '../broker/access-control/quotas/client-quotas.ts';
 import type { Principal } from '../model/principal.ts';
+import type { ByteRate } from '../model/quota-error.ts';
 import type { QuotaLimit } from '../model/quotas.ts';
 import type { Clock, Timer } from '../platform/clock.ts';
 
@@ -28,6 +29,7 @@ type Used = Partial<Readonly<Record<QuotaLimit, number>>>;
 export class QuotaThrottle {
   private readonly modules: QuotaThrottleModules;
   private readonly client: ThrottledClient;
+  private readonly admitted = new Set<ByteRate>();
   private timer: Timer | undefined;
   private untilMs = 0;
   private isStopped = false;
@@ -54,6 +56,22 @@ export class QuotaThrottle {
   }
 
   /**
+   * Call this before the connection reads or writes. The first time, it waits for the debt that
+   * other connections have left, because a client could otherwise exceed its quota by reconnecting.
+   * Returns false if it has started such a wait.
+   */
+  admit(clientId: string, limit: ByteRate): boolean {
+    const { quotas } = this.modules;
+    if (quotas === undefined || !this.hasQuotas || this.admitted.has(limit)) return true;
+    this.admitted.add(limit);
+    const { name: user, grants } = this.client.principal();
+    const client = { user, clientId, grants };
+    const waitMs = quotas.throttleMs(client, limit);
+    this.extendWait(quotas, client, waitMs);
+    return waitMs === 0;
+  }
+
+  /**
    * Returns the maximum size of one response under the client's quota `limit`, so that a single
    * response does not throttle the client for longer than `THROTTLE_MS_MAX`.
    */
@@ -71,7 +89,7 @@ export class QuotaThrottle {
   }
 
   private charge(clientId: string, used: Used): number {
-    const { clock, quotas } = this.modules;
+    const { quotas } = this.modules;
     const { name: user, grants } = this.client.principal();
     if (quotas === undefined || !this.hasQuotas) return 0;
     const client = { user, clientId, grants };
@@ -80,12 +98,15 @@ export class QuotaThrottle {
       const method = limit === 'request_percentage' ? 'useCapped' : 'use';
       waitMs = Math.max(waitMs, quotas[method](client, limit, amount));
     }
-    const untilMs = clock.monotonic() + waitMs;
-    if (waitMs > 0 && untilMs > this.untilMs && !this.isStopped) {
-      this.untilMs = untilMs;
-      this.wait(quotas, client, waitMs);
-    }
+    this.extendWait(quotas, client, waitMs);
     return waitMs;
+  }
+
+  private extendWait(quotas: ClientQuotas, client: QuotaClient, waitMs: number): void {
+    const untilMs = this.modules.clock.monotonic() + waitMs;
+    if (waitMs <= 0 || untilMs <= this.untilMs || this.isStopped) return;
+    this.untilMs = untilMs;
+    this.wait(quotas, client, waitMs);
   }
 
   /** Waits in steps, so that raising or removing the quota ends a long wait. */

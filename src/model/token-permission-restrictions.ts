@@ -61,13 +61,13 @@ export function allowedKeysOf(
 }
 
 /**
- * Returns the highest rate limit among a token's grants, in bytes per second. Returns undefined if
- * any grant has no rate limit.
+ * The lowest rate among the grants that allow this operation on a topic, in bytes per second.
+ * Infinity if none of them has a rate. Usage is not counted per topic, so any other rule would let
+ * one grant lift the limit of another.
  */
-export function grantedRate(grants: readonly Grant[] = []): number | undefined {
-  const rates = grants.map(({ bytesPerSecond = Infinity }) => bytesPerSecond);
-  const highest = Math.max(...rates);
-  return Number.isFinite(highest) ? highest : undefined;
+export function grantedRate(grants: readonly Grant[], operation: 'read' | 'write'): number {
+  const allowing = grants.filter((grant) => covers(grant, operation, { kind: 'any-topic' }));
+  return Math.min(...allowing.map(({ bytesPerSecond = Infinity }) => bytesPerSecond));
 }
 
 function covers(grant: Grant, operation: AclOperation, { kind, name = '' }: Target): boolean {

@@ -159,7 +159,8 @@ export class SimCluster {
     });
     this.running.set(id, node);
     if (this.options.hasGateways !== true) return;
-    this.gateways.set(id, await openGateways(name, { ...modules, broker: node.broker }));
+    const { broker, quotas } = node;
+    this.gateways.set(id, await openGateways(name, { ...modules, broker, quotas }));
   }
 
   /** Kills a broker. Its disk keeps whatever this kind of crash would leave. */

@@ -2,6 +2,7 @@
  * The client listeners of a simulated broker. They run the production session code over the
  * simulated network.
  */
+import type { ClientQuotas } from '../broker/access-control/quotas/client-quotas.ts';
 import type { LocalBroker } from '../cluster/local-broker.ts';
 import { SETTINGS } from '../config/settings.ts';
 import { startKafkaGateway } from '../gateway/kafka/tcp-listener.ts';
@@ -17,6 +18,7 @@ export const KAFKA_PORT = 9092;
 
 export interface GatewaysModules {
   readonly broker: LocalBroker;
+  readonly quotas: ClientQuotas;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly network: Network;

@@ -32,6 +32,7 @@ import { BrokerError, ERRORS } from '../../model/errors.ts';
 import type { Authentication } from '../../model/sasl-authentication-interfaces.ts';
 import { initialPrincipal, type Principal } from '../../model/principal.ts';
 import { canonicalAddress } from '../../model/ip-address.ts';
+import type { ByteRate } from '../../model/quota-error.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import type { ByteBudget } from '../byte-budget.ts';
 import { CLOSE } from '../websocket-close-codes.ts';
@@ -127,6 +128,12 @@ const SIZE_BYTES = 4;
  */
 const HEADER_BYTES_MIN = 8;
 
+const BYTE_RATES: Partial<Record<KafkaRequest['name'], ByteRate>> = {
+  Produce: 'producer_byte_rate',
+  Fetch: 'consumer_byte_rate',
+  ShareFetch: 'consumer_byte_rate',
+};
+
 export class KafkaSession implements ConnectionHandlers {
   readonly guard: ConnectionGuard;
   readonly redirect: ClientRedirect;
@@ -160,6 +167,8 @@ export class KafkaSession implements ConnectionHandlers {
   private waits = 0;
   private requestBytes = 0;
   private readonly idleTimeout: IdleTimeout;
+  /** The connection is paused while there are any, so they are at most what one read delivers. */
+  private readonly held: { readonly request: KafkaRequest; readonly bytes: number }[] = [];
   private readonly proceed = (): void => this.guard.run(() => this.updateFlow());
   private readonly notifyEnded: () => void;
 
@@ -197,7 +206,7 @@ export class KafkaSession implements ConnectionHandlers {
       { ...modules, clock },
       {
         principal: () => this.access.principal,
-        proceed: this.proceed,
+        proceed: () => this.throttleEnded(),
       },
     );
     this.notifyEnded = route.ended;
@@ -347,7 +356,7 @@ export class KafkaSession implements ConnectionHandlers {
     }
     const request = decodeRequest(frame);
     if (request.kind === 'unknown') this.handleUnknown(request);
-    else this.begin(request, frame.length);
+    else this.admit(request, frame.length);
     this.updateFlow();
   }
 
@@ -370,6 +379,21 @@ export class KafkaSession implements ConnectionHandlers {
       },
     );
     this.replies.open()(response);
+  }
+
+  /** Holds the first Produce or Fetch, and what follows it, while its quota is in debt. */
+  private admit(request: KafkaRequest, bytes: number): void {
+    const limit = BYTE_RATES[request.name];
+    const isAdmitted = !limit || this.throttle.admit(request.clientId ?? '', limit);
+    if (isAdmitted && this.held.length === 0) this.begin(request, bytes);
+    else this.held.push({ request, bytes });
+  }
+
+  private throttleEnded(): void {
+    for (const { request, bytes } of this.held.splice(0)) {
+      if (this.state === 'open') this.begin(request, bytes);
+    }
+    this.updateFlow();
   }
 
   private begin(request: KafkaRequest, bytes: number): void {
@@ -400,10 +424,10 @@ export class KafkaSession implements ConnectionHandlers {
     { bytes, answerBytes, takenMs }: { bytes: number; answerBytes: number; takenMs: number },
   ): number {
     if (!this.throttle.hasQuotas) return 0;
+    const limit = BYTE_RATES[name];
     return this.throttle.use(clientId ?? '', {
       request_percentage: takenMs,
-      ...(name === 'Produce' ? { producer_byte_rate: bytes } : {}),
-      ...(name === 'Fetch' || name === 'ShareFetch' ? { consumer_byte_rate: answerBytes } : {}),
+      ...(limit && { [limit]: name === 'Produce' ? bytes : answerBytes }),
     });
   }
 

@@ -45,6 +45,9 @@ interface Delivery {
   next: number;
 }
 
+/** What a session needs to read for its subscriptions. */
+export type Fetcher = Pick<FanOut, 'fetch' | 'frames'>;
+
 export class FanOut {
   readonly frames = new PushFrames();
   private readonly broker: Pick<BrokerApi, 'fetch'>;

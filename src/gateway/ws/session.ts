@@ -61,7 +61,7 @@ import { SessionAccess } from '../session-access.ts';
 import { ShareCalls } from './share-calls.ts';
 import { QuotaThrottle } from '../quota-throttle.ts';
 import type { SessionMeter } from './session-metrics.ts';
-import type { FanOut } from './fan-out.ts';
+import type { Fetcher } from './fan-out.ts';
 import type { SharedViews } from '../shared-views.ts';
 import type { PendingLogins } from '../pending-logins.ts';
 import { ByteRateThrottle, type ThrottledSession } from './byte-rate-throttle.ts';
@@ -88,7 +88,7 @@ export interface SessionModules {
   readonly limits: SessionLimits;
   /** Limits the total request bytes that all sessions of a gateway hold at once. */
   readonly budget: ByteBudget;
-  readonly fanOut: FanOut;
+  readonly fanOut: Fetcher;
   /**
    * The JSON views that clients can subscribe to for live updates (watches.ts), if there are
    * any.
@@ -312,7 +312,11 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
   // (subscriptions.ts).
 
   hasCapacityWith(bytes: number): boolean {
-    return !this.throttle.isWaiting && this.outbox.hasCapacityWith(bytes);
+    return !this.throttle.isWaiting && this.hasBufferSpace(bytes);
+  }
+
+  hasBufferSpace(bytes: number): boolean {
+    return this.outbox.hasCapacityWith(bytes);
   }
 
   awaitCapacity(): void {
@@ -479,11 +483,13 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
       case 'authenticate':
         return this.authenticate(frame);
       case 'subscribe':
+        this.throttle.admit(this.clientName, 'consumer_byte_rate');
         return this.subscriptions.subscribe(frame.correlationId, frame.subscribe!);
       case 'unsubscribe':
         this.subscriptions.unsubscribe(frame);
         return Promise.resolve(encodeResponse(frame.correlationId, { unsubscribe: {} }));
       case 'watch':
+        this.throttle.admit(this.clientName, 'consumer_byte_rate');
         return this.watches.watch(frame.correlationId, frame.watch!);
       case 'unwatch':
         this.watches.unwatch(frame.unwatch!.watch ?? 0);

@@ -7,10 +7,10 @@ import type { FetchRequest, FetchResult } from '../../api/broker-api.ts';
 import { topicOf, type Access } from '../../broker/access-control/authorizer-types.ts';
 import { allowedPart, keepKeys } from '../../broker/access-control/authorize-keys.ts';
 import type { KeyPattern } from '../../record/key-filter.ts';
-import type { FanOut, FetchReceiver } from './fan-out.ts';
+import type { Fetcher, FetchReceiver } from './fan-out.ts';
 
 export class SubscriptionReads implements FetchReceiver {
-  private readonly fanOut: FanOut;
+  private readonly fanOut: Fetcher;
   private readonly access: Access;
   private readonly topic: string;
   /**
@@ -24,7 +24,7 @@ export class SubscriptionReads implements FetchReceiver {
    */
   private receiver: FetchReceiver | undefined;
 
-  constructor(fanOut: FanOut, access: Access, topic: string, keyPrefix: Uint8Array | undefined) {
+  constructor(fanOut: Fetcher, access: Access, topic: string, keyPrefix: Uint8Array | undefined) {
     this.fanOut = fanOut;
     this.access = access;
     this.topic = topic;

@@ -22,7 +22,7 @@ import type { flotilla } from '../../protocol/generated/flotilla.js';
 import type { Allowance, SessionLimits } from './limits.ts';
 import type { ResponseChunks } from './execute-request.ts';
 import { ReadPosition } from './read-position.ts';
-import type { FanOut } from './fan-out.ts';
+import type { Fetcher } from './fan-out.ts';
 import { SubscriptionReads } from './subscription-reads.ts';
 import { READ_BYTES_MAX, Subscription, type SubscriptionOutput } from './subscription.ts';
 
@@ -35,7 +35,7 @@ export interface SubscriptionModules {
    * `fanOut` lets subscriptions at the same offset share one fetch, and `allowance` limits the
    * total number of subscriptions. All sessions of a gateway share both.
    */
-  readonly fanOut: FanOut;
+  readonly fanOut: Fetcher;
   readonly allowance: Allowance;
 }
 
@@ -46,6 +46,8 @@ export interface SubscriptionSession {
    * Whether the connection's send buffer has space for `bytes` more, in addition to the data that
    * is already queued.
    */
+  hasBufferSpace(bytes: number): boolean;
+  /** Like `hasBufferSpace`, but false while the client waits for its quota. */
   hasCapacityWith(bytes: number): boolean;
   /**
    * Signals that a subscription has records to push but the send buffer is full. Either `resume` is
@@ -71,6 +73,8 @@ export class Subscriptions implements SubscriptionOutput {
   private readonly endedIds = new Set<number>();
   /** The subscriptions that are waiting to do their next read, in round-robin order. */
   private readonly waiting = new Set<Subscription>();
+  /** Those in `waiting` whose subscribe request has no response yet. */
+  private readonly starting = new Set<Subscription>();
   /** The send buffer space that is reserved for the results of the log reads in flight. */
   private reservedBytes = 0;
 
@@ -104,6 +108,7 @@ export class Subscriptions implements SubscriptionOutput {
     const subscription = new Subscription(id, wanted, position, { clock, output: this });
     this.active.set(id, subscription);
     this.endedIds.delete(id);
+    this.starting.add(subscription);
     this.wantTurn(subscription);
     try {
       const start = await subscription.started;
@@ -219,14 +224,18 @@ export class Subscriptions implements SubscriptionOutput {
     if (this.active.get(subscription.id) !== subscription) return;
     this.active.delete(subscription.id);
     this.waiting.delete(subscription);
+    this.starting.delete(subscription);
     this.modules.allowance.giveBack();
   }
 
   private takeTurns(): void {
-    while (this.waiting.size > 0 && this.session.hasCapacityWith(this.reservedBytes)) {
-      const [next] = this.waiting;
-      this.waiting.delete(next!);
-      this.giveTurn(next!);
+    while (this.session.hasBufferSpace(this.reservedBytes)) {
+      // A quota delays only the records. A delayed response would make the request time out.
+      const [next] = this.session.hasCapacityWith(0) ? this.waiting : this.starting;
+      if (next === undefined) break;
+      this.waiting.delete(next);
+      this.starting.delete(next);
+      this.giveTurn(next);
     }
     if (this.waiting.size > 0 && !this.session.hasCapacityWith(0)) this.session.awaitCapacity();
   }

@@ -69,6 +69,7 @@ class World {
     use: ({ user }: QuotaClient, limit: string) =>
       user === 'limited' && limit === 'consumer_byte_rate' ? 1000 : 0,
     useCapped: () => 0,
+    throttleMs: () => 0,
   } as unknown as ClientQuotas;
   private readonly modules = sessionModules(this.log.api, this.clock, recordingLogger());
 

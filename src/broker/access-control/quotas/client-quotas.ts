@@ -125,8 +125,9 @@ export class ClientQuotas {
   }
 
   private granted({ user, grants }: QuotaClient, limit: QuotaLimit): Found | undefined {
-    const perSecond = limit === 'request_percentage' ? undefined : grantedRate(grants);
-    if (perSecond === undefined) return undefined;
+    if (grants === undefined || limit === 'request_percentage') return undefined;
+    const perSecond = grantedRate(grants, limit === 'producer_byte_rate' ? 'write' : 'read');
+    if (perSecond === Infinity) return undefined;
     return { perSecond, account: this.accountOf(`${limit} ${JSON.stringify([user, grants])}`) };
   }
 

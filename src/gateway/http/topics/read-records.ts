@@ -20,7 +20,7 @@ import { CodecMissing } from '../../../record/compression.ts';
 import { READ_BYTES_MAX } from '../../../record/decompression-budget.ts';
 import { jsonLineOf } from '../../../record/json-line.ts';
 import { iterateRecords, type RecordView } from '../../../record/iterate-records.ts';
-import type { FanOut } from '../../ws/fan-out.ts';
+import type { Fetcher } from '../../ws/fan-out.ts';
 import type { Allowance } from '../../ws/limits.ts';
 import { ReadPosition } from '../../ws/read-position.ts';
 import { SubscriptionReads } from '../../ws/subscription-reads.ts';
@@ -40,7 +40,7 @@ import {
 } from './topic-lookup.ts';
 
 export interface ReadModules extends LookupModules {
-  readonly fanOut: FanOut;
+  readonly fanOut: Fetcher;
   /**
    * The gateway's subscription limit. Each partition that a client reads counts as one
    * subscription.

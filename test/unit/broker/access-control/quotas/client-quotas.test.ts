@@ -82,6 +82,18 @@ describe('a client', () => {
     expect(quotas.use(called('b'), RATE, 1000)).toBe(1000);
   });
 
+  it.each([
+    [{ operations: ['read'], group: 'g1' }, 100, Infinity],
+    [{ operations: ['all'], transactionalId: 'pay', bytesPerSecond: 1 }, 100, Infinity],
+    [{ operations: ['read'], topic: 'other' }, 100, Infinity],
+    [{ operations: ['all'], bytesPerSecond: 5000 }, 100, 5000],
+    [{ operations: ['write'], topic: 'orders', bytesPerSecond: 10 }, 100, 10],
+  ])("keeps its token's read limit beside the grant %j", (other, read, write) => {
+    const grants = [{ operations: ['read'], topic: 'orders', bytesPerSecond: 100 }, other];
+    expect(quotas.perSecond({ ...alice, grants }, 'consumer_byte_rate')).toBe(read);
+    expect(quotas.perSecond({ ...alice, grants }, 'producer_byte_rate')).toBe(write);
+  });
+
   it('whose login token sets a byte rate limit shares that limit with other clients that use the same token', () => {
     const grants = [{ operations: ['all'], bytesPerSecond: 100 }];
     const page = { ...alice, grants };
@@ -90,9 +102,6 @@ describe('a client', () => {
     expect(quotas.use(page, 'consumer_byte_rate', 100)).toBe(0);
     expect(quotas.use(page, 'request_percentage', 1e6)).toBe(0);
     expect(quotas.use({ ...page, user: 'bob' }, RATE, 100)).toBe(0);
-    expect(quotas.use({ ...alice, grants: [...grants, { operations: ['read'] }] }, RATE, 1e6)).toBe(
-      0,
-    );
     set({ user: 'alice', limits: { [RATE]: 10 } });
     clock.pass(60_000);
     expect(quotas.use(page, RATE, 100)).toBe(9000);

@@ -1,0 +1,96 @@
+// Goal: a client cannot exceed a byte rate quota by reconnecting, on any listener.
+// Method: simulated brokers, and a client that opens a new connection every second.
+import { expect, it } from 'vitest';
+import { changeQuotas } from '../../../src/broker/admin-operation-registry.ts';
+import { BatchBuilder } from '../../../src/record/batch-builder.ts';
+import type { RawKafkaClient } from '../../../src/sim/raw-kafka-client.ts';
+import { hostOf } from '../../../src/sim/sim-cluster.ts';
+import { ClientWorld, TOPIC } from '../../support/client-world.ts';
+import { atGateway, JOBS } from '../../support/kafka-gateway-world.ts';
+import { GATEWAY_PORT } from '../../support/resuming-reader.ts';
+import { pause, readAll } from '../../support/sim-broker.ts';
+
+/** One record takes ten seconds of the quota, so a quota allows three or four in this time. */
+const SECONDS = 30;
+const BYTES = 10_000;
+const QUOTA = [{ clientId: null, limits: { consumer_byte_rate: 1000, producer_byte_rate: 1000 } }];
+
+function batch(): Uint8Array {
+  const builder = new BatchBuilder();
+  builder.append({ key: null, value: new Uint8Array(BYTES), timestampMs: 0 });
+  return builder.finish();
+}
+
+function expectQuota(records: number): void {
+  expect(records).toBeGreaterThanOrEqual(3);
+  expect(records).toBeLessThanOrEqual(4);
+}
+
+it('a new subscription starts at once, but gets no records until the debt is paid', () =>
+  ClientWorld.run({}, async (world) => {
+    const broker = world.cluster.broker(1);
+    await broker.produce({
+      topic: TOPIC,
+      partition: 0,
+      acks: -1,
+      records: batch(),
+      timeoutMs: 5000,
+    });
+    await broker.ask(changeQuotas, QUOTA);
+    await world.pause(1000);
+    const brokers = [`ws://${hostOf(1)}:${GATEWAY_PORT}`];
+    const kafka = world.kafka({ isBrowser: true, config: { brokers } });
+    let [starts, records] = [0, 0];
+    for (let second = 0; second < SECONDS; second += 1) {
+      const consumer = kafka.consumer({});
+      consumer.on(consumer.events.FETCH_START, () => (starts += 1));
+      consumer.assign([{ topic: TOPIC, partition: 0, offset: '0' }]);
+      await consumer.run({ eachMessage: async () => void (records += 1) });
+      await world.pause(1000);
+      await consumer.disconnect();
+    }
+    expect(starts).toBe(SECONDS);
+    expectQuota(records);
+  }));
+
+it.each(['Fetch', 'Produce'] as const)('a %s on a new Kafka connection waits for the debt', (api) =>
+  atGateway(async ({ cluster, simulation, connect }) => {
+    const broker = cluster.broker(1);
+    await broker.produce({
+      topic: JOBS,
+      partition: 1,
+      acks: -1,
+      records: batch(),
+      timeoutMs: 5000,
+    });
+    await broker.ask(changeQuotas, QUOTA);
+    await pause(simulation, 1000);
+    const ask = (client: RawKafkaClient): Promise<unknown> =>
+      api === 'Produce'
+        ? client.ask('Produce', 7, {
+            acks: -1,
+            timeoutMs: 1000,
+            topicData: [{ name: JOBS, partitionData: [{ index: 0, records: [batch()] }] }],
+          })
+        : client.ask('Fetch', 11, {
+            maxWaitMs: 0,
+            minBytes: 0,
+            maxBytes: 1e6,
+            isolationLevel: 0,
+            topics: [
+              {
+                topic: JOBS,
+                partitions: [{ partition: 1, fetchOffset: 0, partitionMaxBytes: 1e6 }],
+              },
+            ],
+          });
+    let answers = 0;
+    for (const endMs = simulation.now + SECONDS * 1000; simulation.now < endMs; answers += 1) {
+      await using client = await connect();
+      await ask(client);
+      await pause(simulation, 1000);
+    }
+    expect(answers).toBeLessThanOrEqual(4);
+    expectQuota(api === 'Fetch' ? answers : (await readAll(broker, JOBS, 0)).length);
+  }),
+);
