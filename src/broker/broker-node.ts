@@ -434,6 +434,8 @@ export class BrokerNode {
       admit: this.admit,
       remember: (event) => this.history.rememberGroup(event),
       listOffsets: (request) => this.broker.listOffsets(request),
+      fetch: (request) => this.broker.fetch(request),
+      deleteRecords: (request) => this.broker.deleteRecords(request),
       offsetAt: async (tp, kind) => {
         const { offset } = await this.broker.listOffsets({ ...tp, at: { kind } });
         return offset;

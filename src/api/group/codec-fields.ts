@@ -7,6 +7,8 @@ import { ERRORS, type ErrorName } from '../../model/errors.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import type { flotilla } from '../../protocol/generated/group.js';
 import type { Maybe } from '../wire/protobuf-field-conversions.ts';
+import { isUuidText } from '../../base/kafka-uuid-base64url.ts';
+import { uuid, type Uuid } from '../../model/ids.ts';
 import type { ConnectionEnd, GroupState, MemberIdentity, PartitionOutcome } from './requests.ts';
 import { isWellFormed } from '../../base/well-formed-unicode.ts';
 import { plainBytes } from '../../base/bytes.ts';
@@ -111,6 +113,12 @@ export function reasonOf(wire: { reason?: Maybe<string> }): { reason?: string } 
 
 export function errorOf(wire: { error?: Maybe<string> }): { error?: ErrorName } {
   return typeof wire.error === 'string' ? { error: errorName(wire.error) } : {};
+}
+
+export function topicIdOf({ topicId }: { readonly topicId?: Maybe<string> }): { topicId?: Uuid } {
+  if (!topicId) return {};
+  if (!isUuidText(topicId)) throw new MalformedBytes('a topic id is not valid');
+  return { topicId: uuid(topicId) };
 }
 
 export function epochOf(wire: { leaderEpoch?: Maybe<number> }): { leaderEpoch?: number } {

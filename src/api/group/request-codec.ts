@@ -15,6 +15,7 @@ import {
   partitionToWire,
   reasonOf,
   text,
+  topicIdOf,
 } from './codec-fields.ts';
 import { consumerHeartbeatFromWire, consumerHeartbeatToWire } from './consumer-protocol-codec.ts';
 import type { GroupRequest, GroupRequestOf } from './requests.ts';
@@ -205,13 +206,14 @@ function commitToWire(
     transaction: request.transaction ?? null,
     predatesEpochs: request.predatesEpochs ?? null,
     offsets: request.offsets.map(
-      ({ topic, partition, offset, leaderEpoch, metadata, onlyForward }) => ({
+      ({ topic, partition, offset, leaderEpoch, metadata, onlyForward, topicId }) => ({
         topic,
         partition,
         offset,
         leaderEpoch: leaderEpoch ?? null,
         metadata,
         onlyForward: onlyForward ?? null,
+        topicId: topicId ?? null,
       }),
     ),
   };
@@ -229,6 +231,7 @@ function commitFromWire(
       ...epochOf(committed),
       metadata: text(committed.metadata),
       ...(committed.onlyForward ? { onlyForward: true as const } : {}),
+      ...topicIdOf(committed),
     })),
     ...(wire.predatesEpochs ? { predatesEpochs: true } : {}),
     ...(wire.transaction && {

@@ -161,6 +161,7 @@ export interface OffsetToCommit extends TopicPartition {
   readonly leaderEpoch?: number;
   readonly metadata: string;
   readonly onlyForward?: true;
+  readonly topicId?: Uuid;
 }
 
 export interface CommitOffsetsResponse {
@@ -186,6 +187,7 @@ export interface CommittedOffset extends TopicPartition {
   readonly leaderEpoch?: number;
   readonly metadata: string;
   readonly isUnstable?: true;
+  readonly topicId?: Uuid;
 }
 
 export interface FetchOffsetsResponse {

@@ -18,6 +18,7 @@ import {
   outcomeToWire,
   partitionFromWire,
   text,
+  topicIdOf,
 } from './codec-fields.ts';
 import {
   consumerHeartbeatResponseFromWire,
@@ -169,14 +170,17 @@ function fetchToWire({
   offsets,
 }: GroupResponseOf<'fetch-offsets'>): NonNullable<Wire['fetchOffsets']> {
   return {
-    offsets: offsets.map(({ topic, partition, offset, leaderEpoch, metadata, isUnstable }) => ({
-      topic,
-      partition,
-      offset: offset ?? null,
-      leaderEpoch: leaderEpoch ?? null,
-      metadata,
-      isUnstable: isUnstable ?? null,
-    })),
+    offsets: offsets.map(
+      ({ topic, partition, offset, leaderEpoch, metadata, isUnstable, topicId }) => ({
+        topic,
+        partition,
+        offset: offset ?? null,
+        leaderEpoch: leaderEpoch ?? null,
+        metadata,
+        isUnstable: isUnstable ?? null,
+        topicId: topicId ?? null,
+      }),
+    ),
   };
 }
 
@@ -189,6 +193,7 @@ function fetchFromWire(wire: NonNullable<Wire['fetchOffsets']>): GroupResponseOf
       ...epochOf(committed),
       metadata: text(committed.metadata),
       ...(committed.isUnstable ? { isUnstable: true } : {}),
+      ...topicIdOf(committed),
     })),
   };
 }

@@ -27,6 +27,7 @@ import { renderExplanation } from '../group/render-group-diagnostics.ts';
 import { queueJson, renderQueue, type FoundQueue } from '../group/show-share-group.ts';
 import {
   commitSeek,
+  countKeptRetries,
   noSuchGroup,
   planSeek,
   seekShares,
@@ -369,7 +370,7 @@ function registerSeek(group: Command): void {
     )
     .option(
       '-t, --topic <name>',
-      'move only this topic; may be repeated (default: all topics of the group)',
+      'move only this topic; may be repeated (default: all topics of the group except its retry topics)',
       collectName,
     )
     .option('-p, --partition <n>', 'move only this partition of the topic', parsePartition)
@@ -396,6 +397,10 @@ function registerSeek(group: Command): void {
     }
     const known = await readFromCluster(options, (broker) => describeGroup(broker, groupId));
     const isShare = known?.type === 'share' || options.share === true;
+    const retries =
+      isShare || known === undefined
+        ? 0
+        : await readFromCluster(options, (broker) => countKeptRetries(broker, groupId, steps));
     // Committing the same offsets again is harmless, so it can be retried like a read.
     if (options.execute === true) {
       await readFromCluster(options, (broker) =>
@@ -404,6 +409,11 @@ function registerSeek(group: Command): void {
     }
     await printRows(options.format, SEEK_COLUMNS, steps);
     if (isShare && known !== undefined) printNotice(SHARE_SEEK_NOTE);
+    if (retries > 0) {
+      printNotice(
+        `The group's retry topics stay as they are, with ${countOf(retries, 'record')} still to be retried. To move one, name it with -t.`,
+      );
+    }
     printNotice(
       options.execute === true
         ? `Moved ${countOf(steps.length, 'partition')}. Group ${groupId} resumes from the new offsets.`

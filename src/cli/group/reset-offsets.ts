@@ -6,6 +6,7 @@ import { shellOperand } from '../../base/shell-quoting.ts';
 import type { BrokerApi } from '../../api/broker-api.ts';
 import { countOf } from '../../base/format-units.ts';
 import { sharesOf } from '../../broker/diagnostics/groups/describe-share-group.ts';
+import { retryDelayOf } from '../../model/retry-topic.ts';
 import { byTopicAndPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import { CliError } from '../cli-error.ts';
 import type { StartAt } from '../consume/parse-offset-option.ts';
@@ -18,7 +19,7 @@ export interface SeekRequest {
   readonly to: StartAt;
   /**
    * The topics whose offsets are moved. Default: all topics for which the group has committed
-   * offsets.
+   * offsets, except its retry topics. Moving those would drop waiting retries or repeat old ones.
    */
   readonly topics?: readonly string[];
   /** Move only this partition. Requires `topics` to name exactly one topic. */
@@ -59,12 +60,35 @@ export async function planSeek(broker: BrokerApi, request: SeekRequest): Promise
   const committed = new Map(offsets.map((one) => [`${one.topic}/${one.partition}`, one.offset]));
   const partitions =
     request.topics === undefined
-      ? offsets.filter(({ offset }) => offset !== undefined || group?.type === 'share')
+      ? offsets.filter(
+          ({ topic, offset }) =>
+            group?.type === 'share' ||
+            (offset !== undefined && retryDelayOf(groupId, topic) === undefined),
+        )
       : await partitionsOf(broker, request.topics, request.partition);
   return await eachOf(partitions.toSorted(byTopicAndPartition), async ({ topic, partition }) => {
     const { start } = await resolveRange(broker, { topic, partition }, to, WHOLE_LOG);
     return { topic, partition, from: committed.get(`${topic}/${partition}`), to: start };
   });
+}
+
+/** Counts the unfinished retries in the retry topics that the seek does not move. */
+export async function countKeptRetries(
+  broker: BrokerApi,
+  groupId: string,
+  steps: readonly SeekStep[],
+): Promise<number> {
+  const isKept = (topic: string): boolean =>
+    retryDelayOf(groupId, topic) !== undefined && !steps.some((step) => step.topic === topic);
+  const { offsets } = await broker.group({ kind: 'fetch-offsets', groupId });
+  const counts = await eachOf(
+    offsets.filter(({ topic }) => isKept(topic)),
+    async ({ topic, partition, offset = 0 }) => {
+      const end = await broker.listOffsets({ topic, partition, at: { kind: 'latest' } });
+      return Math.max((end.offset ?? 0) - offset, 0);
+    },
+  );
+  return counts.reduce((sum, count) => sum + count, 0);
 }
 
 async function startOffsetsOf(broker: BrokerApi, groupId: string) {

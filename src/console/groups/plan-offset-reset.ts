@@ -4,8 +4,9 @@
  */
 import { shellOperand, shellWord } from '../../base/shell-quoting.ts';
 import { showCount } from '../../base/format-units.ts';
+import { retryDelayOf } from '../../model/retry-topic.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
-import { nameOf, type PartitionRow } from './response-types.ts';
+import { nameOf, type GroupView, type PartitionRow } from './response-types.ts';
 
 export type MoveTo =
   | { readonly kind: 'start' | 'end' }
@@ -28,17 +29,17 @@ export interface Move {
 }
 
 /**
- * Filters the group's partitions by the user's selection, where an empty string means all. The
- * partitions can change while the form is open. A selection that no longer exists then matches
- * nothing, instead of falling back to all.
+ * Filters the group's partitions by the user's selection, where an empty string means all, except
+ * the group's retry topics. The partitions can change while the form is open. A selection that no
+ * longer exists then matches nothing, instead of falling back to all.
  */
 export function chosenFrom(
-  partitions: readonly PartitionRow[],
+  { groupId, partitions }: Pick<GroupView, 'groupId' | 'partitions'>,
   { topic, partition }: { readonly topic: string; readonly partition: string },
 ): readonly PartitionRow[] {
   return partitions.filter(
     (one) =>
-      (topic === '' || one.topic === topic) &&
+      (topic === '' ? retryDelayOf(groupId, one.topic) === undefined : one.topic === topic) &&
       (partition === '' || String(one.partition) === partition),
   );
 }

@@ -3,6 +3,7 @@ import { useSignal, type Signal } from '@preact/signals';
 import { useEffect } from 'preact/hooks';
 import { shellWord } from '../../base/shell-quoting.ts';
 import { countOf } from '../../base/format-units.ts';
+import { retryDelayOf } from '../../model/retry-topic.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import { Button } from '../components/button.tsx';
 import { Command } from '../components/copyable-cli-command.tsx';
@@ -73,7 +74,7 @@ function MoveForm({ group }: { readonly group: GroupView }) {
   const numbers =
     topics.length > 1 && topic.value === '' ? [] : ofTopic.map((one) => one.partition);
   const place = { topic: topic.value, partition: partition.value };
-  const chosen = chosenFrom(group.partitions, place);
+  const chosen = chosenFrom(group, place);
   const timestampMs = new Date(time.value).getTime();
   const found = useOffsetsAt(chosen, kind.value === 'time' ? timestampMs : undefined);
   const to = targetOf(kind.value, { count: number.value, timestampMs, found: found.value });
@@ -140,7 +141,11 @@ function MoveForm({ group }: { readonly group: GroupView }) {
                 partition.value = '';
               }}
             >
-              <option value="">all {count(topics.length)} topics</option>
+              <option value="">
+                {topics.some((name) => retryDelayOf(group.groupId, name) !== undefined)
+                  ? 'all except retry topics'
+                  : `all ${count(topics.length)} topics`}
+              </option>
               {topics.map((name) => (
                 <option key={name} value={name}>
                   {name}

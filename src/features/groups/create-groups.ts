@@ -7,7 +7,8 @@ import type { GroupSettings } from './state/coordinator-settings.ts';
 import type { ShareGroupContext } from './state/share/share-step.ts';
 import { groupConfigOf } from '../../metadata/group-configs.ts';
 import { GROUPS_TOPIC, isOwnTopic } from '../../model/topic-partition.ts';
-import { EmptyTails, type EmptyTailsModules } from './empty-tails.ts';
+import { EmptyTails } from './empty-tails.ts';
+import { RetryTopics, type RetryTopicsModules } from './retry-topics.ts';
 import { GroupLagView } from './group-lag-view.ts';
 import { LogStarts } from './log-starts.ts';
 import { observeGroups, registerGroupGauges } from './metrics.ts';
@@ -20,7 +21,7 @@ import type { LimitMonitor } from '../../cluster/limit-monitor.ts';
 import type { Admit } from '../../cluster/replicas/transaction-verifier.ts';
 import type { ClusterContext } from '../../cluster/context.ts';
 
-interface GroupModules extends ClusterContext {
+interface GroupModules extends ClusterContext, Omit<RetryTopicsModules, 'clock'> {
   /** Records an event in the group's history. */
   readonly remember: (event: GroupEvent) => void;
   /**
@@ -28,7 +29,6 @@ interface GroupModules extends ClusterContext {
    * another broker.
    */
   readonly offsetAt: LogEndsModules['offsetAt'];
-  readonly listOffsets: EmptyTailsModules['listOffsets'];
   readonly admit: Admit;
 }
 
@@ -50,6 +50,7 @@ export function createGroups(modules: GroupModules): GroupRouter {
   };
   const logs = new LogEnds(modules);
   const tails = new EmptyTails(modules);
+  const retries = new RetryTopics(modules);
   const partitionCountOf = (name: string) => metadata.image.topic(name)?.partitions.length ?? 0;
   const router = new GroupRouter(
     {
@@ -71,7 +72,8 @@ export function createGroups(modules: GroupModules): GroupRouter {
         },
         logStart: (tp) => modules.offsetAt(tp, 'earliest'),
       }),
-      lagHistory: new LagHistory(logs, tails, partitionCountOf),
+      lagHistory: new LagHistory({ logs, tails, retries, partitionCountOf }),
+      retries,
       topic: new StateTopic(
         {
           name: GROUPS_TOPIC,
@@ -95,7 +97,7 @@ export function createGroups(modules: GroupModules): GroupRouter {
   registerGroupGauges(
     meter,
     router,
-    new GroupLagView(router, { logs, tails, clock, partitionCountOf }),
+    new GroupLagView(router, { logs, tails, retries, clock, partitionCountOf }),
   );
   watchLimits(modules.limits, router, coordinatorOptions.settings);
   return router;

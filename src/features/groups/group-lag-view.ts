@@ -1,10 +1,12 @@
 /** The lag of the groups that this broker coordinates, for its metrics. */
+import { retryDelayOf } from '../../model/retry-topic.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { LogEnds } from '../../cluster/replicas/log-ends.ts';
 import type { EmptyTails } from './empty-tails.ts';
 import { RecordAgeEstimator } from './record-age-estimator.ts';
 import type { GroupRouter } from './group-router.ts';
+import type { RetryTopics } from './retry-topics.ts';
 import { lagAt, sharePositionsOf, type Delivered } from './share-group-lag.ts';
 import {
   countUncommitted,
@@ -38,6 +40,7 @@ const EXAMINED_MAX = 50_000;
 interface GroupLagModules {
   readonly logs: LogEnds;
   readonly tails: Pick<EmptyTails, 'lag'>;
+  readonly retries: Pick<RetryTopics, 'dueEnd'>;
   readonly clock: Clock;
   readonly partitionCountOf: PartitionCountOf;
 }
@@ -47,11 +50,14 @@ export class GroupLagView {
   private readonly groups: GroupRouter;
   private readonly logs: LogEnds;
   private readonly tails: Pick<EmptyTails, 'lag'>;
+  private readonly retries: Pick<RetryTopics, 'dueEnd'>;
   private readonly clock: Clock;
   private readonly times = new RecordAgeEstimator(SHOWN_MAX);
   private lags: GroupLags | undefined;
 
-  constructor(groups: GroupRouter, { logs, tails, clock, partitionCountOf }: GroupLagModules) {
+  constructor(groups: GroupRouter, modules: GroupLagModules) {
+    const { logs, tails, retries, clock, partitionCountOf } = modules;
+    this.retries = retries;
     this.partitionCountOf = partitionCountOf;
     this.groups = groups;
     this.logs = logs;
@@ -71,7 +77,7 @@ export class GroupLagView {
   private measure(): GroupLags {
     const nowMs = this.clock.monotonic();
     const found: (Position & Record<'offset' | 'records' | 'end', number>)[] = [];
-    const log = { tails: this.tails, endOf: this.logs.get.bind(this.logs) };
+    const log = { tails: this.tails, retries: this.retries, endOf: this.logs.get.bind(this.logs) };
     let omitted = 0;
     const examine = (position: Position): void => {
       if (found.length >= EXAMINED_MAX) {
@@ -86,7 +92,7 @@ export class GroupLagView {
       found.push({
         ...position,
         offset,
-        records: lagAt(position, { from: offset, end }, log),
+        records: lagAt(position, { from: offset, end }, { ...log, groupId: position.groupId }),
         end,
       });
     };
@@ -117,7 +123,9 @@ export class GroupLagView {
     const shown = found.map(({ groupId, topic, partition, offset, records, end }) => {
       const name = showTopicPartition({ topic, partition });
       this.times.record(name, Math.max(offset, end), nowMs);
-      const seconds = records === 0 ? 0 : this.times.ageMs(name, offset, nowMs) / 1000;
+      // A retry is late only by the time since it became due.
+      const ageMs = this.times.ageMs(name, offset, nowMs) - (retryDelayOf(groupId, topic) ?? 0);
+      const seconds = records === 0 ? 0 : Math.max(ageMs, 0) / 1000;
       return { groupId, topic, partition, records, seconds };
     });
     return { shown, omitted };

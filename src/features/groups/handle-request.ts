@@ -7,10 +7,12 @@ import { BrokerError } from '../../model/errors.ts';
 import type { AdmittedCommit } from './state/commit-offsets.ts';
 import { fetchOffsets } from './state/fetch-offsets.ts';
 import type {
+  CommittedOffset,
   GroupRequest,
   GroupRequestOf,
   GroupResponse,
   GroupResponseOf,
+  OffsetToCommit,
   PartitionOutcome,
 } from '../../api/group/requests.ts';
 import { assignedPartitions } from './state/decode-member-metadata.ts';
@@ -22,6 +24,7 @@ import type { GroupCallOptions } from '../../api/broker-api.ts';
 import type { Admit } from '../../cluster/replicas/transaction-verifier.ts';
 import { deadGroup } from './multi-group-requests.ts';
 import type { LagHistory } from './lag-history.ts';
+import type { RetryTopics } from './retry-topics.ts';
 import type { LogStarts } from './log-starts.ts';
 import type { ActiveGroupCoordinator } from './active-group-coordinator.ts';
 import type { GroupShard } from './group-shard.ts';
@@ -36,6 +39,7 @@ export interface HandlerModules {
     LagHistory,
     'committed' | 'list' | 'listForTopic' | 'describe' | 'prune'
   >;
+  readonly retries: Pick<RetryTopics, 'refresh' | 'deleteFinished'>;
   readonly admit: Admit;
 }
 
@@ -58,13 +62,15 @@ export async function handleRequest(
       await shard.leadership.confirmActive();
       await waitForStableOffsets(shard, request);
       const response = fetchOffsets(shard.image, request);
+      if (request.partitions === undefined) return response;
+      const offsets = response.offsets.map((one) => withTopicId(one, modules.metadata.image));
       // A consumer lists the partitions that it wants. For such a request, replace a committed
       // offset of 0 with the log start offset. Otherwise, the consumer would get an out-of-range
       // error if retention has deleted the first records.
       //
       // Only admin tools omit the list, and they get the offsets exactly as committed.
-      if (request.partitions === undefined || request.keepsZero) return response;
-      return { ...response, offsets: await modules.logStarts.clampToLogStart(response.offsets) };
+      if (request.keepsZero) return { ...response, offsets };
+      return { ...response, offsets: await modules.logStarts.clampToLogStart(offsets) };
     }
     case 'heartbeat':
       // Accept heartbeats while the coordinator is loading its state, as Kafka does. Every member
@@ -103,8 +109,11 @@ export async function handleRequest(
     case 'describe':
       return describe(await shard.leadership.confirmActive(), request);
     case 'delete':
-      return deleteGroups(await shard.leadership.confirmActive(), request);
+      return deleteGroups(shard, request, modules);
     case 'commit-offsets': {
+      // The client may know of a topic that this broker does not know yet.
+      if (request.offsets.some((one) => isOfOtherTopic(one, image)))
+        await metadataCaughtUp(modules);
       const activeCoordinator = shard.leadership.requireActive();
       const commit =
         request.transaction &&
@@ -163,13 +172,14 @@ async function verifyTransaction(
 async function list(
   shard: GroupShard,
   request: GroupRequestOf<'list'>,
-  { lagHistory }: HandlerModules,
+  { lagHistory, retries }: HandlerModules,
 ): Promise<GroupResponse> {
   const activeCoordinator = await shard.leadership.confirmActive();
   const response = (await activeCoordinator.handle(request)) as GroupResponseOf<'list'>;
   const { topic } = request;
   if (request.withLag !== true && topic === undefined) return response;
   const ids = response.groups.map(({ groupId }) => groupId);
+  await retries.refresh(shard.image, ids);
   const lags =
     topic === undefined
       ? lagHistory.list(ids, shard, activeCoordinator)
@@ -193,8 +203,9 @@ async function list(
 async function inspect(
   shard: GroupShard,
   { groupId }: GroupRequestOf<'inspect'>,
-  { lagHistory }: HandlerModules,
+  { lagHistory, retries }: HandlerModules,
 ): Promise<GroupResponse> {
+  await retries.refresh(shard.image, [groupId]);
   const activeCoordinator = await shard.leadership.confirmActive();
   const atMs = Math.floor(activeCoordinator.nowMs());
   // Convert commit times to the coordinator's clock, so that they are comparable with `atMs` and
@@ -230,10 +241,20 @@ async function metadataCaughtUp(modules: HandlerModules): Promise<void> {
   }
 }
 
+function withTopicId(committed: CommittedOffset, image: MetadataImage): CommittedOffset {
+  const topicId =
+    committed.offset === undefined ? undefined : image.topic(committed.topic)?.topicId;
+  return topicId === undefined ? committed : { ...committed, topicId };
+}
+
+function isOfOtherTopic({ topic, topicId }: OffsetToCommit, image: MetadataImage): boolean {
+  return topicId !== undefined && topicId !== image.topic(topic)?.topicId;
+}
+
 /**
  * Commits offsets only for the partitions that are in this broker's metadata. As in Kafka, every
  * other partition gets UNKNOWN_TOPIC_OR_PARTITION, and the client can retry once the metadata has
- * caught up.
+ * caught up. An offset that names the id of a deleted topic is dropped, because no retry can help.
  *
  * Offsets for unknown topics must never be accepted, because the cleanup of deleted topics depends
  * on that (group-shard.ts).
@@ -243,12 +264,15 @@ async function commitKnownPartitions(
   request: GroupRequestOf<'commit-offsets'> | AdmittedCommit,
   image: MetadataImage,
 ): Promise<GroupResponse> {
-  const known = new Set(request.offsets.filter((tp) => image.replicas(tp) !== undefined));
+  const known = new Set(
+    request.offsets.filter((one) => image.replicas(one) && !isOfOtherTopic(one, image)),
+  );
   if (known.size === request.offsets.length) return activeCoordinator.handle(request);
   const response = await activeCoordinator.handle({ ...request, offsets: [...known] });
   const outcomes = (response as GroupResponseOf<'commit-offsets'>).partitions.values();
   const partitions = request.offsets.map((committed): PartitionOutcome => {
     const { topic, partition } = committed;
+    if (isOfOtherTopic(committed, image)) return { topic, partition };
     if (!known.has(committed)) return { topic, partition, error: 'UNKNOWN_TOPIC_OR_PARTITION' };
     return outcomes.next().value ?? { topic, partition, error: 'UNKNOWN_SERVER_ERROR' };
   });
@@ -279,30 +303,28 @@ async function describe(
  * while thousands of groups are deleted.
  */
 async function deleteGroups(
-  activeCoordinator: ActiveGroupCoordinator,
+  shard: GroupShard,
   { groupIds }: GroupRequestOf<'delete'>,
+  { retries }: HandlerModules,
 ): Promise<GroupResponse> {
+  const activeCoordinator = await shard.leadership.confirmActive();
+  const members = activeCoordinator.memberCounts();
+  const deleteGroup = async (groupId: string): Promise<GroupResponseOf<'delete'>['groups']> => {
+    try {
+      if (!members.get(groupId)) await retries.deleteFinished(shard.image, groupId);
+      const response = await activeCoordinator.handle({ kind: 'delete', groupIds: [groupId] });
+      return (response as GroupResponseOf<'delete'>).groups;
+    } catch (error) {
+      return [{ groupId, error: brokerErrorOf(error).errorName }];
+    }
+  };
   const groups: GroupResponseOf<'delete'>['groups'][number][] = [];
   for (let first = 0; first < groupIds.length; first += DELETE_CHUNK_SIZE) {
     const chunk = groupIds.slice(first, first + DELETE_CHUNK_SIZE);
-    const deleted = await Promise.all(
-      chunk.map((groupId) => deleteGroup(activeCoordinator, groupId)),
-    );
+    const deleted = await Promise.all(chunk.map(deleteGroup));
     groups.push(...deleted.flat());
   }
   return { kind: 'delete', groups };
-}
-
-async function deleteGroup(
-  activeCoordinator: ActiveGroupCoordinator,
-  groupId: string,
-): Promise<GroupResponseOf<'delete'>['groups']> {
-  try {
-    const response = await activeCoordinator.handle({ kind: 'delete', groupIds: [groupId] });
-    return (response as GroupResponseOf<'delete'>).groups;
-  } catch (error) {
-    return [{ groupId, error: brokerErrorOf(error).errorName }];
-  }
 }
 
 function brokerErrorOf(error: unknown): BrokerError {

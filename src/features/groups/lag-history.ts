@@ -9,6 +9,7 @@ import type { LogEnds } from '../../cluster/replicas/log-ends.ts';
 import type { GroupShard } from './group-shard.ts';
 import type { EmptyTails } from './empty-tails.ts';
 import type { ActiveGroupCoordinator } from './active-group-coordinator.ts';
+import type { RetryTopics } from './retry-topics.ts';
 import { lagAt, sharePositionsOf, type Delivered } from './share-group-lag.ts';
 import { uncommittedPartitions, type PartitionCountOf } from './uncommitted-partitions.ts';
 
@@ -75,23 +76,22 @@ const PARTITIONS_MAX = 50_000;
  */
 const MEASURED_PER_REQUEST_MAX = 5000;
 
+interface LagHistoryModules {
+  readonly logs: Pick<LogEnds, 'get' | 'known'>;
+  readonly tails: Pick<EmptyTails, 'lag'>;
+  readonly retries: Pick<RetryTopics, 'dueEnd'>;
+  readonly partitionCountOf: PartitionCountOf;
+}
+
 export class LagHistory {
-  private readonly logs: Pick<LogEnds, 'get' | 'known'>;
-  private readonly tails: Pick<EmptyTails, 'lag'>;
+  private readonly modules: LagHistoryModules;
   /** The lag history of each group, by group id. The most recently measured group is last. */
   private readonly histories = new Map<string, GroupHistory>();
   private readonly details = new Map<string, ByPartition>();
-  private readonly partitionCountOf: PartitionCountOf;
   private partitions = 0;
 
-  constructor(
-    logs: Pick<LogEnds, 'get' | 'known'>,
-    tails: Pick<EmptyTails, 'lag'>,
-    partitionCountOf: PartitionCountOf,
-  ) {
-    this.partitionCountOf = partitionCountOf;
-    this.logs = logs;
-    this.tails = tails;
+  constructor(modules: LagHistoryModules) {
+    this.modules = modules;
   }
 
   /**
@@ -107,7 +107,7 @@ export class LagHistory {
     this.measure(groupId, {
       shard,
       activeCoordinator,
-      endOf: (tp, end) => this.logs.known(tp, end),
+      endOf: (tp, end) => this.modules.logs.known(tp, end),
     });
   }
 
@@ -194,7 +194,8 @@ export class LagHistory {
     for (const position of sharePositionsOf(image.shares, groupId)) {
       if (isWanted(position.topic)) yield position;
     }
-    const partitionCountOf = (name: string) => (isWanted(name) ? this.partitionCountOf(name) : 0);
+    const partitionCountOf = (name: string) =>
+      isWanted(name) ? this.modules.partitionCountOf(name) : 0;
     for (const tp of uncommittedPartitions(groupId, {
       image,
       activeCoordinator,
@@ -226,7 +227,7 @@ export class LagHistory {
     return this.measure(groupId, {
       shard,
       activeCoordinator,
-      endOf: (tp, end) => this.logs.get(tp, end),
+      endOf: (tp, end) => this.modules.logs.get(tp, end),
     });
   }
 
@@ -236,7 +237,7 @@ export class LagHistory {
     const isNew = before === undefined || atMs - before.appendedAtMs >= INTERVAL_MS;
     const detailsBefore = this.details.get(groupId);
     const details = new Map<string, readonly LagSample[]>();
-    const log = { tails: this.tails, endOf };
+    const log = { ...this.modules, groupId, endOf };
     let sum: number | undefined = 0;
     for (const position of this.positionsOf(groupId, shard, activeCoordinator)) {
       const name = showTopicPartition(position);

@@ -8,6 +8,7 @@ import { partitionKey, type TopicPartition } from '../../model/topic-partition.t
 import { decodeDelivery, progressOf } from './state/share/persisted-delivery-state.ts';
 import type { LogEnds } from '../../cluster/replicas/log-ends.ts';
 import type { EmptyTails } from './empty-tails.ts';
+import type { RetryTopics } from './retry-topics.ts';
 
 interface Progress {
   /** The offset of the first record that the group has not finished processing. */
@@ -52,6 +53,8 @@ function progressIn(state: Uint8Array): Progress {
 export type Delivered = Partial<Pick<Progress, 'delivered'>>;
 
 interface Log {
+  readonly groupId: string;
+  readonly retries: Pick<RetryTopics, 'dueEnd'>;
   readonly tails: Pick<EmptyTails, 'lag'>;
   readonly endOf: LogEnds['get'];
 }
@@ -63,9 +66,11 @@ interface Log {
 export function lagAt(
   position: TopicPartition & Delivered,
   { from, end }: { readonly from: number; readonly end: number },
-  { tails, endOf }: Log,
+  { groupId, retries, tails, endOf }: Log,
 ): number {
-  if (position.delivered === undefined) return tails.lag(position, from, end);
+  if (position.delivered === undefined) {
+    return tails.lag(position, from, retries.dueEnd(groupId, position, { from, end }));
+  }
   const { nextOffset, unfinished } = position.delivered;
   return (
     unfinished + tails.lag(position, Math.max(nextOffset, endOf(position, 'earliest') ?? 0), end)

@@ -5,6 +5,7 @@
  */
 import { shellOperand } from '../../../base/shell-quoting.ts';
 import { countOf, showDuration } from '../../../base/format-units.ts';
+import { retryDelayOf } from '../../../model/retry-topic.ts';
 import { showTopicPartition } from '../../../model/topic-partition.ts';
 import { explainLosses, lossesOf, type Loss } from './explain-removed-members.ts';
 import { explainMembers } from './explain-members.ts';
@@ -58,7 +59,9 @@ function explainConsumers(facts: GroupFacts): Finding[] {
     ...lost,
     ...frequentRebalances(facts),
     ...idleMembers(view),
+    ...unassigned(view),
     ...unreadRetries(view),
+    ...waitingRetries(facts),
     ...growingLag(facts),
   ];
   if (!hasMembers && !lost.some(({ level }) => level === 'problem')) findings.push(noMembers(view));
@@ -185,9 +188,43 @@ function idleMembers({ group, partitions }: GroupView): Finding[] {
   ];
 }
 
+/** Reports the partitions of subscribed topics that were added after the last assignment. */
+function unassigned({ group, signs, partitions }: GroupView): Finding[] {
+  if (group.state !== 'Stable' || !partitions.some(({ memberId }) => memberId)) return [];
+  const subscribed = new Set(signs?.members.flatMap(({ topics }) => topics));
+  const unread = partitions.filter(({ topic, memberId }) => !memberId && subscribed.has(topic));
+  if (unread.length === 0) return [];
+  const names = unread.map(showTopicPartition);
+  return [
+    {
+      kind: 'unassigned-partitions',
+      level: lagOf({ partitions: unread }) > 0 ? 'problem' : 'notice',
+      partitions: names,
+      text: `No member reads ${showPartitions(names)}, although the group subscribes to ${names.length === 1 ? 'its topic' : 'their topics'}.`,
+      next: "If the partitions are new, restart a consumer, or wait until the group's leader refreshes its metadata. Kafka's clients do that every five minutes.",
+    },
+  ];
+}
+
+function waitingRetries({ view, nowMs }: GroupFacts): Finding[] {
+  const waiting = view.partitions.filter(({ retries }) => retries !== undefined);
+  if (waiting.length === 0) return [];
+  const count = waiting.reduce((sum, { retries }) => sum + retries!.count, 0);
+  const due = clockTime(Math.min(...waiting.map(({ retries }) => retries!.dueMs)), nowMs);
+  const what = count === 1 ? `waits for a retry until` : `wait for a retry, the first until`;
+  return [
+    {
+      kind: 'waiting-retries',
+      level: 'notice',
+      partitions: waiting.map(showTopicPartition),
+      text: `${countOf(count, 'record')} ${what} ${due}.`,
+    },
+  ];
+}
+
 /** True for a retry topic of the group, if the group has members and none subscribes to it. */
 function isUnreadRetry({ group, signs }: GroupView, { topic }: PartitionView): boolean {
-  if (!topic.startsWith(`${group.groupId}.retry.`) || !signs?.members.length) return false;
+  if (retryDelayOf(group.groupId, topic) === undefined || !signs?.members.length) return false;
   return !signs.members.some(({ topics }) => topics.includes(topic));
 }
 

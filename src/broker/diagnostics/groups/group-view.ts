@@ -14,6 +14,8 @@ import type {
 } from '../../../api/group/requests.ts';
 import type { QueueRules } from '../../../api/views/group-description-types.ts';
 import { assignedPartitions } from '../../../features/groups/state/decode-member-metadata.ts';
+import { firstWaitingRetry } from '../../../features/groups/retry-topics.ts';
+import { retryDelayOf } from '../../../model/retry-topic.ts';
 import { BrokerError, type ErrorName } from '../../../model/errors.ts';
 import {
   byTopicAndPartition,
@@ -55,6 +57,8 @@ export interface PartitionView extends CommittedOffset {
    * it.
    */
   readonly heldAt?: number;
+  /** In a retry topic, the records that are not due yet, and when the first one is. Not in `lag`. */
+  readonly retries?: WaitingRetries;
   readonly trend: LagTrend | undefined;
   readonly samples: readonly LagSample[];
   readonly memberId: string | undefined;
@@ -65,6 +69,11 @@ export interface PartitionView extends CommittedOffset {
    * which delivered records are still unfinished.
    */
   readonly delivery?: DeliveryView;
+}
+
+interface WaitingRetries {
+  readonly count: number;
+  readonly dueMs: number;
 }
 
 export type GroupViewApi = Pick<BrokerApi, 'group' | 'listOffsets' | 'ask'> & Partial<ShareApi>;
@@ -118,7 +127,17 @@ export async function viewGroup(
   const measured = await eachOf(positions, async (position, index) => {
     const ends = index < ENDS_MAX ? await endsOf(broker, position) : UNKNOWN_ENDS;
     const trail = trails.get(showTopicPartition(position));
-    return measure(group, { position, ends, nowMs, trail, lag: lagOf(position, ends) });
+    const unread = lagOf(position, ends);
+    const delayMs = unread ? retryDelayOf(groupId, position.topic) : undefined;
+    if (!delayMs || nowMs === undefined) {
+      return measure(group, { position, ends, nowMs, trail, lag: unread });
+    }
+    const first = await unlessRejected(
+      offsetAt(broker, position, firstWaitingRetry(nowMs, delayMs)),
+    );
+    const count = Math.min(Math.max(ends.end! - (first?.offset ?? Infinity), 0), unread!);
+    const one = measure(group, { position, ends, nowMs, trail, lag: unread! - count });
+    return count === 0 ? one : { ...one, retries: { count, dueMs: first!.timestampMs! + delayMs } };
   });
   return { group, signs, partitions: await withAges(broker, measured) };
 }

@@ -44,11 +44,20 @@ describe('the preview of an offset reset', () => {
   it('includes no partitions if the selected partition or topic no longer exists', () => {
     const partitions = [0, 1].map((partition) => ({ ...row(8, [5, 20]), partition }));
     const chosen = (partition: string, topic = 'orders') =>
-      chosenFrom(partitions, { topic, partition }).map((one) => one.partition);
+      chosenFrom({ groupId: 'g', partitions }, { topic, partition }).map((one) => one.partition);
     expect(chosen('')).toEqual([0, 1]);
     expect(chosen('1')).toEqual([1]);
     expect(chosen('2')).toEqual([]);
     expect(chosen('', 'gone')).toEqual([]);
+  });
+
+  it("includes the group's retry topics only if one is selected", () => {
+    const names = ['orders', 'g.retry.1h', 'other.retry.1h'];
+    const partitions = names.map((topic) => ({ ...row(8, [5, 20]), topic }));
+    const chosen = (topic: string) =>
+      chosenFrom({ groupId: 'g', partitions }, { topic, partition: '' }).map((one) => one.topic);
+    expect(chosen('')).toEqual(['orders', 'other.retry.1h']);
+    expect(chosen('g.retry.1h')).toEqual(['g.retry.1h']);
   });
 
   it('skips a partition if the offset to reset it to cannot be determined', () => {

@@ -25,14 +25,15 @@ class World {
    */
   isEndKnown = true;
   readonly image = new GroupImage();
-  readonly history = new LagHistory(
-    {
+  readonly history = new LagHistory({
+    logs: {
       get: (tp, end) => this.lookUp(tp, end),
       known: (tp, end) => (this.isEndKnown ? this.lookUp(tp, end) : undefined),
     },
-    { lag: (_tp, from, end) => Math.max(0, end - from) },
-    () => 0,
-  );
+    tails: { lag: (_tp, from, end) => Math.max(0, end - from) },
+    retries: { dueEnd: (_groupId, _tp, { end }) => end },
+    partitionCountOf: () => 0,
+  });
   readonly activeCoordinator = {
     nowMs: () => this.nowMs,
     assignedTo: (groupId: string) =>

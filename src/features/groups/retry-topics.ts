@@ -1,0 +1,126 @@
+/**
+ * A group's retry topics (model/retry-topic.ts) are part of its state, and differ from other topics
+ * in two ways. A retry is lag only once it is due. And deleting the group deletes the retries that
+ * it has finished, because without its offsets, the next consumer would repeat them.
+ */
+import type { BrokerApi } from '../../api/broker-api.ts';
+import { MalformedBytes } from '../../base/byte-reader.ts';
+import type { DeleteRecordsRequest } from '../../cluster/local-broker.ts';
+import { BrokerError } from '../../model/errors.ts';
+import { RETRY_SOURCE_HEADER, retryDelayOf } from '../../model/retry-topic.ts';
+import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
+import type { Clock } from '../../platform/clock.ts';
+import { withTimeout } from '../../platform/timers.ts';
+import { iterateRecords } from '../../record/iterate-records.ts';
+import type { GroupImage } from './state/group-image.ts';
+
+export interface RetryTopicsModules extends Pick<BrokerApi, 'listOffsets' | 'fetch'> {
+  readonly clock: Clock;
+  readonly deleteRecords: (request: DeleteRecordsRequest) => Promise<unknown>;
+}
+
+interface Due {
+  /** The records before this offset are due. */
+  end: number;
+  askedAtMs: number;
+}
+
+const REFRESH_MS = 1000;
+const WAIT_MS_MAX = 1000;
+const PARTITIONS_MAX = 10_000;
+const IN_FLIGHT_MAX = 256;
+
+export class RetryTopics {
+  private readonly modules: RetryTopicsModules;
+  private readonly due = new Map<string, Due>();
+  private readonly inFlight = new Set<Promise<void>>();
+
+  constructor(modules: RetryTopicsModules) {
+    this.modules = modules;
+  }
+
+  /**
+   * Returns the offset up to which the records from `from` to `end` count as the group's lag. It
+   * never waits, so the result for a retry topic is from the previous call or from `refresh`.
+   */
+  dueEnd(
+    groupId: string,
+    tp: TopicPartition,
+    { from, end }: { from: number; end: number },
+  ): number {
+    const delayMs = from < end ? retryDelayOf(groupId, tp.topic) : undefined;
+    return delayMs ? Math.max(from, Math.min(this.lookUp(tp, delayMs).end, end)) : end;
+  }
+
+  /** Waits briefly until `dueEnd` is current for these groups. */
+  async refresh(image: GroupImage, groupIds: readonly string[]): Promise<void> {
+    for (const groupId of groupIds) {
+      for (const { delayMs, ...tp } of retryOffsetsOf(image, groupId)) {
+        if (delayMs > 0) this.lookUp(tp, delayMs);
+      }
+    }
+    if (this.inFlight.size === 0) return;
+    await withTimeout(this.modules.clock, WAIT_MS_MAX, Promise.all(this.inFlight), () => undefined);
+  }
+
+  /** Rejects with a retriable BrokerError if a partition is unavailable. */
+  async deleteFinished(image: GroupImage, groupId: string): Promise<void> {
+    for (const { topic, partition, offset } of [...retryOffsetsOf(image, groupId)]) {
+      try {
+        if (offset === 0 || !(await this.isRetry({ topic, partition }, offset - 1))) continue;
+        await this.modules.deleteRecords({ topic, partition, beforeOffset: offset });
+      } catch (error) {
+        // The records may be gone already, or the topic may not allow their deletion.
+        if (error instanceof MalformedBytes) continue;
+        if (!(error instanceof BrokerError)) throw error;
+        if (error.retriable) throw new BrokerError('COORDINATOR_NOT_AVAILABLE', error.message);
+      }
+    }
+  }
+
+  /** Another framework may use the same names for topics that other groups still need. */
+  private async isRetry(tp: TopicPartition, offset: number): Promise<boolean> {
+    const request = { ...tp, offset, bytesMin: 0, bytesMax: 1, waitMsMax: 0 };
+    const [batch] = (await this.modules.fetch(request)).batches;
+    const [record] = batch === undefined ? [] : iterateRecords(batch);
+    return record?.headers.some(({ key }) => key === RETRY_SOURCE_HEADER) === true;
+  }
+
+  private lookUp({ topic, partition }: TopicPartition, delayMs: number): Due {
+    const { clock, listOffsets } = this.modules;
+    const name = showTopicPartition({ topic, partition });
+    const due = this.due.get(name) ?? { end: 0, askedAtMs: -Infinity };
+    const nowMs = clock.monotonic();
+    if (nowMs - due.askedAtMs < REFRESH_MS || this.inFlight.size >= IN_FLIGHT_MAX) return due;
+    due.askedAtMs = nowMs;
+    this.due.delete(name);
+    this.due.set(name, due);
+    if (this.due.size > PARTITIONS_MAX) this.due.delete(this.due.keys().next().value!);
+    const ask = async (): Promise<void> => {
+      // The end comes first, so that a retry which is written in between does not count as due.
+      const latest = await listOffsets({ topic, partition, at: { kind: 'latest' } });
+      const at = firstWaitingRetry(clock.now(), delayMs);
+      due.end = (await listOffsets({ topic, partition, at })).offset ?? latest.offset ?? 0;
+    };
+    const asked: Promise<void> = ask()
+      .catch(() => undefined)
+      .finally(() => this.inFlight.delete(asked));
+    this.inFlight.add(asked);
+    return due;
+  }
+}
+
+/** The lookup for the first record of a retry topic that is not due yet. */
+export function firstWaitingRetry(nowMs: number, delayMs: number) {
+  return { kind: 'timestamp', timestampMs: Math.max(Math.floor(nowMs) - delayMs + 1, 0) } as const;
+}
+
+function* retryOffsetsOf(image: GroupImage, groupId: string) {
+  for (const topic of image.topicsOf(groupId)) {
+    const delayMs = retryDelayOf(groupId, topic);
+    if (delayMs === undefined) continue;
+    for (const { partition, offset } of image.offsetsOfTopic(groupId, topic)) {
+      yield { topic, partition, offset, delayMs };
+    }
+  }
+}
