@@ -11,6 +11,7 @@ import {
   topicsOf,
   type ClusterOptions,
 } from './start-cluster-options.ts';
+import { withSynchronousCodecs } from './synchronous-codecs.ts';
 import { SimulatedCluster } from './simulated-cluster.ts';
 import { SimulatedBroker } from './simulated-broker.ts';
 import { TestingError } from './api-misuse-error.ts';
@@ -54,7 +55,7 @@ export async function simulate(
   await import('../client/producer/scheduled-records.ts');
   for (const seed of seedsOf(options)) {
     try {
-      await runOnce(options, seed, test);
+      await withSynchronousCodecs(() => runOnce(options, seed, test));
     } catch (error) {
       throw withSeed(error, seed);
     }
