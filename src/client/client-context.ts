@@ -105,6 +105,7 @@ export function contextOf(config: KafkaConfig, defaults: ClientPlatform): Client
     clock: config.clock ?? defaults.clock,
     // Another clock may be a simulation's, whose turns are not those of the event loop.
     atEndOfTurn: config.clock ? undefined : defaults.atEndOfTurn,
+    backgroundClock: config.clock ? undefined : defaults.backgroundClock,
     random: config.random ?? defaults.random,
     createSocket: config.createSocket ?? defaults.createSocket,
   };

@@ -3,13 +3,17 @@ import { createAdmin } from './admin/admin.ts';
 import { createConsumer } from './consumer/index.ts';
 import { KafkaCore } from './kafka-core.ts';
 import { createShareConsumer } from './share/consumer.ts';
-import { type Tracer, TypedTopic } from './topic/typed-topic.ts';
+import { SharedProducers } from './topic/shared-producers.ts';
+import type { Tracer } from './topic/tracer.ts';
+import { type TopicParts, TypedTopic } from './topic/typed-topic.ts';
 import type { Topic, TopicOptions } from './topic/types.ts';
 import type { Admin, AdminConfig } from './types/admin.ts';
 import type { Consumer, ConsumerConfig } from './types/consumer.ts';
 import type { ShareConsumer, ShareConsumerConfig } from './types/share.ts';
 
 export class Kafka extends KafkaCore {
+  private topicParts: TopicParts | undefined;
+
   /** A typed topic with tombstones, whose value is `null`. */
   topic<Input = unknown, Value = Input>(
     name: string,
@@ -24,7 +28,10 @@ export class Kafka extends KafkaCore {
     options?: TopicOptions<Input, Value> & { tombstones?: false },
   ): Topic<Value, Input>;
   topic(name: string, options: TopicOptions = {}): Topic<unknown> {
-    return new TypedTopic(this.context, this.tracer(), name, options);
+    const { context: client } = this;
+    const tracer = this.topicParts?.tracer ?? this.tracer();
+    this.topicParts ??= { client, tracer, producers: new SharedProducers(client, tracer) };
+    return new TypedTopic(this.topicParts, name, options);
   }
 
   /**

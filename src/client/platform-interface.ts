@@ -8,6 +8,8 @@ import type { logCreator } from './types/config.ts';
 
 export interface ClientPlatform {
   readonly clock: Clock;
+  /** Like `clock`, but its timers do not keep the process alive. Only Node has one. */
+  readonly backgroundClock?: Clock | undefined;
   readonly random: Random;
   readonly createSocket: CreateSocket;
   readonly logCreator: logCreator;

@@ -187,6 +187,8 @@ export class Cluster {
         this.request('Metadata', async (broker) =>
           requireTopicMetadata(await broker.describeTopics(names)),
         ),
+      poll: async (names) =>
+        requireTopicMetadata((await this.current?.describeTopics(names)) ?? []),
       createTopic: (name) =>
         this.request('CreateTopics', (broker) =>
           broker.createTopic({ name, isAutomatic: true }).then(() => undefined, autoCreateDisabled),

@@ -26,6 +26,8 @@ export interface TopicCacheOptions {
   readonly maxAgeMs: number;
   /** Fetches the metadata from a broker, with retries. */
   readonly describe: (names: readonly string[] | undefined) => Promise<TopicDescription[]>;
+  /** Like `describe`, but it tries once, and a failure says nothing about the broker's health. */
+  readonly poll: (names: readonly string[]) => Promise<TopicDescription[]>;
   /**
    * Creates a topic. If automatic topic creation is disabled on the broker, the promise resolves
    * with the error that the caller should throw. Any other failure rejects the promise.
@@ -81,16 +83,26 @@ export class TopicCache {
 
   /** Returns those of the topics that no longer exist, and evicts them. */
   async findDeleted(topics: readonly string[]): Promise<string[]> {
-    const deleted: string[] = [];
+    const counts = await this.countPartitions(topics);
+    return topics.filter((name) => counts.get(name) === 0);
+  }
+
+  /**
+   * Asks for the current number of partitions of each topic, and evicts the topics where it differs.
+   * A topic that does not exist has none. One that cannot be described is omitted.
+   */
+  async countPartitions(topics: readonly string[], isPoll = false): Promise<Map<string, number>> {
+    const describe = isPoll ? this.options.poll : this.options.describe;
+    const counts = new Map<string, number>();
     for (let at = 0; at < topics.length; at += NAMES_PER_REQUEST_MAX) {
       const names = topics.slice(at, at + NAMES_PER_REQUEST_MAX);
-      for (const { name, error } of await this.options.describe(names)) {
-        if (error?.name !== 'UNKNOWN_TOPIC_OR_PARTITION') continue;
-        deleted.push(name);
-        this.forget(name);
+      for (const { name, error, partitions } of await describe(names)) {
+        if (partitions.length === 0 && error?.name !== 'UNKNOWN_TOPIC_OR_PARTITION') continue;
+        counts.set(name, partitions.length);
+        if (this.peek(name)?.length !== partitions.length) this.forget(name);
       }
     }
-    return deleted;
+    return counts;
   }
 
   /** Concurrent callers share one request per topic. */

@@ -191,7 +191,7 @@ export class ClassicOwnership extends GroupOwnership<Session> {
     // topics, including topics that this consumer does not subscribe to.
     const memberTopics = members.flatMap(({ metadata }) => decodeMemberMetadata(metadata).topics);
     const all = [...new Set([...topics.names, ...memberTopics])];
-    await Promise.all(all.map((topic) => topics.load(topic)));
+    await topics.load(all);
     const { toBytes } = this.context.platform;
     const assignments = await assigner.assign({
       members: members.map(({ memberId, metadata }) => ({

@@ -10,12 +10,15 @@ import { protocolError } from '../error-mapping.ts';
 import { handlersInGroup } from '../local-members.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 import { optionalNumber } from '../parse-numbers.ts';
-import { RETRIES, unlessAborted } from '../retry.ts';
+import { unlessAborted } from '../retry.ts';
 import type { ConsumerConfig } from '../types/consumer.ts';
 import type { Offsets } from '../types/producer.ts';
-import { EachBatchInvoker, type RunConfig, type RunnerHost } from './each-batch-invoker.ts';
+import {
+  EachBatchInvoker,
+  reportBatch,
+  type RunConfig,
+} from './each-batch-invoker.ts';
 import type { ConsumerContext } from './consumer-context.ts';
-import { deadLetterError, retryAfter } from './handler-failure-policy.ts';
 import { OwnedPartitions, type PartitionStart } from './owned-partitions.ts';
 import { commitsOf } from './validate-offset-arguments.ts';
 import type { CreateOwnership, MemberIds, Ownership } from './partition-assignment-interface.ts';
@@ -23,7 +26,10 @@ import type { FeedStart } from './partition-fetcher.ts';
 import type { TopicPartitionMap } from './topic-partition-map.ts';
 import { PartitionWorker, type Worker, type WorkerOptions } from './partition-worker.ts';
 import type { PausedPartitions } from './paused-partitions.ts';
-import type { AttemptedRecord, RetryTopicRouter } from './retries/retry-topic-router.ts';
+import { RecordInvoker } from './record-invoker.ts';
+import type { RecordHost } from './record-worker.ts';
+import type { RunnerHost } from './runner-host.ts';
+import { SlowCallMonitor } from './slow-call-monitor.ts';
 import { SessionLease } from './session-lease.ts';
 import { ShutdownDeadline } from './shutdown-deadline.ts';
 import { isByRecord, retryTopicsOf } from './validate-run-options.ts';
@@ -54,11 +60,10 @@ export interface RunOptions {
   readonly failed: (error: Error) => void;
 }
 
-/**
- * A member learns from its subscriptions that a topic was deleted or recreated. While it reads no
- * partition of a topic, it asks this often instead.
- */
-const UNREAD_TOPIC_CHECK_MS = 3000;
+/** How often a consumer looks for added partitions, and for topics that were created again. */
+const PARTITIONS_CHECK_MS = 3000;
+/** A consumer of very many partitions checks less often, because the response describes each. */
+const CHECK_MS_PER_PARTITION = 3;
 const START_CHECKS = { initialMs: 5, maxMs: 100 };
 
 export class ConsumerRun {
@@ -71,11 +76,13 @@ export class ConsumerRun {
   private readonly lease: SessionLease;
   private readonly deadline: ShutdownDeadline;
   private createWorker: (options: WorkerOptions, partition: PartitionStart) => Worker;
-  private retries: RetryTopicRouter | undefined;
+  private readonly invoker: RecordInvoker;
+  private readonly slowCalls: SlowCallMonitor;
   /** Read once, because `isPaused` runs for every record and the config may be a proxy. */
   private readonly topicRun: RunConfig['topicRun'];
   private isRunning = true;
-  private isCheckingTopics = false;
+  /** The kinds of topic check that are running, by `isPoll`. */
+  private readonly checking = new Set<boolean>();
   private topicsCheckedMs = 0;
   private timer: Timer | undefined;
   private readonly stopped: Condition;
@@ -89,11 +96,9 @@ export class ConsumerRun {
     this.lease = new SessionLease(context, () => this.wake());
     this.deadline = new ShutdownDeadline(context.platform.clock);
     this.stopped = new Condition(context.platform.clock);
-    // With `retryLater`, the attempt selects the next delay, so only a retry topic may raise it.
+    this.slowCalls = new SlowCallMonitor(context);
     this.topicRun = run.topicRun;
-    const countsFailures = run.topicRun && (run.topicRun.retriesInPlace || !run.retryLater);
     this.runnerHost = {
-      isSubscribed: (topic) => topics.has(topic),
       isRunning: () => this.isRunning,
       isPaused: (tp) => this.isPaused(tp),
       pause: (tp) => this.pause(tp),
@@ -101,13 +106,10 @@ export class ConsumerRun {
       autoCommitIfDue: () => this.ownership.autoCommitIfDue(),
       commit: (offsets, worker) => this.commit(offsets, worker),
       uncommittedOffsets: () => this.ownership.uncommittedOffsets(),
-      retries: () => this.retries,
-      withFailures: (record, failures) =>
-        failures > 0 && countsFailures ? { ...record, attempt: record.attempt + failures } : record,
-      movesFailed: (error, failures) => this.movesFailed(error, failures),
-      moveFailed: (record, error) => this.moveFailed(record, error),
     };
-    const runner = new EachBatchInvoker(context, run, this.runnerHost);
+    this.invoker = new RecordInvoker(context, run, this.runnerHost);
+    const { invoker, runnerHost: host } = this;
+    const runner = new EachBatchInvoker(context, run, { host, invoker });
     this.createWorker = (worker, { start }) =>
       new PartitionWorker(worker, start, (batch, from) => runner.run(batch, from));
     this.ownership = options.createOwnership({
@@ -153,9 +155,11 @@ export class ConsumerRun {
     this.isRunning = false;
     this.stopped.notifyAll();
     this.timer?.cancel();
-    const { deadline, retries } = this;
+    const { deadline } = this;
+    const { retries } = this.invoker;
     deadline.start();
     await this.ownership.stop(failure);
+    this.slowCalls.stop();
     if (retries) await deadline.run(() => retries.close()).catch(() => undefined);
   }
 
@@ -197,18 +201,29 @@ export class ConsumerRun {
 
   private async prepare(): Promise<void> {
     const { context, config, run, topics } = this.options;
-    if (!isByRecord(run) && !run.retryLater) return topics.setOwn([]);
-    const { createRecordWorkers, RetryTopicRouter: NewRetries } =
-      await import('./lazy-features.ts');
-    const wanted = run.retryLater && retryTopicsOf(run.retryLater, config.groupId);
-    if (wanted) this.retries = new NewRetries(context, wanted);
-    const own = (await this.retries?.open(topics.names)) ?? [];
-    // If this run was stopped while it was waiting above, do not subscribe to its retry topics,
-    // because a newer run may need different ones.
-    if (!this.isRunning) return;
-    await topics.setOwn(own, wanted ? [wanted.parkIn] : []);
-    const { retries, runnerHost: host } = this;
-    if (isByRecord(run)) this.createWorker = createRecordWorkers({ context, run, host, retries });
+    const { invoker, deadline } = this;
+    topics.setRetryTopics(undefined);
+    if (!isByRecord(run) && !run.retryLater) return;
+    const { createRecordWorkers, RetryTopicRouter } = await import('./lazy-features.ts');
+    if (run.retryLater) {
+      const wanted = retryTopicsOf(run.retryLater, config.groupId);
+      invoker.retries = new RetryTopicRouter({ context, topics, deadline }, wanted);
+      const opened = await invoker.retries.open();
+      // A newer run may need other retry topics.
+      if (!this.isRunning) return;
+      topics.setRetryTopics(opened);
+      await topics.findRetryTopics();
+    }
+    if (!isByRecord(run)) return;
+    const { prepare, ended } = run.batchHooks ?? {};
+    const host: RecordHost = {
+      slots: this.concurrency,
+      invoker,
+      autoCommitIfDue: () => this.ownership.autoCommitIfDue(),
+      prepare: prepare ?? ((batch) => (batch.isCompressed ? batch.decompress() : undefined)),
+      batchBegins: (batch) => ended ?? reportBatch(context, batch),
+    };
+    this.createWorker = createRecordWorkers(host, topics);
   }
 
   private async zombiesEnded(): Promise<boolean> {
@@ -229,19 +244,6 @@ export class ConsumerRun {
       await this.stopped.wait({ timeoutMs: backoffMs(checks, START_CHECKS) });
     }
     return false;
-  }
-
-  private movesFailed(error: unknown, failures: number): boolean {
-    const { context, run } = this.options;
-    if (this.retries === undefined) return false;
-    if (!run.topicRun?.retriesInPlace) return true;
-    const rules = { retriesMax: context.retry.retries ?? RETRIES, backOffMs: () => 0 };
-    return retryAfter(error, failures + 1, rules) instanceof Error;
-  }
-
-  private moveFailed(record: AttemptedRecord, error: unknown): Promise<void> {
-    const failure = this.options.run.topicRun?.retriesInPlace ? deadLetterError(error) : error;
-    return this.deadline.run(() => this.retries!.handOver(record, failure));
   }
 
   private isPaused(tp: TopicPartition): boolean {
@@ -273,7 +275,12 @@ export class ConsumerRun {
       context,
       {
         concurrency: this.concurrency,
-        createWorker: this.createWorker,
+        createWorker: (options, partition) => {
+          const worker = this.createWorker(options, partition);
+          if (topicRun) this.slowCalls.watch(worker);
+          return worker;
+        },
+        isUrgent: (topic) => this.invoker.retries?.isOwn(topic) === true,
         resetTo: (topic) => (resetsToStart ? 'earliest' : topics.startOf(topic)),
         commitsEveryStart: topicRun !== undefined,
         startedAtEnd: (tp, offset) => {
@@ -283,7 +290,7 @@ export class ConsumerRun {
         graceOver: this.deadline.grace.signal,
         isPaused: (tp) => this.isPaused(tp),
         isExpired: () => this.lease.isExpired(),
-        metadataIsStale: () => void this.checkTopics(),
+        metadataIsStale: () => void this.checkTopics(false),
         failed: (error) => this.fail(error),
         progressed,
         running: handlers,
@@ -310,38 +317,31 @@ export class ConsumerRun {
   }
 
   private watchTopics(): void {
-    const { platform, settings } = this.options.context;
-    const { clock } = platform;
-    const dueMs = this.topicsCheckedMs + settings.metadataMaxAge;
-    const delayMs = Math.max(Math.min(dueMs - clock.monotonic(), UNREAD_TOPIC_CHECK_MS), 0);
-    this.timer = clock.setTimer(delayMs, () => {
-      if (delayMs < UNREAD_TOPIC_CHECK_MS || this.hasUnreadTopic()) {
-        this.topicsCheckedMs = clock.monotonic();
-        void this.checkTopics();
-      }
+    const { context, topics } = this.options;
+    const { clock } = context.platform;
+    const dueMs = this.topicsCheckedMs + context.settings.metadataMaxAge - clock.monotonic();
+    const everyMs = Math.max(PARTITIONS_CHECK_MS, topics.watchedCount * CHECK_MS_PER_PARTITION);
+    this.timer = clock.setTimer(Math.max(Math.min(dueMs, everyMs), 0), () => {
+      const isDue = dueMs <= everyMs;
+      if (isDue) this.topicsCheckedMs = clock.monotonic();
+      void this.checkTopics(!isDue);
       this.watchTopics();
     });
   }
 
-  private hasUnreadTopic(): boolean {
-    const { consumption } = this.ownership;
-    if (consumption === undefined || !this.options.context.cluster.isConnected()) return false;
-    const read = new Set(consumption.partitions.map(({ topic }) => topic));
-    return this.options.topics.named.some((name) => !read.has(name));
-  }
-
-  /** Checks for new partitions, and for new topics that match a pattern. */
-  private async checkTopics(): Promise<void> {
-    if (this.isCheckingTopics || !this.isRunning) return;
-    this.isCheckingTopics = true;
+  /** Checks for added partitions, and for topics that were deleted or created. */
+  private async checkTopics(isPoll: boolean): Promise<void> {
+    if (this.checking.has(isPoll) || !this.isRunning) return;
+    this.checking.add(isPoll);
     const { topics, context } = this.options;
     try {
-      const change = await topics.refresh();
+      const change = await topics.refresh(isPoll);
       if (this.isRunning) this.ownership.topicsChanged(change);
     } catch (error) {
-      context.logger.warn('Could not fetch the list of topics', { error: String(error) });
+      const level = isPoll ? 'debug' : 'warn';
+      context.logger[level]('Could not fetch the list of topics', { error: String(error) });
     } finally {
-      this.isCheckingTopics = false;
+      this.checking.delete(isPoll);
     }
   }
 

@@ -19,6 +19,8 @@ import type { RunConfig } from './each-batch-invoker.ts';
 import { BatchStream } from './batch-stream.ts';
 import type { ConsumerContext } from './consumer-context.ts';
 import { ConsumerRun } from './consumer-run.ts';
+import { HandlerFailure, isRootRetriable } from './handler-failure-policy.ts';
+import { askToRestart } from './record-invoker.ts';
 import type { PartitionStart } from './owned-partitions.ts';
 import { commitsOf, partitionOf, startOf } from './validate-offset-arguments.ts';
 import type { CreateOwnership, MemberIds } from './partition-assignment-interface.ts';
@@ -393,15 +395,9 @@ export class FlotillaConsumer {
   }
 
   private async shouldRestart(error: Error): Promise<boolean> {
+    if (error instanceof HandlerFailure) return false;
     if (!(error instanceof KafkaJSNumberOfRetriesExceeded) && !isRootRetriable(error)) return false;
-    const { restartOnFailure } = this.context.retry;
-    if (restartOnFailure === undefined) return true;
-    try {
-      return await restartOnFailure(error);
-    } catch (failure) {
-      this.context.logger.error('restartOnFailure failed; restarting', { error: String(failure) });
-      return true;
-    }
+    return askToRestart(this.context, error);
   }
 
   private running(): ConsumerRun {
@@ -417,11 +413,6 @@ export class FlotillaConsumer {
       'Consumer group was not initialized, consumer#run must be called first',
     );
   }
-}
-
-function isRootRetriable(error: Error): boolean {
-  if (error.cause instanceof Error) return isRootRetriable(error.cause);
-  return (error as { retriable?: boolean }).retriable === true;
 }
 
 /**

@@ -1,22 +1,32 @@
 /** Passes one batch to the application's `eachMessage` or `eachBatch` handler, as kafkajs does. */
 import type { TopicPartition } from '../../model/topic-partition.ts';
-import { protocolError } from '../error-mapping.ts';
 import { wholeNumber } from '../parse-numbers.ts';
 import type { ConsumerRunConfig, EachBatchPayload } from '../types/consumer.ts';
-import type { Offsets } from '../types/producer.ts';
 import type { ConsumerContext } from './consumer-context.ts';
-import { reasonOf } from './handler-failure-policy.ts';
+import { HandlerCall } from './handler-call.ts';
+import type { Setback } from './handler-failure-policy.ts';
 import type { KafkaBatch } from './kafka-batch.ts';
 import type { PartitionWorker } from './partition-worker.ts';
-import type { AttemptedRecord, RetryTopicRouter } from './retries/retry-topic-router.ts';
+import { heartbeatOf, type InvokerConfig, type RecordInvoker } from './record-invoker.ts';
+import type { RunnerHost } from './runner-host.ts';
 
 /**
  * The config of `consumer.run`, as the client library uses it internally.
  */
-export interface RunConfig extends Omit<ConsumerRunConfig, 'eachBatch'> {
-  eachBatch?: (payload: EachBatchPayload, worker: PartitionWorker, host: RunnerHost) => unknown;
+export interface RunConfig extends Omit<ConsumerRunConfig, 'eachMessage' | 'eachBatch'> {
+  eachMessage?: NonNullable<InvokerConfig['eachMessage']>;
+  eachBatch?: (payload: EachBatchPayload, worker: PartitionWorker) => unknown;
+  /** Replaces both handlers. It must report the failures of its calls to `invoker`. */
+  eachTurn?: (turn: Turn) => Promise<Setback | undefined>;
   topicRun?: TopicRun;
   batchHooks?: BatchHooks;
+}
+
+export interface Turn {
+  readonly batch: KafkaBatch;
+  readonly worker: PartitionWorker;
+  readonly invoker: RecordInvoker;
+  readonly host: RunnerHost;
 }
 
 /** Lets a broker bound the memory of a consumer with `concurrency` that runs inside it. */
@@ -35,40 +45,8 @@ export interface TopicRun {
   readonly started: () => void;
   /** Called when a partition without a committed offset skips the records before `offset`. */
   readonly startedAtEnd: (tp: TopicPartition, offset: number) => void;
-  /** A failed record is retried in place, which keeps its key in order, and then is a dead letter. */
-  readonly retriesInPlace: boolean;
-}
-
-/** The consumer operations that a handler can trigger. */
-export interface RunnerHost {
-  isSubscribed(topic: string): boolean;
-  isRunning(): boolean;
-  isPaused(tp: TopicPartition): boolean;
-  /** Returns a function that resumes the partition. */
-  pause(tp: TopicPartition): () => void;
-  commitIfDue(): Promise<void>;
-  /**
-   * Runs an automatic offset commit if one is due, and returns undefined otherwise. If the commit
-   * fails, the error goes to the consumer and not to the application's handler.
-   */
-  autoCommitIfDue(): Promise<void> | undefined;
-  /**
-   * Commits the offsets. Rejects if the worker's partition was revoked, because the partition's new
-   * owner might already have committed a later offset.
-   */
-  commit(offsets: Offsets, worker: PartitionWorker): Promise<void>;
-  uncommittedOffsets(): Offsets;
-  /** Undefined unless the consumer has retry topics. */
-  retries(): RetryTopicRouter | undefined;
-  /** Adds the calls that have failed in place to `attempt`, if this consumer counts them. */
-  withFailures<Attempted extends { attempt: number }>(
-    record: Attempted,
-    failures: number,
-  ): Attempted;
-  /** False if a record that has failed `failures` times before this error is retried in place. */
-  movesFailed(error: unknown, failures: number): boolean;
-  /** Writes the record to its next retry topic, or makes it a dead letter. */
-  moveFailed(record: AttemptedRecord, error: unknown): Promise<void>;
+  /** A failed record is retried in place and then is a dead letter, whatever `retryLater` says. */
+  readonly deadLetters: boolean;
 }
 
 /** A test may have frozen the wall clock, so the checks also run after this many records. */
@@ -78,80 +56,93 @@ export class EachBatchInvoker {
   private readonly context: ConsumerContext;
   private readonly config: RunConfig;
   private readonly host: RunnerHost;
+  private readonly invoker: RecordInvoker;
 
-  constructor(context: ConsumerContext, config: RunConfig, host: RunnerHost) {
+  constructor(
+    context: ConsumerContext,
+    config: RunConfig,
+    { host, invoker }: Pick<Turn, 'host' | 'invoker'>,
+  ) {
     this.context = context;
     this.config = config;
     this.host = host;
+    this.invoker = invoker;
   }
 
-  /** Rejects with the handler's error. */
-  async run(batch: KafkaBatch, worker: PartitionWorker): Promise<void> {
-    const { eachMessage, eachBatch } = this.config;
+  async run(batch: KafkaBatch, worker: PartitionWorker): Promise<Setback | undefined> {
+    const { config, host, invoker } = this;
     const ended = reportBatch(this.context, batch);
-    if (eachMessage !== undefined) await this.runEachMessage(batch, worker);
-    else if (eachBatch !== undefined && !batch.isEmpty()) await this.runEachBatch(batch, worker);
-    else worker.resolve(batch.endOffset);
-    ended?.();
+    let setback: Setback | undefined;
+    if (config.eachTurn) setback = await config.eachTurn({ batch, worker, host, invoker });
+    else if (config.eachMessage !== undefined) setback = await this.runEachMessage(batch, worker);
+    else if (batch.isEmpty()) worker.resolve(batch.endOffset);
+    else setback = await this.runEachBatch(batch, worker);
+    if (setback === undefined) ended?.();
+    return setback;
   }
 
-  private async runEachMessage(batch: KafkaBatch, worker: PartitionWorker): Promise<void> {
-    const { host } = this;
-    const { topic, partition } = batch;
-    const heartbeat = heartbeatOf(host, worker);
-    const pause = (): (() => void) => host.pause(worker.tp);
-    const eachMessage = this.config.eachMessage!.bind(this.config);
+  private async runEachMessage(
+    batch: KafkaBatch,
+    worker: PartitionWorker,
+  ): Promise<Setback | undefined> {
+    const { host, invoker } = this;
+    const { tp } = worker;
     const { clock } = this.context.platform;
     const cursor = batch.cursor();
     let [count, checkedMs] = [0, 0];
     for (let message = cursor.next(); message !== undefined; message = cursor.next()) {
-      if (!host.isRunning() || worker.isInterrupted || host.isPaused(worker.tp)) return;
+      if (!host.isRunning() || worker.isInterrupted || host.isPaused(tp)) return undefined;
       // The lease and the turn read the clock three times, so check them once per millisecond.
       const nowMs = clock.now();
       if (nowMs !== checkedMs || count % CHECK_EVERY === 0) {
-        if (worker.isStale || (count > 0 && worker.isTurnOver)) return;
+        if (worker.isStale || (count > 0 && worker.isTurnOver)) return undefined;
         checkedMs = nowMs;
       }
       count += 1;
+      const delayMs = invoker.delayMs(tp, message);
+      if (delayMs > 0) {
+        worker.pause(delayMs);
+        return undefined;
+      }
+      const failures = worker.failuresHere;
+      const record = invoker.recordOf(tp, message, failures);
+      const call = (worker.call = new HandlerCall(record, record.message.offset));
       try {
-        const payload = { topic, partition, message, attempt: 1, heartbeat, pause };
-        await eachMessage(host.withFailures(payload, worker.failuresHere));
+        await invoker.invoke(record, worker, call);
+        worker.call = undefined;
       } catch (error) {
-        if (!worker.isRevoked)
-          logFailure(this.context, this.config, error, {
-            topic,
-            partition,
-            offset: message.offset,
-          });
-        throw error;
+        worker.call = undefined;
+        const setback = await invoker.failed({ worker, call, error, failures, record });
+        if (setback) return setback;
       }
       worker.resolve(cursor.offset + 1, cursor.leaderEpoch);
       const committing = host.autoCommitIfDue();
       if (committing !== undefined) await committing;
     }
     worker.resolve(batch.endOffset);
+    return undefined;
   }
 
-  private async runEachBatch(batch: KafkaBatch, worker: PartitionWorker): Promise<void> {
-    const { topic, partition } = batch;
+  private async runEachBatch(
+    batch: KafkaBatch,
+    worker: PartitionWorker,
+  ): Promise<Setback | undefined> {
     let sawStopSignal = false;
     const notify = (isOver: boolean): boolean => (sawStopSignal ||= isOver);
     try {
-      await this.config.eachBatch!(this.batchPayload(batch, worker, notify), worker, this.host);
+      await this.config.eachBatch!(this.batchPayload(batch, worker, notify), worker);
     } catch (error) {
-      if (!worker.isRevoked)
-        logFailure(this.context, this.config, error, {
-          topic,
-          partition,
-          offset: batch.firstOffset(),
-        });
-      throw error;
+      const call = new HandlerCall(worker.tp, batch.firstOffset()!);
+      const failure = { worker, call, error, failures: worker.failuresHere, record: undefined };
+      // Nothing is split, because `eachBatch` cannot be combined with retry topics.
+      return (await this.invoker.failed(failure)) as Setback;
     }
     // A handler that saw `isRunning()` return false or `isStale()` return true might have stopped
     // in the middle of the batch. In that case, do not resolve the whole batch automatically.
     const { eachBatchAutoResolve = true } = this.config;
     const isAutoResolved = eachBatchAutoResolve && !sawStopSignal;
     if (isAutoResolved) worker.resolve(batch.endOffset);
+    return undefined;
   }
 
   private batchPayload(
@@ -177,31 +168,6 @@ export class EachBatchInvoker {
       isStale: () => notify(worker.isStale),
     };
   }
-}
-
-/**
- * Creates the kafkajs-style `heartbeat` function for a handler. The function sends nothing, because
- * heartbeats are sent in the background. It rejects if the partition is being revoked, which makes
- * a handler that calls it regularly stop early.
- */
-export function heartbeatOf(
-  host: RunnerHost,
-  worker: { readonly isRevoked: boolean },
-): () => Promise<void> {
-  return async () => {
-    if (worker.isRevoked && host.isRunning()) throw protocolError('REBALANCE_IN_PROGRESS');
-  };
-}
-
-export function logFailure(
-  { logger }: ConsumerContext,
-  { topicRun, eachMessage }: RunConfig,
-  error: unknown,
-  where: object,
-): void {
-  const handler = topicRun ? 'The handler' : eachMessage ? 'eachMessage' : 'eachBatch';
-  const { stack } = error instanceof Error ? error : {};
-  logger.error(`${handler} failed: ${reasonOf(error)}`, { ...where, stack });
 }
 
 /**

@@ -61,10 +61,10 @@ export class GroupOffsets {
     const byPartition = new TopicPartitionMap<CommittedOffset>();
     for (const committed of offsets) byPartition.set(committed, committed);
     return partitions.map((tp) => {
-      const { offset, leaderEpoch, metadata: note = '' } = byPartition.get(tp) ?? {};
+      const { offset, leaderEpoch, metadata: note = '', topicId } = byPartition.get(tp) ?? {};
       if (offset === undefined) return { tp, start: this.options.host.topics.startOf(tp.topic) };
       const epoch = leaderEpoch === undefined ? {} : { lastEpoch: leaderEpoch as Term };
-      return { tp, start: { offset, ...epoch }, committed: offset, note };
+      return { tp, start: { offset, ...epoch }, committed: offset, note, topicId };
     });
   }
 

@@ -80,7 +80,7 @@ export abstract class GroupOwnership<Session extends ActiveSession>
     this.context = options.context;
     this.host = options.host;
     this.groupId = options.config.groupId!;
-    this.isByRecord = isByRecord(options.run);
+    this.isByRecord = isByRecord(options.run) || Boolean(options.run.retryLater);
     this.offsets = new GroupOffsets(options);
   }
 

@@ -13,7 +13,7 @@ import type { TakenBatches } from './partition-fetcher.ts';
 type ToBytes = (bytes: Uint8Array) => Bytes;
 
 /** An estimate of the memory that a decoded record takes besides its bytes. */
-const RECORD_OVERHEAD_BYTES = 500;
+export const RECORD_OVERHEAD_BYTES = 500;
 
 export class KafkaBatch implements Batch {
   readonly topic: string;

@@ -26,31 +26,28 @@ export class KeyOrderedQueue<Job extends Keyed> {
   }
 
   /**
-   * Adds jobs, which must be in offset order. Call this only when `next` is undefined, because it
-   * replaces the list of jobs that are ready to start. `isBusy` returns true for a job whose
-   * handler is already running.
+   * Adds a job after all earlier ones. Returns true if it waits behind another job with its key.
+   * Otherwise, the caller passes it to `putBack` once it may start.
    */
-  add(jobs: readonly Job[], isBusy: (job: Job) => boolean): void {
-    const startable: Job[] = [];
-    for (const job of jobs) {
-      const waiting = job.key === undefined ? undefined : this.behind.get(job.key);
-      if (waiting !== undefined) waiting.push(job);
-      else if (!isBusy(job)) startable.push(job);
-      if (job.key !== undefined && waiting === undefined) this.behind.set(job.key, []);
-    }
-    this.startable = startable.reverse();
+  waits(job: Job): boolean {
+    if (job.key === undefined) return false;
+    const waiting = this.behind.get(job.key);
+    if (waiting === undefined) this.behind.set(job.key, []);
+    else waiting.push(job);
+    return waiting !== undefined;
   }
 
   take(): Job | undefined {
     return this.startable.pop();
   }
 
-  /** Lets the next job with the same key start. */
-  finish({ key }: Job): void {
-    if (key === undefined) return;
+  /** Lets the next job with the same key start, and returns it. */
+  finish({ key }: Job): Job | undefined {
+    if (key === undefined) return undefined;
     const next = this.behind.get(key)?.shift();
     if (next === undefined) this.behind.delete(key);
     else this.putBack(next);
+    return next;
   }
 
   /** Inserts the job into the list of jobs that are ready to start, which is sorted by offset. */

@@ -3,5 +3,5 @@
  * keep browser bundles small. A simulation must import this file before it starts, because an
  * import takes real time and the simulation runs on a virtual clock.
  */
-export { createRecordWorkers } from './each-message-invoker.ts';
+export { createRecordWorkers } from './record-workers.ts';
 export { RetryTopicRouter } from './retries/retry-topic-router.ts';

@@ -90,6 +90,7 @@ export class OffsetTracker {
    * record as unfinished and returns true.
    */
   read(offset: number): boolean {
+    this.end = offset + 1;
     if (this.ahead.some(({ start, end }) => start <= offset && offset < end)) return false;
     this.unfinished.add(offset);
     return true;

@@ -7,6 +7,7 @@
  * until the consumer stops.
  */
 import { withTimeout } from '../../platform/timers.ts';
+import type { Uuid } from '../../model/ids.ts';
 import type { Timer } from '../../platform/clock.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import { deferred } from '../deferred.ts';
@@ -14,7 +15,7 @@ import { unlessAborted } from '../retry.ts';
 import { asKafkaJSError, type ConsumerContext } from './consumer-context.ts';
 import { PartitionFetcher, type FeedStart } from './partition-fetcher.ts';
 import { TopicPartitionMap } from './topic-partition-map.ts';
-import type { Worker, WorkerOptions } from './partition-worker.ts';
+import { abortCalls, type Worker, type WorkerOptions } from './partition-worker.ts';
 import { Positions } from './positions.ts';
 
 /**
@@ -27,6 +28,8 @@ const OTHER_HANDLERS_WAIT_MS = 60_000;
 export interface OwnedPartitionsOptions {
   readonly concurrency: number;
   readonly createWorker: (options: WorkerOptions, partition: PartitionStart) => Worker;
+  /** True for the consumer's retry topics, whose partitions are served before the others. */
+  readonly isUrgent: (topic: string) => boolean;
   /** Where to continue if the requested offset no longer exists. */
   readonly resetTo: (topic: string) => 'earliest' | 'latest';
   /** If true, a start at the beginning is committed too, so that later deletions are noticed. */
@@ -59,6 +62,8 @@ export interface PartitionStart {
   readonly tp: TopicPartition;
   readonly start: FeedStart;
   readonly committed?: number;
+  /** The topic that `committed` belongs to. Older brokers do not say. */
+  readonly topicId?: Uuid | undefined;
   /**
    * The metadata string that was committed with the offset. It lists any records beyond that offset
    * that the previous consumer had already processed out of order.
@@ -193,7 +198,7 @@ export class OwnedPartitions {
     this.urgent.clear();
     for (const worker of this.workers.values()) worker.stop();
     for (const timer of this.waitTimers) timer.cancel();
-    return this.ended([...this.handling], waitMsMax);
+    return this.ended([...this.handling], this.workers.values(), waitMsMax);
   }
 
   /**
@@ -201,13 +206,13 @@ export class OwnedPartitions {
    * is called.
    */
   release(partitions: readonly TopicPartition[], waitMsMax: number): Promise<boolean> {
-    for (const tp of partitions) {
-      const worker = this.workers.get(tp)!;
+    const workers = partitions.map((tp) => this.workers.get(tp)!);
+    for (const worker of workers) {
       this.leaving.add(worker);
       this.queueOf(worker).delete(worker);
       worker.stop();
     }
-    return this.ended(this.handlersOf(partitions), waitMsMax);
+    return this.ended(this.handlersOf(partitions), workers, waitMsMax);
   }
 
   /**
@@ -229,20 +234,30 @@ export class OwnedPartitions {
     return all.filter((handler) => this.handling.has(handler));
   }
 
-  private ended(handlers: Promise<void>[], waitMsMax: number | undefined): Promise<boolean> {
-    if (handlers.length === 0) return Promise.resolve(true);
+  /** Aborts the calls of `workers` if it gives up on them. */
+  private async ended(
+    handlers: Promise<void>[],
+    workers: readonly Worker[],
+    waitMsMax: number | undefined,
+  ): Promise<boolean> {
+    if (handlers.length === 0) return true;
     const done = unlessAborted(Promise.all(handlers), this.options.graceOver).then(
       () => true,
       () => false,
     );
-    if (waitMsMax === undefined) return done;
-    return withTimeout(this.context.platform.clock, waitMsMax, done, () => false);
+    const { clock } = this.context.platform;
+    if (await (waitMsMax === undefined ? done : withTimeout(clock, waitMsMax, done, () => false))) {
+      return true;
+    }
+    const reason = 'The consumer has given up the partition, so the record is delivered again.';
+    for (const worker of workers) abortCalls(worker, reason);
+    return false;
   }
 
   private open(partition: PartitionStart, creditBytes: number): Worker {
     const { context, options } = this;
-    const { tp, committed, note } = partition;
-    this.positions.add(tp, committed, note);
+    const { tp, committed, note, topicId } = partition;
+    this.positions.add(tp, committed, note, topicId);
     const worker = options.createWorker(
       {
         tp,
@@ -251,12 +266,8 @@ export class OwnedPartitions {
         toBytes: context.platform.toBytes,
         isPaused: () => options.isPaused(tp) || options.isExpired(),
         isExpired: options.isExpired,
-        retriesMax: context.retry.retries ?? 5,
-        backOffMs: context.backOffMs,
         openFeed: (at, readable) => this.openFeed(tp, at, { creditBytes, readable }),
-        // Limit a batch to half of the prefetch buffer, so that the other half can be filled while
-        // the application processes the batch.
-        batchBytesMax: () => creditBytes / 2,
+        creditBytes,
         ready: (ready) => this.enqueue(ready),
         isContended: () => this.queue.size + this.urgent.size > 0,
         failed: options.failed,
@@ -298,6 +309,7 @@ export class OwnedPartitions {
       {
         tp,
         start,
+        topicId: this.positions.topicIdOf(tp),
         creditBytes,
         creditRecords: CREDIT_RECORDS,
         gapPolicy: context.settings.gapPolicy,
@@ -322,6 +334,9 @@ export class OwnedPartitions {
           if (end === undefined) return;
           const isOptional = end === 'earliest' && !options.commitsEveryStart;
           if (this.positions.startAt(tp, at, isOptional)) options.progressed();
+        },
+        identified: (topicId, at) => {
+          if (this.positions.identify(tp, topicId)) this.seek(tp, { offset: at });
         },
         received: (numberOfBatches, leaderEpoch) => {
           cluster.routes?.succeeded(tp, leaderEpoch);
@@ -362,7 +377,7 @@ export class OwnedPartitions {
   }
 
   private queueOf(worker: Worker): Set<Worker> {
-    return worker.isUrgent ? this.urgent : this.queue;
+    return this.options.isUrgent(worker.tp.topic) ? this.urgent : this.queue;
   }
 
   /**

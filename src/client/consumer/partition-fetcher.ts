@@ -55,6 +55,8 @@ export type GapPolicy = 'reset' | 'continue' | 'fail';
 export interface FeedOptions {
   readonly tp: TopicPartition;
   readonly start: FeedStart;
+  /** The topic that an offset in `start` belongs to, if known. */
+  readonly topicId?: Uuid | undefined;
   readonly creditBytes: number;
   readonly creditRecords: number;
   readonly gapPolicy: GapPolicy;
@@ -77,6 +79,8 @@ export interface FeedListener {
    * 'earliest' or 'latest', `end` says which of the two.
    */
   started(end: 'earliest' | 'latest' | undefined, at: number): void;
+  /** Called after `started` with the id of the topic that is being read from offset `at`. */
+  identified?(topicId: Uuid, at: number): void;
   /** Called when records are available. */
   readable(): void;
   /**
@@ -152,6 +156,7 @@ export class PartitionFetcher {
     this.options = options;
     this.listener = listener;
     this.next = options.start;
+    this.topicId = options.topicId;
   }
 
   get isReadable(): boolean {
@@ -301,7 +306,9 @@ export class PartitionFetcher {
     // If the log was truncated, `follow` discards buffered batches, which frees flow-control
     // credit. Grant that credit to the broker now, because nothing else is guaranteed to trigger
     // it.
-    if (this.follow(start.continuity, link)) this.giveCredit();
+    if (!this.follow(start.continuity, link)) return;
+    this.giveCredit();
+    this.listener.identified?.(start.topicId, start.startOffset);
   }
 
   private receive(batches: readonly Uint8Array[], info: RecordsInfo): void {

@@ -1,13 +1,15 @@
 /**
- * Delivers the records of one partition to the application, one batch at a time. After each batch
- * it continues from the offset that the application resolved: the end of the batch, an offset
- * inside it, or the target of a seek.
+ * Delivers the records of one partition to the application in order, one call at a time. After each
+ * turn it continues from the offset that the application resolved: the end of the batch, an offset
+ * inside it, or the target of a seek. While a record waits for its retry, so does the partition.
  */
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
+import { KafkaJSNonRetriableError } from '../errors.ts';
 import type { ClientPlatform } from '../platform-interface.ts';
 import type { Bytes } from '../types/bytes.ts';
-import { retryAfter, type RetryRules } from './handler-failure-policy.ts';
+import type { HandlerCall } from './handler-call.ts';
+import type { Setback } from './handler-failure-policy.ts';
 import { KafkaBatch } from './kafka-batch.ts';
 import type { FeedLink, FeedStart, PartitionFetcher } from './partition-fetcher.ts';
 import type { Positions } from './positions.ts';
@@ -17,11 +19,11 @@ export interface Worker {
   readonly tp: TopicPartition;
   /** Whether `process` has something to do. */
   readonly isReady: boolean;
-  /**
-   * If true, the consumer runs this worker before other ready workers. It is set for the partitions
-   * of the consumer's own retry topics.
-   */
-  readonly isUrgent: boolean;
+  readonly isStopped: boolean;
+  /** True if the partition is being revoked, or may already belong to another member. */
+  readonly isRevoked: boolean;
+  /** The running calls of the handler. */
+  readonly calls: readonly HandlerCall[];
   /** The memory of the fetched records. Only a `RecordWorker` counts it. */
   readonly heldBytes?: number;
   /** The part of `heldBytes` that decompressing and decoding have added. */
@@ -44,7 +46,7 @@ export interface Worker {
  * The options that the consumer (`OwnedPartitions` in owned-partitions.ts) passes to each partition's
  * worker.
  */
-export interface WorkerOptions extends RetryRules {
+export interface WorkerOptions {
   readonly tp: TopicPartition;
   readonly positions: Positions;
   readonly clock: Clock;
@@ -58,20 +60,34 @@ export interface WorkerOptions extends RetryRules {
    * attached to a connection yet.
    */
   readonly openFeed: (start: FeedStart, readable: () => void) => PartitionFetcher;
-  /** The maximum amount of buffered data to deliver as one batch. */
-  readonly batchBytesMax: () => number;
+  /** How many bytes the partition prefetches. */
+  readonly creditBytes: number;
   /** Notifies the consumer that this worker is ready, so that it can call `process`. */
   readonly ready: (worker: Worker) => void;
   /** True if another partition is waiting for a free handler. */
   readonly isContended: () => boolean;
-  /** Called when the handler failed and the retries are used up or cannot help. */
+  /** Stops or restarts the consumer. */
   readonly failed: (error: Error) => void;
   readonly onBug?: ClientPlatform['onBug'];
   /** Called when there may be something to commit. */
   readonly progressed: () => void;
 }
 
-export type HandleBatch = (batch: KafkaBatch, worker: PartitionWorker) => Promise<void>;
+/** Serves one turn of a partition. Rejects only if the batch cannot be read. */
+export type HandleTurn = (
+  batch: KafkaBatch,
+  worker: PartitionWorker,
+) => Promise<Setback | undefined>;
+
+export function unreadable(error: unknown): Error {
+  return new KafkaJSNonRetriableError(error as Error, { cause: error });
+}
+
+export function abortCalls({ calls }: Worker, reason: string): void {
+  for (const call of calls) call.abort(new KafkaJSNonRetriableError(reason));
+}
+
+export const MOVED = "The partition's position has moved, so the result of this call is ignored.";
 
 /**
  * If a handler returns without resolving any offset, it gets the same records again after this
@@ -86,16 +102,21 @@ const TURN_MS = 100;
 
 export class PartitionWorker implements Worker {
   readonly tp: TopicPartition;
-  readonly isUrgent = false;
+  isStopped = false;
+  call: HandlerCall | undefined;
+  /**
+   * Set after a call with several records has used up its retries. The records before `end` are
+   * then passed one at a time, to find those that fail alone.
+   */
+  split: { readonly end: number; readonly failures: number } | undefined;
   private readonly options: WorkerOptions;
-  private readonly handle: HandleBatch;
+  private readonly handle: HandleTurn;
   private feed: PartitionFetcher;
   private link: FeedLink | undefined;
   private batch: KafkaBatch | undefined;
   /** The offset of the next record to process, while there is a batch. */
   private position = 0;
   private seekTo: FeedStart | undefined;
-  private isStopped = false;
   private staleListener: (() => void) | undefined;
   /**
    * True while the application's handler is still processing this partition's records from an
@@ -108,7 +129,7 @@ export class PartitionWorker implements Worker {
   /** The timer that delays the next batch. */
   private pauseTimer: Timer | undefined;
 
-  constructor(options: WorkerOptions, start: FeedStart, handle: HandleBatch) {
+  constructor(options: WorkerOptions, start: FeedStart, handle: HandleTurn) {
     this.options = options;
     this.handle = handle;
     this.tp = options.tp;
@@ -130,9 +151,12 @@ export class PartitionWorker implements Worker {
     return this.isStopped || this.seekTo !== undefined;
   }
 
-  /** True if the partition is being revoked, or may already belong to another member. */
   get isRevoked(): boolean {
     return this.isStopped || this.options.isExpired();
+  }
+
+  get calls(): HandlerCall[] {
+    return this.call ? [this.call] : [];
   }
 
   /** True if the handler should return, so that another partition is served. */
@@ -172,6 +196,7 @@ export class PartitionWorker implements Worker {
 
   seek(start: FeedStart): void {
     this.seekTo = start;
+    abortCalls(this, MOVED);
     this.becomeStale();
     if (this.batch === undefined) this.moveToSeek();
   }
@@ -200,7 +225,8 @@ export class PartitionWorker implements Worker {
 
   /** Runs the handler over the partition's batches. Never rejects. */
   async process(): Promise<void> {
-    const taken = this.feed.take(this.options.batchBytesMax());
+    // The other half of the credit is filled while the application processes this batch.
+    const taken = this.feed.take(this.options.creditBytes / 2);
     if (taken === undefined) return;
     const { from } = taken.batches[0]!;
     const { feed } = this;
@@ -211,14 +237,14 @@ export class PartitionWorker implements Worker {
     this.options.positions.begin(this.tp, from);
     try {
       if (batch.isCompressed) await batch.decompress();
-      if (!this.isStale) await this.handle(batch, this);
-      this.failures = 0;
-      if (this.position === from && !this.isStale && !this.options.isPaused()) {
-        this.pause(STALL_MS);
-      }
+      const setback = this.isStale ? undefined : await this.handle(batch, this);
+      if (setback) this.setBack(setback);
+      else if (this.position !== from) this.failures = 0;
+      else if (!this.isStale && !this.options.isPaused()) this.pause(STALL_MS);
     } catch (error) {
-      this.handlerFailed(error);
+      if (!this.isRevoked) this.options.failed(unreadable(error));
     }
+    this.call = undefined;
     this.batch = undefined;
     this.staleListener = undefined;
     this.options.progressed();
@@ -229,19 +255,26 @@ export class PartitionWorker implements Worker {
     this.wake();
   }
 
-  private handlerFailed(error: unknown): void {
-    // Do not retry if the partition was revoked. Its new owner starts at the committed offset.
-    // If only the lease has expired, the records are delivered again once it is renewed.
-    if (this.isRevoked) return;
+  /** Passes the records before `end` one at a time from now on. Each gets retries of its own. */
+  splitUntil(end: number): void {
+    this.split = { end, failures: this.failuresHere + 1 };
+    this.failures = 0;
+    this.pause(0);
+  }
+
+  private setBack(setback: Setback): void {
+    // A partition's new owner starts at the committed offset. If only the lease has expired, the
+    // records are delivered again once it is renewed.
+    if (setback.kind === 'unwanted' || this.isInterrupted) return;
+    if (setback.kind === 'stop') return this.options.failed(setback.error);
     this.failures = this.failuresHere + 1;
     this.failedAt = this.position;
-    const next = retryAfter(error, this.failures, this.options);
-    if (typeof next === 'number') this.pause(next);
-    else this.options.failed(next);
+    this.pause(setback.delayMs);
   }
 
   /** Delays the next batch, unless it is already delayed. */
   pause(ms: number): void {
+    if (this.isStopped) return;
     this.pauseTimer ??= this.options.clock.setTimer(ms, () => {
       this.pauseTimer = undefined;
       this.wake();
@@ -258,6 +291,9 @@ export class PartitionWorker implements Worker {
     const start = this.seekTo!;
     this.seekTo = undefined;
     this.failedAt = -1;
+    this.split = undefined;
+    this.pauseTimer?.cancel();
+    this.pauseTimer = undefined;
     if (typeof start === 'object') this.options.positions.resolve(this.tp, start.offset);
     this.reopen(start);
     this.options.progressed();

@@ -1,11 +1,14 @@
 /** Tracks the processed offset and the committed offset of each partition. */
 import type { OffsetToCommit } from '../../api/group/requests.ts';
+import type { Uuid } from '../../model/ids.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import type { OffsetTracker } from './offset-tracker.ts';
 import { TopicPartitionMap } from './topic-partition-map.ts';
 
 interface Entry {
   readonly tp: TopicPartition;
+  /** The topic that all offsets here belong to. A recreated topic has the same name, but a new id. */
+  topicId: Uuid | undefined;
   /**
    * The offset of the next record to process. Undefined until the first record has been marked as
    * processed (resolved).
@@ -67,22 +70,23 @@ const FINISHED_LIST = /^finished \d+\/\d+:/;
 export class Positions {
   private readonly entries = new TopicPartitionMap<Entry>();
 
-  add(tp: TopicPartition, committed: number | undefined, note = ''): void {
-    this.entries.set(tp, {
-      tp,
-      resolved: undefined,
-      leaderEpoch: undefined,
-      committed,
-      sent: 0,
-      countedFrom: committed,
-      records: undefined,
-      note,
-      noted: 0,
-      noting: 0,
-      transaction: undefined,
-      floor: 0,
-      didSeek: false,
-    });
+  add(tp: TopicPartition, committed: number | undefined, note = '', topicId?: Uuid): void {
+    this.entries.set(tp, newEntry(tp, topicId, committed, note));
+  }
+
+  topicIdOf(tp: TopicPartition): Uuid | undefined {
+    return this.entries.get(tp)?.topicId;
+  }
+
+  /**
+   * Notes which topic is being read. Returns true if it has replaced another one. That topic's
+   * offsets are then forgotten, and the caller must seek, so that its running handlers resolve none.
+   */
+  identify(tp: TopicPartition, topicId: Uuid): boolean {
+    const entry = this.entries.get(tp);
+    if (entry === undefined || (entry.topicId ??= topicId) === topicId) return false;
+    Object.assign(entry, newEntry(tp, topicId, undefined, ''));
+    return true;
   }
 
   /** Called when the partition is revoked. */
@@ -180,7 +184,7 @@ export class Positions {
   committed(offsets: readonly OffsetToCommit[]): void {
     for (const committed of offsets) {
       const entry = this.entries.get(committed);
-      if (entry === undefined) continue;
+      if (entry === undefined || entry.topicId !== (committed.topicId ?? entry.topicId)) continue;
       entry.committed = committed.offset;
       entry.countedFrom = committed.offset;
       entry.note = committed.metadata;
@@ -247,7 +251,7 @@ export class Positions {
       const { transaction, committed = 0, didSeek } = entry;
       if (transaction !== undefined) return [];
       entry.sent = one.offset;
-      return [one.offset >= committed && !didSeek ? { ...one, onlyForward: true } : one];
+      return [marked(one, entry, one.offset >= committed && !didSeek)];
     });
   }
 
@@ -262,7 +266,7 @@ export class Positions {
     const { committed = 0, sent, didSeek, transaction } = entry;
     entry.sent = one.offset;
     const isForward = one.offset >= Math.max(committed, sent) && !didSeek && !transaction;
-    return isForward ? { ...one, onlyForward: true } : one;
+    return marked(one, entry, isForward);
   }
 
   uncommitted(): OffsetToCommit[] {
@@ -292,4 +296,32 @@ export class Positions {
       return sum + Math.max(resolved - (countedFrom ?? resolved), 0);
     }, 0);
   }
+}
+
+function newEntry(
+  tp: TopicPartition,
+  topicId: Uuid | undefined,
+  committed: number | undefined,
+  note: string,
+): Entry {
+  return {
+    tp,
+    topicId,
+    resolved: undefined,
+    leaderEpoch: undefined,
+    committed,
+    sent: 0,
+    countedFrom: committed,
+    records: undefined,
+    note,
+    noted: 0,
+    noting: 0,
+    transaction: undefined,
+    floor: 0,
+    didSeek: false,
+  };
+}
+
+function marked(one: OffsetToCommit, { topicId }: Entry, isForward: boolean): OffsetToCommit {
+  return { ...one, ...(topicId && { topicId }), ...(isForward && { onlyForward: true }) };
 }

@@ -1,56 +1,57 @@
 /**
  * Delivers the records of one partition to the application concurrently. Records with the same key
- * are handled one at a time, in order. Records without a key never wait.
+ * are handled one at a time, in order. Records without a key never wait for another.
  *
- * The worker reads ahead only when it has nothing to deliver. A batch stays in memory until all its
- * records are finished, so the partition's flow-control limit (credit) bounds how far other keys
- * can get ahead of a slow one.
+ * The partition has `concurrency` slots. A record takes one for its first call, and keeps it until
+ * it is finished, also while it waits for a retry. So an outage holds the backlog back, and one
+ * slot means partition order.
+ *
+ * A record is decoded only when a slot is free. If its key is busy, it waits and the next one is
+ * decoded, up to a limit on the memory of waiting records.
  */
+import type { Uuid } from '../../model/ids.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import type { Timer } from '../../platform/clock.ts';
 import type { KafkaMessage } from '../types/consumer.ts';
-import { retryAfter } from './handler-failure-policy.ts';
+import { HandlerCall } from './handler-call.ts';
+import type { Setback } from './handler-failure-policy.ts';
 import { OffsetTracker } from './offset-tracker.ts';
-import { KafkaBatch } from './kafka-batch.ts';
+import { KafkaBatch, RECORD_OVERHEAD_BYTES } from './kafka-batch.ts';
 import { KeyOrderedQueue } from './key-ordered-queue.ts';
+import type { MessageCursor } from './message-cursor.ts';
 import type { FeedLink, FeedStart, PartitionFetcher, TakenBatches } from './partition-fetcher.ts';
-import type { Worker, WorkerOptions } from './partition-worker.ts';
+import {
+  abortCalls,
+  MOVED,
+  unreadable,
+  type Worker,
+  type WorkerOptions,
+} from './partition-worker.ts';
+import type { RecordInvoker } from './record-invoker.ts';
 
-export interface RecordHandler {
-  /**
-   * Calls the application's handler for one record, and rejects if the handler fails. `failures`
-   * counts this worker's earlier calls for that record.
-   */
-  handle(message: KafkaMessage, worker: RecordWorker, failures: number): Promise<void>;
-  /**
-   * Returns how many milliseconds the worker must wait before it handles this record. Infinity
-   * means that the wait has no known end, so the worker must check again later.
-   */
-  delayMs(message: KafkaMessage, tp: TopicPartition): number;
-  /**
-   * Called after each handler call. If an automatic offset commit is due, starts the commit and
-   * returns a promise for the worker to await.
-   */
-  finished(): Promise<void> | undefined;
+export interface RecordHost {
+  readonly slots: number;
+  readonly invoker: Pick<RecordInvoker, 'recordOf' | 'delayMs' | 'invoke' | 'failed'>;
+  /** Starts an automatic offset commit if one is due, which the worker awaits after each call. */
+  autoCommitIfDue(): Promise<void> | undefined;
   /** Decompresses the batch. Returns undefined if it can be decoded at once. */
   prepare(batch: KafkaBatch): Promise<void> | undefined;
   /** Called when a batch starts. Returns a function to call when all its records are finished. */
   batchBegins(batch: KafkaBatch): (() => void) | undefined;
-  isUrgent(topic: string): boolean;
 }
 
-/**
- * A batch taken from the partition's fetch buffer (`PartitionFetcher`), with the number of its
- * unfinished records.
- */
+/** A batch that was taken from the `PartitionFetcher`, and counts against its credit. */
 interface OpenBatch {
   readonly taken: TakenBatches;
   readonly end: number;
   readonly epoch: number;
   readonly ended: (() => void) | undefined;
-  /** The memory that decoding has added. */
-  readonly extraBytes: number;
+  /** The decompressed size. Each decoded record keeps all these bytes in memory. */
+  readonly bytes: number;
+  /** The unfinished records, plus one until the last record has been decoded. */
   unfinished: number;
+  /** The records that wait behind another with their key. */
+  waiting: number;
 }
 
 interface Job {
@@ -61,26 +62,22 @@ interface Job {
   failures: number;
 }
 
-/**
- * One call of the application's handler. The call can still be running after its partition has been
- * revoked.
- */
-interface HandlerCall {
-  /** The record's leader epoch. The same offset with another epoch is a different record. */
+/** A call can still be running after its partition has been revoked. */
+interface Attempt {
+  readonly call: HandlerCall;
+  /** The same offset with another topic id or leader epoch is a different record. */
+  readonly topicId: Uuid | undefined;
   readonly epoch: number;
   /**
-   * Undefined while the handler is running. Afterwards, true if the handler succeeded and no seek
-   * has invalidated its result.
+   * Undefined while the handler is running. Afterwards, true if the record is finished and no seek
+   * has invalidated that.
    */
   isFinished: boolean | undefined;
-  /**
-   * Set by a seek. The result of this handler call is then ignored, and the record must be handled
-   * again.
-   */
+  /** Set by a seek. The record must then be handled again. */
   isForNothing?: boolean;
   /**
-   * Called when the handler call ends. If the partition is revoked and assigned again during the
-   * call, the new `RecordWorker` sets this callback to wait for the result.
+   * Called when the call ends. If the partition is revoked and assigned again during the call, the
+   * new `RecordWorker` sets this callback to wait for the result.
    */
   ended: (() => void) | undefined;
 }
@@ -109,10 +106,10 @@ const decoder = new TextDecoder('latin1');
 
 export class RecordWorker implements Worker {
   readonly tp: TopicPartition;
-  readonly isUrgent: boolean;
+  isStopped = false;
   extraBytes = 0;
   private readonly options: WorkerOptions;
-  private readonly handler: RecordHandler;
+  private readonly host: RecordHost;
   private feed: PartitionFetcher;
   private link: FeedLink | undefined;
   /**
@@ -125,7 +122,7 @@ export class RecordWorker implements Worker {
    * The calls to the application's handler, by record offset. When this worker replaces an earlier
    * one for the same partition, it takes over that worker's unfinished calls.
    */
-  private readonly handlerCalls: Map<number, HandlerCall>;
+  private readonly attempts: Map<number, Attempt>;
   private readonly timers = new Set<Timer>();
   private dueTimer: Timer | undefined;
   /**
@@ -133,50 +130,55 @@ export class RecordWorker implements Worker {
    * set aside so that other records can proceed, and are checked again every second.
    */
   private deferredJobs: Job[] = [];
+  /** Jobs that have a slot, and whose backoff is over. */
+  private dueRetries: Job[] = [];
+  private usedSlots = 0;
   private runningCount = 0;
-  /**
-   * Set while a fetched batch is being decompressed, or is waiting for a retry because it could not
-   * be decoded. The worker takes no other batch from the fetch buffer in the meantime.
-   */
+  /** The records that wait behind their keys, and the batches that they keep in memory. */
+  private waiting = { records: 0, batches: 0, bytes: 0 };
+  /** The batch that is being decompressed. */
   private opening: TakenBatches | undefined;
-  private unreadable = 0;
+  /** The batch whose records are being decoded. */
+  private reading: { readonly cursor: MessageCursor; readonly batch: OpenBatch } | undefined;
   private seekTo: FeedStart | undefined;
-  private isStopped = false;
   /**
    * True while the whole partition is paused, waiting for handlers that started before the last
    * rebalance.
    *
    * Normally, only records with the same keys wait for such handlers. The whole partition has to
-   * wait if this worker does not know which records they are processing.
+   * wait if it has one slot, or if this worker does not know which records they are processing.
    */
   private isHeld = false;
   private readonly knowsHandlerCalls: boolean;
 
-  constructor(options: WorkerOptions, handler: RecordHandler, begin: StartPosition) {
+  constructor(options: WorkerOptions, host: RecordHost, begin: StartPosition) {
     const { start, note, before } = begin;
     this.options = options;
-    this.handler = handler;
+    this.host = host;
     const isWanted = (offset: number): boolean =>
       typeof start !== 'object' || offset >= start.offset;
-    this.handlerCalls = new Map(
-      [...(before?.handlerCalls ?? [])].filter(([offset]) => isWanted(offset)),
-    );
-    this.knowsHandlerCalls = before !== undefined && !before.isHeld;
+    this.attempts = new Map([...(before?.attempts ?? [])].filter(([offset]) => isWanted(offset)));
+    this.knowsHandlerCalls = before !== undefined && !before.isHeld && host.slots > 1;
     this.tp = options.tp;
-    this.isUrgent = handler.isUrgent(this.tp.topic);
     this.feed = this.openFeed(start);
     if (typeof start === 'object') this.follow(new OffsetTracker(start, note));
   }
 
   get isReady(): boolean {
-    return this.isOpen && !this.options.isPaused() && this.delayMs() <= 0;
+    if (!this.isOpen || this.options.isPaused()) return false;
+    return this.dueRetries.length > 0 || (this.hasFreeSlot && this.delayMs() <= 0);
   }
 
   get heldBytes(): number {
     return this.feed.heldBytes + this.extraBytes;
   }
 
-  /** True if the partition is being revoked, or may already belong to another member. */
+  get calls(): HandlerCall[] {
+    return [...this.attempts.values()].flatMap((one) =>
+      one.isFinished === undefined ? one.call : [],
+    );
+  }
+
   get isRevoked(): boolean {
     return this.isStopped || this.options.isExpired();
   }
@@ -215,9 +217,10 @@ export class RecordWorker implements Worker {
    */
   seek(start: FeedStart): void {
     this.seekTo = start;
-    for (const [offset, work] of this.handlerCalls) {
-      if (work.isFinished === undefined) work.isForNothing = true;
-      else this.handlerCalls.delete(offset);
+    abortCalls(this, MOVED);
+    for (const [offset, attempt] of this.attempts) {
+      if (attempt.isFinished === undefined) attempt.isForNothing = true;
+      else this.attempts.delete(offset);
     }
     this.forget();
     if (this.runningCount === 0) this.moveToSeek();
@@ -237,31 +240,52 @@ export class RecordWorker implements Worker {
   }
 
   async process(): Promise<void> {
-    const job = this.order.take();
-    if (job === undefined) return;
+    const job = this.dueRetries.shift() ?? this.takeSlot();
+    const { invoker } = this.host;
+    const { failures } = job;
+    const record = invoker.recordOf(this.tp, job.message, failures);
+    const call = new HandlerCall(record, record.message.offset);
+    const attempt: Attempt = {
+      call,
+      topicId: this.options.positions.topicIdOf(this.tp),
+      epoch: job.batch.epoch,
+      isFinished: undefined,
+      ended: undefined,
+    };
+    this.attempts.set(job.offset, attempt);
     this.runningCount += 1;
-    const work: HandlerCall = { epoch: job.batch.epoch, isFinished: undefined, ended: undefined };
-    this.handlerCalls.set(job.offset, work);
-    this.lookAhead();
-    const failure = await this.handler.handle(job.message, this, job.failures).then(
-      () => undefined,
-      (error: unknown) => ({ error }),
-    );
-    work.isFinished = failure === undefined && work.isForNothing !== true;
-    if (!this.isStopped) this.handlerCalls.delete(job.offset);
-    if (failure) this.handlerFailed(job, failure.error);
+    let setback: Setback | undefined;
+    try {
+      this.lookAhead();
+      await invoker.invoke(record, this, call);
+    } catch (error) {
+      setback = await invoker.failed({ worker: this, call, error, failures, record });
+    }
+    attempt.isFinished = setback === undefined && attempt.isForNothing !== true;
+    if (!this.isStopped) this.attempts.delete(job.offset);
+    if (setback) this.setBack(job, setback);
     else this.finish(job);
-    work.ended?.();
-    await this.handler.finished();
+    attempt.ended?.();
+    const committing = this.host.autoCommitIfDue();
+    if (committing !== undefined) await committing;
     this.runningCount -= 1;
     const isIdle = this.runningCount === 0;
     if (isIdle && this.seekTo !== undefined && !this.isStopped) this.moveToSeek();
     this.wake();
-    if (isIdle && this.order.next === undefined) this.options.progressed();
+    if (isIdle && !this.isReady) this.options.progressed();
   }
 
   private get isOpen(): boolean {
     return !this.isStopped && !this.isHeld && this.seekTo === undefined;
+  }
+
+  private get hasFreeSlot(): boolean {
+    return this.usedSlots < this.host.slots;
+  }
+
+  private takeSlot(): Job {
+    this.usedSlots += 1;
+    return this.order.take()!;
   }
 
   /**
@@ -271,7 +295,7 @@ export class RecordWorker implements Worker {
    */
   private delayMs(): number {
     const { next } = this.order;
-    return next === undefined ? Infinity : this.handler.delayMs(next.message, this.tp);
+    return next === undefined ? Infinity : this.host.invoker.delayMs(this.tp, next.message);
   }
 
   private lookAhead(): void {
@@ -297,14 +321,23 @@ export class RecordWorker implements Worker {
     });
   }
 
+  /** Decodes records until one can start. */
   private readMore(): void {
-    while (this.order.next === undefined && this.opening === undefined && this.isOpen) {
-      // Take one batch at a time, because each batch is released separately, once all its records
-      // are finished.
+    const bytesMax = 2 * this.options.creditBytes;
+    while (this.order.next === undefined && this.hasFreeSlot && this.isOpen) {
+      const { waiting, reading } = this;
+      if (waiting.records * RECORD_OVERHEAD_BYTES >= bytesMax) return;
+      if (reading !== undefined) {
+        this.readNext(reading.cursor, reading.batch);
+        continue;
+      }
+      // One batch is exempt, or a slow key in a very large batch would stop all other keys.
+      if (this.opening !== undefined || (waiting.batches > 1 && waiting.bytes >= bytesMax)) return;
+      // Take one batch at a time, because each is released once all its records are finished.
       const taken = this.feed.take(0);
       if (taken === undefined) return;
       const batch = new KafkaBatch(this.tp, taken, this.options.toBytes);
-      const prepared = this.handler.prepare(batch);
+      const prepared = this.host.prepare(batch);
       if (prepared) void this.openWhen(prepared, batch, taken).catch(this.options.onBug);
       else this.open(batch, taken);
     }
@@ -321,9 +354,9 @@ export class RecordWorker implements Worker {
       (error: unknown) => ({ error }),
     );
     if (this.opening !== taken || !this.isOpen) return;
+    if (failure) return this.cannotRead(failure.error);
     this.opening = undefined;
-    if (failure) this.cannotRead(taken, failure.error);
-    else this.open(batch, taken);
+    this.open(batch, taken);
     this.wake();
   }
 
@@ -337,41 +370,68 @@ export class RecordWorker implements Worker {
     // unfinished record if that is earlier.
     if (this.records !== undefined && from < this.records.readTo)
       return this.seek({ offset: Math.min(from, this.records.progress().offset) });
-    let messages: KafkaMessage[];
-    try {
-      ({ messages } = batch);
-    } catch (error) {
-      return this.cannotRead(taken, error);
-    }
-    this.unreadable = 0;
     const records = this.records ?? this.follow(new OffsetTracker({ offset: from }));
     const end = batch.endOffset;
     const epoch = batch.leaderEpochBefore(end);
+    const bytes = batch.taken.batches[0]!.bytes.length;
     records.enter(from, epoch);
-    const ended = this.handler.batchBegins(batch);
-    const extraBytes = batch.decodedBytes - taken.batches[0]!.bytes.length;
-    const open: OpenBatch = { taken, end, epoch, ended, extraBytes, unfinished: 0 };
-    this.extraBytes += extraBytes;
-    const jobs: Job[] = [];
-    for (const message of messages) {
-      const offset = Number(message.offset);
-      if (!records.read(offset)) continue;
-      const work = this.handlerCalls.get(offset);
-      if (work?.isFinished === true && work.epoch === epoch) {
-        records.finish(offset);
-        continue;
-      }
-      open.unfinished += 1;
-      const key = message.key === null ? undefined : decoder.decode(message.key);
-      const job: Job = { message, offset, key, batch: open, failures: 0 };
-      jobs.push(job);
+    try {
+      const ended = this.host.batchBegins(batch);
+      const open = { taken, end, epoch, ended, bytes, unfinished: 1, waiting: 0 };
+      this.extraBytes += bytes - taken.batches[0]!.bytes.length;
+      this.reading = { cursor: batch.cursor(), batch: open };
+    } catch (error) {
+      this.cannotRead(error);
     }
-    records.leave(end);
-    this.order.add(jobs, (job) => this.isBusy(job));
-    if (open.unfinished === 0) this.close(open);
-    // A batch without messages, such as a transaction marker, runs no handler. Commit the progress
-    // now, or the group would show lag.
-    if (messages.length === 0) this.options.progressed();
+  }
+
+  private readNext(cursor: MessageCursor, batch: OpenBatch): void {
+    const records = this.records!;
+    let message: KafkaMessage | undefined;
+    try {
+      message = cursor.next();
+    } catch (error) {
+      return this.cannotRead(error);
+    }
+    if (message === undefined) {
+      this.reading = undefined;
+      records.leave(batch.end);
+      this.release(batch);
+      // A batch without messages, such as a transaction marker, runs no handler. Commit the
+      // progress now, or the group would show lag.
+      if (cursor.offset < 0) this.options.progressed();
+      return;
+    }
+    const { offset } = cursor;
+    if (!records.read(offset)) return;
+    const earlier = this.earlierAttempt(offset, batch);
+    if (earlier?.isFinished === true) {
+      this.attempts.delete(offset);
+      return records.finish(offset);
+    }
+    const key = message.key === null ? undefined : decoder.decode(message.key);
+    const job: Job = { message, offset, key, batch, failures: 0 };
+    batch.unfinished += 1;
+    if (this.order.waits(job)) this.countWaiting(batch, 1);
+    else if (earlier !== undefined && earlier.isFinished === undefined) this.inherit(job, earlier);
+    else this.order.putBack(job);
+  }
+
+  private countWaiting(batch: OpenBatch, change: 1 | -1): void {
+    const { waiting } = this;
+    waiting.records += change;
+    batch.waiting += change;
+    this.extraBytes += change * RECORD_OVERHEAD_BYTES;
+    if (batch.waiting !== Math.max(change, 0)) return;
+    waiting.batches += change;
+    waiting.bytes += change * batch.bytes;
+  }
+
+  /** The call for this record that the partition's previous worker has started, if any. */
+  private earlierAttempt(offset: number, { epoch }: OpenBatch): Attempt | undefined {
+    const attempt = this.attempts.get(offset);
+    if (attempt?.epoch !== epoch) return undefined;
+    return attempt.topicId === this.options.positions.topicIdOf(this.tp) ? attempt : undefined;
   }
 
   private follow(records: OffsetTracker): OffsetTracker {
@@ -383,63 +443,45 @@ export class RecordWorker implements Worker {
   private finish(job: Job): void {
     // While a seek is pending, ignore records that finish, because they were read before the seek.
     if (this.seekTo !== undefined) return;
-    const { offset, batch } = job;
-    this.records!.finish(offset);
+    this.records!.finish(job.offset);
+    this.release(job.batch);
+    this.usedSlots -= 1;
+    const next = this.order.finish(job);
+    if (next !== undefined) this.countWaiting(next.batch, -1);
+  }
+
+  /** Uses the result of a call that began before the partition was revoked and assigned again. */
+  private inherit(job: Job, attempt: Attempt): void {
+    this.usedSlots += 1;
+    attempt.ended = () => {
+      if (this.isStopped || attempt.isForNothing) return;
+      this.attempts.delete(job.offset);
+      if (attempt.isFinished) this.finish(job);
+      else this.dueRetries.push(job);
+      this.wake();
+    };
+  }
+
+  private release(batch: OpenBatch): void {
     batch.unfinished -= 1;
-    if (batch.unfinished === 0) this.close(batch);
-    if (!this.isStopped) this.order.finish(job);
+    if (batch.unfinished > 0) return;
+    this.extraBytes -= batch.bytes - batch.taken.batches[0]!.bytes.length;
+    this.feed.putBack(batch.taken, batch.end);
+    batch.ended?.();
   }
 
-  /**
-   * True if the application's handler is already processing this job's record. This happens if the
-   * partition was revoked and assigned again while the handler was running. This worker then waits
-   * for that call and uses its result.
-   */
-  private isBusy(job: Job): boolean {
-    const work = this.handlerCalls.get(job.offset);
-    if (work?.isFinished !== undefined || work?.epoch !== job.batch.epoch) return false;
-    work.ended = () => this.inherit(job, work);
-    return true;
-  }
-
-  private inherit(job: Job, work: HandlerCall): void {
+  private setBack(job: Job, setback: Setback): void {
+    // The record stays unfinished, so whichever consumer next reads this offset handles it.
     if (this.isStopped || this.seekTo !== undefined) return;
-    this.handlerCalls.delete(job.offset);
-    if (work.isFinished) this.finish(job);
-    else this.order.putBack(job);
-    this.wake();
-  }
-
-  private close({ taken, end, ended, extraBytes }: OpenBatch): void {
-    this.extraBytes -= extraBytes;
-    this.feed.putBack(taken, end);
-    ended?.();
-  }
-
-  /**
-   * Schedules a retry of the failed record, or reports the failure if it must not be retried. Only
-   * records with the same key wait for the retry; the others continue.
-   */
-  private handlerFailed(job: Job, error: unknown): void {
-    // If the worker has stopped or a seek is pending, do not retry. The record stays unfinished, so
-    // whichever consumer next reads this offset handles it.
-    if (this.isStopped || this.seekTo !== undefined) return;
-    if (this.options.isExpired()) return this.order.putBack(job);
+    if (setback.kind === 'stop') return this.options.failed(setback.error);
+    if (setback.kind === 'unwanted') return void this.dueRetries.push(job);
     job.failures += 1;
-    const next = retryAfter(error, job.failures, this.options);
-    if (typeof next === 'number') this.after(next, () => this.order.putBack(job));
-    else this.options.failed(next);
+    this.after(setback.delayMs, () => this.dueRetries.push(job));
   }
 
-  private cannotRead(taken: TakenBatches, error: unknown): void {
-    this.feed.putBack(taken, taken.batches[0]!.from);
-    this.unreadable += 1;
-    const next = retryAfter(error, this.unreadable, this.options);
-    if (typeof next !== 'number') return this.options.failed(next);
-    this.opening = taken;
-    this.after(next, () => {
-      this.opening = undefined;
-    });
+  private cannotRead(error: unknown): void {
+    this.isHeld = true;
+    this.options.failed(unreadable(error));
   }
 
   private after(delayMs: number, act: () => void): void {
@@ -454,6 +496,8 @@ export class RecordWorker implements Worker {
   private forget(): void {
     this.order.clear();
     this.deferredJobs = [];
+    this.dueRetries = [];
+    this.reading = undefined;
     this.dueTimer?.cancel();
     for (const timer of this.timers) timer.cancel();
     this.timers.clear();
@@ -464,6 +508,8 @@ export class RecordWorker implements Worker {
     this.seekTo = undefined;
     this.opening = undefined;
     this.records = undefined;
+    this.usedSlots = 0;
+    this.waiting = { records: 0, batches: 0, bytes: 0 };
     this.extraBytes = 0;
     if (typeof start === 'object') this.follow(new OffsetTracker(start));
     this.feed.close();

@@ -11,7 +11,17 @@ interface Topic {
   readonly isNamed?: boolean;
   /** True if only a pattern selects the topic. It is forgotten once it has been deleted. */
   readonly isMatched?: boolean;
-  partitions: readonly number[];
+  /** True for a retry topic. */
+  readonly isOwn?: boolean;
+  partitionCount: number;
+}
+
+/** The retry topics of a consumer, which it reads in addition to its subscriptions. */
+export interface RetryTopics {
+  /** The names for these source topics. Each is read once it exists. */
+  readonly namesFor: (sources: readonly string[]) => readonly string[];
+  /** True for the group's retry topics and its dead-letter topic, which no pattern may match. */
+  readonly isReserved: (topic: string) => boolean;
 }
 
 interface Pattern {
@@ -26,12 +36,9 @@ export class SubscribedTopics {
   private readonly context: ConsumerContext;
   private readonly topics = new Map<string, Topic>();
   private readonly patterns: Pattern[] = [];
-  /**
-   * `own` lists the consumer's own retry topics. `reserved` lists topics that subscription patterns
-   * must not match.
-   */
-  private own: readonly string[] = [];
-  private reserved: readonly string[] = [];
+  /** The partition counts of the topics that only other members read, as of the last assignment. */
+  private others = new Map<string, number>();
+  private retryTopics: RetryTopics | undefined;
 
   constructor(context: ConsumerContext) {
     this.context = context;
@@ -52,9 +59,25 @@ export class SubscribedTopics {
   }
 
   get partitions(): TopicPartition[] {
-    return [...this.topics].flatMap(([topic, { partitions }]) =>
-      partitions.map((partition) => ({ topic, partition })),
+    return [...this.topics].flatMap(([topic, { partitionCount: length }]) =>
+      Array.from({ length }, (_, partition) => ({ topic, partition })),
     );
+  }
+
+  /** The topics other than retry topics. */
+  get sources(): string[] {
+    return this.names.filter((name) => !this.topics.get(name)!.isOwn);
+  }
+
+  /** The number of partitions that `refresh` asks about. */
+  get watchedCount(): number {
+    const counts = [...this.topics.values()].map(({ partitionCount }) => partitionCount);
+    return [...counts, ...this.others.values()].reduce((sum, count) => sum + count, 0);
+  }
+
+  /** True if the topic is subscribed to, or would be if it existed. */
+  covers(topic: string): boolean {
+    return this.has(topic) || this.patterns.some(({ pattern }) => pattern.test(topic));
   }
 
   has(topic: string): boolean {
@@ -77,60 +100,66 @@ export class SubscribedTopics {
       if (typeof name !== 'string') continue;
       const create = this.context.settings.allowAutoTopicCreation;
       const metadata = await this.context.cluster.topics.partitionsOf(name, { create });
-      const partitions = metadata.map(({ partitionId }) => partitionId);
-      this.topics.set(name, { fromBeginning, isNamed: true, partitions });
+      this.topics.set(name, { fromBeginning, isNamed: true, partitionCount: metadata.length });
     }
   }
 
-  /**
-   * Subscribes to the consumer's retry topics (`own`), and drops the retry topics of any earlier
-   * `consumer.run()` call.
-   *
-   * `reserved` lists the consumer's dead letter topics. The consumer must not read them, or it
-   * would receive its own failed records again. Subscription patterns therefore skip these topics,
-   * and this method throws if the application has subscribed to one by name.
-   */
-  async setOwn(own: readonly string[], reserved: readonly string[] = []): Promise<void> {
-    const named = reserved.find((name) => this.topics.get(name)?.isNamed);
-    if (named !== undefined) {
-      throw new KafkaJSNonRetriableError(
-        `This consumer cannot subscribe to ${named}: its own parked records would come back to it.`,
-      );
-    }
-    for (const name of [...this.own, ...reserved]) this.topics.delete(name);
-    this.own = own;
-    this.reserved = reserved;
-    for (const name of own) {
-      const metadata = await this.context.cluster.topics.partitionsOf(name);
-      // Stop if a later call of `setOwn` has replaced the list of retry topics during the `await`.
-      // That happens when the application calls `consumer.run()` again.
-      if (this.own !== own) return;
-      const partitions = metadata.map(({ partitionId }) => partitionId);
-      this.topics.set(name, { fromBeginning: true, partitions });
+  /** Replaces the retry topics of an earlier run. `findRetryTopics` then subscribes to them. */
+  setRetryTopics(retryTopics: RetryTopics | undefined): void {
+    this.retryTopics = retryTopics;
+    for (const [name, { isOwn, isNamed }] of this.topics) {
+      if (isOwn || (!isNamed && retryTopics?.isReserved(name))) this.topics.delete(name);
     }
   }
 
+  /** Subscribes to the retry topics that have been created. Returns true if there are any. */
+  async findRetryTopics(isPoll = false): Promise<boolean> {
+    const { retryTopics, topics } = this;
+    const missing = retryTopics?.namesFor(this.sources).filter((name) => !topics.has(name)) ?? [];
+    const counts = await this.context.cluster.topics.countPartitions(missing, isPoll);
+    const found = retryTopics === this.retryTopics ? [...counts].filter(([, n]) => n > 0) : [];
+    for (const [name, partitionCount] of found) {
+      topics.set(name, { fromBeginning: true, isOwn: true, partitionCount });
+    }
+    return found.length > 0;
+  }
+
   /**
-   * Refreshes the topics that match the subscription patterns, and the partitions of each
-   * subscribed topic. Returns what has changed.
+   * Refreshes the partitions of all topics, and returns what has changed. A deleted topic has none,
+   * and may be created again. A poll finds no new topics for a pattern, which needs a list of all.
    */
-  async refresh(): Promise<TopicsChange> {
-    let change = await this.matchPatterns();
-    for (const [name, topic] of this.topics) {
-      if (topic.isMatched) continue;
-      const partitions = await this.partitionsOf(name);
-      if (partitions.length === topic.partitions.length) continue;
-      topic.partitions = partitions;
+  async refresh(isPoll = false): Promise<TopicsChange> {
+    let change = isPoll ? 'none' : await this.matchPatterns();
+    const { topics, others } = this;
+    const names = this.names.filter((name) => isPoll || !topics.get(name)!.isMatched);
+    const { topics: cache } = this.context.cluster;
+    const counts = await cache.countPartitions([...names, ...others.keys()], isPoll);
+    for (const [name, count] of counts) {
+      const topic = topics.get(name);
+      if (count === (topic?.partitionCount ?? others.get(name))) continue;
+      if (topic) topic.partitionCount = count;
+      else others.set(name, count);
       if (change === 'none') change = 'partitions';
     }
-    return change;
+    // A failure here must not hide `change`, which is reported only once.
+    return (await this.findRetryTopics(isPoll).catch(() => false)) ? 'topics' : change;
   }
 
-  /** Loads a topic's metadata into the cache, so that `topics.peek` can return it. */
-  async load(name: string): Promise<void> {
-    await this.context.cluster.topics.partitionsOf(name).catch((error: unknown) => {
-      if (typeOf(error) !== 'UNKNOWN_TOPIC_OR_PARTITION') throw error;
+  /**
+   * Loads the metadata of the topics that a group's leader assigns, so that `topics.peek` returns
+   * it. From then on `refresh` watches them all, because only the leader's changes cause a rebalance.
+   */
+  async load(names: readonly string[]): Promise<void> {
+    const others = new Map<string, number>();
+    const loaded = names.map(async (name) => {
+      const { length } = await this.context.cluster.topics.partitionsOf(name).catch((error) => {
+        if (typeOf(error) !== 'UNKNOWN_TOPIC_OR_PARTITION') throw error;
+        return [];
+      });
+      if (!this.has(name)) others.set(name, length);
     });
+    await Promise.all(loaded);
+    this.others = others;
   }
 
   /** Updates the topics that match a pattern, and their partitions. */
@@ -149,33 +178,19 @@ export class SubscribedTopics {
     }
     for (const { name, partitions } of listed) {
       const known = this.topics.get(name);
-      if ((known && !known.isMatched) || isOwnTopic(name) || this.reserved.includes(name)) continue;
+      const isReserved = isOwnTopic(name) || this.retryTopics?.isReserved(name);
+      if ((known && !known.isMatched) || isReserved) continue;
       const match = known ?? this.patterns.find(({ pattern }) => pattern.test(name));
       if (match === undefined) continue;
       // The assignors read the cache.
       if (cache.peek(name)?.length !== partitions.length) cache.forget(name);
-      if (known?.partitions.length === partitions.length) continue;
-      const numbers = partitions.map(({ partition }) => partition).sort((a, b) => a - b);
+      if (known?.partitionCount === partitions.length) continue;
       const { fromBeginning } = match;
-      this.topics.set(name, { fromBeginning, isMatched: true, partitions: numbers });
+      this.topics.set(name, { fromBeginning, isMatched: true, partitionCount: partitions.length });
       if (known === undefined) change = 'topics';
       else if (change === 'none') change = 'partitions';
     }
     return change;
-  }
-
-  /**
-   * Returns the partitions of a topic. A deleted topic has none, and is not an error because it may
-   * be created again.
-   */
-  private async partitionsOf(name: string): Promise<number[]> {
-    const { topics } = this.context.cluster;
-    try {
-      return (await topics.renewed(name)).map(({ partitionId }) => partitionId);
-    } catch (error) {
-      if (typeOf(error) !== 'UNKNOWN_TOPIC_OR_PARTITION') throw error;
-      return [];
-    }
   }
 }
 

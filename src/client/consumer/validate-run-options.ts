@@ -5,23 +5,25 @@ import type { ConsumerConfig, RetryLater } from '../types/consumer.ts';
 import type { RunConfig } from './each-batch-invoker.ts';
 import type { WantedTopics } from './retries/retry-topics.ts';
 
-/** True if records are delivered individually and can finish out of order. */
-export function isByRecord({ concurrency, retryLater, eachBatch, topicRun }: RunConfig): boolean {
-  if (topicRun && eachBatch) return false;
+/** True if each partition has `concurrency` slots, and its records can finish out of order. */
+export function isByRecord({ concurrency, retryLater, topicRun }: RunConfig): boolean {
   // A `concurrency` of NaN typically comes from an unset variable. Treat it as set, so that the
   // caller validates and rejects it instead of silently ignoring it.
-  return (concurrency ?? 0) !== 0 || Boolean(retryLater);
+  if ((concurrency ?? 0) !== 0) return true;
+  // In the kafkajs API, `retryLater` implies a `concurrency` of 1.
+  return Boolean(retryLater) && !topicRun;
 }
 
 export function checkRun(run: RunConfig, { groupId }: ConsumerConfig): void {
   // The default for `autoCommit` applies only if it is undefined. As in kafkajs, null turns
   // auto-commit off.
   const { eachMessage, eachBatch, concurrency, retryLater, autoCommit = true } = run;
+  if (run.topicRun) return;
   if (typeof eachMessage !== 'function' && typeof eachBatch !== 'function') {
     throw new KafkaJSNonRetriableError('run needs a function as eachMessage or eachBatch.');
   }
   const option = concurrency ? 'concurrency' : retryLater ? 'retryLater' : undefined;
-  if (option === undefined || run.topicRun) return;
+  if (option === undefined) return;
   if (typeof eachMessage !== 'function') {
     throw new KafkaJSNonRetriableError(
       `${option} works with eachMessage only: eachBatch handles the records of a batch itself.`,

@@ -135,12 +135,18 @@ export async function checkSubscribed(
       if (error instanceof BrokerError) return { members: [] };
       throw error;
     });
-  const topic = [...wanted].find((name) => !members.some(({ topics }) => topics.includes(name)));
-  if (members.length === 0 || topic === undefined) return undefined;
+  const isRead = ({ retryIn, source }: DeadLetter): boolean => {
+    // Any member forwards a retry, but only one that reads its source topic can handle it.
+    const readers = members.filter(({ topics }) => topics.includes(source.topic));
+    return (readers.length > 0 ? readers : members).some(({ topics }) => topics.includes(retryIn!));
+  };
+  const unread = letters.find((one) => wanted.has(one.retryIn ?? '') && !isRead(one));
+  if (members.length === 0 || unread === undefined) return undefined;
+  const topic = unread.retryIn!;
   // Subscriptions omit the topics that the caller may not describe. For those, this call throws.
   await partitionCountOf(broker, topic);
   return {
-    problem: `Nothing was retried: the records would wait in ${topic}, which no member of group ${groupId} reads.`,
+    problem: `Nothing was retried: the records would wait in ${topic}, which no consumer of ${unread.source.topic} in group ${groupId} reads.`,
     next: 'run a consumer of the group with deadLetters or retryLater, then retry again.',
   };
 }

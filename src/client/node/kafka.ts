@@ -1,5 +1,5 @@
 import { Kafka as IsomorphicKafka } from '../kafka.ts';
-import type { Tracer } from '../topic/typed-topic.ts';
+import type { Tracer } from '../topic/tracer.ts';
 import type { KafkaConfig } from '../types/config.ts';
 import type { Consumer, ConsumerConfig } from '../types/consumer.ts';
 import type { Producer, ProducerConfig } from '../types/producer.ts';
@@ -7,7 +7,7 @@ import type { ShareConsumer, ShareConsumerConfig } from '../types/share.ts';
 import { installCodecs } from './load-compression-codecs.ts';
 import { wantNativeChecksum } from './native-checksum.ts';
 import { nodePlatform } from './node-platform.ts';
-import { Spans } from './spans.ts';
+import { isTracing, Spans } from './spans.ts';
 import { SSL } from './ssl-options.ts';
 import { traceConsumer, traceHandlers, traceProducer, traceQueue, traceSender } from './tracing.ts';
 import { socketsWith } from './web-socket.ts';
@@ -57,6 +57,8 @@ export class Kafka extends IsomorphicKafka {
         sender: (sender) => traceSender(sender, spans),
         producer: (producer) => traceProducer(producer, spans),
         handlers: (run, groupId) => traceHandlers(run, spans, groupId),
+        batch: (batch, groupId, handle) =>
+          isTracing() ? spans.processBatch(batch, groupId, handle) : handle(),
         worker: (worker, groupId) => traceQueue(worker, spans, groupId),
       }
     );

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { uniformInteger } from '../../base/uniform-random-integer.ts';
 import { atEndOfTurn } from '../../gateway/ws/end-of-turn.ts';
+import { startLongTimer } from '../../platform/long-timer.ts';
 import { LeaderRoutes } from '../cluster/leader-routes.ts';
 import { consoleLog } from '../default-json-logger.ts';
 import type { ClientPlatform } from '../platform-interface.ts';
@@ -11,6 +12,16 @@ const uint32 = (): number => randomBytes(4).readUInt32BE();
 
 export const nodePlatform: ClientPlatform = {
   clock: systemClock,
+  backgroundClock: {
+    ...systemClock,
+    setTimer: (delayMs, fire) =>
+      startLongTimer(delayMs, fire, (stepMs, next) => {
+        const handle = setTimeout(next, stepMs);
+        // A test environment such as jsdom returns a number.
+        (handle as Partial<typeof handle>).unref?.();
+        return () => clearTimeout(handle);
+      }),
+  },
   random: {
     uint32,
     integer: (low, high) => uniformInteger(uint32, low, high),

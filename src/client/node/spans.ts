@@ -17,7 +17,8 @@ import type {
   TextMapPropagator,
   TracerProvider,
 } from '@opentelemetry/api';
-import type { EachBatchPayload, KafkaMessage } from '../types/consumer.ts';
+import type { TracedBatch } from '../topic/tracer.ts';
+import type { KafkaMessage } from '../types/consumer.ts';
 import type { Message, RecordMetadata, TopicMessages } from '../types/producer.ts';
 import { CLIENT_VERSION } from '../version.ts';
 
@@ -149,7 +150,7 @@ export class Spans {
    * span has no single parent. It starts a new trace, with links to the producers' traces.
    */
   processBatch<Result>(
-    { batch }: EachBatchPayload,
+    batch: TracedBatch,
     groupId: string | undefined,
     handle: () => Result | Promise<Result>,
   ): Promise<Result> {

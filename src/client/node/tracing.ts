@@ -105,16 +105,16 @@ export function traceHandlers(
   const traced = copyOf(config);
   if (typeof eachMessage === 'function') {
     const handle = eachMessage.bind(config);
-    traced.eachMessage = (payload) =>
+    traced.eachMessage = (payload, ...rest) =>
       isTracing()
-        ? spans.process(payload, payload.message, groupId, () => handle(payload))
-        : handle(payload);
+        ? spans.process(payload, payload.message, groupId, () => handle(payload, ...rest))
+        : handle(payload, ...rest);
   }
   if (typeof eachBatch === 'function') {
     const handle = eachBatch.bind(config);
     traced.eachBatch = (payload, ...rest) =>
       isTracing()
-        ? spans.processBatch(payload, groupId, () => handle(payload, ...rest))
+        ? spans.processBatch(payload.batch, groupId, () => handle(payload, ...rest))
         : handle(payload, ...rest);
   }
   return traced;

@@ -84,7 +84,8 @@ function openWebSocket(
       unlisten();
       const { socket: below } = response!;
       const { remoteAddress: host = '', remotePort: port = 0 } = below;
-      resolve(new WsConnection(socket, below, { host, port }));
+      const connection = new WsConnection(socket, below, { host, port });
+      resolve(Object.assign(connection, { unref: () => below.unref() }));
     });
   });
 }

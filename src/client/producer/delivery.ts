@@ -3,6 +3,7 @@ import type { ProduceReceipt } from '../../api/broker-api.ts';
 import type { RecordMetadata } from '../types/producer.ts';
 
 export interface Delivery {
+  readonly topic: string;
   /** The space that the records occupy in the producer's buffer. */
   readonly bytes: number;
   /** Resolves when every record has an outcome, and never rejects. */

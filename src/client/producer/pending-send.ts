@@ -35,6 +35,10 @@ export class PendingSend implements SliceOwner, Delivery {
     });
   }
 
+  get topic(): string {
+    return this.options.topic;
+  }
+
   get bytes(): number {
     return this.options.bytes;
   }

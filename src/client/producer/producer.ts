@@ -24,10 +24,14 @@ const PRODUCER_EVENTS: ProducerEvents = clientEvents('producer');
  * As in kafkajs, the returned functions do not use `this`, so they can be passed around
  * individually.
  */
-export function createProducer(context: ClientContext, config: ProducerConfig): Producer {
+export function createProducer(
+  context: ClientContext,
+  config: ProducerConfig,
+  { hasBufferPerTopic = false } = {},
+): Producer {
   const { checker } = context;
   checker.check(PRODUCER, config);
-  const producer = new FlotillaProducer(context, config);
+  const producer = new FlotillaProducer(context, config, hasBufferPerTopic);
   const { cluster, emitter, logger } = producer.parts;
   return {
     connect: (options) => {
@@ -80,8 +84,8 @@ class FlotillaProducer {
   private disconnecting: Promise<void> | undefined;
   private state: 'connected' | 'disconnecting' | 'disconnected' = 'disconnected';
 
-  constructor(context: ClientContext, config: ProducerConfig) {
-    this.settings = producerSettings(config, context.retry);
+  constructor(context: ClientContext, config: ProducerConfig, hasBufferPerTopic: boolean) {
+    this.settings = { ...producerSettings(config, context.retry), hasBufferPerTopic };
     this.parts = createParts(context, {
       namespace: 'producer',
       config,

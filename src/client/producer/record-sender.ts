@@ -55,6 +55,8 @@ export class RecordSender implements DeliveryOwner {
   private readonly accumulator: RecordAccumulator;
   /** A queue for each topic that has waiting sends. */
   private readonly queues = new Map<string, TopicSendQueue<SendRequest>>();
+  /** The buffers that are in use, if `settings.hasBufferPerTopic` is set. */
+  private readonly buffers = new Map<string, SendBuffer>();
   private readonly deliveries = new Set<Delivery>();
   /** Aborted by `close`. */
   private lifetime = new AbortController();
@@ -68,11 +70,8 @@ export class RecordSender implements DeliveryOwner {
     this.cluster = cluster;
     this.settings = settings;
     this.partitioner = partitioner;
-    const { clock, toBytes } = cluster.options.platform;
-    const { bufferBytesMax, bufferWaitMsMax } = settings;
-    this.buffer =
-      given?.buffer ??
-      new SendBuffer({ clock, bytesMax: bufferBytesMax, waitMsMax: bufferWaitMsMax });
+    const { toBytes } = cluster.options.platform;
+    this.buffer = given?.buffer ?? this.newBuffer();
     this.accumulator = new RecordAccumulator({
       ...settings,
       ...given?.accumulator,
@@ -196,7 +195,8 @@ export class RecordSender implements DeliveryOwner {
     const partitions = this.cluster.topics.fresh(topic);
     if (partitions === undefined) return undefined;
     const assignment = this.assign(sending, partitions);
-    if (!isKnown(assignment, partitions) || !this.buffer.tryReserve(bytes)) return undefined;
+    if (!isKnown(assignment, partitions) || !this.bufferOf(topic).tryReserve(bytes))
+      return undefined;
     return this.dispatch(sending, assignment);
   }
 
@@ -208,7 +208,8 @@ export class RecordSender implements DeliveryOwner {
     if (partitionMetadata === undefined) return undefined;
     const chosen = this.partitioner({ topic, partitionMetadata, message: messages[0]! });
     const partition = wholeNumber('partition', chosen, 0);
-    if (!has(partitionMetadata, partition) || !this.buffer.tryReserve(bytes)) return undefined;
+    if (!has(partitionMetadata, partition) || !this.bufferOf(topic).tryReserve(bytes))
+      return undefined;
     return this.accumulator.to(topic, partition).addSingle(records[0]!, sending, this);
   }
 
@@ -217,11 +218,14 @@ export class RecordSender implements DeliveryOwner {
     if (known !== undefined) return known;
     const queue = new TopicSendQueue<SendRequest>({
       clock: this.cluster.options.platform.clock,
-      buffer: this.buffer,
+      buffer: this.bufferOf(topic),
       findPartitions: () => this.awaitPartitions(topic),
       inTime: (sending, work) => this.inTime(sending, work),
       dispatch: (sending, partitions) => this.dispatchTo(sending, partitions),
-      emptied: () => this.queues.delete(topic),
+      emptied: () => {
+        this.queues.delete(topic);
+        this.dropIdleBuffer(topic);
+      },
     });
     this.queues.set(topic, queue);
     return queue;
@@ -316,7 +320,25 @@ export class RecordSender implements DeliveryOwner {
   /** Called when a delivery has succeeded or failed, to release its buffer space. */
   ended(delivery: Delivery): void {
     this.deliveries.delete(delivery);
-    this.buffer.release(delivery.bytes);
+    this.bufferOf(delivery.topic).release(delivery.bytes);
+    this.dropIdleBuffer(delivery.topic);
+  }
+
+  private bufferOf(topic: string): SendBuffer {
+    if (!this.settings.hasBufferPerTopic) return this.buffer;
+    let buffer = this.buffers.get(topic);
+    if (buffer === undefined) this.buffers.set(topic, (buffer = this.newBuffer()));
+    return buffer;
+  }
+
+  private dropIdleBuffer(topic: string): void {
+    if (this.buffers.get(topic)?.isEmpty && !this.queues.has(topic)) this.buffers.delete(topic);
+  }
+
+  private newBuffer(): SendBuffer {
+    const { clock } = this.cluster.options.platform;
+    const { bufferBytesMax: bytesMax, bufferWaitMsMax: waitMsMax } = this.settings;
+    return new SendBuffer({ clock, bytesMax, waitMsMax });
   }
 }
 

@@ -35,6 +35,10 @@ export class SendBuffer {
     this.options = options;
   }
 
+  get isEmpty(): boolean {
+    return this.used === 0;
+  }
+
   /**
    * Reserves the bytes if there is space and no sender is waiting. A send larger than the buffer is
    * admitted when the buffer is empty.

@@ -24,7 +24,7 @@ interface Settled {
 export class SingleSends implements SliceOwner, Delivery {
   readonly startedMs: number;
   bytes = 0;
-  private readonly topic: string;
+  readonly topic: string;
   private readonly partition: number;
   private readonly owner: DeliveryOwner;
   private readonly promise: Promise<void>;

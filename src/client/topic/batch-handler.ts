@@ -2,125 +2,152 @@
  * Implements `runBatch`: passes the valid records of a partition to the handler, in groups. Offsets
  * are resolved in order, each after its record was handled or moved to another topic.
  */
-import type { RunnerHost } from '../consumer/each-batch-invoker.ts';
-import { isFinal } from '../consumer/handler-failure-policy.ts';
-import type { PartitionWorker } from '../consumer/partition-worker.ts';
+import type { TopicPartition } from '../../model/topic-partition.ts';
+import type { Turn } from '../consumer/each-batch-invoker.ts';
+import { HandlerCall } from '../consumer/handler-call.ts';
+import type { Setback } from '../consumer/handler-failure-policy.ts';
 import type { AttemptedRecord } from '../consumer/retries/retry-topic-router.ts';
-import type { EachBatchPayload } from '../types/consumer.ts';
+import type { KafkaMessage } from '../types/consumer.ts';
 import { isPromise, type MaybePromise } from './maybe-promise.ts';
+import { withSignal } from './record-signal.ts';
 import type { ConsumedRecord } from './types.ts';
+import type { DecodedRecord } from './value-format.ts';
 
 export interface BatchHandlerOptions<Value> {
-  readonly handler: (records: ConsumedRecord<Value>[]) => unknown;
+  readonly handler: (
+    records: ConsumedRecord<Value>[],
+    source: { readonly tp: TopicPartition; readonly messages: KafkaMessage[] },
+  ) => unknown;
   readonly recordsMax: number;
-  readonly retriesInPlace: boolean;
-  readonly decode: (record: AttemptedRecord) => MaybePromise<ConsumedRecord<Value>>;
+  readonly decode: (record: AttemptedRecord) => MaybePromise<DecodedRecord<Value>>;
   /** Returns the error that a record fails with if `decode` has. It may stop the consumer. */
   readonly undecodable: (error: Error) => Error;
 }
 
-interface Entry<Value> {
-  /** The offset in the partition that is being read, which may belong to a retry topic. */
-  readonly offset: string;
-  readonly raw: AttemptedRecord;
-  readonly record: ConsumedRecord<Value>;
+/** The records of the next call. */
+interface Group<Value> {
+  readonly first: AttemptedRecord;
+  readonly call: HandlerCall;
+  readonly records: ConsumedRecord<Value>[];
+  readonly messages: KafkaMessage[];
+  /** The offset after the last one, in the partition being read, which may be a retry topic's. */
+  end: number;
 }
 
 /** Serves one turn of a partition. The next turn starts at the first unresolved offset. */
 export class BatchHandler<Value> {
   private readonly options: BatchHandlerOptions<Value>;
-  private readonly payload: EachBatchPayload;
-  private readonly worker: PartitionWorker;
-  private readonly host: RunnerHost;
-  private entries: Entry<Value>[] = [];
+  private readonly turn: Turn;
+  private group: Group<Value> | undefined;
+  private setback: Setback | undefined;
 
-  constructor(
-    options: BatchHandlerOptions<Value>,
-    ...[payload, worker, host]: [EachBatchPayload, PartitionWorker, RunnerHost]
-  ) {
+  constructor(options: BatchHandlerOptions<Value>, turn: Turn) {
     this.options = options;
-    this.payload = payload;
-    this.worker = worker;
-    this.host = host;
+    this.turn = turn;
   }
 
-  async run(): Promise<void> {
-    const { options, worker } = this;
-    const { tp } = worker;
-    const retries = this.host.retries();
-    for (const message of this.payload.batch.messages) {
-      const { offset } = message;
-      const delayMs = retries?.delayMs(tp, message, () => false) ?? 0;
+  async run(): Promise<Setback | undefined> {
+    const { batch, worker } = this.turn;
+    if ((await this.readAll()) && (await this.flush())) worker.resolve(batch.endOffset);
+    return this.setback;
+  }
+
+  /** Like the other steps, this returns false if the turn must end. */
+  private async readAll(): Promise<boolean> {
+    const { options } = this;
+    const { batch, worker, invoker } = this.turn;
+    const cursor = batch.cursor();
+    for (let message = cursor.next(); message !== undefined; message = cursor.next()) {
+      const end = cursor.offset + 1;
+      const delayMs = invoker.delayMs(worker.tp, message);
       if (delayMs > 0) {
         if (await this.flush()) worker.pause(delayMs);
-        return;
+        return false;
       }
-      const raw = retries?.read(tp, message) ?? { ...tp, message, attempt: 1 };
+      let raw = this.recordOf(message, end);
+      // A retry topic mixes the partitions of its sources.
+      if (this.group && (raw.forwardTo || raw.partition !== this.group.first.partition)) {
+        if (!(await this.flush())) return false;
+        raw = this.recordOf(message, end);
+      }
       try {
-        const record = options.decode(raw);
-        this.entries.push({ offset, raw, record: isPromise(record) ? await record : record });
+        const decoded = raw.forwardTo ? await invoker.forward(raw) : options.decode(raw);
+        if (decoded) this.add(raw, isPromise(decoded) ? await decoded : decoded, end);
+        else if (!(await this.resolve(end))) return false;
       } catch (error) {
-        if (!(await this.flush())) return;
-        await this.move(offset, raw, options.undecodable(error as Error));
-        if (worker.isTurnOver) return;
+        if (!(await this.flush())) return false;
+        const record = this.recordOf(message, end);
+        const call = new HandlerCall(record, record.message.offset);
+        const failure = raw.forwardTo ? error : options.undecodable(error as Error);
+        if (!(await this.failed(failure, { call, record, end }))) return false;
       }
-      if (this.entries.length === options.recordsMax && !(await this.flush())) return;
+      const isFull = this.group?.records.length === (this.isSplit(end) ? 1 : options.recordsMax);
+      if (isFull && !(await this.flush())) return false;
     }
-    await this.flush();
+    return true;
   }
 
-  private get mayDeliver(): boolean {
-    return !this.worker.isStale && !this.host.isPaused(this.worker.tp);
+  private isSplit(end: number): boolean {
+    return end <= (this.turn.worker.split?.end ?? -1);
   }
 
-  /** Returns false if the turn must end. */
+  /** The failures of a call count for each of its records. */
+  private recordOf(message: KafkaMessage, end: number): AttemptedRecord {
+    const { worker, invoker } = this.turn;
+    const together = this.isSplit(end) ? worker.split!.failures : 0;
+    return invoker.recordOf(worker.tp, message, worker.failuresHere + together);
+  }
+
+  private add(raw: AttemptedRecord, decoded: DecodedRecord<Value>, end: number): void {
+    const { message } = raw;
+    const group = (this.group ??= {
+      first: raw,
+      call: new HandlerCall(raw, message.offset),
+      records: [],
+      messages: [],
+      end,
+    });
+    group.records.push(withSignal(decoded, group.call));
+    group.messages.push(message);
+    group.end = end;
+  }
+
   private async flush(): Promise<boolean> {
-    const { entries, worker } = this;
-    this.entries = [];
-    if (!this.mayDeliver) return false;
-    if (entries.length === 0) return true;
-    const failures = worker.failuresHere;
+    const { group } = this;
+    const { worker, host } = this.turn;
+    this.group = undefined;
+    if (worker.isStale || host.isPaused(worker.tp)) return false;
+    if (group === undefined) return true;
+    const { first, call, records, messages, end } = group;
+    const tp = { topic: first.topic, partition: first.partition };
     try {
-      await this.options.handler(
-        entries.map(({ record }) => this.host.withFailures(record, failures)),
-      );
+      worker.call = call;
+      await this.options.handler(records, { tp, messages });
+      worker.call = undefined;
     } catch (error) {
-      if (!this.movesFailed(error)) throw error;
-      if (entries.length > 1) await this.findFailing(entries);
-      else await this.move(entries[0]!.offset, entries[0]!.raw, error);
-      return false;
+      worker.call = undefined;
+      return this.failed(error, { call, record: messages.length === 1 ? first : undefined, end });
     }
-    this.payload.resolveOffset(entries.at(-1)!.offset);
-    await this.host.autoCommitIfDue();
-    return !worker.isTurnOver;
+    return this.resolve(end);
   }
 
-  /** Passes the records of a failed group one at a time, so that only the failing ones move. */
-  private async findFailing(entries: readonly Entry<Value>[]): Promise<void> {
-    // The retries of the group count for each of its records.
-    const failures = this.worker.failuresHere;
-    for (const { offset, raw, record } of entries) {
-      if (!this.mayDeliver) return;
-      try {
-        await this.options.handler([this.host.withFailures(record, failures + 1)]);
-        this.payload.resolveOffset(offset);
-      } catch (error) {
-        if (!this.movesFailed(error, failures)) throw error;
-        await this.host.moveFailed(this.host.withFailures(raw, failures + 1), error);
-        this.payload.resolveOffset(offset);
-        // The cause may be an outage, so the remaining records get retries of their own.
-        if (this.options.retriesInPlace && !isFinal(error)) return;
-      }
-    }
+  private async failed(
+    error: unknown,
+    { call, record, end }: { call: HandlerCall; record: AttemptedRecord | undefined; end: number },
+  ): Promise<boolean> {
+    const { worker, invoker } = this.turn;
+    const failures = worker.failuresHere;
+    const result = await invoker.failed({ worker, call, error, failures, record });
+    if (result === undefined) return this.resolve(end);
+    if (result === 'split') worker.splitUntil(end);
+    else this.setback = result;
+    return false;
   }
 
-  private async move(offset: string, raw: AttemptedRecord, error: unknown): Promise<void> {
-    if (!this.movesFailed(error)) throw error;
-    await this.host.moveFailed(this.host.withFailures(raw, this.worker.failuresHere), error);
-    this.payload.resolveOffset(offset);
-  }
-
-  private movesFailed(error: unknown, failures = this.worker.failuresHere): boolean {
-    return !this.worker.isRevoked && this.host.movesFailed(error, failures);
+  private async resolve(end: number): Promise<boolean> {
+    const { worker, host } = this.turn;
+    worker.resolve(end);
+    await host.autoCommitIfDue();
+    return !worker.isStale && !worker.isTurnOver;
   }
 }

@@ -7,14 +7,14 @@ import { type Deferred, deferred } from '../deferred.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 import { throwIfAborted, unlessAborted } from '../retry.ts';
 import { TypedConsumer, type TypedConsumerParts } from './typed-consumer.ts';
-import type { ConsumeOptions, TopicLoop, TopicRecord } from './types.ts';
+import type { ConsumedRecord, ConsumeOptions, TopicLoop } from './types.ts';
 
-type Step<Value> = IteratorResult<TopicRecord<Value>, undefined>;
+type Step<Value> = IteratorResult<ConsumedRecord<Value>, undefined>;
 type Pending<T> = Omit<Deferred<T>, 'promise'>;
 
 const DONE = { done: true, value: undefined } as const;
 
-export class ConsumeLoop<Value> implements TopicLoop<Value> {
+export class ConsumeLoop<Value> implements TopicLoop<Value, ConsumedRecord<Value>> {
   private readonly consumer: TypedConsumer<Value>;
   private isStarted = false;
   /** True once a `for await` has taken the loop. It reports the end of its body. */
@@ -65,9 +65,9 @@ export class ConsumeLoop<Value> implements TopicLoop<Value> {
     return DONE;
   }
 
-  [Symbol.asyncIterator](): AsyncIterableIterator<TopicRecord<Value>> {
+  [Symbol.asyncIterator](): AsyncIterableIterator<ConsumedRecord<Value>> {
     this.isIterated = true;
-    const iterator: AsyncIterableIterator<TopicRecord<Value>> = {
+    const iterator: AsyncIterableIterator<ConsumedRecord<Value>> = {
       next: () => this.next(),
       return: () => this.leave(),
       [Symbol.asyncIterator]: () => iterator,
@@ -93,7 +93,7 @@ export class ConsumeLoop<Value> implements TopicLoop<Value> {
 
   /** Passes the record to the loop, and resolves when the body is done. */
   private offer(
-    value: TopicRecord<Value>,
+    value: ConsumedRecord<Value>,
     heartbeat: () => Promise<void>,
     ending: AbortSignal,
   ): Promise<void> {

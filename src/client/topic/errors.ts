@@ -52,14 +52,14 @@ export function withRemedy(
   groupId: string,
   isConcurrent: boolean,
 ): FlotillaInvalidRecord {
-  const { topic, partition, offset, message } = error;
+  const { topic, partition, offset, message, stack } = error;
   const seek = `-t ${topic} -p ${partition} --to ${Number(offset) + 1} --execute`;
   const first = isConcurrent
     ? 'first run the consumer without concurrency until it stops here, because earlier records may be unhandled. Then '
     : '';
   error.message = `${message.replace(/\.$/, '')}. To move such records to the group's dead letters, set deadLetters: true. To skip this one, ${first}stop the group and run: npx flotilla group seek ${shellOperand(groupId, seek)}`;
-  // Node prints the stack of an uncaught error, which has the old message.
-  error.stack &&= error.stack.replace(message, () => error.message);
+  // Node prints the stack of an uncaught error. V8 writes its first line only when it is read.
+  if (stack) error.stack = stack.replace(message, () => error.message);
   return error;
 }
 

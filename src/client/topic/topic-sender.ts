@@ -1,93 +1,157 @@
 /**
- * The producer of a typed topic. It connects on first use, and keeps calls in order although they
- * may wait for the connection or for a validator.
+ * The sends of one topic object. They connect the shared producer on first use, and stay in order
+ * with those of other objects for the same topic, although they may wait for the connection or for
+ * a validator.
  */
 import { withTimeout } from '../../platform/timers.ts';
 import type { ClientContext } from '../client-context.ts';
-import { deferred } from '../deferred.ts';
+import { type Deferred, deferred } from '../deferred.ts';
 import {
   KafkaJSConnectionError,
   KafkaJSNonRetriableError,
   KafkaJSNumberOfRetriesExceeded,
 } from '../errors.ts';
 import type { Resource } from '../lifecycle.ts';
-import { producerSettings } from '../producer/producer-settings.ts';
-import { retryOptions, throwIfAborted, unlessAborted } from '../retry.ts';
-import type { Message, Producer, ProducerConfig } from '../types/producer.ts';
+import { throwWithCallers } from '../producer/send-errors.ts';
+import { throwIfAborted, unlessAborted } from '../retry.ts';
+import type { Message, Producer } from '../types/producer.ts';
 import { isPromise, type MaybePromise } from './maybe-promise.ts';
+import type { SharedProducer } from './shared-producers.ts';
+
+type Call<Result> = (producer: Producer, messages: Message[]) => Promise<Result>;
 
 export class TopicSender {
-  private readonly producer: Producer;
+  private readonly topic: string;
   private readonly context: ClientContext;
-  /** How long a call waits for the connection. Undefined if the application limits the retries. */
-  private readonly connectMsMax: number | undefined;
-  /** Aborted when the producer is about to close, so that no waiting call connects it again. */
+  private readonly acquire: () => SharedProducer;
+  private shared: SharedProducer | undefined;
+  /** Aborted when the object is about to close, so that no waiting call connects again. */
   private readonly lifetime = new AbortController();
-  /** Open while calls are waiting. */
-  private readonly resource: Resource = {
+  /** Open while calls wait to reach the producer. */
+  private readonly waiting: Resource = {
     stage: 'calls',
-    stop: () => this.finish(),
-    abort: () => this.abort(),
+    stop: () => this.finish(this.last).then(() => this.abortWaiting()),
+    abort: () => this.abortWaiting(),
   };
-  private connecting: Promise<void> | undefined;
-  private isConnected = false;
-  /** Resolves when all waiting calls have reached the producer or failed. Undefined if none waits. */
+  /** Open while calls have no outcome. */
+  private readonly pending: Resource = {
+    stage: 'connections',
+    stop: () => this.flush(),
+    abort: () => this.abortPending(),
+  };
+  /** Resolves when this object's waiting calls have reached the producer or failed. */
   private last: Promise<void> | undefined;
+  /** Rejects each call that has no outcome. */
+  private readonly rejecters = new Set<(error: unknown) => void>();
+  private drained: Deferred<void> | undefined;
+  private hasGivenUp = false;
+  private released: Promise<void> | undefined;
 
-  constructor(producer: Producer, context: ClientContext, config: ProducerConfig) {
-    const { deadlineMs } = producerSettings(config, context.retry);
-    const { retries } = retryOptions(context.retry, config.retry);
-    this.producer = producer;
+  constructor(topic: string, context: ClientContext, acquire: () => SharedProducer) {
+    this.topic = topic;
     this.context = context;
-    this.connectMsMax = retries === undefined && deadlineMs < Infinity ? deadlineMs : undefined;
+    this.acquire = acquire;
   }
 
   /** Runs `call` once the messages are encoded and all earlier calls have been made. */
   submit<Result>(
     encoded: MaybePromise<Message[]>,
-    call: (producer: Producer, messages: Message[]) => Promise<Result>,
+    call: Call<Result>,
     signal?: AbortSignal,
   ): Promise<Result> {
-    if (this.isConnected && !this.last && !isPromise(encoded)) return call(this.producer, encoded);
+    const shared = (this.shared ??= this.acquire());
+    const isReady = shared.isConnected && !shared.waiting.has(this.topic) && !isPromise(encoded);
+    const result = isReady ? call(shared.producer, encoded) : this.inTurn(encoded, call, signal);
+    return new Promise<Result>((resolve, reject) => {
+      this.began(reject);
+      result.then(
+        (value) => (resolve(value), this.ended(reject)),
+        (error: unknown) => (reject(error), this.ended(reject)),
+      );
+    }).catch(throwWithCallers);
+  }
+
+  /** Call this once the object has closed. */
+  release(): Promise<void> | undefined {
+    return (this.released ??= this.shared?.release(this.hasGivenUp ? 0 : undefined));
+  }
+
+  private began(reject: (error: unknown) => void): void {
+    if (this.rejecters.add(reject).size > 1) return;
+    this.context.lifecycle.add(this.pending);
+    this.shared!.hold();
+  }
+
+  private ended(reject: (error: unknown) => void): void {
+    if (!this.rejecters.delete(reject) || this.rejecters.size > 0) return;
+    this.context.lifecycle.delete(this.pending);
+    this.shared!.letGo();
+    this.drained?.resolve();
+  }
+
+  private inTurn<Result>(
+    encoded: MaybePromise<Message[]>,
+    call: Call<Result>,
+    signal: AbortSignal | undefined,
+  ): Promise<Result> {
+    const { topic, shared } = this;
+    const { waiting, producer } = shared!;
     const { lifecycle } = this.context;
-    lifecycle.add(this.resource);
-    const before = this.last ?? Promise.resolve();
+    lifecycle.add(this.waiting);
+    const before = waiting.get(topic) ?? Promise.resolve();
     const { promise: turn, resolve: passOn } = deferred<void>();
+    waiting.set(topic, turn);
     this.last = turn;
     const prepare = async (): Promise<Message[]> => {
       const messages = await encoded;
-      if (!this.isConnected) await this.connectInTime(signal);
+      if (!shared!.isConnected) await this.connectInTime(signal);
       await before;
       return messages;
     };
     const ready = unlessAborted(unlessAborted(prepare(), this.lifetime.signal), signal);
-    const result = ready.then((messages) => call(this.producer, messages));
+    const result = ready.then((messages) => call(producer, messages));
     // A call that fails early must still wait for `before`, or later calls would overtake that one.
     void Promise.allSettled([before, ready]).then(() => {
-      if (this.last === turn) {
-        this.last = undefined;
-        lifecycle.delete(this.resource);
-      }
+      if (waiting.get(topic) === turn) waiting.delete(topic);
+      if (this.last === turn) lifecycle.delete(this.waiting);
       passOn();
     });
     return result;
   }
 
-  /** Gives the waiting calls one request timeout to reach the producer, which then flushes them. */
-  private async finish(): Promise<void> {
-    const { platform, requestTimeoutMs } = this.context;
-    if (this.last) await withTimeout(platform.clock, requestTimeoutMs, this.last, () => undefined);
-    this.abort();
+  private async flush(): Promise<void> {
+    this.drained ??= deferred();
+    void this.shared!.producer.flush();
+    await this.finish(this.drained.promise);
+    this.abortPending();
   }
 
-  private abort(): void {
+  /** Each step of closing waits for at most one request timeout. */
+  private async finish(step: Promise<void> | undefined): Promise<void> {
+    const { platform, requestTimeoutMs } = this.context;
+    if (step) await withTimeout(platform.clock, requestTimeoutMs, step, () => undefined);
+  }
+
+  private abortWaiting(): void {
     this.lifetime.abort(
       new KafkaJSNonRetriableError('The topic was closed before the records could be sent.'),
     );
   }
 
+  private abortPending(): void {
+    const error = new KafkaJSNonRetriableError(
+      'The topic was closed before the records were acknowledged; they may still be written.',
+    );
+    for (const reject of this.rejecters) {
+      this.hasGivenUp = true;
+      reject(error);
+      this.ended(reject);
+    }
+  }
+
   private async connectInTime(signal: AbortSignal | undefined): Promise<void> {
-    const { connectMsMax } = this;
+    const shared = this.shared!;
+    const { connectMsMax } = shared;
     const { clock } = this.context.platform;
     const deadlineMs = clock.monotonic() + (connectMsMax ?? 0);
     let failure: Error | undefined;
@@ -97,27 +161,15 @@ export class TopicSender {
     };
     for (;;) {
       throwIfAborted(signal);
-      if (connectMsMax === undefined) return this.connect();
+      throwIfAborted(this.lifetime.signal);
+      if (connectMsMax === undefined) return shared.connect();
       try {
-        return await withTimeout(clock, deadlineMs - clock.monotonic(), this.connect(), timedOut);
+        return await withTimeout(clock, deadlineMs - clock.monotonic(), shared.connect(), timedOut);
       } catch (error) {
         const hasTime = error !== failure && clock.monotonic() < deadlineMs;
         if (!hasTime || !(error instanceof KafkaJSNumberOfRetriesExceeded)) throw error;
         failure = error;
       }
     }
-  }
-
-  /** Concurrent calls share one attempt. After a failure, the next call tries again. */
-  private connect(): Promise<void> {
-    throwIfAborted(this.lifetime.signal);
-    this.connecting ??= this.producer.connect().then(
-      () => void (this.isConnected = true),
-      (error: unknown) => {
-        this.connecting = undefined;
-        throw error;
-      },
-    );
-    return this.connecting;
   }
 }

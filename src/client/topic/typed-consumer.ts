@@ -10,6 +10,7 @@ import { Closed } from '../closed.ts';
 import { FlotillaConsumer } from '../consumer/consumer.ts';
 import { type ConsumerContext, createConsumerContext } from '../consumer/consumer-context.ts';
 import type { RunConfig } from '../consumer/each-batch-invoker.ts';
+import type { HandlerCall } from '../consumer/handler-call.ts';
 import { deadLetterError, isFinal } from '../consumer/handler-failure-policy.ts';
 import type { AttemptedRecord } from '../consumer/retries/retry-topic-router.ts';
 import { checkProtocol, groupOwnership } from '../consumer/select-group-protocol.ts';
@@ -26,18 +27,20 @@ import type { AttemptPayload, ConsumerConfig, RetryLater } from '../types/consum
 import { BatchHandler, type BatchHandlerOptions } from './batch-handler.ts';
 import { FlotillaInvalidRecord, withRemedy } from './errors.ts';
 import { isPromise, type MaybePromise } from './maybe-promise.ts';
+import { withSignal } from './record-signal.ts';
 import type {
   ConsumedRecord,
   RunBatchOptions,
   TopicConsumer,
   TopicConsumerOptions,
 } from './types.ts';
-import type { ValueFormat } from './value-format.ts';
+import type { Tracer } from './tracer.ts';
+import type { DecodedRecord, ValueFormat } from './value-format.ts';
 
 export interface TypedConsumerParts<Value> {
   readonly client: ClientContext;
   readonly format: ValueFormat<Value>;
-  readonly trace: (run: RunConfig) => RunConfig;
+  readonly tracer: Tracer | undefined;
   /** Set by a loop, which decides how to close, and cannot retry a record. */
   readonly closeLoop?: Resource['stop'];
 }
@@ -73,7 +76,7 @@ export class TypedConsumer<Value> implements TopicConsumer<Value> {
   private readonly fromBeginning: boolean | undefined;
   private readonly concurrency: number | undefined;
   private readonly retryLater: RetryLater | undefined;
-  private readonly retriesInPlace: boolean;
+  private readonly deadLetters: boolean;
   private readonly signal: AbortSignal | undefined;
   private readonly resource: Resource;
   private readonly ended = new Closed();
@@ -92,9 +95,9 @@ export class TypedConsumer<Value> implements TopicConsumer<Value> {
     this.groupId = given.groupId;
     this.fromBeginning = checkBoolean('fromBeginning', fromBeginning);
     this.concurrency = concurrency == null ? undefined : wholeNumber('concurrency', concurrency, 1);
-    this.retriesInPlace = checkBoolean('deadLetters', deadLetters) === true && !retryLater;
+    this.deadLetters = checkBoolean('deadLetters', deadLetters) === true && !retryLater;
     // This retry topic is only for the dead letters that an operator retries.
-    this.retryLater = this.retriesInPlace ? { delays: [0] } : (retryLater ?? undefined);
+    this.retryLater = this.deadLetters ? { delays: [0] } : (retryLater ?? undefined);
     this.signal = signal ?? undefined;
     this.context = createConsumerContext(parts.client, config);
     this.core = new FlotillaConsumer(this.context, config, groupOwnership);
@@ -118,26 +121,26 @@ export class TypedConsumer<Value> implements TopicConsumer<Value> {
 
   runEach(handler: RecordHandler<Value>): Promise<void> {
     const { concurrency } = this;
-    const run = { ...newRun(), isConcurrent: concurrency !== undefined };
+    const run = { ...newRun(), isConcurrent: (concurrency ?? 1) > 1 };
     const { signal } = run.ending;
     const fail = (error: unknown): never => {
       throw this.undecodable(run, error as Error);
     };
-    const eachMessage = (payload: AttemptPayload): unknown => {
+    const eachMessage = (payload: AttemptPayload, call?: HandlerCall): unknown => {
       const { heartbeat } = payload;
-      let record: MaybePromise<ConsumedRecord<Value>>;
+      let record: MaybePromise<DecodedRecord<Value>>;
       try {
         record = this.decode(run, payload);
       } catch (error) {
         return fail(error);
       }
-      if (!isPromise(record)) return handler(record, heartbeat, signal);
+      if (!isPromise(record)) return handler(withSignal(record, call!), heartbeat, signal);
       return record.then(async (decoded) => {
         // The consumer may have been paused, or lost the partition, during the validation.
         for (await heartbeat(); this.isPaused; await heartbeat()) {
           await sleep(this.parts.client.platform.clock, PAUSE_CHECK_MS, signal);
         }
-        return handler(decoded, heartbeat, signal);
+        return handler(withSignal(decoded, call!), heartbeat, signal);
       }, fail);
     };
     return this.start(run, { eachMessage, ...(concurrency && { concurrency }) });
@@ -150,16 +153,18 @@ export class TypedConsumer<Value> implements TopicConsumer<Value> {
     checkHandler('runBatch', 'records', handler);
     checkOptions(this.parts.client.checker, RUN_BATCH, options);
     const run = newRun();
+    const { tracer } = this.parts;
     const batches: BatchHandlerOptions<Value> = {
-      handler,
+      handler: (records, { tp, messages }) =>
+        tracer
+          ? tracer.batch({ ...tp, messages }, this.groupId, () => handler(records))
+          : handler(records),
       recordsMax: wholeNumber('maxRecords', options.maxRecords ?? BATCH_RECORDS_MAX, 1),
-      retriesInPlace: this.retriesInPlace,
       decode: (record) => this.decode(run, record),
       undecodable: (error) => this.undecodable(run, error),
     };
     await this.start(run, {
-      eachBatch: (...turn) => new BatchHandler(batches, ...turn).run(),
-      eachBatchAutoResolve: false,
+      eachTurn: (turn) => new BatchHandler(batches, turn).run(),
       partitionsConsumedConcurrently: this.concurrency ?? 1,
     });
   }
@@ -229,7 +234,7 @@ export class TypedConsumer<Value> implements TopicConsumer<Value> {
 
   /** Rejects as soon as the run is ending, so that nothing connects again after that. */
   private async join(run: Run, handlers: RunConfig): Promise<void> {
-    const { core, retryLater, retriesInPlace, fromBeginning = false } = this;
+    const { core, retryLater, deadLetters, fromBeginning = false } = this;
     const { signal } = run.ending;
     await this.context.cluster.untilReachable(async () => {
       throwIfAborted(signal);
@@ -239,15 +244,14 @@ export class TypedConsumer<Value> implements TopicConsumer<Value> {
     throwIfAborted(signal);
     const started = deferred<void>();
     const topicRun = {
-      retriesInPlace,
+      deadLetters,
       isPaused: () => this.isPaused,
       started: started.resolve,
       startedAtEnd: (tp: TopicPartition, offset: number) => this.startedAtEnd(run, tp, offset),
     };
     core.closed.promise.catch((error: Error) => this.end(run, error));
-    await core.runChecked(
-      this.parts.trace({ ...handlers, ...(retryLater && { retryLater }), topicRun }),
-    );
+    const config = { ...handlers, ...(retryLater && { retryLater }), topicRun };
+    await core.runChecked(this.parts.tracer?.handlers(config, this.groupId) ?? config);
     await unlessAborted(started.promise, signal);
   }
 
@@ -273,14 +277,11 @@ export class TypedConsumer<Value> implements TopicConsumer<Value> {
     );
   }
 
-  private decode(run: Run, record: AttemptedRecord): MaybePromise<ConsumedRecord<Value>> {
+  private decode(run: Run, record: AttemptedRecord): MaybePromise<DecodedRecord<Value>> {
     const { topic, partition, message, attempt } = record;
     const { format } = this.parts;
-    // The retry topic belongs to the group, whose other members may read other topics.
     if (topic !== format.topic) {
-      throw deadLetterError(
-        new Error(`It was retried, but reached a consumer of ${format.topic}.`),
-      );
+      throw deadLetterError(new Error(`A record in ${topic} has no valid retry headers.`));
     }
     const decoded = format.decode(partition, message, attempt);
     return isPromise(decoded) ? unlessAborted(decoded, run.ending.signal) : decoded;

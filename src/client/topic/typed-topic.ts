@@ -2,7 +2,6 @@
 import type { KnownOptions } from '../../model/option-checker.ts';
 import { checkName } from '../admin/validate-arguments.ts';
 import type { ClientContext } from '../client-context.ts';
-import type { RunConfig } from '../consumer/each-batch-invoker.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 import { Lifecycle } from '../lifecycle.ts';
 import { CLOSE } from '../options/client.ts';
@@ -21,17 +20,17 @@ import {
   TOPIC_WORKER,
 } from '../options/topic.ts';
 import { optionalDuration } from '../parse-numbers.ts';
-import { createProducer } from '../producer/producer.ts';
 import { openTransactionOf } from '../producer/transaction/open-transaction.ts';
 import { createShareConsumer } from '../share/consumer.ts';
 import { readRecords } from '../topic-reader/record-async-iterator.ts';
 import type { CloseOptions } from '../types/config.ts';
-import type { Message, Producer, RecordMetadata, Sender } from '../types/producer.ts';
-import type { ShareConsumer } from '../types/share.ts';
+import type { Message, RecordMetadata, Sender } from '../types/producer.ts';
 import type { ReadOptions, Table, TableOptions } from '../types/topic-reader.ts';
 import { ConsumeLoop } from './consume-loop.ts';
 import { all, andThen, isPromise, type MaybePromise } from './maybe-promise.ts';
+import type { SharedProducers } from './shared-producers.ts';
 import { TopicSender } from './topic-sender.ts';
+import type { Tracer } from './tracer.ts';
 import { TypedConsumer, type TypedConsumerParts } from './typed-consumer.ts';
 import { TypedTable } from './typed-table.ts';
 import { typedWorker } from './typed-worker.ts';
@@ -53,12 +52,11 @@ import type {
 } from './types.ts';
 import { copyIfBytes, ValueFormat } from './value-format.ts';
 
-/** Adds OpenTelemetry spans, which only the Node build has. */
-export interface Tracer {
-  sender<Traced extends Sender>(sender: Traced): Traced;
-  producer(producer: Producer): Producer;
-  handlers(run: RunConfig, groupId: string): RunConfig;
-  worker(worker: ShareConsumer, groupId: string): ShareConsumer;
+/** What the topic objects of one `Kafka` object share. */
+export interface TopicParts {
+  readonly client: ClientContext;
+  readonly tracer: Tracer | undefined;
+  readonly producers: SharedProducers;
 }
 
 type OneOrMany<T> = T | readonly T[];
@@ -71,12 +69,7 @@ export class TypedTopic<Value, Input> implements Topic<Value, Input> {
   private readonly format: ValueFormat<Value>;
   private readonly sender: TopicSender;
 
-  constructor(
-    client: ClientContext,
-    tracer: Tracer | undefined,
-    name: string,
-    options: TopicOptions,
-  ) {
+  constructor({ client, tracer, producers }: TopicParts, name: string, options: TopicOptions) {
     checkName('topic', name);
     if ((options as { '~standard'?: unknown } | null)?.['~standard']) {
       throw new KafkaJSNonRetriableError('Pass the schema as an option: topic(name, { schema }).');
@@ -89,9 +82,7 @@ export class TypedTopic<Value, Input> implements Topic<Value, Input> {
     this.tracer = tracer;
     this.context = context;
     this.format = new ValueFormat(name, options, context);
-    const config = options.producer ?? {};
-    const producer = createProducer(context, config);
-    this.sender = new TopicSender(tracer?.producer(producer) ?? producer, context, config);
+    this.sender = new TopicSender(name, context, producers.prepare(options.producer ?? {}));
   }
 
   send(all: readonly TopicMessage<Input>[], options?: TopicSendOptions): Promise<RecordMetadata[]>;
@@ -142,7 +133,7 @@ export class TypedTopic<Value, Input> implements Topic<Value, Input> {
     return new TypedConsumer(this.consumerParts(TOPIC_CONSUMER, options), options);
   }
 
-  consume(options: ConsumeOptions, extra?: unknown): TopicLoop<Value> {
+  consume(options: ConsumeOptions, extra?: unknown): ConsumeLoop<Value> {
     rejectHandler('consume', extra, 'consumer');
     return new ConsumeLoop(this.consumerParts(TOPIC_CONSUME, options), options);
   }
@@ -193,6 +184,7 @@ export class TypedTopic<Value, Input> implements Topic<Value, Input> {
     const options = typeof given === 'string' ? {} : (given ?? {});
     this.check(CLOSE, options);
     await this.context.lifecycle.close(optionalDuration(options, 'graceMs', undefined));
+    await this.sender.release();
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -231,8 +223,7 @@ export class TypedTopic<Value, Input> implements Topic<Value, Input> {
         `${known.call} needs a groupId; read() works without one.`,
       );
     }
-    const trace = (run: RunConfig): RunConfig => this.tracer?.handlers(run, groupId) ?? run;
-    return { client: this.context, format: this.format, trace };
+    return { client: this.context, format: this.format, tracer: this.tracer };
   }
 
   private check(known: KnownOptions, options: unknown): void {

@@ -96,7 +96,8 @@ export interface TopicRecord<Value> {
   readonly timestamp: string;
 }
 
-export type TopicLoop<Value> = AsyncIterableIterator<TopicRecord<Value>> & AsyncDisposable;
+export type TopicLoop<Value, Item = TopicRecord<Value>> = AsyncIterableIterator<Item> &
+  AsyncDisposable;
 
 export interface ConsumeOptions extends Abortable, ConsumerConfig {
   /** The consumer group to join. */
@@ -122,8 +123,8 @@ export interface ConsumeOptions extends Abortable, ConsumerConfig {
 
 export interface TopicConsumerOptions extends ConsumeOptions {
   /**
-   * How many handler calls run at the same time. Records with the same key stay in order, and
-   * `runBatch` has one call for each partition at most.
+   * How many handler calls run at the same time. With one, each partition stays in order, and with
+   * more, each key does. `runBatch` has one call for each partition at most.
    * @default 1
    */
   concurrency?: number;
@@ -140,6 +141,11 @@ export interface ConsumedRecord<Value> extends TopicRecord<Value> {
    * `runBatch`, and from 1 again after a restart or a rebalance.
    */
   readonly attempt: number;
+  /**
+   * Aborts when the result of this call is no longer wanted, because the record will be delivered
+   * again or its topic was recreated. It is not enumerable, so a stored record does not include it.
+   */
+  readonly signal: AbortSignal;
 }
 
 export interface RunBatchOptions {
@@ -227,7 +233,7 @@ export interface Topic<Value, Input = Value> extends AsyncDisposable {
    * one. Leaving the loop commits the handled records, so the current one is delivered again.
    * Aborting `signal` ends the loop after the current record.
    */
-  consume(options: ConsumeOptions): TopicLoop<Value>;
+  consume(options: ConsumeOptions): TopicLoop<Value, ConsumedRecord<Value>>;
   /** Reads without a group, like `kafka.read()`. */
   read(options?: ReadOptions): TopicLoop<Value>;
   /** The latest value of each key, like `kafka.table()`. */

@@ -29,6 +29,8 @@ interface Encoded {
   readonly output: unknown;
 }
 
+export type DecodedRecord<Value> = Omit<ConsumedRecord<Value>, 'signal'>;
+
 export function copyIfBytes<T>(value: T): T | Uint8Array {
   return ArrayBuffer.isView(value) ? new Uint8Array(encodeText(value as Uint8Array & T)) : value;
 }
@@ -88,7 +90,7 @@ export class ValueFormat<Value> {
     partition: number,
     message: KafkaMessage,
     attempt: number,
-  ): MaybePromise<ConsumedRecord<Value>>;
+  ): MaybePromise<DecodedRecord<Value>>;
   decode(
     partition: number,
     message: KafkaMessage,
@@ -211,13 +213,14 @@ export class ValueFormat<Value> {
     message: KafkaMessage,
     value: Value,
     attempt: number | undefined,
-  ): TopicRecord<Value> | ConsumedRecord<Value> {
+  ): TopicRecord<Value> | DecodedRecord<Value> {
     const { topic } = this;
     const { offset, headers, timestamp } = message;
     const key = message.key && textOf(message.key);
     // Adding `attempt` afterward would cost a copy, or a change of the object's shape.
     if (attempt === undefined) return { topic, partition, offset, key, value, headers, timestamp };
-    return { topic, partition, offset, key, value, headers, timestamp, attempt };
+    // The handler may change the headers, and a retry or a dead letter needs the original ones.
+    return { topic, partition, offset, key, value, headers: { ...headers }, timestamp, attempt };
   }
 
   private warnOnce(message: string): void {

@@ -52,8 +52,8 @@ export interface ConsumerConfig {
    */
   partitionAssigners?: PartitionAssigner[];
   /**
-   * How often, in ms, the consumer checks for new partitions and for new topics that match a
-   * pattern.
+   * How often, in ms, the consumer checks for new topics that match a pattern. It finds added
+   * partitions within seconds.
    * @default 300000
    */
   metadataMaxAge?: Duration;

@@ -1,17 +1,22 @@
 // Goal: whatever users do with the public API, every acknowledged record ends up handled, listed as a
 // dead letter, deleted on request or reported as lost, and the effects of a key stay in order.
 // Method: random sequences of sends, consumers of every form, JSON sockets, queue workers, closes,
-// crashes, trims, dead-letter commands, quotas and broker kills, over slow links.
+// crashes, outages, trims, seeks, added partitions, recreated topics, dead-letter commands, quotas
+// and broker kills, over slow links. One group reads two topics.
 // ACCOUNTING_SEEDS=1..500 runs more seeds.
 import { expect, it } from 'vitest';
+import { commitSeek, planSeek } from '../../../src/cli/group/reset-offsets.ts';
 import type { Admin, Kafka } from '../../../src/client/index.ts';
 import { simulate } from '../../../src/testing/index.ts';
+import type { SimulatedBroker } from '../../../src/testing/simulated-broker.ts';
 import type { SimulatedCluster } from '../../../src/testing/simulated-cluster.ts';
 import {
   Application,
+  CONCURRENCY,
   ENDINGS,
   FORMS,
   type Member,
+  OUTAGE,
   type Shop,
 } from '../../support/accounting/applications.ts';
 import { JsonMember, writeJson } from '../../support/accounting/json-clients.ts';
@@ -19,10 +24,13 @@ import { Ledger, type Order } from '../../support/accounting/ledger.ts';
 
 const [FIRST = 1, LAST = 6] = process.env['ACCOUNTING_SEEDS']?.split('..').map(Number) ?? [];
 const SEEDS = Array.from({ length: LAST - FIRST + 1 }, (_, at) => FIRST + at);
-const TOPICS = { orders: 3, jobs: 2 };
-const GROUPS = { orders: 'billing', jobs: 'mailer' };
+const TOPICS = { orders: 3, refunds: 1, jobs: 2 };
+const GROUPS = { orders: 'billing', refunds: 'billing', jobs: 'mailer' };
 const POLICIES = [{}, { deadLetters: true }, { retryLater: { delays: [1000] } }];
 const STEPS = 30;
+const OUTAGE_MS = 15_000;
+/** A record keeps its slot for at least 6 s of retries before it becomes a dead letter. */
+const PARKED_PER_OUTAGE_MAX = CONCURRENCY * Math.ceil(OUTAGE_MS / 6000);
 
 type TopicName = keyof typeof TOPICS;
 
@@ -31,11 +39,15 @@ class Scenario {
   private readonly shop: Shop;
   private readonly kafka: Kafka;
   private readonly admin: Admin;
-  private readonly topics;
   private readonly members: Member[] = [];
+  private readonly refunders: Member[] = [];
   private readonly workers: Application[] = [];
   private readonly sends: Promise<unknown>[] = [];
+  private readonly partitionCounts = { ...TOPICS };
   private nextId = 0;
+  /** Part of every key. It changes whenever keys move to other partitions or another log. */
+  private layout = 0;
+  private outages = 0;
 
   constructor(cluster: SimulatedCluster) {
     const groupProtocol = cluster.seed % 2 === 0 ? 'classic' : 'consumer';
@@ -43,16 +55,17 @@ class Scenario {
     this.shop = {
       cluster,
       orders: new Ledger(),
+      refunds: new Ledger(),
       jobs: new Ledger(),
       options: { groupProtocol, ...POLICIES[cluster.seed % POLICIES.length] },
       handling: new Map(),
       failedOnce: new Set(),
       failures: [],
       isFixed: false,
+      isDown: false,
     };
     this.kafka = cluster.kafka();
     this.admin = this.kafka.admin();
-    this.topics = { orders: this.kafka.topic('orders'), jobs: this.kafka.topic('jobs') };
   }
 
   async run(): Promise<void> {
@@ -64,11 +77,13 @@ class Scenario {
     const first = new Application(shop, 'run');
     members.push(first);
     workers.push(new Application(shop, 'worker'));
-    await Promise.all([first, ...workers].map(({ started }) => started));
+    const refunder = new Application(shop, 'run', 'refunds');
+    this.refunders.push(refunder);
+    await Promise.all([first, refunder, ...workers].map(({ started }) => started));
     members.push(this.newMember());
     const steps = this.steps();
     for (let step = 0; step < STEPS; step += 1) {
-      this.send(this.pick(['orders', 'orders', 'jobs']));
+      this.send(this.pick(['orders', 'orders', 'refunds', 'jobs']));
       if (step % 3 === 0) this.sendJson(`socket${step}`);
       await cluster.sleep(cluster.random.integer(0, 1500));
       await this.pick(steps)();
@@ -83,6 +98,11 @@ class Scenario {
       () => this.replace(this.members, () => this.newMember()),
       () => this.replace(this.members, () => this.newMember()),
       () => this.replace(this.workers, () => new Application(this.shop, 'worker')),
+      () => this.replace(this.refunders, () => this.newRefunder()),
+      () => this.outage(),
+      () => this.seek(),
+      () => this.addPartition(),
+      () => this.recreate(),
       () => this.trimUnread(),
       () => this.trimJobs(),
       () => this.retryDeadLetters(topic()),
@@ -92,16 +112,20 @@ class Scenario {
     ];
   }
 
-  private send(name: TopicName): void {
+  /** A burst has a key for each record, and goes to one partition. */
+  private send(name: TopicName, burst?: number): void {
     const { random } = this.cluster;
     const ledger = this.shop[name];
-    const mayFail = name === 'jobs' || this.hasDeadLetters;
-    for (let count = random.integer(1, 12); count > 0; count -= 1) {
-      const [id, key] = [(this.nextId += 1), `k${random.integer(0, 7)}`];
+    const mayFail = !burst && (name === 'jobs' || this.hasDeadLetters);
+    for (let count = burst ?? random.integer(1, 12); count > 0; count -= 1) {
+      const id = (this.nextId += 1);
+      const customer = burst ? 0 : random.integer(0, 7);
+      const key = burst ? `b${id}` : `${name[0]}${customer}.${this.layout}`;
       const flaw = mayFail ? (['invalid', 'poison'] as const)[random.integer(0, 15)] : undefined;
       if (flaw) ledger.moved.add(id);
-      const acknowledged = this.topics[name]
-        .send({ key, value: { id, flaw } })
+      const acknowledged = this.kafka
+        .topic(name)
+        .send({ key, value: { id, flaw }, partition: customer % this.partitionCounts[name] })
         .then(({ partition, offset }) => {
           ledger.acknowledged.set(id, { key, partition, offset: Number(offset) });
         });
@@ -123,6 +147,57 @@ class Scenario {
     all.push(create());
   }
 
+  private async outage(): Promise<void> {
+    this.outages += 1;
+    this.shop.isDown = true;
+    this.send('orders', 3 * PARKED_PER_OUTAGE_MAX);
+    await this.cluster.sleep(OUTAGE_MS);
+    this.shop.isDown = false;
+  }
+
+  /** A seek to the end skips unread records on request, but no retry that is waiting. */
+  private async seek(): Promise<void> {
+    const { cluster, members, refunders } = this;
+    const all = [...members.splice(0), ...refunders.splice(0)];
+    await Promise.all([...this.sends, ...all.map((member) => member.end('kafka.close'))]);
+    const groupId = GROUPS.orders;
+    const isEmpty = async () => (await this.admin.describeGroups([groupId])).groups[0]!.state;
+    while ((await isEmpty()) !== 'Empty') await cluster.sleep('1s');
+    await cluster.ready();
+    const { broker } = (cluster.brokers[0] as SimulatedBroker).node!;
+    const to = { kind: this.pick(['start', 'end']) };
+    const steps = await planSeek(broker, { groupId, to });
+    await commitSeek(broker, groupId, steps);
+    for (const { topic, partition, from = 0, to: end } of steps) {
+      this.shop[topic as TopicName]?.reportGap(partition, from, end);
+    }
+    members.push(this.newMember(), this.newMember());
+    refunders.push(this.newRefunder());
+  }
+
+  private async addPartition(): Promise<void> {
+    const topic = this.pick(['orders', 'refunds']);
+    await Promise.all(this.sends);
+    const count = this.partitionCounts[topic] + 1;
+    await this.admin.createPartitions({ topicPartitions: [{ topic, count }] });
+    this.partitionCounts[topic] = count;
+    this.layout += 1;
+  }
+
+  /** The members are still busy with the old topic when the new one gets its records. */
+  private async recreate(): Promise<void> {
+    const topic = this.pick(['orders', 'refunds']);
+    this.send(topic);
+    await Promise.all(this.sends);
+    await this.admin.deleteTopics({ topics: [topic] });
+    await this.admin.createTopics({
+      topics: [{ topic, numPartitions: this.partitionCounts[topic] }],
+    });
+    this.shop[topic].topicDeleted();
+    this.layout += 1;
+    for (let round = 0; round < 3; round += 1) this.send(topic);
+  }
+
   /** Members fetch ahead, so only a stopped group can miss a record. */
   private async trimUnread(): Promise<void> {
     const { admin, members } = this;
@@ -142,7 +217,7 @@ class Scenario {
   }
 
   private async trimJobs(): Promise<void> {
-    for await (const job of this.topics.jobs.read({ until: 'now', partition: 0 })) {
+    for await (const job of this.kafka.topic('jobs').read({ until: 'now', partition: 0 })) {
       this.shop.jobs.deleted.add((job.value as Order).id);
       const partitions = [{ partition: 0, offset: String(Number(job.offset) + 1) }];
       await this.admin.deleteTopicRecords({ topic: 'jobs', partitions });
@@ -165,20 +240,23 @@ class Scenario {
   }
 
   private async deleteDeadLetters(name: TopicName): Promise<void> {
-    const [first] = await this.list(name);
+    const letters = await this.list(name);
+    const [first] = letters;
     if (first === undefined) return;
     await this.admin.deleteDeadLetters({ groupId: GROUPS[name], ids: [first.name] });
-    this.shop[name].deleted.add(first.id);
+    // A recreated topic repeats the names of dead letters.
+    for (const one of letters) if (one.name === first.name) one.ledger.deleted.add(one.id);
   }
 
-  private async list(name: TopicName): Promise<{ name: string; id: number }[]> {
-    if (name === 'orders' && !this.hasDeadLetters) return [];
+  private async list(name: TopicName): Promise<{ name: string; id: number; ledger: Ledger }[]> {
+    if (name !== 'jobs' && !this.hasDeadLetters) return [];
     const letters = await this.admin.listDeadLetters({ groupId: GROUPS[name], withRecords: true });
     return letters.flatMap(({ id: letterId, record }) => {
       if (record === undefined) return [];
       const { id } = JSON.parse(String(record.value)) as Order;
-      this.shop[name].moved.add(id);
-      return [{ name: letterId, id }];
+      const ledger = this.shop[letterId.split('/')[0] as TopicName];
+      ledger.moved.add(id);
+      return [{ name: letterId, id, ledger }];
     });
   }
 
@@ -205,19 +283,30 @@ class Scenario {
     if (shop.isFixed)
       for (const name of ['orders', 'jobs'] as const) await this.retryDeadLetters(name);
     const problems = async () => {
+      const { orders, refunds, jobs, failures } = shop;
+      for (const ledger of [orders, refunds, jobs]) ledger.listed.clear();
       for (const name of ['orders', 'jobs'] as const) {
-        shop[name].listed.clear();
-        for (const { id } of await this.list(name)) shop[name].listed.add(id);
+        for (const { id, ledger } of await this.list(name)) ledger.listed.add(id);
       }
-      const { orders, jobs, failures } = shop;
-      return { orders: orders.missing(), jobs: jobs.missing(), order: orders.disorder(), failures };
+      const missing = [orders, refunds, jobs].flatMap((ledger) => ledger.missing());
+      return { missing, order: [...orders.disorder(), ...refunds.disorder()], failures };
     };
     let found = await problems();
     for (let round = 0; round < 60 && Object.values(found).flat().length > 0; round += 1) {
       await cluster.sleep('10s');
       found = await problems();
     }
-    expect(found).toEqual({ orders: [], jobs: [], order: [], failures: [] });
+    expect(found).toEqual({ missing: [], order: [], failures: [] });
+    for (const ledger of [shop.orders, shop.refunds]) {
+      // Only an outage makes dead letters of healthy records. `retryLater` holds no backlog back.
+      expect(
+        [...ledger.parked.values()].filter(
+          (why) => !/^(?:Invalid|Declined|The database)/.test(why),
+        ),
+      ).toEqual([]);
+      if (shop.options.retryLater) continue;
+      expect(ledger.mostParked(OUTAGE)).toBeLessThanOrEqual(this.outages * PARKED_PER_OUTAGE_MAX);
+    }
     expect(shop.orders.effects.length).toBeGreaterThan(30);
   }
 
@@ -230,6 +319,10 @@ class Scenario {
     const mayBeJson = !this.shop.options.retryLater;
     if (mayBeJson && this.pick([true, false, false])) return new JsonMember(this.shop);
     return new Application(this.shop, this.pick(FORMS));
+  }
+
+  private newRefunder(): Member {
+    return new Application(this.shop, this.pick(FORMS), 'refunds');
   }
 
   private pick<const T>(choices: readonly T[]): T {

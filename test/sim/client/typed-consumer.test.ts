@@ -1,11 +1,12 @@
 // Goal: the handler form of a typed topic commits a record only after it was handled or became a
 // dead letter, and no form of consuming skips records or falls silent. Method: real clients against
 // simulated brokers.
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { z } from 'zod';
 import { explanationOf } from '../../../src/broker/diagnostics/groups/collect-diagnosis-input.ts';
 import { viewGroup } from '../../../src/broker/diagnostics/groups/group-view.ts';
 import { checkRetry } from '../../../src/cli/dead-letters/change.ts';
+import { MessageCursor } from '../../../src/client/consumer/message-cursor.ts';
 import { listDeadLetters } from '../../../src/client/dead-letters/list-dead-letters.ts';
 import type { Topic, TopicConsumerOptions, TopicRecord } from '../../../src/client/index.ts';
 import type { ConsumedRecord } from '../../../src/client/topic/types.ts';
@@ -146,7 +147,7 @@ describe.each(['run', 'runBatch'] as const)('a handler of %s that throws', (form
     return state;
   }
 
-  it('gets its record again, through restarts, and nothing after it is committed', () =>
+  it('gets its record again without a limit, and nothing after it is committed', () =>
     ClientWorld.run({}, async (world) => {
       await fill(world, range(10));
       const { done } = start(world, {}, 9);
@@ -261,6 +262,75 @@ it('runBatch retries a record that fails once while it looks for a dead letter',
     await world.pause(10_000);
     expect([done, await deadLetters(world)]).toEqual([[0, 5, 10], [15]]);
   }));
+
+it('runBatch commits no failed call by moving the invalid record after it', () =>
+  ClientWorld.run({}, async (world) => {
+    await fill(world, [0, 1, 'invalid', 3]);
+    const done: number[] = [];
+    await ordersOn(world)
+      .consumer({ ...GROUP, deadLetters: true })
+      .runBatch((records) => {
+        if (records[0]!.value.id === 0 && records[0]!.attempt === 1) throw new Error('Not yet.');
+        done.push(...records.map(({ value }) => value.id));
+      });
+    await world.pause(3000);
+    expect([done, await deadLetters(world)]).toEqual([[0, 1, 3], ['invalid']]);
+  }));
+
+it('runBatch passes single records in ordinary turns, which yield to partitions and pauses', () =>
+  ClientWorld.run({ partitions: 2 }, async (world) => {
+    await fill(world, range(500));
+    const done: number[] = [];
+    const consumer = ordersOn(world).consumer({ ...GROUP, deadLetters: true });
+    await consumer.runBatch(async (records) => {
+      if (records.length > 1) throw Object.assign(new Error('No.'), { retriable: false });
+      await world.pause(200);
+      done.push(records[0]!.value.id);
+    });
+    await world.until(() => done.length > 0);
+    await fill(world, [-1], 1);
+    expect(await world.time(world.until(() => done.includes(-1)))).toBeLessThan(700);
+    await world.pause(100);
+    consumer.pause();
+    const count = done.length;
+    await world.pause(5000);
+    expect(done).toHaveLength(count + 1);
+  }));
+
+it.each(['run', 'runBatch'] as const)(
+  'a call of %s that fails while the consumer stops makes no dead letter',
+  (form) =>
+    ClientWorld.run({}, async (world) => {
+      await fill(world, [0]);
+      const stop = new AbortController();
+      await FORMS[form](
+        ordersOn(world),
+        { ...GROUP, deadLetters: true, signal: stop.signal },
+        async () => {
+          await world.pause(1000);
+          stop.abort();
+          throw Object.assign(new Error('The pool is closed.'), { retriable: false });
+        },
+      );
+      expect([await deadLetters(world), await committed(world)]).toEqual([[], 0]);
+    }),
+);
+
+it.each([{}, { concurrency: 20 }])(
+  'with %j, only a bounded part of a backlog is decoded',
+  (options) =>
+    ClientWorld.run({}, async (world) => {
+      const messages = range(20_000).map((id) => ({ key: 'ann', value: { id } }));
+      await world.kafka().topic(TOPIC).send(messages);
+      const next = vi.spyOn(MessageCursor.prototype, 'next');
+      onTestFinished(() => next.mockRestore());
+      const consumer = ordersOn(world).consumer({ ...GROUP, deadLetters: true, ...options });
+      await consumer.run(() => world.pause(5000));
+      await world.pause(1000);
+      expect(next.mock.calls.length).toBeLessThanOrEqual(options.concurrency ? 5000 : 1);
+      expect(next).toHaveBeenCalled();
+    }),
+);
 
 it('a key ends at its last record if members with and without concurrency take turns', () =>
   ClientWorld.run({}, async (world) => {

@@ -5,6 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import type { ConsumeOptions, Topic } from '../../../src/client/index.ts';
 import type { Clock } from '../../../src/platform/clock.ts';
+import { hostOf } from '../../../src/sim/sim-cluster.ts';
 import { ClientWorld, TOPIC } from '../../support/client-world.ts';
 
 const Order = z.object({ id: z.number() });
@@ -153,7 +154,7 @@ describe.each(['classic', 'consumer'] as const)('with the %s protocol', (groupPr
       expect(new Set(lenient.seen)).toEqual(new Set(['one', 2]));
     }));
 
-  it("a retried record is parked again if it reaches another topic's loop", () =>
+  it("a retried record that reaches another topic's loop waits for one of its own topic", () =>
     ClientWorld.run({}, async (world) => {
       const broker = world.cluster.broker(1);
       await broker.createTopic({ name: 'other', partitionCount: 1, replicationFactor: 3 });
@@ -162,23 +163,28 @@ describe.each(['classic', 'consumer'] as const)('with the %s protocol', (groupPr
       const other = start(world.kafka().topic<{ id: unknown }>('other'), { deadLetters: true });
       await retryAll(world);
       await world.pause(15_000);
-      const [parked] = await deadLetters(world);
-      expect([other.seen, parked?.id]).toEqual([[], 'orders/0/0']);
+      const own = start(world.kafka().topic<{ id: unknown }>(TOPIC), { deadLetters: true });
+      await world.pause(15_000);
+      const seen = own.seen.toSorted((a, b) => String(a).localeCompare(String(b)));
+      expect([other.seen, seen, await deadLetters(world)]).toEqual([[], [1, 'zero'], []]);
     }));
 
   it('a record stays uncommitted for as long as it cannot be parked', () =>
     ClientWorld.run({}, async (world) => {
       await using admin = world.kafka().admin();
       await admin.connect();
-      const configEntries = [{ name: 'max.message.bytes', value: '2000' }];
-      await admin.createTopics({ topics: [{ topic: 'g.parked', configEntries }] });
-      await fill(world, [0, 'x'.repeat(5000), 2]);
+      // A record that is created now is rejected, because its timestamp is too far in the past.
+      const limit = (value: string) => [{ name: 'message.timestamp.before.max.ms', value }];
+      await admin.createTopics({ topics: [{ topic: 'g.parked', configEntries: limit('0') }] });
+      for (const id of world.cluster.ids) {
+        world.simulation.network.link('client', hostOf(id)).latencyUs = [5000, 5000];
+      }
+      await fill(world, [0, 'invalid', 2]);
       const loop = start(ordersOn(world), { deadLetters: true });
       await world.pause(60_000);
-      expect([loop.seen, await committed(world)]).toEqual([[0, 2], [1]]);
+      expect([loop.seen, await committed(world)]).toEqual([[0], [1]]);
 
-      const raised = [{ name: 'max.message.bytes', value: '100000' }];
-      const resources = [{ type: 2 as const, name: 'g.parked', configEntries: raised }];
+      const resources = [{ type: 2 as const, name: 'g.parked', configEntries: limit('60000') }];
       await admin.alterConfigs({ validateOnly: false, resources });
       await world.pause(60_000);
       expect([loop.seen, await committed(world)]).toEqual([[0, 2], [3]]);

@@ -322,8 +322,8 @@ export const BROKER_MUTANTS: Mutants = {
     edits: [
       {
         file: 'client/consumer/partition-fetcher.ts',
-        search: 'if (this.follow(start.continuity, link)) this.giveCredit();',
-        replace: 'this.follow(start.continuity, link);',
+        search: 'this.giveCredit();\n    this.listener.identified',
+        replace: 'this.listener.identified',
       },
     ],
     finders: [tests('unit/client/consumer/partition-fetcher.test.ts')],

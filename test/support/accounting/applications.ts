@@ -12,6 +12,8 @@ export type Ending = (typeof ENDINGS)[number];
 export interface Shop {
   readonly cluster: SimulatedCluster;
   readonly orders: Ledger;
+  /** The group that reads `orders` reads this topic too. */
+  readonly refunds: Ledger;
   readonly jobs: Ledger;
   readonly options: Pick<TopicConsumerOptions, 'groupProtocol' | 'deadLetters' | 'retryLater'>;
   /** The member that is handling each key. */
@@ -21,9 +23,14 @@ export interface Shop {
   /** Errors that ended a consumer or a worker. */
   readonly failures: unknown[];
   isFixed: boolean;
+  /** True while every handler of the consumer group fails. */
+  isDown: boolean;
 }
 
+export const CONCURRENCY = 4;
+export const OUTAGE = 'The database is down.';
 const SLOW_HANDLER_MS = 4000;
+const RETRIES = 5;
 
 /** A process that handles records. */
 export interface Member {
@@ -37,18 +44,21 @@ export class Application implements Member {
   private readonly shop: Shop;
   private readonly kafka: Kafka;
   private readonly topic;
+  private readonly ledger: Ledger;
   private readonly stop = new AbortController();
   private isClosing = false;
   hasCrashed = false;
 
-  constructor(shop: Shop, form: Form | 'worker') {
+  constructor(shop: Shop, form: Form | 'worker', topic: 'orders' | 'refunds' = 'orders') {
+    const name = form === 'worker' ? 'jobs' : topic;
     this.shop = shop;
+    this.ledger = shop[name];
     this.kafka = shop.cluster.kafka({ logLevel: 2, logCreator: () => this.readLog });
     const flaw = z.enum(['invalid', 'poison']).optional();
     const schema = z
       .object({ id: z.number(), flaw })
       .refine((order) => order.flaw !== 'invalid' || shop.isFixed);
-    this.topic = this.kafka.topic(form === 'worker' ? 'jobs' : 'orders', { schema });
+    this.topic = this.kafka.topic(name, { schema });
     this.started = this.start(form).catch((error: unknown) => this.failed(error));
   }
 
@@ -67,24 +77,26 @@ export class Application implements Member {
     if (form === 'worker') {
       const retryDelay = (): number => 500;
       const worker = this.topic.worker({ groupId: 'mailer', attempts: 2, retryDelay, signal });
-      return worker.run((job) => this.handle([job], this.shop.jobs));
+      return worker.run((job) => this.handle([job]));
     }
-    const consumer = this.topic.consumer({ ...options, ...(form !== 'run' && { concurrency: 4 }) });
+    const consumer = this.topic.consumer({
+      ...options,
+      ...(form !== 'run' && { concurrency: CONCURRENCY }),
+    });
     consumer.closed.catch((error: unknown) => this.failed(error));
-    const { orders } = this.shop;
-    if (form !== 'batch') return consumer.run((record) => this.handle([record], orders));
-    return consumer.runBatch((records) => this.handle(records, orders), { maxRecords: 8 });
+    if (form !== 'batch') return consumer.run((record) => this.handle([record]));
+    return consumer.runBatch((records) => this.handle(records), { maxRecords: 8 });
   }
 
   /** Starts again after each `break` and each exception. */
   private async loop({ retryLater, ...options }: TopicConsumerOptions): Promise<void> {
-    const { orders, cluster } = this.shop;
+    const { cluster } = this.shop;
     const deadLetters = Boolean(options.deadLetters ?? retryLater);
     while (!this.isClosing) {
       try {
         for await (const record of this.topic.consume({ ...options, deadLetters })) {
           // A loop cannot give up on a record, so it treats poison as the fixed handlers do.
-          await this.handle([{ ...record, value: { id: record.value.id } }], orders);
+          await this.handle([{ ...record, value: { id: record.value.id } }]);
           if (cluster.random.integer(0, 59) === 0) break;
         }
       } catch (error) {
@@ -93,9 +105,10 @@ export class Application implements Member {
     }
   }
 
-  private async handle(records: TopicRecord<Order>[], ledger: Ledger): Promise<void> {
+  private async handle(records: (TopicRecord<Order> & { attempt: number })[]): Promise<void> {
+    const { ledger } = this;
     const { cluster, handling, failedOnce, options, isFixed } = this.shop;
-    const isOrdered = ledger === this.shop.orders;
+    const isOrdered = ledger !== this.shop.jobs;
     const keys = records.filter(({ value }) => isOrdered && !this.mayBeMoved(value));
     for (const { key, value } of keys) {
       const other = handling.get(key!);
@@ -106,18 +119,20 @@ export class Application implements Member {
     await cluster.sleep(cluster.random.integer(1, isSlow ? SLOW_HANDLER_MS : 60));
     for (const { key } of keys) if (handling.get(key!) === this) handling.delete(key!);
     if (this.hasCrashed) return new Promise(() => undefined);
-    for (const { value } of records) {
+    const isDown = this.shop.isDown && isOrdered;
+    for (const { value, attempt } of records) {
       const isUnlucky = !failedOnce.has(value.id) && cluster.random.integer(0, 49) === 0;
-      if (!isUnlucky && (isFixed || value.flaw !== 'poison')) continue;
+      if (!isUnlucky && !isDown && (isFixed || value.flaw !== 'poison')) continue;
       failedOnce.add(value.id);
-      if (options.retryLater && records.length === 1) ledger.moved.add(value.id);
-      throw new Declined();
+      const mayMove = options.retryLater || (options.deadLetters && attempt > RETRIES);
+      if (mayMove && records.length === 1) ledger.moved.add(value.id);
+      throw new Declined(isDown ? OUTAGE : 'Declined.');
     }
     for (const { key, value } of records) ledger.effects.push({ key: key!, id: value.id });
   }
 
   private mayBeMoved({ id, flaw }: Order): boolean {
-    return flaw !== undefined || this.shop.orders.moved.has(id);
+    return flaw !== undefined || this.ledger.moved.has(id);
   }
 
   private failed(error: unknown): void {
@@ -125,9 +140,12 @@ export class Application implements Member {
   }
 
   private readonly readLog = ({ log }: { log: Record<string, unknown> }): void => {
-    const { topic, partition, kind, from, to } = log;
-    if (topic !== 'orders' || kind !== 'gap') return;
-    this.shop.orders.reportGap(Number(partition), Number(from), Number(to));
+    const { topic, partition, offset, reason, kind, from, to } = log;
+    const { ledger } = this;
+    if (topic !== this.topic.name || ledger === this.shop.jobs) return;
+    if (kind === 'gap') ledger.reportGap(Number(partition), Number(from), Number(to));
+    const at = `${Number(partition)}/${String(offset)}`;
+    if (typeof reason === 'string' && !ledger.parked.has(at)) ledger.parked.set(at, reason);
   };
 }
 

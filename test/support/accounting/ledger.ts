@@ -22,10 +22,25 @@ export class Ledger {
   /** Records that went to a retry topic or a dead-letter topic, which takes them out of order. */
   readonly moved = new Set<number>();
   readonly overlaps: string[] = [];
-  private readonly gaps: { partition: number; from: number; to: number }[] = [];
+  /** The partition and offset of each dead letter, and the reason why it first became one. */
+  readonly parked = new Map<string, string>();
+  private gaps: { partition: number; from: number; to: number }[] = [];
 
   reportGap(partition: number, from: number, to: number): void {
     this.gaps.push({ partition, from, to });
+  }
+
+  topicDeleted(): void {
+    for (const id of this.acknowledged.keys()) this.deleted.add(id);
+    this.gaps = [];
+  }
+
+  /** The most records of one partition that became dead letters for this reason. */
+  mostParked(reason: string): number {
+    const partitions = [...this.parked].flatMap(([at, why]) =>
+      why === reason ? parseInt(at) : [],
+    );
+    return Math.max(0, ...partitions.map((one) => partitions.filter((p) => p === one).length));
   }
 
   /** The acknowledged records that are neither handled, listed, deleted nor reported as lost. */
@@ -54,7 +69,7 @@ export class Ledger {
       last.set(key, id);
     }
     for (const [key, id] of newest) {
-      if (last.get(key) === id || this.isLost(id)) continue;
+      if (last.get(key) === id || this.isLost(id) || this.deleted.has(id)) continue;
       problems.push(`${key}: ends with ${last.get(key)} instead of ${id}`);
     }
     return problems;

@@ -2,6 +2,7 @@
  * The headers that a consumer adds to a failed record when it writes the record to a retry topic,
  * or to the dead-letter (`.parked`) topic after the last retry.
  */
+import { RETRY_SOURCE_HEADER } from '../../../model/retry-topic.ts';
 import { topicNameFault } from '../../../model/topic-partition.ts';
 import type { BytesLike } from '../../types/bytes.ts';
 
@@ -26,7 +27,7 @@ export interface RetryFacts {
 
 const PREFIX = 'flotilla.';
 const NAMES: { readonly [field in keyof Required<RetryFacts>]: string } = {
-  topic: `${PREFIX}topic`,
+  topic: RETRY_SOURCE_HEADER,
   partition: `${PREFIX}partition`,
   offset: `${PREFIX}offset`,
   timestamp: `${PREFIX}timestamp`,
@@ -50,11 +51,13 @@ export const NO_VALUE_HEADER = `${PREFIX}no-value`;
  * clutter the list of failed records.
  */
 const REASON_LENGTH_MAX = 500;
-/** Matches the names that `retryTopicOf` generates. */
+/** Matches the names of the retry topics that all source topics of a group share. */
 const RETRY_TOPIC = /\.retry\.\d+(?:ms|s|m|h|d)$/;
 
+const OWN_HEADERS = new Set([...Object.values(NAMES), KEY_HEADER, NO_VALUE_HEADER]);
+
 export function isRetryHeader(name: string): boolean {
-  return name.startsWith(PREFIX);
+  return OWN_HEADERS.has(name);
 }
 
 export function groupOfRetryTopic(topic: string): string {

@@ -7,17 +7,26 @@
  * The record is first written to the next topic and synced by a majority of its replicas. Only then
  * is it marked as processed in the current topic. A crash between the two steps can duplicate the
  * record, but cannot lose it.
+ *
+ * If the members of a group read different topics, a retry can reach a member that has no handler
+ * for it. That member forwards it to a retry topic of the source's own, `kitchen.retry.1s.orders`.
+ * The members that read `orders` find that topic, and use it from then on.
  */
-import type { TopicPartition } from '../../../model/topic-partition.ts';
+import { retryDelayOf, retryTopicOf } from '../../../model/retry-topic.ts';
+import { topicNameFault, type TopicPartition } from '../../../model/topic-partition.ts';
 import { withTimeout } from '../../../platform/timers.ts';
 import { CompressionCodecs } from '../../codecs/compression-codecs.ts';
 import { CompressionTypes } from '../../kafkajs-enums.ts';
-import { KafkaJSError } from '../../errors.ts';
+import { KafkaJSError, KafkaJSNonRetriableError } from '../../errors.ts';
 import { createProducer } from '../../producer/producer.ts';
 import type { KafkaMessage, MessageHeaders } from '../../types/consumer.ts';
-import type { IHeaders, Message, Producer } from '../../types/producer.ts';
+import type { Message, Producer } from '../../types/producer.ts';
 import type { ConsumerContext } from '../consumer-context.ts';
-import { isFinal, reasonOf } from '../handler-failure-policy.ts';
+import type { RunnerHost } from '../runner-host.ts';
+import { MoveFailure } from '../handler-failure-policy.ts';
+import type { ShutdownDeadline } from '../shutdown-deadline.ts';
+import type { RetryTopics, SubscribedTopics } from '../subscribed-topics.ts';
+import { TopicPartitionMap } from '../topic-partition-map.ts';
 import {
   factsIn,
   isRetryHeader,
@@ -27,7 +36,7 @@ import {
   type RetryFacts,
   toHeaders,
 } from './retry-headers.ts';
-import { openRetryTopics, retryTopicOf, type WantedTopics } from './retry-topics.ts';
+import { openRetryTopics, repairTopic, type WantedTopics } from './retry-topics.ts';
 
 /**
  * A retried record as the application's handler sees it: as it was in its original topic, not as it
@@ -37,6 +46,14 @@ export interface AttemptedRecord extends TopicPartition {
   readonly message: KafkaMessage;
   /** The attempt number, starting at 1. */
   readonly attempt: number;
+  /** Set if this member does not read the record's topic. `message` is then the stored one. */
+  readonly forwardTo?: string;
+}
+
+interface RouterModules {
+  readonly context: ConsumerContext;
+  readonly topics: SubscribedTopics;
+  readonly deadline: ShutdownDeadline;
 }
 
 /**
@@ -52,22 +69,31 @@ const CLOSE_MS_MAX = 1000;
  * that arrived compressed might otherwise exceed that topic's size limit.
  */
 const PLAIN_BYTES_MAX = 64 * 1024;
+const TOPICS_CACHED_MAX = 10_000;
 const { GZIP } = CompressionTypes;
 
 export class RetryTopicRouter {
   private readonly context: ConsumerContext;
+  private readonly modules: RouterModules;
   private readonly options: WantedTopics;
   private readonly producer: Producer;
-  private readonly topics = new Map<string, number>();
+  /** Caches `retryDelayOf`, which is needed for every record. Null for other topics. */
+  private readonly delaysMs = new Map<string, number | null>();
   /**
-   * When each record is due for its retry, on the monotonic clock, so that adjustments of the
-   * system clock have no effect.
+   * When the next record of each partition is due for its retry, on the monotonic clock, so that
+   * adjustments of the system clock have no effect.
    */
-  private readonly dueMs = new WeakMap<KafkaMessage, number>();
+  private readonly next = new TopicPartitionMap<{ offset: string; dueMs: number }>();
+  /** The topics that retries have been forwarded to. */
+  private readonly forwarded = new Map<string, Promise<unknown>>();
+  /** Where a dead letter goes when an operator retries it. */
+  private retryIn = '';
   private connecting: Promise<void> | undefined;
 
-  constructor(context: ConsumerContext, options: WantedTopics) {
+  constructor(modules: RouterModules, options: WantedTopics) {
+    const { context } = modules;
     this.context = context;
+    this.modules = modules;
     this.options = options;
     this.producer = createProducer(context.client, {
       allowAutoTopicCreation: false,
@@ -75,16 +101,24 @@ export class RetryTopicRouter {
     });
   }
 
-  /**
-   * Creates any missing retry topics. Resolves with all of the group's retry topics, which the
-   * consumer must read in addition to `sources`.
-   */
-  async open(sources: readonly string[]): Promise<readonly string[]> {
-    const { groupId, delaysMs } = this.options;
-    const names = await openRetryTopics(this.context.cluster, this.options, sources);
-    const known = new Map(delaysMs.map((ms) => [retryTopicOf(groupId, ms), ms]));
-    for (const name of names) this.topics.set(name, known.get(name) ?? Infinity);
-    return names;
+  /** Creates any missing retry topics, and returns those that the consumer must read. */
+  async open(): Promise<RetryTopics> {
+    const { groupId, parkIn } = this.options;
+    const { topics } = this.modules;
+    if (topics.named.includes(parkIn)) {
+      throw new KafkaJSNonRetriableError(
+        `This consumer cannot subscribe to ${parkIn}: its own parked records would come back to it.`,
+      );
+    }
+    const delaysMs = await openRetryTopics(this.context.cluster, this.options, topics.sources);
+    this.retryIn = retryTopicOf(groupId, Math.min(...delaysMs));
+    return {
+      namesFor: (sources) =>
+        [undefined, ...sources].flatMap((source) =>
+          delaysMs.map((ms) => retryTopicOf(groupId, ms, source)),
+        ),
+      isReserved: (topic) => topic === parkIn || retryDelayOf(groupId, topic) !== undefined,
+    };
   }
 
   /**
@@ -100,84 +134,130 @@ export class RetryTopicRouter {
   }
 
   isOwn(topic: string): boolean {
-    return this.topics.has(topic);
+    return this.delayOf(topic) !== null;
   }
 
   /**
    * Reconstructs the original record from a record in a retry topic. Returns undefined for a record
-   * that has never failed.
+   * that has never failed. `failuresInPlace` is added to its attempt.
    */
-  read({ topic }: TopicPartition, message: KafkaMessage): AttemptedRecord | undefined {
-    const facts = this.isOwn(topic) ? factsOf(message) : undefined;
-    if (facts === undefined) return undefined;
-    const { offset, timestamp, failures } = facts;
-    const headers = withoutFacts(message.headers);
-    return {
-      topic: facts.topic,
-      partition: facts.partition,
-      message: { ...message, offset, timestamp, headers },
-      attempt: failures + 1,
-    };
-  }
-
-  /**
-   * Returns how long to wait before a record is due for its retry, or Infinity while the record's
-   * original partition is paused.
-   */
-  delayMs(
+  read(
     { topic }: TopicPartition,
     message: KafkaMessage,
-    isPaused: (tp: TopicPartition) => boolean,
-  ): number {
-    const delayMs = this.topics.get(topic);
-    const facts = delayMs === undefined ? undefined : factsOf(message);
-    if (delayMs === undefined || facts === undefined) return 0;
-    if (isPaused(facts)) return Infinity;
-    const { clock } = this.context.platform;
-    let dueMs = this.dueMs.get(message);
-    if (dueMs === undefined) {
-      // Cap the wait at the retry topic's configured delay. The due time was set by the process
-      // that wrote the record, and that process's clock might be ahead of ours.
-      const leftMs = Math.min((facts.dueMs ?? 0) - clock.now(), delayMs);
-      dueMs = clock.monotonic() + leftMs;
-      this.dueMs.set(message, dueMs);
+    failuresInPlace: number,
+  ): AttemptedRecord | undefined {
+    const delayMs = this.delayOf(topic);
+    const facts = delayMs === null ? undefined : factsOf(message);
+    if (delayMs === null || facts === undefined) return undefined;
+    const { topic: source, partition, offset, timestamp, failures } = facts;
+    const record = { topic: source, partition, attempt: failures + failuresInPlace + 1 };
+    if (!this.modules.topics.covers(source)) {
+      const forwardTo = retryTopicOf(this.options.groupId, delayMs, source);
+      // Only a forged source gives a name that is illegal, or that of the topic which it is in.
+      const isValid = forwardTo !== topic && topicNameFault(forwardTo) === undefined;
+      return isValid ? { ...record, message, forwardTo } : undefined;
     }
-    return dueMs - clock.monotonic();
+    const headers = withoutFacts(message.headers);
+    return { ...record, message: { ...message, offset, timestamp, headers } };
+  }
+
+  /** See `RecordInvoker.delayMs`. A record that must be forwarded waits in its next topic. */
+  delayMs(tp: TopicPartition, message: KafkaMessage, host: Pick<RunnerHost, 'isPaused'>): number {
+    const delayMs = this.delayOf(tp.topic);
+    const facts = delayMs === null ? undefined : factsOf(message);
+    if (facts === undefined || !this.modules.topics.covers(facts.topic)) return 0;
+    if (host.isPaused(facts)) return Infinity;
+    const { clock } = this.context.platform;
+    let next = this.next.get(tp);
+    if (next?.offset !== message.offset) {
+      // Cap the wait at the retry topic's delay. The due time was set by the process that wrote
+      // the record, and that process's clock might be ahead of ours.
+      const leftMs = Math.min((facts.dueMs ?? 0) - clock.now(), delayMs!);
+      next = { offset: message.offset, dueMs: clock.monotonic() + leftMs };
+      this.next.set(tp, next);
+    }
+    return next.dueMs - clock.monotonic();
   }
 
   /**
-   * Writes a failed record to the next retry topic, or to the topic for parked records (the dead
-   * letter topic) if it is not to be retried again. If the write fails, this always rejects with a
-   * retriable error.
+   * Writes a failed record to its next retry topic, or to the dead-letter topic if it has none or
+   * `isLast` is set. Rejects with MoveFailure.
    */
-  async handOver(record: AttemptedRecord, failure: unknown): Promise<void> {
+  async handOver(record: AttemptedRecord, reason: string, isLast: boolean): Promise<void> {
     const { groupId, delaysMs, parkIn } = this.options;
-    const reason = reasonOf(failure);
-    const delayMs = isFinal(failure) ? undefined : delaysMs[record.attempt - 1];
     const { topic, partition, message, attempt: failures } = record;
     const { offset, timestamp } = message;
     const facts = { topic, partition, offset, timestamp, failures, reason };
-    const isLast = delayMs === undefined;
-    const target = isLast ? parkIn : retryTopicOf(groupId, delayMs);
-    const next = isLast
-      ? parkedMessage(message, { ...facts, retryIn: retryTopicOf(groupId, Math.min(...delaysMs)) })
-      : retriedMessage(message, { ...facts, dueMs: this.context.platform.clock.now() + delayMs });
-    try {
-      const { clock } = this.context.platform;
-      await withTimeout(clock, WRITE_MS_MAX, this.write(target, next), () => {
+    const delayMs = isLast ? undefined : delaysMs[failures - 1];
+    if (delayMs === undefined) {
+      await this.move(record, parkIn, parkedMessage(message, { ...facts, retryIn: this.retryIn }));
+      const logged = { topic, partition, offset, recordTimestamp: timestamp, failures, reason };
+      return this.context.logger.warn(`Parked a record in ${parkIn}`, logged);
+    }
+    const own = retryTopicOf(groupId, delayMs, topic);
+    const target = this.modules.topics.has(own) ? own : retryTopicOf(groupId, delayMs);
+    const dueMs = this.context.platform.clock.now() + delayMs;
+    await this.move(record, target, retriedMessage(message, { ...facts, dueMs }));
+  }
+
+  /** Copies the record with its timestamp, from which the brokers tell whether it is due. */
+  async forward(record: AttemptedRecord): Promise<void> {
+    const { key, value, headers, timestamp } = record.message;
+    const topic = record.forwardTo!;
+    if (!this.forwarded.has(topic)) {
+      const text = `Retries of ${record.topic}, which this member does not read, wait in ${topic}`;
+      this.context.logger.info(text);
+      const created = this.repair(record, topic);
+      this.forwarded.set(topic, created);
+    }
+    await this.modules.deadline.run(() => this.forwarded.get(topic)!).catch(() => undefined);
+    await this.move(record, topic, { key, value, headers, timestamp });
+  }
+
+  private delayOf(topic: string): number | null {
+    let delayMs = this.delaysMs.get(topic);
+    if (delayMs !== undefined) return delayMs;
+    if (this.delaysMs.size >= TOPICS_CACHED_MAX) this.delaysMs.clear();
+    delayMs = retryDelayOf(this.options.groupId, topic) ?? null;
+    this.delaysMs.set(topic, delayMs);
+    return delayMs;
+  }
+
+  private async move(record: AttemptedRecord, target: string, message: Message): Promise<void> {
+    const { platform, logger } = this.context;
+    const write = (): Promise<void> =>
+      withTimeout(platform.clock, WRITE_MS_MAX, this.write(target, message), () => {
         throw new KafkaJSError('No broker confirmed the write in time.');
       });
-    } catch (error) {
-      const { message: why } = error as Error;
-      this.context.logger.error(
-        `Could not write to ${target}, so the record is retried in place, which blocks its key: ${why}`,
-        { topic, partition, offset },
+    try {
+      await this.modules.deadline.run(() =>
+        write().catch(async (error: unknown) => {
+          if (!(await this.repair(record, target))) throw error;
+          await write();
+        }),
       );
-      throw new KafkaJSError(error as Error, { retriable: true, cause: error });
+    } catch (error) {
+      const { topic, partition } = record;
+      logger.error(
+        `Could not write to ${target}, so the record is retried in place: ${(error as Error).message}`,
+        { topic, partition, offset: record.message.offset },
+      );
+      throw new MoveFailure(error as Error, { cause: error });
     }
-    if (!isLast) return;
-    const logged = { topic, partition, offset, recordTimestamp: timestamp, failures, reason };
-    this.context.logger.warn(`Parked a record in ${parkIn}`, logged);
+  }
+
+  /** Resolves with true if it has changed something, so that another write may succeed. */
+  private repair({ topic: source, message }: AttemptedRecord, topic: string): Promise<boolean> {
+    const { cluster, platform, logger } = this.context;
+    const parts = [message.key, message.value, ...Object.entries(message.headers).flat(2)];
+    const bytes = parts.reduce((sum, part) => sum + (part?.length ?? 0), 0);
+    const repaired = repairTopic(cluster, this.options, { topic, source, bytes }).catch(
+      (error: Error) => {
+        logger.warn(`Could not create ${topic} or raise its max.message.bytes: ${error.message}`);
+        return false;
+      },
+    );
+    return withTimeout(platform.clock, WRITE_MS_MAX, repaired, () => false);
   }
 
   private async write(topic: string, message: Message): Promise<void> {
@@ -194,7 +274,7 @@ export class RetryTopicRouter {
 }
 
 function retriedMessage({ key, value, headers }: KafkaMessage, facts: RetryFacts): Message {
-  return { key, value, headers: { ...sendable(headers), ...toHeaders(facts) } };
+  return { key, value, headers: { ...withoutFacts(headers), ...toHeaders(facts) } };
 }
 
 function parkedMessage({ key, value, headers }: KafkaMessage, facts: RetryFacts): Message {
@@ -202,7 +282,7 @@ function parkedMessage({ key, value, headers }: KafkaMessage, facts: RetryFacts)
     key: parkedId(facts),
     value: value ?? '',
     headers: {
-      ...sendable(headers),
+      ...withoutFacts(headers),
       ...toHeaders(facts),
       ...(key !== null && { [KEY_HEADER]: key }),
       ...(value === null && { [NO_VALUE_HEADER]: 'true' }),
@@ -216,8 +296,4 @@ function factsOf({ headers }: KafkaMessage): RetryFacts | undefined {
 
 function withoutFacts(headers: MessageHeaders): MessageHeaders {
   return Object.fromEntries(Object.entries(headers).filter(([name]) => !isRetryHeader(name)));
-}
-
-function sendable(headers: MessageHeaders): IHeaders {
-  return withoutFacts(headers);
 }

@@ -1,20 +1,12 @@
-/**
- * A group's retry topics. There is one per delay, so that no record waits behind one with a longer
- * delay.
- */
+/** Creates and repairs a group's retry topics and its dead-letter topic. */
 import { sizeConfigFor } from '../../../model/dead-letter-topic.ts';
+import { retryDelayOf, retryTopicOf } from '../../../model/retry-topic.ts';
 import { largestBatchOf } from '../../admin/largest-batch.ts';
 import { createTopics, listTopics } from '../../admin/topics.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { KafkaJSNonRetriableError } from '../../errors.ts';
 import { parkedTopicOf } from './retry-headers.ts';
 
-const UNITS = [
-  ['d', 86_400_000],
-  ['h', 3_600_000],
-  ['m', 60_000],
-  ['s', 1000],
-] as const;
 /**
  * A retry topic retains records for its delay plus this long, because the group may be offline for
  * a while.
@@ -23,15 +15,6 @@ const AWAY_MS_MAX = 30 * 86_400_000;
 /** The configs of a dead-letter topic. */
 const APPEND_ONLY = { 'cleanup.policy': 'delete', 'retention.ms': '-1' };
 
-/**
- * Returns the name of the group's retry topic for this delay, such as `kitchen.retry.5s`. Equal
- * delays give the same name, regardless of the unit in which they were written.
- */
-export function retryTopicOf(groupId: string, delayMs: number): string {
-  const [unit, unitMs] = UNITS.find(([, ms]) => delayMs > 0 && delayMs % ms === 0) ?? ['ms', 1];
-  return `${groupId}.retry.${delayMs / unitMs}${unit}`;
-}
-
 export interface WantedTopics {
   readonly groupId: string;
   readonly delaysMs: readonly number[];
@@ -39,31 +22,54 @@ export interface WantedTopics {
 }
 
 /**
- * Creates any of the group's retry topics and its dead letter topic that do not exist yet. Returns
- * the names of all of the group's retry topics, including those for delays that are no longer
- * configured.
+ * Creates any of the group's retry topics and its dead-letter topic that do not exist yet. Returns
+ * the delays of all of the group's retry topics, including those that are no longer configured.
  */
 export async function openRetryTopics(
   cluster: Cluster,
   wanted: WantedTopics,
   sources: readonly string[],
-): Promise<string[]> {
+): Promise<number[]> {
   const { groupId, delaysMs, parkIn } = wanted;
-  const existing = new Set(await listTopics(cluster));
-  const retries = new Map(delaysMs.map((ms) => [retryTopicOf(groupId, ms), ms]));
-  const isComplete = [...retries.keys(), parkIn].every((name) => existing.has(name));
-  const sourceBytesMax = isComplete ? undefined : await largestBatchOf(cluster, sources);
-  const create = (topic: string, config: Record<string, string | number>): Promise<void> =>
-    createTopic(cluster, topic, { ...config, ...sizeConfigFor(sourceBytesMax) });
-  for (const [name, ms] of retries) {
-    if (!existing.has(name)) await create(name, { 'retention.ms': ms + AWAY_MS_MAX });
+  const existing = await listTopics(cluster);
+  const isMissing = (name: string): boolean => !existing.includes(name);
+  // Retried dead letters have a topic without a delay, so that they wait behind no other retry.
+  const immediate = retryTopicOf(groupId, 0);
+  const needed = new Set([...delaysMs.map((ms) => retryTopicOf(groupId, ms)), parkIn]);
+  const isComplete = ![...needed, immediate].some(isMissing);
+  const bytesMax = isComplete ? undefined : await largestBatchOf(cluster, sources);
+  for (const name of needed) if (isMissing(name)) await create(cluster, wanted, name, bytesMax);
+  if (!isMissing(parkIn) && parkIn !== parkedTopicOf(groupId)) {
+    await stopCompaction(cluster, parkIn);
   }
-  if (!existing.has(parkIn)) await create(parkIn, APPEND_ONLY);
-  else if (parkIn !== parkedTopicOf(groupId)) await stopCompaction(cluster, parkIn);
-  const prefix = `${groupId}.retry.`;
-  const isOwn = (name: string): boolean =>
-    name.startsWith(prefix) && /^\d+(?:ms|s|m|h|d)$/.test(name.slice(prefix.length));
-  return [...new Set([...retries.keys(), ...[...existing].filter(isOwn)])];
+  const found = [...delaysMs, ...existing.flatMap((name) => retryDelayOf(groupId, name) ?? [])];
+  if (isMissing(immediate) && !needed.has(immediate)) {
+    // The application may have permissions only for the topics of its own delays.
+    await create(cluster, wanted, immediate, bytesMax).then(
+      () => found.push(0),
+      () => undefined,
+    );
+  }
+  return [...new Set(found)];
+}
+
+/**
+ * Makes one of the group's topics accept a record of `bytes` from `source`: creates the topic if it
+ * is missing, and raises its size limit if that is too low. Returns false if neither was the case.
+ */
+export async function repairTopic(
+  cluster: Cluster,
+  wanted: WantedTopics,
+  { topic, source, bytes }: { topic: string; source: string; bytes: number },
+): Promise<boolean> {
+  const bytesMax = Math.max(bytes, (await largestBatchOf(cluster, [source])) ?? 0);
+  const deleted = await cluster.topics.findDeleted([topic]);
+  if (deleted.length > 0) return create(cluster, wanted, topic, bytesMax).then(() => true);
+  const changes = sizeConfigFor(bytesMax);
+  const limit = (await largestBatchOf(cluster, [topic])) ?? Infinity;
+  if (limit >= Number(changes['max.message.bytes'])) return false;
+  await cluster.request('AlterConfigs', (broker) => broker.alterTopicConfig(topic, changes));
+  return true;
 }
 
 /**
@@ -89,11 +95,15 @@ async function stopCompaction(cluster: Cluster, topic: string): Promise<void> {
   }
 }
 
-async function createTopic(
+async function create(
   cluster: Cluster,
+  { groupId }: WantedTopics,
   topic: string,
-  configs: Readonly<Record<string, string | number>>,
+  bytesMax: number | undefined,
 ): Promise<void> {
+  const delayMs = retryDelayOf(groupId, topic);
+  const retention = delayMs === undefined ? APPEND_ONLY : { 'retention.ms': delayMs + AWAY_MS_MAX };
+  const configs = { ...retention, ...sizeConfigFor(bytesMax) };
   try {
     const configEntries = Object.entries(configs).map(([name, value]) => ({
       name,

@@ -31,6 +31,17 @@ function kafkaBatch(bytes: Uint8Array, from = 0): KafkaBatch {
 }
 
 describe('a batch', () => {
+  it("gives each message its own batch's leader epoch", () => {
+    const batches = [3, 5].map((epoch, at) => {
+      const bytes = batchOf([{}]);
+      stampBatch(bytes, at, epoch);
+      return { bytes, from: at, end: at + 1 };
+    });
+    const taken = { log: 0, batches, highWatermark: 2 };
+    const cursor = new KafkaBatch({ topic: 't', partition: 1 }, taken, toBytes).cursor();
+    expect(batches.map(() => (cursor.next(), cursor.leaderEpoch))).toEqual([3, 5]);
+  });
+
   it('exposes its messages in the same format as kafkajs', () => {
     const headers = [
       { key: 'a', value: text('1') },

@@ -30,9 +30,7 @@ it('a failed record is still retried after a log truncation removes only the rec
       toBytes: (bytes) => Buffer.from(bytes),
       isExpired: () => false,
       isPaused: () => false,
-      retriesMax: 5,
-      backOffMs: () => 1000,
-      batchBytesMax: () => 1e6,
+      creditBytes: 1e6,
       openFeed: (start, readable) =>
         new PartitionFetcher(
           {
@@ -59,14 +57,18 @@ it('a failed record is still retried after a log truncation removes only the rec
       },
     },
     {
-      finished: nothing,
+      slots: 5,
+      autoCommitIfDue: nothing,
       prepare: nothing,
       batchBegins: nothing,
-      delayMs: () => 0,
-      isUrgent: () => false,
-      handle: async (message) => {
-        if (isBroken && textOf(message) === '0') throw new Error('not now');
-        seen.push(textOf(message));
+      invoker: {
+        delayMs: () => 0,
+        recordOf: (_, message) => ({ ...tp, message, attempt: 1 }),
+        invoke: async ({ message }) => {
+          if (isBroken && textOf(message) === '0') throw new Error('not now');
+          seen.push(textOf(message));
+        },
+        failed: async () => ({ kind: 'retry', delayMs: 1000 }),
       },
     },
     { start: { offset: 0 } },

@@ -74,7 +74,7 @@ describeInBoth('a record whose handler fails', () => {
       'flotilla.timestamp': '1',
       'flotilla.failures': '4',
       'flotilla.reason': 'declined 4',
-      'flotilla.retry-in': 'g.retry.1s',
+      'flotilla.retry-in': 'g.retry.0ms',
       'flotilla.key': 'a',
     });
     await world.until(() => world.broker.committed(GROUP, 't') === 2);
@@ -124,6 +124,7 @@ describeInBoth('a record whose handler fails', () => {
     expect(made).toEqual([
       ['g.retry.10ms', { 'retention.ms': String(30 * 86_400_000 + 10) }],
       ['g.parked', { 'cleanup.policy': 'delete', 'retention.ms': '-1' }],
+      ['g.retry.0ms', { 'retention.ms': String(30 * 86_400_000) }],
     ]);
   });
 
@@ -312,6 +313,11 @@ describeInBoth('a record whose handler fails', () => {
     await world.sim.run(consumer.run({ eachMessage, retryLater }));
     await world.sim.runFor(20_000);
     expect(tries).toBe(2);
-    expect([...world.broker.topics.keys()]).toEqual(['t', 'tea.retry.100ms', 't.parked']);
+    expect([...world.broker.topics.keys()]).toEqual([
+      't',
+      'tea.retry.100ms',
+      't.parked',
+      'tea.retry.0ms',
+    ]);
   });
 });

@@ -1,0 +1,31 @@
+import type { TopicPartition } from '../../model/topic-partition.ts';
+
+/** One call of the application's handler, for one record or for a batch that starts with it. */
+export class HandlerCall {
+  readonly topic: string;
+  readonly partition: number;
+  readonly offset: string;
+  /** When `SlowCallMonitor` first saw this call. Infinity once it has been logged. */
+  seenMs: number | undefined;
+  /** Created lazily, because that costs more than the rest of a call, and few handlers need it. */
+  private aborter: AbortController | undefined;
+
+  constructor({ topic, partition }: TopicPartition, offset: string) {
+    this.topic = topic;
+    this.partition = partition;
+    this.offset = offset;
+  }
+
+  get signal(): AbortSignal {
+    return (this.aborter ??= new AbortController()).signal;
+  }
+
+  get isAborted(): boolean {
+    return this.aborter?.signal.aborted === true;
+  }
+
+  /** Tells the handler that its result will be ignored. */
+  abort(reason: Error): void {
+    (this.aborter ??= new AbortController()).abort(reason);
+  }
+}

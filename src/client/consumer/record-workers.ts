@@ -1,0 +1,32 @@
+/** Creates a `RecordWorker` for each partition, and links it to that partition's previous one. */
+import type { PartitionStart } from './owned-partitions.ts';
+import type { WorkerOptions } from './partition-worker.ts';
+import { type RecordHost, RecordWorker } from './record-worker.ts';
+import type { SubscribedTopics } from './subscribed-topics.ts';
+import { TopicPartitionMap } from './topic-partition-map.ts';
+
+export function createRecordWorkers(
+  host: RecordHost,
+  topics: Pick<SubscribedTopics, 'has'>,
+): (options: WorkerOptions, partition: PartitionStart) => RecordWorker {
+  const last = new TopicPartitionMap<RecordWorker>();
+  let pruneAt = 0;
+  return (options, { start, note }) => {
+    if (last.size >= pruneAt) {
+      // Forget the workers of deleted topics.
+      for (const tp of last.partitions()) if (!topics.has(tp.topic)) last.delete(tp);
+      pruneAt = 2 * last.size;
+    }
+    // Handlers that the partition's previous worker started might still be running, so the new
+    // worker needs a reference to that worker. After a seek, no reference is passed, because the
+    // records must be handled again anyway.
+    //
+    // An undefined `note` indicates a seek. Otherwise, `note` is the metadata of the committed
+    // offset.
+    const before = note === undefined ? undefined : last.get(options.tp);
+    const begin = { start, before, ...(note !== undefined && { note }) };
+    const worker = new RecordWorker(options, host, begin);
+    last.set(options.tp, worker);
+    return worker;
+  };
+}
