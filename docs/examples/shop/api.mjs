@@ -25,4 +25,4 @@ const server = createServer((request, response) => {
     response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
   take(request, request).then(answer, (error) => answer([503, { error: error.message }]));
 }).listen(process.env.PORT ?? 3000, '127.0.0.1');
-process.once('SIGTERM', () => server.close(() => kafka.close()));
+process.on('SIGTERM', () => server.close(() => kafka.close()));

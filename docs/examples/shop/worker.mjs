@@ -9,7 +9,7 @@ const payments = kafka.topic('orders').consumer({
   concurrency: 50,
   retryLater: { delays: ['1s', '5s', '30s'] },
 });
-process.once('SIGTERM', () => kafka.close({ graceMs: 10_000 }));
+process.on('SIGTERM', () => kafka.close({ graceMs: 10_000 }));
 
 await payments.run(async ({ value: order }) => {
   await receipts.send({ key: order.customer, value: { ...order, isPaid: await charge(order) } });
