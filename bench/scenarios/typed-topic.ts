@@ -1,12 +1,20 @@
 /**
  * Compares the ways to consume a typed topic with `eachMessage`.
- * Usage: `npm run bench -- typed-topic [ROUNDS] [RECORDS]`.
+ * Usage: `npm run bench -- typed-topic [ROUNDS] [RECORDS] [--against OLD/dist]`.
  *
  * All read the same small records from one broker, decode the key, parse the value as JSON and, in
  * one of two variants, validate it with the same zod schema. They do no other work, which is the
  * worst case for the client. The time runs from the first record to the last. Every round runs all,
  * in alternating order, and the first round is a warm-up.
+ *
+ * With `--against`, each form is compared with the same form of that build's client instead, and so
+ * is the heap that one partition takes while its handler waits on a compressed backlog of one key.
  */
+import { resolve } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { pathToFileURL } from 'node:url';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { z } from 'zod';
 import type * as Client from '../../src/client/index.ts';
 import { ClusterProcesses } from '../../test/support/cluster-processes.ts';
@@ -15,11 +23,15 @@ import { benchCommand, parseCount } from '../support/arguments.ts';
 import { takeTurns } from '../support/rounds.ts';
 import { ratiosOf, showSpread } from '../support/statistics.ts';
 
-const [ROUNDS, RECORDS] = benchCommand('typed-topic')
+const command = benchCommand('typed-topic')
   .argument('[rounds]', 'number of rounds after one warm-up round', parseCount, 9)
   .argument('[records]', 'number of records', parseCount, 500_000)
-  .parse().processedArgs as [number, number];
+  .option('--against <dist>', 'the dist directory of another build')
+  .parse();
+const [ROUNDS, RECORDS] = command.processedArgs as [number, number];
+const { against } = command.opts<{ against?: string }>();
 const TOPIC = 'orders';
+const BACKLOG = 'backlog';
 const PARTITIONS = 3;
 const RECORDS_PER_SEND = 1000;
 
@@ -54,13 +66,16 @@ const withEachMessage: Consume = async (kafka, groupId, schema, count) => {
   await consumer.closed;
 };
 
-const withRun: Consume = async (kafka, groupId, schema, count) => {
-  const consumer = kafka.topic<Order>(TOPIC, { schema }).consumer({ groupId, fromBeginning: true });
-  await consumer.run(async ({ key, value }) => {
-    if (count(key, value)) void consumer.stop();
-  });
-  await consumer.closed;
-};
+function withRun(options: Partial<Client.TopicConsumerOptions> = {}): Consume {
+  return async (kafka, groupId, schema, count) => {
+    const orders = kafka.topic<Order>(TOPIC, { schema });
+    const consumer = orders.consumer({ groupId, fromBeginning: true, ...options });
+    await consumer.run(async ({ key, value }) => {
+      if (count(key, value)) void consumer.stop();
+    });
+    await consumer.closed;
+  };
+}
 
 const withRunBatch: Consume = async (kafka, groupId, schema, count) => {
   const consumer = kafka.topic<Order>(TOPIC, { schema }).consumer({ groupId, fromBeginning: true });
@@ -107,7 +122,7 @@ async function recordsPerSecond(kafka: Client.Kafka, consume: Consume, schema: S
 }
 
 async function compare(kafka: Client.Kafka, title: string, schema: Schema): Promise<void> {
-  const forms = Object.entries({ run: withRun, runBatch: withRunBatch, loop: withLoop });
+  const forms = Object.entries({ run: withRun(), runBatch: withRunBatch, loop: withLoop });
   const [baseline, ...rates] = await takeTurns(
     [withEachMessage, ...forms.map(([, consume]) => consume)],
     { rounds: ROUNDS, warmUps: 1 },
@@ -120,13 +135,61 @@ async function compare(kafka: Client.Kafka, title: string, schema: Schema): Prom
   }
 }
 
+async function compareBuilds(clients: readonly Client.Kafka[]): Promise<void> {
+  const forms = {
+    eachMessage: withEachMessage,
+    run: withRun(),
+    'run with deadLetters': withRun({ deadLetters: true }),
+    'run with concurrency 20': withRun({ concurrency: 20 }),
+    runBatch: withRunBatch,
+    loop: withLoop,
+  };
+  console.log(`JSON only, this build / the other; median (min to max) of ${ROUNDS} rounds`);
+  for (const [name, consume] of Object.entries(forms)) {
+    const [own, other] = await takeTurns(clients, { rounds: ROUNDS, warmUps: 1 }, (kafka) =>
+      recordsPerSecond(kafka, consume, undefined),
+    );
+    console.log(`  ${name}: ${showSpread(ratiosOf(own!, other!), 2)}`);
+  }
+}
+
+async function compareHeaps(clients: readonly Client.Kafka[]): Promise<void> {
+  setFlagsFromString('--expose-gc');
+  const collect = runInNewContext('gc') as () => void;
+  const heapBytes = (): number => (collect(), process.memoryUsage().heapUsed);
+  const messages = Array.from({ length: RECORDS_PER_SEND }, () => ({ key: 'ann', value: 'tea' }));
+  const backlog = clients[0]!.topic(BACKLOG);
+  for (let sends = 0; sends < 200; sends += 1) await backlog.send(messages, { compression: 1 });
+  console.log('Heap of one partition with deadLetters, in MB: this build, the other');
+  for (const options of [{}, { concurrency: 20 }]) {
+    const sizes = [];
+    for (const kafka of clients) {
+      const group = { groupId: `group-${(groups += 1)}`, fromBeginning: true, deadLetters: true };
+      const consumer = kafka.topic(BACKLOG).consumer({ ...group, ...options });
+      const before = heapBytes();
+      const measured = sleep(3000).then(() => (heapBytes() - before) / 1e6);
+      await consumer.run(() => measured);
+      sizes.push((await measured).toFixed(1));
+      await consumer.stop();
+    }
+    console.log(`  ${JSON.stringify(options)}: ${sizes.join(', ')}`);
+  }
+}
+
 async function main(): Promise<void> {
   const { Kafka } = await fromBuild<typeof Client>('client/index.js');
   const settings = { 'default.replication.factor': 1, 'group.initial.rebalance.delay.ms': 0 };
   await using cluster = await ClusterProcesses.start({ brokers: 1, settings });
   await cluster.createTopic(TOPIC, PARTITIONS);
-  const kafka = new Kafka({ brokers: cluster.urls });
+  await using kafka = new Kafka({ brokers: cluster.urls });
   await fill(kafka);
+  if (against !== undefined) {
+    const url = pathToFileURL(resolve(against, 'client/index.js')).href;
+    await using other = new ((await import(url)) as typeof Client).Kafka({ brokers: cluster.urls });
+    await cluster.createTopic(BACKLOG, 1);
+    await compareHeaps([kafka, other]);
+    return await compareBuilds([kafka, other]);
+  }
   await compare(kafka, 'JSON and zod', Order);
   await compare(kafka, 'JSON only', undefined);
 }
