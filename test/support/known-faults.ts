@@ -44,6 +44,8 @@ export const KNOWN_FAULTS = {
   'unknown-as-failed': 'A write of unknown outcome is reported as failed, or sent twice.',
   'written-twice': 'A retry is written a second time.',
   'skipped-record': 'A reader misses a record.',
+  'unwanted-call': 'A consumer that is paused or stopping still handles or parks a record.',
+  'client-leak': 'A client keeps what the application has closed.',
   'stuck-consumer': 'A consumer stalls in a healthy cluster.',
   'old-values': 'Compaction stops early, and old values or tombstones are never removed.',
   'lost-sequence': 'Compaction removes the state that identifies a producer retry.',

@@ -13,11 +13,7 @@ import { optionalNumber } from '../parse-numbers.ts';
 import { unlessAborted } from '../retry.ts';
 import type { ConsumerConfig } from '../types/consumer.ts';
 import type { Offsets } from '../types/producer.ts';
-import {
-  EachBatchInvoker,
-  reportBatch,
-  type RunConfig,
-} from './each-batch-invoker.ts';
+import { EachBatchInvoker, reportBatch, type RunConfig } from './each-batch-invoker.ts';
 import type { ConsumerContext } from './consumer-context.ts';
 import { OwnedPartitions, type PartitionStart } from './owned-partitions.ts';
 import { commitsOf } from './validate-offset-arguments.ts';

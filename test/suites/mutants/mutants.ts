@@ -1,5 +1,6 @@
 import { ARCHIVE_MUTANTS } from './archive-mutants.ts';
 import { BROKER_MUTANTS } from './broker-mutants.ts';
+import { CLIENT_MUTANTS } from './client-mutants.ts';
 import { COMPACTION_MUTANTS } from './compaction-mutants.ts';
 import { CONSUMER_MUTANTS } from './consumer-mutants.ts';
 import { FORMATION_MUTANTS } from './formation-mutants.ts';
@@ -23,6 +24,7 @@ export const MUTANTS: Mutants = {
   ...COMPACTION_MUTANTS,
   ...TRANSACTION_MUTANTS,
   ...CONSUMER_MUTANTS,
+  ...CLIENT_MUTANTS,
   ...SHARE_MUTANTS,
   ...SCENARIO_MUTANTS,
   ...FORMATION_MUTANTS,

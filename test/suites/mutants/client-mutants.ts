@@ -1,0 +1,67 @@
+/** Mutants of the client's consumers. */
+import type { Finder, Mutants } from './mutant.ts';
+
+const sim = (file: string, title: string): Finder => ({
+  kind: 'tests',
+  file: `sim/client/${file}.test.ts`,
+  title,
+});
+
+export const CLIENT_MUTANTS: Mutants = {
+  'invalid-record-passes-batch': {
+    what: 'runBatch moves an invalid record although the call before it has failed',
+    faults: ['skipped-record'],
+    edits: [
+      {
+        file: 'client/topic/batch-handler.ts',
+        search: '} catch (error) {\n        if (!(await this.flush())) return false;',
+        replace: '} catch (error) {\n        await this.flush();',
+      },
+    ],
+    finders: [sim('typed-consumer', 'runBatch commits no failed call')],
+  },
+  'batch-ignores-pause': {
+    what: 'runBatch goes on passing single records after the consumer was paused',
+    faults: ['unwanted-call'],
+    edits: [
+      {
+        file: 'client/topic/batch-handler.ts',
+        search: 'if (worker.isStale || host.isPaused(worker.tp)) return false;',
+        replace: '',
+      },
+    ],
+    finders: [sim('typed-consumer', 'runBatch passes single records in ordinary turns')],
+  },
+  'revoked-record-parked': {
+    what: 'a record becomes a dead letter because its handler failed during a shutdown',
+    faults: ['unwanted-call'],
+    edits: [
+      {
+        file: 'client/consumer/record-invoker.ts',
+        search: 'if (worker.isRevoked || call.isAborted)',
+        replace: 'if (call.isAborted)',
+      },
+    ],
+    finders: [sim('typed-consumer', 'while the consumer stops makes no dead letter')],
+  },
+  'parent-keeps-resource': {
+    what: 'a Kafka object keeps everything that its topic objects have closed',
+    faults: ['client-leak'],
+    edits: [{ file: 'client/lifecycle.ts', search: 'this.parent?.delete(resource);', replace: '' }],
+    finders: [sim('topic-objects', 'a topic object for each send')],
+  },
+  'epoch-of-first-batch': {
+    what: "a commit has the leader epoch of a turn's first batch, so it looks like a truncation",
+    faults: ['lost-commit'],
+    edits: [
+      {
+        file: 'client/consumer/message-cursor.ts',
+        search: 'this.leaderEpoch = leaderEpochAt(bytes);',
+        replace: 'if (this.opened === 1) this.leaderEpoch = leaderEpochAt(bytes);',
+      },
+    ],
+    finders: [
+      { kind: 'tests', file: 'unit/client/consumer/kafka-batch.test.ts', title: "its own batch's" },
+    ],
+  },
+};
