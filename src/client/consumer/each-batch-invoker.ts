@@ -109,6 +109,7 @@ export class EachBatchInvoker {
       const call = (worker.call = new HandlerCall(record, record.message.offset));
       try {
         await invoker.invoke(record, worker, call);
+        call.throwIfCutShort();
         worker.call = undefined;
       } catch (error) {
         worker.call = undefined;

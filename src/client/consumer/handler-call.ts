@@ -9,6 +9,7 @@ export class HandlerCall {
   seenMs: number | undefined;
   /** Created lazily, because that costs more than the rest of a call, and few handlers need it. */
   private aborter: AbortController | undefined;
+  private isWatched = false;
 
   constructor({ topic, partition }: TopicPartition, offset: string) {
     this.topic = topic;
@@ -17,11 +18,17 @@ export class HandlerCall {
   }
 
   get signal(): AbortSignal {
+    this.isWatched = true;
     return (this.aborter ??= new AbortController()).signal;
   }
 
   get isAborted(): boolean {
     return this.aborter?.signal.aborted === true;
+  }
+
+  /** A handler that has looked at its aborted signal may have returned without doing its work. */
+  throwIfCutShort(): void {
+    if (this.isWatched) this.aborter!.signal.throwIfAborted();
   }
 
   /** Tells the handler that its result will be ignored. */

@@ -258,6 +258,7 @@ export class RecordWorker implements Worker {
     try {
       this.lookAhead();
       await invoker.invoke(record, this, call);
+      call.throwIfCutShort();
     } catch (error) {
       setback = await invoker.failed({ worker: this, call, error, failures, record });
     }
@@ -452,9 +453,11 @@ export class RecordWorker implements Worker {
 
   /** Uses the result of a call that began before the partition was revoked and assigned again. */
   private inherit(job: Job, attempt: Attempt): void {
+    const { records } = this;
     this.usedSlots += 1;
     attempt.ended = () => {
-      if (this.isStopped || attempt.isForNothing) return;
+      // A seek discards the job, and then replaces `records`.
+      if (this.isStopped || this.seekTo !== undefined || this.records !== records) return;
       this.attempts.delete(job.offset);
       if (attempt.isFinished) this.finish(job);
       else this.dueRetries.push(job);

@@ -39,6 +39,8 @@ export class SubscribedTopics {
   /** The partition counts of the topics that only other members read, as of the last assignment. */
   private others = new Map<string, number>();
   private retryTopics: RetryTopics | undefined;
+  /** Retry topics that this client may not describe. Polling them would fill the audit log. */
+  private refused: readonly string[] = [];
 
   constructor(context: ConsumerContext) {
     this.context = context;
@@ -115,8 +117,11 @@ export class SubscribedTopics {
   /** Subscribes to the retry topics that have been created. Returns true if there are any. */
   async findRetryTopics(isPoll = false): Promise<boolean> {
     const { retryTopics, topics } = this;
-    const missing = retryTopics?.namesFor(this.sources).filter((name) => !topics.has(name)) ?? [];
+    const isMissing = (name: string): boolean =>
+      !topics.has(name) && !(isPoll && this.refused.includes(name));
+    const missing = retryTopics?.namesFor(this.sources).filter(isMissing) ?? [];
     const counts = await this.context.cluster.topics.countPartitions(missing, isPoll);
+    if (!isPoll) this.refused = missing.filter((name) => !counts.has(name));
     const found = retryTopics === this.retryTopics ? [...counts].filter(([, n]) => n > 0) : [];
     for (const [name, partitionCount] of found) {
       topics.set(name, { fromBeginning: true, isOwn: true, partitionCount });

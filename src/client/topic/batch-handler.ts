@@ -123,6 +123,7 @@ export class BatchHandler<Value> {
     try {
       worker.call = call;
       await this.options.handler(records, { tp, messages });
+      call.throwIfCutShort();
       worker.call = undefined;
     } catch (error) {
       worker.call = undefined;

@@ -100,7 +100,7 @@ export class ValueFormat<Value> {
       const value =
         message.value === null
           ? this.tombstone()
-          : afterCall(this.inputOf(message.value), this.validateDecoded);
+          : afterCall(this.inputOf(message.value, attempt !== undefined), this.validateDecoded);
       if (!isPromise(value)) return this.recordOf(partition, message, value as Value, attempt);
       return value.then(
         (resolved) => this.recordOf(partition, message, resolved as Value, attempt),
@@ -120,8 +120,11 @@ export class ValueFormat<Value> {
     });
   }
 
-  private inputOf(bytes: Bytes): unknown {
-    return this.codec === undefined ? decodeJson(bytes) : this.codec.decode(bytes);
+  private inputOf(bytes: Bytes, mayBeRetried = false): unknown {
+    if (this.codec === undefined) return decodeJson(bytes);
+    // The value may be a view of these bytes, which the handler could then change for its retry.
+    const { toBytes } = this.context.platform;
+    return this.codec.decode(mayBeRetried ? toBytes(new Uint8Array(bytes)) : bytes);
   }
 
   /**

@@ -40,7 +40,7 @@ const EXAMINED_MAX = 50_000;
 interface GroupLagModules {
   readonly logs: LogEnds;
   readonly tails: Pick<EmptyTails, 'lag'>;
-  readonly retries: Pick<RetryTopics, 'dueEnd'>;
+  readonly retries: Pick<RetryTopics, 'dueEnd' | 'ofSources'>;
   readonly clock: Clock;
   readonly partitionCountOf: PartitionCountOf;
 }
@@ -50,7 +50,7 @@ export class GroupLagView {
   private readonly groups: GroupRouter;
   private readonly logs: LogEnds;
   private readonly tails: Pick<EmptyTails, 'lag'>;
-  private readonly retries: Pick<RetryTopics, 'dueEnd'>;
+  private readonly retries: Pick<RetryTopics, 'dueEnd' | 'ofSources'>;
   private readonly clock: Clock;
   private readonly times = new RecordAgeEstimator(SHOWN_MAX);
   private lags: GroupLags | undefined;
@@ -103,7 +103,8 @@ export class GroupLagView {
     let remaining = EXAMINED_MAX;
     for (const { activeCoordinator, image } of this.groups.runtime.shards) {
       if (activeCoordinator === undefined) continue;
-      const sources = { image, activeCoordinator, partitionCountOf: this.partitionCountOf };
+      const { partitionCountOf, retries } = this;
+      const sources = { image, activeCoordinator, partitionCountOf, retries };
       for (const groupId of image.groupIds) {
         if (remaining <= 0) {
           omitted += countUncommitted(groupId, sources);

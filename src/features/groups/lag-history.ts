@@ -79,7 +79,7 @@ const MEASURED_PER_REQUEST_MAX = 5000;
 interface LagHistoryModules {
   readonly logs: Pick<LogEnds, 'get' | 'known'>;
   readonly tails: Pick<EmptyTails, 'lag'>;
-  readonly retries: Pick<RetryTopics, 'dueEnd'>;
+  readonly retries: Pick<RetryTopics, 'dueEnd' | 'ofSources'>;
   readonly partitionCountOf: PartitionCountOf;
 }
 
@@ -200,6 +200,7 @@ export class LagHistory {
       image,
       activeCoordinator,
       partitionCountOf,
+      retries: this.modules.retries,
     })) {
       if (isWanted(tp.topic)) yield { ...tp, offset: undefined };
     }

@@ -6,6 +6,7 @@
 import type { BrokerApi } from '../../api/broker-api.ts';
 import { MalformedBytes } from '../../base/byte-reader.ts';
 import type { DeleteRecordsRequest } from '../../cluster/local-broker.ts';
+import type { MetadataImage } from '../../metadata/metadata-image.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { RETRY_SOURCE_HEADER, retryDelayOf } from '../../model/retry-topic.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
@@ -16,6 +17,7 @@ import type { GroupImage } from './state/group-image.ts';
 
 export interface RetryTopicsModules extends Pick<BrokerApi, 'listOffsets' | 'fetch'> {
   readonly clock: Clock;
+  readonly metadata: { readonly image: MetadataImage };
   readonly deleteRecords: (request: DeleteRecordsRequest) => Promise<unknown>;
 }
 
@@ -33,6 +35,8 @@ const IN_FLIGHT_MAX = 256;
 export class RetryTopics {
   private readonly modules: RetryTopicsModules;
   private readonly due = new Map<string, Due>();
+  /** The names that may be those of a single source's retry topic, and the list they came from. */
+  private named: { readonly topics: unknown; readonly names: readonly string[] } | undefined;
   private readonly inFlight = new Set<Promise<void>>();
 
   constructor(modules: RetryTopicsModules) {
@@ -50,6 +54,20 @@ export class RetryTopics {
   ): number {
     const delayMs = from < end ? retryDelayOf(groupId, tp.topic) : undefined;
     return delayMs ? Math.max(from, Math.min(this.lookUp(tp, delayMs).end, end)) : end;
+  }
+
+  /**
+   * Returns the retry topics of single sources that go with the group's shared retry topic `shared`.
+   * They count as lag even if the group has never read them, or their records would wait unseen.
+   */
+  ofSources(groupId: string, shared: string): string[] {
+    if (retryDelayOf(groupId, shared) === undefined) return [];
+    const { topics } = this.modules.metadata.image;
+    if (this.named?.topics !== topics) {
+      const names = topics.map(({ name }) => name).filter((name) => /\.retry\.\w+\./.test(name));
+      this.named = { topics, names };
+    }
+    return this.named.names.filter((name) => name.startsWith(`${shared}.`));
   }
 
   /** Waits briefly until `dueEnd` is current for these groups. */

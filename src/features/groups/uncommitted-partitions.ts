@@ -1,6 +1,7 @@
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import type { ActiveGroupCoordinator } from './active-group-coordinator.ts';
 import type { GroupShard } from './group-shard.ts';
+import type { RetryTopics } from './retry-topics.ts';
 
 /** Returns the number of partitions of a topic, or 0 if the topic does not exist. */
 export type PartitionCountOf = (topic: string) => number;
@@ -9,6 +10,7 @@ interface Sources {
   readonly image: GroupShard['image'];
   readonly activeCoordinator: ActiveGroupCoordinator;
   readonly partitionCountOf: PartitionCountOf;
+  readonly retries: Pick<RetryTopics, 'ofSources'>;
 }
 
 /**
@@ -22,9 +24,10 @@ interface Sources {
  */
 export function* uncommittedPartitions(
   groupId: string,
-  { image, activeCoordinator, partitionCountOf }: Sources,
+  { image, activeCoordinator, partitionCountOf, retries }: Sources,
 ): Generator<TopicPartition, void, undefined> {
-  const topics = new Set(image.topicsOf(groupId));
+  const read = [...image.topicsOf(groupId)];
+  const topics = new Set([...read, ...read.flatMap((topic) => retries.ofSources(groupId, topic))]);
   // Yield the assigned partitions first. They can include partitions that are not in this broker's
   // metadata yet, which the second loop would miss.
   const assigned = new Set<string>();

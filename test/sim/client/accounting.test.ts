@@ -169,7 +169,7 @@ class Scenario {
     const steps = await planSeek(broker, { groupId, to });
     await commitSeek(broker, groupId, steps);
     for (const { topic, partition, from = 0, to: end } of steps) {
-      this.shop[topic as TopicName]?.reportGap(partition, from, end);
+      this.shop[topic as TopicName]?.sought(partition, from, end);
     }
     members.push(this.newMember(), this.newMember());
     refunders.push(this.newRefunder());
@@ -277,6 +277,8 @@ class Scenario {
 
   private async settle(): Promise<void> {
     const { cluster, shop } = this;
+    // At the lowest rate, reading the dead letters and their originals again takes an hour.
+    await cluster.setQuota({ consumer_byte_rate: null });
     // Dead letters that were retried last must have had the time to fail again.
     await cluster.sleep('20s');
     shop.isFixed = this.pick([true, false]);

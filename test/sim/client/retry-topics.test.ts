@@ -106,6 +106,21 @@ describe.each(['classic', 'consumer'] as const)('with the %s protocol', (groupPr
       expect(done.toSorted()).toEqual(['orders got orders', 'refunds got refunds']);
     }));
 
+  it.each([TOPIC, 'refunds'])(
+    "pausing the consumer of %s does not stop the other's retries",
+    (paused) =>
+      ClientWorld.run({}, async (world) => {
+        await (await adminOf(world)).createTopics({ topics: [{ topic: 'refunds' }] });
+        const options = { groupProtocol, retryLater: { delays: [2000] } };
+        const topic = paused === TOPIC ? 'refunds' : TOPIC;
+        (await failOnce(world.kafka(), options, { topic: paused })).consumer.pause();
+        const { done } = await failOnce(world.kafka(), options, { topic });
+        await world.pause(10_000);
+        await send(world, range(10), topic);
+        await world.until(() => done.length === 10, 15_000);
+      }),
+  );
+
   it("added partitions are read within seconds, also those of another member's topic", () =>
     ClientWorld.run({}, async (world) => {
       const admin = await adminOf(world);
@@ -137,6 +152,24 @@ it('the diagnosis names the partitions that no member has noticed', () =>
     expect(findings).toContainEqual(
       expect.objectContaining({ kind: 'unassigned-partitions', partitions: ['orders/1'] }),
     );
+  }));
+
+it('the retries of a topic that the group has stopped reading stay visible, and can be drained', () =>
+  ClientWorld.run({}, async (world) => {
+    await (await adminOf(world)).createTopics({ topics: [{ topic: 'orders-v2' }] });
+    const options = { retryLater: { delays: [10_000] } };
+    await send(world, range(10));
+    const old = await failOnce(world.kafka(), options);
+    await world.pause(2000);
+    await old.consumer.stop();
+    await failOnce(world.kafka(), options, { topic: 'orders-v2' });
+    await world.pause(20_000);
+    expect((await explanationOf(world.cluster.broker(1), 'g'))!.findings[0]).toMatchObject({
+      level: 'problem',
+      text: expect.stringMatching(/^10 records are waiting for a retry in g.retry.10s.orders/),
+    });
+    const { done } = await failOnce(world.kafka(), options);
+    await world.until(() => done.length === 10);
   }));
 
 it('a retry is lag only once it is due', () =>

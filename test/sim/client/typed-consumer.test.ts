@@ -332,6 +332,63 @@ it.each([{}, { concurrency: 20 }])(
     }),
 );
 
+it.each([
+  ['run', {}],
+  ['run', { concurrency: 5 }],
+  ['runBatch', {}],
+] as const)(
+  'a call of %s with %j that returns because its signal has aborted is repeated',
+  (form, options) =>
+    ClientWorld.run({}, async (world) => {
+      await fill(world, [0]);
+      const consumer = ordersOn(world).consumer({ ...GROUP, ...options });
+      const wait = ({ signal }: ConsumedRecord<Order>) =>
+        new Promise((resolve) => signal.addEventListener('abort', resolve));
+      await (form === 'run' ? consumer.run(wait) : consumer.runBatch(([first]) => wait(first!)));
+      await world.pause(1000);
+      await consumer.stop({ graceMs: 1000 });
+      expect(await committed(world)).toBe(0);
+    }),
+);
+
+it('a seek during a call that has outlasted a rebalance delivers its key again', () =>
+  ClientWorld.run({}, async (world) => {
+    await fill(world, [0, 5]);
+    const timeouts = { rebalanceTimeout: 4000, sessionTimeout: 8000, heartbeatInterval: 1000 };
+    const consumer = world.kafka().consumer({ groupId: 'g', ...timeouts });
+    await consumer.connect();
+    await consumer.subscribe({ topics: [TOPIC], fromBeginning: true });
+    const calls: string[] = [];
+    await consumer.run({
+      concurrency: 5,
+      eachMessage: ({ message }) => world.pause(calls.push(message.offset) === 1 ? 20_000 : 1),
+    });
+    await withAdmin(world, (admin) => admin.createTopics({ topics: [{ topic: 'refunds' }] }));
+    await world.kafka().topic('refunds').consumer({ groupId: 'g' }).run(String);
+    await world.pause(2000);
+    consumer.seek({ topic: TOPIC, partition: 0, offset: '0' });
+    await world.pause(20_000);
+    expect([calls, await committed(world)]).toEqual([['0', '0', '1'], 2]);
+  }));
+
+it.each([{ concurrency: 5 }, { retryLater: { delays: [100] } }])(
+  'with %j, a retry gets fresh bytes from a codec that returns them',
+  (options) =>
+    ClientWorld.run({}, async (world) => {
+      const codec = { encode: (bytes: Uint8Array) => bytes, decode: (bytes: Uint8Array) => bytes };
+      const topic = world.kafka().topic(TOPIC, { codec });
+      await topic.send({ value: Uint8Array.of(5) });
+      const seen: number[] = [];
+      await topic.consumer({ ...GROUP, ...options }).run(({ value, attempt }) => {
+        seen.push(value[0]!);
+        value[0] = 0;
+        if (attempt === 1) throw new Error('Not yet.');
+      });
+      await world.pause(2000);
+      expect(seen).toEqual([5, 5]);
+    }),
+);
+
 it('a key ends at its last record if members with and without concurrency take turns', () =>
   ClientWorld.run({}, async (world) => {
     await fill(world, [0, 1, 6]);

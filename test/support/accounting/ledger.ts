@@ -21,6 +21,8 @@ export class Ledger {
   readonly deleted = new Set<number>();
   /** Records that went to a retry topic or a dead-letter topic, which takes them out of order. */
   readonly moved = new Set<number>();
+  /** Records that a seek has passed. A later seek may deliver them after newer ones. */
+  readonly skipped = new Set<number>();
   readonly overlaps: string[] = [];
   /** The partition and offset of each dead letter, and the reason why it first became one. */
   readonly parked = new Map<string, string>();
@@ -28,6 +30,13 @@ export class Ledger {
 
   reportGap(partition: number, from: number, to: number): void {
     this.gaps.push({ partition, from, to });
+  }
+
+  sought(partition: number, from: number, to: number): void {
+    this.reportGap(partition, from, to);
+    for (const id of this.acknowledged.keys()) {
+      if (this.isLost(id) && !this.deleted.has(id)) this.skipped.add(id);
+    }
   }
 
   topicDeleted(): void {
@@ -56,7 +65,7 @@ export class Ledger {
    * its predecessors, and the newest one must take effect last.
    */
   disorder(): string[] {
-    const inOrder = this.effects.filter(({ id }) => !this.moved.has(id));
+    const inOrder = this.effects.filter(({ id }) => !this.moved.has(id) && !this.skipped.has(id));
     const problems = [...this.overlaps];
     const newest = new Map<string, number>();
     const last = new Map<string, number>();

@@ -8,9 +8,9 @@
  * is it marked as processed in the current topic. A crash between the two steps can duplicate the
  * record, but cannot lose it.
  *
- * If the members of a group read different topics, a retry can reach a member that has no handler
- * for it. That member forwards it to a retry topic of the source's own, `kitchen.retry.1s.orders`.
- * The members that read `orders` find that topic, and use it from then on.
+ * If the members of a group read different topics, each source gets retry topics of its own, such as
+ * `kitchen.retry.1s.orders`, which its members find within seconds. A record in a shared retry topic
+ * can still reach a member that has no handler for it. That member forwards it.
  */
 import { retryDelayOf, retryTopicOf } from '../../../model/retry-topic.ts';
 import { topicNameFault, type TopicPartition } from '../../../model/topic-partition.ts';
@@ -69,6 +69,7 @@ const CLOSE_MS_MAX = 1000;
  * that arrived compressed might otherwise exceed that topic's size limit.
  */
 const PLAIN_BYTES_MAX = 64 * 1024;
+const MEMBERS_AGE_MS_MAX = 10_000;
 const TOPICS_CACHED_MAX = 10_000;
 const { GZIP } = CompressionTypes;
 
@@ -84,10 +85,12 @@ export class RetryTopicRouter {
    * adjustments of the system clock have no effect.
    */
   private readonly next = new TopicPartitionMap<{ offset: string; dueMs: number }>();
-  /** The topics that retries have been forwarded to. */
-  private readonly forwarded = new Map<string, Promise<unknown>>();
-  /** Where a dead letter goes when an operator retries it. */
-  private retryIn = '';
+  /** The retry topics of single sources that this member has tried to create. */
+  private readonly created = new Map<string, Promise<unknown>>();
+  /** The topics that each member of the group reads. */
+  private members: { atMs: number; topics: Promise<(readonly string[])[]> } | undefined;
+  /** The delays of all of the group's retry topics. */
+  private knownDelaysMs: readonly number[] = [];
   private connecting: Promise<void> | undefined;
 
   constructor(modules: RouterModules, options: WantedTopics) {
@@ -111,7 +114,7 @@ export class RetryTopicRouter {
       );
     }
     const delaysMs = await openRetryTopics(this.context.cluster, this.options, topics.sources);
-    this.retryIn = retryTopicOf(groupId, Math.min(...delaysMs));
+    this.knownDelaysMs = delaysMs;
     return {
       namesFor: (sources) =>
         [undefined, ...sources].flatMap((source) =>
@@ -190,12 +193,18 @@ export class RetryTopicRouter {
     const facts = { topic, partition, offset, timestamp, failures, reason };
     const delayMs = isLast ? undefined : delaysMs[failures - 1];
     if (delayMs === undefined) {
-      await this.move(record, parkIn, parkedMessage(message, { ...facts, retryIn: this.retryIn }));
+      // The consumer may have created a retry topic that it is not allowed to read.
+      const read = this.knownDelaysMs.filter((ms) =>
+        this.modules.topics.has(retryTopicOf(groupId, ms)),
+      );
+      const retryIn = retryTopicOf(groupId, Math.min(...read, ...delaysMs));
+      await this.move(record, parkIn, parkedMessage(message, { ...facts, retryIn }));
       const logged = { topic, partition, offset, recordTimestamp: timestamp, failures, reason };
       return this.context.logger.warn(`Parked a record in ${parkIn}`, logged);
     }
     const own = retryTopicOf(groupId, delayMs, topic);
-    const target = this.modules.topics.has(own) ? own : retryTopicOf(groupId, delayMs);
+    const usesOwn = this.modules.topics.has(own) || (await this.inTime(this.separate(record, own)));
+    const target = usesOwn ? own : retryTopicOf(groupId, delayMs);
     const dueMs = this.context.platform.clock.now() + delayMs;
     await this.move(record, target, retriedMessage(message, { ...facts, dueMs }));
   }
@@ -204,14 +213,46 @@ export class RetryTopicRouter {
   async forward(record: AttemptedRecord): Promise<void> {
     const { key, value, headers, timestamp } = record.message;
     const topic = record.forwardTo!;
-    if (!this.forwarded.has(topic)) {
-      const text = `Retries of ${record.topic}, which this member does not read, wait in ${topic}`;
-      this.context.logger.info(text);
-      const created = this.repair(record, topic);
-      this.forwarded.set(topic, created);
-    }
-    await this.modules.deadline.run(() => this.forwarded.get(topic)!).catch(() => undefined);
+    await this.inTime(this.create(record, topic));
     await this.move(record, topic, { key, value, headers, timestamp });
+  }
+
+  /**
+   * Creates the source's own retry topic if another member does not read that source, and resolves
+   * with true if it then exists. Pausing that member would stop the retries in a shared topic.
+   */
+  private async separate(record: AttemptedRecord, own: string): Promise<boolean> {
+    const { cluster, platform } = this.context;
+    const { groupId } = this.options;
+    const nowMs = platform.clock.monotonic();
+    if (this.members === undefined || nowMs - this.members.atMs > MEMBERS_AGE_MS_MAX) {
+      const topics = cluster
+        .request(
+          'DescribeGroups',
+          (broker) => broker.group<'inspect'>({ kind: 'inspect', groupId }),
+          { retry: false },
+        )
+        .then(({ members }) => members.map((member) => member.topics));
+      this.members = { atMs: nowMs, topics };
+    }
+    if ((await this.members.topics).every((topics) => topics.includes(record.topic))) return false;
+    await this.create(record, own);
+    return Boolean((await cluster.topics.countPartitions([own])).get(own));
+  }
+
+  private create(record: AttemptedRecord, topic: string): Promise<unknown> {
+    if (!this.created.has(topic)) {
+      this.context.logger.info(
+        `The retries of ${record.topic} wait in ${topic}, because the group reads other topics too`,
+      );
+      this.created.set(topic, this.repair(record, topic));
+    }
+    return this.created.get(topic)!;
+  }
+
+  /** Resolves with undefined if `work` fails, or if the consumer is stopping and its time is up. */
+  private inTime<T>(work: Promise<T>): Promise<T | undefined> {
+    return this.modules.deadline.run(() => work).catch(() => undefined);
   }
 
   private delayOf(topic: string): number | null {

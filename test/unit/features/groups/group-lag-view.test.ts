@@ -29,7 +29,7 @@ function viewOf(groups: number): GroupLagView {
   return new GroupLagView({ runtime: { shards } } as unknown as GroupRouter, {
     logs,
     tails,
-    retries: { dueEnd: (_groupId, _tp, { end }) => end },
+    retries: { dueEnd: (_groupId, _tp, { end }) => end, ofSources: () => [] },
     clock,
     partitionCountOf: () => 1,
   });
@@ -78,7 +78,7 @@ test('when there are too many partitions to report lag for, those with a committ
   const { shown, omitted } = new GroupLagView({ runtime: { shards } } as unknown as GroupRouter, {
     logs: { get: ({ topic }: { topic: string }) => (topic === 'orders' ? 7 : 0) } as never,
     tails: { lag: (_, from, end) => end - from },
-    retries: { dueEnd: (_groupId, _tp, { end }) => end },
+    retries: { dueEnd: (_groupId, _tp, { end }) => end, ofSources: () => [] },
     clock,
     partitionCountOf: (topic) => (topic === 'wide' ? 1000 : 1),
   }).read();

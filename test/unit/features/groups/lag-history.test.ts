@@ -31,7 +31,7 @@ class World {
       known: (tp, end) => (this.isEndKnown ? this.lookUp(tp, end) : undefined),
     },
     tails: { lag: (_tp, from, end) => Math.max(0, end - from) },
-    retries: { dueEnd: (_groupId, _tp, { end }) => end },
+    retries: { dueEnd: (_groupId, _tp, { end }) => end, ofSources: () => [] },
     partitionCountOf: () => 0,
   });
   readonly activeCoordinator = {
