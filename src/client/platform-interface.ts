@@ -15,11 +15,14 @@ export interface ClientPlatform {
   readonly logCreator: logCreator;
   /** Browsers omit it, so they keep one connection and do not load its code. */
   readonly LeaderRoutes?: typeof LeaderRoutes | undefined;
-  /**
-   * Set inside a broker, where there is no other broker to switch to. The client calls `isolated`
-   * instead, once it has not reached a leader or a coordinator for `isolatedMs`.
-   */
-  readonly embedded?: { readonly isolatedMs: number; readonly isolated: () => void };
+  /** Set inside a broker, where there is no other broker to switch to. */
+  readonly embedded?: {
+    readonly isolatedMs: number;
+    /** Called once the client has not reached a leader or a coordinator for `isolatedMs`. */
+    readonly isolated: () => void;
+    /** Says until when, on the monotonic clock, no other member gets the consumer's partitions. */
+    readonly leased: (untilMs: number) => void;
+  };
   /**
    * Runs `work` once the responses that have arrived together are handled. Browsers omit it, because
    * their timers are slow, and get a microtask instead.

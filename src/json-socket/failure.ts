@@ -1,5 +1,5 @@
 /** Turns any error of a JSON socket into a frame and a close code. */
-import { KafkaJSError, KafkaJSProtocolError } from '../client/errors.ts';
+import { KafkaJSAggregateError, KafkaJSError, KafkaJSProtocolError } from '../client/errors.ts';
 import { STOPPING } from '../gateway/http/request-handling/request-dispatcher.ts';
 import { HttpError, statusOf } from '../gateway/http/response-builders.ts';
 import { CLOSE } from '../gateway/websocket-close-codes.ts';
@@ -46,6 +46,7 @@ function codeOf(status: number): number {
 /** The client wraps the broker's errors in those of kafkajs, and has a few of its own. */
 function brokerErrorOf(error: unknown): BrokerError | undefined {
   if (error instanceof BrokerError) return error;
+  if (error instanceof KafkaJSAggregateError) return brokerErrorOf(error.errors[0]);
   if (!(error instanceof KafkaJSError)) return undefined;
   if (error instanceof KafkaJSProtocolError) {
     return new BrokerError(errorNameOf(error.code), error.message);

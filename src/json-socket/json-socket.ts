@@ -12,50 +12,36 @@ import { ENDED } from '../gateway/http/request-handling/body-reader.ts';
 import { ClientCall } from '../gateway/http/request-handling/client-call.ts';
 import { STOPPING } from '../gateway/http/request-handling/request-dispatcher.ts';
 import { HttpError } from '../gateway/http/response-builders.ts';
-import {
-  findOrCreateTopic,
-  messageBytesMaxOf,
-} from '../gateway/http/topics/produce-records-handler.ts';
+import { findOrCreateTopic, writeRulesOf } from '../gateway/http/topics/produce-records-handler.ts';
 import { SendQueue } from '../gateway/send-queue.ts';
 import { CLOSE } from '../gateway/websocket-close-codes.ts';
-import {
-  type JsonSocketModules,
-  type JsonUpgrade,
-  TOKEN_PREFIX,
-} from '../gateway/ws/json-upgrade.ts';
+import { type JsonUpgrade, TOKEN_PREFIX } from '../gateway/ws/json-upgrade.ts';
 import type { ClientSession } from '../gateway/ws/client-session.ts';
 import type { Timer } from '../platform/clock.ts';
 import { ConnectionGuard } from '../platform/connection-guard.ts';
-import type { Logger } from '../platform/logger.ts';
+import type { Address } from '../platform/network.ts';
 import { Condition } from '../platform/timers.ts';
-import { EmbeddedClient } from './embedded-client.ts';
 import { errorFrame, failureOf } from './failure.ts';
 import { Member } from './member.ts';
 import { Reader } from './reader.ts';
-import { parseSocketUrl, type SocketRequest } from './requests.ts';
+import { parseSocketUrl, pongFor, type SocketRequest } from './requests.ts';
 import type { Role, RoleHost } from './role.ts';
-import type { Holder, SharedMemory } from './shared-memory.ts';
 import { Writer } from './writer.ts';
 
 /** Longer than the wait for a failover, whose error says more. */
 const OPEN_MS_MAX = 30_000;
-const EVICTED = new HttpError(
-  503,
-  'TOO_MUCH_MEMORY',
-  'The JSON sockets of this broker hold too many records, and this one holds the most; connect again, and acknowledge sooner.',
-);
 const TOO_MANY_LOGINS = new HttpError(
   503,
   'TOO_MANY_LOGINS',
   'Too many clients are waiting for their login, and this one has waited the longest; connect again.',
 );
 
-export class JsonSocket implements ClientSession, RoleHost, Holder {
+export class JsonSocket implements ClientSession, RoleHost {
   readonly guard: ConnectionGuard;
-  readonly memory: SharedMemory;
+  readonly modules: RoleHost['modules'];
+  readonly remote: Address;
   /** Undefined until the client has logged in. */
   private login: ClientCall | undefined;
-  private readonly modules: JsonSocketModules;
   private readonly upgrade: JsonUpgrade;
   private readonly outbox: SendQueue;
   private readonly room: Condition;
@@ -68,10 +54,10 @@ export class JsonSocket implements ClientSession, RoleHost, Holder {
   private isGone = false;
   private endPendingLogin: () => void = () => undefined;
 
-  constructor(modules: JsonSocketModules, memory: SharedMemory, upgrade: JsonUpgrade) {
+  constructor(modules: RoleHost['modules'], upgrade: JsonUpgrade) {
     const { connection } = upgrade;
     this.modules = modules;
-    this.memory = memory;
+    this.remote = connection.remote;
     this.upgrade = upgrade;
     this.guard = new ConnectionGuard(modules.logger, connection.remote.host, () =>
       this.close(new Error('Logged.'), { isLogged: true }),
@@ -79,7 +65,7 @@ export class JsonSocket implements ClientSession, RoleHost, Holder {
     const clock = this.guard.clock(modules.clock);
     this.room = new Condition(clock);
     this.outbox = new SendQueue(connection, clock, modules.limits, {
-      giveUp: (reason) => this.close(new HttpError(503, 'SLOW_READER', `${reason}.`)),
+      giveUp: (reason) => this.giveUp(reason),
       tookToSend: (seconds) => modules.meter.tookToSend(seconds),
     });
     this.openTimer = clock.setTimer(OPEN_MS_MAX, () =>
@@ -103,12 +89,14 @@ export class JsonSocket implements ClientSession, RoleHost, Holder {
     return this.login!;
   }
 
-  get logger(): Logger {
-    return this.modules.logger;
+  get hasOwnDeadline(): boolean {
+    return this.role?.hasOwnDeadline === true;
   }
 
   get hasRoom(): boolean {
-    return this.isGone || this.outbox.hasCapacityWith(0);
+    const { outbox, modules } = this;
+    if (this.isGone || outbox.unsentBytes === 0) return true;
+    return outbox.hasCapacityWith(0) && !modules.memory.isFull(this);
   }
 
   roomChanged(): Promise<unknown> {
@@ -126,10 +114,10 @@ export class JsonSocket implements ClientSession, RoleHost, Holder {
   update(): void {
     const { state, role, outbox } = this;
     if (state === 'ended') return;
-    this.memory.hold(this, (role?.heldBytes ?? 0) + outbox.unsentBytes);
-    const shouldPause = state === 'opening' || (state === 'open' && role!.isFull);
+    this.modules.memory.hold(this, (role?.heldBytes ?? 0) + outbox.unsentBytes);
+    const shouldPause = state === 'opening' || (state === 'open' && role!.isFull === true);
     if (shouldPause && !this.hasRoom) outbox.awaitCapacity();
-    if (shouldPause === this.isPaused || this.state === 'ended') return;
+    if (shouldPause === this.isPaused) return;
     this.isPaused = shouldPause;
     if (shouldPause) this.upgrade.connection.pause();
     else this.upgrade.connection.resume();
@@ -139,7 +127,7 @@ export class JsonSocket implements ClientSession, RoleHost, Holder {
     if (this.state === 'opening') return this.close(error);
     if (this.state !== 'open') return;
     this.state = 'ending';
-    const finished = this.role!.finish(ackMsMax);
+    const finished = Promise.resolve(this.role!.finish?.(ackMsMax));
     this.call.abort(error);
     this.room.notifyAll();
     this.update();
@@ -151,21 +139,6 @@ export class JsonSocket implements ClientSession, RoleHost, Holder {
       .catch(this.guard.fail);
   }
 
-  embed(options?: Parameters<RoleHost['embed']>[0]): EmbeddedClient {
-    const { modules, call, guard } = this;
-    return new EmbeddedClient({
-      modules,
-      call,
-      guard,
-      isFull: () => false,
-      isolated: () => undefined,
-      ...options,
-      remote: this.upgrade.connection.remote,
-      received: () => this.update(),
-      lost: (error) => this.close(error),
-    });
-  }
-
   /** A member gets half of the time for its acknowledgements, and the rest for its last commit. */
   drain(withinMs: number): void {
     this.fail(STOPPING, false, withinMs / 2);
@@ -175,15 +148,13 @@ export class JsonSocket implements ClientSession, RoleHost, Holder {
     this.close(STOPPING);
   }
 
-  evict(): void {
-    this.guard.run(() => this.close(EVICTED));
-  }
-
   private async run(): Promise<void> {
     const { modules, upgrade, guard } = this;
     const { request, listener, offers } = upgrade;
     checkBrowserRequest(request, listener, modules.rejections);
     const wanted = parseSocketUrl(request.url ?? '', modules.clock.now());
+    // A reader's socket opens when its position is fixed, so it misses no later write.
+    if (wanted.kind !== 'reader') this.upgrade.respond();
     const token = offers.find((offer) => offer.startsWith(TOKEN_PREFIX));
     if (token) request.headers.authorization = `Bearer ${token.slice(TOKEN_PREFIX.length)}`;
     if (listener.authentication) {
@@ -214,21 +185,20 @@ export class JsonSocket implements ClientSession, RoleHost, Holder {
     const { topic } = wanted;
     call.access.check(wanted.kind === 'writer' ? 'write' : 'read', topicOf({ topic }));
     if (wanted.kind === 'reader') {
-      const reader = new Reader(this, topic, wanted.options, modules);
-      this.open(reader);
-      await reader.run();
+      const reader = new Reader(this, wanted);
+      await reader.run(() => this.open(reader));
       return this.fail(ENDED);
     }
     // A producer would retry an unknown topic in silence.
     const { partitions } = await findOrCreateTopic(call, topic, modules);
-    const frameBytesMax = await messageBytesMaxOf(topic, modules);
+    const rules = await writeRulesOf(topic, modules);
     call.signal.throwIfAborted();
     if (wanted.kind === 'member') {
       const member = new Member(this, wanted);
       this.open(member);
       return member.run();
     }
-    const writer = new Writer(this, { topic, partitionCount: partitions.length, frameBytesMax });
+    const writer = new Writer(this, { topic, partitionCount: partitions.length, ...rules });
     this.role = writer;
     await writer.start();
     this.open(writer);
@@ -239,6 +209,7 @@ export class JsonSocket implements ClientSession, RoleHost, Holder {
     this.role = role;
     this.state = 'open';
     this.openTimer.cancel();
+    this.upgrade.respond();
     for (const frame of this.early.splice(0)) this.take(frame);
     if (this.isGone) this.fail(ENDED);
     this.update();
@@ -252,7 +223,9 @@ export class JsonSocket implements ClientSession, RoleHost, Holder {
 
   private take(frame: Uint8Array): void {
     try {
-      this.role!.frame(frame);
+      const pong = pongFor(frame);
+      if (pong === undefined) this.role!.frame(frame);
+      else this.send([pong]);
     } catch (error) {
       this.fail(error);
     }
@@ -273,8 +246,15 @@ export class JsonSocket implements ClientSession, RoleHost, Holder {
     if (this.state !== 'opening' || this.early.length === 0) this.fail(ENDED);
   }
 
+  /** A member that works on its records does not read, and needs no second timeout. */
+  private giveUp(reason: string): void {
+    const isOverflowing = this.outbox.unsentBytes > this.modules.limits.unsentBytesMax;
+    if (this.hasOwnDeadline && !isOverflowing) return;
+    this.close(new HttpError(503, 'SLOW_READER', `${reason}.`));
+  }
+
   /** `ENDED` is the normal end. */
-  private close(error: unknown, { isSent = false, isLogged = false } = {}): void {
+  close(error: unknown, { isSent = false, isLogged = false } = {}): void {
     if (this.state === 'ended') return;
     this.state = 'ended';
     const { modules, outbox } = this;
@@ -284,6 +264,7 @@ export class JsonSocket implements ClientSession, RoleHost, Holder {
     if (code === CLOSE.serverError && !isLogged) {
       modules.logger.error('connection-failed', { remote: connection.remote.host, error });
     }
+    this.upgrade.respond();
     if (!this.isGone) {
       if (!isSent && error !== ENDED) connection.send([Buffer.from(errorFrame(error))]);
       modules.meter.ended(code);
@@ -292,9 +273,9 @@ export class JsonSocket implements ClientSession, RoleHost, Holder {
     outbox.stop();
     this.openTimer.cancel();
     this.endPendingLogin();
-    this.memory.hold(this, 0);
+    modules.memory.remove(this);
     this.login?.finish();
-    this.role?.abort();
+    this.role?.closed?.();
     this.room.notifyAll();
   }
 }

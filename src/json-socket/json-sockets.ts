@@ -3,9 +3,12 @@ import { installCodecs } from '../client/node/load-compression-codecs.ts';
 import type { AcceptJsonSocket, JsonSocketModules } from '../gateway/ws/json-upgrade.ts';
 import { JsonSocket } from './json-socket.ts';
 import { SharedMemory } from './shared-memory.ts';
+import { SliceCache } from './slice-cache.ts';
 
 export function jsonSockets(modules: JsonSocketModules): AcceptJsonSocket {
   installCodecs();
-  const memory = new SharedMemory(modules.budget, modules.clock);
-  return (upgrade) => new JsonSocket(modules, memory, upgrade);
+  const { budget, clock } = modules;
+  const memory = new SharedMemory(budget.bytesMax / 4, clock);
+  const shared = { ...modules, memory, cache: new SliceCache(budget.bytesMax / 4, clock) };
+  return (upgrade) => new JsonSocket(shared, upgrade);
 }

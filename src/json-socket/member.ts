@@ -5,100 +5,134 @@
 import { FlotillaConsumer } from '../client/consumer/consumer.ts';
 import { createConsumerContext } from '../client/consumer/consumer-context.ts';
 import { installGroupCodec } from '../client/group-codec.ts';
-import type { KafkaBatch } from '../client/consumer/kafka-batch.ts';
+import { deadLetterError } from '../client/consumer/handler-failure-policy.ts';
 import { groupOwnership } from '../client/consumer/select-group-protocol.ts';
 import type { ConsumerConfig, EachMessagePayload } from '../client/types/consumer.ts';
-import { HttpError } from '../gateway/http/response-builders.ts';
+import { HttpError, invalidRequest } from '../gateway/http/response-builders.ts';
 import { toBase64 } from '../gateway/http/topics/read-records.ts';
+import { describeTopic } from '../gateway/http/topics/topic-lookup.ts';
 import { BrokerError } from '../model/errors.ts';
 import type { Timer } from '../platform/clock.ts';
-import { Condition, withTimeout } from '../platform/timers.ts';
-import { READ_BYTES_MAX } from '../record/decompression-budget.ts';
+import { sleep, withTimeout } from '../platform/timers.ts';
 import { jsonLineOf } from '../record/json-line.ts';
-import type { EmbeddedClient } from './embedded-client.ts';
-import { parseAck } from './requests.ts';
+import { EmbeddedClient } from './embedded-client.ts';
+import { type MemberRequest, parseAck } from './requests.ts';
 import type { Role, RoleHost } from './role.ts';
-
-export interface MemberOptions {
-  readonly topic: string;
-  readonly groupId: string;
-  readonly window: number;
-}
 
 interface Unacknowledged {
   readonly resolve: () => void;
   readonly reject: (error: Error) => void;
 }
 
-const KIB = 1024;
-const ACK_MS_MAX = 60_000;
 /** How long the last commit and leaving the group may take. */
 const LEAVE_MS_MAX = 5000;
-const PREFETCH_BYTES_MIN = 64 * KIB;
-const PREFETCH_BYTES_PER_RECORD = 2 * KIB;
-/** Decoding a batch of this size in memory blocks the broker for about a millisecond. */
-const CHEAP_BATCH_BYTES_MAX = 1024 * KIB;
-/** A revoked partition frees its batches without notice. */
-const RECHECK_MS = 1000;
+const READ_AHEAD_BYTES_MIN = 32 * 1024;
+const READ_AHEAD_BYTES_PER_RECORD = 512;
+const TOPIC_CHECK_MS = 5000;
+const ISOLATED_MS = 30_000;
+const ISOLATED = new BrokerError(
+  'LEADER_NOT_AVAILABLE',
+  `This broker has not reached a leader or the group's coordinator for ${ISOLATED_MS / 1000} seconds; connect again, to another broker if there is one.`,
+);
+const FENCED = new HttpError(
+  503,
+  'FENCED_MEMBER_EPOCH',
+  "The member's session has ended, so the group may give its records to another member; drop them and connect again.",
+);
 const NOT_ACKNOWLEDGED = new Error('The socket ended before it acknowledged the record.');
 
 export class Member implements Role {
-  readonly isFull = false;
   private readonly host: RoleHost;
-  private readonly options: MemberOptions;
+  private readonly options: MemberRequest;
   private readonly client: EmbeddedClient;
   private readonly consumer: FlotillaConsumer;
-  private readonly heldBytesMax: number;
-  private readonly freed: Condition;
   /** By ack, oldest first. */
   private readonly unacknowledged = new Map<string, Unacknowledged>();
   /** When the oldest unacknowledged record became the oldest. */
   private oldestSinceMs = 0;
   private timer: Timer | undefined;
-  /** The memory of a batch that is being decoded, which the consumer does not count yet. */
-  private decodingBytes = 0;
-  private waitingBatches = 0;
+  private leaseTimer: Timer | undefined;
   private isFinishing = false;
 
-  constructor(host: RoleHost, options: MemberOptions) {
-    const maxBytes = Math.max(PREFETCH_BYTES_MIN, options.window * PREFETCH_BYTES_PER_RECORD);
+  constructor(host: RoleHost, options: MemberRequest) {
+    const { groupId, window, ackMsMax } = options;
+    const maxBytes = Math.max(READ_AHEAD_BYTES_MIN, window * READ_AHEAD_BYTES_PER_RECORD);
     const config: ConsumerConfig = {
-      groupId: options.groupId,
+      groupId,
       groupProtocol: 'consumer',
       sessionTimeout: 10_000,
       heartbeatInterval: 2000,
-      rebalanceTimeout: ACK_MS_MAX,
+      // The socket's own deadline ends first, even if each record of the window takes all of it.
+      rebalanceTimeout: Math.ceil(window * ackMsMax) + 60_000,
       gapPolicy: 'continue',
       maxBytes,
-      maxBytesPerPartition: maxBytes / 2,
+      maxBytesPerPartition: maxBytes,
       allowAutoTopicCreation: false,
       retry: { restartOnFailure: async () => false },
     };
     installGroupCodec();
     this.host = host;
     this.options = options;
-    this.heldBytesMax = 4 * maxBytes;
-    this.freed = new Condition(host.call.clock);
-    this.client = host.embed({
-      // Each partition may exceed its credit by a batch, so the credit alone is no bound.
-      isFull: () => this.heldBytes > this.heldBytesMax,
+    this.client = new EmbeddedClient(host, {
+      isolatedMs: ISOLATED_MS,
       // Otherwise the member would wait in silence, because a consumer retries without a limit.
-      isolated: (error) => host.fail(error),
+      isolated: () => host.close(ISOLATED),
+      leased: (untilMs) => this.watchLease(untilMs),
     });
     const context = createConsumerContext(this.client.context, config);
     this.consumer = new FlotillaConsumer(context, config, groupOwnership);
     // A frame would break the clients that acknowledge whatever they receive.
     context.emitter.on('consumer.gap', ({ payload }) =>
-      host.logger.warn('group-skipped-records', { groupId: options.groupId, ...payload }),
+      host.modules.logger.warn('group-skipped-records', { groupId, ...payload }),
     );
   }
 
   get heldBytes(): number {
-    return this.consumer.heldBytes + this.decodingBytes;
+    return this.consumer.heldBytes + this.client.bufferedBytes;
   }
 
-  /** Rejects if the consumer fails. */
+  get hasOwnDeadline(): boolean {
+    return this.unacknowledged.size > 0;
+  }
+
+  /** Rejects if the consumer fails or the topic is deleted. */
   async run(): Promise<void> {
+    await Promise.race([this.consume(), this.watchTopic()]);
+  }
+
+  frame(frame: Uint8Array): void {
+    const { ack, rejection } = parseAck(frame);
+    if (rejection !== undefined && !this.options.hasDeadLetters) {
+      throw invalidRequest('To reject records, add deadLetters=true to the URL.');
+    }
+    const { unacknowledged } = this;
+    const record = unacknowledged.get(ack);
+    if (record === undefined) return;
+    if (ack === this.oldestAck) this.oldestSinceMs = this.host.call.clock.monotonic();
+    unacknowledged.delete(ack);
+    if (rejection === undefined) record.resolve();
+    else record.reject(deadLetterError(rejection));
+  }
+
+  async finish(ackMsMax: number): Promise<void> {
+    this.isFinishing = true;
+    // The group must not move a partition while its records are on an open socket.
+    if (ackMsMax === 0 && this.hasOwnDeadline) return;
+    const closed = this.client.close(ackMsMax + LEAVE_MS_MAX);
+    await withTimeout(this.host.call.clock, ackMsMax || LEAVE_MS_MAX, closed, () => undefined);
+  }
+
+  /** The consumer is stopping, so it neither retries nor commits the records that fail here. */
+  closed(): void {
+    this.isFinishing = true;
+    this.client.close(LEAVE_MS_MAX).catch(this.host.guard.fail);
+    this.timer?.cancel();
+    this.leaseTimer?.cancel();
+    for (const { reject } of this.unacknowledged.values()) reject(NOT_ACKNOWLEDGED);
+    this.unacknowledged.clear();
+  }
+
+  private async consume(): Promise<void> {
     const { consumer, options } = this;
     await consumer.connect();
     await consumer.subscribe({ topics: [options.topic], fromBeginning: true });
@@ -106,36 +140,37 @@ export class Member implements Role {
     await consumer.runChecked({
       concurrency: options.window,
       eachMessage: (payload) => this.deliver(payload),
-      batchHooks: { prepare: (batch) => this.prepare(batch), ended: () => this.released() },
+      // The retry topic is only for the dead letters that an operator retries.
+      ...(options.hasDeadLetters && { retryLater: { delays: [0] } }),
+      topicRun: {
+        deadLetters: options.hasDeadLetters,
+        isPaused: () => this.isFinishing,
+        started() {},
+        startedAtEnd() {},
+      },
     });
     await consumer.closed.promise;
   }
 
-  frame(frame: Uint8Array): void {
-    const ack = parseAck(frame);
-    const { unacknowledged } = this;
-    const record = unacknowledged.get(ack);
-    if (record === undefined) return;
-    if (ack === this.oldestAck) this.oldestSinceMs = this.host.call.clock.monotonic();
-    unacknowledged.delete(ack);
-    record.resolve();
+  /** A consumer would wait for the topic to be created again. */
+  private async watchTopic(): Promise<never> {
+    const { call } = this.host;
+    for (;;) {
+      await sleep(call.clock, TOPIC_CHECK_MS, call.signal);
+      await describeTopic(call, this.options.topic);
+    }
   }
 
-  async finish(ackMsMax: number): Promise<void> {
-    this.isFinishing = true;
-    const closed = this.client.close(ackMsMax + LEAVE_MS_MAX);
-    if (ackMsMax > 0) await withTimeout(this.host.call.clock, ackMsMax, closed, () => undefined);
-    this.abort();
-    await closed;
-  }
-
-  /** The consumer is stopping, so it neither retries nor commits the records that fail here. */
-  abort(): void {
-    this.isFinishing = true;
-    this.client.close(LEAVE_MS_MAX).catch(this.host.guard.fail);
-    this.timer?.cancel();
-    for (const { reject } of this.unacknowledged.values()) reject(NOT_ACKNOWLEDGED);
-    this.unacknowledged.clear();
+  /** The consumer delivers nothing without a lease, but the client would go on with what it has. */
+  private watchLease(untilMs: number): void {
+    const { host } = this;
+    const { clock } = host.call;
+    const expired = (): void => void (this.hasOwnDeadline && host.close(FENCED));
+    const leftMs = untilMs - clock.monotonic();
+    this.leaseTimer?.cancel();
+    if (leftMs <= 0) expired();
+    else if (this.hasOwnDeadline || !this.isFinishing)
+      this.leaseTimer = clock.setTimer(leftMs, expired);
   }
 
   private get oldestAck(): string | undefined {
@@ -157,7 +192,7 @@ export class Member implements Role {
     return new Promise((resolve, reject) => {
       if (unacknowledged.size === 0) this.oldestSinceMs = host.call.clock.monotonic();
       unacknowledged.set(ack, { resolve, reject });
-      this.timer ??= host.call.clock.setTimer(ACK_MS_MAX, () => this.checkOldest());
+      this.timer ??= host.call.clock.setTimer(this.options.ackMsMax, () => this.checkOldest());
       host.send([frameOf(payload, ack)]);
     });
   }
@@ -165,65 +200,18 @@ export class Member implements Role {
   private checkOldest(): void {
     const { host, oldestAck: ack } = this;
     const { clock } = host.call;
+    const { ackMsMax } = this.options;
     this.timer = undefined;
     if (ack === undefined) return;
-    const leftMs = this.oldestSinceMs + ACK_MS_MAX - clock.monotonic();
+    const leftMs = this.oldestSinceMs + ackMsMax - clock.monotonic();
     if (leftMs > 0) {
       this.timer = clock.setTimer(leftMs, () => this.checkOldest());
       return;
     }
-    const reason = `A record was not acknowledged within ${ACK_MS_MAX / 1000} seconds; send {"ack":"${ack}"} when you have handled it.`;
-    host.fail(new HttpError(504, 'ACK_TIMED_OUT', reason));
-  }
-
-  private prepare(batch: KafkaBatch): Promise<void> | undefined {
-    const isCheap = !batch.isCompressed && batch.decodedBytes <= CHEAP_BATCH_BYTES_MAX;
-    // Cheap batches would otherwise take all the room that the others wait for.
-    if (isCheap && this.waitingBatches === 0) return undefined;
-    this.waitingBatches += 1;
-    return this.decodeInTurn(batch).finally(() => (this.waitingBatches -= 1));
-  }
-
-  /** The credit counts compressed bytes, so it does not bound what the batches expand to. */
-  private async decodeInTurn(batch: KafkaBatch): Promise<void> {
-    const { memory, call } = this.host;
-    const { signal } = call;
-    const until = (): boolean => this.consumer.extraBytes <= this.heldBytesMax;
-    let isDecoded: boolean | undefined;
-    while (!isDecoded && !signal.aborted) {
-      if (!(await this.freed.wait({ until, timeoutMs: RECHECK_MS, signal }))) continue;
-      // Another partition may have taken the room while this one waited for its turn.
-      isDecoded = await memory.inTurn(signal, async () => {
-        if (!until()) return false;
-        await this.decode(batch);
-        return true;
-      });
-    }
-    if (signal.aborted) throw NOT_ACKNOWLEDGED;
-  }
-
-  /** Counts a batch before it is decoded, because its records may take far more memory. */
-  private async decode(batch: KafkaBatch): Promise<void> {
-    const { host } = this;
-    try {
-      await batch.decompress(READ_BYTES_MAX);
-      if (batch.decodedBytes > host.memory.bytesMax) throw new Error('It has too many records.');
-      this.decodingBytes = batch.decodedBytes;
-      host.update();
-      if (!this.isFinishing) void batch.messages;
-    } catch (error) {
-      const { topic, partition, endOffset } = batch;
-      const reason = `The broker cannot decode the batch before offset ${endOffset} of ${topic}/${partition}: ${(error as Error).message} Consume it with another client, or skip it with flotilla group seek.`;
-      host.fail(new BrokerError('INVALID_RECORD', reason));
-    } finally {
-      this.decodingBytes = 0;
-    }
-  }
-
-  private released(): void {
-    this.host.update();
-    this.client.resume();
-    this.freed.notifyAll();
+    const reason = `A record was not acknowledged within ${ackMsMax / 1000} s; send {"ack":"${ack}"} when you have handled it, or raise "ackTimeout".`;
+    // A client that blocks may never read the error, so the group's history gets it too.
+    this.consumer.drain(reason).catch(host.guard.fail);
+    host.close(new HttpError(504, 'ACK_TIMED_OUT', reason));
   }
 }
 

@@ -1,28 +1,27 @@
 /** Reads without a group, with the reader of the HTTP API. Each of its lines becomes a frame. */
 import { invalidRequest } from '../gateway/http/response-builders.ts';
-import type { ReadOptions } from '../gateway/http/topics/parse-request.ts';
-import { type ReadModules, TopicReader } from '../gateway/http/topics/read-records.ts';
+import { TopicReader } from '../gateway/http/topics/read-records.ts';
+import type { ReaderRequest } from './requests.ts';
 import type { Role, RoleHost } from './role.ts';
 
 export class Reader implements Role {
-  readonly heldBytes = 0;
-  readonly isFull = false;
   private readonly host: RoleHost;
   private readonly reader: TopicReader;
 
-  constructor(host: RoleHost, topic: string, options: ReadOptions, modules: ReadModules) {
+  constructor(host: RoleHost, { topic, options, sendsPositions }: ReaderRequest) {
     this.host = host;
-    this.reader = new TopicReader(host.call, topic, options, modules, {
-      sendsEvents: false,
+    this.reader = new TopicReader(host.call, topic, options, host.modules, {
+      format: sendsPositions ? 'positions' : 'lines',
       isResumed: false,
       send: (text, authorize) => this.send(text, authorize),
     });
   }
 
-  /** Resolves at the end of a read with `until`. */
-  async run(): Promise<void> {
+  /** Resolves at the end of a read with `until`. The socket ends others by aborting its call. */
+  async run(opened: () => void): Promise<void> {
     try {
       await this.reader.open();
+      opened();
       await this.reader.run();
     } finally {
       this.reader.close();
@@ -34,11 +33,6 @@ export class Reader implements Role {
       'A socket with "since" only reads; to write, open one without parameters, and to commit offsets, one with "group".',
     );
   }
-
-  /** The socket aborts the call, which ends the read. */
-  async finish(): Promise<void> {}
-
-  abort(): void {}
 
   private async send(text: string, authorize: () => void): Promise<void> {
     const { host } = this;

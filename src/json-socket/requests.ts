@@ -9,13 +9,29 @@ import {
 import { topicOfPath } from '../gateway/http/topics/topic-records-route.ts';
 import { fieldsOf, type JsonRecord, NoRecord, recordOf } from '../gateway/json-record.ts';
 import { PREFIX_HINT } from '../gateway/ws/web-socket-gateway.ts';
+import { durationMsOf } from '../model/duration.ts';
 import { SUBPROTOCOL } from '../protocol/client-frame.ts';
 
-export type SocketRequest = { readonly topic: string } & (
-  | { readonly kind: 'writer' }
-  | { readonly kind: 'reader'; readonly options: ReadOptions }
-  | { readonly kind: 'member'; readonly groupId: string; readonly window: number }
-);
+export interface ReaderRequest {
+  readonly kind: 'reader';
+  readonly topic: string;
+  readonly options: ReadOptions;
+  readonly sendsPositions: boolean;
+}
+
+export interface MemberRequest {
+  readonly kind: 'member';
+  readonly topic: string;
+  readonly groupId: string;
+  readonly window: number;
+  readonly ackMsMax: number;
+  readonly hasDeadLetters: boolean;
+}
+
+export type SocketRequest =
+  | { readonly kind: 'writer'; readonly topic: string }
+  | ReaderRequest
+  | MemberRequest;
 
 export type FrameId = string | number | undefined;
 
@@ -29,10 +45,19 @@ export class FrameError extends Error {
   }
 }
 
+const MEMBER_PARAMETERS = ['group', 'window', 'ackTimeout', 'deadLetters'];
 const WINDOW = 16;
 const WINDOW_MAX = 1000;
+/** A whole window of these must fit into a rebalance timeout, which is an int32. */
+const ACK_MS_MAX = 30 * 60_000;
+const decoder = new TextDecoder();
+const PING_BYTES_MAX = 64;
+const PING = /^\s*\{\s*"ping"\s*:\s*((?:0|[1-9]\d*)(?:\.\d+)?)\s*\}\s*$/;
+/** JSON may write one byte as six, as in `\u0000`. */
+const ESCAPED_BYTES_MAX = 6;
 const ID_LENGTH_MAX = 256;
-const ACK_BYTES_MAX = 1024;
+/** Leaves room for a stack trace as the reason of a rejection. */
+const ACK_BYTES_MAX = 64 * 1024;
 const REASON_LENGTH_MAX = 300;
 
 export function parseSocketUrl(url: string, nowMs: number): SocketRequest {
@@ -50,26 +75,48 @@ export function parseSocketUrl(url: string, nowMs: number): SocketRequest {
       "A token does not belong in the URL; send it in the Authorization header, or offer the subprotocols 'json' and 'bearer.' + token.",
     );
   }
-  if (query.has('group')) return { topic, kind: 'member', ...memberOptionsOf(query) };
-  checkParameters(query, ['group', 'window', ...READ_PARAMETERS]);
-  if (query.has('window')) throw invalidRequest('"window" needs "group".');
+  if (query.has('group')) return memberOf(topic, query);
+  checkParameters(query, [...MEMBER_PARAMETERS, ...READ_PARAMETERS, 'positions']);
+  const misplaced = MEMBER_PARAMETERS.find((name) => query.has(name));
+  if (misplaced) throw invalidRequest(`"${misplaced}" needs "group".`);
   if (!query.has('since')) {
     throw invalidRequest(
       `To read, add "since", such as since=beginning; to write, remove "${first}" and put the key and the partition in each frame.`,
     );
   }
-  return { topic, kind: 'reader', options: parseReadOptions(query, undefined, nowMs) };
+  const sendsPositions = isSet(query, 'positions');
+  query.delete('positions');
+  const options = parseReadOptions(query, undefined, nowMs);
+  return { topic, kind: 'reader', options, sendsPositions };
 }
 
-function memberOptionsOf(query: URLSearchParams): { groupId: string; window: number } {
-  checkParameters(query, ['group', 'window']);
+function memberOf(topic: string, query: URLSearchParams): MemberRequest {
+  checkParameters(query, MEMBER_PARAMETERS);
   const groupId = query.get('group')!;
   if (groupId === '') throw invalidRequest('"group" must name a consumer group.');
-  const text = query.get('window') ?? String(WINDOW);
-  if (/^[1-9]\d*$/.test(text) && Number(text) <= WINDOW_MAX) {
-    return { groupId, window: Number(text) };
+  const window = query.get('window') ?? String(WINDOW);
+  if (!/^[1-9]\d*$/.test(window) || Number(window) > WINDOW_MAX) {
+    throw invalidRequest(`"window" must be an integer from 1 to ${WINDOW_MAX}.`);
   }
-  throw invalidRequest(`"window" must be an integer from 1 to ${WINDOW_MAX}.`);
+  const ackMsMax = durationMsOf(query.get('ackTimeout') ?? '60s') ?? 0;
+  if (ackMsMax < 1000 || ackMsMax > ACK_MS_MAX) {
+    throw invalidRequest('"ackTimeout" must be a duration from 1s to 30m, such as 90s.');
+  }
+  const hasDeadLetters = isSet(query, 'deadLetters');
+  return { kind: 'member', topic, groupId, window: Number(window), ackMsMax, hasDeadLetters };
+}
+
+function isSet(query: URLSearchParams, name: string): boolean {
+  const text = query.get(name) ?? 'false';
+  if (text === 'true' || text === 'false') return text === 'true';
+  throw invalidRequest(`"${name}" must be true or false.`);
+}
+
+/** Returns the answer if the frame is a ping. */
+export function pongFor(frame: Uint8Array): string | undefined {
+  if (frame.length > PING_BYTES_MAX) return undefined;
+  const number = PING.exec(decoder.decode(frame))?.[1];
+  return number && `{"pong":${number}}`;
 }
 
 /** Throws a FrameError, which has the frame's id if that could be read. */
@@ -78,18 +125,23 @@ export function parseWrite(
   bytesMax: number,
   nowMs: number,
 ): JsonRecord & { readonly id: FrameId } {
+  const tooLarge = (what: string, bytes: number): HttpError => {
+    const reason = `The ${what} has ${bytes} bytes; max.message.bytes of the topic is ${bytesMax}.`;
+    return new HttpError(413, 'MESSAGE_TOO_LARGE', reason);
+  };
   let id: FrameId;
   try {
-    if (frame.length > bytesMax) {
-      const reason = `The frame has ${frame.length} bytes; max.message.bytes of the topic is ${bytesMax}.`;
-      throw new HttpError(413, 'MESSAGE_TOO_LARGE', reason);
-    }
+    if (frame.length > ESCAPED_BYTES_MAX * bytesMax) throw tooLarge('frame', frame.length);
     const { id: given, ...fields } = fieldsOf(frame);
     id = idOf(given);
     if ('ack' in fields) {
       throw invalidRequest('This socket writes; to consume, add ?group=NAME to its URL.');
     }
-    return { id, ...recordOf(fields, frame, nowMs) };
+    const { record, partition } = recordOf(fields, frame, nowMs);
+    let bytes = (record.key?.length ?? 0) + (record.value?.length ?? 0);
+    for (const { key, value } of record.headers ?? []) bytes += key.length + (value?.length ?? 0);
+    if (bytes > bytesMax) throw tooLarge('record', bytes);
+    return { id, record, partition };
   } catch (error) {
     if (!(error instanceof NoRecord)) throw new FrameError(id, error);
     const reason = `The frame is not a record, such as {"value":"tea"}: ${error.reason.slice(0, REASON_LENGTH_MAX)}.`;
@@ -107,15 +159,20 @@ function idOf(id: unknown): FrameId {
   );
 }
 
-/** Returns the `ack` of a member's frame. */
-export function parseAck(frame: Uint8Array): string {
+/** Parses a member's frame. `rejection` is the reason, if the member rejects the record. */
+export function parseAck(frame: Uint8Array): { ack: string; rejection?: string } {
   try {
-    const { ack, ...others } = frame.length <= ACK_BYTES_MAX ? fieldsOf(frame) : {};
-    if (typeof ack === 'string' && Object.keys(others).length === 0) return ack;
+    const fields = frame.length <= ACK_BYTES_MAX ? fieldsOf(frame) : {};
+    const { ack, reject, reason } = fields;
+    const { length } = Object.keys(fields);
+    if (typeof ack === 'string' && length === 1) return { ack };
+    if (typeof reject === 'string' && typeof reason === 'string' && length === 2) {
+      return { ack: reject, rejection: reason };
+    }
   } catch (error) {
     if (!(error instanceof NoRecord)) throw error;
   }
   throw invalidRequest(
-    'A member sends only {"ack":"..."}, with the ack of a record that it has received; to write, open another socket without "group".',
+    'A member sends only {"ack":"..."} or {"reject":"...","reason":"..."}, with the ack of a record that it has received; to write, open another socket without "group".',
   );
 }

@@ -1,28 +1,34 @@
 /** The interface between a JSON socket and its writer, reader or member. */
 import type { ClientCall } from '../gateway/http/request-handling/client-call.ts';
+import type { JsonSocketModules } from '../gateway/ws/json-upgrade.ts';
 import type { ConnectionGuard } from '../platform/connection-guard.ts';
-import type { Logger } from '../platform/logger.ts';
-import type { EmbeddedClient, EmbeddedClientOptions } from './embedded-client.ts';
+import type { Address } from '../platform/network.ts';
 import type { SharedMemory } from './shared-memory.ts';
+import type { SliceCache } from './slice-cache.ts';
 
 export interface Role {
   /** The memory of the records that the role holds. */
-  readonly heldBytes: number;
+  readonly heldBytes?: number;
   /** True while the socket should not be read. */
-  readonly isFull: boolean;
+  readonly isFull?: boolean;
+  /** True while the role's own deadline replaces the timeouts for pings and for reading. */
+  readonly hasOwnDeadline?: boolean;
   /** Throws if the frame is invalid. */
   frame(frame: Uint8Array): void;
   /** Takes on no more records, and resolves when the client has all that it is owed. */
-  finish(ackMsMax: number): Promise<void>;
-  /** Drops everything at once. */
-  abort(): void;
+  finish?(ackMsMax: number): Promise<void>;
+  /** Called when the socket has closed. */
+  closed?(): void;
 }
 
 export interface RoleHost {
+  readonly modules: JsonSocketModules & {
+    readonly memory: SharedMemory;
+    readonly cache: SliceCache;
+  };
   readonly call: ClientCall;
   readonly guard: ConnectionGuard;
-  readonly logger: Logger;
-  readonly memory: SharedMemory;
+  readonly remote: Address;
   /** False while the client has much unread data. */
   readonly hasRoom: boolean;
   /** Resolves when there may be room again, or the socket is ending. */
@@ -32,5 +38,6 @@ export interface RoleHost {
   update(): void;
   /** Ends the socket, after the role has finished. `isSent` means that it has the error frame. */
   fail(error: unknown, isSent?: boolean): void;
-  embed(options?: Partial<Pick<EmbeddedClientOptions, 'isFull' | 'isolated'>>): EmbeddedClient;
+  /** Ends the socket at once. */
+  close(error: unknown): void;
 }

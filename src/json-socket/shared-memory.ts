@@ -1,91 +1,66 @@
 /**
- * Bounds the records that all JSON sockets hold. They count against the gateway's budget, but take
- * at most half of it, so that other clients keep running.
- *
- * The size of a batch is known only when it has arrived, and a silent member holds it for a minute.
- * Waiting for room would therefore stall everyone. Instead, the socket that holds the most is closed.
+ * Bounds the records that JSON sockets hold. Each socket has a small share of its own, so small
+ * records never wait. Whatever exceeds it comes from a pool, for which sockets wait in order.
  */
-import { onAbort } from '../base/abort-signal-listeners.ts';
-import type { ByteBudget } from '../gateway/byte-budget.ts';
 import type { Clock } from '../platform/clock.ts';
-import { sleep } from '../platform/timers.ts';
 
-export interface Holder {
-  /** Closes the socket at once. */
-  evict(): void;
-}
+const OWN_BYTES = 128 * 1024;
+/** A waiting member asks at least once a second. One that has stopped asking loses its place. */
+const PLACE_MS = 3000;
 
 export class SharedMemory {
-  readonly bytesMax: number;
-  private readonly budget: ByteBudget;
+  private readonly poolBytes: number;
   private readonly clock: Clock;
-  private readonly held = new Map<Holder, number>();
-  private readonly turns = new Set<() => Promise<void>>();
-  private bytes = 0;
-  private isDecoding = false;
+  private readonly held = new Map<object, number>();
+  private readonly waiting = new Map<object, { bytes: number; askedMs: number }>();
+  private pooledBytes = 0;
 
-  constructor(budget: ByteBudget, clock: Clock) {
-    this.bytesMax = Math.floor(budget.bytesMax / 2);
-    this.budget = budget;
+  constructor(poolBytes: number, clock: Clock) {
+    this.poolBytes = poolBytes;
     this.clock = clock;
   }
 
-  /** True if sockets that can wait should take no more. */
-  get isTight(): boolean {
-    return this.bytes > this.bytesMax / 2;
+  /** Sets how much the socket holds. */
+  hold(socket: object, bytes: number): void {
+    this.pooledBytes += pooled(bytes) - pooled(this.held.get(socket) ?? 0);
+    if (bytes === 0) this.held.delete(socket);
+    else this.held.set(socket, bytes);
   }
 
-  /** Sets how much the socket holds. This may evict it, or others. */
-  hold(holder: Holder, bytes: number): void {
-    this.set(holder, bytes);
-    while (this.bytes > this.bytesMax) {
-      const [largest] = [...this.held].reduce((a, b) => (b[1] > a[1] ? b : a));
-      this.set(largest, 0);
-      largest.evict();
+  /** True if the socket should take nothing more for now. */
+  isFull(socket: object): boolean {
+    return this.pooledBytes >= this.poolBytes && pooled(this.held.get(socket) ?? 0) > 0;
+  }
+
+  /** If the socket may not take `bytes` yet, it gets a place in the queue and must ask again. */
+  hasRoom(socket: object, bytes: number): boolean {
+    if (pooled((this.held.get(socket) ?? 0) + bytes) === 0) return true;
+    const nowMs = this.clock.monotonic();
+    let freeBytes = this.poolBytes - this.pooledBytes;
+    for (const [other, wanted] of this.waiting) {
+      if (other === socket || freeBytes <= 0) break;
+      if (nowMs - wanted.askedMs > PLACE_MS) this.waiting.delete(other);
+      else freeBytes -= wanted.bytes;
     }
-  }
-
-  /**
-   * Decodes one expensive batch at a time, so that their memory is counted before the next one
-   * starts. Each is followed by a pause of the same length, which leaves time for Raft.
-   *
-   * Resolves with undefined as soon as `signal` aborts. The queue would otherwise keep a closed
-   * socket alive, with records that no longer count.
-   */
-  inTurn<T>(signal: AbortSignal, decode: () => Promise<T>): Promise<T | undefined> {
-    if (signal.aborted) return Promise.resolve(undefined);
-    return new Promise((resolve, reject) => {
-      const turn = (): Promise<void> => {
-        unlisten();
-        return decode().then(resolve, reject);
-      };
-      const unlisten = onAbort(signal, () => {
-        this.turns.delete(turn);
-        resolve(undefined);
-      });
-      this.turns.add(turn);
-      if (!this.isDecoding) this.takeTurns().catch(reject);
-    });
-  }
-
-  private async takeTurns(): Promise<void> {
-    this.isDecoding = true;
-    for (const turn of this.turns) {
-      this.turns.delete(turn);
-      const startedMs = this.clock.monotonic();
-      await turn();
-      const tookMs = Math.floor(this.clock.monotonic() - startedMs);
-      if (tookMs > 0) await sleep(this.clock, tookMs);
+    if (freeBytes <= 0 || this.waiting.has(socket)) {
+      this.waiting.set(socket, { bytes, askedMs: nowMs });
     }
-    this.isDecoding = false;
+    return freeBytes > 0;
   }
 
-  private set(holder: Holder, bytes: number): void {
-    const more = bytes - (this.held.get(holder) ?? 0);
-    if (bytes === 0) this.held.delete(holder);
-    else this.held.set(holder, bytes);
-    this.bytes += more;
-    if (more > 0) this.budget.take(more);
-    else if (more < 0) this.budget.giveBack(-more);
+  /** Counts bytes for which `hasRoom` was true, until the next call of `hold`. */
+  take(socket: object, bytes: number): void {
+    const heldBytes = (this.held.get(socket) ?? 0) + bytes;
+    if (pooled(heldBytes) > 0) this.waiting.delete(socket);
+    this.hold(socket, heldBytes);
   }
+
+  remove(socket: object): void {
+    this.waiting.delete(socket);
+    this.hold(socket, 0);
+  }
+}
+
+function pooled(bytes: number): number {
+  return Math.max(bytes - OWN_BYTES, 0);
 }

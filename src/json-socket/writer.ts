@@ -5,10 +5,11 @@
 import { createProducer } from '../client/producer/producer.ts';
 import type { IHeaders, Producer, RecordMetadata } from '../client/types/producer.ts';
 import { checkPartition, describeTopic } from '../gateway/http/topics/topic-lookup.ts';
+import { BrokerError } from '../model/errors.ts';
 import { keyFilter, keyNotAllowed } from '../record/key-filter.ts';
 import type { RecordHeader } from '../record/record-cursor.ts';
 import { Condition } from '../platform/timers.ts';
-import type { EmbeddedClient } from './embedded-client.ts';
+import { EmbeddedClient } from './embedded-client.ts';
 import { errorFrame } from './failure.ts';
 import { FrameError, type FrameId, parseWrite } from './requests.ts';
 import type { Role, RoleHost } from './role.ts';
@@ -16,7 +17,8 @@ import type { Role, RoleHost } from './role.ts';
 export interface WriterOptions {
   readonly topic: string;
   readonly partitionCount: number;
-  readonly frameBytesMax: number;
+  readonly bytesMax: number;
+  readonly needsKeys: boolean;
 }
 
 interface Pending {
@@ -50,7 +52,7 @@ export class Writer implements Role {
     this.options = options;
     this.partitionCount = options.partitionCount;
     this.answered = new Condition(host.call.clock);
-    this.client = host.embed();
+    this.client = new EmbeddedClient(host);
     this.producer = createProducer(this.client.context, {
       allowAutoTopicCreation: false,
       deliveryTimeoutMs: DELIVERY_MS_MAX,
@@ -60,7 +62,7 @@ export class Writer implements Role {
   get isFull(): boolean {
     const { pending, heldBytes, host } = this;
     if (pending.size >= PENDING_FRAMES_MAX || heldBytes >= PENDING_BYTES_MAX) return true;
-    return !host.hasRoom || (pending.size > 0 && host.memory.isTight);
+    return !host.hasRoom || (pending.size > 0 && host.modules.memory.isFull(host));
   }
 
   start(): Promise<void> {
@@ -71,11 +73,7 @@ export class Writer implements Role {
     if (this.isFinishing) return;
     const { host, options } = this;
     const { topic } = options;
-    const { id, record, partition } = parseWrite(
-      frame,
-      options.frameBytesMax,
-      host.call.clock.now(),
-    );
+    const { id, record, partition } = parseWrite(frame, options.bytesMax, host.call.clock.now());
     const { key, value, headers, timestampMs } = record;
     this.checkKey(id, key);
     if (partition !== undefined && partition >= this.partitionCount) this.lookUp(partition);
@@ -107,17 +105,20 @@ export class Writer implements Role {
   async finish(): Promise<void> {
     this.isFinishing = true;
     await this.answered.wait({ until: () => this.pending.size === 0 });
-    this.abort();
   }
 
-  abort(): void {
+  closed(): void {
     this.isFinishing = true;
     this.client.close(0).catch(this.host.guard.fail);
   }
 
-  /** The broker would reject the whole batch of a forbidden key, and with it other frames. */
+  /** The broker would reject the whole batch of a missing or forbidden key, and with it other frames. */
   private checkKey(id: FrameId, key: Uint8Array | null): void {
-    const { topic } = this.options;
+    const { topic, needsKeys } = this.options;
+    if (needsKeys && key === null) {
+      const reason = `The topic ${topic} is compacted, so each record needs a "key".`;
+      throw new FrameError(id, new BrokerError('INVALID_RECORD', reason));
+    }
     const allowed = this.host.call.access.allowedKeys('write', topic);
     if (allowed && !keyFilter(allowed)(key))
       throw new FrameError(id, keyNotAllowed(topic, allowed));

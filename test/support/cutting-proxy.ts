@@ -60,6 +60,11 @@ export class CuttingProxy implements AsyncDisposable {
     }
   }
 
+  /** Forwards new connections again. Those that were frozen stay silent. */
+  thaw(): void {
+    this.isFrozen = false;
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
     for (const pair of this.pairs) this.end(pair);
     if (this.server.listening) await new Promise((resolve) => this.server.close(resolve));

@@ -9,6 +9,8 @@ export interface JsonFrame {
   readonly key?: string | null;
   readonly value?: string | null;
   readonly ack?: string;
+  readonly position?: string;
+  readonly pong?: number;
   readonly error?: { readonly name: string; readonly message: string };
 }
 
@@ -17,7 +19,7 @@ export interface JsonClient extends Disposable {
   readonly frames: JsonFrame[];
   /** Resolves with the close code. */
   readonly closed: Promise<number>;
-  send(frame: unknown): void;
+  readonly send: (frame: unknown) => void;
 }
 
 export interface JsonClientOptions {
@@ -25,13 +27,16 @@ export interface JsonClientOptions {
   readonly headers?: Record<string, string>;
   /** Acknowledges each record at once. */
   readonly acks?: boolean;
+  /** Answers no pings, like a dead connection or a program that blocks. */
+  readonly isSilent?: boolean;
 }
 
 export async function jsonClient(
   url: string,
   options: JsonClientOptions = {},
 ): Promise<JsonClient> {
-  const socket = new WebSocket(url, options.protocols ?? [], { headers: options.headers ?? {} });
+  const { protocols = [], headers = {}, isSilent = false } = options;
+  const socket = new WebSocket(url, protocols, { headers, autoPong: !isSilent });
   const frames: JsonFrame[] = [];
   const send = (frame: unknown): void =>
     socket.send(typeof frame === 'string' ? frame : JSON.stringify(frame));

@@ -58,6 +58,8 @@ export interface RunOptions {
 
 /** How often a consumer looks for added partitions, and for topics that were created again. */
 const PARTITIONS_CHECK_MS = 3000;
+/** A broker runs thousands of consumers, whose coordinators tell them of both. */
+const EMBEDDED_CHECK_MS = 60_000;
 /** A consumer of very many partitions checks less often, because the response describes each. */
 const CHECK_MS_PER_PARTITION = 3;
 const START_CHECKS = { initialMs: 5, maxMs: 100 };
@@ -211,13 +213,12 @@ export class ConsumerRun {
       await topics.findRetryTopics();
     }
     if (!isByRecord(run)) return;
-    const { prepare, ended } = run.batchHooks ?? {};
     const host: RecordHost = {
       slots: this.concurrency,
       invoker,
       autoCommitIfDue: () => this.ownership.autoCommitIfDue(),
-      prepare: prepare ?? ((batch) => (batch.isCompressed ? batch.decompress() : undefined)),
-      batchBegins: (batch) => ended ?? reportBatch(context, batch),
+      extendsCredit: context.platform.embedded !== undefined,
+      batchBegins: (batch) => reportBatch(context, batch),
     };
     this.createWorker = createRecordWorkers(host, topics);
   }
@@ -316,7 +317,8 @@ export class ConsumerRun {
     const { context, topics } = this.options;
     const { clock } = context.platform;
     const dueMs = this.topicsCheckedMs + context.settings.metadataMaxAge - clock.monotonic();
-    const everyMs = Math.max(PARTITIONS_CHECK_MS, topics.watchedCount * CHECK_MS_PER_PARTITION);
+    const leastMs = context.platform.embedded ? EMBEDDED_CHECK_MS : PARTITIONS_CHECK_MS;
+    const everyMs = Math.max(leastMs, topics.watchedCount * CHECK_MS_PER_PARTITION);
     this.timer = clock.setTimer(Math.max(Math.min(dueMs, everyMs), 0), () => {
       const isDue = dueMs <= everyMs;
       if (isDue) this.topicsCheckedMs = clock.monotonic();

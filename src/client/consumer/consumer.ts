@@ -87,11 +87,6 @@ export class FlotillaConsumer {
     return this.current?.ownership.consumption?.heldBytes ?? 0;
   }
 
-  /** The part of `heldBytes` that decompressing and decoding have added. */
-  get extraBytes(): number {
-    return this.current?.ownership.consumption?.extraBytes ?? 0;
-  }
-
   async connect(options?: Abortable): Promise<void> {
     const { cluster, emitter } = this.context;
     this.context.client.checker.check(CONNECT, options);

@@ -19,7 +19,6 @@ export interface RunConfig extends Omit<ConsumerRunConfig, 'eachMessage' | 'each
   /** Replaces both handlers. It must report the failures of its calls to `invoker`. */
   eachTurn?: (turn: Turn) => Promise<Setback | undefined>;
   topicRun?: TopicRun;
-  batchHooks?: BatchHooks;
 }
 
 export interface Turn {
@@ -27,14 +26,6 @@ export interface Turn {
   readonly worker: PartitionWorker;
   readonly invoker: RecordInvoker;
   readonly host: RunnerHost;
-}
-
-/** Lets a broker bound the memory of a consumer with `concurrency` that runs inside it. */
-export interface BatchHooks {
-  /** Replaces the decompression. Returns undefined if the batch can be decoded at once. */
-  readonly prepare: (batch: KafkaBatch) => Promise<void> | undefined;
-  /** Called when all records of a batch are finished. */
-  readonly ended: () => void;
 }
 
 /** What the consumer of a typed topic adds to the kafkajs API. */

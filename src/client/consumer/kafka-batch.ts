@@ -1,7 +1,7 @@
 /**
  * Presents record batches to the application as kafkajs does. Records are decoded on first access.
  */
-import { leaderEpochAt, recordsCountAt } from '../../record/batch-header.ts';
+import { leaderEpochAt } from '../../record/batch-header.ts';
 import { iterateRecords, type RecordView } from '../../record/iterate-records.ts';
 import { decompressBatch, isCompressed } from '../codecs/batch-compression.ts';
 import type { Bytes } from '../types/bytes.ts';
@@ -11,9 +11,6 @@ import { asUnreadable, MessageCursor, verified } from './message-cursor.ts';
 import type { TakenBatches } from './partition-fetcher.ts';
 
 type ToBytes = (bytes: Uint8Array) => Bytes;
-
-/** An estimate of the memory that a decoded record takes besides its bytes. */
-export const RECORD_OVERHEAD_BYTES = 500;
 
 export class KafkaBatch implements Batch {
   readonly topic: string;
@@ -37,14 +34,6 @@ export class KafkaBatch implements Batch {
 
   get isCompressed(): boolean {
     return this.taken.batches.some(({ bytes }) => isCompressed(bytes));
-  }
-
-  /** An estimate of the memory that the batch takes once it is decompressed and decoded. */
-  get decodedBytes(): number {
-    return this.taken.batches.reduce(
-      (sum, { bytes }) => sum + bytes.length + recordsCountAt(bytes) * RECORD_OVERHEAD_BYTES,
-      0,
-    );
   }
 
   /**

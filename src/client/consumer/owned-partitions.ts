@@ -132,10 +132,6 @@ export class OwnedPartitions {
     return this.workers.values().reduce((sum, { heldBytes = 0 }) => sum + heldBytes, 0);
   }
 
-  get extraBytes(): number {
-    return this.workers.values().reduce((sum, { extraBytes = 0 }) => sum + extraBytes, 0);
-  }
-
   /** Starts consuming additional partitions that have been assigned to this consumer. */
   add(partitions: readonly PartitionStart[]): void {
     const share = this.creditBytes(this.workers.size + partitions.length);

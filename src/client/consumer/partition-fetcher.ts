@@ -140,6 +140,7 @@ export class PartitionFetcher {
   /** The size of the batches that are buffered or that the application is processing. */
   private usedBytes = 0;
   private usedRecords = 0;
+  private extendedBytes = 0;
   /** How many bytes the broker may still send. The last batch may exceed this. */
   private leftBytes = 0;
   private leftRecords = 0;
@@ -211,6 +212,12 @@ export class PartitionFetcher {
     this.giveCredit();
   }
 
+  /** Lets the broker send that much more, until a call with the negative amount. */
+  extendCredit(bytes: number): void {
+    this.extendedBytes += bytes;
+    if (bytes > 0) this.giveCredit();
+  }
+
   describe(): {
     readonly state: State['kind'];
     readonly next: FeedStart;
@@ -236,7 +243,7 @@ export class PartitionFetcher {
   private subscribe(link: FeedLink): void {
     const { tp, clock, creditBytes, creditRecords, readUncommitted, onBug } = this.options;
     const askedMs = clock.monotonic();
-    this.leftBytes = Math.max(creditBytes - this.usedBytes, 0);
+    this.leftBytes = Math.max(creditBytes + this.extendedBytes - this.usedBytes, 0);
     this.leftRecords = Math.max(creditRecords - this.usedRecords, 0);
     // The first records can arrive together with the subscribe response. Their callback would then
     // run before the response has been handled. To prevent that, `whenStarted` delays each callback
@@ -439,7 +446,7 @@ export class PartitionFetcher {
   private giveCredit(): void {
     if (this.state.kind !== 'subscribed') return;
     const { creditBytes, creditRecords } = this.options;
-    const bytes = creditBytes - this.usedBytes - this.leftBytes;
+    const bytes = creditBytes + this.extendedBytes - this.usedBytes - this.leftBytes;
     const records = creditRecords - this.usedRecords - this.leftRecords;
     if (bytes * 2 < creditBytes && records * 2 < creditRecords) return;
     const granted = { bytes: Math.max(bytes, 0), records: Math.max(records, 0) };

@@ -26,8 +26,6 @@ export interface Worker {
   readonly calls: readonly HandlerCall[];
   /** The memory of the fetched records. Only a `RecordWorker` counts it. */
   readonly heldBytes?: number;
-  /** The part of `heldBytes` that decompressing and decoding have added. */
-  readonly extraBytes?: number;
   /**
    * Makes the worker read over this connection. If `link` is undefined, the worker waits for the
    * next connection.

@@ -12,11 +12,12 @@
 import type { Uuid } from '../../model/ids.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import type { Timer } from '../../platform/clock.ts';
+import { recordsCountAt } from '../../record/batch-header.ts';
 import type { KafkaMessage } from '../types/consumer.ts';
 import { HandlerCall } from './handler-call.ts';
 import type { Setback } from './handler-failure-policy.ts';
 import { OffsetTracker } from './offset-tracker.ts';
-import { KafkaBatch, RECORD_OVERHEAD_BYTES } from './kafka-batch.ts';
+import { KafkaBatch } from './kafka-batch.ts';
 import { KeyOrderedQueue } from './key-ordered-queue.ts';
 import type { MessageCursor } from './message-cursor.ts';
 import type { FeedLink, FeedStart, PartitionFetcher, TakenBatches } from './partition-fetcher.ts';
@@ -31,11 +32,11 @@ import type { RecordInvoker } from './record-invoker.ts';
 
 export interface RecordHost {
   readonly slots: number;
+  /** If true, the credit is only for reading ahead, so that large records can fill all slots. */
+  readonly extendsCredit: boolean;
   readonly invoker: Pick<RecordInvoker, 'recordOf' | 'delayMs' | 'invoke' | 'failed'>;
   /** Starts an automatic offset commit if one is due, which the worker awaits after each call. */
   autoCommitIfDue(): Promise<void> | undefined;
-  /** Decompresses the batch. Returns undefined if it can be decoded at once. */
-  prepare(batch: KafkaBatch): Promise<void> | undefined;
   /** Called when a batch starts. Returns a function to call when all its records are finished. */
   batchBegins(batch: KafkaBatch): (() => void) | undefined;
 }
@@ -60,6 +61,8 @@ interface Job {
   readonly key: string | undefined;
   readonly batch: OpenBatch;
   failures: number;
+  /** What its slot has added to the credit. */
+  creditBytes: number;
 }
 
 /** A call can still be running after its partition has been revoked. */
@@ -98,6 +101,8 @@ export interface StartPosition {
  * often such records are checked again.
  */
 const RECHECK_MS = 1000;
+/** An estimate of the memory that a decoded record takes besides its bytes. */
+const RECORD_OVERHEAD_BYTES = 500;
 /**
  * Converts record keys to strings, so that records can be grouped by key. Unlike UTF-8, latin1 maps
  * every byte sequence to a distinct string, so different binary keys never collide.
@@ -107,7 +112,8 @@ const decoder = new TextDecoder('latin1');
 export class RecordWorker implements Worker {
   readonly tp: TopicPartition;
   isStopped = false;
-  extraBytes = 0;
+  /** What decompressing and decoding have added to the fetched bytes. */
+  private extraBytes = 0;
   private readonly options: WorkerOptions;
   private readonly host: RecordHost;
   private feed: PartitionFetcher;
@@ -286,7 +292,13 @@ export class RecordWorker implements Worker {
 
   private takeSlot(): Job {
     this.usedSlots += 1;
-    return this.order.take()!;
+    const job = this.order.take()!;
+    if (this.host.extendsCredit) {
+      const { bytes } = job.batch.taken.batches[0]!;
+      job.creditBytes = Math.floor(bytes.length / recordsCountAt(bytes));
+      this.feed.extendCredit(job.creditBytes);
+    }
+    return job;
   }
 
   /**
@@ -338,19 +350,14 @@ export class RecordWorker implements Worker {
       const taken = this.feed.take(0);
       if (taken === undefined) return;
       const batch = new KafkaBatch(this.tp, taken, this.options.toBytes);
-      const prepared = this.host.prepare(batch);
-      if (prepared) void this.openWhen(prepared, batch, taken).catch(this.options.onBug);
+      if (batch.isCompressed) void this.openCompressed(batch, taken).catch(this.options.onBug);
       else this.open(batch, taken);
     }
   }
 
-  private async openWhen(
-    prepared: Promise<void>,
-    batch: KafkaBatch,
-    taken: TakenBatches,
-  ): Promise<void> {
+  private async openCompressed(batch: KafkaBatch, taken: TakenBatches): Promise<void> {
     this.opening = taken;
-    const failure = await prepared.then(
+    const failure = await batch.decompress().then(
       () => undefined,
       (error: unknown) => ({ error }),
     );
@@ -411,7 +418,7 @@ export class RecordWorker implements Worker {
       return records.finish(offset);
     }
     const key = message.key === null ? undefined : decoder.decode(message.key);
-    const job: Job = { message, offset, key, batch, failures: 0 };
+    const job: Job = { message, offset, key, batch, failures: 0, creditBytes: 0 };
     batch.unfinished += 1;
     if (this.order.waits(job)) this.countWaiting(batch, 1);
     else if (earlier !== undefined && earlier.isFinished === undefined) this.inherit(job, earlier);
@@ -445,6 +452,7 @@ export class RecordWorker implements Worker {
     // While a seek is pending, ignore records that finish, because they were read before the seek.
     if (this.seekTo !== undefined) return;
     this.records!.finish(job.offset);
+    if (job.creditBytes > 0) this.feed.extendCredit(-job.creditBytes);
     this.release(job.batch);
     this.usedSlots -= 1;
     const next = this.order.finish(job);

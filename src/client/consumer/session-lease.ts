@@ -49,7 +49,8 @@ export class SessionLease {
    */
   renew(sentMs: number, connection: FlotillaConnection): void {
     const { sessionTimeout, heartbeatInterval } = this.context.settings;
-    const { clock } = this.context.platform;
+    const { clock, embedded } = this.context.platform;
+    embedded?.leased(sentMs + sessionTimeout);
     this.renewedMs = sentMs;
     this.renewedDateMs = clock.now() - (clock.monotonic() - sentMs);
     if (connection !== this.connection) {

@@ -4,6 +4,8 @@ import type { LoginPolicy } from '../authenticate-http-request.ts';
 
 /** The operations that the gateway calls on a client's session, mainly at shutdown. */
 export interface ClientSession {
+  /** True while the client may be too busy to answer pings, and the session has a timeout for that. */
+  readonly hasOwnDeadline?: boolean;
   /** Finishes the requests in flight, and then closes the connection. */
   drain(withinMs: number): void;
   stop(): void;

@@ -28,6 +28,8 @@ export interface JsonUpgrade {
   readonly connection: SessionConnection;
   /** The subprotocols that the client has offered. */
   readonly offers: readonly string[];
+  /** Sends the response to the upgrade request. Until then, the client's socket is not open. */
+  readonly respond: () => void;
 }
 
 export type AcceptJsonSocket = (upgrade: JsonUpgrade) => ClientSession;

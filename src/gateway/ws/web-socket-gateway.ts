@@ -8,7 +8,6 @@ import { WebSocketServer, type WebSocket } from 'ws';
 import { SETTINGS } from '../../config/settings.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { Principal } from '../../model/principal.ts';
-import type { Timer } from '../../platform/clock.ts';
 import { socketGuard, type ConnectionGuard } from '../../platform/connection-guard.ts';
 import { SUBPROTOCOL } from '../../protocol/client-frame.ts';
 import { BROKER_PARAMETER, KAFKA_SUBPROTOCOL } from '../../protocol/kafka/web-socket-constants.ts';
@@ -17,9 +16,8 @@ import { mayConnect } from '../allowed-origins.ts';
 import { challengesOf, principalOf } from '../authenticate-http-request.ts';
 import type { RejectionLog } from '../rejection-log.ts';
 import { Allowance, SUBSCRIPTIONS_OF_ALL_MAX } from './limits.ts';
-import { CLOSE } from '../websocket-close-codes.ts';
 import { Session, type SessionModules } from './session.ts';
-import { FanOut, SLICE_PUSHES } from './fan-out.ts';
+import { FanOut } from './fan-out.ts';
 import { SharedViews, type ViewSource } from '../shared-views.ts';
 import { withStreamViews } from '../stream-views.ts';
 import type { StreamService } from '../../features/streams/durable-streams-interface.ts';
@@ -32,6 +30,7 @@ import {
   TextConnection,
 } from './json-upgrade.ts';
 import type { ClientSession, ListenerContext } from './client-session.ts';
+import { type PingedClient, PingMonitor } from './ping-monitor.ts';
 import { ServerConnection } from './server-connection.ts';
 import type { WsConnection } from './ws-connection.ts';
 
@@ -79,26 +78,6 @@ export interface KafkaOverWebSocket {
   ): ClientSession;
 }
 
-interface Client {
-  readonly session: ClientSession;
-  readonly socket: WebSocket;
-  readonly connection: WsConnection;
-  readonly guard: ConnectionGuard;
-  /** Decrements the connection count for the client's address. */
-  readonly left: () => void;
-  unansweredPings: number;
-  /** The connection's write and receive counters at the last heartbeat. */
-  before: Seen;
-  /**
-   * The number of sent bytes that the client is known to have read. A pong proves that the client
-   * has read everything that was sent before the ping.
-   */
-  readBytes: number;
-  pingsReceived: number;
-}
-
-type Seen = Pick<WsConnection, 'writes' | 'receivedBytes'>;
-
 /**
  * Added to the 404 response for an unknown path, because a common cause is a reverse proxy that
  * does not strip its path prefix.
@@ -107,18 +86,10 @@ export const PREFIX_HINT = 'If a proxy keeps a path prefix, set http.path.prefix
 
 const JSON_HINT = `For JSON, connect to /v1/topics/TOPIC/records, with the subprotocol ${JSON_SUBPROTOCOL} or none.`;
 
-/** A client that leaves this many consecutive pings unanswered is considered dead. */
-const UNANSWERED_PINGS_MAX = 2;
-/**
- * The read rate assumed for the slowest links, in bytes per millisecond. It extends the ping
- * timeout, because a client must read all earlier data before it sees a ping.
- */
-const READ_RATE_MIN = 8;
-/**
- * The maximum time by which the ping timeout is extended for a client that is still reading earlier
- * data.
- */
-const READ_MS_MAX = 300_000;
+/** A client that leaves a ping unanswered for this many intervals is considered dead. */
+const PING_INTERVALS_MAX = 2;
+/** JSON sockets have as long to answer, but are pinged more often, so a dead one is found sooner. */
+const JSON_PINGS_PER_INTERVAL = 3;
 /** A smaller read from the socket could be a pong instead of part of a message. */
 const PART_BYTES_MIN = 256;
 
@@ -167,9 +138,10 @@ export class WebSocketGateway {
   private readonly protocols: readonly string[];
   private readonly limits: GatewayLimits;
   private readonly server: WebSocketServer;
-  private readonly clients = new Set<Client>();
+  private readonly clients = new Set<PingedClient>();
   private readonly addresses: AddressLimits;
-  private heartbeat: Timer;
+  private readonly pings: PingMonitor;
+  private readonly jsonPings: PingMonitor;
   private isClosing = false;
 
   constructor(modules: GatewayModules, limits: GatewayLimits) {
@@ -205,7 +177,7 @@ export class WebSocketGateway {
       maxFragments: 1024,
       maxBufferedChunks: 16_384,
       closeTimeout: limits.closeMsMax,
-      // Allow twice the gateway's own limit on pings per interval (see `open`). The gateway's limit
+      // Allow twice the gateway's own limit on pings per interval (ping-monitor.ts). The gateway's limit
       // must trigger first, so that the client is told why it is disconnected.
       //
       // The factor is two because a client can use up its limit at the end of one interval, and
@@ -214,7 +186,14 @@ export class WebSocketGateway {
       handleProtocols: (offered: Set<string>) => this.chosenOf(offered) ?? false,
     };
     this.server = new WebSocketServer(options);
-    this.heartbeat = this.scheduleHeartbeat();
+    const monitor = (pingsPerInterval: number): PingMonitor =>
+      new PingMonitor(modules.clock, {
+        ...limits,
+        pingMs: limits.pingMs / pingsPerInterval,
+        unansweredPingsMax: PING_INTERVALS_MAX * pingsPerInterval,
+      });
+    this.pings = monitor(1);
+    this.jsonPings = monitor(JSON_PINGS_PER_INTERVAL);
   }
 
   get connections(): number {
@@ -276,7 +255,8 @@ export class WebSocketGateway {
    */
   async drain(): Promise<void> {
     this.isClosing = true;
-    this.heartbeat.cancel();
+    this.pings.stop();
+    this.jsonPings.stop();
     const gone = [...this.clients].map(
       ({ socket }) => new Promise<void>((resolve) => socket.once('close', () => resolve())),
     );
@@ -308,6 +288,8 @@ export class WebSocketGateway {
     const rejection = this.overloadOf(request);
     if (rejection !== undefined) return this.reject(request, stream, rejection, listenerContext);
     const accepted = { ...listenerContext, principal: undefined, guard, acceptJson };
+    // The response stays in the stream's buffer until the socket calls `respond`.
+    stream.cork();
     this.server.handleUpgrade(request, stream, head, (socket) =>
       this.open(socket, request, stream, accepted),
     );
@@ -394,38 +376,29 @@ export class WebSocketGateway {
     const Kind = acceptJson ? TextConnection : ServerConnection;
     const connection = new Kind(socket, stream, remote, certifiedName);
     const offers = offersOf(request.headers['sec-websocket-protocol']);
-    const client: Client = {
-      session: acceptJson
-        ? acceptJson({ request, listener: acceptedClient, connection, offers })
-        : this.sessionOn(connection, acceptedClient, {
-            protocol: socket.protocol,
-            url: request.url ?? '/',
-          }),
-      socket,
-      connection,
-      guard: acceptedClient.guard,
-      left: this.addresses.enter(remoteAddress),
-      unansweredPings: 0,
-      before: seenOf(connection),
-      readBytes: connection.givenBytes,
-      pingsReceived: 0,
+    let isCorked = true;
+    const respond = (): void => {
+      if (isCorked) stream.uncork();
+      isCorked = false;
     };
+    const session = acceptJson
+      ? acceptJson({ request, listener: acceptedClient, connection, offers, respond })
+      : this.sessionOn(connection, acceptedClient, {
+          protocol: socket.protocol,
+          url: request.url ?? '/',
+        });
+    const client = { session, socket, connection, guard: acceptedClient.guard };
+    const left = this.addresses.enter(remoteAddress);
     this.clients.add(client);
+    (acceptJson ? this.jsonPings : this.pings).add(client);
     stream.on('data', ({ length }: Buffer) => {
       const isPartial = connection.receivedBytes > connection.wholeBytes;
-      if (isPartial && length >= PART_BYTES_MIN) client.session.busy?.();
+      if (isPartial && length >= PART_BYTES_MIN) session.busy?.();
     });
-    socket.on('pong', (data) => {
-      client.unansweredPings = 0;
-      client.readBytes = Number(data) || client.readBytes;
+    socket.once('close', () => {
+      this.clients.delete(client);
+      left();
     });
-    socket.on('ping', () => {
-      client.pingsReceived += 1;
-      if (client.pingsReceived > this.limits.pingsPerIntervalMax) {
-        connection.close('too many pings', CLOSE.policy);
-      }
-    });
-    socket.once('close', () => this.forget(client));
   }
 
   /** The first supported subprotocol in the client's order of preference. */
@@ -455,59 +428,6 @@ export class WebSocketGateway {
       authentication && { listener, isEncrypted },
     );
   }
-
-  private forget(client: Client): void {
-    this.clients.delete(client);
-    client.left();
-  }
-
-  private scheduleHeartbeat(): Timer {
-    return this.modules.clock.setTimer(this.limits.pingMs, () =>
-      this.beatFrom([...this.clients], 0),
-    );
-  }
-
-  /**
-   * Pings a limited number of clients per turn of the event loop, because pinging thousands at once
-   * would hold up Raft and the producers.
-   */
-  private beatFrom(clients: readonly Client[], first: number): void {
-    const next = first + SLICE_PUSHES;
-    for (const client of clients.slice(first, next))
-      if (this.clients.has(client)) client.guard.run(() => this.beat(client));
-    this.heartbeat =
-      next < clients.length
-        ? this.modules.clock.setTimer(0, () => this.beatFrom(clients, next))
-        : this.scheduleHeartbeat();
-  }
-
-  private beat(client: Client): void {
-    const { socket, connection, before } = client;
-    const seen = seenOf(connection);
-    client.before = seen;
-    client.pingsReceived = 0;
-    const receivedBytes = seen.receivedBytes - before.receivedBytes;
-    // Reset the count of missed pings if any data was sent or received. Also reset it if the broker
-    // has paused reading from the socket, because the broker cannot see pongs during the pause.
-    //
-    // This does not hide a client that has stopped reading. The broker detects such a client by its
-    // send queue, which does not drain.
-    const hasMoved = seen.writes > before.writes || receivedBytes > 0;
-    if (connection.isPaused || hasMoved) client.unansweredPings = 0;
-    if (client.unansweredPings >= this.missedPingsMaxOf(client)) return connection.giveUp();
-    client.unansweredPings += 1;
-    if (socket.readyState === socket.OPEN) socket.ping(String(connection.givenBytes));
-  }
-
-  /** How many pings the client may leave unanswered. */
-  private missedPingsMaxOf({ connection, readBytes }: Client): number {
-    const readingMs = (connection.givenBytes - readBytes) / READ_RATE_MIN;
-    return UNANSWERED_PINGS_MAX + Math.floor(Math.min(readingMs, READ_MS_MAX) / this.limits.pingMs);
-  }
-}
-
-function seenOf({ writes, receivedBytes }: WsConnection): Seen {
-  return { writes, receivedBytes };
 }
 
 function offersOf(header: string | undefined): string[] {

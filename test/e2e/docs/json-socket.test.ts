@@ -1,30 +1,16 @@
 // Goal: a browser and Python can write, read and commit with nothing but a WebSocket, as in the guide.
 // Method: runs the guide's programs against a test cluster; the browser logs in over TLS.
-import { spawn, spawnSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { chromium } from 'playwright-core';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it } from 'vitest';
 import { startCluster } from '../../../src/testing/index.ts';
 import type { TestCluster } from '../../../src/testing/test-cluster.ts';
-import { ROOT } from '../../support/built-command.ts';
 import { TestAuthority } from '../../support/certificates.ts';
 import { chromiumPath } from '../../support/chromium.ts';
-import { codeBlocks } from '../../support/code-blocks.ts';
 import { eventually } from '../../support/eventually.ts';
 import { addAcls, startListener } from '../../support/http-data.ts';
+import { example, hasPython, openPage, runPython } from '../../support/json-socket-guide.ts';
 import { jsonClient } from '../../support/json-socket.ts';
 
-/** Another Python may come first in the path, but only this one has Debian's packages. */
-const PYTHON = '/usr/bin/python3';
-const hasPython = spawnSync(PYTHON, ['-c', 'import websocket']).status === 0;
-const BLOCKS = codeBlocks(readFileSync(join(ROOT, 'docs/guides/json-socket.md'), 'utf8'));
 const PATH = '/v1/topics/drinks/records';
-
-function example(containing: string, url: string): string {
-  const { code } = BLOCKS.find((block) => block.code.includes(containing))!;
-  return code.replaceAll('ws://127.0.0.1:8081', url);
-}
 
 async function committed(cluster: TestCluster, groupId: string): Promise<string | undefined> {
   await using admin = cluster.kafka().admin();
@@ -42,11 +28,8 @@ it.runIf(hasPython)(
     const receipt = example('Created topic', '').split('\n')[1]!;
     await eventually(() => expect(writer.frames).toEqual([JSON.parse(receipt)]));
 
-    const python = spawn(PYTHON, ['-c', example('# billing.py', cluster.url)]);
-    onTestFinished(() => void python.kill('SIGKILL'));
-    let output = '';
-    for (const pipe of [python.stdout, python.stderr]) pipe.on('data', (text) => (output += text));
-    await eventually(() => expect(output).toBe('ann ordered tea\n'));
+    const output = runPython(example('# billing.py', cluster.url));
+    await eventually(() => expect(output()).toBe('ann ordered tea\n'));
     await eventually(async () => expect(await committed(cluster, 'billing')).toBe('1'));
   },
 );
@@ -66,15 +49,7 @@ it.runIf(chromiumPath).each(['cookie', 'token'])(
       tokens: { secret: { user: 'page' } },
       listeners: [{ host: '127.0.0.1', port: 0, protocol: 'SASL_SSL', tls }],
     });
-    const browser = await chromium.launch({
-      executablePath: chromiumPath!,
-      args: ['--no-sandbox'],
-    });
-    onTestFinished(() => browser.close());
-    const page = await browser.newPage({ ignoreHTTPSErrors: true, bypassCSP: true });
-    const printed: string[] = [];
-    page.on('console', (message) => printed.push(message.text()));
-    await page.goto(`${listener.url.replace('http', 'https')}/livez`);
+    const { page, printed } = await openPage(`${listener.url.replace('http', 'https')}/livez`);
 
     const url = listener.url.replace('http', 'wss');
     const protocols = login === 'token' ? `, ['json', 'bearer.' + 'secret']` : '';
@@ -90,9 +65,25 @@ it.runIf(chromiumPath).each(['cookie', 'token'])(
       );
     }
     expect(await page.evaluate(write)).toBe('{"id":1,"partition":0,"offset":0}');
-    const content = example('function join', url).replace("kitchen'", `kitchen'${protocols}`);
-    await page.addScriptTag({ content });
+    await page.evaluate(`{
+      const member = new WebSocket('${url}${PATH}?group=kitchen'${protocols});
+      member.onmessage = ({ data }) => {
+        const { value, ack } = JSON.parse(data);
+        console.log(value);
+        member.send(JSON.stringify({ ack }));
+      };
+    }`);
     await eventually(async () => expect(await committed(cluster, 'kitchen')).toBe('1'));
     expect(printed).toContain('tea');
   },
 );
+
+it.runIf(chromiumPath)("the guide's page runs unchanged on a broker without logins", async () => {
+  await using cluster = await startCluster({ brokers: 1, topics: { drinks: 1 } });
+  const { page, printed } = await openPage(`${cluster.url.replace('ws', 'http')}/livez`);
+  await page.addScriptTag({ content: example('function follow', cluster.url) });
+  await eventually(async () => expect(await page.evaluate('since')).toBe('0:0'));
+  using writer = await jsonClient(cluster.url + PATH);
+  writer.send({ value: 'tea' });
+  await eventually(() => expect(printed).toContain('tea'));
+});

@@ -6,46 +6,76 @@ import { ClusterProcesses } from '../../support/cluster-processes.ts';
 import { showMegabytes } from './figures.ts';
 import { residentBytes } from './memory.ts';
 
-/** Each member has its own group, so each one receives the whole topic. */
-const MEMBERS = [
-  { count: 1400, topic: 'light', habit: 'acknowledges' },
-  { count: 250, topic: 'heavy', habit: 'never reads' },
-  { count: 250, topic: 'heavy', habit: 'never acknowledges' },
-  { count: 100, topic: 'compressed', habit: 'never acknowledges' },
-] as const;
-const LIGHT_RECORDS = 20;
+/** Each member has its own group, so each one receives a whole topic. */
+interface Members {
+  readonly count: number;
+  readonly topics: readonly string[];
+  readonly habit: Habit;
+}
+
+type Habit = 'is slow' | 'is fast' | 'never reads' | 'never acknowledges';
+
+/** Together, their first batches are three times as large as the broker's cache of them. */
+const BACKLOGS = Array.from({ length: 200 }, (_, at) => `backlog-${at}`);
+const SCENARIOS: Record<string, readonly Members[]> = {
+  backlog: [{ count: 2000, topics: BACKLOGS, habit: 'is slow' }],
+  compressed: [{ count: 100, topics: ['compressed'], habit: 'is fast' }],
+  faulty: [
+    { count: 1400, topics: BACKLOGS.slice(0, 1), habit: 'is slow' },
+    { count: 250, topics: ['heavy'], habit: 'never reads' },
+    { count: 250, topics: ['heavy'], habit: 'never acknowledges' },
+    { count: 100, topics: ['compressed'], habit: 'never acknowledges' },
+  ],
+};
+/** What a slow member takes for each record of its window. */
+const SLOW_MS = 2000;
 const JOINING_AT_ONCE = 200;
-/** Longer than the timeout for acknowledgements, so every faulty member has ended by then. */
-const MEASURED_MS = 90_000;
-const ALONE_MS = 5000;
+/** Longer than the timeout for acknowledgements. */
+const MEASURED_MS = 70_000;
+const ALONE_MS = 3000;
 const SAMPLE_MS = 50;
-/** An idle broker, 2,000 idle members, half of `inflight.max.bytes`, and uncollected garbage. */
+/** What the manual tells operators to allow. */
 const MEMORY_MAX = 1200e6;
 
-type Habit = (typeof MEMBERS)[number]['habit'];
-
-/** Checks that JSON members that misbehave neither exhaust a broker's memory nor stall others. */
+/**
+ * Checks that JSON members neither exhaust a broker's memory nor stall others, and that those that
+ * acknowledge are never closed. `JSON_MEMBERS` selects one scenario.
+ */
 export async function showJsonMembers(tell: (line: string) => void): Promise<string> {
+  const results: string[] = [];
+  for (const name of process.env['JSON_MEMBERS']?.split(',') ?? Object.keys(SCENARIOS)) {
+    results.push(`${name}: ${await run(SCENARIOS[name]!, tell)}`);
+  }
+  return results.join('\n');
+}
+
+async function run(scenario: readonly Members[], tell: (line: string) => void): Promise<string> {
   await using cluster = await ClusterProcesses.start({ brokers: 1 });
-  for (const topic of ['light', 'heavy', 'compressed', 'other']) await cluster.createTopic(topic);
   await using kafka = new Kafka({ brokers: cluster.urls });
-  await fill(kafka);
+  await cluster.createTopic('other');
+  for (const topic of new Set(scenario.flatMap(({ topics }) => topics))) {
+    await cluster.createTopic(topic);
+    await fill(kafka, topic);
+  }
   const pid = cluster.pidOf(1)!;
   const before = residentBytes(pid);
   const alone = await latencies(kafka, sleep(ALONE_MS));
 
+  const startedMs = performance.now();
   let most = 0;
   const sampler = setInterval(() => (most = Math.max(most, residentBytes(pid))), SAMPLE_MS);
   const members: Member[] = [];
   const joinAll = async (): Promise<void> => {
-    for (const { count, topic, habit } of MEMBERS) {
+    for (const { count, topics, habit } of scenario) {
       for (let at = 1; at <= count; at += 1) {
-        const url = `${cluster.urls[0]}/v1/topics/${topic}/records?group=g${members.length}`;
-        const member = new Member(url, habit);
+        const path = `/v1/topics/${topics[at % topics.length]}/records?group=g${members.length}`;
+        const member = new Member(cluster.urls[0] + path, habit);
         members.push(member);
-        if (at % JOINING_AT_ONCE === 0) await member.received;
+        if (at % JOINING_AT_ONCE !== 0 && at < count) continue;
+        await member.joined;
+        const seconds = ((performance.now() - startedMs) / 1000).toFixed(0);
+        tell(`${members.length} members after ${seconds} s: ${showMegabytes(residentBytes(pid))}`);
       }
-      tell(`${members.length} members: ${showMegabytes(residentBytes(pid))}`);
     }
   };
   const among = await latencies(
@@ -54,16 +84,17 @@ export async function showJsonMembers(tell: (line: string) => void): Promise<str
   );
   clearInterval(sampler);
 
-  const good = members.filter(({ habit }) => habit === 'acknowledges');
-  const served = good.filter(({ error, records }) => !error && records === LIGHT_RECORDS).length;
+  const good = members.filter(({ habit }) => habit.startsWith('is'));
+  const served = good.filter(({ error, records }) => !error && records > 0).length;
+  const counts = good.map(({ records }) => records);
   const ends = new Map<string, number>();
   for (const { error } of members) if (error) ends.set(error, (ends.get(error) ?? 0) + 1);
   for (const member of members) member.socket.terminate();
   const figures = [
     `${members.length} JSON members, of which ${members.length - good.length} never read or acknowledge:`,
     `the broker uses at most ${showMegabytes(most)} (${showMegabytes(before)} before);`,
-    `${served} of the ${good.length} others have every record and are still connected;`,
-    `errors received: ${[...ends].map(([name, count]) => `${count} ${name}`).join(', ')};`,
+    `${served} of the ${good.length} others are still connected, with ${Math.min(...counts)} to ${Math.max(...counts)} records each;`,
+    `errors received: ${[...ends].map(([name, count]) => `${count} ${name}`).join(', ') || 'none'};`,
     `another client's sends take ${among} (${alone} on its own)`,
   ].join(' ');
   if (most > MEMORY_MAX) throw new Error(`more than ${showMegabytes(MEMORY_MAX)}: ${figures}`);
@@ -71,25 +102,19 @@ export async function showJsonMembers(tell: (line: string) => void): Promise<str
   return figures;
 }
 
-async function fill(kafka: Kafka): Promise<void> {
+async function fill(kafka: Kafka, topic: string): Promise<void> {
   await using producer = kafka.producer();
   await producer.connect();
-  const send = (
-    topic: string,
-    length: number,
-    bytes: number,
-    compression: CompressionTypes = CompressionTypes.None,
-  ) =>
+  const send = (length: number, bytes: number, compression: CompressionTypes) =>
     producer.send({
       topic,
       compression,
       messages: Array.from({ length }, (_, at) => ({ key: `k${at}`, value: 'x'.repeat(bytes) })),
     });
-  await send('light', LIGHT_RECORDS, 100);
-  for (let batch = 0; batch < 50; batch += 1) await send('heavy', 9, 100_000);
-  for (let batch = 0; batch < 10; batch += 1) {
-    await send('compressed', 1, 15_000_000, CompressionTypes.GZIP);
-  }
+  const { None, GZIP } = CompressionTypes;
+  if (topic === 'heavy') for (let at = 0; at < 50; at += 1) await send(9, 100_000, None);
+  else if (topic !== 'compressed') await send(10_000, 100, None);
+  else for (let at = 0; at < 10; at += 1) await send(1, 15_000_000, GZIP);
 }
 
 /** Sends one record at a time until `until` resolves. A failed send fails the check. */
@@ -112,27 +137,28 @@ class Member {
   readonly socket: WebSocket;
   readonly habit: Habit;
   /** Resolves when the member has joined, as far as it can tell. */
-  readonly received: Promise<unknown>;
+  readonly joined: Promise<unknown>;
   records = 0;
   error: string | undefined;
 
   constructor(url: string, habit: Habit) {
-    const socket = new WebSocket(url);
+    // The sends are timed in this process, so it must not spend long on a large record.
+    const socket = new WebSocket(url, { skipUTF8Validation: true });
     this.socket = socket;
     this.habit = habit;
-    this.received = once(socket, habit === 'never reads' ? 'open' : 'message').catch(
-      () => undefined,
-    );
+    this.joined = once(socket, habit === 'is slow' ? 'message' : 'open').catch(() => undefined);
     socket.on('error', () => undefined);
     socket.on('close', (code) => (this.error ??= `close code ${code}`));
     if (habit === 'never reads') socket.on('open', () => socket.pause());
     socket.on('message', (data: Buffer) => {
-      if (data.length > 10_000) return;
-      const { ack, error } = JSON.parse(data.toString()) as { ack: string; error?: Error };
-      this.error ??= error?.name;
-      if (error || habit !== 'acknowledges') return;
+      const [ack] = /"ack":"[^"]*"\}$/.exec(data.subarray(-100).toString()) ?? [];
+      if (ack === undefined) {
+        this.error ??= (JSON.parse(data.toString()) as { error: Error }).error.name;
+        return;
+      }
       this.records += 1;
-      socket.send(JSON.stringify({ ack }));
+      if (habit === 'is fast') socket.send(`{${ack}`);
+      if (habit === 'is slow') setTimeout(() => socket.send(`{${ack}`), SLOW_MS);
     });
   }
 }

@@ -1,15 +1,19 @@
 // Goal: a bare WebSocket can write, read and be a member of a group, under the same rules as other
 // clients, and every mistake gets one sentence. Method: real sockets to an in-process cluster.
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { groupHistory } from '../../../src/broker/admin-operations/describe-group-history.ts';
 import { RecordWorker } from '../../../src/client/consumer/record-worker.ts';
 import { CompressionTypes } from '../../../src/client/kafkajs-enums.ts';
 import { PartitionQueue } from '../../../src/client/producer/partition-queue.ts';
+import { FanOut } from '../../../src/gateway/ws/fan-out.ts';
+import { JsonSocket } from '../../../src/json-socket/json-socket.ts';
 import type { Authentication } from '../../../src/model/sasl-authentication-interfaces.ts';
 import { startCluster, type TestCluster } from '../../../src/testing/index.ts';
 import { eventually } from '../../support/eventually.ts';
-import { addAcls, nodeOf, startListener } from '../../support/http-data.ts';
+import { addAcls, nodeOf, startListener, type TestListener } from '../../support/http-data.ts';
 import { endOf, type JsonClient, jsonClient } from '../../support/json-socket.ts';
 import { recordingLogger } from '../../support/recording-logger.ts';
+import { silentMeter } from '../gateway/broker.ts';
 
 let cluster: TestCluster;
 let topics = 0;
@@ -126,6 +130,155 @@ describe('a writer', () => {
   });
 });
 
+describe('a frame of a writer', () => {
+  it('without a key for a compacted topic fails no earlier frame', async () => {
+    const configs = { 'cleanup.policy': 'compact' };
+    await nodeOf(cluster).broker.createTopic({ name: 'table', partitionCount: 1, configs });
+    using writer = await jsonClient(urlOf('table'));
+    for (const id of range(20)) writer.send({ id, key: id === 10 ? null : 'k', value: 'a' });
+    expect(await endOf(writer)).toMatch(/^1008 INVALID_RECORD: .*compacted/);
+    expect(writer.frames).toMatchObject([...range(10).map((id) => ({ offset: id })), { id: 10 }]);
+  });
+
+  it('is measured by its record, not by its Base64', async () => {
+    using writer = await jsonClient(urlOf(await newTopic()));
+    writer.send({ valueBase64: Buffer.alloc(1_000_000, 255).toString('base64') });
+    await eventually(() => expect(writer.frames).toEqual([{ partition: 0, offset: 0 }]));
+  });
+});
+
+describe('a reader', () => {
+  it('resumes at the position of its first frame or of any record, on any broker', async () => {
+    const name = await newTopic(3, 30);
+    await using topic = cluster.kafka().topic(name);
+    const open = (since: string, broker: number, until = '&until=now') =>
+      jsonClient(urlOf(name, `?positions=true&since=${since}${until}`, cluster.urls[broker]));
+    using first = await open('now', 0, '');
+    await topic.send(range(6).map((value) => ({ partition: value % 2, value })));
+    await eventually(() => expect(first.frames).toHaveLength(7));
+    expect(first.frames[0]).toEqual({ position: expect.stringMatching(/^0:\d+,1:\d+,2:\d+$/) });
+    for (const [at, { position }] of first.frames.entries()) {
+      using next = await open(position!, at % 3);
+      await next.closed;
+      expect(
+        valuesOf(next)
+          .slice(1)
+          .toSorted((a, b) => a - b),
+      ).toEqual(
+        valuesOf(first)
+          .slice(at + 1)
+          .toSorted((a, b) => a - b),
+      );
+    }
+  });
+
+  it('opens only when "now" is fixed, and gets only records unless it asks', async () => {
+    const name = await newTopic(1, 1);
+    await using topic = cluster.kafka().topic(name);
+    const { broker } = nodeOf(cluster);
+    const listOffsets = broker.listOffsets.bind(broker);
+    using _ = vi.spyOn(broker, 'listOffsets').mockImplementationOnce(async (request) => {
+      await topic.send({ value: 1 });
+      isFixed = true;
+      return listOffsets(request);
+    });
+    let isFixed = false;
+    using reader = await jsonClient(urlOf(name, '?since=now'));
+    expect(isFixed).toBe(true);
+    await topic.send({ value: 2 });
+    await eventually(() => expect(valuesOf(reader)).toEqual([2]));
+    expect(reader.frames[0]).not.toHaveProperty('position');
+  });
+});
+
+describe('pings', () => {
+  /** Returns how many seconds of the listener's time it took until the socket closed. */
+  async function pass(
+    listener: TestListener,
+    client: JsonClient,
+    seconds: number,
+    each?: () => unknown,
+  ) {
+    for (let passed = 0; passed < seconds; passed += 5) {
+      if (client.socket.readyState === client.socket.CLOSED) return passed;
+      await each?.();
+      const pinged = new Promise((resolve) => client.socket.once('ping', resolve));
+      await listener.clock.advance(5000);
+      await Promise.race([pinged, client.closed]);
+    }
+    return Infinity;
+  }
+
+  it.each(['', '?since=now', '?group=pinging'])('of a page are answered on %j', async (query) => {
+    using client = await jsonClient(urlOf(await newTopic(), query));
+    client.send({ ping: 1 });
+    client.send('{ "ping": 1798532820968 }');
+    await eventually(() => expect(client.frames).toEqual([{ pong: 1 }, { pong: 1798532820968 }]));
+  });
+
+  it('find a dead reader although records are written to it', async () => {
+    const name = await newTopic();
+    await using topic = cluster.kafka().topic(name);
+    await using listener = await startListener(cluster, {});
+    using reader = await jsonClient(urlOf(name, '?since=now', listener.url), { isSilent: true });
+    const write = async (): Promise<void> => {
+      const received = new Promise((resolve) => reader.socket.once('message', resolve));
+      await Promise.all([topic.send({ value: 1 }), Promise.race([received, reader.closed])]);
+    };
+    expect(await pass(listener, reader, 100, write)).toBeLessThanOrEqual(35);
+    expect(await reader.closed).toBe(1006);
+  });
+
+  it('end a silent member only when it owes no acknowledgement', async () => {
+    const name = await newTopic();
+    await using topic = cluster.kafka().topic(name);
+    await topic.send({ value: 1 });
+    await using listener = await startListener(cluster, { limits: { pingMs: 30 } });
+    using member = await jsonClient(urlOf(name, `?group=${name}&ackTimeout=30m`, listener.url), {
+      isSilent: true,
+    });
+    let missedPings = 0;
+    member.socket.on('ping', () => {
+      if (member.frames.length === 0) member.socket.pong();
+      else missedPings += 1;
+    });
+    await eventually(() => expect(missedPings).toBeGreaterThan(30));
+    member.send({ ack: member.frames[0]!.ack });
+    expect(await member.closed).toBe(1006);
+    await eventually(async () => expect(await committed(name)).toEqual([1]));
+  });
+});
+
+it('a member that does not read has no other timeout than its deadline', async () => {
+  const name = await newTopic();
+  await using topic = cluster.kafka().topic(name);
+  for (const _ of range(16)) await topic.send({ value: 'x'.repeat(1_000_000) });
+  await using listener = await startListener(cluster, { limits: { stallMsMax: 10 } });
+  using stalls = vi.spyOn(JsonSocket.prototype as unknown as { giveUp(): void }, 'giveUp');
+  const url = urlOf(name, `?group=${name}&ackTimeout=30m`, listener.url);
+  using member = await jsonClient(url, { acks: true });
+  member.socket.pause();
+  await eventually(() => expect(stalls).toHaveBeenCalled());
+  member.socket.resume();
+  await eventually(() => expect(member.frames.filter(({ ack }) => ack)).toHaveLength(16));
+});
+
+it('the byte metrics count each frame once', async () => {
+  const topic = await newTopic();
+  const counted = new Map<string, number>();
+  const counter = (name: string) => ({
+    add: (amount: number) => void counted.set(name, (counted.get(name) ?? 0) + amount),
+  });
+  await using listener = await startListener(cluster, { meter: { ...silentMeter, counter } });
+  using writer = await jsonClient(urlOf(topic, '', listener.url));
+  using member = await jsonClient(urlOf(topic, `?group=${topic}`, listener.url));
+  writer.send('{"value":"tea"}');
+  const frames = () => [...writer.frames, ...member.frames].map((one) => JSON.stringify(one));
+  await eventually(() => expect(frames()).toHaveLength(2));
+  expect(counted.get('flotilla_websocket_received_bytes_total')).toBe(15);
+  expect(counted.get('flotilla_websocket_sent_bytes_total')).toBe(frames().join('').length);
+});
+
 describe('a member', () => {
   it('has at most its window and one record of each key, and commits what it acknowledges', async () => {
     const topic = await newTopic(1, 10, 4);
@@ -170,11 +323,12 @@ describe('a member', () => {
 
   it('that does not acknowledge is told which frame is missing', async () => {
     const topic = await newTopic(1, 1);
-    await using listener = await startListener(cluster, {});
-    using member = await jsonClient(urlOf(topic, `?group=${topic}`, listener.url));
-    await eventually(() => expect(member.frames).toHaveLength(1));
-    await listener.clock.advance(61_000);
+    using member = await jsonClient(urlOf(topic, `?group=${topic}&ackTimeout=1s`));
     expect(await endOf(member)).toMatch(/^1013 ACK_TIMED_OUT: .*\{"ack":"0-0"\}/);
+    await eventually(async () => {
+      const history = await groupHistory(nodeOf(cluster).broker, topic);
+      expect(JSON.stringify(history)).toContain('not acknowledged within 1 s');
+    });
   });
 
   it('is told to reconnect if its broker is cut off from the others', async () => {
@@ -207,19 +361,60 @@ describe('a member', () => {
     expect([member.frames.length, await committed(topic)]).toEqual([2, [1]]);
   });
 
-  it('that holds the most is closed when memory runs out, and others go on', async () => {
+  it('waits for memory that silent members hold, and those with small records go on', async () => {
     const [large, small] = [await newTopic(), await newTopic(1, 100)];
     await using topic = cluster.kafka().topic(large);
     await topic.send({ value: 'x'.repeat(3_000_000) }, { compression: CompressionTypes.GZIP });
     const limits = { bytesInFlightOfAllMax: 20_000_000 };
     await using listener = await startListener(cluster, { limits });
     const open = (name: string, group: string, acks = false) =>
-      jsonClient(urlOf(name, `?group=${group}`, listener.url), { acks });
+      jsonClient(urlOf(name, `?group=${group}&ackTimeout=30m`, listener.url), { acks });
     const silent = await Promise.all(range(6).map((at) => open(large, `silent-${at}`)));
-    expect(await Promise.race(silent.map(endOf))).toMatch(/^1013 TOO_MUCH_MEMORY/);
+    const served = () => silent.filter(({ frames }) => frames.length > 0);
+    await eventually(() => expect(served()).toHaveLength(2));
     using member = await open(small, small, true);
     await eventually(() => expect(member.frames).toHaveLength(100));
+    expect(served()).toHaveLength(2);
+    await eventually(() => {
+      for (const one of served()) one.send({ ack: one.frames[0]!.ack });
+      expect(served()).toHaveLength(6);
+    });
+    expect(silent.flatMap(({ frames }) => frames).filter(({ error }) => error)).toEqual([]);
     for (const one of silent) one.socket.terminate();
+  });
+
+  it('among many on a backlog is never closed, and does not fetch a batch for each window', async () => {
+    const name = await newTopic();
+    await using topic = cluster.kafka().topic(name);
+    await topic.send(range(3000).map((value) => ({ key: `${value}`.padStart(300), value })));
+    const limits = { bytesInFlightOfAllMax: 8_000_000 };
+    await using listener = await startListener(cluster, { limits });
+    using fetches = vi.spyOn(FanOut.prototype, 'fetch');
+    const open = (at: number) => jsonClient(urlOf(name, `?group=${name}-${at}`, listener.url));
+    const members = await Promise.all(range(10).map(open));
+    await eventually(() =>
+      expect(members.filter(({ frames }) => frames.length !== 16)).toEqual([]),
+    );
+    for (const { socket, frames, send } of members) {
+      socket.on('message', () => send({ ack: frames.at(-1)!.ack }));
+      for (const { ack } of frames) send({ ack });
+    }
+    await eventually(() =>
+      expect(members.filter(({ frames }) => frames.length < 3000)).toEqual([]),
+    );
+    for (const member of members) expect(valuesOf(member)).toEqual(range(3000));
+    const reads = fetches.mock.calls.filter(([read]) => read.topic === name && read.offset < 3000);
+    // Fetching for each read-ahead would take over 300 reads.
+    expect(reads.length).toBeLessThan(100);
+    for (const { socket } of members) socket.terminate();
+  });
+
+  it('is told which batch the broker cannot decode', async () => {
+    const name = await newTopic(1, 1);
+    await using topic = cluster.kafka().topic(name);
+    await topic.send({ value: 'x'.repeat(17_000_000) }, { compression: CompressionTypes.GZIP });
+    using member = await jsonClient(urlOf(name, `?group=${name}`), { acks: true });
+    expect(await endOf(member)).toMatch(/^1008 INVALID_RECORD: .*before offset 2 of topic-/);
   });
 
   it('gives a compressed partition as many turns as an uncompressed one', async () => {
@@ -263,6 +458,10 @@ it.each([
   ['?group=', undefined, 'must name a consumer group'],
   ['?group=g&window=1001', undefined, 'from 1 to 1000'],
   ['?group=g&since=now', undefined, '"since" is not a query parameter here'],
+  ['?group=g&ackTimeout=90', undefined, 'a duration from 1s to 30m'],
+  ['?group=g&ackTimeout=1h', undefined, 'a duration from 1s to 30m'],
+  ['?since=now&ackTimeout=1m', undefined, '"ackTimeout" needs "group"'],
+  ['?since=now&positions=1', undefined, 'must be true or false'],
   ['?until=now', undefined, 'To read, add "since"'],
   ['?access_token=secret', undefined, 'A token does not belong in the URL'],
   ['', 'tea', '1008 INVALID_RECORD: The frame is not a record, such as {"value":"tea"}'],
@@ -272,6 +471,8 @@ it.each([
   ['', { value: 'a'.repeat(1_100_000) }, '1008 MESSAGE_TOO_LARGE'],
   ['', { ack: '0-0' }, 'add ?group=NAME'],
   ['?group=mistaken', { ack: 5 }, 'A member sends only {"ack":"..."}'],
+  ['?group=unready', { reject: '0-0', reason: 'No.' }, 'add deadLetters=true'],
+  ['?group=terse&deadLetters=true', { reject: '0-0' }, '"reason":"..."'],
   ['?since=now', { ack: '0-0' }, 'only reads'],
 ])('the mistake in %j with frame %# gets one sentence', async (where, frame, expected) => {
   const url = where.startsWith('/') ? cluster.urls[0] + where : urlOf(await newTopic(), where);
@@ -327,6 +528,8 @@ describe('logins', () => {
     expect(writer.frames).toMatchObject([{ id: 'k1', offset: 4 }, { id: 'k0' }]);
     expect(await endOf(await open('?since=now', await newTopic()))).toMatch(/^1008 TOPIC_AUTH/);
     expect(await endOf(await open('?group=other'))).toMatch(/^1008 GROUP_AUTHORIZATION_FAILED/);
+    const rejecting = await open(`?group=${topic}&deadLetters=true`);
+    expect(await endOf(rejecting)).toMatch(/^1008 TOPIC_AUTHORIZATION_FAILED: .*retry\.0ms/);
     const longer = { t: { ...tokens.t, lifetimeMs: 3_600_000 } };
     await using patient = await startListener(cluster, { tokens: longer });
     const url = urlOf(topic, `?group=${topic}`, patient.url);

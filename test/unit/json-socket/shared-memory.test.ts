@@ -1,24 +1,39 @@
 import { expect, it } from 'vitest';
-import { ByteBudget } from '../../../src/gateway/byte-budget.ts';
 import { SharedMemory } from '../../../src/json-socket/shared-memory.ts';
 import { ManualClock } from '../gateway/recording-connection.ts';
 
-it('a closed socket leaves the queue of decodes at once, and the others keep their order', async () => {
-  const memory = new SharedMemory(new ByteBudget(1000), new ManualClock());
-  const [open, closing] = [new AbortController(), new AbortController()];
-  const decoded: string[] = [];
-  const decode = (name: string) => async () => decoded.push(name);
-  let finish = (): void => undefined;
-  const slow = new Promise<void>((resolve) => (finish = resolve));
-  const turns = [
-    memory.inTurn(open.signal, () => slow),
-    memory.inTurn(open.signal, decode('second')),
-    memory.inTurn(closing.signal, decode('closed')),
-    memory.inTurn(open.signal, decode('last')),
-  ];
-  closing.abort();
-  expect([await turns[2], decoded]).toEqual([undefined, []]);
-  finish();
-  await Promise.all(turns);
-  expect(decoded).toEqual(['second', 'last']);
+const MB = 1_000_000;
+const [holder, first, second] = [{}, {}, {}];
+
+function exhausted(clock = new ManualClock()): SharedMemory {
+  const memory = new SharedMemory(MB, clock);
+  memory.hold(holder, 2 * MB);
+  expect([memory.hasRoom(first, 2 * MB), memory.hasRoom(second, 2 * MB)]).toEqual([false, false]);
+  return memory;
+}
+
+it('a socket with small records never waits', () => {
+  const memory = exhausted();
+  expect(memory.hasRoom(second, 100_000)).toBe(true);
+  memory.take(second, 100_000);
+  expect([memory.isFull(second), memory.isFull(holder)]).toEqual([false, true]);
+});
+
+it('freed memory goes to the socket that has waited the longest', () => {
+  const memory = exhausted();
+  memory.hold(holder, 0);
+  const order = () => [holder, second, first].map((socket) => memory.hasRoom(socket, 2 * MB));
+  expect(order()).toEqual([false, false, true]);
+  memory.take(first, 2 * MB);
+  memory.hold(first, 0);
+  expect(order()).toEqual([false, true, false]);
+});
+
+it.each(['closes', 'stops asking'])('a socket that %s loses its place', (what) => {
+  const clock = new ManualClock();
+  const memory = exhausted(clock);
+  memory.remove(holder);
+  if (what === 'closes') memory.remove(first);
+  else clock.pass(5000);
+  expect(memory.hasRoom(second, 2 * MB)).toBe(true);
 });

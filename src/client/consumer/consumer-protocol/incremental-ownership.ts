@@ -220,6 +220,7 @@ export class IncrementalOwnership extends GroupOwnership<Session> {
    * reading those partitions.
    */
   private async drop(): Promise<void> {
+    this.context.platform.embedded?.leased(0);
     this.session?.committer.close();
     this.session?.grants.clear();
     if (this.stopping) return;

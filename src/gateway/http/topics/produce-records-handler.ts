@@ -45,7 +45,8 @@ export async function writeRecords(
   access.check('write', topicOf({ topic }));
   const options = parseWriteOptions(query, headers);
   const partitionCount = (await findOrCreateTopic(call, topic, modules)).partitions.length;
-  return call.withBody(await messageBytesMaxOf(topic, modules), (body) => {
+  const { bytesMax } = await writeRulesOf(topic, modules);
+  return call.withBody(bytesMax, (body) => {
     for (const { value } of options.headers) call.quota.charge('producer_byte_rate', value!.length);
     const records = parseRecords(body, options, clock.now());
     const { requests, placements } = buildBatches(topic, partitionCount, records);
@@ -56,9 +57,16 @@ export async function writeRecords(
   });
 }
 
-export async function messageBytesMaxOf(topic: string, modules: WriteModules): Promise<number> {
+export async function writeRulesOf(
+  topic: string,
+  modules: WriteModules,
+): Promise<{ readonly bytesMax: number; readonly needsKeys: boolean }> {
   const configs = await modules.broker.describeTopicConfig(topic);
-  return Number(configs.find(({ name }) => name === 'max.message.bytes')!.value);
+  const valueOf = (config: string): string => configs.find(({ name }) => name === config)!.value;
+  return {
+    bytesMax: Number(valueOf('max.message.bytes')),
+    needsKeys: valueOf('cleanup.policy').includes('compact'),
+  };
 }
 
 export async function findOrCreateTopic(

@@ -50,7 +50,8 @@ export interface ReadModules extends LookupModules {
 
 /** Where the lines go: an HTTP response, or a JSON socket. */
 export interface RecordSink {
-  readonly sendsEvents: boolean;
+  /** `positions` is like `lines`, and adds the id of an event to each line. */
+  readonly format: 'lines' | 'positions' | 'events';
   /** True if the offsets come from an event id. */
   readonly isResumed: boolean;
   /** Resolves when it can take more. It calls `authorize` during a long wait. */
@@ -96,7 +97,7 @@ export async function readRecords(
   call.becomeReader();
   const sendsEvents = call.headers.accept?.includes(EVENT_STREAM) === true;
   const reader = new TopicReader(call, topic, options, modules, {
-    sendsEvents,
+    format: sendsEvents ? 'events' : 'lines',
     isResumed: Boolean(lastEventId),
     send: (text, authorize) => call.send(text, authorize),
   });
@@ -125,7 +126,6 @@ export async function readRecords(
 }
 
 export class TopicReader {
-  private readonly sendsEvents: boolean;
   private readonly sink: RecordSink;
   private readonly call: ClientCall;
   private readonly topic: string;
@@ -152,7 +152,6 @@ export class TopicReader {
     this.options = options;
     this.modules = modules;
     this.sink = sink;
-    this.sendsEvents = sink.sendsEvents;
   }
 
   get isComplete(): boolean {
@@ -165,13 +164,17 @@ export class TopicReader {
    */
   async open(): Promise<void> {
     const { partition, since } = this.options;
-    const description = await findTopic(this.call, this.topic, this.modules);
-    // A time of day such as 14:30 looks like offsets. An event id is not checked, because it may
-    // name a new partition that this broker does not know yet.
-    if (since.kind === 'offsets' && !this.sink.isResumed) {
-      for (const one of since.offsets.keys()) {
-        checkPartition(this.topic, one, description.partitions.length);
-      }
+    let description = await findTopic(this.call, this.topic, this.modules);
+    const { metadataCaughtUp } = this.modules;
+    const named = since.kind === 'offsets' ? [...since.offsets.keys()] : [];
+    // Another broker may have given the client a partition that this one does not know yet.
+    if (metadataCaughtUp && named.some((one) => one >= description.partitions.length)) {
+      await retryDuringFailover(this.call, metadataCaughtUp);
+      description = await describeTopic(this.call, this.topic);
+    }
+    // A time of day such as 14:30 looks like offsets.
+    if (!this.sink.isResumed) {
+      for (const one of named) checkPartition(this.topic, one, description.partitions.length);
     }
     if (partition === undefined) return void (await this.addPartitions(description, since));
     checkPartition(this.topic, partition, description.partitions.length);
@@ -179,7 +182,8 @@ export class TopicReader {
   }
 
   async run(): Promise<void> {
-    const { call, cursors, sendsEvents, options } = this;
+    const { call, cursors, options, sink } = this;
+    const sendsEvents = sink.format === 'events';
     // Send an event id right away, so that the client can resume even if it is disconnected before
     // the first record. Some clients ignore the id of an event without data.
     if (sendsEvents) {
@@ -187,6 +191,7 @@ export class TopicReader {
         `retry: ${RECONNECT_MS}\nid: ${this.eventId()}\n${namedEvent('start', '{}')}`,
       );
     }
+    if (sink.format === 'positions') await this.send(`{"position":"${this.eventId()}"}\n`);
     if (options.isBounded) {
       await Promise.all(cursors.map((cursor) => this.follow(cursor)));
       if (sendsEvents) await this.send(`id: ${this.eventId()}\n${namedEvent('end', '{}')}`);
@@ -212,9 +217,9 @@ export class TopicReader {
     since: Since,
   ): Promise<PartitionCursor[]> {
     const count = description.partitions.length;
-    if (this.sendsEvents && count > EVENT_PARTITIONS_MAX) {
+    if (this.sink.format !== 'lines' && count > EVENT_PARTITIONS_MAX) {
       throw invalidRequest(
-        `Server-Sent Events can follow at most ${EVENT_PARTITIONS_MAX} partitions; add "partition".`,
+        `${this.sink.format === 'events' ? 'Server-Sent Events' : 'A reader with positions'} can follow at most ${EVENT_PARTITIONS_MAX} partitions; add "partition".`,
       );
     }
     const first = this.cursors.length;
@@ -366,8 +371,7 @@ export class TopicReader {
           if (record.offset >= end) break;
           if (record.offset < from || !this.hasWantedKey(record)) continue;
           position.next = offset(record.offset + 1);
-          const line = jsonLineOf(source, record, toBase64);
-          text += this.sendsEvents ? `id: ${this.eventId()}\ndata: ${line}\n\n` : `${line}\n`;
+          text += this.format(jsonLineOf(source, record, toBase64));
           if (text.length >= bytesMax) return text;
         }
       } catch (error) {
@@ -384,6 +388,13 @@ export class TopicReader {
       if (position.next >= end || this.call.clock.monotonic() >= deadlineMs) break;
     }
     return text;
+  }
+
+  private format(line: string): string {
+    const { format } = this.sink;
+    if (format === 'lines') return `${line}\n`;
+    if (format === 'events') return `id: ${this.eventId()}\ndata: ${line}\n\n`;
+    return `${line.slice(0, -1)},"position":"${this.eventId()}"}\n`;
   }
 
   /**

@@ -7,6 +7,7 @@ import {
   parseAck,
   parseSocketUrl,
   parseWrite,
+  pongFor,
 } from '../../../../src/json-socket/requests.ts';
 import { Finding } from '../finding.ts';
 import { requireSame } from '../oracle.ts';
@@ -26,8 +27,12 @@ export const jsonFrames: Target = {
       '{"id":"a\\u00e9","value":{"id":12345678901234567890},"headers":{"a":"b"},"partition":2}',
       '{"id":-1.5e3,"valueBase64":"AAEC","timestampMs":0}',
       '{"ack":"0-5"}',
+      '{"reject":"0-5","reason":"No funds."}',
+      '{"ping":17}',
     ].map((text) => seedOf(Buffer.from(text))),
   run: (input) => {
+    const pong = pongFor(input);
+    if (pong !== undefined) return accepted(`a ping, answered with ${typeof JSON.parse(pong)}`);
     try {
       const { id = null } = parseWrite(input, 4096, NOW_MS);
       const sent = JSON.parse(Buffer.from(input).toString()) as { id?: unknown };
@@ -38,7 +43,7 @@ export const jsonFrames: Target = {
       if (failureOf(error).code !== CLOSE.policy) throw error.cause;
       JSON.parse(errorFrame(error));
     }
-    return accepted(`an ack of type ${typeof parseAck(input)}`);
+    return accepted(`an ack with a reason of type ${typeof parseAck(input).rejection}`);
   },
 };
 
@@ -48,9 +53,11 @@ export const jsonUrl: Target = {
   refusals: [HttpError],
   weight: 2,
   seeds: () =>
-    ['', '?group=billing&window=1000', '?since=24h&until=now&key=ann'].map((query) =>
-      seedOf(Buffer.from(`/v1/topics/orders/records${query}`)),
-    ),
+    [
+      '',
+      '?group=billing&window=1000&ackTimeout=5m&deadLetters=true',
+      '?since=24h&until=now&key=ann&positions=true',
+    ].map((query) => seedOf(Buffer.from(`/v1/topics/orders/records${query}`))),
   run: (input) => {
     const request = parseSocketUrl(Buffer.from(input).toString(), NOW_MS);
     if (request.kind === 'member' && !(request.window >= 1 && request.window <= 1000)) {

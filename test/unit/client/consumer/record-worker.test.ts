@@ -59,7 +59,7 @@ it('a failed record is still retried after a log truncation removes only the rec
     {
       slots: 5,
       autoCommitIfDue: nothing,
-      prepare: nothing,
+      extendsCredit: false,
       batchBegins: nothing,
       invoker: {
         delayMs: () => 0,
