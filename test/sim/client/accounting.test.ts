@@ -19,7 +19,7 @@ import {
   OUTAGE,
   type Shop,
 } from '../../support/accounting/applications.ts';
-import { JsonMember, writeJson } from '../../support/accounting/json-clients.ts';
+import { JsonMember, JsonReader, writeJson } from '../../support/accounting/json-clients.ts';
 import { Ledger, type Order } from '../../support/accounting/ledger.ts';
 
 const [FIRST = 1, LAST = 6] = process.env['ACCOUNTING_SEEDS']?.split('..').map(Number) ?? [];
@@ -80,6 +80,8 @@ class Scenario {
     const refunder = new Application(shop, 'run', 'refunds');
     this.refunders.push(refunder);
     await Promise.all([first, refunder, ...workers].map(({ started }) => started));
+    const reader = new JsonReader(shop);
+    while (!reader.hasStarted) await cluster.sleep(100);
     members.push(this.newMember());
     const steps = this.steps();
     for (let step = 0; step < STEPS; step += 1) {
@@ -89,7 +91,7 @@ class Scenario {
       await this.pick(steps)();
     }
     await Promise.all(this.sends);
-    await this.settle();
+    await this.settle(reader);
   }
 
   private steps(): (() => unknown)[] {
@@ -229,7 +231,7 @@ class Scenario {
     if ((await this.list(name)).length === 0) return;
     const retry = () => this.admin.retryDeadLetters({ groupId: GROUPS[name], trustCopies: true });
     await retry().catch(async (error: Error) => {
-      // JSON members do not read the retry topic, so the error asks for a consumer that does.
+      // A JSON member that is between two sockets does not read the retry topic.
       if (this.members.some((member) => member instanceof Application)) throw error;
       expect(error.message).toContain('run a consumer of the group with deadLetters');
       const consumer = new Application(this.shop, 'run');
@@ -275,7 +277,7 @@ class Scenario {
     await this.cluster.restart(id);
   }
 
-  private async settle(): Promise<void> {
+  private async settle(reader: JsonReader): Promise<void> {
     const { cluster, shop } = this;
     // At the lowest rate, reading the dead letters and their originals again takes an hour.
     await cluster.setQuota({ consumer_byte_rate: null });
@@ -291,14 +293,15 @@ class Scenario {
         for (const { id, ledger } of await this.list(name)) ledger.listed.add(id);
       }
       const missing = [orders, refunds, jobs].flatMap((ledger) => ledger.missing());
-      return { missing, order: [...orders.disorder(), ...refunds.disorder()], failures };
+      const order = [...orders.disorder(), ...refunds.disorder()];
+      return { missing, order, read: reader.problems(), failures };
     };
     let found = await problems();
     for (let round = 0; round < 60 && Object.values(found).flat().length > 0; round += 1) {
       await cluster.sleep('10s');
       found = await problems();
     }
-    expect(found).toEqual({ missing: [], order: [], failures: [] });
+    expect(found).toEqual({ missing: [], order: [], read: [], failures: [] });
     for (const ledger of [shop.orders, shop.refunds]) {
       // Only an outage makes dead letters of healthy records. `retryLater` holds no backlog back.
       expect(
@@ -316,7 +319,7 @@ class Scenario {
     return Boolean(this.shop.options.deadLetters ?? this.shop.options.retryLater);
   }
 
-  /** A JSON member does not read retry topics, so only groups without them have such members. */
+  /** A JSON member has no `retryLater`, so only groups without it have such members. */
   private newMember(): Member {
     const mayBeJson = !this.shop.options.retryLater;
     if (mayBeJson && this.pick([true, false, false])) return new JsonMember(this.shop);
