@@ -252,7 +252,8 @@
 
 ## Log
 
-# A partition starts a new segment file at this size, for topics without segment.bytes.
+# A partition starts a new segment file at this size, for topics without segment.bytes. Setting
+# this or log.roll.ms keeps segments from following the retention.
 # log.segment.bytes: 1073741824
 
 # A partition starts a new segment file when the current one reaches this age, for topics without
@@ -267,7 +268,8 @@
 # retention.bytes. -1 means no limit.
 # log.retention.bytes: -1
 
-# How often the broker checks for segments to delete.
+# How often the broker checks for segments to delete. Partitions whose segments follow the
+# retention are checked more often if their limits need it.
 # log.retention.check.interval.ms: 300000
 
 # The cleanup policy for topics without cleanup.policy. In an upgraded cluster, change it only

@@ -309,7 +309,6 @@ export class BrokerNode {
     this.cleanup = new LogCleanup(config, swapIntervalMs, {
       ...modules,
       host,
-      skippedTime,
       clusterTime,
       settings: this.settings,
     });

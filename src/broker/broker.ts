@@ -50,6 +50,7 @@ import type {
   AdminQuery,
   ProgramView,
 } from './admin-operations/operation-context.ts';
+import { flushBeforeDrop } from './admin-operations/flush-archive.ts';
 import { ownLoad } from './admin-operations/list-loads.ts';
 import { retryUntilAccepted } from './admin-operations/optimistic-retry.ts';
 import type { RecentTraffic } from './diagnostics/recent-traffic.ts';
@@ -161,7 +162,7 @@ export class Broker implements LocalBroker {
       locate: (tp) => this.placements.locate(tp),
       replicaOf: (tp) => this.own.replicaOf(tp),
       describeReplica: (tp) => this.own.describeReplica(tp),
-      deleteRecords: (request) => this.deleteRecords(request),
+      deleteRecords: (request) => this.deleteRecords(request, { isFlushed: true }),
       transaction: (request) => this.transaction(request),
       importRecords: (request) => this.importRecords(request),
       queryLeader: async (tp, query, request) =>
@@ -319,7 +320,8 @@ export class Broker implements LocalBroker {
     return this.applied(this.modules.admin.createTopic(request));
   }
 
-  deleteTopic(name: string): Promise<void> {
+  async deleteTopic(name: string): Promise<void> {
+    await flushBeforeDrop(this.context, name);
     return this.applied(this.modules.admin.deleteTopic(name));
   }
 
@@ -335,7 +337,12 @@ export class Broker implements LocalBroker {
     return this.modules.settings.describe(name);
   }
 
-  alterTopicConfig(name: string, changes: Readonly<Record<string, string | null>>): Promise<void> {
+  async alterTopicConfig(
+    name: string,
+    changes: Readonly<Record<string, string | null>>,
+  ): Promise<void> {
+    if (this.modules.settings.mayDropRecords(name, changes))
+      await flushBeforeDrop(this.context, name);
     return this.applied(this.modules.admin.alterTopicConfig(name, changes));
   }
 
@@ -354,9 +361,11 @@ export class Broker implements LocalBroker {
 
   changeTopicConfig(name: string, decide: TopicConfigDecision): Promise<void> {
     const { metadata, settings, admin } = this.modules;
-    return retryUntilAccepted(`The configs of ${name} change`, this.context.caughtUp, () => {
+    return retryUntilAccepted(`The configs of ${name} change`, this.context.caughtUp, async () => {
       const changes = decide(settings.describe(name));
-      return admin.alterTopicConfigFrom(name, changes, metadata.image.topic(name)!.configs);
+      const { configs } = metadata.image.topic(name)!;
+      if (settings.mayDropRecords(name, changes)) await flushBeforeDrop(this.context, name);
+      return admin.alterTopicConfigFrom(name, changes, configs);
     });
   }
 
@@ -482,6 +491,7 @@ export class Broker implements LocalBroker {
     const ahead = clockAheadMs(timeMs, { askedMs, answeredMs: clock.now() });
     return {
       obstacle,
+      fullDisk: load.fullDisk,
       uncompacted,
       archive,
       pendingGrowths,
@@ -567,15 +577,17 @@ export class Broker implements LocalBroker {
     await this.modules.admin.changeEntries(copyRateChange(this.options.self, rate));
   }
 
-  async deleteRecords(request: DeleteRecordsRequest): Promise<Offset> {
+  async deleteRecords(request: DeleteRecordsRequest, { isFlushed = false } = {}): Promise<Offset> {
     rejectWriteToInternalTopic(request.topic);
     const { id, replicas } = this.placements.locate(request);
     this.modules.settings.rejectDeletion(id.topicId, request.topic);
     const { self } = this.options;
     const { peers } = this.modules.host;
     const tp = { ...request, topicId: id.topicId };
-    const leader = await this.findLeader(id, request);
+    // Look up the end first, so that the upload includes every record that is deleted.
     const { offset: end } = await this.listOffsets({ ...request, at: { kind: 'latest' } });
+    if (!isFlushed) await flushBeforeDrop(this.context, request.topic, [request.partition]);
+    const leader = await this.findLeader(id, request);
     return deleteRecords(request, {
       leader,
       others: replicas.filter((nodeId) => nodeId !== leader && peers.isConnected(nodeId)),

@@ -15,7 +15,7 @@ export const LOG_SETTINGS = {
     schema: z.int().min(1024).max(INT32_MAX),
     default: 1024 * MIB,
     unit: 'bytes',
-    doc: 'A partition starts a new segment file at this size, for topics without `segment.bytes`.',
+    doc: 'A partition starts a new segment file at this size, for topics without `segment.bytes`. Setting this or `log.roll.ms` keeps segments from following the retention.',
   },
   'log.roll.ms': {
     schema: z.int().min(1),
@@ -39,7 +39,7 @@ export const LOG_SETTINGS = {
     schema: milliseconds,
     default: 300_000,
     unit: 'ms',
-    doc: 'How often the broker checks for segments to delete.',
+    doc: 'How often the broker checks for segments to delete. Partitions whose segments follow the retention are checked more often if their limits need it.',
   },
   'log.cleanup.policy': {
     schema: z.array(z.enum(['delete', 'compact'])).describe('a list of delete and compact'),

@@ -124,7 +124,7 @@ const DEFINITIONS = {
   ),
   'segment.bytes': effective(
     'log.segment.bytes',
-    'A partition starts a new segment file at this size. Sizes from 14 to 1023, which Kafka 3 accepts, are raised to 1024.',
+    'A partition starts a new segment file at this size. Unless this or `segment.ms` is set, segments also follow the retention, and are usually smaller. Sizes from 14 to 1023, which Kafka 3 accepts, are raised to 1024.',
   ),
   'segment.ms': effective(
     'log.roll.ms',
@@ -373,6 +373,15 @@ function valueOf(
   if (fallback === undefined) return { value: setting.default, source: 'default' };
   const isDefault = brokerConfig.origins[fallback] === DEFAULT_ORIGIN;
   return { value: configValue(brokerConfig, fallback), source: isDefault ? 'default' : 'broker' };
+}
+
+/** True if the topic or this broker's settings give the config a value. */
+export function isSet(
+  name: keyof Definitions,
+  configs: ReadonlyMap<string, string>,
+  brokerConfig: BrokerConfig,
+): boolean {
+  return valueOf(name, configs, brokerConfig).source !== 'default';
 }
 
 function topicOf(image: MetadataImage, name: string): Topic {

@@ -411,6 +411,17 @@ export class Producers {
     await this.modules.log.enforceRetention(nowMs, limit, state, skippedSince, retention);
   }
 
+  /** See `Log.shrinkFirstSegment`. */
+  async shrinkFirstSegment(
+    nowMs: number,
+    commitIndex: Position,
+    skippedSince: (dateMs: number) => number,
+    limit: Position,
+  ): Promise<boolean> {
+    if (!this.isTrueAt(commitIndex)) return false;
+    return this.modules.log.shrinkFirstSegment(nowMs, limit, () => this.encode(), skippedSince);
+  }
+
   /**
    * Deletes the records before an offset at a client's request. The producer state of their batches
    * is stored with the new log start.
@@ -422,16 +433,10 @@ export class Producers {
     if (isDone && before > (this.deletedTo ?? 0)) this.deletedTo = before;
   }
 
-  /**
-   * The offset up to which DeleteRecords requests have deleted the log, if known.
-   *
-   * If the log start offset is in the middle of a segment, DeleteRecords must have set it, because
-   * retention deletes only whole segments. At a segment boundary, either one could have set it. The
-   * getter then relies on `deletedTo`, which is lost on restart.
-   */
+  /** The offset up to which DeleteRecords requests have deleted the log, if known. */
   get deletedBefore(): Offset | undefined {
-    const { logStartOffset, base } = this.modules.log;
-    return logStartOffset > base.position.nextOffset ? logStartOffset : this.deletedTo;
+    const { logStartOffset, isTrimmed } = this.modules.log;
+    return isTrimmed ? logStartOffset : this.deletedTo;
   }
 
   /** Called when the leader reports that a DeleteRecords request has deleted the records below `before`. */

@@ -8,6 +8,7 @@
  *   `swap`            a pending replacement of segments by a new one; see segment-swap.ts
  *   `clean-stop`      marks a clean shutdown: the log is synced and the indexes are complete
  *   `compacted`       the progress of compaction; without this file, compaction starts over
+ *   `trimmed`         a log start offset that DeleteRecords has set; see `Log.isTrimmed`
  *   `producer-state`  a cache of the producer state derived from the log up to some offset
  */
 import { ByteWriter } from '../base/byte-writer.ts';
@@ -34,6 +35,7 @@ export const SWAP = 'swap';
 export const CLEAN_STOP = 'clean-stop';
 export const PRODUCER_STATE = 'producer-state';
 export const COMPACTED = 'compacted';
+export const TRIMMED = 'trimmed';
 
 export const LOG_START_FILE: FrameKind = {
   magic: 'FLLS',
@@ -58,6 +60,8 @@ const COMPACTED_FILE: FrameKind = {
   version: 1,
   name: 'the progress of compaction',
 };
+
+const TRIMMED_FILE: FrameKind = { magic: 'FLTR', version: 1, name: 'the trim mark' };
 
 export interface LogStart {
   readonly base: LogBase;
@@ -174,6 +178,17 @@ export function decodeCompacted(identity: Uint8Array, bytes: Uint8Array): Compac
     if (cleanEnd > passedTo) throw new MalformedBytes('it is clean beyond the last pass');
     const lastPassMs = body.int64();
     return { passedTo, cleanEnd, lastPassMs, lastDeletion: body.int64(), horizonMs: body.int64() };
+  });
+}
+
+export function encodeTrimmed(identity: Uint8Array, before: Offset): Uint8Array {
+  return encodeFrame(TRIMMED_FILE, new ByteWriter(64).bytes(identity).int64(before));
+}
+
+export function decodeTrimmed(identity: Uint8Array, bytes: Uint8Array): Offset {
+  return decodeBody(TRIMMED_FILE, bytes, (body) => {
+    checkIdentity(body, identity);
+    return readOffset(body);
   });
 }
 

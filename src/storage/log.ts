@@ -50,6 +50,11 @@ export interface Log {
   readonly syncedPosition: Position;
   readonly logStartOffset: Offset;
   /**
+   * True if DeleteRecords has set the log start offset, and not retention. The other replicas must
+   * repeat such a deletion, so this survives a restart.
+   */
+  readonly isTrimmed: boolean;
+  /**
    * The snapshot that replaces the records before the start of the log (`base`). `reset` installs a
    * new one.
    *
@@ -170,6 +175,19 @@ export interface Log {
    * new start is durable.
    */
   deleteBefore(before: Offset, committed: Position, stateAtBase: () => Uint8Array): Promise<void>;
+  /**
+   * Frees the space of the deleted and expired records in the first segment, if they take too much
+   * of it and the disk has room for a copy of the others. This leaves an offset gap before the base.
+   * The arguments are those of `enforceRetention`. Resolves with true if it should be called again.
+   */
+  shrinkFirstSegment(
+    nowMs: number,
+    committed: Position,
+    stateAtBase: () => Uint8Array,
+    skippedSince?: (dateMs: number) => number,
+  ): Promise<boolean>;
+  /** The disk space that `deleteBefore` and then `shrinkFirstSegment` would free now. */
+  bytesFreedBy(before: Offset): Promise<number>;
   /**
    * Stores state that the caller has derived from the log, so that the next startup need not derive
    * it again. The checkpoint file is written and synced after all earlier appends. The file is only
@@ -344,6 +362,8 @@ export interface LogSettings {
   readonly segmentMs: number;
   readonly retentionMs: number;
   readonly retentionBytes: number;
+  /** True if segments are rolled earlier than the first two settings say (retention.ts). */
+  readonly followsRetention?: boolean;
 }
 
 export type Retention = Pick<LogSettings, 'retentionMs' | 'retentionBytes'>;

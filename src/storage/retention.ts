@@ -1,8 +1,31 @@
-/** Decides how many whole segments to delete (Kafka's retention.ms and retention.bytes). It deletes nothing itself. */
+/**
+ * The rules that make a log's size follow its retention: how large a segment may grow, which
+ * segments to delete, and when to rewrite the first one. Nothing here changes a file.
+ */
 import type { Offset } from '../model/ids.ts';
 import { isBefore, type Position } from '../model/log-position.ts';
 import type { LogSettings } from './log.ts';
-import type { Segment } from './segments/segment.ts';
+import type { KnownBoundary, Segment } from './segments/segment.ts';
+import type { SparseIndex } from './segments/sparse-index.ts';
+
+/** No segment is rolled early below this size, so that a quiet partition has few files. */
+export const SEGMENT_BYTES_FLOOR = 4 * 1024 * 1024;
+const SEGMENTS_PER_LOG = 10;
+/** The deleted records that a log may keep on disk, as a fraction of the remaining ones. */
+const DELETED_SHARE_MAX = 0.2;
+
+/**
+ * The size at which a segment of this age is rolled. With `followsRetention`, a segment holds about
+ * a tenth of the log or of `retention.ms`. It is a tenth of the log's size and not of
+ * `retention.bytes`, so that a trim or a limit that is set later also finds segments to delete.
+ */
+export function segmentBytesMax(settings: LogSettings, logBytes: number, ageMs = 0): number {
+  const { segmentBytes, retentionMs, followsRetention = false } = settings;
+  if (!followsRetention) return segmentBytes;
+  const isOld = retentionMs >= 0 && ageMs >= retentionMs / SEGMENTS_PER_LOG;
+  const bytes = isOld ? 0 : Math.floor(logBytes / SEGMENTS_PER_LOG);
+  return Math.min(segmentBytes, Math.max(bytes, SEGMENT_BYTES_FLOOR));
+}
 
 export interface RetentionInput {
   readonly nowMs: number;
@@ -39,15 +62,7 @@ export function segmentsToDrop(segments: readonly Segment[], query: RetentionInp
   return count;
 }
 
-/**
- * Returns how many of the oldest segments to delete when DeleteRecords moves the log start to
- * `startOffset`.
- *
- * A segment that ends exactly at `startOffset` is kept, even though all of its records are deleted.
- * So after DeleteRecords, the log start lies past the beginning of the first segment, whereas after
- * retention, the two are equal. A restarted broker uses this difference to tell which of the two
- * moved the log start.
- */
+/** How many of the oldest segments to delete when DeleteRecords moves the log start to `startOffset`. */
 export function segmentsBelow(
   segments: readonly Segment[],
   startOffset: Offset,
@@ -57,7 +72,34 @@ export function segmentsBelow(
     (segment) =>
       !segment.spansAnOffset ||
       isBefore(limit, segment.end) ||
-      segment.end.nextOffset >= startOffset,
+      segment.end.nextOffset > startOffset,
   );
   return kept === -1 ? segments.length : kept;
+}
+
+/** Returns an offset in the log's first segment below which all records are past retention. */
+export function expiredBefore(
+  index: SparseIndex,
+  logBytes: number,
+  { nowMs, skippedSince = () => 0, settings }: RetentionInput,
+): number {
+  const { retentionMs, retentionBytes } = settings;
+  const byAge = retentionMs < 0 ? 0 : index.offsetBefore(nowMs - retentionMs - skippedSince(0));
+  const bySize =
+    retentionBytes < 0 ? 0 : index.offsets[index.floorOfFilePosition(logBytes - retentionBytes)];
+  return Math.max(byAge ?? 0, bySize ?? 0);
+}
+
+/**
+ * True if the log's first segment should be rewritten without its records before `cut`. Regular
+ * segments are deleted whole before it comes to that. It takes a trim, a shortened retention, or a
+ * segment that was written with other settings.
+ */
+export function isWorthRewriting(
+  first: Segment,
+  { filePosition: deletedBytes }: KnownBoundary,
+  { logBytes, isDiskFull }: { readonly logBytes: number; readonly isDiskFull: boolean },
+): boolean {
+  if (isDiskFull) return deletedBytes > Math.min(SEGMENT_BYTES_FLOOR, first.bytes - deletedBytes);
+  return deletedBytes > SEGMENT_BYTES_FLOOR + DELETED_SHARE_MAX * (logBytes - deletedBytes);
 }

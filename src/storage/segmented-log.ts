@@ -21,6 +21,7 @@ import {
   isBefore,
   isSamePosition,
   later,
+  position as positionOf,
   showPosition,
   type Position,
 } from '../model/log-position.ts';
@@ -45,7 +46,17 @@ import { listOrMakeDirectory } from './recovery/directory-repair.ts';
 import { FileHandleCache } from './reading/file-handle-cache.ts';
 import { LogTailCache } from './reading/log-tail-cache.ts';
 import { recoverDirectory, type RecoveredDirectory } from './recovery/recover-partition-log.ts';
-import { segmentsBelow, segmentsToDrop } from './retention.ts';
+import {
+  expiredBefore,
+  isWorthRewriting,
+  SEGMENT_BYTES_FLOOR,
+  segmentBytesMax,
+  segmentsBelow,
+  segmentsToDrop,
+} from './retention.ts';
+import { spaceForCopy } from './segments/segment-copy.ts';
+import type { KnownBoundary, Segment } from './segments/segment.ts';
+import { baseOffsetAt } from '../record/batch-header.ts';
 import { encodePartitionIdentity } from './segments/segment-block-header.ts';
 import { isDiskFault, isOutOfSpace, SpaceWaiter } from './disk/space-waiter.ts';
 import { SegmentFiles } from './segments/segment-files.ts';
@@ -74,6 +85,7 @@ export class SegmentedLog implements Log {
   readonly rewriter: SegmentRewriter;
 
   private start: LogStart;
+  private trimmedTo: Offset | undefined;
   private last: Position;
   private synced: Position;
   /**
@@ -131,6 +143,7 @@ export class SegmentedLog implements Log {
       },
     );
     this.start = recovered.start;
+    this.trimmedTo = recovered.trimmedTo;
     this.checkpoint = recovered.checkpoint;
     this.outline.moveBase(this.start.base);
     this.last = later(this.files.end, this.start.base.position);
@@ -146,7 +159,10 @@ export class SegmentedLog implements Log {
     this.rewriter = new SegmentRewriter({
       ...modules,
       indexIntervalBytes,
-      settings: () => this.settings,
+      settings: () => ({
+        ...this.settings,
+        segmentBytes: segmentBytesMax(this.settings, this.files.bytes),
+      }),
       synced: () => this.synced,
       swapped: (end) => this.tailCache.dropThrough(end),
       runOutsideQueue: (step) => this.runOutsideQueue(step),
@@ -266,6 +282,12 @@ export class SegmentedLog implements Log {
     return this.start.logStartOffset;
   }
 
+  get isTrimmed(): boolean {
+    // Retention moves the base and the log start offset together.
+    const { logStartOffset } = this;
+    return logStartOffset > this.base.position.nextOffset || logStartOffset === this.trimmedTo;
+  }
+
   get baseState(): Uint8Array {
     return this.start.state;
   }
@@ -319,6 +341,7 @@ export class SegmentedLog implements Log {
     invariant(base.position.nextOffset <= logStartOffset, 'records below the base are gone');
     this.writer.resets += 1;
     this.rewriter.reset();
+    this.trimmedTo = undefined;
     this.start = { base, logStartOffset, state };
     this.outline = new LogOutline(base);
     this.tailCache.restart(base.position);
@@ -408,8 +431,84 @@ export class SegmentedLog implements Log {
         count === 0
           ? [this.base, this.start.state]
           : [this.baseAfterDropping(count), stateAtBase()];
+      if (startOffset === base.position.nextOffset) {
+        const { resets } = this.writer;
+        await this.files.storeTrimmed(startOffset);
+        if (resets !== this.writer.resets) return;
+        this.trimmedTo = startOffset;
+      }
       await this.moveBase(base, state, startOffset);
     }, BEFORE_OTHERS);
+  }
+
+  async shrinkFirstSegment(
+    nowMs: number,
+    committed: Position,
+    stateAtBase: () => Uint8Array,
+    skippedSince?: (dateMs: number) => number,
+  ): Promise<boolean> {
+    const { files, settings, rewriter, space } = this;
+    if (this.options.hasStateMachine === true || this.isClosedOrFailed) return false;
+    const isDiskFull = this.obstacle !== undefined;
+    // This check saves loading the index.
+    if ((files.segments[0]?.bytes ?? 0) <= (isDiskFull ? 0 : SEGMENT_BYTES_FLOOR)) return false;
+    const { resets } = this.writer;
+    const found = await files.findIndexed((all) => all[0]);
+    if (found === undefined) return false;
+    const { segment, index } = found;
+    const limit = earlier(committed, this.synced);
+    const expired =
+      settings.followsRetention === true || isDiskFull
+        ? expiredBefore(index, files.bytes, { nowMs, skippedSince, limit, settings })
+        : 0;
+    let cut = segment.floor(index, earlier(positionOf(expired, 0), limit));
+    // Keep the base below the log start offset, or `isTrimmed` would become false.
+    if (cut.position.nextOffset <= this.logStartOffset)
+      cut = segment.floor(index, positionOf(Math.max(this.logStartOffset - 1, 0), 0));
+    if (!(await this.mayRewrite(segment, cut, 0))) return false;
+    const isCurrent = (): boolean => resets === this.writer.resets && files.segments[0] === segment;
+    const prepare = async (): Promise<void> => {
+      if (isCurrent() && segment === files.open) await files.roll();
+      // The base moves first, so that no follower or consumer ever reads the gap.
+      if (isCurrent() && isBefore(this.base.position, cut.position))
+        await this.moveBase(this.baseAt(cut.position), stateAtBase());
+    };
+    await this.changeLayout(() => space.unlessLacking(prepare), BEFORE_OTHERS);
+    if (!isCurrent() || isBefore(this.base.position, cut.position)) return false;
+    const range = rewriter.next(segment.start, earlier(segment.end, committed));
+    // The segment that was just rolled may end with uncommitted records.
+    if (range === undefined) return true;
+    const { nextOffset } = cut.position;
+    await rewriter.rewrite(range, (batch) =>
+      baseOffsetAt(batch) < nextOffset ? undefined : batch,
+    );
+    return false;
+  }
+
+  async bytesFreedBy(before: Offset): Promise<number> {
+    const { files } = this;
+    if (before >= this.last.nextOffset) return this.sizeBytes;
+    const found = await files.findIndexed((all) => all.find(({ end }) => end.nextOffset > before));
+    const below = files.segments.slice(0, segmentsBelow(files.segments, before, this.last));
+    const bytes = below.reduce((sum, segment) => sum + segment.bytes, 0);
+    if (found === undefined) return bytes;
+    const cut = found.segment.floor(found.index, positionOf(Math.max(before - 1, 0), 0));
+    return bytes + ((await this.mayRewrite(found.segment, cut, bytes)) ? cut.filePosition : 0);
+  }
+
+  /** `droppedBytes` is the size of the earlier segments, which are deleted first. */
+  private async mayRewrite(
+    segment: Segment,
+    cut: KnownBoundary,
+    droppedBytes: number,
+  ): Promise<boolean> {
+    const { disk, directory } = this.options;
+    const logBytes = this.files.bytes - droppedBytes;
+    const isDiskFull = this.obstacle !== undefined && droppedBytes === 0;
+    if (this.isWaiting && droppedBytes === 0) return false;
+    if (!isWorthRewriting(segment, cut, { logBytes, isDiskFull })) return false;
+    const free = (await disk.freeBytes(directory)) ?? Infinity;
+    return free + droppedBytes >= spaceForCopy(segment.bytes - cut.filePosition);
   }
 
   async storeCheckpoint(state: Uint8Array): Promise<boolean> {
@@ -482,7 +581,10 @@ export class SegmentedLog implements Log {
    */
   private baseAfterDropping(count: number): LogBase {
     const { segments } = this.files;
-    const position = segments[count]?.start ?? segments[count - 1]!.end;
+    return this.baseAt(segments[count]?.start ?? segments[count - 1]!.end);
+  }
+
+  private baseAt(position: Position): LogBase {
     return {
       position,
       term: this.outline.termAt(position)!,

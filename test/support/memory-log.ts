@@ -214,6 +214,18 @@ export class MemoryLog implements Log {
   /** There are no segments to delete. */
   async enforceRetention(): Promise<void> {}
 
+  async shrinkFirstSegment(): Promise<boolean> {
+    return false;
+  }
+
+  async bytesFreedBy(): Promise<number> {
+    return 0;
+  }
+
+  get isTrimmed(): boolean {
+    return this.logStartOffset > this.base.position.nextOffset;
+  }
+
   async deleteBefore(before: Offset, committed: Position): Promise<void> {
     const end = earlier(committed, this.synced).nextOffset;
     const startOffset = before < end ? before : end;

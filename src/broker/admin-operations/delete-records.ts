@@ -10,6 +10,7 @@ import { topicOf } from '../access-control/authorizer-types.ts';
 import { targetOf } from '../access-control/acl/authorization-error.ts';
 import type { AuditedChange } from './define-admin-operation.ts';
 import type { OperationContext } from './operation-context.ts';
+import { flushBeforeDrop } from './flush-archive.ts';
 import { operation } from './define-admin-operation.ts';
 import { responseIn, requestIn } from './codecs.ts';
 
@@ -74,6 +75,11 @@ export const deleteRecords = operation({
     const { partitions } = request;
     await broker.caughtUp();
     rejectAnother(broker, request);
+    await flushBeforeDrop(
+      broker,
+      request.topic,
+      partitions.map(({ partition }) => partition),
+    );
     const kept: KeptRecords[] = [];
     for (let first = 0; first < partitions.length; first += DELETED_AT_ONCE) {
       const some = partitions.slice(first, first + DELETED_AT_ONCE);

@@ -13,7 +13,8 @@ import {
 } from '../../cluster/query-result.ts';
 import { compactionOf } from './compaction-status.ts';
 import { operation } from './define-admin-operation.ts';
-import { responseIn, requestIn } from './codecs.ts';
+import { offset } from '../../model/ids.ts';
+import { responseIn, requestIn, type WireRequest } from './codecs.ts';
 import { readableStart } from '../../partition/remote-log.ts';
 import { readJson, textIn } from '../../cluster/broker-query.ts';
 
@@ -23,6 +24,8 @@ export interface LogSizesRequest {
    * topics.
    */
   readonly topic: string | undefined;
+  /** By partition, the offset for which to report `freedBytes`. */
+  readonly trimOffsets?: readonly number[];
 }
 
 export interface PartitionSize {
@@ -32,6 +35,8 @@ export interface PartitionSize {
   readonly endOffset: number;
   /** The size on the leader's disk. */
   readonly sizeBytes: number;
+  /** What a trim before the requested offset would free on the leader's disk. */
+  readonly freedBytes?: number;
   /**
    * The partition's compaction status. Absent if the topic is not compacted, or if the leader runs
    * an older version.
@@ -62,13 +67,19 @@ type OwnSizes = readonly (PartitionSize | TopicSize)[];
 const ownSizes: AdminQuery<LogSizesRequest, OwnSizes> = {
   olderVersion: 'does not report log sizes',
   asked: {
-    toWire: ({ topic = '' }) => ({ logSizes: topic }),
-    fromWire: ({ logSizes: topic }) => (topic == null ? undefined : { topic: topic || undefined }),
+    toWire: (request) =>
+      request.trimOffsets
+        ? { trimSizes: requestToWire(request) }
+        : { logSizes: request.topic ?? '' },
+    fromWire: ({ logSizes: topic, trimSizes }) => {
+      if (trimSizes != null) return requestFromWire(trimSizes);
+      return topic == null ? undefined : requestFromWire({ topic });
+    },
   },
   own: textIn('logSizes', Array.isArray),
-  answer: async (broker, { topic }) => {
+  answer: async (broker, { topic, trimOffsets }) => {
     const led = ledBy(broker);
-    return topic === undefined ? topicSizesOf(led) : partitionSizesOf(led, topic);
+    return topic === undefined ? topicSizesOf(led) : partitionSizesOf(led, topic, trimOffsets);
   },
 };
 
@@ -77,11 +88,7 @@ export const logSizes = operation({
   needs: 'describe',
   subjectOf: ({ topic: name }) =>
     name === undefined ? { kind: 'cluster' } : { kind: 'topic', name },
-  request: requestIn(
-    'logSizes',
-    ({ topic }): LogSizesRequest => ({ topic: topic || undefined }),
-    ({ topic = '' }) => ({ topic }),
-  ),
+  request: requestIn('logSizes', requestFromWire, requestToWire),
   answer: responseIn(
     'logSizes',
     ({ brokers }) =>
@@ -97,6 +104,17 @@ export const logSizes = operation({
   },
 });
 
+function requestFromWire({
+  topic,
+  trimOffsets,
+}: NonNullable<WireRequest['logSizes']>): LogSizesRequest {
+  return { topic: topic || undefined, ...(trimOffsets?.length && { trimOffsets }) };
+}
+
+function requestToWire({ topic = '', trimOffsets }: LogSizesRequest) {
+  return { topic, ...(trimOffsets && { trimOffsets: [...trimOffsets] }) };
+}
+
 export interface LogSizes<Size> {
   readonly sizes: readonly Size[];
   /** Brokers that could not be queried. The partitions that they lead are missing. */
@@ -106,8 +124,9 @@ export interface LogSizes<Size> {
 export async function partitionSizes(
   broker: Pick<BrokerApi, 'ask'>,
   topic: string,
+  trimOffsets?: readonly number[],
 ): Promise<LogSizes<PartitionSize>> {
-  const responses = await broker.ask(logSizes, { topic });
+  const responses = await broker.ask(logSizes, { topic, ...(trimOffsets && { trimOffsets }) });
   return {
     sizes: sizesIn(responses).flatMap((one) => ('topic' in one ? [] : one)),
     notAsked: failuresIn(responses),
@@ -141,8 +160,19 @@ function ledBy({ host, image }: OperationContext): Led {
   });
 }
 
-function partitionSizesOf(led: Led, topic: string): PartitionSize[] {
-  return led.filter((one) => one.topic === topic).map(({ replica }) => sizeOf(replica));
+async function partitionSizesOf(
+  led: Led,
+  topic: string,
+  trimOffsets: readonly number[] = [],
+): Promise<PartitionSize[]> {
+  const sizes: PartitionSize[] = [];
+  for (const { replica } of led.filter((one) => one.topic === topic)) {
+    const size = sizeOf(replica);
+    const before = trimOffsets[size.partition] ?? 0;
+    if (before <= 0) sizes.push(size);
+    else sizes.push({ ...size, freedBytes: await replica.log.bytesFreedBy(offset(before)) });
+  }
+  return sizes;
 }
 
 function topicSizesOf(led: Led): TopicSize[] {

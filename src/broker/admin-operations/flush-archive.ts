@@ -1,8 +1,14 @@
-/** Archives a topic's newest records at once, so that `restore --at` can undo a `topic trim`. */
+/**
+ * Archives a topic's newest records at once, so that a restore can undo a deletion, a trim or a
+ * shortened retention. The broker does this before each of them. The CLI also asks for it in
+ * advance, to tell the user whether the undo will be complete.
+ */
+import { messageOf } from '../../base/error-message.ts';
+import { isRestoring } from '../../metadata/archive-entries.ts';
 import { mapConcurrently } from '../../features/archive/format/concurrency-limiter.ts';
 import { METADATA_TOPIC, type TopicPartition } from '../../model/topic-partition.ts';
-import { sleep } from '../../platform/timers.ts';
-import type { AdminQuery } from './operation-context.ts';
+import { sleep, withTimeout } from '../../platform/timers.ts';
+import type { AdminQuery, OperationContext } from './operation-context.ts';
 import { archivedReplica, noArchive } from './reset-archive.ts';
 import { operation } from './define-admin-operation.ts';
 import { requestIn, responseIn } from './codecs.ts';
@@ -17,6 +23,9 @@ interface FlushRequest {
 const PARTITIONS_AT_ONCE = 32;
 /** The brokers' estimates of the archive's clock differ by less than this. */
 const CLOCK_SLACK_MS = 100;
+/** How long a deletion waits for the catalog, and then for the records. Clients wait 30 s. */
+const STEP_MS_MAX = 5000;
+const CATALOG = { topic: METADATA_TOPIC, partition: 0 };
 
 const flushOnLeader: AdminQuery<TopicPartition, number> = {
   waitMsMax: 20_000,
@@ -55,13 +64,56 @@ export const flushArchive = operation({
   ),
   question: flushOnLeader,
   execute: async (broker, { topic, partitions }) => {
-    const flush = (tp: TopicPartition) => broker.queryLeader(tp, flushOnLeader, tp);
     const wanted = [...new Set(partitions)].map((partition) => ({ topic, partition }));
     for (const tp of wanted) broker.locate(tp);
     // The catalog comes first, so that the uploads reach its transaction cut.
-    const catalogMs = await flush({ topic: METADATA_TOPIC, partition: 0 });
-    const times = await mapConcurrently(wanted, PARTITIONS_AT_ONCE, flush);
+    const catalogMs = await flush(broker, [CATALOG]);
+    const uploadedMs = await flush(broker, wanted);
     await sleep(broker.clock, CLOCK_SLACK_MS);
-    return times.reduce((a, b) => Math.max(a, b), catalogMs) + 1;
+    return Math.max(catalogMs, uploadedMs) + 1;
   },
 });
+
+/**
+ * Call this before records of a topic are dropped. It never rejects, and only warns if the upload
+ * fails or is late, because dropping the records may be what frees a full disk.
+ */
+export async function flushBeforeDrop(
+  broker: OperationContext,
+  name: string,
+  partitions?: readonly number[],
+): Promise<void> {
+  const { clock, logger, image, settings } = broker;
+  if (broker.archive() === undefined) return;
+  const attempt = (step: Promise<unknown>): Promise<unknown> =>
+    withTimeout(clock, STEP_MS_MAX, step, () => {
+      throw new Error('the upload has not finished in time');
+    }).catch((error: unknown) => {
+      const consequence = 'a restore may lack the newest records or group offsets';
+      logger.warn('archive-flush-failed', { topic: name, reason: messageOf(error), consequence });
+    });
+  if (image().topic(name) === undefined) await attempt(broker.caughtUp());
+  const topic = image().topic(name);
+  if (topic === undefined || isRestoring(image(), topic)) return;
+  if (settings.archive(topic.topicId)?.isCopied !== true) return;
+  const wanted = (partitions ?? [...topic.partitions.keys()])
+    .filter((partition) => partition in topic.partitions)
+    .map((partition) => ({ topic: name, partition }));
+  await attempt(flush(broker, [CATALOG]));
+  await attempt(flush(broker, wanted));
+}
+
+/** Returns the time of the last upload. One that fails does not keep the others from running. */
+async function flush(broker: OperationContext, wanted: readonly TopicPartition[]): Promise<number> {
+  const errors: unknown[] = [];
+  const endMs = broker.clock.monotonic() + STEP_MS_MAX;
+  const times = await mapConcurrently(wanted, PARTITIONS_AT_ONCE, async (tp) => {
+    // With a bucket that is down, every further upload would take its full time limit too.
+    if (errors.length > 0 && broker.clock.monotonic() > endMs) return undefined;
+    return broker
+      .queryLeader(tp, flushOnLeader, tp)
+      .catch((error: unknown) => void errors.push(error));
+  });
+  if (errors.length > 0) throw errors[0];
+  return times.reduce((last: number, timeMs = 0) => Math.max(last, timeMs), 0);
+}

@@ -8,6 +8,7 @@ import type {
 import type { Growth } from '../../metadata/internal-topic-growth.ts';
 import type { Replica } from '../../partition/replica.ts';
 import type { BrokerApi } from '../../api/broker-api.ts';
+import { largestTopicsIfFull, type LargeTopic } from '../diagnostics/health/full-disk.ts';
 import type { RecentTraffic } from '../diagnostics/recent-traffic.ts';
 import type { Overdue } from '../../features/scheduling/requests.ts';
 import type { AdminQuery } from './operation-context.ts';
@@ -23,13 +24,15 @@ interface OwnLoad extends Load {
   readonly pendingGrowths?: readonly Growth[];
   readonly setAside?: string | undefined;
   readonly overdue?: Overdue | undefined;
+  readonly fullDisk?: readonly LargeTopic[] | undefined;
 }
 
 export const ownLoad: AdminQuery<Empty, OwnLoad> = {
   isWatched: true,
   asked: { toWire: () => ({ load: {} }), fromWire: ({ load }) => (load == null ? undefined : {}) },
   own: textIn('load'),
-  answer: async ({ host, traffic, clock, program, archive, pendingGrowths, scheduling }) => {
+  answer: async (broker) => {
+    const { host, traffic, clock, program, archive, pendingGrowths, scheduling } = broker;
     const growths = pendingGrowths();
     const space = program?.recentDiskSpace?.();
     return {
@@ -37,6 +40,7 @@ export const ownLoad: AdminQuery<Empty, OwnLoad> = {
       archive: archive()?.status(),
       setAside: host.setAside.directory,
       overdue: scheduling.mostOverdue(),
+      fullDisk: largestTopicsIfFull(broker),
       timeMs: clock.now(),
       ...(growths.length > 0 && { pendingGrowths: growths }),
       ...(program && { version: program.version }),
@@ -64,6 +68,7 @@ export const listLoads = operation({
         pendingGrowths: _growths,
         setAside: _setAside,
         overdue: _overdue,
+        fullDisk: _fullDisk,
         ...own
       } = result.own;
       return { ...result, own };

@@ -16,6 +16,7 @@ import type { ReplicaState } from '../../model/replica-state.ts';
 import type { PartitionId, TopicPartition } from '../../model/topic-partition.ts';
 import type { ConfigEntry } from '../../model/topic-admin-types.ts';
 import type { Replica } from '../../partition/replica.ts';
+import type { Logger } from '../../platform/logger.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type {
   TransactionRequestOf,
@@ -38,6 +39,7 @@ export interface OperationContext extends StreamWriteContext {
   readonly self: NodeId;
   readonly config: BrokerConfig;
   readonly clock: Clock;
+  readonly logger: Logger;
   readonly lastRanAtMs: number;
   readonly randomBytes: (length: number) => Uint8Array;
   readonly host: MultiRaftHost;
@@ -94,7 +96,7 @@ export interface OperationContext extends StreamWriteContext {
   /** Finds this broker's replica. Throws a BrokerError if it has none. */
   readonly replicaOf: (tp: TopicPartition) => Replica;
   readonly describeReplica: (tp: TopicPartition) => Promise<ReplicaState>;
-  /** Can be called on any broker, not only on the partition leader. */
+  /** Can be called on any broker, not only on the partition leader. Call `flushBeforeDrop` first. */
   readonly deleteRecords: (
     request: TopicPartition & { readonly beforeOffset: number },
   ) => Promise<unknown>;

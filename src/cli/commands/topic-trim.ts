@@ -1,9 +1,9 @@
 /** `topic trim` deletes the oldest records of a topic, like Kafka's DeleteRecords. */
 import { InvalidArgumentError, type Command } from 'commander';
 import type { BrokerApi, ListOffsetsRequest } from '../../api/broker-api.ts';
-import { countOf } from '../../base/format-units.ts';
-import { shellOperand } from '../../base/shell-quoting.ts';
-import { deleteRecords, listLoads, flushArchive } from '../../broker/admin-operation-registry.ts';
+import { countOf, showBytes } from '../../base/format-units.ts';
+import { deleteRecords } from '../../broker/admin-operation-registry.ts';
+import { partitionSizes } from '../../broker/admin-operations/describe-topic-sizes.ts';
 import { parsePosition } from '../../model/position.ts';
 import { dateInUtc } from '../../model/time.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
@@ -22,6 +22,7 @@ import {
   type ReadingOptions,
 } from '../output-options.ts';
 import { printNotice } from '../output/stdout.ts';
+import { prepareUndo } from '../restore/undo.ts';
 import { renderTable, type Column } from '../output/table.ts';
 
 type Cutoff =
@@ -78,16 +79,17 @@ function parseCutoff(text: string): Cutoff {
 }
 
 async function run(name: string, options: TrimOptions): Promise<void> {
-  const { topicId, trims, isExcluded } = await readFromCluster(options, (broker) =>
+  const { topicId, trims } = await readFromCluster(options, (broker) =>
     plan(broker, name, options),
   );
   if (trims.length === 0)
     return printResult(options, [], `Topic ${name} has no records before that point.`);
   await printStep(options, renderTable(COLUMNS, trims));
+  const space = await readFromCluster(options, (broker) => describeFreedSpace(broker, name, trims));
+  if (space !== undefined) printNotice(space);
+  const trimmed = trims.map(({ partition }) => partition);
   printNotice(
-    isExcluded
-      ? 'This cannot be undone: remote.log.copy.disable keeps the topic out of the backup.'
-      : await readFromCluster(options, (broker) => prepareUndo(broker, name, trims)),
+    await readFromCluster(options, (broker) => prepareUndo(broker, name, trimmed, 'trim')),
   );
   await confirm(`Delete ${recordsIn(trims)} of topic ${name}?`, options);
   const partitions = trims.map(({ partition, beforeOffset }) => ({ partition, beforeOffset }));
@@ -132,7 +134,6 @@ async function plan(broker: BrokerApi, name: string, { before, partition }: Trim
   return {
     topicId: topic.topicId!,
     trims: trims.filter(({ startOffset, beforeOffset }) => beforeOffset > startOffset),
-    isExcluded: configs.get('remote.log.copy.disable') === 'true',
   };
 }
 
@@ -149,33 +150,21 @@ async function trimOf(broker: BrokerApi, tp: TopicPartition, before: Cutoff): Pr
   return { ...tp, startOffset, beforeOffset, endOffset };
 }
 
-/** Archives the records that are about to be deleted, and says how to get them back. */
-async function prepareUndo(broker: BrokerApi, topic: string, trims: readonly Trim[]) {
-  // A user who may delete records need not be allowed to describe the cluster.
-  const loads = await broker.ask(listLoads, {}).catch((error: unknown) => {
-    if (isBrokerError(error) && !error.retriable) return undefined;
+async function describeFreedSpace(broker: BrokerApi, topic: string, trims: readonly Trim[]) {
+  const offsets = Array.from({ length: trims.at(-1)!.partition + 1 }, () => 0);
+  for (const { partition, beforeOffset } of trims) offsets[partition] = beforeOffset;
+  const { sizes } = await partitionSizes(broker, topic, offsets).catch((error: unknown) => {
+    if (isBrokerError(error) && !error.retriable) return { sizes: [] };
     throw error;
   });
-  const [url] = loads?.flatMap((load) => ('own' in load && load.own.archive?.url) || []) ?? [];
-  if (loads !== undefined && url === undefined)
-    return 'This cannot be undone: the cluster has no backup.';
-  const topics = `--topic ${shellOperand(topic)} --as ${shellOperand(`${topic}-before`)}`;
-  const commandAt = (atMs: number): string =>
-    `npx flotilla restore --from ${url === undefined ? 'URL' : shellOperand(url)} ${topics} --at ${new Date(atMs).toISOString()}`;
-  try {
-    const partitions = trims.map(({ partition }) => partition);
-    const atMs = await broker.ask(flushArchive, { topic, partitions });
-    return `The backup keeps these records for remote.delete.delay.ms, a day by default. To get them back: ${commandAt(atMs)}`;
-  } catch (error) {
-    // A trim may be what frees a full disk, so it has to work without the bucket.
-    if (!isBrokerError(error)) throw error;
-    if (loads === undefined)
-      return 'Only a backup can undo this; check it with: npx flotilla archive status';
-    // The archive dates the trim by the brokers' median clock. A later time would not undo it.
-    const times = loads.flatMap((load) => ('own' in load && load.own.timeMs) || []);
-    const nowMs = times.toSorted((a, b) => a - b)[(times.length - 1) >> 1] ?? Date.now();
-    return `Warning: the newest records are not in the backup, so deleting them cannot be undone. ${error.message} To get the others back within remote.delete.delay.ms: ${commandAt(nowMs)}`;
-  }
+  const known = sizes.filter(({ freedBytes }) => freedBytes !== undefined);
+  // An older broker does not say.
+  if (known.length < trims.length) return undefined;
+  const freed = known.reduce((sum, { freedBytes = 0 }) => sum + freedBytes, 0);
+  const size = showBytes(known.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0));
+  return freed === 0
+    ? `This frees none of the ${size} yet, because the records share segments with newer ones.`
+    : `This frees about ${showBytes(freed)} of ${size}, and as much for each further replica.`;
 }
 
 /** Transaction markers and compacted records also take up offsets, so this is an upper bound. */

@@ -14,6 +14,7 @@ import {
 } from '../output-options.ts';
 import { printNotice, writeOutput } from '../output/stdout.ts';
 import { renderJson, renderTable, type Column } from '../output/table.ts';
+import { prepareUndo } from '../restore/undo.ts';
 import { findTopic } from '../find-topic.ts';
 import { COMPACTION_COLUMNS, compactionRows, isCompacted } from '../format-compaction-progress.ts';
 import { LEADER_COLUMNS, type LeaderRow } from './leaders.ts';
@@ -168,6 +169,10 @@ function registerDelete(topic: Command): void {
   addReadingOptions(addYesOption(command)).action(async (name: string, options: Options) => {
     const { partitions } = await readFromCluster(options, (broker) => findTopic(broker, name));
     const what = `topic ${name} with its ${countOf(partitions.length, 'partition')}`;
+    const all = partitions.map(({ partition }) => partition);
+    printNotice(
+      await readFromCluster(options, (broker) => prepareUndo(broker, name, all, 'delete')),
+    );
     await confirm(`Permanently delete ${what} and all records?`, options);
     await changeCluster(options, (broker) => broker.deleteTopic(name));
     await printResult(options, { name }, `Deleted topic ${name}.`);

@@ -9,6 +9,7 @@ import {
   checkTopicConfigs,
   describeConfigs,
   describeTopicConfig,
+  isSet,
   topicConfigOf,
 } from '../../metadata/topic-configs.ts';
 import { COMPACTION_LEVEL } from '../../metadata/metadata-feature-level.ts';
@@ -153,6 +154,22 @@ export class TopicSettings {
     checkTiering({ image, before: topic.configs }, wanted, this.config);
   }
 
+  /** True if the topic might keep fewer records after these config changes. */
+  mayDropRecords(name: string, changes: Readonly<Record<string, string | null>>): boolean {
+    const configs = new Map(this.metadata.image.topic(name)?.configs);
+    const before = topicConfigOf(configs, this.config);
+    for (const [key, value] of Object.entries(changes)) {
+      if (value === null) configs.delete(key);
+      else configs.set(key, value);
+    }
+    const after = topicConfigOf(configs, this.config);
+    return (
+      stricterLimit(before.retentionMs, after.retentionMs) !== before.retentionMs ||
+      stricterLimit(before.retentionBytes, after.retentionBytes) !== before.retentionBytes ||
+      after.cleanupPolicy.some((policy) => !before.cleanupPolicy.includes(policy))
+    );
+  }
+
   describeBroker(nodeId: NodeId): ConfigEntry[] {
     const registered = this.metadata.image.broker(nodeId);
     const copyRate = copyRateSet(this.metadata.image, nodeId);
@@ -193,7 +210,11 @@ export class TopicSettings {
         retentionBytes: localRetentionBytes,
       },
     };
+    const hasOwnSegments =
+      isSet('segment.bytes', topic.configs, this.config) ||
+      isSet('segment.ms', topic.configs, this.config);
     const log = {
+      followsRetention: isDeletedByRetention(config) && !hasOwnSegments,
       segmentBytes,
       retentionMs,
       retentionBytes,

@@ -6,8 +6,7 @@
  * versions ignore the field. So every broker that knows of a deletion keeps notifying the other
  * replicas until they have applied it. The highest log start offset wins.
  *
- * Deletions by retention are not propagated, because each replica applies retention by its own
- * clock.
+ * Deletions by retention are not propagated, because each replica applies retention itself.
  */
 import type { MultiRaftHost } from '../../host/multi-raft-host.ts';
 import type { MetadataImage } from '../../metadata/metadata-image.ts';

@@ -5,7 +5,7 @@ import type { Replica } from '../../partition/replica.ts';
 import type { TopicSettings } from '../metadata/topic-settings.ts';
 import { CompactionScheduler, type CompactionSchedulerModules } from './compaction-scheduler.ts';
 import { Retention } from './retention.ts';
-import type { ClockJumps } from './clock-jumps.ts';
+import type { ClusterTime } from '../cluster-time.ts';
 
 export interface LogCleanupModules extends Omit<
   CompactionSchedulerModules,
@@ -13,7 +13,7 @@ export interface LogCleanupModules extends Omit<
 > {
   readonly host: MultiRaftHost;
   readonly settings: TopicSettings;
-  readonly skippedTime: Pick<ClockJumps, 'since'>;
+  readonly clusterTime: ClusterTime;
 }
 
 export class LogCleanup {
@@ -31,6 +31,7 @@ export class LogCleanup {
       producers !== undefined && host.replica(key)?.producers === producers;
     this.retention = new Retention(config.logRetentionCheckIntervalMs, {
       ...own,
+      mayLeaveGaps: () => host.hasGaps,
       settingsOf: (replica) =>
         isOpen(replica) ? settings.logRetention(replica.options.id.topicId) : undefined,
     });

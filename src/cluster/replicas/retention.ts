@@ -1,19 +1,23 @@
 /**
- * Deletes expired segments from this broker's replicas. The check runs periodically. It also runs
- * right after a topic's retention changes, and while the disk is full, because in both cases an
- * operator is waiting for the space.
+ * Deletes expired segments from this broker's replicas. All replicas are checked periodically. One
+ * is checked earlier if its limits are too tight for that interval, or if an operator is waiting for
+ * the space: after a change of its retention, after a trim, and while the disk is full.
  */
+import type { Position } from '../../model/log-position.ts';
 import type { Replica } from '../../partition/replica.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
 import type { Logger } from '../../platform/logger.ts';
 import type { LogSettings } from '../../storage/log.ts';
-import type { ClockJumps } from './clock-jumps.ts';
+import { SEGMENT_BYTES_FLOOR } from '../../storage/retention.ts';
+import type { ClusterTime } from '../cluster-time.ts';
 
 export interface RetentionModules {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly replicas: () => Iterable<Replica>;
-  readonly skippedTime: Pick<ClockJumps, 'since'>;
+  readonly clusterTime: Pick<ClusterTime, 'ready' | 'ageOf'>;
+  /** False while an older version might read the logs, which then must have no offset gaps. */
+  readonly mayLeaveGaps: () => boolean;
   /** Resolves when this broker has all metadata that was committed before the call. */
   readonly metadataCaughtUp: () => Promise<void>;
   /**
@@ -23,15 +27,35 @@ export interface RetentionModules {
   readonly settingsOf: (replica: Replica) => LogSettings | undefined;
 }
 
+/** A replica's state when it was last checked, or first seen. */
+interface Checked {
+  readonly settings: LogSettings;
+  /** On the monotonic clock. */
+  readonly atMs: number;
+  readonly sizeBytes: number;
+  readonly logStartOffset: number;
+}
+
+/** The time of a check, in the form that the logs take. */
+interface CheckTime {
+  readonly nowMs: number;
+  readonly skippedSince: (dateMs: number) => number;
+}
+
 const POLL_MS = 1000;
+/** A log is checked after this fraction of `retention.ms` or `retention.bytes`. */
+const CHECK_SHARE = 0.05;
 
 export class Retention {
   private readonly intervalMs: number;
   private readonly modules: RetentionModules;
-  private readonly lastSettings = new WeakMap<Replica, LogSettings>();
+  private readonly checked = new WeakMap<Replica, Checked>();
+  /** The replicas to check at the next poll, because their last check did not finish. */
+  private readonly unfinished = new WeakSet<Replica>();
   /** When the next retention check is due, on the monotonic clock. */
   private dueAtMs: number;
   private isPostponed = false;
+  private isShrinking = false;
   private timer: Timer | undefined;
   private stopped = false;
 
@@ -55,24 +79,24 @@ export class Retention {
 
   private async poll(): Promise<void> {
     const { clock, replicas, settingsOf } = this.modules;
-    const limited: Replica[] = [];
-    let isDue = this.isPostponed || clock.monotonic() >= this.dueAtMs;
+    const atMs = clock.monotonic();
+    const areAllDue = this.isPostponed || atMs >= this.dueAtMs;
+    const due: Replica[] = [];
     for (const replica of replicas()) {
       const settings = settingsOf(replica);
       if (settings === undefined) continue;
-      const before = this.lastSettings.get(replica) ?? settings;
-      this.lastSettings.set(replica, settings);
-      if (settings.retentionMs < 0 && settings.retentionBytes < 0) continue;
-      limited.push(replica);
-      isDue ||=
-        before.retentionMs !== settings.retentionMs ||
-        before.retentionBytes !== settings.retentionBytes ||
-        replica.log.obstacle !== undefined;
+      const last = this.checked.get(replica);
+      const isDue =
+        this.unfinished.delete(replica) || areAllDue || isDueEarly(replica, settings, last, atMs);
+      if (!isDue && last !== undefined) continue;
+      const { sizeBytes, logStartOffset, isTrimmed } = replica.log;
+      this.checked.set(replica, { settings, atMs, sizeBytes, logStartOffset });
+      const isLimited = settings.retentionMs >= 0 || settings.retentionBytes >= 0;
+      if (isDue && (isLimited || isTrimmed)) due.push(replica);
     }
-    if (!isDue) return;
-    if (limited.length > 0) await this.enforce(limited);
+    if (due.length > 0) await this.enforce(due);
     else this.isPostponed = false;
-    this.dueAtMs = clock.monotonic() + this.intervalMs;
+    if (areAllDue) this.dueAtMs = clock.monotonic() + this.intervalMs;
   }
 
   /**
@@ -80,24 +104,57 @@ export class Retention {
    * cut off from the controller might have stale retention configs.
    *
    * The configs could change again while the broker is catching up. So a record is deleted only if
-   * it was already committed and expired when this method was called.
+   * it was already committed and expired before that.
    */
   private async enforce(replicas: readonly Replica[]): Promise<void> {
-    const { clock, logger, settingsOf, skippedTime } = this.modules;
-    const nowMs = clock.now();
+    await this.modules.clusterTime.ready();
+    const time = this.checkTime();
+    const { nowMs, skippedSince } = time;
     const limits = new Map(replicas.map((replica) => [replica, replica.commitIndex]));
     if (!(await this.confirmMetadata())) return;
+    await this.forEach(limits, async ({ producers, commitIndex }, limit) => {
+      await producers?.enforceRetention(nowMs, commitIndex, skippedSince, limit);
+    });
+    if (!this.modules.mayLeaveGaps()) return;
+    // Copying a segment can take seconds, and the next check does not wait for that.
+    if (this.isShrinking) for (const replica of replicas) this.unfinished.add(replica);
+    else void this.shrink(limits, time);
+  }
+
+  private async shrink(limits: ReadonlyMap<Replica, Position>, time: CheckTime): Promise<void> {
+    const { nowMs, skippedSince } = time;
+    this.isShrinking = true;
+    await this.forEach(limits, async (replica, limit) => {
+      const { producers, commitIndex } = replica;
+      if (await producers?.shrinkFirstSegment(nowMs, commitIndex, skippedSince, limit))
+        this.unfinished.add(replica);
+    });
+    this.isShrinking = false;
+  }
+
+  /** A record keeps the age that it has now by the cluster's time, whatever this clock does later. */
+  private checkTime(): CheckTime {
+    const { clock, clusterTime } = this.modules;
+    const [nowMs, startedMs] = [clock.now(), clock.monotonic()];
+    const ageOf = (dateMs: number): number =>
+      clusterTime.ageOf(dateMs) - (clock.monotonic() - startedMs);
+    return { nowMs, skippedSince: (dateMs) => nowMs - dateMs - ageOf(dateMs) };
+  }
+
+  private async forEach(
+    limits: ReadonlyMap<Replica, Position>,
+    step: (replica: Replica, limit: Position) => Promise<void>,
+  ): Promise<void> {
+    const { logger, settingsOf } = this.modules;
     for (const [replica, limit] of limits) {
       if (this.stopped) return;
       const settings = settingsOf(replica);
       if (settings === undefined) continue;
-      // Apply the current settings to the log before deleting anything. Replica reconciliation (the
-      // `ReplicaReconciler` class) also applies changed settings, but it handles one replica at a time and
+      // `ReplicaReconciler` also applies changed settings, but it handles one replica at a time and
       // may not have reached this one yet.
       replica.log.configure(settings);
       try {
-        const { producers, commitIndex } = replica;
-        await producers?.enforceRetention(nowMs, commitIndex, skippedTime.since, limit);
+        await step(replica, limit);
       } catch (error) {
         // Only warn, and continue with the other replicas. If a replica's log has failed, the log
         // reports that separately.
@@ -121,4 +178,24 @@ export class Retention {
     }
     return !this.isPostponed;
   }
+}
+
+function isDueEarly(
+  { log }: Replica,
+  { retentionMs, retentionBytes, followsRetention }: LogSettings,
+  last: Checked | undefined,
+  nowMs: number,
+): boolean {
+  if (log.obstacle !== undefined) return true;
+  if (last === undefined) return false;
+  const { settings } = last;
+  if (settings.retentionMs !== retentionMs || settings.retentionBytes !== retentionBytes)
+    return true;
+  if (log.sizeBytes <= SEGMENT_BYTES_FLOOR) return false;
+  if (log.isTrimmed && log.logStartOffset !== last.logStartOffset) return true;
+  if (followsRetention !== true) return false;
+  if (retentionMs >= 0 && nowMs - last.atMs >= CHECK_SHARE * retentionMs) return true;
+  const isOver = retentionBytes >= 0 && log.sizeBytes > retentionBytes;
+  // The first check after a deletion finds nothing, but records the size that the log has left.
+  return isOver && Math.abs(log.sizeBytes - last.sizeBytes) > CHECK_SHARE * retentionBytes;
 }

@@ -75,6 +75,8 @@ interface ControllerTerm {
   /** How many catalogs in a row have no transaction cut. */
   uncutCatalogs: number;
   readonly writing: ConcurrencyLimiter;
+  /** The catalog that is waiting for the one before it. */
+  next?: Promise<void> | undefined;
   /** Undefined until the bucket has been searched. */
   forgotten?: readonly ForgottenTopic[];
   newest?: { readonly timeMs: number; readonly writtenAtMs: number };
@@ -383,10 +385,16 @@ export class Archiver implements ArchiveHost {
     });
   }
 
-  /** Catalogs are written one at a time, so that a later one never has an earlier state. */
+  /**
+   * Catalogs are written one at a time, so that a later one never has an earlier state. All callers
+   * that arrive during one catalog share the next.
+   */
   private writeCatalog(controller: ControllerTerm): Promise<void> {
     const { context, bucket } = this;
-    return controller.writing.run(async () => {
+    return (controller.next ??= controller.writing.run(async () => {
+      // Without this, the assignment above could come after the next line.
+      await Promise.resolve();
+      controller.next = undefined;
       const forgotten =
         controller.forgotten?.length === 0 ? [] : await this.findForgotten(controller);
       const previousMs = controller.newest?.timeMs;
@@ -394,7 +402,7 @@ export class Archiver implements ArchiveHost {
       controller.newest = { timeMs, writtenAtMs: context.clock.monotonic() };
       const isCutMissing = !hasCut && context.image().level >= TRANSACTION_CUT_LEVEL;
       controller.uncutCatalogs = isCutMissing ? controller.uncutCatalogs + 1 : 0;
-    });
+    }));
   }
 
   private async findForgotten(controller: ControllerTerm): Promise<readonly ForgottenTopic[]> {

@@ -25,6 +25,8 @@ import {
   decodeLogStart,
   decodeProducerState,
   decodeTailRewrite,
+  decodeTrimmed,
+  TRIMMED,
   LOG_START,
   PRODUCER_STATE,
   RESET,
@@ -171,6 +173,7 @@ function dumpSmallFile(name: string, path: string, bytes: Uint8Array, output: Du
     else if (name === SWAP) dumpSwap(bytes, output);
     else if (name === CLEAN_STOP) dumpCleanStop(bytes, output);
     else if (name === COMPACTED) dumpCompacted(bytes, output);
+    else if (name === TRIMMED) dumpTrimmed(bytes, output);
     else if (name === PRODUCER_STATE) dumpProducerState(bytes, output);
     else if (name === HARD_STATE) dumpHardState(bytes, path, output);
     else if (name === META_PROPERTIES) dumpMeta(bytes, path, output);
@@ -234,6 +237,11 @@ function dumpCleanStop(bytes: Uint8Array, output: DumpOutput): void {
   const where =
     lastSegment === undefined ? 'no segment' : `${lastSegment.name}.log ${lastSegment.bytes} bytes`;
   output.line('state', `stopped cleanly at ${showPosition(end)}, ${where}`, { end, lastSegment });
+}
+
+function dumpTrimmed(bytes: Uint8Array, output: DumpOutput): void {
+  const before = decodeTrimmed(identityIn(bytes), bytes);
+  output.line('state', `trimmed before ${before}`, { before });
 }
 
 function dumpCompacted(bytes: Uint8Array, output: DumpOutput): void {

@@ -32,7 +32,7 @@ export async function removeIndexFiles(disk: Disk, directory: string, name: stri
  * temporary versions of these that a crash leaves behind.
  */
 const OWN_FILE =
-  /^(?:\d{20}\.(?:log|index|timeindex)|log-start|rewrite|swap|clean-stop|compacted|producer-state)(?:\.new)?$|^reset\.new$|^newest-\d{20}$|^\d{20}\.log\.unreadable$/;
+  /^(?:\d{20}\.(?:log|index|timeindex)|log-start|rewrite|swap|clean-stop|compacted|trimmed|producer-state)(?:\.new)?$|^reset\.new$|^newest-\d{20}$|^\d{20}\.log\.unreadable$/;
 
 /**
  * Completes a log reset once the `reset` file, which records the new log start, is durable. Deletes

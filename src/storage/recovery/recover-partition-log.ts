@@ -13,6 +13,7 @@
  * Syncing the old file is not enough. If an earlier sync failed, the kernel considers the pages
  * clean, so a second sync would succeed without writing them.
  */
+import type { Offset } from '../../model/ids.ts';
 import { position, type Position } from '../../model/log-position.ts';
 import type { Disk } from '../../platform/disk.ts';
 import {
@@ -32,6 +33,7 @@ import {
   decodeLogStart,
   decodeProducerState,
   decodeTailRewrite,
+  decodeTrimmed,
   encodeLogStart,
   LOG_START,
   newLogStart,
@@ -39,7 +41,7 @@ import {
   RESET,
   REWRITE,
   SWAP,
-  type CleanStop,
+  TRIMMED,
   type LogStart,
 } from '../log-files.ts';
 import { LogDamage, NOT_COMPACTED, type Compacted } from '../log.ts';
@@ -57,6 +59,7 @@ export interface RecoveredDirectory {
    */
   readonly checkpoint: Uint8Array | undefined;
   readonly compacted: Compacted;
+  readonly trimmedTo: Offset | undefined;
   readonly segments: Segment[];
   /**
    * An index of the log's Raft terms and configurations. It begins at the first segment, which may
@@ -81,8 +84,17 @@ export async function recoverDirectory(options: RecoveryOptions): Promise<Recove
     throw new LogDamage(`${directory} has lost its newest segment, ${newest}${LOG_SUFFIX}`);
   }
   const start = await loadLogStart(options, names);
-  const cleanStop = names.includes(CLEAN_STOP) ? await loadCleanStop(options) : undefined;
-  const stored = names.includes(COMPACTED) ? await loadCompacted(options) : NOT_COMPACTED;
+  const cleanStop = await loadOptional(options, names, [
+    CLEAN_STOP,
+    decodeCleanStop,
+    'log-clean-stop-unreadable',
+  ]);
+  const stored =
+    (await loadOptional(options, names, [
+      COMPACTED,
+      decodeCompacted,
+      'log-compacted-unreadable',
+    ])) ?? NOT_COMPACTED;
   const chain = new SegmentChain({
     options,
     names: new Set(names),
@@ -103,11 +115,20 @@ export async function recoverDirectory(options: RecoveryOptions): Promise<Recove
   }
   for (const leftover of chain.leftovers) await removeLeftovers(options, leftover);
   await reopen(options, names, segments);
-  const checkpoint = names.includes(PRODUCER_STATE) ? await loadCheckpoint(options) : undefined;
+  const checkpoint = await loadOptional(options, names, [
+    PRODUCER_STATE,
+    decodeProducerState,
+    'log-checkpoint-unreadable',
+  ]);
+  const trimmedTo = await loadOptional(options, names, [
+    TRIMMED,
+    decodeTrimmed,
+    'log-trimmed-unreadable',
+  ]);
   const end = segments.at(-1)?.end ?? start.base.position;
   const isBeyondLog = end.nextOffset < passedWithin(stored, start).nextOffset;
   const compacted = isBeyondLog ? await discardCompacted(options) : stored;
-  return { start, checkpoint, compacted, segments, outline, newest: naming };
+  return { start, checkpoint, compacted, trimmedTo, segments, outline, newest: naming };
 }
 
 /**
@@ -229,41 +250,23 @@ async function loadLogStart(options: RecoveryOptions, names: readonly string[]):
   return start;
 }
 
-async function loadCleanStop(options: RecoveryOptions): Promise<CleanStop | undefined> {
-  const path = `${options.directory}/${CLEAN_STOP}`;
+/**
+ * Reads a file without which the log loses no record. Returns undefined if it is missing or
+ * damaged, and logs `event` in the second case.
+ */
+async function loadOptional<T>(
+  { disk, directory, identity, logger }: RecoveryOptions,
+  names: readonly string[],
+  [name, decode, event]: readonly [string, (identity: Uint8Array, bytes: Uint8Array) => T, string],
+): Promise<T | undefined> {
+  if (!names.includes(name)) return undefined;
+  const path = `${directory}/${name}`;
   try {
-    const bytes = (await readWholeFile(options.disk, path)) ?? new Uint8Array(0);
-    return decodeCleanStop(options.identity, bytes);
+    return decode(identity, (await readWholeFile(disk, path)) ?? new Uint8Array(0));
   } catch (error) {
     if (!(error instanceof LogDamage)) throw error;
-    // If the `clean-stop` file is unreadable, the last shutdown is treated as unclean. That
-    // requires a scan of the log but loses no data.
-    options.logger.warn('log-clean-stop-unreadable', { path, reason: error.message });
+    logger.warn(event, { path, reason: error.message });
     return undefined;
-  }
-}
-
-async function loadCheckpoint(options: RecoveryOptions): Promise<Uint8Array | undefined> {
-  const path = `${options.directory}/${PRODUCER_STATE}`;
-  try {
-    const bytes = (await readWholeFile(options.disk, path)) ?? new Uint8Array(0);
-    return decodeProducerState(options.identity, bytes);
-  } catch (error) {
-    if (!(error instanceof LogDamage)) throw error;
-    options.logger.warn('log-checkpoint-unreadable', { path, reason: error.message });
-    return undefined;
-  }
-}
-
-async function loadCompacted(options: RecoveryOptions): Promise<Compacted> {
-  const path = `${options.directory}/${COMPACTED}`;
-  try {
-    const bytes = (await readWholeFile(options.disk, path)) ?? new Uint8Array(0);
-    return decodeCompacted(options.identity, bytes);
-  } catch (error) {
-    if (!(error instanceof LogDamage)) throw error;
-    options.logger.warn('log-compacted-unreadable', { path, reason: error.message });
-    return NOT_COMPACTED;
   }
 }
 

@@ -31,6 +31,14 @@ const SYNC_BYTES = 1024 * 1024;
  */
 const SPARE_BYTES = 32 * 1024 * 1024;
 
+/**
+ * The free space that a copy of this size needs. It must leave as much free space as it takes, up
+ * to `SPARE_BYTES`. The margin is smaller for small copies so that they work on a nearly full disk.
+ */
+export function spaceForCopy(bytes: number): number {
+  return bytes + Math.min(SPARE_BYTES, bytes);
+}
+
 export class SegmentCopy {
   private readonly modules: SegmentCopyModules;
   private readonly segment: Segment;
@@ -61,16 +69,11 @@ export class SegmentCopy {
 
   /**
    * True if the disk has enough space to add `bytes` to this new segment.
-   *
-   * The write must leave as much free space as the new segment's size, up to `SPARE_BYTES`. For
-   * example, a 1 MiB segment must leave 1 MiB free. The margin is smaller for small segments so
-   * that compaction still works on a nearly full disk.
    */
   async hasSpaceFor(bytes: number): Promise<boolean> {
     const { disk, directory } = this.modules;
     const free = await disk.freeBytes(directory);
-    const spare = Math.min(SPARE_BYTES, this.bytes + bytes);
-    return free === undefined || free - this.entriesBytes - bytes >= spare;
+    return free === undefined || free + this.segment.bytes >= spaceForCopy(this.bytes + bytes);
   }
 
   /**

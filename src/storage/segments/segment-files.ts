@@ -7,7 +7,7 @@
  * If a call fails, this object's state might no longer match the files on disk.
  */
 import { invariant } from '../../base/invariant.ts';
-import type { Term } from '../../model/ids.ts';
+import type { Offset, Term } from '../../model/ids.ts';
 import type { LogEntry } from '../../model/log-entry.ts';
 import { isAtOrBefore, isBefore, isSamePosition, type Position } from '../../model/log-position.ts';
 import type { Clock } from '../../platform/clock.ts';
@@ -31,6 +31,7 @@ import {
   COMPACTED,
   encodeCleanStop,
   encodeCompacted,
+  encodeTrimmed,
   encodeLogStart,
   encodeProducerState,
   encodeTailRewrite,
@@ -39,9 +40,11 @@ import {
   RESET,
   REWRITE,
   SWAP,
+  TRIMMED,
   type LogStart,
 } from '../log-files.ts';
 import type { JournalMember } from '../journal/journal-member.ts';
+import { segmentBytesMax } from '../retention.ts';
 import { SegmentDeletionLock } from '../segment-deletion-lock.ts';
 import type { Compacted, LogSettings, LogRange } from '../log.ts';
 import type { NewestSegment } from './newest-segment.ts';
@@ -254,12 +257,15 @@ export class SegmentFiles {
    */
   async prepareWrite(firstEntryBytes: number, settings: LogSettings): Promise<number> {
     const last = this.segments.at(-1);
-    if (last === undefined || this.isRolled) return settings.segmentBytes;
-    const isFull = last.bytes + SEAL_BYTES + firstEntryBytes > settings.segmentBytes;
-    const isOld = this.modules.clock.now() - last.createdMs >= settings.segmentMs;
-    if (!last.spansAnOffset || !(isFull || isOld)) return settings.segmentBytes - last.bytes;
-    await this.roll();
-    return settings.segmentBytes;
+    if (last !== undefined && !this.isRolled) {
+      const ageMs = this.modules.clock.now() - last.createdMs;
+      const bytesMax = segmentBytesMax(settings, this.bytes, ageMs);
+      const isFull = last.bytes + SEAL_BYTES + firstEntryBytes > bytesMax;
+      const isOld = ageMs >= settings.segmentMs;
+      if (!last.spansAnOffset || !(isFull || isOld)) return bytesMax - last.bytes;
+      await this.roll();
+    }
+    return segmentBytesMax(settings, this.bytes);
   }
 
   /**
@@ -385,6 +391,12 @@ export class SegmentFiles {
       encodeLogStart(identity, start),
     );
     this.base = start.base.position;
+  }
+
+  async storeTrimmed(before: Offset): Promise<void> {
+    const { directory, identity } = this.options;
+    const bytes = encodeTrimmed(identity, before);
+    await replaceFile(this.modules.priorityDisk, directory, TRIMMED, bytes);
   }
 
   /**

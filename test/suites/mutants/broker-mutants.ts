@@ -470,7 +470,7 @@ export const BROKER_MUTANTS: Mutants = {
     edits: [
       {
         file: 'cluster/replicas/retention.ts',
-        search: 'enforceRetention(nowMs, commitIndex, skippedTime.since, limit);',
+        search: 'enforceRetention(nowMs, commitIndex, skippedSince, limit);',
         replace: 'enforceRetention(nowMs, commitIndex, undefined, limit);',
       },
     ],

@@ -27,6 +27,7 @@ import {
   type ReplicaQueries,
   type UnhealthyPartition,
 } from './unhealthy-partitions.ts';
+import { fullDiskReasons, type LargeTopic } from './full-disk.ts';
 import type { ArchiveStatus } from '../../../api/archive-status.ts';
 import { hasArchive } from '../../../metadata/archive-entries.ts';
 import { placementsOf, eligibleBrokersOf } from '../../../metadata/plan-automatic-reassignments.ts';
@@ -72,6 +73,8 @@ export interface BrokerState {
    * and the reason.
    */
   readonly obstacle?: LeaderBlocker | undefined;
+  /** The broker's largest topics, if its disk is full. */
+  readonly fullDisk?: readonly LargeTopic[] | undefined;
   /** Set if a partition on this broker cannot be compacted. Names the partition and the reason. */
   readonly uncompacted?: UncompactedPartition | undefined;
   readonly archive?: ArchiveStatus | undefined;
@@ -125,7 +128,7 @@ export async function clusterHealthOf(
   for (const { tp, missing } of unhealthy) outOfSync.add(missing, tp);
   reasons.push(...(await outOfSync.faults(questions.faultOf)));
   const others = brokers.filter(({ nodeId }) => !outOfSync.isExplained(nodeId));
-  reasons.push(...(await stateReasons(others, image, questions)));
+  reasons.push(...(await stateReasons(others, outOfSync.withFullDisk, image, questions)));
   reasons.push(...rackReasons(image));
   const copies = await underReplicated(
     unhealthy,
@@ -188,6 +191,7 @@ function metadataFaults(brokers: readonly Asked[], questions: HealthQueries): Pr
  */
 async function stateReasons(
   brokers: readonly Asked[],
+  outOfSyncAndFull: readonly NodeId[],
   image: MetadataImage,
   { stateOf }: HealthQueries,
 ): Promise<Reason[]> {
@@ -196,12 +200,15 @@ async function stateReasons(
   const growths: Reason[] = [];
   const copies: Reason[] = [];
   const overdue: Overdue[] = [];
+  const disks = new Map<NodeId, readonly LargeTopic[]>();
+  for (const nodeId of outOfSyncAndFull) disks.set(nodeId, (await stateOf(nodeId))?.fullDisk ?? []);
   const obstacles = await reasonsOf(brokers, async (nodeId) => {
     const state = await stateOf(nodeId);
     if (state !== undefined) archives.set(nodeId, state.archive);
     const { obstacle, uncompacted, clockAheadMs, pendingGrowths = [] } = state ?? {};
     growths.push(...pendingGrowths.map(growthReason));
     if (state?.setAside !== undefined) copies.push(setAsideReason(nodeId, state.setAside));
+    if (state?.fullDisk !== undefined) disks.set(nodeId, state.fullDisk);
     if (state?.overdue !== undefined) overdue.push(state.overdue);
     if (clockAheadMs !== undefined) ahead.set(nodeId, clockAheadMs);
     // Report the reason for rejected writes first, because a full disk also explains why compaction
@@ -211,6 +218,7 @@ async function stateReasons(
   });
   return [
     ...obstacles,
+    ...fullDiskReasons(disks),
     ...copies,
     ...growths,
     ...overdueReasons(overdue),
@@ -278,6 +286,7 @@ function includesAdvice(reason: string): boolean {
  * out-of-sync replicas. One is enough, because a disk failure affects every replica on that disk.
  */
 class OutOfSync {
+  readonly withFullDisk: NodeId[] = [];
   private readonly examples = new Map<NodeId, TopicPartition>();
   private readonly away: ReadonlySet<NodeId>;
   private readonly explained = new Set<NodeId>();
@@ -302,6 +311,7 @@ class OutOfSync {
       const fault = await faultOf(nodeId, tp);
       if (fault === undefined) return [];
       this.explained.add(nodeId);
+      if (/the disk of .* is full/.test(fault)) this.withFullDisk.push(nodeId);
       return [faultReason(nodeId, { partition: showTopicPartition(tp), reason: fault })];
     });
     return (await Promise.all(asked)).flat();

@@ -20,6 +20,8 @@ import {
   decodeLogStart,
   decodeProducerState,
   decodeTailRewrite,
+  decodeTrimmed,
+  encodeTrimmed,
   encodeCleanStop,
   encodeCompacted,
   encodeLogStart,
@@ -124,6 +126,7 @@ const KINDS: readonly FileKind[] = [
   fileKind('producer-state', { decode: decodeProducerState, encode: encodeProducerState }, [
     Uint8Array.of(5, 6, 7),
   ]),
+  fileKind('trimmed', { decode: decodeTrimmed, encode: encodeTrimmed }, [offset(900)]),
   fileKind('compacted', { decode: decodeCompacted, encode: encodeCompacted }, [
     NOT_COMPACTED,
     {

@@ -18,6 +18,7 @@ function fakeReplica() {
     configured: undefined as LogSettings | undefined,
     deletions: [] as { nowMs: number; limit: number; settings: LogSettings | undefined }[],
     log: {
+      sizeBytes: 0,
       obstacle: undefined as string | undefined,
       configure: (settings: LogSettings) => void (replica.configured = settings),
     },
@@ -45,7 +46,8 @@ function start(...replicas: readonly FakeReplica[]) {
     clock,
     logger: { ...SILENT_LOGGER, warn: (event) => void warnings.push(event) },
     replicas: () => replicas as unknown as Replica[],
-    skippedTime: { since: () => 0 },
+    clusterTime: { ready: async () => undefined, ageOf: (dateMs) => clock.now() - dateMs },
+    mayLeaveGaps: () => false,
     metadataCaughtUp,
     settingsOf: (replica) =>
       (replica as unknown as FakeReplica).settings as LogSettings | undefined,

@@ -1,0 +1,47 @@
+/** What `topic delete` and `topic trim` say about getting the records back. */
+import type { BrokerApi } from '../../api/broker-api.ts';
+import { shellOperand } from '../../base/shell-quoting.ts';
+import { flushArchive, listLoads } from '../../broker/admin-operation-registry.ts';
+import { isBrokerError } from '../connect/cluster-client.ts';
+
+/** Has the records archived that are about to be deleted, and says how to get them back. */
+export async function prepareUndo(
+  broker: BrokerApi,
+  topic: string,
+  partitions: readonly number[],
+  change: 'delete' | 'trim',
+): Promise<string> {
+  // A user who may delete need not be allowed to describe the cluster or the configs.
+  const configs = await unlessRefused(broker.describeTopicConfig(topic));
+  if (configs?.find(({ name }) => name === 'remote.log.copy.disable')?.value === 'true')
+    return 'This cannot be undone: remote.log.copy.disable keeps the topic out of the backup.';
+  const loads = await unlessRefused(broker.ask(listLoads, {}));
+  const [url] = loads?.flatMap((load) => ('own' in load && load.own.archive?.url) || []) ?? [];
+  if (loads !== undefined && url === undefined)
+    return 'This cannot be undone: the cluster has no backup.';
+  const restore = `npx flotilla restore --from ${url === undefined ? 'URL' : shellOperand(url)} --topic ${shellOperand(topic)}`;
+  const commandAt = (atMs: number): string =>
+    change === 'delete'
+      ? restore
+      : `${restore} --as ${shellOperand(`${topic}-before`)} --at ${new Date(atMs).toISOString()}`;
+  try {
+    const atMs = await broker.ask(flushArchive, { topic, partitions });
+    return `The backup keeps these records for remote.delete.delay.ms, a day by default. To get them back: ${commandAt(atMs)}`;
+  } catch (error) {
+    // The deletion may be what frees a full disk, so it has to work without the bucket.
+    if (!isBrokerError(error)) throw error;
+    if (loads === undefined)
+      return 'Only a backup can undo this; check it with: npx flotilla archive status';
+    // The archive dates a trim by the brokers' median clock. A later time would not undo it.
+    const times = loads.flatMap((load) => ('own' in load && load.own.timeMs) || []);
+    const nowMs = times.toSorted((a, b) => a - b)[(times.length - 1) >> 1] ?? Date.now();
+    return `Warning: the newest records are not in the backup, so deleting them cannot be undone. ${error.message} To get the others back within remote.delete.delay.ms: ${commandAt(nowMs)}`;
+  }
+}
+
+function unlessRefused<T>(response: Promise<T>): Promise<T | undefined> {
+  return response.catch((error: unknown) => {
+    if (isBrokerError(error) && !error.retriable) return undefined;
+    throw error;
+  });
+}
