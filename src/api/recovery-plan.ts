@@ -11,6 +11,11 @@ export interface RecoveryRequest {
   readonly lost?: readonly NodeId[] | undefined;
 }
 
+export interface OpenTransaction {
+  readonly producerId: number;
+  readonly firstOffset: number;
+}
+
 /** A partition that cannot elect a leader with the replicas that are left. */
 export interface LostPartition extends TopicPartition {
   /** The broker with the most complete replica. Absent if the partition has no replica left. */
@@ -21,6 +26,8 @@ export interface LostPartition extends TopicPartition {
   readonly nextOffset?: number;
   /** Where the archive ends, if that is beyond the replica. The recovery takes those records. */
   readonly archiveEnd?: number;
+  /** The transactions that were open in that replica, and may have committed elsewhere. */
+  readonly openTransactions?: readonly OpenTransaction[];
   /** Why the partition cannot be recovered. */
   readonly obstacle?: string;
 }
@@ -41,10 +48,16 @@ export interface RecoveryPlan {
   readonly contacts?: readonly (BrokerAddresses & { readonly nodeId: NodeId })[];
   /** How long ago the responding broker last heard from a lost one, or last ran. */
   readonly ageMs?: number;
+  /** Set if the cluster uses transactions, whose last ones may then be partial. */
+  readonly hasTransactions?: true;
   /** The archived topics that the surviving metadata lacks. */
   readonly forgottenTopics?: readonly string[];
   /** The retention configs that the recovery takes from the archive, as `topic name=value`. */
   readonly forgottenConfigs?: readonly string[];
+  /** How the archived users, ACLs, quotas and group configs differ from the survivor's. */
+  readonly forgottenEntries?: readonly string[];
+  /** Set if the recovery leaves those alone, because it cannot tell which side is newer. */
+  readonly keepsEntries?: true;
   /** Why the archive could not be compared with the survivors. */
   readonly archiveProblem?: string;
 }

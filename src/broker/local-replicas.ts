@@ -62,7 +62,10 @@ import type {
 import type { GroupRouter } from '../features/groups/group-router.ts';
 import type { ShareRouter } from '../features/share/share-router.ts';
 import type { TransactionRouter } from '../features/transactions/transaction-router.ts';
-import { rejectWhileRestoring } from '../cluster/replicas/write-checks.ts';
+import {
+  rejectReadWhileRestoring,
+  rejectWhileRestoring,
+} from '../cluster/replicas/write-checks.ts';
 import { isInSync } from '../partition/in-sync-replicas.ts';
 import { logEndOffset, positionPair } from '../partition/kafka-offsets.ts';
 
@@ -119,12 +122,12 @@ export class LocalReplicas implements OwnReplicas {
   }
 
   async fetch(request: FetchRequest): Promise<FetchResult> {
-    rejectReadOfScheduleTopic(request.topic);
+    this.rejectUnreadable(request.topic);
     return this.modules.partitions.fetch(this.find(request).replica, request);
   }
 
   async fetchKnown(request: FetchRequest): Promise<FetchResult | undefined> {
-    rejectReadOfScheduleTopic(request.topic);
+    this.rejectUnreadable(request.topic);
     const { host, partitions, places } = this.modules;
     const replica = host.replica(partitionKey(places.locate(request).id));
     return replica && partitions.fetchKnown(replica, request);
@@ -132,7 +135,7 @@ export class LocalReplicas implements OwnReplicas {
 
   read(request: ReadRequest): Promise<readonly ReadOutcome[]> {
     return this.modules.partitions.readPartitions(request, (read) => {
-      rejectReadOfScheduleTopic(read.topic);
+      this.rejectUnreadable(read.topic);
       return this.leader(read);
     });
   }
@@ -243,11 +246,16 @@ export class LocalReplicas implements OwnReplicas {
    * the same name.
    */
   private leaderOf(read: PartitionRead): Replica {
-    rejectReadOfScheduleTopic(read.topic);
+    this.rejectUnreadable(read.topic);
     const { topicId } = read;
     const isGone = topicId !== undefined && this.topicName(topicId) !== read.topic;
     if (isGone) throw new BrokerError('UNKNOWN_TOPIC_ID');
     return this.leader(read);
+  }
+
+  private rejectUnreadable(topic: string): void {
+    rejectReadOfScheduleTopic(topic);
+    rejectReadWhileRestoring(this.modules.metadata.image, topic);
   }
 
   private leader(tp: TopicPartition & LeaderCheck): Replica {

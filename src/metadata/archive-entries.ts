@@ -69,6 +69,8 @@ export interface RestoreMark {
   readonly source: string;
   /** The time of the catalog whose transaction cut the restore uses. */
   readonly cutMs?: number | undefined;
+  /** How many records after that cut a complete restore has left out. */
+  readonly omittedRecords?: number;
 }
 
 export function jsonEntry(id: EntryId, value: Ownership | DeletedTopic | RestoreMark): Entry {

@@ -11,7 +11,7 @@ import { type BrokerConfig, configValue } from '../config/resolved-config.ts';
 import type { EntriesChange } from './entries.ts';
 import type { MetadataImage } from './metadata-image.ts';
 
-const KIND = 'group-config';
+export const GROUP_CONFIG_KIND = 'group-config';
 
 type Entries = Pick<MetadataImage, 'entries'>;
 
@@ -187,7 +187,7 @@ const known = new WeakMap<BrokerConfig, WeakMap<Uint8Array, GroupConfig>>();
  * this is cheap enough to call for every request.
  */
 export function groupConfigOf(image: Entries, groupId: string, broker: BrokerConfig): GroupConfig {
-  const bytes = image.entries(KIND).get(groupId) ?? NONE;
+  const bytes = image.entries(GROUP_CONFIG_KIND).get(groupId) ?? NONE;
   let ofBroker = known.get(broker);
   if (ofBroker === undefined) known.set(broker, (ofBroker = new WeakMap()));
   let config = ofBroker.get(bytes);
@@ -247,11 +247,11 @@ function offsetResetOf(text: string): OffsetReset {
 
 /** Returns only the configs that were explicitly set for this group. */
 export function ownGroupConfigs(image: Entries, groupId: string): ReadonlyMap<string, string> {
-  return configsIn(image.entries(KIND).get(groupId) ?? NONE);
+  return configsIn(image.entries(GROUP_CONFIG_KIND).get(groupId) ?? NONE);
 }
 
 export function groupsWithConfigs(image: Entries): string[] {
-  return [...image.entries(KIND).keys()];
+  return [...image.entries(GROUP_CONFIG_KIND).keys()];
 }
 
 /** Returns the change that replaces all of the group's own configs with `own`. */
@@ -259,7 +259,7 @@ export function changeOfGroupConfigs(
   groupId: string,
   own: ReadonlyMap<string, string>,
 ): EntriesChange {
-  const id = { kind: KIND, key: groupId };
+  const id = { kind: GROUP_CONFIG_KIND, key: groupId };
   if (own.size === 0) return { set: [], removed: [id] };
   return {
     set: [{ ...id, value: new TextEncoder().encode(JSON.stringify([...own])) }],

@@ -1,7 +1,7 @@
 /**
  * The operations of `flotilla restore`. A topic is created together with a metadata entry that
- * marks it as being restored and blocks other writers. Its records are then imported, and finally
- * it is opened to producers. Each operation is safe to repeat, so an interrupted restore can
+ * marks it as being restored and blocks other writers and all readers. Its records are then imported, and finally
+ * it is opened to clients. Each operation is safe to repeat, so an interrupted restore can
  * resume.
  */
 import { MalformedBytes } from '../../base/byte-reader.ts';
@@ -51,6 +51,8 @@ interface RestoreState {
   readonly cutMs?: number;
   /** With `acceptsAnyTime`, the time that the earlier restore goes back to. */
   readonly atMs?: number;
+  /** What a complete restore has left out, so that a rerun reports the same. */
+  readonly omittedRecords?: number;
 }
 
 const SOURCE_LENGTH_MAX = 255;
@@ -79,11 +81,12 @@ export const beginRestore = operation({
   ),
   answer: responseIn(
     'restoreState',
-    ({ topicId, isComplete, cutMs, atMs }): RestoreState => ({
+    ({ topicId, isComplete, cutMs, atMs, omittedRecords }): RestoreState => ({
       topicId: idFromWire(topicId),
       isComplete: isComplete ?? false,
       ...cutOf({ cutMs }),
       ...(atMs ? { atMs } : {}),
+      ...omittedOf({ omittedRecords }),
     }),
     (state) => ({ ...state, topicId: idToWire(state.topicId) }),
   ),
@@ -126,7 +129,7 @@ async function begin(
       if (!isComplete && partitionCount > existing.partitions.length) {
         await changeMetadata({ kind: 'add-partitions', name, partitionCount, validateOnly });
       }
-      return { topicId: mark.topicId, isComplete, ...cutOf(mark) };
+      return { topicId: mark.topicId, isComplete, ...cutOf(mark), ...omittedOf(mark) };
     }
     throw new BrokerError(
       'TOPIC_ALREADY_EXISTS',
@@ -158,29 +161,38 @@ export const importRecords = operation({
   execute: (broker, request) => broker.importRecords(request),
 });
 
-/** Ends the restore of a topic, which lets producers write to the topic. */
+/** Ends the restore of a topic, which opens it to producers and consumers. */
 export const finishRestore = operation({
   name: 'finish-restore',
   needs: 'alter',
   request: requestIn(
     'finishRestore',
-    ({ name, topicId }) => ({ name: name ?? '', topicId: idFromWire(topicId) }),
-    ({ name, topicId }) => ({ name, topicId: idToWire(topicId) }),
+    (wire) => ({ name: wire.name ?? '', topicId: idFromWire(wire.topicId), ...omittedOf(wire) }),
+    (request) => ({ ...request, topicId: idToWire(request.topicId) }),
   ),
   answer: DONE,
   changesIn: ({ name }) => [audited('finish-restore', name)],
-  execute: (broker, { name, topicId }) =>
+  execute: (broker, { name, topicId, ...omitted }) =>
     changeEntries(broker, (image) => {
       const mark = restoreMarkOf(image, RESTORING, name) ?? restoreMarkOf(image, RESTORED, name);
       if (mark?.topicId !== topicId) {
         throw new BrokerError('POLICY_VIOLATION', `The topic ${name} is not being restored.`);
       }
-      return { set: [markEntry(RESTORED, name, mark)], removed: [{ kind: RESTORING, key: name }] };
+      return {
+        set: [markEntry(RESTORED, name, { ...mark, ...omittedOf(omitted) })],
+        removed: [{ kind: RESTORING, key: name }],
+      };
     }),
 });
 
 function cutOf({ cutMs }: { readonly cutMs?: number | null | undefined }): { cutMs?: number } {
   return cutMs ? { cutMs } : {};
+}
+
+function omittedOf({ omittedRecords }: { readonly omittedRecords?: number | null | undefined }): {
+  omittedRecords?: number;
+} {
+  return omittedRecords ? { omittedRecords } : {};
 }
 
 function newTopicId({ randomBytes }: OperationContext): Uuid {

@@ -9,9 +9,13 @@
  * 4. The partitions of `__consumer_offsets` get leaders, and then all others.
  *
  * A partition that has no replica left first gets an empty one. Before a replica leads, it receives
- * the archived records that it lacks. The metadata receives the archived retention configs.
+ * the archived records that it lacks. The metadata receives the archived retention configs and
+ * permissions, and `__consumer_offsets` the archived offsets.
  */
 import type { LostPartition, RecoveryPlan } from '../../api/recovery-plan.ts';
+import type { EntriesChange, EntryId } from '../../metadata/entries.ts';
+import { ACL_KIND, aclOfKey } from '../access-control/acl/acl-entries.ts';
+import { showAcl } from '../access-control/acl/format-acl.ts';
 import { BrokerLoads } from '../../metadata/broker-loads.ts';
 import { targetOf } from '../../metadata/apply-reassignment-records.ts';
 import {
@@ -30,6 +34,7 @@ import {
   GROUPS_TOPIC,
   METADATA_TOPIC,
   partitionKey,
+  TRANSACTIONS_TOPIC,
   type PartitionId,
   type PartitionKey,
   type TopicPartition,
@@ -56,6 +61,7 @@ import { listenersOf } from '../../model/advertised-listeners.ts';
 
 /** Keeps a query, and the list in a response, well below the size limit of a frame's header. */
 const PARTITIONS_AT_ONCE = 500;
+const ENTRIES_SHOWN_MAX = 50;
 const ARCHIVE_MS_MAX = 8000;
 /**
  * The lost metadata may have assigned producer ids that the surviving logs contain. A new producer
@@ -106,7 +112,10 @@ export class ClusterRecovery {
         return { nodeId, host, httpPort, listeners: listenersOf(one, 'http') };
       });
     if (plan.partitionCount === 0) return { ...plan, contacts };
-    return { ...plan, contacts, ...this.age(), ...(await this.compareWithArchive(plan)) };
+    const transactions =
+      this.image.topic(TRANSACTIONS_TOPIC) && ({ hasTransactions: true } as const);
+    const archive = await this.compareWithArchive(plan);
+    return { ...plan, contacts, ...transactions, ...this.age(), ...archive };
   }
 
   private age(): Pick<RecoveryPlan, 'ageMs'> {
@@ -128,7 +137,7 @@ export class ClusterRecovery {
     }));
     try {
       const comparison = archive.compare(ids, image);
-      const { ends, forgotten, configs } = await withTimeout(
+      const { ends, forgotten, configs, entries } = await withTimeout(
         broker.clock,
         ARCHIVE_MS_MAX,
         comparison,
@@ -144,7 +153,14 @@ export class ClusterRecovery {
       // Metadata that still has its majority has forgotten nothing.
       const isMetadataLost = partitions[0]?.topic === METADATA_TOPIC;
       const forgottenConfigs = isMetadataLost ? configs.slice(0, PARTITIONS_AT_ONCE) : [];
-      return { partitions: partitions.map(withEnd), forgottenTopics, forgottenConfigs };
+      const changes = isMetadataLost && entries ? describeEntries(entries) : [];
+      return {
+        partitions: partitions.map(withEnd),
+        forgottenTopics,
+        forgottenConfigs,
+        ...(changes.length > 0 && { forgottenEntries: changes }),
+        ...(changes.length > 0 && entries?.isCertain === false && { keepsEntries: true }),
+      };
     } catch (error) {
       return { archiveProblem: messageOf(error) };
     }
@@ -400,8 +416,19 @@ function rowOf(examined: Examined): LostPartition | undefined {
   if (examined.kind === 'unopened') return { ...tp, broker: examined.broker };
   if (examined.kind === 'blocked') return { ...tp, obstacle: examined.obstacle };
   if (examined.kind !== 'minority') return undefined;
-  const { id, last } = mostComplete(examined.replicas);
-  return { ...tp, broker: id.nodeId, endOffset: last.position.nextOffset };
+  const { id, last, openTransactions } = mostComplete(examined.replicas);
+  const endOffset = last.position.nextOffset;
+  return { ...tp, broker: id.nodeId, endOffset, ...(openTransactions && { openTransactions }) };
+}
+
+function describeEntries({ set, removed }: EntriesChange): string[] {
+  const show = (verb: string, { kind, key }: EntryId): string => {
+    const acl = kind === ACL_KIND ? aclOfKey(key) : undefined;
+    return `${verb} ${kind} ${acl === undefined ? key : showAcl(acl)}`;
+  };
+  const all = [...removed.map((id) => show('remove', id)), ...set.map((id) => show('set', id))];
+  const more = all.length - ENTRIES_SHOWN_MAX;
+  return more > 0 ? [...all.slice(0, ENTRIES_SHOWN_MAX), `and ${more} more`] : all;
 }
 
 /** A client may commit any number. A log that skipped beyond this could run out of offsets. */

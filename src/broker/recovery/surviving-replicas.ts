@@ -1,4 +1,5 @@
 /** Decides from a partition's surviving replicas whether it needs a recovery, and from which one. */
+import type { OpenTransaction } from '../../api/recovery-plan.ts';
 import type { Term } from '../../model/ids.ts';
 import type { Configuration, ReplicaId, TermRun } from '../../model/log-entry.ts';
 import {
@@ -22,11 +23,20 @@ export interface SurvivingReplica {
   readonly mayCampaign: boolean;
   /** True for a leader that has committed its term start and its configuration. */
   readonly isServing: boolean;
+  /** The oldest ones. Absent if there are none, and from older brokers. */
+  readonly openTransactions?: readonly OpenTransaction[];
 }
 
-export function survivingReplicaOf({ raft, isServing }: Replica): SurvivingReplica {
+const TRANSACTIONS_MAX = 3;
+
+export function survivingReplicaOf({ raft, isServing, producers }: Replica): SurvivingReplica {
   const { runs, configurations, lastPosition, lastTerm, commitIndex } = raft.describe();
+  const openTransactions = (producers?.transactions.allOpen() ?? [])
+    .map(({ producerId, firstOffset }) => ({ producerId, firstOffset }))
+    .toSorted((a, b) => a.firstOffset - b.firstOffset)
+    .slice(0, TRANSACTIONS_MAX);
   return {
+    ...(openTransactions.length > 0 && { openTransactions }),
     id: raft.self,
     currentTerm: raft.currentTerm,
     last: { position: lastPosition, term: lastTerm },

@@ -171,6 +171,8 @@ function showPlan(plan: RecoveryPlan): string {
     forgottenConfigs.length === 0
       ? ''
       : `\nThe archive keeps more records than the surviving metadata would, so the recovery sets these configs: ${forgottenConfigs.join(', ')}.\n`,
+    showEntries(plan),
+    showTransactions(plan),
     archiveProblem === undefined
       ? ''
       : `\nThe archive cannot be read, so its newer records may not come back: ${oneLine(archiveProblem)}.\n`,
@@ -180,6 +182,34 @@ function showPlan(plan: RecoveryPlan): string {
       : 'These brokers can never rejoin with their data. Start any that still has its disk instead.\n',
   ];
   return lines.join('');
+}
+
+function showEntries({ forgottenEntries = [], keepsEntries }: RecoveryPlan): string {
+  if (forgottenEntries.length === 0) return '';
+  const intro = keepsEntries
+    ? 'The archive differs from the surviving metadata, but does not say which is newer. If it is the archive, make these changes yourself'
+    : 'The archive is newer than the surviving metadata, so the recovery makes these changes';
+  return `\n${intro}:\n${forgottenEntries.map((one) => `  ${oneLine(one)}\n`).join('')}`;
+}
+
+function showTransactions({ partitions, hasTransactions }: RecoveryPlan): string {
+  if (hasTransactions !== true) return '';
+  const lines = partitions.flatMap(
+    ({ openTransactions = [], endOffset = 0, archiveEnd, ...tp }) => [
+      ...openTransactions.map(
+        (one) =>
+          `  ${showTopicPartition(tp)}: that of producer ${one.producerId}, open since offset ${one.firstOffset}\n`,
+      ),
+      ...(archiveEnd === undefined
+        ? []
+        : [
+            `  ${showTopicPartition(tp)}: the last ones in offsets ${endOffset} to ${archiveEnd - 1}, which come from the archive\n`,
+          ]),
+    ],
+  );
+  return lines.length === 0
+    ? ''
+    : `\nThese transactions may be partial afterward:\n${lines.join('')}`;
 }
 
 function showResult({ lost, recovered, partitions }: RecoveryPlan): string {

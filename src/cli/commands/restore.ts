@@ -1,12 +1,18 @@
 /** `restore`: copies an archive, or one topic of it, into a running cluster. */
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import type { BrokerApi, ShareApi } from '../../api/broker-api.ts';
+import { messageOf } from '../../base/error-message.ts';
 import { countOf, showBytes } from '../../base/format-units.ts';
 import { dateInUtc, EPOCH_SECONDS_MIN, parseTime } from '../../model/time.ts';
 import { collectSetting } from '../option-value-parsers.ts';
 import { CliError } from '../cli-error.ts';
 import { withCluster } from '../connect/broker-urls.ts';
-import { mayReadAgain, retrying, retryingAtStart } from '../connect/cluster-client.ts';
+import {
+  mayReadAgain,
+  retrying,
+  retryingAtStart,
+  type ClusterClient,
+} from '../connect/cluster-client.ts';
 import { printNotice } from '../output/stdout.ts';
 import { renderTable, type Column } from '../output/table.ts';
 import { ArchiveReader } from '../restore/archive-reader.ts';
@@ -47,6 +53,7 @@ const PARTITION_COLUMNS: readonly Column<PartitionPreview>[] = [
 
 const RETRY_MS_MAX = 120_000;
 const PROGRESS_EVERY_MS = 5000;
+const WAIT_NOTICE_EVERY_MS = 20_000;
 
 export function registerRestore(program: Command): void {
   addReadingOptions(
@@ -122,15 +129,10 @@ async function run(options: RestoreOptions): Promise<void> {
         () => client.use((broker) => broker.describeCluster()),
         retryingAtStart(mayReadAgain),
       );
-      const ignored = topic === undefined ? clusterId : undefined;
+      const [ignored, preferred] = topic === undefined ? [clusterId] : [undefined, clusterId];
       const job: RestoreJob = {
-        source: await ArchiveReader.find(store, options.clusterId, ignored),
-        // Every request of a restore is safe to repeat.
-        use: (call) =>
-          retrying(() => client.use((broker) => call(broker as BrokerApi & ShareApi)), {
-            giveUpAfterMs: RETRY_MS_MAX,
-            mayRepeat: mayReadAgain,
-          }),
+        source: await ArchiveReader.find(store, options.clusterId, ignored, preferred),
+        use: retryingCalls(client),
         warn: (sentence) => printNotice(`Warning: ${sentence}`),
         now: Date.now,
         progress: progressPrinter(),
@@ -146,6 +148,30 @@ async function run(options: RestoreOptions): Promise<void> {
     `The restore has finished, but the archive holds ${countOf(result.omittedRecords, 'record')} of later transactions that it left out.`,
     'use the topics as they are, or copy those records too with: --topic NAME --as NAME-all --partial-transactions',
   );
+}
+
+/** Every request of a restore is safe to repeat. One that takes long says what it is waiting for. */
+function retryingCalls(client: Pick<ClusterClient, 'use'>): RestoreJob['use'] {
+  let printedAtMs = -Infinity;
+  return async (call) => {
+    let reason = 'It has not responded yet.';
+    const timer = setInterval(() => {
+      if (performance.now() - printedAtMs < WAIT_NOTICE_EVERY_MS) return;
+      printedAtMs = performance.now();
+      printNotice(`Waiting for the cluster. ${reason} See: npx flotilla cluster health`);
+    }, PROGRESS_EVERY_MS);
+    try {
+      return await retrying(() => client.use((broker) => call(broker as BrokerApi & ShareApi)), {
+        giveUpAfterMs: RETRY_MS_MAX,
+        mayRepeat: (error) => {
+          reason = messageOf(error);
+          return mayReadAgain(error);
+        },
+      });
+    } finally {
+      clearInterval(timer);
+    }
+  };
 }
 
 function progressPrinter(): RestoreJob['progress'] {
@@ -202,6 +228,9 @@ function showPreview(preview: RestorePreview): string {
     (offsets.length > 0 ? `${groupTable}\n` : '') +
     `Would restore ${countOf(topics, 'topic')} (${showBytes(bytes)}) and the offsets of ${countOf(groups.length, 'group')} ` +
     `from the catalog of ${new Date(catalogMs).toISOString()}. Nothing was changed.\n` +
+    (preview.omittedRecords > 0
+      ? `Would leave out ${countOf(preview.omittedRecords, 'record')} of later transactions, which --partial-transactions includes.\n`
+      : '') +
     showPoint(preview)
   );
 }

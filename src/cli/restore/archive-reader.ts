@@ -30,10 +30,18 @@ export class ArchiveReader {
    * object store URL.
    *
    * A cluster that is being restored often writes its own archive to the URL that it restores from.
-   * Pass its id as `ignored` to skip that archive, unless it is the only one.
+   * Pass its id as `ignored` to skip that archive, unless it is the only one. A cluster that restores
+   * one topic usually undoes its own mistake, and passes its id as `preferred`.
    */
-  static async find(store: ObjectStore, wanted?: string, ignored?: string): Promise<ArchiveReader> {
+  static async find(
+    store: ObjectStore,
+    wanted?: string,
+    ignored?: string,
+    preferred?: string,
+  ): Promise<ArchiveReader> {
     const all = await clustersIn(store);
+    if (wanted === undefined && preferred !== undefined && all.includes(preferred))
+      return new ArchiveReader(store, preferred);
     const candidates = all.filter((id) =>
       wanted === undefined ? id !== ignored || all.length === 1 : id === wanted,
     );

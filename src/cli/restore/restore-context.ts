@@ -1,7 +1,6 @@
 /** The context that all steps of a restore share. */
 import type { BrokerApi, ShareApi } from '../../api/broker-api.ts';
-import type { Head } from '../../features/archive/format/partition-manifest.ts';
-import type { Topic } from '../../metadata/entities.ts';
+import type { TopicHeads } from '../../features/archive/format/safe-offsets.ts';
 import type { Uuid } from '../../model/ids.ts';
 import type { ArchiveReader } from './archive-reader.ts';
 
@@ -16,20 +15,14 @@ export interface RestoreJob {
   readonly progress: (doneBytes: number, totalBytes: number) => void;
 }
 
-export interface ArchivedTopic {
-  readonly archived: Topic;
-  /** The topic's name in the target cluster. */
-  readonly name: string;
-  /**
-   * The archive manifest (head) of each partition, indexed by partition. The manifests are read up
-   * front, so the restore finishes even if the source cluster is still archiving. In a restore to a
-   * time, `end` is that time's, and the last entry may reach beyond it.
-   */
-  readonly heads: readonly Head[];
+/**
+ * The heads are read up front, so the restore finishes even if the source cluster is still
+ * archiving. In a restore to a time, a head's `end` is that time's, and its last entry may reach
+ * beyond it.
+ */
+export interface ArchivedTopic extends TopicHeads {
   /** The time that the heads are as of. Undefined for the current ones. */
   readonly atMs: number | undefined;
-  /** Why a head is unusable, by partition. `heads` then has one without objects. */
-  readonly headDamage: ReadonlyMap<number, string>;
 }
 
 export interface RestoredTopic extends ArchivedTopic {

@@ -1,65 +1,23 @@
 /** Restores the offsets of consumer groups and share groups, as of the restore point. */
-import type { Catalog, GroupOffsets } from '../../features/archive/format/catalog.ts';
+import type { GroupPlan, Offset } from '../../features/archive/format/safe-offsets.ts';
 import { mapConcurrently } from '../../features/archive/format/concurrency-limiter.ts';
 import { countOf } from '../../base/format-units.ts';
 import { BrokerError } from '../../model/errors.ts';
-import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
+import { showTopicPartition } from '../../model/topic-partition.ts';
 import { isBrokerError } from '../connect/cluster-client.ts';
-import type { ArchivedTopic, RestoreJob } from './restore-context.ts';
-
-interface Offset extends TopicPartition {
-  readonly offset: number;
-  readonly metadata: string;
-  /** The offset in the newest catalog. */
-  readonly newest: number;
-}
-
-export interface GroupPlan extends Pick<GroupOffsets, 'groupId' | 'isShareGroup'> {
-  readonly offsets: readonly Offset[];
-}
+import { CliError } from '../cli-error.ts';
+import type { RestoreJob } from './restore-context.ts';
 
 const REWINDS_SHOWN_MAX = 20;
 const GROUPS_AT_ONCE = 8;
 const OFFSETS_PER_REQUEST = 100;
-/**
- * The errors that mean that a group is in use: it has members, or its id belongs to a group of
- * another type.
- */
-const IN_USE: ReadonlySet<string> = new Set([
+/** The errors with which an older broker refuses to set the offsets of a group that has members. */
+const HAS_MEMBERS: ReadonlySet<string> = new Set([
   'UNKNOWN_MEMBER_ID',
   'ILLEGAL_GENERATION',
   'REBALANCE_IN_PROGRESS',
   'NON_EMPTY_GROUP',
-  'GROUP_ID_NOT_FOUND',
 ]);
-
-/** Returns the groups that have offsets in these topics. */
-export function planGroups(
-  topics: readonly ArchivedTopic[],
-  newest: Catalog,
-  safe: Catalog,
-): GroupPlan[] {
-  const byId = new Map<string, ArchivedTopic>(topics.map((one) => [one.archived.topicId, one]));
-  const safeGroups = new Map(safe.groups.map((group) => [group.groupId, group]));
-  return newest.groups.flatMap((group) => {
-    const earlier = new Map(safeGroups.get(group.groupId)?.offsets.map((one) => [keyOf(one), one]));
-    const offsets = group.offsets.flatMap((latest): Offset[] => {
-      const topic = byId.get(latest.topicId);
-      if (topic === undefined) return [];
-      const { partition } = latest;
-      const { start = 0, end = 0 } = topic.heads[partition] ?? {};
-      const clamp = (value: number): number => Math.min(Math.max(value, start), end);
-      // Use the group's offset from the older catalog (`safe`), or the log start offset if that
-      // catalog has none. But if the group was later rewound to a lower offset, use the offset from
-      // the newest catalog.
-      const { offset = start, metadata = '' } = earlier.get(keyOf(latest)) ?? {};
-      const chosen = latest.offset <= offset ? latest : { offset, metadata };
-      const clamped = { offset: clamp(chosen.offset), newest: clamp(latest.offset) };
-      return [{ topic: topic.name, partition, metadata: chosen.metadata, ...clamped }];
-    });
-    return offsets.length === 0 ? [] : { ...group, offsets };
-  });
-}
 
 export function warnOfRewinds({ warn }: RestoreJob, groups: readonly GroupPlan[]): void {
   const isRewound = ({ offset, newest }: Offset): boolean => offset < newest;
@@ -82,18 +40,19 @@ export async function restoreGroups(
   job: RestoreJob,
   groups: readonly GroupPlan[],
 ): Promise<number> {
-  const restored = await mapConcurrently(groups, GROUPS_AT_ONCE, (group) => setOffsets(job, group));
-  return restored.filter(Boolean).length;
-}
-
-function keyOf({ topicId, partition }: GroupOffsets['offsets'][number]): string {
-  return `${topicId}/${partition}`;
+  const results = await mapConcurrently(groups, GROUPS_AT_ONCE, (group) => setOffsets(job, group));
+  const running = groups.filter((_, at) => results[at] === 'has-members');
+  if (running.length === 0) return results.filter((result) => result === 'set').length;
+  throw new CliError(
+    `The restore has not finished, because these groups have members: ${running.map(({ groupId }) => groupId).join(', ')}.`,
+    'stop their consumers, and run the same command again.',
+  );
 }
 
 async function setOffsets(
   { use, warn }: RestoreJob,
   { groupId, isShareGroup, offsets: all }: GroupPlan,
-): Promise<boolean> {
+): Promise<'set' | 'has-members' | 'other-type'> {
   try {
     for (let first = 0; first < all.length; first += OFFSETS_PER_REQUEST) {
       const offsets = all.slice(first, first + OFFSETS_PER_REQUEST);
@@ -109,11 +68,14 @@ async function setOffsets(
           throw new BrokerError(typeof error === 'string' ? error : error.name);
       });
     }
-    return true;
+    return 'set';
   } catch (error) {
-    if (!isBrokerError(error) || !IN_USE.has(error.errorName)) throw error;
+    if (isBrokerError(error) && HAS_MEMBERS.has(error.errorName)) return 'has-members';
+    if (!isBrokerError(error) || error.errorName !== 'GROUP_ID_NOT_FOUND') throw error;
     const listed = all.map((one) => `${showTopicPartition(one)} at ${one.offset}`).join(', ');
-    warn(`The group ${groupId} is in use, so its offsets were not restored: ${listed}.`);
-    return false;
+    warn(
+      `The group ${groupId} is now of another type, so its offsets were not restored: ${listed}.`,
+    );
+    return 'other-type';
   }
 }

@@ -9,7 +9,7 @@ import { offsetAfterRestore, STREAMS_CONFIG } from '../../metadata/durable-strea
 import { BrokerError } from '../../model/errors.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
 import { batchesWithin } from '../../partition/reader.ts';
-import { baseOffsetAt, recordsCountAt } from '../../record/batch-header.ts';
+import { baseOffsetAt } from '../../record/batch-header.ts';
 import { joinBatches } from '../../record/joined-batches.ts';
 import { endOffsetOf } from '../../storage/reading/find-timestamp.ts';
 import { CliError } from '../cli-error.ts';
@@ -27,13 +27,12 @@ interface CopyOptions {
   readonly onDamage: DamageHandler;
 }
 
-/** Restores one partition, and returns the number of records that lie after the transaction cut. */
 export async function restoreRecords(
   { source, use, warn, now }: RestoreJob,
   { archived, name: topic, topicId, heads, atMs }: RestoredTopic,
   partition: number,
   { cut, advanced, onDamage }: CopyOptions,
-): Promise<number> {
+): Promise<void> {
   const head = heads[partition]!;
   const stored = source.partition({ topicId: archived.topicId, partition });
   const reader = new PartitionReader(stored, { head, atMs }, onDamage);
@@ -67,20 +66,14 @@ export async function restoreRecords(
     if (to > reportedTo) advanced(bytes);
     reportedTo = Math.max(reportedTo, to);
   };
-  let [omittedRecords, omittedTo] = [0, 0];
-  const isKept = (batch: Uint8Array): boolean => {
-    if (cut === undefined || !isAfterCut(batch, cut)) return true;
-    if (endOffsetOf(batch) > omittedTo) omittedRecords += recordsCountAt(batch);
-    omittedTo = Math.max(omittedTo, endOffsetOf(batch));
-    return false;
-  };
+  const isKept = (batch: Uint8Array): boolean => cut === undefined || !isAfterCut(batch, cut);
   const isStreams = archived.configs.has(STREAMS_CONFIG);
   const end = isStreams ? offsetAfterRestore(head.end, now()) : head.end;
   for (let isDone = false; !isDone;) {
     isDone = await copyObjects(reader, { name, logEnd: () => logEnd, isKept, append, report });
     isDone &&= await append([], Math.max(logEnd, end));
   }
-  if (head.start === 0) return omittedRecords;
+  if (head.start === 0) return;
   const partitions = [{ partition, beforeOffset: head.start }];
   await use(async (broker) => {
     const [kept] = await broker.ask(deleteRecords, { topic, topicId, partitions });
@@ -93,7 +86,6 @@ export async function restoreRecords(
     if (policy !== 'compact') throw new BrokerError('REQUEST_TIMED_OUT', kept.reason);
     warn(`${name} starts at offset 0 instead of ${head.start}: ${kept.reason}`);
   });
-  return omittedRecords;
 }
 
 function partsOf(records: Uint8Array): Omit<BatchPart, 'ifEndOffset'>[] {

@@ -204,7 +204,7 @@ async function selectTopics(
   }
   throw new CliError(
     `The archive has no topic ${request.topic}${request.atMs === undefined ? '' : ' before that time'}.`,
-    'check the name; a deleted topic is kept for remote.delete.delay.ms.',
+    'check the name, and --cluster-id if the URL holds several archives; a deleted topic is kept for remote.delete.delay.ms.',
   );
 }
 

@@ -8,9 +8,12 @@
  */
 import type { Catalog, CatalogRef } from '../../features/archive/format/catalog.ts';
 import { ArchiveDamage } from '../../features/archive/format/stored-partition.ts';
-import type { PartitionCut } from '../../features/archive/format/transaction-cut.ts';
-import { showTopicPartition, TRANSACTIONS_TOPIC } from '../../model/topic-partition.ts';
-import { orDamage } from './partition-reader.ts';
+import { mapConcurrently } from '../../features/archive/format/concurrency-limiter.ts';
+import { recordsCountAt } from '../../record/batch-header.ts';
+import { isAfterCut, type PartitionCut } from '../../features/archive/format/transaction-cut.ts';
+import { unarchivedPartitions } from '../../features/archive/format/safe-offsets.ts';
+import { TRANSACTIONS_TOPIC } from '../../model/topic-partition.ts';
+import { orDamage, PartitionReader } from './partition-reader.ts';
 import type { ArchivedTopic, RestoreJob } from './restore-context.ts';
 import type { RestorePlan } from './restore-plan.ts';
 
@@ -33,6 +36,7 @@ export interface RestorePoint {
 const HEALTHY_LAG_CATALOGS = 2;
 /** How many safe catalogs without a cut are passed over in search of one that has it. */
 const UNCUT_CATALOGS_MAX = 12;
+const PARTITIONS_AT_ONCE = 8;
 
 /** Returns the newest safe catalog, or else the oldest. `ignoresLag` disregards partitions that are far behind. */
 export async function findRestorePoint(
@@ -77,11 +81,14 @@ export async function readRestorePoint(
 
 /** Undefined if the restore keeps all transactions of the partition. */
 export function cutOf(
-  { catalog, hasCut }: RestorePoint,
-  topicId: ArchivedTopic['archived']['topicId'],
+  point: RestorePoint | undefined,
+  { archived: { topicId }, heads }: ArchivedTopic,
   partition: number,
 ): PartitionCut | undefined {
-  if (!hasCut || !catalog.transactions) return undefined;
+  // The catalogs since a divergence have the cuts of the other history.
+  if (point?.hasCut !== true || heads[partition]!.hasDiverged) return undefined;
+  const { catalog } = point;
+  if (!catalog.transactions) return undefined;
   const { ends, open } = catalog.transactions;
   const offsets = ends.find((one) => one.topicId === topicId)?.offsets;
   const wasExcluded = offsets === undefined && catalog.image.topicById(topicId) !== undefined;
@@ -92,6 +99,34 @@ export function cutOf(
     end: offsets?.[partition] ?? 0,
     open: new Map(own.map(({ producerId, firstOffset }) => [producerId, firstOffset])),
   };
+}
+
+/** The number of a topic's archived records that lie after the cut. Damaged ones do not count. */
+export async function countOmitted(
+  { source }: RestoreJob,
+  topic: ArchivedTopic,
+  point: RestorePoint | undefined,
+): Promise<number> {
+  const counts = await mapConcurrently(
+    [...topic.heads.entries()],
+    PARTITIONS_AT_ONCE,
+    async ([partition, head]) => {
+      const cut = cutOf(point, topic, partition);
+      if (cut === undefined) return 0;
+      const from = Math.min(cut.end, ...cut.open.values());
+      const stored = source.partition({ topicId: topic.archived.topicId, partition });
+      const tail = { ...head, entries: head.entries.filter(({ to }) => to > from) };
+      const reader = new PartitionReader(stored, { head: tail, atMs: topic.atMs }, () => undefined);
+      let count = 0;
+      for await (const object of reader.entries()) {
+        if (object.to <= from) continue;
+        for (const batch of await reader.batchesOf(object))
+          if (isAfterCut(batch, cut)) count += recordsCountAt(batch);
+      }
+      return count;
+    },
+  );
+  return counts.reduce((sum, count) => sum + count, 0);
 }
 
 export function usesTransactions({ image }: Catalog): boolean {
@@ -152,19 +187,8 @@ async function readCatalog(
   return found instanceof ArchiveDamage ? undefined : found;
 }
 
-function partitionsBehind({ ends, transactions }: Catalog, plan: RestorePlan): string[] {
-  const topics = [...plan.topics, ...(plan.schedule === undefined ? [] : [plan.schedule])];
-  const byId = new Map<string, ArchivedTopic>(topics.map((one) => [one.archived.topicId, one]));
-  const names = [...ends, ...(transactions?.ends ?? [])].flatMap(({ topicId, offsets }) => {
-    const topic = byId.get(topicId);
-    if (topic === undefined || topic.heads.length === 0) return [];
-    return offsets.flatMap((end, partition) =>
-      !topic.headDamage.has(partition) && (end ?? Infinity) > (topic.heads[partition]?.end ?? 0)
-        ? showTopicPartition({ topic: topic.name, partition })
-        : [],
-    );
-  });
-  return [...new Set(names)];
+function partitionsBehind(catalog: Catalog, { topics, schedule }: RestorePlan): string[] {
+  return unarchivedPartitions(catalog, [...topics, ...(schedule === undefined ? [] : [schedule])]);
 }
 
 function showSome(names: readonly string[]): string {

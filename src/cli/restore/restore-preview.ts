@@ -4,7 +4,8 @@ import { ArchiveDamage } from '../../features/archive/format/stored-partition.ts
 import { showTopicPartition } from '../../model/topic-partition.ts';
 import { orDamage } from './partition-reader.ts';
 import type { ArchivedTopic, RestoreJob } from './restore-context.ts';
-import { planGroups, warnOfRewinds, type GroupPlan } from './restore-group-offsets.ts';
+import { planGroups, type GroupPlan } from '../../features/archive/format/safe-offsets.ts';
+import { warnOfRewinds } from './restore-group-offsets.ts';
 import {
   beginRequests,
   gapsOf,
@@ -12,7 +13,7 @@ import {
   type RestoreRequest,
   withResumedTime,
 } from './restore-plan.ts';
-import { findRestorePoint, warnOfRestorePoint } from './restore-point.ts';
+import { countOmitted, findRestorePoint, warnOfRestorePoint } from './restore-point.ts';
 import { beginRestore } from '../../broker/admin-operation-registry.ts';
 import { isBrokerError } from '../connect/cluster-client.ts';
 
@@ -33,6 +34,8 @@ export interface RestorePreview {
   readonly pointMs: number;
   readonly isBeforeUncut?: boolean;
   readonly topics: number;
+  /** The records that the restore would leave out, because their transactions are after the cut. */
+  readonly omittedRecords: number;
   readonly partitions: readonly PartitionPreview[];
   readonly groups: readonly GroupPlan[];
 }
@@ -67,7 +70,11 @@ export async function previewRestore(
   const partitions = await mapConcurrently(all, REQUESTS_AT_ONCE, ({ topic, partition }) =>
     previewPartition(job, topic, partition),
   );
+  let omittedRecords = 0;
+  for (const topic of plan.topics)
+    omittedRecords += await countOmitted(job, topic, plan.isUncut ? undefined : point);
   return {
+    omittedRecords,
     catalogMs: plan.catalogs[0]!.timeMs,
     pointMs: point.timeMs,
     ...(point.isBeforeUncut === true && { isBeforeUncut: true }),

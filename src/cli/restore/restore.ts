@@ -1,6 +1,6 @@
 /**
  * Copies an archive into a running cluster through the admin API. Every step can be repeated, and a
- * topic accepts producers only after its records, offsets and scheduled records are all in place.
+ * topic can be written and read only after its records, offsets and scheduled records are all in place.
  */
 import type { Catalog } from '../../features/archive/format/catalog.ts';
 import { bytesOf } from '../../features/archive/format/partition-manifest.ts';
@@ -13,7 +13,8 @@ import { showTopicPartition } from '../../model/topic-partition.ts';
 import { warnOfDefaults } from './topic-configs.ts';
 import { DamageReport } from './damage-report.ts';
 import { restoreAccess, restoreGroupConfigs } from './restore-entries.ts';
-import { planGroups, restoreGroups, warnOfRewinds } from './restore-group-offsets.ts';
+import { planGroups } from '../../features/archive/format/safe-offsets.ts';
+import { restoreGroups, warnOfRewinds } from './restore-group-offsets.ts';
 import type { RestoredTopic, RestoreJob } from './restore-context.ts';
 import { restoreRecords } from './restore-partition-records.ts';
 import {
@@ -25,6 +26,7 @@ import {
   withResumedTime,
 } from './restore-plan.ts';
 import {
+  countOmitted,
   cutOf,
   findRestorePoint,
   readRestorePoint,
@@ -40,7 +42,7 @@ export interface RestoreSummary {
   readonly pointMs: number;
   /** True if that catalog was chosen because the newer ones have no transaction cut. */
   readonly isBeforeUncut?: boolean;
-  /** The records that this run left out, because their transactions committed after the cut. */
+  /** The records that this run or an earlier one left out, because their transactions committed after the cut. */
   readonly omittedRecords: number;
   readonly topics: number;
   /** The number of topics that an earlier restore attempt had already completed. */
@@ -96,18 +98,21 @@ async function attempt(
   for (const topic of topics) warnOfDifferences(job, topic, newest, brokerCount);
   warnOfDefaults(job, topics, request.configs, defaults);
 
-  const { bytes, intact, omittedRecords } = await restoreAllRecords(
-    job,
-    topics,
-    plan.isUncut ? undefined : point,
-    damage,
-  );
+  // The offsets come first, because running consumers wait for them, also with their other topics.
   if (request.topic === undefined) await restoreGroupConfigs(job, newest.image);
-  const groups = await restoreGroups(job, planGroups(intact, newest, point.catalog));
+  const groups = await restoreGroups(job, planGroups(topics, newest, point.catalog));
+  const cutAt = plan.isUncut ? undefined : point;
+  const { bytes, intact } = await restoreAllRecords(job, topics, cutAt, damage);
   const scheduledRecords = await restoreScheduled(job, intact, plan.schedule, damage);
   const finished = new Set(scheduledRecords === undefined ? [] : intact);
-  for (const { name, topicId } of finished) {
-    await job.use((broker) => broker.ask(finishRestore, { name, topicId }));
+  let omittedRecords = all.reduce((sum, one) => sum + (one.omittedRecords ?? 0), 0);
+  for (const topic of finished) {
+    const omitted = await countOmitted(job, topic, cutAt);
+    const { name, topicId } = topic;
+    await job.use((broker) =>
+      broker.ask(finishRestore, { name, topicId, omittedRecords: omitted }),
+    );
+    omittedRecords += omitted;
   }
   if (request.topic === undefined) await restoreAccess(job, newest.image);
   if (scheduledRecords === undefined || finished.size < topics.length) {
@@ -180,16 +185,14 @@ async function restoreAllRecords(
   topics: readonly RestoredTopic[],
   point: RestorePoint | undefined,
   damage: DamageReport,
-): Promise<
-  Pick<RestoreSummary, 'bytes' | 'omittedRecords'> & { readonly intact: readonly RestoredTopic[] }
-> {
+): Promise<Pick<RestoreSummary, 'bytes'> & { readonly intact: readonly RestoredTopic[] }> {
   const partitions = topics.flatMap((topic) =>
     topic.heads.map(({ end }, partition) => ({ topic, partition, end })),
   );
   const totalBytes = bytesOf(
     topics.flatMap(({ heads }) => heads.flatMap(({ entries }) => entries)),
   );
-  let [doneBytes, omittedRecords] = [0, 0];
+  let doneBytes = 0;
   const advanced = (bytes: number): void => job.progress((doneBytes += bytes), totalBytes);
   const intact = new Set(topics);
   await mapConcurrently(partitions, PARTITIONS_AT_ONCE, async ({ topic, partition, end }) => {
@@ -198,13 +201,10 @@ async function restoreAllRecords(
       const reason = topic.headDamage.get(partition);
       if (reason !== undefined) onDamage({ from: 0, to: undefined, reason });
       if (end === 0) return;
-      // The catalogs since a divergence have the cuts of the other history.
-      const isCut = point !== undefined && !topic.heads[partition]!.hasDiverged;
-      const cut = isCut ? cutOf(point, topic.archived.topicId, partition) : undefined;
-      const omitted = await restoreRecords(job, topic, partition, { cut, advanced, onDamage });
-      omittedRecords += omitted;
+      const cut = cutOf(point, topic, partition);
+      await restoreRecords(job, topic, partition, { cut, advanced, onDamage });
     });
     if (!isComplete) intact.delete(topic);
   });
-  return { bytes: totalBytes, intact: [...intact], omittedRecords };
+  return { bytes: totalBytes, intact: [...intact] };
 }

@@ -1,4 +1,4 @@
-/** The checks that a leader runs before it appends. */
+/** The checks that a leader runs before it appends, or serves a topic that may be in a restore. */
 import { isRestoring } from '../../metadata/archive-entries.ts';
 import type { MetadataImage } from '../../metadata/metadata-image.ts';
 import type { Uuid } from '../../model/ids.ts';
@@ -27,6 +27,19 @@ export function rejectWhileRestoring(image: MetadataImage, topicId: Uuid): void 
   throw new BrokerError(
     'THROTTLING_QUOTA_EXCEEDED',
     `The topic ${topic.name} accepts no records until its restore is complete; if the restore was interrupted, run it again.`,
+  );
+}
+
+/**
+ * A consumer must not read a topic before its group's offsets are back, nor take the end of the
+ * restored records for the end of the log. Every client retries a fetch after this error.
+ */
+export function rejectReadWhileRestoring(image: MetadataImage, name: string): void {
+  const topic = image.topic(name);
+  if (topic === undefined || !isRestoring(image, topic)) return;
+  throw new BrokerError(
+    'KAFKA_STORAGE_ERROR',
+    `The topic ${name} cannot be read until its restore is complete; if the restore was interrupted, run it again.`,
   );
 }
 

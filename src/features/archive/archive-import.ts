@@ -4,7 +4,7 @@
  * No client sees the log until it is complete, and an interrupted import continues from its end.
  */
 import { imageOfLog } from '../../cluster/metadata/brokers-in-log.ts';
-import { encodeRecord } from '../../metadata/records.ts';
+import { encodeRecord, type MetadataRecord } from '../../metadata/records.ts';
 import { offset, type Term } from '../../model/ids.ts';
 import type { LogEntry } from '../../model/log-entry.ts';
 import { isBefore, later, position, type Position } from '../../model/log-position.ts';
@@ -24,7 +24,9 @@ import { encodeTransactionMarker } from '../../record/transaction-marker.ts';
 import { endOffsetOf } from '../../storage/reading/find-timestamp.ts';
 import { checksumOf } from './batch-checksum.ts';
 import type { ArchiveContext } from './context.ts';
-import { findForgottenConfigs } from './forgotten-configs.ts';
+import { findForgottenConfigs, findForgottenEntries } from './forgotten-configs.ts';
+import { findForgottenOffsets, type SafeOffsets } from './forgotten-offsets.ts';
+import { findNewestCatalog } from './format/catalog.ts';
 import { bytesOf, type Head, type ObjectRef } from './format/partition-manifest.ts';
 import { StoredPartition } from './format/stored-partition.ts';
 import { isArchivedTransaction } from './format/transaction-cut.ts';
@@ -52,25 +54,53 @@ export class ArchiveImport {
   }
 
   /**
-   * Appends the configs to the metadata log. That cannot wait for the election: once there is a
-   * controller, retention applies the old configs, and a new catalog records them.
+   * Appends the configs and permissions to the metadata log. That cannot wait for the election: once
+   * there is a controller, the old ones apply, and a new catalog records them.
    */
   async importConfigs(): Promise<void> {
     const { replica, context } = this;
     // The image must include the uncommitted entries, which may delete a topic.
-    const forgotten = await findForgottenConfigs(context, await imageOfLog(replica));
-    await this.appendAtEnd(
-      forgotten.map(({ topic: { topicId }, changes }) => {
-        const value = encodeRecord({ kind: 'topic-config-changed', topicId, changes });
-        const builder = new BatchBuilder({ capacityBytes: 256 });
-        builder.append({ key: null, value, timestampMs: context.clock.now() });
-        return builder.finish();
-      }),
-    );
+    const image = await imageOfLog(replica);
+    const catalog = await findNewestCatalog(context.store, context.clusterId);
+    const forgotten = findForgottenConfigs(context, image, catalog);
+    const { isCertain, ...entries } = findForgottenEntries(replica, image, catalog);
+    const { set, removed } = isCertain ? entries : { set: [], removed: [] };
+    const records: MetadataRecord[] = [
+      ...removed.map((id) => ({ kind: 'entries-changed', set: [], removed: [id] }) as const),
+      ...set.map((entry) => ({ kind: 'entries-changed', set: [entry], removed: [] }) as const),
+      ...forgotten.map(
+        ({ topic: { topicId }, changes }) =>
+          ({ kind: 'topic-config-changed', topicId, changes }) as const,
+      ),
+    ];
+    await this.appendRecords(records.map((one) => ({ key: null, value: encodeRecord(one) })));
     for (const { topic, changes } of forgotten) {
       const configs = Array.from(changes, (change) => change.join('=')).join(' ');
       context.logger.info('archive-configs-imported', { topic: topic.name, configs });
     }
+    if (set.length + removed.length > 0)
+      context.logger.info('archive-entries-imported', { set: set.length, removed: removed.length });
+  }
+
+  /** Appends offsets to a log of `__consumer_offsets`, before any member can fetch the old ones. */
+  async importOffsets(safe: SafeOffsets | undefined): Promise<void> {
+    const { replica, context } = this;
+    if (safe === undefined) return;
+    const at = { metadata: context.image(), nowMs: context.clusterTime.now() };
+    const records = await findForgottenOffsets(replica, safe, at);
+    await this.appendRecords(records);
+    if (records.length > 0)
+      context.logger.info('archive-offsets-imported', { partition: replica.options.name });
+  }
+
+  private appendRecords(records: readonly { key: Uint8Array | null; value: Uint8Array | null }[]) {
+    return this.appendAtEnd(
+      records.map((record) => {
+        const builder = new BatchBuilder({ capacityBytes: 256 });
+        builder.append({ ...record, timestampMs: this.context.clock.now() });
+        return builder.finish();
+      }),
+    );
   }
 
   /** Changes nothing if the archive has another history than the log. */

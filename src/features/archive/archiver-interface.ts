@@ -11,6 +11,7 @@ import type { Replica } from '../../partition/replica.ts';
 import type { BrokerResult } from '../../cluster/query-result.ts';
 import type { CutRequest, CutResponse } from './cut-messages.ts';
 import type { ArchiveRepair, ArchiveStatus, RepairMode } from '../../api/archive-status.ts';
+import type { ForgottenEntries } from './forgotten-configs.ts';
 import type { QuerySettings } from './cleanup-defaults.ts';
 import type { ClusterContext } from '../../cluster/context.ts';
 import type { PartitionId } from '../../model/topic-partition.ts';
@@ -35,8 +36,8 @@ export interface ArchiveHost {
    */
   flush(replica: Replica): Promise<number>;
   /**
-   * Gives a replica without a leader the archived records that it lacks, or the retention configs if
-   * `replica` is that of the metadata. Never rejects.
+   * Gives a replica without a leader the archived records that it lacks. A replica of the metadata
+   * gets configs and permissions instead, and one of the groups gets offsets. Never rejects.
    */
   importInto(replica: Replica, term: Term): Promise<void>;
   /** Says what the archive has, for the plan of a recovery that would continue from `image`. */
@@ -50,6 +51,7 @@ export interface ArchiveComparison {
   readonly forgotten: readonly string[];
   /** The configs that `importInto` would add to `image`, as `topic name=value`. */
   readonly configs: readonly string[];
+  readonly entries: ForgottenEntries | undefined;
 }
 
 /** The archive has its own `limits`, and is built after the broker. */

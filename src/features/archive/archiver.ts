@@ -13,7 +13,7 @@ import { showDuration, countOf } from '../../base/format-units.ts';
 import { isRestoring, restoredSources } from '../../metadata/archive-entries.ts';
 import { TRANSACTION_CUT_LEVEL } from '../../metadata/metadata-feature-level.ts';
 import { BrokerError } from '../../model/errors.ts';
-import { partitionKey, type PartitionId } from '../../model/topic-partition.ts';
+import { GROUPS_TOPIC, partitionKey, type PartitionId } from '../../model/topic-partition.ts';
 import type { RemoteLog } from '../../partition/remote-log.ts';
 import type { Replica } from '../../partition/replica.ts';
 import type { Timer } from '../../platform/clock.ts';
@@ -45,8 +45,9 @@ import type {
   RepairMode,
 } from '../../api/archive-status.ts';
 import { ArchiveImport } from './archive-import.ts';
-import type { ForgottenTopic } from './format/catalog.ts';
-import { findForgottenConfigs } from './forgotten-configs.ts';
+import { findNewestCatalog, type ForgottenTopic } from './format/catalog.ts';
+import { findForgottenConfigs, findForgottenEntries } from './forgotten-configs.ts';
+import { readSafeOffsets, type SafeOffsets } from './forgotten-offsets.ts';
 import { findForgottenTopics, restoreCommandOf } from './format/forgotten-topics.ts';
 import type { Term } from '../../model/ids.ts';
 import type { MetadataImage } from '../../metadata/metadata-image.ts';
@@ -112,6 +113,7 @@ export class Archiver implements ArchiveHost {
    */
   private due: PartitionUploader[] = [];
   private controller: ControllerTerm | undefined;
+  private safeOffsets: Promise<SafeOffsets | undefined> | undefined;
   private timer: Timer | undefined;
   private isStopped = false;
 
@@ -190,9 +192,12 @@ export class Archiver implements ArchiveHost {
   async importInto(replica: Replica, term: Term): Promise<void> {
     const { context } = this;
     const isMetadata = replica.key === partitionKey(METADATA_PARTITION);
-    if (!isMetadata && !context.settings.archive(replica.options.id.topicId)?.isCopied) return;
-    const attempt = (): Promise<void> => {
+    const { topicId } = replica.options.id;
+    const isGroups = !isMetadata && context.image().topicById(topicId)?.name === GROUPS_TOPIC;
+    if (!isMetadata && !isGroups && !context.settings.archive(topicId)?.isCopied) return;
+    const attempt = async (): Promise<void> => {
       const archiveImport = new ArchiveImport(replica, term, context);
+      if (isGroups) return archiveImport.importOffsets(await this.sharedSafeOffsets());
       return isMetadata ? archiveImport.importConfigs() : archiveImport.importRecords();
     };
     for (let failures = 0; ; failures += 1) {
@@ -209,21 +214,32 @@ export class Archiver implements ArchiveHost {
     }
   }
 
+  /** Finding them reads every head, so the partitions that are recovered together share the result. */
+  private sharedSafeOffsets(): Promise<SafeOffsets | undefined> {
+    const { context } = this;
+    return (this.safeOffsets ??= readSafeOffsets(context, context.image()).finally(() => {
+      this.safeOffsets = undefined;
+    }));
+  }
+
   async compare(ids: readonly PartitionId[], image: MetadataImage): Promise<ArchiveComparison> {
     const { context } = this;
     const { store, clusterId, limits } = context;
-    const [ends, forgotten, raised] = await Promise.all([
+    const [ends, forgotten, catalog] = await Promise.all([
       mapConcurrently(ids, limits.downloadsMax, async (id) => {
         const head = await new StoredPartition(store, clusterId, id).findHead();
         return head?.hasDiverged === false ? head.end : undefined;
       }),
       findForgottenTopics(context, () => Promise.resolve(image)),
-      findForgottenConfigs(context, image),
+      findNewestCatalog(store, clusterId),
     ]);
-    const configs = raised.flatMap(({ topic, changes }) =>
+    const configs = findForgottenConfigs(context, image, catalog).flatMap(({ topic, changes }) =>
       Array.from(changes, ([name, value]) => `${topic.name} ${name}=${value}`),
     );
-    return { ends, forgotten: forgotten.map(({ name, topicId }) => name ?? topicId), configs };
+    const replica = context.host.replica(partitionKey(METADATA_PARTITION));
+    const entries = replica && findForgottenEntries(replica, image, catalog);
+    const names = forgotten.map(({ name, topicId }) => name ?? topicId);
+    return { ends, forgotten: names, configs, entries };
   }
 
   async flush(replica: Replica): Promise<number> {

@@ -6,6 +6,7 @@
 import {
   encodeCatalog,
   listCatalogs,
+  type Catalog,
   type GroupOffsets,
   type ForgottenTopic,
 } from './format/catalog.ts';
@@ -16,7 +17,8 @@ import type { GroupListing } from '../../api/group/requests.ts';
 import type { Topic } from '../../metadata/entities.ts';
 import { MetadataImage } from '../../metadata/metadata-image.ts';
 import { BrokerError } from '../../model/errors.ts';
-import { isOwnTopic, TRANSACTIONS_TOPIC } from '../../model/topic-partition.ts';
+import { METADATA_PARTITION } from '../../cluster/metadata/metadata-partition.ts';
+import { isOwnTopic, partitionKey, TRANSACTIONS_TOPIC } from '../../model/topic-partition.ts';
 import type { ArchiveContext } from './context.ts';
 import type { BucketCheck } from './bucket-check.ts';
 import { CutRecorder } from './cut-recorder.ts';
@@ -41,6 +43,7 @@ export async function writeCatalog(
   const defaults = await context.cleanup.defaults();
   const deleteDelayMs = await context.deleteDelay.delayMs();
   const { groups, recorder } = await readGroupsAtCut(context);
+  const metadataEnd = committedMetadataEnd(context);
   // Take the metadata snapshot after reading the group offsets. Suppose that the snapshot came
   // first, and a topic was deleted right after it. The deletion also removes the topic's committed
   // offsets, so the catalog would contain the topic but not its offsets.
@@ -68,10 +71,16 @@ export async function writeCatalog(
       transactions,
       defaults,
       deleteDelayMs,
+      metadataEnd,
       ...(forgotten.length > 0 && { forgotten }),
     }),
   ]);
   return { timeMs, hasCut: transactions !== null };
+}
+
+function committedMetadataEnd({ host }: ArchiveContext): Catalog['metadataEnd'] {
+  const raft = host.replica(partitionKey(METADATA_PARTITION))?.raft;
+  return raft && { term: raft.termAt(raft.commitIndex)!, offset: raft.commitIndex.nextOffset };
 }
 
 /** `recorder` is undefined if the cluster has no transactions, or if no cut could be recorded. */

@@ -1,10 +1,21 @@
-/** Finds the retention that was raised while the survivor of a recovery was down. */
+/** Finds the changes of retention and of access that the survivor of a recovery has missed. */
+import { isUnchanged, type EntriesChange } from '../../metadata/entries.ts';
+import { GROUP_CONFIG_KIND } from '../../metadata/group-configs.ts';
+import type { Replica } from '../../partition/replica.ts';
 import type { Topic } from '../../metadata/entities.ts';
 import type { MetadataImage } from '../../metadata/metadata-image.ts';
 import { describeTopicConfig } from '../../metadata/topic-configs.ts';
 import { mergeCleanupDefaults } from './cleanup-defaults.ts';
 import type { ArchiveContext } from './context.ts';
-import { findCatalog, listCatalogs } from './format/catalog.ts';
+import type { Catalog } from './format/catalog.ts';
+
+/** The entries that a restore brings back too. The others describe brokers and the archive itself. */
+const ENTRY_KINDS = ['user', 'quota', 'acl', GROUP_CONFIG_KIND];
+
+export interface ForgottenEntries extends EntriesChange {
+  /** False if the catalog does not say whether it is newer than the survivor. */
+  readonly isCertain: boolean;
+}
 
 interface ForgottenConfigs {
   readonly topic: Topic;
@@ -15,12 +26,11 @@ interface ForgottenConfigs {
  * Returns the changes after which `image` deletes no record that the newest catalog would keep.
  * Either of the two may be the newer one, so no change shortens a retention.
  */
-export async function findForgottenConfigs(
-  { store, clusterId, config }: Pick<ArchiveContext, 'store' | 'clusterId' | 'config'>,
+export function findForgottenConfigs(
+  { config }: Pick<ArchiveContext, 'config'>,
   image: MetadataImage,
-): Promise<ForgottenConfigs[]> {
-  const newest = (await listCatalogs(store, clusterId)).at(-1);
-  const catalog = newest && (await findCatalog(store, newest));
+  catalog: Catalog | undefined,
+): ForgottenConfigs[] {
   if (catalog === undefined) return [];
   const valuesOf = (from: MetadataImage, topic: Topic) =>
     Object.fromEntries(
@@ -34,4 +44,28 @@ export async function findForgottenConfigs(
     const changes = new Map(Object.entries(merged).filter(([name, value]) => value !== own[name]));
     return changes.size === 0 ? [] : { topic, changes };
   });
+}
+
+/**
+ * Returns the change that gives `image`, which is that of the whole log of `replica`, the users,
+ * ACLs, quotas and group configs of the catalog. It is empty if the log is the newer of the two.
+ */
+export function findForgottenEntries(
+  { raft }: Replica,
+  image: MetadataImage,
+  catalog: Catalog | undefined,
+): ForgottenEntries {
+  const end = catalog?.metadataEnd;
+  // As in an election, the last term decides, and then the length.
+  const aheadBy =
+    end &&
+    (raft.termAt(raft.lastPosition)! - end.term || raft.lastPosition.nextOffset - end.offset);
+  if (catalog === undefined || (aheadBy ?? 0) > 0) return { set: [], removed: [], isCertain: true };
+  const set = ENTRY_KINDS.flatMap((kind) =>
+    Array.from(catalog.image.entries(kind), ([key, value]) => ({ kind, key, value })),
+  ).filter((entry) => !isUnchanged((kind) => image.entries(kind), entry));
+  const removed = ENTRY_KINDS.flatMap((kind) =>
+    Array.from(image.entries(kind).keys(), (key) => ({ kind, key })),
+  ).filter(({ kind, key }) => !catalog.image.entries(kind).has(key));
+  return { set, removed, isCertain: end !== undefined };
 }

@@ -5,6 +5,7 @@ import type { GroupImage } from './state/group-image.ts';
 import type { GroupEvent } from './state/coordinator-result.ts';
 import type { GroupSettings } from './state/coordinator-settings.ts';
 import type { ShareGroupContext } from './state/share/share-step.ts';
+import { isRestoring } from '../../metadata/archive-entries.ts';
 import { groupConfigOf } from '../../metadata/group-configs.ts';
 import { GROUPS_TOPIC, isOwnTopic } from '../../model/topic-partition.ts';
 import { EmptyTails } from './empty-tails.ts';
@@ -144,6 +145,10 @@ function shareGroupContext({ config, metadata }: ClusterContext): ShareGroupCont
     topic: (name) => {
       const topic = metadata.image.topic(name);
       return topic && { topicId: topic.topicId, partitionCount: topic.partitions.length };
+    },
+    isRestoring: (name) => {
+      const topic = metadata.image.topic(name);
+      return topic !== undefined && isRestoring(metadata.image, topic);
     },
     timesOf: (groupId) => groupConfigOf(metadata.image, groupId, config).share,
   };

@@ -30,7 +30,8 @@ import { partitionIdForKey } from '../../cluster/coordinator/state-topic.ts';
 import type { RemoteBroker } from '../../cluster/remote-broker.ts';
 import { DisconnectWatcher } from './disconnect-watcher.ts';
 import { ForwardedCalls } from './forwarded-calls.ts';
-import { handleRequest, type HandlerModules } from './handle-request.ts';
+import type { HandlerModules } from './handle-request.ts';
+import { handleWithRestores } from './restoring-topics.ts';
 import { fanOut, isMultiGroupRequest, type Coordinators } from './multi-group-requests.ts';
 import type { GroupShard } from './group-shard.ts';
 import type { MetadataPartition } from '../../cluster/metadata/metadata-partition.ts';
@@ -196,7 +197,7 @@ export class GroupRouter {
       local: () =>
         options.waitsForCoordinator === true
           ? this.handleOnceLoaded(partition, request, options)
-          : handleRequest(this.runtime.shard(partition), request, this.modules, options),
+          : handleWithRestores(this.runtime.shard(partition), request, this.modules, options),
       forward: (coordinator) => this.forward(coordinator, partition, request, signal),
       timeoutMs: waitsForMembers ? membersWaitMsMax : heldMs + commitMsMax + ROUND_TRIP_MS,
     });
@@ -227,7 +228,12 @@ export class GroupRouter {
     options: GroupCallOptions,
   ): Promise<GroupResponse> {
     if (partition === undefined) throw new BrokerError('NOT_COORDINATOR');
-    return handleRequest(await this.runtime.loadedShard(partition), request, this.modules, options);
+    return handleWithRestores(
+      await this.runtime.loadedShard(partition),
+      request,
+      this.modules,
+      options,
+    );
   }
 
   /**

@@ -11,6 +11,7 @@ import type { GroupRouter } from '../groups/group-router.ts';
 import { RemoteBroker } from '../../cluster/remote-broker.ts';
 import { PartitionPlacements } from '../../cluster/leaders/partition-placements.ts';
 import type { FetchObserver } from '../../cluster/replicas/partition-service.ts';
+import { rejectReadWhileRestoring } from '../../cluster/replicas/write-checks.ts';
 import { coordinatorAccess } from './share-coordinator-client.ts';
 import { LeaderPartitions } from './leader-partitions.ts';
 import { sendDeadLetters } from './dead-letter-sender.ts';
@@ -32,6 +33,10 @@ export function createShares(
   let stamp = 0;
   const led = new LeaderPartitions({
     ...cluster,
+    replicaOf: (tp) => {
+      rejectReadWhileRestoring(metadata.image, tp.topic);
+      return cluster.replicaOf(tp);
+    },
     configOf,
     level: () => metadata.image.level,
     callCoordinator: coordinators.anywhere,

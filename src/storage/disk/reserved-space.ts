@@ -92,7 +92,7 @@ export class ReservedSpace implements PriorityReserve {
   get obstacle(): string | undefined {
     if (!this.full) return undefined;
     const { directory } = this.options;
-    return `the disk of ${directory} is full; trim or delete topics, lower their retention, or free some space there, and the broker resumes automatically`;
+    return `the disk of ${directory} is full; delete topics, trim them, lower their retention, or free some space there, and the broker resumes automatically`;
   }
 
   /** Calls the listener each time the disk is found to be full. */

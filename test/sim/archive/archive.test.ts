@@ -1,6 +1,7 @@
 // Goal: backup, restore and tiered reads follow their rules, also with a bucket that is wrong,
 // damaged or down. Method: simulated brokers with a bucket in memory.
 import { describe, expect, test } from 'vitest';
+import type { Broker } from '../../../src/broker/broker.ts';
 import type { BrokerApi } from '../../../src/api/broker-api.ts';
 import { listCatalogs } from '../../../src/features/archive/format/catalog.ts';
 import { encodeHead } from '../../../src/features/archive/format/partition-manifest.ts';
@@ -392,7 +393,12 @@ describe('a restore from the archive in object storage', () => {
       const group = broker.group.bind(broker);
       let deletion: Promise<unknown> | undefined;
       broker.group = async (request, options) => {
-        if (request.kind === 'fetch-offsets') await (deletion ??= broker.deleteTopic('orders'));
+        // Another broker's deletion, whose own catalog did not get through.
+        if (request.kind === 'fetch-offsets')
+          await (deletion ??= (broker as Broker).context.changeMetadata({
+            kind: 'delete-topic',
+            name: 'orders',
+          }));
         return group(request, options);
       };
       await world.until('the topic is being deleted', () => deletion !== undefined);

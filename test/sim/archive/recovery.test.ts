@@ -217,6 +217,10 @@ test.each([
     await world.sleep(1000);
     await world.caughtUp('orders');
     const operator = await loseMajority(world);
+    const plan = await world.broker.ask(recoverCluster, {});
+    expect(plan.partitions.find(({ topic }) => topic === 'orders')?.openTransactions).toEqual([
+      { producerId: producer.identity.producerId, firstOffset: 0 },
+    ]);
     await operator.recover(3);
     // The coordinator aborts the transaction when it times out.
     await world.sleep(45_000);

@@ -2,6 +2,7 @@
 // twice. Method: simulated brokers lose their bucket in the middle of a workload, and new brokers
 // restore what it had.
 import { expect, test } from 'vitest';
+import { previewRestore } from '../../../src/cli/restore/restore-preview.ts';
 import { decodeCatalog, encodeCatalog } from '../../../src/features/archive/format/catalog.ts';
 import { listScheduled, scheduleRecords } from '../../../src/broker/admin-operation-registry.ts';
 import { cutQueryFor } from '../../../src/features/archive/cut-query.ts';
@@ -125,7 +126,11 @@ test('a restore keeps the plain records between the transactions that it leaves 
     }),
   );
   await withArchive({ bucket, seed: 2 }, async (world) => {
-    expect((await world.restore()).omittedRecords).toBeGreaterThan(0);
+    const { omittedRecords } = await previewRestore(await world.restoreJob(), {});
+    expect(omittedRecords).toBeGreaterThan(0);
+    // A rerun reports what the first run has left out, also if it asks for those records.
+    for (const request of [{}, {}, { keepsPartialTransactions: true }])
+      expect(await world.restore(request)).toMatchObject({ omittedRecords });
     expect((await world.read('clearing')).at(-1)).toEqual(
       archived.find((row) => row[2] === 'plain'),
     );

@@ -53,6 +53,8 @@ const CONTENT = z.object({
   defaults: z.record(z.string(), z.string()).optional(),
   /** How long the archive keeps what it drops. Absent if an older version wrote the catalog. */
   deleteDelayMs: count.optional(),
+  /** The metadata includes its log up to here at least. Absent if an older version wrote the catalog. */
+  metadataEnd: z.object({ term: count, offset: count }).optional(),
   forgotten: z.array(FORGOTTEN_TOPIC).readonly().optional(),
 });
 
@@ -92,6 +94,11 @@ export async function listCatalogs(store: ObjectStore, clusterId: string): Promi
     if (timeMs !== undefined) catalogs.push({ key, timeMs });
   }
   return catalogs;
+}
+
+export async function findNewestCatalog(store: ObjectStore, clusterId: string) {
+  const newest = (await listCatalogs(store, clusterId)).at(-1);
+  return newest && findCatalog(store, newest);
 }
 
 /** Undefined if the catalog is corrupt, or was deleted after it was listed. */

@@ -86,12 +86,15 @@ export function commitInTransaction(
 
 export function commitOffsets(
   step: CoordinatorStep,
-  request: CommitOffsetsRequest,
+  request: CommitOffsetsRequest & {
+    /** Set by the broker if every topic is being restored. No member can have read such a topic. */
+    readonly isRestore?: boolean;
+  },
   token: number,
 ): void {
   invariant(request.transaction === undefined, 'offsets of a transaction are admitted first');
   const group = groupOf(step, request);
-  checkMayCommit(step, group, request);
+  if (request.isRestore !== true) checkMayCommit(step, group, request);
   const all: GroupRecord[] = [];
   const changed: GroupRecord[] = [];
   const unchanged: RecordedOffset[] = [];

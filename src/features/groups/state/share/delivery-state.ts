@@ -156,7 +156,11 @@ export function setOffsets(
   share: ShareStep,
   request: ShareRequestOf<'set-offsets'>,
 ): ShareResponseOf<'set-offsets'> {
-  share.requireEmpty();
+  // No member can hold records of a topic that is being restored.
+  const isRestore =
+    request.partitions.length > 0 &&
+    request.partitions.every(({ topic }) => share.clusterContext.isRestoring?.(topic));
+  if (!isRestore) share.requireEmpty();
   // If the group already tracks all of these topics, allow the reset even when the coordinator has
   // reached its state size limit. A reset discards the partition's list of unfinished records, so
   // it can free space.

@@ -10,6 +10,7 @@ import { shareRecord, type ShareKind, type ShareValues } from './records.ts';
 /** The topic metadata and group timeouts that the broker supplies to the coordinator. */
 export interface ShareGroupContext {
   topic(name: string): { readonly topicId: Uuid; readonly partitionCount: number } | undefined;
+  isRestoring?(name: string): boolean;
   timesOf(groupId: string): {
     readonly sessionTimeoutMs: number;
     readonly heartbeatIntervalMs: number;

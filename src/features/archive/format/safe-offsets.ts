@@ -1,0 +1,76 @@
+/** The group offsets that a restore or a recovery may take from the catalogs without skipping records. */
+import type { Topic } from '../../../metadata/entities.ts';
+import { showTopicPartition, type TopicPartition } from '../../../model/topic-partition.ts';
+import type { Catalog, GroupOffsets } from './catalog.ts';
+import type { Head } from './partition-manifest.ts';
+
+export interface TopicHeads {
+  readonly archived: Topic;
+  /** The topic's name in the target cluster. */
+  readonly name: string;
+  /** By partition. Empty for a topic that is excluded from the backup. */
+  readonly heads: readonly Head[];
+  /** Why a head is unusable, by partition. `heads` then has one without objects. */
+  readonly headDamage: ReadonlyMap<number, string>;
+}
+
+export interface Offset extends TopicPartition {
+  readonly offset: number;
+  readonly metadata: string;
+  /** The offset in the newest catalog. */
+  readonly newest: number;
+}
+
+export interface GroupPlan extends Pick<GroupOffsets, 'groupId' | 'isShareGroup'> {
+  readonly offsets: readonly Offset[];
+}
+
+/** Returns the groups that have offsets in these topics. */
+export function planGroups(
+  topics: readonly TopicHeads[],
+  newest: Catalog,
+  safe: Catalog,
+): GroupPlan[] {
+  const byId = new Map<string, TopicHeads>(topics.map((one) => [one.archived.topicId, one]));
+  const safeGroups = new Map(safe.groups.map((group) => [group.groupId, group]));
+  return newest.groups.flatMap((group) => {
+    const earlier = new Map(safeGroups.get(group.groupId)?.offsets.map((one) => [keyOf(one), one]));
+    const offsets = group.offsets.flatMap((latest): Offset[] => {
+      const topic = byId.get(latest.topicId);
+      if (topic === undefined) return [];
+      const { partition } = latest;
+      const { start = 0, end = 0 } = topic.heads[partition] ?? {};
+      const clamp = (value: number): number => Math.min(Math.max(value, start), end);
+      // Use the group's offset from the older catalog (`safe`), or the log start offset if that
+      // catalog has none. But if the group was later rewound to a lower offset, use the offset from
+      // the newest catalog.
+      const { offset = start, metadata = '' } = earlier.get(keyOf(latest)) ?? {};
+      const chosen = latest.offset <= offset ? latest : { offset, metadata };
+      const clamped = { offset: clamp(chosen.offset), newest: clamp(latest.offset) };
+      return [{ topic: topic.name, partition, metadata: chosen.metadata, ...clamped }];
+    });
+    return offsets.length === 0 ? [] : { ...group, offsets };
+  });
+}
+
+function keyOf({ topicId, partition }: GroupOffsets['offsets'][number]): string {
+  return `${topicId}/${partition}`;
+}
+
+/** A catalog's offsets are safe if this is empty: the archive then has what the groups wrote. */
+export function unarchivedPartitions(
+  { ends, transactions }: Catalog,
+  topics: readonly TopicHeads[],
+): string[] {
+  const byId = new Map<string, TopicHeads>(topics.map((one) => [one.archived.topicId, one]));
+  const names = [...ends, ...(transactions?.ends ?? [])].flatMap(({ topicId, offsets }) => {
+    const topic = byId.get(topicId);
+    if (topic === undefined || topic.heads.length === 0) return [];
+    return offsets.flatMap((end, partition) =>
+      !topic.headDamage.has(partition) && (end ?? Infinity) > (topic.heads[partition]?.end ?? 0)
+        ? showTopicPartition({ topic: topic.name, partition })
+        : [],
+    );
+  });
+  return [...new Set(names)];
+}

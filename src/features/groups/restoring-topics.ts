@@ -1,0 +1,43 @@
+/**
+ * Lets a restore bring back a topic's offsets while the group's members are running. A member that
+ * fetched its offset too early would start over, and repeat everything that the group had finished.
+ */
+import { isRestoring } from '../../metadata/archive-entries.ts';
+import { BrokerError } from '../../model/errors.ts';
+import type { TopicPartition } from '../../model/topic-partition.ts';
+import { handleRequest } from './handle-request.ts';
+
+export const handleWithRestores: typeof handleRequest = async (
+  shard,
+  request,
+  modules,
+  options,
+) => {
+  const { image } = modules.metadata;
+  const isInRestore = ({ topic: name }: TopicPartition): boolean => {
+    const topic = image.topic(name);
+    return topic !== undefined && isRestoring(image, topic);
+  };
+  if (request.kind === 'commit-offsets' && request.memberId === '') {
+    const commit = {
+      ...request,
+      isRestore: request.offsets.length > 0 && request.offsets.every(isInRestore),
+    };
+    return handleRequest(shard, commit, modules, options);
+  }
+  if (request.kind === 'fetch-offsets') {
+    // An offset of 0 proves nothing, because the coordinator commits it for new partitions.
+    const missing = request.partitions?.find(
+      (tp) =>
+        isInRestore(tp) && !shard.image.offset(request.groupId, tp.topic, tp.partition)?.offset,
+    );
+    if (missing !== undefined) {
+      await shard.leadership.confirmActive();
+      throw new BrokerError(
+        'COORDINATOR_LOAD_IN_PROGRESS',
+        `The topic ${missing.topic} is being restored, and so are its offsets; if the restore was interrupted, run it again.`,
+      );
+    }
+  }
+  return handleRequest(shard, request, modules, options);
+};

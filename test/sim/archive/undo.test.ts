@@ -1,0 +1,205 @@
+// Goal: a mistake or a lost majority costs no record, finished job or revoked permission that a
+// working bucket could have had. Method: simulated brokers with default segments.
+import { expect, test } from 'vitest';
+import {
+  changeUsers,
+  createAcls,
+  deleteAcls,
+  flushArchive,
+  listAcls,
+  listUsers,
+  recoverCluster,
+} from '../../../src/broker/admin-operation-registry.ts';
+import { ArchiveReader } from '../../../src/cli/restore/archive-reader.ts';
+import { prepareUndo } from '../../../src/cli/restore/undo.ts';
+import { ownerKey } from '../../../src/features/archive/format/object-key-layout.ts';
+import type { Acl } from '../../../src/model/acl.ts';
+import { withArchive, type ArchiveWorld } from '../../support/archive-world.ts';
+import { commitOf, committedOffset } from '../../support/group-member.ts';
+import { BrokerClient, Operator } from '../../support/operator.ts';
+import { clientIn } from '../../support/sim-clients.ts';
+// Clients cannot load modules in virtual time.
+import '../../../src/client/consumer/lazy-features.ts';
+import '../../../src/client/share/index.ts';
+
+const JOBS = { topic: 'jobs', partition: 0 };
+const RARE_UPLOADS = {
+  brokers: 3,
+  settings: { 'remote.upload.interval.ms': 300_000, 'remote.delete.delay.ms': 86_400_000 },
+};
+const THREE = { brokers: 3, settings: { 'raft.tick.ms': 100, 'raft.heartbeat.ms': 300 } };
+const ACL: Acl = {
+  resource: 'topic',
+  name: 'jobs',
+  pattern: 'literal',
+  principal: 'User:mallory',
+  host: '*',
+  operation: 'read',
+  permission: 'allow',
+};
+
+/** The topic is younger than the last catalog, and none of its records is archived. */
+async function withUnarchived(world: ArchiveWorld): Promise<void> {
+  await world.sleep(3000);
+  await world.create('jobs');
+  await world.sleep(2000);
+  await world.fill('jobs', 50);
+}
+
+test('a deleted topic comes back with the records that were not yet uploaded', () =>
+  withArchive(RARE_UPLOADS, async (world) => {
+    await withUnarchived(world);
+    await world.broker.deleteTopic('jobs');
+    await world.restore({ topic: 'jobs' });
+    expect(await world.read('jobs')).toHaveLength(50);
+  }));
+
+test.each<[string, (world: ArchiveWorld) => Promise<unknown>]>([
+  ['DeleteRecords', ({ broker }) => broker.deleteRecords({ ...JOBS, beforeOffset: undefined })],
+  ['retention.ms', ({ broker }) => broker.alterTopicConfig('jobs', { 'retention.ms': '1000' })],
+  [
+    'retention.bytes, through AlterConfigs',
+    ({ broker }) => broker.changeTopicConfig('jobs', () => ({ 'retention.bytes': '0' })),
+  ],
+])('a mistake with %s can be undone whole', (_, mistake) =>
+  withArchive(RARE_UPLOADS, async (world) => {
+    await world.sleep(3000);
+    await world.create('jobs', { 'message.timestamp.type': 'LogAppendTime' });
+    await world.sleep(2000);
+    await world.fill('jobs', 50);
+    await world.broker.ask(flushArchive, { topic: 'jobs', partitions: [0] });
+    await world.fill('jobs', 50);
+    await world.sleep(1000);
+    const atMs = Math.floor(world.nowMs);
+    await mistake(world);
+    await world.sleep(5000);
+    expect(await world.read('jobs')).toEqual([]);
+    await world.restore({ topic: 'jobs', as: 'before', atMs });
+    expect(await world.read('before')).toHaveLength(100);
+  }),
+);
+
+test('a bucket that is down delays a deletion by ten seconds at most, with a warning', () =>
+  withArchive(RARE_UPLOADS, async (world) => {
+    await withUnarchived(world);
+    world.bucket.faultOf = () => 'fail';
+    expect(await prepareUndo(world.broker, 'jobs', [0], 'delete')).toMatch(/^Warning: the newest/);
+    const startedMs = world.nowMs;
+    await world.broker.deleteTopic('jobs');
+    expect(world.nowMs - startedMs).toBeLessThan(10_500);
+    expect(world.logLines.join()).toContain('archive-flush-failed');
+  }));
+
+test('the undo of a deletion finds its archive among those of other clusters', () =>
+  withArchive(RARE_UPLOADS, async (world) => {
+    await withUnarchived(world);
+    expect(await prepareUndo(world.broker, 'jobs', [0], 'delete')).toMatch(
+      /npx flotilla restore --from \S+ --topic jobs$/,
+    );
+    const store = world.bucket.store();
+    await store.put(ownerKey('earlier'), [Uint8Array.of(1)]);
+    const { clusterId } = await world.broker.describeCluster();
+    expect(await ArchiveReader.find(store, undefined, undefined, clusterId)).toMatchObject({
+      clusterId,
+    });
+  }));
+
+test.each(['queue', 'classic', 'consumer'] as const)(
+  'restoring a deleted topic repeats no finished job while a %s worker is running',
+  (kind) =>
+    withArchive(RARE_UPLOADS, async (world) => {
+      await withUnarchived(world);
+      const kafka = clientIn(world);
+      const done: unknown[] = [];
+      const eachMessage = async (job: unknown) => void done.push(job);
+      const subscription = { topics: ['jobs'], fromBeginning: true };
+      if (kind === 'queue') {
+        const worker = kafka.shareConsumer({ groupId: 'workers' });
+        await worker.subscribe(subscription);
+        await worker.run(eachMessage);
+      } else {
+        const worker = kafka.consumer({ groupId: 'workers', groupProtocol: kind });
+        await worker.connect();
+        await worker.subscribe(subscription);
+        await worker.run({ eachMessage });
+      }
+      await world.until('the jobs are done', () => done.length === 50);
+      await world.sleep(10_000);
+      await world.broker.deleteTopic('jobs');
+      await world.sleep(20_000);
+      // The pauses let the worker act on every state that the restore passes through.
+      await world.restore({ topic: 'jobs' }, (call) =>
+        world.sleep(8000).then(() => world.useGateway(call)),
+      );
+      await world.use(() => world.fill('jobs', 1));
+      await world.until('the new job is done', () => done.length > 50);
+      await world.sleep(10_000);
+      expect([done.length, world.warnings]).toEqual([51, []]);
+      expect(await world.read('jobs')).toHaveLength(51);
+    }),
+);
+
+async function recoverWithBroker3(world: ArchiveWorld) {
+  for (const id of [1, 2]) if (world.cluster.isRunning(id)) world.cluster.kill(id);
+  if (!world.cluster.isRunning(3)) await world.cluster.startBroker(3);
+  await world.sleep(5000);
+  const plan = await world.broker.ask(recoverCluster, {});
+  await new Operator(world, ['jobs']).recover(3);
+  return plan;
+}
+
+test.each([0, 10])(
+  'a recovery takes permissions, users and offsets from a newer catalog (%i jobs done before)',
+  (early) =>
+    withArchive(THREE, async (world) => {
+      const client = new BrokerClient(world, 1);
+      await world.create('jobs');
+      await world.use((one) => one.ask(createAcls, [ACL]));
+      await world.use((one) => one.group(commitOf('readers', 'jobs', 0)));
+      await world.fill('jobs', early);
+      if (early > 0) await client.work();
+      await world.sleep(1000);
+      world.cluster.kill(3);
+      await world.use((one) => one.ask(deleteAcls, [ACL]));
+      const [salt, key] = [new Uint8Array(16), new Uint8Array(32)];
+      const credential = { salt, iterations: 4096, storedKey: key, serverKey: key };
+      const set = [{ user: 'alice', mechanism: 'SCRAM-SHA-256', credential } as const];
+      await world.use((one) => one.ask(changeUsers, { set, removed: [] }));
+      await client.send('jobs', ...Array.from({ length: 50 - early }, (_, at) => `job ${at}`));
+      expect(await client.work()).toHaveLength(50 - early);
+      await world.use((one) => one.group(commitOf('readers', 'jobs', 50)));
+      await world.caughtUp('jobs');
+      await world.sleep(3000);
+
+      expect((await recoverWithBroker3(world)).forgottenEntries).toEqual([
+        'remove acl User:mallory read topic jobs',
+        'set user SCRAM-SHA-256 alice',
+      ]);
+      expect(await world.broker.ask(listAcls, {})).toEqual([]);
+      expect(await world.broker.ask(listUsers, {})).toMatchObject([{ user: 'alice' }]);
+      expect(await world.use((one) => committedOffset(one, 'readers', 'jobs'))).toBe(50);
+      const survivor = new BrokerClient(world, 3);
+      await survivor.send('jobs', 'new');
+      expect(await survivor.work()).toEqual(['new']);
+    }),
+);
+
+test('a recovery takes no permission or offset from a catalog that is older than the survivor', () =>
+  withArchive(THREE, async (world) => {
+    await world.create('jobs');
+    await world.fill('jobs', 50);
+    await world.use((one) => one.ask(createAcls, [ACL]));
+    await world.use((one) => one.group(commitOf('readers', 'jobs', 50)));
+    await world.caughtUp('jobs');
+    await world.sleep(3000);
+    world.bucket.faultOf = () => 'fail';
+    await world.sleep(2000);
+    await world.use((one) => one.ask(deleteAcls, [ACL]));
+    await world.use((one) => one.group(commitOf('readers', 'jobs', 20)));
+    await world.sleep(1000);
+    for (const id of [1, 2, 3]) world.cluster.kill(id);
+    world.bucket.faultOf = () => undefined;
+    expect(await recoverWithBroker3(world)).not.toHaveProperty('forgottenEntries');
+    expect(await world.broker.ask(listAcls, {})).toEqual([]);
+    expect(await world.use((one) => committedOffset(one, 'readers', 'jobs'))).toBe(20);
+  }));
