@@ -56,16 +56,17 @@ interface KafkaOptions {
   readonly config: Record<string, number>;
   /** It is 1G in kafka-server-start.sh. */
   readonly heap: string;
+  readonly nodeIds?: readonly number[];
   readonly hostOf?: (nodeId: number) => string;
 }
 
 /** Formats the data directories. */
 export async function formatKafka(
   directory: string,
-  { config, heap, hostOf = () => HOST }: KafkaOptions,
+  { config, heap, nodeIds = NODE_IDS, hostOf = () => HOST }: KafkaOptions,
 ): Promise<KafkaNode[]> {
-  const ports = await freePorts(2 * NODE_IDS.length);
-  const nodes = NODE_IDS.map((id, i) => ({
+  const ports = await freePorts(2 * nodeIds.length);
+  const nodes = nodeIds.map((id, i) => ({
     id,
     listener: `${hostOf(id)}:${ports[2 * i]}`,
     controller: `${hostOf(id)}:${ports[2 * i + 1]}`,

@@ -215,6 +215,7 @@ export class BrokerNode {
     this.wanted = new AssignedPartitions(meta.nodeId, {
       topics: () => this.metadata.image.topics,
       logSettings: (topicId) => this.settings.logSettings(topicId),
+      opened: (replica) => this.cleanup.opened(replica),
       groupState: (id, replica) => this.groups.runtime.stateMachine(id, replica),
       transactionState: (id, replica) => this.transactions.runtime.stateMachine(id, replica),
     });

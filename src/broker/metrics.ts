@@ -194,6 +194,12 @@ function observeCompaction(meter: Meter, host: MultiRaftHost): void {
     perPartition(({ lastPassMs }) => secondsOf(lastPassMs)),
   );
   meter.gauge(
+    'flotilla_compaction_is_behind',
+    '1 if more was written during the running or the last round of compaction than that round compacts, else 0.',
+    labels,
+    perPartition(({ isBehind }) => (isBehind ? 1 : 0)),
+  );
+  meter.gauge(
     'flotilla_compaction_is_waiting',
     '1 if the partition cannot be compacted or its tombstones are waiting for an unavailable replica, else 0.',
     labels,

@@ -28,6 +28,8 @@ export interface CompactionStatus {
    */
   readonly oldestDirtyMs?: number;
   readonly lastPassMs?: number;
+  /** Set if the logs grow faster than this broker compacts them. */
+  readonly isBehind?: true;
   /** A message that says why the last compaction pass failed, or why no pass can start. */
   readonly obstacle?: string;
 }

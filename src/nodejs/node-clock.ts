@@ -5,7 +5,7 @@ import { startLongTimer } from '../platform/long-timer.ts';
  * Captures Node's real timers. Otherwise a test that installs fake timers would freeze the brokers
  * in its process.
  */
-const { setTimeout, clearTimeout, Date, performance } = globalThis;
+const { setTimeout, clearTimeout, setImmediate, Date, performance } = globalThis;
 const monotonic = performance.now.bind(performance);
 
 export class NodeClock implements Clock {
@@ -29,6 +29,10 @@ export class NodeClock implements Clock {
       const handle = setTimeout(this.timed(stepMs, next), stepMs);
       return () => clearTimeout(handle);
     });
+  }
+
+  nextTurn(): Promise<void> {
+    return new Promise((resolve) => setImmediate(resolve));
   }
 
   private timed(delayMs: number, fire: () => void): () => void {

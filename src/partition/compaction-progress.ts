@@ -30,11 +30,8 @@ export class CompactionProgress {
    * replica that loads such a snapshot would never see the transaction end.
    */
   openInBases: readonly OpenInBase[] = [];
-  /**
-   * The compaction status, as last set by the compactor. Undefined for a topic that is not
-   * compacted.
-   */
-  status: CompactionStatus | undefined;
+  /** Computes `status`. The scheduler sets it when the replica opens. */
+  describe: () => CompactionStatus | undefined = () => undefined;
   /**
    * While true, no compaction pass starts. It is set while the whole log is being uploaded to the
    * archive.
@@ -42,6 +39,11 @@ export class CompactionProgress {
   isPaused = false;
   /** Compaction leaves the records from this offset on alone (features/archive/compaction-hold.ts). */
   heldFrom = Infinity;
+
+  /** Undefined for a topic that is not compacted. */
+  get status(): CompactionStatus | undefined {
+    return this.describe();
+  }
 
   /** Called when the log has been reset. */
   startOver(): void {

@@ -9,4 +9,9 @@ export interface Clock {
   /** Fractional milliseconds since an arbitrary start. Never decreases. */
   monotonic(): number;
   setTimer(delayMs: number, fire: () => void): Timer;
+  /**
+   * Resolves once the event loop has run what is ready, which is sooner than any timer fires. A
+   * simulated clock lacks it, because work takes no time there.
+   */
+  nextTurn?(): Promise<void>;
 }

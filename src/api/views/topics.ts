@@ -32,7 +32,7 @@ export interface TopicSummary {
 /** Sent as JSON. Timestamps are in epoch milliseconds. */
 export interface CompactionView extends Pick<
   CompactionStatus,
-  'oldestDirtyMs' | 'lastPassMs' | 'obstacle'
+  'oldestDirtyMs' | 'lastPassMs' | 'isBehind' | 'obstacle'
 > {
   /** The fraction of the closed segments that has not been compacted yet, from 0 to 1. */
   readonly dirtyShare: number;

@@ -27,6 +27,9 @@ interface OwnLoad extends Load {
   readonly fullDisk?: readonly LargeTopic[] | undefined;
 }
 
+const BEHIND =
+  'records arrive faster than it compacts them; spread the partitions over more brokers, or raise log.cleaner.io.max.bytes.per.second if it is set';
+
 export const ownLoad: AdminQuery<Empty, OwnLoad> = {
   isWatched: true,
   asked: { toWire: () => ({ load: {} }), fromWire: ({ load }) => (load == null ? undefined : {}) },
@@ -89,7 +92,8 @@ function loadOf(
     // Skip failed replicas, because they are already reported as out of sync.
     if (reason !== undefined && replica.role !== 'failed')
       obstacle ??= { partition: replica.options.name, reason };
-    const why = replica.compaction.status?.obstacle;
+    const { status } = replica.compaction;
+    const why = status?.obstacle ?? (status?.isBehind && BEHIND);
     if (why !== undefined) {
       const others = uncompacted === undefined ? 0 : uncompacted.others + 1;
       uncompacted = { partition: replica.options.name, reason: why, ...uncompacted, others };

@@ -96,6 +96,14 @@ function alertsOf(job: string): readonly Alert[] {
       'npx flotilla archive status',
     ],
     [
+      'FlotillaCompactionBehind',
+      'warning',
+      '15m',
+      `max by (job, instance) (flotilla_compaction_is_behind{${own}}) == 1`,
+      'The compacted topics on broker {{ $labels.instance }} grow faster than it compacts them.',
+      HEALTH,
+    ],
+    [
       'FlotillaDiskFillsUp',
       'warning',
       '30m',

@@ -21,6 +21,7 @@ import type { LogSettings } from '../../storage/log.ts';
 export interface AssignedPartitionsModules {
   readonly topics: () => readonly Topic[];
   readonly logSettings: (topicId: Uuid) => LogSettings;
+  readonly opened?: PartitionSpec['opened'];
   readonly groupState: (partition: PartitionId, replica: ReplicaId) => StateMachine;
   readonly transactionState: (partition: PartitionId, replica: ReplicaId) => StateMachine;
 }
@@ -75,6 +76,7 @@ export class AssignedPartitions {
         self: own,
         configuration: { voters, learners: [] },
         settings,
+        ...(this.modules.opened && { opened: this.modules.opened }),
         ...(name === GROUPS_TOPIC ? { stateMachine: this.modules.groupState(id, own) } : {}),
         ...(name === TRANSACTIONS_TOPIC
           ? { stateMachine: this.modules.transactionState(id, own) }

@@ -4,14 +4,17 @@
  */
 import { messageOf } from '../../base/error-message.ts';
 import { SipHash, SIP_KEY_BYTES } from '../../base/sip-hash.ts';
+import type { CompactionStatus } from '../../model/compaction-status.ts';
 import type { Position } from '../../model/log-position.ts';
 import { isSamePosition } from '../../model/log-position.ts';
 import { CompactionPass } from '../../partition/compaction/compaction-pass.ts';
 import {
   needOf,
+  progressOf,
   type CompactionNeed,
   type CompactionSettings,
 } from '../../partition/compaction/compaction-priority.ts';
+import { CompactionRound } from '../../partition/compaction/compaction-round.ts';
 import { CompactionThrottle } from '../../partition/compaction/compaction-throttle.ts';
 import type { Replica } from '../../partition/replica.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
@@ -70,6 +73,10 @@ interface Known {
    * data is repaired, compaction resumes without waiting for the rest of its backoff.
    */
   awaitsRepair?: boolean;
+  /** The running round, if it includes this log. */
+  round?: CompactionRound | undefined;
+  /** True if the last round that included this log fell behind, and the log is due again. */
+  wasBehind?: boolean;
 }
 
 interface Candidate {
@@ -83,6 +90,7 @@ export class CompactionScheduler {
   private readonly modules: CompactionSchedulerModules;
   private readonly known = new WeakMap<Replica, Known>();
   private readonly rate: CompactionThrottle;
+  private round: CompactionRound | undefined;
   private hash: SipHash | undefined;
   private timer: Timer | undefined;
   private stopped = false;
@@ -90,7 +98,11 @@ export class CompactionScheduler {
   constructor(options: CompactionSchedulerOptions, modules: CompactionSchedulerModules) {
     this.options = options;
     this.modules = modules;
-    this.rate = new CompactionThrottle(options.bytesPerSecond, modules.clock);
+    this.rate = new CompactionThrottle(
+      options.bytesPerSecond,
+      modules.clock,
+      () => this.round?.urgency ?? 0,
+    );
   }
 
   start(): void {
@@ -105,21 +117,41 @@ export class CompactionScheduler {
     this.timer?.cancel();
   }
 
+  /** Call this when a replica opens. */
+  attach(replica: Replica): void {
+    replica.compaction.describe = () => this.statusOf(replica);
+  }
+
+  private statusOf(replica: Replica): CompactionStatus | undefined {
+    if (this.modules.settingsOf(replica) === undefined || replica.faultReason !== undefined)
+      return undefined;
+    const { obstacle, round, wasBehind = false } = this.known.get(replica) ?? {};
+    return {
+      ...progressOf(replica.log.rewriter),
+      ...((wasBehind || round?.isBehind === true) && { isBehind: true }),
+      ...(obstacle === undefined ? {} : { obstacle }),
+    };
+  }
+
   private async compactAll(): Promise<void> {
-    for (let round = this.dueLogs(); round.length > 0; round = this.dueLogs()) {
-      for (const { replica } of round) {
+    for (let due = this.dueLogs(); due.length > 0; due = this.dueLogs()) {
+      const parts = due.map(({ replica, need }) => ({ ...need, rewriter: replica.log.rewriter }));
+      const round = new CompactionRound(parts, this.modules.clock);
+      const states = due.map(({ replica }) => this.known.get(replica)!);
+      this.round = round;
+      for (const known of states) known.round = round;
+      for (const { replica } of due) {
         if (this.stopped) return;
         // Check the log again, because the earlier passes of this round may have taken a long time.
         const candidate = this.inspect(replica);
         if (candidate?.need.isDue === true) await this.compact(candidate);
       }
+      for (const known of states)
+        Object.assign(known, { round: undefined, wasBehind: round.isBehind });
     }
   }
 
-  /**
-   * Checks all logs, updates their compaction status, and returns those that are due, dirtiest
-   * first.
-   */
+  /** Returns the logs that are due, dirtiest first. */
   private dueLogs(): Candidate[] {
     return Array.from(this.modules.replicas(), (replica) => this.inspect(replica))
       .flatMap((candidate) => (candidate?.need.isDue === true ? [candidate] : []))
@@ -129,10 +161,7 @@ export class CompactionScheduler {
   private inspect(replica: Replica, committed = replica.commitIndex): Candidate | undefined {
     const { clock, settingsOf, clusterTime } = this.modules;
     const settings = settingsOf(replica);
-    if (settings === undefined || replica.faultReason !== undefined) {
-      replica.compaction.status = undefined;
-      return undefined;
-    }
+    if (settings === undefined || replica.faultReason !== undefined) return undefined;
     const nowMs = clock.monotonic();
     const known = this.watch(replica, nowMs);
     const wanted = known.isHalfDone ? { ...settings, minCleanableDirtyRatio: 0 } : settings;
@@ -149,17 +178,12 @@ export class CompactionScheduler {
       idleMs: nowMs - known.sinceMs,
     });
     // Clear the error of the last failed pass if the log no longer needs compaction.
-    if (!need.isDue) known.obstacle = undefined;
+    if (!need.isDue) Object.assign(known, { obstacle: undefined, wasBehind: false });
     if (known.awaitsRepair && replica.repairs.obstacle === undefined) {
       known.awaitsRepair = false;
       known.pausesUntilMs = nowMs;
     }
-    const { obstacle, pausesUntilMs } = known;
-    replica.compaction.status = {
-      ...need.status,
-      ...(obstacle === undefined ? {} : { obstacle }),
-    };
-    return nowMs < pausesUntilMs || replica.compaction.isPaused
+    return nowMs < known.pausesUntilMs || replica.compaction.isPaused
       ? undefined
       : { replica, settings, need };
   }
@@ -236,6 +260,7 @@ export class CompactionScheduler {
     const { hash, rate } = this;
     const modules = { clock, hash, rate, shouldContinue, time: clusterTime };
     const startedMs = clock.monotonic();
+    const bytesBefore = progressOf(rewriter).closedBytes;
     const pass = new CompactionPass(replica, options, modules);
     if (!(await pass.run(ready.segments))) return;
     const { nextOffset } = ready.segments.at(-1)!.to;
@@ -243,7 +268,7 @@ export class CompactionScheduler {
     logger.info('log-compacted', {
       partition: replica.options.name,
       ms: Math.round(clock.monotonic() - startedMs),
-      bytesBefore: ready.status.closedBytes,
+      bytesBefore,
       bytes: rewriter.closed.reduce((sum, { bytes }) => sum + bytes, 0),
     });
   }

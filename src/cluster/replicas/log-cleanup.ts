@@ -52,6 +52,10 @@ export class LogCleanup {
     );
   }
 
+  opened(replica: Replica): void {
+    this.compaction.attach(replica);
+  }
+
   start(): void {
     this.retention.start();
     this.compaction.start();

@@ -107,7 +107,10 @@ export class CompactionPass {
     const isFromCleanEnd = end.nextOffset - cleanEnd <= keysMax;
     const from = Math.max(isFromCleanEnd ? cleanEnd : passedTo, log.logStartOffset);
     const keysWanted = Math.max(end.nextOffset - from, 1);
-    const newest = new OffsetMap(Math.min(keysMax, keysWanted), this.modules.hash);
+    const newest = new OffsetMap(Math.min(keysMax, keysWanted), this.modules.hash, {
+      from,
+      to: end.nextOffset,
+    });
     const before = await this.findNewest(newest, from, end);
     if (before === undefined) return false;
     // Compaction can remove a transaction marker only if both of these conditions hold:
@@ -124,7 +127,7 @@ export class CompactionPass {
     const { clock, time } = this.modules;
     const { batchBytesMax, deleteRetentionMs } = this.options;
     const nowMs = time.now();
-    const left = await this.copy(end, {
+    const left = await this.copy(end, newest, {
       before,
       batchBytesMax,
       isMarkerNeeded,
@@ -195,7 +198,11 @@ export class CompactionPass {
     return Math.max(from, to.nextOffset);
   }
 
-  private async copy(end: Position, rules: CompactionRules): Promise<Left | undefined> {
+  private async copy(
+    end: Position,
+    newest: OffsetMap,
+    rules: CompactionRules,
+  ): Promise<Left | undefined> {
     const { rewriter } = this.replica.log;
     const left: Left = {
       uncleanFrom: Infinity,
@@ -204,11 +211,16 @@ export class CompactionPass {
       awaitsHorizon: false,
     };
     const keptOf = async (batch: Uint8Array): Promise<Uint8Array | undefined> => {
+      // In a busy table this is most batches, and it saves hashing their keys a second time.
+      const baseOffset = baseOffsetAt(batch);
+      const endOffset = endOffsetOf(batch);
+      const isObsolete = endOffset <= rules.before && newest.isSuperseded(baseOffset, endOffset);
+      if (isObsolete && !rules.isRemembered(baseOffset)) return undefined;
       const { bytes, horizonMs, awaitsHorizon, isUnclean } = await this.modules.rate.work(() =>
         compactBatch(batch, rules),
       );
-      if (isUnclean) left.uncleanFrom = Math.min(left.uncleanFrom, baseOffsetAt(batch));
-      if (horizonMs !== undefined || awaitsHorizon) left.lastDeletion = endOffsetOf(batch) - 1;
+      if (isUnclean) left.uncleanFrom = Math.min(left.uncleanFrom, baseOffset);
+      if (horizonMs !== undefined || awaitsHorizon) left.lastDeletion = endOffset - 1;
       if (awaitsHorizon) left.awaitsHorizon = true;
       left.horizonMs = Math.max(left.horizonMs, horizonMs ?? 0);
       return bytes;

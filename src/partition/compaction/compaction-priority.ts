@@ -30,7 +30,6 @@ export interface CompactionInput {
 }
 
 export interface CompactionNeed {
-  readonly status: Omit<CompactionStatus, 'obstacle'>;
   /** The segments that a compaction pass would cover: closed, committed and old enough. */
   readonly segments: readonly SegmentView[];
   readonly isDue: boolean;
@@ -59,7 +58,7 @@ export function needOf(
     firstOpenOffset = Infinity,
     heldFrom = Infinity,
   } = input;
-  const { passedTo, lastPassMs, lastDeletion, horizonMs } = compacted;
+  const { passedTo, lastDeletion, horizonMs } = compacted;
   const isOldEnough = ({ to, maxTimestampMs }: SegmentView): boolean =>
     isAtOrBefore(to, committed) &&
     to.nextOffset <= firstOpenOffset &&
@@ -89,20 +88,25 @@ export function needOf(
   const isForDeletions = areDeletionsOver && !isDirty;
   const segments = isForDeletions ? ripe.filter(({ from }) => from.nextOffset < passedTo) : ripe;
   const isDue = segments.length > 0 && (isDirty || areDeletionsOver);
-
-  const dirtyClosed = closed.filter(({ to }) => to.nextOffset > passedTo);
-  const oldestDirtyMs = dirtyClosed[0]?.createdMs;
   return {
-    status: {
-      closedBytes: sum(closed, (segment) => segment.bytes),
-      dirtyBytes: sum(dirtyClosed, (segment) => dirtyBytesOf(segment, passedTo)),
-      ...(oldestDirtyMs === undefined ? {} : { oldestDirtyMs }),
-      ...(lastPassMs === 0 ? {} : { lastPassMs }),
-    },
     segments,
     isDue,
     dirtyRatio,
     needsOpen: isDue && mayClose && segments.at(-1) === open,
+  };
+}
+
+export function progressOf({
+  closed,
+  compacted: { passedTo, lastPassMs },
+}: Pick<Rewriter, 'closed' | 'compacted'>): CompactionStatus {
+  const dirty = closed.filter(({ to }) => to.nextOffset > passedTo);
+  const oldestDirtyMs = dirty[0]?.createdMs;
+  return {
+    closedBytes: sum(closed, (segment) => segment.bytes),
+    dirtyBytes: sum(dirty, (segment) => dirtyBytesOf(segment, passedTo)),
+    ...(oldestDirtyMs === undefined ? {} : { oldestDirtyMs }),
+    ...(lastPassMs === 0 ? {} : { lastPassMs }),
   };
 }
 

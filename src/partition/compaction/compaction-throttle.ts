@@ -1,7 +1,8 @@
 /**
  * Throttles compaction, because it shares its thread with client requests. Compaction works in
- * short time slices, and uses the thread for at most a quarter of the time. Its disk throughput is
- * limited too.
+ * short time slices, and lets the event loop run after each. If nothing else wanted the thread, it
+ * continues at once. Otherwise it pauses, so that it takes a quarter of the time, or more while its
+ * backlog grows. Its disk throughput is limited too.
  *
  * Compaction also tries to pause while appends are in flight. Writing and syncing an append takes
  * up to ten turns of the event loop, so compaction could otherwise delay one append by ten time
@@ -23,36 +24,35 @@ const PAUSE_MS_MIN = 1;
  * within this time that it was canceled.
  */
 const PAUSE_MS_MAX = 100;
-/**
- * The maximum credit that compaction can earn by pausing longer than necessary. For example, if a
- * timer fires 3 ms late, compaction earns 3 ms of credit, which shortens its next pause.
- */
-const CREDIT_MS_MAX = 20;
-/**
- * The minimum idle time after which compaction starts a new time slice. After a break this long,
- * the event loop is assumed to have had a chance to run other work.
- */
+/** The most that compaction pauses in a row to let appends go first. */
+const YIELD_MS_MAX = 20;
+/** A turn of the event loop that takes this long has run other work. */
 const TURN_MS = 0.1;
+/** At full urgency, slices are this many times as long, and the pauses stay the same. */
+const BOOST_MAX = 16;
 
 export class CompactionThrottle {
   private readonly bytesPerSecond: number;
   private readonly clock: Clock;
+  private readonly urgency: () => number;
   private isWorking = false;
   private countedToMs: number;
   /** How long compaction has been working since it last yielded to the event loop. */
   private sliceMs = 0;
-  private owedPauseMs = 0;
+  private boost = 1;
   /**
-   * How much longer compaction may pause to let appends go first. This budget grows only while
-   * compaction is working, so a constant stream of appends cannot starve compaction.
+   * How much longer compaction may pause for others. This budget grows only while compaction is
+   * working, so a constant stream of requests cannot starve compaction.
    */
   private yieldMs = 0;
   /** The earliest time at which copying may continue without exceeding the rate limit. */
   private dueMs = 0;
 
-  constructor(bytesPerSecond: number, clock: Clock) {
+  /** `urgency` is 0 while compaction keeps up, and rises to 1 as it falls behind. */
+  constructor(bytesPerSecond: number, clock: Clock, urgency = (): number => 0) {
     this.bytesPerSecond = bytesPerSecond;
     this.clock = clock;
+    this.urgency = urgency;
     this.countedToMs = clock.monotonic();
   }
 
@@ -82,21 +82,26 @@ export class CompactionThrottle {
   ): Promise<void> {
     const nowMs = this.count(this.isWorking);
     this.dueMs = Math.max(this.dueMs, nowMs) + (1000 * bytes) / this.bytesPerSecond;
-    const forOthersMs = Math.max(this.owedPauseMs, this.sliceMs < SLICE_MS ? 0 : PAUSE_MS_MIN);
-    const restMs = Math.max(forOthersMs, this.dueMs - nowMs);
-    for (let leftMs = restMs; leftMs >= PAUSE_MS_MIN && shouldContinue();) {
+    for (let leftMs = this.dueMs - nowMs; leftMs >= PAUSE_MS_MIN && shouldContinue();) {
       leftMs -= await this.pause(Math.min(leftMs, PAUSE_MS_MAX));
     }
-    while (this.yieldMs >= PAUSE_MS_MIN && hasAppends()) {
-      const restedMs = await this.pause(PAUSE_MS_MIN);
-      this.yieldMs = Math.max(this.yieldMs - restedMs, 0);
-    }
+    if (this.sliceMs >= SLICE_MS * this.boost) await this.endSlice();
+    while (this.yieldMs >= PAUSE_MS_MIN && hasAppends()) await this.pause(PAUSE_MS_MIN);
+  }
+
+  private async endSlice(): Promise<void> {
+    const owedMs = Math.min((PAUSE_PER_WORK * this.sliceMs) / this.boost, this.yieldMs);
+    const turnMs = await this.pause(0);
+    const leftMs = Math.round(owedMs - turnMs);
+    if (turnMs >= TURN_MS && leftMs >= PAUSE_MS_MIN) await this.pause(leftMs);
   }
 
   /** Returns how long the pause actually took. */
   private async pause(delayMs: number): Promise<number> {
-    const fromMs = this.countedToMs;
-    await sleep(this.clock, delayMs);
+    const { clock, countedToMs: fromMs } = this;
+    await ((delayMs === 0 ? clock.nextTurn?.() : undefined) ?? sleep(clock, delayMs));
+    this.sliceMs = 0;
+    this.boost = BOOST_MAX ** this.urgency();
     return this.count(false) - fromMs;
   }
 
@@ -110,12 +115,11 @@ export class CompactionThrottle {
     this.countedToMs = nowMs;
     if (isWork) {
       this.sliceMs += ms;
-      const restMs = PAUSE_PER_WORK * Math.min(ms, PAUSE_MS_MAX);
-      this.owedPauseMs += restMs;
-      this.yieldMs = Math.min(this.yieldMs + restMs, CREDIT_MS_MAX);
+      this.yieldMs = Math.min(this.yieldMs + (PAUSE_PER_WORK * ms) / this.boost, YIELD_MS_MAX);
     } else {
+      // Waiting for the disk gives the others a turn too.
       if (ms >= TURN_MS) this.sliceMs = 0;
-      this.owedPauseMs = Math.max(this.owedPauseMs - ms, -CREDIT_MS_MAX);
+      this.yieldMs = Math.max(this.yieldMs - ms, 0);
     }
     return nowMs;
   }

@@ -35,3 +35,20 @@ it('a compaction offset map with room for one key stores the first key and rejec
   ]);
   expect([map.get(key, 0, 3), map.get(key, 0, 2)]).toEqual([0, undefined]);
 });
+
+it('the compaction offset map knows a range as superseded only if every key in it has a newer offset', () => {
+  const from = 2 ** 40;
+  const map = new OffsetMap(10, hash, { from, to: from + 100 });
+  for (let n = 0; n < 100; n += 1) {
+    const key = keyOf(n === 20 ? 9 : n % 5);
+    map.set(key, 0, key.length, from + n);
+  }
+  const isSuperseded = (first: number, end: number) => map.isSuperseded(from + first, from + end);
+  expect([isSuperseded(0, 20), isSuperseded(21, 80)]).toEqual([true, true]);
+  // The last range lies beyond the bits that a map of this size has.
+  expect([isSuperseded(15, 21), isSuperseded(-1, 3), isSuperseded(80, 85)]).toEqual([
+    false,
+    false,
+    false,
+  ]);
+});

@@ -6,7 +6,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { CompactionScheduler } from '../../../../src/cluster/replicas/compaction-scheduler.ts';
 import { offset } from '../../../../src/model/ids.ts';
 import { position } from '../../../../src/model/log-position.ts';
-import type { CompactionProgress } from '../../../../src/partition/compaction-progress.ts';
+import { CompactionProgress } from '../../../../src/partition/compaction-progress.ts';
 import type { CompactionSettings } from '../../../../src/partition/compaction/compaction-priority.ts';
 import { CompactionPass } from '../../../../src/partition/compaction/compaction-pass.ts';
 import type { Replica } from '../../../../src/partition/replica.ts';
@@ -44,7 +44,7 @@ function fakeReplica(name: string, passedTo = 0) {
     options: { name },
     settings: SETTINGS as CompactionSettings | undefined,
     commitIndex: position(40, 0),
-    compaction: { cleanEverywhere: { offset: 0 } } as CompactionProgress,
+    compaction: new CompactionProgress(),
     repairs: { obstacle: undefined as string | undefined, found: async () => true },
     log: { rewriter, lastPosition: position(40, 0), isWaiting: false },
   };
@@ -57,7 +57,7 @@ function start(...replicas: readonly FakeReplica[]) {
   const run = vi.spyOn(CompactionPass.prototype, 'run').mockResolvedValue(false);
   onTestFinished(() => run.mockRestore());
   const metadataCaughtUp = vi.fn(async (): Promise<void> => undefined);
-  new CompactionScheduler(
+  const scheduler = new CompactionScheduler(
     { backoffMs: 1000, memoryBytes: 1e6, bytesPerSecond: Infinity, swapIntervalMs: 2000 },
     {
       clock,
@@ -71,7 +71,9 @@ function start(...replicas: readonly FakeReplica[]) {
       metadataCaughtUp,
       settingsOf: (replica) => (replica as unknown as FakeReplica).settings,
     },
-  ).start();
+  );
+  for (const replica of replicas) scheduler.attach(replica as unknown as Replica);
+  scheduler.start();
   /**
    * Advances the clock by `seconds`. For each compaction pass that ran in that time, returns the
    * log's name and the pass's end offset, such as "a to 40".
