@@ -110,7 +110,9 @@ async function timePasses(system: System, admin: Admin): Promise<string> {
   for (let pass = 0; pass < PASSES; pass += 1) {
     const topic = `table-${pass}`;
     // No dirty ratio exceeds 1, so nothing is compacted yet.
-    await admin.createTopics({ topics: [{ topic, configEntries: configsOf(32 * MIB, 1) }] });
+    await admin.createTopics({
+      topics: [{ topic, replicationFactor: 1, configEntries: configsOf(32 * MIB, 1) }],
+    });
     await produce(system, topic, RECORDS);
     await sleep(2000);
     const resource = { type: TOPIC_RESOURCE, name: topic, configEntries: configsOf(32 * MIB, 0.5) };
@@ -124,7 +126,9 @@ async function timePasses(system: System, admin: Admin): Promise<string> {
 
 async function watchBacklog(system: System, admin: Admin, seconds: number): Promise<string> {
   const topic = 'table';
-  await admin.createTopics({ topics: [{ topic, configEntries: configsOf(16 * MIB, 0.5) }] });
+  await admin.createTopics({
+    topics: [{ topic, replicationFactor: 1, configEntries: configsOf(16 * MIB, 0.5) }],
+  });
   const largest: number[] = [];
   const startedMs = performance.now();
   const timer = setInterval(() => {

@@ -55,6 +55,7 @@ const SLOW_TESTS: ReadonlySet<string> = new Set([
   'test/unit/storage/crash.test.ts',
   'test/unit/storage/recovery/log-repairer.test.ts',
   'test/unit/storage/segments/segment-rewriter.test.ts',
+  'test/unit/storage/shrink.test.ts',
   'test/unit/testing/faults.test.ts',
   'test/unit/testing/run-simulated-test.test.ts',
 ]);
@@ -71,6 +72,7 @@ const EXTENDED_TESTS: ReadonlySet<string> = new Set([
   'test/e2e/cluster/compose.test.ts',
   'test/e2e/cluster/copied-directory.test.ts',
   'test/e2e/cluster/format-once.test.ts',
+  'test/e2e/cluster/full-disk-drill.test.ts',
   'test/e2e/kafka/kafkajs.test.ts',
   'test/e2e/kafka/websocket.test.ts',
   'test/e2e/kafka/kafkajs-admin.test.ts',

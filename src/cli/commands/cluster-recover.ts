@@ -172,7 +172,7 @@ function showPlan(plan: RecoveryPlan): string {
       ? ''
       : `\nThe archive keeps more records than the surviving metadata would, so the recovery sets these configs: ${forgottenConfigs.join(', ')}.\n`,
     showEntries(plan),
-    showTransactions(plan),
+    plan.hasTransactions ? showTransactions(partitions) : '',
     archiveProblem === undefined
       ? ''
       : `\nThe archive cannot be read, so its newer records may not come back: ${oneLine(archiveProblem)}.\n`,
@@ -192,8 +192,8 @@ function showEntries({ forgottenEntries = [], keepsEntries }: RecoveryPlan): str
   return `\n${intro}:\n${forgottenEntries.map((one) => `  ${oneLine(one)}\n`).join('')}`;
 }
 
-function showTransactions({ partitions, hasTransactions }: RecoveryPlan): string {
-  if (hasTransactions !== true) return '';
+/** A survivor that has restarted knows its open transactions only once the recovery has begun. */
+function showTransactions(partitions: readonly LostPartition[]): string {
   const lines = partitions.flatMap(
     ({ openTransactions = [], endOffset = 0, archiveEnd, ...tp }) => [
       ...openTransactions.map(
@@ -207,15 +207,14 @@ function showTransactions({ partitions, hasTransactions }: RecoveryPlan): string
           ]),
     ],
   );
-  return lines.length === 0
-    ? ''
-    : `\nThese transactions may be partial afterward:\n${lines.join('')}`;
+  return lines.length === 0 ? '' : `\nThese transactions may be partial:\n${lines.join('')}`;
 }
 
 function showResult({ lost, recovered, partitions }: RecoveryPlan): string {
   const rows = [...recovered, ...partitions];
   return [
     rows.length === 0 ? '' : `\n${renderTable(COLUMNS, rows)}`,
+    showTransactions(recovered),
     `\nRecovered ${countOf(recovered.length, 'partition')}.`,
     lost.length === 0
       ? '\n'

@@ -11,7 +11,7 @@ import type { Replica } from '../../partition/replica.ts';
 import type { BrokerResult } from '../../cluster/query-result.ts';
 import type { CutRequest, CutResponse } from './cut-messages.ts';
 import type { ArchiveRepair, ArchiveStatus, RepairMode } from '../../api/archive-status.ts';
-import type { ForgottenEntries } from './forgotten-configs.ts';
+import type { EntriesChange } from '../../metadata/entries.ts';
 import type { QuerySettings } from './cleanup-defaults.ts';
 import type { ClusterContext } from '../../cluster/context.ts';
 import type { PartitionId } from '../../model/topic-partition.ts';
@@ -42,6 +42,11 @@ export interface ArchiveHost {
   importInto(replica: Replica, term: Term): Promise<void>;
   /** Says what the archive has, for the plan of a recovery that would continue from `image`. */
   compare(ids: readonly PartitionId[], image: MetadataImage): Promise<ArchiveComparison>;
+}
+
+export interface ForgottenEntries extends EntriesChange {
+  /** False if the catalog does not say whether it is newer than the survivor. */
+  readonly isCertain: boolean;
 }
 
 export interface ArchiveComparison {

@@ -1,21 +1,17 @@
 /** Finds the changes of retention and of access that the survivor of a recovery has missed. */
-import { isUnchanged, type EntriesChange } from '../../metadata/entries.ts';
+import { isUnchanged } from '../../metadata/entries.ts';
 import { GROUP_CONFIG_KIND } from '../../metadata/group-configs.ts';
 import type { Replica } from '../../partition/replica.ts';
+import type { BrokerConfig } from '../../config/resolved-config.ts';
 import type { Topic } from '../../metadata/entities.ts';
 import type { MetadataImage } from '../../metadata/metadata-image.ts';
 import { describeTopicConfig } from '../../metadata/topic-configs.ts';
+import type { ForgottenEntries } from './archiver-interface.ts';
 import { mergeCleanupDefaults } from './cleanup-defaults.ts';
-import type { ArchiveContext } from './context.ts';
 import type { Catalog } from './format/catalog.ts';
 
 /** The entries that a restore brings back too. The others describe brokers and the archive itself. */
 const ENTRY_KINDS = ['user', 'quota', 'acl', GROUP_CONFIG_KIND];
-
-export interface ForgottenEntries extends EntriesChange {
-  /** False if the catalog does not say whether it is newer than the survivor. */
-  readonly isCertain: boolean;
-}
 
 interface ForgottenConfigs {
   readonly topic: Topic;
@@ -27,7 +23,7 @@ interface ForgottenConfigs {
  * Either of the two may be the newer one, so no change shortens a retention.
  */
 export function findForgottenConfigs(
-  { config }: Pick<ArchiveContext, 'config'>,
+  { config }: { readonly config: BrokerConfig },
   image: MetadataImage,
   catalog: Catalog | undefined,
 ): ForgottenConfigs[] {

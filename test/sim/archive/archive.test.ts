@@ -527,10 +527,13 @@ describe('a restore from the archive in object storage', () => {
       await expect(send({ endOffset: base })).rejects.toEqual(failsWith('INVALID_RECORD'));
       await send();
       await expect(send()).rejects.toEqual(failsWith('END_OFFSET_MISMATCH'));
-      const { batches } = await fetchAt(broker, 'orders', base);
-      expect(batches.map((batch) => producerIdAt(batch))).toEqual([-1]);
+      await expect(fetchAt(broker, 'orders', base)).rejects.toThrow(
+        'until its restore is complete',
+      );
       await broker.ask(operations.finishRestore, { name: 'orders', topicId });
       await world.sleep(500);
+      const { batches } = await fetchAt(broker, 'orders', base);
+      expect(batches.map((batch) => producerIdAt(batch))).toEqual([-1]);
       await expect(send()).rejects.toEqual(failsWith('POLICY_VIOLATION'));
       for (const id of cluster.ids) cluster.kill(id, 'power');
       await cluster.start();

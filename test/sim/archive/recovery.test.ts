@@ -22,6 +22,7 @@ import {
 } from '../../support/archive-world.ts';
 import { copyDirectory, removeDirectory } from '../../support/directory-copy.ts';
 import { BrokerClient, Operator } from '../../support/operator.ts';
+import { recover } from '../../support/recovery.ts';
 import { batchOf } from '../../support/sim-broker.ts';
 import { ScriptedProducer } from '../../support/transaction-world.ts';
 
@@ -217,11 +218,10 @@ test.each([
     await world.sleep(1000);
     await world.caughtUp('orders');
     const operator = await loseMajority(world);
-    const plan = await world.broker.ask(recoverCluster, {});
-    expect(plan.partitions.find(({ topic }) => topic === 'orders')?.openTransactions).toEqual([
+    const recovered = await recover(world.broker, world.simulation);
+    expect(recovered.find(({ topic }) => topic === 'orders')?.openTransactions).toEqual([
       { producerId: producer.identity.producerId, firstOffset: 0 },
     ]);
-    await operator.recover(3);
     // The coordinator aborts the transaction when it times out.
     await world.sleep(45_000);
     world.cluster.kill(3, 'power');

@@ -12,19 +12,22 @@ import {
 } from '../../../src/broker/admin-operation-registry.ts';
 import { ArchiveReader } from '../../../src/cli/restore/archive-reader.ts';
 import { prepareUndo } from '../../../src/cli/restore/undo.ts';
+import { ARCHIVE_LIMITS } from '../../../src/features/archive/context.ts';
 import { ownerKey } from '../../../src/features/archive/format/object-key-layout.ts';
 import type { Acl } from '../../../src/model/acl.ts';
 import { withArchive, type ArchiveWorld } from '../../support/archive-world.ts';
 import { commitOf, committedOffset } from '../../support/group-member.ts';
 import { BrokerClient, Operator } from '../../support/operator.ts';
 import { clientIn } from '../../support/sim-clients.ts';
+
 // Clients cannot load modules in virtual time.
-import '../../../src/client/consumer/lazy-features.ts';
-import '../../../src/client/share/index.ts';
+await import('../../../src/client/consumer/lazy-features.ts');
+await import('../../../src/client/share/index.ts');
 
 const JOBS = { topic: 'jobs', partition: 0 };
 const RARE_UPLOADS = {
   brokers: 3,
+  archiveLimits: ARCHIVE_LIMITS,
   settings: { 'remote.upload.interval.ms': 300_000, 'remote.delete.delay.ms': 86_400_000 },
 };
 const THREE = { brokers: 3, settings: { 'raft.tick.ms': 100, 'raft.heartbeat.ms': 300 } };

@@ -41,7 +41,8 @@ test('the status of a log is current while another log has a slow pass', () =>
   inWorld(OPTIONS, async (world) => {
     for (const name of ['slow', 'other'])
       await world.cluster.broker(1).createTopic({ name, configs: CONFIGS });
-    await write(world, 'slow', 16);
-    await write(world, 'other', 25);
+    await write(world, 'slow', 10);
+    await pause(world.simulation, 8000);
+    await write(world, 'other', 10);
     expect(await statusOf(world, 'other')).toMatchObject({ dirtyShare: 1 });
   }));

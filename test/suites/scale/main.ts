@@ -30,6 +30,7 @@ import { showPictures } from './pictures.ts';
 import { showPowerCuts } from './power-cut.ts';
 import { showQueue } from './queue/show.ts';
 import { showQueueUpgrade } from './queue-upgrade.ts';
+import { showRetentionMonth } from './retention-month.ts';
 import { showRollingRestart } from './rolling-restart.ts';
 import { showScheduled } from './scheduled.ts';
 import { showSlowConsumers } from './slow-consumers.ts';
@@ -51,6 +52,7 @@ const ITEMS: Readonly<Record<string, Item>> = {
   start: showStart,
   memory: showMemory,
   aging: showAging,
+  'retention-month': showRetentionMonth,
   'heap-costs': showHeapCosts,
   'idle-connections': showIdleConnections,
   'idle-consumers': showIdleConsumers,

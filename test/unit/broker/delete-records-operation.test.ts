@@ -14,6 +14,7 @@ it('if a topic is recreated while its records are being deleted, the remaining p
   let topicId = BEFORE;
   const emptied: number[] = [];
   const broker: Partial<OperationContext> = {
+    archive: () => undefined,
     caughtUp: async () => undefined,
     image: () => ({ topic: () => ({ topicId }) }) as unknown as MetadataImage,
     deleteRecords: async ({ partition }) => {

@@ -264,6 +264,18 @@ describe(
       });
     });
 
+    it('while a trim deletes every segment', async () => {
+      await checkAll(async (rig) => {
+        const { log } = rig;
+        rig.append(rig.maker.batches(9, { valueBytes: 400 }));
+        await rig.recorder.synced();
+        await log.deleteBefore(log.lastPosition.nextOffset, log.lastPosition, () => log.baseState);
+        expect(log.sizeBytes).toBe(0);
+        rig.append(rig.maker.batches(2));
+        await rig.recorder.synced();
+      });
+    });
+
     it('while the log is being compacted to a snapshot', async () => {
       await checkAll(async (rig) => {
         rig.append([rig.maker.configuration(1, 2), ...rig.maker.batches(9, { valueBytes: 400 })]);
