@@ -27,6 +27,7 @@ export const GROUPS = { topic: GROUPS_TOPIC, partition: 0 };
 export const GROUP = 'billing';
 
 export interface StageOptions extends Partial<SimClusterOptions> {
+  readonly virtualMsMax?: number;
   /** The topic's configs. */
   readonly configs?: Readonly<Record<string, string>>;
 }

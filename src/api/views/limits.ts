@@ -13,9 +13,9 @@ export const LIMITS = {
     advice: 'reuse producers, lower producer.id.expiration.ms, or raise broker.producers.max',
   },
   'partition-producers': {
-    subject: 'idempotent producers in one partition',
-    effect: 'idle producers are evicted before they expire',
-    advice: 'reuse producers, or lower producer.id.expiration.ms',
+    subject: 'recently active idempotent producers in one partition',
+    effect: 'producers that may still retry a batch are evicted',
+    advice: 'reuse producers',
   },
   groups: {
     subject: 'consumer groups of one coordinator',

@@ -38,8 +38,10 @@ export class ProducerEviction {
       () => [{ labels: {}, value: this.count }],
     );
     limits.watch('producers', producersMax, () => this.count);
+    // Evicting idle producers is harmless, and some applications leave one behind every few seconds.
+    const recent = (table: Producers): number => table.size - table.idleTimes(IDLE_MS_MIN).length;
     limits.watch('partition-producers', PRODUCERS_MAX, () =>
-      this.tables.reduce((most, { size }) => Math.max(most, size), 0),
+      this.tables.reduce((most, table) => Math.max(most, recent(table)), 0),
     );
   }
 

@@ -45,8 +45,8 @@ export interface ActiveTransactionCoordinatorOptions {
   /** The `transactional.id.expiration.ms` setting. */
   readonly expirationMs: number;
   /**
-   * Once the coordinator's state exceeds this size, no new transactional id is accepted, because
-   * its snapshot must fit into one frame between brokers.
+   * Once the coordinator's state exceeds this size, a new transactional id is accepted only in
+   * place of idle ones, because its snapshot must fit into one frame between brokers.
    */
   readonly stateBytesMax: number;
 }
@@ -61,6 +61,7 @@ export interface ActiveTransactionCoordinatorModules {
    * the age of a transactional id, so that a clock jump does not expire the id early.
    */
   readonly skippedSince: (dateMs: number) => number;
+  readonly clusterTime: { ready(): Promise<void> };
   /** Called when a transaction has ended, to update the metrics. */
   readonly onCompleted: (outcome: 'commit' | 'abort' | 'time-out') => void;
 }
@@ -89,10 +90,15 @@ const EXPIRY_CHECK_MS_MAX = 600_000;
  * blocking the broker for too long.
  */
 const EXPIRED_PER_SCAN_MAX = 1000;
+/** A full coordinator evicts ids that have been idle this long, before they would expire. */
+export const EVICTABLE_AFTER_MS = 6 * 3_600_000;
+/** Eviction sorts all ids, so it frees room for many new ones at once. */
+const EVICTED_SHARE = 0.01;
+/** How long a full coordinator that found nothing to evict does not look again. */
+const EVICTION_PAUSE_MS = 1000;
 /**
- * When the coordinator's state reaches `stateBytesMax`, new transactional ids are rejected.
  * Existing ids can keep adding partitions to their transactions until the state reaches this
- * multiple of that limit.
+ * multiple of `stateBytesMax`.
  */
 const GROWTH_MAX = 2;
 
@@ -116,6 +122,9 @@ export class ActiveTransactionCoordinator {
   private readonly commitPause: CommitPause;
   private sweep: { readonly dueMs: number; readonly timer: Timer } | undefined;
   private expiryCheckMs: number;
+  /** The id that was evicted last, until its removal is committed. */
+  private evicting: string | undefined;
+  private evictionDueMs = 0;
   private waiting = 0;
   private isClosed = false;
 
@@ -176,6 +185,7 @@ export class ActiveTransactionCoordinator {
     this.waiting += 1;
     try {
       for (let freshProducerId: number | undefined; ;) {
+        if (this.isFull && !this.states.has(transactionalId)) await this.makeRoom(deadlineMs);
         if (isCommit && this.commitPause.isPaused) {
           await this.commitPause.untilResumed();
           continue;
@@ -327,7 +337,7 @@ export class ActiveTransactionCoordinator {
     if (this.image.sizeBytes < bytesMax) return;
     throw new BrokerError(
       'POLICY_VIOLATION',
-      `The coordinator has ${this.states.size} transactional ids, which is its limit; reuse existing ids, or lower transactional.id.expiration.ms.`,
+      `The coordinator has ${this.states.size} transactional ids, which is its limit, and none has been idle for ${EVICTABLE_AFTER_MS / 3_600_000} hours; reuse existing ids, or lower transactional.id.expiration.ms.`,
     );
   }
 
@@ -414,21 +424,60 @@ export class ActiveTransactionCoordinator {
    */
   private expireUnusedIds(nowMs: number): boolean {
     if (this.log.blockedReason !== undefined) return false;
+    const unused = this.idleIds(nowMs, this.options.expirationMs);
+    for (const [transactionalId] of unused.slice(0, EXPIRED_PER_SCAN_MAX))
+      this.remove(transactionalId);
+    return unused.length <= EXPIRED_PER_SCAN_MAX;
+  }
+
+  private get isFull(): boolean {
+    return this.image.sizeBytes >= this.options.stateBytesMax;
+  }
+
+  /** Evicts idle ids until the committed state is below its limit, or none is left. */
+  private async makeRoom(deadlineMs: number): Promise<void> {
+    // No id counts as idle until the brokers have compared their clocks.
+    await this.modules.clusterTime.ready();
+    while (this.isFull) {
+      const evicted = (this.evicting ??= this.evictIdleIds());
+      if (evicted === undefined) return;
+      await this.log.waitForCommit(evicted, deadlineMs);
+      if (this.evicting === evicted) this.evicting = undefined;
+    }
+  }
+
+  /** Removes the longest-idle ids. Returns the last of them, or undefined if there is none. */
+  private evictIdleIds(): string | undefined {
+    const nowMs = this.dates.now();
+    if (this.isClosed || nowMs < this.evictionDueMs || this.log.blockedReason !== undefined)
+      return undefined;
+    const evicted = this.idleIds(nowMs, EVICTABLE_AFTER_MS)
+      .sort(([, a], [, b]) => a.updatedMs - b.updatedMs)
+      .slice(0, Math.ceil(this.states.size * EVICTED_SHARE));
+    for (const [transactionalId] of evicted) this.remove(transactionalId);
+    if (evicted.length === 0) this.evictionDueMs = nowMs + EVICTION_PAUSE_MS;
+    return evicted.at(-1)?.[0];
+  }
+
+  /** The ids that have had no open transaction for at least `idleMs`. */
+  private idleIds(nowMs: number, idleMs: number): [string, TransactionState][] {
     const { clock, skippedSince } = this.modules;
     // `nowMs` is based on the wall clock time at which this coordinator became active, and ignores
     // later clock changes. If the wall clock was ahead then and has since been corrected, `nowMs`
     // is still ahead. Use the earlier of the two times, so that no id expires too early.
-    const unusedSinceMs = Math.min(nowMs, clock.now()) - this.options.expirationMs;
-    let count = 0;
+    const unusedSinceMs = Math.min(nowMs, clock.now()) - idleMs;
+    const idle: [string, TransactionState][] = [];
     for (const [transactionalId, state] of this.states) {
       if (isOpen(state) || state.updatedMs > unusedSinceMs) continue;
       if (state.updatedMs + skippedSince(state.updatedMs) > unusedSinceMs) continue;
-      this.states.delete(transactionalId);
-      this.log.write(transactionalId, undefined);
-      count += 1;
-      if (count === EXPIRED_PER_SCAN_MAX) return false;
+      idle.push([transactionalId, state]);
     }
-    return true;
+    return idle;
+  }
+
+  private remove(transactionalId: string): void {
+    this.states.delete(transactionalId);
+    this.log.write(transactionalId, undefined);
   }
 
   private get expiryIntervalMs(): number {

@@ -4,6 +4,7 @@ import { startAtZero, type Meter } from '../../platform/metrics.ts';
 import type { GroupRouter } from '../groups/group-router.ts';
 import { StateTopic } from '../../cluster/coordinator/state-topic.ts';
 import { MarkerSender } from './marker-sender.ts';
+import { EVICTABLE_AFTER_MS } from './active-transaction-coordinator.ts';
 import { TransactionShard } from './transaction-shard.ts';
 import { TransactionRouter } from './transaction-router.ts';
 import type { ClusterContext } from '../../cluster/context.ts';
@@ -65,9 +66,11 @@ export function createTransactions(
     },
   );
   registerGauges(meter, router);
-  cluster.limits.watch('transaction-state', coordinatorOptions.stateBytesMax, () =>
-    Math.max(0, ...router.runtime.shards.map(({ sizeBytes }) => sizeBytes)),
-  );
+  cluster.limits.watch('transaction-state', coordinatorOptions.stateBytesMax, () => {
+    // Ids that can be evicted keep nobody out.
+    const sinceMs = cluster.clock.now() - EVICTABLE_AFTER_MS;
+    return Math.max(0, ...router.runtime.shards.map((shard) => shard.bytesInUseSince(sinceMs)));
+  });
   return router;
 }
 

@@ -39,6 +39,10 @@ export class TransactionShard implements CoordinatorShard {
     return this.image.sizeBytes;
   }
 
+  bytesInUseSince(dateMs: number): number {
+    return this.image.bytesInUseSince(dateMs);
+  }
+
   apply(batch: Uint8Array): void {
     for (const { key, value } of iterateRecords(batch)) this.image.replay(key ?? NO_BYTES, value);
     this.leadership.activeCoordinator?.applied(batch);

@@ -9,7 +9,7 @@ import {
   encodeTransactionKey,
   encodeTransactionValue,
 } from './records.ts';
-import type { TransactionState } from './transactional-id-state.ts';
+import { isOpen, type TransactionState } from './transactional-id-state.ts';
 
 const SNAPSHOT_VERSION = 1;
 
@@ -72,6 +72,15 @@ export class TransactionImage {
    */
   get sizeBytes(): number {
     return this.bytes;
+  }
+
+  /** Like `sizeBytes`, without the ids that have been idle since `dateMs`. */
+  bytesInUseSince(dateMs: number): number {
+    let total = 0;
+    for (const { state, bytes } of this.entries.values()) {
+      if (isOpen(state) || state.updatedMs > dateMs) total += bytes;
+    }
+    return total;
   }
 
   *states(): Generator<[string, TransactionState], void, undefined> {
