@@ -6,6 +6,7 @@
 import { BrokerError } from '../model/errors.ts';
 import type { Clock } from '../platform/clock.ts';
 import type { Logger } from '../platform/logger.ts';
+import { Condition } from '../platform/timers.ts';
 import type { AvroType, Schema, SchemaQuery } from '../schema/registry-schema-types.ts';
 import { type RegisteredSchema, type RegistryAddress, RegistryClient } from './registry-client.ts';
 
@@ -35,7 +36,9 @@ interface Cached {
 const LOOKUP_MS_MAX = 15_000;
 const SCHEMAS_MAX = 1000;
 const REFERENCES_MAX = 100;
-const LOOKUPS_MAX = 16;
+/** The lookups that run at once, and all lookups including those that wait for their turn. */
+const RUNNING_MAX = 16;
+const LOOKUPS_MAX = 256;
 const BACKOFF_MS = 10_000;
 const LOG_INTERVAL_MS = 60_000;
 const CONTEXT = /^:\.[^:]*:/;
@@ -47,11 +50,14 @@ export class SchemaRegistry {
   private readonly cache = new Map<string, Cached>();
   private readonly loggedAtMs = new Map<string, number>();
   private lookups = 0;
+  private running = 0;
+  private readonly finished: Condition;
 
   constructor(address: RegistryAddress, { clock, logger }: { clock: Clock; logger: Logger }) {
     this.client = new RegistryClient(address);
     this.clock = clock;
     this.logger = logger;
+    this.finished = new Condition(clock);
   }
 
   /**
@@ -66,7 +72,7 @@ export class SchemaRegistry {
       return Promise.reject(new BrokerError('THROTTLING_QUOTA_EXCEEDED', why));
     }
     this.lookups += 1;
-    const schema = this.lookUp(query).finally(() => {
+    const schema = this.lookUpInTurn(query).finally(() => {
       this.lookups -= 1;
     });
     const cached: Cached = { schema, untilMs: Infinity };
@@ -78,6 +84,17 @@ export class SchemaRegistry {
     this.cache.set(key, cached);
     if (this.cache.size > SCHEMAS_MAX) this.cache.delete(this.cache.keys().next().value!);
     return schema;
+  }
+
+  private async lookUpInTurn(query: SchemaQuery): Promise<Schema> {
+    while (this.running >= RUNNING_MAX) await this.finished.wait();
+    this.running += 1;
+    try {
+      return await this.lookUp(query);
+    } finally {
+      this.running -= 1;
+      this.finished.notifyAll();
+    }
   }
 
   /**

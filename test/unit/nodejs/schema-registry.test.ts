@@ -97,10 +97,10 @@ it('times out if fetching the references of a schema takes too long', async () =
   expect(asked.length).toBeLessThan(10);
 });
 
-it('the schema registry cache rejects lookups beyond its concurrency limit', async () => {
+it('the schema registry cache queues 256 lookups, and rejects further ones', async () => {
   const registry = registryAt({ url: `http://${base}` });
   const names = await Promise.all(
-    Array.from({ length: 20 }, (_, id) =>
+    Array.from({ length: 260 }, (_, id) =>
       registry.schema({ id }).catch((error: { errorName: string }) => error.errorName),
     ),
   );
