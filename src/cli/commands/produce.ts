@@ -30,7 +30,7 @@ export function registerProduce(program: Command): void {
     .addOption(
       new Option(
         '-K, --key-separator <text>',
-        "split each line into key and value at the first occurrence of this text; '\\t' is a tab",
+        "split each line into key and value at the first occurrence of this text; '\\t' is a tab. CSV is not parsed, so quotes are ordinary characters",
       )
         .argParser(parseSeparator)
         .conflicts('key'),

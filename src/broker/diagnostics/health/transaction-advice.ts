@@ -52,7 +52,7 @@ export function adviceFor(view: TransactionView): TransactionAdvice {
   const left = timeoutMs === undefined ? '' : ` in ${showDuration(timeoutMs - openMs)}`;
   return {
     text: `${who} ${age}.${held}`,
-    next: `Check its producer. The transaction will time out and be aborted${left}, or you can abort it now.`,
+    next: `Check its producer. The transaction will time out and be aborted${left}. Abort it sooner only if nothing will commit it: a stopped Flink job commits its checkpoint's transactions when it is restored, and loses their records if they were aborted.`,
     command: commandOn('abort', transactionalId),
   };
 }
