@@ -217,6 +217,18 @@ export interface ProduceRequest extends TopicPartition {
    * that does not know the producer can then let it continue its sequence at the first attempt.
    */
   readonly isEarliest?: boolean | undefined;
+  /**
+   * The connection on which a broker received the write, or the name of a connection to the broker
+   * that forwarded it. Writes with the same origin and partition are appended in order.
+   * @internal
+   */
+  readonly origin?: WriteOrigin | string | undefined;
+}
+
+/** @internal */
+export interface WriteOrigin {
+  /** How many of the connection's writes the broker holds in memory because they have to wait. */
+  waitingWrites: number;
 }
 
 export interface ProduceReceipt {

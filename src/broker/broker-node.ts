@@ -255,6 +255,8 @@ export class BrokerNode {
     this.groups = this.createGroups();
     this.transactions = createTransactions(cluster, this.groups);
     const fetches = observeFetches(modules.meter, traffic);
+    const partitions = new PartitionService(clock, serviceLimitsOf(config), fetches, this.admit);
+    partitions.waiting.observe(modules.meter);
     this.shares = createShares(cluster, this.groups, fetches);
     this.schedulers = new Schedulers(cluster);
     this.streams = new Streams({ ...cluster, tuning: streamTuning });
@@ -294,7 +296,7 @@ export class BrokerNode {
         program: modules.program,
         readiness: () => this.readiness(),
         hasModernGroups: () => this.registration.hasModernGroups,
-        partitions: new PartitionService(clock, serviceLimitsOf(config), fetches, this.admit),
+        partitions,
       },
     );
     this.registration = new Registration(config, meta, {
@@ -491,7 +493,7 @@ export class BrokerNode {
       caughtUp: this.cluster.metadataCaughtUp,
     };
     host.peers.onRequest(
-      (_from, request) => handleForwarded(this.broker.forwarded, request),
+      (from, request) => handleForwarded(this.broker.forwarded, request, from),
       linkIsFull(),
     );
     host.peers.set(this.meta.voters.map(voterAddress));

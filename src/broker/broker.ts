@@ -42,7 +42,7 @@ import type {
 import { METADATA_PARTITION } from '../cluster/metadata/metadata-partition.ts';
 import { LocalReplicas } from './local-replicas.ts';
 import { PartitionPlacements } from '../cluster/leaders/partition-placements.ts';
-import { emptyReceipt, type PartitionService } from '../cluster/replicas/partition-service.ts';
+import type { PartitionService } from '../cluster/replicas/partition-service.ts';
 import type { ProducerIdAllocator } from '../cluster/metadata/producer-id-allocator.ts';
 import { handleBrokerQuery, askBroker, queryEach } from './admin-operations/query-brokers.ts';
 import type {
@@ -67,9 +67,7 @@ import { PartialBatches } from '../cluster/replicas/partial-batches.ts';
 import { clockAheadMs } from '../cluster/cluster-time.ts';
 import type { Connectivity } from '../cluster/leaders/connectivity.ts';
 import type { ClusterContext } from '../cluster/context.ts';
-import type { ProduceTrace } from '../model/produce-latency-trace.ts';
-import type { Clock } from '../platform/clock.ts';
-import type { ProduceReceipt } from '../api/broker-api.ts';
+import { WriteForwarder } from '../cluster/replicas/write-forwarder.ts';
 import { MetadataCatchUp } from '../cluster/metadata/metadata-catch-up.ts';
 
 export interface BrokerOptions {
@@ -118,6 +116,7 @@ export class Broker implements LocalBroker {
   private readonly proxies: LeaderProxies;
   private readonly placements: PartitionPlacements;
   private readonly partialBatches: PartialBatches;
+  private readonly forwarder: WriteForwarder;
 
   constructor(options: BrokerOptions, modules: BrokerModules) {
     this.options = options;
@@ -125,6 +124,7 @@ export class Broker implements LocalBroker {
     this.streamService = modules.streamService;
     this.placements = new PartitionPlacements(modules);
     this.partialBatches = new PartialBatches(modules.clock);
+    this.forwarder = new WriteForwarder(options.self, modules, modules.partitions.waiting);
     this.context = this.operationContext();
     const { peers } = modules.host;
     this.proxies = new LeaderProxies({
@@ -258,7 +258,7 @@ export class Broker implements LocalBroker {
 
   async produce(request: api.ProduceRequest): Promise<api.ProduceReceipt> {
     rejectWriteToInternalTopic(request.topic);
-    const { clock, lookup, metadata, settings } = this.modules;
+    const { clock, lookup, metadata } = this.modules;
     const { self } = this.options;
     // Check that the cluster supports conditional appends before forwarding the request, because a
     // leader on an older release would ignore the condition.
@@ -266,22 +266,12 @@ export class Broker implements LocalBroker {
       requireLevel(metadata.image, CONDITIONAL_APPEND_LEVEL, 'Conditional appends work');
     }
     const { id } = this.placements.locate(request);
-    // Even with acks=0, report that a batch is too large, so that the producer can split it.
-    const needsResponse =
-      request.acks !== 0 || request.records.length > settings.writeRules(id.topicId).batchBytesMax;
     const receivedMs = request.trace === true ? clock.monotonic() : undefined;
     const leader = lookup.known(id) ?? (await this.findLeader(id, request));
     // Do not await after this point: the suspended function would keep the batch in memory until
     // the response arrives.
     if (leader === self) return this.own.produce(request, receivedMs);
-    const remote = this.remote(leader, request.timeoutMs);
-    if (request.trace === true && request.acks !== 0) {
-      return withForwarding(self, clock, () => remote.produce(request));
-    }
-    if (needsResponse) return remote.produce(request);
-    // With acks=0, return immediately, without waiting for the request to be forwarded.
-    remote.produce(request).catch(() => undefined);
-    return emptyReceipt(term(0));
+    return this.forwarder.forward(request, id, leader);
   }
 
   private async importRecords(request: ImportRequest): Promise<void> {
@@ -631,28 +621,5 @@ export class Broker implements LocalBroker {
 
   private remote(peer: NodeId, timeoutMs: number): RemoteBroker {
     return new RemoteBroker(this.modules.host.peers, peer, timeoutMs);
-  }
-}
-
-/**
- * Runs a forwarded produce request, and adds the forwarding latency to the trace that the leader
- * returns. `by` is the forwarding broker.
- */
-async function withForwarding(
-  by: NodeId,
-  clock: Clock,
-  produce: () => Promise<ProduceReceipt>,
-): Promise<ProduceReceipt> {
-  const startMs = clock.monotonic();
-  const add = (trace: ProduceTrace): ProduceTrace => ({
-    ...trace,
-    forwarded: { by, tookMs: clock.monotonic() - startMs },
-  });
-  try {
-    const receipt = await produce();
-    return receipt.trace === undefined ? receipt : { ...receipt, trace: add(receipt.trace) };
-  } catch (error) {
-    if (error instanceof BrokerError && error.trace !== undefined) error.trace = add(error.trace);
-    throw error;
   }
 }

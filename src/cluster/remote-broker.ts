@@ -111,10 +111,15 @@ export class RemoteBroker implements ForwardedOperations {
     this.timeoutMs = timeoutMs;
   }
 
-  async produce(request: ProduceRequest): Promise<ProduceReceipt> {
+  /** `connection` stands for the request's origin. */
+  async produce(request: ProduceRequest, connection?: number): Promise<ProduceReceipt> {
     const header = requests.produceRequest.toWire({ ...request, records: NO_BYTES });
     // Do not await here: the suspended function would keep the batch in memory.
-    return this.ask({ produce: header }, [request.records], request).then(receiptIn);
+    return this.ask(
+      { produce: header, connection: connection ?? null },
+      [request.records],
+      request,
+    ).then(receiptIn);
   }
 
   async importRecords(request: ImportRequest): Promise<void> {
@@ -240,10 +245,11 @@ function present<T>(value: T | null | undefined): T {
 export async function handleForwarded(
   operations: ForwardedOperations,
   request: { readonly body: Uint8Array; readonly payloads: readonly Uint8Array[] },
+  from?: NodeId,
 ): Promise<Answer> {
   try {
     const requested = guarded('It', () => ForwardRequest.decode(request.body));
-    return await execute(operations, requested, request.payloads);
+    return await execute(operations, requested, request.payloads, from);
   } catch (error) {
     return encode({ error: responses.errorResponse.toWire(shownError(error)) });
   }
@@ -272,10 +278,12 @@ async function execute(
   operations: ForwardedOperations,
   request: WireRequest,
   payloads: readonly Uint8Array[],
+  from: NodeId | undefined,
 ): Promise<Answer> {
   if (request.produce) {
     const header = requests.produceRequest.fromWire(request.produce);
-    const receipt = await operations.produce({ ...header, records: present(payloads[0]) });
+    const origin = `${from}/${request.connection ?? 0}`;
+    const receipt = await operations.produce({ ...header, records: present(payloads[0]), origin });
     return encode({ produce: responses.produceReceipt.toWire(receipt) });
   }
   if (request.importRecords) {

@@ -1,3 +1,8 @@
+/** A session is busy if it holds more than this share of the budget. */
+const BUSY_SHARE = 1 / 1024;
+/** Busy sessions stop at this share of the budget, which leaves the rest for the quiet ones. */
+const BUSY_SESSIONS_SHARE = 3 / 4;
+
 /** Limits the total request bytes that all sessions of a gateway hold at once. */
 export class ByteBudget {
   readonly bytesMax: number;
@@ -15,6 +20,12 @@ export class ByteBudget {
 
   get isExhausted(): boolean {
     return this.used >= this.bytesMax;
+  }
+
+  /** Whether a session that holds `heldBytes` should stop reading. */
+  isExhaustedFor(heldBytes: number): boolean {
+    const isBusy = heldBytes > this.bytesMax * BUSY_SHARE;
+    return this.used >= this.bytesMax * (isBusy ? BUSY_SESSIONS_SHARE : 1);
   }
 
   take(bytes: number): void {
@@ -41,7 +52,7 @@ export class ByteBudget {
     this.holders.delete(wanted);
   }
 
-  /** Registers `wake` to be called a single time, as soon as usage drops below the limit. */
+  /** Registers `wake` to be called once, when bytes are given back and usage is below the limit. */
   wait(wake: () => void): void {
     const isFirst = this.waiting.size === 0;
     this.waiting.add(wake);

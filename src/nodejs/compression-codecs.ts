@@ -3,9 +3,9 @@
  * Kafka's compression types and need no optional package.
  */
 import * as zlib from 'node:zlib';
-import { compressLz4, decompressLz4 } from '../record/codecs/lz4.ts';
-import { compressSnappy, decompressSnappy } from '../record/codecs/snappy.ts';
-import { decompressZstd, joined, zstdFrames } from '../record/codecs/zstd.ts';
+import { compressLz4, decompressLz4, lz4Slices } from '../record/codecs/lz4.ts';
+import { compressSnappy, decompressSnappy, snappySlices } from '../record/codecs/snappy.ts';
+import { decompressZstd, joined, zstdFrames, zstdSlices } from '../record/codecs/zstd.ts';
 import { type Decompress, installCodec, TooManyBytes } from '../record/compression.ts';
 import { plainBytes } from '../base/bytes.ts';
 
@@ -21,13 +21,23 @@ export function installRecordCodecs(): void {
     compress: (bytes) => plainBytes(zlib.gzipSync(bytes)),
     decompress: bounded(zlib.gunzipSync),
   });
-  installCodec(2, { compress: compressSnappy, decompress: decompressSnappy });
-  installCodec(3, { compress: compressLz4, decompress: decompressLz4 });
+  installCodec(2, {
+    compress: compressSnappy,
+    decompress: decompressSnappy,
+    decompressInSlices: snappySlices,
+  });
+  installCodec(3, {
+    compress: compressLz4,
+    decompress: decompressLz4,
+    decompressInSlices: lz4Slices,
+  });
   installCodec(4, {
     ...(zstdCompressSync && {
       compress: (bytes: Uint8Array) => plainBytes(zstdCompressSync(bytes)),
     }),
-    decompress: zstdDecompressSync ? ofAllFrames(bounded(zstdDecompressSync)) : decompressZstd,
+    ...(zstdDecompressSync
+      ? { decompress: ofAllFrames(bounded(zstdDecompressSync)) }
+      : { decompress: decompressZstd, decompressInSlices: zstdSlices }),
   });
 }
 

@@ -1,5 +1,5 @@
 /**
- * Provides gzip and zstd codecs that run on the libuv thread pool, for use by log compaction. They
+ * Provides gzip and zstd codecs that run on the libuv thread pool, for validation and compaction. They
  * are installed only in a real broker process, because a simulation runs in virtual time and cannot
  * wait for real threads.
  */

@@ -329,6 +329,8 @@ export class Replica {
     // this event loop turn must be checked against it.
     this.producers?.appended(request.bytes);
     this.uncommitted.add(end, request.bytes.length);
+    // Count the batch now, because many waiting writes may be appended before the end of the turn.
+    this.modules.backlog?.add(request.bytes);
     this.modules.observer.appended(request.bytes, request.offsetCount, this.options.name);
     const mayRepeat = request.sequence !== undefined;
     if (request.trace) this.traces.follow(request.trace, { end, term });
@@ -524,8 +526,11 @@ export class Replica {
   }
 
   private appendEntries(entries: readonly LogEntry[]): void {
-    for (const entry of entries) if (entry.kind === 'batch') this.producers?.appended(entry.bytes);
-    this.modules.backlog?.add(entries);
+    for (const entry of entries) {
+      if (entry.kind !== 'batch') continue;
+      this.producers?.appended(entry.bytes);
+      if (!this.isLeader) this.modules.backlog?.add(entry.bytes);
+    }
     this.log.append(entries);
   }
 

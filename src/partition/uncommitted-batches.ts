@@ -44,6 +44,13 @@ interface UncommittedBatchesModules {
 /** A partition is busy if it holds more than this share of the broker's limit on unsynced bytes. */
 const BUSY_SHARE = 1 / 1024;
 
+/**
+ * The share of each limit at which producers wait. The rest is for the broker's own writes, such as
+ * transaction markers, which would otherwise starve. It is above the point at which a leader with a
+ * slow disk hands over (`isDiskBehind`).
+ */
+const PRODUCERS_SHARE = 3 / 4;
+
 export class UncommittedBatches {
   private batches: UncommittedBatch[] = [];
   private total = 0;
@@ -84,6 +91,18 @@ export class UncommittedBatches {
     const { log, backlog } = this.modules;
     if (isLeader && log.unsyncedBytes - this.total > this.bytesMax / 2) return true;
     return backlog !== undefined && backlog.bytes > backlog.bytesMax / 2;
+  }
+
+  /**
+   * What a produced batch of `bytes` has to wait for, if anything. The size matters only at the hard
+   * limits, so that small batches cannot starve a large one.
+   */
+  bottleneck(bytes: number): 'replication' | 'disk' | undefined {
+    const { backlog } = this.modules;
+    if (isFull(this.bytes, bytes, this.bytesMax)) {
+      return this.total > this.modules.log.unsyncedBytes ? 'replication' : 'disk';
+    }
+    return backlog && isFull(backlog.bytes, bytes, this.backlogLimit(backlog)) ? 'disk' : undefined;
   }
 
   /**
@@ -167,6 +186,11 @@ export class UncommittedBatches {
     this.writingCount = 0;
     this.syncedCount = 0;
   }
+}
+
+/** A batch that exceeds the limit by itself does not wait, because it would never fit. */
+function isFull(used: number, bytes: number, limit: number): boolean {
+  return used > 0 && (used >= limit * PRODUCERS_SHARE || used + bytes > limit);
 }
 
 /**

@@ -3,7 +3,6 @@
  * limited. If this broker's disk is slow, the other brokers keep committing new entries without it.
  * Without a limit, the unsynced entries would pile up until this broker ran out of memory.
  */
-import type { LogEntry } from '../model/log-entry.ts';
 import type { Log } from '../storage/log.ts';
 
 interface Writer {
@@ -16,7 +15,7 @@ interface Writer {
 }
 
 export class UnsyncedBacklog {
-  /** Leaders reject appends above this limit. */
+  /** Leaders append nothing above this limit. */
   readonly bytesMax: number;
   /** The size measured at the last tick, plus the bytes appended since. */
   bytes = 0;
@@ -25,8 +24,8 @@ export class UnsyncedBacklog {
     this.bytesMax = bytesMax;
   }
 
-  add(entries: readonly LogEntry[]): void {
-    for (const entry of entries) if (entry.kind === 'batch') this.bytes += entry.bytes.length;
+  add(batch: Uint8Array): void {
+    this.bytes += batch.length;
   }
 
   measure(replicas: Iterable<Writer>): void {

@@ -1,5 +1,5 @@
 /**
- * Decompresses a large batch on another thread if its codec supports that, so that compaction does
+ * Decompresses a large batch on another thread or in slices, so that validation and compaction do
  * not block the broker's event loop for a long time.
  */
 import {
@@ -9,9 +9,8 @@ import {
   recordsCountAt,
 } from './batch-header.ts';
 import { decompressInBackground } from './compression.ts';
-import { READ_BYTES_MAX } from './decompression-budget.ts';
 import { RecordCursor } from './record-cursor.ts';
-import { openRecords } from './batch-cursor.ts';
+import { openRecords, READ_BYTES_MAX } from './batch-cursor.ts';
 
 /** Called between chunks of work on a batch's records. Resolves when the work may continue. */
 export type Pause = () => Promise<unknown>;
@@ -19,12 +18,15 @@ export type Pause = () => Promise<unknown>;
 /** The number of records to process between two pauses. That takes about 0.1 ms. */
 export const RECORDS_PER_STEP = 100;
 
-/** Like `openRecords`, but decompresses on another thread where the codec can. */
-export async function openRecordsInBackground(batch: Uint8Array): Promise<RecordCursor> {
+/** Like `openRecords`, but decompresses with `decompressInBackground`. */
+export async function openRecordsInBackground(
+  batch: Uint8Array,
+  pause?: Pause,
+): Promise<RecordCursor> {
   const compression = attributesAt(batch) & COMPRESSION_MASK;
   const count = recordsCountAt(batch);
   if (compression === 0 || count < 0) return openRecords(batch, READ_BYTES_MAX);
   const compressed = batch.subarray(BATCH_HEADER_BYTES);
-  const records = await decompressInBackground(compression, compressed, READ_BYTES_MAX);
+  const records = await decompressInBackground(compression, compressed, READ_BYTES_MAX, pause);
   return new RecordCursor(records, 0, count);
 }

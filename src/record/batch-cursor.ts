@@ -26,6 +26,9 @@ import { RecordCursor } from './record-cursor.ts';
  */
 export const DECOMPRESSED_BYTES_MAX = 64 * 1024 * 1024;
 
+/** The maximum decompressed size of a batch that a broker validates, compacts or converts. */
+export const READ_BYTES_MAX = 16 * 1024 * 1024;
+
 export class BatchCursor {
   /** The current record's key, value and headers. */
   readonly record: RecordCursor;

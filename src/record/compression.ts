@@ -29,6 +29,9 @@ export class TooManyBytes extends MalformedBytes {
  */
 export type Decompress = (bytes: Uint8Array, bytesMax: number) => Uint8Array;
 
+/** Decompresses step by step. Each step yields about how many bytes it has written or moved. */
+export type Slices = Generator<number, Uint8Array, void>;
+
 export interface Codec {
   /**
    * Compression is only needed for batches that the broker creates itself, and for batches that
@@ -36,6 +39,8 @@ export interface Codec {
    */
   readonly compress?: (bytes: Uint8Array) => Uint8Array;
   readonly decompress: Decompress;
+  /** For a codec in JavaScript, which cannot run on libuv's threads. */
+  readonly decompressInSlices?: (bytes: Uint8Array, bytesMax: number) => Slices;
 }
 
 /** An asynchronous version of `Codec` that runs on another thread. */
@@ -62,6 +67,8 @@ const backgroundCodecs = new Map<number, BackgroundCodec>();
  * would cost more than it saves.
  */
 const BACKGROUND_BYTES_MIN = 4096;
+/** The bytes to decompress between two pauses. That takes up to 10 ms. */
+export const SLICE_BYTES = 512 * 1024;
 
 /** Called once per codec when the process starts. */
 export function installCodec(id: CompressionId, codec: Codec): void {
@@ -133,19 +140,41 @@ export function decompressRecords(id: number, bytes: Uint8Array, bytesMax: numbe
   return within(bytesMax, records);
 }
 
-/** Like `decompressRecords`, but runs on another thread if the codec supports that. */
+/**
+ * Like `decompressRecords`, but runs on another thread if the codec supports that, and otherwise in
+ * slices with a `pause` between them. Pass `pause` if even a small input may have a large output.
+ */
 export async function decompressInBackground(
   id: number,
   bytes: Uint8Array,
   bytesMax: number,
+  pause?: () => Promise<unknown>,
 ): Promise<Uint8Array> {
-  const codec = backgroundCodecs.get(id);
-  if (codec === undefined || bytes.length < BACKGROUND_BYTES_MIN)
-    return decompressRecords(id, bytes, bytesMax);
-  const records = await codec.decompress(bytes, bytesMax).catch((error: unknown) => {
+  const { decompress, decompressInSlices } = installedCodec(id);
+  const isWorthThread = pause !== undefined || bytes.length >= BACKGROUND_BYTES_MIN;
+  const onThread = isWorthThread ? backgroundCodecs.get(id) : undefined;
+  try {
+    if (onThread) return within(bytesMax, await onThread.decompress(bytes, bytesMax));
+    if (!pause || !decompressInSlices) return within(bytesMax, decompress(bytes, bytesMax));
+    const slices = decompressInSlices(bytes, bytesMax);
+    for (let sincePause = 0; ;) {
+      const slice = slices.next();
+      if (slice.done) return within(bytesMax, slice.value);
+      sincePause += slice.value;
+      if (sincePause < SLICE_BYTES) continue;
+      sincePause = 0;
+      await pause();
+    }
+  } catch (error) {
     throw asMalformed(id, error);
-  });
-  return within(bytesMax, records);
+  }
+}
+
+export function withoutPauses(slices: Slices): Uint8Array {
+  for (;;) {
+    const slice = slices.next();
+    if (slice.done) return slice.value;
+  }
 }
 
 function within(bytesMax: number, records: Uint8Array): Uint8Array {

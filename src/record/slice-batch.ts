@@ -3,7 +3,7 @@
  * after compaction, each slice has the original base offset and only some of the records.
  */
 import { MalformedBytes } from '../base/byte-reader.ts';
-import { BatchCursor } from './batch-cursor.ts';
+import { BatchCursor, READ_BYTES_MAX } from './batch-cursor.ts';
 import {
   attributesAt,
   BATCH_HEADER_BYTES,
@@ -13,7 +13,6 @@ import {
   recordsCountAt,
   replaceRecords,
 } from './batch-header.ts';
-import { READ_BYTES_MAX } from './decompression-budget.ts';
 
 /** A slice ends with the record that reaches this size. */
 const SLICE_BYTES = 8 * 1024;

@@ -24,9 +24,8 @@ import {
   TRANSACTIONAL_BIT,
 } from './batch-header.ts';
 import { CodecMissing, compressionName, TooManyBytes } from './compression.ts';
-import { READ_BYTES_MAX, type DecompressionBudget } from './decompression-budget.ts';
 import type { RecordCursor } from './record-cursor.ts';
-import { openRecords } from './batch-cursor.ts';
+import { openRecords, READ_BYTES_MAX } from './batch-cursor.ts';
 
 /** The maximum number of invalid records listed in an error. */
 const FAULTY_RECORDS_MAX = 100;
@@ -43,11 +42,6 @@ export interface BatchLimits {
   readonly nowMs: number;
   /** True for a compacted topic, in which every record needs a key. */
   readonly needsKeys?: boolean;
-  /**
-   * The budget that limits how many bytes validation may decompress. If omitted, every batch may
-   * use the full decompression limit.
-   */
-  readonly allowance?: Pick<DecompressionBudget, 'bytesMax' | 'wholeBytesMax' | 'use'>;
 }
 
 /** The range of a batch's record timestamps. */
@@ -63,6 +57,17 @@ interface TimestampRange {
  * does. Lookups by timestamp depend on that field.
  */
 export function validateIncomingBatch(bytes: Uint8Array, limits: BatchLimits): BatchHeader {
+  const checks = new RecordChecks(bytes, validateHeader(bytes, limits), limits);
+  try {
+    checks.walk(openRecords(bytes, READ_BYTES_MAX), Infinity);
+  } catch (error) {
+    return checks.unreadable(error);
+  }
+  return checks.finish();
+}
+
+/** The part of `validateIncomingBatch` that needs no decompression. */
+export function validateHeader(bytes: Uint8Array, limits: BatchLimits): BatchHeader {
   checkFrame(bytes, limits.bytesMax);
   if (!crcIsTrue(bytes)) {
     throw new BrokerError('CORRUPT_MESSAGE', 'The record batch has a wrong checksum.');
@@ -72,12 +77,7 @@ export function validateIncomingBatch(bytes: Uint8Array, limits: BatchLimits): B
   checkCount(header);
   checkProducer(header);
   checkSafeTimestamps(header);
-  const times = walkRecords(bytes, header, limits);
-  checkTimestamp(times.min, limits);
-  checkTimestamp(times.max, limits);
-  if (times.max === header.maxTimestamp) return header;
-  stampMaxTimestamp(bytes, times.max);
-  return readBatchHeader(bytes);
+  return header;
 }
 
 /**
@@ -170,81 +170,82 @@ function checkSafeTimestamps(header: BatchHeader): void {
  * adds 10 to 30% to the cost of producing it. With zstd on Node versions before 22.15, it adds
  * 100%.
  */
-function walkRecords(
-  bytes: Uint8Array,
-  header: BatchHeader,
-  { allowance, needsKeys = false }: BatchLimits,
-): TimestampRange {
-  const withoutKey: number[] = [];
-  const isCompressed = (header.attributes & COMPRESSION_MASK) !== 0;
-  const allowed = needsKeys ? allowance?.wholeBytesMax : allowance?.bytesMax;
-  const bytesMax = (isCompressed ? allowed : undefined) ?? READ_BYTES_MAX;
-  let minDelta = Number.MAX_SAFE_INTEGER;
-  let maxDelta = Number.MIN_SAFE_INTEGER;
-  try {
-    const cursor = isCompressed
-      ? decompressed(bytes, bytesMax, allowance)
-      : openRecords(bytes, bytesMax);
-    for (let i = 0; cursor.next(); i += 1) {
-      if (cursor.offsetDelta !== i) {
-        throw invalidRecord(`Record ${i} of the batch has offset delta ${cursor.offsetDelta}`);
+export class RecordChecks {
+  private readonly bytes: Uint8Array;
+  private readonly header: BatchHeader;
+  private readonly limits: BatchLimits;
+  private readonly withoutKey: number[] = [];
+  private count = 0;
+  private minDelta = Infinity;
+  private maxDelta = -Infinity;
+
+  constructor(bytes: Uint8Array, header: BatchHeader, limits: BatchLimits) {
+    this.bytes = bytes;
+    this.header = header;
+    this.limits = limits;
+  }
+
+  /** Checks up to `countMax` more records. Returns true after the last one. */
+  walk(cursor: RecordCursor, countMax: number): boolean {
+    const { withoutKey } = this;
+    const { needsKeys = false } = this.limits;
+    let { count, minDelta, maxDelta } = this;
+    const end = count + countMax;
+    for (; count < end && cursor.next(); count += 1) {
+      if (cursor.offsetDelta !== count) {
+        throw invalidRecord(`Record ${count} of the batch has offset delta ${cursor.offsetDelta}`);
       }
-      if (needsKeys && cursor.keyLength < 0) withoutKey.push(i);
+      if (needsKeys && cursor.keyLength < 0 && withoutKey.length < FAULTY_RECORDS_MAX) {
+        withoutKey.push(count);
+      }
       if (cursor.timestampDelta < minDelta) minDelta = cursor.timestampDelta;
       if (cursor.timestampDelta > maxDelta) maxDelta = cursor.timestampDelta;
     }
-  } catch (error) {
-    const isUnreadable = error instanceof TooManyBytes || error instanceof CodecMissing;
-    if (isUnreadable && needsKeys) throw uncheckedKeysError(bytesMax);
-    if (isUnreadable) return timesFromHeader(header);
-    if (error instanceof MalformedBytes)
-      throw invalidRecord(`The batch is malformed: ${error.message}`);
-    throw error;
+    this.count = count;
+    this.minDelta = minDelta;
+    this.maxDelta = maxDelta;
+    return count < end;
   }
-  if (withoutKey.length > 0) throw keysMissing(withoutKey);
-  return timesOf(header, minDelta, maxDelta);
+
+  /** Returns the header of the valid batch, once all records have been walked. */
+  finish(): BatchHeader {
+    if (this.withoutKey.length > 0) throw keysMissing(this.withoutKey);
+    return this.withTimes(timesOf(this.header, this.minDelta, this.maxDelta));
+  }
+
+  /**
+   * Handles an error from decompressing or walking the records. A batch that is too large to check
+   * is accepted, unless the topic needs keys. MESSAGE_TOO_LARGE then makes the Java producer resend
+   * the records in smaller batches.
+   */
+  unreadable(error: unknown): BatchHeader {
+    if (error instanceof TooManyBytes || error instanceof CodecMissing) {
+      if (this.limits.needsKeys !== true) return this.withTimes(timesFromHeader(this.header));
+      throw new BrokerError(
+        'MESSAGE_TOO_LARGE',
+        'The decompressed batch is too large for the broker to check its keys for a compacted topic; send smaller batches.',
+      );
+    }
+    throw error instanceof MalformedBytes
+      ? invalidRecord(`The batch is malformed: ${error.message}`)
+      : error;
+  }
+
+  private withTimes({ min, max }: TimestampRange): BatchHeader {
+    checkTimestamp(min, this.limits);
+    checkTimestamp(max, this.limits);
+    if (max === this.header.maxTimestamp) return this.header;
+    stampMaxTimestamp(this.bytes, max);
+    return readBatchHeader(this.bytes);
+  }
 }
 
 function keysMissing(records: readonly number[]): BrokerError {
   const error = invalidRecord(
     `Record ${records[0]} of the batch has no key, which each record of a compacted topic needs`,
   );
-  error.faultyRecords = records.slice(0, FAULTY_RECORDS_MAX);
+  error.faultyRecords = records;
   return error;
-}
-
-/**
- * Returns the error for a batch whose keys could not be checked because it decompresses to more
- * than `bytesMax`. If the limit was reduced because the broker is busy, the error asks the producer
- * to retry. Otherwise the error is MESSAGE_TOO_LARGE, which makes the Java producer resend the
- * records in smaller batches.
- */
-function uncheckedKeysError(bytesMax: number): BrokerError {
-  if (bytesMax < READ_BYTES_MAX) {
-    return new BrokerError(
-      'THROTTLING_QUOTA_EXCEEDED',
-      'The broker is too busy to check the keys of another large batch for a compacted topic; retry, or send smaller batches.',
-    );
-  }
-  return new BrokerError(
-    'MESSAGE_TOO_LARGE',
-    'The decompressed batch is too large for the broker to check its keys for a compacted topic; send smaller batches.',
-  );
-}
-
-function decompressed(
-  bytes: Uint8Array,
-  bytesMax: number,
-  allowance: BatchLimits['allowance'],
-): RecordCursor {
-  let used = bytesMax;
-  try {
-    const cursor = openRecords(bytes, bytesMax);
-    used = cursor.bytes.length;
-    return cursor;
-  } finally {
-    allowance?.use(used);
-  }
 }
 
 /**

@@ -71,7 +71,10 @@ export const produceRequest = {
       records: request.records,
     };
   },
-  fromWire(wire: flotilla.v1.ProduceRequest.$Properties): ProduceRequest {
+  fromWire(
+    wire: flotilla.v1.ProduceRequest.$Properties,
+    origin?: ProduceRequest['origin'],
+  ): ProduceRequest {
     const acks = ACKS[wire.acks ?? 0];
     if (acks === undefined) throw new BrokerError('INVALID_REQUIRED_ACKS');
     return {
@@ -93,6 +96,7 @@ export const produceRequest = {
       ifEndOffset: wire.ifEndOffset ?? undefined,
       resumesSequence: wire.resumesSequence || undefined,
       isEarliest: wire.isEarliest || undefined,
+      origin,
       records: wire.records ?? NO_BYTES,
     };
   },

@@ -26,8 +26,7 @@ import {
 } from '../../record/batch-header.ts';
 import { CodecMissing, compressionName, TooManyBytes } from '../../record/compression.ts';
 import { splitBatches } from '../../record/joined-batches.ts';
-import { READ_BYTES_MAX } from '../../record/decompression-budget.ts';
-import { openRecords } from '../../record/batch-cursor.ts';
+import { openRecords, READ_BYTES_MAX } from '../../record/batch-cursor.ts';
 import { endOffsetOf } from '../../storage/reading/find-timestamp.ts';
 import type { BatchPart, PartialBatches } from './partial-batches.ts';
 import { LeaderTerm } from '../leader-term.ts';

@@ -14,18 +14,26 @@ import { findCommitted, readCommitted, readKnownCommitted } from '../../partitio
 import { isRenumbered } from '../../partition/reused-sequences.ts';
 import type { Append, Appended } from '../../partition/append-request-types.ts';
 import type { Replica } from '../../partition/replica.ts';
+import { rejectIfOutOfSpace } from '../../partition/rejection-errors.ts';
+import type { Writer } from '../../partition/transactions/producer-verifications.ts';
 import { highWatermark } from '../../partition/kafka-offsets.ts';
 import {
+  attributesAt,
   baseOffsetAt,
+  BATCH_HEADER_BYTES,
+  COMPRESSION_MASK,
   NONE,
   recordsCountAt,
   stampLogAppendTime,
   startTimestampAt,
   type BatchHeader,
 } from '../../record/batch-header.ts';
-import { DecompressionBudget } from '../../record/decompression-budget.ts';
 import { isInTransaction } from '../../record/transaction-marker.ts';
-import { validateIncomingBatch } from '../../record/validate-produced-batch.ts';
+import {
+  validateHeader,
+  validateIncomingBatch,
+  type BatchLimits,
+} from '../../record/validate-produced-batch.ts';
 import { endOffsetOf } from '../../storage/reading/find-timestamp.ts';
 import type {
   FetchRequest,
@@ -52,6 +60,8 @@ import {
 } from './multi-partition-reads.ts';
 import { confirmedStart, readableStart } from '../../partition/remote-log.ts';
 import { SharedPolls } from './shared-polls.ts';
+import { BatchValidator } from './batch-validator.ts';
+import { WaitingWrites, type Steps, type WaitCause } from './waiting-writes.ts';
 import { rejectWhenTooFewInSync } from './write-checks.ts';
 
 type FoundRecord = NonNullable<Awaited<ReturnType<Replica['log']['findTimestamp']>>>;
@@ -82,11 +92,19 @@ export function serviceLimitsOf({ fetchMaxBytes }: BrokerConfig): PartitionServi
   return { fetchBytesMax: fetchMaxBytes, waitMsMax: 300_000, timeoutMsMax: 300_000 };
 }
 
-/** A batch that has passed validation. */
-interface ValidatedBatch {
+/** A produce request, with what was found out when it arrived. */
+interface Arrival {
+  readonly replica: Replica;
+  readonly rules: WriteRules;
+  readonly request: ProduceRequest;
+  readonly limits: BatchLimits;
+  /** The records of a compressed batch are not validated yet. */
   readonly header: BatchHeader;
+  /** For both the wait and the commit, on the monotonic clock. */
+  readonly deadlineMs: number;
   readonly trace: BatchTrace | undefined;
-  readonly transactionalId?: string;
+  /** Set if the batch is part of a transaction. */
+  readonly verification: Writer | Promise<Writer> | undefined;
 }
 
 /** An appended batch, without its bytes, and the data needed for the produce response. */
@@ -105,17 +123,19 @@ export interface FetchObserver {
 }
 
 export class PartitionService {
+  readonly waiting: WaitingWrites;
   private readonly clock: Clock;
   private readonly limits: PartitionServiceLimits;
   private readonly observer: FetchObserver;
-  private readonly allowance: DecompressionBudget;
+  private readonly validator: BatchValidator;
   private readonly verifier: TransactionVerifier;
   private readonly polls: SharedPolls;
 
   constructor(clock: Clock, limits: PartitionServiceLimits, observer: FetchObserver, admit: Admit) {
     this.clock = clock;
     this.verifier = new TransactionVerifier(clock, admit);
-    this.allowance = new DecompressionBudget(clock);
+    this.waiting = new WaitingWrites(clock);
+    this.validator = new BatchValidator(clock, this.waiting);
     this.limits = limits;
     this.observer = observer;
     this.polls = new SharedPolls(clock, (request, replicaOf) =>
@@ -124,9 +144,8 @@ export class PartitionService {
   }
 
   /**
-   * Appends a batch. Batches are normally appended in call order, because the append happens before
-   * the first await. The exceptions are a batch that looks like a retry and a batch that begins a
-   * transaction, which may have to wait for an asynchronous check first.
+   * Appends a batch, synchronously unless it has to wait (waiting-writes.ts). The batches of one
+   * origin and partition are appended in call order.
    *
    * This method is not async, because a suspended function would keep the batch in memory while it
    * waits for the commit. That wait can be long if the leader is cut off.
@@ -153,51 +172,90 @@ export class PartitionService {
     receivedMs: number | undefined,
   ): Promise<AppendResult> {
     const { records } = request;
-    const { self, id } = replica.options;
+    const { self } = replica.options;
     const trace = request.trace ? new BatchTrace(self.nodeId, this.clock, receivedMs) : undefined;
-    const header = validateIncomingBatch(
+    const limits = batchLimits(rules, this.clock.now());
+    const header = (isCompressed(records) ? validateHeader : validateIncomingBatch)(
       records,
-      batchLimits(rules, this.clock.now(), this.allowance),
+      limits,
     );
-    if (!isInTransaction(records)) return this.append(replica, rules, request, { header, trace });
-    const { transactionalId, addsPartition } = claimOf(request);
-    const { producerId, producerEpoch } = header;
-    const partition = { topic: request.topic, topicId: id.topicId, partition: id.partition };
-    const query = { transactionalId, addsPartition, producerId, producerEpoch, partition };
-    return this.verifier.appendWhenVerified(replica, query, request.timeoutMs, () =>
-      this.append(replica, rules, request, { header, trace, transactionalId }),
-    );
+    const timeoutMs = Math.min(request.timeoutMs, this.limits.timeoutMsMax);
+    const deadlineMs = this.clock.monotonic() + timeoutMs;
+    // Verify now, while the transaction that the batch was sent in is still the current one.
+    const verification = isInTransaction(records)
+      ? this.verify(replica, request, header)
+      : undefined;
+    const arrival = { replica, rules, request, limits, header, deadlineMs, trace, verification };
+    return this.waiting.run(request, timeoutMs, this.write(arrival), () => noteUnwritten(arrival));
   }
 
-  private async append(
+  private verify(
     replica: Replica,
-    rules: WriteRules,
     request: ProduceRequest,
-    { header, trace, transactionalId }: ValidatedBatch,
+    { producerId, producerEpoch }: BatchHeader,
+  ): Writer | Promise<Writer> {
+    const { id } = replica.options;
+    const { transactionalId, addsPartition } = claimOf(request);
+    const partition = { topic: request.topic, topicId: id.topicId, partition: id.partition };
+    const query = { transactionalId, addsPartition, producerId, producerEpoch, partition };
+    const verification = this.verifier.verify(replica, query, request.timeoutMs);
+    // The write may fail for another reason before it looks at the outcome.
+    if (verification instanceof Promise) verification.catch(() => undefined);
+    return verification;
+  }
+
+  private *write(arrival: Arrival): Steps<Promise<AppendResult>> {
+    const { replica, request, verification } = arrival;
+    const { records } = request;
+    let { header } = arrival;
+    if (isCompressed(records)) {
+      replica.refuseUnlessReadable();
+      header = yield* this.validator.validate(records, header, arrival.limits);
+    }
+    const verified =
+      verification instanceof Promise
+        ? yield* this.waiting.resultOf('transaction', verification)
+        : verification;
+    const sequence = sequenceOf(header);
+    for (;;) {
+      const earlier = sequence && replica.producers?.lastFrom(sequence);
+      const isOther =
+        earlier !== undefined &&
+        (yield* this.waiting.resultOf('disk', isRenumbered(replica, sequence!, records)));
+      let cause: WaitCause | undefined;
+      while ((cause = obstacleTo(arrival)) !== undefined) yield cause;
+      // Another copy of the batch may have been appended during these waits.
+      if (earlier !== (sequence && replica.producers?.lastFrom(sequence))) continue;
+      if (verified !== undefined) rejectIfTransactionChanged(replica, verified);
+      return this.append(arrival, header, isOther, verified?.transactionalId);
+    }
+  }
+
+  private append(
+    { replica, rules, request, deadlineMs, trace }: Arrival,
+    header: BatchHeader,
+    isOther: boolean,
+    transactionalId: string | undefined,
   ): Promise<AppendResult> {
     const { records, acks } = request;
     const nowMs = this.clock.now();
-    if (acks === -1) rejectWhenTooFewInSync(replica, rules.minInSyncReplicas);
     if (rules.isLogAppendTime) stampLogAppendTime(records, nowMs);
-    const timeoutMs = Math.min(request.timeoutMs, this.limits.timeoutMsMax);
-    const sequence = sequenceOf(header);
-    const looksRepeated = sequence && replica.producers?.lastFrom(sequence) !== undefined;
     // Copy the fields one by one, because object spread costs microseconds and this runs for every
     // batch.
     const append: Append = {
       bytes: records,
       offsetCount: header.lastOffsetDelta + 1,
-      sequence,
+      sequence: sequenceOf(header),
       transactionalId,
       reusesSequences: request.transaction?.reusesSequences,
-      isRenumbered: looksRepeated === true && (await isRenumbered(replica, sequence, records)),
+      isRenumbered: isOther,
       hasPast: header.producerId < (rules.producersBefore ?? 0),
       resumesSequence: request.resumesSequence,
       isEarliest: request.isEarliest,
       ifEndOffset: request.ifEndOffset,
       wait: waitsForSync(replica, acks)
         ? {
-            deadlineMs: this.clock.monotonic() + timeoutMs,
+            deadlineMs,
             replicasMin: acks === -1 ? rules.minInSyncReplicas : 1,
           }
         : undefined,
@@ -207,17 +265,16 @@ export class PartitionService {
     try {
       appended = replica.append(append);
     } catch (error) {
-      await confirmRejection(replica, error);
-      throw error;
+      return confirmRejection(replica, error);
     }
-    return {
+    return Promise.resolve({
       appended,
       lastOffsetDelta: header.lastOffsetDelta,
       acks,
       isSynced: append.wait !== undefined,
       logAppendTimeMs: appended.firstAppendTimeMs ?? (rules.isLogAppendTime ? nowMs : NONE),
       trace,
-    };
+    });
   }
 
   async fetch(replica: Replica, request: FetchRequest): Promise<FetchResult> {
@@ -406,6 +463,58 @@ function waitsForSync(replica: Replica, acks: ProduceRequest['acks']): boolean {
   return acks === -1 || (acks === 1 && replica.raft.configuration.voters.length === 1);
 }
 
+/** What the batch has to wait for before its append. Throws if waiting would not help. */
+function obstacleTo({ replica, rules, request, header }: Arrival): WaitCause | undefined {
+  if (request.acks === -1) rejectWhenTooFewInSync(replica, rules.minInSyncReplicas);
+  replica.refuseUnlessReadable();
+  // A transfer can fail, and this leader would then accept the batches behind a rejected one.
+  if (replica.raft.canPropose() === 'transferring') return 'transfer';
+  rejectIfOutOfSpace(replica);
+  const bottleneck = replica.uncommitted.bottleneck(request.records.length);
+  // A retry of a batch that is in the log needs no room.
+  return bottleneck && judged(replica, header, {}) === undefined ? bottleneck : undefined;
+}
+
+/** Returns the original batch if this one is a retry. Ignores a rejection of its sequence number. */
+function judged(replica: Replica, header: BatchHeader, append: Partial<Append>): unknown {
+  const sequence = sequenceOf(header);
+  try {
+    return sequence && replica.producers?.judge(sequence, append);
+  } catch (error) {
+    if (error instanceof BrokerError) return undefined;
+    throw error;
+  }
+}
+
+/**
+ * Shows the partition the sequence number of a batch that has timed out unwritten. If the producer
+ * is new to the partition, a later batch could otherwise become its first (unknown-producers.ts).
+ */
+function noteUnwritten({ replica, rules, request, header }: Arrival): void {
+  if (!replica.isLeader) return;
+  judged(replica, header, {
+    hasPast: header.producerId < (rules.producersBefore ?? 0),
+    resumesSequence: request.resumesSequence,
+    transactionalId: request.transaction?.transactionalId,
+  });
+}
+
+function isCompressed(batch: Uint8Array): boolean {
+  return batch.length >= BATCH_HEADER_BYTES && (attributesAt(batch) & COMPRESSION_MASK) !== 0;
+}
+
+/**
+ * Rejects a batch whose transaction ended while the batch waited. It must not become part of the
+ * producer's next transaction. If there is no next one yet, `Replica.append` rejects it.
+ */
+function rejectIfTransactionChanged(replica: Replica, verified: Writer): void {
+  if ((replica.producers?.admissions.get(verified) ?? verified) === verified) return;
+  throw new BrokerError(
+    'THROTTLING_QUOTA_EXCEEDED',
+    'The transaction of this batch has to be confirmed again; send the batch again.',
+  );
+}
+
 function claimOf({ transaction, acks }: ProduceRequest): TransactionClaim {
   if (transaction === undefined) {
     throw new BrokerError(
@@ -440,23 +549,19 @@ const DEPENDS_ON_LOG: ReadonlySet<string> = new Set<ErrorName>([
  * contents. A stale leader could reject a batch that the new leader would accept, and the producer
  * might treat that error as fatal.
  */
-async function confirmRejection(replica: Replica, error: unknown): Promise<void> {
+async function confirmRejection(replica: Replica, error: unknown): Promise<never> {
   if (error instanceof BrokerError && DEPENDS_ON_LOG.has(error.errorName)) {
     await replica.confirmLeadership();
   }
+  throw error;
 }
 
-function batchLimits(
-  rules: WriteRules,
-  nowMs: number,
-  allowance: DecompressionBudget,
-): Parameters<typeof validateIncomingBatch>[1] {
+function batchLimits(rules: WriteRules, nowMs: number): BatchLimits {
   const { batchBytesMax: bytesMax, isLogAppendTime, needsKeys = false } = rules;
   return {
     bytesMax,
     nowMs,
     needsKeys,
-    allowance,
     timestampBeforeMaxMs: isLogAppendTime ? undefined : rules.timestampBeforeMaxMs,
     timestampAfterMaxMs: isLogAppendTime ? undefined : rules.timestampAfterMaxMs,
   };

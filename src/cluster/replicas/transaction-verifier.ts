@@ -6,6 +6,7 @@
  */
 import { BrokerError } from '../../model/errors.ts';
 import type { Replica } from '../../partition/replica.ts';
+import type { Writer } from '../../partition/transactions/producer-verifications.ts';
 import { sleep } from '../../platform/timers.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { AdmitRequest } from '../../api/transaction/requests.ts';
@@ -23,7 +24,7 @@ interface PendingBatch {
   readonly verification: Verification;
   /** When the batch stops waiting for verification, on the monotonic clock. */
   readonly deadlineMs: number;
-  readonly append: () => void;
+  readonly resolve: (verified: Writer) => void;
   readonly reject: (error: unknown) => void;
 }
 
@@ -48,24 +49,22 @@ export class TransactionVerifier {
   }
 
   /**
-   * Calls `append` synchronously if the transaction coordinator has already verified this
-   * producer's transaction for the partition. Otherwise, calls it as soon as the verification
-   * succeeds.
+   * Returns the partition's verification of this producer's transaction, or a promise for it if the
+   * coordinator has to be asked first.
    */
-  appendWhenVerified<T>(
+  verify(
     replica: Replica,
     verification: Verification,
     timeoutMs: number,
-    append: () => Promise<T>,
-  ): Promise<T> {
+  ): Writer | Promise<Writer> {
     const queues = this.pending.get(replica) ?? new Map<number, PendingBatch[]>();
     const waiting = queues.get(verification.producerId);
-    if (waiting === undefined && replica.producers?.admissions.has(verification) === true)
-      return append();
+    const verified = replica.producers?.admissions.get(verification);
+    if (waiting === undefined && verified !== undefined) return verified;
     replica.refuseUnlessReadable();
     const deadlineMs = this.clock.monotonic() + Math.min(timeoutMs, VERIFY_MS_MAX);
     return new Promise((resolve, reject) => {
-      const batch = { verification, deadlineMs, append: () => resolve(append()), reject };
+      const batch = { verification, deadlineMs, resolve, reject };
       if (waiting !== undefined) return void waiting.push(batch);
       const queue = [batch];
       this.pending.set(replica, queues.set(verification.producerId, queue));
@@ -78,9 +77,10 @@ export class TransactionVerifier {
       const { verification } = queue[0]!;
       const queuedBefore = queue.length;
       try {
-        if (replica.producers?.admissions.has(verification) !== true)
-          await this.verify(replica, queue[0]!);
-        queue.shift()!.append();
+        const verified =
+          replica.producers?.admissions.get(verification) ??
+          (await this.askCoordinator(replica, queue[0]!));
+        queue.shift()!.resolve(verified);
       } catch (error) {
         // Verification failed, so reject this batch. Reject the batches queued behind it as well,
         // because appending them would leave a gap in the sequence numbers.
@@ -97,10 +97,10 @@ export class TransactionVerifier {
     close();
   }
 
-  private async verify(
+  private async askCoordinator(
     replica: Replica,
     { verification, deadlineMs }: PendingBatch,
-  ): Promise<void> {
+  ): Promise<Writer> {
     const { admissions } = replica.producers!;
     for (let reason = 'the transaction has already ended'; ;) {
       replica.refuseUnlessReadable();
@@ -108,7 +108,8 @@ export class TransactionVerifier {
         const transactionNumber = await this.admit(verification);
         replica.refuseUnlessReadable();
         admissions.admit(verification, transactionNumber);
-        if (admissions.has(verification)) return;
+        const verified = admissions.get(verification);
+        if (verified !== undefined) return verified;
       } catch (error) {
         if (!(error instanceof BrokerError) || !error.retriable) throw asProduceError(error);
         reason = error.message;

@@ -17,6 +17,12 @@ const PARTITION_ERRORS: ErrorOverrides = {
   THROTTLING_QUOTA_EXCEEDED: 'NOT_ENOUGH_REPLICAS',
 };
 
+/** A write fails on a limit only after it has waited. The message says for what. */
+const PRODUCE_ERRORS: ErrorOverrides = {
+  ...PARTITION_ERRORS,
+  THROTTLING_QUOTA_EXCEEDED: 'REQUEST_TIMED_OUT',
+};
+
 const GROUP_ERRORS: ErrorOverrides = {
   NOT_LEADER_OR_FOLLOWER: 'NOT_COORDINATOR',
   KAFKA_STORAGE_ERROR: 'NOT_COORDINATOR',
@@ -73,6 +79,10 @@ export interface Rejection {
  */
 export function partitionError(error: unknown): Rejection {
   return refusalIn(PARTITION_ERRORS, error);
+}
+
+export function produceError(error: unknown): Rejection {
+  return refusalIn(PRODUCE_ERRORS, error);
 }
 
 export function groupError(

@@ -541,14 +541,15 @@ export class KafkaSession implements ConnectionHandlers {
   private updateFlow(): void {
     if (this.state === 'ended') return;
     const { limits, budget } = this.modules;
+    const isOverBudget = budget.isExhaustedFor(this.requestBytes);
     const shouldPause =
       this.state === 'draining' ||
       this.replies.openCount >= limits.requestsInFlightMax ||
       this.requestBytes >= limits.bytesInFlightMax ||
       this.outbox.isCongested ||
       this.throttle.isWaiting ||
-      budget.isExhausted;
-    if (shouldPause && budget.isExhausted) budget.wait(this.proceed);
+      isOverBudget;
+    if (isOverBudget) budget.wait(this.proceed);
     if (shouldPause === this.isPaused) return;
     this.isPaused = shouldPause;
     if (shouldPause) this.connection.pause();

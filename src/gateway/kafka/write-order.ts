@@ -3,11 +3,14 @@
  * in order, so that is the case unless an earlier write to the partition on the same connection is
  * unanswered or has failed.
  */
+import type { WriteOrigin } from '../../api/broker-api.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 
 const FAILED_MAX = 10_000;
 
 export class WriteOrder {
+  /** Identifies the connection to the broker, which keeps its writes in order. */
+  readonly origin: WriteOrigin = { waitingWrites: 0 };
   /** The number of unanswered writes, by partition. */
   private readonly unanswered = new Map<string, number>();
   /** The partitions whose latest answered write has failed. Undefined if that is not known. */

@@ -1,6 +1,6 @@
 /** Executes one client request: decodes it, calls the BrokerApi, and encodes the response. */
 import { unreachable } from '../../base/invariant.ts';
-import type { BrokerApi, TopicDescription } from '../../api/broker-api.ts';
+import type { BrokerApi, TopicDescription, WriteOrigin } from '../../api/broker-api.ts';
 import { administer } from '../../broker/admin-operations/dispatch.ts';
 import * as requests from '../../api/wire/requests.ts';
 import { partitionDescription } from '../../api/wire/replica-description-codec.ts';
@@ -31,6 +31,7 @@ type SessionKind =
   | ('watch' | 'unwatch');
 export interface OperationContext {
   readonly limits: SessionLimits;
+  readonly origin?: WriteOrigin;
   /** Aborted when the client disconnects. */
   readonly signal: AbortSignal;
   /** The client's actual address, regardless of what its request claims. */
@@ -60,7 +61,7 @@ export async function handleOperation(
 ): Promise<ResponseChunks> {
   switch (operation) {
     case 'produce':
-      return write(broker, frame, context.limits);
+      return write(broker, frame, context);
     case 'fetch': {
       const result = await broker.fetch(requests.fetchRequest.fromWire(frame.fetch!));
       const header = responses.fetchHeader.toWire(result);
@@ -143,14 +144,14 @@ export async function handleOperation(
 function write(
   broker: BrokerApi,
   frame: ClientFrame,
-  limits: SessionLimits,
+  { limits, origin }: OperationContext,
 ): Promise<ResponseChunks> {
   const { correlationId } = frame;
   const produce = frame.produce!;
   const timeoutMs = produce.timeoutMs || limits.produceTimeoutMs;
   produce.timeoutMs = Math.min(timeoutMs, limits.produceTimeoutMsMax);
   return broker
-    .produce(requests.produceRequest.fromWire(produce))
+    .produce(requests.produceRequest.fromWire(produce, origin))
     .then((receipt) =>
       encodeProduceReceipt(correlationId, responses.produceReceipt.toWire(receipt)),
     );

@@ -4,9 +4,11 @@
  *
  * A leader that is cut off from its followers may hold a write for the whole request timeout. To
  * keep the connection usable, a write whose partition makes no progress is marked as stuck and no
- * longer counts against the limits. Memory stays bounded, because by then the batch is in the log
- * or at another broker, where other limits apply.
+ * longer counts against the limits. Memory stays bounded, because the batch is in the log or at
+ * another broker, where other limits apply. A write that may still be waiting for its append keeps
+ * its part of the gateway's memory budget.
  */
+import type { WriteOrigin } from '../../api/broker-api.ts';
 import type { RequestKind } from '../../protocol/client-frame.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
@@ -51,16 +53,19 @@ export interface InFlightRequestsModules {
  */
 const STUCK_MS = 1500;
 /**
- * Stuck writes do not count against `requestsInFlightMax`. Even so, the total number of requests in
- * flight is capped at this multiple of that limit.
+ * Stuck writes do not count against `requestsInFlightMax` and `bytesInFlightMax`. Even so, all
+ * requests in flight, and the memory that they hold, are capped at this multiple of those limits.
  */
 const REQUESTS_OF_ALL_KINDS = 4;
 
 export class InFlightRequests {
+  readonly origin: WriteOrigin = { waitingWrites: 0 };
   private readonly limits: SessionLimits;
   private readonly modules: InFlightRequestsModules;
   private readonly requests = new Map<number, Request>();
   private frameBytes = 0;
+  /** The part of the gateway's memory budget that this connection holds. */
+  private heldBytes = 0;
   private fetches = 0;
   private fetchBytes = 0;
   private stuck = 0;
@@ -84,8 +89,13 @@ export class InFlightRequests {
       this.requests.size - this.stuck >= requestsInFlightMax ||
       this.requests.size >= REQUESTS_OF_ALL_KINDS * requestsInFlightMax ||
       this.frameBytes >= bytesInFlightMax ||
-      this.modules.budget.isExhausted
+      this.heldBytes >= REQUESTS_OF_ALL_KINDS * bytesInFlightMax ||
+      this.isOverBudget
     );
+  }
+
+  get isOverBudget(): boolean {
+    return this.modules.budget.isExhaustedFor(this.heldBytes);
   }
 
   /**
@@ -109,6 +119,7 @@ export class InFlightRequests {
     this.frameBytes += frameBytes;
     this.fetchBytes += fetchBytes;
     if (kind === 'fetch') this.fetches += 1;
+    this.heldBytes += frameBytes;
     budget.take(frameBytes);
   }
 
@@ -168,6 +179,7 @@ export class InFlightRequests {
       this.oldest.get(showTopicPartition(partition!))?.holdsMemory === true;
     const stuck = [...this.writes()].filter(isStuck);
     for (const request of stuck) {
+      if (request.isStuck) continue;
       request.isStuck = true;
       this.stuck += 1;
       this.frameBytes -= request.frameBytes;
@@ -177,7 +189,7 @@ export class InFlightRequests {
     // Freeing memory can synchronously resume other sessions. If they exhaust the shared memory
     // budget again, this session's `watch` is called before this loop has finished. Any write that
     // was not yet marked would then be tracked as an ordinary pending write.
-    for (const request of stuck) this.free(request);
+    if (this.origin.waitingWrites === 0) for (const request of stuck) this.free(request);
     if (stuck.length > 0) this.modules.relieved();
     if (this.isFull) this.watch();
   }
@@ -185,6 +197,7 @@ export class InFlightRequests {
   private free(request: Request): void {
     if (!request.holdsMemory) return;
     request.holdsMemory = false;
+    this.heldBytes -= request.frameBytes;
     this.modules.budget.giveBack(request.frameBytes);
   }
 
@@ -197,10 +210,10 @@ export class InFlightRequests {
     return oldest;
   }
 
-  /** The writes that the broker is executing and that count against the limit. */
+  /** The writes that the broker is executing and that hold memory. */
   private *writes(): Iterable<Request> {
     for (const request of this.requests.values()) {
-      if (request.partition && request.holdsMemory && !request.isStuck) yield request;
+      if (request.partition && request.holdsMemory) yield request;
     }
   }
 }

@@ -498,6 +498,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
         const { host } = this.connection.remote;
         return handleOperation(this.broker(), kind, frame, {
           limits,
+          origin: this.inFlight.origin,
           signal: this.lifetime,
           host,
           clientRoute,
@@ -629,7 +630,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
   private updateFlow(): void {
     if (this.state === 'ended') return;
     const shouldPause = this.pendingFrames.size > 0 || this.isFull();
-    if (shouldPause && this.modules.budget.isExhausted) this.modules.budget.wait(this.proceed);
+    if (shouldPause && this.inFlight.isOverBudget) this.modules.budget.wait(this.proceed);
     if (shouldPause && this.inFlight.isFull) this.inFlight.watch();
     if (shouldPause) this.busy();
     if (shouldPause === this.isPaused) return;

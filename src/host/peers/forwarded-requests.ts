@@ -5,10 +5,24 @@
 import type { QueueLength } from '../../base/queue-length.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { NodeId } from '../../model/ids.ts';
+import { showTopicPartition } from '../../model/topic-partition.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
 import type { PeerRequest, PeerResponse } from '../wire/peer-item.ts';
 
+/** A forwarded write. */
+interface Write {
+  readonly partition: string;
+  readonly bytes: number;
+}
+
+/**
+ * The unanswered bytes at which further writes wait on this broker. This bounds what a leader has to
+ * hold for it, because a peer link cannot stop reading as a client's connection does.
+ */
+const WRITE_BYTES_MAX = 128 * 1024 * 1024;
+
 interface Forwarded {
+  readonly write: Write | undefined;
   readonly to: NodeId;
   readonly timer: Timer;
   readonly resolve: (response: PeerResponse) => void;
@@ -20,6 +34,9 @@ export class ForwardedRequests {
   private readonly clock: Clock;
   private readonly pendingMax: number;
   private nextId = 1;
+  private writeBytes = 0;
+  /** The number of unanswered writes, by partition. */
+  private readonly writeCounts = new Map<string, number>();
 
   constructor(clock: Clock, pendingMax: number) {
     this.clock = clock;
@@ -32,6 +49,16 @@ export class ForwardedRequests {
       length: this.pending.size,
       lengthMax: this.pendingMax,
     };
+  }
+
+  /**
+   * Writes leave room for other requests, such as heartbeats. Partitions with unanswered writes
+   * leave room for the other partitions.
+   */
+  hasRoomForWrite(partition: string): boolean {
+    const { size } = this.pending;
+    if (!this.writeCounts.has(partition)) return size < (this.pendingMax * 3) / 4;
+    return size < this.pendingMax / 2 && this.writeBytes < WRITE_BYTES_MAX;
   }
 
   /**
@@ -53,7 +80,12 @@ export class ForwardedRequests {
     }
     const id = this.nextId;
     this.nextId = this.nextId === 0xffff_ffff ? 1 : this.nextId + 1;
-    const answer = this.answerOf(id, to, timeoutMs);
+    const write = request.writesTo && {
+      partition: showTopicPartition(request.writesTo),
+      bytes: request.payloads[0]?.length ?? 0,
+    };
+    if (write) this.count(write, 1);
+    const answer = this.answerOf(id, to, timeoutMs, write);
     if (!send({ kind: 'request', id, ...request })) {
       const sentence = `Broker ${to} cannot be reached.`;
       this.take(id)?.reject(new BrokerError('LEADER_NOT_AVAILABLE', sentence));
@@ -66,7 +98,12 @@ export class ForwardedRequests {
    * closures created there would keep the request and its batch in memory until the response
    * arrives.
    */
-  private answerOf(id: number, to: NodeId, timeoutMs: number): Promise<PeerResponse> {
+  private answerOf(
+    id: number,
+    to: NodeId,
+    timeoutMs: number,
+    write: Write | undefined,
+  ): Promise<PeerResponse> {
     return new Promise((resolve, reject) => {
       const timer = this.clock.setTimer(timeoutMs, () => {
         this.take(id)?.reject(
@@ -76,7 +113,7 @@ export class ForwardedRequests {
           ),
         );
       });
-      this.pending.set(id, { to, timer, resolve, reject });
+      this.pending.set(id, { to, write, timer, resolve, reject });
     });
   }
 
@@ -104,6 +141,14 @@ export class ForwardedRequests {
     const forwarded = this.pending.get(id);
     forwarded?.timer.cancel();
     this.pending.delete(id);
+    if (forwarded?.write) this.count(forwarded.write, -1);
     return forwarded;
+  }
+
+  private count({ partition, bytes }: Write, change: 1 | -1): void {
+    this.writeBytes += change * bytes;
+    const count = (this.writeCounts.get(partition) ?? 0) + change;
+    if (count === 0) this.writeCounts.delete(partition);
+    else this.writeCounts.set(partition, count);
   }
 }

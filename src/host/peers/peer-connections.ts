@@ -400,6 +400,12 @@ export class PeerConnections {
     return [...this.links.values()].filter((link) => link.isDelayed).map((link) => link.peer);
   }
 
+  /** False if `forward` could reject a write to the partition because a limit is used up. */
+  hasRoomForWrite(to: NodeId, partition: string): boolean {
+    const hasSpace = this.links.get(to)?.hasSpaceForWrite(partition) ?? true;
+    return hasSpace && this.forwarded.hasRoomForWrite(partition);
+  }
+
   /**
    * Forwards a request to the leader. Writes to one partition stay in order, and so do all other
    * requests to one peer.

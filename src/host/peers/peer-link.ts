@@ -76,7 +76,7 @@ const FAILURES_SHOWN_MAX = 16;
  * The share of the buffer limit that each kind of item may fill, so that a burst crowds out neither
  * quiet partitions nor readers. Messages that are never resent count as control messages.
  */
-const BUFFER_SHARE = { busy: 1, quiet: 1.25, read: 1.5, control: 2 } as const;
+const BUFFER_SHARE = { writes: 0.5, busy: 1, quiet: 1.25, read: 1.5, control: 2 } as const;
 /**
  * The size limit for combining queued messages into one frame. If the connection drops, a partly
  * sent frame is lost entirely. On a slow link, small frames limit how much has to be resent.
@@ -196,6 +196,15 @@ export class PeerLink {
   /** False if a response with records could use up the space for control messages. */
   get hasSpaceForReads(): boolean {
     return this.waitingBytes <= BUFFER_SHARE.read * this.options.bufferedBytesMax;
+  }
+
+  /**
+   * False if a forwarded write should wait. A partition that already has writes queued here stops
+   * early, so that they do not crowd out Raft's entries.
+   */
+  hasSpaceForWrite(partition: string): boolean {
+    const share = this.queue.hasWritesTo(partition) ? BUFFER_SHARE.writes : BUFFER_SHARE.quiet;
+    return this.waitingBytes <= share * this.options.bufferedBytesMax;
   }
 
   /**

@@ -32,6 +32,10 @@ export class SendQueue {
     return this.flows.has(flow) ? 'busy' : 'quiet';
   }
 
+  hasWritesTo(partition: string): boolean {
+    return this.flows.has(`to ${partition}`);
+  }
+
   /** `spaceBytes` is how much more the connection should be given at the moment. */
   add(item: PeerItem, spaceBytes: number): void {
     const isKeepingUp = !this.isBacklogged && this.bytes < spaceBytes;

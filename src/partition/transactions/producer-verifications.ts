@@ -26,11 +26,16 @@ export class ProducerVerifications {
     this.table = table;
   }
 
-  has({ producerId, producerEpoch, transactionalId }: Writer): boolean {
+  has(writer: Writer): boolean {
+    return this.get(writer) !== undefined;
+  }
+
+  /** Returns the writer's verification, which is a different object for each transaction. */
+  get({ producerId, producerEpoch, transactionalId }: Writer): Writer | undefined {
     const admitted = this.admitted.get(producerId);
-    return (
-      admitted?.producerEpoch === producerEpoch && admitted.transactionalId === transactionalId
-    );
+    const isSame =
+      admitted?.producerEpoch === producerEpoch && admitted.transactionalId === transactionalId;
+    return isSame ? admitted : undefined;
   }
 
   /**

@@ -3,7 +3,7 @@
  * blocks. The checksums are not verified, because the batch's CRC covers the same bytes.
  */
 import { MalformedBytes } from '../../base/byte-reader.ts';
-import { TooManyBytes } from '../compression.ts';
+import { TooManyBytes, withoutPauses, type Slices } from '../compression.ts';
 import { copyLiterals, copyMatch } from './copy-bytes.ts';
 import { findMatches } from './lz77-match-finder.ts';
 import { FrameWalk } from './frame-walk.ts';
@@ -23,6 +23,11 @@ interface Block {
  * TooManyBytes before the output buffer is allocated.
  */
 export function decompressLz4(bytes: Uint8Array, bytesMax: number): Uint8Array {
+  return withoutPauses(lz4Slices(bytes, bytesMax));
+}
+
+/** A slice is one block, which has at most 4 MiB. */
+export function* lz4Slices(bytes: Uint8Array, bytesMax: number): Slices {
   const blocks = [...blocksOf(bytes)];
   let total = 0;
   for (const block of blocks) {
@@ -32,8 +37,10 @@ export function decompressLz4(bytes: Uint8Array, bytesMax: number): Uint8Array {
   const plain = new Uint8Array(total);
   let at = 0;
   for (const block of blocks) {
+    const start = at;
     if (block.isPlain) plain.set(block.bytes, at);
     at = block.isPlain ? at + block.bytes.length : decodeBlock(block.bytes, plain, at);
+    yield at - start;
   }
   return plain;
 }

@@ -4,7 +4,7 @@
  * single unframed block.
  */
 import { MalformedBytes } from '../../base/byte-reader.ts';
-import { TooManyBytes } from '../compression.ts';
+import { SLICE_BYTES, TooManyBytes, withoutPauses, type Slices } from '../compression.ts';
 import { copyLiterals, copyMatch } from './copy-bytes.ts';
 import { findMatches } from './lz77-match-finder.ts';
 
@@ -16,10 +16,25 @@ const MAGIC = [0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0x00];
 const HEADER_BYTES = 16;
 
 export function decompressSnappy(bytes: Uint8Array, bytesMax: number): Uint8Array {
+  return withoutPauses(snappySlices(bytes, bytesMax));
+}
+
+export function* snappySlices(bytes: Uint8Array, bytesMax: number): Slices {
   const blocks = snappyBlocks(bytes, bytesMax);
   const plain = new Uint8Array(blocks.reduce((sum, block) => sum + plainLengthOf(block).value, 0));
   let at = 0;
-  for (const block of blocks) at = decodeBlock(block, plain, at);
+  for (const block of blocks) {
+    const length = plainLengthOf(block);
+    // Use a view of only this block's output, so that a back-reference cannot reach into an earlier
+    // block.
+    const target = plain.subarray(at, at + length.value);
+    const position = { from: length.bytes, to: 0 };
+    while (position.from < block.length) yield decodeSlice(block, target, position);
+    if (position.from !== block.length || position.to !== target.length) {
+      throw new MalformedBytes('a snappy block does not have its declared length');
+    }
+    at += length.value;
+  }
   return plain;
 }
 
@@ -60,23 +75,24 @@ function plainLengthOf(block: Uint8Array): { readonly value: number; readonly by
 }
 
 /**
- * Decodes one block into `plain`. A block is a sequence of literals and matches. Each starts with a
- * tag byte, whose lowest two bits give its type:
+ * Decodes the next slice of a block, advances `position`, and returns the number of bytes written.
+ *
+ * A block is a sequence of literals and matches. Each starts with a tag byte,
+ * whose lowest two bits give its type:
  *
  * - 0: a literal. The other six bits hold its length minus 1. The values 60 to 63 mean that the
  * next one to four bytes hold that number instead.
  * - 1: a match of 4 to 11 bytes, with an 11-bit distance.
  * - 2 and 3: a match of 1 to 64 bytes, with a two-byte or four-byte distance respectively.
  */
-function decodeBlock(block: Uint8Array, plain: Uint8Array, start: number): number {
-  const { value: plainBytes, bytes: lengthBytes } = plainLengthOf(block);
-  const end = start + plainBytes;
-  // Use a view of only this block's output, so that a back-reference cannot reach into an earlier
-  // block.
-  const target = plain.subarray(start, end);
-  let from = lengthBytes;
-  let to = 0;
-  while (from < block.length) {
+function decodeSlice(
+  block: Uint8Array,
+  target: Uint8Array,
+  position: { from: number; to: number },
+): number {
+  let { from, to } = position;
+  const start = to;
+  while (from < block.length && to - start < SLICE_BYTES) {
     const tag = block[from]!;
     from += 1;
     const kind = tag & 3;
@@ -98,10 +114,9 @@ function decodeBlock(block: Uint8Array, plain: Uint8Array, start: number): numbe
       to = copyMatch(target, to, distance, (tag >> 2) + 1);
     }
   }
-  if (from !== block.length || to !== target.length) {
-    throw new MalformedBytes('a snappy block does not have its declared length');
-  }
-  return end;
+  position.from = from;
+  position.to = to;
+  return to - start;
 }
 
 /** Bytes beyond the end of the array are read as 0. The caller detects the overrun itself. */

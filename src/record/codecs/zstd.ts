@@ -7,7 +7,7 @@
  */
 import { Decompress as FrameReader, decompress } from 'fzstd';
 import { MalformedBytes } from '../../base/byte-reader.ts';
-import { TooManyBytes } from '../compression.ts';
+import { SLICE_BYTES, TooManyBytes, withoutPauses, type Slices } from '../compression.ts';
 import { FrameWalk } from './frame-walk.ts';
 
 const ZSTD_MAGIC = 0xfd2fb528;
@@ -34,13 +34,24 @@ interface Frame {
    * size. Encoders often write smaller blocks, so the bound can be twice the real size.
    */
   readonly plainBytesMax: number;
+  /** The index in `bytes` at which each block ends. */
+  readonly blockEnds: readonly number[];
 }
 
 export function decompressZstd(bytes: Uint8Array, bytesMax: number): Uint8Array {
+  return withoutPauses(zstdSlices(bytes, bytesMax, Infinity));
+}
+
+/** A frame that declares up to `wholeBytesMax` is decoded in one slice, which is faster. */
+export function* zstdSlices(
+  bytes: Uint8Array,
+  bytesMax: number,
+  wholeBytesMax = 4 * SLICE_BYTES,
+): Slices {
   const contents: Uint8Array[] = [];
   let total = 0;
   for (const frame of framesOf(bytes)) {
-    const content = contentOf(frame, bytesMax - total);
+    const content = yield* contentOf(frame, bytesMax - total, wholeBytesMax);
     contents.push(content);
     total += content.length;
   }
@@ -81,22 +92,25 @@ export function joined(parts: readonly Uint8Array[], total: number): Uint8Array 
  * allocate and then shift for every block. So this first reduces the window to the content size.
  * That is safe, because a back-reference cannot point before the start of the content.
  */
-function contentOf(frame: Frame, bytesMax: number): Uint8Array {
+function* contentOf(frame: Frame, bytesMax: number, wholeBytesMax: number): Slices {
   const { windowAt, contentBytes, plainBytesMax } = frame;
   if (contentBytes !== undefined) {
     if (contentBytes > plainBytesMax)
       throw new MalformedBytes('a frame is shorter than its declared size');
     if (contentBytes > bytesMax) throw new TooManyBytes(bytesMax);
   }
-  if (windowAt === undefined) return decompress(frame.bytes);
-  const bytes = new Uint8Array(frame.bytes);
-  const windowBytesMax = Math.max(contentBytes ?? plainBytesMax, BLOCK_BYTES_MAX);
-  const exponent = Math.ceil(Math.log2(windowBytesMax)) - WINDOW_EXPONENT_MIN;
-  if (exponent < bytes[windowAt]! >> 3) bytes[windowAt] = exponent << 3;
-  return contentBytes === undefined ? countedContent(bytes, bytesMax) : decompress(bytes);
-}
-
-function countedContent(frame: Uint8Array, bytesMax: number): Uint8Array {
+  const windowBytes = Math.max(Math.min(contentBytes ?? plainBytesMax, bytesMax), BLOCK_BYTES_MAX);
+  let { bytes } = frame;
+  if (windowAt !== undefined) {
+    bytes = new Uint8Array(bytes);
+    const exponent = Math.ceil(Math.log2(windowBytes)) - WINDOW_EXPONENT_MIN;
+    if (exponent < bytes[windowAt]! >> 3) bytes[windowAt] = exponent << 3;
+  }
+  if (contentBytes !== undefined && contentBytes <= wholeBytesMax) {
+    const content = decompress(bytes);
+    yield Math.max(content.length, BLOCK_BYTES_MAX);
+    return content;
+  }
   const blocks: Uint8Array[] = [];
   let total = 0;
   const reader = new FrameReader((block) => {
@@ -104,7 +118,15 @@ function countedContent(frame: Uint8Array, bytesMax: number): Uint8Array {
     if (total > bytesMax) throw new TooManyBytes(bytesMax);
     blocks.push(block);
   });
-  reader.push(frame, true);
+  let at = 0;
+  for (const end of frame.blockEnds.slice(0, -1)) {
+    reader.push(bytes.subarray(at, end));
+    at = end;
+    // Even a tiny block is expensive, because fzstd shifts its window.
+    yield BLOCK_BYTES_MAX;
+  }
+  reader.push(bytes.subarray(at), true);
+  yield BLOCK_BYTES_MAX;
   return joined(blocks, total);
 }
 
@@ -116,30 +138,27 @@ function* framesOf(bytes: Uint8Array): Generator<Frame, void, undefined> {
     if ((magic & 0xffff_fff0) >>> 0 === SKIPPABLE_MAGIC) walk.skip(walk.uint(4));
     else if (magic !== ZSTD_MAGIC) throw new MalformedBytes('this is not a Zstandard frame');
     else {
-      const { windowAt, ...sizes } = frameAt(walk);
-      yield {
-        ...sizes,
-        bytes: bytes.subarray(start, walk.at),
-        windowAt: windowAt === undefined ? undefined : windowAt - start,
-      };
+      const frame = frameAt(walk, start);
+      yield { ...frame, bytes: bytes.subarray(start, walk.at) };
     }
   }
 }
 
 /**
  * Scans one frame and returns its size information. `walk` must be positioned just after the
- * frame's magic number.
+ * frame's magic number, which is at `start`.
  */
-function frameAt(walk: FrameWalk): Omit<Frame, 'bytes'> {
+function frameAt(walk: FrameWalk, start: number): Omit<Frame, 'bytes'> {
   const descriptor = walk.uint(1);
   const isSingleSegment = (descriptor & 0x20) !== 0;
-  const windowAt = isSingleSegment ? undefined : walk.at;
+  const windowAt = isSingleSegment ? undefined : walk.at - start;
   if (!isSingleSegment) walk.skip(1);
   walk.skip([0, 1, 2, 4][descriptor & 3]!);
   const sizeBytes = [isSingleSegment ? 1 : 0, 2, 4, 8][descriptor >> 6]!;
   const named = walk.uint(sizeBytes) + (sizeBytes === 2 ? 256 : 0);
   const contentBytes = sizeBytes === 0 ? undefined : named;
   let plainBytesMax = 0;
+  const blockEnds: number[] = [];
   for (let isLast = false; !isLast;) {
     const header = walk.uint(3);
     isLast = (header & 1) !== 0;
@@ -149,7 +168,8 @@ function frameAt(walk: FrameWalk): Omit<Frame, 'bytes'> {
     // compressed.
     walk.skip(kind === 1 ? 1 : size);
     plainBytesMax += kind === 2 ? BLOCK_BYTES_MAX : size;
+    blockEnds.push(walk.at - start);
   }
   if ((descriptor & 4) !== 0) walk.skip(4);
-  return { windowAt, contentBytes, plainBytesMax };
+  return { windowAt, contentBytes, plainBytesMax, blockEnds };
 }

@@ -61,8 +61,9 @@ function write(id: number, sequence: number, more: Partial<ProduceRequest> = {})
   return { topic: TOPIC, partition: 0, acks: -1, records, timeoutMs: 5000, ...more };
 }
 
-function sendAsKafka({ cluster }: World, sequence: number): Promise<string> {
-  return errorOf(cluster.broker(1).produce(write(LONG_LIVED, sequence, { resumesSequence: true })));
+function sendAsKafka({ cluster }: World, sequence: number, timeoutMs = 5000): Promise<string> {
+  const request = write(LONG_LIVED, sequence, { resumesSequence: true, timeoutMs });
+  return errorOf(cluster.broker(1).produce(request));
 }
 
 async function writeOnceEach({ cluster }: World, firstId: number, count: number, partition = 0) {
@@ -77,6 +78,16 @@ function producersOf({ cluster }: World, broker: number): number[] {
 }
 
 describe('idempotent producers', () => {
+  test('count toward the limit of their partition only while they may still retry', () =>
+    watched(1, {}, async (world) => {
+      const usage = () =>
+        world.metric(1, 'flotilla_limit_usage_ratio{limit="partition-producers"}');
+      await writeOnceEach(world, 0, 1000);
+      expect(await usage()).toBe(0.05);
+      await world.wait(11 * MINUTE_MS);
+      expect(await usage()).toBeLessThan(0.01);
+    }));
+
   test('leave the memory of every replica when they expire, without further writes', () =>
     watched(3, { 'producer.id.expiration.ms': 30_000 }, async (world) => {
       await writeOnceEach(world, 0, 1200);
@@ -130,14 +141,14 @@ describe('idempotent producers', () => {
         }
       }));
 
-    test('do not skip a first batch that is throttled', () =>
+    test('do not skip a first batch that has timed out unwritten', () =>
       inWorld({ brokers: 1, limits: { host: { uncommittedBytesMax: 10_000 } } }, async (world) => {
         const broker = world.cluster.broker(1);
         await broker.createTopic({ name: TOPIC, partitionCount: 1, replicationFactor: 1 });
         for (let id = 0; id < 100; id += 1) await broker.produce(write(id, 0));
         for (let attempt = 0; attempt < 2; attempt += 1) {
           const burst = broker.produce(write(0, 0, { records: batchOf('x'.repeat(9900)) }));
-          expect(await sendAsKafka(world, 0)).toBe('THROTTLING_QUOTA_EXCEEDED');
+          expect(await sendAsKafka(world, 0, 0)).toBe('THROTTLING_QUOTA_EXCEEDED');
           await burst;
           expect(await sendAsKafka(world, 1)).toBe('OUT_OF_ORDER_SEQUENCE_NUMBER');
         }

@@ -72,13 +72,12 @@ export const BROKER_MUTANTS: Mutants = {
     faults: ['stuck-consumer'],
     edits: [
       {
-        file: 'record/validate-produced-batch.ts',
-        search: 'const isCompressed = (header.attributes & COMPRESSION_MASK) !== 0;',
-        replace:
-          'const isCompressed = (header.attributes & COMPRESSION_MASK) !== 0; if (isCompressed) return unseenTimes(header);',
+        file: 'cluster/replicas/partition-service.ts',
+        search: 'if (isCompressed(records)) {',
+        replace: 'if (isCompressed(records) && records.length < 0) {',
       },
     ],
-    finders: [tests('unit/record/validate-produced-batch.test.ts')],
+    finders: [tests('unit/cluster/replicas/batch-validator.test.ts')],
   },
   'uncommitted-read': {
     what: 'a reader gets uncommitted records',

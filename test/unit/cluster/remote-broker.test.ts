@@ -80,8 +80,8 @@ describe('with request forwarding between brokers', () => {
       return receipt;
     };
     await play({ produce }, async (remote) => {
-      expect(await remote.produce(request)).toEqual(receipt);
-      expect(seen).toEqual([request]);
+      expect(await remote.produce(request, 7)).toEqual(receipt);
+      expect(seen).toEqual([{ ...request, origin: expect.stringMatching(/\/7$/) }]);
     });
   });
 

@@ -3,7 +3,7 @@
 // Method: send requests to a WebSocket session whose fake broker responds only when the test allows
 // it.
 import { beforeEach, describe, expect, it } from 'vitest';
-import type { BrokerApi } from '../../../src/api/broker-api.ts';
+import type { BrokerApi, WriteOrigin } from '../../../src/api/broker-api.ts';
 import type { SessionLimits } from '../../../src/gateway/ws/limits.ts';
 import { Session } from '../../../src/gateway/ws/session.ts';
 import { encodeRequest, type Request } from '../../../src/protocol/client-frame.ts';
@@ -111,6 +111,39 @@ describe('the in-flight limits', () => {
     await settle();
     expect(connection.take()).toHaveLength(2);
     expect(clock.pendingTimers).toBe(0);
+  });
+
+  it('let other requests pass writes that wait for their append, until those hold four times the byte limit', async () => {
+    const { methods, produced } = holdingBroker();
+    await startGreeted(methods, { bytesInFlightMax: 2000 });
+    const sendAndWait = async (id: number): Promise<void> => {
+      ask(id, produce(2000));
+      (produced[0]!.origin as WriteOrigin).waitingWrites = produced.length;
+      for (let check = 0; check < 3; check += 1) clock.pass(1500);
+      ask(100 + id, { describeCluster: {} });
+      await settle();
+    };
+    for (let id = 10; id < 20; id += 1) await sendAndWait(id);
+    expect(connection.take().map(({ correlationId }) => correlationId)).toEqual([110, 111, 112]);
+    expect(produced).toHaveLength(4);
+    expect(connection.isPaused).toBe(true);
+  });
+
+  it('keep part of the shared byte limit for sessions that have little in flight', async () => {
+    const { methods, produced } = holdingBroker();
+    const modules = sessionModules(brokerWith(methods), clock, logger, { budgetBytes: 400_000 });
+    for (const [count, size] of [
+      [100, 10_000],
+      [2, 100],
+    ] as const) {
+      connection = new RecordingConnection();
+      new Session(modules, connection);
+      ask(1, HELLO);
+      await settle();
+      for (let id = 10; id < 10 + count; id += 1) ask(id, produce(size));
+    }
+    expect(produced.filter(({ records }) => records.length < 1000)).toHaveLength(2);
+    expect(produced.length).toBeLessThan(40);
   });
 
   it('are enforced for produce requests to a slow partition as long as the partition keeps making progress', async () => {

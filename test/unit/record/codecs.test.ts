@@ -7,13 +7,18 @@ import * as fc from 'fast-check';
 import { compressFrameSync, decompressFrameSync } from 'lz4-napi';
 import { compressSync, uncompressSync } from 'snappy';
 import { Encoder } from '@toondepauw/node-zstd';
+import * as zlib from 'node:zlib';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { installRecordCodecs } from '../../../src/nodejs/compression-codecs.ts';
 import { BATCH_HEADER_BYTES } from '../../../src/record/batch-header.ts';
 import { compressLz4, decompressLz4 } from '../../../src/record/codecs/lz4.ts';
 import { compressSnappy, decompressSnappy } from '../../../src/record/codecs/snappy.ts';
 import { decompressZstd, zstdBytesMax } from '../../../src/record/codecs/zstd.ts';
-import { type Decompress, decompressRecords } from '../../../src/record/compression.ts';
+import {
+  type Decompress,
+  decompressInBackground,
+  decompressRecords,
+} from '../../../src/record/compression.ts';
 import { iterateRecords } from '../../../src/record/iterate-records.ts';
 import { goldenBytes } from '../../support/golden-bytes.ts';
 import { textOf } from './samples.ts';
@@ -158,3 +163,18 @@ it('the decompression size limit applies to the actual output of a Zstandard fra
   expect(decompressZstd(frame, LONG_TEXT.length)).toHaveLength(LONG_TEXT.length);
   expect(() => decompressZstd(frame, LONG_TEXT.length - 1)).toThrow('more than');
 });
+
+it.each(CODECS.map((codec, at) => ({ ...codec, id: at + 2 })))(
+  'a large input is decompressed with pauses, and within its limit ($name)',
+  async ({ compress, id, name }) => {
+    const plain = Buffer.concat(Array.from({ length: 25 }, () => LONG_TEXT));
+    const compressed = compress(plain);
+    let pauses = 0;
+    const pause = async () => (pauses += 1);
+    const read = (bytesMax: number) => decompressInBackground(id, compressed, bytesMax, pause);
+    expect(Buffer.compare(await read(plain.length), plain)).toBe(0);
+    // Node's own zstd decoder has no slices. A broker runs it on another thread.
+    if (name !== 'zstd' || !('zstdDecompress' in zlib)) expect(pauses).toBeGreaterThan(1);
+    await expect(read(plain.length - 1)).rejects.toThrow('more than');
+  },
+);

@@ -5,7 +5,6 @@ import * as fc from 'fast-check';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { BrokerError, type ErrorName } from '../../../src/model/errors.ts';
-import type { Clock } from '../../../src/platform/clock.ts';
 import { installRecordCodecs } from '../../../src/nodejs/compression-codecs.ts';
 import {
   BATCH_HEADER_BYTES,
@@ -16,7 +15,6 @@ import {
   stampCrc,
   stampMaxTimestamp,
 } from '../../../src/record/batch-header.ts';
-import { DecompressionBudget } from '../../../src/record/decompression-budget.ts';
 import {
   validateIncomingBatch,
   type BatchLimits,
@@ -79,29 +77,11 @@ describe('a batch for a compacted topic', () => {
     );
   });
 
-  it("is rejected if checking its keys would exceed the broker's decompression limits", () => {
+  it("is rejected if checking its keys would exceed the broker's decompression limit", () => {
     const tooLarge = batchOf([record('a', 17 * 1024 * 1024)], { compression: 1 });
     expect(errorOf(tooLarge, KEYED)).toBe('MESSAGE_TOO_LARGE');
     const large = batchOf([record('a', 3 * 1024 * 1024)], { compression: 1 });
-    const allowance = new DecompressionBudget({ monotonic: () => 0 } as Clock);
-    allowance.use(15 * 1024 * 1024);
-    expect(errorOf(large, { ...KEYED, allowance })).toBe('THROTTLING_QUOTA_EXCEEDED');
     expect(errorOf(large, KEYED)).toBeUndefined();
-  });
-
-  it('is eventually accepted from every producer when the producers compete for a limited decompression budget', () => {
-    let nowMs = 0;
-    const allowance = new DecompressionBudget({ monotonic: () => nowMs } as Clock);
-    const large = batchOf([record('a', 8 * 1024 * 1024)], { compression: 1 });
-    const written = [0, 0, 0];
-    for (; nowMs < 6000; nowMs += 100) {
-      const producer = (nowMs / 100) % written.length;
-      if (errorOf(large, { ...KEYED, allowance }) === undefined) written[producer]! += 1;
-    }
-    // The decompression budget refills at 16 MiB per second, which allows about two of these 8 MiB
-    // batches per second.
-    expect(written.reduce((sum, batches) => sum + batches)).toBeGreaterThanOrEqual(10);
-    expect(Math.min(...written)).toBeGreaterThan(0);
   });
 });
 
@@ -149,28 +129,6 @@ describe('a valid batch', () => {
     const batch = batchOf([{ key: null, value, timestampMs: T }], { compression: 1 });
     expect(batch.length).toBeLessThan(20_000);
     expect(validateIncomingBatch(batch, LIMITS).maxTimestamp).toBe(T);
-  });
-
-  it("is accepted without record validation if it is large and the broker's decompression budget is used up", () => {
-    let nowMs = 0;
-    const clock = { monotonic: () => nowMs } as Clock;
-    const limits = { ...LIMITS, allowance: new DecompressionBudget(clock) };
-    /** The batch has one record fewer than its header claims. */
-    const wrong = (bytes: number): Uint8Array => {
-      const value = new Uint8Array(bytes);
-      const batch = batchOf([{ key: null, value, timestampMs: T }], { compression: 1 });
-      const view = new DataView(batch.buffer, batch.byteOffset, batch.length);
-      view.setInt32(23, 1);
-      view.setInt32(57, 2);
-      stampCrc(batch);
-      return batch;
-    };
-    const large = wrong(9 * 1024 * 1024);
-    expect(errorOf(large, limits)).toBe('INVALID_RECORD');
-    expect(errorOf(large, limits)).toBeUndefined();
-    expect(errorOf(wrong(1000), limits)).toBe('INVALID_RECORD');
-    nowMs += 1000;
-    expect(errorOf(large, limits)).toBe('INVALID_RECORD');
   });
 
   it('may have no timestamp at all', () => {

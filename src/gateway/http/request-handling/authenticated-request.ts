@@ -4,6 +4,7 @@
  * backpressure.
  */
 import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http';
+import type { WriteOrigin } from '../../../api/broker-api.ts';
 import type { Principal } from '../../../model/principal.ts';
 import { abortable } from '../../../platform/timers.ts';
 import type { Timer } from '../../../platform/clock.ts';
@@ -39,6 +40,8 @@ export function pathOf({ url = '' }: IncomingMessage): string {
   return queryAt === -1 ? url : url.slice(0, queryAt);
 }
 
+const origins = new WeakMap<object, WriteOrigin>();
+
 export class AuthenticatedRequest extends ClientCall {
   readonly headers: IncomingHttpHeaders;
   /** True once the handler has started a Server-Sent Events response. */
@@ -64,6 +67,13 @@ export class AuthenticatedRequest extends ClientCall {
 
   get path(): string {
     return pathOf(this.exchange.request);
+  }
+
+  /** Identifies the request's connection to the broker, where waiting connections take turns. */
+  get origin(): WriteOrigin {
+    const { socket } = this.exchange.request;
+    if (!origins.has(socket)) origins.set(socket, { waitingWrites: 0 });
+    return origins.get(socket)!;
   }
 
   /** False for HTTP/1.0, where a streamed response ends when the connection closes, for any reason. */

@@ -139,7 +139,7 @@ async function produce(
       // These batches have no producer id, so a retry is safe only if nothing was written.
       const receipt = await retryDuringFailover(
         call,
-        () => call.broker.produce(request),
+        () => call.broker.produce({ ...request, origin: call.origin }),
         ({ written }) => written === 'no',
       );
       baseOffsets.set(request.partition, receipt.baseOffset);

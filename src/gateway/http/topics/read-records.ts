@@ -17,7 +17,7 @@ import { offset } from '../../../model/ids.ts';
 import { endFor } from '../../../partition/reader.ts';
 import { backoffMs, sleep } from '../../../platform/timers.ts';
 import { CodecMissing } from '../../../record/compression.ts';
-import { READ_BYTES_MAX } from '../../../record/decompression-budget.ts';
+import { READ_BYTES_MAX } from '../../../record/batch-cursor.ts';
 import { jsonLineOf } from '../../../record/json-line.ts';
 import { iterateRecords, type RecordView } from '../../../record/iterate-records.ts';
 import type { Fetcher } from '../../ws/fan-out.ts';

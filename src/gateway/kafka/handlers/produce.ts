@@ -19,7 +19,7 @@ import {
 import { isInTransaction } from '../../../record/transaction-marker.ts';
 import { CLOSE } from '../../websocket-close-codes.ts';
 import { Disconnect, type CallContext, type Handler } from '../handler-types.ts';
-import { NO_ERROR, partitionError } from '../error-codes.ts';
+import { NO_ERROR, produceError } from '../error-codes.ts';
 import { LeaderHints } from '../leader-hints.ts';
 import { unknownTopicId, withoutName } from '../topic-ids.ts';
 import { forOlderVersion } from '../transactions.ts';
@@ -33,6 +33,8 @@ const ABORTABLE_FROM = 11;
 const ADDS_FROM = 12;
 /** The first version that identifies topics by id. */
 const IDS_FROM = 13;
+/** Kafka applies a request's timeout only with acks=all, so other requests may carry any value. */
+const WAIT_MS_MIN = 30_000;
 
 type TopicData = RequestBody<'Produce'>['topicData'][number];
 type TopicOutcome = ResponseDraft<'Produce'>['responses'][number];
@@ -49,7 +51,10 @@ interface ProduceContext {
 
 export const produce: Handler<'Produce'> = async ({ version, body }, at) => {
   const { acks, topicData, transactionalId } = body;
-  const timeoutMs = Math.min(Math.max(body.timeoutMs, 0), at.limits.produceTimeoutMsMax);
+  const timeoutMs = Math.min(
+    Math.max(body.timeoutMs, acks === -1 ? 0 : WAIT_MS_MIN),
+    at.limits.produceTimeoutMsMax,
+  );
   const hints = new LeaderHints(at, version >= HINTS_FROM);
   const transaction =
     transactionalId === null
@@ -140,6 +145,7 @@ function startWrite(
       transaction: transaction && isInTransaction(records) ? transaction : undefined,
       resumesSequence: true,
       isEarliest,
+      origin: at.writeOrder.origin,
     };
     return version < HINTS_FROM ? at.retried.write(request) : at.broker.own.produce(request);
   };
@@ -172,7 +178,7 @@ async function write(
     };
   } catch (error) {
     const reported = version < IDS_FROM ? error : withoutName(error, topic, at.access);
-    const rejection = partitionError(
+    const rejection = produceError(
       forOlderVersion(reported, { fenced: false, abortable: version >= ABORTABLE_FROM }),
     );
     const currentLeader =

@@ -8,6 +8,7 @@ import {
   type WriteRules,
 } from '../../../../src/cluster/replicas/partition-service.ts';
 import type { BrokerError } from '../../../../src/model/errors.ts';
+import { BatchBuilder } from '../../../../src/record/batch-builder.ts';
 import {
   singleReplica,
   PRODUCER_EXPIRATION_MS,
@@ -285,4 +286,35 @@ test("an idempotent producer can restart at sequence 0 once its state has expire
   await rig.simulation.runFor(1000);
   expect(await send(0)).toMatchObject({ baseOffset: 1 });
   expect(await send(1)).toMatchObject({ baseOffset: 2 });
+});
+
+test("a batch that waits for room does not become part of its producer's next transaction", async () => {
+  const { clock, replica, simulation, append, sync } = await singleReplica();
+  const limits = { fetchBytesMax: 1 << 20, waitMsMax: 1000, timeoutMsMax: 60_000 };
+  const service = new PartitionService(clock, limits, { fetched: () => undefined }, async () => 1);
+  while (replica.uncommitted.bottleneck(0) === undefined) void append(500);
+  const end = replica.logEndOffset;
+  const writer = { transactionalId: 'pay', producerId: 7, producerEpoch: 0 };
+  const producer = { id: 7, epoch: 0, baseSequence: 0 };
+  const builder = new BatchBuilder({ producer, kind: 'transactional' });
+  builder.append({ key: null, value: null, timestampMs: 1000 });
+  const refused = service
+    .produce(replica, RULES, {
+      topic: 'orders',
+      partition: 0,
+      acks: -1,
+      records: builder.finish(),
+      timeoutMs: 5000,
+      transaction: { transactionalId: 'pay', addsPartition: false },
+    })
+    .catch((error: BrokerError) => error.written);
+  await simulation.runFor(10);
+  const { admissions } = replica.producers!;
+  expect(admissions.has(writer)).toBe(true);
+  admissions.ended(writer.producerId);
+  admissions.admit(writer, 2);
+  await sync();
+  await simulation.runFor(10);
+  expect(replica.logEndOffset).toBe(end);
+  expect(await refused).toBe('no');
 });
