@@ -54,6 +54,7 @@ import { Disconnect, type CallContext, type ClientFacts } from './handler-types.
 import { handleRequest, SERVED } from './handle-request.ts';
 import { ClientRecognizer } from './client-recognizer.ts';
 import { ClientRedirect, REDIRECT_CLOSE_CODE } from './client-redirect.ts';
+import { waitingForController } from './controller-wait.ts';
 import { LoginExpired } from './connection-errors.ts';
 import { ClientFetchSession, type FetchSessions } from './fetch-session-cache.ts';
 import { RetriedRequests } from './retried-requests.ts';
@@ -149,6 +150,7 @@ export class KafkaSession implements ConnectionHandlers {
   private readonly responses: ConnectionMemory;
   private readonly client: ClientFacts;
   private readonly retried: RetriedRequests;
+  private readonly controllerWait: Parameters<typeof waitingForController>[2];
   private readonly reads: ReadAhead;
   private readonly fetchSession: ClientFetchSession;
   private readonly transactions: ConnectionTransactions;
@@ -216,6 +218,7 @@ export class KafkaSession implements ConnectionHandlers {
       clock,
       gone: this.disconnected.signal,
     });
+    this.controllerWait = { clock, leaving: this.leaving.signal };
     this.redirect = new ClientRedirect({
       clock,
       connectivity: () => modules.broker.connectivity(),
@@ -493,7 +496,7 @@ export class KafkaSession implements ConnectionHandlers {
   private contextOf(request: KafkaRequest, openReservation: () => FetchReservation): CallContext {
     const { limits, autoCreatesTopics, diskSpace } = this.modules;
     return {
-      broker: this.access.broker,
+      broker: waitingForController(this.access.broker, request, this.controllerWait),
       access: this.access.rights,
       limits,
       autoCreatesTopics,
