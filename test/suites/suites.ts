@@ -69,6 +69,7 @@ export const SUITES: Readonly<Record<string, Suite>> = {
       ['--seeds', '40008..40011'],
       ['--seeds', '50000..50003'],
       ['--seeds', '1000000..1000008'],
+      ['--seeds', '2000000..2000005'],
     ],
   },
   interop: {

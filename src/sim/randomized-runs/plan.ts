@@ -182,6 +182,8 @@ const FIRST_WITH_GROUPS = 50_000;
 const FIRST_WITH_SCENARIO = 900_000;
 /** Seeds from this number up check progress while disks or links are slow, or a broker is silent. */
 const FIRST_WITH_GRAY_FAILURE = 1_000_000;
+/** Seeds from this number up check the order of writes while the brokers' limits are used up. */
+const FIRST_WITH_BUSY_BROKERS = 2_000_000;
 const CRASHES = ['kill', 'power-cut', 'kill-leader', 'slow-leader-lost', 'lost-votes', 'blackout'];
 const RANDOM_DAMAGE = ['bit-flip', 'misdirected-write', 'lost-write'];
 
@@ -206,6 +208,7 @@ export function drawPlan(seed: number, random: SimRandom, kinds: readonly string
     isLight: false,
   };
   if (seed < FIRST_WITH_CHANGES) return seed % 12 === 4 ? withFlakyDisks(plan) : plan;
+  if (seed >= FIRST_WITH_BUSY_BROKERS) return withBusyBrokers(shortened(plan, random), random);
   if (seed >= FIRST_WITH_GRAY_FAILURE) return withGrayFailure(shortened(plan, random), random);
   if (seed >= FIRST_WITH_SCENARIO) return withScenario(shortened(plan, random), random);
   if (seed >= FIRST_WITH_GROUPS) return withGroups(shortened(plan, random));
@@ -349,6 +352,19 @@ function withGrayFailure(short: SwarmPlan, random: SimRandom): SwarmPlan {
     hasNewAddresses: false,
     endsInBlackout: random.chance(0.25),
   };
+}
+
+/** Each limit is either small or as usual, so that every one of them is the first to be reached. */
+function withBusyBrokers(short: SwarmPlan, random: SimRandom): SwarmPlan {
+  const narrowLimits = {
+    ...(random.chance(0.7) && {
+      uncommittedBytesMax: random.integer(200_000, 600_000),
+      ...(random.chance(0.4) && { unsyncedBytesMax: random.integer(2_000_000, 4_000_000) }),
+    }),
+    ...(random.chance(0.4) && { forwardedMax: random.integer(16, 40) }),
+    ...(random.chance(0.4) && { peerBufferedBytesMax: random.integer(300_000, 600_000) }),
+  };
+  return { ...withGrayFailure(short, random), scenario: 'busy-brokers', narrowLimits };
 }
 
 /**

@@ -15,6 +15,7 @@ import { ConsumerCheckers } from '../checkers/groups/consumer-checkers.ts';
 import { HistoryCheckers } from '../checkers/history-checkers.ts';
 import { LastValues } from '../checkers/last-values.ts';
 import { LivenessAfterHeal } from '../checkers/liveness-after-heal.ts';
+import { SendOrder } from '../checkers/send-order.ts';
 import { ProgressDuringFault } from '../checkers/progress-during-fault.ts';
 import { RackSpread } from '../checkers/rack-spread.ts';
 import { RaftCheckers } from '../checkers/raft-checkers.ts';
@@ -45,6 +46,7 @@ export class SwarmChecks {
   readonly boundedQueues: BoundedQueues;
   readonly liveness: LivenessAfterHeal;
   readonly progress: ProgressDuringFault;
+  readonly sendOrder: SendOrder;
   readonly damaged: DamagedBroker | undefined;
   readonly lostLogs = new LostLogs();
   readonly groupOffsetMonotone: GroupOffsetMonotone;
@@ -116,6 +118,8 @@ export class SwarmChecks {
     this.liveness = new LivenessAfterHeal(tallies.of('LivenessAfterHeal'));
     this.progress = new ProgressDuringFault(tallies.of('ProgressDuringFault'));
     if (!isGrayFailure(plan.scenario)) tallies.excuse('ProgressDuringFault');
+    this.sendOrder = new SendOrder(tallies.of('SendOrder'));
+    if (plan.scenario !== 'busy-brokers') tallies.excuse('SendOrder');
     this.histories = Array.from(
       { length: plan.partitions },
       (_, at) =>

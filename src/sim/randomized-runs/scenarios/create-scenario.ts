@@ -4,6 +4,7 @@ import { compactionSettings } from '../compacted-topic-workload.ts';
 import type { SwarmPlan } from '../plan.ts';
 import type { SwarmWorld } from '../shared-simulation-state.ts';
 import { createBadBlocks, slowCleanerSettings } from './bad-blocks.ts';
+import { createBusyBrokers } from './busy-brokers.ts';
 import { createDelayedRequests } from './delayed-transaction-requests.ts';
 import { createRacks, rackOf } from './rack-failures.ts';
 import type { Scenario, ScenarioName } from './fault-scenario-interface.ts';
@@ -18,6 +19,7 @@ const CREATORS: Record<ScenarioName, (world: SwarmWorld) => Scenario | Promise<S
   'slow-disks': createSlowDisks,
   'slow-links': createSlowLinks,
   'silent-broker': createSilentBroker,
+  'busy-brokers': createBusyBrokers,
 };
 
 export async function createScenario(world: SwarmWorld): Promise<Scenario | undefined> {

@@ -9,7 +9,7 @@ export const SCENARIOS = ['stale-config', 'racks', 'bad-blocks', 'delayed-reques
  * and with default settings, because they check progress while the fault lasts.
  */
 export const GRAY_FAILURES = ['slow-disks', 'slow-links', 'silent-broker'] as const;
-export type ScenarioName = (typeof SCENARIOS | typeof GRAY_FAILURES)[number];
+export type ScenarioName = (typeof SCENARIOS | typeof GRAY_FAILURES)[number] | 'busy-brokers';
 
 export const SCENARIO_FAULTS = [
   'controller-cut-off',
@@ -19,6 +19,7 @@ export const SCENARIO_FAULTS = [
   'slow-disks',
   'saturated-links',
   'silent-broker',
+  'write-flood',
 ] as const;
 export type ScenarioFaults = Record<(typeof SCENARIO_FAULTS)[number], number>;
 
@@ -34,7 +35,7 @@ export interface Scenario {
 }
 
 export function isGrayFailure(scenario: ScenarioName | undefined): boolean {
-  return GRAY_FAILURES.some((name) => name === scenario);
+  return scenario === 'busy-brokers' || GRAY_FAILURES.some((name) => name === scenario);
 }
 
 export function noScenarioFaults(): ScenarioFaults {

@@ -16,14 +16,14 @@ const SYNC_MS_MAX = 2000;
  * The syncs in a row that a write may wait for. The first write to a log or a journal file also
  * creates files, and the producer may first have to wait for its earlier batches.
  */
-const SYNCS_PER_WRITE = 8;
+export const SYNCS_PER_WRITE = 8;
 /** The candidate's vote, the other votes and the term start, each behind a sync that is in progress. */
 const SYNCS_PER_ELECTION = 6;
 const BURST_TOPIC = 'burst';
 const BURST_BATCH_BYTES = 256 * 1024;
 const MEGABIT = 125_000;
 
-interface Stage {
+export interface Stage {
   readonly world: SwarmWorld;
   readonly clients: SteadyClients;
   readonly random: SimRandom;
@@ -33,7 +33,9 @@ export const createSlowDisks = scenarioOf(slowDisks);
 export const createSlowLinks = scenarioOf(slowLinks);
 export const createSilentBroker = scenarioOf(silentBroker);
 
-function scenarioOf(fault: (stage: Stage) => Promise<void>): (world: SwarmWorld) => Scenario {
+export function scenarioOf(
+  fault: (stage: Stage) => Promise<void>,
+): (world: SwarmWorld) => Scenario {
   return (world) => {
     const clients = new SteadyClients(world);
     const random = world.simulation.random('swarm/gray-failure');
@@ -135,7 +137,7 @@ function pickBroker({ fleet }: SwarmWorld, random: SimRandom): number {
   return fleet.ids[random.integer(1, fleet.ids.length) - 1]!;
 }
 
-function epochsOf({ fleet }: SwarmWorld): ReadonlyMap<string, number> {
+export function epochsOf({ fleet }: SwarmWorld): ReadonlyMap<string, number> {
   const epochs = new Map<string, number>();
   for (const { options, raft } of fleet.up.flatMap((id) => fleet.replicas(id))) {
     epochs.set(options.name, Math.max(epochs.get(options.name) ?? 0, raft.currentTerm));

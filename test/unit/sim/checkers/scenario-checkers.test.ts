@@ -5,6 +5,7 @@ import { Tally } from '../../../../src/sim/checkers/checker-base-class.ts';
 import { ConfigChangeHolds } from '../../../../src/sim/checkers/config-change-holds.ts';
 import { ProgressDuringFault } from '../../../../src/sim/checkers/progress-during-fault.ts';
 import { RackSpread } from '../../../../src/sim/checkers/rack-spread.ts';
+import { SendOrder } from '../../../../src/sim/checkers/send-order.ts';
 
 describe('the ConfigChangeHolds checker', () => {
   const recordAt = (offset: number) => ({ offset, key: 'k', value: `v${offset}` });
@@ -50,6 +51,18 @@ describe('the ProgressDuringFault checker', () => {
       /orders\/0 went from epoch 1 to 2, with a burst/,
     );
   });
+});
+
+test('the SendOrder checker fails if a record is out of order, repeated or missing', () => {
+  const checker = new SendOrder(new Tally('SendOrder'));
+  const compare =
+    (...stored: number[]) =>
+    () =>
+      checker.compare('c1', 'flood/0', 3, stored);
+  compare(0, 1, 2)();
+  expect(compare(0, 2, 1)).toThrow(/has record 2 of c1 in place of record 1/);
+  expect(compare(0, 1, 1, 2)).toThrow(/has record 1 of c1 in place of record 2/);
+  expect(compare(0, 1)).toThrow(/has 2 of the 3 records of c1/);
 });
 
 describe('the RackSpread checker', () => {
