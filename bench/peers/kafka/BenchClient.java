@@ -31,6 +31,7 @@ public final class BenchClient {
       case "delete" -> Topics.delete(command);
       case "fill" -> ProduceLoad.fill(command);
       case "produce" -> ProduceLoad.run(command);
+      case "logs" -> LogLoad.run(command);
       case "consume" -> ConsumeLoad.run(command);
       case "latency" -> LatencyLoad.run(command);
       case "subscribers" -> SubscriberLoad.run(command);

@@ -34,11 +34,14 @@ final class Topics {
     }
     var created = new NewTopic(topic, partitions, REPLICAS);
     if (command.has("flush")) created.configs(Map.of("flush.messages", "1"));
+    if (command.has("policy")) created.configs(Map.of("cleanup.policy", command.text("policy")));
+    // A compacted topic needs keys.
+    byte[] key = command.has("policy") ? new byte[1] : null;
     admin.createTopics(List.of(created)).all().get();
     try (var producer = command.newProducer()) {
       var sends =
           IntStream.range(0, partitions)
-              .mapToObj(i -> producer.send(new ProducerRecord<>(topic, i, null, new byte[1])))
+              .mapToObj(i -> producer.send(new ProducerRecord<>(topic, i, key, new byte[1])))
               .toList();
       for (Future<?> send : sends) send.get();
     }

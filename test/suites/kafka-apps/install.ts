@@ -8,8 +8,10 @@ import { fileURLToPath } from 'node:url';
 import { classPathOf, fromMaven, runSteps } from '../interop/install.ts';
 
 export const APPS_CLASS_PATH = classPathOf('apps');
+export const FLINK_CLASS_PATH = classPathOf('flink');
 
 const POM = fileURLToPath(new URL('pom.xml', import.meta.url));
+const FLINK_POM = fileURLToPath(new URL('flink/pom.xml', import.meta.url));
 
 /**
  * The directory of the Python virtual environment. It is a fixed path, because a virtual
@@ -24,6 +26,7 @@ const PIP = ['faust-streaming==0.15.3', 'aiokafka==0.14.0', 'quixstreams==3.28.1
 export async function installApps(tell: (line: string) => void): Promise<void> {
   const steps = [
     fromMaven('Kafka Connect, Kafka Streams, the tools and Debezium', POM, APPS_CLASS_PATH),
+    fromMaven('Flink', FLINK_POM, FLINK_CLASS_PATH),
     { what: 'a virtual environment', command: 'python3', args: ['-m', 'venv', ENVIRONMENT] },
     {
       what: 'Faust and Quix Streams',

@@ -14,8 +14,9 @@ import { commandLine } from '../../support/command-line.ts';
 import { COMPACTS_OFTEN } from './compaction.ts';
 import { showConnect } from './connect.ts';
 import { showDebezium } from './debezium.ts';
+import { showFlink } from './flink.ts';
 import { showConsumerTools, showShareTools } from './group-tools.ts';
-import { APPS_CLASS_PATH, APPS_PYTHON, installApps } from './install.ts';
+import { APPS_CLASS_PATH, APPS_PYTHON, FLINK_CLASS_PATH, installApps } from './install.ts';
 import { showFaust, showQuix } from './python-tables.ts';
 import { showRegistry } from './registry.ts';
 import { showStreams } from './streams.ts';
@@ -24,6 +25,8 @@ import { showWordCount } from './word-count.ts';
 
 interface App {
   readonly runtime: 'java' | 'python3';
+  /** The file that `--install` creates, if the application does not share its runtime's. */
+  readonly installed?: string;
   readonly show: (cluster: ClusterProcesses, tell: (line: string) => void) => Promise<string>;
 }
 
@@ -36,6 +39,16 @@ const APPS: Readonly<Record<string, App>> = {
   'share-tools': { runtime: 'java', show: showShareTools },
   'schema-registry': { runtime: 'java', show: showRegistry },
   debezium: { runtime: 'java', show: showDebezium },
+  flink: {
+    runtime: 'java',
+    installed: FLINK_CLASS_PATH,
+    show: (cluster) => showFlink(cluster, 'INCREMENTING'),
+  },
+  'flink-pooling': {
+    runtime: 'java',
+    installed: FLINK_CLASS_PATH,
+    show: (cluster) => showFlink(cluster, 'POOLING'),
+  },
   faust: { runtime: 'python3', show: showFaust },
   'quix-streams': { runtime: 'python3', show: showQuix },
 };
@@ -44,13 +57,16 @@ const WAIT_MS_MAX = 180_000;
 
 const tell = (line: string): void => console.log(line);
 
-async function missing({ runtime }: App): Promise<string | undefined> {
+async function missing({
+  runtime,
+  installed = INSTALLED[runtime],
+}: App): Promise<string | undefined> {
   try {
     await promisify(execFile)(runtime, [runtime === 'java' ? '-version' : '--version']);
   } catch {
     return runtime === 'java' ? 'Java' : 'Python';
   }
-  return existsSync(INSTALLED[runtime]) ? undefined : 'npm run suite -- kafka-apps --install';
+  return existsSync(installed) ? undefined : 'npm run suite -- kafka-apps --install';
 }
 
 async function main(): Promise<number> {

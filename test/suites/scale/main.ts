@@ -5,6 +5,7 @@
  */
 import { showAging, showHeapCosts } from './aging.ts';
 import { showBigMove } from './big-move.ts';
+import { showCompressedFlood } from './compressed-flood.ts';
 import { showConsole } from './console.ts';
 import { showDeploys } from './deploys.ts';
 import { showDisconnects } from './disconnects.ts';
@@ -59,6 +60,7 @@ const ITEMS: Readonly<Record<string, Item>> = {
   console: showConsole,
   'slow-subscriber': showSlowSubscriber,
   'slow-consumers': showSlowConsumers,
+  'compressed-flood': showCompressedFlood,
   'json-members': showJsonMembers,
   unauthenticated: showUnauthenticated,
   disconnects: showDisconnects,
