@@ -118,20 +118,14 @@ export class WaitingWrites {
 
   /** Lets a write wait for a promise. */
   *resultOf<T>(cause: WaitCause, promise: Promise<T>): Steps<T> {
-    let outcome: (() => T) | undefined;
-    const settle = (settled: () => T): void => {
-      outcome = settled;
+    const state: { outcome?: PromiseSettledResult<T> } = {};
+    void Promise.allSettled([promise]).then(([outcome]) => {
+      state.outcome = outcome;
       this.resume();
-    };
-    promise.then(
-      (value) => settle(() => value),
-      (error: unknown) =>
-        settle(() => {
-          throw error;
-        }),
-    );
-    while (outcome === undefined) yield cause;
-    return outcome();
+    });
+    while (state.outcome === undefined) yield cause;
+    if (state.outcome.status === 'rejected') throw state.outcome.reason;
+    return state.outcome.value;
   }
 
   /** Gives the connections turns until all their writes have to wait. */

@@ -5,7 +5,7 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { SlowDisk } from '../../../bench/systems/slow-disk.ts';
 import { installRecordCodecs } from '../../../src/nodejs/compression-codecs.ts';
 import { ClusterProcesses } from '../../support/cluster-processes.ts';
@@ -67,14 +67,13 @@ test('one large gzip send of kafkajs to a compacted topic writes each row once',
   const kafka = new Kafka({ brokers: cluster.kafkaAddresses, logLevel: logLevel.NOTHING });
   const producer = kafka.producer({ createPartitioner: Partitioners.DefaultPartitioner });
   await producer.connect();
+  onTestFinished(() => producer.disconnect());
   const messages = Array.from({ length: 1800 }, (_, n) => ({
     partition: n % 12,
     key: `${n}`,
     value: `${n}`.padEnd(10_000, 'x'),
   }));
-  await producer
-    .send({ topic: 'rows', compression: CompressionTypes.GZIP, messages })
-    .finally(() => producer.disconnect());
+  await producer.send({ topic: 'rows', compression: CompressionTypes.GZIP, messages });
   for (let partition = 0; partition < 12; partition += 1) {
     const values = await cluster.ask((client) => readText(client, 'rows', partition));
     expect(values.length).toBe(150);

@@ -1,7 +1,7 @@
 // Goal: a script that waits for /readyz can create topics right away.
 // Method: start new broker processes several times, poll /readyz, and call kafkajs at once.
 import { setTimeout as sleep } from 'node:timers/promises';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 import { ClusterProcesses } from '../../support/cluster-processes.ts';
 import { Kafka, logLevel } from '../../support/observed-kafkajs.ts';
 
@@ -22,6 +22,7 @@ test.each(STARTS)('createTopics succeeds as soon as the brokers are ready (start
   await Promise.all(cluster.places.map(({ httpPort }) => untilReady(httpPort)));
   const admin = new Kafka({ brokers: cluster.kafkaAddresses, logLevel: logLevel.NOTHING }).admin();
   await admin.connect();
+  onTestFinished(() => admin.disconnect());
   const created = admin.createTopics({ topics: [{ topic: 'orders', numPartitions: 3 }] });
-  expect(await created.finally(() => admin.disconnect())).toBe(true);
+  expect(await created).toBe(true);
 });

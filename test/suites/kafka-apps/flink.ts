@@ -67,7 +67,7 @@ async function committedCopies(client: BrokerApi, partition: number): Promise<st
     const { batches } = await client.fetch({ topic: 'copies', partition, offset, ...limits });
     if (batches.length === 0) return values;
     for (const batch of batches) {
-      for (const { value } of iterateRecords(batch)) values.push(new TextDecoder().decode(value!));
+      for (const { value } of iterateRecords(batch)) values.push(new TextDecoder().decode(value));
       offset = baseOffsetAt(batch) + lastOffsetDeltaAt(batch) + 1;
     }
   }
@@ -102,8 +102,9 @@ class Numbers implements AsyncDisposable {
         await producer.send({ topic: 'numbers', messages });
         numbers.written += RECORDS_PER_SEND;
       }
+      await producer.disconnect();
     };
-    numbers.done = write().finally(() => producer.disconnect());
+    numbers.done = write();
     // `stop` reports the failure.
     numbers.done.catch(() => undefined);
     return numbers;
