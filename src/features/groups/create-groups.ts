@@ -22,7 +22,7 @@ import type { LimitMonitor } from '../../cluster/limit-monitor.ts';
 import type { Admit } from '../../cluster/replicas/transaction-verifier.ts';
 import type { ClusterContext } from '../../cluster/context.ts';
 
-interface GroupModules extends ClusterContext, Omit<RetryTopicsModules, 'clock'> {
+interface GroupModules extends ClusterContext, Omit<RetryTopicsModules, 'clock' | 'metadata'> {
   /** Records an event in the group's history. */
   readonly remember: (event: GroupEvent) => void;
   /**
