@@ -2,33 +2,26 @@
  * Fifty connections send batches that decompress to almost 16 MiB, with each codec in turn. That
  * must cause no election and no rejection, and must not hold up another client of the partition.
  */
-import { Encoder } from '@toondepauw/node-zstd';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { createInterface } from 'node:readline';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { connect } from '../../../src/client/connection/node-connection.ts';
-import { installRecordCodecs } from '../../../src/nodejs/compression-codecs.ts';
-import { BatchBuilder } from '../../../src/record/batch-builder.ts';
-import { decompressZstd } from '../../../src/record/codecs/zstd.ts';
-import {
-  COMPRESSION_NAMES,
-  installCodec,
-  type CompressionId,
-} from '../../../src/record/compression.ts';
+import { fileURLToPath } from 'node:url';
+import { BatchBuilder, type BatchBuilderOptions } from '../../../src/record/batch-builder.ts';
+import { COMPRESSION_NAMES, type CompressionId } from '../../../src/record/compression.ts';
 import { ClusterProcesses } from '../../support/cluster-processes.ts';
 import { percentile, showMegabytes } from './figures.ts';
 import { residentBytes } from './memory.ts';
 
-const CONNECTIONS = 50;
-const IN_FLIGHT = 5;
+export const CONNECTIONS = 50;
 const FLOOD_MS = 10_000;
 const P99_MS_MAX = 250;
 const RESIDENT_BYTES_MAX = 1e9;
 const TP = { topic: 'flood', partition: 0 };
+export const REQUEST = { ...TP, acks: -1, timeoutMs: 300_000 } as const;
+const CLIENT = fileURLToPath(new URL('compressed-flood-client.ts', import.meta.url));
 
 export async function showCompressedFlood(tell: (line: string) => void): Promise<string> {
-  installRecordCodecs();
-  // Node 20 cannot write zstd.
-  const compress = (bytes: Uint8Array) => new Encoder(3).encodeSync(Buffer.from(bytes));
-  installCodec(4, { compress, decompress: decompressZstd });
   const lines: string[] = [];
   for (const codec of [1, 2, 3, 4] as const) {
     lines.push(await flood(codec));
@@ -38,7 +31,6 @@ export async function showCompressedFlood(tell: (line: string) => void): Promise
 }
 
 async function flood(codec: CompressionId): Promise<string> {
-  const large = batchOf(16_000, { compression: codec });
   await using cluster = await ClusterProcesses.start();
   await cluster.createTopic(TP.topic, 1, { 'cleanup.policy': 'compact' });
   await cluster.waitHealthy();
@@ -46,34 +38,32 @@ async function flood(codec: CompressionId): Promise<string> {
   const epoch = await epochOf();
   const { url, nodeId } = cluster.place(await cluster.leaderOf(TP));
   const other = await cluster.client(nodeId);
-  const clients = await Promise.all(Array.from({ length: CONNECTIONS }, () => connect(url)));
-  const request = { ...TP, acks: -1, timeoutMs: 300_000 } as const;
-  const run = { isOver: false, written: 0, errors: [] as unknown[] };
-  const send = async (client: typeof other): Promise<void> => {
-    for (; !run.isOver; run.written += 1) await client.produce({ ...request, records: large });
-  };
-  for (const client of clients) {
-    for (let n = 0; n < IN_FLIGHT; n += 1) {
-      send(client).catch((error: unknown) => run.isOver || run.errors.push(error));
-    }
-  }
+  const child = spawn(process.execPath, ['--import', 'tsx', CLIENT, url, String(codec)], {
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
+  using _ = { [Symbol.dispose]: () => void child.kill('SIGKILL') };
+  const lines = createInterface({ input: child.stdout });
+  await Promise.race([once(lines, 'line'), once(child, 'exit')]);
+  let written = 0;
+  lines.on('line', () => (written += 1));
   // Send on a schedule, so that a stall counts once for each write that it delays.
   const writes: Promise<number>[] = [];
   let peakBytes = 0;
   for (const endMs = performance.now() + FLOOD_MS; performance.now() < endMs; await sleep(10)) {
     const sentMs = performance.now();
     writes.push(
-      other.produce({ ...request, records: batchOf(1) }).then(() => performance.now() - sentMs),
+      other.produce({ ...REQUEST, records: batchOf(1) }).then(() => performance.now() - sentMs),
     );
     peakBytes = Math.max(peakBytes, residentBytes(cluster.pidOf(nodeId)!));
   }
-  const { written } = run;
-  const p99Ms = percentile(await Promise.all(writes), 0.99);
+  const timesMs = await Promise.all(writes);
+  const p99Ms = percentile(timesMs, 0.99);
   const hasElected = (await epochOf()) !== epoch;
-  run.isOver = true;
+  const hasFailed = child.exitCode !== null;
+  child.kill('SIGKILL');
   await cluster.kill9All();
-  const figures = `${COMPRESSION_NAMES[codec]}: ${written} batches of ${showMegabytes(large.length)} in ${FLOOD_MS / 1000} s, the other client's p99 ${Math.round(p99Ms)} ms, the leader's memory at most ${showMegabytes(peakBytes)}`;
-  if (run.errors.length > 0) throw new Error(`${String(run.errors[0])} (${figures})`);
+  const figures = `${COMPRESSION_NAMES[codec]}: ${written} batches in ${FLOOD_MS / 1000} s, the other client's p99 ${Math.round(p99Ms)} ms and maximum ${Math.round(Math.max(...timesMs))} ms, the leader's memory at most ${showMegabytes(peakBytes)}`;
+  if (hasFailed) throw new Error(`a flooding write has failed (${figures})`);
   if (hasElected) throw new Error(`there was an election (${figures})`);
   if (written === 0 || p99Ms > P99_MS_MAX || peakBytes > RESIDENT_BYTES_MAX)
     throw new Error(figures);
@@ -81,7 +71,7 @@ async function flood(codec: CompressionId): Promise<string> {
 }
 
 /** Each record has about 1 KiB. */
-function batchOf(records: number, options = {}): Uint8Array {
+export function batchOf(records: number, options: BatchBuilderOptions = {}): Uint8Array {
   const builder = new BatchBuilder(options);
   const encoder = new TextEncoder();
   for (let n = 0; n < records; n += 1) {
