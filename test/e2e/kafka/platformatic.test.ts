@@ -11,6 +11,7 @@ import {
   stringSerializers,
 } from '@platformatic/kafka';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { nodeId } from '../../../src/model/ids.ts';
 import { startCluster, type TestCluster } from '../../../src/testing/index.ts';
 
 let cluster: TestCluster;
@@ -93,6 +94,33 @@ describe('@platformatic/kafka', () => {
     await admin.deleteTopics({ topics: ['t'] });
     // The request goes to any broker, which may learn of the change slightly later.
     await expect.poll(() => admin.listTopics()).toEqual([]);
+  });
+
+  it('continues after a leader moves if its consumer is replaced on an error, as the manual advises', async () => {
+    const tp = { topic: 'transferred', partition: 0 };
+    await admin.createTopics({ topics: [tp.topic], partitions: 1, replicas: 3 });
+    await produce(tp.topic, ['a']);
+    const values = new Set<string>();
+    let consumer: Consumer<string, string, string, string>;
+    const consume = async (): Promise<void> => {
+      const options = { clientId: 'consumer', groupId: 'replaced', bootstrapBrokers };
+      consumer = new Consumer({ ...options, deserializers: stringDeserializers });
+      consumer.on('error', () => undefined);
+      const stream = await consumer.consume({
+        topics: [tp.topic],
+        mode: MessagesStreamModes.EARLIEST,
+        maxWaitTime: 100,
+      });
+      stream.on('data', ({ value }) => values.add(value));
+      stream.once('error', () => void consumer.close(true).then(consume));
+    };
+    await consume();
+    await expect.poll(() => [...values]).toEqual(['a']);
+    const next = ((await cluster.leaderOf(tp.topic)) % 3) + 1;
+    await (await cluster.client()).transferLeadership(tp, nodeId(next));
+    await produce(tp.topic, ['b']);
+    await expect.poll(() => [...values]).toEqual(['a', 'b']);
+    await consumer!.close(true);
   });
 
   it('keeps producing and consuming after the partition leader is killed and a new one is elected', async () => {
