@@ -55,7 +55,7 @@ export function selectedIds(
   if (ids.length > 0 !== all) return all ? undefined : ids;
   throw new CliError(
     all ? 'Specify either record ids or --all.' : 'No records were specified.',
-    `list them with: ${listCommand}`,
+    `pass --all, or ids from: ${listCommand}`,
   );
 }
 

@@ -1,6 +1,7 @@
 /** Caches topic metadata for `metadataMaxAge`. */
 import type { PartitionLeadership, TopicDescription } from '../../api/broker-api.ts';
 import { ERRORS, type ErrorName } from '../../model/errors.ts';
+import type { Uuid } from '../../model/ids.ts';
 import type { Clock } from '../../platform/clock.ts';
 import { KafkaJSProtocolError, KafkaJSTopicMetadataNotLoaded } from '../errors.ts';
 import { protocolError } from '../error-mapping.ts';
@@ -85,6 +86,12 @@ export class TopicCache {
   async findDeleted(topics: readonly string[]): Promise<string[]> {
     const counts = await this.countPartitions(topics);
     return topics.filter((name) => counts.get(name) === 0);
+  }
+
+  /** Returns true if the topic with this id has been deleted, even if another has its name now. */
+  async isDeleted(topic: string, id: Uuid): Promise<boolean> {
+    const [{ error, topicId = id } = {}] = await this.options.poll([topic]);
+    return error?.name === 'UNKNOWN_TOPIC_OR_PARTITION' || topicId !== id;
   }
 
   /**

@@ -158,10 +158,8 @@ export class GroupOffsets {
    * Waits a limited time for the final commit before partitions move to another member. Never
    * rejects.
    */
-  async lastCommit(isIdle: boolean, commit: Promise<void>): Promise<void> {
+  async lastCommit(commit: Promise<void>): Promise<void> {
     const { logger, platform, cluster } = this.options.context;
-    if (!isIdle)
-      logger.warn('A handler did not finish in time; its records will be read again', {});
     const msMax = Math.min(cluster.options.requestTimeoutMs, LAST_COMMIT_MS_MAX);
     await withTimeout(platform.clock, msMax, commit, () => {
       throw new KafkaJSError('No broker confirmed the commit in time.');

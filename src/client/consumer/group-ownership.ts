@@ -162,7 +162,7 @@ export abstract class GroupOwnership<Session extends ActiveSession>
     const { session } = this;
     if (session === undefined) return true;
     const isIdle = await session.consumption.stop(waitMsMax);
-    await this.offsets.lastCommit(isIdle, session.committer.finish());
+    await this.offsets.lastCommit(session.committer.finish());
     session.committer.close();
     if (this.session === session) this.session = undefined;
     return isIdle;

@@ -24,6 +24,7 @@ import { Positions } from './positions.ts';
  * the partition forever.
  */
 const OTHER_HANDLERS_WAIT_MS = 60_000;
+const DELETION_CHECK_MS = 1000;
 
 export interface OwnedPartitionsOptions {
   readonly concurrency: number;
@@ -241,13 +242,37 @@ export class OwnedPartitions {
       () => true,
       () => false,
     );
-    const { clock } = this.context.platform;
-    if (await (waitMsMax === undefined ? done : withTimeout(clock, waitMsMax, done, () => false))) {
-      return true;
-    }
+    const {
+      platform: { clock },
+      logger,
+    } = this.context;
+    const check = clock.setTimer(DELETION_CHECK_MS, () => this.abortDeleted(workers));
+    const isIdle = await (waitMsMax === undefined
+      ? done
+      : withTimeout(clock, waitMsMax, done, () => false));
+    check.cancel();
+    if (isIdle) return true;
+    const { topic, partition, offset } = workers.flatMap(({ calls }) => calls)[0] ?? {};
+    logger.warn('A handler did not finish in time; its records will be read again', {
+      topic,
+      partition,
+      offset,
+    });
     const reason = 'The consumer has given up the partition, so the record is delivered again.';
     for (const worker of workers) abortCalls(worker, reason);
     return false;
+  }
+
+  /** A deletion causes a rebalance, which should not wait for results that nobody needs. */
+  private abortDeleted(workers: readonly Worker[]): void {
+    for (const worker of workers) {
+      const id = this.positions.topicIdOf(worker.tp);
+      if (id === undefined || worker.calls.length === 0) continue;
+      this.context.cluster.topics.isDeleted(worker.tp.topic, id).then(
+        (isDeleted) => isDeleted && abortCalls(worker, 'The topic has been deleted.'),
+        () => undefined,
+      );
+    }
   }
 
   private open(partition: PartitionStart, creditBytes: number): Worker {
@@ -332,7 +357,9 @@ export class OwnedPartitions {
           if (this.positions.startAt(tp, at, isOptional)) options.progressed();
         },
         identified: (topicId, at) => {
-          if (this.positions.identify(tp, topicId)) this.seek(tp, { offset: at });
+          if (!this.positions.identify(tp, topicId)) return;
+          logger.warn('The topic was deleted and created again', { ...tp, offset: at });
+          this.seek(tp, { offset: at });
         },
         received: (numberOfBatches, leaderEpoch) => {
           cluster.routes?.succeeded(tp, leaderEpoch);

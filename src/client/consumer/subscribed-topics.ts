@@ -142,6 +142,7 @@ export class SubscribedTopics {
     for (const [name, count] of counts) {
       const topic = topics.get(name);
       if (count === (topic?.partitionCount ?? others.get(name))) continue;
+      if (topic && count === 0) this.context.logger.warn('The topic was deleted', { topic: name });
       if (topic) topic.partitionCount = count;
       else others.set(name, count);
       if (change === 'none') change = 'partitions';

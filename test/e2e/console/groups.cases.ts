@@ -104,7 +104,7 @@ export const cases: ConsoleCases = (rig) => {
     await expect(heartbeat()).rejects.toMatchObject({ errorName: 'UNKNOWN_MEMBER_ID' });
 
     const words = {
-      killed: 'The client closed the connection, as happens when a process crashes or is killed',
+      killed: 'The client closed the connection, as happens when a process crashes, is killed',
       lost: 'Its network or its host is down.',
       blocked: 'most likely blocked by its handler',
     };

@@ -453,6 +453,29 @@ describe.each(['classic', 'consumer'] as const)('with the %s protocol', (groupPr
     }),
   );
 
+  it.each([0, 10_000])('a topic recreated after %i ms aborts the call on its old record', (ms) =>
+    ClientWorld.run({}, async (world) => {
+      const seen: number[] = [];
+      const logs: string[] = [];
+      const consumer = ordersOn(world, logs).consumer({ groupId: 'g', groupProtocol });
+      await consumer.run(async ({ value, signal }) => {
+        seen.push(value.id);
+        if (value.id === 0) await new Promise((_, fail) => signal.addEventListener('abort', fail));
+      });
+      await fill(world, range(1));
+      await world.until(() => seen.length === 1);
+      await withAdmin(world, async (admin) => {
+        await admin.deleteTopics({ topics: [TOPIC] });
+        await world.pause(ms);
+        await admin.createTopics({ topics: [{ topic: TOPIC }] });
+      });
+      await fill(world, range(3, 1));
+      await world.until(() => seen.length >= 3, 12_000);
+      expect(seen).toEqual(range(3));
+      expect(logs).toContainEqual(expect.stringContaining('The topic was deleted'));
+    }),
+  );
+
   it('dead letters are not left in silence in a retry topic that no member reads', () =>
     ClientWorld.run({}, async (world) => {
       await fill(world, ['a', 'b']);

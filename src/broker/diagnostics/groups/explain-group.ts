@@ -265,12 +265,16 @@ function growingLag(facts: GroupFacts): Finding[] {
   ];
 }
 
+function hasRetries({ partitions }: GroupView): boolean {
+  return partitions.some(({ retries }) => retries !== undefined);
+}
+
 function noMembers(view: GroupView): Finding {
   const { group } = view;
   const lag = lagOf(view);
   const waiting =
     lag === 0
-      ? 'and no records are waiting'
+      ? `and no records are ${hasRetries(view) ? 'due' : 'waiting'}`
       : `and ${countOf(lag, 'record')} ${lag === 1 ? 'is' : 'are'} waiting`;
   return {
     kind: 'nobody-reads',
@@ -296,7 +300,7 @@ function healthyGroup({ view, nowMs }: GroupFacts): Finding {
     return {
       kind: 'all-read',
       level: 'fine',
-      text: `The group is caught up on ${read}${group.members.length === 0 ? '' : `, with ${members}`}.${activityOf(view, nowMs)}`,
+      text: `${hasRetries(view) ? 'Apart from its retries, the' : 'The'} group is caught up on ${read}${group.members.length === 0 ? '' : `, with ${members}`}.${activityOf(view, nowMs)}`,
     };
   }
   return {

@@ -83,7 +83,7 @@ function explainConnection(member: Present, nowMs: number): Finding | undefined 
       kind: 'process-ended',
       level: 'problem',
       atMs: connection.atMs,
-      text: `${who} disconnected at ${at} without leaving the group. The client closed the connection, as happens when a process crashes or is killed. ${wait}`,
+      text: `${who} disconnected at ${at} without leaving the group. The client closed the connection, as happens when a process crashes, is killed, or closes while a handler still runs. ${wait}`,
       next: 'Check the logs of the process and its host for the cause (out of memory, for example), and restart it.',
     };
   }

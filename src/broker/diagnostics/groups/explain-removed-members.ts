@@ -193,7 +193,7 @@ function explainSilence(loss: Loss, who: string, context: LossContext): Omit<Fin
     return {
       kind: 'process-ended',
       level: 'problem',
-      text: `${who} disconnected at ${clockTime(endedAtMs, nowMs)} without leaving the group. The client closed the connection, as happens when a process crashes or is killed. The group removed it at ${dropped}.`,
+      text: `${who} disconnected at ${clockTime(endedAtMs, nowMs)} without leaving the group. The client closed the connection, as happens when a process crashes, is killed, or closes while a handler still runs. The group removed it at ${dropped}.`,
       next: 'Check the logs of the process and its host for the cause (out of memory, for example), and restart it.',
     };
   }

@@ -183,7 +183,7 @@ export class IncrementalOwnership extends GroupOwnership<Session> {
     const released = consumption.release(read, revokeTimeoutMs(this.context.settings));
     this.reportRebalance(this.memberId, 'rebalance');
     const isIdle = await released;
-    await this.offsets.lastCommit(isIdle, committer.flush());
+    await this.offsets.lastCommit(committer.flush());
     if (this.session !== session) return;
     this.fenceTransactions(session, read, isIdle);
     // After a stop has given up on a handler, its partition moves only when the session expires.
