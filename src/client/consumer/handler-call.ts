@@ -28,7 +28,7 @@ export class HandlerCall {
 
   /** A handler that has looked at its aborted signal may have returned without doing its work. */
   throwIfCutShort(): void {
-    if (this.isWatched) this.aborter!.signal.throwIfAborted();
+    if (this.isWatched && this.isAborted) throw this.aborter!.signal.reason;
   }
 
   /** Tells the handler that its result will be ignored. */
