@@ -102,6 +102,7 @@ describe('@platformatic/kafka', () => {
     await produce(tp.topic, ['a']);
     const values = new Set<string>();
     let consumer: Consumer<string, string, string, string>;
+    const close = () => new Promise((resolve) => consumer.close(true, resolve));
     const consume = async (): Promise<void> => {
       const options = { clientId: 'consumer', groupId: 'replaced', bootstrapBrokers };
       consumer = new Consumer({ ...options, deserializers: stringDeserializers });
@@ -112,7 +113,7 @@ describe('@platformatic/kafka', () => {
         maxWaitTime: 100,
       });
       stream.on('data', ({ value }) => values.add(value));
-      stream.once('error', () => void consumer.close(true).then(consume));
+      stream.once('error', () => void close().then(consume));
     };
     await consume();
     await expect.poll(() => [...values]).toEqual(['a']);
@@ -120,7 +121,7 @@ describe('@platformatic/kafka', () => {
     await (await cluster.client()).transferLeadership(tp, nodeId(next));
     await produce(tp.topic, ['b']);
     await expect.poll(() => [...values]).toEqual(['a', 'b']);
-    await consumer!.close(true);
+    await close();
   });
 
   it('keeps producing and consuming after the partition leader is killed and a new one is elected', async () => {
