@@ -50,6 +50,8 @@ export interface PastAssignment {
    * If a topic's current creation time differs, the topic has been recreated since then.
    */
   readonly madeAtMs?: ReadonlyMap<string, number>;
+  /** Replaces `madeAtMs` after a failover: every assigned topic had been created by this time. */
+  readonly madeByMs?: number;
   /**
    * When the assignment was made. If the group has become empty since then, `isOver` is true and
    * this is the time when the last member left.

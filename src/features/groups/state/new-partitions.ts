@@ -37,7 +37,8 @@ export function beginNewPartitions(
   const isKnown = finder(past.assignments);
   const isSame = (topic: string): boolean => {
     const madeAtMs = past.madeAtMs?.get(topic);
-    return madeAtMs === undefined || madeAtMs === addedAtMs(topic, 0);
+    if (madeAtMs !== undefined) return madeAtMs === addedAtMs(topic, 0);
+    return addedAtMs(topic, 0) <= (past.madeByMs ?? past.atMs);
   };
   let partitions = 0;
   for (const { topic, partition } of assignments.flatMap(assignedPartitions)) {

@@ -62,7 +62,8 @@ function pastAssignmentOf(
 ): PastAssignment | undefined {
   const { generationId, members, stateSinceMs: atMs } = recorded;
   if (isAssigned) {
-    return { assignments: members.map(({ assignment }) => assignment), atMs, isOver: false };
+    const assignments = members.map(({ assignment }) => assignment);
+    return { assignments, madeByMs: atMs, atMs, isOver: false };
   }
   if (members.length === 0) return { atMs, isOver: true };
   // The failover happened between JoinGroup and SyncGroup, so the group's previous assignment is

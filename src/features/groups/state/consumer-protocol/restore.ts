@@ -41,7 +41,12 @@ export function restoreConsumers(
     offsetsGroup.past = { atMs, isOver: true };
     return;
   }
-  offsetsGroup.past = { assignments: targetsAsAssignments(group), atMs, isOver: false };
+  offsetsGroup.past = {
+    assignments: targetsAsAssignments(group),
+    madeByMs: atMs,
+    atMs,
+    isOver: false,
+  };
   group.checkBy(nowMs);
 }
 

@@ -100,13 +100,14 @@ describe('a partition that a group is assigned for the first time', () => {
     expect(reader.committed).toEqual(['b/0 0']);
   });
 
-  it.each(['still has members', 'is empty'])(
+  it.each(['still has members', 'is empty', 'has another coordinator'])(
     'begins at offset 0 if its topic was recreated (at that time, the group %s)',
     (how) => {
       const reader = new Reader();
       reader.assign({ a: [0], b: [0] });
       reader.pass(DAY);
       if (how === 'is empty') reader.leave();
+      if (how === 'has another coordinator') reader.rig.failOver();
       reader.rig.topicDeleted('a');
       reader.add('a/0');
       reader.rig.advance(MINUTE);
