@@ -311,7 +311,13 @@ export class Broker implements LocalBroker {
   }
 
   async deleteTopic(name: string): Promise<void> {
+    const idOf = () => this.modules.metadata.image.topic(name)?.topicId;
+    const topicId = idOf();
     await flushBeforeDrop(this.context, name);
+    // A new topic may have taken the name during the upload.
+    if (topicId !== undefined && idOf() !== topicId) {
+      throw new BrokerError('UNKNOWN_TOPIC_OR_PARTITION', `The topic ${name} was already deleted.`);
+    }
     return this.applied(this.modules.admin.deleteTopic(name));
   }
 

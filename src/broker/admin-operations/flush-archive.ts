@@ -76,7 +76,8 @@ export const flushArchive = operation({
 
 /**
  * Call this before records of a topic are dropped. It never rejects, and only warns if the upload
- * fails or is late, because dropping the records may be what frees a full disk.
+ * fails or is late, because dropping the records may be what frees a full disk. Only a trim names
+ * `partitions`.
  */
 export async function flushBeforeDrop(
   broker: OperationContext,
@@ -99,7 +100,10 @@ export async function flushBeforeDrop(
   const wanted = (partitions ?? [...topic.partitions.keys()])
     .filter((partition) => partition in topic.partitions)
     .map((partition) => ({ topic: name, partition }));
-  await attempt(flush(broker, [CATALOG]));
+  // Some applications delete records all the time. An earlier catalog can undo that, if one exists.
+  const ageMs = clock.now() - (topic.addedAtMs?.[0] ?? 0);
+  const isListed = ageMs > 2 * broker.config.remoteUploadIntervalMs;
+  if (partitions === undefined || !isListed) await attempt(flush(broker, [CATALOG]));
   await attempt(flush(broker, wanted));
 }
 

@@ -151,7 +151,7 @@ async function run(options: RestoreOptions): Promise<void> {
 }
 
 /** Every request of a restore is safe to repeat. One that takes long says what it is waiting for. */
-function retryingCalls(client: Pick<ClusterClient, 'use'>): RestoreJob['use'] {
+export function retryingCalls(client: Pick<ClusterClient, 'use'>): RestoreJob['use'] {
   let printedAtMs = -Infinity;
   return async (call) => {
     let reason = 'It has not responded yet.';

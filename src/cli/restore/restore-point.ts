@@ -6,7 +6,11 @@
  * would skip the record, and the result would be lost. A catalog is safe only if the archive has
  * every record up to its high watermarks, including the scheduled records.
  */
-import type { Catalog, CatalogRef } from '../../features/archive/format/catalog.ts';
+import {
+  countRecentCatalogs,
+  type Catalog,
+  type CatalogRef,
+} from '../../features/archive/format/catalog.ts';
 import { ArchiveDamage } from '../../features/archive/format/stored-partition.ts';
 import { mapConcurrently } from '../../features/archive/format/concurrency-limiter.ts';
 import { recordsCountAt } from '../../record/batch-header.ts';
@@ -32,8 +36,8 @@ export interface RestorePoint {
   readonly isBeforeUncut?: boolean;
 }
 
-/** Partitions upload once per catalog, so a healthy archive has the records of the third newest. */
-const HEALTHY_LAG_CATALOGS = 2;
+/** Partitions upload once per interval, so a healthy archive has the records of two intervals ago. */
+const HEALTHY_LAG_INTERVALS = 2;
 /** How many safe catalogs without a cut are passed over in search of one that has it. */
 const UNCUT_CATALOGS_MAX = 12;
 const PARTITIONS_AT_ONCE = 8;
@@ -44,7 +48,8 @@ export async function findRestorePoint(
   plan: RestorePlan,
   ignoresLag: boolean,
 ): Promise<RestorePoint> {
-  const due = await readCatalog(job, plan, plan.catalogs[HEALTHY_LAG_CATALOGS]);
+  const dueAt = countRecentCatalogs(plan.catalogs, plan.newest, HEALTHY_LAG_INTERVALS);
+  const due = await readCatalog(job, plan, plan.catalogs[dueAt]);
   const lagging = due === undefined ? [] : partitionsBehind(due, plan);
   const ignored = new Set(ignoresLag ? lagging : []);
   let oldest: RestorePoint | undefined;
@@ -54,7 +59,7 @@ export async function findRestorePoint(
     // An older catalog can replace a damaged one, because its offsets only repeat more records.
     if (catalog === undefined) continue;
     const incomplete = partitionsBehind(catalog, plan);
-    const isRewound = at > HEALTHY_LAG_CATALOGS && !ignoresLag;
+    const isRewound = at > dueAt && !ignoresLag;
     const heldBackBy = isRewound ? lagging : [];
     oldest = { catalog, timeMs: ref.timeMs, hasCut: false, isRewound, heldBackBy, incomplete };
     if (!incomplete.every((name) => ignored.has(name))) continue;

@@ -1,5 +1,10 @@
 /** Reads everything that a restore would read, and verifies its checksums. */
-import type { CatalogRef, ForgottenTopic } from '../../features/archive/format/catalog.ts';
+import {
+  countRecentCatalogs,
+  type Catalog,
+  type CatalogRef,
+  type ForgottenTopic,
+} from '../../features/archive/format/catalog.ts';
 import { bytesOf, type Head } from '../../features/archive/format/partition-manifest.ts';
 import {
   ArchiveDamage,
@@ -23,11 +28,8 @@ export interface CheckedPartition {
 type Findings = Omit<CheckedPartition, 'topic' | 'partition'>;
 
 const PARTITIONS_AT_ONCE = 4;
-/**
- * The controller writes one catalog per upload interval. So these limits match those of the health
- * check: three intervals, and at least a minute.
- */
-const CATALOGS_BEHIND_MAX = 3;
+/** These limits match those of the health check: three upload intervals, and at least a minute. */
+const INTERVALS_BEHIND_MAX = 3;
 const LAG_MS_MIN = 60_000;
 const BEHIND = 'uploads are behind';
 
@@ -41,9 +43,10 @@ export async function checkArchive(
 }> {
   const catalogs = await source.catalogs();
   const [newest] = catalogs;
-  const { image, ends, forgotten = [] } = await source.readCatalog(newest!);
+  const catalog = await source.readCatalog(newest!);
+  const { image, ends, forgotten = [] } = catalog;
   const copied = new Set(ends.map(({ topicId }) => topicId));
-  const due = await readDueEnds(source, catalogs);
+  const due = await readDueEnds(source, catalogs, catalog);
   const topics = image.topics
     .filter(({ name }) => isArchivedTopic(name))
     .filter(({ name }) => name === (topicName ?? name));
@@ -72,8 +75,12 @@ export function isBehind({ problem }: CheckedPartition): boolean {
 }
 
 /** Returns the high watermarks that a healthy archive had reached when the newest catalog was written. */
-async function readDueEnds(source: ArchiveReader, catalogs: readonly CatalogRef[]) {
-  for (const ref of catalogs.slice(CATALOGS_BEHIND_MAX)) {
+async function readDueEnds(
+  source: ArchiveReader,
+  catalogs: readonly CatalogRef[],
+  newest: Catalog,
+) {
+  for (const ref of catalogs.slice(countRecentCatalogs(catalogs, newest, INTERVALS_BEHIND_MAX))) {
     if (catalogs[0]!.timeMs - ref.timeMs < LAG_MS_MIN) continue;
     try {
       const { ends } = await source.readCatalog(ref);

@@ -71,6 +71,7 @@ export async function writeCatalog(
       transactions,
       defaults,
       deleteDelayMs,
+      uploadIntervalMs: context.config.remoteUploadIntervalMs,
       metadataEnd,
       ...(forgotten.length > 0 && { forgotten }),
     }),

@@ -54,6 +54,8 @@ it('trims by offset, by partition and by time', async () => {
   await run(`topic trim orders --before ${new Date(FIRST_MS + 7000).toISOString()} --yes`);
   expect(await startsOf('orders')).toEqual([7, 5]);
   expect((await run('topic trim orders --before 1 --yes')).text).toContain('has no records before');
+  expect((await run('topic trim orders --before 10 --partition 0')).text).toContain('frees about');
+  expect((await run('topic delete orders --yes')).text).toContain('cannot be undone');
 });
 
 it('deletes nothing if the request is wrong for any partition', async () => {

@@ -11,7 +11,9 @@ import {
   recoverCluster,
 } from '../../../src/broker/admin-operation-registry.ts';
 import { ArchiveReader } from '../../../src/cli/restore/archive-reader.ts';
+import { previewRestore } from '../../../src/cli/restore/restore-preview.ts';
 import { prepareUndo } from '../../../src/cli/restore/undo.ts';
+import { checkArchive } from '../../../src/cli/restore/verify-archive-checksums.ts';
 import { ARCHIVE_LIMITS } from '../../../src/features/archive/context.ts';
 import { ownerKey } from '../../../src/features/archive/format/object-key-layout.ts';
 import type { Acl } from '../../../src/model/acl.ts';
@@ -91,6 +93,33 @@ test('a bucket that is down delays a deletion by ten seconds at most, with a war
     await world.broker.deleteTopic('jobs');
     expect(world.nowMs - startedMs).toBeLessThan(10_500);
     expect(world.logLines.join()).toContain('archive-flush-failed');
+  }));
+
+test('a deletion that waits for the bucket spares a new topic with the same name', () =>
+  withArchive(RARE_UPLOADS, async (world) => {
+    await withUnarchived(world);
+    world.bucket.faultOf = () => 'fail';
+    const first = world.broker.deleteTopic('jobs');
+    await world.sleep(3000);
+    const second = world.broker.deleteTopic('jobs').catch((error: unknown) => error);
+    await first;
+    await world.create('jobs');
+    expect(await second).toMatchObject({ errorName: 'UNKNOWN_TOPIC_OR_PARTITION' });
+    expect(world.image.topic('jobs')).toBeDefined();
+  }));
+
+test('the catalogs of deletions do not make a healthy archive look behind', () =>
+  withArchive(RARE_UPLOADS, async (world) => {
+    await withUnarchived(world);
+    for (const name of ['a', 'b', 'c', 'd']) {
+      await world.create(name);
+      await world.broker.deleteTopic(name);
+      await world.sleep(25_000);
+    }
+    const job = await world.restoreJob();
+    expect((await checkArchive(job.source, 'jobs')).partitions[0]!.problem).toBeUndefined();
+    await previewRestore(job, { topic: 'jobs', as: 'copy' });
+    expect(world.warnings).toEqual([]);
   }));
 
 test('the undo of a deletion finds its archive among those of other clusters', () =>

@@ -53,6 +53,8 @@ const CONTENT = z.object({
   defaults: z.record(z.string(), z.string()).optional(),
   /** How long the archive keeps what it drops. Absent if an older version wrote the catalog. */
   deleteDelayMs: count.optional(),
+  /** The controller's `remote.upload.interval.ms`. Absent if an older version wrote the catalog. */
+  uploadIntervalMs: count.optional(),
   /** The metadata includes its log up to here at least. Absent if an older version wrote the catalog. */
   metadataEnd: z.object({ term: count, offset: count }).optional(),
   forgotten: z.array(FORGOTTEN_TOPIC).readonly().optional(),
@@ -94,6 +96,20 @@ export async function listCatalogs(store: ObjectStore, clusterId: string): Promi
     if (timeMs !== undefined) catalogs.push({ key, timeMs });
   }
   return catalogs;
+}
+
+/**
+ * How many of `refs`, which start with that of `newest`, are less than `intervals` upload intervals
+ * old. There is one catalog per interval, and others that were written before deletions.
+ */
+export function countRecentCatalogs(
+  refs: readonly CatalogRef[],
+  { uploadIntervalMs = 0 }: Catalog,
+  intervals: number,
+): number {
+  // The regular catalogs are not exactly an interval apart.
+  const sinceMs = refs[0]!.timeMs - (intervals - 0.5) * uploadIntervalMs;
+  return Math.max(intervals, refs.filter(({ timeMs }) => timeMs > sinceMs).length);
 }
 
 export async function findNewestCatalog(store: ObjectStore, clusterId: string) {
