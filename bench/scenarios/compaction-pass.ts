@@ -26,7 +26,7 @@ interface System extends AsyncDisposable {
 const KEYS = 20_000;
 const RECORDS = 3_000_000;
 const RECORDS_PER_SECOND = 160_000;
-const PASSES = 3;
+const PASSES = 2;
 const PERIOD_MS = 30_000;
 const MIB = 1024 * 1024;
 const TOPIC_RESOURCE = 2;
