@@ -16,14 +16,15 @@ const DELETED_SHARE_MAX = 0.2;
 
 /**
  * The size at which a segment of this age is rolled. With `followsRetention`, a segment holds about
- * a tenth of the log or of `retention.ms`. It is a tenth of the log's size and not of
- * `retention.bytes`, so that a trim or a limit that is set later also finds segments to delete.
+ * a tenth of what the limits allow. It also holds at most a tenth of the log, so that a trim or a
+ * limit that is set later finds segments to delete.
  */
 export function segmentBytesMax(settings: LogSettings, logBytes: number, ageMs = 0): number {
-  const { segmentBytes, retentionMs, followsRetention = false } = settings;
+  const { segmentBytes, retentionMs, retentionBytes, followsRetention = false } = settings;
   if (!followsRetention) return segmentBytes;
   const isOld = retentionMs >= 0 && ageMs >= retentionMs / SEGMENTS_PER_LOG;
-  const bytes = isOld ? 0 : Math.floor(logBytes / SEGMENTS_PER_LOG);
+  const keptBytes = retentionBytes < 0 ? logBytes : Math.min(logBytes, retentionBytes);
+  const bytes = isOld ? 0 : Math.floor(keptBytes / SEGMENTS_PER_LOG);
   return Math.min(segmentBytes, Math.max(bytes, SEGMENT_BYTES_FLOOR));
 }
 
