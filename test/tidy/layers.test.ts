@@ -1,8 +1,8 @@
 // Goal: imports go to a lower layer or stay within their folder. Method: every relative import of
 // every file under src/ is checked against src/layers.json.
-import { readdirSync } from 'node:fs';
 import { posix } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { visibleNames } from '../../config/tooling/protocol/visible-names.mjs';
 import { ROOT, readJson, sourceFiles, topFolder, withoutComments } from './sources.ts';
 
 interface Layers {
@@ -149,7 +149,7 @@ describe('the layer check', () => {
   });
 
   it('assigns every folder of src/ to exactly one entry in layers.json', () => {
-    const present = readdirSync(`${ROOT}src`).filter((name) => name !== 'layers.json');
+    const present = visibleNames(`${ROOT}src`).filter((name) => name !== 'layers.json');
     const named = [...Object.keys(table.layers), ...Object.keys(table.side)];
     expect(present.filter((name) => !named.includes(name))).toEqual([]);
     expect(new Set(named).size).toBe(named.length);

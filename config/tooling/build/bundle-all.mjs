@@ -1,8 +1,9 @@
 // Adds the files that the package ships to the output of tsc. This is the last step of both
 // `npm run build` and the build that the tests run.
 import { copySync, removeSync } from 'fs-extra/esm';
-import { existsSync, readdirSync, realpathSync } from 'node:fs';
+import { existsSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
+import { visibleNames } from '../protocol/visible-names.mjs';
 import { bundleBrowser } from './bundle-browser.mjs';
 import { bundleCommand } from './bundle-command.mjs';
 import { bundleConsole } from './bundle-console.mjs';
@@ -16,7 +17,7 @@ const CLIENT_PROTOS = ['flotilla', 'group', 'cluster', 'transaction', 'share'];
 
 export async function bundleAll(directory) {
   const dist = realpathSync(directory);
-  for (const name of readdirSync(dist)) {
+  for (const name of visibleNames(dist)) {
     if (!BUNDLED.has(name)) removeStale(join(dist, name), join('src', name));
   }
   copyProtocol(dist);
@@ -33,7 +34,7 @@ function removeStale(output, source) {
   if (!existsSync(source) && !existsSync(source.replace(/\.(?:js|d\.ts)$/, '.ts'))) {
     removeSync(output);
   } else if (!/\.[jt]s$/.test(output)) {
-    for (const name of readdirSync(output)) removeStale(join(output, name), join(source, name));
+    for (const name of visibleNames(output)) removeStale(join(output, name), join(source, name));
   }
 }
 

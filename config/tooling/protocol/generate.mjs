@@ -6,7 +6,6 @@ import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import {
   existsSync,
-  readdirSync,
   readFileSync,
   realpathSync,
   renameSync,
@@ -18,6 +17,7 @@ import { fileURLToPath } from 'node:url';
 import protobuf from 'protobufjs';
 import { compactTableOf } from './compact.mjs';
 import { declarationsOf } from './declarations.mjs';
+import { visibleNames } from './visible-names.mjs';
 
 const SOURCE = fileURLToPath(new URL('../../../src/protocol', import.meta.url));
 const TARGET = path.join(SOURCE, 'generated');
@@ -38,17 +38,17 @@ const OPTIONS = [
 ];
 
 function protoFiles() {
-  return readdirSync(SOURCE).filter((name) => name.endsWith('.proto'));
+  return visibleNames(SOURCE).filter((name) => name.endsWith('.proto'));
 }
 
 function kafkaApiFiles() {
-  return readdirSync(path.join(SOURCE, 'kafka/apis')).toSorted();
+  return visibleNames(path.join(SOURCE, 'kafka/apis')).toSorted();
 }
 
 /** Returns a hash that changes whenever the generator or one of its inputs changes. */
 function stampOfSources() {
   const hash = createHash('sha256');
-  const tools = readdirSync(import.meta.dirname).map((name) =>
+  const tools = visibleNames(import.meta.dirname).map((name) =>
     path.join(import.meta.dirname, name),
   );
   for (const file of [...tools, ...protoFiles().map((name) => path.join(SOURCE, name))]) {
@@ -102,7 +102,7 @@ function stampOfTarget() {
  * Otherwise, the type check and other tools would read those files too.
  */
 function removeLeftovers() {
-  for (const name of readdirSync(SOURCE)) {
+  for (const name of visibleNames(SOURCE)) {
     const pid = /^generated\.(\d+)$/.exec(name)?.[1];
     if (pid !== undefined && !isRunning(Number(pid))) removeSync(path.join(SOURCE, name));
   }
@@ -144,9 +144,9 @@ function replaceGenerated(fresh) {
   // Remove the hash of the inputs first. An interruption would leave a mix of old and new files,
   // which matches neither the old hash nor the new one.
   removeSync(path.join(TARGET, STAMP));
-  const names = readdirSync(fresh);
+  const names = visibleNames(fresh);
   for (const name of names) renameSync(path.join(fresh, name), path.join(TARGET, name));
-  for (const name of readdirSync(TARGET).filter((old) => !names.includes(old) && old !== STAMP)) {
+  for (const name of visibleNames(TARGET).filter((old) => !names.includes(old) && old !== STAMP)) {
     removeSync(path.join(TARGET, name));
   }
 }

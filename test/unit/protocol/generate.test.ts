@@ -2,7 +2,7 @@
 // Method: run the generator in a directory with one small message.
 import { copySync, ensureDirSync, removeSync } from 'fs-extra/esm';
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, expect, it } from 'vitest';
@@ -31,9 +31,13 @@ it('the protocol code generator removes the temporary directories of a failed or
   expect(readdirSync(source)).toEqual(['a.proto', 'kafka']);
 
   writeFileSync(proto, 'syntax = "proto3"; package a.v1; message A { string b = 1; }');
+  writeFileSync(path.join(source, 'kafka/apis/.DS_Store'), '');
   const link = path.join(root, 'link');
   symlinkSync(checkout, link);
   expect(generate(link)).toBe(0);
   expect(readdirSync(source)).toEqual(['a.proto', 'generated', 'kafka']);
   expect(readdirSync(path.join(source, 'generated'))).toContain('a.js');
+  expect(readFileSync(path.join(source, 'generated/kafka-apis.ts'), 'utf8')).not.toContain(
+    'DS_Store',
+  );
 });

@@ -295,13 +295,17 @@ describe('TcpNetwork', () => {
     expect(() => recorders[0]!.connection.send([new Uint8Array(11)])).toThrow('size limit');
   });
 
-  it('times out a connection attempt that gets no response', async () => {
-    const port = await listenAndStop();
-    const network = new TcpNetwork({ connectTimeoutMs: 200 });
-    const connecting = network.connect({ host: '127.0.0.1', port });
-    await expect(connecting).rejects.toMatchObject({ kind: 'unreachable' });
-    await expect(connecting).rejects.toThrow('no answer within 200 ms');
-  });
+  // Other kernels have a longer accept queue, or reset the connection if it is full.
+  it.runIf(process.platform === 'linux')(
+    'times out a connection attempt that gets no response',
+    async () => {
+      const port = await listenAndStop();
+      const network = new TcpNetwork({ connectTimeoutMs: 200 });
+      const connecting = network.connect({ host: '127.0.0.1', port });
+      await expect(connecting).rejects.toMatchObject({ kind: 'unreachable' });
+      await expect(connecting).rejects.toThrow('no answer within 200 ms');
+    },
+  );
 
   it('reports "unreachable" for an invalid host name, and includes the address in a listen error', async () => {
     const network = new TcpNetwork();

@@ -1,6 +1,7 @@
 // Goal: the registry of Kafka APIs is complete, and docs/reference/kafka-api.md matches it.
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import { visibleNames } from '../../../../config/tooling/protocol/visible-names.mjs';
 import { SERVED } from '../../../../src/gateway/kafka/handle-request.ts';
 import { kafkaApiDoc } from '../../../../src/protocol/kafka/generate-api-reference.ts';
 import { API_NAMES, apiNameOf, APIS } from '../../../../src/protocol/kafka/api-registry.ts';
@@ -9,7 +10,7 @@ const ROOT = new URL('../../../../', import.meta.url);
 
 describe('the registry of Kafka APIs', () => {
   it('lists one API for each file in src/protocol/kafka/apis, can be looked up by name and by API key, and is sorted by API key', () => {
-    const files = readdirSync(new URL('src/protocol/kafka/apis/', ROOT));
+    const files = visibleNames(new URL('src/protocol/kafka/apis/', ROOT));
     const kebab = (name: string): string => name.replaceAll(/(?<!^)[A-Z]/g, '-$&').toLowerCase();
     expect(API_NAMES.map((name) => `${kebab(name)}.ts`).sort()).toEqual(files.sort());
     for (const name of API_NAMES) {

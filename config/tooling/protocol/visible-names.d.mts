@@ -1,0 +1,1 @@
+export function visibleNames(directory: string | URL): string[];
