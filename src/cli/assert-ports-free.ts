@@ -1,6 +1,9 @@
-import { createServer } from 'node:net';
+import { connect, createServer } from 'node:net';
 import { CliError } from './cli-error.ts';
 import { shellOf } from './output/platform-shell-commands.ts';
+
+/** Windows takes seconds to report a refused connection. */
+const CONNECT_MS_MAX = 300;
 
 export interface WantedPort {
   readonly port: number;
@@ -15,8 +18,9 @@ export interface WantedPort {
  * a half-started cluster.
  */
 export async function assertPortsFree(host: string, wanted: readonly WantedPort[]): Promise<void> {
-  for (const one of wanted) {
-    const fault = await tryPort(host, one.port);
+  const answers = await Promise.all(wanted.map(({ port }) => answersOnLocalhost(host, port)));
+  for (const [at, one] of wanted.entries()) {
+    const fault = answers[at] ? 'EADDRINUSE' : await tryPort(host, one.port);
     if (fault === undefined) continue;
     const why =
       fault === 'EADDRINUSE'
@@ -29,6 +33,25 @@ export async function assertPortsFree(host: string, wanted: readonly WantedPort[
       `stop the program that uses it (find it with ${shellOf().findListener(one.port)}), or ${one.remedy}`,
     );
   }
+}
+
+/**
+ * A successful bind does not prove that a loopback port is free. Another program may listen on
+ * `::1`, or on macOS and Windows on the wildcard address, and `localhost` would then reach it.
+ */
+async function answersOnLocalhost(host: string, port: number): Promise<boolean> {
+  if (host !== '127.0.0.1' && host !== 'localhost') return false;
+  const answers = ['127.0.0.1', '::1'].map(
+    (address) =>
+      new Promise<boolean>((resolve) => {
+        const socket = connect({ host: address, port, timeout: CONNECT_MS_MAX });
+        // A socket can connect to itself if it is given the port that it dials.
+        socket.once('connect', () => (resolve(socket.localPort !== port), socket.destroy()));
+        socket.once('timeout', () => socket.destroy());
+        socket.on('error', () => undefined).once('close', () => resolve(false));
+      }),
+  );
+  return (await Promise.all(answers)).includes(true);
 }
 
 async function tryPort(host: string, port: number): Promise<string | undefined> {

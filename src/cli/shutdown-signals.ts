@@ -11,15 +11,18 @@ const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 const STDOUT = 1;
 const STDERR = 2;
 
-export function interruption(): AbortSignal {
+/** A signal within `repeatMs` of the first does not count as the second. */
+export function interruption({ repeatMs = 0 } = {}): AbortSignal {
   const controller = new AbortController();
+  let firstMs: number | undefined;
   // Check for a terminal now rather than when the signal arrives, because a closed terminal is no
   // longer reported as a TTY.
   const hasTerminal = isatty(STDOUT) || isatty(STDERR);
   for (const name of SIGNALS) {
     process.on(name, () => {
       if (name === 'SIGHUP' && !hasTerminal) return;
-      if (controller.signal.aborted) endBySignal();
+      if (firstMs !== undefined && performance.now() - firstMs >= repeatMs) endBySignal();
+      firstMs ??= performance.now();
       controller.abort(name);
     });
   }

@@ -13,7 +13,7 @@ const INTRODUCTION = `# Commands
 
 This page lists every command of the \`flotilla\` CLI. In a checkout, run them with \`npx flotilla\`. Add \`--help\` to a command to see the same text in the terminal.
 
-If \`flotilla\` is on your \`PATH\`, \`source <(flotilla completion bash)\` enables tab completion for commands, options and names. zsh and fish are also supported.
+If \`flotilla\` is on your \`PATH\`, \`eval "$(flotilla completion bash)"\` enables tab completion for commands, options and names. zsh and fish are also supported.
 
 With \`--json\`, standard output has only JSON, and progress and errors go to standard error. \`--format json\` means the same. Only \`completion\`, which prints a shell script, has no \`--json\`.`;
 

@@ -3,6 +3,7 @@ import { parseCount, parseInteger, parsePort } from '../option-value-parsers.ts'
 import {
   BROKERS_MAX,
   DATA_DIRECTORY_DEFAULT,
+  HTTP_PORT_DEFAULT,
   KAFKA_PORT_DISTANCE,
   PEER_PORT_DISTANCE,
 } from '../dev/broker-list-file.ts';
@@ -11,7 +12,8 @@ import { interruption } from '../shutdown-signals.ts';
 import type { ControlRequest } from '../dev/control-socket.ts';
 import { addFormatOption, printResult, type FormatOption } from '../output-options.ts';
 
-const HTTP_PORT_DEFAULT = 8081;
+/** Under `npm start` with bash as the shell, as on a Mac, one Ctrl-C arrives twice. */
+const SAME_CTRL_C_MS = 250;
 
 export function registerDev(program: Command): void {
   const dev = program
@@ -30,9 +32,8 @@ export function registerDev(program: Command): void {
     )
     .option(
       '--http-port <n>',
-      'HTTP port of broker 1; broker i uses n + i - 1',
+      `HTTP port of broker 1; broker i uses n + i - 1 (default: as last time, or ${HTTP_PORT_DEFAULT})`,
       parsePort,
-      HTTP_PORT_DEFAULT,
     )
     .option(
       '--peer-port <n>',
@@ -41,14 +42,14 @@ export function registerDev(program: Command): void {
     )
     .option(
       '--kafka-port <n>',
-      `Kafka port of broker 1 (default: HTTP port + ${KAFKA_PORT_DISTANCE})`,
+      `Kafka port of broker 1 (default: as last time, or HTTP port + ${KAFKA_PORT_DISTANCE})`,
       parsePort,
     )
     .option('-v, --verbose', "show the brokers' logs here instead of writing them to files");
   addFormatOption(dev, 'print the brokers as JSON when the cluster is ready').action(
     async (options: DevOptions) => {
       const { runDev } = await import('../dev/run-local-cluster.ts');
-      await runDev(options, interruption());
+      await runDev(options, interruption({ repeatMs: SAME_CTRL_C_MS }));
     },
   );
   registerControl(dev, 'kill', 'kill a broker of the running "flotilla dev", as in a crash');

@@ -6,7 +6,7 @@ export const SHELLS = ['bash', 'zsh', 'fish'] as const;
 export type Shell = (typeof SHELLS)[number];
 
 export const SCRIPTS: Readonly<Record<Shell, string>> = {
-  bash: `# Completes flotilla in bash. Put this line into ~/.bashrc: source <(flotilla completion bash)
+  bash: `# Completes flotilla in bash. Put this line into ~/.bashrc: eval "$(flotilla completion bash)"
 _flotilla() {
   local word rest
   COMPREPLY=()

@@ -13,6 +13,7 @@ import { newId } from '../generate-kafka-uuid.ts';
 
 export const DATA_DIRECTORY_DEFAULT = '.flotilla';
 export const BROKERS_MAX = 9;
+export const HTTP_PORT_DEFAULT = 8081;
 /** The default difference between a broker's client port and its peer port. */
 export const PEER_PORT_DISTANCE = 1000;
 /** The offset from a broker's HTTP port to its Kafka port, so that the default 8081 gives 9092. */
@@ -29,6 +30,9 @@ export interface DevCluster {
   readonly clusterId: string;
   readonly isFormed: boolean;
   readonly brokers: readonly DevBroker[];
+  /** The ports of broker 1 at the last start. Older versions did not store them. */
+  readonly httpPort?: number;
+  readonly kafkaPort?: number;
 }
 
 const FILE = 'cluster.json';
@@ -59,6 +63,7 @@ function parseCluster(text: string): DevCluster | undefined {
     const isWhole =
       value.formatVersion === 1 &&
       typeof value.clusterId === 'string' &&
+      [value.httpPort, value.kafkaPort].every((port) => Number.isInteger(port ?? 0)) &&
       Array.isArray(value.brokers) &&
       value.brokers.every(
         (one) =>

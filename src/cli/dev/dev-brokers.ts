@@ -20,10 +20,11 @@ export const DEMO_TOPIC = 'demo';
 const DEMO_PARTITIONS = 3;
 const POLL_MS = 20;
 /**
- * How long a broker may take to stop. A clean shutdown syncs files for every partition, which is
- * slower on Windows.
+ * How long a broker may take to stop. A clean shutdown syncs files for every partition, which takes
+ * up to 20 ms each on a Mac. Killing the broker instead would double the syncs of its next start.
  */
-const STOP_MS_MAX = process.platform === 'win32' ? 10_000 : 1_500;
+const STOP_MS_MAX = 120_000;
+const SLOW_STOP_MS = 2000;
 /** How long a broker may take to start serving. It first has to read the end of each log. */
 const START_MS_MAX = 120_000;
 /**
@@ -168,7 +169,10 @@ export class DevBrokers {
   }
 
   async stop(): Promise<void> {
+    const notice = 'Waiting for the brokers to sync their files. Press Ctrl-C again to exit now.';
+    const slow = setTimeout(() => this.options.printNotice(notice), SLOW_STOP_MS);
     await Promise.all([this.client.close(), ...this.processes.map((one) => one.stop())]);
+    clearTimeout(slow);
   }
 
   private find(nodeId: number): { one: BrokerProcess; node: DevNode } {

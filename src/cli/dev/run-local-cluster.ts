@@ -9,6 +9,7 @@ import { printJson, printStep, type FormatOption } from '../output-options.ts';
 import { renderBanner } from './startup-banner.ts';
 import {
   DATA_DIRECTORY_DEFAULT,
+  HTTP_PORT_DEFAULT,
   KAFKA_PORT_DISTANCE,
   makeCluster,
   PEER_PORT_DISTANCE,
@@ -32,7 +33,7 @@ export interface DevOptions extends FormatOption {
   readonly brokers?: number;
   readonly data: string;
   readonly config?: string;
-  readonly httpPort: number;
+  readonly httpPort?: number;
   readonly peerPort?: number;
   readonly kafkaPort?: number;
   readonly verbose?: boolean;
@@ -43,15 +44,16 @@ const PORT_MAX = 65_535;
 
 export async function runDev(options: DevOptions, interrupted: AbortSignal): Promise<void> {
   const directory = resolve(options.data);
-  const { httpPort, kafkaPort = httpPort + KAFKA_PORT_DISTANCE } = options;
-  const layout: DevLayout = { directory, httpPort, kafkaPort };
   const dataOption =
     directory === resolve(DATA_DIRECTORY_DEFAULT) ? '' : ` --data ${shellOf().path(directory)}`;
   readUserSettings(options.config);
   makeDataDirectory(directory);
   const lock = await lockDirectory(directory);
   try {
-    const cluster = loadCluster(directory, options);
+    const known = loadCluster(directory, options);
+    const ports = clientPorts(known, options);
+    const cluster = { ...known, ...ports };
+    const layout: DevLayout = { directory, ...ports };
     checkPortRange(layout, cluster);
     checkDuplicatePorts(wantedPorts(layout, cluster));
     await assertPortsFree(
@@ -137,6 +139,13 @@ async function lockDirectory(directory: string): Promise<{ release(): Promise<vo
     return await new NodeDisk().lock(`${directory}/dev.lock`);
   } catch (error) {
     if ((error as { kind?: unknown }).kind !== 'locked') throw error;
+    const [, pid] = /^process (\d+) seems to hold/.exec((error as Error).message) ?? [];
+    if (pid !== undefined) {
+      throw new CliError(
+        `Process ${pid} seems to be using the data directory ${directory}.`,
+        `if it is not a "flotilla dev", remove the directory ${shellOf().path(`${directory}/dev.lock`)} and try again.`,
+      );
+    }
     throw new CliError(
       `Another "flotilla dev" is using the data directory ${directory}.`,
       'stop it with Ctrl-C in its terminal, or choose another directory and ports with: npx flotilla dev --data DIRECTORY --http-port 8181',
@@ -151,7 +160,8 @@ async function lockDirectory(directory: string): Promise<{ release(): Promise<vo
 function loadCluster(directory: string, options: DevOptions): DevCluster {
   const known = readCluster(directory);
   if (known === undefined) {
-    const peerPort = options.peerPort ?? options.httpPort + PEER_PORT_DISTANCE;
+    const peerPort =
+      options.peerPort ?? (options.httpPort ?? HTTP_PORT_DEFAULT) + PEER_PORT_DISTANCE;
     return makeCluster(options.brokers ?? BROKERS_DEFAULT, peerPort);
   }
   const { brokers } = known;
@@ -168,6 +178,14 @@ function loadCluster(directory: string, options: DevOptions): DevCluster {
     );
   }
   return known;
+}
+
+/** The ports of the last start, unless the options name others. */
+function clientPorts(last: DevCluster, options: DevOptions): Omit<DevLayout, 'directory'> {
+  const httpPort = options.httpPort ?? last.httpPort ?? HTTP_PORT_DEFAULT;
+  const lastKafkaPort = httpPort === last.httpPort ? last.kafkaPort : undefined;
+  const kafkaPort = options.kafkaPort ?? lastKafkaPort ?? httpPort + KAFKA_PORT_DISTANCE;
+  return { httpPort, kafkaPort };
 }
 
 interface WantedPort {

@@ -190,6 +190,19 @@ test('out-of-range ports are rejected before anything is started', async () => {
   );
 });
 
+test.skipIf(process.platform === 'win32')(
+  'a lock whose pid may have been reused comes with the advice to remove it',
+  async () => {
+    mkdirSync(join(directory, 'dev.lock'));
+    writeFileSync(join(directory, `dev.lock/${process.ppid}.unknown.1`), '');
+    const options = { data: directory, httpPort: 65_535, format: 'text' } as const;
+    await expect(runDev(options, new AbortController().signal)).rejects.toMatchObject({
+      message: expect.stringContaining(`Process ${process.ppid} seems to be using`),
+      next: expect.stringMatching(/remove the directory .*dev\.lock/),
+    });
+  },
+);
+
 test('a dev broker whose data directory was deleted is not started again, because it would have lost the records that it acknowledged', async () => {
   const cluster: DevCluster = { ...makeCluster(3, 9081), isFormed: true };
   const told: string[] = [];
