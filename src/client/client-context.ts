@@ -2,6 +2,7 @@
  * The shared context that a Kafka object passes to the producers, consumers and admins that it
  * creates.
  */
+import { withAwakeClock } from './awake-clock.ts';
 import { ClientCluster } from './cluster/client-cluster.ts';
 import type { ClusterOptions } from './cluster/cluster.ts';
 import { logLevel } from './kafkajs-enums.ts';
@@ -65,7 +66,9 @@ export function createParts<Namespace extends string, Payloads extends object = 
   kind: ClientKind<Namespace>,
 ): ClientParts<Namespace, Payloads> {
   const { namespace, eventTypes = [], config } = kind;
-  const { platform } = context;
+  // The sessions and locks of consumers expire on the brokers, whether or not the client sleeps.
+  const mayWait = namespace === 'producer' || namespace === 'admin';
+  const platform = mayWait ? withAwakeClock(context.platform) : context.platform;
   const logger = context.logger.namespace(namespace[0]!.toUpperCase() + namespace.slice(1));
   const names = clientEvents<string>(namespace);
   const types = [...Object.values(names), ...eventTypes];
@@ -77,6 +80,7 @@ export function createParts<Namespace extends string, Payloads extends object = 
   const networkTypes = [names.REQUEST, names.REQUEST_TIMEOUT, names.REQUEST_QUEUE_SIZE];
   const options: ClusterOptions = {
     ...context,
+    platform,
     logger,
     metadataMaxAgeMs: optionalDuration(config, 'metadataMaxAge', METADATA_MAX_AGE_MS),
     retry: retryOptions(context.retry, config.retry),
@@ -106,6 +110,7 @@ export function contextOf(config: KafkaConfig, defaults: ClientPlatform): Client
     // Another clock may be a simulation's, whose turns are not those of the event loop.
     atEndOfTurn: config.clock ? undefined : defaults.atEndOfTurn,
     backgroundClock: config.clock ? undefined : defaults.backgroundClock,
+    canSleep: !config.clock && defaults.canSleep === true,
     random: config.random ?? defaults.random,
     createSocket: config.createSocket ?? defaults.createSocket,
   };

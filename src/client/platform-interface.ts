@@ -10,6 +10,8 @@ export interface ClientPlatform {
   readonly clock: Clock;
   /** Like `clock`, but its timers do not keep the process alive. Only Node has one. */
   readonly backgroundClock?: Clock | undefined;
+  /** True if `clock` is the machine's own, which runs on while the process is frozen. */
+  readonly canSleep?: boolean;
   readonly random: Random;
   readonly createSocket: CreateSocket;
   readonly logCreator: logCreator;

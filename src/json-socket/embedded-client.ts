@@ -38,6 +38,7 @@ export class EmbeddedClient {
       {
         ...nodePlatform,
         clock: call.clock,
+        canSleep: false,
         random: modules.simulated?.random ?? nodePlatform.random,
         atEndOfTurn: modules.simulated?.later ?? nodePlatform.atEndOfTurn,
         createSocket: async () => this.connect(),

@@ -65,6 +65,11 @@ export class CuttingProxy implements AsyncDisposable {
     this.isFrozen = false;
   }
 
+  /** Silently drops what the server sends on the current connections. New ones work. */
+  dropResponses(): void {
+    for (const { client, server } of this.pairs) server.unpipe(client).resume();
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
     for (const pair of this.pairs) this.end(pair);
     if (this.server.listening) await new Promise((resolve) => this.server.close(resolve));

@@ -31,12 +31,14 @@ interface ClientOptions {
   readonly sockets?: Set<Connection>;
   /** As in a browser, the client keeps one connection, and its sockets hide partial frames. */
   readonly isBrowser?: boolean;
+  /** As on a real machine, the client allows for pauses of its process. */
+  readonly canSleep?: boolean;
   readonly config?: Partial<KafkaConfig>;
 }
 
 export function clientIn(
   { simulation, cluster }: World,
-  { host = 'client', sockets, isBrowser = false, config }: ClientOptions = {},
+  { host = 'client', sockets, isBrowser = false, canSleep = false, config }: ClientOptions = {},
 ): Kafka {
   const network = simulation.network.node(host);
   const createSocket = async (url: string): Promise<Connection> => {
@@ -52,6 +54,7 @@ export function clientIn(
     },
     {
       clock: simulation.clock(host),
+      canSleep,
       random: simulation.random(host),
       createSocket,
       LeaderRoutes: isBrowser ? undefined : LeaderRoutes,

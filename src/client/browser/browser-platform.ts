@@ -11,6 +11,7 @@ const uint32 = (): number => crypto.getRandomValues(new Uint32Array(1))[0]!;
 
 export const browserPlatform: ClientPlatform = {
   clock: systemClock,
+  canSleep: true,
   random: {
     uint32,
     integer: (low, high) => uniformInteger(uint32, low, high),

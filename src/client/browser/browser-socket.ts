@@ -46,8 +46,10 @@ export function openStandardWebSocket(
     };
     const unlisten = listenForAbort(signal, giveUp);
     let hasFailed = false;
-    socket.addEventListener('error', () => {
+    socket.addEventListener('error', ({ message }) => {
       hasFailed = true;
+      // Runtimes other than browsers name the cause.
+      if (message) return (unlisten(), fail(message.replace(/^Uncaught \w*Error: |\.$/g, '')));
       void likelyCause(url, signal).then((cause) => {
         unlisten();
         fail(cause);
@@ -150,7 +152,15 @@ class BrowserConnection implements Connection {
       at += chunk.length;
     }
     this.sentBytes += message.length;
-    this.socket.send(message);
+    try {
+      this.socket.send(message);
+    } catch (cause) {
+      if (!String(cause).includes('on behalf of a different request')) throw cause;
+      throw new BrokerError(
+        'INVALID_REQUEST',
+        'In Cloudflare Workers, a connection belongs to the request that opened it; create a Kafka object in each request, and close it there.',
+      );
+    }
     return true;
   }
 

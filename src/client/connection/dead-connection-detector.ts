@@ -6,7 +6,8 @@
  *   listening --no frame for a while--> probing --no response--> silent --deadline--> closed
  *
  * Any incoming data returns the detector to `listening`. A silent connection stays open, because
- * the cause may be the client's own link. Its owner can try another broker in the meantime.
+ * the cause may be the client's own link. Its owner can try another broker in the meantime. After
+ * the process has slept, a connection counts as silent at once, because it may have been dropped.
  *
  * A broker that is alive but cannot respond yet sends `onTheWay` notices. It also announces the
  * size of each large message, for clients that cannot observe partial messages.
@@ -43,6 +44,8 @@ const RATE_MIN = 8;
 const SLOWDOWN_MAX = 4;
 /** The time for the response to a probe on a fast link, and the interval of later checks. */
 const CHECK_MS = 1000;
+/** A timer that fires this late shows that the process has slept. */
+const SLEPT_MS_MIN = 10_000;
 
 /** Returns the time to allow for transferring `bytes`, assuming the slowest link. */
 export function transferMs(bytes: number): number {
@@ -124,8 +127,14 @@ export class DeadConnectionDetector {
 
   private listen(): void {
     const { aliveMs } = this;
+    // The monotonic clock may stop during a sleep.
+    const latestDateMs = this.clock.now() + this.probeMs + SLEPT_MS_MIN;
     // Wake up at least every `probeMs`, because a request may be sent in the meantime.
     this.after(Math.max(Math.min(this.msUntilProbe(), this.probeMs), 1), () => {
+      if (this.clock.now() > latestDateMs) {
+        this.probe();
+        return this.becomeSilent();
+      }
       if (this.msUntilProbe() <= 0) return this.probe();
       if (this.aliveMs !== aliveMs) this.roundTripMs /= 2;
       this.listen();
@@ -154,6 +163,10 @@ export class DeadConnectionDetector {
     const extraMs = this.expectedBytes * (transferMs(1) - this.msPerByte);
     if (waitedMs >= answerMs && silentMs >= deadlineMs + extraMs) return giveUp(deadlineMs);
     this.after(CHECK_MS, () => this.check(missed + 1));
+    this.becomeSilent();
+  }
+
+  private becomeSilent(): void {
     if (this.state === 'silent') return;
     this.state = 'silent';
     this.listener?.silent();

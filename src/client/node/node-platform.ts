@@ -12,6 +12,7 @@ const uint32 = (): number => randomBytes(4).readUInt32BE();
 
 export const nodePlatform: ClientPlatform = {
   clock: systemClock,
+  canSleep: true,
   backgroundClock: {
     ...systemClock,
     setTimer: (delayMs, fire) =>

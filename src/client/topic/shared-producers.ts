@@ -2,8 +2,9 @@
  * The producers behind the typed topics of one `Kafka` object. Topic objects with equal `producer`
  * options share one, so creating such an object for every send costs no connection.
  */
-import type { Timer } from '../../platform/clock.ts';
+import type { Clock, Timer } from '../../platform/clock.ts';
 import type { Connection } from '../../platform/network.ts';
+import { withAwakeClock } from '../awake-clock.ts';
 import type { ClientContext } from '../client-context.ts';
 import { Lifecycle } from '../lifecycle.ts';
 import { PRODUCER } from '../options/producer.ts';
@@ -70,6 +71,8 @@ export class SharedProducers {
 
 export class SharedProducer {
   readonly producer: Producer;
+  /** The clock of the producer's timeouts. */
+  readonly clock: Clock;
   /** How long a call waits for the connection. Undefined if the application limits the retries. */
   readonly connectMsMax: number | undefined;
   /** For each topic with waiting calls: resolves when all have reached the producer or failed. */
@@ -94,7 +97,12 @@ export class SharedProducer {
     this.platform = platform;
     this.lifecycle = new Lifecycle(platform.clock, 'The topic', client.lifecycle);
     this.closed = closed;
-    const context = { ...client, platform: inBackground(platform), lifecycle: this.lifecycle };
+    const context = {
+      ...client,
+      platform: withAwakeClock(inBackground(platform)),
+      lifecycle: this.lifecycle,
+    };
+    this.clock = context.platform.clock;
     const producer = createProducer(context, config, { hasBufferPerTopic: true });
     this.producer = tracer?.producer(producer) ?? producer;
     const { deadlineMs } = producerSettings(config, client.retry);

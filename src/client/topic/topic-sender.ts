@@ -151,8 +151,7 @@ export class TopicSender {
 
   private async connectInTime(signal: AbortSignal | undefined): Promise<void> {
     const shared = this.shared!;
-    const { connectMsMax } = shared;
-    const { clock } = this.context.platform;
+    const { connectMsMax, clock } = shared;
     const deadlineMs = clock.monotonic() + (connectMsMax ?? 0);
     let failure: Error | undefined;
     const timedOut = (): never => {

@@ -1,0 +1,63 @@
+// Goal: time in which a client's process slept is no timeout. Method: a real client is suspended in
+// a simulated cluster.
+import { expect, it } from 'vitest';
+import { hostOf } from '../../../src/sim/sim-cluster.ts';
+import type { Connection } from '../../../src/platform/network.ts';
+import { ClientWorld, TOPIC } from '../../support/client-world.ts';
+
+async function valuesOf(world: ClientWorld): Promise<unknown[]> {
+  const values = [];
+  const records = world.kafka({ host: 'reader' }).topic(TOPIC).read({ until: 'now' });
+  for await (const { value } of records) values.push(value);
+  return values;
+}
+
+it.each([
+  [119_500, 'the client'],
+  [200_000, 'the client'],
+  [3_000_000, 'the whole machine'],
+])('a send resolves and is stored once after %i ms in which %s slept', (ms, who) =>
+  ClientWorld.run({}, async (world) => {
+    const orders = world.kafka({ canSleep: true }).topic(TOPIC);
+    await orders.send({ value: 0 });
+    for (const id of world.cluster.ids) {
+      world.simulation.network.link(hostOf(id), 'client').latencyUs = [600_000, 600_000];
+    }
+    const sent = orders.send({ value: 1 });
+    await world.pause(1);
+    const nodes = ['client', ...(who === 'the client' ? [] : world.cluster.ids.map(hostOf))];
+    for (const node of nodes) world.simulation.suspendNode(node);
+    await world.pause(ms);
+    for (const node of nodes) world.simulation.resumeNode(node);
+    await sent;
+    expect(await valuesOf(world)).toEqual([0, 1]);
+  }),
+);
+
+it('a send still times out if no broker responds after the sleep', () =>
+  ClientWorld.run({}, async (world) => {
+    const producer = { deliveryTimeoutMs: 20_000 };
+    const orders = world.kafka({ canSleep: true }).topic(TOPIC, { producer });
+    await orders.send({ value: 0 });
+    world.cutOff('client');
+    const sent = orders.send({ value: 1 });
+    await world.pause(5000);
+    world.simulation.suspendNode('client');
+    await world.pause(60_000);
+    world.simulation.resumeNode('client');
+    expect(await world.time(sent)).toBeCloseTo(14_500, -3.2);
+    await expect(sent).rejects.toMatchObject({ name: 'KafkaJSNumberOfRetriesExceeded' });
+  }));
+
+it('a connection that was dropped during a freeze is replaced at once', () =>
+  ClientWorld.run({}, async (world) => {
+    const sockets = new Set<Connection>();
+    const orders = world.kafka({ sockets, canSleep: true }).topic(TOPIC);
+    await orders.send({ value: 0 });
+    world.simulation.suspendNode('client');
+    for (const socket of sockets) socket.send = () => true;
+    await world.pause(15_000);
+    world.simulation.resumeNode('client');
+    expect(await world.time(orders.send({ value: 1 }))).toBeLessThan(400);
+    expect(await valuesOf(world)).toEqual([0, 1]);
+  }));
