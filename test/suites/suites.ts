@@ -28,6 +28,9 @@ const inOwnNetwork = (path: string): Command =>
     ? ['unshare', '--net', process.execPath, '--import', 'tsx', path]
     : script(path);
 const IN_FULL = [[]];
+/** The other quick tests check logic that calls little of Node's API. */
+const CALLS_NODE =
+  /^test\/(?:contract|e2e|unit\/(?:base|cli|gateway|nodejs|platform|record|security|testing|transport))\//;
 
 /**
  * The slowest CI suites are listed first, because CI starts the suites in this order and runs
@@ -90,6 +93,12 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     command: script('test/suites/split-network/main.ts'),
     ci: [['--short']],
   },
+  macos: {
+    finds: 'steps of the README that fail under an emulation of macOS',
+    takes: '1 min',
+    command: script('test/suites/macos/main.ts'),
+    ci: IN_FULL,
+  },
   'storage-crashes': {
     finds: 'records lost to a crash, or to a failing or damaged disk',
     takes: '1 min',
@@ -126,6 +135,17 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     finds: 'faults that only the slowest test files and earlier failing seeds show',
     takes: '12 min',
     command: tests('extended'),
+  },
+  runtime: {
+    finds: 'differences between versions of Node, with the quick tests that call its API',
+    takes: '2 min',
+    command: [
+      'npm',
+      'test',
+      '--silent',
+      '--',
+      ...testFiles('quick').filter((path) => CALLS_NODE.test(path)),
+    ],
   },
   'model-check': {
     finds: 'an order of events that violates Raft in a small group',

@@ -16,6 +16,7 @@ import { packageVersion } from '../../../src/nodejs/package-version.ts';
 import { startCluster } from '../../../src/testing/index.ts';
 import { ROOT } from '../../support/built-command.ts';
 import { readmeProgram } from './examples.ts';
+import { checkFrozenFunction, checkHotReload, checkWorker } from './frameworks.ts';
 import { checkNest } from './nest.ts';
 import { checkNextPage, checkStaticPage } from './pages.ts';
 import { Project, type Timing } from './project.ts';
@@ -36,6 +37,8 @@ const scratch = mkdtempSync(join(tmpdir(), 'flotilla-packages-'));
 const version = packageVersion();
 const FULL = join(scratch, `flotilla-${version}.tgz`);
 const CLIENT = join(scratch, `flotilla-client-${version}.tgz`);
+const NEXT = ['next@16.5.3', 'react@19.3.1', 'react-dom@19.3.1'];
+const ESBUILD = 'esbuild@0.28.2';
 const AUDITED = ['ws', 'protobufjs', 'fs-extra', 'prom-client', 'pino'];
 
 const CHECKS: Readonly<Record<string, Check>> = {
@@ -88,8 +91,11 @@ const CHECKS: Readonly<Record<string, Check>> = {
       await checkStaticPage(join(project.directory, 'dist'));
     },
   },
+  'next-dev': { installs: [CLIENT, ...NEXT], run: checkHotReload },
+  function: { installs: [CLIENT, ESBUILD], run: checkFrozenFunction },
+  workerd: { installs: [CLIENT, ESBUILD, 'workerd@1.20261211.1'], run: checkWorker },
   next: {
-    installs: [CLIENT, 'next@16.5.3', 'react@19.3.1', 'react-dom@19.3.1'],
+    installs: [CLIENT, ...NEXT],
     async run(project) {
       await project.run('next', 'build');
       await checkNextPage(project);
