@@ -114,7 +114,16 @@ class BrowserConnection implements Connection {
   }
 
   get bufferedBytes(): number {
-    return this.socket.bufferedAmount;
+    try {
+      return this.socket.bufferedAmount;
+    } catch (cause) {
+      // Every request reads this before it is sent.
+      if (!String(cause).includes('on behalf of a different request')) throw cause;
+      throw new BrokerError(
+        'INVALID_REQUEST',
+        'In Cloudflare Workers, a connection belongs to the request that opened it; create a Kafka object in each request, and close it there.',
+      );
+    }
   }
 
   /**
@@ -152,15 +161,7 @@ class BrowserConnection implements Connection {
       at += chunk.length;
     }
     this.sentBytes += message.length;
-    try {
-      this.socket.send(message);
-    } catch (cause) {
-      if (!String(cause).includes('on behalf of a different request')) throw cause;
-      throw new BrokerError(
-        'INVALID_REQUEST',
-        'In Cloudflare Workers, a connection belongs to the request that opened it; create a Kafka object in each request, and close it there.',
-      );
-    }
+    this.socket.send(message);
     return true;
   }
 
