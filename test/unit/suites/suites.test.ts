@@ -10,7 +10,9 @@ const files = sourceFiles('test')
   .filter((path) => path.endsWith('.test.ts'));
 
 it('each test file runs in `npm test` or in exactly one suite', () => {
-  const inSuites = Object.values(SUITES).flatMap(({ command }) =>
+  // `runtime` repeats some of the quick tests.
+  const { runtime: _, ...others } = SUITES;
+  const inSuites = Object.values(others).flatMap(({ command }) =>
     command.filter((word) => word.endsWith('.test.ts')),
   );
   expect([...testFiles('quick'), ...inSuites].toSorted()).toEqual(files.toSorted());
