@@ -34,8 +34,8 @@ if (missing !== undefined) throw new CliError(missing);
 const root = mkdtempSync(join(tmpdir(), 'flotilla-compressed-'));
 try {
   using java = await JavaClient.start(root, []);
-  console.log('| system | cleanup.policy | records/s | retries | most records in a request |');
-  console.log('| --- | --- | --: | --: | --: |');
+  console.log('| system | cleanup.policy | records/s | retries |');
+  console.log('| --- | --- | --: | --: |');
   for (const main of builds?.split(',') ?? [undefined]) {
     await measure(java, main ?? 'Flotilla', (options) => startFlotilla(options, main));
   }
@@ -62,8 +62,7 @@ async function measure(
     }
     const rates = runs.slice(1).map((run) => RECORDS / run['seconds']!);
     const retries = runs.reduce((sum, run) => sum + run['record-retry-total']!, 0);
-    const most = Math.max(...runs.map((run) => run['records-per-request-max']!));
-    console.log(`| ${[name, policy, showSpread(rates), retries, most].join(' | ')} |`);
+    console.log(`| ${[name, policy, showSpread(rates), retries].join(' | ')} |`);
     await java.send('delete', topic);
   }
 }

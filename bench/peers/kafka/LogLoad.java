@@ -34,7 +34,7 @@ final class LogLoad {
           .forEach(
               (name, metric) -> {
                 if (!name.group().equals("producer-metrics")) return;
-                if (name.name().matches("record-retry-total|records-per-request-max")) {
+                if (name.name().equals("record-retry-total")) {
                   figures.put(name.name(), (Double) metric.metricValue());
                 }
               });
