@@ -4,11 +4,13 @@ import type { AcceptJsonSocket, JsonSocketModules } from '../gateway/ws/json-upg
 import { JsonSocket } from './json-socket.ts';
 import { SharedMemory } from './shared-memory.ts';
 import { SliceCache } from './slice-cache.ts';
+import { TurnQueue } from './turn-queue.ts';
 
 export function jsonSockets(modules: JsonSocketModules): AcceptJsonSocket {
   installCodecs();
   const { budget, clock } = modules;
   const memory = new SharedMemory(budget.bytesMax / 4, clock);
-  const shared = { ...modules, memory, cache: new SliceCache(budget.bytesMax / 4, clock) };
+  const cache = new SliceCache(budget.bytesMax / 4, clock);
+  const shared = { ...modules, memory, cache, turns: new TurnQueue(modules.simulated?.later) };
   return (upgrade) => new JsonSocket(shared, upgrade);
 }

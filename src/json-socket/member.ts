@@ -110,7 +110,7 @@ export class Member implements Role {
     if (record === undefined) return;
     if (ack === this.oldestAck) this.oldestSinceMs = this.host.call.clock.monotonic();
     unacknowledged.delete(ack);
-    if (rejection === undefined) record.resolve();
+    if (rejection === undefined) this.host.modules.turns.run(record.resolve);
     else record.reject(deadLetterError(rejection));
   }
 
@@ -192,9 +192,14 @@ export class Member implements Role {
     return new Promise((resolve, reject) => {
       if (unacknowledged.size === 0) this.oldestSinceMs = host.call.clock.monotonic();
       unacknowledged.set(ack, { resolve, reject });
-      this.timer ??= host.call.clock.setTimer(this.options.ackMsMax, () => this.checkOldest());
+      if (this.timer === undefined) this.checkOldestIn(this.options.ackMsMax);
       host.send([frameOf(payload, ack)]);
     });
+  }
+
+  /** A callback that `deliver` created would keep its record in memory until the timer fires. */
+  private checkOldestIn(delayMs: number): void {
+    this.timer = this.host.call.clock.setTimer(delayMs, () => this.checkOldest());
   }
 
   private checkOldest(): void {
@@ -204,10 +209,7 @@ export class Member implements Role {
     this.timer = undefined;
     if (ack === undefined) return;
     const leftMs = this.oldestSinceMs + ackMsMax - clock.monotonic();
-    if (leftMs > 0) {
-      this.timer = clock.setTimer(leftMs, () => this.checkOldest());
-      return;
-    }
+    if (leftMs > 0) return this.checkOldestIn(leftMs);
     const reason = `A record was not acknowledged within ${ackMsMax / 1000} s; send {"ack":"${ack}"} when you have handled it, or raise "ackTimeout".`;
     // A client that blocks may never read the error, so the group's history gets it too.
     this.consumer.drain(reason).catch(host.guard.fail);
@@ -220,7 +222,8 @@ function frameOf({ topic, partition, message }: EachMessagePayload, ack: string)
   const headers = Object.entries(message.headers).flatMap(([name, values]) =>
     [values].flat().map((one) => ({ key: name, value: one ?? null })),
   );
-  const position = { offset: Number(message.offset), timestampMs: Number(message.timestamp) };
-  const line = jsonLineOf({ topic, partition }, { ...position, key, value, headers }, toBase64);
+  const [offset, timestampMs] = [Number(message.offset), Number(message.timestamp)];
+  const record = { offset, timestampMs, key, value, headers };
+  const line = jsonLineOf({ topic, partition }, record, toBase64);
   return `${line.slice(0, -1)},"ack":"${ack}"}`;
 }

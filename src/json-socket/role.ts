@@ -5,6 +5,7 @@ import type { ConnectionGuard } from '../platform/connection-guard.ts';
 import type { Address } from '../platform/network.ts';
 import type { SharedMemory } from './shared-memory.ts';
 import type { SliceCache } from './slice-cache.ts';
+import type { TurnQueue } from './turn-queue.ts';
 
 export interface Role {
   /** The memory of the records that the role holds. */
@@ -25,6 +26,7 @@ export interface RoleHost {
   readonly modules: JsonSocketModules & {
     readonly memory: SharedMemory;
     readonly cache: SliceCache;
+    readonly turns: TurnQueue;
   };
   readonly call: ClientCall;
   readonly guard: ConnectionGuard;

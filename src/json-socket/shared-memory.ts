@@ -32,7 +32,7 @@ export class SharedMemory {
     return this.pooledBytes >= this.poolBytes && pooled(this.held.get(socket) ?? 0) > 0;
   }
 
-  /** If the socket may not take `bytes` yet, it gets a place in the queue and must ask again. */
+  /** The socket keeps its place in the queue until it takes the bytes, if it keeps asking. */
   hasRoom(socket: object, bytes: number): boolean {
     if (pooled((this.held.get(socket) ?? 0) + bytes) === 0) return true;
     const nowMs = this.clock.monotonic();
@@ -42,9 +42,7 @@ export class SharedMemory {
       if (nowMs - wanted.askedMs > PLACE_MS) this.waiting.delete(other);
       else freeBytes -= wanted.bytes;
     }
-    if (freeBytes <= 0 || this.waiting.has(socket)) {
-      this.waiting.set(socket, { bytes, askedMs: nowMs });
-    }
+    this.waiting.set(socket, { bytes, askedMs: nowMs });
     return freeBytes > 0;
   }
 

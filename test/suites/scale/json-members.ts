@@ -28,10 +28,10 @@ const SCENARIOS: Record<string, readonly Members[]> = {
   ],
 };
 /** What a slow member takes for each record of its window. */
-const SLOW_MS = 2000;
+const SLOW_MS = 5000;
 const JOINING_AT_ONCE = 200;
 /** Longer than the timeout for acknowledgements. */
-const MEASURED_MS = 70_000;
+const MEASURED_MS = 65_000;
 const ALONE_MS = 3000;
 const SAMPLE_MS = 50;
 /** What the manual tells operators to allow. */
@@ -42,11 +42,9 @@ const MEMORY_MAX = 1200e6;
  * acknowledge are never closed. `JSON_MEMBERS` selects one scenario.
  */
 export async function showJsonMembers(tell: (line: string) => void): Promise<string> {
-  const results: string[] = [];
-  for (const name of process.env['JSON_MEMBERS']?.split(',') ?? Object.keys(SCENARIOS)) {
-    results.push(`${name}: ${await run(SCENARIOS[name]!, tell)}`);
-  }
-  return results.join('\n');
+  const names = process.env['JSON_MEMBERS']?.split(',') ?? Object.keys(SCENARIOS);
+  for (const name of names) tell(`${name}: ${await run(SCENARIOS[name]!, tell)}`);
+  return `no healthy member was closed (${names.join(', ')})`;
 }
 
 async function run(scenario: readonly Members[], tell: (line: string) => void): Promise<string> {
@@ -77,11 +75,12 @@ async function run(scenario: readonly Members[], tell: (line: string) => void): 
         tell(`${members.length} members after ${seconds} s: ${showMegabytes(residentBytes(pid))}`);
       }
     }
+    await sleep(MEASURED_MS);
+    const healthy = members.filter(({ habit }) => habit.startsWith('is'));
+    const served = Promise.all(healthy.map(({ received }) => received));
+    await Promise.race([served, sleep(MEASURED_MS, undefined, { ref: false })]);
   };
-  const among = await latencies(
-    kafka,
-    joinAll().then(() => sleep(MEASURED_MS)),
-  );
+  const among = await latencies(kafka, joinAll());
   clearInterval(sampler);
 
   const good = members.filter(({ habit }) => habit.startsWith('is'));
@@ -138,6 +137,7 @@ class Member {
   readonly habit: Habit;
   /** Resolves when the member has joined, as far as it can tell. */
   readonly joined: Promise<unknown>;
+  readonly received: Promise<unknown>;
   records = 0;
   error: string | undefined;
 
@@ -146,7 +146,8 @@ class Member {
     const socket = new WebSocket(url, { skipUTF8Validation: true });
     this.socket = socket;
     this.habit = habit;
-    this.joined = once(socket, habit === 'is slow' ? 'message' : 'open').catch(() => undefined);
+    this.received = once(socket, 'message').catch(() => undefined);
+    this.joined = habit === 'is slow' ? this.received : once(socket, 'open').catch(() => undefined);
     socket.on('error', () => undefined);
     socket.on('close', (code) => (this.error ??= `close code ${code}`));
     if (habit === 'never reads') socket.on('open', () => socket.pause());
