@@ -278,16 +278,6 @@ async function run(
 }
 
 /**
- * A V8 flag that makes full garbage collections less frequent.
- *
- * Record batches are stored outside the heap, but V8 still counts them against the heap limit. By
- * default, it runs a full collection for every 30 MB of batches that survive two minor collections.
- * This flag raises that to about 64 MB, where Node 20 runs a full collection in any case.
- *
- * The flag is safe to set at runtime, because V8 reads it after each collection.
- */
-const HEAP_LIMIT = '--heap-growing-percent=250';
-/**
  * Runs V8's minor garbage collections (scavenges) on one thread. Few objects survive them, so
  * waking helper threads costs more than it saves.
  */
@@ -305,7 +295,7 @@ async function serve(
   stop: AbortSignal,
   toEnroll?: readonly BrokerConfig[],
 ): Promise<void> {
-  setFlagsFromString(HEAP_LIMIT);
+  (await import('../../nodejs/heap-growth.ts')).limitHeapGrowth();
   setFlagsFromString(ONE_COLLECTOR);
   // Limit V8's young generation before the broker's modules are loaded, because loading them would
   // make it grow.
