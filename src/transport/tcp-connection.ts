@@ -63,6 +63,7 @@ export class TcpConnection implements Connection {
   /** Why the connection was closed, or undefined while it is open. */
   private closeReason: string | undefined;
   private errorReason: string | undefined;
+  private hasPeerClosed = false;
 
   private readonly socket: Socket;
   private readonly options: TcpConnectionOptions;
@@ -90,9 +91,11 @@ export class TcpConnection implements Connection {
         filled: (count) => this.filled(count),
         received: (piece) => this.received(piece),
       });
-    socket.on('end', () => this.ended('the peer closed the connection'));
+    socket.on('end', () => this.peerClosed());
     socket.on('error', (error) => (this.errorReason = reasonOf(error)));
-    socket.on('close', () => this.ended(this.errorReason ?? 'the connection is lost'));
+    socket.on('close', () => {
+      if (!this.hasPeerClosed) this.ended(this.errorReason ?? 'the connection is lost');
+    });
   }
 
   get certifiedName(): string | undefined {
@@ -242,6 +245,16 @@ export class TcpConnection implements Connection {
     } finally {
       this.isDelivering = false;
     }
+    if (this.hasPeerClosed && !this.isPaused) this.ended('the peer closed the connection');
+  }
+
+  /**
+   * A TLS socket reports its end even while it is paused. The connection then stays open until it is
+   * resumed, because a producer with acks=0 closes as soon as it has sent its last request.
+   */
+  private peerClosed(): void {
+    this.hasPeerClosed = true;
+    this.deliver();
   }
 
   private nextFrame(): Uint8Array | undefined {
