@@ -113,6 +113,14 @@ export class ConnectivityTracker implements Connectivity {
     return !this.reachesLeader({ topicId: known.topicId, partition });
   }
 
+  leaderOf({ topic, partition }: TopicPartition): NodeId | undefined {
+    const { metadata, host } = this.modules;
+    const known = metadata.image.topic(topic);
+    return (
+      known && host.leadership.get(partitionKey({ topicId: known.topicId, partition }))?.leader
+    );
+  }
+
   lacksController(): boolean {
     return !this.reachesLeader(METADATA_PARTITION);
   }

@@ -30,6 +30,8 @@ export interface Connectivity {
   reachesAll(broker: NodeId): boolean;
   /** True if this broker knows the partition, but cannot reach a leader of it. */
   lacksLeader(tp: TopicPartition): boolean;
+  /** The leader to which this broker would send a write now, if it knows one. */
+  leaderOf(tp: TopicPartition): NodeId | undefined;
   lacksController(): boolean;
   /** Returns the description with `isConnected` set for every broker that may be running. */
   completeCluster(cluster: ClusterDescription): ClusterDescription;

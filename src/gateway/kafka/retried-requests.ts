@@ -8,6 +8,7 @@
  */
 import type { BrokerApi, ProduceReceipt, ProduceRequest } from '../../api/broker-api.ts';
 import { BrokerError, type ErrorName } from '../../model/errors.ts';
+import type { NodeId } from '../../model/ids.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import { sleep } from '../../platform/timers.ts';
 import type { Clock } from '../../platform/clock.ts';
@@ -15,6 +16,7 @@ import { BATCH_HEADER_BYTES, NONE, producerIdAt } from '../../record/batch-heade
 
 export interface RetriedRequestsModules {
   readonly broker: Pick<BrokerApi, 'produce'>;
+  readonly leaderOf: (tp: TopicPartition) => NodeId | undefined;
   readonly clock: Clock;
   /** Aborted when the client disconnects. From then on, retrying is up to the client. */
   readonly gone: AbortSignal;
@@ -43,6 +45,8 @@ interface PartitionQueue {
   open: number;
   /** The number of writes that are being retried. */
   repeated: number;
+  /** The leader that the first of the writes went to. */
+  leader?: NodeId | undefined;
 }
 
 interface Failure {
@@ -85,7 +89,9 @@ export class RetriedRequests {
     request: ProduceRequest,
   ): Promise<ProduceReceipt> {
     const { last: before, open } = queue;
-    if (queue.repeated > 0) return this.repeat(queue, before, request, mustWait(request));
+    if (queue.repeated > 0 || this.mayOvertake(queue, request)) {
+      return this.repeat(queue, before, request, mustWait(request));
+    }
     // Copy the batch header, because the append modifies it in place, and a retry must send the
     // original bytes. The rest of the batch is never modified.
     const header = request.records.slice(0, BATCH_HEADER_BYTES);
@@ -102,6 +108,17 @@ export class RetriedRequests {
       const again = { ...request, records };
       return this.repeat(queue, before, again, isAhead ? mustWait(request) : error);
     }
+  }
+
+  /**
+   * True if earlier writes went to another leader. It holds them during a leadership transfer, and
+   * rejects them only afterward. Without sequence numbers, the new leader would not notice the gap.
+   */
+  private mayOvertake(queue: PartitionQueue, request: ProduceRequest): boolean {
+    if (request.acks === 0 || hasSequence(request.records)) return false;
+    const leader = this.modules.leaderOf(request);
+    queue.leader ??= leader;
+    return leader !== queue.leader;
   }
 
   /**
@@ -190,9 +207,12 @@ export class RetriedRequests {
 
   private mayRepeat({ records, acks }: ProduceRequest, error: unknown): boolean {
     if (!isTransient(error) || acks === 0) return false;
-    const hasSequence = records.length >= BATCH_HEADER_BYTES && producerIdAt(records) !== NONE;
-    return hasSequence || !isUnknown(error);
+    return hasSequence(records) || !isUnknown(error);
   }
+}
+
+function hasSequence(batch: Uint8Array): boolean {
+  return batch.length >= BATCH_HEADER_BYTES && producerIdAt(batch) !== NONE;
 }
 
 function isUnknown(error: unknown): boolean {

@@ -215,6 +215,7 @@ export class KafkaSession implements ConnectionHandlers {
     this.client = { host: canonicalAddress(remote.host), softwareName: '', fetches: 0 };
     this.retried = new RetriedRequests({
       broker: this.access.broker,
+      leaderOf: (tp) => modules.broker.connectivity().leaderOf(tp),
       clock,
       gone: this.disconnected.signal,
     });

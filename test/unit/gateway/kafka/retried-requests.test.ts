@@ -22,6 +22,7 @@ class World {
   readonly refusals: ErrorName[] = [];
   readonly retried = new RetriedRequests({
     broker: { produce: (request) => this.produce(request) },
+    leaderOf: () => undefined,
     clock: this.clock,
     gone: this.leaving.signal,
   });
@@ -124,6 +125,7 @@ class LostLeader {
   isGone = false;
   readonly retried = new RetriedRequests({
     broker: { produce: (request) => this.produce(request) },
+    leaderOf: () => undefined,
     clock: this.clock,
     gone: new AbortController().signal,
   });

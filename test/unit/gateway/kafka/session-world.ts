@@ -35,6 +35,7 @@ export const FULL_CONNECTIVITY: Connectivity = {
   mayBeRunning: () => true,
   reachesAll: () => true,
   lacksLeader: () => false,
+  leaderOf: () => undefined,
   lacksController: () => false,
   completeCluster: (cluster) => cluster,
   completeTopic: (topic) => topic,
