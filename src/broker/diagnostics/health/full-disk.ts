@@ -61,6 +61,10 @@ export function fullDiskReasons(disks: ReadonlyMap<NodeId, readonly LargeTopic[]
     const { name, limit } = largest;
     const listed = topics.map((one) => `${one.name} (${showBytes(one.bytes)})`).join(', ');
     const text = `The largest topics on the full disk of broker ${nodeId} are: ${listed}.`;
+    // A tiered topic usually fills a disk because its uploads fail.
+    const caveat = limit?.startsWith('local.')
+      ? ' That frees only uploaded records, so first fix any problem that `archive status` shows.'
+      : '';
     reasons.set(
       name,
       limit === undefined
@@ -69,7 +73,7 @@ export function fullDiskReasons(disks: ReadonlyMap<NodeId, readonly LargeTopic[]
             command: `npx flotilla topic describe ${shellOperand(name)}`,
           }
         : {
-            text: `${text} Enlarge the disk, or remove the older half of ${name} from it with a size limit.`,
+            text: `${text} Enlarge the disk, or remove the older half of ${name} from it with a size limit.${caveat}`,
             command: `npx flotilla topic config ${shellOperand(name)} --set ${limit}`,
           },
     );
