@@ -9,6 +9,8 @@ import type { ClientPlatform } from './platform-interface.ts';
 const TICK_MS = 1000;
 /** A longer gap between two readings of the clock is a pause, and counts as one tick. */
 const PAUSE_MS_MIN = 3000;
+/** A longer pause counts in full. Brokers forget a producer after a day, and would store a retry twice. */
+const PAUSE_MS_MAX = 20 * 3_600_000;
 
 export function withAwakeClock(platform: ClientPlatform): ClientPlatform {
   if (!platform.canSleep) return platform;
@@ -34,7 +36,8 @@ class AwakeClock implements Clock {
   monotonic(): number {
     const nowMs = this.real.monotonic();
     const gapMs = nowMs - this.readMs;
-    if (gapMs > PAUSE_MS_MIN && this.ticker) this.pausedMs += gapMs - TICK_MS;
+    if (gapMs > PAUSE_MS_MIN && gapMs < PAUSE_MS_MAX && this.ticker)
+      this.pausedMs += gapMs - TICK_MS;
     this.readMs = nowMs;
     return nowMs - this.pausedMs;
   }

@@ -5,6 +5,8 @@ import { hostOf } from '../../../src/sim/sim-cluster.ts';
 import type { Connection } from '../../../src/platform/network.ts';
 import { ClientWorld, TOPIC } from '../../support/client-world.ts';
 
+const DAY_MS = 86_400_000;
+
 async function valuesOf(world: ClientWorld): Promise<unknown[]> {
   const values = [];
   const records = world.kafka({ host: 'reader' }).topic(TOPIC).read({ until: 'now' });
@@ -47,6 +49,22 @@ it('a send still times out if no broker responds after the sleep', () =>
     world.simulation.resumeNode('client');
     expect(await world.time(sent)).toBeCloseTo(14_500, -3.2);
     await expect(sent).rejects.toMatchObject({ name: 'KafkaJSNumberOfRetriesExceeded' });
+  }));
+
+it('a send is not repeated after a sleep in which the brokers may have forgotten its producer', () =>
+  ClientWorld.run({ virtualMsMax: 2 * DAY_MS }, async (world) => {
+    const sockets = new Set<Connection>();
+    const orders = world.kafka({ sockets, canSleep: true }).topic(TOPIC);
+    await orders.send({ value: 0 });
+    for (const socket of sockets) socket.send = () => true;
+    const sent = orders.send({ value: 1 });
+    await world.pause(100);
+    const nodes = ['client', ...world.cluster.ids.map(hostOf)];
+    for (const node of nodes) world.simulation.suspendNode(node);
+    await world.pause(DAY_MS);
+    for (const node of nodes) world.simulation.resumeNode(node);
+    await expect(sent).rejects.toMatchObject({ name: 'KafkaJSNumberOfRetriesExceeded' });
+    expect(await valuesOf(world)).toEqual([0]);
   }));
 
 it('a connection that was dropped during a freeze is replaced at once', () =>
