@@ -57,8 +57,12 @@ class AwakeClock implements Clock {
     };
     const check = (): void => {
       const leftMs = dueMs - this.monotonic();
-      if (leftMs > TICK_MS) timer = this.real.setTimer(leftMs, check);
-      else (cancel(), fire());
+      if (leftMs > TICK_MS) {
+        timer = this.real.setTimer(leftMs, check);
+        return;
+      }
+      cancel();
+      fire();
     };
     timer = this.real.setTimer(delayMs, check);
     if ((this.timers += 1) === 1) this.tick();
