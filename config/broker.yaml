@@ -264,8 +264,8 @@
 # means no limit.
 # log.retention.ms: 604800000
 
-# The oldest segments of a partition are deleted while it is larger than this, for topics without
-# retention.bytes. -1 means no limit.
+# The oldest segment of a partition is deleted if the others still have this size, for topics
+# without retention.bytes. -1 means no limit.
 # log.retention.bytes: -1
 
 # How often the broker checks for segments to delete. Partitions whose segments follow the

@@ -33,7 +33,7 @@ export const LOG_SETTINGS = {
     schema: unlimited,
     default: -1,
     unit: 'bytes',
-    doc: 'The oldest segments of a partition are deleted while it is larger than this, for topics without `retention.bytes`. -1 means no limit.',
+    doc: 'The oldest segment of a partition is deleted if the others still have this size, for topics without `retention.bytes`. -1 means no limit.',
   },
   'log.retention.check.interval.ms': {
     schema: milliseconds,

@@ -173,6 +173,6 @@ export function parseAck(frame: Uint8Array): { ack: string; rejection?: string }
     if (!(error instanceof NoRecord)) throw error;
   }
   throw invalidRequest(
-    'A member sends only {"ack":"..."} or {"reject":"...","reason":"..."}, with the ack of a record that it has received; to write, open another socket without "group".',
+    'A member sends only {"ack":"..."} or, with deadLetters=true, {"reject":"...","reason":"..."}, with the ack of a record that it has received; to write, open another socket without "group".',
   );
 }

@@ -116,7 +116,7 @@ const DEFINITIONS = {
   ),
   'retention.bytes': effective(
     'log.retention.bytes',
-    'The oldest segments of a partition are deleted while it is larger than this. Any negative value means no limit, and is stored as -1.',
+    'The oldest segment of a partition is deleted if the others still have this size. Any negative value means no limit, and is stored as -1.',
   ),
   'retention.ms': effective(
     'log.retention.ms',
