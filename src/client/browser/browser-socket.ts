@@ -49,7 +49,8 @@ export function openStandardWebSocket(
     socket.addEventListener('error', ({ message }) => {
       hasFailed = true;
       // Runtimes other than browsers name the cause.
-      if (message) return (unlisten(), fail(message.replace(/^Uncaught \w*Error: |\.$/g, '')));
+      if (message && !('location' in globalThis))
+        return (unlisten(), fail(message.replace(/^Uncaught \w*Error: |\.$/g, '')));
       void likelyCause(url, signal).then((cause) => {
         unlisten();
         fail(cause);
