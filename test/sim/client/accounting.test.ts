@@ -62,6 +62,7 @@ class Scenario {
       failedOnce: new Set(),
       failures: [],
       isFixed: false,
+      isSettling: false,
       isDown: false,
     };
     this.kafka = cluster.kafka();
@@ -279,6 +280,7 @@ class Scenario {
 
   private async settle(reader: JsonReader): Promise<void> {
     const { cluster, shop } = this;
+    shop.isSettling = true;
     // At the lowest rate, reading the dead letters and their originals again takes an hour.
     await cluster.setQuota({ consumer_byte_rate: null });
     // Dead letters that were retried last must have had the time to fail again.

@@ -23,6 +23,8 @@ export interface Shop {
   /** Errors that ended a consumer or a worker. */
   readonly failures: unknown[];
   isFixed: boolean;
+  /** True after the last step. Slow members then hurry, because a replay would take them an hour. */
+  isSettling: boolean;
   /** True while every handler of the consumer group fails. */
   isDown: boolean;
 }

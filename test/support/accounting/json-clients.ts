@@ -136,8 +136,9 @@ export class JsonMember implements Member {
     const isOrdered = flaw === undefined && !orders.moved.has(id);
     if (isOrdered && other && !other.hasCrashed) orders.overlaps.push(`${key}: ${id} overlaps`);
     if (isOrdered) handling.set(key, session);
-    const isLong = this.isSlow && cluster.random.integer(0, 19) === 0;
-    await cluster.sleep(isLong ? '70s' : cluster.random.integer(1, this.isSlow ? 2000 : 200));
+    const isSlow = this.isSlow && !this.shop.isSettling;
+    const isLong = isSlow && cluster.random.integer(0, 19) === 0;
+    await cluster.sleep(isLong ? '70s' : cluster.random.integer(1, isSlow ? 2000 : 200));
     if (handling.get(key) === session && isOrdered) handling.delete(key);
     if (session.hasCrashed) return;
     if (flaw && !isFixed) return session.socket!.send({ reject: ack, reason: 'Declined.' });
