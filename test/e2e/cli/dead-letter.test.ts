@@ -44,7 +44,7 @@ it("the CLI lists, retries and deletes a consumer's dead-letter records", async 
     expect(lines.toSorted().slice(0, 3)).toEqual([
       expect.stringMatching(/^RECORD +PARKED +FAILURES +KEY +RETRY-IN +REASON$/),
       expect.stringMatching(
-        /^orders\/0\/0 +\S+ +2 +ann +kitchen\.retry\.10ms +The kitchen is closed\.$/,
+        /^orders\/0\/0 +\S+ +2 +ann +kitchen\.retry\.0ms +The kitchen is closed\.$/,
       ),
       expect.stringMatching(/^orders\/0\/1 /),
     ]);
@@ -96,7 +96,7 @@ it('"group dead-letters" lists, shows, retries and deletes those of a consumer g
     record: { topic: 'bills', offset: 1, value: 'b' },
   });
   expect(JSON.parse((await run('parked list payer.parked --format json')).join(''))).toContainEqual(
-    expect.objectContaining({ record: 'bills/0/0', failures: 2, retryIn: 'payer.retry.10ms' }),
+    expect.objectContaining({ record: 'bills/0/0', failures: 2, retryIn: 'payer.retry.0ms' }),
   );
   repair();
   expect((await letters('retry payer --all --dry-run')).at(-1)).toContain('this is a dry run');

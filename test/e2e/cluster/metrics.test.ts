@@ -114,7 +114,13 @@ test('the queue, append, sync and replicate durations add up to the commit durat
 });
 
 test('the generated dashboard and alerts use only metrics that brokers export', async () => {
-  const samples = (await Promise.all(cluster.nodeIds.map(scrape))).flat();
+  await cluster.createTopic('prices', 1, { 'cleanup.policy': 'compact' });
+  const scrapeAll = async () => (await Promise.all(cluster.nodeIds.map(scrape))).flat();
+  await expect
+    .poll(async () => (await scrapeAll()).map(({ name }) => name))
+    .toContain('flotilla_compaction_is_behind');
+  const samples = await scrapeAll();
+  await cluster.ask((client) => client.deleteTopic('prices'));
   const labelsOf = new Map<string, Set<string>>();
   for (const { name, labels } of samples) {
     const known = labelsOf.get(name) ?? new Set(['job', 'instance']);

@@ -175,7 +175,8 @@ async function keysOf({ fleet }: SwarmWorld, partition: number): Promise<string[
       waitMsMax: 0,
     });
     for (const batch of batches) {
-      for (const { key } of iterateRecords(batch)) keys.push(decoder.decode(key ?? undefined).split(' '));
+      for (const { key } of iterateRecords(batch))
+        keys.push(decoder.decode(key ?? undefined).split(' '));
     }
     if (keys.length >= highWatermark) return keys;
   }
