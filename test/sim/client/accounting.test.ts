@@ -246,9 +246,15 @@ class Scenario {
     const letters = await this.list(name);
     const [first] = letters;
     if (first === undefined) return;
-    await this.admin.deleteDeadLetters({ groupId: GROUPS[name], ids: [first.name] });
-    // A recreated topic repeats the names of dead letters.
-    for (const one of letters) if (one.name === first.name) one.ledger.deleted.add(one.id);
+    const request = { groupId: GROUPS[name], ids: [first.name] };
+    const { deleted } = await this.admin.deleteDeadLetters(request);
+    // A recreated topic repeats the names of dead letters, and one may have come since the list.
+    const named = letters.filter((one) => one.name === first.name);
+    for (const { ledger, id } of named) ledger.deleted.add(id);
+    if (deleted.length <= named.length) return;
+    for (const [id, { partition, offset }] of first.ledger.acknowledged) {
+      if (first.name.endsWith(`/${partition}/${offset}`)) first.ledger.deleted.add(id);
+    }
   }
 
   private async list(name: TopicName): Promise<{ name: string; id: number; ledger: Ledger }[]> {
