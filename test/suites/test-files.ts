@@ -72,6 +72,7 @@ const EXTENDED_TESTS: ReadonlySet<string> = new Set([
   'test/e2e/cluster/compose.test.ts',
   'test/e2e/cluster/copied-directory.test.ts',
   'test/e2e/cluster/format-once.test.ts',
+  'test/e2e/cluster/json-output.test.ts',
   'test/e2e/cluster/full-disk-drill.test.ts',
   'test/e2e/kafka/kafkajs.test.ts',
   'test/e2e/kafka/websocket.test.ts',

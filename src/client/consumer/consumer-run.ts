@@ -272,6 +272,7 @@ export class ConsumerRun {
       context,
       {
         concurrency: this.concurrency,
+        isInGroup: Boolean(config.groupId),
         createWorker: (options, partition) => {
           const worker = this.createWorker(options, partition);
           if (topicRun) this.slowCalls.watch(worker);

@@ -25,9 +25,15 @@ import { Positions } from './positions.ts';
  */
 const OTHER_HANDLERS_WAIT_MS = 60_000;
 const DELETION_CHECK_MS = 1000;
+/**
+ * The consumer protocol assigns partitions by topic id, also to classic members. So another member
+ * may already own a recreated partition, and this one learns that from its next heartbeat.
+ */
+const RECREATED_WAIT_MS = 6000;
 
 export interface OwnedPartitionsOptions {
   readonly concurrency: number;
+  readonly isInGroup: boolean;
   readonly createWorker: (options: WorkerOptions, partition: PartitionStart) => Worker;
   /** True for the consumer's retry topics, whose partitions are served before the others. */
   readonly isUrgent: (topic: string) => boolean;
@@ -104,6 +110,7 @@ export class OwnedPartitions {
   private readonly handling = new Set<Promise<void>>();
   /** The `Worker` of each partition that is being revoked. */
   private readonly leaving = new Set<Worker>();
+  private readonly recreated = new Set<TopicPartition>();
   private readonly unlisten: () => void;
   private isStopped = false;
 
@@ -285,7 +292,7 @@ export class OwnedPartitions {
         positions: this.positions.only(tp),
         clock: context.platform.clock,
         toBytes: context.platform.toBytes,
-        isPaused: () => options.isPaused(tp) || options.isExpired(),
+        isPaused: () => options.isPaused(tp) || options.isExpired() || this.recreated.has(tp),
         isExpired: options.isExpired,
         openFeed: (at, readable) => this.openFeed(tp, at, { creditBytes, readable }),
         creditBytes,
@@ -312,6 +319,16 @@ export class OwnedPartitions {
     await Promise.race([Promise.all(handlers), timedOut.promise]);
     timer.cancel();
     this.waitTimers.delete(timer);
+  }
+
+  private pauseRecreated(tp: TopicPartition): void {
+    this.recreated.add(tp);
+    const timer = this.context.platform.clock.setTimer(RECREATED_WAIT_MS, () => {
+      this.waitTimers.delete(timer);
+      this.recreated.delete(tp);
+      this.workers.get(tp)?.wake();
+    });
+    this.waitTimers.add(timer);
   }
 
   private openFeed(
@@ -359,6 +376,7 @@ export class OwnedPartitions {
         identified: (topicId, at) => {
           if (!this.positions.identify(tp, topicId)) return;
           logger.warn('The topic was deleted and created again', { ...tp, offset: at });
+          if (options.isInGroup) this.pauseRecreated(tp);
           this.seek(tp, { offset: at });
         },
         received: (numberOfBatches, leaderEpoch) => {

@@ -162,7 +162,10 @@ export class SubscribedTopics {
         if (typeOf(error) !== 'UNKNOWN_TOPIC_OR_PARTITION') throw error;
         return [];
       });
-      if (!this.has(name)) others.set(name, length);
+      // A topic may have been deleted since the last refresh, and be back before the next.
+      const own = this.topics.get(name);
+      if (own) own.partitionCount = length;
+      else others.set(name, length);
     });
     await Promise.all(loaded);
     this.others = others;
