@@ -71,6 +71,8 @@ export interface PartitionStart {
   readonly committed?: number;
   /** The topic that `committed` belongs to. Older brokers do not say. */
   readonly topicId?: Uuid | undefined;
+  /** The topic that the group has assigned, if its protocol says. */
+  readonly assignedId?: Uuid | undefined;
   /**
    * The metadata string that was committed with the offset. It lists any records beyond that offset
    * that the previous consumer had already processed out of order.
@@ -294,7 +296,7 @@ export class OwnedPartitions {
         toBytes: context.platform.toBytes,
         isPaused: () => options.isPaused(tp) || options.isExpired() || this.recreated.has(tp),
         isExpired: options.isExpired,
-        openFeed: (at, readable) => this.openFeed(tp, at, { creditBytes, readable }),
+        openFeed: (at, readable) => this.openFeed(partition, at, { creditBytes, readable }),
         creditBytes,
         ready: (ready) => this.enqueue(ready),
         isContended: () => this.queue.size + this.urgent.size > 0,
@@ -322,6 +324,7 @@ export class OwnedPartitions {
   }
 
   private pauseRecreated(tp: TopicPartition): void {
+    if (this.recreated.has(tp)) return;
     this.recreated.add(tp);
     const timer = this.context.platform.clock.setTimer(RECREATED_WAIT_MS, () => {
       this.waitTimers.delete(timer);
@@ -332,7 +335,7 @@ export class OwnedPartitions {
   }
 
   private openFeed(
-    tp: TopicPartition,
+    { tp, assignedId }: PartitionStart,
     start: FeedStart,
     { creditBytes, readable }: { creditBytes: number; readable: () => void },
   ): PartitionFetcher {
@@ -374,9 +377,11 @@ export class OwnedPartitions {
           if (this.positions.startAt(tp, at, isOptional)) options.progressed();
         },
         identified: (topicId, at) => {
-          if (!this.positions.identify(tp, topicId)) return;
+          const isRecreated = this.positions.identify(tp, topicId);
+          const isOther = assignedId === undefined ? isRecreated : assignedId !== topicId;
+          if (isOther && options.isInGroup) this.pauseRecreated(tp);
+          if (!isRecreated) return;
           logger.warn('The topic was deleted and created again', { ...tp, offset: at });
-          if (options.isInGroup) this.pauseRecreated(tp);
           this.seek(tp, { offset: at });
         },
         received: (numberOfBatches, leaderEpoch) => {

@@ -156,7 +156,9 @@ export class IncrementalOwnership extends GroupOwnership<Session> {
         const committed = await this.offsets.fetch(partitions, isWanted);
         if (!isWanted()) continue;
         const { partitions: starts, noteSeeks } = this.offsets.withSeeks(committed);
-        session.consumption.add(starts);
+        session.consumption.add(
+          starts.map((one) => ({ ...one, assignedId: session.grants.get(one.tp)?.topicId })),
+        );
         noteSeeks(session.consumption.positions);
         session.committer.soon();
         this.reportAssignment(session);
