@@ -131,7 +131,9 @@ class Scenario {
         .send({ key, value: { id, flaw }, partition: customer % this.partitionCounts[name] })
         .then(({ partition, offset }) => {
           ledger.acknowledged.set(id, { key, partition, offset: Number(offset) });
-        });
+        })
+        // At the lowest rate, a burst can outlast the delivery timeout.
+        .catch((error: Error) => expect(error.message).toContain('exceeded its quota'));
       this.sends.push(acknowledged);
     }
   }
