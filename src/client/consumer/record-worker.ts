@@ -67,6 +67,7 @@ interface Job {
 
 /** A call can still be running after its partition has been revoked. */
 interface Attempt {
+  readonly key: string | undefined;
   readonly call: HandlerCall;
   /** The same offset with another topic id or leader epoch is a different record. */
   readonly topicId: Uuid | undefined;
@@ -129,6 +130,8 @@ export class RecordWorker implements Worker {
    * one for the same partition, it takes over that worker's unfinished calls.
    */
   private readonly attempts: Map<number, Attempt>;
+  /** The highest offset of the calls that were taken over. */
+  private readonly inheritedTo: number;
   private readonly timers = new Set<Timer>();
   private dueTimer: Timer | undefined;
   /**
@@ -164,6 +167,7 @@ export class RecordWorker implements Worker {
     const isWanted = (offset: number): boolean =>
       typeof start !== 'object' || offset >= start.offset;
     this.attempts = new Map([...(before?.attempts ?? [])].filter(([offset]) => isWanted(offset)));
+    this.inheritedTo = [...this.attempts.keys()].reduce((a, b) => Math.max(a, b), -1);
     this.knowsHandlerCalls = before !== undefined && !before.isHeld && host.slots > 1;
     this.tp = options.tp;
     this.feed = this.openFeed(start);
@@ -252,6 +256,7 @@ export class RecordWorker implements Worker {
     const record = invoker.recordOf(this.tp, job.message, failures);
     const call = new HandlerCall(record, record.message.offset);
     const attempt: Attempt = {
+      key: job.key,
       call,
       topicId: this.options.positions.topicIdOf(this.tp),
       epoch: job.batch.epoch,
@@ -418,11 +423,19 @@ export class RecordWorker implements Worker {
       return records.finish(offset);
     }
     const key = message.key === null ? undefined : decoder.decode(message.key);
+    if (offset < this.inheritedTo && key !== undefined) this.forgetResults(key);
     const job: Job = { message, offset, key, batch, failures: 0, creditBytes: 0 };
     batch.unfinished += 1;
     if (this.order.waits(job)) this.countWaiting(batch, 1);
     else if (earlier !== undefined && earlier.isFinished === undefined) this.inherit(job, earlier);
     else this.order.putBack(job);
+  }
+
+  /** If a record is repeated, the later ones of its key must be too, or an old value would win. */
+  private forgetResults(key: string): void {
+    for (const [offset, attempt] of this.attempts) {
+      if (attempt.key === key && attempt.isFinished === true) this.attempts.delete(offset);
+    }
   }
 
   private countWaiting(batch: OpenBatch, change: 1 | -1): void {
