@@ -22,7 +22,7 @@ import { BrokerError } from '../../../../src/model/errors.ts';
 import { nodeId, offset, term, uuid, type Uuid } from '../../../../src/model/ids.ts';
 import type { TopicPartition } from '../../../../src/model/topic-partition.ts';
 import type { Clock, Timer } from '../../../../src/platform/clock.ts';
-import { brokerWith, RECEIPT, TOPIC_ID } from '../../gateway/broker.ts';
+import { brokerWith, RECEIPT } from '../../gateway/broker.ts';
 import { SETTINGS } from '../../features/groups/state/rig.ts';
 import { endOf, ScriptedPartition } from './scripted-partition.ts';
 
@@ -50,7 +50,13 @@ export class MemoryBroker {
       (names ?? [...this.topics.keys()]).map((name) => this.describe(name)),
     createTopic: async ({ name }) => {
       this.addTopic(name, 1);
-      return { name, topicId: TOPIC_ID, partitionCount: 1, replicationFactor: 1, warnings: [] };
+      return {
+        name,
+        topicId: this.idOf(name),
+        partitionCount: 1,
+        replicationFactor: 1,
+        warnings: [],
+      };
     },
     produce: async ({ records, ...tp }) => {
       const partition = this.partition(tp);
@@ -133,14 +139,13 @@ export class MemoryBroker {
 
   private clusterContext(): ConsumerGroupContext {
     const names = (): string[] => [...this.topics.keys()];
-    const idOf = (name: string): Uuid => uuid(`${names().indexOf(name)}A`.padStart(22, 'B'));
     return {
       migrationPolicy: 'bidirectional',
       topic: (name) => {
         const partitions = this.topics.get(name);
-        return partitions && { topicId: idOf(name), partitionCount: partitions.length };
+        return partitions && { topicId: this.idOf(name), partitionCount: partitions.length };
       },
-      nameOf: (topicId) => names().find((name) => idOf(name) === topicId),
+      nameOf: (topicId) => names().find((name) => this.idOf(name) === topicId),
       topicNames: names,
       hasLeader: () => true,
       timesOf: () => ({
@@ -189,9 +194,13 @@ export class MemoryBroker {
     };
     return {
       name,
-      topicId: TOPIC_ID,
+      topicId: this.idOf(name),
       partitions: partitions.map((_, partition) => ({ partition, ...leadership })),
     };
+  }
+
+  private idOf(name: string): Uuid {
+    return uuid(`${[...this.topics.keys()].indexOf(name)}A`.padStart(22, 'B'));
   }
 
   private partition({ topic, partition }: TopicPartition): ScriptedPartition {
