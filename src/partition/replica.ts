@@ -76,8 +76,7 @@ export class Replica {
   private fault: string | undefined;
   hasDamagedLog = false;
   private stopped = false;
-  /** The in-sync replicas that the other brokers know. A leader updates them at each heartbeat. */
-  announcedInSync: readonly NodeId[] = [];
+  private lastInSync: readonly NodeId[] = [];
   /**
    * The callback that resumes this replica's Raft ticks. It is set only while the replica is idle
    * and the host has stopped ticking it (host/idle-heartbeats.ts).
@@ -584,10 +583,15 @@ export class Replica {
     this.modules.stateMachine?.activeChanged?.();
   }
 
+  /** The in-sync replicas that the other brokers know. A leader updates them at each heartbeat. */
+  get announcedInSync(): readonly NodeId[] {
+    return this.lastInSync;
+  }
+
   private watchInSync(): void {
     const inSync = this.inSyncReplicas();
-    if (inSync.join() === this.announcedInSync.join()) return;
-    this.announcedInSync = inSync;
+    if (inSync.join() === this.lastInSync.join()) return;
+    this.lastInSync = inSync;
     this.modules.leadershipChanged(this);
   }
 
