@@ -32,7 +32,7 @@ import {
   type ReadingOptions,
 } from '../output-options.ts';
 import { printNotice, writeOutput } from '../output/stdout.ts';
-import { oneLine, renderJson, type Column } from '../output/table.ts';
+import { oneLine, printable, renderJson, type Column } from '../output/table.ts';
 
 interface Options extends ReadingOptions {
   readonly topic?: string;
@@ -133,13 +133,13 @@ function renderLetter(letter: DeadLetter, record: RecordView | undefined): strin
   const copyNote = hasRecord ? '' : `, without a copy; the record ${copy}`;
   const lines = [
     ...[`Record:    ${id}`, `Failed:    ${timeOf(letter)}, after ${countOf(attempts, 'attempt')}`],
-    `Reason:    ${reason}`,
+    `Reason:    ${oneLine(reason)}`,
     `Stored at: ${place.topic}/${place.partition}/${place.offset}${copyNote}`,
     ...(record === undefined ? [] : [`Key:       ${text(record.key)}`]),
     ...(record?.headers ?? []).map(({ key, value }) => `Header:    ${key}=${text(value)}`),
     ...(record === undefined ? [] : `Value:     ${text(record.value)}`.split('\n')),
   ];
-  return lines.map((line) => `${oneLine(line)}\n`).join('');
+  return lines.map((line) => `${printable(line)}\n`).join('');
 }
 
 function timeOf({ atMs }: DeadLetter): string {

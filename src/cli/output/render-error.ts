@@ -129,7 +129,7 @@ function asOneSentence(message: string): string {
 }
 
 function formatError(sentence: string, next?: string, exitCode = 1): RenderedError {
-  const joined = oneLine(sentence.replaceAll(/\s*\n\s*/g, ' ').trim());
+  const joined = oneLine(sentence.trim());
   const ended = /[.?!)]$/.test(joined) ? joined : `${joined}.`;
   const text = next === undefined ? `Error: ${ended}` : `Error: ${ended}\nNext: ${oneLine(next)}`;
   return { text, exitCode };

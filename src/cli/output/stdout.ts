@@ -67,7 +67,7 @@ async function writeFrom(bytes: Uint8Array, at: number): Promise<number> {
 
 /**
  * Prints progress, notices and counts to stderr, so that they never mix with the data. A notice may
- * quote names that clients chose, so its control characters are replaced, line breaks included.
+ * quote names that clients chose, so it is printed as one line without control characters.
  */
 export function printNotice(line: string): void {
   printLines(oneLine(line));

@@ -25,16 +25,25 @@ export function renderTable<Row>(columns: readonly Column<Row>[], rows: readonly
 }
 
 function showCell(value: string | number | undefined): string {
-  return value === undefined || value === '' ? '-' : oneLine(String(value));
+  return value === undefined || value === '' ? '-' : printable(String(value));
 }
 
 /**
  * Replaces control characters with `?`, because they would break the column layout and could be
  * interpreted by the terminal.
  */
-export function oneLine(text: string): string {
+export function printable(text: string): string {
   // eslint-disable-next-line no-control-regex
   return text.replaceAll(/[\u0000-\u001f\u007f-\u009f]/g, '?');
+}
+
+/**
+ * Makes a message printable on one line. Line breaks become spaces, because the message's own
+ * cannot be told from those in a name that it quotes, which could forge a line of output.
+ */
+export function oneLine(message: string): string {
+  const lines = message.split(/[\r\n]/).map((line) => line.trim());
+  return printable(lines.length === 1 ? message : lines.filter(Boolean).join(' '));
 }
 
 function renderLine(cells: readonly string[], widths: readonly number[]): string {

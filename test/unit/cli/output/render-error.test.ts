@@ -119,10 +119,27 @@ test('usage errors are rendered in the same format as other errors', async () =>
 test('a name that a client chose cannot control the terminal through an error or a notice', () => {
   const group = 'g\u001b[31m\r\nFAKE LINE';
   expect(text(new CliError(`The group ${group} is in use.`, `stop ${group}`))).toBe(
-    'Error: The group g?[31m FAKE LINE is in use.\nNext: stop g?[31m??FAKE LINE',
+    'Error: The group g?[31m FAKE LINE is in use.\nNext: stop g?[31m FAKE LINE',
   );
   const stderr = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
   printNotice(`The group ${group} is in use.`);
-  expect(stderr.mock.calls).toEqual([['The group g?[31m??FAKE LINE is in use.\n']]);
+  expect(stderr.mock.calls).toEqual([['The group g?[31m FAKE LINE is in use.\n']]);
   stderr.mockRestore();
 });
+
+test.each(['\n', '\r\n', '\r', '\n\n  '])(
+  'the line break %j in a message becomes a space',
+  (gap) => {
+    const hint = `There is no directory; create it with: npx flotilla broker format${gap}Or join.`;
+    expect(text(new Error(hint))).toBe(
+      'Error: There is no directory.\nNext: create it with: npx flotilla broker format Or join',
+    );
+    expect(text(new CliError(`It failed:${gap}no route${gap}`, `wait,${gap}then retry.`))).toBe(
+      'Error: It failed: no route.\nNext: wait, then retry.',
+    );
+    const stderr = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+    printNotice(`Warning:${gap}wrong version number${gap}`);
+    expect(stderr.mock.calls).toEqual([['Warning: wrong version number\n']]);
+    stderr.mockRestore();
+  },
+);
