@@ -30,7 +30,11 @@ export const PAGES: readonly PageEntry[] = [
     async () => (await import('./pages/partition.tsx')).Partition,
   ),
   page('/access', 'Access', async () => (await import('./pages/access-control.tsx')).Access),
-  page('/access/:principal', undefined, async () => (await import('./pages/user.tsx')).User),
+  page(
+    '/access/:principal',
+    undefined,
+    async () => (await import('./pages/access-control.tsx')).User,
+  ),
   page('/brokers/:nodeId', undefined, async () => (await import('./pages/broker.tsx')).Broker),
   page('/learn', 'Learn', async () => (await import('./pages/raft-tutorial.tsx')).Learn),
 ];

@@ -3,6 +3,7 @@ import {
   discard,
   putBack,
   type SkipReason,
+  type Step,
 } from '../../client/dead-letters/actions.ts';
 import type { DeadLetter } from '../../client/dead-letters/formats.ts';
 import {
@@ -11,6 +12,7 @@ import {
 } from '../../client/dead-letters/list-dead-letters.ts';
 import { askShare } from '../../client/share/send-request.ts';
 import { write } from '../broker-client/send-mutating-request.ts';
+import { count } from '../format-values.ts';
 
 const SKIPPED: Readonly<Record<SkipReason, string>> = {
   foreign: 'The record would go to a topic that this group does not read.',
@@ -40,8 +42,10 @@ export function changeDeadLetters(
       [one.place.offset, ...one.repeats].includes(place.offset));
   return write(async (broker) => {
     const letters = (await listDeadLetters(broker, queue, lastOffsets)).filter(isSelected);
-    if (letters.length === 0)
-      throw new Error('This dead letter has already been retried or deleted.');
+    if (letters.length === 0) {
+      const subject = place === undefined ? 'Every dead letter' : 'This dead letter';
+      throw new Error(`${subject} has already been retried or deleted.`);
+    }
     const refusal = action === 'retry' && (await checkSubscribed(broker, queue, letters));
     if (refusal) throw new Error(`${refusal.problem} Next: ${refusal.next}`);
     const writer: Parameters<typeof putBack>[0] = {
@@ -52,8 +56,17 @@ export function changeDeadLetters(
       share: (request) => askShare(broker, request),
     };
     const change = action === 'retry' ? putBack : discard;
-    for await (const { skipped } of change(writer, queue, letters)) {
-      if (skipped[0] !== undefined) throw new Error(SKIPPED[skipped[0].reason]);
+    const skipped: Step['skipped'][number][] = [];
+    let done = 0;
+    for await (const step of change(writer, queue, letters)) {
+      done += step.settled.length;
+      skipped.push(...step.skipped);
+      // These come before any write. As in the CLI, one of them refuses the whole retry.
+      if (skipped[0]?.reason === 'foreign') break;
     }
+    if (skipped[0] === undefined) return;
+    const { id, reason } = skipped[0];
+    const progress = `Retried ${count(done)} of ${count(letters.length)}. ${id}: `;
+    throw new Error(`${place === undefined ? progress : ''}${SKIPPED[reason]}`);
   });
 }

@@ -1,4 +1,4 @@
-/** Lists a group's dead letters with their reasons, and retries or deletes them. */
+/** Lists a group's dead letters with their values and reasons, and retries or deletes them. */
 import { useSignal } from '@preact/signals';
 import { shellOperand } from '../../base/shell-quoting.ts';
 import { countOf } from '../../base/format-units.ts';
@@ -10,24 +10,28 @@ import { FormDialog, PutBackDialog } from '../components/form-dialog.tsx';
 import { Failure, Loading } from '../components/states.tsx';
 import { Age } from '../components/time.tsx';
 import { UserText } from '../components/untrusted-text.tsx';
-import { blockedReason } from '../broker-client/permission-denied-reasons.ts';
+import { blockedReason, type BlockedReason } from '../broker-client/permission-denied-reasons.ts';
 import { href } from '../router.ts';
 import { count } from '../format-values.ts';
 import { changeDeadLetters } from './change-dead-letters.ts';
 import { LAST_OFFSETS, type GroupLetters } from './use-group-letters.ts';
+import { placeOf, useLetterValues, type LetterValue } from './use-letter-values.ts';
 
-const SHOWN_FIRST = 20;
+/** Few enough that the group's diagnosis, which follows, is on the first screen. */
+const SHOWN_FIRST = 5;
 
-interface Choice {
-  readonly action: 'retry' | 'delete';
-  readonly letter: DeadLetter;
-}
+type Choice =
+  | { readonly action: 'retry' | 'delete'; readonly letter: DeadLetter }
+  | { readonly action: 'retry-all' };
 
 export function DeadLetters({ queue, found, count: counted, refresh }: GroupLetters) {
   const { groupId, topic } = queue;
   const shownMax = useSignal(SHOWN_FIRST);
   const chosen = useSignal<Choice | undefined>(undefined);
   const letters = Array.isArray(found) ? found : [];
+  const shown = letters.slice(0, shownMax.value);
+  const values = useLetterValues(queue, shown);
+  const whyNot = blockedReason('write', `topic ${topic}`, undefined);
   return (
     <>
       <p class="queue-tools">
@@ -36,13 +40,20 @@ export function DeadLetters({ queue, found, count: counted, refresh }: GroupLett
           <a href={href`/topics/${topic}`}>{topic}</a>
         </span>
         <Button onClick={refresh}>Refresh</Button>
+        {letters.length > 0 && (
+          <Button whyNot={whyNot} onClick={() => (chosen.value = { action: 'retry-all' })}>
+            Retry all
+          </Button>
+        )}
       </p>
       {found === undefined ? <Loading /> : !Array.isArray(found) && <Failure error={found} />}
       <ul class="queue-records" aria-label="Dead letters">
-        {letters.slice(0, shownMax.value).map((letter) => (
+        {shown.map((letter) => (
           <Letter
-            key={JSON.stringify(letter.place)}
+            key={placeOf(letter)}
             letter={letter}
+            value={values.get(placeOf(letter))}
+            whyNot={whyNot}
             choose={(action) => (chosen.value = { action, letter })}
           />
         ))}
@@ -62,7 +73,7 @@ export function DeadLetters({ queue, found, count: counted, refresh }: GroupLett
       {chosen.value && (
         <Confirm
           queue={queue}
-          {...chosen.value}
+          choice={chosen.value}
           onClose={() => {
             chosen.value = undefined;
             refresh();
@@ -75,14 +86,17 @@ export function DeadLetters({ queue, found, count: counted, refresh }: GroupLett
 
 function Letter({
   letter,
+  value,
+  whyNot,
   choose,
 }: {
   readonly letter: DeadLetter;
-  readonly choose: (action: Choice['action']) => void;
+  readonly value: LetterValue | undefined;
+  readonly whyNot: BlockedReason | undefined;
+  readonly choose: (action: 'retry' | 'delete') => void;
 }) {
   const { id, attempts, atMs, key, reason } = letter;
   const { topic, partition, offset } = letter.hasRecord ? letter.place : letter.source;
-  const whyNot = blockedReason('write', `topic ${letter.place.topic}`, undefined);
   return (
     <li>
       <a href={href`/topics/${topic}?partition=${partition}&at=${offset}`}>
@@ -96,6 +110,11 @@ function Letter({
           </>
         )}
       </span>
+      {value !== undefined && 'note' in value ? (
+        <span class="value quiet">{value.note}</span>
+      ) : (
+        <code class="value">{value && <UserText text={value.text} />}</code>
+      )}
       <div class="reason">
         <UserText text={reason} />
         <Button whyNot={whyNot} onClick={() => choose('retry')}>
@@ -109,12 +128,33 @@ function Letter({
   );
 }
 
-interface ConfirmProps extends Choice {
+interface ConfirmProps {
+  readonly choice: Choice;
   readonly queue: DeadLetterQueue;
   readonly onClose: () => void;
 }
 
-function Confirm({ action, queue, letter, onClose }: ConfirmProps) {
+function Confirm({ choice, queue, onClose }: ConfirmProps) {
+  const isShare = queue.groupType === 'share';
+  const trustLabel = isShare && 'Trust the copy in the dead letter if the original record is gone';
+  if (choice.action === 'retry-all') {
+    return (
+      <PutBackDialog
+        title="Retry all dead letters?"
+        trustLabel={trustLabel}
+        onClose={onClose}
+        submit={({ isTrusted }) =>
+          changeDeadLetters('retry', { ...queue, trustsCopies: isTrusted }, { place: undefined })
+        }
+      >
+        The group receives each record again, with a fresh set of attempts.{' '}
+        {isShare
+          ? 'The records are appended to their topics, so all other consumers receive them again too.'
+          : 'Only this group receives them.'}
+      </PutBackDialog>
+    );
+  }
+  const { action, letter } = choice;
   const selection = { place: letter.place, lastOffsets: 2 * LAST_OFFSETS };
   const submit = (trustsCopies: boolean) =>
     changeDeadLetters(action, { ...queue, trustsCopies }, selection);
@@ -133,15 +173,10 @@ function Confirm({ action, queue, letter, onClose }: ConfirmProps) {
       </FormDialog>
     );
   }
-  const isShare = queue.groupType === 'share';
   return (
     <PutBackDialog
       title="Retry this record?"
-      trustLabel={
-        isShare &&
-        letter.hasRecord &&
-        'Trust the copy in the dead letter if the original record is gone'
-      }
+      trustLabel={letter.hasRecord && trustLabel}
       onClose={onClose}
       submit={({ isTrusted }) => submit(isTrusted)}
     >

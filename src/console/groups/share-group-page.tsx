@@ -1,6 +1,6 @@
 /**
- * The page of a share group: its members, the progress in each partition, the records that each
- * member holds, and its dead letters.
+ * The page of a share group: its members, the progress in each partition, and the records that each
+ * member holds.
  */
 import { useSignal } from '@preact/signals';
 import { shellOperand } from '../../base/shell-quoting.ts';
@@ -14,8 +14,6 @@ import { Table, type Column } from '../components/table.tsx';
 import { UserText } from '../components/untrusted-text.tsx';
 import { count, duration } from '../format-values.ts';
 import { LAST_HEARTBEAT, MEMBER_COLUMNS, partitionColumns } from './columns.tsx';
-import { DeadLetters } from './dead-letters.tsx';
-import type { GroupLetters } from './use-group-letters.ts';
 import { GroupState } from './group-state-badge.tsx';
 import { nameOf, type GroupView, type MemberRow, type RecordsRow } from './response-types.ts';
 
@@ -34,13 +32,7 @@ const STATES: Readonly<Record<RecordsRow['state'], readonly [word: string, tone:
 
 type Range = RecordsRow & { readonly name: string };
 
-export function Queue({
-  group,
-  letters,
-}: {
-  readonly group: GroupView;
-  readonly letters: GroupLetters | undefined;
-}) {
+export function Queue({ group }: { readonly group: GroupView }) {
   const { groupId, state, members, partitions, lag, rules } = group;
   const ranges = partitions.flatMap(
     (one) => one.records?.map((range) => ({ ...range, name: nameOf(one) })) ?? [],
@@ -89,18 +81,6 @@ export function Queue({
           ranges={ranges}
           total={partitions.reduce((sum, { unfinished = 0 }) => sum + unfinished, 0)}
         />
-      </section>
-      <section>
-        <h2>Dead letters</h2>
-        {letters ? (
-          <DeadLetters key={groupId} {...letters} />
-        ) : (
-          <p class="quiet">
-            {rules
-              ? 'The group has no dead-letter topic, so it drops the records that it gives up on.'
-              : "The dead-letter topic is part of the group's configs, which you do not have permission to see."}
-          </p>
-        )}
       </section>
       <section>
         <h2>Reset offsets</h2>

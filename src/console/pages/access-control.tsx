@@ -16,6 +16,9 @@ import { blockedReason } from '../broker-client/permission-denied-reasons.ts';
 import { useRights } from '../broker-client/cluster-permissions.ts';
 import { href } from '../router.ts';
 
+// The two pages share most of their code, and compress better in one chunk.
+export { User } from './user.tsx';
+
 export function Access() {
   const { known, users, errors } = useAccess();
   const rights = useRights()?.cluster;

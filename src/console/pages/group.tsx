@@ -1,4 +1,4 @@
-/** `#/groups/ID`: a group's diagnosis, assignments, lag and history. */
+/** `#/groups/ID`: a group's dead letters, diagnosis, assignments, lag and history. */
 import { showAssignment, type MemberProgress } from '../../api/views/group-rebalance-progress.ts';
 import { Badge, type Tone } from '../components/badge.tsx';
 import { Facts } from '../components/definition-list.tsx';
@@ -80,6 +80,8 @@ export function Group({ groupId }: { readonly groupId: string }) {
   const isMissing = view.value.error?.name === 'GROUP_ID_NOT_FOUND';
   const letters = useGroupLetters(groupId, isMissing ? 'missing' : view.value.value);
   const counts = letters?.count ? [letters.count] : [];
+  const hasLetters = (letters?.count?.count ?? 0) > 0;
+  const lettersSection = <LettersSection group={view.value.value} letters={letters} />;
   return (
     <>
       <div>
@@ -88,6 +90,7 @@ export function Group({ groupId }: { readonly groupId: string }) {
           <UserText text={groupId} />
         </h1>
       </div>
+      {hasLetters && lettersSection}
       {isMissing ? (
         <Empty>
           There is no group with this id. It may have expired, or no consumer has joined it yet.
@@ -104,16 +107,12 @@ export function Group({ groupId }: { readonly groupId: string }) {
           </section>
           <Show view={view}>
             {(group) =>
-              group.type === 'share' ? (
-                <Queue group={group} letters={letters} />
-              ) : (
-                <Details group={group} letters={letters} />
-              )
+              group.type === 'share' ? <Queue group={group} /> : <Details group={group} />
             }
           </Show>
         </>
       )}
-      {isMissing && <ConsumerLetters letters={letters} />}
+      {!hasLetters && lettersSection}
       <section>
         <h2>History</h2>
         <Timeline groupId={groupId} />
@@ -122,22 +121,32 @@ export function Group({ groupId }: { readonly groupId: string }) {
   );
 }
 
-interface LettersProps {
+function LettersSection({
+  group,
+  letters,
+}: {
+  readonly group: GroupView | undefined;
   readonly letters: GroupLetters | undefined;
-}
-
-/** Most consumer groups have no dead-letter topic, so the section appears only once it is read. */
-function ConsumerLetters({ letters }: LettersProps) {
-  if (letters?.count === undefined) return null;
+}) {
+  // Most consumer groups have no dead-letter topic, so their section appears only once it is read.
+  if (group?.type !== 'share' && letters?.count === undefined) return null;
   return (
     <section>
       <h2>Dead letters</h2>
-      <DeadLetters key={letters.queue.groupId} {...letters} />
+      {letters ? (
+        <DeadLetters key={letters.queue.groupId} {...letters} />
+      ) : (
+        <p class="quiet">
+          {group?.rules
+            ? 'The group has no dead-letter topic, so it drops the records that it gives up on.'
+            : "The dead-letter topic is part of the group's configs, which you do not have permission to see."}
+        </p>
+      )}
     </section>
   );
 }
 
-function Details({ group, letters }: { readonly group: GroupView } & LettersProps) {
+function Details({ group }: { readonly group: GroupView }) {
   const { state, members, partitions, lag, protocolName } = group;
   const reads = (memberId: string): readonly PartitionRow[] =>
     partitions.filter((one) => one.memberId === memberId);
@@ -194,7 +203,6 @@ function Details({ group, letters }: { readonly group: GroupView } & LettersProp
           empty={<Empty>The group has not committed any offsets yet.</Empty>}
         />
       </section>
-      <ConsumerLetters letters={letters} />
       <section>
         <h2>Reset offsets</h2>
         <MoveOffsets group={group} />

@@ -11,7 +11,11 @@ export const cases: ConsoleCases = (rig) => {
 
   beforeAll(async () => {
     const config = { 'console.writes': true };
-    cluster = await startCluster({ brokers: 1, topics: { mails: 1, orders: 2 }, config });
+    cluster = await startCluster({
+      brokers: 1,
+      topics: { mails: 1, orders: 2, bills: 1, jobs: 1 },
+      config,
+    });
   });
   afterAll(() => cluster?.[Symbol.asyncDispose]());
 
@@ -42,12 +46,78 @@ export const cases: ConsoleCases = (rig) => {
     await page.getByText('Group mailer has 1 dead letter in dlq.mailer.').waitFor();
     expect(await page.getByText('Check whether there are any').count()).toBe(0);
     await rig().check(page);
+    await letters.getByText('bad', { exact: true }).waitFor();
     await letters.getByRole('button', { name: 'Retry' }).click();
     await page.getByRole('dialog').getByText('All other consumers').waitFor();
     await page.getByRole('dialog').getByRole('button', { name: 'Retry' }).click();
     await page.getByText('0 dead letters in').waitFor();
     await eventually(() => expect(done).toEqual(['bad']));
     await worker.stop({ graceMs: 0 });
+  });
+
+  it("a group's page starts with its dead letters and their values, and retries all of them", async () => {
+    const values = Array.from({ length: 12 }, (_, at) => `${MARKUP} ${at}`);
+    await produceText(await cluster.client(), 'bills', values);
+    let isFixed = false;
+    const done: string[] = [];
+    await using consumer = cluster.kafka({ logLevel: 0 }).consumer({ groupId: 'billing' });
+    await consumer.connect();
+    await consumer.subscribe({ topics: ['bills'], fromBeginning: true });
+    await consumer.run({
+      retryLater: { delays: [10] },
+      eachMessage: async ({ message }) => {
+        if (!isFixed) throw new Error('The bank is down.');
+        done.push(String(message.value));
+      },
+    });
+    const page = await rig().open('/groups/billing', { url: cluster.url });
+    await page.getByText('12 dead letters in').first().waitFor();
+    expect(await page.locator('main section').first().innerText()).toMatch(/^Dead letters/);
+    const letters = page.getByRole('list', { name: 'Dead letters' });
+    await page.getByRole('button', { name: 'Show more' }).click();
+    await expect
+      .poll(async () => (await letters.locator('code').allInnerTexts()).toSorted())
+      .toEqual(values.toSorted());
+    await rig().check(page);
+    isFixed = true;
+    await page.getByRole('button', { name: 'Retry all' }).click();
+    await page.getByRole('dialog').getByRole('button', { name: 'Retry' }).click();
+    await page.getByText('0 dead letters in').waitFor();
+    await eventually(() => expect(done.toSorted()).toEqual(values.toSorted()));
+    expect(await page.getByRole('button', { name: 'Retry all' }).count()).toBe(0);
+  });
+
+  it('"Retry all" continues after a dead letter that it cannot verify, and reports it', async () => {
+    const client = await cluster.client();
+    // A retry works in steps of 100, so the last record is not in the step of the first.
+    await produceText(
+      client,
+      'jobs',
+      Array.from({ length: 102 }, (_, at) => `job ${at}`),
+    );
+    let isFixed = false;
+    const done: string[] = [];
+    const kafka = cluster.kafka({ logLevel: 0 });
+    await using worker = kafka.shareConsumer({ groupId: 'runner' });
+    await worker.subscribe({ topics: ['jobs'] });
+    await worker.run(async (job) => {
+      if (isFixed) done.push(String(job.value));
+      else await job.reject('It is broken.');
+    });
+    const page = await rig().open('/groups/runner', { url: cluster.url });
+    await page.getByText('102 dead letters in').first().waitFor();
+    await using admin = kafka.admin();
+    await admin.connect();
+    await admin.deleteTopicRecords({ topic: 'jobs', partitions: [{ partition: 0, offset: '1' }] });
+    isFixed = true;
+    await page.getByRole('button', { name: 'Retry all' }).click();
+    const dialog = page.getByRole('dialog');
+    await dialog.getByRole('button', { name: 'Retry' }).click();
+    await dialog.getByText('Retried 101 of 102. jobs/0/0: The original record is gone').waitFor();
+    await dialog.getByRole('checkbox').check();
+    await dialog.getByRole('button', { name: 'Retry' }).click();
+    await eventually(() => expect(new Set(done).size).toBe(102));
+    expect(done).toHaveLength(102);
   });
 
   it('the console shows a share group even in read-only mode', async () => {
