@@ -11,7 +11,7 @@ interface Sortable<Row> {
 }
 
 /** `orders-9` comes before `orders-10`. */
-const COLLATOR = new Intl.Collator('en', { numeric: true });
+export const COLLATOR = new Intl.Collator('en', { numeric: true });
 
 /**
  * Sorts the rows by the selected column, or keeps their order if no column is selected. Rows with

@@ -10,6 +10,7 @@ import { countOf } from '../../base/format-units.ts';
 import { go } from '../router.ts';
 import { count } from '../format-values.ts';
 import { sortedRows, type Sorting, type SortValue } from '../sorted-rows.ts';
+import { Button } from './button.tsx';
 import { Empty } from './states.tsx';
 import { UserText } from './untrusted-text.tsx';
 
@@ -39,6 +40,8 @@ export interface TableProps<Row> {
   /** The singular noun for a row, such as `partition`. If set, the table has a filter field. */
   readonly noun?: string;
   readonly empty?: ComponentChildren;
+  /** Shows only this many rows until the user asks for all. Sorting still covers all rows. */
+  readonly rowsAtFirst?: number;
 }
 
 /** Must match the row height in the stylesheet. */
@@ -48,18 +51,20 @@ const SPARE_ROWS = 20;
 const PAGE_ROWS = 15;
 
 export function Table<Row>(props: TableProps<Row>) {
-  const { label, rows, columns, keyOf, hrefOf, noun, empty } = props;
+  const { label, rows, columns, keyOf, hrefOf, noun, empty, rowsAtFirst } = props;
   const id = useId();
   const body = useRef<HTMLTableSectionElement>(null);
   const sorting = useSignal<Sorting | undefined>(undefined);
   const filter = useSignal('');
   const current = useSignal(-1);
+  const isExpanded = useSignal(false);
   const first = useFirstVisible(body);
   const { value: sortedBy } = sorting;
-  const shown = useMemo(
+  const matching = useMemo(
     () => sortedRows(rows, columns, { sorting: sortedBy, filter: filter.value }),
     [rows, columns, sortedBy, filter.value],
   );
+  const shown = isExpanded.value ? matching : matching.slice(0, rowsAtFirst);
   const from = Math.min(first, Math.max(0, shown.length - 1));
   const visible = shown.slice(from, from + rowsInWindow() + 2 * SPARE_ROWS);
   const total = columns.reduce((sum, { weight = 1 }) => sum + weight, 0);
@@ -103,9 +108,9 @@ export function Table<Row>(props: TableProps<Row>) {
             onInput={({ currentTarget }) => (filter.value = currentTarget.value)}
           />
           <span class="quiet" role="status">
-            {shown.length === rows.length
+            {matching.length === rows.length
               ? countOf(rows.length, noun)
-              : `${count(shown.length)} of ${countOf(rows.length, noun)}`}
+              : `${count(matching.length)} of ${countOf(rows.length, noun)}`}
           </span>
         </div>
       )}
@@ -163,6 +168,13 @@ export function Table<Row>(props: TableProps<Row>) {
           )}
         </tbody>
       </table>
+      {shown.length < matching.length && (
+        <p class="table-more">
+          <Button onClick={() => (isExpanded.value = true)}>
+            Show all {count(matching.length)}
+          </Button>
+        </p>
+      )}
       {shown.length === 0 && (
         <Empty>
           {rows.length === 0 ? (empty ?? 'Nothing to show.') : 'Nothing matches the filter.'}

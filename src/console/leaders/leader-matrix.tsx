@@ -55,6 +55,8 @@ export function LeaderMatrix({ rows, brokers, recent }: MatrixProps) {
     const perLine = Math.max(1, Math.floor((columnPx - CELL_PADDING_PX) / PARTITION_PX));
     const lines = listed.reduce((sum, topic) => sum + Math.ceil(mostLed(topic) / perLine), 0);
     const isNumbered = lines <= Math.max(LINES_MAX, listed.length);
+    const scale = Math.max(...[...listed, others.flat()].map(mostLed));
+    const shared = { columns, recent, scale };
     return (
       <table style={{ '--columns': columns.length }}>
         <thead>
@@ -75,7 +77,7 @@ export function LeaderMatrix({ rows, brokers, recent }: MatrixProps) {
                   <span class="quiet">{count(topic.length)}</span>
                 </div>
               </th>
-              <Cells rows={topic} columns={columns} recent={recent} isNumbered={isNumbered} />
+              <Cells {...shared} rows={topic} isNumbered={isNumbered} />
             </tr>
           ))}
           {others.length > 0 && (
@@ -92,7 +94,7 @@ export function LeaderMatrix({ rows, brokers, recent }: MatrixProps) {
                   <span class="quiet">{count(others.flat().length)}</span>
                 </div>
               </th>
-              <Cells rows={others.flat()} columns={columns} recent={recent} isNumbered={false} />
+              <Cells {...shared} rows={others.flat()} isNumbered={false} />
             </tr>
           )}
         </tbody>
@@ -221,12 +223,13 @@ interface CellsProps {
   readonly rows: readonly MapRow[];
   readonly columns: readonly Column[];
   readonly recent: Changes;
+  /** The number of partitions that a full bar stands for. It is the same in all rows. */
+  readonly scale: number;
   readonly isNumbered: boolean;
 }
 
-function Cells({ rows, columns, recent, isNumbered }: CellsProps) {
+function Cells({ rows, columns, recent, scale, isNumbered }: CellsProps) {
   const byLeader = groupBy(rows, ({ leader }) => leader);
-  const most = mostLed(rows);
   return (
     <>
       {columns.map((column) => {
@@ -240,7 +243,7 @@ function Cells({ rows, columns, recent, isNumbered }: CellsProps) {
                 ))}
               </div>
             ) : (
-              <Bar rows={led} scale={most} recent={recent} />
+              <Bar rows={led} scale={scale} recent={recent} />
             )}
           </td>
         );

@@ -5,6 +5,7 @@
 import type { LeaderMap, LeaderRow, TopicLeaders } from '../../api/views/partition-leader-map.ts';
 import { internalTopicsLast } from '../../model/topic-partition.ts';
 import type { ClusterView } from '../response-types.ts';
+import { COLLATOR } from '../sorted-rows.ts';
 
 export interface MapRow {
   readonly topic: string;
@@ -35,7 +36,8 @@ export interface MapFilter {
 const known = new WeakMap<LeaderRow, MapRow>();
 
 export function rowsOf({ topics }: LeaderMap): MapRow[] {
-  return internalTopicsLast(topics).flatMap((topic) =>
+  const sorted = topics.toSorted((a, b) => COLLATOR.compare(a.name, b.name));
+  return internalTopicsLast(sorted).flatMap((topic) =>
     topic.partitions.map((row, at) => rowOf(topic, row, at)),
   );
 }

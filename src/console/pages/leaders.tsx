@@ -26,6 +26,7 @@ import { href, parameter, setParameter } from '../router.ts';
 import { count } from '../format-values.ts';
 import '../leaders/leaders.css';
 
+const ROWS_AT_FIRST = 40;
 const FILTERS = [...STATES, 'changed'] as const;
 type Filter = (typeof FILTERS)[number];
 
@@ -100,6 +101,7 @@ function LeadershipMap({ map }: { readonly map: LeaderMap }) {
       <Table
         label="Partitions"
         rows={shown}
+        rowsAtFirst={ROWS_AT_FIRST}
         columns={COLUMNS}
         keyOf={nameOf}
         hrefOf={({ topic: name, partition }) => href`/topics/${name}/${partition}`}

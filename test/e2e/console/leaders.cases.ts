@@ -60,7 +60,7 @@ export const cases: ConsoleCases = (rig) => {
     await page.getByText('Broker 1 leads 13 partitions and broker 3 leads 0.').waitFor();
     expect(await cellsOf(page, name)).toEqual(['0 2 3 5', '1 4', '']);
     await page.getByRole('columnheader', { name: 'Broker 1 13 +6' }).waitFor();
-    await page.getByText(`Broker 3 → 1 ${name}/2 and 5 more`).waitFor();
+    await page.getByText('Broker 3 → 1 orders/2 and 5 more').waitFor();
     await rig().check(page);
     await page.getByRole('button', { name: 'New leader 6' }).click();
     await expect.poll(() => cellsOf(page, name)).toEqual(['2 5', '', '']);
@@ -88,5 +88,28 @@ export const cases: ConsoleCases = (rig) => {
     await page.getByRole('button', { name: '40 more topics' }).waitFor();
     await page.getByRole('button', { name: 'audit' }).press('Enter');
     await expect.poll(() => cellsOf(page, 'audit')).toEqual(['0 2', '1', '']);
+  });
+
+  it('the page of 1,000 partitions is a few screens tall, has one scale, and sorts topics by their numbers', async () => {
+    const names = Array.from({ length: 11 }, (_, at) => `tenant-${at + 1}`).toSorted();
+    const sizes = names.map((name) => [name, name === 'tenant-3' ? 900 : 10] as const);
+    const page = await rig().open('/leaders');
+    await mockView(page, '/v1/leaders', leaderMap(Object.fromEntries(sizes)));
+    await page.getByRole('button', { name: '1,000 partitions', exact: true }).waitFor();
+    const map = page.getByRole('region', { name: 'Leaders by topic' });
+    expect(await map.getByRole('rowheader').getByRole('button').allInnerTexts()).toEqual(
+      names.map((_, at) => `tenant-${at + 1}`),
+    );
+    const widthOf = async (name: string) =>
+      (await map.getByRole('img', { name, exact: true }).first().locator('i').boundingBox())!.width;
+    expect(await widthOf('healthy: 4')).toBeLessThan((await widthOf('healthy: 300')) / 20);
+    expect(await page.evaluate('document.body.scrollHeight / innerHeight')).toBeLessThan(3);
+    await rig().check(page);
+
+    const table = page.getByRole('grid', { name: 'Partitions' });
+    await table.getByRole('button', { name: 'Partition' }).dblclick();
+    await table.getByRole('link', { name: 'tenant-11/9' }).waitFor();
+    await page.getByRole('button', { name: 'Show all 1,000' }).click();
+    await expect.poll(() => table.getAttribute('aria-rowcount')).toBe('1001');
   });
 };
