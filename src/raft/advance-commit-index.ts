@@ -28,8 +28,8 @@ export function persisted(raft: RaftState, position: Position, term: Term): void
 }
 
 /**
- * "If there exists an N such that N > commitIndex, a majority of matchIndex[i] >= N, and
- * log[N].term == currentTerm: set commitIndex = N."
+ * Raft, Figure 2: the commit index advances to the highest position that a majority has stored,
+ * provided that its entry is from the leader's own term.
  *
  * Entries of earlier terms are never committed by counting replicas (Figure 8). The leader counts
  * itself only if it is a voter, and only for entries that it has synced to its own disk. Even a

@@ -122,8 +122,8 @@ export function rejectAppendEntries(
 }
 
 /**
- * Raft's consistency check: "Reply false if log doesn't contain an entry at prevLogIndex whose term
- * matches prevLogTerm."
+ * Raft's consistency check: a follower accepts entries only if its log has the term prevLogTerm at
+ * prevLogIndex (Figure 2).
  *
  * The check is skipped below the commit index, because the leader is guaranteed to have every
  * committed entry. This also covers positions before the log start, whose terms are no longer
@@ -137,8 +137,8 @@ function isPrevAccepted(raft: RaftState, request: AppendEntriesRequest): boolean
 }
 
 /**
- * Raft, Figure 2: "If an existing entry conflicts with a new one (same index but different terms),
- * delete the existing entry and all that follow it. Append any new entries not already in the log."
+ * Raft, Figure 2: the follower truncates its log at the first entry whose term differs from the
+ * leader's, and appends the entries that it lacks.
  *
  * Entries here have no index, and one entry can span many offsets. So we find the last position at
  * which the two logs agree, and compare the terms of the next entry in each. Different terms mean a

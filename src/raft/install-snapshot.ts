@@ -29,9 +29,8 @@ export function handleInstallSnapshotRequest(
   if (role.resetting !== undefined) return;
   const { base } = request;
   const isCommitted = isAtOrBefore(base.position, raft.commitIndex);
-  // Raft, section 7: "If existing log entry has same index and term as snapshot's last included
-  // entry, retain log entries following it". This follower may already have acknowledged those
-  // entries.
+  // Raft, section 7: a log that agrees with the snapshot at its position keeps its later entries.
+  // This follower may already have acknowledged those entries.
   if (isCommitted || log.termAt(base.position) === base.term) {
     raft.settings.trace?.({
       mark: 'install-snapshot/kept',

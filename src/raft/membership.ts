@@ -94,10 +94,10 @@ export function concludeChange(raft: RaftState): void {
 }
 
 /**
- * Raft 6: "The leader steps down once it has committed the C_new log entry." The leader first waits
- * until all entries that it has accepted are committed, because it cannot learn their outcome after
- * it leaves. It then asks a voter to campaign, so that the group does not have to wait for an
- * election timeout.
+ * Raft 6: a leader that C_new removes gives up leadership after C_new is committed. The leader
+ * first waits until all entries that it has accepted are committed, because it cannot learn their
+ * outcome after it leaves. It then asks a voter to campaign, so that the group does not have to
+ * wait for an election timeout.
  */
 function leave(raft: RaftState, leader: Leader): void {
   const { log } = raft;

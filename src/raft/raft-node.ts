@@ -377,7 +377,7 @@ export class RaftNode {
     }
   }
 
-  /** Raft 5.1: "If a server receives a request with a stale term number, it rejects the request." */
+  /** Raft 5.1: rejects a request from an earlier term. */
   private refuseStale(
     from: NodeId,
     message: Exclude<Message, { kind: 'request-vote' | 'request-vote-response' }>,

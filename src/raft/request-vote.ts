@@ -72,9 +72,9 @@ function requestVote(raft: RaftState): void {
 }
 
 /**
- * Raft 5.2 and 5.4.1: "If votedFor is null or candidateId, and candidate's log is at least as up-to-date as receiver's
- * log, grant vote." The server does not check the candidate against its own configuration, which may be older than the
- * candidate's.
+ * Raft 5.2 and 5.4.1: a server has one vote per term, and gives it only to a candidate whose log is
+ * not behind its own. The server does not check the candidate against its own configuration, which
+ * may be older than the candidate's.
  */
 export function handleRequestVoteRequest(
   raft: RaftState,
@@ -211,9 +211,7 @@ function refusalOf(raft: RaftState, from: NodeId, request: RequestVoteRequest): 
 }
 
 /**
- * Raft 5.4.1: "If the logs have last entries with different terms, then the log with the later term
- * is more up-to-date. If the logs end with the same term, then whichever log is longer is more
- * up-to-date."
+ * Raft 5.4.1: logs are ordered by the term of their last entry, and then by their length.
  *
  * Entries that start a term or change the configuration take no Kafka offset, but they count toward
  * the length. That is why this compares log positions and not offsets.

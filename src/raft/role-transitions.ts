@@ -9,8 +9,7 @@ import { isVoter, membersOf } from './quorum.ts';
 import { announceRole, formerLeader, persistHardState, type RaftState } from './state.ts';
 
 /**
- * Raft 5.1: "If one server's current term is smaller than the other's, then it updates its current term to the larger
- * value. If a candidate or leader discovers that its term is out of date, it immediately reverts to follower state."
+ * Raft 5.1: a server that sees a higher term adopts it and becomes a follower, whatever its role.
  */
 export function updateTerm(raft: RaftState, term: Term, leader: NodeId | undefined): void {
   invariant(term > raft.currentTerm, 'terms only rise');

@@ -30,14 +30,14 @@ function transfer(server: LoneServer, to: number): string[] {
 }
 
 describe('leadership transfer (Raft dissertation, section 3.10)', () => {
-  it('"the prior leader stops accepting new client requests"', () => {
+  it('the leader rejects proposals while it transfers leadership', () => {
     const server = leader();
     transfer(server, 2);
     expect(server.raft.canPropose()).toBe('transferring');
     expect(() => server.propose()).toThrow('accepts proposals');
   });
 
-  it('"the prior leader fully updates the target server\'s log to match its own log", and then "sends a TimeoutNow request"', () => {
+  it('the leader sends TimeoutNow only after the target has caught up', () => {
     const server = leader();
     server.propose();
     expect(transfer(server, 2)).toEqual([]);
@@ -45,7 +45,7 @@ describe('leadership transfer (Raft dissertation, section 3.10)', () => {
     expect(server.receive(2, success(1, '(1,0)'))).toEqual(['2: TimeoutNow term 1']);
   });
 
-  it('TimeoutNow "has the same effect as the target server\'s election timer firing": the target campaigns at once, without PreVote, and flags its vote requests as a transfer', () => {
+  it('on TimeoutNow, the target campaigns at once, without PreVote, and flags its vote requests as a transfer', () => {
     const server = new LoneServer({ term: 1 });
     server.receive(2, appendEntries({ term: 1 }));
     expect(server.receive(2, timeoutNow(1))).toEqual([
@@ -66,7 +66,7 @@ describe('leadership transfer (Raft dissertation, section 3.10)', () => {
     ]);
   });
 
-  it('"if leadership transfer does not complete after about an election timeout, the prior leader aborts the transfer and resumes"', () => {
+  it('the leader gives up on a transfer after an election timeout, and accepts proposals again', () => {
     const server = leader();
     transfer(server, 2);
     for (let ticks = 0; ticks < 60; ticks += 1) {
@@ -126,7 +126,7 @@ describe('leadership transfer (Raft dissertation, section 3.10)', () => {
 });
 
 describe('CheckQuorum and a stalled disk (Raft dissertation, section 6.2)', () => {
-  it('"a leader steps down if an election timeout elapses without a successful round of heartbeats to a majority of its cluster"', () => {
+  it('a leader that has not heard from a majority for an election timeout becomes a follower', () => {
     const server = leader();
     server.tick(58);
     expect(server.raft.role).toBe('leader');
@@ -187,7 +187,7 @@ describe('CheckQuorum and a stalled disk (Raft dissertation, section 6.2)', () =
 });
 
 describe('leader stickiness (Raft dissertation, section 4.2.3): servers ignore vote requests while they have a live leader', () => {
-  it('"if a server receives a RequestVote request within the minimum election timeout of hearing from a current leader, it does not update its term or grant its vote"', () => {
+  it('a follower that has recently heard from its leader keeps its term and its vote when a candidate asks', () => {
     const server = new LoneServer({ term: 1 });
     server.receive(2, appendEntries({ term: 1 }));
     expect(server.receive(3, requestVote(5, '(9,0)^4'))).toEqual([]);
@@ -231,7 +231,7 @@ describe('leader stickiness (Raft dissertation, section 4.2.3): servers ignore v
 });
 
 describe('PreVote (Raft dissertation, section 9.6)', () => {
-  it('"a candidate only increments its term if it first learns from a majority of the cluster that they would be willing to grant the candidate their votes"', () => {
+  it('a server starts a new term only after a majority has granted its pre-vote', () => {
     const server = new LoneServer({ term: 4 });
     server.tick(35);
     expect(server.raft).toMatchObject({
@@ -283,7 +283,7 @@ describe('PreVote (Raft dissertation, section 9.6)', () => {
     expect(server.raft.role).toBe('candidate');
   });
 
-  it('"a server that is partitioned does not increase its term, and does not disturb when it rejoins"', () => {
+  it('an isolated server keeps its term, so its return does not depose the leader', () => {
     const world = new RaftWorld({ servers: 3 });
     world.elect(1);
     world.tick(3, 500);

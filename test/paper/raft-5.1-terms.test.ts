@@ -1,4 +1,4 @@
-// Goal: section 5.1 of the Raft paper, one test per sentence. Method: one server with scripted
+// Goal: section 5.1 of the Raft paper, one test per rule. Method: one server with scripted
 // peers.
 import { describe, expect, it } from 'vitest';
 import {
@@ -32,18 +32,15 @@ const ROLES = [
 ] as const;
 
 describe('terms (Raft paper, section 5.1)', () => {
-  it.each(ROLES)(
-    '"if one server\'s current term is smaller than the other\'s, then it updates its current term to the larger value" (%s)',
-    (_, start) => {
-      const server = start();
-      server.receive(3, appendEntries({ term: 7 }));
-      expect(server.raft.currentTerm).toBe(7);
-      expect(server.raft.votedFor).toBe(undefined);
-    },
-  );
+  it.each(ROLES)('a server adopts the higher term of a message (%s)', (_, start) => {
+    const server = start();
+    server.receive(3, appendEntries({ term: 7 }));
+    expect(server.raft.currentTerm).toBe(7);
+    expect(server.raft.votedFor).toBe(undefined);
+  });
 
   it.each(ROLES)(
-    '"if a candidate or leader discovers that its term is out of date, it immediately reverts to follower state" (starting role: %s)',
+    'a message with a higher term makes any server a follower (starting role: %s)',
     (_, start) => {
       const server = start();
       server.receive(3, appendEntries({ term: 3 }));
@@ -63,7 +60,7 @@ describe('terms (Raft paper, section 5.1)', () => {
     expect(server.raft).toMatchObject({ role: 'follower', currentTerm: 9 });
   });
 
-  it('"if a server receives a request with a stale term number, it rejects the request", and reports its own term', () => {
+  it("a request from an earlier term is rejected, and the response carries the server's term", () => {
     const server = new LoneServer({ term: 5, log: '5' });
     expect(server.receive(2, appendEntries({ term: 4, entries: 's4' }))).toEqual([
       '2: rejected, term 5 prev (0,0)^0 hint (0,0)^0',
@@ -84,7 +81,7 @@ describe('terms (Raft paper, section 5.1)', () => {
     expect(server.raft.commitIndex).toEqual({ nextOffset: 0, ordinal: 0 });
   });
 
-  it('Figure 2: currentTerm and votedFor are "updated on stable storage before responding to RPCs"', () => {
+  it('Figure 2: a server syncs its term and its vote to disk before it responds', () => {
     const server = new LoneServer();
     server.world.server(1).isHardStateHeld = true;
     expect(server.receive(2, requestVote(1, '(0,0)^0'))).toEqual([]);

@@ -1,4 +1,4 @@
-// Goal: section 5.2 of the Raft paper, one test per sentence. Method: one server with scripted
+// Goal: section 5.2 of the Raft paper, one test per rule. Method: one server with scripted
 // peers.
 import { describe, expect, it } from 'vitest';
 import { LoneServer, appendEntries, requestVote, vote } from '../support/raft-messages.ts';
@@ -12,11 +12,11 @@ function candidate(size = 3): LoneServer {
 }
 
 describe('leader election (Raft paper, section 5.2)', () => {
-  it('"when servers start up, they begin as followers"', () => {
+  it('the initial role is follower', () => {
     expect(new LoneServer({ term: 4, vote: 1 }).raft.role).toBe('follower');
   });
 
-  it('"a server remains in follower state as long as it receives valid RPCs from a leader"', () => {
+  it('a follower does not campaign while it hears from its leader', () => {
     const server = new LoneServer({ term: 1 });
     for (let i = 0; i < 10; i += 1) {
       server.tick(29);
@@ -25,7 +25,7 @@ describe('leader election (Raft paper, section 5.2)', () => {
     expect(server.raft.role).toBe('follower');
   });
 
-  it('"leaders send periodic heartbeats (AppendEntries RPCs that carry no log entries) to all followers"', () => {
+  it('an idle leader sends each follower an empty AppendEntries as a heartbeat', () => {
     const server = new LoneServer();
     server.elect(2);
     expect(server.heartbeat()).toEqual([
@@ -34,7 +34,7 @@ describe('leader election (Raft paper, section 5.2)', () => {
     ]);
   });
 
-  it('"if a follower receives no communication over a period of time called the election timeout, [it] begins an election"', () => {
+  it('a follower campaigns after an election timeout of silence', () => {
     const server = new LoneServer();
     expect(server.tick(34)).toEqual([]);
     expect(server.tick(1)).toEqual([
@@ -43,7 +43,7 @@ describe('leader election (Raft paper, section 5.2)', () => {
     ]);
   });
 
-  it('"to begin an election, a follower increments its current term and transitions to candidate state. It then votes for itself and issues RequestVote RPCs in parallel"', () => {
+  it('a new candidate moves to the next term, takes its own vote, and asks all other voters at once', () => {
     const server = new LoneServer({ term: 6 });
     server.tick(35);
     expect(server.raft.currentTerm).toBe(6);
@@ -61,7 +61,7 @@ describe('leader election (Raft paper, section 5.2)', () => {
     { size: 5, granted: [2], role: 'candidate' },
     { size: 5, granted: [], role: 'candidate' },
   ])(
-    '"a candidate wins an election if it receives votes from a majority of the servers" (with votes from servers $granted in a cluster of $size, its role is $role)',
+    'it takes a majority of votes to become leader (with votes from servers $granted in a cluster of $size, its role is $role)',
     ({ size, granted, role }) => {
       const server = candidate(size);
       for (const id of granted) server.receive(id, vote(1, true));
@@ -95,7 +95,7 @@ describe('leader election (Raft paper, section 5.2)', () => {
     expect(server.raft.role).toBe('candidate');
   });
 
-  it('"each server will vote for at most one candidate in a given term, on a first-come-first-served basis"', () => {
+  it('only the first candidate that asks gets the vote of a term', () => {
     const server = new LoneServer();
     expect(server.receive(2, requestVote(1, '(0,0)^0'))).toEqual([
       '2: RequestVote granted, term 1',
@@ -118,7 +118,7 @@ describe('leader election (Raft paper, section 5.2)', () => {
     ]);
   });
 
-  it('"once a candidate wins an election, it becomes leader. It then sends [AppendEntries] to all of the other servers to establish its authority"', () => {
+  it('a new leader announces itself to every peer with AppendEntries', () => {
     const server = candidate();
     expect(server.receive(2, vote(1, true))).toEqual([
       '2: AppendEntries term 1 prev (0,0)^0 [start (0,1)^1] commit (0,0)',
@@ -126,13 +126,13 @@ describe('leader election (Raft paper, section 5.2)', () => {
     ]);
   });
 
-  it('"if the leader\'s term is at least as large as the candidate\'s current term, then the candidate recognizes the leader as legitimate and returns to follower state"', () => {
+  it("AppendEntries from a leader of the candidate's own term turns it into a follower", () => {
     const server = candidate();
     server.receive(3, appendEntries({ term: 1 }));
     expect(server.raft).toMatchObject({ role: 'follower', currentTerm: 1, leader: 3, votedFor: 1 });
   });
 
-  it('"if the term in the RPC is smaller than the candidate\'s current term, then the candidate rejects the RPC and continues in candidate state"', () => {
+  it('a candidate rejects AppendEntries from an earlier term, and keeps campaigning', () => {
     const server = candidate();
     expect(server.receive(3, appendEntries({ term: 0 }))).toEqual([
       '3: rejected, term 1 prev (0,0)^0 hint (0,0)^0',
@@ -140,7 +140,7 @@ describe('leader election (Raft paper, section 5.2)', () => {
     expect(server.raft.role).toBe('candidate');
   });
 
-  it('"if many followers become candidates at the same time, votes could be split ... each candidate will time out and start a new election"', () => {
+  it('a candidate campaigns again if a split vote elects nobody', () => {
     const world = new RaftWorld({ servers: 2 });
     world.step(1, { kind: 'campaign-requested' });
     world.step(2, { kind: 'campaign-requested' });
@@ -153,7 +153,7 @@ describe('leader election (Raft paper, section 5.2)', () => {
     expect(world.leader).toBeDefined();
   });
 
-  it('"Raft uses randomized election timeouts": the host picks a new timeout for each election', () => {
+  it('the host picks a new random timeout for each election', () => {
     const draws = [31, 47, 58];
     const world = new RaftWorld({
       servers: 3,

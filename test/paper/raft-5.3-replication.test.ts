@@ -1,5 +1,5 @@
 // Goal: section 5.3 of the Raft paper and the AppendEntries rules of Figure 2, one test per
-// sentence. Method: one server with scripted peers, or several servers where logs must converge.
+// rule. Method: one server with scripted peers, or several servers where logs must converge.
 import { describe, expect, it } from 'vitest';
 import { showPosition } from '../../src/model/log-position.ts';
 import { LoneServer, appendEntries, rejected, success } from '../support/raft-messages.ts';
@@ -25,7 +25,7 @@ function activeLeader(size = 3): LoneServer {
 }
 
 describe('log replication (Raft paper, section 5.3): the leader', () => {
-  it('"appends the command to its log as a new entry, then issues AppendEntries RPCs in parallel to each of the other servers"', () => {
+  it('adds a proposal to its own log and sends it to all followers at once', () => {
     const server = activeLeader();
     expect(server.propose(2)).toEqual([
       '2: AppendEntries term 1 prev (0,1)^1 [0..1 (2,0)^1] commit (0,1)',
@@ -41,7 +41,7 @@ describe('log replication (Raft paper, section 5.3): the leader', () => {
     { size: 5, acks: [2, 4], commit: '(1,0)' },
     { size: 5, acks: [2, 2], commit: '(0,1)' },
   ])(
-    '"a log entry is committed once the leader that created the entry has replicated it on a majority of the servers" (acknowledged by the followers $acks in a cluster of $size)',
+    'commits an entry of its term when a majority has it (acknowledged by the followers $acks in a cluster of $size)',
     ({ size, acks, commit }) => {
       const server = activeLeader(size);
       server.propose();
@@ -69,7 +69,7 @@ describe('log replication (Raft paper, section 5.3): the leader', () => {
     expect(showPosition(server.raft.commitIndex)).toBe('(1,0)');
   });
 
-  it('"this also commits all preceding entries in the leader\'s log, including entries created by previous leaders"', () => {
+  it('commits the whole log up to a committed entry, whichever terms it has', () => {
     const server = new LoneServer({ term: 3, log: '1 2 2' });
     server.elect(2);
     server.receive(2, success(4, '(3,0)'));
@@ -78,7 +78,7 @@ describe('log replication (Raft paper, section 5.3): the leader', () => {
     expect(showPosition(server.raft.commitIndex)).toBe('(3,1)');
   });
 
-  it('"the leader keeps track of the highest index it knows to be committed, and it includes that index in future AppendEntries RPCs (including heartbeats)"', () => {
+  it('passes its commit index on to the followers in AppendEntries', () => {
     const server = activeLeader();
     server.propose();
     server.receive(2, success(1, '(1,0)'));
@@ -88,7 +88,7 @@ describe('log replication (Raft paper, section 5.3): the leader', () => {
     ]);
   });
 
-  it('"when a leader first comes to power, it initializes all nextIndex values to the index just after the last one in its log"', () => {
+  it('starts its term with every nextIndex at the end of its own log', () => {
     const server = new LoneServer({ term: 3, log: '1 2*4' });
     server.elect(2);
     expect(server.raft.followers().map(({ next }) => showPosition(next))).toEqual([
@@ -97,7 +97,7 @@ describe('log replication (Raft paper, section 5.3): the leader', () => {
     ]);
   });
 
-  it("\"if a follower's log is inconsistent with the leader's ... the leader decrements nextIndex and retries\", skipping a whole term of the follower's log at a time", () => {
+  it("moves nextIndex back after a rejection, skipping a whole term of the follower's log at a time", () => {
     const server = new LoneServer({ term: 4, log: '1 1 4*7 4' });
     server.elect(3);
     expect(server.receive(2, rejected(5, '(10,0)^4', '(8,0)^3'))).toEqual([
@@ -105,14 +105,14 @@ describe('log replication (Raft paper, section 5.3): the leader', () => {
     ]);
   });
 
-  it('"the leader retries AppendEntries RPCs indefinitely": resends AppendEntries with each heartbeat while a follower does not respond', () => {
+  it('resends AppendEntries with each heartbeat while a follower does not respond', () => {
     const server = leader();
     for (let i = 0; i < 5; i += 1) {
       expect(server.heartbeat()).toContain('3: AppendEntries term 1 prev (0,0)^0 [] commit (0,0)');
     }
   });
 
-  it('"AppendEntries RPCs [are] idempotent": duplicate or late responses change nothing', () => {
+  it('ignores duplicate and late responses', () => {
     const server = activeLeader();
     server.propose();
     server.receive(2, success(1, '(1,0)'));
@@ -147,7 +147,7 @@ describe('log replication (Raft paper, section 5.3): the follower', () => {
     { prev: '(2,1)^2', answer: '2: rejected, term 3 prev (2,1)^2 hint (2,0)^2' },
     { prev: '(5,0)^3', answer: '2: rejected, term 3 prev (5,0)^3 hint (2,0)^2' },
   ])(
-    '"if the follower does not find an entry in its log with the same index and term, then it refuses the new entries" ($prev)',
+    'accepts entries only if its log has the previous entry, in the same term ($prev)',
     ({ prev, answer }) => {
       const server = new LoneServer({ term: 2, log: '1 2' });
       expect(server.receive(2, appendEntries({ term: 3, prev }))).toEqual([answer]);
@@ -163,7 +163,7 @@ describe('log replication (Raft paper, section 5.3): the follower', () => {
     { prev: '(1,0)^1', entries: '', log: '1 2' },
     { prev: '(0,0)^0', entries: '1 s3', log: '1 s3' },
   ])(
-    '"if an existing entry conflicts with a new one, delete the existing entry and all that follow it; append any new entries not already in the log" (entries: $entries, previous entry: $prev)',
+    'truncates its log at the first conflict, and appends only what it lacks (entries: $entries, previous entry: $prev)',
     ({ prev, entries, log }) => {
       const server = new LoneServer({ term: 4, log: '1 2' });
       server.receive(2, appendEntries({ term: 4, prev, entries }));
@@ -177,7 +177,7 @@ describe('log replication (Raft paper, section 5.3): the follower', () => {
     { commit: '(2,0)', learned: '(2,0)' },
     { commit: '(9,0)', learned: '(3,0)' },
   ])(
-    '"if leaderCommit > commitIndex, set commitIndex = min(leaderCommit, index of last new entry)" ($commit)',
+    "follows the leader's commit index, up to the end of the request's entries ($commit)",
     ({ commit, learned }) => {
       const server = new LoneServer({ term: 1, log: '1 1' });
       server.receive(2, appendEntries({ term: 1, prev: '(2,0)^1', entries: '1', commit }));

@@ -1,11 +1,11 @@
-// Goal: section 5.4 of the Raft paper, one test per sentence. Method: one server with scripted
+// Goal: section 5.4 of the Raft paper, one test per rule. Method: one server with scripted
 // peers.
 import { describe, expect, it } from 'vitest';
 import { showPosition } from '../../src/model/log-position.ts';
 import { LoneServer, requestVote, success } from '../support/raft-messages.ts';
 
 describe('election restriction (Raft paper, section 5.4.1)', () => {
-  it('"the RPC includes information about the candidate\'s log"', () => {
+  it("a vote request carries the position and term at which the candidate's log ends", () => {
     const server = new LoneServer({ term: 4, log: '1 1 3*5 s4' });
     expect(server.tick(35)).toEqual([
       '2: PreVote term 5 log (7,1)^4',
@@ -21,7 +21,7 @@ describe('election restriction (Raft paper, section 5.4.1)', () => {
     { candidate: '(9,0)^1', answer: 'refused', why: 'from an earlier term, and longer' },
     { candidate: '(0,0)^0', answer: 'refused', why: 'empty' },
   ])(
-    '"the voter denies its vote if its own log is more up-to-date than that of the candidate" (the candidate\'s is $why)',
+    "a candidate gets no vote from a server whose log is ahead of its own (the candidate's is $why)",
     ({ candidate, answer }) => {
       const real = new LoneServer({ term: 2, log: '1 2' });
       expect(real.receive(2, requestVote(3, candidate))).toEqual([
@@ -57,7 +57,7 @@ describe('election restriction (Raft paper, section 5.4.1)', () => {
 });
 
 describe('committing entries from previous terms (Raft paper, section 5.4.2)', () => {
-  it('"Raft never commits log entries from previous terms by counting replicas"', () => {
+  it('an entry of an earlier term stays uncommitted even though a majority has it', () => {
     const server = new LoneServer({ term: 2, log: '1 2' });
     server.elect(2);
     server.receive(2, success(3, '(2,0)'));
@@ -65,7 +65,7 @@ describe('committing entries from previous terms (Raft paper, section 5.4.2)', (
     expect(showPosition(server.raft.commitIndex)).toBe('(0,0)');
   });
 
-  it('"once an entry from the current term has been committed in this way, then all prior entries are committed indirectly"', () => {
+  it("the first commit in the leader's own term also commits the entries of earlier terms", () => {
     const server = new LoneServer({ term: 2, log: '1 2' });
     server.elect(2);
     server.receive(2, success(3, '(2,1)'));

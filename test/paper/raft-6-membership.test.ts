@@ -1,5 +1,4 @@
-// Goal: membership changes follow section 6 of the Raft paper, which is tested sentence by
-// sentence.
+// Goal: membership changes follow section 6 of the Raft paper, with one test per rule.
 // Method: some tests run one server with scripted peers and a prepared log. The others run several
 // servers in a simulated Raft group.
 import { describe, expect, it } from 'vitest';
@@ -57,7 +56,7 @@ function canWin(world: RaftWorld, id: number, ...helpers: number[]): boolean {
 }
 
 describe('joint consensus (Raft paper, section 6)', () => {
-  it('"there must be no point during the transition where it is possible for two leaders to be elected for the same term" (Figure 10: 1,2,3 becomes 1,2,3,4,5)', () => {
+  it('no stage of a membership change allows two leaders in one term (Figure 10: 1,2,3 becomes 1,2,3,4,5)', () => {
     const world = ledBy1('1,2,3+4,5');
     change(world, '1,2,3,4,5');
     world.stabilize(({ from, to }) => from === 1 && to > 2);
@@ -71,7 +70,7 @@ describe('joint consensus (Raft paper, section 6)', () => {
     expect(canWin(world, 3, 4, 5)).toBe(false);
   });
 
-  it('"the leader [...] stores the configuration for joint consensus as a log entry and replicates that entry"', () => {
+  it('a change starts with a log entry that holds both the old and the new voters', () => {
     const world = ledBy1('1,2,3+4');
     change(world, '1,2,4');
     const joint = '(0,0)^0 | start (0,1)^1 | voters 1,2,3 -> 1,2,4 (0,2)^1';
@@ -80,7 +79,7 @@ describe('joint consensus (Raft paper, section 6)', () => {
     for (const id of [2, 3, 4]) expect(logOf(world, id)).toBe(joint);
   });
 
-  it('"a server always uses the latest configuration in its log, regardless of whether the entry is committed"', () => {
+  it('a configuration takes effect when it is appended, without waiting for its commit', () => {
     const server = new LoneServer({ term: 1 });
     server.receive(2, appendEntries({ term: 1, entries: 's1 c1:1,2,3+4' }));
     expect(server.raft.configuration).toEqual(configurationFrom('1,2,3+4'));
@@ -108,14 +107,14 @@ describe('joint consensus (Raft paper, section 6)', () => {
     expect(world.raft(1).configuration).toEqual(configurationFrom('1,2,3+4'));
   });
 
-  it('"log entries are replicated to all servers in both configurations", and to learners', () => {
+  it('the leader replicates to the old voters, the new voters and the learners', () => {
     const server = leaderWith('s1 c1:1,2,3>2,4+5', 2, 3, 4);
     const peers = server.raft.followers().map((peer) => Number(peer.nodeId));
     expect(peers.sort((a, b) => a - b)).toEqual([2, 3, 4, 5]);
   });
 
   it.each([1, 2, 3, 4, 5])(
-    '"any server from either configuration may serve as leader": server %i can be elected while the voters change from 1,2,3 to 3,4,5',
+    'old and new voters are all eligible: server %i can be elected while the voters change from 1,2,3 to 3,4,5',
     (id) => {
       const world = new RaftWorld({ servers: 5, configuration: configurationFrom('1,2,3+4,5') });
       for (const one of [1, 2, 3, 4, 5]) {
@@ -169,7 +168,7 @@ describe('joint consensus (Raft paper, section 6)', () => {
     expect(server.raft.role).toBe('follower');
   });
 
-  it('"joint consensus allows the cluster to continue servicing client requests throughout the configuration change"', () => {
+  it('proposals are still committed during a membership change', () => {
     const world = ledBy1('1,2,3+4');
     change(world, '1,2,4');
     const isCommitted = (offset: number) => (): boolean =>
@@ -182,7 +181,7 @@ describe('joint consensus (Raft paper, section 6)', () => {
     expect(world.raft(1).commitIndex.nextOffset).toBe(2);
   });
 
-  it('"if the leader crashes, a new leader may be chosen under either C_old or C_old,new, depending on whether the winning candidate has received C_old,new"', () => {
+  it('after the leader crashes during a change, a server can be elected with or without the C_old,new entry', () => {
     const world = ledBy1('1,2,3+4');
     change(world, '1,2,4');
     expect(canWin(world, 2, 3)).toBe(true);
@@ -192,7 +191,7 @@ describe('joint consensus (Raft paper, section 6)', () => {
     expect(canWin(world, 3, 1)).toBe(false);
   });
 
-  it('"in any case, C_new cannot make unilateral decisions during this period": a majority of C_new cannot commit or elect a leader without a majority of C_old', () => {
+  it('a majority of C_new cannot commit or elect a leader without a majority of C_old', () => {
     const world = ledBy1('1,2,3+4,5');
     change(world, '3,4,5');
     const before = world.raft(1).commitIndex;
@@ -230,7 +229,7 @@ describe('joint consensus (Raft paper, section 6)', () => {
     expect(world.raft(4).configuration).toEqual(voters(2, 3, 4));
   });
 
-  it('"when the new configuration has been committed [...] servers not in the new configuration can be shut down"', () => {
+  it('the group no longer needs the removed servers once C_new is committed', () => {
     const world = ledBy1('1,2,3+4');
     change(world, '1,2,4');
     world.stabilize();
@@ -243,7 +242,7 @@ describe('joint consensus (Raft paper, section 6)', () => {
 });
 
 describe('adding servers (Raft paper, section 6)', () => {
-  it('"join the cluster as non-voting members (the leader replicates log entries to them, but they are not considered for majorities)"', () => {
+  it('a new server starts as a learner, which receives entries but is not part of any quorum', () => {
     const world = ledBy1('1,2,3');
     change(world, '1,2,3+4,5');
     world.tickAll(10);
@@ -300,7 +299,7 @@ describe('adding servers (Raft paper, section 6)', () => {
 });
 
 describe('a leader that is not part of the new configuration (Raft paper, section 6)', () => {
-  it('"manages a cluster that does not include itself; it replicates log entries but does not count itself in majorities"', () => {
+  it('keeps replicating, but leaves itself out of the quorum', () => {
     const server = leaderWith('s1 c1:1,2,3>2,3 c1:2,3', 2, 3);
     expect(server.raft.role).toBe('leader');
     server.receive(2, success(2, '(0,4)'));
@@ -309,7 +308,7 @@ describe('a leader that is not part of the new configuration (Raft paper, sectio
     expect(showPosition(server.raft.commitIndex)).toBe('(0,4)');
   });
 
-  it('"steps down (returns to follower state) once it has committed the C_new log entry"', () => {
+  it('gives up leadership when C_new is committed', () => {
     const world = ledBy1('1,2,3');
     change(world, '2,3');
     world.stabilize(() => world.raft(1).configuration.oldVoters !== undefined);
@@ -333,7 +332,7 @@ describe('a leader that is not part of the new configuration (Raft paper, sectio
 });
 
 describe('removed servers (Raft paper, section 6)', () => {
-  it('"will not receive heartbeats, so they will time out and start new elections", but those elections do not depose the leader', () => {
+  it('campaign when the heartbeats stop, but do not depose the leader', () => {
     const world = ledBy1('1,2,3');
     change(world, '1,2');
     world.stabilize();
@@ -349,7 +348,7 @@ describe('removed servers (Raft paper, section 6)', () => {
     expect(server.raft.role).toBe('follower');
   });
 
-  it('"if a server receives a RequestVote RPC within the minimum election timeout of hearing from a current leader, it does not update its term or grant its vote"', () => {
+  it('cannot win the vote or raise the term of a server that has recently heard from its leader', () => {
     const server = new LoneServer({ term: 1 });
     server.receive(2, appendEntries({ term: 1 }));
     server.tick(29);

@@ -44,7 +44,7 @@ function resettingServer(): LoneServer {
 }
 
 describe('log compaction (Raft paper, section 7): the leader', () => {
-  it('"the leader must occasionally send snapshots to followers that lag behind ... when it has already discarded the next log entry that it needs to send"', () => {
+  it('sends a snapshot to a follower that needs entries from before the log start', () => {
     const server = leaderWithBase();
     server.receive(3, rejected(3, '(10,0)^2', '(4,0)^1'));
     expect(progress(server, 3)).toBe('catch-up (0,0)');
@@ -87,7 +87,7 @@ describe('log compaction (Raft paper, section 7): the leader', () => {
     expect(server.heartbeat()).toContain('3: AppendEntries term 3 prev (5,0)^2 [] commit (5,0)');
   });
 
-  it('"servers take snapshots independently": needs to send a snapshot only to a follower that is missing entries it has discarded', () => {
+  it('takes snapshots regardless of its followers, and sends one only to a follower that is missing discarded entries', () => {
     const server = new LoneServer({ term: 2 });
     server.elect(2, 3);
     server.receive(2, success(3, '(0,1)'));

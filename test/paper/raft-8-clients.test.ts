@@ -22,7 +22,7 @@ function answers(server: LoneServer): unknown[] {
 }
 
 describe('read-only requests with ReadIndex (Raft paper section 8, dissertation section 6.4)', () => {
-  it('"a leader must have the latest information on which entries are committed": a read waits for the first commit of the term', () => {
+  it('a read waits for the first commit of the term, because until then the commit index may be stale', () => {
     const server = leader();
     expect(read(server, 1)).toEqual([]);
     server.receive(2, success(1, '(0,1)'));
@@ -33,7 +33,7 @@ describe('read-only requests with ReadIndex (Raft paper section 8, dissertation 
     ]);
   });
 
-  it('"a leader must check whether it has been deposed before processing a read-only request", so a read waits until a majority responds to new heartbeats', () => {
+  it('a read waits until a majority responds to new heartbeats, because another leader may have been elected', () => {
     const server = leader();
     server.receive(2, success(1, '(0,1)'));
     read(server, 1);

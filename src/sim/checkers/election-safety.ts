@@ -1,8 +1,8 @@
 /**
- * Checks Election Safety (Raft, Figure 3): "at most one leader can be elected in a given term". Two
- * leaders in one term would give different entries the same position and term, which breaks
- * everything that relies on terms. The check runs whenever a replica becomes leader. The checker
- * remembers the leader of each term across broker restarts.
+ * Checks Election Safety (Raft, Figure 3): no term has two leaders. Two leaders in one term would
+ * give different entries the same position and term, which breaks everything that relies on terms.
+ * The check runs whenever a replica becomes leader. The checker remembers the leader of each term
+ * across broker restarts.
  */
 import { Checker } from './checker-base-class.ts';
 

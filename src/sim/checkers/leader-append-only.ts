@@ -1,8 +1,8 @@
 /**
- * Checks Leader Append-Only (Raft, Figure 3): "a leader never overwrites or deletes entries in its
- * log; it only appends". The rule matters because entries must not change once the leader has
- * counted them as synced on some replica. The check runs for every Raft input that a replica
- * handles while it remains the leader of the same term.
+ * Checks Leader Append-Only (Raft, Figure 3): during its term, a leader's log only grows. The rule
+ * matters because entries must not change once the leader has counted them as synced on some
+ * replica. The check runs for every Raft input that a replica handles while it remains the leader
+ * of the same term.
  */
 import { isBefore, showPosition, type Position } from '../../model/log-position.ts';
 import type { Effect } from '../../raft/effects.ts';

@@ -1,6 +1,6 @@
 /**
- * Checks Leader Completeness (Raft, Figure 3): "if a log entry is committed in a given term, then
- * that entry will be present in the logs of the leaders for all higher-numbered terms".
+ * Checks Leader Completeness (Raft, Figure 3): a leader has every entry that was committed before
+ * its term.
  *
  * The check runs whenever a replica becomes leader, and covers only entries committed in earlier
  * terms. For example, a delayed vote can elect a leader for term 5 after term 6 has begun. That

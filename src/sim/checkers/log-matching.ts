@@ -1,6 +1,6 @@
 /**
- * Checks Log Matching (Raft, Figure 3): "if two logs contain an entry with the same index and term,
- * then the logs are identical in all entries up through the given index".
+ * Checks Log Matching (Raft, Figure 3): logs that have the same term at a position are equal up to
+ * that position.
  *
  * It is enough to check that entries with the same position and term always have the same content
  * and the same preceding entry. Each entry is checked when a replica appends it, and again when it

@@ -1,6 +1,5 @@
 /**
- * State Machine Safety (Raft, Figure 3): "if a server has applied a log entry at a given index to
- * its state machine, no other server will ever apply a different log entry for the same index".
+ * State Machine Safety (Raft, Figure 3): all servers apply the same entry at each position.
  *
  * The check runs whenever a replica's commit index advances. If another replica has already
  * committed that position, both replicas must have the same term at that position.

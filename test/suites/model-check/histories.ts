@@ -192,8 +192,8 @@ export class Histories {
 }
 
 /**
- * Checks Raft's Log Matching Property: "If two logs contain an entry with the same index and term,
- * then the logs are identical in all entries up through the given index."
+ * Checks Raft's Log Matching Property: logs that have the same term at a position are equal up to
+ * that position.
  *
  * By induction, it is enough to check that the two entries are equal, and that the entries just
  * before them have the same term.
