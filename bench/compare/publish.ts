@@ -1,5 +1,5 @@
 /**
- * Writes the benchmark results to docs/reference/benchmarks.md and the chart to the README. Throws
+ * Writes the benchmark results to docs/reference/benchmarks.md, its chart and the README. Throws
  * if the run is unfit to publish, for example because it is incomplete or the machine was busy.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -26,13 +26,12 @@ export function publish(results: Results, root: string, isForced = false): void 
   assertPublishableSetup(results, isForced);
   if (!isForced) assertPublishableOutcome(results);
   const node = results.node!;
-  const image = `![Throughput and latency of ${results.names.ours} and ${results.names.theirs}](${CHART})`;
   const pages = Object.entries({
     'docs/reference/benchmarks.md': {
       bench: renderMarkdown(results),
       node: renderNodeMarkdown(results, node),
     },
-    'README.md': { bench: `${renderSummary(node)}\n\n${image}` },
+    'README.md': { bench: renderSummary(node) },
   });
   const files = pages.map(([page, sections]) => {
     const path = join(root, page);

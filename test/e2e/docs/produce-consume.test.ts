@@ -53,6 +53,28 @@ it.each([
   expect(program.stdout).toBe(program.documented);
 });
 
+it("the README's service handles records, makes a dead letter of a malformed one, and commits on Ctrl-C", async () => {
+  await using cluster = await startCluster({ brokers: 1, topics: { orders: 1 } });
+  const kafka = cluster.kafka();
+  await using producer = kafka.producer();
+  await producer.connect();
+  const messages = [{ value: 'cake' }, { key: 'ann', value: '{"item":"tea"}' }];
+  await producer.send({ topic: 'orders', messages });
+
+  const service = await start('README.md', 'kitchen.mjs', cluster.url);
+  await eventually(() => expect(service.stdout).toContain('Making tea for ann\n'));
+  await using admin = kafka.admin();
+  await admin.connect();
+  await eventually(async () =>
+    expect(await admin.fetchTopicOffsets('kitchen.parked')).toMatchObject([{ offset: '1' }]),
+  );
+  service.interrupt();
+  expect(await service.exitCode, service.stderr).toBe(0);
+  expect(await admin.fetchOffsets({ groupId: 'kitchen', topics: ['orders'] })).toMatchObject([
+    { partitions: [{ offset: '2' }] },
+  ]);
+});
+
 it('the consumer in the consume guide exits with 0 on Ctrl-C, and with 1 on a malformed record', async () => {
   await using cluster = await startCluster({ brokers: 1, topics: { meals: 1 } });
   await using producer = cluster.kafka().producer();

@@ -42,9 +42,8 @@ export async function testCompose({ work, cgroup }: Sandbox): Promise<void> {
     await up();
   };
   const [, program] = /```js\n(.*?)```/s.exec(readFileSync(join(ROOT, 'README.md'), 'utf8'))!;
-  const [, topic, value] = /topic: '(.*?)'.*?value: '(.*?)'/s.exec(program!)!;
   const checkRecord = async () =>
-    assert.equal(await flotilla('consume', topic!, '-e'), `${value}\n`);
+    assert.equal(await flotilla('consume', 'orders', '-e'), '{"item":"tea"}\n');
   await eventually(() => compose('ps'));
 
   await step('compose up', async () => {

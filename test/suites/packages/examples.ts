@@ -11,6 +11,15 @@ export function programOf(page: string, name: string, urls: readonly string[]): 
   return code.replaceAll(/ws:\/\/127\.0\.0\.1:808(\d)/g, (_, n: string) => urls[Number(n) - 1]!);
 }
 
+/** The README's consumer runs until Ctrl-C, so this one takes its place. */
+const READ_BACK = `
+for await (const { value } of kafka.topic('orders').consume({ groupId: 'g', fromBeginning: true })) {
+  if (value.item !== 'tea') throw new Error('The consumer received another record.');
+  break;
+}
+`;
+
 export function readmeProgram(urls: readonly string[], entryPoint: string): string {
-  return programOf('README.md', 'hello.mjs', urls).replace('flotilla/client', entryPoint);
+  const hello = programOf('README.md', 'hello.mjs', urls);
+  return `${hello.replace('flotilla/client', entryPoint)}${READ_BACK}`;
 }

@@ -108,7 +108,8 @@ describe('publishing benchmark results', () => {
     publish(good, root);
     expect(read('docs/reference/benchmarks.md')).toContain(renderMarkdown(good));
     expect(read('docs/reference/benchmarks.md')).not.toContain('dead00');
-    expect(read('README.md').split(`(${chart})`)).toHaveLength(2);
+    expect(read('README.md').split('| From Node |')).toHaveLength(2);
+    expect(read('README.md')).not.toContain(chart);
     expect(read(chart)).toBe(renderChart(good));
   });
 
