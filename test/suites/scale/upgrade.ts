@@ -6,7 +6,8 @@
  * - A running group can switch to the new consumer protocol.
  * - The earlier release refuses to start on the upgraded data, if its format is newer.
  *
- * The upgrade from the previous release also has an archive, and clients of both releases.
+ * The upgrade from the previous release also has an archive, clients of both releases, and retries
+ * that wait in their topics from before the first restart until after the upgrade is finalized.
  *
  * A separate, shorter test upgrades from the earlier multithreaded release. Set `UPGRADE_FROM` to a
  * commit to test only that release.
