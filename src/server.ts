@@ -44,6 +44,7 @@ import { type MetricDescription, PrometheusMeter } from './nodejs/prometheus-met
 import { useNativeCrc32c } from './nodejs/native-crc32c.ts';
 import { NodeRandom } from './nodejs/node-random.ts';
 import { packageVersion } from './nodejs/package-version.ts';
+import { clientReads } from './nodejs/read-turns.ts';
 import { DiskFault, type DiskLock } from './platform/disk.ts';
 import type { Logger } from './platform/logger.ts';
 import type { Address, Network } from './platform/network.ts';
@@ -609,6 +610,7 @@ export function kafkaConnectionOptions(
   return {
     frameBytesMax: kafkaRequestBytesMax(config),
     frameBudget,
+    readTurns: clientReads,
     sentFrameBytesMax: config.fetchMaxBytes + ANSWER_SLACK_BYTES,
     frameMsMax: KAFKA_FRAME_MS_MAX,
     connectionsMax: config.connectionsMax,

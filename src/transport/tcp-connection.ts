@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net';
 import { FrameAssembler, frameHeader } from '../base/frame-assembler.ts';
 import type { FrameBudget } from '../base/frame-budget.ts';
+import type { ReadTurns } from '../nodejs/read-turns.ts';
 import { FrameWatch } from '../base/frame-watch.ts';
 import { invariant } from '../base/invariant.ts';
 import { takenBytesOf, type WritingSocket } from '../base/socket-write-progress.ts';
@@ -33,6 +34,7 @@ export interface TcpConnectionOptions extends CertifiedIdentity {
    * `frameMsMax` is set.
    */
   readonly frameBudget?: FrameBudget;
+  readonly readTurns?: ReadTurns;
   /** At or above this many buffered bytes, `send` returns false. */
   readonly highMarkBytes: number;
   /** `drained` is called when the buffer has fallen to this size. */
@@ -64,6 +66,11 @@ export class TcpConnection implements Connection {
   private closeReason: string | undefined;
   private errorReason: string | undefined;
   private hasPeerClosed = false;
+  private isAwaitingTurn = false;
+  private readonly takeTurn = (): void => {
+    this.isAwaitingTurn = false;
+    this.resumeReading();
+  };
 
   private readonly socket: Socket;
   private readonly options: TcpConnectionOptions;
@@ -191,14 +198,20 @@ export class TcpConnection implements Connection {
   private received(piece: Uint8Array): void {
     if (this.closeReason !== undefined) return;
     this.assembler.push(piece);
-    this.handlers?.alive?.();
-    this.deliver();
-    this.updateFrameWatch();
+    this.afterRead(piece.length);
   }
 
   private filled(count: number): void {
     if (this.closeReason !== undefined) return;
     this.assembler.filled(count);
+    this.afterRead(count);
+  }
+
+  private afterRead(bytes: number): void {
+    if (this.options.readTurns?.mustWaitAfter(bytes, this.takeTurn)) {
+      this.isAwaitingTurn = true;
+      this.socket.pause();
+    }
     this.handlers?.alive?.();
     this.deliver();
     this.updateFrameWatch();
@@ -229,7 +242,7 @@ export class TcpConnection implements Connection {
   private resumeReading(): void {
     if (this.isPaused || this.handlers === undefined) return;
     this.updateFrameWatch();
-    if (this.hasFrameBudget) this.socket.resume();
+    if (this.hasFrameBudget && !this.isAwaitingTurn) this.socket.resume();
   }
 
   private deliver(): void {

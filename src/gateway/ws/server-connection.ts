@@ -2,6 +2,7 @@
  * The broker's end of a WebSocket connection. Frames from a server are not masked (RFC 6455), so
  * the broker can build a frame once and send it to many clients.
  */
+import { clientReads } from '../../nodejs/read-turns.ts';
 import { sizeOf } from './execute-request.ts';
 import { FRAGMENT_BYTES_MIN, WsConnection } from './ws-connection.ts';
 
@@ -21,6 +22,37 @@ const EXTENDED_LENGTH = 126;
 let latest: { readonly chunks: readonly Uint8Array[]; readonly frame: Buffer } | undefined;
 
 export class ServerConnection extends WsConnection {
+  private isPausedBySession = false;
+  private isAwaitingTurn = false;
+  private readonly takeTurn = (): void => {
+    this.isAwaitingTurn = false;
+    if (!this.isPausedBySession) super.resume();
+  };
+
+  override handle(handlers: Parameters<WsConnection['handle']>[0]): void {
+    super.handle(handlers);
+    this.stream.on('data', ({ length }: Buffer) => {
+      if (!clientReads.mustWaitAfter(length, this.takeTurn)) return;
+      this.isAwaitingTurn = true;
+      super.pause();
+    });
+  }
+
+  override pause(): void {
+    this.isPausedBySession = true;
+    super.pause();
+  }
+
+  override resume(): void {
+    this.isPausedBySession = false;
+    if (!this.isAwaitingTurn) super.resume();
+  }
+
+  override close(reason: string, code?: number): void {
+    this.isPausedBySession = false;
+    super.close(reason, code);
+  }
+
   /**
    * Writes a small message straight to the socket, bypassing `ws`. Messages stay in order, because
    * `ws` queues nothing when compression is off.

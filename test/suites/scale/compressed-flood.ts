@@ -15,11 +15,6 @@ import { residentBytes } from './memory.ts';
 
 export const CONNECTIONS = 50;
 const FLOOD_MS = 10_000;
-/**
- * At the start, all connections upload their first batches at once: 225 MB with snappy. That delays
- * other clients like any burst of that size, so it counts toward the maximum but not the p99.
- */
-const UPLOAD_MS = 1000;
 const P99_MS_MAX = 250;
 const RESIDENT_BYTES_MAX = 1e9;
 const TP = { topic: 'flood', partition: 0 };
@@ -62,12 +57,12 @@ async function flood(codec: CompressionId): Promise<string> {
     peakBytes = Math.max(peakBytes, residentBytes(cluster.pidOf(nodeId)!));
   }
   const timesMs = await Promise.all(writes);
-  const p99Ms = percentile(timesMs.slice((timesMs.length * UPLOAD_MS) / FLOOD_MS), 0.99);
+  const p99Ms = percentile(timesMs, 0.99);
   const hasElected = (await epochOf()) !== epoch;
   const hasFailed = child.exitCode !== null;
   child.kill('SIGKILL');
   await cluster.kill9All();
-  const figures = `${COMPRESSION_NAMES[codec]}: ${written} batches in ${FLOOD_MS / 1000} s, the other client's p99 ${Math.round(p99Ms)} ms after the first second, and maximum ${Math.round(Math.max(...timesMs))} ms, the leader's memory at most ${showMegabytes(peakBytes)}`;
+  const figures = `${COMPRESSION_NAMES[codec]}: ${written} batches in ${FLOOD_MS / 1000} s, the other client's p99 ${Math.round(p99Ms)} ms and maximum ${Math.round(Math.max(...timesMs))} ms, the leader's memory at most ${showMegabytes(peakBytes)}`;
   if (hasFailed) throw new Error(`a flooding write has failed (${figures})`);
   if (hasElected) throw new Error(`there was an election (${figures})`);
   if (written === 0 || p99Ms > P99_MS_MAX || peakBytes > RESIDENT_BYTES_MAX)
