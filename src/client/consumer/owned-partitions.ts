@@ -26,8 +26,8 @@ import { Positions } from './positions.ts';
 const OTHER_HANDLERS_WAIT_MS = 60_000;
 const DELETION_CHECK_MS = 1000;
 /**
- * The consumer protocol assigns partitions by topic id, also to classic members. So another member
- * may already own a recreated partition, and this one learns that from its next heartbeat.
+ * The consumer protocol assigns partitions by topic id, also to classic members, which do not learn
+ * the id. So another member may already own a recreated partition, as their next heartbeat says.
  */
 const RECREATED_WAIT_MS = 6000;
 
@@ -286,15 +286,19 @@ export class OwnedPartitions {
 
   private open(partition: PartitionStart, creditBytes: number): Worker {
     const { context, options } = this;
-    const { tp, committed, note, topicId } = partition;
+    const { tp, committed, note, topicId, assignedId } = partition;
     this.positions.add(tp, committed, note, topicId);
+    const mayBeUnassigned = (): boolean =>
+      assignedId === undefined
+        ? this.recreated.has(tp)
+        : assignedId !== (this.positions.topicIdOf(tp) ?? assignedId);
     const worker = options.createWorker(
       {
         tp,
         positions: this.positions.only(tp),
         clock: context.platform.clock,
         toBytes: context.platform.toBytes,
-        isPaused: () => options.isPaused(tp) || options.isExpired() || this.recreated.has(tp),
+        isPaused: () => options.isPaused(tp) || options.isExpired() || mayBeUnassigned(),
         isExpired: options.isExpired,
         openFeed: (at, readable) => this.openFeed(partition, at, { creditBytes, readable }),
         creditBytes,
@@ -377,10 +381,8 @@ export class OwnedPartitions {
           if (this.positions.startAt(tp, at, isOptional)) options.progressed();
         },
         identified: (topicId, at) => {
-          const isRecreated = this.positions.identify(tp, topicId);
-          const isOther = assignedId === undefined ? isRecreated : assignedId !== topicId;
-          if (isOther && options.isInGroup) this.pauseRecreated(tp);
-          if (!isRecreated) return;
+          if (!this.positions.identify(tp, topicId)) return;
+          if (options.isInGroup && assignedId === undefined) this.pauseRecreated(tp);
           logger.warn('The topic was deleted and created again', { ...tp, offset: at });
           this.seek(tp, { offset: at });
         },

@@ -22,8 +22,13 @@ import {
 import { JsonMember, JsonReader, writeJson } from '../../support/accounting/json-clients.ts';
 import { Ledger, type Order } from '../../support/accounting/ledger.ts';
 
-const [FIRST = 1, LAST = 6] = process.env['ACCOUNTING_SEEDS']?.split('..').map(Number) ?? [];
-const SEEDS = Array.from({ length: LAST - FIRST + 1 }, (_, at) => FIRST + at);
+const [FIRST, LAST = FIRST] = process.env['ACCOUNTING_SEEDS']?.split('..').map(Number) ?? [];
+/** The last three reach races around a recreated topic and a repeated key that few seeds do. */
+const USUAL_SEEDS = [1, 2, 3, 4, 5, 6, 94, 217, 244];
+const SEEDS =
+  FIRST === undefined
+    ? USUAL_SEEDS
+    : Array.from({ length: LAST! - FIRST + 1 }, (_, at) => FIRST + at);
 const TOPICS = { orders: 3, refunds: 1, jobs: 2 };
 const GROUPS = { orders: 'billing', refunds: 'billing', jobs: 'mailer' };
 const POLICIES = [{}, { deadLetters: true }, { retryLater: { delays: [1000] } }];

@@ -1,7 +1,8 @@
 // Goal: with groupProtocol 'consumer', only the partitions that move are paused, and nothing is
 // skipped or rolled back.
 // Method: simulated brokers and the public client API.
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
+import { IncrementalMember } from '../../../src/client/consumer/consumer-protocol/incremental-member.ts';
 import { PartitionAssigners } from '../../../src/client/consumer/partition-assignors.ts';
 import { deferred } from '../../../src/client/deferred.ts';
 import type { Consumer, ConsumerConfig, ConsumerRunConfig } from '../../../src/client/types.ts';
@@ -194,6 +195,26 @@ it('a consumer finds new topics that match a JavaScript RegExp, and continues wh
     await send(cluster, 1, 'logs');
     await cluster.until(() => seen.length === 3);
     expect([seen, member.crashes]).toEqual([['logs/0', 'logs/1', 'logs/0'], []]);
+  }));
+
+it('a member reads a recreated topic only once the group has assigned it, however late that is', () =>
+  inCluster(async (cluster) => {
+    let seen = 0;
+    await new Member(cluster).run({ eachMessage: async () => void (seen += 1) });
+    await send(cluster);
+    await cluster.until(() => seen === ALL.length);
+    const step = vi.spyOn(IncrementalMember.prototype, 'step').mockReturnValue();
+    await using admin = cluster.kafka().admin();
+    await admin.connect();
+    await admin.deleteTopics({ topics: [TOPIC] });
+    await admin.createTopics({ topics: [{ topic: TOPIC, numPartitions: ALL.length }] });
+    await send(cluster);
+    await cluster.sleep('15s');
+    const [member] = step.mock.contexts as IncrementalMember[];
+    step.mockRestore();
+    expect(seen).toBe(ALL.length);
+    member!.step({ kind: 'doubt' });
+    await cluster.until(() => seen === 2 * ALL.length);
   }));
 
 it('a consumer rejoins after the group has removed it', () =>
