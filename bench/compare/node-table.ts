@@ -4,6 +4,7 @@ import {
   isSynced,
   measurementsOf,
   NODE_ROWS,
+  secondsOf,
   SLOWEST_SHARE,
   stacksOf,
   type NodeFigures,
@@ -44,7 +45,18 @@ export function renderNodeMarkdown(results: Results, node: NodeResults): string 
   ]);
   const { machine, settings, names } = results;
   const versions = `Compared with ${[names.theirs, ...node.versions].join(', ')}.`;
-  return [describeRun({ machine, settings }), table, renderCpu(node), versions].join('\n\n');
+  const run = describeRun({ machine, settings });
+  return [run, table, ...renderDisk(results, node), renderCpu(node), versions].join('\n\n');
+}
+
+function renderDisk({ settings }: Results, { diskRounds = [] }: NodeResults): string[] {
+  const p99Ms = pooledP99(diskRounds);
+  if (p99Ms === undefined) return [];
+  const maxMs = Math.max(...diskRounds.map(({ slowestMs }) => slowestMs!.at(-1)!));
+  const seconds = secondsOf('latency', settings.seconds);
+  return [
+    `Latency rounds last ${seconds} s, so each p99 covers ${seconds * diskRounds.length} s. Between them, a bare synced write on the same disk, at the same rate, had a p99 of ${formatNumber(p99Ms)} ms and a maximum of ${formatNumber(maxMs)} ms.`,
+  ];
 }
 
 /** On separate machines, the larger of the two shares limits the throughput. */

@@ -5,7 +5,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CliError } from '../../src/cli/cli-error.ts';
-import { NODE_LOADS, NODE_MAJOR } from './node/plan.ts';
+import { NODE_LOADS, NODE_MAJOR, ROUNDS_MIN } from './node/plan.ts';
 import type { Results } from './results.ts';
 import { ROWS } from './rows.ts';
 import { isFinished } from './suite.ts';
@@ -14,21 +14,24 @@ import { renderNodeMarkdown, renderSummary } from './node-table.ts';
 import { DISTURBANCE_PERCENT_MAX, isDisturbed, renderMarkdown } from './table.ts';
 
 const CHART = join('docs', 'benchmarks.svg');
-const ROUNDS_MIN = 10;
 /**
  * The largest fraction of measurements that may be affected by background CPU load. The published
  * results are medians, so a few such measurements do no harm.
  */
 const DISTURBED_SHARE_MAX = 0.2;
 
-/** `isForced` accepts a short, incomplete, cold or disturbed run. The tables state each of these. */
+/**
+ * `isForced` accepts a short, incomplete, cold or disturbed run. The tables state each of these. A
+ * run of only the Node rows leaves the Java client's table and chart as they are.
+ */
 export function publish(results: Results, root: string, isForced = false): void {
   assertPublishableSetup(results, isForced);
   if (!isForced) assertPublishableOutcome(results);
   const node = results.node!;
+  const hasJavaRows = results.settings.rows.length > 0;
   const pages = Object.entries({
     'docs/reference/benchmarks.md': {
-      bench: renderMarkdown(results),
+      ...(hasJavaRows && { bench: renderMarkdown(results) }),
       node: renderNodeMarkdown(results, node),
     },
     'README.md': { bench: renderSummary(node) },
@@ -40,7 +43,7 @@ export function publish(results: Results, root: string, isForced = false): void 
       content = replaceBetweenMarkers(content, markdown, name);
     return { path, content };
   });
-  files.push({ path: join(root, CHART), content: renderChart(results) });
+  if (hasJavaRows) files.push({ path: join(root, CHART), content: renderChart(results) });
   for (const { path, content } of files) writeFileSync(path, content);
 }
 
@@ -60,9 +63,9 @@ export function assertPublishableSetup(
   }
   if (
     node?.loads.length !== NODE_LOADS.length ||
-    ROWS.some(({ name }) => !settings.rows.includes(name))
+    (settings.rows.length > 0 && ROWS.some(({ name }) => !settings.rows.includes(name)))
   ) {
-    refuse('the run does not include every row', 'omit --rows.');
+    refuse('the run does not include every row', "omit --rows, or use --rows 'node-*'.");
   }
   if (settings.rounds < ROUNDS_MIN && !isForced)
     refuse(`it takes at least ${ROUNDS_MIN} rounds`, 'omit --rounds.');

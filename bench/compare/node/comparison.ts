@@ -23,6 +23,7 @@ export interface NodeTestbed {
   createTopic(stack: Stack, load: NodeLoad): Promise<string>;
   deleteTopic(stack: Stack, topic: string): Promise<void>;
   run(stack: Stack, load: NodeLoad, topic: string): Promise<Figures>;
+  timeBareWrites(): Promise<Figures>;
   stop(): Promise<void>;
 }
 
@@ -85,6 +86,15 @@ export class Comparison {
       const hasWrittenMuch = load === 'single' || load === 'batched';
       if (hasWrittenMuch && stacks[at + 1]?.server !== stack.server) await this.deleteTopics();
     }
+    if (load === 'latency' && round > (this.results.diskRounds?.length ?? 0)) await this.timeDisk();
+  }
+
+  private async timeDisk(): Promise<void> {
+    const { testbed, save, log } = this.options;
+    const figures = await testbed.timeBareWrites();
+    log(`bare synced writes: ${formatFigures(figures)}`);
+    this.results = { ...this.results, diskRounds: [...(this.results.diskRounds ?? []), figures] };
+    save(this.results);
   }
 
   private async measure(stack: Stack, load: NodeLoad, round: number): Promise<Figures> {

@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { BATCH_RECORDS, SINGLE_SENDS, type Driver, type Job, type Message } from './driver.ts';
 import { kafkajsDriver } from './kafkajs-driver.ts';
 import { NatsDriver } from './nats-driver.ts';
-import { type NodeFigures, SLOWEST_SHARE } from './plan.ts';
+import { type NodeFigures, latencyFigures } from './plan.ts';
 import { platformaticDriver } from './platformatic-driver.ts';
 
 const VALUE = randomBytes(1024);
@@ -152,10 +152,7 @@ async function latency(driver: Driver, measureMs: number): Promise<NodeFigures> 
   await Promise.all(sends);
   await until(() => latencies.length >= sends.length);
   await Promise.all([producer.close(), consumer.close()]);
-  const sorted = latencies.slice(RAMP_MS).sort((a, b) => a - b);
-  const at = (share: number): number => sorted[Math.floor(sorted.length * share)]!;
-  const slowestMs = sorted.slice(-Math.round(sorted.length * SLOWEST_SHARE));
-  return { p50Ms: at(0.5), p99Ms: at(0.99), slowestMs };
+  return latencyFigures(latencies.slice(RAMP_MS));
 }
 
 async function until(isDone: () => boolean): Promise<void> {

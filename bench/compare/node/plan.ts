@@ -46,6 +46,15 @@ export const PEERS: readonly Stack[] = [
 /** The share of a round's latencies that is kept, from which the p99 of all rounds is taken. */
 export const SLOWEST_SHARE = 0.1;
 
+/** The latency rounds of one system last this long together, so that no single stall decides the p99. */
+const LATENCY_SECONDS_MIN = 60;
+/** The number of rounds that a published run has. A run with fewer is only a quick look. */
+export const ROUNDS_MIN = 10;
+
+export function secondsOf(load: string, seconds: number): number {
+  return load === 'latency' ? Math.max(seconds, LATENCY_SECONDS_MIN / ROUNDS_MIN) : seconds;
+}
+
 export interface NodeFigures extends Figures {
   /** All records of the job, including those of its ramp. */
   readonly records?: number;
@@ -68,6 +77,15 @@ export interface NodeResults {
   readonly stacks: readonly Stack[];
   readonly versions: readonly string[];
   readonly measurements: readonly NodeMeasurement[];
+  /** Bare synced writes on the brokers' disk, once for each latency round. */
+  readonly diskRounds?: readonly NodeFigures[];
+}
+
+export function latencyFigures(latenciesMs: readonly number[]): NodeFigures {
+  const sorted = latenciesMs.toSorted((a, b) => a - b);
+  const at = (share: number): number => sorted[Math.floor(sorted.length * share)]!;
+  const slowestMs = sorted.slice(-Math.round(sorted.length * SLOWEST_SHARE));
+  return { p50Ms: at(0.5), p99Ms: at(0.99), slowestMs };
 }
 
 export function isSynced({ library, server }: Stack): boolean {

@@ -7,10 +7,11 @@ import type { Side } from '../results.ts';
 import { CpuSnapshot } from '../processes.ts';
 import type { ProcessTestbed } from '../testbed.ts';
 import { startNats, type NatsCluster } from '../../systems/nats.ts';
+import { timeBareWrites } from './bare-writes.ts';
 import type { NodeTestbed } from './comparison.ts';
 import type { Job } from './driver.ts';
 import { LoadProcess } from './load-process.ts';
-import type { NodeFigures, NodeLoad, Server, Stack } from './plan.ts';
+import { secondsOf, type NodeFigures, type NodeLoad, type Server, type Stack } from './plan.ts';
 
 export class NodeProcesses implements NodeTestbed {
   private readonly testbed: ProcessTestbed;
@@ -64,7 +65,7 @@ export class NodeProcesses implements NodeTestbed {
     const key = `${library} ${from}`;
     const client = this.clients.get(key) ?? new LoadProcess(cloud?.wrapper ?? []);
     this.clients.set(key, client);
-    const measureMs = Math.round(settings.seconds * 1000);
+    const measureMs = Math.round(secondsOf(command, settings.seconds) * 1000);
     const pids = (this.nats.get(server) ?? clusters[sideOf(stack)]).pids();
     const beforeMs = new CpuSnapshot().of(pids);
     const figures = await unlessInterrupted(
@@ -75,6 +76,11 @@ export class NodeProcesses implements NodeTestbed {
     return figures.records
       ? { ...figures, serversMicros: (usedMs * 1000) / figures.records }
       : figures;
+  }
+
+  timeBareWrites(): Promise<NodeFigures> {
+    const { directory, settings } = this.testbed.parts;
+    return timeBareWrites(directory, secondsOf('latency', settings.seconds) * 1000);
   }
 
   async stop(): Promise<void> {

@@ -18,6 +18,7 @@ async function compare(start: NodeResults, failing?: string) {
       start: nothing,
       stop: nothing,
       deleteTopic: nothing,
+      timeBareWrites: () => (calls.push('disk'), Promise.resolve({})),
       createTopic: () => Promise.resolve('topic'),
       run({ server }) {
         calls.push(server);
@@ -70,6 +71,17 @@ it('takes the p99 from all rounds together, so that a pause in one of them count
   }));
   const node = { ...PLAN, loads: ['latency' as const], measurements };
   expect(renderNodeMarkdown(publishableResults(), node)).toContain('| 60 (5 to 60, 3 rounds) |');
+});
+
+it('times bare synced writes after each latency round, and prints them beside the p99', async () => {
+  const { calls } = await compare({ ...PLAN, loads: ['latency'] });
+  expect(calls).toMatch(/ours theirs disk theirs ours disk$/);
+  const diskRounds = [2, 9].map((ms) => ({
+    slowestMs: [...Array.from({ length: 99 }, () => ms), 10 * ms],
+  }));
+  expect(renderNodeMarkdown(publishableResults(), { ...PLAN, diskRounds })).toContain(
+    'had a p99 of 9 ms and a maximum of 90 ms',
+  );
 });
 
 it('is published from the Node version of the image', () => {

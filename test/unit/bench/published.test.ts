@@ -113,6 +113,17 @@ describe('publishing benchmark results', () => {
     expect(read(chart)).toBe(renderChart(good));
   });
 
+  it('keeps the table and the chart of the Java client if only the Node rows were measured', () => {
+    const root = copyPages();
+    publish(good, root);
+    const machine = { ...good.machine, commit: 'dead00' };
+    publish({ ...good, machine, settings: { ...good.settings, rows: [] }, measurements: [] }, root);
+    const page = readFileSync(join(root, 'docs/reference/benchmarks.md'), 'utf8');
+    expect(page).toContain(renderMarkdown(good));
+    expect(page.split('dead00')).toHaveLength(2);
+    expect(readFileSync(join(root, chart), 'utf8')).toBe(renderChart(good));
+  });
+
   it('states what is missing from a run that is published by force', () => {
     const root = copyPages();
     publish(
