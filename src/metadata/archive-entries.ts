@@ -69,6 +69,8 @@ export interface RestoreMark {
   readonly source: string;
   /** The time of the catalog whose transaction cut the restore uses. */
   readonly cutMs?: number | undefined;
+  /** True once the offsets of the groups are set. The records come after them. */
+  readonly hasOffsets?: boolean;
   /** How many records after that cut a complete restore has left out. */
   readonly omittedRecords?: number;
 }

@@ -1,8 +1,8 @@
 /**
  * The operations of `flotilla restore`. A topic is created together with a metadata entry that
- * marks it as being restored and blocks other writers and all readers. Its records are then imported, and finally
- * it is opened to clients. Each operation is safe to repeat, so an interrupted restore can
- * resume.
+ * marks it as being restored and blocks other writers and all readers. Its offsets are then set,
+ * its records are imported, and finally it is opened to clients. Each operation is safe to repeat,
+ * so an interrupted restore can resume.
  */
 import { MalformedBytes } from '../../base/byte-reader.ts';
 import { uuidToText } from '../../base/kafka-uuid-base64url.ts';
@@ -42,6 +42,8 @@ interface BeginRestoreRequest {
   readonly cutMs?: number;
   /** With `validateOnly`, also accepts an earlier restore of the same topic to another time. */
   readonly acceptsAnyTime?: boolean;
+  /** Repeats the request once the groups' offsets are set, so that members stop waiting for them. */
+  readonly hasOffsets?: boolean;
 }
 
 interface RestoreState {
@@ -75,6 +77,7 @@ export const beginRestore = operation({
         validateOnly: wire.validateOnly ?? false,
         ...cutOf(wire),
         ...(wire.acceptsAnyTime === true && { acceptsAnyTime: true }),
+        ...(wire.hasOffsets === true && { hasOffsets: true }),
       };
     },
     (request) => request,
@@ -90,8 +93,8 @@ export const beginRestore = operation({
     }),
     (state) => ({ ...state, topicId: idToWire(state.topicId) }),
   ),
-  changesIn: ({ name, validateOnly }, { isComplete }) =>
-    validateOnly || isComplete ? [] : [audited('begin-restore', name)],
+  changesIn: ({ name, validateOnly, hasOffsets }, { isComplete }) =>
+    validateOnly || hasOffsets || isComplete ? [] : [audited('begin-restore', name)],
   execute: begin,
 });
 
@@ -100,7 +103,7 @@ async function begin(
   request: BeginRestoreRequest,
 ): Promise<RestoreState> {
   const { image, caughtUp, changeMetadata } = broker;
-  const { source, cutMs, acceptsAnyTime, ...requested } = request;
+  const { source, cutMs, acceptsAnyTime, hasOffsets, ...requested } = request;
   const { name, configs } = requested;
   // If the archived topic stored durable streams, create the restored topic with an internal
   // request. Only an internal request may set `STREAMS_CONFIG`, the config that identifies such a
@@ -129,6 +132,8 @@ async function begin(
       if (!isComplete && partitionCount > existing.partitions.length) {
         await changeMetadata({ kind: 'add-partitions', name, partitionCount, validateOnly });
       }
+      if (hasOffsets && !isComplete && !validateOnly)
+        await markOffsetsAsSet(broker, name, mark.topicId);
       return { topicId: mark.topicId, isComplete, ...cutOf(mark), ...omittedOf(mark) };
     }
     throw new BrokerError(
@@ -136,6 +141,7 @@ async function begin(
       `The topic ${name} already exists; delete it, or restore it under another name with --topic and --as.`,
     );
   }
+  if (hasOffsets) throw notRestoring(name);
   // Mark the topic as being restored before creating it, so that it never exists without the mark.
   const topicId = started?.source === source ? started.topicId : newTopicId(broker);
   const change = { set: [markEntry(RESTORING, name, { topicId, source, cutMs })], removed: [] };
@@ -147,6 +153,18 @@ async function begin(
   }
   await changeMetadata({ ...topic, kind: 'create-topic', topicId });
   return { topicId, isComplete: false };
+}
+
+function markOffsetsAsSet(broker: OperationContext, name: string, topicId: Uuid): Promise<void> {
+  return changeEntries(broker, (image) => {
+    const mark = restoreMarkOf(image, RESTORING, name);
+    if (mark?.topicId !== topicId) throw notRestoring(name);
+    return { set: [markEntry(RESTORING, name, { ...mark, hasOffsets: true })], removed: [] };
+  });
+}
+
+function notRestoring(name: string): BrokerError {
+  return new BrokerError('POLICY_VIOLATION', `The topic ${name} is not being restored.`);
 }
 
 /**
@@ -175,9 +193,7 @@ export const finishRestore = operation({
   execute: (broker, { name, topicId, ...omitted }) =>
     changeEntries(broker, (image) => {
       const mark = restoreMarkOf(image, RESTORING, name) ?? restoreMarkOf(image, RESTORED, name);
-      if (mark?.topicId !== topicId) {
-        throw new BrokerError('POLICY_VIOLATION', `The topic ${name} is not being restored.`);
-      }
+      if (mark?.topicId !== topicId) throw notRestoring(name);
       return {
         set: [markEntry(RESTORED, name, { ...mark, ...omittedOf(omitted) })],
         removed: [{ kind: RESTORING, key: name }],

@@ -101,6 +101,12 @@ async function attempt(
   // The offsets come first, because running consumers wait for them, also with their other topics.
   if (request.topic === undefined) await restoreGroupConfigs(job, newest.image);
   const groups = await restoreGroups(job, planGroups(topics, newest, point.catalog));
+  const unfinished = requests.filter((_, at) => !states[at]!.isComplete);
+  await mapConcurrently(unfinished, 1, (one) =>
+    job.use((broker) =>
+      broker.ask(beginRestore, { ...one, validateOnly: false, hasOffsets: true }),
+    ),
+  );
   const cutAt = plan.isUncut ? undefined : point;
   const { bytes, intact } = await restoreAllRecords(job, topics, cutAt, damage);
   const scheduledRecords = await restoreScheduled(job, intact, plan.schedule, damage);

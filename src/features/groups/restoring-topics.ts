@@ -2,7 +2,7 @@
  * Lets a restore bring back a topic's offsets while the group's members are running. A member that
  * fetched its offset too early would start over, and repeat everything that the group had finished.
  */
-import { isRestoring } from '../../metadata/archive-entries.ts';
+import { isRestoring, restoreMarkOf, RESTORING } from '../../metadata/archive-entries.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import { handleRequest } from './handle-request.ts';
@@ -26,10 +26,14 @@ export const handleWithRestores: typeof handleRequest = async (
     return handleRequest(shard, commit, modules, options);
   }
   if (request.kind === 'fetch-offsets') {
-    // An offset of 0 proves nothing, because the coordinator commits it for new partitions.
+    // The error holds up the member's other topics too, so it ends as soon as the offsets are set.
+    // An older command does not say when that is. An offset of 0 then proves nothing, because the
+    // coordinator commits it for new partitions.
     const missing = request.partitions?.find(
       (tp) =>
-        isInRestore(tp) && !shard.image.offset(request.groupId, tp.topic, tp.partition)?.offset,
+        isInRestore(tp) &&
+        !restoreMarkOf(image, RESTORING, tp.topic)!.hasOffsets &&
+        !shard.image.offset(request.groupId, tp.topic, tp.partition)?.offset,
     );
     if (missing !== undefined) {
       await shard.leadership.confirmActive();

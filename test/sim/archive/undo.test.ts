@@ -11,6 +11,7 @@ import {
   recoverCluster,
 } from '../../../src/broker/admin-operation-registry.ts';
 import { ArchiveReader } from '../../../src/cli/restore/archive-reader.ts';
+import { restore } from '../../../src/cli/restore/restore.ts';
 import { previewRestore } from '../../../src/cli/restore/restore-preview.ts';
 import { prepareUndo } from '../../../src/cli/restore/undo.ts';
 import { checkArchive } from '../../../src/cli/restore/verify-archive-checksums.ts';
@@ -168,6 +169,46 @@ test.each(['queue', 'classic', 'consumer'] as const)(
       await world.sleep(10_000);
       expect([done.length, world.warnings]).toEqual([51, []]);
       expect(await world.read('jobs')).toHaveLength(51);
+    }),
+);
+
+test.each(['classic', 'consumer'] as const)(
+  'a %s member without offsets in a topic that is being restored reads its other topics',
+  (groupProtocol) =>
+    withArchive(RARE_UPLOADS, async (world) => {
+      await withUnarchived(world);
+      await world.create('mails');
+      await world.fill('mails', 3);
+      await world.broker.deleteTopic('jobs');
+      await world.sleep(5000);
+      const seen: string[] = [];
+      const crashes: unknown[] = [];
+      const worker = clientIn(world).consumer({ groupId: 'workers', groupProtocol });
+      worker.on('consumer.crash', ({ payload }) => crashes.push(payload.error));
+      const job = await world.restoreJob();
+      let seenDuring: string[] | undefined;
+      const consumeDuringImport = async (): Promise<void> => {
+        seenDuring = [];
+        await worker.connect();
+        await worker.subscribe({ topics: ['jobs', 'mails'], fromBeginning: true });
+        void worker.run({ eachMessage: async ({ topic }) => void seen.push(topic) });
+        await world.sleep(120_000);
+        seenDuring = [...seen];
+      };
+      let hasImported = false;
+      await restore(
+        {
+          ...job,
+          progress: () => void (hasImported = true),
+          use: async (call) => {
+            if (hasImported && seenDuring === undefined) await consumeDuringImport();
+            return job.use(call);
+          },
+        },
+        { topic: 'jobs' },
+      );
+      await world.until('all records are read', () => seen.length === 53);
+      expect([seenDuring, crashes]).toEqual([['mails', 'mails', 'mails'], []]);
     }),
 );
 
