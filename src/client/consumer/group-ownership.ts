@@ -80,7 +80,8 @@ export abstract class GroupOwnership<Session extends ActiveSession>
     this.context = options.context;
     this.host = options.host;
     this.groupId = options.config.groupId!;
-    this.isByRecord = isByRecord(options.run) || Boolean(options.run.retryLater);
+    const { run } = options;
+    this.isByRecord = isByRecord(run) || (Boolean(run.retryLater) && !run.eachTurn);
     this.offsets = new GroupOffsets(options);
   }
 

@@ -217,6 +217,25 @@ it('a member reads a recreated topic only once the group has assigned it, howeve
     await cluster.until(() => seen === 2 * ALL.length);
   }));
 
+it('runBatch with deadLetters can commit its offsets in a transaction', () =>
+  inCluster(async (cluster) => {
+    const kafka = cluster.kafka();
+    const producer = kafka.producer({ transactionalId: 'till' });
+    await producer.connect();
+    const orders = kafka.topic(TOPIC);
+    await orders.send({ partition: 0, value: 'tea' });
+    const sent = deferred<void>();
+    const consumer = orders.consumer({ groupId: GROUP, fromBeginning: true, deadLetters: true });
+    await consumer.runBatch(async () => {
+      const topics = [{ topic: TOPIC, partitions: [{ partition: 0, offset: '1' }] }];
+      await producer
+        .transaction(({ sendOffsets }) => sendOffsets({ consumerGroupId: GROUP, topics }))
+        .then(sent.resolve, sent.reject);
+    });
+    await sent.promise;
+    expect((await committed(cluster))[0]).toBe(1);
+  }));
+
 it('a consumer rejoins after the group has removed it', () =>
   inCluster(async (cluster) => {
     let seen = 0;
