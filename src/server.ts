@@ -7,6 +7,7 @@ import { listenersOf, type ListenerSettings } from './config/listeners.ts';
 import type { BrokerApi } from './api/broker-api.ts';
 import { endpointOf, voterHostOf, type Endpoint } from './cluster/advertised-addresses.ts';
 import { FrameBudget } from './base/frame-budget.ts';
+import { ReadTurns } from './base/read-turns.ts';
 import { refuseCopies } from './cluster/metadata/initial-brokers.ts';
 import { BrokerNode, type BrokerNodeModules } from './broker/broker-node.ts';
 import { startReadinessLog } from './broker/diagnostics/health/startup-readiness-logger.ts';
@@ -44,7 +45,6 @@ import { type MetricDescription, PrometheusMeter } from './nodejs/prometheus-met
 import { useNativeCrc32c } from './nodejs/native-crc32c.ts';
 import { NodeRandom } from './nodejs/node-random.ts';
 import { packageVersion } from './nodejs/package-version.ts';
-import { clientReads } from './nodejs/read-turns.ts';
 import { DiskFault, type DiskLock } from './platform/disk.ts';
 import type { Logger } from './platform/logger.ts';
 import type { Address, Network } from './platform/network.ts';
@@ -610,7 +610,7 @@ export function kafkaConnectionOptions(
   return {
     frameBytesMax: kafkaRequestBytesMax(config),
     frameBudget,
-    readTurns: clientReads,
+    readTurns: new ReadTurns((work) => setImmediate(work)),
     sentFrameBytesMax: config.fetchMaxBytes + ANSWER_SLACK_BYTES,
     frameMsMax: KAFKA_FRAME_MS_MAX,
     connectionsMax: config.connectionsMax,

@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import { FrameAssembler, frameHeader } from '../base/frame-assembler.ts';
 import type { FrameBudget } from '../base/frame-budget.ts';
-import type { ReadTurns } from '../nodejs/read-turns.ts';
+import type { ReadTurns } from '../base/read-turns.ts';
 import { FrameWatch } from '../base/frame-watch.ts';
 import { invariant } from '../base/invariant.ts';
 import { takenBytesOf, type WritingSocket } from '../base/socket-write-progress.ts';

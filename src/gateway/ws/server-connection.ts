@@ -2,7 +2,7 @@
  * The broker's end of a WebSocket connection. Frames from a server are not masked (RFC 6455), so
  * the broker can build a frame once and send it to many clients.
  */
-import { clientReads } from '../../nodejs/read-turns.ts';
+import { ReadTurns } from '../../base/read-turns.ts';
 import { sizeOf } from './execute-request.ts';
 import { FRAGMENT_BYTES_MIN, WsConnection } from './ws-connection.ts';
 
@@ -21,6 +21,8 @@ const EXTENDED_LENGTH = 126;
  */
 let latest: { readonly chunks: readonly Uint8Array[]; readonly frame: Buffer } | undefined;
 
+const readTurns = new ReadTurns((work) => setImmediate(work));
+
 export class ServerConnection extends WsConnection {
   private isPausedBySession = false;
   private isAwaitingTurn = false;
@@ -32,7 +34,7 @@ export class ServerConnection extends WsConnection {
   override handle(handlers: Parameters<WsConnection['handle']>[0]): void {
     super.handle(handlers);
     this.stream.on('data', ({ length }: Buffer) => {
-      if (!clientReads.mustWaitAfter(length, this.takeTurn)) return;
+      if (!readTurns.mustWaitAfter(length, this.takeTurn)) return;
       this.isAwaitingTurn = true;
       super.pause();
     });

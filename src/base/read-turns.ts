@@ -11,7 +11,8 @@ export class ReadTurns {
   private waiting = new Set<() => void>();
   private bytes = 0;
 
-  constructor(later: (work: () => void) => unknown = setImmediate) {
+  /** `later` runs its work at the end of the turn. */
+  constructor(later: (work: () => void) => unknown) {
     this.later = later;
   }
 
@@ -32,6 +33,3 @@ export class ReadTurns {
     for (const resume of waiting) resume();
   }
 }
-
-/** The client connections of all listeners share one event loop. */
-export const clientReads = new ReadTurns();

@@ -1,7 +1,7 @@
 // Goal: large uploads take turns, so that one turn of the event loop stays short.
 // Method: fifty connections that always have data to read, and an event loop that the test turns.
 import { expect, it } from 'vitest';
-import { ReadTurns } from '../../../src/nodejs/read-turns.ts';
+import { ReadTurns } from '../../../src/base/read-turns.ts';
 
 const READ_BYTES = 64 * 1024;
 const READS_PER_SOCKET_MAX = 32;
