@@ -52,6 +52,7 @@ const WINDOW_MAX = 1000;
 const ACK_MS_MAX = 30 * 60_000;
 const decoder = new TextDecoder();
 const PING_BYTES_MAX = 64;
+const ANY_PING = /^\s*\{\s*"ping"\s*:[^,]*$/;
 const PING = /^\s*\{\s*"ping"\s*:\s*((?:0|[1-9]\d*)(?:\.\d+)?)\s*\}\s*$/;
 /** JSON may write one byte as six, as in `\u0000`. */
 const ESCAPED_BYTES_MAX = 6;
@@ -112,10 +113,14 @@ function isSet(query: URLSearchParams, name: string): boolean {
   throw invalidRequest(`"${name}" must be true or false.`);
 }
 
-/** Returns the answer if the frame is a ping. */
+/** Returns the answer if the frame is a ping. Throws if it is a ping without a number. */
 export function pongFor(frame: Uint8Array): string | undefined {
   if (frame.length > PING_BYTES_MAX) return undefined;
-  const number = PING.exec(decoder.decode(frame))?.[1];
+  const text = decoder.decode(frame);
+  const number = PING.exec(text)?.[1];
+  if (number === undefined && ANY_PING.test(text)) {
+    throw invalidRequest('A ping has a non-negative number, such as {"ping":1}.');
+  }
   return number && `{"pong":${number}}`;
 }
 

@@ -214,6 +214,9 @@ describe('pings', () => {
     client.send({ ping: 1 });
     client.send('{ "ping": 1798532820968 }');
     await eventually(() => expect(client.frames).toEqual([{ pong: 1 }, { pong: 1798532820968 }]));
+    client.send({ ping: true });
+    await client.closed;
+    expect(JSON.stringify(client.frames[2])).toContain('A ping has a non-negative number');
   });
 
   it('find a dead reader although records are written to it', async () => {
