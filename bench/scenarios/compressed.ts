@@ -15,6 +15,8 @@ import { startFlotilla } from '../systems/flotilla.ts';
 import { startKafka } from '../systems/kafka.ts';
 
 const RECORDS = 200_000;
+/** Rounds before those of each topic, so that the first topic does not pay for compilation. */
+const WARM_UPS = 4;
 const LOAD = {
   records: RECORDS,
   recordBytes: 1000,
@@ -57,10 +59,10 @@ async function measure(
     const topic = { servers: cluster.servers, topic: policy };
     await java.send('create', { ...topic, partitions: 1, policy });
     const runs: Readonly<Record<string, number | undefined>>[] = [];
-    for (let round = 0; round <= rounds; round += 1) {
+    for (let round = 0; round < WARM_UPS + rounds; round += 1) {
       runs.push(await java.send('logs', { ...topic, ...LOAD }));
     }
-    const rates = runs.slice(1).map((run) => RECORDS / run['seconds']!);
+    const rates = runs.slice(WARM_UPS).map((run) => RECORDS / run['seconds']!);
     const retries = runs.reduce((sum, run) => sum + run['record-retry-total']!, 0);
     console.log(`| ${[name, policy, showSpread(rates), retries].join(' | ')} |`);
     await java.send('delete', topic);

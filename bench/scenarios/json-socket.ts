@@ -1,10 +1,11 @@
 /**
  * Compares JSON over a bare WebSocket with `flotilla/client`.
- * Usage: `npm run bench -- json-socket [ROUNDS] [RECORDS]`.
+ * Usage: `npm run bench -- json-socket [ROUNDS] [RECORDS] [--against OLD/dist/command/main.js]`.
  *
  * Both write records of 100 bytes with 1,000 sends in flight, one record per send, to one broker that
  * syncs. Both read them as the only member of a group, with up to 1,000 records in progress, and
  * from the first record to the last. Every round runs both, in alternating order, after a warm-up.
+ * With `--against`, the JSON member is also compared with one on that build's broker.
  */
 import { once } from 'node:events';
 import { WebSocket } from 'ws';
@@ -15,10 +16,13 @@ import { fromBuild } from '../support/from-build.ts';
 import { takeTurns } from '../support/rounds.ts';
 import { ratiosOf, showSpread } from '../support/statistics.ts';
 
-const [ROUNDS, RECORDS] = benchCommand('json-socket')
+const command = benchCommand('json-socket')
   .argument('[rounds]', 'number of rounds after one warm-up round', parseCount, 9)
   .argument('[records]', 'number of records', parseCount, 100_000)
-  .parse().processedArgs as [number, number];
+  .option('--against <main.js>', 'another build')
+  .parse();
+const [ROUNDS, RECORDS] = command.processedArgs as [number, number];
+const { against } = command.opts<{ against?: string }>();
 const PARTITIONS = 3;
 const IN_FLIGHT = 1000;
 const VALUE = 'x'.repeat(100);
@@ -27,7 +31,8 @@ const { Kafka } = await fromBuild<typeof Client>('client/index.js');
 const settings = { 'default.replication.factor': 1, 'group.initial.rebalance.delay.ms': 0 };
 await using cluster = await ClusterProcesses.start({ brokers: 1, settings });
 const kafka = new Kafka({ brokers: cluster.urls });
-const urlOf = (topic: string): string => `${cluster.urls[0]}/v1/topics/${topic}/records`;
+const urlOf = (topic: string, { urls } = cluster): string =>
+  `${urls[0]}/v1/topics/${topic}/records`;
 let groups = 0;
 
 /** Measures the rate from the first call of `count` until the one that returns true. */
@@ -77,13 +82,13 @@ function open(url: string, receive: (frame: { ack?: string }) => void) {
   return { socket, ended };
 }
 
-async function writeJson(topic: string): Promise<number> {
+async function writeJson(topic: string, on = cluster): Promise<number> {
   let sent = 0;
   const send = (): void => {
     if (sent === RECORDS) return;
     socket.send(JSON.stringify({ id: (sent += 1), key: `key-${sent}`, value: VALUE }));
   };
-  const { socket, ended } = open(urlOf(topic), send);
+  const { socket, ended } = open(urlOf(topic, on), send);
   await once(socket, 'open');
   for (let at = 0; at < IN_FLIGHT; at += 1) send();
   return ended;
@@ -104,8 +109,8 @@ async function readWithClient(topic: string): Promise<number> {
   return tally.recordsPerSecond;
 }
 
-function readJson(topic: string): Promise<number> {
-  const url = `${urlOf(topic)}?group=group-${(groups += 1)}&window=${IN_FLIGHT}`;
+function readJson(topic: string, on = cluster): Promise<number> {
+  const url = `${urlOf(topic, on)}?group=group-${(groups += 1)}&window=${IN_FLIGHT}`;
   const { socket, ended } = open(url, ({ ack }) => socket.send(JSON.stringify({ ack })));
   return ended;
 }
@@ -124,3 +129,18 @@ for (const topic of ['written', 'read']) await cluster.createTopic(topic, PARTIT
 await compare('Writing', 'written', [writeWithClient, writeJson]);
 await writeWithClient('read');
 await compare('Reading in a group', 'read', [readWithClient, readJson]);
+if (against !== undefined) {
+  await using other = await ClusterProcesses.start({
+    brokers: 1,
+    settings,
+    commandOf: () => against,
+  });
+  for (const on of [cluster, other]) {
+    await on.createTopic('compared', PARTITIONS);
+    await writeJson('compared', on);
+  }
+  const [own, theirs] = await takeTurns([cluster, other], { rounds: ROUNDS, warmUps: 3 }, (on) =>
+    readJson('compared', on),
+  );
+  console.log(`A JSON member, this build / the other: ${showSpread(ratiosOf(own!, theirs!), 2)}`);
+}
