@@ -218,8 +218,8 @@ export interface ProduceRequest extends TopicPartition {
    */
   readonly isEarliest?: boolean | undefined;
   /**
-   * The connection on which a broker received the write, or the name of a connection to the broker
-   * that forwarded it. Writes with the same origin and partition are appended in order.
+   * The connection on which a broker received the write, or `BROKER/NUMBER` for a connection to the
+   * broker that forwarded it. Writes with the same origin and partition are appended in order.
    * @internal
    */
   readonly origin?: WriteOrigin | string | undefined;
@@ -229,6 +229,8 @@ export interface ProduceRequest extends TopicPartition {
 export interface WriteOrigin {
   /** How many of the connection's writes the broker holds in memory because they have to wait. */
   waitingWrites: number;
+  /** Aborted when the connection closes. Undefined if its writes do not depend on that. */
+  readonly closed?: AbortSignal | undefined;
 }
 
 export interface ProduceReceipt {

@@ -127,6 +127,9 @@ export class Broker implements LocalBroker {
     this.forwarder = new WriteForwarder(options.self, modules, modules.partitions.waiting);
     this.context = this.operationContext();
     const { peers } = modules.host;
+    modules.host.onPeerChange(() =>
+      modules.partitions.waiting.peersChanged((broker) => peers.isConnected(broker)),
+    );
     this.proxies = new LeaderProxies({
       onOpened: (listener) => peers.onOpened(listener),
       ask: (peer) => this.remote(peer, DESCRIBE_MS_MAX).isLeaderProxy(),
@@ -178,6 +181,7 @@ export class Broker implements LocalBroker {
    */
   readonly forwarded: ForwardedOperations = {
     produce: (request) => this.own.produce(request),
+    connectionClosed: (origin) => this.modules.partitions.waiting.closed(origin),
     importRecords: (request) => this.importHere(request),
     fetch: (request) => this.own.fetch(request),
     listOffsets: (request) => this.own.listOffsets(request),

@@ -49,6 +49,8 @@ interface TopicIdentity {
  */
 export interface ForwardedOperations {
   produce(request: ProduceRequest): Promise<ProduceReceipt>;
+  /** The client connection with this `ProduceRequest.origin` has closed. */
+  connectionClosed(origin: string): void;
   importRecords(request: ImportRequest): Promise<void>;
   fetch(request: FetchRequest): Promise<FetchResult>;
   listOffsets(request: ListOffsetsRequest): Promise<ListedOffset>;
@@ -100,7 +102,7 @@ const UUID_BYTES = 16;
 const NO_BYTES = new Uint8Array();
 
 /** Implements `ForwardedOperations` by sending each call to one peer broker. */
-export class RemoteBroker implements ForwardedOperations {
+export class RemoteBroker implements Omit<ForwardedOperations, 'connectionClosed'> {
   private readonly peers: Pick<PeerConnections, 'forward'>;
   private readonly peer: NodeId;
   private readonly timeoutMs: number;
@@ -120,6 +122,10 @@ export class RemoteBroker implements ForwardedOperations {
       [request.records],
       request,
     ).then(receiptIn);
+  }
+
+  async connectionClosed(connection: number): Promise<void> {
+    await this.ask({ connectionClosed: connection });
   }
 
   async importRecords(request: ImportRequest): Promise<void> {
@@ -285,6 +291,10 @@ async function execute(
     const origin = `${from}/${request.connection ?? 0}`;
     const receipt = await operations.produce({ ...header, records: present(payloads[0]), origin });
     return encode({ produce: responses.produceReceipt.toWire(receipt) });
+  }
+  if (request.connectionClosed) {
+    operations.connectionClosed(`${from}/${request.connectionClosed}`);
+    return encode({});
   }
   if (request.importRecords) {
     const records = present(payloads[0]);

@@ -487,8 +487,9 @@ function judged(replica: Replica, header: BatchHeader, append: Partial<Append>):
 }
 
 /**
- * Shows the partition the sequence number of a batch that has timed out unwritten. If the producer
- * is new to the partition, a later batch could otherwise become its first (unknown-producers.ts).
+ * Shows the partition the sequence number of a batch that has waited and is not written. If the
+ * producer is new to the partition, a later batch could otherwise become its first
+ * (unknown-producers.ts).
  */
 function noteUnwritten({ replica, rules, request, header }: Arrival): void {
   if (!replica.isLeader) return;

@@ -8,12 +8,14 @@
  * - A connection's writes to one partition form a queue, and only the first of them runs.
  * - Connections take turns, one write at a time.
  * - A write that is still waiting at its deadline fails unwritten, with the rest of its queue.
+ * - So does a write whose connection has closed, unless it has acks=0.
  *
  * The queues have no limit of their own. A waiting write counts against the in-flight limits of its
  * listener, or against those of the broker that forwarded it (host/peers/forwarded-requests.ts).
  */
 import type { ProduceRequest } from '../../api/broker-api.ts';
 import { BrokerError } from '../../model/errors.ts';
+import { nodeId, type NodeId } from '../../model/ids.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
 import { startAtZero, type Meter } from '../../platform/metrics.ts';
@@ -43,10 +45,12 @@ const SHARED: ReadonlySet<WaitCause> = new Set(['replication', 'disk', 'forwardi
 const POLL_MS = 5;
 
 type Origin = ProduceRequest['origin'];
+type WriteRequest = Pick<ProduceRequest, 'topic' | 'partition' | 'origin' | 'acks'>;
 
 interface Write {
   readonly steps: Steps<Promise<unknown>>;
-  readonly onExpired: (() => void) | undefined;
+  readonly acks: WriteRequest['acks'];
+  readonly onUnwritten: (() => void) | undefined;
   readonly timer: Timer;
   readonly resolve: (result: Promise<unknown>) => void;
   readonly reject: (error: unknown) => void;
@@ -99,10 +103,10 @@ export class WaitingWrites {
 
   /** Runs a write, synchronously unless it has to wait. May throw what its first step throws. */
   run<T>(
-    request: ProduceRequest,
+    request: WriteRequest,
     timeoutMs: number,
     steps: Steps<Promise<T>>,
-    onExpired?: () => void,
+    onUnwritten?: () => void,
   ): Promise<T> {
     let cause = this.connections.size === 0 ? undefined : this.causeAhead(request);
     if (cause === undefined) {
@@ -112,7 +116,8 @@ export class WaitingWrites {
     }
     return this.enqueue(this.queueOf(request, cause), timeoutMs, {
       steps,
-      onExpired,
+      acks: request.acks,
+      onUnwritten,
     }) as Promise<T>;
   }
 
@@ -134,19 +139,40 @@ export class WaitingWrites {
     this.contended.clear();
     // A connection that is put back moves to the end of the map, where this loop meets it again.
     for (const [origin, queues] of this.connections) {
+      if (typeof origin === 'object' && origin.closed?.aborted) this.closed(origin);
       if (this.takeTurn(queues) && this.connections.delete(origin)) {
         this.connections.set(origin, queues);
       }
     }
   }
 
-  private causeAhead(request: ProduceRequest): WaitCause | undefined {
+  /**
+   * Fails the writes of a closed connection, because its client may already be sending later ones
+   * on another. Those with acks=0 stay: their producer closes as soon as it has sent them.
+   */
+  closed(origin: Origin): void {
+    for (const queue of this.connections.get(origin)?.values() ?? []) {
+      for (const write of queue.writes.filter(({ acks }) => acks !== 0)) {
+        const error = new BrokerError('NETWORK_EXCEPTION', 'The client disconnected.');
+        this.fail(queue, write, 1, error);
+      }
+    }
+  }
+
+  /** Like `closed`, for the connections of the brokers that this one has lost its link to. */
+  peersChanged(isConnected: (broker: NodeId) => boolean): void {
+    for (const origin of this.connections.keys()) {
+      if (typeof origin === 'string' && !isConnected(nodeId(parseInt(origin)))) this.closed(origin);
+    }
+  }
+
+  private causeAhead(request: WriteRequest): WaitCause | undefined {
     const partition = showTopicPartition(request);
     const queue = this.connections.get(request.origin)?.get(partition);
     return queue?.cause ?? this.contended.get(partition);
   }
 
-  private queueOf(request: ProduceRequest, cause: WaitCause): Queue {
+  private queueOf(request: WriteRequest, cause: WaitCause): Queue {
     const { origin } = request;
     const partition = showTopicPartition(request);
     const queues = this.connections.get(origin) ?? new Map<string, Queue>();
@@ -165,14 +191,14 @@ export class WaitingWrites {
   private enqueue(
     queue: Queue,
     timeoutMs: number,
-    { steps, onExpired }: Pick<Write, 'steps' | 'onExpired'>,
+    { steps, acks, onUnwritten }: Pick<Write, 'steps' | 'acks' | 'onUnwritten'>,
   ): Promise<unknown> {
     this.onWait(queue.cause);
     if (typeof queue.origin === 'object') queue.origin.waitingWrites += 1;
     this.keepPolling();
     return new Promise((resolve, reject) => {
       const timer = this.clock.setTimer(timeoutMs, () => this.expire(queue, write, timeoutMs));
-      const write = { steps, onExpired, timer, resolve, reject };
+      const write = { steps, acks, onUnwritten, timer, resolve, reject };
       queue.writes.push(write);
     });
   }
@@ -218,9 +244,13 @@ export class WaitingWrites {
       'THROTTLING_QUOTA_EXCEEDED',
       `A write to ${queue.partition} waited ${Math.round(timeoutMs)} ms for ${CAUSES[queue.cause]}. Neither it nor the writes behind it were appended; send them again.`,
     );
-    const expired = this.removeWrites(queue, queue.writes.indexOf(write), Infinity);
-    for (const { onExpired, reject } of expired) {
-      onExpired?.();
+    this.fail(queue, write, Infinity, error);
+  }
+
+  private fail(queue: Queue, first: Write, count: number, error: BrokerError): void {
+    const failed = this.removeWrites(queue, queue.writes.indexOf(first), count);
+    for (const { onUnwritten, reject } of failed) {
+      onUnwritten?.();
       reject(error);
     }
   }

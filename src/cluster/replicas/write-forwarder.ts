@@ -3,6 +3,7 @@
  * many forwarded writes are unanswered (waiting-writes.ts).
  */
 import type { ProduceReceipt, ProduceRequest, WriteOrigin } from '../../api/broker-api.ts';
+import { onAbort } from '../../base/abort-signal-listeners.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { term, type NodeId } from '../../model/ids.ts';
 import type { ProduceTrace } from '../../model/produce-latency-trace.ts';
@@ -15,12 +16,19 @@ import type { Steps, WaitingWrites } from './waiting-writes.ts';
 
 type WriteForwarderModules = Pick<ClusterContext, 'clock' | 'host' | 'lookup' | 'settings'>;
 
+/** A client connection that has forwarded writes. */
+interface Connection {
+  /** The number by which leaders tell this broker's client connections apart. */
+  readonly number: number;
+  /** The number of its unanswered writes, by leader. */
+  readonly unanswered: Map<NodeId, number>;
+}
+
 export class WriteForwarder {
   private readonly self: NodeId;
   private readonly modules: WriteForwarderModules;
   private readonly waiting: WaitingWrites;
-  /** The numbers by which leaders tell this broker's client connections apart. */
-  private readonly numbers = new WeakMap<WriteOrigin, number>();
+  private readonly connections = new WeakMap<WriteOrigin, Connection>();
   private lastNumber = 0;
 
   constructor(self: NodeId, modules: WriteForwarderModules, waiting: WaitingWrites) {
@@ -48,11 +56,13 @@ export class WriteForwarder {
     }
     const startMs = clock.monotonic();
     const timeoutMs = Math.max(request.timeoutMs - Math.floor(startMs - sinceMs), 0);
+    const connection = this.connectionOf(request.origin);
     const receipt = new RemoteBroker(host.peers, leader, timeoutMs).produce(
       timeoutMs === request.timeoutMs ? request : { ...request, timeoutMs },
-      this.numberOf(request.origin),
+      connection?.number,
     );
     if (request.acks !== 0) {
+      if (connection !== undefined) countUntilAnswered(connection, leader, receipt);
       return request.trace === true ? withForwarding(receipt, this.self, clock, startMs) : receipt;
     }
     // Even with acks=0, report that a batch is too large, so that the producer can split it.
@@ -61,14 +71,35 @@ export class WriteForwarder {
     return Promise.resolve(emptyReceipt(term(0)));
   }
 
-  private numberOf(origin: ProduceRequest['origin']): number | undefined {
+  private connectionOf(origin: ProduceRequest['origin']): Connection | undefined {
     if (typeof origin !== 'object') return undefined;
-    if (!this.numbers.has(origin)) {
+    if (!this.connections.has(origin)) {
       this.lastNumber = (this.lastNumber % 0xffff_ffff) + 1;
-      this.numbers.set(origin, this.lastNumber);
+      const connection: Connection = { number: this.lastNumber, unanswered: new Map() };
+      this.connections.set(origin, connection);
+      if (origin.closed) onAbort(origin.closed, () => this.reportClose(connection));
     }
-    return this.numbers.get(origin);
+    return this.connections.get(origin);
   }
+
+  private reportClose({ number, unanswered }: Connection): void {
+    for (const [leader, count] of unanswered) {
+      if (count === 0) continue;
+      // An older leader rejects this, and appends the writes.
+      const remote = new RemoteBroker(this.modules.host.peers, leader, 0);
+      remote.connectionClosed(number).catch(() => undefined);
+    }
+  }
+}
+
+function countUntilAnswered(
+  { unanswered }: Connection,
+  leader: NodeId,
+  response: Promise<unknown>,
+): void {
+  unanswered.set(leader, (unanswered.get(leader) ?? 0) + 1);
+  const answered = (): void => void unanswered.set(leader, unanswered.get(leader)! - 1);
+  response.then(answered, answered);
 }
 
 /** Adds the forwarding latency to the trace that the leader returns. `by` is this broker. */

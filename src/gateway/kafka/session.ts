@@ -154,9 +154,9 @@ export class KafkaSession implements ConnectionHandlers {
   private readonly reads: ReadAhead;
   private readonly fetchSession: ClientFetchSession;
   private readonly transactions: ConnectionTransactions;
-  private readonly writeOrder = new WriteOrder();
   private readonly recognizer = new ClientRecognizer();
   private readonly disconnected = new AbortController();
+  private readonly writeOrder = new WriteOrder(this.disconnected.signal);
   private readonly leaving = new AbortController();
   private state: 'open' | 'draining' | 'ended' = 'open';
   private drainReason = STOPPING;

@@ -10,11 +10,15 @@ const FAILED_MAX = 10_000;
 
 export class WriteOrder {
   /** Identifies the connection to the broker, which keeps its writes in order. */
-  readonly origin: WriteOrigin = { waitingWrites: 0 };
+  readonly origin: WriteOrigin;
   /** The number of unanswered writes, by partition. */
   private readonly unanswered = new Map<string, number>();
   /** The partitions whose latest answered write has failed. Undefined if that is not known. */
   private failed: Set<string> | undefined = new Set();
+
+  constructor(closed?: AbortSignal) {
+    this.origin = { waitingWrites: 0, closed };
+  }
 
   track<T>(tp: TopicPartition, write: (isEarliest: boolean) => Promise<T>): Promise<T> {
     const name = showTopicPartition(tp);

@@ -44,6 +44,8 @@ export interface InFlightRequestsModules {
   readonly budget: ByteBudget;
   /** Called when the number of requests that count against the in-flight limit has decreased. */
   readonly relieved: () => void;
+  /** Aborted when the connection closes. */
+  readonly closed?: AbortSignal;
 }
 
 /**
@@ -59,7 +61,7 @@ const STUCK_MS = 1500;
 const REQUESTS_OF_ALL_KINDS = 4;
 
 export class InFlightRequests {
-  readonly origin: WriteOrigin = { waitingWrites: 0 };
+  readonly origin: WriteOrigin;
   private readonly limits: SessionLimits;
   private readonly modules: InFlightRequestsModules;
   private readonly requests = new Map<number, Request>();
@@ -80,6 +82,7 @@ export class InFlightRequests {
   constructor(limits: SessionLimits, modules: InFlightRequestsModules) {
     this.limits = limits;
     this.modules = modules;
+    this.origin = { waitingWrites: 0, closed: modules.closed };
   }
 
   /** Whether the session should pause reading. */

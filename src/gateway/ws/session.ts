@@ -175,7 +175,12 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
     );
     const clock = this.guard.clock(modules.clock);
     const { budget, limits, isEncrypted = false } = modules;
-    this.inFlight = new InFlightRequests(limits, { clock, budget, relieved: this.proceed });
+    this.inFlight = new InFlightRequests(limits, {
+      clock,
+      budget,
+      relieved: this.proceed,
+      closed: this.lifetime,
+    });
     const { listener = UNNAMED_LISTENER.http } = modules.clientRoute ?? {};
     const { remote, certifiedName } = connection;
     const client = initialPrincipal({ host: remote.host, door: 'http', listener }, certifiedName);

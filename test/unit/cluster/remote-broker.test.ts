@@ -25,6 +25,7 @@ const REFUSES: ForwardedOperations = {
   transaction: () => refuse(),
   share: () => refuse(),
   callEnded: () => refuse(),
+  connectionClosed: () => undefined,
   importRecords: () => refuse(),
   deleteRecords: () => refuse(),
   question: async () => undefined,

@@ -54,6 +54,7 @@ const OPERATIONS: ForwardedOperations = {
   transaction: async (_partition, request) => request,
   share: async (call) => call,
   callEnded: async () => undefined,
+  connectionClosed: () => undefined,
   importRecords: async () => undefined,
   deleteRecords: async (_tp, before) => before,
   question: async ({ logSizes }) => (logSizes == null ? {} : { logSizes }),
