@@ -26,7 +26,7 @@ import type { ShareGroupContext } from './state/share/share-step.ts';
 import type { PartitionAge } from './state/coordinator-step.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { Term } from '../../model/ids.ts';
-import type { TopicPartition } from '../../model/topic-partition.ts';
+import { GROUPS_TOPIC, type TopicPartition } from '../../model/topic-partition.ts';
 import type { Replica } from '../../partition/replica.ts';
 import { refusalOfAppend } from '../../partition/rejection-errors.ts';
 import type { Clock } from '../../platform/clock.ts';
@@ -35,6 +35,7 @@ import { BatchBuilder } from '../../record/batch-builder.ts';
 import { encodeTransactionMarker } from '../../record/transaction-marker.ts';
 import { commitTimedOut, tooManyWaiting } from '../../cluster/coordinator/errors.ts';
 import { PendingWrites } from '../../cluster/coordinator/pending-writes.ts';
+import { WaitingRequests } from '../../cluster/coordinator/waiting-requests.ts';
 import { CoordinatorTasks } from './coordinator-tasks.ts';
 
 export interface ActiveGroupCoordinatorOptions {
@@ -78,7 +79,7 @@ interface Deferred {
 
 /**
  * The maximum number of waiting requests. This covers JoinGroup and SyncGroup requests that wait
- * for other members, and any request that waits for a commit.
+ * for other members, and any request that waits for a commit or for room in the log.
  */
 const WAITING_MAX = 20_000;
 const MEMBER_ID_BYTES = 16;
@@ -107,7 +108,9 @@ export class ActiveGroupCoordinator {
   private readonly coordinator: GroupCoordinator;
   private readonly waiting = new Map<number, PendingRequest>();
   private readonly writes: PendingWrites<Deferred>;
+  private readonly held: WaitingRequests;
   private nextToken = 1;
+  private topicDeletions = 0;
   private readonly tasks: CoordinatorTasks;
   private isClosed = false;
 
@@ -130,6 +133,8 @@ export class ActiveGroupCoordinator {
       onCommitted: (deferred) => this.complete(deferred),
       onFailure: (reason) => this.fail(reason),
     });
+    const blockedReason = () => this.blockedReason();
+    this.held = new WaitingRequests(GROUPS_TOPIC, { clock, replica, blockedReason });
     this.tasks = new CoordinatorTasks({
       clock,
       canWrite: () => this.blockedReason() === undefined,
@@ -153,10 +158,31 @@ export class ActiveGroupCoordinator {
   }
 
   /**
-   * Handles one request. The coordinator processes the request before this method returns, which
-   * keeps requests in arrival order. Only the response is asynchronous.
+   * Handles one request. Requests are processed in arrival order, and before this method returns
+   * unless they have to wait for room in the log.
    */
   handle(request: CoordinatorRequest, signal?: AbortSignal): Promise<GroupResponse> {
+    const deadlineMs = this.modules.clock.monotonic() + this.options.commitMsMax;
+    if (request.kind === 'heartbeat') return this.process(request, deadlineMs, signal);
+    const count = this.waiting.size + this.held.size;
+    if (count >= WAITING_MAX) return Promise.reject(tooManyWaiting(count));
+    if (!this.held.mustWait) return this.process(request, deadlineMs, signal);
+    // This stops the coordinator's clock, so that members do not expire while their requests wait.
+    this.tasks.runPostponed();
+    const { topicDeletions } = this;
+    return this.held.run(deadlineMs, () => {
+      if (this.topicDeletions === topicDeletions) return this.process(request, deadlineMs, signal);
+      // The request could bring back an offset that the deletion has removed.
+      const message = 'A topic was deleted while the request was waiting; send it again.';
+      throw new BrokerError('COORDINATOR_NOT_AVAILABLE', message);
+    });
+  }
+
+  private process(
+    request: CoordinatorRequest,
+    deadlineMs: number,
+    signal: AbortSignal | undefined,
+  ): Promise<GroupResponse> {
     this.tasks.runPostponed();
     const rejection = this.rejection(request);
     if (rejection !== undefined) return Promise.reject(rejection);
@@ -167,7 +193,8 @@ export class ActiveGroupCoordinator {
     });
     this.decide((nowMs) => this.coordinator.handle(request, token, nowMs));
     if (!this.waiting.has(token)) return response;
-    if (!UNTIMED_REQUESTS.has(request.kind)) return this.withCommitTimeout(response, token);
+    if (!UNTIMED_REQUESTS.has(request.kind))
+      return this.withCommitTimeout(response, token, deadlineMs);
     return signal === undefined ? response : this.withDisconnect(response, token, signal);
   }
 
@@ -182,6 +209,7 @@ export class ActiveGroupCoordinator {
   }
 
   topicDeleted(topic: string): void {
+    this.topicDeletions += 1;
     this.tasks.submit(topic, (nowMs) => this.coordinator.topicDeleted(topic, nowMs));
   }
 
@@ -191,6 +219,7 @@ export class ActiveGroupCoordinator {
    * belong to the new topic.
    */
   sharedTopicDeleted(topic: string): void {
+    this.topicDeletions += 1;
     this.tasks.submit(`shared ${topic}`, (nowMs) =>
       this.coordinator.sharedTopicDeleted(topic, nowMs),
     );
@@ -270,9 +299,6 @@ export class ActiveGroupCoordinator {
         'The coordinator is moving to another broker; try again.',
       );
     }
-    if (this.waiting.size >= WAITING_MAX) {
-      return tooManyWaiting(this.waiting.size);
-    }
     if (blockedReason?.errorName !== 'KAFKA_STORAGE_ERROR') return blockedReason;
     if (READ_ONLY_REQUESTS.has(kind)) return undefined;
     return new BrokerError('COORDINATOR_NOT_AVAILABLE', blockedReason.message);
@@ -344,8 +370,10 @@ export class ActiveGroupCoordinator {
   private withCommitTimeout(
     response: Promise<GroupResponse>,
     token: number,
+    deadlineMs: number,
   ): Promise<GroupResponse> {
-    const timer = this.modules.clock.setTimer(this.options.commitMsMax, () => {
+    const { clock } = this.modules;
+    const timer = clock.setTimer(Math.max(deadlineMs - clock.monotonic(), 0), () => {
       const waiting = this.waiting.get(token);
       this.waiting.delete(token);
       waiting?.reject(commitTimedOut());

@@ -32,6 +32,8 @@ import {
   type TransactionState,
 } from './state/transactional-id-state.ts';
 import { asCoordinatorError, tooManyWaiting } from '../../cluster/coordinator/errors.ts';
+import { WaitingRequests } from '../../cluster/coordinator/waiting-requests.ts';
+import { TRANSACTIONS_TOPIC } from '../../model/topic-partition.ts';
 import { CommitPause, PAUSE_MS_MAX } from './commit-pause.ts';
 import { MarkerDelivery, type MarkerDeliveryModules } from './marker-delivery.ts';
 import { TransactionLog } from './transaction-log.ts';
@@ -109,6 +111,7 @@ export class ActiveTransactionCoordinator {
   private readonly options: ActiveTransactionCoordinatorOptions;
   private readonly modules: ActiveTransactionCoordinatorModules;
   private readonly log: TransactionLog;
+  private readonly held: WaitingRequests;
   /**
    * A clock that starts at the wall-clock time and never jumps, so that changing the system time
    * cannot make a transaction time out.
@@ -157,6 +160,8 @@ export class ActiveTransactionCoordinator {
         onFailure();
       },
     });
+    const blockedReason = () => this.log.blockedReason;
+    this.held = new WaitingRequests(TRANSACTIONS_TOPIC, { clock, replica, blockedReason });
     this.states = new Map(image.states());
     for (const [transactionalId, state] of this.states) {
       this.track(transactionalId, state);
@@ -191,6 +196,10 @@ export class ActiveTransactionCoordinator {
           continue;
         }
         const step = this.step(transactionalId, decision, freshProducerId);
+        if (step === 'no-room') {
+          await this.held.run(deadlineMs, () => Promise.resolve());
+          continue;
+        }
         if (step instanceof BrokerError || step.kind === 'answer') {
           await this.log.waitForCommit(transactionalId, deadlineMs);
           const isRejected = step instanceof BrokerError;
@@ -306,7 +315,7 @@ export class ActiveTransactionCoordinator {
     transactionalId: string,
     decision: Decision<Answer>,
     freshProducerId: number | undefined,
-  ): Step<Answer> | BrokerError {
+  ): Step<Answer> | BrokerError | 'no-room' {
     if (this.isClosed) throw new BrokerError('NOT_COORDINATOR');
     const nowMs = this.dates.now();
     // Check the transaction's timeout here, because the timer might fire late. A transaction that
@@ -321,6 +330,7 @@ export class ActiveTransactionCoordinator {
       throw error;
     }
     if (step.state === undefined) return step;
+    if (this.held.mustWait) return 'no-room';
     this.checkCapacity(before, step.state);
     this.change(transactionalId, step.state);
     return step;

@@ -347,7 +347,7 @@ describe('a coordinator whose writes cannot be committed', () => {
     });
   });
 
-  test('accepts many concurrent offset commits, and rejects those beyond the limit on uncommitted bytes', async () => {
+  test('accepts many concurrent offset commits, and holds those beyond the limit on uncommitted bytes', async () => {
     const limits = { host: { uncommittedBytesMax: 100_000 } };
     await inWorld({ brokers: 3, limits }, async (world) => {
       const { cluster } = world;
@@ -357,17 +357,10 @@ describe('a coordinator whose writes cannot be committed', () => {
       const sent = Array.from({ length: 1000 }, (_, at) =>
         errorOf(broker.group(commitOf(GROUP, TOPIC, at + 1))),
       );
-      // While the coordinator is overloaded, describing the group must return an error instead of
-      // reporting that the group does not exist.
       const { groups } = await broker.group({ kind: 'describe', groupIds: [GROUP] });
-      expect(groups).toMatchObject([{ groupId: GROUP, error: 'THROTTLING_QUOTA_EXCEEDED' }]);
-      const outcomes = await Promise.all(sent);
-      const taken = outcomes.filter((outcome) => outcome === 'no error').length;
-      expect(taken).toBeGreaterThan(100);
-      expect(taken).toBeLessThan(500);
-      expect(outcomes.slice(0, taken).every((outcome) => outcome === 'no error')).toBe(true);
-      expect(new Set(outcomes.slice(taken))).toEqual(new Set(['THROTTLING_QUOTA_EXCEEDED']));
-      expect(await committedOffset(broker, GROUP, TOPIC)).toBe(taken);
+      expect(groups).toMatchObject([{ groupId: GROUP, state: 'Empty' }]);
+      expect(new Set(await Promise.all(sent))).toEqual(new Set(['no error']));
+      expect(await committedOffset(broker, GROUP, TOPIC)).toBe(1000);
     });
   });
 });
