@@ -37,6 +37,11 @@ export class ByteStream implements SessionConnection {
   private isDelivering = false;
   private isClosed = false;
   /**
+   * Why the WebSocket has closed, until the session is told. A paused session gets the remaining
+   * frames first, because a producer with acks=0 closes as soon as it has sent them.
+   */
+  private closeReason: string | undefined;
+  /**
    * False while this connection has to wait for memory, because large frames on other connections
    * have used up the shared memory budget.
    */
@@ -88,9 +93,8 @@ export class ByteStream implements SessionConnection {
       this.guard.handlers({
         frame: (message) => this.received(message),
         closed: (reason) => {
-          this.isClosed = true;
-          this.watch.ended();
-          handlers.closed(reason);
+          this.closeReason = reason;
+          this.deliver();
         },
         drained: () => handlers.drained?.(),
         written: () => handlers.written?.(),
@@ -157,7 +161,17 @@ export class ByteStream implements SessionConnection {
     } finally {
       this.isDelivering = false;
     }
+    this.reportClose();
     this.updateFrameWatch();
+  }
+
+  private reportClose(): void {
+    const { closeReason } = this;
+    if (closeReason === undefined || (this.isPaused && !this.isClosed)) return;
+    this.closeReason = undefined;
+    this.isClosed = true;
+    this.watch.ended();
+    this.handlers!.closed(closeReason);
   }
 
   private updateFrameWatch(): void {

@@ -116,3 +116,22 @@ test('a frame that stays incomplete closes the connection, and one that complete
     { code: 1008, reason: 'a frame was not complete within 1000 ms: 2 of unknown bytes arrived' },
   ]);
 });
+
+test('if the client closes while the stream is paused, its frames are delivered before the close', async () => {
+  const { connection, stream } = new World();
+  const events: unknown[] = [];
+  stream.handle({
+    frame: (frame) => {
+      events.push(frame[0]);
+      stream.pause();
+    },
+    closed: (reason) => events.push(reason),
+  });
+  connection.deliver(Buffer.concat([framed(Buffer.of(1)), framed(Buffer.of(2))]));
+  connection.close('done');
+  for (let resumes = 0; resumes < 3; resumes += 1) {
+    stream.resume();
+    await settle();
+  }
+  expect(events).toEqual([1, 2, 'done']);
+});
