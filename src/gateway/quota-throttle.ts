@@ -29,7 +29,8 @@ type Used = Partial<Readonly<Record<QuotaLimit, number>>>;
 export class QuotaThrottle {
   private readonly modules: QuotaThrottleModules;
   private readonly client: ThrottledClient;
-  private readonly admitted = new Set<ByteRate>();
+  /** For each admitted byte rate, the end of the first throttle time. Until then the connection is new. */
+  private readonly newUntilMs = new Map<QuotaLimit, number>();
   private timer: Timer | undefined;
   private untilMs = 0;
   private isStopped = false;
@@ -57,16 +58,19 @@ export class QuotaThrottle {
 
   /**
    * Call this before the connection reads or writes. The first time, it waits for the debt that
-   * other connections have left, because a client could otherwise exceed its quota by reconnecting.
-   * Returns false if it has started such a wait.
+   * other new connections have left, because a client could otherwise exceed its quota by
+   * reconnecting. Returns false if it has started such a wait.
+   *
+   * It does not wait for the whole debt. A few busy connections can keep that above the client's
+   * request timeout, so the client would reconnect forever.
    */
   admit(clientId: string, limit: ByteRate): boolean {
     const { quotas } = this.modules;
-    if (quotas === undefined || !this.hasQuotas || this.admitted.has(limit)) return true;
-    this.admitted.add(limit);
+    if (quotas === undefined || !this.hasQuotas || this.newUntilMs.has(limit)) return true;
+    this.newUntilMs.set(limit, Infinity);
     const { name: user, grants } = this.client.principal();
     const client = { user, clientId, grants };
-    const waitMs = quotas.throttleMs(client, limit);
+    const waitMs = quotas.useAsNew(client, limit, 0);
     this.extendWait(quotas, client, waitMs);
     return waitMs === 0;
   }
@@ -96,7 +100,13 @@ export class QuotaThrottle {
     let waitMs = 0;
     for (const [limit, amount] of Object.entries(used) as [QuotaLimit, number][]) {
       const method = limit === 'request_percentage' ? 'useCapped' : 'use';
-      waitMs = Math.max(waitMs, quotas[method](client, limit, amount));
+      const throttleMs = quotas[method](client, limit, amount);
+      waitMs = Math.max(waitMs, throttleMs);
+      const nowMs = this.modules.clock.monotonic();
+      const newUntilMs = this.newUntilMs.get(limit) ?? nowMs;
+      if (nowMs >= newUntilMs) continue;
+      quotas.useAsNew(client, limit, amount);
+      if (throttleMs > 0) this.newUntilMs.set(limit, Math.min(newUntilMs, nowMs + throttleMs));
     }
     this.extendWait(quotas, client, waitMs);
     return waitMs;

@@ -94,3 +94,26 @@ it.each(['Fetch', 'Produce'] as const)('a %s on a new Kafka connection waits for
     expectQuota(api === 'Fetch' ? answers : (await readAll(broker, JOBS, 0)).length);
   }),
 );
+
+it('a new Kafka connection is served although older ones keep the quota in debt', () =>
+  atGateway(async ({ cluster, simulation, connect }) => {
+    await cluster.broker(1).ask(changeQuotas, QUOTA);
+    await pause(simulation, 1000);
+    const produce = (client: RawKafkaClient) =>
+      client.ask('Produce', 7, {
+        acks: -1,
+        timeoutMs: 1000,
+        topicData: [{ name: JOBS, partitionData: [{ index: 0, records: [batch()] }] }],
+      });
+    const keepProducing = async (client: RawKafkaClient): Promise<void> => {
+      for (;;) await pause(simulation, (await produce(client)).throttleTimeMs);
+    };
+    const clients = await Promise.all(Array.from({ length: 5 }, connect));
+    for (const client of clients) keepProducing(client).catch(() => undefined);
+    await pause(simulation, 60_000);
+    const sentMs = simulation.now;
+    const { throttleTimeMs } = await produce(await connect());
+    expect(simulation.now - sentMs).toBeLessThan(1000);
+    // The debt is longer than the default request timeout of most clients.
+    expect(throttleTimeMs).toBeGreaterThan(30_000);
+  }));

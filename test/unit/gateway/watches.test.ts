@@ -79,7 +79,12 @@ it("subscribing to a stream's messages counts against the read quota, but subscr
     if (limit === 'consumer_byte_rate') bytesRead += amount;
     return 0;
   };
-  const quotas = { areSet: true, use, useCapped: use } as unknown as ClientQuotas;
+  const quotas = {
+    areSet: true,
+    use,
+    useCapped: use,
+    useAsNew: () => 0,
+  } as unknown as ClientQuotas;
   const limited = new RecordingConnection();
   new Session(
     { ...sessionModules(brokerWith(), clock, recordingLogger()), views, quotas },

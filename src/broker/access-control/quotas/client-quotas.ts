@@ -35,6 +35,8 @@ interface Account {
   atMs: number;
   /** When the debt will be zero. */
   repaidMs: number;
+  /** Counts only the usage of new connections (`useAsNew`). */
+  ofNew?: Account;
 }
 
 interface Found {
@@ -80,7 +82,7 @@ export class ClientQuotas {
    * stop serving the client for that time.
    */
   use(client: QuotaClient, limit: QuotaLimit, amount: number): number {
-    const waitMs = amount === 0 ? 0 : this.charge(client, limit, amount, Infinity);
+    const waitMs = amount === 0 ? 0 : this.charge(this.applicable(client, limit), amount, Infinity);
     return amount > 0 ? waitMs : 0;
   }
 
@@ -89,12 +91,25 @@ export class ClientQuotas {
    * because the debt could otherwise grow forever.
    */
   useCapped(client: QuotaClient, limit: QuotaLimit, amount: number): number {
-    return amount <= 0 ? 0 : Math.min(this.charge(client, limit, amount, CAP_MS), CAP_MS);
+    if (amount <= 0) return 0;
+    return Math.min(this.charge(this.applicable(client, limit), amount, CAP_MS), CAP_MS);
   }
 
   /** The time until the client is within its quota again. */
   throttleMs(client: QuotaClient, limit: QuotaLimit): number {
-    return this.charge(client, limit, 0, Infinity);
+    return this.charge(this.applicable(client, limit), 0, Infinity);
+  }
+
+  /**
+   * Like `use`, in a second account for the connections that have not waited for the quota yet.
+   * Their usage must be recorded in both. Returns the time that the next new connection has to wait.
+   */
+  useAsNew(client: QuotaClient, limit: QuotaLimit, amount: number): number {
+    const found = this.applicable(client, limit).map(({ perSecond, account }) => ({
+      perSecond,
+      account: (account.ofNew ??= { debt: 0, atMs: account.atMs, repaidMs: 0 }),
+    }));
+    return this.charge(found, amount, Infinity);
   }
 
   /** The client's quota, or Infinity if it has none. */
@@ -102,9 +117,9 @@ export class ClientQuotas {
     return Math.min(...this.applicable(client, limit).map(({ perSecond }) => perSecond));
   }
 
-  private charge(client: QuotaClient, limit: QuotaLimit, amount: number, capMs: number): number {
+  private charge(found: readonly Found[], amount: number, capMs: number): number {
     let waitMs = 0;
-    for (const { perSecond, account } of this.applicable(client, limit)) {
+    for (const { perSecond, account } of found) {
       const nowMs = this.clock.monotonic();
       const before = Math.max(account.debt - (perSecond * (nowMs - account.atMs)) / SECOND_MS, 0);
       const debtMax = Math.max(before, perSecond * (BURST_S + capMs / SECOND_MS));
