@@ -7,6 +7,7 @@ import { partitionDescription } from '../../api/wire/replica-description-codec.t
 import * as responses from '../../api/wire/responses.ts';
 import { decodeGroupRequest, encodeGroupResponse } from '../../api/group/codec.ts';
 import type { BrokerError } from '../../model/errors.ts';
+import type { Clock } from '../../platform/clock.ts';
 import {
   encodeFetchResponse,
   encodeResponse,
@@ -19,6 +20,7 @@ import {
   encodeTransactionResponse,
 } from '../../api/transaction/codec.ts';
 import { brokerThrough, clusterThrough, type ClientRoute } from '../advertised-broker-addresses.ts';
+import { retryAdminChange } from '../retry-admin-change.ts';
 import type { SessionLimits } from './limits.ts';
 
 /**
@@ -31,6 +33,7 @@ type SessionKind =
   | ('watch' | 'unwatch');
 export interface OperationContext {
   readonly limits: SessionLimits;
+  readonly clock: Clock;
   readonly origin?: WriteOrigin;
   /** Aborted when the client disconnects. */
   readonly signal: AbortSignal;
@@ -44,6 +47,12 @@ export interface OperationContext {
   /** Waits briefly for the latest cluster metadata. Never rejects. */
   readonly catchUp?: (() => Promise<void>) | undefined;
 }
+
+/**
+ * How long a change of a topic is retried. It is short, because a broker that is cut off from the controller
+ * has to let its client try another one.
+ */
+const CONTROLLER_WAIT_MS = 2000;
 
 /** The chunks of a response frame. */
 export type ResponseChunks = readonly Uint8Array[];
@@ -157,6 +166,11 @@ function write(
     );
 }
 
+function change<T>(attempt: () => Promise<T>, { clock, signal }: OperationContext): Promise<T> {
+  const deadlineMs = clock.monotonic() + CONTROLLER_WAIT_MS;
+  return retryAdminChange(attempt, { clock, leaving: signal }, () => deadlineMs);
+}
+
 type TopicOperation = Extract<
   Operation,
   | 'describeTopics'
@@ -201,17 +215,17 @@ async function aboutTopics(
     }
     case 'createTopic': {
       const request = requests.createTopicRequest.fromWire(frame.createTopic!);
-      const created = await broker.createTopic(request);
+      const created = await change(() => broker.createTopic(request), context);
       return encodeResponse(frame.correlationId, {
         createTopic: responses.createdTopic.toWire(created),
       });
     }
     case 'deleteTopic':
-      await broker.deleteTopic(frame.deleteTopic!.name ?? '');
+      await change(() => broker.deleteTopic(frame.deleteTopic!.name ?? ''), context);
       return encodeResponse(frame.correlationId, { deleteTopic: {} });
     case 'addPartitions': {
       const { name, count } = requests.addPartitionsRequest.fromWire(frame.addPartitions!);
-      await broker.addPartitions(name, count);
+      await change(() => broker.addPartitions(name, count), context);
       return encodeResponse(frame.correlationId, { addPartitions: {} });
     }
     case 'describeTopicConfig': {
@@ -222,7 +236,7 @@ async function aboutTopics(
     }
     case 'alterTopicConfig': {
       const { name, changes } = requests.alterTopicConfigRequest.fromWire(frame.alterTopicConfig!);
-      await broker.alterTopicConfig(name, changes);
+      await change(() => broker.alterTopicConfig(name, changes), context);
       return encodeResponse(frame.correlationId, { alterTopicConfig: {} });
     }
     default:

@@ -503,6 +503,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
         const { host } = this.connection.remote;
         return handleOperation(this.broker(), kind, frame, {
           limits,
+          clock: this.modules.clock,
           origin: this.inFlight.origin,
           signal: this.lifetime,
           host,

@@ -80,7 +80,13 @@ test.each(['leader', 'other'] as const)(
         const records = largeBatch();
         batches.push(new WeakRef(records.buffer));
         const frame = { correlationId: 1, produce: { ...TP, timeoutMs: 30_000, records } };
-        const context = { limits: SESSION_LIMITS, signal: new AbortController().signal, host: '' };
+        const { signal } = new AbortController();
+        const context = {
+          limits: SESSION_LIMITS,
+          clock: world.simulation.clock('test'),
+          signal,
+          host: '',
+        };
         const done = (): void => void (answered += 1);
         handleOperation(broker, 'produce', frame as ClientFrame, context).then(done, done);
       }
