@@ -31,6 +31,8 @@ export class PasswordChecks {
    * in with every request.
    */
   private readonly remembered = new Set<string>();
+  /** The checks in progress. Clients that log in with the same password share one. */
+  private readonly pending = new Map<string, Promise<boolean>>();
   private readonly cacheSecret = randomBytes(32);
 
   constructor(users: Users) {
@@ -46,15 +48,18 @@ export class PasswordChecks {
     const credential = known?.credential ?? decoyOf(this.users, { user, mechanism });
     const memory = this.cacheKeyOf(password, credential.storedKey);
     if (this.remembered.has(memory)) return 'right';
-    const isRight = await this.queued(address, async () => {
-      // Another client's check of the same password may have finished in the meantime.
-      if (this.remembered.has(memory)) return true;
+    const verify = async (): Promise<boolean> => {
       const salted = await saltedPassword(mechanism, password, credential);
       const { storedKey } = await scramKeysOf(mechanism, salted);
       const isSame = timingSafeEqual(storedKey, credential.storedKey);
       if (isSame && known !== undefined) this.remember(memory);
       return isSame;
-    });
+    };
+    if (!this.pending.has(memory)) {
+      const check = this.queued(address, verify).finally(() => this.pending.delete(memory));
+      this.pending.set(memory, check);
+    }
+    const isRight = await this.pending.get(memory);
     if (known === undefined) return 'unknown-user';
     return isRight ? 'right' : 'wrong';
   }

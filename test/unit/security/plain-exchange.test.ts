@@ -72,6 +72,12 @@ describe('SASL/PLAIN', () => {
     expect(calculated).toBe(1);
   });
 
+  it('lets in more clients with the same password than the limit on pending checks', async () => {
+    const checks = new PasswordChecks(users);
+    const logins = Array.from({ length: 520 }, () => say('\0ada\0pencil', checks));
+    await expect(Promise.all(logins)).resolves.toHaveLength(520);
+  });
+
   it('limits the number of pending password checks per client address', async () => {
     const checks = new PasswordChecks(users);
     const outcomes = await Promise.allSettled(

@@ -14,8 +14,8 @@ export type HistoryQuestion = HistorySubject & {
 
 export type HistoryFiles = Readonly<Record<'partitions' | 'groups', Pick<EventFiles, 'read'>>>;
 
-/** The limit on concurrent queries, each of which reads all history files in sequence. */
-const QUERIES_MAX = 16;
+/** Each query reads all history files, so they run one at a time. This many may wait. */
+const QUERIES_MAX = 256;
 /**
  * A query returns at most this many events before the requested time, and at most this many after
  * it.
@@ -25,6 +25,7 @@ const EVENTS_MAX = 200;
 export class HistoryReader {
   private readonly files: HistoryFiles;
   private activeQueries = 0;
+  private last: Promise<unknown> = Promise.resolve();
 
   constructor(files: HistoryFiles) {
     this.files = files;
@@ -35,12 +36,14 @@ export class HistoryReader {
     if (this.activeQueries >= QUERIES_MAX) {
       throw new BrokerError(
         'THROTTLING_QUOTA_EXCEEDED',
-        'There are too many history requests; try again later.',
+        `${QUERIES_MAX} history requests are already waiting on this broker; try again later.`,
       );
     }
     this.activeQueries += 1;
     try {
-      return await this.find(question);
+      const events = this.last.then(() => this.find(question));
+      this.last = events.catch(() => undefined);
+      return await events;
     } finally {
       this.activeQueries -= 1;
     }

@@ -45,9 +45,9 @@ test('a history query returns the last events of a long history, or the events a
   expect([around[0], around.at(-1)]).toEqual([301, 700]);
 });
 
-test('rejects a history query when too many are running concurrently', async () => {
+test('history queries wait for their turn, and one is rejected only if 256 are waiting', async () => {
   const reader = readerOf([roleAt(2)]);
-  const asked = Array.from({ length: 17 }, () => timesOf(reader));
+  const asked = Array.from({ length: 257 }, () => timesOf(reader));
   const outcomes = await Promise.allSettled(asked);
   expect(outcomes.filter(({ status }) => status === 'rejected')).toHaveLength(1);
   expect(await timesOf(reader)).toEqual([2]);
