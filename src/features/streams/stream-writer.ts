@@ -124,7 +124,8 @@ export class StreamWriter {
   submit(command: WriteCommand): Promise<WriteOutcome> {
     return new Promise((resolve, reject) => {
       if (this.queue.length >= QUEUED_REQUESTS_MAX || this.queuedBytes >= QUEUED_BYTES_MAX) {
-        const message = `Too many writes are waiting for ${this.partition.name}.`;
+        // The broker that received the write retries it (retry-stream-operation.ts).
+        const message = `${this.queue.length} writes to ${this.partition.name} are waiting for earlier ones to be committed.`;
         throw new BrokerError('THROTTLING_QUOTA_EXCEEDED', message);
       }
       const bytes = batchBytesOf(command);

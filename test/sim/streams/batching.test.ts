@@ -4,6 +4,7 @@
 import { expect, test } from 'vitest';
 import { GroupCommit } from '../../../src/features/streams/group-commit.ts';
 import { STREAM_TABLE_TOPIC } from '../../../src/model/topic-partition.ts';
+import { hostOf } from '../../../src/sim/sim-cluster.ts';
 import { leaderOf } from '../../support/sim-broker.ts';
 import {
   appendText,
@@ -107,3 +108,12 @@ test('a reader that starts at "now" skips writes that were committed while the l
     expect(textOf((await reader.next(5000)).body)).toBe('');
   });
 });
+
+test('appends that exceed the write queue of their partition all succeed', () =>
+  withStreams({}, async ({ on, simulation }) => {
+    await on(1).create({ name, contentType: TEXT });
+    simulation.disk(hostOf(1)).syncDelayMs = 20;
+    const append = { name, contentType: TEXT, body: new Uint8Array(1_000_000) };
+    const reasons = Array.from({ length: 80 }, () => reasonOf(on(1).append(append)));
+    expect(new Set(await Promise.all(reasons))).toEqual(new Set(['succeeded']));
+  }));
