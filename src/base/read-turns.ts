@@ -3,7 +3,8 @@
  * a turn, so fifty uploads would make it last hundreds of milliseconds, and every request needs
  * several turns. Each connection still gets a read in every turn, and small reads never wait.
  */
-const LARGE_READ_BYTES = 32 * 1024;
+/** The size of a full TLS record, which is the most that a TLS socket delivers at once. */
+const LARGE_READ_BYTES = 16 * 1024;
 const TURN_BYTES_MAX = 4 * 1024 * 1024;
 
 export class ReadTurns {

@@ -3,10 +3,12 @@
 import { expect, it } from 'vitest';
 import { ReadTurns } from '../../../src/base/read-turns.ts';
 
-const READ_BYTES = 64 * 1024;
-const READS_PER_SOCKET_MAX = 32;
+const SOCKET_BYTES_MAX = 2 * 2 ** 20;
 
-it('fifty uploads read less than 8 MiB in a turn, and each of them reads in every turn', () => {
+it.each([
+  ['TCP', 64 * 1024],
+  ['TLS', 16 * 1024],
+])('fifty %s uploads read less than 8 MiB in a turn, and each reads in every turn', (_, size) => {
   const due: (() => void)[] = [];
   const turns = new ReadTurns((work) => due.push(work));
   const connections = Array.from({ length: 50 }, () => ({ isPaused: false }));
@@ -14,9 +16,9 @@ it('fifty uploads read less than 8 MiB in a turn, and each of them reads in ever
     let bytes = 0;
     for (const connection of connections) {
       expect(connection.isPaused).toBe(false);
-      for (let reads = 0; reads < READS_PER_SOCKET_MAX && !connection.isPaused; reads += 1) {
-        bytes += READ_BYTES;
-        connection.isPaused = turns.mustWaitAfter(READ_BYTES, () => (connection.isPaused = false));
+      for (let read = 0; read < SOCKET_BYTES_MAX && !connection.isPaused; read += size) {
+        bytes += size;
+        connection.isPaused = turns.mustWaitAfter(size, () => (connection.isPaused = false));
       }
     }
     expect(bytes / 2 ** 20).toBeGreaterThan(4);
