@@ -173,7 +173,8 @@ export class CompactionPass {
     this.deletedBefore = log.logStartOffset;
     for (let at = offset(from); at < to.nextOffset;) {
       const { cleanEnd } = this.replica.compaction;
-      const { batches, next } = await log.rewriter.scan(at, to);
+      // Reading counts as work. As a pause, it would use up the time that is owed to producers.
+      const { batches, next } = await rate.work(() => log.rewriter.scan(at, to));
       at = next;
       const aborted = await abortedAmong(this.replica, batches, cleanEnd);
       for (const batch of batches) {
