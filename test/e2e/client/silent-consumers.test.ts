@@ -105,7 +105,7 @@ it('`flotilla group explain` reports that a consumer process was killed', async 
   const { code, text } = await explain('killed');
   expect(code).toBe(10);
   expect(text).toMatch(
-    /^PROBLEM {2}Member \S+ on \S+ disconnected at .* killed\. .*\n {9}Next: Check the logs/,
+    /^PROBLEM {2}Member \S+ on \S+ disconnected at .* is killed, .*\n {9}Next: Check the logs/,
   );
 });
 

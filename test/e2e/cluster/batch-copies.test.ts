@@ -33,9 +33,10 @@ const counter = (path: string, batchBytes: number): string => `
   wrap(Buffer, 'concat', (result) => result.length);
   process.on('exit', () => require('node:fs').appendFileSync(${JSON.stringify(path)}, copied + '\\n'));`;
 
+// Three of the copies are deliberate: each broker keeps the batch in a pooled slab.
 test.each([
-  [1024, 8],
-  [16 * 1024, 2.2],
+  [1024, 11],
+  [16 * 1024, 5.2],
 ])('the brokers copy a batch of %i bytes at most %d times', async (batchBytes, copiesMax) => {
   const directory = mkdtempSync(join(tmpdir(), 'flotilla-copies-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
