@@ -350,8 +350,9 @@ class Scenario {
   }
 }
 
+// At the lowest quota, each listing of the dead letters can take twenty minutes.
 it.each(SEEDS)('every acknowledged record is accounted for (seed %i)', (seed) =>
-  simulate({ seed, topics: TOPICS, virtualTimeMax: '1h' }, (cluster) =>
+  simulate({ seed, topics: TOPICS, virtualTimeMax: '3h' }, (cluster) =>
     new Scenario(cluster).run(),
   ),
 );

@@ -31,8 +31,12 @@ export function beginNewPartitions(
   assignments: readonly Uint8Array[],
   bytesKept = 0,
 ): void {
-  const past = group.past ?? pastAssignmentFromOffsets(step, group);
+  const fromOffsets = group.past?.assignments ? undefined : pastAssignmentFromOffsets(step, group);
+  const past = group.past ?? fromOffsets;
   if (past === undefined || group.protocolType !== 'consumer') return;
+  // A new coordinator does not know whether the last members had noticed the newest partitions. If
+  // they committed offsets, a partition without one most likely was never assigned.
+  const unnoticedMs = group.past && fromOffsets ? NOTICE_MS_MAX : 0;
   const { ahead, addedAtMs } = step.state;
   const isKnown = finder(past.assignments);
   const isSame = (topic: string): boolean => {
@@ -44,7 +48,7 @@ export function beginNewPartitions(
   for (const { topic, partition } of assignments.flatMap(assignedPartitions)) {
     if (isKnown(topic, partition) && isSame(topic)) continue;
     if (ahead.offset(group.id, topic, partition)) continue;
-    const sinceMs = beganMs(past, isKnown(topic), step.dateMs);
+    const sinceMs = beganMs(past, isKnown(topic), step.dateMs) - unnoticedMs;
     if (addedAtMs(topic, partition) <= Math.max(group.createdAtMs, sinceMs)) continue;
     const record = {
       key: encodeOffsetKey({ groupId: group.id, topic, partition }),

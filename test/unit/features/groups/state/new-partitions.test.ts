@@ -168,6 +168,26 @@ describe('a group that had no members for a while', () => {
     },
   );
 
+  it.each(['the same', 'another'])(
+    'starts at offset 0 in a partition that its last members had not noticed yet (on %s coordinator)',
+    (coordinator) => {
+      const reader = new Reader();
+      reader.add('a/0', 'b/0');
+      reader.pass(SECOND);
+      reader.assign({ a: [0] });
+      reader.pass(20 * MINUTE);
+      reader.add('a/1');
+      reader.pass(SECOND);
+      reader.leave();
+      const offsets = [{ topic: 'a', partition: 0, offset: 7, metadata: '' }];
+      const anybody = { groupId: 'g', generationId: -1, memberId: '' };
+      reader.rig.ask({ kind: 'commit-offsets', ...anybody, offsets });
+      if (coordinator === 'another') reader.rig.failOver();
+      reader.assign({ a: [0, 1], b: [0] });
+      expect(reader.committed).toEqual(['a/0 7', 'a/1 0']);
+    },
+  );
+
   it("starts at offset 0 in a partition that was created after the group's first offset commit, if a non-member made that commit", () => {
     const reader = new Reader();
     const offsets = [{ topic: 'a', partition: 0, offset: 7, metadata: '' }];
