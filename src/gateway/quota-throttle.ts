@@ -105,7 +105,10 @@ export class QuotaThrottle {
       const nowMs = this.modules.clock.monotonic();
       const newUntilMs = this.newUntilMs.get(limit) ?? nowMs;
       if (nowMs >= newUntilMs) continue;
-      quotas.useAsNew(client, limit, amount);
+      // If new connections could use the whole rate, the debt that older ones wait for would never
+      // be paid. So they get half of it while that debt is long.
+      const isShared = throttleMs > quotas.useAsNew(client, limit, amount) + THROTTLE_MS_MAX;
+      if (isShared) quotas.useAsNew(client, limit, amount);
       if (throttleMs > 0) this.newUntilMs.set(limit, Math.min(newUntilMs, nowMs + throttleMs));
     }
     this.extendWait(quotas, client, waitMs);

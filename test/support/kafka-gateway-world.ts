@@ -4,7 +4,6 @@
  */
 import { errorNameOf } from '../../src/model/errors.ts';
 import type { Uuid } from '../../src/model/ids.ts';
-import type { SimClusterOptions } from '../../src/sim/sim-cluster.ts';
 import { KAFKA_PORT } from '../../src/sim/simulated-client-listeners.ts';
 import { RawKafkaClient } from '../../src/sim/raw-kafka-client.ts';
 import { inWorld, pause, type World } from './sim-broker.ts';
@@ -23,7 +22,7 @@ export function nameOf({ errorCode }: { readonly errorCode: number }): string {
 
 export function atGateway(
   script: (world: GatewayWorld) => Promise<void>,
-  options: Partial<SimClusterOptions> = {},
+  options: Partial<Parameters<typeof inWorld>[0]> = {},
 ): Promise<void> {
   return inWorld(
     { brokers: 1, hasGateways: true, settings: { 'default.replication.factor': 1 }, ...options },

@@ -21,6 +21,14 @@ function batch(): Uint8Array {
   return builder.finish();
 }
 
+function produce(client: RawKafkaClient) {
+  return client.ask('Produce', 7, {
+    acks: -1,
+    timeoutMs: 1000,
+    topicData: [{ name: JOBS, partitionData: [{ index: 0, records: [batch()] }] }],
+  });
+}
+
 function expectQuota(records: number): void {
   expect(records).toBeGreaterThanOrEqual(3);
   expect(records).toBeLessThanOrEqual(4);
@@ -67,11 +75,7 @@ it.each(['Fetch', 'Produce'] as const)('a %s on a new Kafka connection waits for
     await pause(simulation, 1000);
     const ask = (client: RawKafkaClient): Promise<unknown> =>
       api === 'Produce'
-        ? client.ask('Produce', 7, {
-            acks: -1,
-            timeoutMs: 1000,
-            topicData: [{ name: JOBS, partitionData: [{ index: 0, records: [batch()] }] }],
-          })
+        ? produce(client)
         : client.ask('Fetch', 11, {
             maxWaitMs: 0,
             minBytes: 0,
@@ -99,12 +103,6 @@ it('a new Kafka connection is served although older ones keep the quota in debt'
   atGateway(async ({ cluster, simulation, connect }) => {
     await cluster.broker(1).ask(changeQuotas, QUOTA);
     await pause(simulation, 1000);
-    const produce = (client: RawKafkaClient) =>
-      client.ask('Produce', 7, {
-        acks: -1,
-        timeoutMs: 1000,
-        topicData: [{ name: JOBS, partitionData: [{ index: 0, records: [batch()] }] }],
-      });
     const keepProducing = async (client: RawKafkaClient): Promise<void> => {
       for (;;) await pause(simulation, (await produce(client)).throttleTimeMs);
     };
@@ -117,3 +115,35 @@ it('a new Kafka connection is served although older ones keep the quota in debt'
     // The debt is longer than the default request timeout of most clients.
     expect(throttleTimeMs).toBeGreaterThan(30_000);
   }));
+
+it('a client that keeps reconnecting leaves a part of the quota to an older connection', () =>
+  atGateway(
+    async ({ cluster, simulation, connect }) => {
+      await cluster.broker(1).ask(changeQuotas, QUOTA);
+      await pause(simulation, 1000);
+      const endMs = simulation.now + 900_000;
+      const throttleTimesMs: number[] = [];
+      const stay = async (): Promise<void> => {
+        await using client = await connect();
+        while (simulation.now < endMs) {
+          const { throttleTimeMs } = await produce(client);
+          throttleTimesMs.push(throttleTimeMs);
+          await pause(simulation, throttleTimeMs);
+        }
+      };
+      let reconnects = 0;
+      const reconnect = async (): Promise<void> => {
+        for (; simulation.now < endMs; reconnects += 1) {
+          await using client = await connect();
+          await produce(client);
+        }
+      };
+      await Promise.all([stay(), reconnect()]);
+      expect(Math.max(...throttleTimesMs)).toBeLessThan(50_000);
+      // The quota allows 90 records in this time.
+      expect(throttleTimesMs.length).toBeGreaterThan(20);
+      expect(reconnects).toBeGreaterThan(20);
+      expect(throttleTimesMs.length + reconnects).toBeLessThan(96);
+    },
+    { virtualMsMax: 1_200_000 },
+  ));
