@@ -130,10 +130,11 @@ async function begin(
       const { partitionCount, validateOnly } = request;
       // If the source cluster is still running, its topic may have grown since the first attempt.
       if (!isComplete && partitionCount > existing.partitions.length) {
+        if (mark.hasOffsets && !validateOnly) await markOffsets(broker, name, mark.topicId, false);
         await changeMetadata({ kind: 'add-partitions', name, partitionCount, validateOnly });
       }
       if (hasOffsets && !isComplete && !validateOnly)
-        await markOffsetsAsSet(broker, name, mark.topicId);
+        await markOffsets(broker, name, mark.topicId, true);
       return { topicId: mark.topicId, isComplete, ...cutOf(mark), ...omittedOf(mark) };
     }
     throw new BrokerError(
@@ -155,11 +156,17 @@ async function begin(
   return { topicId, isComplete: false };
 }
 
-function markOffsetsAsSet(broker: OperationContext, name: string, topicId: Uuid): Promise<void> {
+/** Records whether the groups' offsets are set for all partitions of the topic. */
+function markOffsets(
+  broker: OperationContext,
+  name: string,
+  topicId: Uuid,
+  hasOffsets: boolean,
+): Promise<void> {
   return changeEntries(broker, (image) => {
     const mark = restoreMarkOf(image, RESTORING, name);
     if (mark?.topicId !== topicId) throw notRestoring(name);
-    return { set: [markEntry(RESTORING, name, { ...mark, hasOffsets: true })], removed: [] };
+    return { set: [markEntry(RESTORING, name, { ...mark, hasOffsets })], removed: [] };
   });
 }
 

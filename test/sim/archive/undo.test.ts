@@ -2,6 +2,7 @@
 // working bucket could have had. Method: simulated brokers with default segments.
 import { expect, test } from 'vitest';
 import {
+  beginRestore,
   changeUsers,
   createAcls,
   deleteAcls,
@@ -211,6 +212,24 @@ test.each(['classic', 'consumer'] as const)(
       expect([seenDuring, crashes]).toEqual([['mails', 'mails', 'mails'], []]);
     }),
 );
+
+test('members wait for the offset of a partition that a resumed restore adds', () =>
+  withArchive({}, async (world) => {
+    const topic = { name: 'jobs', source: 'a/b/1', replicationFactor: 1, configs: {} };
+    const begin = (partitionCount: number, hasOffsets: boolean) =>
+      world.use((one) =>
+        one.ask(beginRestore, { ...topic, partitionCount, validateOnly: false, hasOffsets }),
+      );
+    await begin(1, false);
+    await begin(1, true);
+    expect(await world.use((one) => committedOffset(one, 'workers', 'jobs'))).toBeUndefined();
+    await begin(2, false);
+    await expect(committedOffset(world.broker, 'workers', 'jobs', 1)).rejects.toThrow(
+      'is being restored',
+    );
+    await begin(2, true);
+    expect(await committedOffset(world.broker, 'workers', 'jobs', 1)).toBeUndefined();
+  }));
 
 async function recoverWithBroker3(world: ArchiveWorld) {
   for (const id of [1, 2]) if (world.cluster.isRunning(id)) world.cluster.kill(id);
