@@ -21,7 +21,7 @@ export function resultText({ name, finder, finding }: Result): string {
   return `${keyOf(name, finder)} | ${verdict} | ${effort} | ${seconds.toFixed(1)} s`;
 }
 
-export function finderText(finder: Finder): string {
+function finderText(finder: Finder): string {
   switch (finder.kind) {
     case 'model-check':
       return 'model check';
