@@ -3,6 +3,7 @@
  * creates.
  */
 import { withAwakeClock } from './awake-clock.ts';
+import type { LearnedBrokers } from './cluster/broker-list.ts';
 import { ClientCluster } from './cluster/client-cluster.ts';
 import type { ClusterOptions } from './cluster/cluster.ts';
 import { logLevel } from './kafkajs-enums.ts';
@@ -28,6 +29,7 @@ export interface ClientContext {
   readonly checker: OptionChecker;
   readonly clientId: string;
   readonly brokers: readonly string[] | BrokersFunction;
+  readonly learned: LearnedBrokers;
   readonly isSecure: boolean;
   readonly login: LoginOptions;
   readonly connectionTimeoutMs: number;
@@ -128,6 +130,7 @@ export function contextOf(config: KafkaConfig, defaults: ClientPlatform): Client
     checker,
     clientId: config.clientId ?? 'flotilla-client',
     brokers: config.brokers,
+    learned: { urls: [] },
     isSecure: config.ssl === true,
     login: config,
     connectionTimeoutMs: optionalDuration(config, 'connectionTimeout', CONNECTION_TIMEOUT_MS),

@@ -24,11 +24,19 @@ type MetadataSource = Pick<FlotillaConnection, 'describeCluster' | 'url' | 'clos
 
 const SCHEMES = new Set(['ws', 'wss', 'http', 'https']);
 
+/**
+ * The discovered addresses, which the clients of one `Kafka` object share. A client that connects
+ * late, such as the producer of dead letters, could otherwise try only the configured ones.
+ */
+export interface LearnedBrokers {
+  urls: readonly string[];
+}
+
 export class BrokerList {
   private readonly configured: readonly string[] | BrokersFunction;
   private readonly isSecure: boolean;
   private readonly random: Pick<Random, 'integer'>;
-  private learned: readonly string[] = [];
+  private readonly learned: LearnedBrokers;
   /**
    * Maps a broker's URL to the time until which that broker is tried last. The broker that the
    * client left first comes first.
@@ -38,11 +46,16 @@ export class BrokerList {
 
   constructor(
     configured: readonly string[] | BrokersFunction,
-    options: { isSecure: boolean; random: Pick<Random, 'integer'> },
+    options: {
+      isSecure: boolean;
+      random: Pick<Random, 'integer'>;
+      learned?: LearnedBrokers | undefined;
+    },
   ) {
     this.configured = configured;
     this.isSecure = options.isSecure;
     this.random = options.random;
+    this.learned = options.learned ?? { urls: [] };
   }
 
   /** Moves a broker to the end of the list of addresses to try, for a limited time. */
@@ -72,7 +85,7 @@ export class BrokerList {
       );
     }
     const configured = given.map((url: string) => this.secured(url));
-    const all = [...new Set([...this.shuffled(configured), ...this.shuffled(this.learned)])];
+    const all = [...new Set([...this.shuffled(configured), ...this.shuffled(this.learned.urls)])];
     for (const [url, untilMs] of this.avoidedUntilMs) {
       if (nowMs >= untilMs) this.avoidedUntilMs.delete(url);
     }
@@ -97,7 +110,7 @@ export class BrokerList {
     } catch (error) {
       why = String(error);
     }
-    if (this.learned.length > 0) return [];
+    if (this.learned.urls.length > 0) return [];
     throw new KafkaJSConnectionError(`The function \`brokers\` returned no brokers: ${why}.`);
   }
 
@@ -133,7 +146,7 @@ export class BrokerList {
     // Port 0 means that the broker has no listener of the kind that this client uses.
     const reachable = cluster.brokers.filter(({ httpPort }) => httpPort > 0);
     if (reachable.length === 0) return false;
-    this.learned = reachable
+    this.learned.urls = reachable
       .slice(0, LEARNED_MAX)
       .map((broker) => brokerUrl(broker, cluster, scheme));
     return true;

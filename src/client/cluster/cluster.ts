@@ -42,7 +42,7 @@ import type { Abortable, BrokersFunction, Logger } from '../types/config.ts';
 import type { ClientStatus } from '../types/instrumentation-events.ts';
 import type { LoginOptions } from '../types/authentication-options.ts';
 import { isLoginRejected } from '../login/is-authentication-error.ts';
-import { BrokerList } from './broker-list.ts';
+import { BrokerList, type LearnedBrokers } from './broker-list.ts';
 import { InFlightCounter } from './in-flight-counter.ts';
 import { type ApiName, RequestObserver, type RequestListeners } from './request-observer.ts';
 import type { LeaderRoutes } from './leader-routes.ts';
@@ -56,6 +56,7 @@ export interface ClusterOptions {
   readonly platform: ClientPlatform;
   readonly logger: Logger;
   readonly brokers: readonly string[] | BrokersFunction;
+  readonly learned?: LearnedBrokers;
   readonly isSecure: boolean;
   readonly clientId: string;
   readonly login: LoginOptions;
@@ -177,7 +178,10 @@ export class Cluster {
       platform.clock,
       () => this.lifetime?.signal,
     );
-    this.brokers = new BrokerList(brokers, { isSecure: options.isSecure, random: platform.random });
+    // Inside a broker, every address leads to that broker, so more of them would only add sessions.
+    const learned = platform.embedded ? undefined : options.learned;
+    const { isSecure } = options;
+    this.brokers = new BrokerList(brokers, { isSecure, random: platform.random, learned });
     this.failover = new SilentBrokerFailover(platform.clock);
     this.observer = new RequestObserver(platform.clock, clientId, options.listeners);
     this.topics = new TopicCache({

@@ -394,6 +394,22 @@ it('a client with one URL reconnects to it before it tries the brokers that it d
     expect((await producer.status().next()).value).toEqual({ kind: 'connected', broker: url });
   }));
 
+it('a consumer writes its first dead letter although its only listed broker is down', () =>
+  ClientWorld.run({}, async (world) => {
+    const brokers = [`ws://${hostOf(1)}:${GATEWAY_PORT}`];
+    const topic = world.kafka({ config: { brokers } }).topic<string>(TOPIC);
+    const handled: string[] = [];
+    await topic.consumer({ groupId: 'g', deadLetters: true }).run(async ({ value }) => {
+      handled.push(value);
+      if (value === 'bad') throw Object.assign(new Error('No.'), { retriable: false });
+    });
+    world.cluster.kill(1);
+    const messages = ['bad', 'good'].map((value) => ({ key: 'a', value }));
+    await world.kafkaOn(2).topic<string>(TOPIC).send(messages);
+    await world.until(() => handled.includes('good'));
+    expect(handled).toEqual(['bad', 'good']);
+  }));
+
 it.each(['name', 'pattern'])(
   'a consumer finds by %s a topic just created on another broker',
   (by) =>
