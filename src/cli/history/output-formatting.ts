@@ -5,7 +5,7 @@ import { oneLine } from '../output/table.ts';
 /** Lists the brokers whose history is missing because they could not be queried. */
 export function showUnreachable({ notAsked }: Pick<JoinedHistory, 'notAsked'>): string {
   const lines = notAsked.map(({ nodeId, reason }) =>
-    oneLine(`Broker ${nodeId} could not be reached: ${reason}`),
+    oneLine(`The history of broker ${nodeId} is missing: ${reason}`),
   );
   return lines.length === 0 ? '' : `\n${lines.join('\n')}\n`;
 }

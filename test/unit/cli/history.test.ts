@@ -28,7 +28,7 @@ function historyAt(atMs: number, leadership?: typeof LEADERSHIP): PartitionHisto
 test('the history output shows which broker led a partition at a given time, when and why its leadership ended, and any unreachable brokers', () => {
   expect(renderHistory(historyAt(1000, LEADERSHIP))).toBe(
     'Broker 1 led orders/3 at 1970-01-01T00:00:01.000Z, in term 4. That lasted from 1970-01-01T00:00:00.000Z to ' +
-      '1970-01-01T00:00:05.000Z. Broker 1 was stopped.\n\nBroker 2 could not be reached: It is away.\n',
+      '1970-01-01T00:00:05.000Z. Broker 1 was stopped.\n\nThe history of broker 2 is missing: It is away.\n',
   );
   expect(renderHistory(historyAt(7000))).toContain(
     'orders/3 had no leader at 1970-01-01T00:00:07.000Z. Broker 1 had led until 1970-01-01T00:00:05.000Z. Broker 1 was stopped.',
