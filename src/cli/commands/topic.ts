@@ -1,6 +1,8 @@
 import type { Command } from 'commander';
 import type { BrokerApi, PartitionLeadership, TopicDescription } from '../../api/broker-api.ts';
 import { countOf, showBytes } from '../../base/format-units.ts';
+import { shellOperand } from '../../base/shell-quoting.ts';
+import { CliError } from '../cli-error.ts';
 import { collectSetting, parseCount } from '../option-value-parsers.ts';
 import { addChangeOptions, changesOf, CONFIG_COLUMNS, type ConfigOptions } from '../configs.ts';
 import { addYesOption, confirm, type ConfirmOptions } from '../confirm.ts';
@@ -80,14 +82,16 @@ function registerCreate(topic: Command): void {
   };
   addReadingOptions(command).action(async (name: string, options: Options) => {
     const created = await changeCluster(options, (broker) =>
-      broker.createTopic({
-        name,
-        ...(options.partitions === undefined ? {} : { partitionCount: options.partitions }),
-        ...(options.replicationFactor === undefined
-          ? {}
-          : { replicationFactor: options.replicationFactor }),
-        ...(options.config === undefined ? {} : { configs: options.config }),
-      }),
+      broker
+        .createTopic({
+          name,
+          ...(options.partitions === undefined ? {} : { partitionCount: options.partitions }),
+          ...(options.replicationFactor === undefined
+            ? {}
+            : { replicationFactor: options.replicationFactor }),
+          ...(options.config === undefined ? {} : { configs: options.config }),
+        })
+        .catch((error: unknown) => explainExisting(broker, name, options.partitions, error)),
     );
     for (const warning of created.warnings) printNotice(`Warning: ${warning}`);
     await printResult(
@@ -96,6 +100,24 @@ function registerCreate(topic: Command): void {
       `Created topic ${created.name}: ${countOf(created.partitionCount, 'partition')}, replication factor ${created.replicationFactor}.`,
     );
   });
+}
+
+/** A client that ran first may have created the topic, with the default number of partitions. */
+async function explainExisting(
+  broker: BrokerApi,
+  name: string,
+  wanted: number | undefined,
+  error: unknown,
+): Promise<never> {
+  const exists = isBrokerError(error) && error.errorName === 'TOPIC_ALREADY_EXISTS';
+  if (!exists || wanted === undefined) throw error;
+  const [topic] = await broker.describeTopics([name]).catch(() => []);
+  const count = topic?.partitions.length ?? 0;
+  if (count === 0 || count >= wanted) throw error;
+  throw new CliError(
+    `The topic ${name} already exists, with ${countOf(count, 'partition')}.`,
+    `add more, which moves keys to other partitions, with: npx flotilla topic add-partitions ${shellOperand(name, `--to ${wanted}`)}`,
+  );
 }
 
 function registerList(topic: Command): void {

@@ -96,6 +96,12 @@ describe('the CLI reports a one-sentence error for', () => {
     },
   );
 
+  test('an attempt to create an existing topic with more partitions', async () => {
+    expect(await refused('topic', 'create', 'known', '--partitions', '40')).toContain(
+      'npx flotilla topic add-partitions known --to 40',
+    );
+  });
+
   test('numeric arguments that are out of range', async () => {
     expect(await refused('topic', 'create', 'huge', '--partitions', '100000')).toBe(
       'Error: A topic can have at most 1000 partitions (topic.partitions.max), not 100000.\n',
