@@ -1,7 +1,8 @@
 /** Lists the earlier releases, and builds them from this repository's history. */
-import { ensureDirSync } from 'fs-extra/esm';
+import { moveSync } from 'fs-extra/esm';
 import { execFileSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ROOT } from '../../support/built-command.ts';
 
@@ -47,11 +48,17 @@ export function commandOf(
   const main = join(directory, file);
   if (existsSync(main)) return main;
   tell(`builds ${commit}`);
-  ensureDirSync(directory);
-  const archive = execFileSync('git', ['archive', commit], { cwd: ROOT, maxBuffer: 1 << 30 });
-  execFileSync('tar', ['-x'], { cwd: directory, input: archive });
-  const npm = (...args: string[]): Buffer => execFileSync('npm', args, { cwd: directory });
-  npm('ci', '--no-audit', '--no-fund');
-  npm('run', 'build');
+  // Some releases do not build below `node_modules`, where tsc writes other paths into declarations.
+  const cwd = mkdtempSync(join(tmpdir(), 'flotilla-release-'));
+  try {
+    const archive = execFileSync('git', ['archive', commit], { cwd: ROOT, maxBuffer: 1 << 30 });
+    execFileSync('tar', ['-x'], { cwd, input: archive });
+    const npm = (...args: string[]): Buffer => execFileSync('npm', args, { cwd });
+    npm('ci', '--no-audit', '--no-fund');
+    if (!existsSync(join(cwd, file))) npm('run', 'build');
+    moveSync(cwd, directory, { overwrite: true });
+  } finally {
+    rmSync(cwd, { recursive: true, force: true });
+  }
   return main;
 }
