@@ -170,6 +170,7 @@ export class ConsumerWorld {
       checker: new OptionChecker(Error),
       clientId: name,
       brokers: ['ws://broker:9092'],
+      learned: { urls: [] },
       isSecure: false,
       login: {},
       connectionTimeoutMs: 1000,
