@@ -24,10 +24,7 @@ type MetadataSource = Pick<FlotillaConnection, 'describeCluster' | 'url' | 'clos
 
 const SCHEMES = new Set(['ws', 'wss', 'http', 'https']);
 
-/**
- * The discovered addresses, which the clients of one `Kafka` object share. A client that connects
- * late, such as the producer of dead letters, could otherwise try only the configured ones.
- */
+/** The addresses that any client of a `Kafka` object has discovered last. */
 export interface LearnedBrokers {
   urls: readonly string[];
 }
@@ -36,7 +33,8 @@ export class BrokerList {
   private readonly configured: readonly string[] | BrokersFunction;
   private readonly isSecure: boolean;
   private readonly random: Pick<Random, 'integer'>;
-  private readonly learned: LearnedBrokers;
+  private readonly shared: LearnedBrokers;
+  private learned: readonly string[] = [];
   /**
    * Maps a broker's URL to the time until which that broker is tried last. The broker that the
    * client left first comes first.
@@ -49,13 +47,23 @@ export class BrokerList {
     options: {
       isSecure: boolean;
       random: Pick<Random, 'integer'>;
-      learned?: LearnedBrokers | undefined;
+      shared?: LearnedBrokers | undefined;
     },
   ) {
     this.configured = configured;
     this.isSecure = options.isSecure;
     this.random = options.random;
-    this.learned = options.learned ?? { urls: [] };
+    this.shared = options.shared ?? { urls: [] };
+  }
+
+  /**
+   * Adds the brokers that other clients have discovered, for a client that connects late, such as
+   * the producer of dead letters. Call this only once the configured addresses have failed, because
+   * they may be a slow proxy. A function is left alone, because it may have moved to another cluster.
+   */
+  widen(): void {
+    if (typeof this.configured === 'function' || this.learned.length > 0) return;
+    this.learned = this.shared.urls;
   }
 
   /** Moves a broker to the end of the list of addresses to try, for a limited time. */
@@ -85,7 +93,7 @@ export class BrokerList {
       );
     }
     const configured = given.map((url: string) => this.secured(url));
-    const all = [...new Set([...this.shuffled(configured), ...this.shuffled(this.learned.urls)])];
+    const all = [...new Set([...this.shuffled(configured), ...this.shuffled(this.learned)])];
     for (const [url, untilMs] of this.avoidedUntilMs) {
       if (nowMs >= untilMs) this.avoidedUntilMs.delete(url);
     }
@@ -110,7 +118,7 @@ export class BrokerList {
     } catch (error) {
       why = String(error);
     }
-    if (this.learned.urls.length > 0) return [];
+    if (this.learned.length > 0) return [];
     throw new KafkaJSConnectionError(`The function \`brokers\` returned no brokers: ${why}.`);
   }
 
@@ -146,9 +154,10 @@ export class BrokerList {
     // Port 0 means that the broker has no listener of the kind that this client uses.
     const reachable = cluster.brokers.filter(({ httpPort }) => httpPort > 0);
     if (reachable.length === 0) return false;
-    this.learned.urls = reachable
+    this.learned = reachable
       .slice(0, LEARNED_MAX)
       .map((broker) => brokerUrl(broker, cluster, scheme));
+    this.shared.urls = this.learned;
     return true;
   }
 

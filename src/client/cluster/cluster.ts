@@ -178,10 +178,8 @@ export class Cluster {
       platform.clock,
       () => this.lifetime?.signal,
     );
-    // Inside a broker, every address leads to that broker, so more of them would only add sessions.
-    const learned = platform.embedded ? undefined : options.learned;
-    const { isSecure } = options;
-    this.brokers = new BrokerList(brokers, { isSecure, random: platform.random, learned });
+    const { isSecure, learned: shared } = options;
+    this.brokers = new BrokerList(brokers, { isSecure, random: platform.random, shared });
     this.failover = new SilentBrokerFailover(platform.clock);
     this.observer = new RequestObserver(platform.clock, clientId, options.listeners);
     this.topics = new TopicCache({
@@ -464,6 +462,7 @@ export class Cluster {
       return await this.open(signal);
     } catch (error) {
       const { logger, retry: options } = this.options;
+      this.brokers.widen();
       if (!signal.aborted && isRetriable(error) && retryCount < (options.retries ?? RETRIES)) {
         const attempt = retryCount + 1;
         logger.warn('No broker is reachable; retrying', { attempt, error: String(error) });

@@ -65,3 +65,14 @@ it('the client uses previously discovered brokers if the function given as its `
   brokers.learn({ brokers: [{ ...place, nodeId: nodeId(1), isConnected: true }] }, 'ws://a');
   expect(await brokers.urls(0)).toEqual(['ws://b:8081']);
 });
+
+it('offers what another client discovered only after a failure, and never beside a function', async () => {
+  const options = { ...OPTIONS, shared: { urls: ['ws://discovered'] } };
+  const listed = new BrokerList(['ws://a'], options);
+  const computed = new BrokerList(() => ['ws://a'], options);
+  expect(await listed.urls(0)).toEqual(['ws://a']);
+  listed.widen();
+  computed.widen();
+  expect(await listed.urls(0)).toEqual(['ws://a', 'ws://discovered']);
+  expect(await computed.urls(0)).toEqual(['ws://a']);
+});
