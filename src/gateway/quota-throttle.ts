@@ -106,9 +106,11 @@ export class QuotaThrottle {
       const newUntilMs = this.newUntilMs.get(limit) ?? nowMs;
       if (nowMs >= newUntilMs) continue;
       // If new connections could use the whole rate, the debt that older ones wait for would never
-      // be paid. So they get half of it while that debt is long.
-      const isShared = throttleMs > quotas.useAsNew(client, limit, amount) + THROTTLE_MS_MAX;
-      if (isShared) quotas.useAsNew(client, limit, amount);
+      // be paid. So their usage counts twice, unless the next one's wait would approach its timeout.
+      const nextWaitMs = quotas.useAsNew(client, limit, amount);
+      if (throttleMs > THROTTLE_MS_MAX && nextWaitMs < THROTTLE_MS_MAX / 2) {
+        quotas.useAsNew(client, limit, amount);
+      }
       if (throttleMs > 0) this.newUntilMs.set(limit, Math.min(newUntilMs, nowMs + throttleMs));
     }
     this.extendWait(quotas, client, waitMs);

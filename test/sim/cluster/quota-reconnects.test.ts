@@ -6,26 +6,27 @@ import { BatchBuilder } from '../../../src/record/batch-builder.ts';
 import type { RawKafkaClient } from '../../../src/sim/raw-kafka-client.ts';
 import { hostOf } from '../../../src/sim/sim-cluster.ts';
 import { ClientWorld, TOPIC } from '../../support/client-world.ts';
-import { atGateway, JOBS } from '../../support/kafka-gateway-world.ts';
+import { atGateway, type GatewayWorld, JOBS } from '../../support/kafka-gateway-world.ts';
 import { GATEWAY_PORT } from '../../support/resuming-reader.ts';
 import { pause, readAll } from '../../support/sim-broker.ts';
 
 /** One record takes ten seconds of the quota, so a quota allows three or four in this time. */
 const SECONDS = 30;
 const BYTES = 10_000;
+const LONG = { virtualMsMax: 1_200_000 };
 const QUOTA = [{ clientId: null, limits: { consumer_byte_rate: 1000, producer_byte_rate: 1000 } }];
 
-function batch(): Uint8Array {
+function batch(bytes = BYTES): Uint8Array {
   const builder = new BatchBuilder();
-  builder.append({ key: null, value: new Uint8Array(BYTES), timestampMs: 0 });
+  builder.append({ key: null, value: new Uint8Array(bytes), timestampMs: 0 });
   return builder.finish();
 }
 
-function produce(client: RawKafkaClient) {
+function produce(client: RawKafkaClient, bytes = BYTES) {
   return client.ask('Produce', 7, {
     acks: -1,
     timeoutMs: 1000,
-    topicData: [{ name: JOBS, partitionData: [{ index: 0, records: [batch()] }] }],
+    topicData: [{ name: JOBS, partitionData: [{ index: 0, records: [batch(bytes)] }] }],
   });
 }
 
@@ -116,34 +117,54 @@ it('a new Kafka connection is served although older ones keep the quota in debt'
     expect(throttleTimeMs).toBeGreaterThan(30_000);
   }));
 
+/** Lets long-lived and reconnecting producers compete for ten minutes. Returns each write's wait. */
+async function compete(
+  { cluster, simulation, connect }: GatewayWorld,
+  { staying, reconnecting, bytes }: Record<'staying' | 'reconnecting' | 'bytes', number>,
+): Promise<Record<'oldWaitsMs' | 'newWaitsMs', number[]>> {
+  await cluster.broker(1).ask(changeQuotas, QUOTA);
+  await pause(simulation, 1000);
+  const endMs = simulation.now + 600_000;
+  const [oldWaitsMs, newWaitsMs] = [[] as number[], [] as number[]];
+  const stay = async (): Promise<void> => {
+    await using client = await connect();
+    while (simulation.now < endMs) {
+      const { throttleTimeMs } = await produce(client, bytes);
+      oldWaitsMs.push(throttleTimeMs);
+      await pause(simulation, throttleTimeMs);
+    }
+  };
+  const reconnect = async (): Promise<void> => {
+    await pause(simulation, 60_000);
+    while (simulation.now < endMs) {
+      await using client = await connect();
+      const sentMs = simulation.now;
+      await produce(client, bytes);
+      newWaitsMs.push(simulation.now - sentMs);
+    }
+  };
+  await Promise.all([
+    ...Array.from({ length: staying }, stay),
+    ...Array.from({ length: reconnecting }, reconnect),
+  ]);
+  return { oldWaitsMs, newWaitsMs };
+}
+
 it('a client that keeps reconnecting leaves a part of the quota to an older connection', () =>
-  atGateway(
-    async ({ cluster, simulation, connect }) => {
-      await cluster.broker(1).ask(changeQuotas, QUOTA);
-      await pause(simulation, 1000);
-      const endMs = simulation.now + 900_000;
-      const throttleTimesMs: number[] = [];
-      const stay = async (): Promise<void> => {
-        await using client = await connect();
-        while (simulation.now < endMs) {
-          const { throttleTimeMs } = await produce(client);
-          throttleTimesMs.push(throttleTimeMs);
-          await pause(simulation, throttleTimeMs);
-        }
-      };
-      let reconnects = 0;
-      const reconnect = async (): Promise<void> => {
-        for (; simulation.now < endMs; reconnects += 1) {
-          await using client = await connect();
-          await produce(client);
-        }
-      };
-      await Promise.all([stay(), reconnect()]);
-      expect(Math.max(...throttleTimesMs)).toBeLessThan(50_000);
-      // The quota allows 90 records in this time.
-      expect(throttleTimesMs.length).toBeGreaterThan(20);
-      expect(reconnects).toBeGreaterThan(20);
-      expect(throttleTimesMs.length + reconnects).toBeLessThan(96);
-    },
-    { virtualMsMax: 1_200_000 },
-  ));
+  atGateway(async (world) => {
+    const { oldWaitsMs, newWaitsMs } = await compete(world, {
+      staying: 1,
+      reconnecting: 1,
+      bytes: 2000,
+    });
+    expect(Math.max(...oldWaitsMs)).toBeLessThan(20_000);
+    expect(newWaitsMs.length).toBeGreaterThan(100);
+    // The quota allows 300 records in this time.
+    expect(oldWaitsMs.length + newWaitsMs.length).toBeLessThan(310);
+  }, LONG));
+
+it('sharing the quota does not make new connections wait for their request timeout', () =>
+  atGateway(async (world) => {
+    const { newWaitsMs } = await compete(world, { staying: 3, reconnecting: 4, bytes: 5000 });
+    expect(Math.max(...newWaitsMs)).toBeLessThan(30_000);
+  }, LONG));
