@@ -5,6 +5,7 @@
  * The member must not get more records than it asked for. So the fetch first long-polls all leaders
  * at once, without locking any records. It then acquires records from one leader at a time.
  */
+import { BrokerError } from '../../model/errors.ts';
 import type { NodeId } from '../../model/ids.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import { Condition, sleep } from '../../platform/timers.ts';
@@ -50,6 +51,8 @@ const RECHECK_MS = 1000;
 const WAIT_AT_LEADER_MS = 10_000;
 const AFTER_ERROR_MS = 200;
 const RELEASE_TRIES = 10;
+/** How long a release waits for room among the forwarded requests. It is the client's default lock. */
+const RELEASE_BUSY_MS_MAX = 300_000;
 
 export class ShareFetchSession {
   readonly id: WorkerId;
@@ -221,7 +224,7 @@ export class ShareFetchSession {
       void this.release(leader, fetch.serial);
       return [];
     } catch (error) {
-      void this.release(leader, fetch.serial);
+      if (!isBusy(error)) void this.release(leader, fetch.serial);
       const problem = { error: problemOf(error), batches: [], acquired: [] };
       return (request.partitions ?? []).map((tp) => ({ ...tp, ...problem }));
     }
@@ -275,15 +278,23 @@ export class ShareFetchSession {
    * Asks a partition leader to release this member's record locks. The promise resolves after the
    * first attempt. If that attempt fails, retries continue in the background.
    *
-   * The leader releases the locks automatically if it loses its connection to this broker.
+   * The leader releases the locks automatically if it loses its connection to this broker. It does
+   * not if this broker is merely too busy to forward the request, so that uses up no try.
    */
-  private async release(leader: NodeId, serial?: number, tries = RELEASE_TRIES): Promise<void> {
+  private async release(
+    leader: NodeId,
+    serial?: number,
+    tries = RELEASE_TRIES,
+    sinceMs = this.modules.clock.monotonic(),
+  ): Promise<void> {
     const { clock, leaderAt } = this.modules;
     try {
       await leaderAt(leader).release(this.id, serial);
-    } catch {
-      if (tries > 1)
-        clock.setTimer(AFTER_ERROR_MS, () => void this.release(leader, serial, tries - 1));
+    } catch (error) {
+      const mayWait = isBusy(error) && clock.monotonic() - sinceMs < RELEASE_BUSY_MS_MAX;
+      const left = mayWait ? tries : tries - 1;
+      if (left > 0)
+        clock.setTimer(AFTER_ERROR_MS, () => void this.release(leader, serial, left, sinceMs));
     }
   }
 
@@ -295,6 +306,11 @@ export class ShareFetchSession {
     const suspects = { capacity: this.capacity, held };
     return { ...this.id, serial: this.serial, takesLast, suspects, request };
   }
+}
+
+/** True if a call was not executed, because too many others are waiting. */
+function isBusy(error: unknown): boolean {
+  return error instanceof BrokerError && error.errorName === 'THROTTLING_QUOTA_EXCEEDED';
 }
 
 function areSame(
