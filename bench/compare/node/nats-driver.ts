@@ -11,10 +11,15 @@ import {
 } from './driver.ts';
 
 const CREATE_ATTEMPTS = 30;
+/** A server that syncs falls behind in a latency round by more than the default of 5 s. */
+const PUBLISH_TIMEOUT_MS = 30_000;
 
 /** The parts of the library that are used here. It is not installed when this file is checked. */
 interface JetStream {
-  jetstream(connection: Closable): {
+  jetstream(
+    connection: Closable,
+    options?: object,
+  ): {
     publish(subject: string, value: Buffer): Promise<unknown>;
     consumers: {
       get(stream: string, name: string): Promise<{ consume(options: object): Promise<Closable> }>;
@@ -70,7 +75,7 @@ export class NatsDriver implements Driver {
 
   async producer(): Promise<Sender> {
     const connection = await this.connectToLeader();
-    const client = this.library.jetstream(connection);
+    const client = this.library.jetstream(connection, { timeout: PUBLISH_TIMEOUT_MS });
     return {
       send: (messages) =>
         messages.length === 1
