@@ -13,7 +13,7 @@ import { builtCommand } from '../../support/built-command.ts';
 import { ClusterProcesses } from '../../support/cluster-processes.ts';
 import { commandOf, NEWEST_RELEASE, releaseAt, type Release } from './released.ts';
 
-const RELEASES = [releaseAt('3c4b02e'), NEWEST_RELEASE];
+const RELEASES = [releaseAt('3c4b02e'), releaseAt('69b88d210'), NEWEST_RELEASE];
 const OLD_BROKER = 2;
 
 const TP = { topic: 'numbers', partition: 0 };
@@ -42,7 +42,7 @@ const UNKNOWN_BROKER = {
 };
 
 /**
- * The admin requests that both earlier releases support, in the order in which they are sent.
+ * The admin requests that all of `RELEASES` support, in the order in which they are sent.
  * `registerBroker` must come last, because it registers a broker that does not exist and so cannot
  * respond to later requests.
  */

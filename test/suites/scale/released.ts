@@ -26,6 +26,7 @@ const RELEASES: readonly Release[] = [
   { version: '0.5.0', commit: '7db2504b2', level: 10 },
   { version: '0.6.0', commit: 'b41c3dc5d', level: 11 },
   { version: '0.7.0', commit: '69b88d210', level: 11 },
+  { version: '0.8.0', commit: 'c859db2e5', level: 11 },
 ];
 
 export const NEWEST_RELEASE = RELEASES.at(-1)!;

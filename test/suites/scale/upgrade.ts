@@ -6,7 +6,7 @@
  * - A running group can switch to the new consumer protocol.
  * - The earlier release refuses to start on the upgraded data, if its format is newer.
  *
- * The upgrade from the previous release also has an archive, clients of both releases, and retries
+ * The upgrades from recent releases also have an archive, clients of both releases, and retries
  * that wait in their topics from before the first restart until after the upgrade is finalized.
  *
  * A separate, shorter test upgrades from the earlier multithreaded release. Set `UPGRADE_FROM` to a
@@ -37,7 +37,8 @@ import { commandOf, NEWEST_RELEASE, releaseAt, type Release } from './released.t
 import { refuseTransactions, runTransactions } from './transactions.ts';
 
 const WITH_THREADS = releaseAt('548e66a8');
-const RELEASES = [releaseAt('ac51eae'), releaseAt('3c4b02e'), NEWEST_RELEASE, WITH_THREADS];
+const RECENT = [releaseAt('69b88d210'), NEWEST_RELEASE];
+const RELEASES = [releaseAt('ac51eae'), releaseAt('3c4b02e'), ...RECENT, WITH_THREADS];
 const PARTITIONS = 3;
 const REFUSAL_MS_MAX = 30_000;
 /**
@@ -106,15 +107,15 @@ async function upgradeFrom(release: Release, tell: (line: string) => void): Prom
   const root = mkdtempSync(join(tmpdir(), 'flotilla-upgrade-'));
   using _ = { [Symbol.dispose]: () => rmSync(root, { recursive: true, force: true }) };
   const archiveUrl = pathToFileURL(join(root, 'archive')).href;
-  const isPrevious = release === NEWEST_RELEASE;
+  const isRecent = RECENT.includes(release);
   await using cluster = await ClusterProcesses.start({
     commandOf: (id) => commands.get(id)!,
     waitMsMax: WAIT_MS_MAX,
-    settings: isPrevious
+    settings: isRecent
       ? { 'remote.storage.url': archiveUrl, 'remote.upload.interval.ms': 2000 }
       : {},
   });
-  await using clients = isPrevious ? await MixedClients.start(cluster, released) : undefined;
+  await using clients = isRecent ? await MixedClients.start(cluster, released) : undefined;
   await cluster.createTopic('numbers', PARTITIONS);
   const history = new History(cluster, 'numbers', PARTITIONS);
   await using group = await ConvertedGroup.start(cluster, 'numbers');
