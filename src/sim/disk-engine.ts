@@ -78,6 +78,9 @@ export class DiskEngine {
   syncDelayUs = 0;
   /** The range of extra latency for every operation, to simulate a slow disk. */
   slowUs: readonly [number, number] | undefined;
+  /** If set, the disk takes one write at a time, at this rate. */
+  bytesPerSecondMax: number | undefined;
+  private busyUntilUs = 0;
   private stalledUntilUs = 0;
   private readonly inFlight = new Set<Work<unknown>>();
 
@@ -111,7 +114,11 @@ export class DiskEngine {
       const completeIfAlive = (): void => {
         if (!lifetime.isOver) complete();
       };
-      this.completeLater(timeline, completeIfAlive, this.latencyUs(work));
+      this.completeLater(
+        timeline,
+        completeIfAlive,
+        this.queueUs(work, timeline) + this.latencyUs(work),
+      );
     });
   }
 
@@ -125,6 +132,7 @@ export class DiskEngine {
       if (this.options.random.chance(0.5)) this.leaveBehind(work);
     }
     this.inFlight.clear();
+    this.busyUntilUs = 0;
     this.stalledUntilUs = 0;
   }
 
@@ -164,6 +172,13 @@ export class DiskEngine {
     } catch (error) {
       if (!(error instanceof DiskFault)) throw error;
     }
+  }
+
+  private queueUs({ operation, bytes = 0 }: Work<unknown>, { nowUs }: Timeline): number {
+    if (this.bytesPerSecondMax === undefined || operation !== 'write') return 0;
+    const writeUs = Math.ceil((bytes * 1_000_000) / this.bytesPerSecondMax);
+    this.busyUntilUs = Math.max(this.busyUntilUs, nowUs) + writeUs;
+    return this.busyUntilUs - nowUs;
   }
 
   private latencyUs({ operation, bytes = 0 }: Work<unknown>): number {

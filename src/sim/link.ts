@@ -1,4 +1,6 @@
+import { Bandwidth } from './bandwidth.ts';
 import type { SimRandom } from './sim-random.ts';
+import type { Timeline } from './timeline.ts';
 
 /**
  * The probability of each fault per message. `lateUs` is the range of extra delay for a late
@@ -24,10 +26,11 @@ export class Link {
   latencyUs: readonly [number, number];
   bytesPerUs = 125;
   /**
-   * The link's bandwidth, which all of its connections share. While it is undefined, each frame is
-   * delayed on its own, so the link never saturates.
+   * The bottleneck that the link's connections share, possibly with those of other links. While it
+   * is undefined, each frame is delayed on its own, so the link never saturates.
    */
-  bytesPerSecondMax: number | undefined;
+  bandwidth: Bandwidth | undefined;
+  sentBytes = 0;
   /** Extra latency for each frame, to simulate a congested link. Frames stay in order. */
   clogUs: readonly [number, number] | undefined;
   /**
@@ -36,12 +39,22 @@ export class Link {
    */
   messageFaults: MessageFaults | undefined;
 
-  private busyUntilUs = 0;
+  private readonly timeline: Timeline;
   private readonly random: SimRandom;
 
-  constructor(random: SimRandom, latencyUs: readonly [number, number]) {
+  constructor(timeline: Timeline, random: SimRandom, latencyUs: readonly [number, number]) {
+    this.timeline = timeline;
     this.random = random;
     this.latencyUs = latencyUs;
+  }
+
+  get bytesPerSecondMax(): number | undefined {
+    return this.bandwidth?.bytesPerSecond;
+  }
+
+  /** Gives the link a bottleneck of its own. */
+  set bytesPerSecondMax(rate: number | undefined) {
+    this.bandwidth = rate === undefined ? undefined : new Bandwidth(this.timeline, rate);
   }
 
   isBlocked(nowUs: number): boolean {
@@ -53,15 +66,7 @@ export class Link {
    * whatever it sends next, however urgent that is.
    */
   get socketBufferBytes(): number {
-    return this.bytesPerSecondMax === undefined ? 0 : SOCKET_BUFFER_BYTES;
-  }
-
-  /** Queues a frame behind the link's earlier frames, and returns when its transmission begins and ends. */
-  transmit(bytes: number, nowUs: number): { readonly fromUs: number; readonly toUs: number } {
-    if (this.bytesPerSecondMax === undefined) return { fromUs: Infinity, toUs: nowUs };
-    const fromUs = Math.max(nowUs, this.busyUntilUs);
-    this.busyUntilUs = fromUs + Math.ceil((bytes * 1_000_000) / this.bytesPerSecondMax);
-    return { fromUs, toUs: this.busyUntilUs };
+    return this.bandwidth === undefined ? 0 : SOCKET_BUFFER_BYTES;
   }
 
   drawDelayUs(bytes: number): number {
@@ -89,7 +94,7 @@ export class Link {
     this.isCut = false;
     this.stalledUntilUs = 0;
     this.clogUs = undefined;
-    this.bytesPerSecondMax = undefined;
+    this.bandwidth = undefined;
     this.messageFaults = undefined;
   }
 }

@@ -4,6 +4,7 @@
  * it times out.
  */
 import { invariant } from '../base/invariant.ts';
+import type { Bandwidth } from './bandwidth.ts';
 import { bytesIn, checksumOf, concatenate } from './byte-chunks.ts';
 import type { Link, MessageFault } from './link.ts';
 import type { SimRandom } from './sim-random.ts';
@@ -60,9 +61,10 @@ interface Item {
   readonly reason: string;
   readonly isMessage: boolean;
   readonly sentAtUs: number;
-  /** When the first bytes arrive, if the link's bandwidth is limited. */
-  readonly beginsAtUs: number;
-  readonly readyAtUs: number;
+  /** The bottleneck that the frame passes, if any. Such a frame arrives in parts. */
+  readonly bandwidth: Bandwidth | undefined;
+  /** Infinity until the frame has passed its bottleneck. */
+  readyAtUs: number;
 }
 
 export class Pipe {
@@ -74,7 +76,7 @@ export class Pipe {
   takesMessages = false;
   private queue: Item[] = [];
   private isWaking = false;
-  private lastReadyAtUs = 0;
+  private isPartDue = false;
   private reader: 'reads' | 'discards' | 'is gone' = 'reads';
   private ends: { readonly sender: PipeSender; readonly receiver: PipeReceiver } | undefined;
 
@@ -131,9 +133,8 @@ export class Pipe {
   pump(): void {
     const head = this.queue[0];
     if (head === undefined) return;
-    const { nowUs } = this.world.timeline;
-    const nextPartUs = Math.max(head.beginsAtUs, nowUs) + PART_US;
-    this.wake(Math.max(0, Math.min(head.readyAtUs, nextPartUs) - nowUs));
+    if (head.readyAtUs === Infinity) this.deliverPartLater();
+    else this.wake(Math.max(0, head.readyAtUs - this.world.timeline.nowUs));
   }
 
   /**
@@ -155,6 +156,7 @@ export class Pipe {
   }
 
   clear(): void {
+    for (const { bandwidth } of this.queue) bandwidth?.cancel(this);
     this.queue = [];
     this.queuedBytes = 0;
   }
@@ -165,19 +167,39 @@ export class Pipe {
    */
   cutShort(random: SimRandom): void {
     const kept = this.queue.slice(0, random.integer(0, this.queue.length));
+    const firstUnsent = kept.findIndex(({ readyAtUs }) => readyAtUs === Infinity);
     this.clear();
-    this.queue = kept;
+    this.queue = firstUnsent === -1 ? kept : kept.slice(0, firstUnsent);
     this.end('the peer reset the connection');
   }
 
-  private push(item: Omit<Item, 'sentAtUs' | 'beginsAtUs' | 'readyAtUs'>): void {
+  private push(frame: Omit<Item, 'sentAtUs' | 'bandwidth' | 'readyAtUs'>): void {
     const { timeline, link } = this.world;
-    const { fromUs: beginsAtUs, toUs } = link.transmit(item.bytes, timeline.nowUs);
-    const arrivesAtUs = toUs + link.drawDelayUs(item.bytes);
-    this.lastReadyAtUs = Math.max(this.lastReadyAtUs, arrivesAtUs);
-    const readyAtUs = this.lastReadyAtUs;
-    this.queue.push({ ...item, sentAtUs: timeline.nowUs, beginsAtUs, readyAtUs });
+    const { bandwidth } = link;
+    const delayUs = link.drawDelayUs(frame.bytes);
+    const readyAtUs = bandwidth === undefined ? timeline.nowUs + delayUs : Infinity;
+    const item = { ...frame, sentAtUs: timeline.nowUs, bandwidth, readyAtUs };
+    link.sentBytes += frame.bytes;
+    bandwidth?.transmit(this, frame.bytes, () => {
+      item.readyAtUs = timeline.nowUs + delayUs;
+      this.pump();
+    });
+    this.queue.push(item);
     if (this.queue.length === 1) this.pump();
+  }
+
+  private deliverPartLater(): void {
+    if (this.isPartDue) return;
+    this.isPartDue = true;
+    const { timeline, link } = this.world;
+    timeline.schedule(PART_US, () => {
+      this.isPartDue = false;
+      if (this.queue[0]?.readyAtUs !== Infinity) return;
+      const { receiver } = this.ends!;
+      const isRead = this.reader === 'reads' && receiver.isReady;
+      if (isRead && !link.isBlocked(timeline.nowUs)) receiver.receivedPart();
+      this.deliverPartLater();
+    });
   }
 
   private wake(delayUs: number): void {
@@ -194,11 +216,7 @@ export class Pipe {
     if (head === undefined) return;
     const { timeline, link } = this.world;
     const { sender, receiver } = this.ends!;
-    if (head.readyAtUs > timeline.nowUs) {
-      const isArriving = head.beginsAtUs < timeline.nowUs && !link.isBlocked(timeline.nowUs);
-      if (isArriving && this.reader === 'reads' && receiver.isReady) receiver.receivedPart();
-      return this.pump();
-    }
+    if (head.readyAtUs > timeline.nowUs) return this.pump();
     if (link.isBlocked(timeline.nowUs)) return this.tryAgain(head, sender);
     if (this.reader === 'is gone') return this.refuse(head, sender);
     // If the receiver has paused reading, deliver nothing. This includes the end of the stream,

@@ -17,12 +17,14 @@ interface Waiting {
 
 export class RawKafkaClient implements AsyncDisposable {
   private readonly connection: Connection;
+  private readonly clientId: string;
   private readonly waiting: Waiting[] = [];
   private lastId = 0;
   private closedBecause: string | undefined;
 
-  constructor(connection: Connection) {
+  constructor(connection: Connection, clientId = 'raw') {
     this.connection = connection;
+    this.clientId = clientId;
     connection.handle({
       frame: (frame) => this.waiting.shift()?.resolve(frame),
       closed: (reason) => {
@@ -44,7 +46,7 @@ export class RawKafkaClient implements AsyncDisposable {
   ): Promise<ResponseBody<Name>> {
     if (this.closedBecause !== undefined) throw new Error(this.closedBecause);
     this.lastId += 1;
-    const call = { name, version, correlationId: this.lastId, clientId: 'raw' };
+    const call = { name, version, correlationId: this.lastId, clientId: this.clientId };
     const [first, ...others] = encodeRequest(call, draft);
     const answer = new Promise<Uint8Array>((resolve, reject) => {
       this.waiting.push({ resolve, reject });

@@ -286,6 +286,11 @@ export class SimDisk implements Disk {
     this.engine.syncDelayUs = Math.ceil(ms * 1000);
   }
 
+  /** Limits the rate of writes, which then wait for each other. Undefined lifts the limit. */
+  limitWrites(bytesPerSecond: number | undefined): void {
+    this.engine.bytesPerSecondMax = bytesPerSecond;
+  }
+
   /**
    * Slows every operation down by a random time in this range (ms). Undefined ends the slowdown.
    */

@@ -6,6 +6,7 @@ import {
   type Listener,
   type Network,
 } from '../platform/network.ts';
+import { Bandwidth } from './bandwidth.ts';
 import { never, type Lifetime } from './lifetime.ts';
 import { Link, type MessageFault } from './link.ts';
 import { Pipe } from './pipe.ts';
@@ -104,10 +105,16 @@ export class SimNetwork {
     let link = this.links.get(key);
     if (link === undefined) {
       const latencyUs = from === to ? LOOPBACK_LATENCY_US : LATENCY_US;
-      link = new Link(this.options.random(`link/${key}`), latencyUs);
+      link = new Link(this.options.timeline, this.options.random(`link/${key}`), latencyUs);
       this.links.set(key, link);
     }
     return link;
+  }
+
+  /** Makes the links share one bottleneck, as all links of a node share its uplink. */
+  limit(links: readonly Link[], bytesPerSecond: number): void {
+    const bandwidth = new Bandwidth(this.options.timeline, bytesPerSecond);
+    for (const link of links) link.bandwidth = bandwidth;
   }
 
   /**

@@ -2,6 +2,7 @@
 // one fault per test.
 import { describe, expect, it } from 'vitest';
 import { NetworkFault } from '../../../src/platform/network.ts';
+import type { SimConnection } from '../../../src/sim/sim-connection.ts';
 import type { Simulation } from '../../../src/sim/simulation.ts';
 import { connectPair, text, type RecordingEndpoint } from '../../contract/network.cases.ts';
 import { simulatedWorld } from '../../support/worlds.ts';
@@ -269,5 +270,48 @@ describe('a congested link', () => {
     expect(far.texts).toEqual([]);
     await simulation.runFor(1000);
     expect(far.texts).toEqual(['a', 'b', 'c']);
+  });
+});
+
+describe('a link of limited bandwidth', () => {
+  const MEGABYTE = new Uint8Array(1_000_000);
+
+  async function twoConnections() {
+    const { simulation, clock, run } = simulatedWorld(1);
+    const [server, client] = ['server', 'client'].map((name) => simulation.network.node(name));
+    const world = { clock, run, server: server!, client: client!, host: 'server' };
+    const [one, other] = [await run(() => connectPair(world)), await run(() => connectPair(world))];
+    simulation.network.link('client', 'server').bytesPerSecondMax = 1_000_000;
+    const startMs = simulation.now;
+    const secondsUntil = async ({ frames }: RecordingEndpoint, count: number): Promise<number> => {
+      await simulation.runUntil(() => frames.length >= count, 60_000);
+      return (simulation.now - startMs) / 1000;
+    };
+    return { one, other, secondsUntil };
+  }
+
+  it('keeps a frame behind those of its connection, but not behind those of another', async () => {
+    const { one, other, secondsUntil } = await twoConnections();
+    one.near.connection.send([MEGABYTE]);
+    one.near.connection.send([text('behind')]);
+    other.near.connection.send([text('beside')]);
+    expect(await secondsUntil(other.far, 1)).toBeCloseTo(0, 1);
+    expect(await secondsUntil(one.far, 2)).toBeCloseTo(1, 1);
+  });
+
+  it('gives busy connections equal shares, and all of it to the last one', async () => {
+    const { one, other, secondsUntil } = await twoConnections();
+    for (let n = 0; n < 3; n += 1) one.near.connection.send([MEGABYTE]);
+    other.near.connection.send([MEGABYTE]);
+    expect(await secondsUntil(other.far, 1)).toBeCloseTo(2, 1);
+    expect(await secondsUntil(one.far, 3)).toBeCloseTo(4, 1);
+  });
+
+  it('spends nothing on a connection that was reset', async () => {
+    const { one, other, secondsUntil } = await twoConnections();
+    one.near.connection.send([MEGABYTE]);
+    other.near.connection.send([MEGABYTE]);
+    (one.near.connection as SimConnection).reset();
+    expect(await secondsUntil(other.far, 1)).toBeCloseTo(1, 1);
   });
 });
