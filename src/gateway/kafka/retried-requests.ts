@@ -4,7 +4,9 @@
  * rest of its request. A write with an unknown outcome is also retried if its batch has a sequence
  * number, because the leader then deduplicates it.
  *
- * The batches of a partition stay in order: while one is being retried, later ones wait behind it.
+ * A barrier keeps the batches of a partition in order. Once one of them is held for a retry, so are
+ * the new ones, until all that were sent have been answered. The held batches are then sent
+ * together, or fail together.
  */
 import type { BrokerApi, ProduceReceipt, ProduceRequest } from '../../api/broker-api.ts';
 import { BrokerError, type ErrorName } from '../../model/errors.ts';
@@ -37,21 +39,29 @@ const LEADER_CHANGES: ReadonlySet<ErrorName> = new Set<ErrorName>([
   'REQUEST_TIMED_OUT',
 ]);
 
-/** The writes to one partition, in arrival order. */
-interface PartitionQueue {
-  /** Resolves when all writes have finished. */
-  last: Promise<void>;
-  /** The number of unfinished writes. */
-  open: number;
-  /** The number of writes that are being retried. */
-  repeated: number;
-  /** The leader that the first of the writes went to. */
-  leader?: NodeId | undefined;
+interface Write {
+  readonly request: ProduceRequest;
+  /** A copy, because an append modifies the header in place. The rest of a batch never changes. */
+  readonly header: Uint8Array;
+  readonly resolve: (receipt: ProduceReceipt) => void;
+  readonly reject: (error: unknown) => void;
+  /** When the write may no longer be sent. Undefined until it is first held. */
+  untilMs?: number;
+  /** Why its last attempt failed. */
+  error?: unknown;
+  /** The first error with an unknown outcome. That attempt may have written the batch. */
+  ambiguousError?: unknown;
 }
 
-interface Failure {
-  readonly error: unknown;
-  readonly mayRepeat: (error: unknown) => boolean;
+interface PartitionQueue {
+  readonly name: string;
+  /** The unfinished writes, in arrival order. Those that are not in flight are held. */
+  readonly writes: Write[];
+  inFlight: number;
+  /** The leader that the writes in flight went to. */
+  leader: NodeId | undefined;
+  /** True if a retry has failed since the last barrier. */
+  hasRetryFailed: boolean;
 }
 
 export class RetriedRequests {
@@ -64,81 +74,28 @@ export class RetriedRequests {
   }
 
   /**
-   * Sends a write to the partition's leader. Normally the write is passed to the broker before this
-   * method returns. If an earlier write to the same partition is being retried, this write waits
-   * for it.
+   * Sends a write to the partition's leader. Unless it is held, the write is passed to the broker
+   * before this method returns.
    */
   write(request: ProduceRequest): Promise<ProduceReceipt> {
     const name = showTopicPartition(request);
-    const queue = this.queues.get(name) ?? { last: Promise.resolve(), open: 0, repeated: 0 };
-    this.queues.set(name, queue);
-    const before = queue.last;
-    const outcome = this.writeBehind(queue, request);
-    const done = (): Promise<void> => {
-      queue.open -= 1;
-      if (queue.open === 0) this.queues.delete(name);
-      return before;
-    };
-    queue.open += 1;
-    queue.last = outcome.then(done, done);
-    return outcome;
-  }
-
-  private async writeBehind(
-    queue: PartitionQueue,
-    request: ProduceRequest,
-  ): Promise<ProduceReceipt> {
-    const { last: before, open } = queue;
-    if (queue.repeated > 0 || this.mayOvertake(queue, request)) {
-      return this.repeat(queue, before, request, mustWait(request));
-    }
-    // Copy the batch header, because the append modifies it in place, and a retry must send the
-    // original bytes. The rest of the batch is never modified.
-    const header = request.records.slice(0, BATCH_HEADER_BYTES);
-    try {
-      return await this.modules.broker.produce(request);
-    } catch (error) {
-      // Suppose that an earlier batch was lost in a leader change and is about to be retried. The
-      // new leader rejects this batch because of the sequence gap. Some clients treat that error as
-      // fatal, so retry this batch after the earlier one.
-      const isAhead = open > 0 && isGap(error);
-      if (!isAhead && !this.mayRepeat(request, error)) throw error;
-      const records = request.records.slice();
-      records.set(header);
-      const again = { ...request, records };
-      return this.repeat(queue, before, again, isAhead ? mustWait(request) : error);
-    }
-  }
-
-  /**
-   * True if earlier writes went to another leader. It holds them during a leadership transfer, and
-   * rejects them only afterward. Without sequence numbers, the new leader would not notice the gap.
-   */
-  private mayOvertake(queue: PartitionQueue, request: ProduceRequest): boolean {
-    if (request.acks === 0 || hasSequence(request.records)) return false;
     const leader = this.modules.leaderOf(request);
-    queue.leader ??= leader;
-    return leader !== queue.leader;
-  }
-
-  /**
-   * Waits for the earlier writes to the partition to finish, and then retries the request. Throws
-   * `error` if the retry deadline passes during that wait.
-   */
-  private async repeat(
-    queue: PartitionQueue,
-    before: Promise<void>,
-    request: ProduceRequest,
-    error: unknown,
-  ): Promise<ProduceReceipt> {
-    const untilMs = this.modules.clock.monotonic() + Math.min(RETRY_MS_MAX, request.timeoutMs);
-    queue.repeated += 1;
-    try {
-      await before;
-      return await this.attemptUntil(untilMs, request, error);
-    } finally {
-      queue.repeated -= 1;
-    }
+    const queue = this.queues.get(name) ?? {
+      name,
+      writes: [],
+      inFlight: 0,
+      leader,
+      hasRetryFailed: false,
+    };
+    this.queues.set(name, queue);
+    const mustHold = queue.writes.length > queue.inFlight || mayOvertake(queue, request, leader);
+    return new Promise((resolve, reject) => {
+      const header = request.records.slice(0, BATCH_HEADER_BYTES);
+      const write = { request, header, resolve, reject };
+      queue.writes.push(write);
+      if (mustHold) this.hold(write);
+      else void this.send(queue, write, request);
+    });
   }
 
   /**
@@ -146,69 +103,113 @@ export class RetriedRequests {
    * itself.
    */
   async ask<T>(query: () => Promise<T>, transientErrors = LEADER_CHANGES): Promise<T> {
-    const mayRepeat = (error: unknown): boolean => isTransient(error, transientErrors);
-    try {
-      return await query();
-    } catch (error) {
-      if (!mayRepeat(error)) throw error;
-      const untilMs = this.modules.clock.monotonic() + RETRY_MS_MAX;
-      return this.repeatUntil(untilMs, query, { error, mayRepeat });
-    }
-  }
-
-  /**
-   * Retries the write until `untilMs`.
-   *
-   * Suppose that one attempt times out and a later one is rejected. The first attempt may still
-   * have written the batch, so reporting the rejection would mislead the client. This therefore
-   * throws the first error with an unknown outcome, if there was one.
-   */
-  private async attemptUntil(
-    untilMs: number,
-    request: ProduceRequest,
-    error: unknown,
-  ): Promise<ProduceReceipt> {
-    let ambiguousError = isUnknown(error) ? error : undefined;
-    // Give each attempt a copy of the batch, because appending modifies it and the next attempt
-    // needs the original bytes.
-    const attempt = () =>
-      this.modules.broker.produce({ ...request, records: request.records.slice() });
-    const mayRepeat = (rejection: unknown) => {
-      if (isUnknown(rejection)) ambiguousError ??= rejection;
-      return this.mayRepeat(request, rejection);
-    };
-    try {
-      return await this.repeatUntil(untilMs, attempt, { error, mayRepeat });
-    } catch (rejection) {
-      throw ambiguousError ?? rejection;
-    }
-  }
-
-  /** Retries until `untilMs`, and then throws the last error. */
-  private async repeatUntil<T>(
-    untilMs: number,
-    attempt: () => Promise<T>,
-    { error, mayRepeat }: Failure,
-  ): Promise<T> {
     const { clock, gone } = this.modules;
-    let last = error;
-    while (clock.monotonic() < untilMs && !gone.aborted) {
+    let untilMs: number | undefined;
+    for (;;) {
       try {
-        return await attempt();
-      } catch (rejection) {
-        if (!mayRepeat(rejection)) throw rejection;
-        last = rejection;
+        return await query();
+      } catch (error) {
+        if (!isTransient(error, transientErrors)) throw error;
+        if (untilMs !== undefined) await this.pause();
+        untilMs ??= clock.monotonic() + RETRY_MS_MAX;
+        if (clock.monotonic() >= untilMs || gone.aborted) throw error;
       }
-      // End early if the client disconnects, so that no timer outlives the connection.
-      await sleep(this.modules.clock, PAUSE_MS, this.modules.gone).catch(() => undefined);
     }
-    throw last;
   }
 
-  private mayRepeat({ records, acks }: ProduceRequest, error: unknown): boolean {
-    if (!isTransient(error) || acks === 0) return false;
-    return hasSequence(records) || !isUnknown(error);
+  private hold(write: Write): void {
+    const waitMs = Math.min(RETRY_MS_MAX, write.request.timeoutMs);
+    write.untilMs ??= this.modules.clock.monotonic() + waitMs;
   }
+
+  private async send(queue: PartitionQueue, write: Write, request: ProduceRequest): Promise<void> {
+    const { writes } = queue;
+    const isFirst = writes[0] === write;
+    queue.inFlight += 1;
+    try {
+      write.resolve(await this.modules.broker.produce(request));
+      writes.splice(writes.indexOf(write), 1);
+    } catch (error) {
+      // Suppose that an earlier batch was lost in a leader change and is about to be retried. The
+      // new leader rejects this batch because of the sequence gap. Some clients treat that error as
+      // fatal, so retry this batch after the earlier one.
+      const isAhead = !isFirst && isGap(error);
+      if (!isAhead) write.error = error;
+      if (isUnknown(error)) write.ambiguousError ??= error;
+      if (isAhead || mayRepeat(request, error)) {
+        queue.hasRetryFailed ||= write.untilMs !== undefined;
+        this.hold(write);
+      } else giveUp(writes, write);
+    }
+    this.answered(queue);
+  }
+
+  private answered(queue: PartitionQueue): void {
+    queue.inFlight -= 1;
+    if (queue.inFlight > 0) return;
+    if (queue.writes.length === 0) this.queues.delete(queue.name);
+    else if (queue.hasRetryFailed) void this.pause().then(() => this.release(queue));
+    else this.release(queue);
+  }
+
+  /** Sends or fails the held writes. None is in flight. */
+  private release(queue: PartitionQueue): void {
+    const { clock, gone, leaderOf } = this.modules;
+    const { writes } = queue;
+    const nowMs = clock.monotonic();
+    if (gone.aborted || writes.some(({ untilMs }) => untilMs! <= nowMs)) {
+      this.queues.delete(queue.name);
+      return writes.forEach(fail);
+    }
+    queue.leader = leaderOf(writes[0]!.request);
+    // While the leader is in doubt, only the first write is tried. A leader that appeared between
+    // two writes would accept the second one alone.
+    const count = queue.hasRetryFailed || queue.leader === undefined ? 1 : writes.length;
+    queue.hasRetryFailed = false;
+    for (const write of writes.slice(0, count)) {
+      const records = write.request.records.slice();
+      records.set(write.header);
+      void this.send(queue, write, { ...write.request, records });
+    }
+  }
+
+  /** Ends early if the client disconnects, so that no timer outlives the connection. */
+  private pause(): Promise<void> {
+    return sleep(this.modules.clock, PAUSE_MS, this.modules.gone).catch(() => undefined);
+  }
+}
+
+/**
+ * True if earlier writes wait for a leader, or went to another one. That one holds them during a
+ * leadership transfer, and rejects them only afterward. Without sequence numbers, the new leader
+ * would not notice the gap.
+ */
+function mayOvertake(
+  queue: PartitionQueue,
+  request: ProduceRequest,
+  leader: NodeId | undefined,
+): boolean {
+  if (queue.inFlight === 0 || request.acks === 0 || hasSequence(request.records)) return false;
+  return leader === undefined || leader !== queue.leader;
+}
+
+function mayRepeat({ records, acks }: ProduceRequest, error: unknown): boolean {
+  if (!isTransient(error) || acks === 0) return false;
+  return hasSequence(records) || !isUnknown(error);
+}
+
+function giveUp(writes: Write[], write: Write): void {
+  const at = writes.indexOf(write);
+  writes.splice(at, 1);
+  fail(write);
+  // The client will send this batch again, so the broker must not retry later ones ahead of it.
+  if (write.error instanceof BrokerError && write.error.retriable) {
+    for (const later of writes.slice(at)) later.untilMs = -Infinity;
+  }
+}
+
+function fail({ request, reject, error, ambiguousError }: Write): void {
+  reject(ambiguousError ?? error ?? mustWait(request));
 }
 
 function hasSequence(batch: Uint8Array): boolean {

@@ -135,8 +135,8 @@ export const BROKER_MUTANTS: Mutants = {
     edits: [
       {
         file: 'gateway/kafka/retried-requests.ts',
-        search: 'throw ambiguousError ?? rejection;',
-        replace: 'throw rejection;',
+        search: 'reject(ambiguousError ?? error ??',
+        replace: 'reject(error ??',
       },
     ],
     finders: [tests('unit/gateway/kafka/retried-requests.test.ts')],

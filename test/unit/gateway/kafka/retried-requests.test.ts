@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import type { ProduceReceipt, ProduceRequest } from '../../../../src/api/broker-api.ts';
 import { RetriedRequests } from '../../../../src/gateway/kafka/retried-requests.ts';
 import { BrokerError, type ErrorName } from '../../../../src/model/errors.ts';
+import { nodeId } from '../../../../src/model/ids.ts';
 import { readBatchHeader, stampLogAppendTime } from '../../../../src/record/batch-header.ts';
 import { producedBatch } from '../../../support/producer-batches.ts';
 import { batchOf as plainBatch } from '../../../support/sim-broker.ts';
@@ -22,7 +23,7 @@ class World {
   readonly refusals: ErrorName[] = [];
   readonly retried = new RetriedRequests({
     broker: { produce: (request) => this.produce(request) },
-    leaderOf: () => undefined,
+    leaderOf: () => nodeId(1),
     clock: this.clock,
     gone: this.leaving.signal,
   });
@@ -125,7 +126,7 @@ class LostLeader {
   isGone = false;
   readonly retried = new RetriedRequests({
     broker: { produce: (request) => this.produce(request) },
-    leaderOf: () => undefined,
+    leaderOf: () => nodeId(1),
     clock: this.clock,
     gone: new AbortController().signal,
   });
@@ -190,6 +191,55 @@ describe('idempotent batches whose leader was lost', () => {
     await expect(world.write(1)).rejects.toMatchObject({
       errorName: 'OUT_OF_ORDER_SEQUENCE_NUMBER',
     });
+  });
+});
+
+describe('writes without sequence numbers that are held behind a retry', () => {
+  async function holdThree() {
+    const world = new LostLeader();
+    const write = () =>
+      world.retried.write({
+        topic: 't',
+        partition: 0,
+        acks: -1,
+        timeoutMs: 30_000,
+        records: plainBatch('a'),
+      });
+    const sent = [write(), write()].map((one) => one.catch((error: unknown) => error));
+    await world.lose(1);
+    const held = [write(), write()].map((one) => one.catch((error: unknown) => error));
+    expect(world.lost).toHaveLength(2);
+    return { world, errors: Promise.all([...sent, ...held]) };
+  }
+
+  it('are sent together once the writes in flight have been answered', async () => {
+    const { world } = await holdThree();
+    await world.lose(0);
+    expect(world.lost).toHaveLength(6);
+  });
+
+  it('fail with an earlier write that the client has to send again', async () => {
+    const { world, errors } = await holdThree();
+    world.lost[0]!(new BrokerError('NETWORK_EXCEPTION'));
+    await world.pass(100);
+    expect(world.lost).toHaveLength(2);
+    const unwritten = { errorName: 'NOT_LEADER_OR_FOLLOWER' };
+    expect(await errors).toMatchObject([{ written: 'maybe' }, unwritten, unwritten, unwritten]);
+  });
+
+  it('do not fail with an earlier write that is invalid', async () => {
+    const { world } = await holdThree();
+    world.lost[0]!(new BrokerError('MESSAGE_TOO_LARGE'));
+    await world.pass(100);
+    expect(world.lost).toHaveLength(5);
+  });
+
+  it('fail together when one of them has waited too long', async () => {
+    const { world, errors } = await holdThree();
+    await world.pass(6000);
+    await world.lose(0);
+    expect(world.lost).toHaveLength(2);
+    expect(await errors).toMatchObject(Array.from({ length: 4 }, () => ({ written: 'no' })));
   });
 });
 
