@@ -72,7 +72,12 @@ export class AuthenticatedRequest extends ClientCall {
   /** Identifies the request's connection to the broker, where waiting connections take turns. */
   get origin(): WriteOrigin {
     const { socket } = this.exchange.request;
-    if (!origins.has(socket)) origins.set(socket, { waitingWrites: 0 });
+    if (!origins.has(socket)) {
+      const closed = new AbortController();
+      if (socket.destroyed) closed.abort();
+      else socket.once('close', () => closed.abort());
+      origins.set(socket, { waitingWrites: 0, closed: closed.signal });
+    }
     return origins.get(socket)!;
   }
 

@@ -4,6 +4,7 @@ import { once } from 'node:events';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { WebSocket } from 'ws';
 import type { ClientQuotas } from '../../../../src/broker/access-control/quotas/client-quotas.ts';
+import { WaitingWrites, type Steps } from '../../../../src/cluster/replicas/waiting-writes.ts';
 import { BrokerError } from '../../../../src/model/errors.ts';
 import { NodeClock } from '../../../../src/nodejs/node-clock.ts';
 import { startCluster, type TestCluster } from '../../../../src/testing/index.ts';
@@ -306,6 +307,28 @@ it('the HTTP API responds with 504, and does not retry, when the outcome of a wr
     error: { name: 'NETWORK_EXCEPTION', written: 'maybe' },
     offsets: [{ partition: 0, offset: null }],
   });
+});
+
+it('an HTTP write that waits for a busy broker is dropped when its client disconnects', async () => {
+  const { broker } = nodeOf(cluster);
+  const waiting = new WaitingWrites(new NodeClock());
+  const outcomes: string[] = [];
+  function* waitForever(): Steps<Promise<never>> {
+    outcomes.push('waiting');
+    for (;;) yield 'disk';
+  }
+  await using listener = await startListener(cluster, {
+    broker: brokerWith({
+      describeTopics: (names) => broker.describeTopics(names),
+      describeTopicConfig: (name) => broker.describeTopicConfig(name),
+      produce: (request) =>
+        waiting.run(request, HOUR_MS, waitForever(), () => outcomes.push('dropped')),
+    }),
+  });
+  using client = await rawRequest(listener.url, `${uploadHead(3)}tea`);
+  await eventually(() => expect(outcomes).toEqual(['waiting']));
+  client.socket.destroy();
+  await eventually(() => expect(outcomes).toEqual(['waiting', 'dropped']));
 });
 
 it('at shutdown, the HTTP listener completes a write in progress, closes an SSE stream cleanly, and ends a JSON Lines stream with a BROKER_STOPPING error', async () => {
