@@ -5,7 +5,6 @@ import {
   type QuotaClient,
 } from '../broker/access-control/quotas/client-quotas.ts';
 import type { Principal } from '../model/principal.ts';
-import type { ByteRate } from '../model/quota-error.ts';
 import type { QuotaLimit } from '../model/quotas.ts';
 import type { Clock, Timer } from '../platform/clock.ts';
 
@@ -24,13 +23,12 @@ export interface ThrottledClient {
 /** Kafka's `throttle_time_ms` is an int32. */
 const REPORTED_MS_MAX = 2 ** 31 - 1;
 
-type Used = Partial<Readonly<Record<QuotaLimit, number>>>;
-
 export class QuotaThrottle {
   private readonly modules: QuotaThrottleModules;
   private readonly client: ThrottledClient;
-  /** For each admitted byte rate, the end of the first throttle time. Until then the connection is new. */
-  private readonly newUntilMs = new Map<QuotaLimit, number>();
+  /** When this Kafka connection may read although its quota is in debt. */
+  private turnMs = Infinity;
+  private hasProduced = false;
   private timer: Timer | undefined;
   private untilMs = 0;
   private isStopped = false;
@@ -52,38 +50,48 @@ export class QuotaThrottle {
    * Records usage and returns the throttle time in milliseconds, or 0 if the client is within its
    * quota. The caller must not serve the client while `isWaiting` is true.
    */
-  use(clientId: string, used: Used): number {
-    return Math.min(this.charge(clientId, used), REPORTED_MS_MAX);
+  use(clientId: string, limit: QuotaLimit, amount: number): number {
+    const method = limit === 'request_percentage' ? 'useCapped' : 'use';
+    return this.extendWait(
+      clientId,
+      this.quotas?.[method](this.named(clientId), limit, amount) ?? 0,
+    );
+  }
+
+  /** Makes a new subscription wait for the debt, so that reconnecting gains its client nothing. */
+  subscribed(clientId: string): void {
+    if (!this.isWaiting) this.extendWait(clientId, this.debtMs(clientId, 'consumer_byte_rate'));
   }
 
   /**
-   * Call this before the connection reads or writes. The first time, it waits for the debt that
-   * other new connections have left, because a client could otherwise exceed its quota by
-   * reconnecting. Returns false if it has started such a wait.
-   *
-   * It does not wait for the whole debt. A few busy connections can keep that above the client's
-   * request timeout, so the client would reconnect forever.
+   * Like `use`, for a Produce request. Nothing can hold back a connection's first one, so it is not
+   * charged to a quota that is far behind. The debt would otherwise grow without a bound, and with
+   * it the waits of the connections that stay.
    */
-  admit(clientId: string, limit: ByteRate): boolean {
-    const { quotas } = this.modules;
-    if (quotas === undefined || !this.hasQuotas || this.newUntilMs.has(limit)) return true;
-    this.newUntilMs.set(limit, Infinity);
-    const { name: user, grants } = this.client.principal();
-    const client = { user, clientId, grants };
-    const waitMs = quotas.useAsNew(client, limit, 0);
-    this.extendWait(quotas, client, waitMs);
-    return waitMs === 0;
+  produced(clientId: string, bytes: number): number {
+    const debtMs = this.hasProduced ? 0 : this.debtMs(clientId, 'producer_byte_rate');
+    this.hasProduced = true;
+    if (debtMs > THROTTLE_MS_MAX) return this.extendWait(clientId, debtMs);
+    return this.use(clientId, 'producer_byte_rate', bytes);
   }
 
   /**
-   * Returns the maximum size of one response under the client's quota `limit`, so that a single
-   * response does not throttle the client for longer than `THROTTLE_MS_MAX`.
+   * Call this with 0 before a Kafka fetch, which gets no records unless the result is 0, and with
+   * the size of its response afterward. A connection that has waited for the debt that it found
+   * gets one fetch. Otherwise whoever asks most often would get the whole quota.
    */
-  atOnce(clientId: string, limit: QuotaLimit): number {
-    const { quotas } = this.modules;
-    const { name: user, grants } = this.client.principal();
-    if (quotas === undefined || !this.hasQuotas) return Infinity;
-    return (quotas.perSecond({ user, clientId, grants }, limit) * THROTTLE_MS_MAX) / 1000;
+  fetched(clientId: string, bytes: number): number {
+    const nowMs = this.modules.clock.monotonic();
+    this.quotas?.use(this.named(clientId), 'consumer_byte_rate', bytes);
+    const waitMs = Math.min(this.debtMs(clientId, 'consumer_byte_rate'), this.turnMs - nowMs);
+    this.turnMs = waitMs > 0 ? nowMs + waitMs : Infinity;
+    return this.extendWait(clientId, Math.min(Math.ceil(waitMs), THROTTLE_MS_MAX));
+  }
+
+  /** The bytes that the client may read in `ms`. By default, that is the limit of one fetch. */
+  readBytes(clientId: string, ms = THROTTLE_MS_MAX): number {
+    const perSecond = this.quotas?.perSecond(this.named(clientId), 'consumer_byte_rate');
+    return Math.ceil(((perSecond ?? Infinity) * ms) / 1000);
   }
 
   stop(): void {
@@ -92,47 +100,38 @@ export class QuotaThrottle {
     this.timer = undefined;
   }
 
-  private charge(clientId: string, used: Used): number {
-    const { quotas } = this.modules;
-    const { name: user, grants } = this.client.principal();
-    if (quotas === undefined || !this.hasQuotas) return 0;
-    const client = { user, clientId, grants };
-    let waitMs = 0;
-    for (const [limit, amount] of Object.entries(used) as [QuotaLimit, number][]) {
-      const method = limit === 'request_percentage' ? 'useCapped' : 'use';
-      const throttleMs = quotas[method](client, limit, amount);
-      waitMs = Math.max(waitMs, throttleMs);
-      const nowMs = this.modules.clock.monotonic();
-      const newUntilMs = this.newUntilMs.get(limit) ?? nowMs;
-      if (nowMs >= newUntilMs) continue;
-      // If new connections could use the whole rate, the debt that older ones wait for would never
-      // be paid. So their usage counts twice, unless the next one's wait would approach its timeout.
-      const nextWaitMs = quotas.useAsNew(client, limit, amount);
-      if (throttleMs > THROTTLE_MS_MAX && nextWaitMs < THROTTLE_MS_MAX / 2) {
-        quotas.useAsNew(client, limit, amount);
-      }
-      if (throttleMs > 0) this.newUntilMs.set(limit, Math.min(newUntilMs, nowMs + throttleMs));
-    }
-    this.extendWait(quotas, client, waitMs);
-    return waitMs;
+  private get quotas(): ClientQuotas | undefined {
+    return this.hasQuotas ? this.modules.quotas : undefined;
   }
 
-  private extendWait(quotas: ClientQuotas, client: QuotaClient, waitMs: number): void {
+  private named(clientId: string): QuotaClient {
+    const { name: user, grants } = this.client.principal();
+    return { user, clientId, grants };
+  }
+
+  private debtMs(clientId: string, limit: QuotaLimit): number {
+    return this.quotas?.throttleMs(this.named(clientId), limit) ?? 0;
+  }
+
+  private extendWait(clientId: string, waitMs: number): number {
+    if (waitMs <= 0) return 0;
     const untilMs = this.modules.clock.monotonic() + waitMs;
-    if (waitMs <= 0 || untilMs <= this.untilMs || this.isStopped) return;
-    this.untilMs = untilMs;
-    this.wait(quotas, client, waitMs);
+    if (untilMs > this.untilMs && !this.isStopped) {
+      this.untilMs = untilMs;
+      this.wait(clientId, waitMs);
+    }
+    return Math.min(waitMs, REPORTED_MS_MAX);
   }
 
   /** Waits in steps, so that raising or removing the quota ends a long wait. */
-  private wait(quotas: ClientQuotas, client: QuotaClient, waitMs: number): void {
+  private wait(clientId: string, waitMs: number): void {
     const { clock } = this.modules;
     this.timer?.cancel();
     this.timer = clock.setTimer(Math.min(waitMs, THROTTLE_MS_MAX), () => {
       const leftMs = waitMs > THROTTLE_MS_MAX ? this.untilMs - clock.monotonic() : 0;
-      const isOver = (limit: QuotaLimit): boolean => quotas.throttleMs(client, limit) > 0;
+      const isOver = (limit: QuotaLimit): boolean => this.debtMs(clientId, limit) > 0;
       if (leftMs > 0 && (isOver('producer_byte_rate') || isOver('consumer_byte_rate'))) {
-        return this.wait(quotas, client, leftMs);
+        return this.wait(clientId, leftMs);
       }
       this.timer = undefined;
       this.untilMs = 0;

@@ -106,7 +106,7 @@ export class ConnectionMemory {
     return {
       take: (wanted) => {
         resize(0);
-        return resize(this.shareOf(Math.min(wanted, Math.ceil(most()))));
+        return resize(this.shareOf(Math.min(wanted, most())));
       },
       keep: resize,
       close: () => resize(0),

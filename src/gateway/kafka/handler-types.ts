@@ -70,6 +70,8 @@ export interface CallContext {
    * Aborted when the client disconnects or the broker shuts down, which ends any wait for records.
    */
   readonly leaving: AbortSignal;
+  /** True if the client has to wait for its byte rate quota. A fetch then returns no records. */
+  readonly isThrottled: boolean;
   /**
    * Opens a memory reservation for the records of one fetch. The memory available to it depends on
    * how much other responses are using. The reservation ends when this fetch's response is ready.

@@ -32,7 +32,6 @@ import { BrokerError, ERRORS } from '../../model/errors.ts';
 import type { Authentication } from '../../model/sasl-authentication-interfaces.ts';
 import { initialPrincipal, type Principal } from '../../model/principal.ts';
 import { canonicalAddress } from '../../model/ip-address.ts';
-import type { ByteRate } from '../../model/quota-error.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import type { ByteBudget } from '../byte-budget.ts';
 import { CLOSE } from '../websocket-close-codes.ts';
@@ -129,12 +128,6 @@ const SIZE_BYTES = 4;
  */
 const HEADER_BYTES_MIN = 8;
 
-const BYTE_RATES: Partial<Record<KafkaRequest['name'], ByteRate>> = {
-  Produce: 'producer_byte_rate',
-  Fetch: 'consumer_byte_rate',
-  ShareFetch: 'consumer_byte_rate',
-};
-
 export class KafkaSession implements ConnectionHandlers {
   readonly guard: ConnectionGuard;
   readonly redirect: ClientRedirect;
@@ -169,8 +162,6 @@ export class KafkaSession implements ConnectionHandlers {
   private waits = 0;
   private requestBytes = 0;
   private readonly idleTimeout: IdleTimeout;
-  /** The connection is paused while there are any, so they are at most what one read delivers. */
-  private readonly held: { readonly request: KafkaRequest; readonly bytes: number }[] = [];
   private readonly proceed = (): void => this.guard.run(() => this.updateFlow());
   private readonly notifyEnded: () => void;
 
@@ -208,7 +199,7 @@ export class KafkaSession implements ConnectionHandlers {
       { ...modules, clock },
       {
         principal: () => this.access.principal,
-        proceed: () => this.throttleEnded(),
+        proceed: this.proceed,
       },
     );
     this.notifyEnded = route.ended;
@@ -360,7 +351,7 @@ export class KafkaSession implements ConnectionHandlers {
     }
     const request = decodeRequest(frame);
     if (request.kind === 'unknown') this.handleUnknown(request);
-    else this.admit(request, frame.length);
+    else this.begin(request, frame.length);
     this.updateFlow();
   }
 
@@ -385,53 +376,30 @@ export class KafkaSession implements ConnectionHandlers {
     this.replies.open()(response);
   }
 
-  /** Holds the first Produce or Fetch, and what follows it, while its quota is in debt. */
-  private admit(request: KafkaRequest, bytes: number): void {
-    const limit = BYTE_RATES[request.name];
-    const isAdmitted = !limit || this.throttle.admit(request.clientId ?? '', limit);
-    if (isAdmitted && this.held.length === 0) this.begin(request, bytes);
-    else this.held.push({ request, bytes });
-  }
-
-  private throttleEnded(): void {
-    for (const { request, bytes } of this.held.splice(0)) {
-      if (this.state === 'open') this.begin(request, bytes);
-    }
-    this.updateFlow();
-  }
-
+  /** Like Kafka, responds with the throttle time, and reads no more until it has passed (KIP-219). */
   private begin(request: KafkaRequest, bytes: number): void {
     this.modules.meter.requested(request.name);
+    const { throttle } = this;
+    const clientId = request.clientId ?? '';
+    const isFetch = request.name === 'Fetch' || request.name === 'ShareFetch';
+    let throttleMs = isFetch ? throttle.fetched(clientId, 0) : 0;
+    // A write is charged before its response, so that pipelined writes cannot exceed the quota.
+    if (request.name === 'Produce') throttleMs = throttle.produced(clientId, bytes);
     let room: FetchReservation | undefined;
-    const atOnce = (): number => this.throttle.atOnce(request.clientId ?? '', 'consumer_byte_rate');
+    const open = () =>
+      (room ??= this.responses.openReservation(() => throttle.readBytes(clientId)));
     const startedMs = this.modules.clock.monotonic();
-    const answered = handleRequest(
-      request,
-      this.contextOf(request, () => (room ??= this.responses.openReservation(atOnce))),
-      (answerBytes) => this.throttleFor(request, { bytes, answerBytes, takenMs }),
-    );
+    const context = this.contextOf(request, throttleMs > 0, open);
+    const answered = handleRequest(request, context, (answerBytes): number => {
+      if (isFetch && throttleMs === 0) throttleMs = throttle.fetched(clientId, answerBytes);
+      return Math.max(throttleMs, throttle.use(clientId, 'request_percentage', takenMs));
+    });
     const takenMs = this.modules.clock.monotonic() - startedMs;
     this.follow(answered, {
       bytes,
       waits: onlyWaits(request) ? 1 : 0,
       room: () => room,
       failed: (error) => this.fail(request, error),
-    });
-  }
-
-  /**
-   * Like Kafka, responds immediately and then stops reading until the throttle time has passed
-   * (KIP-219).
-   */
-  private throttleFor(
-    { name, clientId }: KafkaRequest,
-    { bytes, answerBytes, takenMs }: { bytes: number; answerBytes: number; takenMs: number },
-  ): number {
-    if (!this.throttle.hasQuotas) return 0;
-    const limit = BYTE_RATES[name];
-    return this.throttle.use(clientId ?? '', {
-      request_percentage: takenMs,
-      ...(limit && { [limit]: name === 'Produce' ? bytes : answerBytes }),
     });
   }
 
@@ -494,7 +462,11 @@ export class KafkaSession implements ConnectionHandlers {
     this.idleTimeout.begun();
   }
 
-  private contextOf(request: KafkaRequest, openReservation: () => FetchReservation): CallContext {
+  private contextOf(
+    request: KafkaRequest,
+    isThrottled: boolean,
+    openReservation: () => FetchReservation,
+  ): CallContext {
     const { limits, autoCreatesTopics, diskSpace } = this.modules;
     return {
       broker: waitingForController(this.access.broker, request, this.controllerWait),
@@ -517,6 +489,7 @@ export class KafkaSession implements ConnectionHandlers {
       now: () => this.modules.clock.now(),
       gone: this.disconnected.signal,
       leaving: this.leaving.signal,
+      isThrottled,
       openReservation,
     };
   }

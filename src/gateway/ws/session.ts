@@ -324,6 +324,10 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
     return this.outbox.hasCapacityWith(bytes);
   }
 
+  get quotaBytesPerSecond(): number {
+    return this.throttle.readBytes(this.clientName, 1000);
+  }
+
   awaitCapacity(): void {
     // If the client is only waiting because of its quota, it is not a slow reader. In that case, do
     // not start the timer that disconnects slow readers.
@@ -337,7 +341,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
   }
 
   chargeRead(frame: ResponseChunks): void {
-    this.throttle.use(this.clientName, { consumer_byte_rate: sizeOf(frame) });
+    this.throttle.use(this.clientName, 'consumer_byte_rate', sizeOf(frame));
   }
 
   stalled(id: number, cause: unknown, stalledMs: number): void {
@@ -453,7 +457,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
     this.inFlight.add(correlationId, { kind: countsAs, frameBytes: size, fetchBytes, partition });
     if (this.requestThrottle.hasQuotas) {
       const takenMs = this.modules.clock.monotonic() - startedMs;
-      this.requestThrottle.use(this.clientName, { request_percentage: takenMs });
+      this.requestThrottle.use(this.clientName, 'request_percentage', takenMs);
     }
     response
       .then(
@@ -488,13 +492,13 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
       case 'authenticate':
         return this.authenticate(frame);
       case 'subscribe':
-        this.throttle.admit(this.clientName, 'consumer_byte_rate');
+        this.throttle.subscribed(this.clientName);
         return this.subscriptions.subscribe(frame.correlationId, frame.subscribe!);
       case 'unsubscribe':
         this.subscriptions.unsubscribe(frame);
         return Promise.resolve(encodeResponse(frame.correlationId, { unsubscribe: {} }));
       case 'watch':
-        this.throttle.admit(this.clientName, 'consumer_byte_rate');
+        this.throttle.subscribed(this.clientName);
         return this.watches.watch(frame.correlationId, frame.watch!);
       case 'unwatch':
         this.watches.unwatch(frame.unwatch!.watch ?? 0);
@@ -533,7 +537,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
   }
 
   private fetchShare(wantedBytes: number): number {
-    const quotaBytes = Math.ceil(this.throttle.atOnce(this.clientName, 'consumer_byte_rate'));
+    const quotaBytes = this.throttle.readBytes(this.clientName);
     return this.inFlight.fetchShare(Math.min(wantedBytes, quotaBytes), this.outbox.unsentBytes);
   }
 

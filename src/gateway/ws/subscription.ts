@@ -43,6 +43,8 @@ export interface SubscriptionOutput {
   readonly isFree: boolean;
   /** Whether the connection has space for another push. */
   readonly hasRoom: boolean;
+  /** A push ends at this size, so that the readers that share a quota take short turns. */
+  readonly pushBytes: number;
   push(
     subscription: Subscription,
     result: FetchResult,
@@ -156,6 +158,8 @@ export class Subscription implements FetchReceiver {
    */
   private readonly stall: StallTracker | undefined;
   private lastBatchBytes = 0;
+  /** Limits the read after a push that `pushBytes` has ended, which would drop the excess again. */
+  private usefulBytes = Infinity;
   private polledAtMs = 0;
   private backoffMs = BACKOFF_MS_MIN;
   private backoffTimer: Timer | undefined;
@@ -337,7 +341,8 @@ export class Subscription implements FetchReceiver {
    * just short of it, and that one batch would need a second read.
    */
   private readBytes(bytesMax: number): number {
-    const wanted = Math.min(Math.max(this.credit.bytes, 1) + this.lastBatchBytes, bytesMax);
+    const bytes = Math.min(this.credit.bytes, this.usefulBytes);
+    const wanted = Math.min(Math.max(bytes, 1) + this.lastBatchBytes, bytesMax);
     return Math.ceil(wanted / READ_BYTES_STEP) * READ_BYTES_STEP;
   }
 
@@ -383,8 +388,10 @@ export class Subscription implements FetchReceiver {
    */
   private withinCredit(batches: readonly Uint8Array[]): readonly Uint8Array[] {
     let { bytes, records } = this.credit;
+    const { pushBytes } = this.output;
+    const endBytes = Math.max(bytes - pushBytes, 0);
     let count = 0;
-    while (count < batches.length && bytes > 0 && records > 0) {
+    while (count < batches.length && bytes > endBytes && records > 0) {
       const batch = batches[count]!;
       bytes -= batch.length;
       records -= recordsCountAt(batch);
@@ -392,6 +399,7 @@ export class Subscription implements FetchReceiver {
       this.lastBatchBytes = batch.length;
       count += 1;
     }
+    this.usefulBytes = this.credit.bytes - bytes >= pushBytes ? pushBytes : Infinity;
     this.credit.bytes = bytes;
     this.credit.records = records;
     return count === batches.length ? batches : batches.slice(0, count);

@@ -42,6 +42,7 @@ export interface SubscriptionModules {
 /** What the subscriptions need from their session. */
 export interface SubscriptionSession {
   readonly guard: ConnectionGuard;
+  readonly quotaBytesPerSecond: number;
   /**
    * Whether the connection's send buffer has space for `bytes` more, in addition to the data that
    * is already queued.
@@ -165,6 +166,10 @@ export class Subscriptions implements SubscriptionOutput {
 
   get guard(): ConnectionGuard {
     return this.session.guard;
+  }
+
+  get pushBytes(): number {
+    return this.session.quotaBytesPerSecond;
   }
 
   get isFree(): boolean {

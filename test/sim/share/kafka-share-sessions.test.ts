@@ -3,6 +3,7 @@
 //
 // The tests send individual Kafka requests to one simulated broker, whose topic has three records.
 import { describe, expect, test } from 'vitest';
+import { changeQuotas } from '../../../src/broker/admin-operation-registry.ts';
 import { uuid } from '../../../src/model/ids.ts';
 import type { RequestDraft } from '../../../src/protocol/kafka/api-registry.ts';
 import type { RawKafkaClient } from '../../../src/sim/raw-kafka-client.ts';
@@ -84,6 +85,23 @@ function withQueue(script: (a: Member, world: GatewayWorld) => Promise<void>): P
 }
 
 describe('a share session', () => {
+  test('acquires no records while its read quota is in debt, and continues afterward', () =>
+    withQueue(async (a, { cluster, simulation }) => {
+      const broker = cluster.broker(1);
+      await broker.ask(changeQuotas, [{ clientId: null, limits: { consumer_byte_rate: 10 } }]);
+      await pause(simulation, 1000);
+      expect(await a.fetch(0)).toBe('0-2#1');
+      await broker.produce({
+        topic: JOBS,
+        partition: 0,
+        records: batchOf('four'),
+        acks: -1,
+        timeoutMs: 1000,
+      });
+      expect(await a.fetch(1, { topics: a.topics([0, 2, ACCEPT]) })).toBe('');
+      expect(await a.fetch(2)).toBe('3-3#1');
+    }));
+
   test('uses a single sequence of session epochs for both ShareFetch and ShareAcknowledge requests', () =>
     withQueue(async (a) => {
       expect(await a.fetch(1)).toBe('SHARE_SESSION_NOT_FOUND');

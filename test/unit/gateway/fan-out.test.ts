@@ -70,7 +70,7 @@ class World {
       user === 'limited' && limit === 'consumer_byte_rate' ? 1000 : 0,
     useCapped: () => 0,
     throttleMs: () => 0,
-    useAsNew: () => 0,
+    perSecond: () => Infinity,
   } as unknown as ClientQuotas;
   private readonly modules = sessionModules(this.log.api, this.clock, recordingLogger());
 

@@ -6,7 +6,7 @@ import { anonymous } from '../../../src/model/principal.ts';
 import { byteQuota } from './byte-quota.ts';
 import { ManualClock } from './recording-connection.ts';
 
-const produced = (bytes: number) => ({ producer_byte_rate: bytes });
+const RATE = 'producer_byte_rate';
 
 let clock: ManualClock;
 let throttle: QuotaThrottle;
@@ -24,10 +24,10 @@ beforeEach(() => {
 });
 
 it('a client that exceeds a quota of 1000 bytes per second is throttled for 1 ms per excess byte', () => {
-  expect(throttle.use('app', produced(1000))).toBe(0);
+  expect(throttle.use('app', RATE, 1000)).toBe(0);
   expect(throttle.isWaiting).toBe(false);
-  expect(throttle.use('app', produced(100))).toBe(100);
-  expect(throttle.use('app', produced(100))).toBe(200);
+  expect(throttle.use('app', RATE, 100)).toBe(100);
+  expect(throttle.use('app', RATE, 100)).toBe(200);
   clock.pass(100);
   expect([throttle.isWaiting, seen]).toEqual([true, []]);
   clock.pass(100);
@@ -35,7 +35,7 @@ it('a client that exceeds a quota of 1000 bytes per second is throttled for 1 ms
 });
 
 it('a Kafka connection or a subscription waits for its whole debt, however long that takes', () => {
-  expect(throttle.use('app', produced(101_000))).toBe(100_000);
+  expect(throttle.use('app', RATE, 101_000)).toBe(100_000);
   for (let second = 1; second < 100; second += 1) clock.pass(1000);
   expect(throttle.isWaiting).toBe(true);
   clock.pass(1000);

@@ -83,7 +83,7 @@ it("subscribing to a stream's messages counts against the read quota, but subscr
     areSet: true,
     use,
     useCapped: use,
-    useAsNew: () => 0,
+    throttleMs: () => 0,
   } as unknown as ClientQuotas;
   const limited = new RecordingConnection();
   new Session(

@@ -35,8 +35,6 @@ interface Account {
   atMs: number;
   /** When the debt will be zero. */
   repaidMs: number;
-  /** Counts only the usage of new connections (`useAsNew`). */
-  ofNew?: Account;
 }
 
 interface Found {
@@ -98,18 +96,6 @@ export class ClientQuotas {
   /** The time until the client is within its quota again. */
   throttleMs(client: QuotaClient, limit: QuotaLimit): number {
     return this.charge(this.applicable(client, limit), 0, Infinity);
-  }
-
-  /**
-   * Like `use`, in a second account for the connections that have not waited for the quota yet.
-   * Their usage must be recorded in both. Returns the time that the next new connection has to wait.
-   */
-  useAsNew(client: QuotaClient, limit: QuotaLimit, amount: number): number {
-    const found = this.applicable(client, limit).map(({ perSecond, account }) => ({
-      perSecond,
-      account: (account.ofNew ??= { debt: 0, atMs: account.atMs, repaidMs: 0 }),
-    }));
-    return this.charge(found, amount, Infinity);
   }
 
   /** The client's quota, or Infinity if it has none. */

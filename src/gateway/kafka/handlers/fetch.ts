@@ -40,6 +40,8 @@ const SESSIONS_FROM = 7;
 const IDS_FROM = 13;
 
 export const fetch: Handler<'Fetch'> = async (request, at) => {
+  // As on Kafka, a throttled fetch continues a session, but does not start one.
+  if (at.isThrottled && request.body.sessionEpoch <= FIRST_EPOCH) return { responses: [] };
   let session: FetchSession | undefined;
   try {
     session = sessionOf(request, at);
@@ -47,6 +49,8 @@ export const fetch: Handler<'Fetch'> = async (request, at) => {
     if (!(error instanceof BrokerError)) throw error;
     return { errorCode: error.code, responses: [] };
   }
+  if (session && at.isThrottled)
+    return { sessionId: at.fetchSession.answered(session), responses: [] };
   const { body, version } = request;
   const topics =
     session === undefined ? await readAll(request, at) : await session.read(limitsOf(body, at));

@@ -118,7 +118,7 @@ async function acquire(
   at: CallContext,
 ): Promise<Acquired> {
   const { member, signal } = session;
-  if (maxRecords <= 0 || maxBytes <= 0 || signal.aborted) return NOTHING;
+  if (maxRecords <= 0 || maxBytes <= 0 || signal.aborted || at.isThrottled) return NOTHING;
   const { own } = at.broker;
   const unknown: Found[] = [];
   const partitions = [...session.partitions.values()].flatMap((one) => {
