@@ -14,18 +14,44 @@ const SEGMENTS_PER_LOG = 10;
 /** The deleted records that a log may keep on disk, as a fraction of the remaining ones. */
 const DELETED_SHARE_MAX = 0.2;
 
+/** A segment is young for this long after its first write. A bulk load is probably filling it. */
+export const YOUNG_SEGMENT_MS = 30_000;
+/** To keep a log within its limits, its writer spends up to this share of its time on rolling. */
+const ROLLING_SHARE_MAX = 1 / 50;
+/** A bulk load may fill a young segment to this many times the floor. */
+const BULK_FLOORS = 32;
+
+export interface ActiveSegment {
+  /** The time since its first write, by the wall clock. */
+  readonly ageMs: number;
+  /** The same by the monotonic clock. Infinite if an earlier process began the segment. */
+  readonly openMs: number;
+  /** How long the writer last had to pause in order to begin a segment. */
+  readonly rollMs: number;
+}
+
+const SETTLED: ActiveSegment = { ageMs: 0, openMs: Infinity, rollMs: 0 };
+
 /**
- * The size at which a segment of this age is rolled. With `followsRetention`, a segment holds about
- * a tenth of what the limits allow. It also holds at most a tenth of the log, so that a trim or a
- * limit that is set later finds segments to delete.
+ * The size at which a segment is rolled. With `followsRetention`, a segment holds about a tenth of
+ * what the limits allow. It also holds at most a tenth of the log, or half while it is young, so
+ * that a trim or a limit that is set later finds segments to delete.
  */
-export function segmentBytesMax(settings: LogSettings, logBytes: number, ageMs = 0): number {
+export function segmentBytesMax(
+  settings: LogSettings,
+  logBytes: number,
+  { ageMs, openMs, rollMs } = SETTLED,
+): number {
   const { segmentBytes, retentionMs, retentionBytes, followsRetention = false } = settings;
   if (!followsRetention) return segmentBytes;
+  const isYoung = openMs < YOUNG_SEGMENT_MS;
   const isOld = retentionMs >= 0 && ageMs >= retentionMs / SEGMENTS_PER_LOG;
-  const keptBytes = retentionBytes < 0 ? logBytes : Math.min(logBytes, retentionBytes);
-  const bytes = isOld ? 0 : Math.floor(keptBytes / SEGMENTS_PER_LOG);
-  return Math.min(segmentBytes, Math.max(bytes, SEGMENT_BYTES_FLOOR));
+  const bulkBytes = SEGMENT_BYTES_FLOOR * BULK_FLOORS;
+  const byLog = isYoung ? Math.max(logBytes / 2, bulkBytes) : logBytes / SEGMENTS_PER_LOG;
+  const bySize = retentionBytes < 0 ? Infinity : retentionBytes / SEGMENTS_PER_LOG;
+  const bytes = isOld ? 0 : Math.floor(Math.min(byLog, bySize));
+  const isRollCostly = isYoung && rollMs > ROLLING_SHARE_MAX * openMs;
+  return Math.min(segmentBytes, Math.max(bytes, isRollCostly ? bulkBytes : SEGMENT_BYTES_FLOOR));
 }
 
 export interface RetentionInput {

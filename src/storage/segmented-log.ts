@@ -53,6 +53,7 @@ import {
   segmentBytesMax,
   segmentsBelow,
   segmentsToDrop,
+  YOUNG_SEGMENT_MS,
 } from './retention.ts';
 import { spaceForCopy } from './segments/segment-copy.ts';
 import type { KnownBoundary, Segment } from './segments/segment.ts';
@@ -463,9 +464,12 @@ export class SegmentedLog implements Log {
         : 0;
     let cut = segment.floor(index, earlier(positionOf(expired, 0), limit));
     // Keep the base below the log start offset, or `isTrimmed` would become false.
-    if (cut.position.nextOffset <= this.logStartOffset)
-      cut = segment.floor(index, positionOf(Math.max(this.logStartOffset - 1, 0), 0));
+    const isTrim = cut.position.nextOffset <= this.logStartOffset;
+    if (isTrim) cut = segment.floor(index, positionOf(Math.max(this.logStartOffset - 1, 0), 0));
     if (!(await this.mayRewrite(segment, cut, 0))) return false;
+    // A copy would slow the load that is filling the log, and that soon pushes the segment out.
+    const isYoung = this.options.clock.monotonic() - segment.openedMs < YOUNG_SEGMENT_MS;
+    if (isYoung && !isTrim && !isDiskFull) return true;
     const isCurrent = (): boolean => resets === this.writer.resets && files.segments[0] === segment;
     const prepare = async (): Promise<void> => {
       if (isCurrent() && segment === files.open) await files.roll();

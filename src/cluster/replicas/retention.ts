@@ -89,7 +89,9 @@ export class Retention {
       const isDue =
         this.unfinished.delete(replica) || areAllDue || isDueEarly(replica, settings, last, atMs);
       if (!isDue && last !== undefined) continue;
-      const { sizeBytes, logStartOffset, isTrimmed } = replica.log;
+      const { logStartOffset, isTrimmed } = replica.log;
+      // A log can already be too large when it is first seen.
+      const sizeBytes = isDue ? replica.log.sizeBytes : 0;
       this.checked.set(replica, { settings, atMs, sizeBytes, logStartOffset });
       const isLimited = settings.retentionMs >= 0 || settings.retentionBytes >= 0;
       if (isDue && (isLimited || isTrimmed)) due.push(replica);

@@ -122,6 +122,8 @@ export class SegmentFiles {
   /** True if the last segment is closed, so that the next write begins a new segment. */
   private isRolled = false;
   private isClosed = false;
+  /** How long it took to create the newest segment's file and make its name durable. */
+  private rollMs = 0;
 
   /**
    * Keeps the name of the newest segment in a separate file. This field is undefined as long as the
@@ -256,16 +258,19 @@ export class SegmentFiles {
    * that is due.
    */
   async prepareWrite(firstEntryBytes: number, settings: LogSettings): Promise<number> {
+    const { clock } = this.modules;
+    const { rollMs } = this;
     const last = this.segments.at(-1);
     if (last !== undefined && !this.isRolled) {
-      const ageMs = this.modules.clock.now() - last.createdMs;
-      const bytesMax = segmentBytesMax(settings, this.bytes, ageMs);
+      const ageMs = clock.now() - last.createdMs;
+      const openMs = clock.monotonic() - last.openedMs;
+      const bytesMax = segmentBytesMax(settings, this.bytes, { ageMs, openMs, rollMs });
       const isFull = last.bytes + SEAL_BYTES + firstEntryBytes > bytesMax;
       const isOld = ageMs >= settings.segmentMs;
       if (!last.spansAnOffset || !(isFull || isOld)) return bytesMax - last.bytes;
       await this.roll();
     }
-    return segmentBytesMax(settings, this.bytes);
+    return segmentBytesMax(settings, this.bytes, { ageMs: 0, openMs: 0, rollMs });
   }
 
   /**
@@ -306,9 +311,12 @@ export class SegmentFiles {
    * in the broker's shared journal.
    */
   async write(entries: readonly LogEntry[], journaledTo?: Position): Promise<void> {
+    const { clock } = this.modules;
     const segment = this.segmentToWrite();
+    const startMs = clock.monotonic();
     const file = await this.fileToWrite(segment);
-    const writtenMs = this.modules.clock.now();
+    const openingMs = clock.monotonic() - startMs;
+    const writtenMs = clock.now();
     const context = {
       identity: this.options.identity,
       filePosition: segment.bytes,
@@ -329,12 +337,17 @@ export class SegmentFiles {
     } finally {
       lease.release();
     }
+    const syncedMs = clock.monotonic();
     if (this.isNameNew) await this.modules.disk.syncDirectory(this.options.directory);
     this.isNameNew = false;
     if (this.newest?.isNamed(segment.name) === false) {
       await this.newest.nameIfPossible(segment.name, this.modules.logger);
     }
-    if (segment.bytes === 0) segment.createdMs = Math.floor(writtenMs);
+    if (segment.bytes === 0) {
+      segment.createdMs = Math.floor(writtenMs);
+      segment.openedMs = clock.monotonic();
+      this.rollMs = openingMs + (segment.openedMs - syncedMs);
+    }
     for (const run of encoded.runs) segment.addRun(run);
     for (const entry of entries) this.outline.add(entry);
     segment.bytes += encoded.bytes;

@@ -25,6 +25,8 @@ export class Segment {
   bytes = 0;
   /** The wall-clock time of the first write to the segment. */
   createdMs = 0;
+  /** The same on the monotonic clock, if this process made that write. */
+  openedMs = -Infinity;
   /**
    * The highest record timestamp in the segment, or -1 if no batch has one. After a truncation, it
    * is only an upper bound.

@@ -139,7 +139,7 @@ test('the command that health gives for a full disk frees it, and keeps the newe
     const { cluster, simulation } = world;
     await create(world);
     await cluster.broker(1).createTopic({ name: 'small' });
-    await write(world, 80 * RECORD_BYTES);
+    await write(world, 80 * RECORD_BYTES, 2000);
     await pause(simulation, 12_000);
     for (const id of cluster.ids) simulation.disk(hostOf(id)).isFull = true;
     await expect(write(world, 10 * MIB)).rejects.toThrow();
