@@ -223,6 +223,11 @@ export interface ProduceRequest extends TopicPartition {
    * @internal
    */
   readonly origin?: WriteOrigin | string | undefined;
+  /**
+   * How long the write waited at the broker that forwarded it. `timeoutMs` is what was left.
+   * @internal
+   */
+  readonly waitedMs?: number | undefined;
 }
 
 /** @internal */

@@ -118,7 +118,7 @@ export class RemoteBroker implements Omit<ForwardedOperations, 'connectionClosed
     const header = requests.produceRequest.toWire({ ...request, records: NO_BYTES });
     // Do not await here: the suspended function would keep the batch in memory.
     return this.ask(
-      { produce: header, connection: connection ?? null },
+      { produce: header, connection: connection ?? null, waitedMs: request.waitedMs ?? null },
       [request.records],
       request,
     ).then(receiptIn);
@@ -289,7 +289,8 @@ async function execute(
   if (request.produce) {
     const header = requests.produceRequest.fromWire(request.produce);
     const origin = `${from}/${request.connection ?? 0}`;
-    const receipt = await operations.produce({ ...header, records: present(payloads[0]), origin });
+    const [records, waitedMs] = [present(payloads[0]), request.waitedMs ?? 0];
+    const receipt = await operations.produce({ ...header, records, origin, waitedMs });
     return encode({ produce: responses.produceReceipt.toWire(receipt) });
   }
   if (request.connectionClosed) {

@@ -29,6 +29,8 @@ export interface CommitPhases {
 interface UncommittedBatch {
   readonly end: Position;
   readonly bytes: number;
+  /** The uncommitted bytes just after its append. */
+  readonly queuedBytes: number;
   readonly sinceMs: number;
   writingMs: number;
   syncedMs: number;
@@ -51,6 +53,13 @@ const BUSY_SHARE = 1 / 1024;
  */
 const PRODUCERS_SHARE = 3 / 4;
 
+/** Below this share of the limit, a commit takes about as long whatever its size. */
+const LIGHT_SHARE = 1 / 64;
+/** About this share of the limit is written and replicated at once. */
+const ROUND_SHARE = 1 / 8;
+/** Allows for a bandwidth that varies. */
+const BANDWIDTH_MARGIN = 1.5;
+
 export class UncommittedBatches {
   private batches: UncommittedBatch[] = [];
   private total = 0;
@@ -60,6 +69,9 @@ export class UncommittedBatches {
    */
   private writingCount = 0;
   private syncedCount = 0;
+  /** The batch that was committed last in this term, and the time from its append to its commit. */
+  private lastQueuedBytes = 0;
+  private lastCommitMs = 0;
   private readonly bytesMax: number;
   private readonly modules: UncommittedBatchesModules;
 
@@ -99,10 +111,33 @@ export class UncommittedBatches {
    */
   bottleneck(bytes: number): 'replication' | 'disk' | undefined {
     const { backlog } = this.modules;
-    if (isFull(this.bytes, bytes, this.bytesMax)) {
-      return this.total > this.modules.log.unsyncedBytes ? 'replication' : 'disk';
-    }
+    if (isFull(this.bytes, bytes, this.bytesMax)) return this.slowest;
     return backlog && isFull(backlog.bytes, bytes, this.backlogLimit(backlog)) ? 'disk' : undefined;
+  }
+
+  /** True if too few bytes are uncommitted to delay another batch. */
+  get isLight(): boolean {
+    return this.total < this.bytesMax * LIGHT_SHARE;
+  }
+
+  /**
+   * How long a batch of `bytes` may take to commit if the disks and links stay as they were at the
+   * latest commit. If bandwidth limits them, the time grows in proportion to the queue. If latency
+   * does, it grows with the number of rounds, and the batch may just miss one.
+   */
+  commitMsMax(bytes: number): number {
+    const { lastQueuedBytes, lastCommitMs, isLight } = this;
+    if (lastQueuedBytes === 0) return isLight ? 0 : Infinity;
+    const queuedBytes = this.total + bytes;
+    const roundBytes = this.bytesMax * ROUND_SHARE;
+    const byBandwidth = isLight ? 0 : queuedBytes / lastQueuedBytes;
+    const byLatency = (queuedBytes + 2 * roundBytes) / (lastQueuedBytes + roundBytes);
+    return lastCommitMs * Math.max(BANDWIDTH_MARGIN * byBandwidth, byLatency);
+  }
+
+  /** What the uncommitted batches are waiting for. */
+  get slowest(): 'replication' | 'disk' {
+    return this.total > this.modules.log.unsyncedBytes ? 'replication' : 'disk';
   }
 
   /**
@@ -136,8 +171,9 @@ export class UncommittedBatches {
   add(end: Position, bytes: number): void {
     const never = Infinity;
     const sinceMs = this.modules.clock.monotonic();
-    this.batches.push({ end, bytes, sinceMs, writingMs: never, syncedMs: never });
     this.total += bytes;
+    const queuedBytes = this.total;
+    this.batches.push({ end, bytes, queuedBytes, sinceMs, writingMs: never, syncedMs: never });
   }
 
   /** Called when everything up to `end` is being written to disk. */
@@ -171,6 +207,8 @@ export class UncommittedBatches {
     for (const batch of this.batches) {
       if (!isAtOrBefore(batch.end, commitIndex)) break;
       this.total -= batch.bytes;
+      this.lastQueuedBytes = batch.queuedBytes;
+      this.lastCommitMs = nowMs - batch.sinceMs;
       this.modules.observer.committedAfter(phasesOf(batch, nowMs));
       settled += 1;
     }
@@ -183,6 +221,7 @@ export class UncommittedBatches {
   clear(): void {
     this.batches = [];
     this.total = 0;
+    this.lastQueuedBytes = 0;
     this.writingCount = 0;
     this.syncedCount = 0;
   }

@@ -122,6 +122,14 @@ export interface FetchObserver {
   fetched(bytes: number, records: number): void;
 }
 
+/** A wait of up to this share of a write's timeout does not matter. */
+const SHORT_WAIT_SHARE = 0.1;
+/**
+ * Under overload, some write is always close to its deadline, and even a roll would make it miss
+ * that. So a write that joins a queue needs this share of the time that it has waited in reserve.
+ */
+const RESERVE_SHARE = 0.5;
+
 export class PartitionService {
   readonly waiting: WaitingWrites;
   private readonly clock: Clock;
@@ -223,12 +231,30 @@ export class PartitionService {
         earlier !== undefined &&
         (yield* this.waiting.resultOf('disk', isRenumbered(replica, sequence!, records)));
       let cause: WaitCause | undefined;
-      while ((cause = obstacleTo(arrival)) !== undefined) yield cause;
+      while ((cause = obstacleTo(arrival) ?? this.lackOfTime(arrival)) !== undefined) yield cause;
       // Another copy of the batch may have been appended during these waits.
       if (earlier !== (sequence && replica.producers?.lastFrom(sequence))) continue;
       if (verified !== undefined) rejectIfTransactionChanged(replica, verified);
       return this.append(arrival, header, isOther, verified?.transactionalId);
     }
+  }
+
+  /**
+   * Holds a batch back while its commit might miss the deadline, because its producer would then
+   * send it again and it would be stored twice. The queue ahead of it shrinks in the meantime, or
+   * else the write fails unwritten. A batch with a sequence number is safe to send again.
+   */
+  private lackOfTime({ replica, request, header, deadlineMs }: Arrival): WaitCause | undefined {
+    if (header.producerId !== NONE || !waitsForSync(replica, request.acks)) return undefined;
+    const { uncommitted } = replica;
+    const leftMs = deadlineMs - this.clock.monotonic();
+    const timeoutMs = Math.min(request.timeoutMs, this.limits.timeoutMsMax);
+    const waitedMs = timeoutMs - leftMs + (request.waitedMs ?? 0);
+    // This write can have no better chance, and its commit corrects an outdated estimate.
+    if (uncommitted.isLight && waitedMs <= SHORT_WAIT_SHARE * timeoutMs) return undefined;
+    const reserveMs = uncommitted.isLight ? 0 : RESERVE_SHARE * waitedMs;
+    const neededMs = uncommitted.commitMsMax(request.records.length) + reserveMs;
+    return neededMs > leftMs ? uncommitted.slowest : undefined;
   }
 
   private append(

@@ -55,10 +55,11 @@ export class WriteForwarder {
       yield 'forwarding';
     }
     const startMs = clock.monotonic();
-    const timeoutMs = Math.max(request.timeoutMs - Math.floor(startMs - sinceMs), 0);
+    const waitedMs = Math.floor(startMs - sinceMs);
+    const timeoutMs = Math.max(request.timeoutMs - waitedMs, 0);
     const connection = this.connectionOf(request.origin);
     const receipt = new RemoteBroker(host.peers, leader, timeoutMs).produce(
-      timeoutMs === request.timeoutMs ? request : { ...request, timeoutMs },
+      waitedMs === 0 ? request : { ...request, timeoutMs, waitedMs },
       connection?.number,
     );
     if (request.acks !== 0) {

@@ -35,6 +35,7 @@ import { showRetentionMonth } from './retention-month.ts';
 import { showRollingRestart } from './rolling-restart.ts';
 import { showScheduled } from './scheduled.ts';
 import { showSlowConsumers } from './slow-consumers.ts';
+import { showSlowDisk } from './slow-disk.ts';
 import { showSlowSubscriber } from './slow-subscriber.ts';
 import { showSoak } from './soak/show.ts';
 import { showStart } from './start.ts';
@@ -73,6 +74,7 @@ const ITEMS: Readonly<Record<string, Item>> = {
   'kafka-group': showKafkaGroup,
   'kafka-failover': showKafkaFailover,
   'kafka-idempotent': showKafkaIdempotent,
+  'slow-disk': showSlowDisk,
   'kafkajs-moves': showKafkajsMoves,
   'exactly-once': showExactlyOnce,
   members: showMembers,

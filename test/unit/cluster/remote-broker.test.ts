@@ -82,7 +82,7 @@ describe('with request forwarding between brokers', () => {
     };
     await play({ produce }, async (remote) => {
       expect(await remote.produce(request, 7)).toEqual(receipt);
-      expect(seen).toEqual([{ ...request, origin: expect.stringMatching(/\/7$/) }]);
+      expect(seen).toEqual([{ ...request, waitedMs: 0, origin: expect.stringMatching(/\/7$/) }]);
     });
   });
 
