@@ -1,6 +1,6 @@
 /** How `retry` and `delete` select dead letters, by id or with `--all`, and confirm the choice. */
 import type { Command } from 'commander';
-import type { DeadLetter } from '../../client/dead-letters/formats.ts';
+import { idsOf, type DeadLetter } from '../../client/dead-letters/formats.ts';
 import { CliError } from '../cli-error.ts';
 import { confirm, type ConfirmOptions } from '../confirm.ts';
 import { renderTable, type Column } from '../output/table.ts';
@@ -67,8 +67,8 @@ export function select(
 ): readonly DeadLetter[] {
   if (ids === undefined) return letters;
   const missing = new Set(ids);
-  const selected = letters.filter(({ id }) => missing.has(id));
-  for (const { id } of selected) missing.delete(id);
+  const selected = letters.filter((one) => idsOf(one).some((id) => missing.has(id)));
+  for (const id of selected.flatMap(idsOf)) missing.delete(id);
   if (missing.size > 0) throw notFound([...missing]);
   return selected;
 }

@@ -14,7 +14,7 @@ import type { DeadLetterGroup, ListedDeadLetter, RetriedDeadLetters } from '../t
 import { checkSubscribed, discard, putBack } from './actions.ts';
 import { DeadLetterReader } from './dead-letter-reader.ts';
 import { findDeadLetterTopic } from './find-topic.ts';
-import type { DeadLetter } from './formats.ts';
+import { idsOf, type DeadLetter } from './formats.ts';
 import { listDeadLetters as list, type DeadLetterQueue } from './list-dead-letters.ts';
 import type { Writer } from './receipt-writer.ts';
 
@@ -98,7 +98,10 @@ async function find(
   const queue = { ...source, decompress, now: () => Math.floor(clock.now()) };
   const all = await cluster.request('Fetch', (broker) => list(broker, queue));
   const wanted = ids && new Set(ids);
-  return { queue, letters: all.filter(({ id }) => wanted?.has(id) ?? true) };
+  return {
+    queue,
+    letters: wanted ? all.filter((one) => idsOf(one).some((id) => wanted.has(id))) : all,
+  };
 }
 
 /**

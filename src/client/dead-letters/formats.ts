@@ -37,7 +37,10 @@ export interface RecordLocation extends TopicPartition {
 
 /** A summary of one dead letter. It omits the value, so that many of them fit in memory. */
 export interface DeadLetter {
-  /** The topic, partition and offset of the original record, for example `orders/0/17`. */
+  /**
+   * The topic, partition and offset of the original record, for example `orders/0/17`. If an older
+   * dead letter in a list has the same, this is `longIdOf` instead.
+   */
   readonly id: string;
   /** Undefined if neither the dead letter nor the name of its topic identifies the group. */
   readonly groupId: string | undefined;
@@ -108,6 +111,20 @@ export function fingerprintOf({ key, value }: RecordView): string {
   return `${murmur2(key ?? NO_BYTES)} ${murmur2(value ?? NO_BYTES)}`;
 }
 
+/** Tells apart the records that had the same offset before and after a topic was recreated. */
+export function longIdOf({ source, fingerprint }: DeadLetter): string {
+  return `${shortIdOf(source)}@${(murmur2(new TextEncoder().encode(fingerprint)) >>> 0).toString(36)}`;
+}
+
+export function shortIdOf(source: RecordLocation): string {
+  return `${showTopicPartition(source)}/${source.offset}`;
+}
+
+/** The ids that select a dead letter. The long one stays valid when the older dead letter is gone. */
+export function idsOf(letter: DeadLetter): string[] {
+  return [letter.id, longIdOf(letter)];
+}
+
 export function textOf(record: Pick<RecordView, 'headers'>, name: string): string | undefined {
   const value = bytesOf(record, name);
   return value === null ? undefined : decoder.decode(value);
@@ -127,7 +144,7 @@ function shareLetterIn(record: RecordView, place: RecordLocation): DeadLetter | 
   if (topicNameFault(topic) !== undefined || partition > PARTITION_MAX) return undefined;
   const { key, value } = record;
   return {
-    id: `${showTopicPartition({ topic, partition })}/${offset}`,
+    id: shortIdOf({ topic, partition, offset }),
     groupId,
     source: { topic, partition, offset },
     place,

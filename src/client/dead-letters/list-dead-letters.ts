@@ -7,6 +7,7 @@ import type { TopicPartition } from '../../model/topic-partition.ts';
 import {
   hasLetterHeaders,
   letterIn,
+  longIdOf,
   textOf,
   wholeNumber,
   type DeadLetter,
@@ -56,7 +57,13 @@ export async function listDeadLetters(
     const own = open.filter((letter) => groupId === undefined || letter.groupId === groupId);
     found.push(withoutRepeats(own, groupType));
   }
-  return found.flat();
+  const taken = new Set<string>();
+  return found.flat().map((letter) => {
+    const name = JSON.stringify([letter.groupId, letter.id]);
+    if (taken.has(name)) return { ...letter, id: longIdOf(letter) };
+    taken.add(name);
+    return letter;
+  });
 }
 
 async function unsettledIn(

@@ -12,7 +12,7 @@ import type { BrokerApi } from '../../api/broker-api.ts';
 import { BrokerError, type ErrorName } from '../../model/errors.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import { BatchBuilder, type NewRecord } from '../../record/batch-builder.ts';
-import type { DeadLetter } from './formats.ts';
+import { shortIdOf, type DeadLetter } from './formats.ts';
 import { SETTLED_HEADER, type DeadLetterQueue } from './list-dead-letters.ts';
 import { writeBatch } from './ordered-batches.ts';
 import { recordsOf, type Reader } from './scan-partition-records.ts';
@@ -57,8 +57,11 @@ export class ReceiptWriter {
   private async settleWithTombstones(letters: readonly DeadLetter[]): Promise<boolean> {
     for (let attempt = 0; attempt < CONDITIONAL_ATTEMPTS_MAX; attempt += 1) {
       const endOffset = await this.scan(this.scannedEnd ?? letters[0]!.place.offset);
-      const isLast = ({ id, place }: DeadLetter) => this.lastOffsets.get(id) === place.offset;
-      const records = letters.filter(isLast).map((one) => this.receipt(one.id, null, [one]));
+      const isLast = ({ source, place }: DeadLetter) =>
+        this.lastOffsets.get(shortIdOf(source)) === place.offset;
+      const records = letters
+        .filter(isLast)
+        .map((one) => this.receipt(shortIdOf(one.source), null, [one]));
       if (records.length === 0) break;
       const replaced = letters.filter((letter) => !isLast(letter));
       if (replaced.length > 0) records.push(this.plainReceipt(replaced));

@@ -165,7 +165,10 @@ export interface DeadLetterGroup {
 }
 
 export interface ListedDeadLetter {
-  /** The topic, partition and offset of the record that failed, such as `orders/0/17`. */
+  /**
+   * The topic, partition and offset of the record that failed, such as `orders/0/17`. If an older
+   * dead letter has the same, because the topic was recreated, `@` and a hash follow.
+   */
   id: string;
   topic: string;
   partition: number;

@@ -242,3 +242,21 @@ it('a retry continues on another broker if its own stops meanwhile', () =>
     expect((await retry).retried).toEqual(['orders/0/0']);
     await world.until(() => group.handled.length > 0);
   }));
+
+it.each([0, 1])('after a recreation, an id deletes only one of two dead letters (%i first)', (at) =>
+  withAdmin(async (world, admin) => {
+    await send(world, [{ value: 'old' }]);
+    await failing(world);
+    await admin.deleteTopics({ topics: [TOPIC] });
+    await admin.createTopics({ topics: [{ topic: TOPIC, numPartitions: 1 }] });
+    await send(world, [{ value: 'new' }]);
+    await world.pause(20_000);
+    const listed = await ids(admin);
+    expect(listed).toEqual([`${TOPIC}/0/0`, expect.stringContaining(`${TOPIC}/0/0`)]);
+    await admin.deleteDeadLetters({ groupId, ids: [listed[at]!] });
+    const left = await admin.listDeadLetters({ groupId, withRecords: true });
+    expect(left.map(({ record }) => String(record?.value))).toEqual([at === 0 ? 'new' : 'old']);
+    await admin.deleteDeadLetters({ groupId, ids: [listed[1 - at]!] });
+    expect([await ids(admin), await tableOf(world)]).toEqual([[], []]);
+  }),
+);
