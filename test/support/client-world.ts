@@ -21,13 +21,13 @@ export class ClientWorld implements World {
 
   /** Runs the script once `TOPIC` exists. */
   static async run<T>(
-    { seed = 1, partitions = 1, virtualMsMax = 3_600_000 },
+    { seed = 1, partitions = 1, virtualMsMax = 3_600_000, settings: more = {} },
     script: (world: ClientWorld) => Promise<T>,
   ): Promise<T> {
     // Clients cannot load modules in virtual time.
     await import('../../src/client/consumer/lazy-features.ts');
     await import('../../src/client/share/index.ts');
-    const settings = { 'offsets.topic.num.partitions': 1, 'http.port': GATEWAY_PORT };
+    const settings = { 'offsets.topic.num.partitions': 1, 'http.port': GATEWAY_PORT, ...more };
     return inWorld({ brokers: 3, seed, settings, virtualMsMax }, async (parts) => {
       const world = new ClientWorld(parts);
       for (const id of world.cluster.ids) await world.openGateway(id);

@@ -86,13 +86,20 @@ export function createGroups(modules: GroupModules): GroupRouter {
         modules,
       ),
       admit: modules.admit,
-      createShard: (partition) =>
-        new GroupShard(partition, coordinatorOptions, {
+      createShard: (partition) => {
+        const onEvent = (event: GroupEvent): void => {
+          observer.onEvent(event);
+          if (event.kind === 'offsets-expire-soon')
+            retries.deleteBeforeExpiry(shard, event.groupId);
+        };
+        const shard: GroupShard = new GroupShard(partition, coordinatorOptions, {
           ...modules,
-          observer,
+          observer: { ...observer, onEvent },
           topicId: (name) => metadata.image.topic(name)?.topicId,
           addedAtMs: (name, partition) => metadata.image.topic(name)?.addedAtMs?.[partition] ?? 0,
-        }),
+        });
+        return shard;
+      },
     },
   );
   registerGroupGauges(

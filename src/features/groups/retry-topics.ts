@@ -1,7 +1,7 @@
 /**
  * A group's retry topics (model/retry-topic.ts) are part of its state, and differ from other topics
- * in two ways. A retry is lag only once it is due. And deleting the group deletes the retries that
- * it has finished, because without its offsets, the next consumer would repeat them.
+ * in two ways. A retry is lag only once it is due. And the retries that the group has finished are
+ * deleted before its offsets are, because the next consumer would repeat them.
  */
 import type { BrokerApi } from '../../api/broker-api.ts';
 import { MalformedBytes } from '../../base/byte-reader.ts';
@@ -13,6 +13,7 @@ import { showTopicPartition, type TopicPartition } from '../../model/topic-parti
 import type { Clock } from '../../platform/clock.ts';
 import { withTimeout } from '../../platform/timers.ts';
 import { iterateRecords } from '../../record/iterate-records.ts';
+import type { GroupShard } from './group-shard.ts';
 import type { GroupImage } from './state/group-image.ts';
 
 export interface RetryTopicsModules extends Pick<BrokerApi, 'listOffsets' | 'fetch'> {
@@ -29,6 +30,7 @@ interface Due {
 
 const REFRESH_MS = 1000;
 const WAIT_MS_MAX = 1000;
+const DELETE_AGAIN_MS = 30_000;
 const PARTITIONS_MAX = 10_000;
 const IN_FLIGHT_MAX = 256;
 
@@ -94,6 +96,24 @@ export class RetryTopics {
         if (error.retriable) throw new BrokerError('COORDINATOR_NOT_AVAILABLE', error.message);
       }
     }
+  }
+
+  /**
+   * Call this when the coordinator announces that the group's offsets will expire. It tries until it
+   * succeeds or the offsets are gone. A new coordinator announces the expiry again.
+   */
+  deleteBeforeExpiry(
+    shard: Pick<GroupShard, 'image' | 'activeCoordinator'>,
+    groupId: string,
+  ): void {
+    const coordinator = shard.activeCoordinator;
+    this.deleteFinished(shard.image, groupId).catch((error: unknown) => {
+      if (!(error instanceof BrokerError)) throw error;
+      this.modules.clock.setTimer(DELETE_AGAIN_MS, () => {
+        const isCurrent = coordinator !== undefined && coordinator === shard.activeCoordinator;
+        if (isCurrent) this.deleteBeforeExpiry(shard, groupId);
+      });
+    });
   }
 
   /** Another framework may use the same names for topics that other groups still need. */

@@ -7,6 +7,7 @@ import { countKeptRetries, planSeek } from '../../../src/cli/group/reset-offsets
 import type { Admin, TopicConsumerOptions } from '../../../src/client/index.ts';
 import type { Kafka } from '../../../src/client/kafka.ts';
 import type { ConsumedRecord } from '../../../src/client/topic/types.ts';
+import { BrokerError } from '../../../src/model/errors.ts';
 import { retryDelayOf, retryTopicOf } from '../../../src/model/retry-topic.ts';
 import { simulate } from '../../../src/testing/index.ts';
 import { ClientWorld, TOPIC } from '../../support/client-world.ts';
@@ -15,6 +16,10 @@ type Options = Partial<TopicConsumerOptions>;
 type Order = ConsumedRecord<number>;
 
 const GROUP = { groupId: 'g', fromBeginning: true };
+const SHORT_RETENTION = {
+  'offsets.retention.minutes': 1,
+  'offsets.retention.check.interval.ms': 5000,
+};
 const range = (length: number): number[] => Array.from({ length }, (_, at) => at);
 const sorted = (ids: readonly number[]): number[] => ids.toSorted((a, b) => a - b);
 const never = (): never => {
@@ -222,6 +227,38 @@ it('deleting a group neither repeats its finished retries nor drops its waiting 
     const second = await failOnce(world.kafka(), { ...options, fromBeginning: false });
     await world.pause(20_000);
     expect(second.done).toEqual([2]);
+  }));
+
+it('a group whose offsets have expired repeats no finished retry, and gets its waiting ones', () =>
+  ClientWorld.run({ settings: SHORT_RETENTION }, async (world) => {
+    const options = { retryLater: { delays: [10_000] } };
+    await send(world, [0, 1]);
+    const first = await failOnce(world.kafka(), options);
+    await world.until(() => first.done.length === 2);
+    await send(world, [2]);
+    await world.pause(1000);
+    await first.consumer.stop();
+    await world.pause(80_000);
+    expect(await (await adminOf(world)).fetchOffsets({ groupId: 'g' })).toEqual([]);
+    const second = await failOnce(world.kafka(), { ...options, fromBeginning: false });
+    await world.pause(20_000);
+    expect(second.done).toEqual([2]);
+  }));
+
+it('a consumer leaves out a retry topic that it does not need and may not read', () =>
+  ClientWorld.run({}, async (world) => {
+    for (const id of world.cluster.ids) {
+      const broker = world.cluster.broker(id);
+      const fetch = broker.fetch.bind(broker);
+      broker.fetch = (request, ...rest) =>
+        request.topic === 'g.retry.0ms'
+          ? Promise.reject(new BrokerError('TOPIC_AUTHORIZATION_FAILED'))
+          : fetch(request, ...rest);
+    }
+    await send(world, [0]);
+    const { done } = await failOnce(world.kafka(), { retryLater: { delays: [1000] } });
+    await world.pause(10_000);
+    expect(done).toEqual([0]);
   }));
 
 it("deleting a group keeps the records of a topic that only has a retry topic's name", () =>

@@ -193,7 +193,7 @@ export class RetryTopicRouter {
     const facts = { topic, partition, offset, timestamp, failures, reason };
     const delayMs = isLast ? undefined : delaysMs[failures - 1];
     if (delayMs === undefined) {
-      // The consumer may have created a retry topic that it is not allowed to read.
+      // The consumer does not read a retry topic that it is not allowed to describe.
       const read = this.knownDelaysMs.filter((ms) =>
         this.modules.topics.has(retryTopicOf(groupId, ms)),
       );

@@ -1,5 +1,6 @@
 /** Creates and repairs a group's retry topics and its dead-letter topic. */
 import { sizeConfigFor } from '../../../model/dead-letter-topic.ts';
+import { BrokerError } from '../../../model/errors.ts';
 import { retryDelayOf, retryTopicOf } from '../../../model/retry-topic.ts';
 import { largestBatchOf } from '../../admin/largest-batch.ts';
 import { createTopics, listTopics } from '../../admin/topics.ts';
@@ -23,7 +24,7 @@ export interface WantedTopics {
 
 /**
  * Creates any of the group's retry topics and its dead-letter topic that do not exist yet. Returns
- * the delays of all of the group's retry topics, including those that are no longer configured.
+ * the configured delays, and those of the group's other retry topics that this client may read.
  */
 export async function openRetryTopics(
   cluster: Cluster,
@@ -50,7 +51,32 @@ export async function openRetryTopics(
       () => undefined,
     );
   }
-  return [...new Set(found)];
+  const optional = [...new Set(found)].filter((ms) => !delaysMs.includes(ms));
+  const isReadable = await Promise.all(
+    optional.map((ms) => mayRead(cluster, retryTopicOf(groupId, ms))),
+  );
+  return [...new Set(delaysMs), ...optional.filter((_, at) => isReadable[at])];
+}
+
+/**
+ * Permission to create or describe a topic does not imply this one. The offset is beyond the end, so
+ * the broker returns no records. Only a refusal counts, so an unavailable topic is still read.
+ */
+async function mayRead(cluster: Cluster, topic: string): Promise<boolean> {
+  const offset = Number.MAX_SAFE_INTEGER;
+  const request = { topic, partition: 0, offset, bytesMin: 0, bytesMax: 1, waitMsMax: 0 };
+  const fetched = cluster.request('Fetch', (broker) =>
+    broker.fetch(request).then(
+      () => true,
+      (error: unknown) => {
+        if (!(error instanceof BrokerError) || error.errorName === 'NETWORK_EXCEPTION') throw error;
+        return error.errorName !== 'TOPIC_AUTHORIZATION_FAILED';
+      },
+    ),
+  );
+  if (await fetched) return true;
+  cluster.options.logger.info(`This consumer may not read ${topic}, and leaves it out`);
+  return false;
 }
 
 /**
