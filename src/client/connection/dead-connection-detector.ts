@@ -7,7 +7,7 @@
  *
  * Any incoming data returns the detector to `listening`. A silent connection stays open, because
  * the cause may be the client's own link. Its owner can try another broker in the meantime. After
- * the process has slept, a connection counts as silent at once, because it may have been dropped.
+ * the process has slept, a connection counts as silent almost at once: it may have been dropped.
  *
  * A broker that is alive but cannot respond yet sends `onTheWay` notices. It also announces the
  * size of each large message, for clients that cannot observe partial messages.
@@ -46,6 +46,11 @@ const SLOWDOWN_MAX = 4;
 const CHECK_MS = 1000;
 /** A timer that fires this late shows that the process has slept. */
 const SLEPT_MS_MIN = 10_000;
+/**
+ * The time for the response to a probe after a sleep. The timers of a hidden tab are late too, but
+ * then so is this one, and the response arrives first.
+ */
+const WOKEN_MS = 20;
 
 /** Returns the time to allow for transferring `bytes`, assuming the slowest link. */
 export function transferMs(bytes: number): number {
@@ -131,22 +136,19 @@ export class DeadConnectionDetector {
     const latestDateMs = this.clock.now() + this.probeMs + SLEPT_MS_MIN;
     // Wake up at least every `probeMs`, because a request may be sent in the meantime.
     this.after(Math.max(Math.min(this.msUntilProbe(), this.probeMs), 1), () => {
-      if (this.clock.now() > latestDateMs) {
-        this.probe();
-        return this.becomeSilent();
-      }
+      if (this.clock.now() > latestDateMs) return this.probe(WOKEN_MS);
       if (this.msUntilProbe() <= 0) return this.probe();
       if (this.aliveMs !== aliveMs) this.roundTripMs /= 2;
       this.listen();
     });
   }
 
-  private probe(): void {
+  private probe(waitMs = CHECK_MS + Math.min(2 * this.roundTripMs, 4 * CHECK_MS)): void {
     // Discard the progress so far. Only bytes that move after the probe prove anything.
     this.options.hasMoved();
     this.state = 'probing';
     const probedMs = (this.probedMs = this.clock.monotonic());
-    this.after(CHECK_MS + Math.min(2 * this.roundTripMs, 4 * CHECK_MS), () => this.check(0));
+    this.after(waitMs, () => this.check(0));
     void this.options.probe().then(() => (this.roundTripMs = this.clock.monotonic() - probedMs));
   }
 
