@@ -14,7 +14,8 @@ const PAUSE_MS_MAX = 20 * 3_600_000;
 
 export function withAwakeClock(platform: ClientPlatform): ClientPlatform {
   if (!platform.canSleep) return platform;
-  return { ...platform, clock: new AwakeClock(platform.clock), canSleep: false };
+  const { clock: realClock } = platform;
+  return { ...platform, clock: new AwakeClock(realClock), realClock, canSleep: false };
 }
 
 class AwakeClock implements Clock {

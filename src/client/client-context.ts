@@ -30,6 +30,8 @@ export interface ClientContext {
   readonly clientId: string;
   readonly brokers: readonly string[] | BrokersFunction;
   readonly learned: LearnedBrokers;
+  /** When an admin client last deleted topics or added partitions, on the monotonic clock. */
+  readonly topicsChanged: { atMs: number };
   readonly isSecure: boolean;
   readonly login: LoginOptions;
   readonly connectionTimeoutMs: number;
@@ -131,6 +133,7 @@ export function contextOf(config: KafkaConfig, defaults: ClientPlatform): Client
     clientId: config.clientId ?? 'flotilla-client',
     brokers: config.brokers,
     learned: { urls: [] },
+    topicsChanged: { atMs: -Infinity },
     isSecure: config.ssl === true,
     login: config,
     connectionTimeoutMs: optionalDuration(config, 'connectionTimeout', CONNECTION_TIMEOUT_MS),

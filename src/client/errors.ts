@@ -57,6 +57,13 @@ export class KafkaJSProtocolError extends KafkaJSError {
    * the write (such as append, sync and commit) it completed, and when.
    */
   declare trace?: ProduceTrace;
+  /**
+   * Flotilla extension: the index of the message that the broker rejected, among those of the call
+   * for `topic`. `partition` is where it would have gone.
+   */
+  declare messageIndex?: number;
+  declare topic?: string;
+  declare partition?: number;
 
   constructor(reason: ProtocolReason, metadata: KafkaJSErrorMetadata = {}) {
     super(reason.message, { retriable: reason.retriable, ...metadata });
@@ -67,8 +74,8 @@ export class KafkaJSProtocolError extends KafkaJSError {
 
 export class KafkaJSOffsetOutOfRange extends KafkaJSProtocolError {
   override name = 'KafkaJSOffsetOutOfRange';
-  readonly topic: string;
-  readonly partition: number;
+  declare readonly topic: string;
+  declare readonly partition: number;
 
   constructor(reason: ProtocolReason, where: { topic: string; partition: number }) {
     super(reason);
@@ -89,7 +96,7 @@ export class KafkaJSMemberIdRequired extends KafkaJSProtocolError {
 
 export class KafkaJSCreateTopicError extends KafkaJSProtocolError {
   override name = 'KafkaJSCreateTopicError';
-  readonly topic: string;
+  declare readonly topic: string;
 
   constructor(reason: ProtocolReason, topic: string) {
     super(reason);
@@ -99,8 +106,6 @@ export class KafkaJSCreateTopicError extends KafkaJSProtocolError {
 
 export class KafkaJSAlterPartitionReassignmentsError extends KafkaJSProtocolError {
   override name = 'KafkaJSAlterPartitionReassignmentsError';
-  readonly topic?: string;
-  readonly partition?: number;
 
   constructor(reason: ProtocolReason, topic?: string, partition?: number) {
     super(reason);

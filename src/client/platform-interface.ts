@@ -12,6 +12,8 @@ export interface ClientPlatform {
   readonly backgroundClock?: Clock | undefined;
   /** True if `clock` is the machine's own, which runs on while the process is frozen. */
   readonly canSleep?: boolean;
+  /** Set if `clock` skips the time in which the process is frozen. This clock does not. */
+  readonly realClock?: Clock;
   readonly random: Random;
   readonly createSocket: CreateSocket;
   readonly logCreator: logCreator;

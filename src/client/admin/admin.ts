@@ -15,6 +15,9 @@ const share = () => import('../share/index.ts');
 
 export function createAdmin(context: ClientContext, config: AdminConfig): Admin {
   context.checker.check(ADMIN, config);
+  const topicsChanged = (): void => {
+    context.topicsChanged.atMs = context.platform.clock.monotonic();
+  };
   const { cluster, emitter, logger } = createParts(context, {
     namespace: 'admin',
     config,
@@ -33,8 +36,8 @@ export function createAdmin(context: ClientContext, config: AdminConfig): Admin 
     disconnect,
     listTopics: () => topics.listTopics(cluster),
     createTopics: (request) => topics.createTopics(cluster, request),
-    deleteTopics: (request) => topics.deleteTopics(cluster, request.topics),
-    createPartitions: (request) => topics.createPartitions(cluster, request),
+    deleteTopics: (request) => topics.deleteTopics(cluster, request.topics).finally(topicsChanged),
+    createPartitions: (request) => topics.createPartitions(cluster, request).finally(topicsChanged),
     fetchTopicMetadata: (request) => topics.fetchTopicMetadata(cluster, request?.topics),
     describeCluster: () => topics.describeCluster(cluster),
     describeConfigs: (request) => configs.describeConfigs(cluster, request.resources),

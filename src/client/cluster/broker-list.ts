@@ -41,6 +41,7 @@ export class BrokerList {
    */
   private readonly avoidedUntilMs = new Map<string, number>();
   private lostUrl: string | undefined;
+  private firstUrls: readonly string[];
 
   constructor(
     configured: readonly string[] | BrokersFunction,
@@ -48,12 +49,14 @@ export class BrokerList {
       isSecure: boolean;
       random: Pick<Random, 'integer'>;
       shared?: LearnedBrokers | undefined;
+      firstUrl?: string | undefined;
     },
   ) {
     this.configured = configured;
     this.isSecure = options.isSecure;
     this.random = options.random;
     this.shared = options.shared ?? { urls: [] };
+    this.firstUrls = options.firstUrl ? [options.firstUrl] : [];
   }
 
   /**
@@ -93,7 +96,10 @@ export class BrokerList {
       );
     }
     const configured = given.map((url: string) => this.secured(url));
-    const all = [...new Set([...this.shuffled(configured), ...this.shuffled(this.learned)])];
+    const all = [
+      ...new Set([...this.firstUrls, ...this.shuffled(configured), ...this.shuffled(this.learned)]),
+    ];
+    this.firstUrls = [];
     for (const [url, untilMs] of this.avoidedUntilMs) {
       if (nowMs >= untilMs) this.avoidedUntilMs.delete(url);
     }

@@ -57,6 +57,8 @@ export interface ClusterOptions {
   readonly logger: Logger;
   readonly brokers: readonly string[] | BrokersFunction;
   readonly learned?: LearnedBrokers;
+  /** The address that the first connection attempt tries before the others. */
+  readonly firstUrl?: string;
   readonly isSecure: boolean;
   readonly clientId: string;
   readonly login: LoginOptions;
@@ -178,12 +180,12 @@ export class Cluster {
       platform.clock,
       () => this.lifetime?.signal,
     );
-    const { isSecure, learned: shared } = options;
-    this.brokers = new BrokerList(brokers, { isSecure, random: platform.random, shared });
+    const { isSecure, learned: shared, firstUrl } = options;
+    this.brokers = new BrokerList(brokers, { isSecure, random: platform.random, shared, firstUrl });
     this.failover = new SilentBrokerFailover(platform.clock);
     this.observer = new RequestObserver(platform.clock, clientId, options.listeners);
     this.topics = new TopicCache({
-      clock: platform.clock,
+      clock: platform.realClock ?? platform.clock,
       maxAgeMs: options.metadataMaxAgeMs,
       describe: (names) =>
         this.request('Metadata', async (broker) =>

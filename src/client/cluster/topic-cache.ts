@@ -68,6 +68,18 @@ export class TopicCache {
     return (await this.refresh(topic, { create: false })).metadata;
   }
 
+  /**
+   * Makes the next lookup fetch the topic if it was fetched before `changedMs`, or more than
+   * `ageMsMax` ago. At half that age it fetches in the background, so frequent callers never wait.
+   */
+  requireRecent(topic: string, ageMsMax: number, changedMs: number): void {
+    const fetchedAt = this.known.get(topic)?.fetchedAt;
+    if (fetchedAt === undefined) return;
+    const ageMs = this.options.clock.monotonic() - fetchedAt;
+    if (ageMs >= ageMsMax || fetchedAt < changedMs) this.forget(topic);
+    else if (ageMs >= ageMsMax / 2) this.renewed(topic).catch(() => undefined);
+  }
+
   /** Returns the cached partitions regardless of their age, without sending a request. */
   peek(topic: string): PartitionMetadata[] | undefined {
     return this.known.get(topic)?.metadata;

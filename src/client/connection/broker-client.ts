@@ -249,8 +249,10 @@ export class BrokerClient implements api.BrokerApi {
   async produce(request: api.ProduceRequest): Promise<api.ProduceReceipt> {
     const produce = requests.produceRequest.toWire(request);
     return responses.produceReceipt.fromWire(
-      await this.writes.run(request.records, () =>
-        this.call('produce', { produce }, this.timeoutMs(request.timeoutMs)),
+      await this.writes.run(
+        request.records,
+        () => this.call('produce', { produce }, this.timeoutMs(request.timeoutMs)),
+        request.topic,
       ),
     );
   }

@@ -1,6 +1,6 @@
 /**
  * Holds back a connection's writes, or its fetches, while the broker throttles the client (KIP-219).
- * They are then sent in call order. A held request has not left the client, so it can still fail
+ * Topics then take turns, each in call order. A held request has not left the client, so it can still fail
  * with a definite error.
  */
 import { quotaExceeded, type ByteRate } from '../../model/quota-error.ts';
@@ -19,7 +19,9 @@ const WINDOW_MS = 1000;
 export class RequestThrottle {
   private readonly limit: ByteRate;
   private readonly clock: Clock;
-  private readonly held = new Set<Held>();
+  /** By topic. The first one has the next turn. */
+  private readonly held = new Map<string, Set<Held>>();
+  private heldCount = 0;
   /** One second of the quota. Sending more at once could get requests rejected. */
   private windowBytes = Infinity;
   private inFlightBytes = 0;
@@ -49,32 +51,45 @@ export class RequestThrottle {
   }
 
   /** Calls `send` synchronously, unless the request is held. */
-  run<T>(payload: Uint8Array, send: () => Promise<T>): Promise<T> {
+  run<T>(payload: Uint8Array, send: () => Promise<T>, topic = ''): Promise<T> {
     if (!this.isHolding) return this.hasQuota ? this.count(payload.length, send()) : send();
     return new Promise((resolve, reject) => {
-      if (this.held.size >= HELD_MAX) throw quotaExceeded(this.limit, 0);
-      this.held.add({ payload, reject, send: () => resolve(this.count(payload.length, send())) });
+      if (this.heldCount >= HELD_MAX) throw quotaExceeded(this.limit, 0);
+      const request = { payload, reject, send: () => resolve(this.count(payload.length, send())) };
+      this.held.set(topic, (this.held.get(topic) ?? new Set<Held>()).add(request));
+      this.heldCount += 1;
     });
   }
 
   /** Rejects the request with this payload, and returns true, if it has not been sent yet. */
-  withdraw(payload: Uint8Array | undefined): boolean {
-    const request = [...this.held].find((one) => one.payload === payload);
-    request?.reject(quotaExceeded(this.limit, 0));
-    return request !== undefined && this.held.delete(request);
+  withdraw(payload: Uint8Array | undefined, topic = ''): boolean {
+    const requests = this.held.get(topic);
+    const request = [...(requests ?? [])].find((one) => one.payload === payload);
+    if (request === undefined) return false;
+    request.reject(quotaExceeded(this.limit, 0));
+    this.heldCount -= 1;
+    return requests!.delete(request);
   }
 
   /** Rejects the held requests as unsent, because the connection has ended. */
   stop(): void {
-    for (const { reject } of this.held) reject(quotaExceeded(this.limit, 0));
+    for (const requests of this.held.values()) {
+      for (const { reject } of requests) reject(quotaExceeded(this.limit, 0));
+    }
     this.held.clear();
+    this.heldCount = 0;
     this.update(0, 0);
   }
 
   private release(): void {
-    for (const request of this.held) {
+    for (const [topic, requests] of this.held) {
       if (this.isHolding) return;
-      this.held.delete(request);
+      this.held.delete(topic);
+      const [request] = requests;
+      if (request === undefined) continue;
+      requests.delete(request);
+      this.heldCount -= 1;
+      if (requests.size > 0) this.held.set(topic, requests);
       request.send();
     }
   }

@@ -7,7 +7,14 @@ import type { RecordMetadata } from '../types/producer.ts';
  */
 export type Outcome =
   | { readonly kind: 'written'; readonly receipt: ProduceReceipt | undefined }
-  | { readonly kind: 'failed'; readonly error: Error };
+  | { readonly kind: 'failed'; readonly error: Error; readonly rejected?: RejectedRecord };
+
+/** The record because of which a slice has failed. */
+export interface RejectedRecord {
+  /** Its index within the slice. */
+  readonly index: number;
+  readonly key: Uint8Array | null;
+}
 
 /**
  * A caller that adds records to a partition queue and is notified of their outcome. The caller's
@@ -30,7 +37,12 @@ export interface SliceOwner {
    * these calls to know how many `settle` calls to expect.
    */
   sliceAdded(): void;
-  settle(part: BatchSlice, outcome: Outcome): void;
+  settle(part: BatchSlice, outcome: Outcome, partition: number): void;
+  /**
+   * The error with which a slice in this partition has failed. The later ones are then not sent.
+   * Owners whose records are independent of each other omit this method.
+   */
+  failureIn?(partition: number): Error | undefined;
 }
 
 /**

@@ -3,7 +3,7 @@
  * the batch might have been written despite the error.
  */
 import type { Acks } from '../../api/broker-api.ts';
-import { errorNameOf, ERRORS } from '../../model/errors.ts';
+import { BrokerError, errorNameOf, ERRORS } from '../../model/errors.ts';
 import { isThrottled, quotaExceeded } from '../../model/quota-error.ts';
 import { protocolError, toKafkaJSError } from '../error-mapping.ts';
 import {
@@ -45,6 +45,25 @@ export function isSequenceError(error: Error): boolean {
  */
 export function isPreviousBatchLost(error: Error, acks: Acks): boolean {
   return acks === 1 && typeOf(error) === 'OUT_OF_ORDER_SEQUENCE_NUMBER';
+}
+
+/** True if a single record can make the broker reject a batch like this, apart from its size. */
+export function isInvalidRecord(error: Error): boolean {
+  const type = typeOf(error);
+  // Only the text tells a key that a token does not grant from a topic that it does not grant.
+  if (type === 'TOPIC_AUTHORIZATION_FAILED') return error.message.includes('token is for keys');
+  return type === 'INVALID_RECORD' || type === 'INVALID_TIMESTAMP';
+}
+
+/** The records that the broker has named as invalid, by their index in the batch. */
+export function faultyRecordsOf({ cause }: Error): readonly number[] {
+  return (cause instanceof BrokerError && cause.faultyRecords) || [];
+}
+
+/** The broker's own text counts the records of a batch, which the application does not know. */
+export function keyMissing({ cause }: Error): Error {
+  const message = 'It has no key, which each record of a compacted topic needs.';
+  return protocolError('INVALID_RECORD', message, cause);
 }
 
 export function isOutcomeUnknown(error: Error): boolean {

@@ -14,6 +14,9 @@
  * However, if the outcome of A is unknown, the broker might have written both A and B. If the
  * outcome of B is unknown too, B fails, because resending it could write duplicates.
  *
+ * A batch that is rejected because of a record is split until that record is found. Once a slice of
+ * a call has failed, the call's later slices are taken out of their batches, so it writes a prefix.
+ *
  * In a transaction, only the coordinator can bump the epoch, so a gap fails all later batches.
  *
  * At its delivery deadline, a batch fails for its senders at once and is never sent again. If it is
@@ -26,6 +29,7 @@ import { showTopicPartition } from '../../model/topic-partition.ts';
 import { sleep } from '../../platform/timers.ts';
 import type { Timer } from '../../platform/clock.ts';
 import type { NewRecord } from '../../record/batch-builder.ts';
+import { iterateRecords, type RecordView } from '../../record/iterate-records.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { CompressionTypes } from '../kafkajs-enums.ts';
 import { FlotillaOutcomeUnknown, KafkaJSNumberOfRetriesExceeded } from '../errors.ts';
@@ -34,14 +38,14 @@ import { JitteredBackoff, isRetriable, type RetrySettings } from '../retry.ts';
 import type { ClientPlatform } from '../platform-interface.ts';
 import { BatchQueue } from './batch-queue.ts';
 import type { ProducerBatch, SendOptions } from './producer-batch.ts';
-import type { Outcome, SliceOwner } from './batch-result.ts';
+import type { BatchSlice, Outcome, SliceOwner } from './batch-result.ts';
 import { Sequencer } from './sequencer.ts';
 import type { BufferPool } from './buffer-pool.ts';
 import type { DeliveryOwner } from './delivery.ts';
 import type { SingleSend } from './single-sends.ts';
 import type { SendScheduler } from './send-scheduler.ts';
 import type { RecordMetadata } from '../types/producer.ts';
-import { splitBatch } from './split-batch.ts';
+import { batchWith, cutAtKeyless, halvesOf, recordsOf } from './split-batch.ts';
 import * as classify from './classify-error.ts';
 
 /**
@@ -90,6 +94,15 @@ export interface PartitionQueueOptions {
   readonly decompress: (batch: Uint8Array) => Promise<Uint8Array>;
   /** Refreshes the topic's metadata, and creates the topic if automatic creation is allowed. */
   readonly refreshTopic: (topic: string) => Promise<unknown>;
+  /** If set, an invalid record fails only its own call, instead of its batch. */
+  readonly isolatesInvalidRecords?: boolean;
+  /** Lets the topic use another connection than that of `cluster`. See `TopicConnections`. */
+  readonly connections?:
+    | {
+        readonly clusterOf: (topic: string, pinned?: Cluster) => Cluster;
+        readonly failed: (cluster: Cluster) => void;
+      }
+    | undefined;
   readonly observer?: PartitionQueueObserver;
   readonly spares?: BufferPool;
   readonly scheduler: SendScheduler;
@@ -105,6 +118,11 @@ const PERSISTENT_ERROR_RETRIES_MAX = 5;
  * so that a written batch is not reported as failed.
  */
 const OVERDUE_MS = 2000;
+/**
+ * Finding an invalid record by splitting takes round trips. After this many in a row, probably all
+ * are invalid, as with a wrong clock. Batches then fail whole until one is written or none is left.
+ */
+const INVALID_IN_A_ROW_MAX = 32;
 
 export class PartitionQueue {
   readonly topic: string;
@@ -144,17 +162,23 @@ export class PartitionQueue {
    * batch, or overtake it if it has acks=0.
    */
   private mayGoDirect = true;
+  /** The cluster that takes this partition's batches. */
+  private via: Cluster;
+  /** Until then a batch with acks=0 may wait in its broker, and another connection could overtake it. */
+  private pinnedUntilMs = -Infinity;
+  private invalidInARow = 0;
 
   constructor(topic: string, partition: number, options: PartitionQueueOptions) {
     this.topic = topic;
     this.partition = partition;
     this.options = options;
+    this.via = options.cluster;
     const { clock } = options.cluster.options.platform;
     this.queue = new BatchQueue(partition, {
       ...options,
       clock,
       inFlight: () => this.sent.length,
-      isBusy: () => options.cluster.inFlight.isBusy,
+      isBusy: () => this.via.inFlight.isBusy,
     });
     this.sequencer = new Sequencer(options.identify);
     this.backoff = this.newBackoff();
@@ -254,7 +278,8 @@ export class PartitionQueue {
   /** Takes back the batches that the connection has not sent. Each then fails as throttled. */
   private withdrawHeld(): void {
     for (const batch of this.sent) {
-      if (this.connection?.writes.withdraw(batch.bytes)) batch.isAwaitingResponse = false;
+      if (this.connection?.writes.withdraw(batch.bytes, this.topic))
+        batch.isAwaitingResponse = false;
     }
   }
 
@@ -262,6 +287,7 @@ export class PartitionQueue {
     const { scheduler } = this.options;
     this.watchDeadline();
     while (this.state === 'sending' && this.canSendHead()) {
+      this.chooseCluster();
       const connection = this.route();
       if (this.awaitingResponse > 0 && connection !== this.connection) return;
       const { sharedRoundTripMs: tookMs } = this;
@@ -272,7 +298,9 @@ export class PartitionQueue {
       this.options.observer?.left(this.partition, batch);
       const { compression, isIdempotent } = batch.options;
       const isReady = compression === 0 && (this.sequencer.isReady || !isIdempotent);
-      if (connection === undefined || !isReady) return void this.retryFailed().catch(this.onBug);
+      if (connection === undefined || !isReady || this.failureBefore(batch)) {
+        return void this.retryFailed().catch(this.onBug);
+      }
       if (batch.singleSends > 1) scheduler.sentShared(batch);
       this.transmit(batch, connection);
     }
@@ -283,9 +311,29 @@ export class PartitionQueue {
     if (hasNoQueueTimeout === true) batch.timedFrom = cluster.options.platform.clock.monotonic();
   }
 
+  private chooseCluster(): void {
+    const { connections, cluster } = this.options;
+    if (connections === undefined) return;
+    const isPinned =
+      !this.mayGoDirect && cluster.options.platform.clock.monotonic() < this.pinnedUntilMs;
+    this.via = connections.clusterOf(this.topic, isPinned ? this.via : undefined);
+  }
+
   private route(): FlotillaConnection | undefined {
-    const { cluster } = this.options;
-    return this.mayGoDirect ? cluster.connectionFor(this) : cluster.currentConnection();
+    return this.mayGoDirect ? this.via.connectionFor(this) : this.via.currentConnection();
+  }
+
+  /** Falls back on the producer's own connection, which costs the batch no retry. */
+  private async connect(): Promise<FlotillaConnection> {
+    const { connections, cluster } = this.options;
+    const { signal } = this.lifetime;
+    this.chooseCluster();
+    if (this.via === cluster) return cluster.connection(signal);
+    return this.via.connection(signal).catch(() => {
+      connections!.failed(this.via);
+      this.via = cluster;
+      return cluster.connection(signal);
+    });
   }
 
   private canSendHead(): boolean {
@@ -324,7 +372,8 @@ export class PartitionQueue {
     const isEarliest = batch === this.sent[0];
     const plain = { topic, partition, acks, timeoutMs, records: batch.bytes!, trace, isEarliest };
     const request = transaction ? { ...plain, transaction } : plain;
-    void this.options.cluster
+    if (acks === 0) this.pinnedUntilMs = batch.sentAt + timeoutMs;
+    void this.via
       .send('Produce', connection, (broker) => broker.produce(request), {
         about: showTopicPartition(this),
       })
@@ -368,8 +417,8 @@ export class PartitionQueue {
     this.backoff = this.newBackoff();
     this.lastError = undefined;
     this.mayBeUnknown = false;
-    if (receipt && this.mayGoDirect)
-      this.options.cluster.routes?.succeeded(this, receipt.leaderEpoch);
+    this.invalidInARow = 0;
+    if (receipt && this.mayGoDirect) this.via.routes?.succeeded(this, receipt.leaderEpoch);
     if (receipt && receipt.waitedFor !== 'sent') {
       // Offsets go back if the topic was recreated, possibly with another number of partitions.
       if (receipt.baseOffset <= this.lastOffset) this.options.cluster.topics.forget(this.topic);
@@ -383,7 +432,7 @@ export class PartitionQueue {
     const { cluster, observer } = this.options;
     const tookMs = cluster.options.platform.clock.monotonic() - batch.sentAt;
     observer?.settled({ partition: this.partition, batch, outcome, tookMs });
-    batch.settle(outcome);
+    batch.settle(outcome, this.partition);
   }
 
   private noteFailure(batch: ProducerBatch, error: Error): void {
@@ -412,6 +461,11 @@ export class PartitionQueue {
       }
       const batches = this.nextToSend();
       if (this.lifetime.signal.aborted || batches.length === 0) break;
+      const late = batches.find((batch) => this.failureBefore(batch));
+      if (late !== undefined) {
+        await this.dropFirstSlice(late);
+        continue;
+      }
       this.watchDeadline();
       const wasBusy = this.awaitingResponse > 0;
       const connection = await this.prepare(batches);
@@ -423,6 +477,7 @@ export class PartitionQueue {
       break;
     }
     if (this.lifetime.signal.aborted) return;
+    if (this.sent.length === 0 && this.queue.head === undefined) this.invalidInARow = 0;
     const isDone = this.sent.every(({ isAwaitingResponse }) => isAwaitingResponse);
     this.state = isDone ? 'sending' : 'settling';
     this.sendReadyBatches();
@@ -455,11 +510,11 @@ export class PartitionQueue {
     batches: readonly ProducerBatch[],
   ): Promise<FlotillaConnection | undefined> {
     const first = batches[0]!;
-    const { cluster, compress } = this.options;
+    const { compress } = this.options;
     try {
       if (first.error !== undefined) await this.recoverFrom(first.error, first.failedAttempts);
       for (const batch of batches) if (!batch.isSettled) batch.error = undefined;
-      const connection = await cluster.connection(this.lifetime.signal);
+      const connection = await this.connect();
       if (first.options.isIdempotent) await this.sequencer.acquire();
       for (const batch of batches) {
         const { compression } = batch.options;
@@ -493,9 +548,8 @@ export class PartitionQueue {
       this.handleFailure(head);
       if (!head.isRefused) return;
       this.sent.shift();
-      const parts = await this.partsOf(head);
-      if (parts.length > 1) this.sent.unshift(...parts);
-      else this.settle(head, { kind: 'failed', error: head.error! });
+      const parts = await this.failOrSplit(head);
+      this.sent.unshift(...parts);
       if (!head.isSealed || !head.options.isIdempotent) continue;
       if (head.options.transaction) this.continueInTransaction(head, parts.length > 1);
       else this.startNewEpochAfter(head);
@@ -548,19 +602,72 @@ export class PartitionQueue {
   }
 
   /**
-   * Splits a batch that the broker rejected as too large. Returns an empty list if the batch failed
-   * for another reason or cannot be split.
+   * Handles a batch that will not be sent again, and returns the batches that replace it: two halves
+   * if it was split, or one with the calls that are not to blame, or none.
    */
-  private async partsOf(batch: ProducerBatch): Promise<ProducerBatch[]> {
-    const isTooLarge = classify.typeOf(batch.error) === 'MESSAGE_TOO_LARGE';
-    if (!isTooLarge || batch.hasUnknownOutcome || batch.isSettled) return [];
-    if (batch.recordsCount < 2) return [];
-    const plain = await this.options.decompress(batch.bytes!).catch(() => undefined);
-    // Do not split the batch if the queue was closed during decompression, because a closed queue
-    // would neither send nor fail the parts.
-    if (plain === undefined || this.lifetime.signal.aborted) return [];
-    this.queue.limitTo(Math.ceil(plain.length / 2));
-    return splitBatch(batch, plain);
+  private async failOrSplit(batch: ProducerBatch): Promise<ProducerBatch[]> {
+    const error = batch.error!;
+    const isTooLarge = classify.typeOf(error) === 'MESSAGE_TOO_LARGE';
+    const isInvalid =
+      this.options.isolatesInvalidRecords === true &&
+      this.invalidInARow < INVALID_IN_A_ROW_MAX &&
+      classify.isInvalidRecord(error);
+    const mayBeSplit = (isTooLarge || isInvalid) && !batch.hasUnknownOutcome && !batch.isSettled;
+    const plain = mayBeSplit ? await this.decompress(batch) : undefined;
+    if (plain === undefined) {
+      this.settle(batch, { kind: 'failed', error });
+      return [];
+    }
+    const records = [...iterateRecords(plain)];
+    if (classify.faultyRecordsOf(error).some((at) => records[at]?.key === null)) {
+      return this.failKeyless(batch, records);
+    }
+    if (records.length === 1) {
+      if (isInvalid) this.invalidInARow += 1;
+      this.settle(batch, { kind: 'failed', error, rejected: { index: 0, key: records[0]!.key } });
+      return [];
+    }
+    if (isTooLarge) this.queue.limitTo(Math.ceil(plain.length / 2));
+    return halvesOf(batch).map((parts) => batchWith(batch, records, parts));
+  }
+
+  /** The topic needs keys, so every record without one is invalid, not only those that it named. */
+  private failKeyless(batch: ProducerBatch, records: readonly RecordView[]): ProducerBatch[] {
+    const error = classify.keyMissing(batch.error!);
+    const kept: BatchSlice[] = [];
+    for (const part of cutAtKeyless(batch, records)) {
+      const index = recordsOf(part, records).findIndex(({ key }) => key === null);
+      const rejected = { index, key: null };
+      if (index < 0) kept.push(part);
+      else part.owner.settle(part, { kind: 'failed', error, rejected }, this.partition);
+    }
+    return kept.length > 0 ? [batchWith(batch, records, kept)] : [];
+  }
+
+  /**
+   * The error of an earlier slice of the call that this batch continues. Only a batch's first slice
+   * can continue a call. A sealed batch may be in the log, so it must not change.
+   */
+  private failureBefore({ isSealed, parts }: ProducerBatch): Error | undefined {
+    return isSealed ? undefined : parts[0]!.owner.failureIn?.(this.partition);
+  }
+
+  private async dropFirstSlice(batch: ProducerBatch): Promise<void> {
+    const outcome = { kind: 'failed', error: this.failureBefore(batch)! } as const;
+    const [first, ...rest] = batch.parts;
+    const plain = rest.length > 0 ? await this.decompress(batch) : undefined;
+    if (batch.isSettled) return;
+    const others = plain ? [batchWith(batch, [...iterateRecords(plain)], rest)] : [];
+    this.sent.splice(this.sent.indexOf(batch), 1, ...others);
+    if (plain) first!.owner.settle(first!, outcome, this.partition);
+    else this.settle(batch, outcome);
+  }
+
+  /** Also undefined if the queue has closed meanwhile, as it would not send or fail new batches. */
+  private async decompress(batch: ProducerBatch): Promise<Uint8Array | undefined> {
+    const bytes = batch.bytes ?? batch.finish();
+    const plain = await this.options.decompress(bytes).catch(() => undefined);
+    return this.lifetime.signal.aborted ? undefined : plain;
   }
 
   /**

@@ -2,6 +2,7 @@
 import type { RecordMetadata } from '../types/producer.ts';
 import type { Outcome, BatchSlice, SliceOwner } from './batch-result.ts';
 import { type Delivery, type DeliveryOwner, metadataOf } from './delivery.ts';
+import { naming } from './send-errors.ts';
 
 export interface PendingSendOptions {
   readonly topic: string;
@@ -9,6 +10,8 @@ export interface PendingSendOptions {
   readonly bytes: number;
   readonly isTraced: boolean;
   readonly startedMs: number;
+  /** The partition of each message. */
+  readonly partitions: readonly number[];
 }
 
 export class PendingSend implements SliceOwner, Delivery {
@@ -25,6 +28,7 @@ export class PendingSend implements SliceOwner, Delivery {
   private watchers: (() => void)[] | undefined;
   private openParts = 0;
   private error: Error | undefined;
+  private failures: Map<number, Error> | undefined;
 
   constructor(options: PendingSendOptions, owner: Pick<DeliveryOwner, 'ended'>) {
     this.options = options;
@@ -70,8 +74,12 @@ export class PendingSend implements SliceOwner, Delivery {
     this.openParts += 1;
   }
 
-  settle(part: BatchSlice, outcome: Outcome): void {
-    if (outcome.kind === 'failed') this.error ??= outcome.error;
+  failureIn(partition: number): Error | undefined {
+    return this.failures?.get(partition);
+  }
+
+  settle(part: BatchSlice, outcome: Outcome, partition: number): void {
+    if (outcome.kind === 'failed') this.fail(part, outcome, partition);
     else if (part.metadata !== undefined) this.note(part.metadata, part, outcome);
     this.openParts -= 1;
     if (this.openParts > 0) return;
@@ -79,6 +87,19 @@ export class PendingSend implements SliceOwner, Delivery {
     if (this.error === undefined) this.resolve(this.metadata);
     else this.reject(this.error);
     for (const watcher of this.watchers ?? []) watcher();
+  }
+
+  private fail(
+    { firstAdded }: BatchSlice,
+    { error, rejected }: Outcome & { kind: 'failed' },
+    partition: number,
+  ): void {
+    (this.failures ??= new Map()).set(partition, error);
+    if (this.error !== undefined || rejected === undefined) return void (this.error ??= error);
+    const { topic, partitions } = this.options;
+    const indexes = [...partitions.keys()].filter((at) => partitions[at] === partition);
+    const messageIndex = indexes[firstAdded + rejected.index]!;
+    this.error = naming(error, { topic, partition, messageIndex }, rejected.key);
   }
 
   /** Copies the offsets from the broker's receipt into a partition's result. */

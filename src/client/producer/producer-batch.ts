@@ -168,9 +168,9 @@ export class ProducerBatch {
     this.isRefused = true;
   }
 
-  settle(outcome: Outcome): void {
+  settle(outcome: Outcome, partition: number): void {
     this.isSettled = true;
-    for (const part of this.parts) part.owner.settle(part, outcome);
+    for (const part of this.parts) part.owner.settle(part, outcome, partition);
     // Reuse the buffer only if the first attempt succeeded, because the response proves that the
     // broker has read all bytes. After a failed attempt, another socket may still reference the
     // buffer.

@@ -17,8 +17,6 @@ export interface ProducerSettings {
   readonly lingerMs: number;
   readonly batchBytes: number;
   readonly bufferBytesMax: number;
-  /** Set if typed topics share the producer, so that a stalled one leaves room for the others. */
-  readonly hasBufferPerTopic?: boolean;
   readonly bufferWaitMsMax: number;
   readonly deliveryTimeoutMs: number;
   /**

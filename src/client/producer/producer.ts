@@ -2,6 +2,7 @@
 import { withTimeout } from '../../platform/timers.ts';
 import type { ClientContext, ClientParts } from '../client-context.ts';
 import { createParts } from '../client-context.ts';
+import type { Cluster } from '../cluster/cluster.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 import { clientEvents } from '../instrumentation-events.ts';
 import type { Abortable } from '../types/config.ts';
@@ -13,6 +14,7 @@ import { type ProducerSettings, producerSettings } from './producer-settings.ts'
 import { RecordSender } from './record-sender.ts';
 import { cancelCall, scheduleCall } from './schedule-arguments.ts';
 import type * as Schedule from './scheduled-records.ts';
+import type { TopicConnections } from './topic-connections.ts';
 import { Transactions } from './transaction/transactions.ts';
 import { CONNECT } from '../options/client.ts';
 import { CANCEL_SCHEDULED, PRODUCER, SCHEDULE } from '../options/producer.ts';
@@ -22,16 +24,16 @@ const PRODUCER_EVENTS: ProducerEvents = clientEvents('producer');
 
 /**
  * As in kafkajs, the returned functions do not use `this`, so they can be passed around
- * individually.
+ * individually. `connectionsFor` is set if typed topics share the producer.
  */
 export function createProducer(
   context: ClientContext,
   config: ProducerConfig,
-  { hasBufferPerTopic = false } = {},
+  connectionsFor?: (cluster: Cluster) => TopicConnections,
 ): Producer {
   const { checker } = context;
   checker.check(PRODUCER, config);
-  const producer = new FlotillaProducer(context, config, hasBufferPerTopic);
+  const producer = new FlotillaProducer(context, config, connectionsFor);
   const { cluster, emitter, logger } = producer.parts;
   return {
     connect: (options) => {
@@ -78,14 +80,19 @@ class FlotillaProducer {
   readonly sender: RecordSender;
   readonly checked: ValidatingSender;
   private readonly hasDefaultPartitioner: boolean;
+  private readonly connections: TopicConnections | undefined;
   private readonly transactions: Transactions | undefined;
   /** Calls of `schedule` and `cancelScheduled` that have not ended. */
   private readonly scheduled = new Set<Promise<unknown>>();
   private disconnecting: Promise<void> | undefined;
   private state: 'connected' | 'disconnecting' | 'disconnected' = 'disconnected';
 
-  constructor(context: ClientContext, config: ProducerConfig, hasBufferPerTopic: boolean) {
-    this.settings = { ...producerSettings(config, context.retry), hasBufferPerTopic };
+  constructor(
+    context: ClientContext,
+    config: ProducerConfig,
+    connectionsFor?: (cluster: Cluster) => TopicConnections,
+  ) {
+    this.settings = producerSettings(config, context.retry);
     this.parts = createParts(context, {
       namespace: 'producer',
       config,
@@ -99,11 +106,15 @@ class FlotillaProducer {
         : ({ message, ...args }) => custom({ ...args, message: bytesInside(message, toBytes) });
     const { settings } = this;
     const { cluster } = this.parts;
-    this.sender = new RecordSender(cluster, settings, partitioner);
+    const connections = (this.connections = connectionsFor?.(cluster));
+    this.sender = new RecordSender(cluster, settings, partitioner, { connections });
     cluster.closeWith({
       stage: 'connections',
       stop: () => this.disconnect(),
-      abort: () => this.failSends(),
+      abort: () => {
+        this.failSends();
+        void connections?.close();
+      },
     });
     const sending = {
       sender: this.sender,
@@ -149,7 +160,7 @@ class FlotillaProducer {
     const drained = Promise.all([this.sender.flush(), this.transactions?.finish(), scheduled]);
     await withTimeout(platform.clock, requestTimeoutMs, drained, () => undefined);
     this.failSends();
-    await cluster.disconnect();
+    await Promise.all([cluster.disconnect(), this.connections?.close()]);
     this.state = 'disconnected';
     emitter.emit(PRODUCER_EVENTS.DISCONNECT, null);
   }

@@ -25,9 +25,14 @@ import type { Partitioner } from './partitioners.ts';
 import type { ProducerSettings } from './producer-settings.ts';
 import { SendBuffer } from './send-buffer.ts';
 import { type Queued, TopicSendQueue } from './topic-send-queue.ts';
-import { throwWithCallers } from './send-errors.ts';
+import { naming, throwWithCallers } from './send-errors.ts';
+import type { TopicConnections } from './topic-connections.ts';
 
-type RecordsByPartition = ReadonlyMap<number, readonly NewRecord[]>;
+interface Assignment {
+  readonly byPartition: ReadonlyMap<number, readonly NewRecord[]>;
+  /** The partition of each message. */
+  readonly partitions: readonly number[];
+}
 
 interface SendRequest extends Queued {
   readonly topic: string;
@@ -38,10 +43,12 @@ interface SendRequest extends Queued {
   readonly startedMs: number;
 }
 
-/** Constructor options for a `RecordSender` that sends the records of one transaction. */
 interface SharedParts {
-  readonly buffer: SendBuffer;
-  readonly accumulator: Pick<RecordAccumulatorOptions, 'identify'>;
+  /** Set, like `accumulator`, for the sender of one transaction. */
+  readonly buffer?: SendBuffer;
+  readonly accumulator?: Pick<RecordAccumulatorOptions, 'identify'>;
+  /** Set if typed topics share the producer. Each topic then has its own buffer too. */
+  readonly connections?: TopicConnections | undefined;
 }
 
 /** The retry limit for a topic that does not exist, or does not exist yet. */
@@ -55,7 +62,8 @@ export class RecordSender implements DeliveryOwner {
   private readonly accumulator: RecordAccumulator;
   /** A queue for each topic that has waiting sends. */
   private readonly queues = new Map<string, TopicSendQueue<SendRequest>>();
-  /** The buffers that are in use, if `settings.hasBufferPerTopic` is set. */
+  private readonly connections: TopicConnections | undefined;
+  /** With `connections`, the buffers in use. A stalled topic leaves room for the others. */
   private readonly buffers = new Map<string, SendBuffer>();
   private readonly deliveries = new Set<Delivery>();
   /** Aborted by `close`. */
@@ -72,10 +80,16 @@ export class RecordSender implements DeliveryOwner {
     this.partitioner = partitioner;
     const { toBytes } = cluster.options.platform;
     this.buffer = given?.buffer ?? this.newBuffer();
+    const connections = (this.connections = given?.connections);
     this.accumulator = new RecordAccumulator({
       ...settings,
       ...given?.accumulator,
       cluster,
+      isolatesInvalidRecords: true,
+      connections: connections && {
+        clusterOf: (topic, pinned) => this.clusterOf(topic, pinned),
+        failed: (failed) => connections.failed(failed),
+      },
       compress: (type, batch) => compressBatch(type, batch, toBytes),
       decompress: (batch) => decompressBatch(batch, toBytes),
       refreshTopic: (topic) => {
@@ -128,7 +142,9 @@ export class RecordSender implements DeliveryOwner {
     const nowMs = clock.now();
     const records = messages.map((message) => encodeMessage(message, nowMs));
     const bytes = bytesMaxOf(records);
-    if (options.compression !== 0 && bytes > DECOMPRESSED_BYTES_MAX) records.forEach(checkReadable);
+    if (options.compression !== 0 && bytes > DECOMPRESSED_BYTES_MAX) {
+      records.forEach((record, at) => checkReadable(record, topic, at));
+    }
     const startedMs = clock.monotonic();
     const bufferDeadlineMs = startedMs + this.settings.bufferWaitMsMax;
     return { topic, messages, records, bytes, options, startedMs, bufferDeadlineMs };
@@ -219,7 +235,11 @@ export class RecordSender implements DeliveryOwner {
     const queue = new TopicSendQueue<SendRequest>({
       clock: this.cluster.options.platform.clock,
       buffer: this.bufferOf(topic),
-      findPartitions: () => this.awaitPartitions(topic),
+      findPartitions: () => {
+        // A connection for a backlog opens during the lookup.
+        this.clusterOf(topic);
+        return this.awaitPartitions(topic);
+      },
       inTime: (sending, work) => this.inTime(sending, work),
       dispatch: (sending, partitions) => this.dispatchTo(sending, partitions),
       emptied: () => {
@@ -289,25 +309,26 @@ export class RecordSender implements DeliveryOwner {
     return unlessAborted(requested, signal);
   }
 
-  private assign(sending: SendRequest, partitionMetadata: PartitionMetadata[]): RecordsByPartition {
+  private assign(sending: SendRequest, partitionMetadata: PartitionMetadata[]): Assignment {
     const { topic, messages, records } = sending;
-    const assignment = new Map<number, NewRecord[]>();
-    for (const [i, message] of messages.entries()) {
+    const byPartition = new Map<number, NewRecord[]>();
+    const partitions = messages.map((message, i) => {
       const chosen = this.partitioner({ topic, partitionMetadata, message });
       const partition = wholeNumber('partition', chosen, 0);
-      const assigned = assignment.get(partition);
-      if (assigned === undefined) assignment.set(partition, [records[i]!]);
+      const assigned = byPartition.get(partition);
+      if (assigned === undefined) byPartition.set(partition, [records[i]!]);
       else assigned.push(records[i]!);
-    }
-    return assignment;
+      return partition;
+    });
+    return { byPartition, partitions };
   }
 
-  private dispatch(sending: SendRequest, assignment: RecordsByPartition): PendingSend {
+  private dispatch(sending: SendRequest, { byPartition, partitions }: Assignment): PendingSend {
     const { topic, bytes, options, startedMs } = sending;
     const isTraced = options.isTraced === true;
-    const delivery = new PendingSend({ topic, bytes, isTraced, startedMs }, this);
+    const delivery = new PendingSend({ topic, bytes, isTraced, startedMs, partitions }, this);
     this.began(delivery);
-    for (const [partition, records] of assignment) {
+    for (const [partition, records] of byPartition) {
       this.accumulator.to(topic, partition).add(records, options, delivery);
     }
     return delivery;
@@ -324,15 +345,22 @@ export class RecordSender implements DeliveryOwner {
     this.dropIdleBuffer(delivery.topic);
   }
 
+  private clusterOf(topic: string, pinned?: Cluster): Cluster {
+    const bytes = this.buffers.get(topic)?.usedBytes ?? 0;
+    return this.connections?.clusterOf(topic, bytes, pinned) ?? this.cluster;
+  }
+
   private bufferOf(topic: string): SendBuffer {
-    if (!this.settings.hasBufferPerTopic) return this.buffer;
+    if (this.connections === undefined) return this.buffer;
     let buffer = this.buffers.get(topic);
     if (buffer === undefined) this.buffers.set(topic, (buffer = this.newBuffer()));
     return buffer;
   }
 
   private dropIdleBuffer(topic: string): void {
-    if (this.buffers.get(topic)?.isEmpty && !this.queues.has(topic)) this.buffers.delete(topic);
+    if (this.buffers.get(topic)?.usedBytes !== 0 || this.queues.has(topic)) return;
+    this.buffers.delete(topic);
+    this.connections!.drained(topic);
   }
 
   private newBuffer(): SendBuffer {
@@ -342,11 +370,8 @@ export class RecordSender implements DeliveryOwner {
   }
 }
 
-function isKnown(
-  assignment: RecordsByPartition,
-  partitions: readonly PartitionMetadata[],
-): boolean {
-  return [...assignment.keys()].every((partition) => has(partitions, partition));
+function isKnown({ byPartition }: Assignment, partitions: readonly PartitionMetadata[]): boolean {
+  return [...byPartition.keys()].every((partition) => has(partitions, partition));
 }
 
 /**
@@ -361,10 +386,10 @@ function has(partitions: readonly PartitionMetadata[], partition: number): boole
 
 function unknownPartitions(
   topic: string,
-  assignment: RecordsByPartition,
+  { byPartition }: Assignment,
   partitions: readonly PartitionMetadata[],
 ): KafkaJSStaleTopicMetadataAssignment {
-  const unknown = [...assignment.keys()].filter((partition) => !has(partitions, partition));
+  const unknown = [...byPartition.keys()].filter((partition) => !has(partitions, partition));
   return new KafkaJSStaleTopicMetadataAssignment(
     `Topic ${topic} has ${partitions.length} partitions, numbered from 0; there is no partition ${unknown.join(', ')}.`,
     { topic, unknownPartitions: unknown },
@@ -372,11 +397,12 @@ function unknownPartitions(
 }
 
 /** Brokers limit only the compressed size, so they would store a record that no client can read. */
-function checkReadable(record: NewRecord): void {
+function checkReadable(record: NewRecord, topic: string, messageIndex: number): void {
   const bytes = bytesMaxOf([record]);
   if (bytes <= DECOMPRESSED_BYTES_MAX) return;
-  throw protocolError(
+  const error = protocolError(
     'MESSAGE_TOO_LARGE',
     `A record has about ${bytes} bytes before compression; consumers decompress at most ${DECOMPRESSED_BYTES_MAX}.`,
   );
+  throw naming(error, { topic, messageIndex }, record.key);
 }

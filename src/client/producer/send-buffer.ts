@@ -35,8 +35,8 @@ export class SendBuffer {
     this.options = options;
   }
 
-  get isEmpty(): boolean {
-    return this.used === 0;
+  get usedBytes(): number {
+    return this.used;
   }
 
   /**

@@ -1,6 +1,24 @@
 /** Sends that fail together share one error object, so it is copied before it is changed. */
 import { KafkaJSError } from '../errors.ts';
 
+/** A key appears in a message only if it is short and printable, because messages are logged. */
+const KEY_BYTES_MAX = 100;
+
+interface MessagePlace {
+  readonly topic: string;
+  readonly partition?: number;
+  readonly messageIndex: number;
+}
+
+/** Returns a copy of the error that names the message which caused it. */
+export function naming(error: Error, place: MessagePlace, key: Uint8Array | null): Error {
+  const isShown = key && key.length <= KEY_BYTES_MAX && key.every((one) => one >= 32 && one < 127);
+  const withKey = isShown ? ` with key ${JSON.stringify(String.fromCharCode(...key))}` : '';
+  const message = `messages[${place.messageIndex}]${withKey} for topic ${place.topic} was rejected. ${error.message}`;
+  const copy = copyOfError(error, () => error.stack?.replace(error.message, () => message));
+  return Object.assign(copy, place, { message });
+}
+
 export function copyOfError(error: Error, stack = (): unknown => error.stack): Error {
   let assigned: unknown;
   const copy = Object.defineProperties(new Error(), {

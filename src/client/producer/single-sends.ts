@@ -6,7 +6,7 @@ import type { RecordMetadata } from '../types/producer.ts';
 import type { BatchSlice, Outcome, SliceOwner } from './batch-result.ts';
 import { type Delivery, type DeliveryOwner, metadataOf } from './delivery.ts';
 import type { SendOptions } from './producer-batch.ts';
-import { throwWithCallers } from './send-errors.ts';
+import { naming, throwWithCallers } from './send-errors.ts';
 
 export interface SingleSend {
   readonly topic: string;
@@ -71,7 +71,12 @@ export class SingleSends implements SliceOwner, Delivery {
     const index = this.answered - slice.firstAdded;
     this.answered += 1;
     if (index === slice.recordsCount - 1) this.settled.pop();
-    if (outcome.kind === 'failed') return throwWithCallers(outcome.error);
-    return [metadataOf(this.topic, this.partition, outcome.receipt, slice.firstIndex + index)];
+    const { topic, partition } = this;
+    if (outcome.kind === 'written') {
+      return [metadataOf(topic, partition, outcome.receipt, slice.firstIndex + index)];
+    }
+    const { error, rejected } = outcome;
+    const place = { topic, partition, messageIndex: 0 };
+    return throwWithCallers(rejected ? naming(error, place, rejected.key) : error);
   };
 }

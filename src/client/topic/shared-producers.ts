@@ -6,6 +6,7 @@ import type { Clock, Timer } from '../../platform/clock.ts';
 import type { Connection } from '../../platform/network.ts';
 import { withAwakeClock } from '../awake-clock.ts';
 import type { ClientContext } from '../client-context.ts';
+import type { TopicCache } from '../cluster/topic-cache.ts';
 import { Lifecycle } from '../lifecycle.ts';
 import { PRODUCER } from '../options/producer.ts';
 import { optionalDuration } from '../parse-numbers.ts';
@@ -14,11 +15,14 @@ import { createProducer } from '../producer/producer.ts';
 import { producerSettings } from '../producer/producer-settings.ts';
 import { retryOptions } from '../retry.ts';
 import type { Producer, ProducerConfig } from '../types/producer.ts';
+import { BacklogConnections } from './backlog-connections.ts';
 import type { Tracer } from './tracer.ts';
 
 /** More producers than this suggest a partitioner that is defined anew for each topic object. */
 const USUAL_PRODUCERS_MAX = 50;
 const DAY_MS = 86_400_000;
+/** The oldest metadata that a new topic object takes over. The topic may have been recreated. */
+const INHERITED_AGE_MS_MAX = 3000;
 
 export class SharedProducers {
   private readonly client: ClientContext;
@@ -33,7 +37,7 @@ export class SharedProducers {
   }
 
   /** Throws if `config` is invalid. Returns a function that adds a user to its producer. */
-  prepare(config: ProducerConfig): () => SharedProducer {
+  prepare(topic: string, config: ProducerConfig): () => SharedProducer {
     const { checker, retry } = this.client;
     checker.check(PRODUCER, config);
     const { createPartitioner: create } = config;
@@ -55,6 +59,7 @@ export class SharedProducers {
       const shared = byOptions.get(key) ?? new SharedProducer(client, tracer, config, closed);
       if (byOptions.set(key, shared).size > USUAL_PRODUCERS_MAX) this.warn();
       shared.users += 1;
+      shared.topics.requireRecent(topic, INHERITED_AGE_MS_MAX, client.topicsChanged.atMs);
       return shared;
     };
   }
@@ -71,8 +76,11 @@ export class SharedProducers {
 
 export class SharedProducer {
   readonly producer: Producer;
+  readonly topics: TopicCache;
   /** The clock of the producer's timeouts. */
   readonly clock: Clock;
+  /** How long a call waits for its codec and schema. */
+  readonly encodeMsMax: number;
   /** How long a call waits for the connection. Undefined if the application limits the retries. */
   readonly connectMsMax: number | undefined;
   /** For each topic with waiting calls: resolves when all have reached the producer or failed. */
@@ -103,10 +111,16 @@ export class SharedProducer {
       lifecycle: this.lifecycle,
     };
     this.clock = context.platform.clock;
-    const producer = createProducer(context, config, { hasBufferPerTopic: true });
+    let topics!: TopicCache;
+    const producer = createProducer(context, config, (cluster) => {
+      ({ topics } = cluster);
+      return new BacklogConnections(cluster);
+    });
+    this.topics = topics;
     this.producer = tracer?.producer(producer) ?? producer;
     const { deadlineMs } = producerSettings(config, client.retry);
     const { retries } = retryOptions(client.retry, config.retry);
+    this.encodeMsMax = deadlineMs;
     this.connectMsMax = retries === undefined && deadlineMs < Infinity ? deadlineMs : undefined;
   }
 

@@ -103,7 +103,7 @@ export class TopicSender {
     waiting.set(topic, turn);
     this.last = turn;
     const prepare = async (): Promise<Message[]> => {
-      const messages = await encoded;
+      const messages = await this.encodeInTime(encoded);
       if (!shared!.isConnected) await this.connectInTime(signal);
       await before;
       return messages;
@@ -147,6 +147,17 @@ export class TopicSender {
       reject(error);
       this.ended(reject);
     }
+  }
+
+  /** Later calls of every object for this topic wait for this one. */
+  private encodeInTime(encoded: MaybePromise<Message[]>): MaybePromise<Message[]> {
+    const { encodeMsMax, clock } = this.shared!;
+    if (!isPromise(encoded) || encodeMsMax === Infinity) return encoded;
+    return withTimeout(clock, encodeMsMax, unlessAborted(encoded, this.lifetime.signal), () => {
+      throw new KafkaJSNonRetriableError(
+        `The codec or schema of topic ${this.topic} did not finish within deliveryTimeoutMs (${encodeMsMax} ms); nothing was sent.`,
+      );
+    });
   }
 
   private async connectInTime(signal: AbortSignal | undefined): Promise<void> {

@@ -82,7 +82,7 @@ export class TypedTopic<Value, Input> implements Topic<Value, Input> {
     this.tracer = tracer;
     this.context = context;
     this.format = new ValueFormat(name, options, context);
-    this.sender = new TopicSender(name, context, producers.prepare(options.producer ?? {}));
+    this.sender = new TopicSender(name, context, producers.prepare(name, options.producer ?? {}));
   }
 
   send(all: readonly TopicMessage<Input>[], options?: TopicSendOptions): Promise<RecordMetadata[]>;

@@ -2,6 +2,7 @@
 // a simulated cluster.
 import { expect, it } from 'vitest';
 import { hostOf } from '../../../src/sim/sim-cluster.ts';
+import type { Clock } from '../../../src/platform/clock.ts';
 import type { Connection } from '../../../src/platform/network.ts';
 import { ClientWorld, TOPIC } from '../../support/client-world.ts';
 
@@ -78,4 +79,39 @@ it('a connection that was dropped during a freeze is replaced at once', () =>
     world.simulation.resumeNode('client');
     expect(await world.time(orders.send({ value: 1 }))).toBeLessThan(400);
     expect(await valuesOf(world)).toEqual([0, 1]);
+  }));
+
+it('metadata ages while the process is frozen', () =>
+  ClientWorld.run({}, async (world) => {
+    const producer = { metadataMaxAge: 10_000 };
+    const orders = world.kafka({ canSleep: true }).topic(TOPIC, { producer });
+    await orders.send({ key: 'b', value: 0 });
+    await world.cluster.broker(1).addPartitions(TOPIC, 6);
+    for (let freezes = 0; freezes < 2; freezes += 1) {
+      world.simulation.suspendNode('client');
+      await world.pause(8000);
+      world.simulation.resumeNode('client');
+      await world.pause(10);
+    }
+    expect(await orders.send({ key: 'b', value: 1 })).toMatchObject({ partition: 2 });
+  }));
+
+it('a hidden tab, whose timers fire once a minute, opens no further connection', () =>
+  ClientWorld.run({}, async (world) => {
+    const real = world.simulation.clock('client');
+    let isHidden = false;
+    const clock: Clock = {
+      now: () => real.now(),
+      monotonic: () => real.monotonic(),
+      setTimer: (delayMs, fire) => {
+        const lateMs = isHidden ? 60_000 - ((real.monotonic() + delayMs) % 60_000) : 0;
+        return real.setTimer(delayMs + lateMs, fire);
+      },
+    };
+    const sockets = new Set<Connection>();
+    const kafka = world.kafka({ sockets, isBrowser: true, config: { clock } });
+    await kafka.topic(TOPIC).send({ value: 0 });
+    isHidden = true;
+    await world.pause(300_000);
+    expect(sockets.size).toBe(1);
   }));

@@ -5,6 +5,7 @@ import { expect, it } from 'vitest';
 import { Lifecycle } from '../../../src/client/lifecycle.ts';
 import { reasonOf } from '../../../src/client/consumer/handler-failure-policy.ts';
 import type { Connection } from '../../../src/platform/network.ts';
+import { hostOf } from '../../../src/sim/sim-cluster.ts';
 import { ClientWorld, TOPIC } from '../../support/client-world.ts';
 
 const range = (length: number): number[] => Array.from({ length }, (_, at) => at);
@@ -88,6 +89,50 @@ it("a stalled topic neither fills another's buffer nor delays its close", () =>
     expect(await waiting).toContain('was closed');
     await orders!.send({ value });
     expect(await valuesOf(world)).toHaveLength(2);
+  }));
+
+it.each([
+  { before: 1, after: 6, partition: 2, by: 'another client' },
+  { before: 6, after: 1, partition: 0, by: 'another client' },
+  { before: 1, after: 6, partition: 2, by: 'its own admin client' },
+])('a new object sees that $by recreated $before partitions as $after', (row) =>
+  ClientWorld.run({ partitions: row.before }, async (world) => {
+    const kafka = world.kafka();
+    const isOwn = row.by === 'its own admin client';
+    const admin = (isOwn ? kafka : world.kafka()).admin();
+    await admin.connect();
+    await kafka.topic(TOPIC).send({ key: 'b', value: 0 });
+    await admin.deleteTopics({ topics: [TOPIC] });
+    await admin.createTopics({ topics: [{ topic: TOPIC, numPartitions: row.after }] });
+    if (!isOwn) await world.pause(3000);
+    const receipt = await kafka.topic(TOPIC).send({ key: 'b', value: 1 });
+    expect(receipt.partition).toBe(row.partition);
+  }),
+);
+
+it('a steady stream of new objects never waits for metadata', () =>
+  ClientWorld.run({}, async (world) => {
+    const kafka = world.kafka();
+    await kafka.topic(TOPIC).send({ value: 0 });
+    for (const id of world.cluster.ids) {
+      world.simulation.network.link('client', hostOf(id)).latencyUs = [200_000, 200_000];
+    }
+    for (const value of range(50)) {
+      expect(await world.time(kafka.topic(TOPIC).send({ value }))).toBeLessThan(300);
+    }
+  }));
+
+it('a validator that never settles fails its send at the delivery timeout, and later ones proceed', () =>
+  ClientWorld.run({}, async (world) => {
+    const kafka = world.kafka();
+    const producer = { deliveryTimeoutMs: 5000 };
+    const schema = {
+      '~standard': { version: 1, validate: () => new Promise<never>(String) },
+    } as const;
+    const stuck = world.time(kafka.topic(TOPIC, { schema, producer }).send({ value: 0 }));
+    const later = kafka.topic(TOPIC, { producer }).send({ value: 1 });
+    const all = Promise.all([stuck, later]);
+    expect(await Promise.race([all, world.pause(6000)])).toMatchObject([5000, { offset: '0' }]);
   }));
 
 it("a record's signal changes neither its keys nor its prototype", () =>

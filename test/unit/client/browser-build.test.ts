@@ -18,7 +18,7 @@ const KIB = 1024;
 const BYTES_MAX: Record<BrowserEntry, number> = {
   core: 25 * KIB,
   light: 82 * KIB,
-  browser: 115 * KIB,
+  browser: 117 * KIB,
 };
 
 describe.each(Object.entries(BYTES_MAX))('the %s build', (entry, bytesMax) => {
