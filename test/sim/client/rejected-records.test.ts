@@ -8,12 +8,14 @@ import { BrokerClient } from '../../../src/client/connection/broker-client.ts';
 import type { Message, ProducerConfig } from '../../../src/client/types.ts';
 import { BrokerError } from '../../../src/model/errors.ts';
 import { installCodecs } from '../../../src/client/node/load-compression-codecs.ts';
+import { installRecordCodecs } from '../../../src/nodejs/compression-codecs.ts';
 import { iterateRecords } from '../../../src/record/iterate-records.ts';
 import { keyNotAllowed } from '../../../src/record/key-filter.ts';
 import { ClientWorld, TOPIC } from '../../support/client-world.ts';
 import { readAll } from '../../support/sim-broker.ts';
 
 installCodecs();
+installRecordCodecs();
 const usualGzip = CompressionCodecs[1]!;
 // A codec on other threads would not finish in virtual time.
 beforeAll(() => {

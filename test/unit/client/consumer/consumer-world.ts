@@ -171,6 +171,7 @@ export class ConsumerWorld {
       clientId: name,
       brokers: ['ws://broker:9092'],
       learned: { urls: [] },
+      topicsChanged: { atMs: -Infinity },
       isSecure: false,
       login: {},
       connectionTimeoutMs: 1000,
