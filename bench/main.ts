@@ -16,6 +16,7 @@ const SCENARIOS: Readonly<Record<string, string>> = {
   compaction: 'whether compaction keeps up, and what it adds to latency',
   'compaction-pass': 'one compaction pass and the backlog under load, beside Apache Kafka',
   compressed: 'large zstd batches from Java, compared with Kafka',
+  conditions: 'whether anyone is worse off than in a release, in virtual time',
   cores: 'several brokers per machine',
   'fan-out': 'pushes to many WebSocket subscribers',
   'json-socket': 'JSON over a bare WebSocket, compared with the client',

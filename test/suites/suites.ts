@@ -61,6 +61,12 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     command: tests('console'),
     ci: IN_FULL,
   },
+  conditions: {
+    finds: 'loads and bystanders that are worse off under a quota, a slow disk or a thin link',
+    takes: '2 min',
+    command: ['npm', 'run', '--silent', 'bench', '--', 'conditions'],
+    ci: IN_FULL,
+  },
   // In CI, the randomized suites use fixed seeds. A CI failure is therefore caused by the code
   // change, and not by a new seed.
   sim: {
@@ -132,7 +138,7 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     command: script('test/suites/integrity/main.ts'),
   },
   extended: {
-    finds: 'faults that only the slowest test files and earlier failing seeds show',
+    finds: 'faults that only the slowest test files show',
     takes: '12 min',
     command: tests('extended'),
   },

@@ -93,7 +93,6 @@ const EXTENDED_TESTS: ReadonlySet<string> = new Set([
   'test/sim/client/exactly-once.test.ts',
   'test/sim/groups/swarm.test.ts',
   'test/sim/cluster/partial-partition.test.ts',
-  'test/sim/cluster/regression-seeds.test.ts',
   'test/sim/share/prefetch.test.ts',
   'test/sim/transactions/eviction.test.ts',
   'test/sim/share/rolling-restart.test.ts',

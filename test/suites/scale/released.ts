@@ -31,11 +31,12 @@ const RELEASES: readonly Release[] = [
 
 export const NEWEST_RELEASE = RELEASES.at(-1)!;
 
-export function releaseAt(commit: string): Release {
-  const release = RELEASES.find((one) => one.commit === commit);
+/** Finds a release by its commit, or the last one with that version. */
+export function releaseAt(name: string): Release {
+  const release = RELEASES.findLast(({ commit, version }) => name === commit || name === version);
   if (release !== undefined) return release;
   const known = RELEASES.map((one) => `${one.commit} (${one.version})`);
-  throw new Error(`${commit} is not a release; choose one of ${known.join(', ')}`);
+  throw new Error(`${name} is not a release; choose one of ${known.join(', ')}`);
 }
 
 /**
