@@ -83,6 +83,7 @@ const LOADS: Readonly<Record<string, Load>> = {
   'node-typed': fromNode('the same through a typed topic', { command: 'single', value: 'typed' }),
   'node-lone': fromNode('one send at a time', { command: 'lone' }),
   'node-batched': fromNode('batched sends', { command: 'batched' }),
+  'node-batched-new': fromNode('the same to a new topic', { command: 'batched', isTopicNew: true }),
   'node-consume': fromNode('consuming with commits', { command: 'consume' }),
   'node-latency': fromNode('end to end, 1 partition', { command: 'latency' }, 1),
   'node-latency-12': fromNode('end to end, 12 partitions', { command: 'latency' }),
@@ -264,7 +265,10 @@ function producing(load: {
         signal,
       } as const;
       const report = await runBench('produce', openProduceSender, options, await quietModules());
-      return { 'CPU us per batch': known(report.brokers).cpuMicrosPerBatch };
+      return {
+        'MB/s': report.megabytesPerSecond,
+        'CPU us per batch': known(report.brokers).cpuMicrosPerBatch,
+      };
     });
 }
 

@@ -7,7 +7,10 @@ import type { NodeFigures } from '../../compare/node/plan.ts';
 import { CpuSnapshot } from '../../compare/processes.ts';
 import { totalOf } from '../../support/broker-metrics.ts';
 
-export type NodeJob = Pick<Job, 'command' | 'value'>;
+export interface NodeJob extends Pick<Job, 'command' | 'value'> {
+  /** Each round gets a topic of its own, so it includes what a young log costs. */
+  readonly isTopicNew?: true;
+}
 
 export class NodeLoads implements Disposable {
   private readonly cluster: ClusterProcesses;
@@ -35,6 +38,7 @@ export class NodeLoads implements Disposable {
     const figures = await this.run(job, topic, seconds);
     const brokersMs = new CpuSnapshot().of(pids) - beforeMs;
     const batches = (await batchesSoFar()) - batchesBefore;
+    if (job.isTopicNew) await cluster.ask((client) => client.deleteTopic(topic));
     const { records = 0, recordsPerSecond, p50Ms = 0, p99Ms = 0, clientMicros = 0 } = figures;
     if (recordsPerSecond === undefined) return { 'p50 us': p50Ms * 1000, 'p99 us': p99Ms * 1000 };
     const brokersBytes = await totalOf(cluster, 'process_resident_memory_bytes');
@@ -52,9 +56,9 @@ export class NodeLoads implements Disposable {
     this.client[Symbol.dispose]();
   }
 
-  /** A load keeps its topic, so that no round measures the start of new partitions. */
-  private async topicFor({ command }: NodeJob, partitions: number): Promise<string> {
-    const topic = `${command}-${partitions}`;
+  /** Most loads keep their topic, so that no round measures the start of new partitions. */
+  private async topicFor({ command, isTopicNew }: NodeJob, partitions: number): Promise<string> {
+    const topic = `${command}-${partitions}${isTopicNew ? `-${this.topics.size}` : ''}`;
     if (this.topics.has(topic)) return topic;
     this.topics.add(topic);
     await this.cluster.createTopic(topic, partitions);
