@@ -72,6 +72,8 @@ export class UncommittedBatches {
   /** The batch that was committed last in this term, and the time from its append to its commit. */
   private lastQueuedBytes = 0;
   private lastCommitMs = 0;
+  /** The commit times of the last two batches in this term that had none ahead of them. */
+  private idleCommitsMs: readonly [number, number] = [Infinity, Infinity];
   private readonly bytesMax: number;
   private readonly modules: UncommittedBatchesModules;
 
@@ -133,6 +135,14 @@ export class UncommittedBatches {
     const byBandwidth = isLight ? 0 : queuedBytes / lastQueuedBytes;
     const byLatency = (queuedBytes + 2 * roundBytes) / (lastQueuedBytes + roundBytes);
     return lastCommitMs * Math.max(BANDWIDTH_MARGIN * byBandwidth, byLatency);
+  }
+
+  /**
+   * How long a batch takes to commit if a single slow commit was a stall that has ended. Infinity
+   * while any batch is uncommitted.
+   */
+  get idleCommitMs(): number {
+    return this.total === 0 ? Math.min(...this.idleCommitsMs) : Infinity;
   }
 
   /** What the uncommitted batches are waiting for. */
@@ -209,6 +219,9 @@ export class UncommittedBatches {
       this.total -= batch.bytes;
       this.lastQueuedBytes = batch.queuedBytes;
       this.lastCommitMs = nowMs - batch.sinceMs;
+      if (batch.queuedBytes === batch.bytes) {
+        this.idleCommitsMs = [this.idleCommitsMs[1], this.lastCommitMs];
+      }
       this.modules.observer.committedAfter(phasesOf(batch, nowMs));
       settled += 1;
     }
@@ -222,6 +235,7 @@ export class UncommittedBatches {
     this.batches = [];
     this.total = 0;
     this.lastQueuedBytes = 0;
+    this.idleCommitsMs = [Infinity, Infinity];
     this.writingCount = 0;
     this.syncedCount = 0;
   }

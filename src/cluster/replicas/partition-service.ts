@@ -252,6 +252,10 @@ export class PartitionService {
     const waitedMs = timeoutMs - leftMs + (request.waitedMs ?? 0);
     // This write can have no better chance, and its commit corrects an outdated estimate.
     if (uncommitted.isLight && waitedMs <= SHORT_WAIT_SHARE * timeoutMs) return undefined;
+    // After a stall, nothing else may correct the estimate, so an idle partition tries one write.
+    if (leftMs >= Math.max(2 * uncommitted.idleCommitMs, SHORT_WAIT_SHARE * timeoutMs)) {
+      return undefined;
+    }
     const reserveMs = uncommitted.isLight ? 0 : RESERVE_SHARE * waitedMs;
     const neededMs = uncommitted.commitMsMax(request.records.length) + reserveMs;
     return neededMs > leftMs ? uncommitted.slowest : undefined;

@@ -93,3 +93,29 @@ test('a timeout that is barely longer than a sync is enough, also after a stall'
     for (const value of ['1', '2']) await write(world, 1, value, { timeoutMs: 130 });
     expect(await stored(world)).toEqual([0, 1, 2]);
   }));
+
+test.each([400, 700])('writes that waited out a stall of %i ms succeed once it ends', (stallMs) =>
+  withLeader({}, async (world) => {
+    const options = { timeoutMs: 1000, origin: { waitingWrites: 0 } };
+    await write(world, 1, '0', options);
+    setSyncMs(world, stallMs);
+    const writes = upTo(4).map((number) => write(world, 1, large(number + 1), options));
+    await pause(world.simulation, 100);
+    setSyncMs(world, 0);
+    await Promise.all(writes);
+    expect(await stored(world)).toEqual(upTo(5));
+  }),
+);
+
+test('a disk that has become slow makes no copies, although it was fast before', () =>
+  withLeader({}, async (world) => {
+    const options = { timeoutMs: 10_000, origin: { waitingWrites: 0 } };
+    await write(world, 1, '0', options);
+    setSyncMs(world, 900);
+    const writes = upTo(400).map((number) => write(world, 1, large(number + 1), options));
+    const outcomes = await Promise.allSettled(writes);
+    await pause(world.simulation, 5000);
+    const count = outcomes.filter(({ status }) => status === 'fulfilled').length;
+    expect(count).toBeLessThan(400);
+    expect(await stored(world)).toEqual(upTo(count + 1));
+  }));
