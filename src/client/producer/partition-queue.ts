@@ -123,6 +123,11 @@ const OVERDUE_MS = 2000;
  * are invalid, as with a wrong clock. Batches then fail whole until one is written or none is left.
  */
 const INVALID_IN_A_ROW_MAX = 32;
+/**
+ * Invalid records can arrive faster than splitting finds them. Once a backlog has had one, a batch
+ * that has used this share of its delivery timeout fails whole, so that later ones do not expire.
+ */
+const SPLIT_TIMEOUT_SHARE = 1 / 4;
 
 export class PartitionQueue {
   readonly topic: string;
@@ -167,6 +172,8 @@ export class PartitionQueue {
   /** Until then a batch with acks=0 may wait in its broker, and another connection could overtake it. */
   private pinnedUntilMs = -Infinity;
   private invalidInARow = 0;
+  /** True if splitting has found an invalid record since the queue was last empty. */
+  private hasFoundInvalid = false;
 
   constructor(topic: string, partition: number, options: PartitionQueueOptions) {
     this.topic = topic;
@@ -418,6 +425,7 @@ export class PartitionQueue {
     this.lastError = undefined;
     this.mayBeUnknown = false;
     this.invalidInARow = 0;
+    this.forgetInvalidIfEmpty();
     if (receipt && this.mayGoDirect) this.via.routes?.succeeded(this, receipt.leaderEpoch);
     if (receipt && receipt.waitedFor !== 'sent') {
       // Offsets go back if the topic was recreated, possibly with another number of partitions.
@@ -477,7 +485,7 @@ export class PartitionQueue {
       break;
     }
     if (this.lifetime.signal.aborted) return;
-    if (this.sent.length === 0 && this.queue.head === undefined) this.invalidInARow = 0;
+    this.forgetInvalidIfEmpty();
     const isDone = this.sent.every(({ isAwaitingResponse }) => isAwaitingResponse);
     this.state = isDone ? 'sending' : 'settling';
     this.sendReadyBatches();
@@ -608,10 +616,7 @@ export class PartitionQueue {
   private async failOrSplit(batch: ProducerBatch): Promise<ProducerBatch[]> {
     const error = batch.error!;
     const isTooLarge = classify.typeOf(error) === 'MESSAGE_TOO_LARGE';
-    const isInvalid =
-      this.options.isolatesInvalidRecords === true &&
-      this.invalidInARow < INVALID_IN_A_ROW_MAX &&
-      classify.isInvalidRecord(error);
+    const isInvalid = classify.isInvalidRecord(error) && this.mayIsolateInvalid(batch);
     const mayBeSplit = (isTooLarge || isInvalid) && !batch.hasUnknownOutcome && !batch.isSettled;
     const plain = mayBeSplit ? await this.decompress(batch) : undefined;
     if (plain === undefined) {
@@ -624,11 +629,25 @@ export class PartitionQueue {
     }
     if (records.length === 1) {
       if (isInvalid) this.invalidInARow += 1;
+      this.hasFoundInvalid ||= isInvalid;
       this.settle(batch, { kind: 'failed', error, rejected: { index: 0, key: records[0]!.key } });
       return [];
     }
     if (isTooLarge) this.queue.limitTo(Math.ceil(plain.length / 2));
     return halvesOf(batch).map((parts) => batchWith(batch, records, parts));
+  }
+
+  private mayIsolateInvalid({ timedFrom }: ProducerBatch): boolean {
+    const { isolatesInvalidRecords, cluster, deadlineMs } = this.options;
+    if (isolatesInvalidRecords !== true || this.invalidInARow >= INVALID_IN_A_ROW_MAX) return false;
+    const ageMs = cluster.options.platform.clock.monotonic() - timedFrom;
+    return !this.hasFoundInvalid || ageMs <= SPLIT_TIMEOUT_SHARE * deadlineMs;
+  }
+
+  private forgetInvalidIfEmpty(): void {
+    if (this.sent.length > 0 || this.queue.head !== undefined) return;
+    this.invalidInARow = 0;
+    this.hasFoundInvalid = false;
   }
 
   /** The topic needs keys, so every record without one is invalid, not only those that it named. */

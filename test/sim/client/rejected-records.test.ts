@@ -11,6 +11,7 @@ import { installCodecs } from '../../../src/client/node/load-compression-codecs.
 import { installRecordCodecs } from '../../../src/nodejs/compression-codecs.ts';
 import { iterateRecords } from '../../../src/record/iterate-records.ts';
 import { keyNotAllowed } from '../../../src/record/key-filter.ts';
+import { hostOf } from '../../../src/sim/sim-cluster.ts';
 import { ClientWorld, TOPIC } from '../../support/client-world.ts';
 import { readAll } from '../../support/sim-broker.ts';
 
@@ -195,3 +196,22 @@ it.each(TYPES)('%s aborts a transaction, and the next one commits', (type) =>
     expect(values).toEqual([3]);
   }),
 );
+
+it('a steady share of invalid records does not make other sends time out', () =>
+  ClientWorld.run({}, async (world) => {
+    const producer = await producerIn(world, { deliveryTimeoutMs: 8000 });
+    for (const id of world.cluster.ids) {
+      world.simulation.network.link('client', hostOf(id)).latencyUs = [200_000, 201_000];
+    }
+    const failures = [];
+    for (const id of range(600)) {
+      const messages = [id % 10 === 5 ? FAULTS.INVALID_TIMESTAMP(id) : good(id)];
+      failures.push(failureOf(producer.send({ topic: TOPIC, messages })));
+      await world.pause(25);
+    }
+    const errors = await Promise.all(failures);
+    expect(new Set(errors.map((error) => (error as Error | undefined)?.name))).toEqual(
+      new Set([undefined, 'KafkaJSProtocolError']),
+    );
+    expect(await written(world)).toEqual(range(600).filter((id) => errors[id] === undefined));
+  }));
