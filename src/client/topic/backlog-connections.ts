@@ -70,6 +70,10 @@ export class BacklogConnections implements TopicConnections {
   private assign(topic: string): Cluster {
     const { open, shared } = this;
     const sizeOf = (cluster: Cluster): number => open.get(cluster)!.topics.size;
+    // After an outage, an idle one may still be waiting for its next attempt to reconnect.
+    for (const cluster of open.keys()) {
+      if (sizeOf(cluster) === 0 && !cluster.isConnected()) void this.disconnect(cluster);
+    }
     const [leastUsed] = [...open.keys()].sort((a, b) => sizeOf(a) - sizeOf(b));
     const isReused = leastUsed && (sizeOf(leastUsed) === 0 || open.size >= CONNECTIONS_MAX);
     const cluster = isReused ? leastUsed : this.connect();

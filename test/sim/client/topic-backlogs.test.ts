@@ -161,3 +161,19 @@ it.each([1, 2, 3])('a backlog is written once and in order although broker %i di
     expect(values).toEqual(range(1000));
   }),
 );
+
+it('a backlog does not wait for the backoff of an idle connection that was lost', () =>
+  ClientWorld.run({}, async (world) => {
+    await createTopics(world, ['quiet']);
+    let isRefused = false;
+    const { kafka, open } = clientOf(world, () => isRefused);
+    const send = () => kafka.topic(TOPIC).send(messagesOf(1, 50_000));
+    await kafka.topic('quiet').send({ value: 0 });
+    await send();
+    isRefused = true;
+    [...open][1]!.close('The link is down.');
+    await world.pause(40_000);
+    isRefused = false;
+    expect(await world.time(send())).toBeLessThan(100);
+    expect(await written(world)).toEqual([0, 0]);
+  }));
