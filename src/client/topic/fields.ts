@@ -15,6 +15,11 @@ export function valueAt(root: unknown, path: Path): unknown {
   return path.reduce((value, key) => (value as Container | null | undefined)?.[key], root);
 }
 
+/** The elements of an array have the same kinds of fields. */
+export function kindOf(path: Path): string {
+  return path.join('.').replace(/\d+/g, '0');
+}
+
 /** Returns a copy of `root` that shares the unchanged objects with it. */
 export function withFields(root: unknown, fields: readonly Field[]): unknown {
   const copies = new Set<unknown>();
@@ -43,4 +48,38 @@ export function isSame(a: unknown, b: unknown): boolean {
   } catch {
     return false;
   }
+}
+
+/**
+ * Returns the paths at which two outputs of one schema differ. Returns undefined if they have objects
+ * that hide their content.
+ */
+export function differences(first: unknown, second: unknown): Path[] | undefined {
+  const found: Path[] = [];
+  const seen = new Set<unknown>();
+  const compare = (a: unknown, b: unknown, path: Path): boolean => {
+    if (Object.is(a, b) || seen.has(a)) return true;
+    if (typeof a === 'function') return false;
+    if (Object(a) !== a || tagOf(a) !== tagOf(b)) return found.push(path) > 0;
+    const [one, other] = [contentOf(a as object), contentOf(b as object)];
+    if (one === undefined || other === undefined) return false;
+    const keys = [...new Set([...Object.keys(one), ...Object.keys(other)])];
+    seen.add(a);
+    const isComparable = keys.every((key) => compare(one[key], other[key], [...path, key]));
+    seen.delete(a);
+    return isComparable;
+  };
+  return compare(first, second, []) ? found : undefined;
+}
+
+function contentOf(value: object): Container | undefined {
+  const prototype: unknown = Object.getPrototypeOf(value);
+  if (Array.isArray(value) || !prototype || !Object.getPrototypeOf(prototype)) {
+    return value as Container;
+  }
+  if (Symbol.iterator in value) return { items: [...(value as Iterable<unknown>)] };
+  const { toJSON, toString } = value as { toJSON?: () => unknown; toString: () => string };
+  if (toJSON) return { ...value, toJSON: toJSON.call(value) };
+  if (toString !== Object.prototype.toString) return { ...value, text: toString.call(value) };
+  return Object.keys(value).length > 0 ? (value as Container) : undefined;
 }

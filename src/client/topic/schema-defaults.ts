@@ -7,7 +7,7 @@
  * field set, to see whether it takes the field as input.
  */
 import { InvalidValue } from './errors.ts';
-import { type Field, isSame, type Path, tagOf, valueAt, withFields } from './fields.ts';
+import { type Field, isSame, kindOf, type Path, tagOf, valueAt, withFields } from './fields.ts';
 import { all, andThen, type MaybePromise } from './maybe-promise.ts';
 
 export interface SchemaRuns {
@@ -50,8 +50,7 @@ export class SchemaDefaults {
     if (!verdicts.has(kind) && verdicts.size < KINDS_MAX) verdicts.set(kind, new Map());
     const isDefault = verdicts.get(kind);
     if (isDefault === undefined) return false;
-    // The elements of an array share a verdict.
-    const own = field.path.join('.').replace(/\d+/g, '0');
+    const own = kindOf(field.path);
     const path = isDefault.has(own) || isDefault.size < PATHS_MAX ? own : '';
     if (!isDefault.has(path)) {
       const verdict = this.test(input, field);

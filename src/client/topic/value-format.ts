@@ -7,8 +7,9 @@ import { encodeText } from '../producer/encode-message.ts';
 import { keyText } from '../topic-reader/key-text.ts';
 import type { Bytes, BytesLike } from '../types/bytes.ts';
 import type { KafkaMessage } from '../types/consumer.ts';
+import { DefaultFiller, type Encoded } from './default-filler.ts';
 import { FlotillaInvalidRecord, InvalidValue, temporaryError } from './errors.ts';
-import { type Field, isSame, tagOf, valueAt, withFields } from './fields.ts';
+import { type Field, tagOf, valueAt } from './fields.ts';
 import { decodeJson, encodeJson } from './json-codec.ts';
 import { LargeIntegers } from './large-integers.ts';
 import { andThen, isPromise, type MaybePromise, orElse } from './maybe-promise.ts';
@@ -21,13 +22,6 @@ import type {
   TopicRecord,
 } from './types.ts';
 import { type Validator, validatorOf } from './validator.ts';
-
-/** A value as it is stored, as the codec decodes it, and as a reader gets it. */
-interface Encoded {
-  readonly bytes: BytesLike;
-  readonly input: unknown;
-  readonly output: unknown;
-}
 
 export type DecodedRecord<Value> = Omit<ConsumedRecord<Value>, 'signal'>;
 
@@ -42,6 +36,7 @@ export class ValueFormat<Value> {
   /** Undefined for JSON. */
   private readonly codec: TopicCodec | undefined;
   private readonly defaults: SchemaDefaults;
+  private readonly filler: DefaultFiller;
   private readonly hasTombstones: boolean;
 
   constructor(topic: string, options: TopicOptions, context: ClientContext) {
@@ -54,14 +49,20 @@ export class ValueFormat<Value> {
     if (codec !== undefined && [codec.encode, codec.decode].some((f) => typeof f !== 'function')) {
       throw new KafkaJSNonRetriableError('codec must have the functions encode and decode.');
     }
+    const unstable = (field: string): void =>
+      this.warnOnce(
+        `The schema of ${topic} gives ${field} another value on every read; set it in the message, or make it a default without a transform.`,
+      );
     this.defaults = new SchemaDefaults({
       validate: this.validate,
       readBack: (input) => andThen(this.readBack(input), ({ output }) => output),
-      unstable: (field) =>
-        this.warnOnce(
-          `The schema of ${topic} gives ${field} another value on every read; set it in the message, or make it a default without a transform.`,
-        ),
+      unstable,
     });
+    this.filler = new DefaultFiller((input) => this.readBack(input), unstable);
+  }
+
+  get hasSchema(): boolean {
+    return this.validator !== undefined;
   }
 
   /**
@@ -76,9 +77,9 @@ export class ValueFormat<Value> {
         return this.tombstone();
       }
       if (this.validator === undefined) return this.bytesOf(value);
-      return andThen(this.readBack(value), (encoded) =>
-        andThen(this.defaults.find(encoded.input, encoded.output), (fields) =>
-          this.withDefaults(encoded, fields),
+      return andThen(this.readBack(value), (plain) =>
+        andThen(this.defaults.find(plain.input, plain.output), (fields) =>
+          this.filler.fill(plain, fields),
         ),
       );
     }, this.fail);
@@ -158,23 +159,6 @@ export class ValueFormat<Value> {
           throw isChanged ? InvalidValue.storedAsText(given, error.path, error.message) : error;
         },
       );
-    });
-  }
-
-  /** Leaves out a default that would change what readers get. */
-  private withDefaults(plain: Encoded, fields: readonly Field[]): MaybePromise<BytesLike> {
-    if (fields.length === 0) return plain.bytes;
-    const filled = orElse<Encoded | undefined>(
-      () => this.readBack(withFields(plain.input, fields)),
-      (error) => {
-        if (!(error instanceof InvalidValue)) throw error;
-        return undefined;
-      },
-    );
-    return andThen(filled, (encoded) => {
-      if (encoded === undefined) return plain.bytes;
-      const kept = fields.filter(({ path, value }) => isSame(valueAt(encoded.output, path), value));
-      return kept.length === fields.length ? encoded.bytes : this.withDefaults(plain, kept);
     });
   }
 

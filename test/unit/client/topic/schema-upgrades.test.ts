@@ -1,0 +1,138 @@
+// Goal: readers get what the schema makes of the value that was sent. Method: generated zod and
+// valibot schemas with defaults, transforms and unions, applied by the format of a typed topic.
+import fc from 'fast-check';
+import * as v from 'valibot';
+import { expect, it } from 'vitest';
+import { z } from 'zod';
+import type { ClientContext } from '../../../../src/client/client-context.ts';
+import type { StandardSchema } from '../../../../src/client/topic/types.ts';
+import { ValueFormat } from '../../../../src/client/topic/value-format.ts';
+import type { KafkaMessage } from '../../../../src/client/types/consumer.ts';
+
+type Row = Record<string, number | undefined>;
+
+function topicWith(schema: StandardSchema) {
+  const warnings: string[] = [];
+  const checker = { warnOnce: (_: unknown, text: string) => warnings.push(text) };
+  const platform = { toBytes: (bytes: Uint8Array) => Buffer.from(bytes) };
+  const format = new ValueFormat('t', { schema }, {
+    checker,
+    platform,
+  } as unknown as ClientContext);
+  const send = async (value: unknown) => Buffer.from((await format.encode(value, true))!);
+  const read = async (value: Buffer) =>
+    (await format.decode(0, { key: null, value } as unknown as KafkaMessage)).value;
+  return { send, read, warnings };
+}
+
+const NAMES = ['v', 'a', 'b'];
+const name = fc.constantFrom(...NAMES);
+const small = fc.integer({ min: 0, max: 3 });
+/** Each field is absent, required, optional or has a default. */
+const shape = fc.dictionary(name, fc.oneof(fc.constantFrom('required', 'optional'), small));
+const step = fc.record({ version: name, current: small, target: name, isInSet: fc.boolean() });
+const plan = fc.record({
+  shapes: fc.array(shape, { minLength: 1, maxLength: 2 }),
+  before: fc.option(step),
+  after: fc.array(step, { maxLength: 2 }),
+  place: fc.constantFrom('root', 'field', 'array'),
+});
+type Plan = typeof plan extends fc.Arbitrary<infer T> ? T : never;
+type Step = Plan['after'][number];
+
+/** Converts `target` unless `version` says that the row is current. A Set hides that from JSON. */
+const upgrade =
+  ({ version, current, target, isInSet }: Step) =>
+  (given: unknown): Row => {
+    const row = given as Row;
+    if (row[version] === current) return isInSet ? ({ ...row, set: new Set([0]) } as never) : row;
+    const change = isInSet ? { set: new Set([1]) } : { [target]: (row[target] ?? 1) * 100 };
+    return { ...row, ...change, [version]: current } as Row;
+  };
+const mapValues = <T>(fields: Plan['shapes'][number], map: (kind: string | number) => T) =>
+  Object.fromEntries(Object.entries(fields).map(([key, kind]) => [key, map(kind)]));
+
+function zodOf({ shapes, before, after, place }: Plan): StandardSchema {
+  const field = (kind: string | number) =>
+    typeof kind === 'number'
+      ? z.number().default(kind)
+      : kind === 'optional'
+        ? z.number().optional()
+        : z.number();
+  let row: z.ZodType = z.union(shapes.map((fields) => z.object(mapValues(fields, field))));
+  if (before) row = z.preprocess(upgrade(before), row);
+  for (const one of after) row = row.transform(upgrade(one));
+  return { root: row, field: z.object({ row }), array: z.array(row) }[place];
+}
+
+function valibotOf({ shapes, before, after, place }: Plan): StandardSchema {
+  const field = (kind: string | number) =>
+    kind === 'required'
+      ? v.number()
+      : v.optional(v.number(), kind === 'optional' ? undefined : Number(kind));
+  let row: v.GenericSchema = v.union(shapes.map((fields) => v.object(mapValues(fields, field))));
+  if (before) row = v.pipe(v.unknown(), v.transform(upgrade(before)), row as never);
+  for (const one of after) row = v.pipe(row, v.transform(upgrade(one)));
+  return { root: row, field: v.object({ row }), array: v.array(row) }[place];
+}
+
+it.each([
+  ['zod', zodOf],
+  ['valibot', valibotOf],
+])(
+  'what is read equals the result of a generated %s schema for what was sent',
+  async (_, schemaOf) => {
+    const rows = fc.array(fc.dictionary(name, small, { noNullPrototype: true }), {
+      minLength: 1,
+      maxLength: 4,
+    });
+    let withDefaults = 0;
+    const property = fc.asyncProperty(plan, rows, async (chosen, all) => {
+      const schema = schemaOf(chosen);
+      const { send, read } = topicWith(schema);
+      for (const row of all) {
+        const value = { root: row, field: { row }, array: [row, ...all] }[chosen.place];
+        const result = await schema['~standard'].validate(value);
+        if (result.issues) continue;
+        const stored = await send(value);
+        if (String(stored) !== JSON.stringify(value)) withDefaults += 1;
+        expect(await read(stored)).toEqual(result.value);
+      }
+    });
+    await fc.assert(property, { numRuns: 1000 });
+    expect(withDefaults).toBeGreaterThan(100);
+  },
+);
+
+let count = 0;
+const id = z.string().default(() => `id-${(count += 1)}`);
+
+it('a default ID is stored beside a version that must not be', async () => {
+  const schema = z
+    .object({ id, v: z.number().default(1), amount: z.number() })
+    .transform((x) => (x.v === 2 ? x : { ...x, v: 2, amount: x.amount * 100 }));
+  const { send, read, warnings } = topicWith(schema);
+  const stored = await send({ amount: 5 });
+  expect(JSON.parse(String(stored))).toEqual({ amount: 5, id: expect.any(String) });
+  expect(await read(stored)).toMatchObject({ amount: 500, v: 2 });
+  expect(warnings).toEqual([]);
+});
+
+it('a default ID is stored although a transform gives another field a new value on each run', async () => {
+  const schema = z.object({ id }).transform((x) => ({ ...x, seen: (count += 1) }));
+  expect(String(await topicWith(schema).send({}))).toMatch(/^\{"id":"id-\d+"\}$/);
+});
+
+it('no default is stored if the outputs cannot be compared, and a changing one is reported', async () => {
+  class Money {
+    readonly #cents = 5;
+    get cents(): number {
+      return this.#cents;
+    }
+  }
+  const { send, warnings } = topicWith(
+    z.object({ id, price: z.number().transform(() => new Money()) }),
+  );
+  expect(String(await send({ price: 5 }))).toBe('{"price":5}');
+  expect(warnings).toEqual([expect.stringContaining('gives id another value on every read')]);
+});
