@@ -36,6 +36,12 @@ export class MoveFailure extends KafkaJSError {}
 
 /** Errors that indicate a bug in the application, which a retry would not fix. */
 const UNRECOVERABLE = new Set(['RangeError', 'ReferenceError', 'SyntaxError', 'TypeError']);
+/**
+ * How browsers word a failed request or a broken response body: Chromium, Firefox, Safari, older
+ * versions of Safari, and React Native.
+ */
+const FAILED_FETCH =
+  /^(?:failed to fetch|network ?error|error in (?:input|body) stream|load failed|cancelled$|network request (?:failed|timed out))|^(?:the|a|could not) [a-z ]*(?:connection|connect to|hostname|request timed out)/i;
 /** Computing a backoff takes a step for each retry, and has long reached its maximum here. */
 const BACKOFF_STEPS_MAX = 100;
 const CAUSES_MAX = 8;
@@ -49,11 +55,13 @@ export function verdictOn(thrown: unknown, failures: number, rules: FailureRules
   if (mode === 'retry-later') return { kind: 'move', isLast: isFinal(thrown) };
   const cause = thrown instanceof Error ? thrown : new Error(reasonOf(thrown));
   const isRefused = (cause as { retriable?: unknown }).retriable === false;
-  if (mode === 'restart' && (isRefused || isBug(cause))) {
+  // An outage can cause any class of error, such as a SyntaxError for a proxy's HTML page.
+  const isBug = failures > retriesMax && looksLikeBug(cause);
+  if (mode === 'restart' && (isRefused || isBug)) {
     return { kind: 'stop', error: new KafkaJSNonRetriableError(cause, { cause }) };
   }
   // A call of this library that has used up its retries is not retriable, but its cause is.
-  const isHopeless = isFinal(thrown) || isBug(cause) || (isRefused && !isRootRetriable(cause));
+  const isHopeless = isFinal(thrown) || isBug || (isRefused && !isRootRetriable(cause));
   if (mode === 'dead-letter' && (isHopeless || failures > retriesMax)) {
     return { kind: 'move', isLast: true };
   }
@@ -68,12 +76,9 @@ export function verdictOn(thrown: unknown, failures: number, rules: FailureRules
     : { kind: 'retry', delayMs, exceeded };
 }
 
-/**
- * Errors with a `cause` are no sign of a bug, because `fetch` reports network failures as a
- * TypeError with a `cause`.
- */
-function isBug({ name, cause }: Error): boolean {
-  return UNRECOVERABLE.has(name) && cause === undefined;
+/** `fetch` reports a network failure as a TypeError. In Node it has a `cause`, but not in browsers. */
+function looksLikeBug({ name, cause, message }: Error): boolean {
+  return UNRECOVERABLE.has(name) && cause === undefined && !FAILED_FETCH.test(message);
 }
 
 export function isRootRetriable(error: Error): boolean {

@@ -160,7 +160,9 @@ describe.each(['run', 'runBatch'] as const)('a handler of %s that throws', (form
   it('stops the consumer if it has a bug', () =>
     ClientWorld.run({}, async (world) => {
       await fill(world, range(10));
-      await expect(start(world, {}, 1, new TypeError('Oops.')).ended).rejects.toThrow('Oops.');
+      await expect(start(world, {}, Infinity, new TypeError('Oops.')).ended).rejects.toThrow(
+        'Oops.',
+      );
       expect(await committed(world)).toBe(form === 'run' ? 2 : 0);
     }));
 
