@@ -2,6 +2,7 @@
 import { listenForAbort } from '../../base/abort-signal-listeners.ts';
 import { checkName } from '../admin/validate-arguments.ts';
 import type { ClientContext } from '../client-context.ts';
+import { deferred } from '../deferred.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 import type { Resource } from '../lifecycle.ts';
 import { throwIfAborted } from '../retry.ts';
@@ -10,7 +11,9 @@ import { TopicReader } from './topic-reader.ts';
 import { isWanted, wantedRecords } from './read-options.ts';
 import { READ } from '../options/reader.ts';
 
-/** Nothing runs until the first record is requested. */
+type Step = IteratorResult<ReadRecord, undefined>;
+
+/** Nothing runs until the first record is requested, or `ready` is used. */
 export function readRecords(
   context: ClientContext,
   topic: string,
@@ -21,6 +24,10 @@ export function readRecords(
   const wanted = wantedRecords(options, context.platform.clock.now());
   const { signal } = options;
   const lifetime = new AbortController();
+  const started = deferred<void>();
+  let hasBegun = false;
+  /** The step that `ready` has requested, until the loop takes it. */
+  let first: Promise<Step> | undefined;
   let hasLeft = false;
   /** Set if `close()` interrupted a read with `until`, whose result must not look complete. */
   let interrupted: Error | undefined;
@@ -35,12 +42,16 @@ export function readRecords(
   };
 
   async function* records(): AsyncGenerator<ReadRecord, undefined, undefined> {
-    const giveUp = (): void => lifetime.abort(signal?.reason);
+    const giveUp = (): void => {
+      lifetime.abort(signal?.reason);
+      // The generator may be waiting for a loop that never begins, and only its next step closes it.
+      if (first) prefetch(first.then(() => loop.next()));
+    };
     const unlisten = listenForAbort(signal, giveUp);
     if (signal?.aborted) giveUp();
     try {
       context.lifecycle.add(resource);
-      const reader = new TopicReader(context, topic, wanted);
+      const reader = new TopicReader(context, topic, wanted, started.resolve);
       for await (const batch of reader.batches(lifetime.signal)) {
         if (batch === 'current') continue;
         const { partition } = batch;
@@ -52,8 +63,11 @@ export function readRecords(
           throwIfAborted(lifetime.signal);
         }
       }
+      started.resolve();
     } catch (error) {
-      if (!hasLeft) throw error;
+      if (hasLeft) return undefined;
+      started.reject(error);
+      throw error;
     } finally {
       unlisten();
       context.lifecycle.delete(resource);
@@ -62,18 +76,34 @@ export function readRecords(
   }
 
   const loop = records();
-  const leave = (): Promise<IteratorResult<ReadRecord, undefined>> => {
+  const prefetch = (step: Promise<Step>): void => {
+    first = step;
+    step.catch(() => undefined);
+  };
+  const next = (): Promise<Step> => {
+    hasBegun = true;
+    const step = first ?? loop.next();
+    first = undefined;
+    return step;
+  };
+  const leave = (): Promise<Step> => {
     hasLeft = true;
+    first = undefined;
+    started.reject(new KafkaJSNonRetriableError(`The read of ${topic} was closed.`));
     // Abort first, because a call of `next` may still be waiting for a record.
     lifetime.abort();
     return loop.return(undefined);
   };
-  const unlessInterrupted = <Step>(step: Step): Step => {
+  const unlessInterrupted = (step: Step): Step => {
     if (interrupted) throw interrupted;
     return step;
   };
   return {
-    next: () => (wanted.isBounded ? loop.next().then(unlessInterrupted) : loop.next()),
+    get ready() {
+      if (!hasBegun) prefetch(next());
+      return started.promise;
+    },
+    next: () => (wanted.isBounded ? next().then(unlessInterrupted) : next()),
     return: leave,
     [Symbol.asyncIterator]() {
       return this;

@@ -29,6 +29,8 @@ interface PartitionState {
   readonly feed: PartitionFetcher;
   /** The partition's end offset (exclusive) when reading started. */
   readonly end: number;
+  /** The offset up to which the caller has taken the records. Undefined until the start is known. */
+  position?: number;
 }
 
 /**
@@ -61,13 +63,20 @@ export class TopicReader {
   private readonly readable = new Set<PartitionState>();
   /** Partitions that have not reached their `end`. */
   private readonly behind = new Set<PartitionState>();
+  /** The calls of `sync` that wait for a partition to reach an offset. */
+  private readonly syncs = new Set<{ state: PartitionState; end: number; done: () => void }>();
+  private readonly started: (() => void) | undefined;
+  /** The partitions whose start is not fixed yet. */
+  private readonly starting = new Set<number>();
   private creditBytes = CREDIT_BYTES_MAX;
   private failure: Error | undefined;
   /** Resolves when the reader's state changes. */
   private change: Deferred<void> = deferred();
   private timer: Timer | undefined;
 
-  constructor(context: ClientContext, topic: string, wanted: WantedRecords) {
+  /** `started` is called once the start of every partition is fixed. */
+  constructor(context: ClientContext, topic: string, wanted: WantedRecords, started?: () => void) {
+    this.started = started;
     this.context = context;
     this.topic = topic;
     this.wanted = wanted;
@@ -112,6 +121,26 @@ export class TopicReader {
     return this.wanted.isBounded ? this.states.get(partition)!.end : Infinity;
   }
 
+  /**
+   * Resolves when the caller has taken every record that was acknowledged before this call. Call it
+   * only after the first batch or mark.
+   */
+  async sync(signal: AbortSignal): Promise<void> {
+    const { cluster, syncs } = this;
+    await unlessAborted(this.addNewPartitions(), signal);
+    const waits = [...this.states.values()].map(async (state) => {
+      // The last stable offset would miss a committed transaction whose marker is still on its way.
+      const { offset: end = 0 } = await cluster.request(
+        'ListOffsets',
+        (broker) => broker.listOffsets({ ...state.tp, at: { kind: 'latest' } }),
+        { signal },
+      );
+      if (end <= (state.position ?? 0)) return;
+      await unlessAborted(new Promise<void>((done) => syncs.add({ state, end, done })), signal);
+    });
+    await Promise.all(waits);
+  }
+
   private async *follow(
     signal: AbortSignal,
   ): AsyncGenerator<KafkaBatch | 'current', void, undefined> {
@@ -149,6 +178,10 @@ export class TopicReader {
   }
 
   private reached(state: PartitionState, offset: number): void {
+    state.position = offset;
+    for (const sync of this.syncs) {
+      if (sync.state === state && sync.end <= offset && this.syncs.delete(sync)) sync.done();
+    }
     if (offset < state.end || !this.behind.delete(state)) return;
     if (this.wanted.isBounded) {
       state.feed.close();
@@ -161,7 +194,8 @@ export class TopicReader {
     const spans = await this.spans(signal);
     const share = Math.floor(CREDIT_BYTES_ALL / spans.length);
     this.creditBytes = Math.max(CREDIT_BYTES_MIN, Math.min(CREDIT_BYTES_MAX, share));
-    for (const [partition, span] of spans) this.add(partition, span);
+    for (const [partition, span] of spans)
+      this.starting.add(this.add(partition, span).tp.partition);
     if (this.wanted.partition === undefined && !this.wanted.isBounded) this.scheduleRefresh();
   }
 
@@ -195,17 +229,19 @@ export class TopicReader {
     });
   }
 
-  /**
-   * Refreshes the topic's metadata, and starts reading any new partitions from their beginning.
-   * Never rejects.
-   */
+  /** Refreshes the topic's metadata, and starts reading any new partitions from their beginning. */
+  private async addNewPartitions(): Promise<void> {
+    for (const { partitionId } of await this.cluster.topics.renewed(this.topic)) {
+      if (this.states.has(partitionId) || this.wanted.partition !== undefined) continue;
+      const { feed } = this.add(partitionId, { start: 'earliest', end: 0 });
+      feed.attach(this.withOptions(this.cluster.currentConnection()));
+    }
+  }
+
+  /** Never rejects. */
   private async refresh(): Promise<void> {
     try {
-      for (const { partitionId } of await this.cluster.topics.renewed(this.topic)) {
-        if (this.states.has(partitionId) || this.wanted.partition !== undefined) continue;
-        const { feed } = this.add(partitionId, { start: 'earliest', end: 0 });
-        feed.attach(this.withOptions(this.cluster.currentConnection()));
-      }
+      await this.addNewPartitions();
     } catch (error) {
       // Fail the reader only if the topic no longer exists. Any other error can be ignored here,
       // because each partition's reader retries by itself.
@@ -252,7 +288,7 @@ export class TopicReader {
     const about = showTopicPartition(tp);
     const state = (): PartitionState => this.states.get(tp.partition)!;
     const advanceTo = (offset: number): void => {
-      if (!state().feed.isReadable) this.reached(state(), offset);
+      if (state().feed.heldBytes === 0) this.reached(state(), offset);
     };
     return {
       readable: () => {
@@ -262,6 +298,7 @@ export class TopicReader {
       started: (_, at) => {
         cluster.pushed(about);
         advanceTo(at);
+        if (this.starting.delete(tp.partition) && this.starting.size === 0) this.started?.();
       },
       received: () => cluster.pushed(about),
       gap: (gap) => {

@@ -28,6 +28,7 @@ type Decode<Value> = (
 export class TopicTable<Value = Bytes> implements Table<Value> {
   readonly topic: string;
   private readonly context: ClientContext;
+  private readonly reader: TopicReader;
   private readonly found = new LatestByKey<Value>();
   private readonly readers = new Set<Changes<Value>>();
   private readonly lifetime = new AbortController();
@@ -49,12 +50,12 @@ export class TopicTable<Value = Bytes> implements Table<Value> {
     context.checker.check(TABLE, options);
     const wanted = wantedRecords(options, context.platform.clock.now());
     this.wantedKeys = wanted.keys;
-    const reader = new TopicReader(context, topic, { ...wanted, marksNow: true });
+    this.reader = new TopicReader(context, topic, { ...wanted, marksNow: true });
     const resource: Resource = { stage: 'calls', stop: () => this.close() };
     context.lifecycle.add(resource);
     const unlisten = listenForAbort(options.signal, () => this.lifetime.abort());
     if (options.signal?.aborted) this.lifetime.abort();
-    this.following = this.follow(reader, decode)
+    this.following = this.follow(decode)
       .catch((error: unknown) => this.end(error))
       .finally(() => {
         unlisten();
@@ -108,6 +109,14 @@ export class TopicTable<Value = Bytes> implements Table<Value> {
     return reader;
   }
 
+  async sync(): Promise<void> {
+    const { signal } = this.lifetime;
+    await this.ready;
+    await this.reader.sync(signal).catch((error: unknown) => {
+      throw signal.aborted ? this.whyEnded() : error;
+    });
+  }
+
   async close(): Promise<void> {
     this.lifetime.abort();
     await this.following;
@@ -123,9 +132,9 @@ export class TopicTable<Value = Bytes> implements Table<Value> {
     return this.found;
   }
 
-  private async follow(reader: TopicReader, decode: Decode<Value> | undefined): Promise<void> {
+  private async follow(decode: Decode<Value> | undefined): Promise<void> {
     const { signal } = this.lifetime;
-    for await (const batch of reader.batches(signal)) {
+    for await (const batch of this.reader.batches(signal)) {
       if (batch === 'current') {
         this.found.loaded();
         this.loaded.resolve();
@@ -149,6 +158,10 @@ export class TopicTable<Value = Bytes> implements Table<Value> {
     for (const reader of this.readers) reader.changed(key);
   }
 
+  private whyEnded(): Error {
+    return this.failure ?? asKafkaJSError(new Error('The table was closed.'));
+  }
+
   /** Called after `close`, or after an error that retries cannot fix. */
   private end(error: unknown): void {
     if (!this.lifetime.signal.aborted) {
@@ -159,7 +172,7 @@ export class TopicTable<Value = Bytes> implements Table<Value> {
       });
       this.lifetime.abort();
     }
-    this.loaded.reject(this.failure ?? asKafkaJSError(new Error('The table was closed.')));
+    this.loaded.reject(this.whyEnded());
     for (const reader of this.readers) reader.end(this.failure);
     if (this.failure) this.ended.reject(this.failure);
     else this.ended.resolve();

@@ -25,7 +25,7 @@ import { createShareConsumer } from '../share/consumer.ts';
 import { readRecords } from '../topic-reader/record-async-iterator.ts';
 import type { CloseOptions } from '../types/config.ts';
 import type { Message, RecordMetadata, Sender } from '../types/producer.ts';
-import type { ReadOptions, Table, TableOptions } from '../types/topic-reader.ts';
+import type { ReadOptions, ReadStart, Table, TableOptions } from '../types/topic-reader.ts';
 import { ConsumeLoop } from './consume-loop.ts';
 import { all, andThen, isPromise, type MaybePromise } from './maybe-promise.ts';
 import type { SharedProducers } from './shared-producers.ts';
@@ -138,7 +138,7 @@ export class TypedTopic<Value, Input> implements Topic<Value, Input> {
     return new ConsumeLoop(this.consumerParts(TOPIC_CONSUME, options), options);
   }
 
-  read(options: ReadOptions = {}): TopicLoop<Value> {
+  read(options: ReadOptions = {}): TopicLoop<Value> & ReadStart {
     this.check(READ, options);
     const { format } = this;
     const source = readRecords(this.context, this.name, options);
@@ -151,7 +151,10 @@ export class TypedTopic<Value, Input> implements Topic<Value, Input> {
       await source.return!();
       return records.return(undefined);
     };
-    const loop: TopicLoop<Value> = {
+    const loop: TopicLoop<Value> & ReadStart = {
+      get ready() {
+        return source.ready;
+      },
       next: () => records.next(),
       return: leave,
       [Symbol.asyncIterator]: () => loop,

@@ -1,6 +1,6 @@
 /** The public types of `kafka.topic()`. */
 import type { Duration } from '../../model/duration.ts';
-import type { Bytes, BytesLike } from '../types/bytes.ts';
+import type { Bytes, BytesLike, GivenNumber } from '../types/bytes.ts';
 import type { Abortable, CloseOptions } from '../types/config.ts';
 import type {
   Consumer,
@@ -17,7 +17,7 @@ import type {
   Transaction,
 } from '../types/producer.ts';
 import type { ShareConsumer, ShareConsumerConfig, SharedMessage } from '../types/share.ts';
-import type { ReadOptions, Table, TableOptions } from '../types/topic-reader.ts';
+import type { ReadOptions, ReadStart, Table, TableOptions } from '../types/topic-reader.ts';
 
 /** The part of the Standard Schema interface, version 1, that the client uses. */
 export interface StandardSchema<Input = unknown, Value = Input> {
@@ -119,7 +119,17 @@ export interface ConsumeOptions extends Abortable, ConsumerConfig {
    * @default 'continue'
    */
   gapPolicy?: GapPolicy;
+  /**
+   * Returns the offset of the next record to handle, or `undefined` for the group's offset. It is
+   * awaited each time the member gets a partition, and is retried like a handler if it throws.
+   */
+  startAt?: StartAt;
 }
+
+export type StartAt = (partition: {
+  readonly topic: string;
+  readonly partition: number;
+}) => GivenNumber | null | undefined | PromiseLike<GivenNumber | null | undefined>;
 
 export interface TopicConsumerOptions extends ConsumeOptions {
   /**
@@ -235,7 +245,7 @@ export interface Topic<Value, Input = Value> extends AsyncDisposable {
    */
   consume(options: ConsumeOptions): TopicLoop<Value, ConsumedRecord<Value>>;
   /** Reads without a group, like `kafka.read()`. */
-  read(options?: ReadOptions): TopicLoop<Value>;
+  read(options?: ReadOptions): TopicLoop<Value> & ReadStart;
   /** The latest value of each key, like `kafka.table()`. */
   table(options?: TableOptions): Table<NonNullable<Value>>;
   /** Creates a queue worker, like `kafka.shareConsumer()`. */

@@ -42,7 +42,15 @@ export interface ReadRecord extends KafkaMessage {
  * The result of `kafka.read()`, for use in a `for await` loop. Leaving the loop with `break` closes
  * the connection and stops all background work.
  */
-export type RecordLoop = AsyncIterableIterator<ReadRecord> & AsyncDisposable;
+export type RecordLoop = AsyncIterableIterator<ReadRecord> & AsyncDisposable & ReadStart;
+
+export interface ReadStart {
+  /**
+   * Resolves once the start is fixed, so that the loop gets every record that is sent afterward. Using
+   * it starts the read, even if the loop has not begun. Rejects if the read fails or ends first.
+   */
+  readonly ready: Promise<void>;
+}
 
 export interface TableOptions {
   /** Only keys that start with this prefix. */
@@ -81,6 +89,11 @@ export interface Table<Value = Bytes>
    * iteration throws that error.
    */
   changes(): AsyncIterableIterator<TableChange<Value>>;
+  /**
+   * Resolves when the table has every record that was acknowledged before this call. It waits for
+   * open transactions on the topic, so do not call it during one that writes to the topic.
+   */
+  sync(): Promise<void>;
   /** Closes the connection. The loaded data stays readable. */
   close(): Promise<void>;
 }
