@@ -9,7 +9,13 @@ import type { flotilla } from '../../protocol/generated/group.js';
 import type { Maybe } from '../wire/protobuf-field-conversions.ts';
 import { isUuidText } from '../../base/kafka-uuid-base64url.ts';
 import { uuid, type Uuid } from '../../model/ids.ts';
-import type { ConnectionEnd, GroupState, MemberIdentity, PartitionOutcome } from './requests.ts';
+import type {
+  ConnectionEnd,
+  GroupState,
+  MemberIdentity,
+  PartitionOutcome,
+  RetriedRecord,
+} from './requests.ts';
 import { isWellFormed } from '../../base/well-formed-unicode.ts';
 import { plainBytes } from '../../base/bytes.ts';
 
@@ -84,6 +90,7 @@ export function connectionEnd(value: Maybe<string>): ConnectionEnd {
   return value === 'silent' ? value : 'closed';
 }
 
+type WireRetried = flotilla.group.v1.RetriedRecord.$Properties;
 type WireIdentity = flotilla.group.v1.MemberIdentity.$Properties;
 
 export function identityToWire(member: MemberIdentity): WireIdentity {
@@ -105,6 +112,14 @@ export function instanceOf(wire: Maybe<{ groupInstanceId?: Maybe<string> }>): {
 } {
   const id = wire?.groupInstanceId;
   return typeof id === 'string' ? { groupInstanceId: text(id) } : {};
+}
+
+export function retryingOf({ retrying }: { readonly retrying?: Maybe<WireRetried> }): {
+  retrying?: RetriedRecord;
+} {
+  if (!retrying) return {};
+  const [offset, failures] = [retrying.offset ?? 0, retrying.failures ?? 0];
+  return { retrying: { ...partitionFromWire(retrying), offset, failures } };
 }
 
 export function reasonOf(wire: { reason?: Maybe<string> }): { reason?: string } {

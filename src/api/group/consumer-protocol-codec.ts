@@ -5,7 +5,15 @@
 import { MalformedBytes } from '../../base/byte-reader.ts';
 import type { Uuid } from '../../model/ids.ts';
 import type { flotilla } from '../../protocol/generated/group.js';
-import { groupIdText, instanceOf, list, numberIn, text, textIn } from './codec-fields.ts';
+import {
+  groupIdText,
+  instanceOf,
+  list,
+  numberIn,
+  retryingOf,
+  text,
+  textIn,
+} from './codec-fields.ts';
 import type { Maybe } from '../wire/protobuf-field-conversions.ts';
 import type {
   AssignedTopic,
@@ -47,6 +55,7 @@ export function consumerHeartbeatFromWire(wire: WireRequest): ConsumerHeartbeatR
     ...numberIn(wire, 'sessionTimeoutMs'),
     ...numberIn(wire, 'waitMs'),
     ...textIn(wire, 'reason'),
+    ...retryingOf(wire),
   };
 }
 

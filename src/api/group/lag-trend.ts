@@ -21,7 +21,7 @@ const TRENDS: ReadonlySet<unknown> = new Set<LagTrend>([
  * The lag trend is computed from the samples in this window. Older samples say nothing about the
  * current trend.
  */
-const WINDOW_MS = 120_000;
+export const TREND_WINDOW_MS = 120_000;
 /**
  * The lag counts as growing or draining only if it changes by more than this fraction of its
  * earlier value.
@@ -44,7 +44,7 @@ export function isLagTrend(value: unknown): value is LagTrend {
 export function trendOf(samples: readonly LagSample[]): Exclude<LagTrend, 'unread'> | undefined {
   const last = samples.at(-1);
   if (last === undefined) return undefined;
-  const recent = samples.filter(({ atMs }) => last.atMs - atMs <= WINDOW_MS);
+  const recent = samples.filter(({ atMs }) => last.atMs - atMs <= TREND_WINDOW_MS);
   // If the consumer stopped long ago, the window may hold only one sample. Use the last two samples
   // in that case.
   const shown = recent.length > 1 ? recent : samples.slice(-2);

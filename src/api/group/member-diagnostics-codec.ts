@@ -3,7 +3,7 @@
  * response contains the member and lag details that are used to diagnose a stalled consumer.
  */
 import type { flotilla } from '../../protocol/generated/group.js';
-import { connectionEnd, list, partitionFromWire, text } from './codec-fields.ts';
+import { connectionEnd, list, partitionFromWire, retryingOf, text } from './codec-fields.ts';
 import type { GroupResponseOf, MemberSigns, OffsetTrail } from './requests.ts';
 
 type Wire = flotilla.group.v1.GroupInspected.$Properties;
@@ -52,6 +52,7 @@ function signsFromWire(wire: WireSigns): MemberSigns {
       ? { connection: { how: connectionEnd(connection.how), atMs: connection.atMs ?? 0 } }
       : {}),
     topics: list(wire.topics, text),
+    ...retryingOf(wire),
   };
 }
 

@@ -14,6 +14,7 @@ import {
   partitionFromWire,
   partitionToWire,
   reasonOf,
+  retryingOf,
   text,
   topicIdOf,
 } from './codec-fields.ts';
@@ -29,7 +30,7 @@ export function requestToWire(request: GroupRequest): Wire {
     case 'sync':
       return { sync: syncToWire(request) };
     case 'heartbeat':
-      return { heartbeat: identityToWire(request) };
+      return { heartbeat: { ...identityToWire(request), retrying: request.retrying ?? null } };
     case 'consumer-heartbeat':
       return { consumerHeartbeat: consumerHeartbeatToWire(request) };
     case 'leave':
@@ -62,7 +63,12 @@ export function requestToWire(request: GroupRequest): Wire {
 }
 
 export function requestFromWire(wire: Wire): GroupRequest {
-  if (wire.heartbeat) return { kind: 'heartbeat', ...identityFromWire(wire.heartbeat) };
+  if (wire.heartbeat)
+    return {
+      kind: 'heartbeat',
+      ...identityFromWire(wire.heartbeat),
+      ...retryingOf(wire.heartbeat),
+    };
   if (wire.consumerHeartbeat) return consumerHeartbeatFromWire(wire.consumerHeartbeat);
   if (wire.commitOffsets) return commitFromWire(wire.commitOffsets);
   if (wire.fetchOffsets) return fetchFromWire(wire.fetchOffsets);

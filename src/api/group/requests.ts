@@ -74,8 +74,16 @@ export interface SyncGroupResponse {
   readonly assignment: Uint8Array;
 }
 
+/** A record on which a member's handler has failed within the last minute. */
+export interface RetriedRecord extends TopicPartition {
+  readonly offset: number;
+  /** The consecutive failures. */
+  readonly failures: number;
+}
+
 export interface HeartbeatRequest extends MemberIdentity {
   readonly kind: 'heartbeat';
+  readonly retrying?: RetriedRecord;
 }
 
 export interface HeartbeatResponse {
@@ -123,6 +131,7 @@ export interface AssignedTopic extends PartitionsOfTopic {
  */
 export interface ConsumerHeartbeatRequest {
   readonly kind: 'consumer-heartbeat';
+  readonly retrying?: RetriedRecord;
   readonly groupId: string;
   readonly memberId: string;
   readonly memberEpoch: number;
@@ -321,6 +330,7 @@ export interface MemberSigns {
   readonly awaitedSinceMs?: number;
   readonly connection?: { readonly how: ConnectionEnd; readonly atMs: number };
   readonly topics: readonly string[];
+  readonly retrying?: RetriedRecord;
 }
 
 export interface OffsetTrail extends TopicPartition {

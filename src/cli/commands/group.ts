@@ -28,11 +28,11 @@ import { queueJson, renderQueue, type FoundQueue } from '../group/show-share-gro
 import {
   commitSeek,
   countKeptRetries,
-  noSuchGroup,
   planSeek,
   seekShares,
   type SeekStep,
 } from '../group/reset-offsets.ts';
+import { UnknownGroup } from '../group/unknown-group.ts';
 import { timeOption } from '../history/parse-time-option.ts';
 import { renderGroupHistory } from '../history/render-group-events.ts';
 import { withCommandName } from '../output/command-name.ts';
@@ -171,7 +171,7 @@ function registerDescribe(group: Command): void {
       options,
       async (broker): Promise<FoundGroup | FoundQueue> => {
         const described = await describeGroup(broker, groupId);
-        if (described === undefined) throw noSuchGroup(groupId);
+        if (described === undefined) throw new UnknownGroup(groupId);
         const coordinator = await broker.findCoordinator(groupId);
         const view = described.type === 'share' ? await viewGroup(broker, groupId) : undefined;
         if (view !== undefined) return { view, coordinator };
@@ -259,7 +259,7 @@ function registerExplain(group: Command): void {
   addReadingOptions(command).action(async (groupId: string, options: ReadingOptions) => {
     const explanation = await readFromCluster(options, async (broker) => {
       const found = await explanationOf(broker, groupId);
-      if (found === undefined) throw noSuchGroup(groupId);
+      if (found === undefined) throw new UnknownGroup(groupId);
       const findings = withDeadLetters(found.findings, await deadLettersOf(broker, groupId));
       return { ...found, findings };
     });
@@ -303,7 +303,7 @@ function registerHistory(group: Command): void {
       const found = await groupHistory(broker, groupId, options.at);
       const isKnown = found.events.length > 0 || found.notAsked.length > 0;
       if (!isKnown && (await describeGroup(broker, groupId)) === undefined) {
-        throw noSuchGroup(groupId);
+        throw new UnknownGroup(groupId);
       }
       return found;
     });
@@ -338,7 +338,7 @@ function registerDelete(group: Command): void {
 }
 
 function notDeleted(groupId: string, error: ErrorName): CliError {
-  if (error === 'GROUP_ID_NOT_FOUND') return noSuchGroup(groupId);
+  if (error === 'GROUP_ID_NOT_FOUND') return new UnknownGroup(groupId);
   return new CliError(
     `Group "${groupId}" was not deleted: ${errorOf(error).message}`,
     `stop its consumers first; list them with: npx flotilla group describe ${shellOperand(groupId)}`,

@@ -7,6 +7,7 @@ import { ConnectionFactory } from './connection-factory.ts';
 import { DATA_DIRECTORY_DEFAULT } from '../dev/broker-list-file.ts';
 import { readRunningDev } from '../dev/discovery-file.ts';
 import { findKafkaPort } from '../detect-kafka-listener.ts';
+import { suggestGroup, UnknownGroup } from '../group/unknown-group.ts';
 import { addLoginOptions, type LoginFlags } from './read-credentials.ts';
 import { tlsFaultIn } from './tls.ts';
 import { suggestTopic, UnknownTopic } from '../find-topic.ts';
@@ -96,6 +97,9 @@ export async function withCluster<T>(
         .use((broker) => suggestTopic(broker, error))
         .catch(() => undefined);
       throw meant ?? error;
+    }
+    if (error instanceof UnknownGroup) {
+      throw await client.use((broker) => suggestGroup(broker, error)).catch(() => error);
     }
     if (!(error instanceof NoBrokerReachable)) throw error;
     if (areOfDev) {

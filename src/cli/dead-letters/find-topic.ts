@@ -8,7 +8,7 @@ import type { DeadLetterQueue } from '../../client/dead-letters/list-dead-letter
 import { decompressed as decompress } from '../batch-compression.ts';
 import { CliError } from '../cli-error.ts';
 import { findTopic } from '../find-topic.ts';
-import { noSuchGroup } from '../group/reset-offsets.ts';
+import { UnknownGroup } from '../group/unknown-group.ts';
 
 export function lookUpDeadLetters(
   broker: BrokerApi,
@@ -28,7 +28,7 @@ export async function openDeadLetters(
   if (topic !== undefined) await findTopic(broker, topic);
   const found = await lookUpDeadLetters(broker, groupId, topic);
   if (found.topic !== undefined) return { ...found, decompress };
-  if (found.groupType === undefined) throw noSuchGroup(groupId);
+  if (found.groupType === undefined) throw new UnknownGroup(groupId);
   if (found.groupType === 'share') {
     throw new CliError(
       `Group "${groupId}" has no dead-letter topic, so it drops the records that it gives up on.`,

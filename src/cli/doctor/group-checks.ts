@@ -25,7 +25,7 @@ const CHECKED_MAX = 100;
  */
 const STUCK: ReadonlySet<string> = new Set([
   ...['dead-letters-blocked', 'delivery-blocked', 'locks-taken', 'records-fail', 'records-held'],
-  ...['members-idle', 'keeps-partitions'],
+  ...['members-idle', 'keeps-partitions', 'handler-busy'],
 ]);
 
 /**
@@ -54,16 +54,19 @@ async function isHeldBack(broker: GroupViewApi, groupId: string): Promise<boolea
 }
 
 /**
- * Reports the first problem of each share group that is stuck, and of each consumer group that is
- * waiting for a member to release partitions.
+ * Reports the first problem of each group that is stuck. Its lag does not show that, because it stops
+ * growing when the producers stop.
  */
 export async function stuckGroupChecks(
   broker: BrokerApi,
   groups: readonly GroupListing[] = [],
 ): Promise<Check[]> {
-  const suspects = groups.filter(({ type, state, lag }) =>
-    type === 'share' ? state !== 'Empty' && lag !== 0 : state === 'Reconciling',
-  );
+  const likelihood = ({ type, state, trend }: GroupListing): number =>
+    Number(type === 'share' || state === 'Reconciling') * 2 + Number(trend === 'steady');
+  // Only so many are inspected, so the likely ones come first.
+  const suspects = groups
+    .filter(({ state, lag }) => state === 'Reconciling' || (state !== 'Empty' && lag !== 0))
+    .toSorted((a, b) => likelihood(b) - likelihood(a));
   const checks: Check[] = [];
   for (const { groupId } of suspects.slice(0, CHECKED_MAX)) {
     if (checks.length >= GROUPS_MAX) break;

@@ -9,6 +9,7 @@ import { sharesOf } from '../../broker/diagnostics/groups/describe-share-group.t
 import { retryDelayOf } from '../../model/retry-topic.ts';
 import { byTopicAndPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import { CliError } from '../cli-error.ts';
+import { UnknownGroup } from './unknown-group.ts';
 import type { StartAt } from '../consume/parse-offset-option.ts';
 import { resolveRange } from '../consume/resolve-offset-range.ts';
 import { findTopic } from '../find-topic.ts';
@@ -46,7 +47,7 @@ const WHOLE_LOG = { readUncommitted: true };
 export async function planSeek(broker: BrokerApi, request: SeekRequest): Promise<SeekStep[]> {
   const { groupId, to } = request;
   const group = await describeGroup(broker, groupId);
-  if (group === undefined && request.topics === undefined) throw noSuchGroup(groupId);
+  if (group === undefined && request.topics === undefined) throw new UnknownGroup(groupId);
   if (group !== undefined && group.members.length > 0) {
     throw new CliError(
       `Group "${groupId}" has ${countOf(group.members.length, 'member')}; its offsets can be moved only when it has none.`,
@@ -144,13 +145,6 @@ export async function commitSeek(
   throw new CliError(
     `The offset of ${refused.topic}/${refused.partition} was not moved: ${errorOf(refused.error).message}`,
     `check the group with: npx flotilla group describe ${shellOperand(groupId)}`,
-  );
-}
-
-export function noSuchGroup(groupId: string): CliError {
-  return new CliError(
-    `There is no group "${groupId}".`,
-    'list the groups with: npx flotilla group list',
   );
 }
 

@@ -122,7 +122,7 @@ export class ClassicMember {
       const connection = await cluster.connection();
       const sentMs = this.nowMs();
       const input = await cluster.send(API_NAMES[effect.kind], connection, (broker) =>
-        responseOf(broker, effect),
+        responseOf(broker, effect, this.context),
       );
       if (effect.kind === 'heartbeat') this.reportHeartbeat(effect);
       if (effect.kind !== 'join') this.options.lease.renew(sentMs, connection);
@@ -170,7 +170,11 @@ export class ClassicMember {
   }
 }
 
-async function responseOf(broker: FlotillaConnection, effect: Requests): Promise<MemberInput> {
+async function responseOf(
+  broker: FlotillaConnection,
+  effect: Requests,
+  { retrying }: ConsumerContext,
+): Promise<MemberInput> {
   const { request } = effect;
   if (effect.kind === 'join') {
     return { kind: 'joined', request, response: await broker.group<'join'>(effect.body) };
@@ -178,7 +182,7 @@ async function responseOf(broker: FlotillaConnection, effect: Requests): Promise
   if (effect.kind === 'sync') {
     return { kind: 'synced', request, response: await broker.group<'sync'>(effect.body) };
   }
-  await broker.group<'heartbeat'>(effect.body);
+  await broker.group<'heartbeat'>({ ...effect.body, ...retrying.fields });
   return { kind: 'beaten', request };
 }
 

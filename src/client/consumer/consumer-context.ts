@@ -14,6 +14,7 @@ import type {
   ConsumerPayloads,
   GapPolicy,
 } from '../types/consumer.ts';
+import { RetryReport } from './retry-report.ts';
 
 export const CONSUMER_EVENTS: ConsumerEvents = {
   ...clientEvents('consumer'),
@@ -58,6 +59,7 @@ export interface ConsumerContext {
   /** The backoff before the n-th consecutive retry, counting from 1. */
   readonly backOffMs: (retry: number) => number;
   readonly settings: ConsumerSettings;
+  readonly retrying: RetryReport;
 }
 
 export function createConsumerContext(
@@ -73,7 +75,8 @@ export function createConsumerContext(
     config,
   });
   const backOffMs = (count: number): number => pauseBefore(count, retry, platform.random);
-  return { client, platform, clientId, settings, retry, cluster, emitter, logger, backOffMs };
+  const parts = { cluster, emitter, logger, retrying: new RetryReport(platform.clock) };
+  return { client, platform, clientId, settings, retry, backOffMs, ...parts };
 }
 
 /**

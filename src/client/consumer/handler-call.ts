@@ -4,14 +4,15 @@ import type { TopicPartition } from '../../model/topic-partition.ts';
 export class HandlerCall {
   readonly topic: string;
   readonly partition: number;
-  readonly offset: string;
+  /** Undefined for a call of `startAt`. */
+  readonly offset: string | undefined;
   /** When `SlowCallMonitor` first saw this call. Infinity once it has been logged. */
   seenMs: number | undefined;
   /** Created lazily, because that costs more than the rest of a call, and few handlers need it. */
   private aborter: AbortController | undefined;
   private isWatched = false;
 
-  constructor({ topic, partition }: TopicPartition, offset: string) {
+  constructor({ topic, partition }: TopicPartition, offset: string | undefined) {
     this.topic = topic;
     this.partition = partition;
     this.offset = offset;

@@ -103,6 +103,7 @@ export class RecordInvoker {
       const { exceeded: cause } = verdict;
       return { kind: 'stop', error: new HandlerFailure(cause, { cause }) };
     }
+    if (verdict.kind === 'retry') this.context.retrying.note(call, failures + 1);
     if (verdict.kind !== 'move') return verdict;
     if (record === undefined) return 'split';
     return this.retries!.handOver(record, reasonOf(error), verdict.isLast).then(
@@ -117,8 +118,9 @@ export class RecordInvoker {
   }
 
   private log({ call, error, record }: FailedCall): void {
-    const handler = this.isTyped ? 'The handler' : this.eachMessage ? 'eachMessage' : 'eachBatch';
     const { topic, partition, offset } = call;
+    const typed = offset === undefined ? 'startAt' : 'The handler';
+    const handler = this.isTyped ? typed : this.eachMessage ? 'eachMessage' : 'eachBatch';
     const { stack } = error instanceof Error ? error : {};
     const where = { topic, partition, offset, attempt: record?.attempt, stack };
     this.context.logger.error(`${handler} failed: ${reasonOf(error)}`, where);

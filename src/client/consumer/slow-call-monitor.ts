@@ -37,7 +37,7 @@ export class SlowCallMonitor {
         call.seenMs = Infinity;
         const { topic, partition, offset } = call;
         logger.warn(
-          'The handler has been running for a minute, and later records wait for it; give its calls a timeout',
+          `${offset === undefined ? 'startAt' : 'The handler'} has been running for a minute, and later records wait for it; give its calls a timeout`,
           { topic, partition, offset },
         );
       }

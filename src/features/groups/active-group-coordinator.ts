@@ -37,6 +37,7 @@ import { commitTimedOut, tooManyWaiting } from '../../cluster/coordinator/errors
 import { PendingWrites } from '../../cluster/coordinator/pending-writes.ts';
 import { WaitingRequests } from '../../cluster/coordinator/waiting-requests.ts';
 import { CoordinatorTasks } from './coordinator-tasks.ts';
+import { RetryReports } from './retry-reports.ts';
 
 export interface ActiveGroupCoordinatorOptions {
   readonly settings: GroupSettings;
@@ -106,6 +107,7 @@ export class ActiveGroupCoordinator {
   private readonly options: ActiveGroupCoordinatorOptions;
   private readonly modules: ActiveGroupCoordinatorModules;
   private readonly coordinator: GroupCoordinator;
+  private readonly retryReports = new RetryReports();
   private readonly waiting = new Map<number, PendingRequest>();
   private readonly writes: PendingWrites<Deferred>;
   private readonly held: WaitingRequests;
@@ -191,6 +193,10 @@ export class ActiveGroupCoordinator {
     const response = new Promise<GroupResponse>((resolve, reject) => {
       this.waiting.set(token, { resolve, reject });
     });
+    const isHeartbeat = request.kind === 'heartbeat' || request.kind === 'consumer-heartbeat';
+    if (isHeartbeat && this.retryReports.concerns(request)) {
+      response.then(() => this.retryReports.note(request)).catch(() => undefined);
+    }
     this.decide((nowMs) => this.coordinator.handle(request, token, nowMs));
     if (!this.waiting.has(token)) return response;
     if (!UNTIMED_REQUESTS.has(request.kind))
@@ -240,7 +246,7 @@ export class ActiveGroupCoordinator {
   }
 
   signsOf(groupId: string): readonly MemberSigns[] {
-    return this.coordinator.signsOf(groupId);
+    return this.coordinator.signsOf(groupId).map((one) => this.retryReports.addTo(groupId, one));
   }
 
   repeatedAtMs(groupId: string, tp: TopicPartition): number | undefined {

@@ -2,6 +2,7 @@
 import type { BrokerEvent, Leadership } from '../../../api/views/history.ts';
 import { shellOperand } from '../../../base/shell-quoting.ts';
 import type { GroupMemberDescription, MemberSigns } from '../../../api/group/requests.ts';
+import { TREND_WINDOW_MS } from '../../../api/group/lag-trend.ts';
 import { countOf, showDuration } from '../../../base/format-units.ts';
 import { showTopicPartition } from '../../../model/topic-partition.ts';
 import { explainTakeover } from './explain-coordinator-failover.ts';
@@ -165,8 +166,10 @@ function explainStalledMember(member: Present, nowMs: number): Finding | undefin
   const { who, joinedAtMs = 0, heardAtMs, reads } = member;
   const standing = reads.filter((one) => {
     if (one.lag === undefined || one.lag === 0 || waitsForTransaction(one)) return false;
-    if (one.trend === 'draining' || one.trend === 'keeping-up') return false;
-    return nowMs - waitingSince(one, joinedAtMs) > STUCK_MS;
+    // Without commits there are no new samples, so the trend can be that of long ago.
+    const hasMoved = one.trend === 'draining' || one.trend === 'keeping-up';
+    const patienceMs = hasMoved && !isFailingOn(member, one) ? TREND_WINDOW_MS : STUCK_MS;
+    return nowMs - waitingSince(one, joinedAtMs) > patienceMs;
   });
   const [first] = standing;
   if (first === undefined) return undefined;
@@ -175,8 +178,8 @@ function explainStalledMember(member: Present, nowMs: number): Finding | undefin
   const partitions = standing.map(showTopicPartition);
   const alive = `${who} is alive (its last heartbeat came ${showDuration(nowMs - heardAtMs)} ago)`;
   const where = `${showPartitions(partitions)}, where ${countOf(lag, 'record')} ${lag === 1 ? 'is' : 'are'} waiting`;
-  const next = first.offset ?? first.start ?? 0;
-  if (reads.every(({ offset }) => offset === undefined)) {
+  const failing = standing.some((one) => isFailingOn(member, one)) ? member.retrying : undefined;
+  if (!failing && reads.every(({ offset }) => offset === undefined)) {
     return {
       kind: 'never-commits',
       level: 'problem',
@@ -186,15 +189,30 @@ function explainStalledMember(member: Present, nowMs: number): Finding | undefin
       next: 'Enable auto-commit (autoCommit, enable.auto.commit) or call commitOffsets. Otherwise, it will reprocess or skip these records after a restart.',
     };
   }
+  const stuck = failing ?? { ...first, offset: first.offset ?? first.start ?? 0 };
+  const record = `offset ${stuck.offset} of ${showTopicPartition(stuck)}`;
+  const why = failing
+    ? `Its handler has failed ${countOf(failing.failures, 'time')} on ${record}, which it retries in place.`
+    : `Its handler is probably still busy with ${record}, or keeps failing on it.`;
   return {
     kind: 'handler-busy',
     level: 'problem',
     atMs: sinceMs,
     partitions,
-    text: `${alive}, but has committed nothing for ${showDuration(nowMs - sinceMs)} on ${where}. Its handler is probably still busy with offset ${next} of ${partitions[0]}, or keeps failing on it.`,
-    next: "Check this consumer's log, and the record that it is stuck on.",
-    command: `npx flotilla consume ${shellOperand(first.topic, `-p ${first.partition} -o ${next} -n 1`)}`,
+    text: `${alive}, but has committed nothing for ${showDuration(nowMs - sinceMs)} on ${where}. ${why}`,
+    next: failing
+      ? "Find the error in this consumer's log. With deadLetters, a record that keeps failing is set aside."
+      : "Check this consumer's log, and the record that it is stuck on.",
+    command: `npx flotilla consume ${shellOperand(stuck.topic, `-p ${stuck.partition} -o ${stuck.offset} -n 1`)}`,
   };
+}
+
+/** Ignores a report about a record that has been committed since. */
+function isFailingOn(
+  { retrying }: Present,
+  { topic, partition, offset = 0 }: PartitionView,
+): boolean {
+  return topic === retrying?.topic && partition === retrying.partition && offset <= retrying.offset;
 }
 
 /**

@@ -128,7 +128,7 @@ export class IncrementalMember {
       if (!broker.hello.features.includes('consumer-protocol')) {
         throw new BrokerError('UNSUPPORTED_VERSION', 'The broker is too old for this protocol.');
       }
-      return broker.group<'consumer-heartbeat'>(body);
+      return broker.group<'consumer-heartbeat'>({ ...body, ...this.context.retrying.fields });
     });
   }
 }
