@@ -195,7 +195,10 @@ export class Cluster {
         requireTopicMetadata((await this.current?.describeTopics(names)) ?? []),
       createTopic: (name) =>
         this.request('CreateTopics', (broker) =>
-          broker.createTopic({ name, isAutomatic: true }).then(() => undefined, autoCreateDisabled),
+          broker.createTopic({ name, isAutomatic: true }).then(() => {
+            options.logger.warn('Created the topic, because it did not exist', { topic: name });
+            return undefined;
+          }, autoCreateDisabled),
         ),
     });
   }
