@@ -11,6 +11,8 @@ type Order = ConsumedRecord<z.infer<typeof Order>>;
 export interface Setup {
   readonly form: 'run' | 'runBatch' | 'loop';
   readonly options: Omit<TopicConsumerOptions, 'groupId'>;
+  /** The service stores its own offsets, and passes them to `startAt`. */
+  readonly storesOffsets?: boolean;
 }
 
 export const BATCH_RECORDS = 4;
@@ -25,6 +27,9 @@ export class FailingService {
   readonly calls: { readonly id: number; readonly attempt: number }[] = [];
   readonly logs: string[] = [];
   readonly errors: Error[] = [];
+  readonly offsets = new Map<number, number>();
+  /** Earlier ids are those of a deleted topic, whose offsets are not stored. */
+  firstId = 0;
   crashes = 0;
   /** Runs before a record succeeds. A batch succeeds only as a whole. */
   before: (order: Order) => unknown = () => undefined;
@@ -75,6 +80,7 @@ export class FailingService {
   private async consume(kafka: Kafka): Promise<void> {
     const { form } = this.setup;
     const options = { groupId: this.name, fromBeginning: true, ...this.setup.options };
+    if (this.setup.storesOffsets) options.startAt = ({ partition }) => this.offsets.get(partition);
     const topic = kafka.topic(this.name, { schema: Order });
     if (form === 'loop') {
       // As under a process manager, the loop starts again after its body has thrown.
@@ -106,6 +112,8 @@ export class FailingService {
       await this.before(Object.assign(order, { value: { id: ids[at]! } }));
     }
     this.done.push(...ids);
+    const { partition, offset } = orders.at(-1)!;
+    if (ids[0]! >= this.firstId) this.offsets.set(partition, Number(offset) + 1);
   }
 }
 

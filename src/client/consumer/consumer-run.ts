@@ -28,6 +28,7 @@ import type { RunnerHost } from './runner-host.ts';
 import { SlowCallMonitor } from './slow-call-monitor.ts';
 import { SessionLease } from './session-lease.ts';
 import { ShutdownDeadline } from './shutdown-deadline.ts';
+import type { StartOffsets } from './start-offsets.ts';
 import { isByRecord, retryTopicsOf } from './validate-run-options.ts';
 import type { SubscribedTopics } from './subscribed-topics.ts';
 
@@ -75,6 +76,7 @@ export class ConsumerRun {
   private readonly deadline: ShutdownDeadline;
   private createWorker: (options: WorkerOptions, partition: PartitionStart) => Worker;
   private readonly invoker: RecordInvoker;
+  private readonly startOffsets: StartOffsets | undefined;
   private readonly slowCalls: SlowCallMonitor;
   /** Read once, because `isPaused` runs for every record and the config may be a proxy. */
   private readonly topicRun: RunConfig['topicRun'];
@@ -107,6 +109,7 @@ export class ConsumerRun {
     };
     this.invoker = new RecordInvoker(context, run, this.runnerHost);
     const { invoker, runnerHost: host } = this;
+    this.startOffsets = run.topicRun?.startOffsets?.(invoker);
     const runner = new EachBatchInvoker(context, run, { host, invoker });
     this.createWorker = (worker, { start }) =>
       new PartitionWorker(worker, start, (batch, from) => runner.run(batch, from));
@@ -158,6 +161,7 @@ export class ConsumerRun {
     deadline.start();
     await this.ownership.stop(failure);
     this.slowCalls.stop();
+    this.startOffsets?.stop();
     if (retries) await deadline.run(() => retries.close()).catch(() => undefined);
   }
 
@@ -235,9 +239,7 @@ export class ConsumerRun {
   /** Returns false if the run ends first. */
   private async startOffsetsCommitted(): Promise<boolean> {
     for (let checks = 0; this.isRunning; checks += 1) {
-      const { consumption } = this.ownership;
-      if (consumption?.partitions.every((tp) => consumption.positions.hasCommitted(tp)))
-        return true;
+      if (this.ownership.consumption?.hasStarted) return true;
       await this.stopped.wait({ timeoutMs: backoffMs(checks, START_CHECKS) });
     }
     return false;
@@ -285,6 +287,7 @@ export class ConsumerRun {
           context.logger.info('Starting at the end of the partition', { ...tp, offset });
           topicRun?.startedAtEnd(tp, offset);
         },
+        startOffsets: this.startOffsets,
         graceOver: this.deadline.grace.signal,
         isPaused: (tp) => this.isPaused(tp),
         isExpired: () => this.lease.isExpired(),

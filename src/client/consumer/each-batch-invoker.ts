@@ -9,6 +9,7 @@ import type { KafkaBatch } from './kafka-batch.ts';
 import type { PartitionWorker } from './partition-worker.ts';
 import { heartbeatOf, type InvokerConfig, type RecordInvoker } from './record-invoker.ts';
 import type { RunnerHost } from './runner-host.ts';
+import type { StartOffsets } from './start-offsets.ts';
 
 /**
  * The config of `consumer.run`, as the client library uses it internally.
@@ -38,6 +39,8 @@ export interface TopicRun {
   readonly startedAtEnd: (tp: TopicPartition, offset: number) => void;
   /** A failed record is retried in place and then is a dead letter, whatever `retryLater` says. */
   readonly deadLetters: boolean;
+  /** Set with `startAt`, which excludes `concurrency` and retry topics. */
+  readonly startOffsets?: ((invoker: RecordInvoker) => StartOffsets) | undefined;
 }
 
 /** A test may have frozen the wall clock, so the checks also run after this many records. */

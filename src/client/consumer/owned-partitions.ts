@@ -15,8 +15,14 @@ import { unlessAborted } from '../retry.ts';
 import { asKafkaJSError, type ConsumerContext } from './consumer-context.ts';
 import { PartitionFetcher, type FeedStart } from './partition-fetcher.ts';
 import { TopicPartitionMap } from './topic-partition-map.ts';
-import { abortCalls, type Worker, type WorkerOptions } from './partition-worker.ts';
+import {
+  abortCalls,
+  type PartitionWorker,
+  type Worker,
+  type WorkerOptions,
+} from './partition-worker.ts';
 import { Positions } from './positions.ts';
+import type { StartOffsets } from './start-offsets.ts';
 
 /**
  * Another consumer in this process might still be running handlers on a partition that this
@@ -43,6 +49,7 @@ export interface OwnedPartitionsOptions {
   readonly commitsEveryStart: boolean;
   /** Called when a partition without a committed offset starts at its end. */
   readonly startedAtEnd: (tp: TopicPartition, offset: number) => void;
+  readonly startOffsets?: StartOffsets | undefined;
   /** Ends every wait for running handlers. */
   readonly graceOver: AbortSignal;
   readonly isPaused: (tp: TopicPartition) => boolean;
@@ -112,6 +119,8 @@ export class OwnedPartitions {
   private readonly handling = new Set<Promise<void>>();
   /** The `Worker` of each partition that is being revoked. */
   private readonly leaving = new Set<Worker>();
+  /** The workers whose first call of `startAt` has not ended. */
+  private readonly starting = new Set<Worker>();
   private readonly recreated = new Set<TopicPartition>();
   private readonly unlisten: () => void;
   private isStopped = false;
@@ -136,6 +145,13 @@ export class OwnedPartitions {
 
   get partitions(): TopicPartition[] {
     return this.workers.partitions();
+  }
+
+  /** True once the group has committed the start of each partition. */
+  get hasStarted(): boolean {
+    return this.workers
+      .values()
+      .every((worker) => !this.starting.has(worker) && this.positions.hasCommitted(worker.tp));
   }
 
   get heldBytes(): number {
@@ -314,8 +330,37 @@ export class OwnedPartitions {
     const earlier = [...(options.running.get(tp) ?? [])];
     const elsewhere = options.runningElsewhere(tp);
     if (elsewhere.length > 0) earlier.push(this.endOrTimeout(elsewhere));
-    if (earlier.length > 0) worker.hold(Promise.all(earlier));
+    if (options.startOffsets) {
+      worker.hold(this.start(worker as PartitionWorker, options.startOffsets, earlier));
+    } else if (earlier.length > 0) worker.hold(Promise.all(earlier));
     return worker;
+  }
+
+  /** Waits for the `earlier` handlers first, because they may still move the stored offset. */
+  private async start(
+    worker: PartitionWorker,
+    startOffsets: StartOffsets,
+    earlier: readonly Promise<void>[],
+  ): Promise<void> {
+    const attach = worker.detach();
+    this.starting.add(worker);
+    // While `startAt` fails, the group's start is fixed as usual, in case that will be the answer.
+    const settled = (): void => {
+      this.starting.delete(worker);
+      attach();
+    };
+    try {
+      await Promise.all(earlier);
+      const offset = await startOffsets.of(worker, settled);
+      if (offset !== undefined && !worker.isStopped) {
+        this.positions.forget(worker.tp);
+        this.seek(worker.tp, { offset });
+      }
+      settled();
+    } catch (error) {
+      worker.stop();
+      this.options.failed(error as Error);
+    }
   }
 
   private async endOrTimeout(handlers: readonly Promise<void>[]): Promise<void> {
@@ -395,7 +440,11 @@ export class OwnedPartitions {
           emitter.emit('consumer.fetch', { numberOfBatches, duration, nodeId: nodeId() });
         },
         gap: (gap) => {
-          logger.warn('Records were deleted before this consumer read them', { ...tp, ...gap });
+          const what =
+            gap.kind === 'out-of-range'
+              ? 'The offset is beyond the end of the partition'
+              : 'Records were deleted before this consumer read them';
+          logger.warn(what, { ...tp, ...gap });
           gapFrom = gap.from;
           const to = gap.kind === 'gap' ? String(gap.to) : null;
           emitter.emit('consumer.gap', { ...tp, kind: gap.kind, from: String(gap.from), to });

@@ -121,6 +121,8 @@ export class PartitionWorker implements Worker {
    * earlier group generation. This worker delivers no records until that handler call has finished.
    */
   private isHeld = false;
+  /** True while the feed must not subscribe, because its start may still change. */
+  private isDetached = false;
   private failures = 0;
   private failedAt = -1;
   private turnEndMs = 0;
@@ -177,7 +179,17 @@ export class PartitionWorker implements Worker {
 
   attach(link: FeedLink | undefined): void {
     this.link = link;
-    this.feed.attach(link);
+    if (!this.isDetached) this.feed.attach(link);
+  }
+
+  /** Reads nothing until the returned function is called. */
+  detach(): () => void {
+    this.isDetached = true;
+    return () => {
+      if (!this.isDetached) return;
+      this.isDetached = false;
+      this.feed.attach(this.link);
+    };
   }
 
   wake(): void {
@@ -300,7 +312,7 @@ export class PartitionWorker implements Worker {
   private reopen(start: FeedStart): void {
     this.feed.close();
     this.feed = this.openFeed(start);
-    this.feed.attach(this.link);
+    this.attach(this.link);
   }
 
   private openFeed(start: FeedStart): PartitionFetcher {

@@ -89,6 +89,11 @@ export class Positions {
     return true;
   }
 
+  /** Forgets the group's offset, and the topic that it belonged to. The caller must seek. */
+  forget(tp: TopicPartition): void {
+    Object.assign(this.entries.get(tp)!, newEntry(tp, undefined, undefined, ''));
+  }
+
   /** Called when the partition is revoked. */
   remove(tp: TopicPartition): void {
     this.entries.delete(tp);

@@ -63,7 +63,7 @@ export const TOPIC_SCHEDULE = knownOptions<TopicScheduleOptions>(
   { delay: PLAIN, at: PLAIN },
   STRICT,
 );
-const CONSUMING = ['fromBeginning', 'deadLetters', 'signal'];
+const CONSUMING = ['fromBeginning', 'deadLetters', 'signal', 'startAt'];
 export const TOPIC_CONSUME: KnownOptions = {
   ...derive('consume()', CONSUMER, CONSUMING),
   unsupported: [

@@ -46,18 +46,24 @@ function subjectOf({ topic, partition, offset }: InvalidRecordFacts): string {
     : `record at offset ${offset} of ${topic}/${partition}`;
 }
 
+export type RemedyFacts = Readonly<Record<'isConcurrent' | 'hasSchema' | 'hasStartAt', boolean>>;
+
 /** Adds the ways to get past the record to the error that stops a group's consumer. */
 export function withRemedy(
   error: FlotillaInvalidRecord,
   groupId: string,
-  isConcurrent: boolean,
+  { isConcurrent, hasSchema, hasStartAt }: RemedyFacts,
 ): FlotillaInvalidRecord {
   const { topic, partition, offset, message, stack } = error;
   const seek = `-t ${topic} -p ${partition} --to ${Number(offset) + 1} --execute`;
   const first = isConcurrent
     ? 'first run the consumer without concurrency until it stops here, because earlier records may be unhandled. Then '
     : '';
-  error.message = `${message.replace(/\.$/, '')}. To move such records to the group's dead letters, set deadLetters: true. To skip this one, ${first}stop the group and run: npx flotilla group seek ${shellOperand(groupId, seek)}`;
+  const deploy = hasSchema ? ' If the producer has a newer schema, deploy it here too.' : '';
+  const skip = hasStartAt
+    ? `To skip this record, make startAt return ${Number(offset) + 1}.`
+    : `To move such records to the group's dead letters, set deadLetters: true. To skip this one, ${first}stop the group and run: npx flotilla group seek ${shellOperand(groupId, seek)}`;
+  error.message = `${message.replace(/\.$/, '')}.${deploy} ${skip}`;
   // Node prints the stack of an uncaught error. V8 writes its first line only when it is read.
   if (stack) error.stack = stack.replace(message, () => error.message);
   return error;

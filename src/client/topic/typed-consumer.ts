@@ -9,11 +9,12 @@ import type { ClientContext } from '../client-context.ts';
 import { Closed } from '../closed.ts';
 import { FlotillaConsumer } from '../consumer/consumer.ts';
 import { type ConsumerContext, createConsumerContext } from '../consumer/consumer-context.ts';
-import type { RunConfig } from '../consumer/each-batch-invoker.ts';
+import type { RunConfig, TopicRun } from '../consumer/each-batch-invoker.ts';
 import type { HandlerCall } from '../consumer/handler-call.ts';
 import { deadLetterError, isFinal } from '../consumer/handler-failure-policy.ts';
 import type { AttemptedRecord } from '../consumer/retries/retry-topic-router.ts';
 import { checkProtocol, groupOwnership } from '../consumer/select-group-protocol.ts';
+import { StartOffsets } from '../consumer/start-offsets.ts';
 import { retryTopicsOf } from '../consumer/validate-run-options.ts';
 import { deferred } from '../deferred.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
@@ -25,12 +26,13 @@ import { isRetriable, throwIfAborted, unlessAborted } from '../retry.ts';
 import type { CloseOptions, Logger } from '../types/config.ts';
 import type { AttemptPayload, ConsumerConfig, RetryLater } from '../types/consumer.ts';
 import { BatchHandler, type BatchHandlerOptions } from './batch-handler.ts';
-import { FlotillaInvalidRecord, withRemedy } from './errors.ts';
+import { FlotillaInvalidRecord, type RemedyFacts, withRemedy } from './errors.ts';
 import { isPromise, type MaybePromise } from './maybe-promise.ts';
 import { withSignal } from './record-signal.ts';
 import type {
   ConsumedRecord,
   RunBatchOptions,
+  StartAt,
   TopicConsumer,
   TopicConsumerOptions,
 } from './types.ts';
@@ -78,13 +80,15 @@ export class TypedConsumer<Value> implements TopicConsumer<Value> {
   private readonly retryLater: RetryLater | undefined;
   private readonly deadLetters: boolean;
   private readonly signal: AbortSignal | undefined;
+  private readonly startAt: StartAt | undefined;
   private readonly resource: Resource;
   private readonly ended = new Closed();
   private last: Run | undefined;
   private isPaused = false;
 
   constructor(parts: TypedConsumerParts<Value>, options: TopicConsumerOptions) {
-    const { fromBeginning, deadLetters, concurrency, retryLater, signal, ...given } = options;
+    const { fromBeginning, deadLetters, concurrency, retryLater, signal, startAt, ...given } =
+      options;
     const config: ConsumerConfig = { ...given, gapPolicy: given.gapPolicy ?? 'continue' };
     checkProtocol(config);
     if (retryLater) retryTopicsOf(retryLater, given.groupId);
@@ -99,6 +103,8 @@ export class TypedConsumer<Value> implements TopicConsumer<Value> {
     // This retry topic is only for the dead letters that an operator retries.
     this.retryLater = this.deadLetters ? { delays: [0] } : (retryLater ?? undefined);
     this.signal = signal ?? undefined;
+    this.startAt = startAt ?? undefined;
+    if (this.startAt !== undefined) this.checkStartAt();
     this.context = createConsumerContext(parts.client, config);
     this.core = new FlotillaConsumer(this.context, config, groupOwnership);
     const { closeLoop } = parts;
@@ -143,7 +149,7 @@ export class TypedConsumer<Value> implements TopicConsumer<Value> {
         return handler(withSignal(decoded, call!), heartbeat, signal);
       }, fail);
     };
-    return this.start(run, { eachMessage, ...(concurrency && { concurrency }) });
+    return this.start(run, { eachMessage, ...(concurrency && !this.startAt && { concurrency }) });
   }
 
   async runBatch(
@@ -213,6 +219,20 @@ export class TypedConsumer<Value> implements TopicConsumer<Value> {
     return this.stop();
   }
 
+  private checkStartAt(): void {
+    if (typeof this.startAt !== 'function') {
+      throw new KafkaJSNonRetriableError(
+        'startAt must be a function: async ({ topic, partition }) => offset.',
+      );
+    }
+    const later = this.deadLetters ? 'deadLetters' : this.retryLater && 'retryLater';
+    const option = (this.concurrency ?? 1) > 1 ? 'a concurrency above 1' : later;
+    if (option === undefined) return;
+    throw new KafkaJSNonRetriableError(
+      `startAt cannot be combined with ${option}, because one stored offset would not say which records are done.`,
+    );
+  }
+
   private async start(run: Run, handlers: RunConfig): Promise<void> {
     const { last: before, signal } = this;
     if (before && !before.stopped) {
@@ -234,7 +254,7 @@ export class TypedConsumer<Value> implements TopicConsumer<Value> {
 
   /** Rejects as soon as the run is ending, so that nothing connects again after that. */
   private async join(run: Run, handlers: RunConfig): Promise<void> {
-    const { core, retryLater, deadLetters, fromBeginning = false } = this;
+    const { core, retryLater, deadLetters, startAt, fromBeginning = false } = this;
     const { signal } = run.ending;
     await this.context.cluster.untilReachable(async () => {
       throwIfAborted(signal);
@@ -243,8 +263,9 @@ export class TypedConsumer<Value> implements TopicConsumer<Value> {
     });
     throwIfAborted(signal);
     const started = deferred<void>();
-    const topicRun = {
+    const topicRun: TopicRun = {
       deadLetters,
+      startOffsets: startAt && ((invoker) => new StartOffsets(this.context, invoker, startAt)),
       isPaused: () => this.isPaused,
       started: started.resolve,
       startedAtEnd: (tp: TopicPartition, offset: number) => this.startedAtEnd(run, tp, offset),
@@ -293,8 +314,12 @@ export class TypedConsumer<Value> implements TopicConsumer<Value> {
     if (isRetriable(error) && !this.parts.closeLoop) return error;
     if (!(error instanceof FlotillaInvalidRecord)) void this.end(run, error);
     else if (this.retryLater) return deadLetterError(error);
-    else void this.end(run, withRemedy(error, this.groupId, run.isConcurrent === true));
+    else void this.end(run, withRemedy(error, this.groupId, this.remedyFacts(run)));
     return error;
+  }
+
+  private remedyFacts({ isConcurrent = false }: Run): RemedyFacts {
+    return { isConcurrent, hasSchema: this.parts.format.hasSchema, hasStartAt: !!this.startAt };
   }
 
   /** The consumer waits for its handlers, commits and leaves the group. */

@@ -2,7 +2,7 @@
 // dead letter, deleted on request or reported as lost, and the effects of a key stay in order.
 // Method: random sequences of sends, consumers of every form, JSON sockets, queue workers, closes,
 // crashes, outages, trims, seeks, added partitions, recreated topics, dead-letter commands, quotas
-// and broker kills, over slow links. One group reads two topics.
+// and broker kills, over slow links. One group reads two topics, one of them with `startAt`.
 // ACCOUNTING_SEEDS=1..500 runs more seeds.
 import { expect, it } from 'vitest';
 import { commitSeek, planSeek } from '../../../src/cli/group/reset-offsets.ts';
@@ -63,6 +63,8 @@ class Scenario {
       refunds: new Ledger(),
       jobs: new Ledger(),
       options: { groupProtocol, ...POLICIES[cluster.seed % POLICIES.length] },
+      stored:
+        cluster.seed % POLICIES.length === 0 ? { next: new Map(), lastDeletedId: 0 } : undefined,
       handling: new Map(),
       failedOnce: new Set(),
       failures: [],
@@ -180,6 +182,7 @@ class Scenario {
     await commitSeek(broker, groupId, steps);
     for (const { topic, partition, from = 0, to: end } of steps) {
       this.shop[topic as TopicName]?.sought(partition, from, end);
+      if (topic === 'refunds') this.shop.stored?.next.set(partition, end);
     }
     members.push(this.newMember(), this.newMember());
     refunders.push(this.newRefunder());
@@ -199,6 +202,11 @@ class Scenario {
     const topic = this.pick(['orders', 'refunds']);
     this.send(topic);
     await Promise.all(this.sends);
+    const { stored } = this.shop;
+    if (stored && topic === 'refunds') {
+      stored.lastDeletedId = this.nextId;
+      stored.next.clear();
+    }
     await this.admin.deleteTopics({ topics: [topic] });
     await this.admin.createTopics({
       topics: [{ topic, numPartitions: this.partitionCounts[topic] }],

@@ -3,6 +3,7 @@
 // options, each with its own topic and group, in one simulated cluster per group protocol.
 import { describe, expect, it } from 'vitest';
 import { commitSeek, planSeek } from '../../../src/cli/group/reset-offsets.ts';
+import { verdictOn } from '../../../src/client/consumer/handler-failure-policy.ts';
 import { ClientWorld } from '../../support/client-world.ts';
 import {
   BATCH_RECORDS,
@@ -15,11 +16,12 @@ const RETRIES = 5;
 const DELAYS = [1000, 20_000];
 const POLICIES = [{}, { deadLetters: true }, { retryLater: { delays: DELAYS } }];
 const CONCURRENCIES = [{}, { concurrency: 1 }, { concurrency: 5 }];
-const ALL: Setup[] = (['run', 'runBatch', 'loop'] as const).flatMap((form) =>
-  POLICIES.flatMap((policy) =>
+const ALL: Setup[] = (['run', 'runBatch', 'loop'] as const).flatMap((form) => [
+  ...POLICIES.flatMap((policy) =>
     CONCURRENCIES.map((concurrency) => ({ form, options: { ...policy, ...concurrency } })),
   ),
-);
+  ...CONCURRENCIES.slice(0, 2).map((options) => ({ form, options, storesOffsets: true })),
+]);
 const isValid = ({ form, options }: Setup): boolean =>
   form !== 'loop' || !(options.concurrency ?? options.retryLater);
 
@@ -157,6 +159,28 @@ const EVENTS: Record<string, (service: FailingService, world: ClientWorld) => Pr
     await expectOutcome(service, { ids, dead, done, failing: all });
   },
 
+  async 'every call fails for 5 s with what looks like a bug'(service, world) {
+    if (service.setup.form === 'loop') return;
+    let endMs: number | undefined;
+    service.before = () => (world.now < (endMs ??= world.now + 5000) ? JSON.parse('<html>') : 0);
+    await service.send(IDS);
+    service.start();
+    await world.pause(30_000);
+    await expectOutcome(service, { ids: IDS, failing: IDS });
+  },
+
+  async 'a record always meets a bug'(service, world) {
+    const { parks, calls } = rulesOf(service.setup);
+    if (service.setup.form === 'loop') return;
+    service.before = ({ value }) => (value.id === BAD ? JSON.parse('<html>') : 0);
+    await service.send(IDS);
+    service.start();
+    await world.pause(40_000);
+    expect(service.callsOf(BAD)).toBe(parks ? calls : 1 + RETRIES);
+    expect(await service.deadLetters()).toEqual(parks ? [BAD] : []);
+    expect(service.errors).toMatchObject(parks ? [] : [{ cause: { name: 'SyntaxError' } }]);
+  },
+
   async 'a call hangs'(service, world) {
     const { waitsForBad } = rulesOf(service.setup);
     const signals: AbortSignal[] = [];
@@ -213,6 +237,7 @@ const EVENTS: Record<string, (service: FailingService, world: ClientWorld) => Pr
     await commitSeek(broker, groupId, await planSeek(broker, { groupId, to: { kind: 'start' } }));
     state.isBroken = false;
     service.done.length = 0;
+    service.offsets.clear();
     service.start();
     await world.pause(25_000);
     await expectOutcome(service, { ids: isLater ? [...IDS, BAD] : IDS });
@@ -228,6 +253,8 @@ const EVENTS: Record<string, (service: FailingService, world: ClientWorld) => Pr
     await using admin = world.kafka().admin();
     await admin.connect();
     await admin.deleteTopics({ topics: [name] });
+    service.firstId = later[0]!;
+    service.offsets.clear();
     await admin.createTopics({ topics: [{ topic: name, numPartitions: 2 }] });
     await service.send(later);
     await world.pause(25_000);
@@ -240,16 +267,16 @@ const EVENTS: Record<string, (service: FailingService, world: ClientWorld) => Pr
 describe.each(['classic', 'consumer'] as const)('with the %s protocol', (groupProtocol) => {
   it.each(Object.entries(EVENTS))('every form follows the rules if %s', (_, event) =>
     ClientWorld.run({}, async (world) => {
-      const cases = ALL.filter(isValid).map(async ({ form, options }, at) => {
+      const cases = ALL.filter(isValid).map(async ({ options, ...rest }, at) => {
         const name = `service-${at}`;
         await world.cluster
           .broker(1)
           .createTopic({ name, partitionCount: 2, replicationFactor: 1 });
-        const setup = { form, options: { ...options, groupProtocol } };
+        const setup = { ...rest, options: { ...options, groupProtocol } };
         return event(new FailingService(world, name, setup), world).then(
           () => [],
           (error: Error & { actual?: unknown }) => [
-            `${form} ${JSON.stringify(options)}: ${error.message} ${JSON.stringify(error.actual)}`.slice(
+            `${JSON.stringify(setup)}: ${error.message} ${JSON.stringify(error.actual)}`.slice(
               0,
               400,
             ),
@@ -268,3 +295,21 @@ it('a loop rejects the other combinations', () =>
       expect(() => topic.consume({ groupId: 'g', ...options })).toThrow(/concurrency|retryLater/);
     }
   }));
+
+it.each([
+  'Failed to fetch',
+  'Failed to fetch (api.example.org)',
+  'network error',
+  'NetworkError when attempting to fetch resource.',
+  'Load failed',
+  'The Internet connection appears to be offline.',
+  'The network connection was lost.',
+  'Network request failed',
+])('a browser\'s "%s" is no sign of a bug, even after the first round', (message) => {
+  const rules = { retriesMax: RETRIES, backOffMs: () => 1 };
+  const verdict = (text: string, mode: 'in-place' | 'restart') =>
+    verdictOn(new TypeError(text), RETRIES + 1, { ...rules, mode });
+  expect(verdict(message, 'in-place').kind).toBe('retry');
+  expect(verdict(message, 'restart')).toMatchObject({ error: { retryCount: RETRIES } });
+  expect(verdict('fetch is not a function', 'in-place').kind).toBe('stop');
+});

@@ -16,6 +16,8 @@ export interface Shop {
   readonly refunds: Ledger;
   readonly jobs: Ledger;
   readonly options: Pick<TopicConsumerOptions, 'groupProtocol' | 'deadLetters' | 'retryLater'>;
+  /** The readers of `refunds` store their own offsets for `startAt`, if the options allow that. */
+  readonly stored: StoredOffsets | undefined;
   /** The member that is handling each key. */
   readonly handling: Map<string, Pick<Member, 'hasCrashed'>>;
   /** Each record fails by chance at most once. */
@@ -27,6 +29,12 @@ export interface Shop {
   isSettling: boolean;
   /** True while every handler of the consumer group fails. */
   isDown: boolean;
+}
+
+interface StoredOffsets {
+  readonly next: Map<number, number>;
+  /** Orders up to this id are in a deleted topic. */
+  lastDeletedId: number;
 }
 
 export const CONCURRENCY = 4;
@@ -47,6 +55,7 @@ export class Application implements Member {
   private readonly kafka: Kafka;
   private readonly topic;
   private readonly ledger: Ledger;
+  private readonly stored: StoredOffsets | undefined;
   private readonly stop = new AbortController();
   private isClosing = false;
   hasCrashed = false;
@@ -55,6 +64,7 @@ export class Application implements Member {
     const name = form === 'worker' ? 'jobs' : topic;
     this.shop = shop;
     this.ledger = shop[name];
+    this.stored = name === 'refunds' ? shop.stored : undefined;
     this.kafka = shop.cluster.kafka({ logLevel: 2, logCreator: () => this.readLog });
     const flaw = z.enum(['invalid', 'poison']).optional();
     const schema = z
@@ -74,7 +84,18 @@ export class Application implements Member {
 
   private async start(form: Form | 'worker'): Promise<void> {
     const { signal } = this.stop;
-    const options = { ...this.shop.options, groupId: 'billing', signal };
+    const { stored } = this;
+    const startAt = async ({ partition }: { partition: number }) => {
+      await this.shop.cluster.sleep(30);
+      if (this.shop.isDown) throw new Declined(OUTAGE);
+      return stored!.next.get(partition);
+    };
+    const options = {
+      ...this.shop.options,
+      groupId: 'billing',
+      signal,
+      ...(stored && { startAt }),
+    };
     if (form === 'loop') return void this.loop(options).catch((error) => this.failed(error));
     if (form === 'worker') {
       const retryDelay = (): number => 500;
@@ -83,7 +104,7 @@ export class Application implements Member {
     }
     const consumer = this.topic.consumer({
       ...options,
-      ...(form !== 'run' && { concurrency: CONCURRENCY }),
+      ...(form !== 'run' && !stored && { concurrency: CONCURRENCY }),
     });
     consumer.closed.catch((error: unknown) => this.failed(error));
     if (form !== 'batch') return consumer.run((record) => this.handle([record]));
@@ -130,7 +151,11 @@ export class Application implements Member {
       if (mayMove && records.length === 1) ledger.moved.add(value.id);
       throw new Declined(isDown ? OUTAGE : 'Declined.');
     }
-    for (const { key, value } of records) ledger.effects.push({ key: key!, id: value.id });
+    for (const { key, value, partition, offset } of records) {
+      ledger.effects.push({ key: key!, id: value.id });
+      if (this.stored && value.id > this.stored.lastDeletedId)
+        this.stored.next.set(partition, Number(offset) + 1);
+    }
   }
 
   private mayBeMoved({ id, flaw }: Order): boolean {

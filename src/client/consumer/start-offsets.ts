@@ -1,0 +1,99 @@
+/** Calls the application's `startAt` for each partition that the member gets. */
+import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
+import { Condition } from '../../platform/timers.ts';
+import { KafkaJSNonRetriableError } from '../errors.ts';
+import { wholeNumber } from '../parse-numbers.ts';
+import type { ConsumerContext } from './consumer-context.ts';
+import { HandlerCall } from './handler-call.ts';
+import { HandlerFailure, type Setback } from './handler-failure-policy.ts';
+import type { PartitionWorker } from './partition-worker.ts';
+import type { RecordInvoker } from './record-invoker.ts';
+
+/** How often a partition checks whether its member may still own it. */
+const LEASE_CHECK_MS = 100;
+
+export class StartOffsets {
+  private readonly context: ConsumerContext;
+  private readonly invoker: RecordInvoker;
+  private readonly startAt: (tp: TopicPartition) => unknown;
+  private readonly stopped: Condition;
+
+  constructor(context: ConsumerContext, invoker: RecordInvoker, startAt: StartOffsets['startAt']) {
+    this.context = context;
+    this.invoker = invoker;
+    this.startAt = startAt;
+    this.stopped = new Condition(context.platform.clock);
+  }
+
+  /**
+   * Retries like a handler, and calls `waits` after each failure. Resolves with undefined for the
+   * group's offset, or if the worker has stopped. Rejects if the consumer must stop.
+   */
+  async of(worker: PartitionWorker, waits: () => void): Promise<number | undefined> {
+    for (let failures = 0; !worker.isStopped;) {
+      // `startAt` may claim the partition in a database, so only its owner may call it.
+      const result = worker.isRevoked ? undefined : await this.attempt(worker, failures);
+      if (result?.kind === 'stop') throw result.error;
+      if (result?.kind === 'offset' && !worker.isRevoked) return result.offset;
+      if (worker.isStopped) break;
+      if (result?.kind === 'retry') failures += 1;
+      waits();
+      await this.stopped.wait({
+        timeoutMs: result?.kind === 'retry' ? result.delayMs : LEASE_CHECK_MS,
+      });
+    }
+    return undefined;
+  }
+
+  /** Ends the backoffs, which would keep the process alive. Call it after the workers have stopped. */
+  stop(): void {
+    this.stopped.notifyAll();
+  }
+
+  private async attempt(
+    worker: PartitionWorker,
+    failures: number,
+  ): Promise<Setback | { readonly kind: 'offset'; readonly offset: number | undefined }> {
+    const { tp } = worker;
+    const call = (worker.call = new HandlerCall(tp, undefined));
+    try {
+      const given = await this.startAt({ topic: tp.topic, partition: tp.partition });
+      if (given == null || worker.isStopped) return { kind: 'offset', offset: undefined };
+      return await this.check(tp, given);
+    } catch (error) {
+      // Nothing is moved or split, because a consumer with `startAt` has no retry topics.
+      return (await this.invoker.failed({
+        worker,
+        call,
+        error,
+        failures,
+        record: undefined,
+      })) as Setback;
+    } finally {
+      worker.call = undefined;
+    }
+  }
+
+  private async check(tp: TopicPartition, given: unknown): ReturnType<StartOffsets['attempt']> {
+    const about = showTopicPartition(tp);
+    const stop = (cause: Error): Setback => ({
+      kind: 'stop',
+      error: new HandlerFailure(cause, { cause }),
+    });
+    let offset: number;
+    try {
+      offset = wholeNumber(`result of startAt for ${about}`, given, 0);
+    } catch (error) {
+      return stop(error as Error);
+    }
+    const { offset: end = 0 } = await this.context.cluster.request('ListOffsets', (broker) =>
+      broker.listOffsets({ ...tp, at: { kind: 'latest' } }),
+    );
+    if (offset <= end) return { kind: 'offset', offset };
+    return stop(
+      new KafkaJSNonRetriableError(
+        `startAt returned offset ${offset}, which is beyond the end of ${about} at ${end}. If the topic was recreated or restored, reset the stored offset.`,
+      ),
+    );
+  }
+}
