@@ -82,6 +82,10 @@ export class Program implements AsyncDisposable {
     await this.ended;
   }
 
+  signal(signal: NodeJS.Signals): void {
+    this.child.kill(signal);
+  }
+
   async kill(): Promise<void> {
     this.child.kill('SIGKILL');
     if (this.isRunning) await this.ended;
