@@ -322,7 +322,8 @@ async function openGateways(
   { self, node, voterHost }: { self: NodeId; node: BrokerNode; voterHost: string },
   modules: BrokerModules,
 ): Promise<Gateways> {
-  const { clock, logger, meter, listen } = modules;
+  const { logger, meter, listen } = modules;
+  const { clock } = node;
   const kafkaSessions = new KafkaSessions(
     {
       autoCreatesTopics: config.autoCreateTopicsEnable,

@@ -67,6 +67,7 @@ import { ClientQuotas } from './access-control/quotas/client-quotas.ts';
 import { RecentTraffic } from './diagnostics/recent-traffic.ts';
 import { ProducerIdAllocator } from '../cluster/metadata/producer-id-allocator.ts';
 import { ownLoad } from './admin-operations/list-loads.ts';
+import { ClusterClock } from '../cluster/cluster-clock.ts';
 import { ClusterTime } from '../cluster/cluster-time.ts';
 import { Schedulers } from '../features/scheduling/schedulers.ts';
 import { createShares } from '../features/share/create-shares.ts';
@@ -123,6 +124,8 @@ const SWAP_INTERVAL_MS = 1000;
 const HOUSEKEEPING_MS = 10_000;
 
 interface BrokerNodeParts {
+  readonly clock: ClusterClock;
+  readonly machineClock: Clock;
   readonly host: MultiRaftHost;
   readonly history: BrokerHistory;
   readonly traffic: RecentTraffic;
@@ -133,6 +136,8 @@ interface BrokerNodeParts {
 
 export class BrokerNode {
   readonly broker: Broker;
+  /** The clock for the gateways, whose date is the cluster's. */
+  readonly clock: Clock;
   /** The authorizer that the gateways apply to their clients. */
   readonly authorizer: AclAuthorizer;
   /** The audit log, to which the gateways report logins. */
@@ -180,10 +185,13 @@ export class BrokerNode {
   private constructor(
     config: BrokerConfig,
     meta: MetaProperties,
-    { host, history, traffic, skippedTime, swapIntervalMs, streamTuning }: BrokerNodeParts,
+    parts: BrokerNodeParts,
     modules: BrokerNodeModules,
   ) {
-    const { clock, logger } = modules;
+    const { clock, machineClock, host, history, traffic, skippedTime } = parts;
+    const { swapIntervalMs, streamTuning } = parts;
+    const { logger } = modules;
+    this.clock = clock;
     this.history = history;
     this.skippedTime = skippedTime;
     this.config = config;
@@ -226,7 +234,7 @@ export class BrokerNode {
     });
     const producerIds = new ProducerIdAllocator(() => this.admin.allocateProducerIds());
     const clusterTime = new ClusterTime({
-      clock,
+      machineClock,
       image: () => this.metadata.image,
       timeOf: async (to) => (await this.broker.askBroker(to, ownLoad, {})).timeMs,
       skippedSince: skippedTime.since,
@@ -242,6 +250,7 @@ export class BrokerNode {
       settings: this.settings,
       limits: this.limits,
       clusterTime,
+      machineClock,
       brokersExpected: meta.voters.length,
       metadataCaughtUp: () => this.broker.own.metadataCaughtUp(),
       skippedSince: clusterTime.skippedSince,
@@ -255,7 +264,13 @@ export class BrokerNode {
     this.groups = this.createGroups();
     this.transactions = createTransactions(cluster, this.groups);
     const fetches = observeFetches(modules.meter, traffic);
-    const partitions = new PartitionService(clock, serviceLimitsOf(config), fetches, this.admit);
+    const partitions = new PartitionService(
+      clock,
+      serviceLimitsOf(config),
+      fetches,
+      this.admit,
+      () => clusterTime.latestDate(),
+    );
     partitions.waiting.observe(modules.meter);
     this.shares = createShares(cluster, this.groups, fetches);
     this.schedulers = new Schedulers(cluster);
@@ -316,6 +331,7 @@ export class BrokerNode {
       settings: this.settings,
     });
     this.archive = this.createArchive();
+    clock.follow(clusterTime);
     this.excluded = host.excluded.then(async (rejection) => {
       const error =
         rejection.cause === 'removed' ? this.removal() : exclusion(rejection, config.dataDir);
@@ -452,18 +468,29 @@ export class BrokerNode {
   static async start(
     config: BrokerConfig,
     meta: MetaProperties,
-    modules: BrokerNodeModules,
+    machine: BrokerNodeModules,
     limits: BrokerNodeLimits = {},
   ): Promise<BrokerNode> {
-    const traffic = new RecentTraffic(modules.clock);
+    const machineClock = machine.clock;
+    const clock = new ClusterClock(machineClock);
+    const modules = { ...machine, clock };
+    const traffic = new RecentTraffic(machineClock);
     const observer = observeReplicas(modules.meter, traffic);
     const options = hostOptions(config, meta, limits.host);
-    const skippedTime = await ClockJumps.open(config.dataDir, modules);
+    const skippedTime = await ClockJumps.open(config.dataDir, machine);
     const history = new BrokerHistory(config.dataDir, modules);
     const watcher = history.replicas;
     const { swapIntervalMs = SWAP_INTERVAL_MS } = limits;
     const streamTuning = { ...STREAM_TUNING, ...limits.streams };
-    const parts = { history, traffic, skippedTime, swapIntervalMs, streamTuning };
+    const parts = {
+      clock,
+      machineClock,
+      history,
+      traffic,
+      skippedTime,
+      swapIntervalMs,
+      streamTuning,
+    };
     const host = await MultiRaftHost.start(options, { ...modules, observer, watcher });
     try {
       observeHost(modules.meter, host);
@@ -482,6 +509,7 @@ export class BrokerNode {
   private async join(metadataSegmentBytes: number): Promise<void> {
     const { host, metadata } = this;
     host.peers.onOpened((peer) => this.tasks.peerOpened(peer));
+    host.peers.onOpened(() => this.cluster.clusterTime.brokersChanged());
     host.peers.isComplete = () => {
       const { brokers } = metadata.storedImage;
       return brokers.length > 0 && !brokers.some(({ nodeId }) => host.peers.isRemoved(nodeId));
@@ -607,6 +635,7 @@ export class BrokerNode {
   private metadataChanged(): void {
     this.host.peers.remove(fencedBrokers(this.metadata.image));
     this.host.peers.set(this.metadata.image.brokers.map(peerAddressOf));
+    this.cluster.clusterTime.brokersChanged();
     this.users.metadataChanged();
     this.groups.metadataChanged();
     this.reconciler.update();

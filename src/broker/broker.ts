@@ -482,13 +482,13 @@ export class Broker implements LocalBroker {
   }
 
   private async stateOf(nodeId: NodeId): Promise<BrokerState | undefined> {
-    const { clock } = this.modules;
-    const askedMs = clock.now();
+    const { machineClock } = this.modules;
+    const askedMs = machineClock.now();
     const load = await askBroker(this.context, nodeId, ownLoad, {}).catch(() => undefined);
     if (load === undefined) return undefined;
     const { obstacle, uncompacted, archive, timeMs, pendingGrowths, setAside, overdue } = load;
     if (timeMs === undefined) return { obstacle, uncompacted };
-    const ahead = clockAheadMs(timeMs, { askedMs, answeredMs: clock.now() });
+    const ahead = clockAheadMs(timeMs, { askedMs, answeredMs: machineClock.now() });
     return {
       obstacle,
       fullDisk: load.fullDisk,

@@ -24,11 +24,13 @@ interface ClockReading {
 interface Measurement extends ClockReading {
   /** How far the medians were ahead of this broker's clock. */
   readonly ahead: TimeRange;
+  /** The value in that range that `date` uses. */
+  readonly dateAheadMs: number;
   readonly brokerCount: number;
 }
 
 export interface ClusterTimeModules {
-  readonly clock: Clock;
+  readonly machineClock: Clock;
   readonly image: () => MetadataImage;
   /** Resolves with a broker's wall clock time, or with undefined if it is too old to report it. */
   readonly timeOf: (broker: NodeId) => Promise<number | undefined>;
@@ -38,6 +40,8 @@ export interface ClusterTimeModules {
 const MEASUREMENT_AGE_MS_MAX = 5000;
 /** After this time, a measurement waits for slow brokers only if it has too few clocks. */
 const RESPONSE_MS_MAX = 400;
+/** The pause after a failed measurement, unless a caller waits for the next. */
+const RETRY_MS = 1000;
 /** A smaller difference between two clocks is ordinary drift. */
 const DRIFT_MS_MAX = 100;
 
@@ -57,9 +61,10 @@ export class ClusterTime {
   private readonly modules: ClusterTimeModules;
   private last: Measurement | undefined;
   private measuring: Promise<void> | undefined;
+  private retryAtMs = -Infinity;
 
   constructor(modules: ClusterTimeModules) {
-    this.clock = modules.clock;
+    this.clock = modules.machineClock;
     this.modules = modules;
   }
 
@@ -78,9 +83,36 @@ export class ClusterTime {
    * includes a forward jump of this broker's clock, because all clocks may have jumped.
    */
   estimate(): TimeRange {
-    if (!this.isKnown) this.read().catch(() => undefined);
+    this.refresh();
     const { earliestMs, latestMs } = this.lastKnown();
     return { earliestMs, latestMs: latestMs + Math.max(0, this.jumpMs()) };
+  }
+
+  /**
+   * The best guess of the time, for timestamps. Between two medians, it stays as close as it can to
+   * the previous guess. A jump of this broker's clock counts once a measurement confirms it.
+   */
+  date(): number {
+    this.refresh();
+    const { dateAheadMs = 0, brokerCount = 1 } = this.last ?? {};
+    return Math.floor(this.clock.now() + dateAheadMs - (brokerCount > 1 ? this.jumpMs() : 0));
+  }
+
+  /** Like `date`, but assumes that all clocks have made a forward jump that is not confirmed yet. */
+  latestDate(): number {
+    return this.date() + ((this.last?.brokerCount ?? 1) > 1 ? Math.max(0, this.jumpMs()) : 0);
+  }
+
+  /** Call this when more brokers may be able to respond, so that `date` is right before it is used. */
+  brokersChanged(): void {
+    this.retryAtMs = -Infinity;
+    this.refresh();
+  }
+
+  private refresh(): void {
+    if (this.measuring !== undefined || this.isKnown || this.clock.monotonic() < this.retryAtMs)
+      return;
+    this.read().catch(() => (this.retryAtMs = this.clock.monotonic() + RETRY_MS));
   }
 
   /** Rejects with a BrokerError if there is no second clock to compare with. */
@@ -111,10 +143,9 @@ export class ClusterTime {
     return Math.min(ageMs, ownAgeMs - this.modules.skippedSince(dateMs));
   };
 
-  /** For code that counts by this broker's clock: the part of that age that `ageOf` leaves out. */
+  /** For code that counts by `date`: the part of that age that `ageOf` leaves out. */
   readonly skippedSince = (dateMs: number): number => {
-    const ownAgeMs = this.clock.now() - dateMs;
-    return Math.max(0, Math.round(ownAgeMs - this.ageOf(dateMs)));
+    return Math.max(0, Math.round(this.date() - dateMs - this.ageOf(dateMs)));
   };
 
   /** Extrapolates the last measurement. A later jump of this broker's clock does not affect it. */
@@ -142,6 +173,8 @@ export class ClusterTime {
   }
 
   private async measure(): Promise<void> {
+    // Asking a broker reads the date, which must find this measurement registered as running.
+    await Promise.resolve();
     const { clock } = this;
     const start = { wallMs: clock.now(), monotonicMs: clock.monotonic() };
     // Fenced brokers never respond, and a recovery can leave a single broker.
@@ -165,6 +198,9 @@ export class ClusterTime {
     }
     ahead.sort((a, b) => a - b);
     const [earliestMs, latestMs] = [ahead[(ahead.length - 1) >> 1]!, ahead[ahead.length >> 1]!];
-    this.last = { ...start, ahead: { earliestMs, latestMs }, brokerCount: brokers.length };
+    const guessMs = (this.last?.dateAheadMs ?? 0) - this.jumpMs() + this.jumpMs(start);
+    const dateAheadMs = Math.min(Math.max(guessMs, earliestMs), latestMs);
+    const brokerCount = brokers.length;
+    this.last = { ...start, ahead: { earliestMs, latestMs }, dateAheadMs, brokerCount };
   }
 }

@@ -19,7 +19,10 @@ import type { Replica } from '../partition/replica.ts';
 
 /** What every feature receives from its broker. A broker builds one, and inner classes take a `Pick` of it. */
 export interface ClusterContext {
+  /** Its date is the cluster's (cluster-clock.ts). */
   readonly clock: Clock;
+  /** Only for comparing this machine's clock with others, or with its own earlier readings. */
+  readonly machineClock: Clock;
   readonly random: Random;
   readonly logger: Logger;
   readonly meter: Meter;
@@ -40,7 +43,7 @@ export interface ClusterContext {
   readonly brokersExpected: number;
   /** Resolves when this broker's metadata has everything that was committed before the call. */
   readonly metadataCaughtUp: () => Promise<void>;
-  /** `ClusterTime.skippedSince`, for the coordinators, whose rules count by their own clock. */
+  /** `ClusterTime.skippedSince`, for the coordinators, whose rules count by `clock`. */
   readonly skippedSince: (dateMs: number) => number;
   /** When this broker last ran before this start. */
   readonly lastRanAtMs: number;

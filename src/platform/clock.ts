@@ -4,7 +4,7 @@ export interface Timer {
 }
 
 export interface Clock {
-  /** Wall clock in ms since 1970; may jump. Only for record timestamps, retention by time, and logs. */
+  /** Wall clock in ms since 1970; may jump. Within a broker, it is the time that the cluster agrees on. */
   now(): number;
   /** Fractional milliseconds since an arbitrary start. Never decreases. */
   monotonic(): number;

@@ -113,6 +113,26 @@ describe('the sources', () => {
     expect(found.map(({ path }) => path)).toEqual([]);
   });
 
+  it("read the machine's date only to compare clocks, and otherwise use the cluster's", () => {
+    // A broker hands its parts a `ClusterClock`, and the pure layers cannot reach `Date.now`.
+    const users = source.filter(({ text }) => /\bmachineClock\b/.test(withoutComments(text)));
+    expect(users.map(({ path }) => path)).toEqual([
+      'src/broker/admin-operations/describe-local-broker.ts',
+      'src/broker/admin-operations/list-loads.ts',
+      'src/broker/admin-operations/operation-context.ts',
+      'src/broker/broker-node.ts',
+      'src/broker/broker.ts',
+      'src/broker/recovery/cluster-recovery.ts',
+      'src/cluster/cluster-clock.ts',
+      'src/cluster/cluster-time.ts',
+      'src/cluster/context.ts',
+    ]);
+    const writers = source.filter(({ path }) =>
+      /^src\/(?:json-socket|gateway\/http\/(?:topics|streams))\//.test(path),
+    );
+    expect(hits(writers, /\bDate\.now\b|\bnew Date\(\)/)).toEqual([]);
+  });
+
   it('use the `private` keyword instead of `#` fields', () => {
     // Only a `#` field can be hidden on a plain object.
     const found = hits(source, /^\s*(?:static\s+|readonly\s+)*#\w+/);

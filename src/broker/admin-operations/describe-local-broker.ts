@@ -87,7 +87,7 @@ export const describeSelf = operation({
     }),
   ),
   execute: async (broker, { metrics }) => {
-    const { self, clock, program, describeSettings, readiness } = broker;
+    const { self, machineClock, program, describeSettings, readiness } = broker;
     const text = metrics.length === 0 ? '' : ((await program?.metricsText()) ?? '');
     return {
       nodeId: self,
@@ -97,7 +97,7 @@ export const describeSelf = operation({
       settings: describeSettings().map(({ name, value, source }) => ({ name, value, source })),
       notReady: readiness(),
       addresses: addressesOf(broker),
-      timeMs: Math.floor(clock.now()),
+      timeMs: Math.floor(machineClock.now()),
     };
   },
 });

@@ -35,7 +35,7 @@ export const ownLoad: AdminQuery<Empty, OwnLoad> = {
   asked: { toWire: () => ({ load: {} }), fromWire: ({ load }) => (load == null ? undefined : {}) },
   own: textIn('load'),
   answer: async (broker) => {
-    const { host, traffic, clock, program, archive, pendingGrowths, scheduling } = broker;
+    const { host, traffic, machineClock, program, archive, pendingGrowths, scheduling } = broker;
     const growths = pendingGrowths();
     const space = program?.recentDiskSpace?.();
     return {
@@ -44,7 +44,7 @@ export const ownLoad: AdminQuery<Empty, OwnLoad> = {
       setAside: host.setAside.directory,
       overdue: scheduling.mostOverdue(),
       fullDisk: largestTopicsIfFull(broker),
-      timeMs: clock.now(),
+      timeMs: machineClock.now(),
       ...(growths.length > 0 && { pendingGrowths: growths }),
       ...(program && { version: program.version }),
       ...(space && { disk: { size: space.size, available: space.available } }),

@@ -39,6 +39,7 @@ export interface OperationContext extends StreamWriteContext {
   readonly self: NodeId;
   readonly config: BrokerConfig;
   readonly clock: Clock;
+  readonly machineClock: Clock;
   readonly logger: Logger;
   readonly lastRanAtMs: number;
   readonly randomBytes: (length: number) => Uint8Array;

@@ -138,8 +138,17 @@ export class PartitionService {
   private readonly validator: BatchValidator;
   private readonly verifier: TransactionVerifier;
   private readonly polls: SharedPolls;
+  private readonly latestDate: () => number;
 
-  constructor(clock: Clock, limits: PartitionServiceLimits, observer: FetchObserver, admit: Admit) {
+  /** `latestDate` is the time with which producers' timestamps are compared. */
+  constructor(
+    clock: Clock,
+    limits: PartitionServiceLimits,
+    observer: FetchObserver,
+    admit: Admit,
+    latestDate = (): number => clock.now(),
+  ) {
+    this.latestDate = latestDate;
     this.clock = clock;
     this.verifier = new TransactionVerifier(clock, admit);
     this.waiting = new WaitingWrites(clock);
@@ -182,7 +191,7 @@ export class PartitionService {
     const { records } = request;
     const { self } = replica.options;
     const trace = request.trace ? new BatchTrace(self.nodeId, this.clock, receivedMs) : undefined;
-    const limits = batchLimits(rules, this.clock.now());
+    const limits = batchLimits(rules, this.latestDate());
     const header = (isCompressed(records) ? validateHeader : validateIncomingBatch)(
       records,
       limits,

@@ -2,6 +2,7 @@
 // the clock jumps while the broker is running or while it is stopped.
 // Method: change the wall clock of one simulated broker.
 import { expect, test } from 'vitest';
+import { BatchBuilder } from '../../../src/record/batch-builder.ts';
 import { iterateRecords } from '../../../src/record/iterate-records.ts';
 import { hostOf } from '../../../src/sim/sim-cluster.ts';
 import { commitOf, committedOffset, persistently } from '../../support/group-member.ts';
@@ -91,5 +92,49 @@ test('a clock that jumps ahead does not make compaction remove tombstones before
     expect(batches.flatMap((batch) => [...iterateRecords(batch)])).toMatchObject([
       { offset: 1, value: null },
     ]);
+  });
+});
+
+test.each([-2 * HOUR, WEEKS])(
+  'a leader whose clock is off by %i ms stamps records with the true time, also after a restart',
+  async (wallMs) => {
+    await inWorld({ brokers: 3 }, async (world) => {
+      const { cluster, simulation } = world;
+      const configs = { 'message.timestamp.type': 'LogAppendTime' };
+      await cluster.broker(1).createTopic({ name: 'kept', placed: [[1]], configs });
+      const expectTrueStamp = async (): Promise<void> => {
+        const request = { topic: 'kept', partition: 0, acks: -1 as const, timeoutMs: 5000 };
+        const { logAppendTimeMs } = await persistently(
+          () => cluster.broker(1).produce({ ...request, records: batchOf('a record') }),
+          (ms) => pause(simulation, ms),
+        );
+        expect(Math.abs(logAppendTimeMs - simulation.clock('cli').now())).toBeLessThan(1000);
+      };
+      setClock(world, wallMs);
+      await expectTrueStamp();
+      await cluster.stopBroker(1);
+      await cluster.startBroker(1);
+      while (cluster.nodes.some((node) => node.readiness().length > 0)) await pause(simulation, 5);
+      await expectTrueStamp();
+      // Of two clocks, neither outvotes the other, so the broker keeps what it knew.
+      await cluster.stopBroker(3);
+      for (let round = 0; round < 3; round += 1) {
+        await pause(simulation, 6000);
+        await expectTrueStamp();
+      }
+    });
+  },
+);
+
+test("a leader whose clock is behind accepts a producer's correct timestamp", async () => {
+  await inWorld({ brokers: 3 }, async (world) => {
+    const { cluster, simulation } = world;
+    await cluster.broker(1).createTopic({ name: 'kept', placed: [[1]] });
+    setClock(world, -2 * HOUR);
+    const builder = new BatchBuilder();
+    builder.append({ key: null, value: null, timestampMs: simulation.clock('cli').now() });
+    const request = { topic: 'kept', partition: 0, acks: -1 as const, timeoutMs: 5000 };
+    const receipt = await cluster.broker(1).produce({ ...request, records: builder.finish() });
+    expect(receipt.baseOffset).toBe(0);
   });
 });

@@ -105,6 +105,7 @@ it('pages survive a coordinator failover during a write, and a restart from a sn
     }
     await Promise.all(cluster.ids.map((id) => cluster.startBroker(id)));
     const next = await queue.join('bob');
+    await stage.lead(A, 1);
     expect(await next.fetch(400, { waitMsMax: 3000 })).toEqual([]);
     await stage.lead(A, 2);
     for (const id of cluster.ids) stage.simulation.skewOf(hostOf(id)).wallMs += 2 * HOUR_MS;
