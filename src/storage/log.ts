@@ -279,6 +279,8 @@ export interface SegmentView extends LogRange {
   readonly createdMs: number;
   /** The highest record timestamp in the segment, or -1 if no record has a timestamp. */
   readonly maxTimestampMs: number;
+  /** When a batch without a timestamp was last written, or -1 if none is known. */
+  readonly untimedMs: number;
 }
 
 /**

@@ -4,7 +4,7 @@
  */
 import type { Offset } from '../model/ids.ts';
 import { isBefore, type Position } from '../model/log-position.ts';
-import type { LogSettings } from './log.ts';
+import type { LogSettings, SegmentView } from './log.ts';
 import type { KnownBoundary, Segment } from './segments/segment.ts';
 import type { SparseIndex } from './segments/sparse-index.ts';
 
@@ -69,6 +69,17 @@ export interface RetentionInput {
   readonly settings: LogSettings;
 }
 
+type SegmentTimes = Pick<SegmentView, 'createdMs' | 'maxTimestampMs' | 'untimedMs'>;
+
+/**
+ * The time of a segment's newest record. That of a record without a timestamp is the time of its
+ * write. If that is not known, it was written before the next segment was created.
+ */
+export function newestMsOf(segment: SegmentTimes, next: SegmentTimes | undefined): number {
+  const newestMs = Math.max(segment.maxTimestampMs, segment.untimedMs);
+  return newestMs >= 0 ? newestMs : (next ?? segment).createdMs;
+}
+
 /** How many of the oldest segments to delete. As in Kafka, the age of a segment is that of its newest record. */
 export function segmentsToDrop(segments: readonly Segment[], query: RetentionInput): number {
   const { nowMs, skippedSince = () => 0, limit, settings } = query;
@@ -77,7 +88,7 @@ export function segmentsToDrop(segments: readonly Segment[], query: RetentionInp
   let count = 0;
   for (const segment of segments) {
     if (!segment.spansAnOffset || isBefore(limit, segment.end)) break;
-    const newestMs = segment.maxTimestampMs >= 0 ? segment.maxTimestampMs : segment.createdMs;
+    const newestMs = newestMsOf(segment, segments[count + 1]);
     const isTooOld =
       settings.retentionMs >= 0 && nowMs - newestMs - skippedSince(newestMs) > settings.retentionMs;
     const isTooMuch =
@@ -106,12 +117,17 @@ export function segmentsBelow(
 
 /** Returns an offset in the log's first segment below which all records are past retention. */
 export function expiredBefore(
-  index: SparseIndex,
+  { segment, index }: { readonly segment: Segment; readonly index: SparseIndex },
   logBytes: number,
   { nowMs, skippedSince = () => 0, settings }: RetentionInput,
 ): number {
   const { retentionMs, retentionBytes } = settings;
-  const byAge = retentionMs < 0 ? 0 : index.offsetBefore(nowMs - retentionMs - skippedSince(0));
+  const keptFromMs = nowMs - retentionMs - skippedSince(0);
+  // The index does not show where the records without a timestamp are.
+  const byAge =
+    retentionMs < 0 || segment.untimedMs >= Math.max(keptFromMs, 0)
+      ? 0
+      : index.offsetBefore(keptFromMs);
   const bySize =
     retentionBytes < 0 ? 0 : index.offsets[index.floorOfFilePosition(logBytes - retentionBytes)];
   return Math.max(byAge ?? 0, bySize ?? 0);

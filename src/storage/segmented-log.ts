@@ -460,7 +460,7 @@ export class SegmentedLog implements Log {
     const limit = earlier(committed, this.synced);
     const expired =
       settings.followsRetention === true || isDiskFull
-        ? expiredBefore(index, files.bytes, { nowMs, skippedSince, limit, settings })
+        ? expiredBefore(found, files.bytes, { nowMs, skippedSince, limit, settings })
         : 0;
     let cut = segment.floor(index, earlier(positionOf(expired, 0), limit));
     // Keep the base below the log start offset, or `isTrimmed` would become false.

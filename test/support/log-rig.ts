@@ -21,6 +21,7 @@ import {
   type Position,
 } from '../../src/model/log-position.ts';
 import type { PartitionId } from '../../src/model/topic-partition.ts';
+import type { Clock } from '../../src/platform/clock.ts';
 import type { Disk } from '../../src/platform/disk.ts';
 import type { Logger } from '../../src/platform/logger.ts';
 import type { SimDisk } from '../../src/sim/sim-disk.ts';
@@ -93,6 +94,8 @@ export interface OpenOptions {
   readonly tailCacheBytes?: number;
   readonly indexCache?: CacheBudget;
   readonly logger?: Logger;
+  readonly clock?: Clock;
+  readonly hasStateMachine?: boolean;
 }
 
 /** Opens the log with a journal if the disk has one, as a broker would. */
@@ -104,7 +107,8 @@ export async function openLog(disk: Disk, options: OpenOptions = {}): Promise<Se
     pool,
     ...(journal === undefined ? {} : { journal }),
     disk,
-    clock: FAKE_CLOCK,
+    clock: options.clock ?? FAKE_CLOCK,
+    hasStateMachine: options.hasStateMachine ?? false,
     directory: DIRECTORY,
     id: options.id ?? GROUP,
     bootstrap: BOOTSTRAP,

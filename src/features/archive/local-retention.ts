@@ -7,6 +7,7 @@ import { earlier, position } from '../../model/log-position.ts';
 import type { Replica } from '../../partition/replica.ts';
 import { ObjectStoreError, StoreMisconfigured } from '../../platform/object-store.ts';
 import type { Retention, SegmentView } from '../../storage/log.ts';
+import { newestMsOf } from '../../storage/retention.ts';
 import type { ArchiveContext } from './context.ts';
 import { segmentsOf } from './log-source.ts';
 import type { ManifestCache } from './manifest-cache.ts';
@@ -33,7 +34,7 @@ export function* expiredSegments(
     // A record was written before the next segment was created, whatever its timestamp says.
     // Otherwise one timestamp in the far future would keep all later segments on the disk.
     const newestMs = Math.min(
-      segment.maxTimestampMs >= 0 ? segment.maxTimestampMs : segment.createdMs,
+      newestMsOf(segment, segments[at + 1]),
       segments[at + 1]?.createdMs ?? Infinity,
     );
     const isTooOld = retentionMs >= 0 && clusterTime.ageOf(newestMs) > retentionMs;

@@ -3,7 +3,7 @@
  * object store, and then uploads the new records.
  */
 import type { ManifestUpdate } from './format/manifest-update.ts';
-import { bytesOf, type Head, type ObjectRef } from './format/partition-manifest.ts';
+import { agesFromMs, bytesOf, type Head, type ObjectRef } from './format/partition-manifest.ts';
 import { ArchiveDamage, type StoredHead } from './format/stored-partition.ts';
 import { shellOperand } from '../../base/shell-quoting.ts';
 import { BrokerError } from '../../model/errors.ts';
@@ -190,11 +190,16 @@ async function dropExpired(
   const unarchivedBytes = bytesOf(
     segmentsOf(replica.log).filter(({ from }) => from.nextOffset >= update.next.end),
   );
-  const isExpired = ({ to, maxTimestampMs }: ObjectRef, bytesLeft: number): boolean => {
+  const isExpired = (object: ObjectRef, bytesLeft: number): boolean => {
     const { retentionMs = -1, retentionBytes = -1 } = retention ?? {};
-    if (to > limit) return false;
+    if (object.to > limit) return false;
     if (retentionBytes >= 0 && bytesLeft + unarchivedBytes >= retentionBytes) return true;
-    const newestMs = maxTimestampMs >= 0 ? maxTimestampMs : update.next.completeAtMs;
+    // An object that an older broker uploaded without any time is older than later uploads.
+    const newestMs =
+      agesFromMs(object) >= 0
+        ? agesFromMs(object)
+        : (update.entries.find((one) => one.untimedMs !== undefined)?.untimedMs ??
+          update.next.completeAtMs);
     return retentionMs >= 0 && clusterTime.ageOf(newestMs) > retentionMs;
   };
   const [first] = update.entries;

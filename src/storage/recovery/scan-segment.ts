@@ -115,6 +115,7 @@ class Scanner {
       prev: seal.prev,
       filePosition: run.filePosition,
       maxTimestampMs: maxTimestampOf(entries),
+      untimedMs: entries.some(isUntimed) ? seal.writtenMs : -1,
     });
     segment.end = entries.at(-1)?.end ?? segment.end;
     segment.bytes = run.filePosition + SEAL_BYTES + run.bytes.length;
@@ -197,6 +198,10 @@ export function maxTimestampOf(entries: readonly LogEntry[]): number {
     if (entry.kind === 'batch') max = Math.max(max, maxTimestampAt(entry.bytes));
   }
   return max;
+}
+
+function isUntimed(entry: LogEntry): boolean {
+  return entry.kind === 'batch' && maxTimestampAt(entry.bytes) < 0;
 }
 
 /**

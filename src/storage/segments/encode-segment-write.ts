@@ -29,6 +29,8 @@ export interface RunLocation {
    * -1 if no batch has a timestamp.
    */
   readonly maxTimestampMs: number;
+  /** The time of the write if one of the batches has no timestamp, and otherwise -1. */
+  readonly untimedMs: number;
 }
 
 export interface EncodedRuns {
@@ -86,6 +88,7 @@ export function encodeRuns(
     let entriesBytes = 0;
     let headersCrc = 0;
     let maxTimestampMs = -1;
+    let untimedMs = -1;
     while (next < entries.length) {
       const entry = entries[next]!;
       const bytes = entryBytes(entry, lease);
@@ -93,7 +96,9 @@ export function encodeRuns(
       if (next > first && (isApart || entriesBytes + bytes.length > RUN_BYTES_MAX)) break;
       headersCrc = sealHeader(headersCrc, bytes);
       if (entry.kind === 'batch') {
-        maxTimestampMs = Math.max(maxTimestampMs, maxTimestampAt(bytes));
+        const timestampMs = maxTimestampAt(bytes);
+        maxTimestampMs = Math.max(maxTimestampMs, timestampMs);
+        if (timestampMs < 0) untimedMs = Math.floor(context.writtenMs);
       }
       chunks.push(bytes);
       entriesBytes += bytes.length;
@@ -111,7 +116,7 @@ export function encodeRuns(
       headersCrc,
       replica: context.replica ?? 0,
     });
-    runs.push({ prev, filePosition, maxTimestampMs });
+    runs.push({ prev, filePosition, maxTimestampMs, untimedMs });
     filePosition += SEAL_BYTES + entriesBytes;
     prevTerm = entries[next - 1]!.term;
     first = next;

@@ -60,7 +60,7 @@ export function encodeIndex(
   writePosition(body, segment.start);
   writePosition(body, segment.end);
   body.uint32(summary.prevTerm).int64(segment.bytes).int64(segment.createdMs);
-  body.int64(segment.maxTimestampMs).uint32(summary.runs.length);
+  body.int64(timeFieldOf(segment)).uint32(summary.runs.length);
   for (const run of summary.runs) {
     body.uint32(run.term);
     writePosition(body, run.to);
@@ -73,6 +73,14 @@ export function encodeIndex(
   const summaryCrc = crc16(body.written());
   writePairs(body, index.offsets, index.filePositions);
   return encodeFrame(INDEX_FILE, body, summaryCrc);
+}
+
+/**
+ * One field holds both times. If there are timestamps, it is an upper bound of them. Otherwise it
+ * is negative, which older versions read as "no timestamp".
+ */
+function timeFieldOf({ maxTimestampMs, untimedMs }: Segment): number {
+  return maxTimestampMs < 0 ? -2 - untimedMs : Math.max(maxTimestampMs, untimedMs);
 }
 
 export function encodeTimeIndex(identity: Uint8Array, index: SparseIndex): Uint8Array {
@@ -194,7 +202,9 @@ function readSummary(body: ByteReader, indexIntervalBytes: number): SegmentSumma
   const prevTerm = readTerm(body);
   segment.bytes = body.int64();
   segment.createdMs = body.int64();
-  segment.maxTimestampMs = body.int64();
+  const time = body.int64();
+  segment.maxTimestampMs = Math.max(time, -1);
+  if (time < -1) segment.untimedMs = -2 - time;
   const runs: TermRun[] = [];
   let from = segment.start;
   for (let count = body.uint32(); count > 0; count -= 1) {

@@ -151,6 +151,10 @@ export class SegmentFiles {
     this.options = options;
     this.modules = modules;
     this.indexes = new SegmentIndexes(this, options, modules);
+    // An older version did not note when it wrote batches without a timestamp.
+    const last = this.segments.at(-1);
+    if (last?.spansAnOffset === true && Math.max(last.maxTimestampMs, last.untimedMs) < 0)
+      last.untimedMs = Math.max(last.createdMs, Math.floor(modules.clock.now()));
   }
 
   has(segment: Segment): boolean {

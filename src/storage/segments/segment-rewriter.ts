@@ -236,7 +236,15 @@ export class SegmentRewriter implements Rewriter {
     try {
       const sources = await fill(copy);
       const isUnchanged = copy.bytes === 0;
-      if (!isUnchanged) isSwapped = await this.swap(await copy.finish(sources));
+      if (!isUnchanged) {
+        const finished = await copy.finish(sources);
+        // The copy's headers have only the time at which its first source was created.
+        if (finished.segment.untimedMs >= 0)
+          finished.segment.untimedMs = Math.max(
+            ...sources.map(({ segment }) => untimedBound(segment)),
+          );
+        isSwapped = await this.swap(finished);
+      }
       return isUnchanged || isSwapped ? sources.at(-1)!.end : undefined;
     } catch (error) {
       // Retention or a log reset may have deleted the source segments while they were being read.
@@ -341,8 +349,13 @@ function sourceOf(segment: Segment): SwapSource {
   return { segment, end: segment.end, bytes: segment.bytes };
 }
 
-function viewOf({ start, end, bytes, createdMs, maxTimestampMs }: Segment): SegmentView {
-  return { from: start, to: end, bytes, createdMs, maxTimestampMs };
+/** An index file of a segment that has timestamps folds `untimedMs` into `maxTimestampMs`. */
+function untimedBound({ untimedMs, maxTimestampMs }: Segment): number {
+  return untimedMs < 0 ? maxTimestampMs : untimedMs;
+}
+
+function viewOf({ start, end, bytes, createdMs, maxTimestampMs, untimedMs }: Segment): SegmentView {
+  return { from: start, to: end, bytes, createdMs, maxTimestampMs, untimedMs };
 }
 
 function compactedEntryOf(

@@ -32,6 +32,8 @@ export class Segment {
    * is only an upper bound.
    */
   maxTimestampMs = -1;
+  /** When a batch without a timestamp was last written, or -1 if none is known. */
+  untimedMs = -1;
   /**
    * Undefined while the index is only on disk, which is normal for a closed segment. Use
    * `SegmentIndexes.of` to get the index of a segment that may be closed.
@@ -62,6 +64,7 @@ export class Segment {
   }
 
   addRun(run: RunLocation): void {
+    this.untimedMs = Math.max(this.untimedMs, run.untimedMs);
     invariant(this.index !== undefined, 'the index of a growing segment is in memory');
     this.index.add(run.prev, run.filePosition, this.maxTimestampMs);
     this.maxTimestampMs = Math.max(this.maxTimestampMs, run.maxTimestampMs);

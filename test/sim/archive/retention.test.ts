@@ -60,3 +60,18 @@ test('local retention drops a segment of many objects although every tenth GET f
       expect(world.localStart('orders')).toBeGreaterThan(40);
     },
   ));
+
+test('archived records without a timestamp expire while the topic is still written to', () =>
+  withArchive({}, async (world) => {
+    await world.create('orders', { ...TIERED, 'retention.ms': '20000' });
+    const request = { topic: 'orders', partition: 0, acks: -1, timeoutMs: 2000 } as const;
+    for (let second = 0; second < 60; second += 1) {
+      const builder = new BatchBuilder();
+      builder.append({ key: null, value: new Uint8Array(500), timestampMs: -1 });
+      await world.broker.produce({ ...request, records: builder.finish() });
+      await world.sleep(1000);
+    }
+    const { offset } = await world.broker.listOffsets({ ...request, at: { kind: 'earliest' } });
+    expect(offset).toBeGreaterThan(15);
+    expect(offset).toBeLessThanOrEqual(40);
+  }));

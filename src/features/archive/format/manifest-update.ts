@@ -22,6 +22,7 @@ import {
   bytesOf,
   encodePage,
   pageRefOf,
+  untimedIn,
   type Head,
   type HeadEntry,
   type ObjectRef,
@@ -82,8 +83,11 @@ export class ManifestUpdate {
   }
 
   /** Adds an object, whose offsets must not overlap those of an entry. */
-  async upload(builder: ObjectBuilder): Promise<void> {
-    const { ref, chunks } = builder.finish(newObjectName(this.version, this.modules.random));
+  async upload(builder: ObjectBuilder, untimedMs?: number): Promise<void> {
+    const { ref: built, chunks } = builder.finish(newObjectName(this.version, this.modules.random));
+    const ref = builder.hasUntimed
+      ? { ...built, untimedMs: untimedMs ?? (await this.modules.now()) }
+      : built;
     await this.write(() => this.modules.stored.writeObject(ref.name, chunks));
     this.uploads += 1;
     this.entries.splice(this.entries.findLastIndex(({ from }) => from < ref.from) + 1, 0, ref);
@@ -110,7 +114,7 @@ export class ManifestUpdate {
     // Retained heads name the old objects, and a restore may be reading them.
     this.causes.add('merge');
     this.entries.splice(this.entries.indexOf(objects[0]!), objects.length);
-    await this.upload(builder);
+    await this.upload(builder, untimedIn(objects).untimedMs);
   }
 
   /** Ends the archive at `end`, and drops the objects that reach beyond it. */

@@ -2,7 +2,7 @@
  * Chooses the small objects to merge. A slow partition adds one in every round, so without merging
  * its head and the requests to read it would grow with its age instead of its size.
  */
-import { bytesOf, type HeadEntry, type ObjectRef } from './partition-manifest.ts';
+import { agesFromMs, bytesOf, type HeadEntry, type ObjectRef } from './partition-manifest.ts';
 
 export interface MergeLimits {
   readonly bytesMax: number;
@@ -29,7 +29,7 @@ export function planMerges(entries: readonly HeadEntry[], limits: MergeLimits): 
 }
 
 function runsOf(entries: readonly HeadEntry[], { bytesMax, periodMs }: MergeLimits): ObjectRef[][] {
-  const periodOf = ({ maxTimestampMs }: ObjectRef): number => Math.floor(maxTimestampMs / periodMs);
+  const periodOf = (object: ObjectRef): number => Math.floor(agesFromMs(object) / periodMs);
   const runs: ObjectRef[][] = [];
   for (const [at, entry] of entries.entries()) {
     if (entry.kind === 'page' || entry.bytes > bytesMax / 2) continue;

@@ -36,6 +36,8 @@ const UNCOPIED_BATCH_BYTES_MIN = 8 * 1024;
 export class ObjectBuilder {
   /** The total size of the batches so far. */
   bytes = 0;
+  /** True if one of the batches has no timestamp. */
+  hasUntimed = false;
   private readonly blockBytes: number;
   private readonly chunks: Uint8Array[] = [];
   private readonly blocks: Block[] = [];
@@ -49,6 +51,7 @@ export class ObjectBuilder {
   add(batch: Uint8Array): void {
     if (this.bytes - this.blockStart + batch.length > this.blockBytes) this.closeBlock();
     this.batches.push(batch);
+    this.hasUntimed ||= maxTimestampAt(batch) < 0;
     this.bytes += batch.length;
   }
 

@@ -23,6 +23,11 @@ const RANGE = {
   /** The total size of the batches. */
   bytes: count,
   maxTimestampMs: z.int().min(-1),
+  /**
+   * When the latest batch without a timestamp was first uploaded. An older broker drops this when
+   * it writes the head.
+   */
+  untimedMs: count.optional(),
 };
 
 const OBJECT = z.object({
@@ -141,7 +146,19 @@ export function pageRefOf(name: string, objects: readonly ObjectRef[]): PageRef 
     to: objects.at(-1)?.to ?? 0,
     bytes: bytesOf(objects),
     maxTimestampMs: objects.reduce((max, one) => Math.max(max, one.maxTimestampMs), -1),
+    ...untimedIn(objects),
   };
+}
+
+/** The latest `untimedMs` of the objects, as a field to spread. */
+export function untimedIn(objects: readonly ObjectRef[]): Pick<ObjectRef, 'untimedMs'> {
+  const untimedMs = objects.reduce((max, one) => Math.max(max, one.untimedMs ?? -1), -1);
+  return untimedMs < 0 ? {} : { untimedMs };
+}
+
+/** The time from which an entry ages, or -1 if it is not known. */
+export function agesFromMs({ maxTimestampMs, untimedMs = -1 }: HeadEntry): number {
+  return Math.max(maxTimestampMs, untimedMs);
 }
 
 export function bytesOf(entries: readonly { readonly bytes: number }[]): number {
