@@ -44,7 +44,7 @@ import {
   type LogStart,
 } from '../log-files.ts';
 import type { JournalMember } from '../journal/journal-member.ts';
-import { segmentBytesMax } from '../retention.ts';
+import { SEGMENT_BYTES_FLOOR, segmentBytesMax } from '../retention.ts';
 import { SegmentDeletionLock } from '../segment-deletion-lock.ts';
 import type { Compacted, LogSettings, LogRange } from '../log.ts';
 import type { NewestSegment } from './newest-segment.ts';
@@ -77,6 +77,7 @@ export interface SegmentFilesModules extends SegmentIndexesModules {
   readonly handles: FileHandleCache;
   readonly flush: Pick<FlushScheduler, 'hasClientWrites'>;
   readonly space: SpaceWaiter;
+  readonly hasStateMachine?: boolean | undefined;
   /**
    * This log's entries in the broker's shared journal. They are discarded when the log is reset.
    */
@@ -270,7 +271,9 @@ export class SegmentFiles {
       const openMs = clock.monotonic() - last.openedMs;
       const bytesMax = segmentBytesMax(settings, this.bytes, { ageMs, openMs, rollMs });
       const isFull = last.bytes + SEAL_BYTES + firstEntryBytes > bytesMax;
-      const isOld = ageMs >= settings.segmentMs;
+      // Only a snapshot deletes the segments of a state machine, and it takes megabytes to cause one.
+      const isKept = this.modules.hasStateMachine === true && last.bytes < SEGMENT_BYTES_FLOOR;
+      const isOld = ageMs >= settings.segmentMs && !isKept;
       if (!last.spansAnOffset || !(isFull || isOld)) return bytesMax - last.bytes;
       await this.roll();
     }
