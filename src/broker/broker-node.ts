@@ -109,6 +109,7 @@ export interface BrokerNodeModules {
 export interface BrokerNodeLimits {
   readonly host?: Partial<HostLimits>;
   readonly metadataSegmentBytes?: number;
+  readonly segmentBytesFloor?: number;
   /** The pause between two compaction passes over one log. */
   readonly swapIntervalMs?: number;
   readonly streams?: Partial<StreamTuning>;
@@ -132,6 +133,7 @@ interface BrokerNodeParts {
   readonly skippedTime: ClockJumps;
   readonly swapIntervalMs: number;
   readonly streamTuning: StreamTuning;
+  readonly segmentBytesFloor: number | undefined;
 }
 
 export class BrokerNode {
@@ -211,7 +213,7 @@ export class BrokerNode {
     const accessImage = () =>
       config.allowStaleLogins ? this.metadata.storedImage : this.metadata.image;
     this.authorizer = authorizerFor(config, accessImage, this.audit);
-    this.settings = new TopicSettings(this.metadata, config);
+    this.settings = new TopicSettings(this.metadata, config, parts.segmentBytesFloor);
     this.admin = new ControllerClient(
       {
         self: meta.nodeId,
@@ -236,7 +238,7 @@ export class BrokerNode {
     const clusterTime = new ClusterTime({
       machineClock,
       image: () => this.metadata.image,
-      timeOf: async (to) => (await this.broker.askBroker(to, ownLoad, {})).timeMs,
+      timeOf: async (to) => this.broker.askBroker(to, ownLoad, {}),
       skippedSince: skippedTime.since,
     });
     const cluster: ClusterContext = {
@@ -254,6 +256,7 @@ export class BrokerNode {
       brokersExpected: meta.voters.length,
       metadataCaughtUp: () => this.broker.own.metadataCaughtUp(),
       skippedSince: clusterTime.skippedSince,
+      steadyMs: skippedTime.steadyMs,
       lastRanAtMs: skippedTime.lastRanAtMs,
       takeProducerId: () => producerIds.take(),
       askBroker: (to, query, requested) => this.broker.askBroker(to, query, requested),
@@ -480,7 +483,7 @@ export class BrokerNode {
     const skippedTime = await ClockJumps.open(config.dataDir, machine);
     const history = new BrokerHistory(config.dataDir, modules);
     const watcher = history.replicas;
-    const { swapIntervalMs = SWAP_INTERVAL_MS } = limits;
+    const { swapIntervalMs = SWAP_INTERVAL_MS, segmentBytesFloor } = limits;
     const streamTuning = { ...STREAM_TUNING, ...limits.streams };
     const parts = {
       clock,
@@ -495,7 +498,7 @@ export class BrokerNode {
     try {
       observeHost(modules.meter, host);
       history.record('broker-started');
-      const node = new BrokerNode(config, meta, { ...parts, host }, modules);
+      const node = new BrokerNode(config, meta, { ...parts, host, segmentBytesFloor }, modules);
       observeUnhealthyPartitions(modules.meter, host, () => node.metadata.image);
       await node.join(limits.metadataSegmentBytes ?? METADATA_LOG.segmentBytes);
       return node;
@@ -509,7 +512,7 @@ export class BrokerNode {
   private async join(metadataSegmentBytes: number): Promise<void> {
     const { host, metadata } = this;
     host.peers.onOpened((peer) => this.tasks.peerOpened(peer));
-    host.peers.onOpened(() => this.cluster.clusterTime.brokersChanged());
+    host.peers.onOpened(() => this.cluster.clusterTime.peerOpened());
     host.peers.isComplete = () => {
       const { brokers } = metadata.storedImage;
       return brokers.length > 0 && !brokers.some(({ nodeId }) => host.peers.isRemoved(nodeId));

@@ -1,7 +1,8 @@
 /**
  * The wall clock time that the brokers agree on, for decisions that one wrong clock must not
  * change. It is the median of their clocks, measured on demand. It is also the source of ages,
- * which leave out the time that this broker has skipped (replicas/clock-jumps.ts).
+ * which leave out the time that this broker has skipped (replicas/clock-jumps.ts), unless a majority
+ * of the brokers saw it pass.
  */
 import type { MetadataImage } from '../metadata/metadata-image.ts';
 import type { NodeId } from '../model/ids.ts';
@@ -27,13 +28,22 @@ interface Measurement extends ClockReading {
   /** The value in that range that `date` uses. */
   readonly dateAheadMs: number;
   readonly brokerCount: number;
+  readonly isComplete: boolean;
+  /** The date from which a majority saw the time pass. */
+  readonly witnessedFromMs: number;
+}
+
+/** A broker that is too old to report a field omits it. */
+interface TimeReport {
+  readonly timeMs?: number | undefined;
+  /** See `ClockJumps.steadyMs`. */
+  readonly steadyMs?: number | undefined;
 }
 
 export interface ClusterTimeModules {
   readonly machineClock: Clock;
   readonly image: () => MetadataImage;
-  /** Resolves with a broker's wall clock time, or with undefined if it is too old to report it. */
-  readonly timeOf: (broker: NodeId) => Promise<number | undefined>;
+  readonly timeOf: (broker: NodeId) => Promise<TimeReport>;
   readonly skippedSince: (dateMs: number) => number;
 }
 
@@ -62,6 +72,8 @@ export class ClusterTime {
   private last: Measurement | undefined;
   private measuring: Promise<void> | undefined;
   private retryAtMs = -Infinity;
+  /** True if a broker has connected that the last measurement may lack. */
+  private hasNewPeer = false;
 
   constructor(modules: ClusterTimeModules) {
     this.clock = modules.machineClock;
@@ -75,7 +87,20 @@ export class ClusterTime {
   get isKnown(): boolean {
     if (this.last === undefined || this.isOutdated()) return false;
     const { earliestMs, latestMs } = this.last.ahead;
-    return this.isRecent() || Math.max(-earliestMs, latestMs) <= DRIFT_MS_MAX;
+    if (Math.max(-earliestMs, latestMs) > DRIFT_MS_MAX) return this.isRecent();
+    return !this.lacksWitnesses || this.isRecent();
+  }
+
+  /** True for a day after a long stop of this broker, or a forward jump of its clock. */
+  get hasSkipped(): boolean {
+    return this.modules.skippedSince(0) > 0;
+  }
+
+  /** True if a broker that did not respond might have seen the time that this one has skipped. */
+  private get lacksWitnesses(): boolean {
+    const { isComplete, witnessedFromMs } = this.last!;
+    const { skippedSince } = this.modules;
+    return !isComplete && skippedSince(0) > skippedSince(witnessedFromMs);
   }
 
   /**
@@ -109,6 +134,11 @@ export class ClusterTime {
     this.refresh();
   }
 
+  peerOpened(): void {
+    this.hasNewPeer = true;
+    this.brokersChanged();
+  }
+
   private refresh(): void {
     if (this.measuring !== undefined || this.isKnown || this.clock.monotonic() < this.retryAtMs)
       return;
@@ -140,7 +170,10 @@ export class ClusterTime {
     if (this.last === undefined) return Math.min(ageMs, 0);
     // The skipped time is by this broker's clock, so it comes off the age by that clock.
     const ownAgeMs = Math.max(this.clock.now(), earliestMs) - dateMs;
-    return Math.min(ageMs, ownAgeMs - this.modules.skippedSince(dateMs));
+    const { skippedSince } = this.modules;
+    const skippedMs = skippedSince(dateMs);
+    const unseenMs = skippedMs - skippedSince(Math.max(dateMs, this.last.witnessedFromMs));
+    return Math.min(ageMs, Math.max(ownAgeMs - skippedMs, ageMs - unseenMs));
   };
 
   /** For code that counts by `date`: the part of that age that `ageOf` leaves out. */
@@ -162,7 +195,8 @@ export class ClusterTime {
 
   /** A single broker always agrees with itself, so brokers that join may outvote its clock. */
   private isOutdated(): boolean {
-    const { brokerCount = 0 } = this.last ?? {};
+    const { brokerCount = 0, isComplete = false } = this.last ?? {};
+    if (this.hasNewPeer && !isComplete) return true;
     return this.jumpMs() !== 0 || unfencedBrokers(this.modules.image()).length > brokerCount;
   }
 
@@ -175,16 +209,19 @@ export class ClusterTime {
   private async measure(): Promise<void> {
     // Asking a broker reads the date, which must find this measurement registered as running.
     await Promise.resolve();
+    this.hasNewPeer = false;
     const { clock } = this;
     const start = { wallMs: clock.now(), monotonicMs: clock.monotonic() };
     // Fenced brokers never respond, and a recovery can leave a single broker.
     const brokers = unfencedBrokers(this.modules.image());
     const clocksMin = brokers.length > 2 ? 2 : 1;
     const ahead: number[] = [];
+    const steady: number[] = [];
     const responded = new Condition(clock);
     let pending = brokers.length;
     const ask = async (broker: NodeId): Promise<void> => {
-      const timeMs = await this.modules.timeOf(broker).catch(() => undefined);
+      const { timeMs, steadyMs } = await this.modules.timeOf(broker).catch((): TimeReport => ({}));
+      if (steadyMs !== undefined) steady.push(steadyMs);
       const span = { askedMs: start.wallMs, answeredMs: clock.now() - this.jumpMs(start) };
       if (timeMs !== undefined) ahead.push(clockAheadMs(timeMs, span));
       pending -= 1;
@@ -200,7 +237,14 @@ export class ClusterTime {
     const [earliestMs, latestMs] = [ahead[(ahead.length - 1) >> 1]!, ahead[ahead.length >> 1]!];
     const guessMs = (this.last?.dateAheadMs ?? 0) - this.jumpMs() + this.jumpMs(start);
     const dateAheadMs = Math.min(Math.max(guessMs, earliestMs), latestMs);
-    const brokerCount = brokers.length;
-    this.last = { ...start, ahead: { earliestMs, latestMs }, dateAheadMs, brokerCount };
+    const majorityMs = steady.sort((a, b) => b - a)[brokers.length >> 1];
+    this.last = {
+      ...start,
+      ahead: { earliestMs, latestMs },
+      dateAheadMs,
+      brokerCount: brokers.length,
+      isComplete: ahead.length === brokers.length,
+      witnessedFromMs: start.wallMs + earliestMs - (majorityMs ?? -Infinity),
+    };
   }
 }

@@ -75,6 +75,8 @@ export class Replica {
   private wasServing = false;
   private fault: string | undefined;
   hasDamagedLog = false;
+  /** Set while a follower must delete expired records before it copies new ones. */
+  isAwaitingRetention = false;
   private stopped = false;
   private lastInSync: readonly NodeId[] = [];
   /**
@@ -258,7 +260,7 @@ export class Replica {
    * the core gets any other input.
    */
   private watchDiskSpace(): void {
-    const hasRoom = canAcceptEntries(this.log, this.raft, this.uncommitted);
+    const hasRoom = canAcceptEntries(this);
     if (hasRoom !== this.raft.hasRoom) this.raft.step({ kind: 'room-changed', hasRoom });
   }
 

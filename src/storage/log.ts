@@ -360,6 +360,8 @@ export interface Rewriter {
  * -1 means no limit.
  */
 export interface LogSettings {
+  /** Replaces `SEGMENT_BYTES_FLOOR`, so that a simulation needs less data. */
+  readonly segmentBytesFloor?: number | undefined;
   readonly segmentBytes: number;
   readonly segmentMs: number;
   readonly retentionMs: number;

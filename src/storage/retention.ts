@@ -14,6 +14,10 @@ const SEGMENTS_PER_LOG = 10;
 /** The deleted records that a log may keep on disk, as a fraction of the remaining ones. */
 const DELETED_SHARE_MAX = 0.2;
 
+export function floorOf({ segmentBytesFloor }: LogSettings): number {
+  return segmentBytesFloor ?? SEGMENT_BYTES_FLOOR;
+}
+
 /** A segment is young for this long after its first write. A bulk load is probably filling it. */
 export const YOUNG_SEGMENT_MS = 30_000;
 /** To keep a log within its limits, its writer spends up to this share of its time on rolling. */
@@ -46,12 +50,12 @@ export function segmentBytesMax(
   if (!followsRetention) return segmentBytes;
   const isYoung = openMs < YOUNG_SEGMENT_MS;
   const isOld = retentionMs >= 0 && ageMs >= retentionMs / SEGMENTS_PER_LOG;
-  const bulkBytes = SEGMENT_BYTES_FLOOR * BULK_FLOORS;
+  const bulkBytes = floorOf(settings) * BULK_FLOORS;
   const byLog = isYoung ? Math.max(logBytes / 2, bulkBytes) : logBytes / SEGMENTS_PER_LOG;
   const bySize = retentionBytes < 0 ? Infinity : retentionBytes / SEGMENTS_PER_LOG;
   const bytes = isOld ? 0 : Math.floor(Math.min(byLog, bySize));
   const isRollCostly = isYoung && rollMs > ROLLING_SHARE_MAX * openMs;
-  return Math.min(segmentBytes, Math.max(bytes, isRollCostly ? bulkBytes : SEGMENT_BYTES_FLOOR));
+  return Math.min(segmentBytes, Math.max(bytes, isRollCostly ? bulkBytes : floorOf(settings)));
 }
 
 export interface RetentionInput {
@@ -141,8 +145,12 @@ export function expiredBefore(
 export function isWorthRewriting(
   first: Segment,
   { filePosition: deletedBytes }: KnownBoundary,
-  { logBytes, isDiskFull }: { readonly logBytes: number; readonly isDiskFull: boolean },
+  {
+    logBytes,
+    isDiskFull,
+    floorBytes,
+  }: { readonly logBytes: number; readonly isDiskFull: boolean; readonly floorBytes: number },
 ): boolean {
-  if (isDiskFull) return deletedBytes > Math.min(SEGMENT_BYTES_FLOOR, first.bytes - deletedBytes);
-  return deletedBytes > SEGMENT_BYTES_FLOOR + DELETED_SHARE_MAX * (logBytes - deletedBytes);
+  if (isDiskFull) return deletedBytes > Math.min(floorBytes, first.bytes - deletedBytes);
+  return deletedBytes > floorBytes + DELETED_SHARE_MAX * (logBytes - deletedBytes);
 }

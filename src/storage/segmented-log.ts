@@ -48,8 +48,8 @@ import { LogTailCache } from './reading/log-tail-cache.ts';
 import { recoverDirectory, type RecoveredDirectory } from './recovery/recover-partition-log.ts';
 import {
   expiredBefore,
+  floorOf,
   isWorthRewriting,
-  SEGMENT_BYTES_FLOOR,
   segmentBytesMax,
   segmentsBelow,
   segmentsToDrop,
@@ -452,7 +452,7 @@ export class SegmentedLog implements Log {
     if (this.options.hasStateMachine === true || this.isClosedOrFailed) return false;
     const isDiskFull = this.obstacle !== undefined;
     // This check saves loading the index.
-    if ((files.segments[0]?.bytes ?? 0) <= (isDiskFull ? 0 : SEGMENT_BYTES_FLOOR)) return false;
+    if ((files.segments[0]?.bytes ?? 0) <= (isDiskFull ? 0 : floorOf(settings))) return false;
     const { resets } = this.writer;
     const found = await files.findIndexed((all) => all[0]);
     if (found === undefined) return false;
@@ -510,7 +510,8 @@ export class SegmentedLog implements Log {
     const logBytes = this.files.bytes - droppedBytes;
     const isDiskFull = this.obstacle !== undefined && droppedBytes === 0;
     if (this.isWaiting && droppedBytes === 0) return false;
-    if (!isWorthRewriting(segment, cut, { logBytes, isDiskFull })) return false;
+    const floorBytes = floorOf(this.settings);
+    if (!isWorthRewriting(segment, cut, { logBytes, isDiskFull, floorBytes })) return false;
     const free = (await disk.freeBytes(directory)) ?? Infinity;
     return free + droppedBytes >= spaceForCopy(segment.bytes - cut.filePosition);
   }

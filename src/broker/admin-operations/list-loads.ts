@@ -19,10 +19,11 @@ import { responseIn, emptyIn, type Empty } from './codecs.ts';
 import { METADATA_PARTITION } from '../../cluster/metadata/metadata-partition.ts';
 import { readJson, textIn } from '../../cluster/broker-query.ts';
 
-/** What a broker tells its peers. The additional fields are only for their health checks. */
+/** What a broker tells its peers. The additional fields are only for their health checks and clocks. */
 interface OwnLoad extends Load {
   readonly pendingGrowths?: readonly Growth[];
   readonly setAside?: string | undefined;
+  readonly steadyMs?: number | undefined;
   readonly overdue?: Overdue | undefined;
   readonly fullDisk?: readonly LargeTopic[] | undefined;
 }
@@ -45,6 +46,7 @@ export const ownLoad: AdminQuery<Empty, OwnLoad> = {
       overdue: scheduling.mostOverdue(),
       fullDisk: largestTopicsIfFull(broker),
       timeMs: machineClock.now(),
+      steadyMs: broker.steadyMs(),
       ...(growths.length > 0 && { pendingGrowths: growths }),
       ...(program && { version: program.version }),
       ...(space && { disk: { size: space.size, available: space.available } }),
@@ -71,6 +73,7 @@ export const listLoads = operation({
         pendingGrowths: _growths,
         setAside: _setAside,
         overdue: _overdue,
+        steadyMs: _steadyMs,
         fullDisk: _fullDisk,
         ...own
       } = result.own;

@@ -40,6 +40,7 @@ export interface OperationContext extends StreamWriteContext {
   readonly config: BrokerConfig;
   readonly clock: Clock;
   readonly machineClock: Clock;
+  readonly steadyMs: () => number;
   readonly logger: Logger;
   readonly lastRanAtMs: number;
   readonly randomBytes: (length: number) => Uint8Array;

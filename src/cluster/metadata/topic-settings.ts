@@ -67,8 +67,10 @@ export class TopicSettings {
    * in the metadata are never mutated.
    */
   private readonly known = new WeakMap<Topic, Effective>();
+  private readonly segmentBytesFloor: number | undefined;
 
-  constructor(metadata: MetadataPartition, config: BrokerConfig) {
+  constructor(metadata: MetadataPartition, config: BrokerConfig, segmentBytesFloor?: number) {
+    this.segmentBytesFloor = segmentBytesFloor;
     this.metadata = metadata;
     this.config = config;
   }
@@ -215,6 +217,7 @@ export class TopicSettings {
       isSet('segment.ms', topic.configs, this.config);
     const log = {
       followsRetention: isDeletedByRetention(config) && !hasOwnSegments,
+      segmentBytesFloor: this.segmentBytesFloor,
       segmentBytes,
       retentionMs,
       retentionBytes,

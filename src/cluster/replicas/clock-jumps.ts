@@ -4,7 +4,8 @@
  *
  * So for one day after a jump, the skipped time does not count toward their age. That leaves time
  * to correct the clock. After that day, the skipped time counts again, because it might really have
- * passed: broker downtime and a suspended machine also look like jumps.
+ * passed: broker downtime and a suspended machine also look like jumps. It
+ * counts sooner if a majority of the brokers saw it pass (cluster-time.ts).
  *
  *   timestamp ---- running ---- | skipped: not counted yet | ---- running ---- now
  *
@@ -57,6 +58,7 @@ export class ClockJumps {
   readonly lastRanAtMs: number;
   private readonly modules: SkippedTimeModules;
   private skips: readonly Skip[];
+  private steadyForMs: number;
   private dateMs: number;
   private monotonicMs: number;
   private storedMs = Number.NEGATIVE_INFINITY;
@@ -66,6 +68,7 @@ export class ClockJumps {
     this.modules = modules;
     this.skips = file.skips;
     this.dateMs = file.dateMs;
+    this.steadyForMs = Math.max(0, file.dateMs - (file.skips.at(-1)?.toMs ?? 0));
     this.lastRanAtMs = file.skips[0]?.fromMs ?? file.dateMs;
     this.monotonicMs = modules.clock.monotonic();
     this.state = new CoalescingStateWriter(() => {
@@ -79,7 +82,11 @@ export class ClockJumps {
     const bytes = await readWholeFile(modules.disk, `${directory}/${CLOCK_FILE}`);
     const file = bytes && decodeClock(bytes);
     if (bytes !== undefined && file === undefined) modules.logger.warn('clock-file-unreadable');
-    return new ClockJumps(directory, file ?? { dateMs: modules.clock.now(), skips: [] }, modules);
+    const nowMs = modules.clock.now();
+    const jumps = new ClockJumps(directory, file ?? { dateMs: nowMs, skips: [] }, modules);
+    // Without a file, nothing is known about the time before this start.
+    if (file === undefined) jumps.steadyForMs = 0;
+    return jumps;
   }
 
   /**
@@ -94,7 +101,15 @@ export class ClockJumps {
     return skippedMs;
   };
 
+  /** How long this broker has seen the time pass without a forward jump or a long stop. */
+  readonly steadyMs = (): number => {
+    this.check();
+    return this.steadyForMs;
+  };
+
   async close(): Promise<void> {
+    this.check();
+    this.state.changed();
     await this.state.store().catch(() => undefined);
   }
 
@@ -114,6 +129,7 @@ export class ClockJumps {
       const [from, to] = [expectedMs, nowMs].map((ms) => new Date(ms).toISOString());
       logger.warn('clock-skipped-time', { from, to });
     }
+    this.steadyForMs = hasSkipped ? 0 : this.steadyForMs + passedMs;
     this.dateMs = nowMs;
     this.monotonicMs = monotonicMs;
     if (hasSkipped || monotonicMs - this.storedMs >= STORE_EVERY_MS) this.store();

@@ -17,11 +17,13 @@ export interface LogCleanupModules extends Omit<
 }
 
 export class LogCleanup {
+  private readonly modules: LogCleanupModules;
   private readonly retention: Retention;
   private readonly compaction: CompactionScheduler;
 
   constructor(config: BrokerConfig, swapIntervalMs: number, modules: LogCleanupModules) {
     const { host, settings } = modules;
+    this.modules = modules;
     const own = {
       ...modules,
       replicas: () => host.allReplicas(),
@@ -54,6 +56,9 @@ export class LogCleanup {
 
   opened(replica: Replica): void {
     this.compaction.attach(replica);
+    const { clusterTime, settings } = this.modules;
+    if (clusterTime.hasSkipped)
+      this.retention.opened(replica, settings.logRetention(replica.options.id.topicId));
   }
 
   start(): void {

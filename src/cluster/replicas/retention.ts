@@ -1,14 +1,15 @@
 /**
  * Deletes expired segments from this broker's replicas. All replicas are checked periodically. One
  * is checked earlier if its limits are too tight for that interval, or if an operator is waiting for
- * the space: after a change of its retention, after a trim, and while the disk is full.
+ * the space: after a change of its retention, after a trim, and while the disk is full. A replica
+ * that returns with expired records deletes them before it copies what it has missed.
  */
 import type { Position } from '../../model/log-position.ts';
 import type { Replica } from '../../partition/replica.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
 import type { Logger } from '../../platform/logger.ts';
-import type { LogSettings } from '../../storage/log.ts';
-import { SEGMENT_BYTES_FLOOR } from '../../storage/retention.ts';
+import type { Log, LogSettings, SegmentView } from '../../storage/log.ts';
+import { floorOf, newestMsOf } from '../../storage/retention.ts';
 import type { ClusterTime } from '../cluster-time.ts';
 
 export interface RetentionModules {
@@ -43,6 +44,11 @@ interface CheckTime {
 }
 
 const POLL_MS = 1000;
+const RETURNING_POLL_MS = 50;
+/** After this long, a returning replica copies records although it could not delete any. */
+const RETURNING_MS_MAX = 5000;
+/** A replica whose oldest records are this many times as old as they may be has been away. */
+const OVERDUE_FACTOR = 1.1;
 /** A log is checked after this fraction of `retention.ms` or `retention.bytes`. */
 const CHECK_SHARE = 0.05;
 
@@ -52,6 +58,9 @@ export class Retention {
   private readonly checked = new WeakMap<Replica, Checked>();
   /** The replicas to check at the next poll, because their last check did not finish. */
   private readonly unfinished = new WeakSet<Replica>();
+  /** The replicas that may have to delete before they copy, and their timers for giving that up. */
+  private readonly returning = new Map<Replica, Timer>();
+  private isPolling = false;
   /** When the next retention check is due, on the monotonic clock. */
   private dueAtMs: number;
   private isPostponed = false;
@@ -67,18 +76,53 @@ export class Retention {
 
   start(): void {
     if (this.stopped) return;
-    this.timer = this.modules.clock.setTimer(Math.min(POLL_MS, this.intervalMs), () => {
-      void this.poll().finally(() => this.start());
+    const pollMs = this.returning.size > 0 ? RETURNING_POLL_MS : POLL_MS;
+    this.timer?.cancel();
+    this.timer = this.modules.clock.setTimer(Math.min(pollMs, this.intervalMs), () => {
+      this.isPolling = true;
+      void this.poll().finally(() => {
+        this.isPolling = false;
+        this.start();
+      });
     });
   }
 
   stop(): void {
     this.stopped = true;
     this.timer?.cancel();
+    for (const timer of this.returning.values()) timer.cancel();
+  }
+
+  /** The cluster's time may not be known yet, so this goes by the date, and `poll` decides. */
+  opened(replica: Replica, settings: LogSettings | undefined): void {
+    const { clock } = this.modules;
+    if (this.stopped || !isOverdue(replica, settings, (dateMs) => clock.now() - dateMs)) return;
+    replica.isAwaitingRetention = true;
+    this.returning.set(
+      replica,
+      clock.setTimer(RETURNING_MS_MAX, () => this.release(replica)),
+    );
+    if (this.returning.size === 1 && this.timer !== undefined && !this.isPolling) this.start();
+  }
+
+  private release(replica: Replica): void {
+    this.returning.get(replica)?.cancel();
+    this.returning.delete(replica);
+    replica.isAwaitingRetention = false;
+    replica.wake();
+  }
+
+  private async releaseReturning(): Promise<void> {
+    const { clusterTime, settingsOf } = this.modules;
+    await clusterTime.ready();
+    for (const replica of this.returning.keys()) {
+      if (!isOverdue(replica, settingsOf(replica), clusterTime.ageOf)) this.release(replica);
+    }
   }
 
   private async poll(): Promise<void> {
     const { clock, replicas, settingsOf } = this.modules;
+    if (this.returning.size > 0) await this.releaseReturning();
     const atMs = clock.monotonic();
     const areAllDue = this.isPostponed || atMs >= this.dueAtMs;
     const due: Replica[] = [];
@@ -87,7 +131,10 @@ export class Retention {
       if (settings === undefined) continue;
       const last = this.checked.get(replica);
       const isDue =
-        this.unfinished.delete(replica) || areAllDue || isDueEarly(replica, settings, last, atMs);
+        this.unfinished.delete(replica) ||
+        areAllDue ||
+        this.returning.has(replica) ||
+        isDueEarly(replica, settings, last, atMs);
       if (!isDue && last !== undefined) continue;
       const { logStartOffset, isTrimmed } = replica.log;
       // A log can already be too large when it is first seen.
@@ -182,6 +229,22 @@ export class Retention {
   }
 }
 
+function isOverdue(
+  { log }: Replica,
+  settings: LogSettings | undefined,
+  ageOf: (dateMs: number) => number,
+): boolean {
+  if (settings === undefined || settings.retentionMs < 0) return false;
+  const [first, next] = segmentsOf(log);
+  return (
+    first !== undefined && ageOf(newestMsOf(first, next)) > OVERDUE_FACTOR * settings.retentionMs
+  );
+}
+
+function segmentsOf({ rewriter: { closed, open } }: Log): readonly SegmentView[] {
+  return open === undefined ? closed : [...closed, open];
+}
+
 function isDueEarly(
   { log }: Replica,
   { retentionMs, retentionBytes, followsRetention }: LogSettings,
@@ -193,7 +256,7 @@ function isDueEarly(
   const { settings } = last;
   if (settings.retentionMs !== retentionMs || settings.retentionBytes !== retentionBytes)
     return true;
-  if (log.sizeBytes <= SEGMENT_BYTES_FLOOR) return false;
+  if (log.sizeBytes <= floorOf(settings)) return false;
   if (log.isTrimmed && log.logStartOffset !== last.logStartOffset) return true;
   if (followsRetention !== true) return false;
   if (retentionMs >= 0 && nowMs - last.atMs >= CHECK_SHARE * retentionMs) return true;

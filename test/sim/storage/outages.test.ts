@@ -1,0 +1,178 @@
+// Goal: no record leaves before its retention in true time, and a replica that returns from an outage
+// stays within the formula of docs/operate/sizing.md. Time that no majority saw deletes nothing.
+// Method: simulated brokers with slow Raft timers and a low segment floor take a record per step.
+import { afterEach, expect, test, vi } from 'vitest';
+import { ownLoad } from '../../../src/broker/admin-operations/list-loads.ts';
+import { hostOf } from '../../../src/sim/sim-cluster.ts';
+import { SimRandom } from '../../../src/sim/sim-random.ts';
+import { persistently } from '../../support/group-member.ts';
+import { batchOf, inWorld, pause, type World } from '../../support/sim-broker.ts';
+
+const MINUTE = 60_000;
+const WEEK = 7 * 24 * 60 * MINUTE;
+const RETENTION_MS = 10 * MINUTE;
+const STEP_MS = 10_000;
+const RECORD_BYTES = 10_000;
+const FLOOR = 2 * RECORD_BYTES;
+const BYTES_MAX = (1.2 * (RECORD_BYTES + 200) * RETENTION_MS) / STEP_MS + FLOOR;
+
+afterEach(() => void vi.restoreAllMocks());
+
+class Run {
+  readonly world: World;
+  /** The true time at which each offset was sent. */
+  private readonly sentAtMs: number[] = [];
+
+  constructor(world: World) {
+    this.world = world;
+  }
+
+  logOf(id: number) {
+    return this.world.cluster.replicas(id).find(({ options }) => options.name === 't/0')?.log;
+  }
+
+  async write(forMs: number): Promise<void> {
+    const { cluster, simulation } = this.world;
+    for (let left = forMs; left > 0; left -= STEP_MS) {
+      const sentMs = simulation.now;
+      const broker = cluster.broker(cluster.ids.find((id) => cluster.isRunning(id))!);
+      const request = { topic: 't', partition: 0, acks: -1, timeoutMs: 5000 } as const;
+      const { baseOffset } = await persistently(
+        () => broker.produce({ ...request, records: batchOf('x'.repeat(RECORD_BYTES)) }),
+        (ms) => pause(simulation, ms),
+      );
+      while (this.sentAtMs.length <= baseOffset) this.sentAtMs.push(sentMs);
+      await pause(simulation, STEP_MS);
+      this.expectNothingEarly();
+    }
+  }
+
+  expectNothingEarly(): void {
+    const { cluster, simulation } = this.world;
+    for (const id of cluster.ids.filter((one) => cluster.isRunning(one))) {
+      const goneMs = this.sentAtMs[(this.logOf(id)?.logStartOffset ?? 0) - 1] ?? -Infinity;
+      expect(simulation.now - goneMs).toBeGreaterThan(RETENTION_MS);
+    }
+  }
+
+  /** Starts a broker, and returns the largest size of its log until it has caught up. */
+  async bringBack(id: number): Promise<number> {
+    await this.world.cluster.startBroker(id);
+    let peakBytes = 0;
+    while ((this.logOf(id)?.syncedPosition.nextOffset ?? 0) < this.sentAtMs.length) {
+      await pause(this.world.simulation, 1);
+      peakBytes = Math.max(peakBytes, this.logOf(id)?.sizeBytes ?? 0);
+    }
+    return peakBytes;
+  }
+
+  setClock(id: number, wallMs: number): void {
+    this.world.simulation.skewOf(hostOf(id)).wallMs = wallMs;
+  }
+}
+
+function withTopic(script: (run: Run) => Promise<void>, seed = 1): Promise<void> {
+  const settings = {
+    // A copy from the journal would be one write of many times the floor.
+    'journal.bytes': 0,
+    'raft.tick.ms': 500,
+    'raft.heartbeat.ms': 1000,
+    'raft.election.timeout.min.ms': 3000,
+    'raft.election.timeout.max.ms': 6000,
+  };
+  const host = { appendBytesMax: RECORD_BYTES, inflightBytesMax: 2 * RECORD_BYTES };
+  const limits = { segmentBytesFloor: FLOOR, host };
+  return inWorld(
+    { brokers: 3, seed, settings, limits, virtualMsMax: 180 * MINUTE },
+    async (world) => {
+      const configs = {
+        'retention.ms': String(RETENTION_MS),
+        'message.timestamp.type': 'LogAppendTime',
+      };
+      await world.cluster.broker(1).createTopic({ name: 't', placed: [[1, 2, 3]], configs });
+      const run = new Run(world);
+      await run.write(RETENTION_MS);
+      await script(run);
+    },
+  );
+}
+
+/** Makes these brokers report their time as versions before 0.9.0 do. */
+function makeOlder(ids: readonly number[]): void {
+  const answer = ownLoad.answer.bind(ownLoad);
+  vi.spyOn(ownLoad, 'answer').mockImplementation(async (broker, ...rest) => {
+    const load = await answer(broker, ...rest);
+    return ids.includes(broker.self) ? { ...load, steadyMs: undefined } : load;
+  });
+}
+
+test('a returning replica deletes what has expired before it copies', () =>
+  withTopic(async (run) => {
+    await run.world.cluster.stopBroker(3);
+    await run.write(8 * MINUTE);
+    expect(await run.bringBack(3)).toBeLessThan(BYTES_MAX);
+    run.expectNothingEarly();
+  }));
+
+test('with an older broker, too few saw the time pass, and the replica keeps its records', () =>
+  withTopic(async (run) => {
+    makeOlder([2]);
+    await run.world.cluster.stopBroker(3);
+    await run.write(8 * MINUTE);
+    await run.bringBack(3);
+    await run.write(STEP_MS);
+    expect(run.logOf(3)!.logStartOffset).toBeLessThan(6);
+  }));
+
+test.each([
+  ['all brokers were off', [1, 2, 3]],
+  ['only one broker kept running', [2, 3]],
+])('if %s, those that return delete nothing at once', (_, ids) =>
+  withTopic(async (run) => {
+    const { cluster, simulation } = run.world;
+    for (const id of ids) cluster.kill(id, 'power');
+    await pause(simulation, 12 * MINUTE);
+    await Promise.all(ids.map((id) => cluster.startBroker(id)));
+    await run.write(MINUTE);
+    for (const id of ids) expect(run.logOf(id)!.logStartOffset).toBeLessThan(12);
+  }),
+);
+
+test('a jump of all clocks deletes nothing, also on a broker that was down', () =>
+  withTopic(async (run) => {
+    await run.world.cluster.stopBroker(3);
+    await run.write(MINUTE);
+    for (const id of [1, 2, 3]) run.setClock(id, 3 * WEEK);
+    await run.write(MINUTE);
+    await run.bringBack(3);
+    await run.write(MINUTE);
+  }));
+
+const SEEDS = Array.from({ length: Number(process.env['OUTAGE_SEEDS'] ?? 5) }, (_, at) => at + 1);
+
+test.each(SEEDS)('outages and one wrong clock delete nothing early or late (seed %i)', (seed) =>
+  withTopic(async (run) => {
+    const { cluster } = run.world;
+    const random = new SimRandom(seed, 'outages');
+    const older = seed % 3 === 0 ? [random.integer(1, 3)] : [];
+    makeOlder(older);
+    const wrong = random.integer(1, 3);
+    let wallMs = 0;
+    for (let round = 0; round < 2; round += 1) {
+      const wasBehind = wallMs < 0;
+      wallMs = [-WEEK, -120 * MINUTE, 0, 120 * MINUTE, WEEK][random.integer(0, 4)]!;
+      run.setClock(wrong, wallMs);
+      await run.write(MINUTE);
+      const away = random.integer(1, 3);
+      if (random.chance(0.5)) cluster.kill(away, 'power');
+      else await cluster.stopBroker(away);
+      await run.write(random.integer(1, 12) * MINUTE);
+      await run.bringBack(away);
+      await run.write(MINUTE);
+      // A clock that catches up has skipped all earlier time, so it cannot make up a majority with
+      // the broker that kept running in the first round.
+      if (older.length > 0 || wasBehind) continue;
+      for (const id of cluster.ids) expect(run.logOf(id)!.sizeBytes).toBeLessThan(BYTES_MAX);
+    }
+  }, seed),
+);
