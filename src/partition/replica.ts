@@ -77,6 +77,8 @@ export class Replica {
   hasDamagedLog = false;
   /** Set while a follower must delete expired records before it copies new ones. */
   isAwaitingRetention = false;
+  /** The future timestamp that kept the last retention check from deleting the first segment. */
+  retentionBlockedByMs: number | undefined;
   private stopped = false;
   private lastInSync: readonly NodeId[] = [];
   /**

@@ -68,6 +68,8 @@ export interface Log {
    */
   readonly checkpoint: Uint8Array | undefined;
   readonly sizeBytes: number;
+  /** The time of the newest record in the segments from which retention last deleted records. */
+  readonly newestExpiredMs?: number | undefined;
   /** The size of entries that are not durable yet and are kept in memory. */
   readonly unsyncedBytes: number;
   /**

@@ -50,6 +50,7 @@ import {
   expiredBefore,
   floorOf,
   isWorthRewriting,
+  newestMsOf,
   segmentBytesMax,
   segmentsBelow,
   segmentsToDrop,
@@ -84,6 +85,7 @@ export class SegmentedLog implements Log {
   readonly checkpoint: Uint8Array | undefined;
   readonly repairer: LogRepairer;
   readonly rewriter: SegmentRewriter;
+  newestExpiredMs: number | undefined;
 
   private start: LogStart;
   private trimmedTo: Offset | undefined;
@@ -413,6 +415,9 @@ export class SegmentedLog implements Log {
       const limit = earlier(committed, this.synced);
       const count = segmentsToDrop(segments, { nowMs, skippedSince, limit, settings });
       if (count === 0) return;
+      this.newestExpiredMs = segments
+        .slice(0, count)
+        .reduce((max, one, at) => Math.max(max, newestMsOf(one, segments[at + 1])), 0);
       await this.moveBase(this.baseAfterDropping(count), stateAtBase());
     }, BEFORE_OTHERS);
   }
@@ -470,6 +475,7 @@ export class SegmentedLog implements Log {
     // A copy would slow the load that is filling the log, and that soon pushes the segment out.
     const isYoung = this.options.clock.monotonic() - segment.openedMs < YOUNG_SEGMENT_MS;
     if (isYoung && !isTrim && !isDiskFull) return true;
+    this.newestExpiredMs = newestMsOf(segment, files.segments[1]);
     const isCurrent = (): boolean => resets === this.writer.resets && files.segments[0] === segment;
     const prepare = async (): Promise<void> => {
       if (isCurrent() && segment === files.open) await files.roll();

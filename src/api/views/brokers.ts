@@ -79,6 +79,8 @@ export interface Load {
   readonly obstacle?: LeaderBlocker;
   /** A partition that cannot be compacted. Compaction of the others continues. */
   readonly uncompacted?: UncompactedPartition;
+  /** A few of the partitions whose retention a timestamp in the future blocks. */
+  readonly blockedRetention?: readonly { readonly partition: string; readonly timestamp: string }[];
   readonly traffic: TrafficBySecond;
   /** The broker's wall-clock time. Older versions omit it. */
   readonly timeMs?: number;

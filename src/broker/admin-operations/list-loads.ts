@@ -17,6 +17,7 @@ import { listBrokers } from './list-brokers.ts';
 import { operation } from './define-admin-operation.ts';
 import { responseIn, emptyIn, type Empty } from './codecs.ts';
 import { METADATA_PARTITION } from '../../cluster/metadata/metadata-partition.ts';
+import { showTimestamp } from '../../cluster/replicas/retention-report.ts';
 import { readJson, textIn } from '../../cluster/broker-query.ts';
 
 /** What a broker tells its peers. The additional fields are only for their health checks and clocks. */
@@ -28,6 +29,7 @@ interface OwnLoad extends Load {
   readonly fullDisk?: readonly LargeTopic[] | undefined;
 }
 
+const BLOCKED_SHOWN = 10;
 const BEHIND =
   'records arrive faster than it compacts them; spread the partitions over more brokers, or raise log.cleaner.io.max.bytes.per.second if it is set';
 
@@ -41,6 +43,7 @@ export const ownLoad: AdminQuery<Empty, OwnLoad> = {
     const space = program?.recentDiskSpace?.();
     return {
       ...loadOf(host.allReplicas(), traffic),
+      ...blockedRetentionOf(host.allReplicas()),
       archive: archive()?.status(),
       setAside: host.setAside.directory,
       overdue: scheduling.mostOverdue(),
@@ -80,6 +83,15 @@ export const listLoads = operation({
       return { ...result, own };
     }),
 });
+
+function blockedRetentionOf(replicas: Iterable<Replica>): Pick<Load, 'blockedRetention'> {
+  const blockedRetention = [];
+  for (const { options, retentionBlockedByMs: ms } of replicas) {
+    if (ms !== undefined && blockedRetention.length < BLOCKED_SHOWN)
+      blockedRetention.push({ partition: options.name, timestamp: showTimestamp(ms) });
+  }
+  return blockedRetention.length === 0 ? {} : { blockedRetention };
+}
 
 function loadOf(
   replicas: Iterable<Pick<Replica, 'isLeader' | 'role' | 'obstacle' | 'options' | 'compaction'>>,

@@ -23,6 +23,7 @@ import { findKafkaPort } from '../detect-kafka-listener.ts';
 import { readUpgradeState } from '../rolling-upgrade-progress.ts';
 import { brokerChecks, NEEDED_METRICS, type QueriedBroker } from './per-broker-checks.ts';
 import { ok, problem, type Check } from './check-result.ts';
+import { retentionChecks } from './retention-checks.ts';
 import { agreementChecks } from './drift-checks.ts';
 import { groupChecks, groupsOf, stuckGroupChecks } from './group-checks.ts';
 import {
@@ -65,6 +66,7 @@ export async function examineCluster(options: BrokerOption): Promise<Check[]> {
       ...groupChecks(groups),
       ...(await client.use((broker) => stuckGroupChecks(broker, groups)).catch(() => [])),
       ...transactionChecks(transactions),
+      ...(await client.use(retentionChecks).catch(() => [])),
       ...asked.map(({ check }) => check),
       ...kafka,
       ...found.flatMap(brokerChecks),

@@ -11,6 +11,7 @@ import type { Logger } from '../../platform/logger.ts';
 import type { Log, LogSettings, SegmentView } from '../../storage/log.ts';
 import { floorOf, newestMsOf } from '../../storage/retention.ts';
 import type { ClusterTime } from '../cluster-time.ts';
+import { RetentionReport } from './retention-report.ts';
 
 export interface RetentionModules {
   readonly clock: Clock;
@@ -60,6 +61,7 @@ export class Retention {
   private readonly unfinished = new WeakSet<Replica>();
   /** The replicas that may have to delete before they copy, and their timers for giving that up. */
   private readonly returning = new Map<Replica, Timer>();
+  private readonly report: RetentionReport;
   private isPolling = false;
   /** When the next retention check is due, on the monotonic clock. */
   private dueAtMs: number;
@@ -71,6 +73,7 @@ export class Retention {
   constructor(intervalMs: number, modules: RetentionModules) {
     this.intervalMs = intervalMs;
     this.modules = modules;
+    this.report = new RetentionReport(modules);
     this.dueAtMs = modules.clock.monotonic() + intervalMs;
   }
 
@@ -123,6 +126,7 @@ export class Retention {
   private async poll(): Promise<void> {
     const { clock, replicas, settingsOf } = this.modules;
     if (this.returning.size > 0) await this.releaseReturning();
+    this.report.flush();
     const atMs = clock.monotonic();
     const areAllDue = this.isPostponed || atMs >= this.dueAtMs;
     const due: Replica[] = [];
@@ -203,7 +207,9 @@ export class Retention {
       // may not have reached this one yet.
       replica.log.configure(settings);
       try {
+        const start = replica.log.logStartOffset;
         await step(replica, limit);
+        this.report.checked(replica, settings, start, segmentsOf(replica.log)[0]);
       } catch (error) {
         // Only warn, and continue with the other replicas. If a replica's log has failed, the log
         // reports that separately.

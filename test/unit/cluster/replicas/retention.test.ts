@@ -19,6 +19,7 @@ function fakeReplica() {
     deletions: [] as { nowMs: number; limit: number; settings: LogSettings | undefined }[],
     log: {
       sizeBytes: 0,
+      rewriter: { closed: [] },
       obstacle: undefined as string | undefined,
       configure: (settings: LogSettings) => void (replica.configured = settings),
     },
