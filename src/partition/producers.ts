@@ -17,7 +17,7 @@ import type { Clock } from '../platform/clock.ts';
 import type { Logger } from '../platform/logger.ts';
 import { baseOffsetAt, producerIdAt } from '../record/batch-header.ts';
 import { isInTransaction, isTransactionMarker } from '../record/transaction-marker.ts';
-import { LogDamage, type Log, type Retention } from '../storage/log.ts';
+import { type CopyPace, LogDamage, type Log, type Retention } from '../storage/log.ts';
 import type { Append } from './append-request-types.ts';
 import { UnknownProducers } from './unknown-producers.ts';
 import {
@@ -417,9 +417,16 @@ export class Producers {
     commitIndex: Position,
     skippedSince: (dateMs: number) => number,
     limit: Position,
+    pace?: CopyPace,
   ): Promise<boolean> {
     if (!this.isTrueAt(commitIndex)) return false;
-    return this.modules.log.shrinkFirstSegment(nowMs, limit, () => this.encode(), skippedSince);
+    return this.modules.log.shrinkFirstSegment(
+      nowMs,
+      limit,
+      () => this.encode(),
+      skippedSince,
+      pace,
+    );
   }
 
   /**

@@ -187,6 +187,7 @@ export interface Log {
     committed: Position,
     stateAtBase: () => Uint8Array,
     skippedSince?: (dateMs: number) => number,
+    pace?: CopyPace,
   ): Promise<boolean>;
   /** The disk space that `deleteBefore` and then `shrinkFirstSegment` would free now. */
   bytesFreedBy(before: Offset): Promise<number>;

@@ -40,7 +40,14 @@ import { LogReader } from './reading/log-reader.ts';
 import { LogView } from './reading/log-view.ts';
 import { SlabPool } from './memory/slab-pool.ts';
 import { LogWriter } from './log-writer.ts';
-import { LogDamage, type Log, type LogListener, type LogSettings, type Retention } from './log.ts';
+import {
+  LogDamage,
+  type CopyPace,
+  type Log,
+  type LogListener,
+  type LogSettings,
+  type Retention,
+} from './log.ts';
 import { LogRepairer } from './recovery/log-repairer.ts';
 import { listOrMakeDirectory } from './recovery/directory-repair.ts';
 import { FileHandleCache } from './reading/file-handle-cache.ts';
@@ -452,6 +459,7 @@ export class SegmentedLog implements Log {
     committed: Position,
     stateAtBase: () => Uint8Array,
     skippedSince?: (dateMs: number) => number,
+    pace?: CopyPace,
   ): Promise<boolean> {
     const { files, settings, rewriter, space } = this;
     if (this.options.hasStateMachine === true || this.isClosedOrFailed) return false;
@@ -489,8 +497,10 @@ export class SegmentedLog implements Log {
     // The segment that was just rolled may end with uncommitted records.
     if (range === undefined) return true;
     const { nextOffset } = cut.position;
-    await rewriter.rewrite(range, (batch) =>
-      baseOffsetAt(batch) < nextOffset ? undefined : batch,
+    await rewriter.rewrite(
+      range,
+      (batch) => (baseOffsetAt(batch) < nextOffset ? undefined : batch),
+      isDiskFull ? undefined : pace,
     );
     return false;
   }

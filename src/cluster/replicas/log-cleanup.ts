@@ -1,6 +1,7 @@
 /** Retention and compaction for the replicas of this broker. */
 import type { BrokerConfig } from '../../config/resolved-config.ts';
 import type { MultiRaftHost } from '../../host/multi-raft-host.ts';
+import { CompactionThrottle } from '../../partition/compaction/compaction-throttle.ts';
 import type { Replica } from '../../partition/replica.ts';
 import type { TopicSettings } from '../metadata/topic-settings.ts';
 import { CompactionScheduler, type CompactionSchedulerModules } from './compaction-scheduler.ts';
@@ -33,6 +34,7 @@ export class LogCleanup {
       producers !== undefined && host.replica(key)?.producers === producers;
     this.retention = new Retention(config.logRetentionCheckIntervalMs, {
       ...own,
+      throttle: new CompactionThrottle(config.logCleanerIoMaxBytesPerSecond, modules.clock),
       mayLeaveGaps: () => host.hasGaps,
       settingsOf: (replica) =>
         isOpen(replica) ? settings.logRetention(replica.options.id.topicId) : undefined,

@@ -5,6 +5,7 @@
  * that returns with expired records deletes them before it copies what it has missed.
  */
 import type { Position } from '../../model/log-position.ts';
+import type { CompactionThrottle } from '../../partition/compaction/compaction-throttle.ts';
 import type { Replica } from '../../partition/replica.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
 import type { Logger } from '../../platform/logger.ts';
@@ -18,6 +19,8 @@ export interface RetentionModules {
   readonly logger: Logger;
   readonly replicas: () => Iterable<Replica>;
   readonly clusterTime: Pick<ClusterTime, 'ready' | 'ageOf'>;
+  /** Limits the rate at which a first segment is rewritten. */
+  readonly throttle?: Pick<CompactionThrottle, 'spent'>;
   /** False while an older version might read the logs, which then must have no offset gaps. */
   readonly mayLeaveGaps: () => boolean;
   /** Resolves when this broker has all metadata that was committed before the call. */
@@ -179,7 +182,12 @@ export class Retention {
     this.isShrinking = true;
     await this.forEach(limits, async (replica, limit) => {
       const { producers, commitIndex } = replica;
-      if (await producers?.shrinkFirstSegment(nowMs, commitIndex, skippedSince, limit))
+      const isWanted = (): boolean => !this.stopped && replica.log.obstacle === undefined;
+      const pace = async (bytes: number): Promise<boolean> => {
+        await this.modules.throttle?.spent(bytes, isWanted);
+        return true;
+      };
+      if (await producers?.shrinkFirstSegment(nowMs, commitIndex, skippedSince, limit, pace))
         this.unfinished.add(replica);
     });
     this.isShrinking = false;

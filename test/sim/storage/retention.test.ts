@@ -171,3 +171,17 @@ test('a broker that has always had a clock two hours ahead deletes nothing early
     expect(await countFrom(world, 0)).toBe(3);
   });
 });
+
+test("rewriting the first segment keeps to the cleaner's rate limit", async () => {
+  const settings = { 'log.cleaner.io.max.bytes.per.second': MIB };
+  await inWorld({ ...ONE, settings }, async (world) => {
+    await create(world, LARGE_SEGMENTS);
+    await write(world, 40 * RECORD_BYTES);
+    await pause(world.simulation, 12_000);
+    await world.cluster.broker(1).deleteRecords({ ...TP, beforeOffset: 32 });
+    await pause(world.simulation, 3000);
+    expect(largest(world)).toBeGreaterThan(10 * MIB);
+    await pause(world.simulation, 15_000);
+    expect(largest(world)).toBeLessThan(3 * MIB);
+  });
+});
