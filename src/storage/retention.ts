@@ -32,6 +32,8 @@ export interface ActiveSegment {
   readonly openMs: number;
   /** How long the writer last had to pause in order to begin a segment. */
   readonly rollMs: number;
+  /** How far its timestamps have advanced. */
+  readonly spanMs?: number;
 }
 
 const SETTLED: ActiveSegment = { ageMs: 0, openMs: Infinity, rollMs: 0 };
@@ -44,11 +46,13 @@ const SETTLED: ActiveSegment = { ageMs: 0, openMs: Infinity, rollMs: 0 };
 export function segmentBytesMax(
   settings: LogSettings,
   logBytes: number,
-  { ageMs, openMs, rollMs } = SETTLED,
+  { ageMs, openMs, rollMs, spanMs = 0 } = SETTLED,
 ): number {
   const { segmentBytes, retentionMs, retentionBytes, followsRetention = false } = settings;
   if (!followsRetention) return segmentBytes;
-  const isYoung = openMs < YOUNG_SEGMENT_MS;
+  // A replica that catches up writes hours of records in seconds, and they expire over hours.
+  const isSpread = retentionMs >= 0 && spanMs >= retentionMs / SEGMENTS_PER_LOG;
+  const isYoung = openMs < YOUNG_SEGMENT_MS && !isSpread;
   const isOld = retentionMs >= 0 && ageMs >= retentionMs / SEGMENTS_PER_LOG;
   const bulkBytes = floorOf(settings) * BULK_FLOORS;
   const byLog = isYoung ? Math.max(logBytes / 2, bulkBytes) : logBytes / SEGMENTS_PER_LOG;

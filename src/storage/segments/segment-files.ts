@@ -269,7 +269,8 @@ export class SegmentFiles {
     if (last !== undefined && !this.isRolled) {
       const ageMs = clock.now() - last.createdMs;
       const openMs = clock.monotonic() - last.openedMs;
-      const bytesMax = segmentBytesMax(settings, this.bytes, { ageMs, openMs, rollMs });
+      const spanMs = last.maxTimestampMs - (last.index?.timestamps[0] ?? last.maxTimestampMs);
+      const bytesMax = segmentBytesMax(settings, this.bytes, { ageMs, openMs, rollMs, spanMs });
       const isFull = last.bytes + SEAL_BYTES + firstEntryBytes > bytesMax;
       // Only a snapshot deletes the segments of a state machine, and it takes megabytes to cause one.
       const isKept = this.modules.hasStateMachine === true && last.bytes < SEGMENT_BYTES_FLOOR;
