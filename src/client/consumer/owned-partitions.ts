@@ -344,19 +344,17 @@ export class OwnedPartitions {
   ): Promise<void> {
     const attach = worker.detach();
     this.starting.add(worker);
-    // While `startAt` fails, the group's start is fixed as usual, in case that will be the answer.
-    const settled = (): void => {
-      this.starting.delete(worker);
-      attach();
-    };
+    const settled = (): void => void this.starting.delete(worker);
+    const positions = this.positions.only(worker.tp);
     try {
       await Promise.all(earlier);
-      const offset = await startOffsets.of(worker, settled);
+      const offset = await startOffsets.of(worker, positions, settled);
       if (offset !== undefined && !worker.isStopped) {
-        this.positions.forget(worker.tp);
+        positions.forget(worker.tp);
         this.seek(worker.tp, { offset });
       }
       settled();
+      attach();
     } catch (error) {
       worker.stop();
       this.options.failed(error as Error);

@@ -186,7 +186,6 @@ export class PartitionWorker implements Worker {
   detach(): () => void {
     this.isDetached = true;
     return () => {
-      if (!this.isDetached) return;
       this.isDetached = false;
       this.feed.attach(this.link);
     };

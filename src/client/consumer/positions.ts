@@ -110,8 +110,12 @@ export class Positions {
     return view;
   }
 
+  committedOf(tp: TopicPartition): number | undefined {
+    return this.entries.get(tp)?.committed;
+  }
+
   hasCommitted(tp: TopicPartition): boolean {
-    return this.entries.get(tp)?.committed !== undefined;
+    return this.committedOf(tp) !== undefined;
   }
 
   /** True if the partition's processed offset (`resolved`) differs from its committed offset. */

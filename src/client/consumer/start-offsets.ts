@@ -7,7 +7,9 @@ import type { ConsumerContext } from './consumer-context.ts';
 import { HandlerCall } from './handler-call.ts';
 import { HandlerFailure, type Setback } from './handler-failure-policy.ts';
 import type { PartitionWorker } from './partition-worker.ts';
+import type { Positions } from './positions.ts';
 import type { RecordInvoker } from './record-invoker.ts';
+import { TopicPartitionMap } from './topic-partition-map.ts';
 
 /** How often a partition checks whether its member may still own it. */
 const LEASE_CHECK_MS = 100;
@@ -17,6 +19,8 @@ export class StartOffsets {
   private readonly invoker: RecordInvoker;
   private readonly startAt: (tp: TopicPartition) => unknown;
   private readonly stopped: Condition;
+  /** The positions of each partition's last assignment. */
+  private readonly earlier = new TopicPartitionMap<Positions>();
 
   constructor(context: ConsumerContext, invoker: RecordInvoker, startAt: StartOffsets['startAt']) {
     this.context = context;
@@ -29,12 +33,27 @@ export class StartOffsets {
    * Retries like a handler, and calls `waits` after each failure. Resolves with undefined for the
    * group's offset, or if the worker has stopped. Rejects if the consumer must stop.
    */
-  async of(worker: PartitionWorker, waits: () => void): Promise<number | undefined> {
+  async of(
+    worker: PartitionWorker,
+    positions: Positions,
+    waits: () => void,
+  ): Promise<number | undefined> {
+    const { tp } = worker;
+    const earlierId = this.earlier.get(tp)?.topicIdOf(tp);
+    // Once the group has moved on in the new topic, a stored offset may well be from there.
+    const isRecreated =
+      earlierId !== undefined &&
+      earlierId !== positions.topicIdOf(tp) &&
+      !positions.committedOf(tp);
     for (let failures = 0; !worker.isStopped;) {
       // `startAt` may claim the partition in a database, so only its owner may call it.
       const result = worker.isRevoked ? undefined : await this.attempt(worker, failures);
       if (result?.kind === 'stop') throw result.error;
-      if (result?.kind === 'offset' && !worker.isRevoked) return result.offset;
+      if (result?.kind === 'offset' && !worker.isRevoked) {
+        if (isRecreated && result.offset) throw staleOffset(tp, result.offset);
+        this.earlier.set(tp, positions);
+        return result.offset;
+      }
       if (worker.isStopped) break;
       if (result?.kind === 'retry') failures += 1;
       waits();
@@ -96,4 +115,10 @@ export class StartOffsets {
       ),
     );
   }
+}
+
+function staleOffset(tp: TopicPartition, offset: number): Error {
+  return new HandlerFailure(
+    `The topic was deleted and created again, but startAt returned offset ${offset} for ${showTopicPartition(tp)}, which would skip records of the new topic. Reset the stored offsets.`,
+  );
 }

@@ -76,12 +76,14 @@ describe.each(['classic', 'consumer'] as const)('with the %s protocol', (groupPr
         return 5;
       };
       const { run, seen, logs } = member(world, { startAt, fromBeginning: true });
-      await run();
+      const running = run();
       await world.pause(90_000);
+      expect(await committed(world)).toEqual(['-1', '10']);
       expect(seen).toEqual([[], range(10, 5)]);
       expect(new Set(logs)).toEqual(new Set(['startAt failed: The database is down.']));
       isDown = false;
-      await world.pause(15_000);
+      await running;
+      await world.pause(1000);
       expect(seen).toEqual([range(10, 5), range(10, 5)]);
     }));
 
@@ -146,6 +148,23 @@ describe.each(['classic', 'consumer'] as const)('with the %s protocol', (groupPr
       await run();
       await world.pause(10_000);
       expect(seen[0]).toEqual([7, 8, 9]);
+    }));
+
+  it('a running member does not skip records of a recreated topic with an old offset', () =>
+    ClientWorld.run({}, async (world) => {
+      await fill(world, 10);
+      const { run, seen, consumer } = member(world, { startAt: () => seen[0]!.length });
+      await run();
+      await world.pause(2000);
+      const broker = world.cluster.broker(1);
+      await broker.deleteTopic(TOPIC);
+      await world.pause(5000);
+      await broker.createTopic({ name: TOPIC, partitionCount: 1, replicationFactor: 3 });
+      await fill(world, 30);
+      await expect(Promise.race([consumer.closed, world.pause(20_000)])).rejects.toThrow(
+        'Reset the stored offsets',
+      );
+      expect(seen[0]).toEqual(range(10));
     }));
 
   it('a call that hangs is logged, and does not delay a stop', () =>
