@@ -31,6 +31,8 @@ interface PartitionState {
   readonly end: number;
   /** The offset up to which the caller has taken the records. Undefined until the start is known. */
   position?: number;
+  /** The end of the last gap. The position moves there once the records before it are taken. */
+  gapEnd?: number;
 }
 
 /**
@@ -174,7 +176,8 @@ export class TopicReader {
     feed.putBack(taken, batch.endOffset);
     // Put this partition at the back of the queue, so that other partitions are served first.
     if (feed.isReadable) this.readable.add(state);
-    this.reached(state, batch.endOffset);
+    const gapEnd = feed.heldBytes === 0 ? (state.gapEnd ?? 0) : 0;
+    this.reached(state, Math.max(batch.endOffset, gapEnd));
   }
 
   private reached(state: PartitionState, offset: number): void {
@@ -304,6 +307,7 @@ export class TopicReader {
       gap: (gap) => {
         if (gap.kind !== 'gap') return this.fail(logChangedError(tp, gap));
         this.logger.warn('Records were deleted before they were read', { ...tp, ...gap });
+        state().gapEnd = gap.to;
         advanceTo(gap.to);
       },
       refused: (error, startedMs) => {

@@ -1,6 +1,7 @@
 // Goal: a program can wait until a read or a table will see what it writes. Method: simulated
 // clients, whose connections take longer to open than a write takes.
 import { describe, expect, it } from 'vitest';
+import { z } from 'zod';
 import { ClientWorld, TOPIC } from '../../support/client-world.ts';
 
 describe('ready', () => {
@@ -127,5 +128,41 @@ describe('sync', () => {
       await table.close();
       expect(await waiting).toContain('closed');
       await expect(table.sync()).rejects.toThrow('closed');
+    }));
+});
+
+describe('if the last records are deleted while earlier ones are being processed', () => {
+  async function fill(world: ClientWorld, count: number): Promise<void> {
+    const topic = world.kafka().topic(TOPIC);
+    for (let n = 0; n < count; n += 1) await topic.send({ key: `k${n}`, value: 'x'.repeat(2e5) });
+  }
+
+  async function deleteAll(world: ClientWorld): Promise<void> {
+    await using admin = world.kafka().admin();
+    await admin.connect();
+    await admin.deleteTopicRecords({ topic: TOPIC, partitions: [{ partition: 0, offset: '-1' }] });
+  }
+
+  it('a read until now ends', () =>
+    ClientWorld.run({ virtualMsMax: 60_000 }, async (world) => {
+      await fill(world, 12);
+      let count = 0;
+      for await (const { offset } of world.kafka().read(TOPIC, { until: 'now' })) {
+        await world.pause(300);
+        if (offset === '0') await deleteAll(world);
+        count += 1;
+      }
+      expect(count).toBe(6);
+    }));
+
+  it('sync resolves', () =>
+    ClientWorld.run({ virtualMsMax: 60_000 }, async (world) => {
+      const schema = z.string().refine(() => world.pause(300).then(() => true));
+      const table = world.kafka().topic(TOPIC, { schema }).table();
+      await table.ready;
+      await fill(world, 12);
+      await deleteAll(world);
+      await table.sync();
+      expect(table.size).toBe(6);
     }));
 });
