@@ -16,75 +16,120 @@ export interface Encoded {
   readonly output: unknown;
 }
 
-/** Each kind of field that is left out on trial costs up to three runs of the schema. */
-const TRIALS_MAX = 8;
+export interface FillerRuns {
+  /** Encodes, decodes and validates. It does not change `input`. */
+  readonly readBack: (input: unknown) => MaybePromise<Encoded>;
+  readonly decode: (bytes: BytesLike) => MaybePromise<unknown>;
+  /** Called for a default that is left out, and so differs between readers. */
+  readonly unstable: (field: string) => void;
+}
+
+/** Each kind of field that is added on trial costs up to five runs of the schema. */
+const TRIALS_MAX = 32;
 
 export class DefaultFiller {
-  private readonly readBack: (input: unknown) => MaybePromise<Encoded>;
-  private readonly unstable: (field: string) => void;
+  private readonly runs: FillerRuns;
 
-  /** `unstable` is called for a default that is left out, and so differs between readers. */
-  constructor(readBack: DefaultFiller['readBack'], unstable: DefaultFiller['unstable']) {
-    this.readBack = readBack;
-    this.unstable = unstable;
+  constructor(runs: FillerRuns) {
+    this.runs = runs;
   }
 
   fill(plain: Encoded, fields: readonly Field[]): MaybePromise<BytesLike> {
     if (fields.length === 0) return plain.bytes;
-    return andThen(this.tryWith(plain, fields), (bytes) => {
-      if (bytes !== undefined) return bytes;
-      const kinds = [...new Set(fields.map(({ path }) => kindOf(path)))];
-      return this.fillSome(plain, fields, kinds.slice(0, TRIALS_MAX));
+    const all = unlessInvalid(() => this.runs.readBack(withFields(plain.input, fields)));
+    return andThen(all, (filled) => {
+      if (filled && differences(plain.output, filled.output)?.length === 0) return filled.bytes;
+      // The schema may have changed `plain.input` in place.
+      return andThen(this.runs.decode(plain.bytes), (input) =>
+        andThen(
+          this.tryWith({ ...plain, input }, fields),
+          (kept) => kept?.bytes ?? this.fillSome({ ...plain, input }, fields),
+        ),
+      );
     });
   }
 
-  /** Leaves out one kind of field after the other, and in the end all of them. */
-  private fillSome(
-    plain: Encoded,
-    fields: readonly Field[],
-    [kind, ...kinds]: readonly string[],
-  ): MaybePromise<BytesLike> {
-    const kept = fields.filter(({ path }) => kind !== undefined && kindOf(path) !== kind);
-    return andThen(kept.length === 0 ? plain.bytes : this.tryWith(plain, kept), (bytes) => {
-      if (bytes === undefined) return this.fillSome(plain, fields, kinds);
-      return andThen(this.readBack(withFields(plain.input, kept)), ({ output }) => {
-        const lost = fields.find(
-          ({ path, value }) => differences(valueAt(output, path), value)?.[0],
-        );
-        if (lost) this.unstable(lost.path.map(String).join('.'));
-        return bytes;
+  /**
+   * Adds one kind of field after the other. Those that differ between runs come first: they matter
+   * most, and until they are stored, they hide what the others do to fields that depend on both.
+   */
+  private fillSome(plain: Encoded, fields: readonly Field[]): MaybePromise<BytesLike> {
+    const add = (best: Encoded, kept: Field[], kinds: string[]): MaybePromise<Encoded> => {
+      if (kinds.length === 0) return best;
+      const more = [...kept, ...fields.filter(({ path }) => kindOf(path) === kinds[0])];
+      return andThen(this.tryWith(plain, more), (filled) =>
+        add(filled ?? best, filled ? more : kept, kinds.slice(1)),
+      );
+    };
+    return andThen(this.runs.readBack(plain.input), (again) => {
+      const ordered = [...missingFrom(again, fields), ...fields];
+      const kinds = [...new Set(ordered.map(({ path }) => kindOf(path)))].slice(0, TRIALS_MAX);
+      return andThen(add({ ...again, bytes: plain.bytes }, [], kinds), (best) => {
+        const [lost] = missingFrom(best, fields);
+        if (lost) this.runs.unstable(lost.path.map(String).join('.'));
+        return best.bytes;
       });
     });
   }
 
   /** Returns undefined if the fields may change what readers get. */
-  private tryWith(plain: Encoded, fields: readonly Field[]): MaybePromise<BytesLike | undefined> {
+  private tryWith(plain: Encoded, fields: readonly Field[]): MaybePromise<Encoded | undefined> {
     const input = withFields(plain.input, fields);
-    const check = (filled: Encoded): MaybePromise<BytesLike | undefined> => {
-      const changed = differences(plain.output, filled.output);
-      if (!changed?.length) return changed && filled.bytes;
-      // A random number or a time differs between any two runs, and so proves nothing.
-      return andThen(this.readBack(plain.input), (plainAgain) =>
-        andThen(this.readBack(input), (filledAgain) => {
-          const [varies, variesFilled, stillChanged] = [
-            differ(plain, plainAgain),
-            differ(filled, filledAgain),
-            differ(filled, plainAgain),
-          ];
+    const runPlain = (): MaybePromise<Encoded> => this.runs.readBack(plain.input);
+    const runFilled = (): MaybePromise<Encoded> => this.runs.readBack(input);
+    const check = (filled: Encoded): MaybePromise<Encoded | undefined> => {
+      const changed = differences(plain.output, filled.output)?.map(String);
+      if (!changed?.length) return changed && filled;
+      return andThen(inTurn(runFilled, runPlain), ([filled2, plain2]) => {
+        const [variesFilled, varies] = [differ(filled, filled2), differ(plain, plain2)];
+        if (changed.some((path) => !variesFilled.has(path) && !varies.has(path))) return undefined;
+        // A random field hides whether a default affects it. So that doubt is accepted only for
+        // defaults that readers could not repeat, which a version number never is.
+        const changing = new Set(missingFrom(plain2, fields));
+        const isNeeded = fields.every((field) => changing.has(field) || mayBeTime(field.value));
+        return andThen(inTurn(runPlain, runFilled), ([plain3, filled3]) => {
+          // A clock that ticks once leaves one of these pairs equal.
+          const unlike = [differ(filled2, plain2), differ(plain3, filled3)];
+          const stillVaries = differ(plain2, plain3);
           const isChance = (path: string): boolean =>
-            varies.has(path) && (variesFilled.has(path) || !stillChanged.has(path));
-          return changed.map(String).every(isChance) ? filled.bytes : undefined;
-        }),
-      );
+            unlike.some((paths) => !paths.has(path)) ||
+            (isNeeded && stillVaries.has(path) && variesFilled.has(path));
+          return changed.every(isChance) ? filled : undefined;
+        });
+      });
     };
-    return orElse(
-      () => andThen(this.readBack(input), check),
-      (error) => {
-        if (!(error instanceof InvalidValue)) throw error;
-        return undefined;
-      },
-    );
+    return unlessInvalid(() => andThen(runFilled(), check));
   }
+}
+
+/** The fields that have another value in this run's output. */
+function missingFrom({ output }: Encoded, fields: readonly Field[]): Field[] {
+  return fields.filter(({ path, value }) => differences(valueAt(output, path), value)?.[0]);
+}
+
+/** Two runs within a millisecond do not show that a time changes. It has a year or a timestamp. */
+function mayBeTime(value: unknown): boolean {
+  return /\d{4}/.test(
+    JSON.stringify(value, (_, inner: unknown) =>
+      typeof inner === 'bigint' ? String(inner) : inner,
+    ),
+  );
+}
+
+function inTurn(
+  first: () => MaybePromise<Encoded>,
+  second: () => MaybePromise<Encoded>,
+): MaybePromise<[Encoded, Encoded]> {
+  return andThen(first(), (a) => andThen(second(), (b): [Encoded, Encoded] => [a, b]));
+}
+
+function unlessInvalid(
+  work: () => MaybePromise<Encoded | undefined>,
+): MaybePromise<Encoded | undefined> {
+  return orElse(work, (error) => {
+    if (!(error instanceof InvalidValue)) throw error;
+    return undefined;
+  });
 }
 
 function differ(a: Encoded, b: Encoded): Set<string> {

@@ -1,4 +1,6 @@
 /** Finds, compares and sets the fields of decoded values. */
+import { areSameBytes } from '../../base/bytes.ts';
+
 export type Path = readonly PropertyKey[];
 type Container = Record<PropertyKey, unknown>;
 
@@ -61,6 +63,9 @@ export function differences(first: unknown, second: unknown): Path[] | undefined
     if (Object.is(a, b) || seen.has(a)) return true;
     if (typeof a === 'function') return false;
     if (Object(a) !== a || tagOf(a) !== tagOf(b)) return found.push(path) > 0;
+    if (ArrayBuffer.isView(a)) {
+      return areSameBytes(bytesOf(a), bytesOf(b as ArrayBufferView)) || found.push(path) > 0;
+    }
     const [one, other] = [contentOf(a as object), contentOf(b as object)];
     if (one === undefined || other === undefined) return false;
     const keys = [...new Set([...Object.keys(one), ...Object.keys(other)])];
@@ -81,5 +86,25 @@ function contentOf(value: object): Container | undefined {
   const { toJSON, toString } = value as { toJSON?: () => unknown; toString: () => string };
   if (toJSON) return { ...value, toJSON: toJSON.call(value) };
   if (toString !== Object.prototype.toString) return { ...value, text: toString.call(value) };
-  return Object.keys(value).length > 0 ? (value as Container) : undefined;
+  return Object.keys(value).length > 0 ? { ...gettersOf(value), ...value } : undefined;
+}
+
+/** Getters show private fields. Their objects are left out, because each may make further ones. */
+function gettersOf(value: object): Container {
+  const found: Container = {};
+  for (let at = Object.getPrototypeOf(value); at !== null; at = Object.getPrototypeOf(at)) {
+    for (const [key, { get }] of Object.entries(Object.getOwnPropertyDescriptors(at))) {
+      try {
+        const got: unknown = get?.call(value);
+        if (get && Object(got) !== got) found[key] ??= got;
+      } catch {
+        // A getter that throws shows nothing.
+      }
+    }
+  }
+  return found;
+}
+
+function bytesOf({ buffer, byteOffset, byteLength }: ArrayBufferView): Uint8Array {
+  return new Uint8Array(buffer, byteOffset, byteLength);
 }

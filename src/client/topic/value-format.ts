@@ -58,7 +58,12 @@ export class ValueFormat<Value> {
       readBack: (input) => andThen(this.readBack(input), ({ output }) => output),
       unstable,
     });
-    this.filler = new DefaultFiller((input) => this.readBack(input), unstable);
+    this.filler = new DefaultFiller({
+      readBack: (input) => this.readBack(input),
+      decode: (bytes) =>
+        afterCall(this.inputOf(context.platform.toBytes(encodeText(bytes))), roundedInput),
+      unstable,
+    });
   }
 
   get hasSchema(): boolean {
@@ -140,11 +145,7 @@ export class ValueFormat<Value> {
           const read = valueAt(output, path) ?? big;
           if (typeof read !== 'bigint') throw InvalidValue.storedAsText(big, path);
         }
-        return {
-          bytes,
-          output,
-          input: decoded instanceof LargeIntegers ? decoded.rounded : decoded,
-        };
+        return { bytes, output, input: roundedInput(decoded) };
       });
     return andThen(this.bytesOf(value, bigInts), (encoded) => {
       const bytes = encodeText(encoded);
@@ -242,6 +243,10 @@ function afterCall<T, Next>(
   return result.then(next, (cause: unknown) => {
     throw isFinal(cause) ? cause : new Rejection(undefined, { cause });
   });
+}
+
+function roundedInput(decoded: unknown): unknown {
+  return decoded instanceof LargeIntegers ? decoded.rounded : decoded;
 }
 
 /** Equals `keyText(key)`, whose TextDecoder is several times slower than a Buffer's `toString`. */

@@ -136,3 +136,77 @@ it('no default is stored if the outputs cannot be compared, and a changing one i
   expect(String(await send({ price: 5 }))).toBe('{"price":5}');
   expect(warnings).toEqual([expect.stringContaining('gives id another value on every read')]);
 });
+
+const versioned = z.object({ v: z.number().default(1), amount: z.number() });
+const centsOf = (x: z.output<typeof versioned>): number => x.amount * (x.v === 2 ? 1 : 100);
+
+it('a default ID is stored beside two versions that must not be', async () => {
+  const price = versioned.transform((x) => ({ v: 2, amount: centsOf(x) }));
+  const { send } = topicWith(z.object({ net: price, tax: price, id }));
+  const value = { net: { amount: 5 }, tax: { amount: 1 } };
+  expect(JSON.parse(String(await send(value)))).toEqual({ ...value, id: expect.any(String) });
+});
+
+it('a default ID does not hide what a version does to a field that depends on both', async () => {
+  const schema = z
+    .object({ id, v: z.number().default(1) })
+    .transform((x) => ({ ...x, v: 2, path: `v${x.v}/${x.id}` }));
+  expect(String(await topicWith(schema).send({}))).toMatch(/^\{"id":"id-\d+"\}$/);
+});
+
+it('a schema that changes its input in place is applied only once', async () => {
+  const toCents = (x: unknown) => Object.assign(x as Row, { amount: (x as Row)['amount']! * 100 });
+  const { send } = topicWith(z.preprocess(toCents, z.object({ id, amount: z.number() })));
+  for (let n = 0; n < 2; n += 1) {
+    expect(String(await send({ amount: 5 }))).toMatch(/^\{"amount":5,"id":"id-\d+"\}$/);
+  }
+});
+
+it('a clock that ticks between any two runs neither hides an upgrade nor costs the ID', async () => {
+  let [runs, tickAt] = [0, 0];
+  const schema = versioned
+    .extend({ id })
+    .transform((x) => ({ ...x, v: 2, amount: centsOf(x) + Number((runs += 1) > tickAt) }));
+  const { send } = topicWith(schema);
+  for (; tickAt < 30; tickAt += 1) {
+    runs = 0;
+    expect(String(await send({ amount: 5 }))).toMatch(/^\{"amount":5,"id":"id-\d+"\}$/);
+  }
+});
+
+it('an upgrade is seen in the getter of a private field', async () => {
+  class Price {
+    readonly currency = 'EUR';
+    readonly #cents: number;
+    constructor(cents: number) {
+      this.#cents = cents;
+    }
+    get cents(): number {
+      return this.#cents;
+    }
+  }
+  const { send } = topicWith(versioned.transform((x) => ({ v: 2, price: new Price(centsOf(x)) })));
+  expect(String(await send({ amount: 5 }))).toBe('{"amount":5}');
+});
+
+it('bytes are compared without making a field of each', async () => {
+  class Bytes extends Uint8Array {
+    override [Symbol.iterator](): never {
+      throw new Error('A megabyte would take a second.');
+    }
+  }
+  const schema = versioned
+    .extend({ id })
+    .transform((x) => ({ id: x.id, v: 2, bytes: new Bytes([0, centsOf(x)]) }));
+  const stored = await topicWith(schema).send({ amount: 1 });
+  expect(String(stored)).toMatch(/^\{"amount":1,"id":"id-\d+"\}$/);
+});
+
+it('a field that differs on each run does not hide an upgrade, nor cost a default time', async () => {
+  const schema = versioned
+    .extend({ at: z.number().default(() => 1_735_689_600_000) })
+    .transform((x) => ({ ...x, v: 2, amount: centsOf(x) + (count += 1) }));
+  expect(String(await topicWith(schema).send({ amount: 5 }))).toBe(
+    '{"amount":5,"at":1735689600000}',
+  );
+});
