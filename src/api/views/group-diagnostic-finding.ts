@@ -18,6 +18,8 @@ export interface Finding {
   readonly next?: string;
   /** A command that helps with the next step. */
   readonly command?: string;
+  /** Set while a slow handler would look the same. `doctor` does not fail for such a finding. */
+  readonly mayBeSlow?: true;
   readonly atMs?: number;
   readonly memberId?: string;
   /** The partitions concerned, such as `topic/0`. */

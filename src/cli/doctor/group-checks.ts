@@ -71,7 +71,9 @@ export async function stuckGroupChecks(
   for (const { groupId } of suspects.slice(0, CHECKED_MAX)) {
     if (checks.length >= GROUPS_MAX) break;
     const { findings = [] } = (await explanationOf(broker, groupId).catch(() => undefined)) ?? {};
-    const found = findings.find(({ kind, level }) => level === 'problem' && STUCK.has(kind));
+    const found = findings.find(
+      ({ kind, level, mayBeSlow }) => level === 'problem' && STUCK.has(kind) && !mayBeSlow,
+    );
     if (found === undefined) continue;
     const next = `npx flotilla group explain ${shellOperand(groupId)}`;
     checks.push(

@@ -11,6 +11,18 @@ const STUCK = {
   hangs: [(world: ClientWorld) => world.pause(140_000), /probably still busy with offset 3/],
 } as const;
 
+it('doctor passes a member that takes 25 seconds for each record of a backlog', () =>
+  ClientWorld.run({}, async (world) => {
+    const topic = world.kafka().topic<number>(TOPIC);
+    await topic.send(Array.from({ length: 500 }, (_, value) => ({ value })));
+    await topic.consumer({ groupId: 'video', fromBeginning: true }).run(() => world.pause(25_000));
+    const broker = world.cluster.broker(2);
+    for (let n = 0; n < 20; n += 1) {
+      await world.pause(5000);
+      expect(await stuckGroupChecks(broker, await groupsOf(broker))).toEqual([]);
+    }
+  }));
+
 describe.each(['classic', 'consumer'] as const)('with the %s protocol', (groupProtocol) => {
   it.each(Object.entries(STUCK))(
     'a handler that %s is reported until it goes on',

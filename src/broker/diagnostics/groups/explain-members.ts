@@ -197,6 +197,7 @@ function explainStalledMember(member: Present, nowMs: number): Finding | undefin
   return {
     kind: 'handler-busy',
     level: 'problem',
+    ...(!failing && nowMs - sinceMs <= TREND_WINDOW_MS && { mayBeSlow: true }),
     atMs: sinceMs,
     partitions,
     text: `${alive}, but has committed nothing for ${showDuration(nowMs - sinceMs)} on ${where}. ${why}`,
