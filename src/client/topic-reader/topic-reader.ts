@@ -3,6 +3,7 @@
  * new ones. Each partition is read by a `PartitionFetcher`, a subscription that survives reconnects.
  * The caller pulls batches, so memory use stays within the subscriptions' flow-control limits.
  */
+import type { Uuid } from '../../model/ids.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import type { Timer } from '../../platform/clock.ts';
 import type { ClientCluster } from '../cluster/client-cluster.ts';
@@ -70,6 +71,7 @@ export class TopicReader {
   private readonly started: (() => void) | undefined;
   /** The partitions whose start is not fixed yet. */
   private readonly starting = new Set<number>();
+  private topicId: Uuid | undefined;
   private creditBytes = CREDIT_BYTES_MAX;
   private failure: Error | undefined;
   /** Resolves when the reader's state changes. */
@@ -140,7 +142,14 @@ export class TopicReader {
       if (end <= (state.position ?? 0)) return;
       await unlessAborted(new Promise<void>((done) => syncs.add({ state, end, done })), signal);
     });
-    await Promise.all(waits);
+    await Promise.all([...waits, unlessAborted(this.requireSameTopic(), signal)]);
+  }
+
+  /** The offsets of a recreated topic may be below the positions, which are those of the old one. */
+  private async requireSameTopic(): Promise<void> {
+    const { topic, topicId } = this;
+    if (topicId === undefined || !(await this.cluster.topics.isDeleted(topic, topicId))) return;
+    throw protocolError('UNKNOWN_TOPIC_OR_PARTITION', `The topic ${topic} has been deleted.`);
   }
 
   private async *follow(
@@ -303,6 +312,7 @@ export class TopicReader {
         advanceTo(at);
         if (this.starting.delete(tp.partition) && this.starting.size === 0) this.started?.();
       },
+      identified: (topicId) => void (this.topicId ??= topicId),
       received: () => cluster.pushed(about),
       gap: (gap) => {
         if (gap.kind !== 'gap') return this.fail(logChangedError(tp, gap));

@@ -116,6 +116,19 @@ describe('sync', () => {
       expect(table.get('k')).toBe(1);
     }));
 
+  it('rejects if the topic has just been recreated', () =>
+    ClientWorld.run({}, async (world) => {
+      const topic = world.kafka().topic(TOPIC);
+      await topic.send([1, 2, 3, 4].map((value) => ({ key: 'k', value })));
+      const table = topic.table();
+      await table.sync();
+      const broker = world.cluster.broker(1);
+      await broker.deleteTopic(TOPIC);
+      await broker.createTopic({ name: TOPIC, partitionCount: 1, replicationFactor: 3 });
+      await world.kafka().topic(TOPIC).send({ key: 'k', value: 'new' });
+      await expect(table.sync()).rejects.toThrow(/deleted|recreated/);
+    }));
+
   it('rejects if the table is closed while it waits, or afterward', () =>
     ClientWorld.run({}, async (world) => {
       const kafka = world.kafka();

@@ -167,6 +167,25 @@ describe.each(['classic', 'consumer'] as const)('with the %s protocol', (groupPr
       expect(seen[0]).toEqual(range(10));
     }));
 
+  it("a gap at the group's offset does not matter while startAt fails", () =>
+    ClientWorld.run({}, async (world) => {
+      await fill(world, 1);
+      const before = member(world, { fromBeginning: false });
+      await before.run();
+      await before.consumer.stop();
+      await fill(world, 9);
+      await using admin = world.kafka().admin();
+      await admin.connect();
+      await admin.deleteTopicRecords({ topic: TOPIC, partitions: [{ partition: 0, offset: '5' }] });
+      let calls = 0;
+      const startAt = () => ((calls += 1) < 3 ? Promise.reject(new Error('Down.')) : 8);
+      const { run, seen, logs } = member(world, { startAt, gapPolicy: 'fail' });
+      await run();
+      await world.pause(5000);
+      expect(seen[0]).toEqual([7, 8]);
+      expect(new Set(logs)).toEqual(new Set(['startAt failed: Down.']));
+    }));
+
   it('a call that hangs is logged, and does not delay a stop', () =>
     ClientWorld.run({}, async (world) => {
       const { run, consumer, logs } = member(world, {
