@@ -44,7 +44,8 @@ export interface ClusterTimeModules {
   readonly machineClock: Clock;
   readonly image: () => MetadataImage;
   readonly timeOf: (broker: NodeId) => Promise<TimeReport>;
-  readonly skippedSince: (dateMs: number) => number;
+  /** See `ClockJumps.since`. */
+  readonly skippedSince: (dateMs: number, beginningMs?: number) => number;
 }
 
 const MEASUREMENT_AGE_MS_MAX = 5000;
@@ -54,6 +55,8 @@ const RESPONSE_MS_MAX = 400;
 const RETRY_MS = 1000;
 /** A smaller difference between two clocks is ordinary drift. */
 const DRIFT_MS_MAX = 100;
+/** A broker whose clock is further behind the median has not seen that time pass. */
+const WITNESS_BEHIND_MS_MAX = 60_000;
 
 /**
  * Returns how far another broker's clock (`timeMs`) is ahead of the local clock. The skew is 0 if
@@ -100,7 +103,7 @@ export class ClusterTime {
   private get lacksWitnesses(): boolean {
     const { isComplete, witnessedFromMs } = this.last!;
     const { skippedSince } = this.modules;
-    return !isComplete && skippedSince(0) > skippedSince(witnessedFromMs);
+    return !isComplete && skippedSince(0) > skippedSince(0, witnessedFromMs);
   }
 
   /**
@@ -172,7 +175,8 @@ export class ClusterTime {
     const ownAgeMs = Math.max(this.clock.now(), earliestMs) - dateMs;
     const { skippedSince } = this.modules;
     const skippedMs = skippedSince(dateMs);
-    const unseenMs = skippedMs - skippedSince(Math.max(dateMs, this.last.witnessedFromMs));
+    // A skip that the others saw only the end of may be a jump that their clocks made earlier.
+    const unseenMs = skippedMs - skippedSince(dateMs, this.last.witnessedFromMs);
     return Math.min(ageMs, Math.max(ownAgeMs - skippedMs, ageMs - unseenMs));
   };
 
@@ -216,14 +220,17 @@ export class ClusterTime {
     const brokers = unfencedBrokers(this.modules.image());
     const clocksMin = brokers.length > 2 ? 2 : 1;
     const ahead: number[] = [];
-    const steady: number[] = [];
+    const witnesses: { aheadMs: number; steadyMs: number }[] = [];
     const responded = new Condition(clock);
     let pending = brokers.length;
     const ask = async (broker: NodeId): Promise<void> => {
       const { timeMs, steadyMs } = await this.modules.timeOf(broker).catch((): TimeReport => ({}));
-      if (steadyMs !== undefined) steady.push(steadyMs);
       const span = { askedMs: start.wallMs, answeredMs: clock.now() - this.jumpMs(start) };
-      if (timeMs !== undefined) ahead.push(clockAheadMs(timeMs, span));
+      if (timeMs !== undefined) {
+        const aheadMs = clockAheadMs(timeMs, span);
+        ahead.push(aheadMs);
+        if (steadyMs !== undefined) witnesses.push({ aheadMs, steadyMs });
+      }
       pending -= 1;
       responded.notifyAll();
     };
@@ -237,7 +244,10 @@ export class ClusterTime {
     const [earliestMs, latestMs] = [ahead[(ahead.length - 1) >> 1]!, ahead[ahead.length >> 1]!];
     const guessMs = (this.last?.dateAheadMs ?? 0) - this.jumpMs() + this.jumpMs(start);
     const dateAheadMs = Math.min(Math.max(guessMs, earliestMs), latestMs);
-    const majorityMs = steady.sort((a, b) => b - a)[brokers.length >> 1];
+    const majorityMs = witnesses
+      .filter(({ aheadMs }) => aheadMs >= earliestMs - WITNESS_BEHIND_MS_MAX)
+      .map(({ steadyMs }) => steadyMs)
+      .sort((a, b) => b - a)[brokers.length >> 1];
     this.last = {
       ...start,
       ahead: { earliestMs, latestMs },

@@ -91,13 +91,14 @@ export class ClockJumps {
 
   /**
    * Returns how many milliseconds the wall clock has skipped in forward jumps since `dateMs`. That
-   * time does not count toward the age of a record or offset.
+   * time does not count toward the age of a record or offset. Jumps that began before
+   * `beginningMs` are left out.
    */
-  readonly since = (dateMs: number): number => {
+  readonly since = (dateMs: number, beginningMs = -Infinity): number => {
     this.check();
     let skippedMs = 0;
     for (const { fromMs, toMs } of this.skips)
-      skippedMs += Math.max(0, toMs - Math.max(fromMs, dateMs));
+      if (fromMs >= beginningMs) skippedMs += Math.max(0, toMs - Math.max(fromMs, dateMs));
     return skippedMs;
   };
 

@@ -3,6 +3,7 @@
 // Method: simulated brokers with slow Raft timers and a low segment floor take a record per step.
 import { afterEach, expect, test, vi } from 'vitest';
 import { ownLoad } from '../../../src/broker/admin-operations/list-loads.ts';
+import { BatchBuilder } from '../../../src/record/batch-builder.ts';
 import { hostOf } from '../../../src/sim/sim-cluster.ts';
 import { SimRandom } from '../../../src/sim/sim-random.ts';
 import { persistently } from '../../support/group-member.ts';
@@ -148,6 +149,34 @@ test('a jump of all clocks deletes nothing, also on a broker that was down', () 
     await run.write(MINUTE);
   }));
 
+test.each([
+  ['two clocks jump by less than the time between their jumps', 6 * MINUTE, [1, 2]],
+  ['all clocks jump, one after another', WEEK, [1, 2, 3]],
+])('if %s, the last to jump deletes nothing early', (_, wallMs, ids) =>
+  withTopic(async (run) => {
+    const { cluster, simulation } = run.world;
+    // Only the last broker has this topic, so the others cannot delete its records.
+    const [last, topic] = [ids.at(-1)!, 'own'];
+    for (const id of ids.slice(0, -1)) run.setClock(id, wallMs);
+    await pause(simulation, 4 * MINUTE);
+    const configs = { 'retention.ms': String(7 * MINUTE) };
+    await cluster.broker(last).createTopic({ name: topic, placed: [[last]], configs });
+    const builder = new BatchBuilder();
+    builder.append({
+      key: null,
+      value: new Uint8Array(2 * FLOOR),
+      timestampMs: simulation.clock('cli').now(),
+    });
+    const request = { topic, partition: 0, acks: -1, timeoutMs: 5000 } as const;
+    await cluster.broker(last).produce({ ...request, records: builder.finish() });
+    await pause(simulation, 4 * MINUTE);
+    run.setClock(last, wallMs);
+    await pause(simulation, 2 * MINUTE);
+    const { log } = cluster.replicas(last).find(({ options }) => options.name === 'own/0')!;
+    expect(log.logStartOffset).toBe(0);
+  }),
+);
+
 const SEEDS = Array.from({ length: Number(process.env['OUTAGE_SEEDS'] ?? 5) }, (_, at) => at + 1);
 
 test.each(SEEDS)('outages and one wrong clock delete nothing early or late (seed %i)', (seed) =>
@@ -171,7 +200,8 @@ test.each(SEEDS)('outages and one wrong clock delete nothing early or late (seed
       await run.write(MINUTE);
       // A clock that catches up has skipped all earlier time, so it cannot make up a majority with
       // the broker that kept running in the first round.
-      if (older.length > 0 || wasBehind) continue;
+      // A clock that is still behind confirms nothing either.
+      if (older.length > 0 || wasBehind || wallMs < 0) continue;
       for (const id of cluster.ids) expect(run.logOf(id)!.sizeBytes).toBeLessThan(BYTES_MAX);
     }
   }, seed),
