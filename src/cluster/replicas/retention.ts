@@ -127,7 +127,9 @@ export class Retention {
   }
 
   private async poll(): Promise<void> {
-    const { clock, replicas, settingsOf } = this.modules;
+    const { clock, clusterTime, replicas, settingsOf } = this.modules;
+    // An idle broker must notice a clock jump too, or its next write gets the date before the jump.
+    void clusterTime.ready();
     if (this.returning.size > 0) await this.releaseReturning();
     this.report.flush();
     const atMs = clock.monotonic();

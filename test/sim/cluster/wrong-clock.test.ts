@@ -138,3 +138,18 @@ test("a leader whose clock is behind accepts a producer's correct timestamp", as
     expect(receipt.baseOffset).toBe(0);
   });
 });
+
+test('a second after all clocks have jumped, an idle leader stamps the new time', async () => {
+  await inWorld({ brokers: 3 }, async ({ cluster, simulation }) => {
+    const configs = { 'message.timestamp.type': 'LogAppendTime' };
+    await cluster.broker(1).createTopic({ name: 'kept', placed: [[1]], configs });
+    const request = { topic: 'kept', partition: 0, acks: -1 as const, timeoutMs: 5000 };
+    for (let round = 0; round < 3; round += 1) {
+      await pause(simulation, 2300);
+      for (const id of cluster.ids) simulation.skewOf(hostOf(id)).wallMs += WEEKS;
+      await pause(simulation, 1100);
+      const receipt = await cluster.broker(1).produce({ ...request, records: batchOf('a record') });
+      expect(simulation.clock(hostOf(1)).now() - receipt.logAppendTimeMs).toBeLessThan(1000);
+    }
+  });
+});
