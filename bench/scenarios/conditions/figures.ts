@@ -26,14 +26,21 @@ const TOLERANCES = {
   peerKB: { factor: 1.3, amount: 500 },
 } satisfies Record<string, Tolerance>;
 
-/** In an outage, random election timeouts decide how long clients wait, and what they repeat. */
-const IN_OUTAGES: Partial<Record<Figure, number>> = {
-  loadMs: 1500,
-  callMs: 1500,
-  siblingMs: 1500,
-  strangerMs: 1500,
-  copies: 30,
-  reordered: 30,
+const FAILOVER: Tolerance = { factor: 1.5, amount: 1500 };
+const REPEATS: Tolerance = { factor: 1.5, amount: 30 };
+
+/**
+ * In an outage, random election timeouts decide how long clients wait and what they repeat. They also
+ * decide who leads afterward, and so how much is forwarded.
+ */
+const IN_OUTAGES: Partial<Record<Figure, Tolerance>> = {
+  loadMs: FAILOVER,
+  callMs: FAILOVER,
+  siblingMs: FAILOVER,
+  strangerMs: FAILOVER,
+  copies: REPEATS,
+  reordered: REPEATS,
+  peerKB: { factor: 2.5, amount: 500 },
 };
 
 export type Figure = keyof typeof TOLERANCES;
@@ -50,18 +57,17 @@ export function judge(cell: Cell, figure: Figure, old: Figures, current: Figures
   if (now > 0 && isForbidden(cell, figure)) return 'violated';
   // A build that failed did less work, so it may well have been faster and cheaper.
   if (now > before && current.failed < old.failed && TOLERANCES[figure] !== NONE) return 'moot';
-  const { factor } = TOLERANCES[figure];
-  const amount = amountOf(cell, figure);
+  const { factor, amount } = toleranceOf(cell, figure);
   const exceeds = (a: number, b: number): boolean => a > b * factor && a > b + amount;
   if (exceeds(now, before)) return 'worse';
   return exceeds(before, now) ? 'better' : 'same';
 }
 
-function amountOf(cell: Cell, figure: Figure): number {
+function toleranceOf(cell: Cell, figure: Figure): Tolerance {
   const { isOutage, chanceMs } = cell.condition;
-  const { amount } = TOLERANCES[figure];
-  if (isOutage && !isForbidden(cell, figure)) return IN_OUTAGES[figure] ?? amount;
-  return TOLERANCES[figure] === BYSTANDER ? (chanceMs ?? amount) : amount;
+  const usual = TOLERANCES[figure];
+  if (isOutage && !isForbidden(cell, figure)) return IN_OUTAGES[figure] ?? usual;
+  return usual === BYSTANDER && chanceMs ? { ...usual, amount: chanceMs } : usual;
 }
 
 function isForbidden({ load, condition }: Cell, figure: Figure): boolean {
