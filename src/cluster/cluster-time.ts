@@ -99,6 +99,11 @@ export class ClusterTime {
     return this.modules.skippedSince(0) > 0;
   }
 
+  /** True if a majority saw time pass that this broker has skipped, so the cluster ran without it. */
+  get hasBeenAway(): boolean {
+    return this.last !== undefined && this.modules.skippedSince(0, this.last.witnessedFromMs) > 0;
+  }
+
   /** True if a broker that did not respond might have seen the time that this one has skipped. */
   private get lacksWitnesses(): boolean {
     const { isComplete, witnessedFromMs } = this.last!;

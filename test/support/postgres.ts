@@ -43,7 +43,10 @@ export class Postgres implements AsyncDisposable {
     const args = ['-D', 'data', '-U', 'test', '-A', 'trust', '--no-sync', '--no-locale'];
     await promisify(execFile)(join(BIN!, 'initdb'), args, { ...NOBODY, cwd: directory });
     const postgres = new Postgres(directory);
-    await eventually(() => postgres.run('pg_isready'));
+    await eventually(() => postgres.run('pg_isready')).catch(async (error: unknown) => {
+      await postgres[Symbol.asyncDispose]();
+      throw error;
+    });
     return postgres;
   }
 

@@ -18,7 +18,7 @@ export interface RetentionModules {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly replicas: () => Iterable<Replica>;
-  readonly clusterTime: Pick<ClusterTime, 'ready' | 'ageOf'>;
+  readonly clusterTime: Pick<ClusterTime, 'ready' | 'ageOf' | 'hasBeenAway'>;
   /** Limits the rate at which a first segment is rewritten. */
   readonly throttle?: Pick<CompactionThrottle, 'spent'>;
   /** False while an older version might read the logs, which then must have no offset gaps. */
@@ -122,7 +122,10 @@ export class Retention {
     const { clusterTime, settingsOf } = this.modules;
     await clusterTime.ready();
     for (const replica of this.returning.keys()) {
-      if (!isOverdue(replica, settingsOf(replica), clusterTime.ageOf)) this.release(replica);
+      // After a stop of the whole cluster there is nothing to copy, so the usual check is soon enough.
+      const mustDelete =
+        clusterTime.hasBeenAway && isOverdue(replica, settingsOf(replica), clusterTime.ageOf);
+      if (!mustDelete) this.release(replica);
     }
   }
 

@@ -125,6 +125,20 @@ test('with an older broker, too few saw the time pass, and the replica keeps its
     expect(run.logOf(3)!.logStartOffset).toBeLessThan(6);
   }));
 
+test('a cluster that was off starts no retention check, even for records that had expired before', () =>
+  withTopic(async ({ world: { cluster, simulation } }) => {
+    await cluster.broker(1).createTopic({ name: 'old', placed: [[1, 2, 3]] });
+    const request = { topic: 'old', partition: 0, acks: -1, timeoutMs: 5000 } as const;
+    await cluster.broker(1).produce({ ...request, records: batchOf('from 1970') });
+    for (const id of cluster.ids) await cluster.stopBroker(id);
+    await pause(simulation, 12 * MINUTE);
+    await cluster.start();
+    await pause(simulation, MINUTE);
+    const replicas = cluster.ids.flatMap((id) => cluster.replicas(id));
+    const old = replicas.filter(({ options }) => options.name === 'old/0');
+    expect(old.map(({ log }) => log.logStartOffset)).toEqual([0, 0, 0]);
+  }));
+
 test.each([
   ['all brokers were off', [1, 2, 3]],
   ['only one broker kept running', [2, 3]],

@@ -47,7 +47,11 @@ function start(...replicas: readonly FakeReplica[]) {
     clock,
     logger: { ...SILENT_LOGGER, warn: (event) => void warnings.push(event) },
     replicas: () => replicas as unknown as Replica[],
-    clusterTime: { ready: async () => undefined, ageOf: (dateMs) => clock.now() - dateMs },
+    clusterTime: {
+      ready: async () => undefined,
+      ageOf: (dateMs) => clock.now() - dateMs,
+      hasBeenAway: false,
+    },
     mayLeaveGaps: () => false,
     metadataCaughtUp,
     settingsOf: (replica) =>
