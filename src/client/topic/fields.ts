@@ -93,6 +93,7 @@ function contentOf(value: object): Container | undefined {
 function gettersOf(value: object): Container {
   const found: Container = {};
   for (let at = Object.getPrototypeOf(value); at !== null; at = Object.getPrototypeOf(at)) {
+    // oxlint-disable-next-line typescript/unbound-method -- the getter is called with its object
     for (const [key, { get }] of Object.entries(Object.getOwnPropertyDescriptors(at))) {
       try {
         const got: unknown = get?.call(value);
