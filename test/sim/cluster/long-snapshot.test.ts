@@ -22,7 +22,8 @@ test('a snapshot that is larger than a frame is sent in chunks, even after a los
     let longest = 0;
     const { network } = simulation;
     network.isMessage = (frame) => {
-      longest = Math.max(longest, frame.length);
+      // Only the snapshot has the names. Responses to queries are not split.
+      if (Buffer.from(frame).includes('long-name-')) longest = Math.max(longest, frame.length);
       return false;
     };
     for (const id of [1, 2, 3]) {
