@@ -34,6 +34,8 @@ async function isolated({
   const broker = cluster.broker(1);
   await broker.createTopic({ name: TP.topic, partitionCount: 1, replicationFactor: 3 });
   await pause(simulation, 1000);
+  // A leader appends a burst only once a commit has shown how long that may take.
+  await broker.produce({ ...TP, records: largeBatch(), acks: -1, timeoutMs: 30_000 });
   const leader = (await leaderOf(broker, TP.topic))!;
   const [topic] = await broker.describeTopics([TP.topic]);
   const { replicas } = topic!.partitions[0]!;
