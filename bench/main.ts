@@ -20,6 +20,7 @@ const SCENARIOS: Readonly<Record<string, string>> = {
   cores: 'several brokers per machine',
   'fan-out': 'pushes to many WebSocket subscribers',
   'json-socket': 'JSON over a bare WebSocket, compared with the client',
+  links: 'members and small writes on long, thin and lossy links, beside Kafka',
   queue: 'job queues, compared with BullMQ',
   'queue-neighbours': 'how a busy queue slows down offset commits',
   'start-cluster': 'the startup of a test cluster, and the time to the first record',

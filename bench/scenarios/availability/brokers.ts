@@ -8,6 +8,8 @@ import { SlowDisk } from '../../systems/slow-disk.ts';
 
 export const NODE_IDS = [1, 2, 3] as const;
 
+type Network = Pick<BrokerNetwork, 'hostOf' | 'wrapperOf'>;
+
 export interface Brokers extends AsyncDisposable {
   /** The addresses for Kafka clients: `host:port,host:port,...` */
   readonly servers: string;
@@ -27,7 +29,7 @@ export interface FlotillaBrokers extends Brokers {
 interface FlotillaOptions extends ClusterOptions {
   readonly wrapper?: readonly string[];
   /** Without it, the brokers listen on the loopback address. */
-  readonly network?: BrokerNetwork;
+  readonly network?: Network;
 }
 
 export async function startFlotillaBrokers(
@@ -61,10 +63,7 @@ export async function startFlotillaBrokers(
 }
 
 /** Starts Kafka with its default settings. The brokers may not be ready yet when this resolves. */
-export async function startKafkaBrokers(
-  directory: string,
-  network: BrokerNetwork,
-): Promise<Brokers> {
+export async function startKafkaBrokers(directory: string, network: Network): Promise<Brokers> {
   const disk = disksIn(directory, 'kafka');
   const hostOf = (nodeId: number): string => network.hostOf(nodeId);
   const nodes = await formatKafka(directory, { config: {}, heap: '1G', hostOf });
