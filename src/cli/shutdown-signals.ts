@@ -1,5 +1,6 @@
 import { isatty } from 'node:tty';
 import { endBySignal } from '../nodejs/exit-by-signal.ts';
+import { orAborted } from '../platform/timers.ts';
 
 /**
  * The first Ctrl-C, SIGTERM or SIGHUP requests a graceful stop, and the second exits immediately.
@@ -32,21 +33,6 @@ export function interruption({ repeatMs = 0 } = {}): AbortSignal {
 /** The command was interrupted before it had any result. */
 export class Interrupted extends Error {
   override readonly name = 'Interrupted';
-}
-
-/**
- * Returns the result of `work`, or undefined if the signal aborts first. It removes its abort
- * listener afterward. Using `Promise.race` with one long-lived abort promise instead would keep the
- * result of every call in memory.
- */
-export function orAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T | undefined> {
-  return new Promise((resolve, reject) => {
-    const end = (): void => resolve(undefined);
-    const settled = (): void => signal.removeEventListener('abort', end);
-    if (signal.aborted) end();
-    else signal.addEventListener('abort', end, { once: true });
-    work.then(resolve, reject).finally(settled);
-  });
 }
 
 /**

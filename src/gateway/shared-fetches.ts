@@ -7,6 +7,7 @@ import type { BrokerApi, FetchRequest, FetchResult } from '../api/broker-api.ts'
 import { BrokerError } from '../model/errors.ts';
 import { showTopicPartition } from '../model/topic-partition.ts';
 import type { Clock } from '../platform/clock.ts';
+import { withTimeout } from '../platform/timers.ts';
 
 /**
  * A fetch times out this long after its maximum wait time. This is more than enough to find and
@@ -53,18 +54,10 @@ export function fetchInTime(
   clock: Clock,
   request: FetchRequest,
 ): Promise<FetchResult> {
-  return new Promise((resolve, reject) => {
-    const timer = clock.setTimer(request.waitMsMax + LATE_MS, () =>
-      reject(
-        new BrokerError(
-          'REQUEST_TIMED_OUT',
-          `The records of ${showTopicPartition(request)} could not be read in time; try again.`,
-        ),
-      ),
+  return withTimeout(clock, request.waitMsMax + LATE_MS, broker.fetch(request), () => {
+    throw new BrokerError(
+      'REQUEST_TIMED_OUT',
+      `The records of ${showTopicPartition(request)} could not be read in time; try again.`,
     );
-    void broker
-      .fetch(request)
-      .then(resolve, reject)
-      .finally(() => timer.cancel());
   });
 }

@@ -1,5 +1,5 @@
-/** Sleeps, timeouts, condition waits and backoff. They use a `Clock`, so they can be simulated. */
-import { listenForAbort } from '../base/abort-signal-listeners.ts';
+/** Sleeps, timeouts, condition waits and retries. They use a `Clock`, so they can be simulated. */
+import { listenForAbort, onAbort } from '../base/abort-signal-listeners.ts';
 import type { Clock } from './clock.ts';
 
 type Timers = Pick<Clock, 'setTimer'>;
@@ -34,6 +34,17 @@ export function abortable<T>(
       };
     const unlisten = listenForAbort(signal, abort);
     const end = start(finish(resolve), finish(reject));
+  });
+}
+
+/**
+ * Returns the result of `work`, or undefined if the signal aborts first. Unlike a race with one
+ * long-lived promise, it does not keep the result of every call in memory.
+ */
+export function orAborted<T>(work: Promise<T>, signal: AbortSignal): Promise<T | undefined> {
+  return new Promise((resolve, reject) => {
+    const unlisten = onAbort(signal, () => resolve(undefined));
+    void work.then(resolve, reject).finally(unlisten);
   });
 }
 
@@ -122,6 +133,33 @@ export function backoffMs(retries: number, { initialMs, maxMs }: BackoffOptions)
   // Cap the exponent so that the power of two never overflows to Infinity. Otherwise an `initialMs`
   // of 0 would give 0 * Infinity, which is NaN.
   return Math.min(initialMs * 2 ** Math.min(retries, 64), maxMs);
+}
+
+export interface RetryPolicy {
+  readonly backoff: BackoffOptions;
+  /** Decides after each failure, knowing how long the pause before the next attempt would be. */
+  readonly mayRetry: (error: unknown, pauseMs: number) => boolean;
+  /** Ends a pause early. The call then rejects with the signal's reason. */
+  readonly signal?: AbortSignal | undefined;
+  /** Returns the factor by which a pause is multiplied. */
+  readonly jitter?: () => number;
+}
+
+/** Repeats `attempt` until it succeeds, or rejects with the error that the policy does not retry. */
+export async function retry<T>(
+  clock: Timers,
+  attempt: () => Promise<T>,
+  { backoff, mayRetry, signal, jitter }: RetryPolicy,
+): Promise<T> {
+  for (let retries = 0; ; retries += 1) {
+    try {
+      return await attempt();
+    } catch (error) {
+      const pauseMs = backoffMs(retries, backoff) * (jitter?.() ?? 1);
+      if (!mayRetry(error, pauseMs)) throw error;
+      await sleep(clock, pauseMs, signal);
+    }
+  }
 }
 
 /** Exponential backoff that counts the retries itself. The caller adds jitter if it needs any. */

@@ -1,7 +1,8 @@
 import { Argument, Option, type Command } from 'commander';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import { parseInteger, parsePort, parseTopicPartition } from '../option-value-parsers.ts';
-import { interruption, Interrupted, orAborted } from '../shutdown-signals.ts';
+import { orAborted } from '../../platform/timers.ts';
+import { interruption, Interrupted } from '../shutdown-signals.ts';
 import { addFormatOption, printResult, type FormatOption } from '../output-options.ts';
 import { printNotice } from '../output/stdout.ts';
 

@@ -4,10 +4,10 @@
  * `use` runs one operation and never retries it. If the broker does not know the leader, the next
  * call goes to another broker. For operations that are safe to repeat, call `retrying`.
  */
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { BrokerApi } from '../../api/broker-api.ts';
+import { systemClock } from '../../client/system-clock.ts';
 import type { BrokerError } from '../../model/errors.ts';
-import { backoffMs } from '../../platform/timers.ts';
+import { retry } from '../../platform/timers.ts';
 import { CliError } from '../cli-error.ts';
 import { ConnectionFactory, isLoginRejected } from './connection-factory.ts';
 import { tlsFaultIn } from './tls.ts';
@@ -153,18 +153,15 @@ export interface RetryOptions {
  * Retries `attempt` with jittered backoff until it succeeds. Throws the last error when the time is
  * up.
  */
-export async function retrying<T>(attempt: () => Promise<T>, options: RetryOptions): Promise<T> {
-  const startedAt = performance.now();
-  for (let retries = 0; ; retries += 1) {
-    try {
-      return await attempt();
-    } catch (error) {
-      const isLate = performance.now() - startedAt > options.giveUpAfterMs;
-      if (isLate || !options.mayRepeat(error) || options.signal?.aborted === true) throw error;
-    }
-    const signal = options.signal === undefined ? {} : { signal: options.signal };
-    await sleep(backoffMs(retries, BACKOFF) * (0.5 + Math.random() / 2), undefined, signal);
-  }
+export function retrying<T>(attempt: () => Promise<T>, options: RetryOptions): Promise<T> {
+  const { giveUpAfterMs, mayRepeat, signal } = options;
+  const deadlineMs = performance.now() + giveUpAfterMs;
+  return retry(systemClock, attempt, {
+    backoff: BACKOFF,
+    mayRetry: (error) => performance.now() <= deadlineMs && mayRepeat(error) && !signal?.aborted,
+    signal,
+    jitter: () => 0.5 + Math.random() / 2,
+  });
 }
 
 /**

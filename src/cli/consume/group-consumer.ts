@@ -14,7 +14,8 @@ import {
   retryingAtStart,
 } from '../connect/cluster-client.ts';
 import type { ConnectionFactory } from '../connect/connection-factory.ts';
-import { orAborted, unlessInterrupted } from '../shutdown-signals.ts';
+import { orAborted } from '../../platform/timers.ts';
+import { unlessInterrupted } from '../shutdown-signals.ts';
 import { kafkaConfig } from '../connect/client-library-config.ts';
 import { LAST_WRITE_MS } from '../stall-timeouts.ts';
 import { OutputClosed, printNotice, writeOutput } from '../output/stdout.ts';

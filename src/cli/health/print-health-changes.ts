@@ -13,7 +13,8 @@ import {
   retryingAtStart,
 } from '../connect/cluster-client.ts';
 import type { ConnectionFactory } from '../connect/connection-factory.ts';
-import { orAborted, unlessInterrupted } from '../shutdown-signals.ts';
+import { orAborted } from '../../platform/timers.ts';
+import { unlessInterrupted } from '../shutdown-signals.ts';
 import { withCommandName } from '../output/command-name.ts';
 import type { ReadingOptions } from '../output-options.ts';
 import { writeOutput } from '../output/stdout.ts';

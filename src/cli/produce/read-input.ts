@@ -8,7 +8,7 @@ import { DECOMPRESSED_BYTES_MAX } from '../../record/batch-cursor.ts';
 import type { RecordHeader } from '../../record/iterate-records.ts';
 import { DECODED_BYTES_MAX } from '../../schema/decoding-limits.ts';
 import { CliError } from '../cli-error.ts';
-import { orAborted } from '../shutdown-signals.ts';
+import { orAborted } from '../../platform/timers.ts';
 import { type Encoding, recognise } from './stdin-encoding.ts';
 import { NoRecord, parseJsonRecord } from '../../gateway/json-record.ts';
 import type { LineProducer } from './line-producer.ts';

@@ -12,6 +12,7 @@ import { transactionCodec } from '../../client/transaction-protocol-codec.ts';
 import type { FlotillaConnection } from '../../client/connection/open-connection.ts';
 import type { LoginOptions } from '../../client/types/authentication-options.ts';
 import { BrokerError } from '../../model/errors.ts';
+import { backoffMs } from '../../platform/timers.ts';
 
 export type Link =
   | { readonly state: 'connecting' }
@@ -27,8 +28,7 @@ export type Link =
 /** The client name that the console sends when it connects. It appears in the broker's log. */
 export const CLIENT_NAME = 'flotilla-console';
 
-const PAUSE_MS_FIRST = 250;
-const PAUSE_MS_MAX = 4000;
+const BACKOFF = { initialMs: 250, maxMs: 4000 };
 
 export const link = signal<Link>({ state: 'connecting' });
 
@@ -44,7 +44,7 @@ export const connection = computed(() =>
 export const brokerUrl = new URL('..', import.meta.url).href;
 
 let login: LoginOptions = {};
-let pauseMs = PAUSE_MS_FIRST;
+let retries = 0;
 let retry: ReturnType<typeof setTimeout> | undefined;
 
 export async function open(): Promise<void> {
@@ -56,7 +56,7 @@ export async function open(): Promise<void> {
       clientName: CLIENT_NAME,
       transactionCodec,
     });
-    pauseMs = PAUSE_MS_FIRST;
+    retries = 0;
     link.value = { state: 'open', connection, isDraining: false };
     connection.onDraining(() => (link.value = { state: 'open', connection, isDraining: true }));
     void connection.closed.then((reason) => lose(reason));
@@ -88,6 +88,5 @@ function lose(reason: string): void {
   const last = link.value;
   const sinceMs = last.state === 'lost' ? last.sinceMs : Date.now();
   link.value = { state: 'lost', reason, sinceMs };
-  retry = setTimeout(() => void open(), pauseMs);
-  pauseMs = Math.min(pauseMs * 2, PAUSE_MS_MAX);
+  retry = setTimeout(() => void open(), backoffMs(retries++, BACKOFF));
 }

@@ -2,7 +2,7 @@
  * Retries a stream operation after a temporary failure, such as an error during a leader election.
  */
 import { BrokerError } from '../../model/errors.ts';
-import { Backoff, sleep } from '../../platform/timers.ts';
+import { retry } from '../../platform/timers.ts';
 import type { Clock } from '../../platform/clock.ts';
 import { StreamError } from './durable-streams-interface.ts';
 
@@ -14,22 +14,18 @@ const RETRY_MS_MAX = 20_000;
 export const RETRY_BACKOFF = { initialMs: 10, maxMs: 250 };
 
 /** Retries after a BrokerError. `attempt` gets the deadline on the monotonic clock. */
-export async function withRetries<T>(
+export function withRetries<T>(
   clock: Clock,
   isStopped: () => boolean,
   attempt: (deadlineMs: number) => Promise<T>,
 ): Promise<T> {
   const deadlineMs = clock.monotonic() + RETRY_MS_MAX;
-  const backoff = new Backoff(RETRY_BACKOFF);
-  for (;;) {
-    try {
-      return await attempt(deadlineMs);
-    } catch (error) {
-      if (!(error instanceof BrokerError)) throw error;
-      if (isStopped() || clock.monotonic() >= deadlineMs) throw unavailable(error.message);
-    }
-    await sleep(clock, backoff.next());
-  }
+  const mayRetry = (error: unknown): boolean => {
+    if (!(error instanceof BrokerError)) return false;
+    if (isStopped() || clock.monotonic() >= deadlineMs) throw unavailable(error.message);
+    return true;
+  };
+  return retry(clock, () => attempt(deadlineMs), { backoff: RETRY_BACKOFF, mayRetry });
 }
 
 export function unavailable(message: string): StreamError {

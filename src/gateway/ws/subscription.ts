@@ -30,6 +30,7 @@ import type { Offset } from '../../model/ids.ts';
 import { endFor } from '../../partition/reader.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
 import type { ConnectionGuard } from '../../platform/connection-guard.ts';
+import { backoffMs } from '../../platform/timers.ts';
 import { recordsCountAt } from '../../record/batch-header.ts';
 import type { FetchReceiver } from './fan-out.ts';
 import { readStateOf } from './push-frames.ts';
@@ -104,8 +105,7 @@ const READ_BYTES_STEP = 16 * 1024;
  * subscription notices only after the poll times out.
  */
 const POLL_MS = 5000;
-const BACKOFF_MS_MIN = 20;
-const BACKOFF_MS_MAX = 1000;
+const BACKOFF = { initialMs: 20, maxMs: 1000 };
 /**
  * The maximum number of attempts at a subscription's first read. If a read fails because the log no
  * longer has the requested offset, the subscription adjusts its position and tries again.
@@ -161,7 +161,7 @@ export class Subscription implements FetchReceiver {
   /** Limits the read after a push that `pushBytes` has ended, which would drop the excess again. */
   private usefulBytes = Infinity;
   private polledAtMs = 0;
-  private backoffMs = BACKOFF_MS_MIN;
+  private retries = 0;
   private backoffTimer: Timer | undefined;
   private accept: (start: Start & ReadState) => void = () => {};
   private reject: (error: unknown) => void = () => {};
@@ -369,7 +369,7 @@ export class Subscription implements FetchReceiver {
     this.stall?.answered();
     if (isEmpty || hasRoom) this.push(result);
     if (isEmpty && (isEarly || this.position.next < this.logEnd)) return this.backOff();
-    this.backoffMs = BACKOFF_MS_MIN;
+    this.retries = 0;
     this.proceed();
   }
 
@@ -432,8 +432,7 @@ export class Subscription implements FetchReceiver {
   private backOff(then = (): void => this.resume('resting')): void {
     if (this.state === 'ended') return;
     this.state = 'resting';
-    this.backoffTimer = this.clock.setTimer(this.backoffMs, then);
-    this.backoffMs = Math.min(this.backoffMs * 2, BACKOFF_MS_MAX);
+    this.backoffTimer = this.clock.setTimer(backoffMs(this.retries++, BACKOFF), then);
   }
 
   private resume(from: State): void {

@@ -5,6 +5,7 @@
  * falls far behind skips ahead to near its log end.
  */
 import type { TopicPartition } from '../../../model/topic-partition.ts';
+import { orAborted } from '../../../platform/timers.ts';
 import { baseOffsetAt, lastOffsetDeltaAt, recordsCountAt } from '../../../record/batch-header.ts';
 import type { Matches } from '../filter/match-filter.ts';
 import { recordsIn, rowOf, type Row } from './read-record.ts';
@@ -65,7 +66,7 @@ export class LiveTail {
       const { from } = this.options;
       const follows = from.map(({ partition, at }) => this.follow(partition, at, stop.signal));
       // On abort, do not wait for calls that are blocked on an unreachable broker.
-      await Promise.race([Promise.all(follows), aborted(stop.signal)]);
+      await orAborted(Promise.all(follows), stop.signal);
     } finally {
       end();
       signal.removeEventListener('abort', end);
@@ -181,11 +182,4 @@ function followOnce(broker: Source, options: FollowOptions): Promise<FollowEnd> 
 
 function endOf(batch: Uint8Array): number {
   return baseOffsetAt(batch) + lastOffsetDeltaAt(batch) + 1;
-}
-
-function aborted(signal: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    if (signal.aborted) resolve();
-    signal.addEventListener('abort', () => resolve(), { once: true });
-  });
 }

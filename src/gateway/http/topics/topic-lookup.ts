@@ -1,7 +1,7 @@
 /** Looks up topics, and retries broker calls through a failover. */
 import type { TopicDescription } from '../../../api/broker-api.ts';
 import { BrokerError, type ErrorName } from '../../../model/errors.ts';
-import { backoffMs, sleep } from '../../../platform/timers.ts';
+import { retry } from '../../../platform/timers.ts';
 import type { ClientCall } from '../request-handling/client-call.ts';
 
 /** How long a request waits for a partition to get a leader. */
@@ -55,19 +55,16 @@ export function checkPartition(topic: string, partition: number, partitionCount:
 }
 
 /** Repeats `attempt` while it fails with a retriable error that `isSafe` accepts. */
-export async function retryDuringFailover<T>(
+export function retryDuringFailover<T>(
   { clock, signal }: ClientCall,
   attempt: () => Promise<T>,
   isSafe: (error: BrokerError) => boolean = () => true,
 ): Promise<T> {
   const deadlineMs = clock.monotonic() + FAILOVER_MS_MAX;
-  for (let retries = 0; ; retries += 1) {
-    try {
-      return await attempt();
-    } catch (error) {
-      const mayRetry = error instanceof BrokerError && error.retriable && isSafe(error);
-      if (!mayRetry || clock.monotonic() >= deadlineMs) throw error;
-    }
-    await sleep(clock, backoffMs(retries, RETRY_BACKOFF), signal);
-  }
+  const mayRetry = (error: unknown): boolean =>
+    error instanceof BrokerError &&
+    error.retriable &&
+    isSafe(error) &&
+    clock.monotonic() < deadlineMs;
+  return retry(clock, attempt, { backoff: RETRY_BACKOFF, mayRetry, signal });
 }
