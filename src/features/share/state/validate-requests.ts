@@ -1,6 +1,5 @@
 /** Rejects requests that are invalid regardless of the group's state. */
 import { BrokerError } from '../../../model/errors.ts';
-import { topicNameFault } from '../../../model/topic-partition.ts';
 import { RATE_MAX, RATE_PERIOD_MS_MAX } from '../../../api/share/rate-window.ts';
 import {
   REASON_LENGTH_MAX,
@@ -14,6 +13,7 @@ import {
 const NAME_LENGTH_MAX = 255;
 const TOPICS_MAX = 1000;
 const LONE_SURROGATES = /\p{Surrogate}/gu;
+const encoder = new TextEncoder();
 
 export function checkMember({ memberId }: ShareMember): void {
   if (memberId === '') throw invalid('The member id is empty; the client must generate one.');
@@ -73,9 +73,13 @@ function checkTopics(topics: readonly string[]): void {
   if (topics.length > TOPICS_MAX) {
     throw invalid(`A member names ${topics.length} topics; the maximum is ${TOPICS_MAX}.`);
   }
+  // An illegal name matches no topic, as on Kafka. librdkafka would treat a refusal as fatal.
   for (const topic of topics) {
-    const fault = topicNameFault(topic);
-    if (fault !== undefined) throw invalid(`A topic name ${fault}.`);
+    checkName('A topic name', topic);
+    const bytes = encoder.encode(topic).length;
+    if (bytes > NAME_LENGTH_MAX) {
+      throw invalid(`A topic name has ${bytes} bytes; the maximum is ${NAME_LENGTH_MAX}.`);
+    }
   }
 }
 
