@@ -25,7 +25,7 @@ export interface Difference {
  * Matches the high watermark of the metadata log. It is left out of the comparison, because Kafka
  * and Flotilla write different metadata logs.
  */
-const OF_EACH_BROKER = /^DescribeQuorum .*of the metadata:.*highWatermark$/;
+const OF_EACH_BROKER = /^DescribeQuorum .*of the metadata partition:.*highWatermark$/;
 
 export function compare(
   kafka: ReadonlyMap<string, Answer>,

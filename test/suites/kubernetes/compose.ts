@@ -71,7 +71,7 @@ export async function testCompose({ work, cgroup }: Sandbox): Promise<void> {
   });
   await step('compose: lose two volumes', async () => {
     await loseVolumes([1, 2]);
-    await untilResponds([1, 2], '/readyz', /^503 .*exists, but .* from a backup/s);
+    await untilResponds([1, 2], '/readyz', /^503 .*exists, but .*cluster recover/s);
     await compose('down', '--volumes');
   });
   await step('a single container', async () => {

@@ -11,9 +11,9 @@ import { BrokerError } from '../../../src/model/errors.ts';
 import { nodeId, uuid } from '../../../src/model/ids.ts';
 import { builtCommand } from '../../support/built-command.ts';
 import { ClusterProcesses } from '../../support/cluster-processes.ts';
-import { commandOf, NEWEST_RELEASE, releaseAt, type Release } from './released.ts';
+import { commandOf, RECENT_RELEASES, releaseAt, type Release } from './released.ts';
 
-const RELEASES = [releaseAt('3c4b02e'), releaseAt('69b88d210'), NEWEST_RELEASE];
+const RELEASES = [releaseAt('3c4b02e'), ...RECENT_RELEASES];
 const OLD_BROKER = 2;
 
 const TP = { topic: 'numbers', partition: 0 };

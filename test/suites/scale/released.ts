@@ -29,7 +29,8 @@ const RELEASES: readonly Release[] = [
   { version: '0.8.0', commit: 'c859db2e5', level: 11 },
 ];
 
-export const NEWEST_RELEASE = RELEASES.at(-1)!;
+/** The upgrade suites run these with the clients of both versions. */
+export const RECENT_RELEASES = RELEASES.slice(-2);
 
 /** Finds a release by its commit, or the last one with that version. */
 export function releaseAt(name: string): Release {

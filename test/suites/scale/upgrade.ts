@@ -33,12 +33,11 @@ import { compactTable, refuseCompaction } from './compaction.ts';
 import { ConvertedGroup } from './converted-group.ts';
 import { assertNone, showCount } from './figures.ts';
 import { MixedClients } from './mixed-clients.ts';
-import { commandOf, NEWEST_RELEASE, releaseAt, type Release } from './released.ts';
+import { commandOf, RECENT_RELEASES, releaseAt, type Release } from './released.ts';
 import { refuseTransactions, runTransactions } from './transactions.ts';
 
 const WITH_THREADS = releaseAt('548e66a8');
-const RECENT = [releaseAt('69b88d210'), NEWEST_RELEASE];
-const RELEASES = [releaseAt('ac51eae'), releaseAt('3c4b02e'), ...RECENT, WITH_THREADS];
+const RELEASES = [releaseAt('ac51eae'), releaseAt('3c4b02e'), ...RECENT_RELEASES, WITH_THREADS];
 const PARTITIONS = 3;
 const REFUSAL_MS_MAX = 30_000;
 /**
@@ -107,7 +106,7 @@ async function upgradeFrom(release: Release, tell: (line: string) => void): Prom
   const root = mkdtempSync(join(tmpdir(), 'flotilla-upgrade-'));
   using _ = { [Symbol.dispose]: () => rmSync(root, { recursive: true, force: true }) };
   const archiveUrl = pathToFileURL(join(root, 'archive')).href;
-  const isRecent = RECENT.includes(release);
+  const isRecent = RECENT_RELEASES.includes(release);
   await using cluster = await ClusterProcesses.start({
     commandOf: (id) => commands.get(id)!,
     waitMsMax: WAIT_MS_MAX,

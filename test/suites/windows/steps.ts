@@ -56,7 +56,7 @@ export function stepsOf(wine: Wine): Record<string, () => Promise<void>> {
       assert.match(await wine.run(hint('produce demo')), /100,000 records/);
       assert.match(await wine.run(hint('-o start')), /^\d \d+ \d+$/m);
       assert.match(await wine.run(hint('dev restart')), /is running again/);
-      assert.equal(await count('demo'), 101_001);
+      assert.equal(await count('demo'), 101_000);
     },
 
     'a compacted topic': async () => {
@@ -88,7 +88,7 @@ export function stepsOf(wine: Wine): Record<string, () => Promise<void>> {
         assert.doesNotMatch(log, /replica-failed|EPERM|EBUSY/);
       }
       await startDev();
-      assert.equal(await count('demo'), 101_001);
+      assert.equal(await count('demo'), 101_000);
       dev.pressCtrlC();
       await dev.finished();
     },
