@@ -3,6 +3,7 @@
  * brokers, disk access and the leadership table. The host knows about partitions but not topics;
  * `broker/` tells it which partitions exist.
  */
+import { invariant } from '../base/invariant.ts';
 import type { QueueLength } from '../base/queue-length.ts';
 import type { NodeId } from '../model/ids.ts';
 import type { Position } from '../model/log-position.ts';
@@ -327,6 +328,7 @@ export class MultiRaftHost {
    */
   async addReplica(spec: PartitionSpec, applied?: Position): Promise<Replica | undefined> {
     const key = partitionKey(spec.id);
+    invariant(!this.replicas.has(key), 'a broker has one open replica of a partition');
     this.reopening.opening(spec);
     if (this.files.isGone(spec)) return undefined;
     const name = `${spec.topic}/${spec.id.partition}`;

@@ -5,6 +5,7 @@
  * followers can form a majority without the leader, so a leader with a slow disk would otherwise
  * run out of memory.
  */
+import { invariant } from '../base/invariant.ts';
 import type { QueueLength } from '../base/queue-length.ts';
 import { BrokerError } from '../model/errors.ts';
 import { isAtOrBefore, type Position } from '../model/log-position.ts';
@@ -179,6 +180,8 @@ export class UncommittedBatches {
   }
 
   add(end: Position, bytes: number): void {
+    const last = this.batches.at(-1);
+    invariant(last === undefined || isAtOrBefore(last.end, end), 'batches are added in log order');
     const never = Infinity;
     const sinceMs = this.modules.clock.monotonic();
     this.total += bytes;
@@ -226,6 +229,7 @@ export class UncommittedBatches {
       settled += 1;
     }
     this.batches.splice(0, settled);
+    invariant(this.batches.length > 0 || this.total === 0, 'only uncommitted batches are counted');
     this.writingCount = Math.max(this.writingCount - settled, 0);
     this.syncedCount = Math.max(this.syncedCount - settled, 0);
   }

@@ -5,6 +5,7 @@
  * A small batch is validated at once, unless many others just were. A large batch is validated in
  * the background: on libuv's threads if its codec runs there, and otherwise in slices.
  */
+import { invariant } from '../../base/invariant.ts';
 import type { Clock } from '../../platform/clock.ts';
 import { sleep } from '../../platform/timers.ts';
 import { openRecordsInBackground } from '../../record/background-batch-decompression.ts';
@@ -87,6 +88,7 @@ export class BatchValidator {
 
   private async checkLarge(batch: Uint8Array, checks: RecordChecks): Promise<void> {
     const pause = (): Promise<void> => sleep(this.clock, 0);
+    invariant(this.largeBatches < LARGE_BATCHES_MAX, 'a large batch has waited for its turn');
     this.largeBatches += 1;
     try {
       // Start in a turn of its own, or a run of invalid batches would never leave the thread.

@@ -13,6 +13,7 @@
  * The queues have no limit of their own. A waiting write counts against the in-flight limits of its
  * listener, or against those of the broker that forwarded it (host/peers/forwarded-requests.ts).
  */
+import { invariant } from '../../base/invariant.ts';
 import type { ProduceRequest } from '../../api/broker-api.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { nodeId, type NodeId } from '../../model/ids.ts';
@@ -257,6 +258,7 @@ export class WaitingWrites {
 
   private removeWrites(queue: Queue, start: number, count: number): Write[] {
     const { origin, partition, writes } = queue;
+    invariant(start >= 0, 'a write leaves its queue only once');
     const removed = writes.splice(start, count);
     for (const { timer } of removed) timer.cancel();
     if (typeof origin === 'object') origin.waitingWrites -= removed.length;
