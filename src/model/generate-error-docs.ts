@@ -24,9 +24,31 @@ NOT_LEADER_OR_FOLLOWER always means that the batch was not written, even if lead
 | --- | --- | --- | --- |
 `;
 
+const CAUSES = `
+## Codes with several causes
+
+Kafka clients retry only the codes that they know, so two codes cover many cases. The message names the cause.
+
+**NOT_ENOUGH_REPLICAS**
+
+- Fewer replicas are in sync than \`min.insync.replicas\`.
+- A producer that is new to the partition sent a later batch before its first. All replicas may be in sync.
+- The coordinator has not confirmed the batch's transaction yet.
+- On the Kafka listener, it replaces THROTTLING_QUOTA_EXCEEDED in the response to a read. A write gets REQUEST_TIMED_OUT instead.
+
+**THROTTLING_QUOTA_EXCEEDED**
+
+- The client has exceeded its quota. Only this cause is a quota.
+- A write waited until its timeout, for example for a disk, for replication or for a leadership transfer.
+- A connection or a broker has reached one of the [limits](limits.md) on requests in flight, subscriptions, waiting readers, forwarded requests, open transactions or logins.
+- A coordinator or the controller has too many requests waiting, or an earlier metadata change is still being committed.
+- Other requests keep changing the same thing, such as the IDs of scheduled records.
+- The topic is being restored, or a batch's transaction has to be confirmed again.
+`;
+
 export function errorDoc(): string {
   const rows = Object.entries(ERRORS).map(([name, { written, retriable, code, message }]) =>
     ['', `${name} (${code})`, written, retriable ? 'yes' : 'no', message, ''].join(' | ').trim(),
   );
-  return `${INTRODUCTION}${rows.join('\n')}\n`;
+  return `${INTRODUCTION}${rows.join('\n')}\n${CAUSES}`;
 }

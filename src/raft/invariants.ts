@@ -1,7 +1,7 @@
 /**
  * Checks the invariants of one Raft server, modeled on LogCabin's RaftConsensusInvariants. Some
- * apply to a single state, and others compare the states before and after a step. Tests and the
- * simulator check both kinds after every step, and a broker may check a sample of its steps.
+ * apply to a single state, and others compare the states before and after a step. Raft's tests
+ * check both kinds after every step, and the simulator samples the first kind. Brokers check neither.
  * Invariants across servers are checked in test/support/raft-properties.ts.
  */
 import { invariant } from '../base/invariant.ts';
