@@ -5,7 +5,8 @@
 import { spawn } from 'node:child_process';
 import { stripVTControlCharacters } from 'node:util';
 import { ROOT } from '../tidy/sources.ts';
-import { SUITES } from './suites.ts';
+import { runRelease } from './release.ts';
+import { SUITES, type Suite } from './suites.ts';
 
 /**
  * The number of suites that run at a time. Each keeps one or two cores busy, and with more of them the
@@ -16,18 +17,27 @@ const CI_JOBS = 2;
 const FAILURE_LINE = /^\s*(?:FAIL |\w*Error: |❯ .*test\/.*:\d+:\d+|http:.*#\/)/;
 const SUMMARY_LINES_MAX = 10;
 
+/** `.ci/run` runs the `runtime` suite itself, on another version of Node. */
+function groupOf(name: string, { ci, release }: Suite): string {
+  if (ci !== undefined || name === 'runtime') return 'Every change';
+  return release === undefined ? 'Occasional' : 'Before a release';
+}
+
 function usage(): string {
-  const width = Math.max(...Object.keys(SUITES).map((name) => name.length)) + 2;
-  const rows = Object.entries(SUITES).map(([name, { finds, takes, ci }]) => {
-    const label = ci === undefined ? name : `${name} *`;
-    return `  ${label.padEnd(width)}  ${takes.padStart(6)}  ${finds}`;
+  const width = Math.max(...Object.keys(SUITES).map((name) => name.length));
+  const groups = ['Every change', 'Before a release', 'Occasional'].map((group) => {
+    const rows = Object.entries(SUITES)
+      .filter(([name, suite]) => groupOf(name, suite) === group)
+      .map(([name, { finds, takes }]) => `  ${name.padEnd(width)}  ${takes.padStart(6)}  ${finds}`);
+    return `${group}:\n${rows.join('\n')}`;
   });
-  return `npm run suite -- NAME [ARGUMENTS]   runs one suite; most explain their arguments with --help
-npm run suite -- --ci               runs the suites marked with *, some at a reduced size
+  return `npm run suite -- NAME [ARGUMENTS]      runs one suite; most explain their arguments with --help
+npm run suite -- --ci                  runs the suites for every change, some at a reduced size
+npm run suite -- --release [STEP...]   runs or resumes everything that a release needs
 
-The suites, their duration on two cores, and the faults that they find:
+The suites, their duration on two cores, and the faults that they find.
 
-${rows.join('\n')}`;
+${groups.join('\n\n')}`;
 }
 
 /** With `output`, collects what the suite prints instead of showing it. */
@@ -91,6 +101,7 @@ async function main([name, ...args]: readonly string[]): Promise<number> {
     return 0;
   }
   if (name === '--ci') return runCi();
+  if (name === '--release') return runRelease(args);
   if (Object.hasOwn(SUITES, name)) return run(name, args);
   console.error(`There is no suite "${name}".\n\n${usage()}`);
   return 2;

@@ -15,6 +15,8 @@ export interface Suite {
    * the suite.
    */
   readonly ci?: readonly (readonly string[])[];
+  /** The same for `npm run suite -- --release`. */
+  readonly release?: readonly (readonly string[])[];
 }
 
 const script = (path: string): Command => ['node', '--import', 'tsx', path];
@@ -80,6 +82,7 @@ export const SUITES: Readonly<Record<string, Suite>> = {
       ['--seeds', '1000000..1000008'],
       ['--seeds', '2000000..2000005'],
     ],
+    release: [['--seeds', '1..300']],
   },
   interop: {
     finds: 'third-party Kafka clients that fail or get wrong results',
@@ -92,12 +95,14 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     takes: '1 min',
     command: inOwnNetwork('test/suites/chaos/main.ts'),
     ci: [['--smoke', '--seed', '1792698757']],
+    release: IN_FULL,
   },
   'split-network': {
     finds: 'clients that stall while a broker is cut off from its peers (--short); needs root',
     takes: '5 min',
     command: script('test/suites/split-network/main.ts'),
     ci: [['--short']],
+    release: IN_FULL,
   },
   macos: {
     finds: 'steps of the README that fail under an emulation of macOS',
@@ -113,6 +118,7 @@ export const SUITES: Readonly<Record<string, Suite>> = {
       ['--images', '4000'],
       ['faults', '--seed', '70030', '--images', '1'],
     ],
+    release: IN_FULL,
   },
   fuzz: {
     finds: 'input that makes a decoder crash or hang',
@@ -131,6 +137,7 @@ export const SUITES: Readonly<Record<string, Suite>> = {
       'records that a backup or restore loses, on real brokers and MinIO (or --drill, --seeds, --recovery, --wrong-guesses)',
     takes: '3 min',
     command: script('test/suites/archive/main.ts'),
+    release: IN_FULL,
   },
   integrity: {
     finds: 'records that real brokers corrupt, lose or repeat in 10 GB of traffic (INTEGRITY_GB)',
@@ -141,6 +148,7 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     finds: 'faults that only the slowest test files show',
     takes: '12 min',
     command: tests('extended'),
+    release: IN_FULL,
   },
   runtime: {
     finds: 'differences between versions of Node, with the quick tests that call its API',
@@ -167,11 +175,13 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     finds: 'known bugs of replicated logs that the tests would miss',
     takes: '1 h',
     command: script('test/suites/mutants/main.ts'),
+    release: IN_FULL,
   },
   scale: {
     finds: 'claims of the manual that do not hold at full size',
     takes: 'hours',
     command: script('test/suites/scale/main.ts'),
+    release: [['upgrade'], ['mixed-versions']],
   },
   'chat-example': {
     finds: 'text that the chat example loses or repeats in Chromium when its processes are killed',
@@ -183,6 +193,7 @@ export const SUITES: Readonly<Record<string, Suite>> = {
       'packed files that fail with pnpm, Jest, Next.js, NestJS and other tools; downloads them',
     takes: '5 min',
     command: script('test/suites/packages/main.ts'),
+    release: IN_FULL,
   },
   streams: {
     finds: 'failures in the Durable Streams conformance suite and clients; downloads them',
@@ -193,26 +204,31 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     finds: 'faults in the image, the compose file and the Helm chart; needs root and podman',
     takes: '15 min',
     command: script('test/suites/kubernetes/main.ts'),
+    release: IN_FULL,
   },
   'client-suites': {
     finds: 'failures in the group tests of franz-go and librdkafka; downloads them',
     takes: 'varies',
     command: script('test/suites/client-suites/main.ts'),
+    release: IN_FULL,
   },
   'kafka-compare': {
     finds: 'responses that differ from those of Apache Kafka; downloads it',
     takes: '5 min',
     command: script('test/suites/kafka-compare/main.ts'),
+    release: IN_FULL,
   },
   windows: {
     finds: 'commands and storage code that fail with Node for Windows, under Wine',
     takes: '2 min',
     command: script('test/suites/windows/main.ts'),
+    release: IN_FULL,
   },
   'kafka-migration': {
     finds: 'steps of the MirrorMaker 2 guide that fail with a real Apache Kafka; downloads it',
     takes: '2 min',
     command: script('test/suites/kafka-migration/main.ts'),
+    release: IN_FULL,
   },
   'kafka-apps': {
     finds: 'faults that stop Kafka Connect or Kafka Streams; downloads them',
