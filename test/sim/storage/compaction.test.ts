@@ -155,6 +155,26 @@ test.each([
   },
 );
 
+test('compaction goes on to later segments if the copy of the first never fits on the disk', async () => {
+  const options = { brokers: 1, settings: SETTINGS, virtualMsMax: 20 * MINUTE_MS };
+  await inWorld(options, async (world) => {
+    const replica = (await begin(world, [1], { 'segment.bytes': '2048' }))(1);
+    world.simulation.disk(hostOf(1)).failAll('sync', `${'0'.repeat(20)}.log.new`, 'no-space');
+    // A pass that kept retrying the first segment would hang the test.
+    const { rewriter } = replica.log;
+    const rewrite = rewriter.rewrite.bind(rewriter);
+    let rewrites = 0;
+    rewriter.rewrite = (...args) =>
+      ++rewrites > 200 ? Promise.reject(new Error('too many rewrites')) : rewrite(...args);
+    for (let n = 0; n < 30; n += 1) await write(world, { a: `${n}`.padEnd(500, 'x') });
+    await pause(world.simulation, 6 * MINUTE_MS);
+    const kept = (await recordsOf(replica)).map(([, value]) => Number.parseInt(value!));
+    expect(kept).toContain(1);
+    expect(kept).not.toContain(15);
+    expect(replica.compaction.status?.obstacle).toBeDefined();
+  });
+});
+
 test('a DeleteRecords request during a compaction pass ends the pass without an error', async () => {
   const rate = { 'log.cleaner.io.max.bytes.per.second': 10_000 };
   const settings = { ...SETTINGS, ...rate, 'journal.bytes': 0 };

@@ -6,6 +6,7 @@ import { expect, test, vi } from 'vitest';
 import { BrokerError } from '../../../src/model/errors.ts';
 import type { Replica } from '../../../src/partition/replica.ts';
 import { hostOf } from '../../../src/sim/sim-cluster.ts';
+import { producedBatch } from '../../support/producer-batches.ts';
 import { batchOf, inWorld, leaderOf, pause, type World } from '../../support/sim-broker.ts';
 
 const LIMIT = 100_000;
@@ -65,6 +66,25 @@ test('a broker with a slow disk buffers no more unwritten data than its limit ac
     await pause(simulation, 2000);
     simulation.disk(hostOf(1)).slowDown([400, 500]);
     expect(await writeOn(world, 3, 1.5)).toBeLessThan(1.5 * LIMIT);
+  });
+});
+
+test('writes that arrive between two ticks count toward the limit of a broker with a stalled disk', async () => {
+  const limits = { host: { unsyncedBytesMax: LIMIT } };
+  await inWorld({ brokers: 1, limits }, async ({ cluster, simulation }) => {
+    await cluster.broker(1).createTopic({ name: 't', placed: [[1]] });
+    await pause(simulation, 2000);
+    simulation.disk(hostOf(1)).stall(1000);
+    const request = { topic: 't', partition: 0, acks: -1 as const, timeoutMs: 30_000 };
+    const writes = Array.from({ length: 100 }, (_, sequence) => {
+      const records = producedBatch({ sequence, text: VALUE });
+      return cluster.broker(1).produce({ ...request, records });
+    });
+    await pause(simulation, 500);
+    const unsynced = Array.from(cluster.replicas(1), ({ log }) => log.unsyncedBytes);
+    expect(Math.max(...unsynced)).toBeGreaterThan(VALUE.length);
+    expect(Math.max(...unsynced)).toBeLessThan(LIMIT);
+    await Promise.all(writes);
   });
 });
 

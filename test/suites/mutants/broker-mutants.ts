@@ -499,4 +499,16 @@ export const BROKER_MUTANTS: Mutants = {
     ],
     finders: [tests('unit/gateway/in-flight.test.ts', 'no longer apply to a produce request')],
   },
+  'tick-on-every-wake': {
+    what: 'an idle broker counts a tick early each time it wakes',
+    faults: ['disruptive-server'],
+    edits: [
+      {
+        file: 'host/ticker.ts',
+        search: 'this.sinceMs += passed * this.options.tickMs;',
+        replace: '',
+      },
+    ],
+    finders: [{ kind: 'tests', file: 'unit/host/ticker.test.ts', title: 'however often' }],
+  },
 };

@@ -152,4 +152,16 @@ export const COMPACTION_MUTANTS: Mutants = {
     ],
     finders: [tests('sim/storage/compaction.test.ts', 'a retry')],
   },
+  'full-disk-same-segment': {
+    what: 'on a full disk, compaction retries one segment instead of freeing the later ones',
+    faults: ['full-disk'],
+    edits: [
+      {
+        file: 'partition/compaction/compaction-pass.ts',
+        search: 'from = rewriter.closed.find(({ to }) => isBefore(range.from, to))?.to;',
+        replace: '',
+      },
+    ],
+    finders: [{ kind: 'tests', file: 'sim/storage/compaction.test.ts', title: 'never fits' }],
+  },
 };

@@ -499,4 +499,42 @@ export const STORAGE_MUTANTS: Mutants = {
     ],
     finders: [{ kind: 'swarm', firstSeed: 88, seedsMax: 1 }],
   },
+  'repair-not-awaited': {
+    what: 'a repair forgets the end of the log while it is still writing',
+    faults: ['damage-cut-off'],
+    edits: [
+      {
+        file: 'storage/segments/segment-files.ts',
+        search: 'fault = await overwrite(',
+        replace: 'void overwrite(',
+      },
+    ],
+    finders: [
+      {
+        kind: 'tests',
+        file: 'unit/storage/recovery/log-repairer.test.ts',
+        title: 'is protected by the recorded end',
+      },
+    ],
+  },
+  'backlog-between-ticks': {
+    what: 'bytes that are appended between two ticks do not count toward the memory limit',
+    faults: ['slow-peer'],
+    edits: [
+      {
+        file: 'partition/unsynced-backlog.ts',
+        search: 'this.bytes += batch.length;',
+        replace: 'void batch;',
+      },
+    ],
+    finders: [{ kind: 'tests', file: 'sim/storage/slow-disk.test.ts', title: 'between two ticks' }],
+  },
+  'set-aside-left-open': {
+    what: 'the copy of a log that is set aside is never closed',
+    faults: ['no-descriptor'],
+    edits: [{ file: 'host/files/set-aside-logs.ts', search: 'await copy.close();', replace: '' }],
+    finders: [
+      { kind: 'tests', file: 'unit/host/files/set-aside-logs.test.ts', title: 'stays open' },
+    ],
+  },
 };

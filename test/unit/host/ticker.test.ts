@@ -59,6 +59,18 @@ test('the Raft tick count stays accurate even though the timer skips ticks while
   });
 });
 
+test('the Raft tick count follows the clock however often an idle broker is woken', async () => {
+  await play(async ({ clock, ticker, state }) => {
+    state.isBusy = false;
+    const startMs = clock.monotonic();
+    for (let wakes = 0; wakes < 50; wakes += 1) {
+      await sleep(clock, 73);
+      ticker.wake();
+    }
+    expect(ticker.ticks).toBe(Math.floor((clock.monotonic() - startMs) / 20));
+  });
+});
+
 test('a broker whose event loop needs 200 ms per turn sends heartbeats in every turn, but counts only one tick', async () => {
   const { clock, run } = simulatedWorld();
   const busy: Clock = {

@@ -8,6 +8,7 @@ import { ORIGIN } from '../../../../src/model/log-position.ts';
 import { baseOffsetAt } from '../../../../src/record/batch-header.ts';
 import { SimDisk } from '../../../../src/sim/sim-disk.ts';
 import { LogDamage, type FetchEntries } from '../../../../src/storage/log.ts';
+import { CLEAN_STOP } from '../../../../src/storage/log-files.ts';
 import type { SegmentedLog } from '../../../../src/storage/segmented-log.ts';
 import { LogRecorder } from '../../../support/log-recorder.ts';
 import { DIRECTORY, LogRig, openLog, turnsOfTimers } from '../../../support/log-rig.ts';
@@ -92,6 +93,32 @@ describe('an unreadable range of a log', () => {
       await log.close();
     }
     expect(gaps).toBeGreaterThan(3);
+  });
+
+  test('is protected by the recorded end of the log for as long as its repair is being written', async () => {
+    const rig = await writtenLog();
+    const all = await readAll(rig.log);
+    const disk = rig.disk.clone('process');
+    const log = await openLog(disk, { tailCacheBytes: 0 });
+    disk.corrupt(FIRST, 300, 0xff);
+    const open = disk.open.bind(disk);
+    let release: (() => void) | undefined;
+    disk.open = async (path, mode) => {
+      if (path === FIRST && mode === 'write-through')
+        await new Promise<void>((resolve) => (release = resolve));
+      return open(path, mode);
+    };
+    const fetch: FetchEntries = async ({ from, to }) => rig.log.readEntries(from, to);
+    const range = await log.repairer.firstUnreadable(ORIGIN);
+    const repaired = log.repairer.repair(await fetch(range!), fetch);
+    await expect.poll(() => release).toBeDefined();
+    await turnsOfTimers(20);
+    const cut = disk.clone('power');
+    expect(cut.fileAt(`${DIRECTORY}/${CLEAN_STOP}`)).toBeDefined();
+    await expect(openLog(cut)).rejects.toThrow('this is damage and not a torn write');
+    release!();
+    await repaired;
+    expect(await readAll(log)).toEqual(all);
   });
 
   test('is repaired when its cause is a bad sector', async () => {
