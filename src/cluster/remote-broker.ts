@@ -217,8 +217,9 @@ export class RemoteBroker implements Omit<ForwardedOperations, 'connectionClosed
     writesTo?: TopicPartition,
   ): Promise<DecodedResponse> {
     const body = ForwardRequest.encode({ ...request, timeoutMs: this.timeoutMs }).finish();
+    const followsWrites = request.connectionClosed !== undefined;
     return this.peers
-      .forward(this.peer, { body, payloads, writesTo }, this.timeoutMs + SLACK_MS)
+      .forward(this.peer, { body, payloads, writesTo, followsWrites }, this.timeoutMs + SLACK_MS)
       .then(decodeResponse);
   }
 }

@@ -14,7 +14,7 @@ import { flotilla } from './generated/peer.js';
 
 const { PeerFrame } = flotilla.peer.v1;
 
-const PREFIX_BYTES = 8;
+export const PREFIX_BYTES = 8;
 /**
  * The size limit for a frame header. A header takes a few dozen bytes per partition, so the
  * messages sent to one broker in a turn of the event loop never reach this limit.

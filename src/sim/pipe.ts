@@ -28,6 +28,13 @@ export interface PipeReceiver {
   ended(reason: string): void;
 }
 
+export interface SplitMessage {
+  /** The part of a frame that can be lost, repeated or late. */
+  readonly message: Uint8Array;
+  /** The part that belongs to the connection, such as a frame number. It always arrives in order. */
+  readonly rest?: readonly Uint8Array[] | undefined;
+}
+
 export interface PipeWorld {
   readonly timeline: Timeline;
   /** How long TCP retransmits before it closes the connection. */
@@ -45,6 +52,7 @@ export interface PipeWorld {
    * may drop, duplicate or delay such frames.
    */
   readonly isMessage: (frame: Uint8Array) => boolean;
+  readonly splitMessage: (frame: Uint8Array) => SplitMessage;
   /**
    * Delivers a delayed copy of the frame, using whichever connection exists between the two nodes
    * at the time of delivery.
@@ -74,6 +82,8 @@ export class Pipe {
    * does not inject delayed or duplicated Raft messages into the connection.
    */
   takesMessages = false;
+  /** Holds up this connection alone, as when a firewall drops its packets. */
+  stalledUntilUs = 0;
   private queue: Item[] = [];
   private isWaking = false;
   private isPartDue = false;
@@ -91,13 +101,19 @@ export class Pipe {
     return Math.max(0, this.queuedBytes - this.world.link.socketBufferBytes);
   }
 
+  private get isBlocked(): boolean {
+    const { nowUs } = this.world.timeline;
+    return nowUs < this.stalledUntilUs || this.world.link.isBlocked(nowUs);
+  }
+
   join(sender: PipeSender, receiver: PipeReceiver): void {
     this.ends = { sender, receiver };
   }
 
-  send(chunks: readonly Uint8Array[]): void {
-    const isMessage = this.world.link.messageFaults !== undefined && this.isMessage(chunks);
-    if (isMessage && !this.survives(chunks)) return;
+  send(frame: readonly Uint8Array[]): void {
+    const isMessage = this.world.link.messageFaults !== undefined && this.isMessage(frame);
+    const chunks = isMessage ? this.survivorOf(frame) : frame;
+    if (chunks === undefined) return;
     const bytes = bytesIn(chunks);
     this.queuedBytes += bytes;
     const checksum = checksumOf(chunks);
@@ -109,17 +125,18 @@ export class Pipe {
   }
 
   /**
-   * Injects a random fault, which can lose, delay or duplicate this frame. Returns true if the
-   * caller should still deliver the frame normally. Delayed frames and duplicates are delivered by
+   * Injects a random fault, which can lose, delay or duplicate this frame. Returns what the
+   * caller should still deliver normally. Delayed frames and duplicates are delivered by
    * this method, out of order.
    */
-  private survives(chunks: readonly Uint8Array[]): boolean {
-    const { link, mistreated, deliverLate } = this.world;
+  private survivorOf(chunks: readonly Uint8Array[]): readonly Uint8Array[] | undefined {
+    const { link, mistreated, deliverLate, splitMessage } = this.world;
     const fate = link.drawFault();
-    if (fate === undefined) return true;
+    if (fate === undefined) return chunks;
     mistreated(fate);
-    if (fate !== 'lost') deliverLate(concatenate(chunks), link.drawLateUs());
-    return fate === 'repeated';
+    const { message, rest } = splitMessage(concatenate(chunks));
+    if (fate !== 'lost') deliverLate(message, link.drawLateUs());
+    return fate === 'repeated' ? chunks : rest;
   }
 
   end(reason: string): void {
@@ -191,13 +208,13 @@ export class Pipe {
   private deliverPartLater(): void {
     if (this.isPartDue) return;
     this.isPartDue = true;
-    const { timeline, link } = this.world;
+    const { timeline } = this.world;
     timeline.schedule(PART_US, () => {
       this.isPartDue = false;
       if (this.queue[0]?.readyAtUs !== Infinity) return;
       const { receiver } = this.ends!;
       const isRead = this.reader === 'reads' && receiver.isReady;
-      if (isRead && !link.isBlocked(timeline.nowUs)) receiver.receivedPart();
+      if (isRead && !this.isBlocked) receiver.receivedPart();
       this.deliverPartLater();
     });
   }
@@ -214,10 +231,10 @@ export class Pipe {
   private arrive(): void {
     const head = this.queue[0];
     if (head === undefined) return;
-    const { timeline, link } = this.world;
+    const { timeline } = this.world;
     const { sender, receiver } = this.ends!;
     if (head.readyAtUs > timeline.nowUs) return this.pump();
-    if (link.isBlocked(timeline.nowUs)) return this.tryAgain(head, sender);
+    if (this.isBlocked) return this.tryAgain(head, sender);
     if (this.reader === 'is gone') return this.refuse(head, sender);
     // If the receiver has paused reading, deliver nothing. This includes the end of the stream,
     // because a real receiver would not see it until it resumes reading.

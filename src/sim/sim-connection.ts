@@ -102,6 +102,12 @@ export class SimConnection implements Connection, PipeSender, PipeReceiver {
     this.drop('the peer reset the connection');
   }
 
+  /** Holds up what this end sends, while the other connections of the link keep working. */
+  stall(ms: number): void {
+    const { outgoing, timeline } = this.options;
+    outgoing.stalledUntilUs = timeline.nowUs + Math.ceil(ms * 1000);
+  }
+
   /** Called when the node dies. The peer is notified only if the kernel is still running. */
   die(kind: 'process' | 'power', random: SimRandom): void {
     const { incoming, outgoing } = this.options;

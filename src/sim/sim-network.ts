@@ -9,7 +9,7 @@ import {
 import { Bandwidth } from './bandwidth.ts';
 import { never, type Lifetime } from './lifetime.ts';
 import { Link, type MessageFault } from './link.ts';
-import { Pipe } from './pipe.ts';
+import { Pipe, type SplitMessage } from './pipe.ts';
 import { SimConnection } from './sim-connection.ts';
 import type { SimRandom } from './sim-random.ts';
 import type { Timeline } from './timeline.ts';
@@ -65,6 +65,7 @@ export class SimNetwork {
    * arrive in order.
    */
   isMessage: (frame: Uint8Array) => boolean = () => false;
+  splitMessage: (frame: Uint8Array) => SplitMessage = (message) => ({ message });
   private readonly links = new Map<string, Link>();
   private readonly servers = new Map<string, Server>();
   private readonly connections = new Set<SimConnection>();
@@ -149,6 +150,14 @@ export class SimNetwork {
       if ((node === a && remote.host === b) || (node === b && remote.host === a))
         connection.reset();
     }
+  }
+
+  /**
+   * The open ends at node `from` of its connections to `to`, oldest first, for faults of a single
+   * connection. After a reset of one end, the other end finds out when it next sends.
+   */
+  endsOf(from: string, to: string): SimConnection[] {
+    return [...this.connections].filter(({ node, remote }) => node === from && remote.host === to);
   }
 
   /**
@@ -270,6 +279,7 @@ export class SimNetwork {
       canRefuse: () => this.isReachable(from, to),
       fold: (text) => this.options.fold(`net ${from}>${to} ${text}`),
       isMessage: (frame) => this.isMessage(frame),
+      splitMessage: (frame) => this.splitMessage(frame),
       deliverLate: (frame, delayUs) => this.deliverLate({ from, to, frame, delayUs }),
       mistreated: (fate) => {
         this.mistreated[fate] += 1;

@@ -5,6 +5,7 @@
 import {
   handshakeAsDialer,
   handshakeAsListener,
+  handshakeForBulk,
   handshakeForTunnel,
   type HandshakeModules,
   type Refusal,
@@ -105,6 +106,7 @@ export class PeerSide {
       linkOf: (peer) => this.links.get(peer),
       unknownPeers: { mayCome: () => false, welcome: (peer) => this.links.get(peer)! },
       acceptTunnel: (peer, client) => this.tunnels.accept(peer, client),
+      acceptBulk: (peer, nonce) => this.links.get(peer)?.acceptBulk(nonce),
       checkDuplicateBroker: () => Promise.resolve(this.atWork),
       lostDisk: () => undefined,
       outdated: (peer) => {
@@ -168,6 +170,7 @@ export class PeerSide {
           warn: (event, fields) => this.note(`${event}: ${String(fields?.['reason'])}`),
         },
         runHandshake: (connection, node) => handshakeAsDialer(this.handshake, connection, node),
+        runBulkHandshake: (connection, dial) => handshakeForBulk(this.handshake, connection, dial),
         encode: encodeIds,
         received: (_from, frame) => this.frames.push([...frame]),
         opened: (node) => this.note(`opened ${node}`),

@@ -48,6 +48,13 @@ export interface Hello extends PeerIdentity {
   readonly isIdentityCheck?: true;
   /** True if the sender can receive a large snapshot in several chunks (snapshot-chunks.ts). */
   readonly takesPieces?: true;
+  /**
+   * Set if the sender supports bulk connections. The receiver returns it in `bulkFor` when it dials
+   * one, which binds that connection to this one.
+   */
+  readonly nonce?: Uuid;
+  /** Set on a bulk connection: the nonce that the receiver sent on the main connection. */
+  readonly bulkFor?: Uuid;
 }
 
 /**
@@ -89,6 +96,8 @@ const KIND_TUNNEL_HELLO = 4;
  * instead of giving the client full access.
  */
 const KIND_LOGIN_TUNNEL_HELLO = 5;
+/** A separate kind, so that an older broker cannot take a bulk connection for a new main one. */
+const KIND_BULK_HELLO = 6;
 /**
  * The tags of the optional fields. These fields follow the required ones, and each is encoded as a
  * tag, a length and a value. A decoder skips tags that it does not know.
@@ -105,6 +114,7 @@ const TAG_CAUSE = 5;
 const TAG_CERTIFIED_NAME = 6;
 const TAG_PIECES = 7;
 const TAG_COMPLETE = 8;
+const TAG_NONCE = 9;
 /** The latest time that a Date can represent. */
 const DATE_MS_MAX = 8.64e15;
 const ID_BYTES = 16;
@@ -125,11 +135,12 @@ export function encodeHello(opening: Opening): Uint8Array {
   const { hello } = opening;
   const { client } = hello;
   writer
-    .uint8(kindFor(client))
+    .uint8(kindFor(hello))
     .uint32(hello.nodeId)
     .bytes(uuidToBytes(hello.clusterId))
     .bytes(uuidToBytes(hello.directoryId))
     .bytes(uuidToBytes(hello.formatId));
+  if (hello.bulkFor !== undefined) writer.bytes(uuidToBytes(hello.bulkFor));
   if (client !== undefined) writer.uint16(client.port).string(client.host);
   if (client?.login !== undefined) {
     writer.uint8(client.login.isEncrypted ? 1 : 0).string(client.login.listener);
@@ -144,6 +155,9 @@ export function encodeHello(opening: Opening): Uint8Array {
   }
   if (hello.isIdentityCheck === true) writer.uint8(TAG_IDENTITY_CHECK).uint16(0);
   if (hello.takesPieces === true) writer.uint8(TAG_PIECES).uint16(0);
+  if (hello.nonce !== undefined) {
+    writer.uint8(TAG_NONCE).uint16(ID_BYTES).bytes(uuidToBytes(hello.nonce));
+  }
   if (client?.certifiedName !== undefined) {
     const name = new TextEncoder().encode(client.certifiedName);
     writer.uint8(TAG_CERTIFIED_NAME).uint16(name.length).bytes(name);
@@ -169,7 +183,7 @@ export function decodeHello(frame: Uint8Array): Opening {
   if (kind === KIND_REFUSAL)
     return { kind: 'refusal', reason: reader.string(), ...readCause(reader) };
   if (kind === KIND_WELCOME) return { kind: 'welcome' };
-  if (kind !== KIND_HELLO && kind !== KIND_TUNNEL_HELLO && kind !== KIND_LOGIN_TUNNEL_HELLO) {
+  if (![KIND_HELLO, KIND_TUNNEL_HELLO, KIND_LOGIN_TUNNEL_HELLO, KIND_BULK_HELLO].includes(kind)) {
     throw new MalformedBytes(`unknown handshake message kind ${kind}`);
   }
   const node = reader.uint32();
@@ -182,6 +196,10 @@ export function decodeHello(frame: Uint8Array): Opening {
   };
   if (kind === KIND_HELLO) {
     return { kind: 'hello', hello: { ...hello, ...readMore(readTagged(reader)) } };
+  }
+  if (kind === KIND_BULK_HELLO) {
+    const bulkFor = readUuid(reader);
+    return { kind: 'hello', hello: { ...hello, bulkFor, ...readMore(readTagged(reader)) } };
   }
   const port = reader.uint16();
   const address = { host: reader.string(), port };
@@ -198,18 +216,22 @@ function readCertifiedName(field: ByteReader | undefined): Pick<PassedClient, 'c
 
 function readMore(
   fields: ReadonlyMap<number, ByteReader>,
-): Pick<Hello, 'start' | 'sinceMs' | 'seen' | 'isIdentityCheck' | 'takesPieces'> {
-  const [start, since, seen] = [TAG_START, TAG_SINCE, TAG_SEEN].map((tag) => fields.get(tag));
+): Pick<Hello, 'start' | 'sinceMs' | 'seen' | 'isIdentityCheck' | 'takesPieces' | 'nonce'> {
+  const [start, since, seen, nonce] = [TAG_START, TAG_SINCE, TAG_SEEN, TAG_NONCE].map((tag) =>
+    fields.get(tag),
+  );
   return {
     ...(start === undefined ? {} : { start: readMark(start) }),
     ...(since === undefined ? {} : { sinceMs: readTime(since) }),
     ...(seen === undefined ? {} : { seen: { formatId: readUuid(seen), ...readMark(seen) } }),
     ...(fields.has(TAG_IDENTITY_CHECK) ? { isIdentityCheck: true } : {}),
     ...(fields.has(TAG_PIECES) ? { takesPieces: true } : {}),
+    ...(nonce === undefined ? {} : { nonce: readUuid(nonce) }),
   };
 }
 
-function kindFor(client: PassedClient | undefined): number {
+function kindFor({ client, bulkFor }: Hello): number {
+  if (bulkFor !== undefined) return KIND_BULK_HELLO;
   if (client === undefined) return KIND_HELLO;
   return client.login === undefined ? KIND_TUNNEL_HELLO : KIND_LOGIN_TUNNEL_HELLO;
 }

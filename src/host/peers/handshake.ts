@@ -30,16 +30,22 @@ import {
 import { rejoinAdvice, type PeerIdentities } from './peer-identities.ts';
 import type { SeenStart, StartHistory } from '../files/start-history.ts';
 
+/** The nonces that bind the two bulk connections to a main connection (`Hello.nonce`). */
+export interface Nonces {
+  readonly own: Uuid;
+  readonly theirs: Uuid;
+}
+
 /**
- * The object that takes over the connection after the handshake. It handles either this broker's
- * own traffic with the peer (a link) or a proxied client connection (a tunnel).
+ * The object that takes over the connection after the handshake. It handles this broker's own
+ * traffic with the peer (a link, or its bulk connection) or a proxied client connection (a tunnel).
  */
 export interface HandshakeTarget {
   /**
    * Called when the handshake succeeds. From then on, this object owns the connection and handles
    * its events.
    */
-  attach(connection: Connection, hello: Hello, isDialedHere: boolean): void;
+  attach(connection: Connection, hello: Hello, isDialedHere: boolean, nonces?: Nonces): void;
   /** The handshake failed, so `attach` will not be called. */
   disconnected(connection: Connection, reason: string): void;
 }
@@ -80,6 +86,10 @@ export interface HandshakeModules {
    * this broker. Throws HandshakeRejected if there are too many tunnels.
    */
   readonly acceptTunnel: (peer: NodeId, client: PassedClient) => HandshakeTarget;
+  /** Returns a nonce for a main connection. Without this, the broker offers no bulk connections. */
+  readonly drawNonce?: () => Uuid;
+  /** Returns undefined unless the nonce belongs to the current main connection to the peer. */
+  readonly acceptBulk: (peer: NodeId, nonce: Uuid) => HandshakeTarget | undefined;
   /** Returns a rejection if another process is already running under this identity. */
   readonly checkDuplicateBroker: (hello: Hello) => Promise<Refusal | undefined>;
   /** Called when a broker has lost its data. `reason` includes advice for the operator. */
@@ -142,6 +152,15 @@ export function handshakeForTunnel(
   return runHandshake(modules, connection, { peer, client, as: () => tunnel });
 }
 
+/** Runs the handshake on the dialing side of a bulk connection. `bulkFor` is the peer's nonce. */
+export function handshakeForBulk(
+  modules: HandshakeModules,
+  connection: Connection,
+  { peer, bulkFor, target }: { peer: NodeId; bulkFor: Uuid; target: HandshakeTarget },
+): Promise<void> {
+  return runHandshake(modules, connection, { peer, bulkFor, as: () => target });
+}
+
 /**
  * Runs the handshake on the listening side. A failure closes the connection, and the caller logs
  * it.
@@ -157,6 +176,7 @@ export function handshakeAsListener(
 interface DialTarget {
   readonly peer: NodeId;
   readonly client?: PassedClient;
+  readonly bulkFor?: Uuid;
   readonly as: () => HandshakeTarget;
 }
 
@@ -168,6 +188,7 @@ function runHandshake(
   return new Promise((resolve, reject) => {
     let acceptedTarget: HandshakeTarget | undefined;
     let other: Hello | undefined;
+    let nonce: Uuid | undefined;
     let state: 'waiting' | 'checking' | 'offered' | 'open' | 'ended' = 'waiting';
     const timer = startPauseTolerantTimer(modules.clock, HANDSHAKE_MS_MAX, () =>
       end('the handshake timed out'),
@@ -175,7 +196,9 @@ function runHandshake(
 
     function end(reason: string, refusal?: HandshakeRejected): void {
       if (state === 'open' || state === 'ended') return;
-      const isAnswered = state === 'offered' && other?.isIdentityCheck === true;
+      // The dialer of a bulk connection reports a failure itself, and carries on without it.
+      const isOptional = other?.isIdentityCheck === true || other?.bulkFor !== undefined;
+      const isAnswered = state === 'offered' && isOptional;
       state = 'ended';
       timer.cancel();
       connection.close(reason);
@@ -197,8 +220,16 @@ function runHandshake(
     async function introduce(peer: NodeId): Promise<void> {
       const hello = await helloTo(modules, peer);
       if (state === 'ended') return;
-      const client = called?.client;
-      const sent = client === undefined ? hello : { ...hello, client };
+      const { client, bulkFor } = called ?? {};
+      const isMain = called === undefined ? other?.nonce !== undefined : !client && !bulkFor;
+      // An unknown peer gets no nonce, because this broker has no address at which to dial it.
+      if (isMain && modules.linkOf(peer) !== undefined) nonce = modules.drawNonce?.();
+      const sent = {
+        ...hello,
+        ...(client && { client }),
+        ...(bulkFor && { bulkFor }),
+        ...(nonce && { nonce }),
+      };
       connection.send([encodeHello({ kind: 'hello', hello: sent })]);
     }
 
@@ -225,7 +256,11 @@ function runHandshake(
       connection.resume();
     }
 
-    function offeredTo({ nodeId, client }: Hello): HandshakeTarget {
+    function offeredTo({ nodeId, client, bulkFor }: Hello): HandshakeTarget {
+      if (bulkFor !== undefined) {
+        const reason = `the bulk connection of broker ${nodeId} belongs to no open connection`;
+        return modules.acceptBulk(nodeId, bulkFor) ?? refuse({ reason });
+      }
       if (client === undefined)
         return modules.linkOf(nodeId) ?? modules.unknownPeers.welcome(nodeId);
       try {
@@ -251,7 +286,13 @@ function runHandshake(
       acceptedTarget = to;
       state = 'open';
       timer.cancel();
-      to.attach(connection, other!, called !== undefined);
+      const theirs = other!.nonce;
+      to.attach(
+        connection,
+        other!,
+        called !== undefined,
+        nonce && theirs && { own: nonce, theirs },
+      );
       resolve();
     }
 

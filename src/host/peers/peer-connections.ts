@@ -6,8 +6,9 @@ import { MalformedBytes } from '../../base/byte-reader.ts';
 import { InvariantViolation } from '../../base/invariant.ts';
 import { messageOf } from '../../base/error-message.ts';
 import type { QueueLength } from '../../base/queue-length.ts';
+import { uuidToText } from '../../base/kafka-uuid-base64url.ts';
 import { BrokerError } from '../../model/errors.ts';
-import type { NodeId, Uuid } from '../../model/ids.ts';
+import { uuid, type NodeId, type Uuid } from '../../model/ids.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { Logger } from '../../platform/logger.ts';
 import type { Address, Listener, Network } from '../../platform/network.ts';
@@ -15,6 +16,7 @@ import type { Random } from '../../platform/random.ts';
 import {
   handshakeAsDialer,
   handshakeAsListener,
+  handshakeForBulk,
   handshakeForTunnel,
   HandshakeRejected,
   removedFrom,
@@ -93,6 +95,7 @@ export interface PeerConnectionsModules {
 }
 
 const SHOWN_REFUSALS_MAX = 100;
+const NONCE_BYTES = 16;
 /**
  * Suppose that a peer is connected, and a second process connects with the same identity. If the
  * first connection stays silent for this long, the peer is assumed to have restarted. Otherwise the
@@ -158,6 +161,8 @@ export class PeerConnections {
       linkOf: (peer) => this.links.get(peer),
       unknownPeers: this.unknownPeers,
       acceptTunnel: (peer, client) => this.tunnels.accept(peer, client),
+      drawNonce: () => uuid(uuidToText(modules.random.bytes(NONCE_BYTES))),
+      acceptBulk: (peer, nonce) => this.links.get(peer)?.acceptBulk(nonce),
       checkDuplicateBroker: (hello) => this.checkDuplicateBroker(hello),
       lostDisk: (peer, reason) => {
         if (this.links.has(peer)) this.markAbsent(peer, reason.replace(/\.$/, ''));
@@ -527,6 +532,7 @@ export class PeerConnections {
           throw error;
         }
       },
+      runBulkHandshake: (connection, dial) => handshakeForBulk(this.handshake, connection, dial),
       encode: encodePeerFrame,
       received: (from, frame) => this.receivedFrame(from, frame),
     };
@@ -641,10 +647,7 @@ export class PeerConnections {
       // An InvariantViolation also means that the frame is malformed, because decoding throws it
       // for a number that is out of range.
       if (!(error instanceof MalformedBytes || error instanceof InvariantViolation)) throw error;
-      this.modules.logger.error('peer-frame-malformed', { peer: from, reason: error.message });
-      (this.links.get(from) ?? this.unknownPeers.get(from))?.hangUp(
-        `a frame was malformed: ${error.message}`,
-      );
+      (this.links.get(from) ?? this.unknownPeers.get(from))?.malformed(error);
       return undefined;
     }
   }

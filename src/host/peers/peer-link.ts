@@ -1,7 +1,7 @@
 /**
- * The single connection between this broker and a peer, shared by all partitions. Everything sent
- * in one turn of the event loop goes out as one frame, unless the connection is behind
- * (send-queue.ts).
+ * The link between this broker and a peer, shared by all partitions. It keeps the main connection
+ * open and bounds what waits for the peer. Everything sent in one turn of the event loop goes out as
+ * one frame per connection (peer-session.ts), unless that connection is behind (send-queue.ts).
  *
  * If the connection is closed or its buffer is full, requests fail immediately and Raft messages
  * are dropped. Dropping them is safe because Raft resends them.
@@ -13,7 +13,7 @@
  */
 import { messageOf } from '../../base/error-message.ts';
 import type { QueueLength } from '../../base/queue-length.ts';
-import type { NodeId } from '../../model/ids.ts';
+import type { NodeId, Uuid } from '../../model/ids.ts';
 import { Backoff } from '../../platform/timers.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
 import type { Logger } from '../../platform/logger.ts';
@@ -24,11 +24,15 @@ import {
   type Network,
 } from '../../platform/network.ts';
 import type { Random } from '../../platform/random.ts';
+import type { FrameSequence } from '../wire/frame-sequence.ts';
+import { isHeartbeat, itemBytes, type PeerItem } from '../wire/peer-item.ts';
+import { Pieces, type Piece } from '../wire/snapshot-chunks.ts';
+import { WINDOW_BYTES } from './flow-router.ts';
+import { FRAMES_AHEAD, JOINED_BYTES_MAX } from './frame-writer.ts';
 import type { Hello } from './handshake-frame-codec.ts';
-import { isHeartbeat, itemBytes, payloadBytes, type PeerItem } from '../wire/peer-item.ts';
-import { cutIntoPieces, Pieces, type Piece } from '../wire/snapshot-chunks.ts';
+import type { HandshakeTarget, Nonces } from './handshake.ts';
 import { LivenessCheck } from './liveness-check.ts';
-import { SendQueue } from './send-queue.ts';
+import { PeerSession } from './peer-session.ts';
 
 export interface PeerLinkOptions {
   readonly peer: NodeId;
@@ -56,7 +60,11 @@ export interface PeerLinkModules {
   readonly logger: Logger;
   /** Resolves when both sides have accepted each other. */
   readonly runHandshake: (connection: Connection, peer: NodeId) => Promise<void>;
-  readonly encode: (items: readonly PeerItem[]) => readonly Uint8Array[];
+  readonly runBulkHandshake: (
+    connection: Connection,
+    dial: { peer: NodeId; bulkFor: Uuid; target: HandshakeTarget },
+  ) => Promise<void>;
+  readonly encode: (items: readonly PeerItem[], sequence?: FrameSequence) => readonly Uint8Array[];
   readonly received: (peer: NodeId, frame: Uint8Array) => void;
   readonly opened: (peer: NodeId) => void;
   readonly closed: (peer: NodeId, reason: string) => void;
@@ -77,16 +85,8 @@ const FAILURES_SHOWN_MAX = 16;
  * quiet partitions nor readers. Messages that are never resent count as control messages.
  */
 const BUFFER_SHARE = { writes: 0.5, busy: 1, quiet: 1.25, read: 1.5, control: 2 } as const;
-/**
- * The size limit for combining queued messages into one frame. If the connection drops, a partly
- * sent frame is lost entirely. On a slow link, small frames limit how much has to be resent.
- */
-const JOINED_BYTES_MAX = 1 << 20;
-/**
- * How many full frames are put in the connection's send buffer at a time. The number is low,
- * because a heartbeat cannot overtake them there.
- */
-const FRAMES_AHEAD = 3;
+/** The share of the buffer limit that bulk frames may take until the peer confirms them. */
+const UNCONFIRMED_SHARE = 0.5;
 /**
  * A peer that is sending is delayed if this many heartbeat intervals pass without a heartbeat
  * frame. It sends one at least every second interval.
@@ -111,18 +111,14 @@ export class PeerLink {
   readonly pieces = new Pieces();
   private readonly options: PeerLinkOptions;
   private readonly modules: PeerLinkModules;
-  private connection: Connection | undefined;
+  private session: PeerSession | undefined;
   private peerHello: Hello | undefined;
   /**
    * True if the current connection was opened by whichever of the two brokers has the lower node
    * id.
    */
   private isDialedByLowerId = false;
-  private readonly queue = new SendQueue();
   private largestItemBytes = 0;
-  private flushScheduled = false;
-  /** The remaining pieces of a long frame that is being sent. */
-  private unsentPieces: Iterator<Piece> | undefined;
   private retry: Timer | undefined;
   private readonly backoff: Backoff;
   private stopped = false;
@@ -149,6 +145,10 @@ export class PeerLink {
       maxMs: options.reconnectMsMax,
     });
     this.liveness = new LivenessCheck(modules.clock);
+  }
+
+  private get connection(): Connection | undefined {
+    return this.session?.connection;
   }
 
   get isOpen(): boolean {
@@ -179,18 +179,23 @@ export class PeerLink {
 
   /**
    * The current and maximum size of the peer's send queue, in bytes. The maximum allows for one
-   * extra item, because `send` checks the limit before it adds an item.
+   * extra item, because `send` checks the limit before it adds an item. It also allows for the bulk
+   * frames that are resent on the main connection, of which the last turn may exceed their limit.
    */
   get queueLength(): QueueLength {
+    const resentBytesMax =
+      this.unconfirmedBytesMax + 2 * this.joinedBytesMax + this.largestItemBytes;
+    const queuedBytesMax =
+      BUFFER_SHARE.control * this.options.bufferedBytesMax + this.largestItemBytes;
     return {
       name: `bytes to broker ${this.peer}`,
       length: this.waitingBytes,
-      lengthMax: BUFFER_SHARE.control * this.options.bufferedBytesMax + this.largestItemBytes,
+      lengthMax: queuedBytesMax + (this.session?.hasResent ? resentBytesMax : 0),
     };
   }
 
   private get waitingBytes(): number {
-    return (this.connection?.bufferedBytes ?? 0) + this.queue.bytes;
+    return this.session?.waitingBytes ?? 0;
   }
 
   /** False if a response with records could use up the space for control messages. */
@@ -203,7 +208,7 @@ export class PeerLink {
    * early, so that they do not crowd out Raft's entries.
    */
   hasSpaceForWrite(partition: string): boolean {
-    const share = this.queue.hasWritesTo(partition) ? BUFFER_SHARE.writes : BUFFER_SHARE.quiet;
+    const share = this.session?.hasWritesTo(partition) ? BUFFER_SHARE.writes : BUFFER_SHARE.quiet;
     return this.waitingBytes <= share * this.options.bufferedBytesMax;
   }
 
@@ -232,39 +237,27 @@ export class PeerLink {
 
   /** Queues an item to be sent to the peer. Returns false if the item was dropped instead. */
   send(item: PeerItem): boolean {
-    const { connection } = this;
-    if (connection === undefined || !this.hasSpaceFor(item)) {
+    const { session } = this;
+    if (session === undefined || !this.hasSpaceFor(session, item)) {
       this.dropped += 1;
       // Responses and leadership announcements are never resent, so close the connection instead of
       // losing one silently. Pending requests then fail immediately, and all leaderships are
       // announced again on the next connection.
-      if (connection !== undefined && isSentOnce(item)) this.hangUp('the peer is not reading');
+      if (session !== undefined && isSentOnce(item)) this.hangUp('the peer is not reading');
       return false;
     }
-    if (this.isForPieces(item)) return this.sendInPieces(item);
-    this.queue.add(item, this.spaceIn(connection));
+    if (this.isForPieces(item)) return this.sendInPieces(session, item);
+    session.send(item);
     this.largestItemBytes = Math.max(this.largestItemBytes, itemBytes(item));
     if (isHeartbeat(item)) this.hasSentHeartbeat = true;
-    if (!this.flushScheduled) {
-      this.flushScheduled = true;
-      void Promise.resolve().then(() => {
-        this.flushScheduled = false;
-        this.flush(0);
-        this.sendBacklog();
-      });
-    }
     return true;
   }
 
-  private hasSpaceFor(item: PeerItem): boolean {
+  private hasSpaceFor(session: PeerSession, item: PeerItem): boolean {
     const { bufferedBytesMax } = this.options;
     if (this.waitingBytes <= bufferedBytesMax) return true;
-    const priority = isSentOnce(item) ? 'control' : this.queue.priorityOf(item);
+    const priority = isSentOnce(item) ? 'control' : session.priorityOf(item);
     return this.waitingBytes <= BUFFER_SHARE[priority] * bufferedBytesMax;
-  }
-
-  private spaceIn(connection: Connection): number {
-    return FRAMES_AHEAD * this.joinedBytesMax - connection.bufferedBytes;
   }
 
   /**
@@ -272,7 +265,7 @@ export class PeerLink {
    * both brokers have dialed, both keep the connection dialed by the broker with the lower id,
    * regardless of which came first.
    */
-  attach(connection: Connection, peerHello: Hello, isDialedHere: boolean): void {
+  attach(connection: Connection, peerHello: Hello, isDialedHere: boolean, nonces?: Nonces): void {
     if (this.stopped) return connection.close('this broker is stopping');
     const isDialedByLowerId = isDialedHere === this.options.isDialer;
     if (this.isOpen && this.isDialedByLowerId && !isDialedByLowerId)
@@ -281,16 +274,17 @@ export class PeerLink {
     // Close the old connection first, so that the requests in flight on it fail and their callers
     // are notified.
     this.hangUp('replaced by a newer connection');
-    this.connection = connection;
+    const session = this.makeSession(connection, nonces);
+    this.session = session;
     connection.handle({
-      frame: (frame) => this.received(connection, frame),
+      frame: (frame) => this.received(session, frame),
       closed: (reason) => this.disconnected(connection, reason),
       alive: () => {
         // Receiving part of a frame shows that the peer is alive. On a slow link, the whole frame
         // may take a long time to arrive.
         if (connection === this.connection) this.missedHeartbeats = 0;
       },
-      written: () => this.sendBacklog(),
+      written: () => session.written(),
     });
     this.peerHello = peerHello;
     this.connectionsSoFar += 1;
@@ -301,11 +295,11 @@ export class PeerLink {
     this.modules.opened(this.peer);
   }
 
-  private received(connection: Connection, frame: Uint8Array): void {
-    if (connection !== this.connection) return;
+  private received(session: PeerSession, frame: Uint8Array): void {
+    if (session !== this.session) return;
     this.missedHeartbeats = 0;
     this.liveness.beat();
-    this.modules.received(this.peer, frame);
+    session.received(frame);
   }
 
   /**
@@ -315,24 +309,23 @@ export class PeerLink {
    * sends something on every heartbeat.
    */
   beat(missedHeartbeatsMax: number): void {
-    const { connection } = this;
-    if (connection === undefined) return;
+    const { session } = this;
+    if (session === undefined) return;
     this.missedHeartbeats += 1;
     this.intervalsSinceHeartbeat += 1;
     if (this.missedHeartbeats > missedHeartbeatsMax) return this.hangUp('the peer is silent');
-    if (!this.hasSentHeartbeat && connection.bufferedBytes <= this.options.bufferedBytesMax) {
-      connection.send(this.modules.encode([]));
-    }
+    session.beat(missedHeartbeatsMax);
+    const hasSpace = session.connection.bufferedBytes <= this.options.bufferedBytesMax;
+    if (!this.hasSentHeartbeat && hasSpace) session.sendFrame([]);
     this.hasSentHeartbeat = false;
   }
 
   disconnected(connection: Connection, reason: string): void {
     if (connection !== this.connection) return;
-    this.connection = undefined;
+    this.session?.close(reason);
+    this.session = undefined;
     this.liveness.stop();
     this.pieces.clear();
-    this.unsentPieces = undefined;
-    this.queue.clear();
     this.modules.closed(this.peer, reason);
     this.dialLater();
   }
@@ -348,34 +341,49 @@ export class PeerLink {
   stop(): void {
     this.stopped = true;
     this.retry?.cancel();
-    this.flush(Infinity);
-    const { connection } = this;
-    this.connection = undefined;
-    connection?.close('this broker is stopping');
+    const { session } = this;
+    const reason = 'this broker is stopping';
+    this.session = undefined;
+    session?.drain(reason);
+    session?.close(reason);
+    session?.connection.close(reason);
   }
 
-  /** Writes the items that are ready, and fills them up to `spaceBytes` from the backlog. */
-  private flush(spaceBytes: number): void {
-    const { connection } = this;
-    if (connection === undefined) return;
-    const outbox = this.queue.take(spaceBytes);
-    if (outbox.length === 0) return;
-    let first = 0;
-    let [headers, payloads] = [0, 0];
-    for (const [at, item] of outbox.entries()) {
-      const payload = payloadBytes(item);
-      const header = itemBytes(item) - payload;
-      const isFull =
-        payloads + payload > this.joinedBytesMax || headers + header > JOINED_BYTES_MAX;
-      if (at > first && isFull) {
-        this.sendFrame(connection, outbox.slice(first, at));
-        first = at;
-        [headers, payloads] = [0, 0];
-      }
-      headers += header;
-      payloads += payload;
-    }
-    this.sendFrame(connection, first === 0 ? outbox : outbox.slice(first));
+  /** Closes the connection to a peer that has broken the protocol. */
+  malformed({ message }: Error): void {
+    this.modules.logger.error('peer-frame-malformed', { peer: this.peer, reason: message });
+    this.hangUp(`a frame was malformed: ${message}`);
+  }
+
+  acceptBulk(nonce: Uuid): HandshakeTarget | undefined {
+    return this.session?.acceptBulk(nonce);
+  }
+
+  private makeSession(connection: Connection, nonces: Nonces | undefined): PeerSession {
+    const { peer, joinedBytesMax, unconfirmedBytesMax } = this;
+    const windowBytes = Math.min(WINDOW_BYTES, joinedBytesMax);
+    return new PeerSession(
+      { nonces, joinedBytesMax, windowBytes, unconfirmedBytesMax },
+      {
+        connection,
+        encode: (items, sequence) => this.encode(items, sequence),
+        dialBulk: (nonce, target) => this.dialBulk(nonce, target),
+        received: (frame) => this.modules.received(peer, frame),
+        malformed: (error) => this.malformed(error),
+        bulkFailed: (reason) => this.showFailure('peer-bulk-failed', reason, 'info'),
+      },
+    );
+  }
+
+  private async dialBulk(bulkFor: Uuid, target: HandshakeTarget): Promise<void> {
+    const address = this.options.address();
+    if (address === undefined) throw new NetworkFault('unreachable', 'the peer has no address');
+    const connection = await this.modules.network.connect(address);
+    await this.modules.runBulkHandshake(connection, { peer: this.peer, bulkFor, target });
+  }
+
+  private get unconfirmedBytesMax(): number {
+    return UNCONFIRMED_SHARE * this.options.bufferedBytesMax;
   }
 
   private get joinedBytesMax(): number {
@@ -383,18 +391,20 @@ export class PeerLink {
   }
 
   /**
-   * Encodes and sends one frame, or drops the frame if it exceeds the peer's size limit. Only a
+   * Encodes one frame, or drops the frame if it exceeds the peer's size limit. Only a
    * frame with a single item can be that long. Sending it would make the peer close the connection,
    * and the same frame would be sent again after every reconnect.
    */
-  private sendFrame(connection: Connection, items: readonly PeerItem[]): void {
-    const chunks = this.modules.encode(items);
+  private encode(
+    items: readonly PeerItem[],
+    sequence?: FrameSequence,
+  ): readonly Uint8Array[] | undefined {
+    const chunks = this.modules.encode(items, sequence);
     const bytes = chunks.reduce((sum, chunk) => sum + chunk.length, 0);
-    if (bytes > (this.options.wholeBytesMax ?? Infinity)) {
-      this.dropped += items.length;
-      return this.showFailure('peer-frame-too-long', `${bytes} bytes (${items[0]!.kind})`);
-    }
-    connection.send(chunks);
+    if (bytes <= (this.options.wholeBytesMax ?? Infinity)) return chunks;
+    this.dropped += items.length;
+    this.showFailure('peer-frame-too-long', `${bytes} bytes (${items[0]!.kind})`);
+    return undefined;
   }
 
   /**
@@ -414,28 +424,15 @@ export class PeerLink {
    * Starts sending a snapshot in pieces, or drops it if another snapshot is still being sent.
    * Dropping it is safe because Raft resends it, and it may be a duplicate of the one in flight.
    */
-  private sendInPieces(item: PeerItem): boolean {
-    if (this.unsentPieces !== undefined) {
+  private sendInPieces(session: PeerSession, item: PeerItem): boolean {
+    if (session.isSendingPieces) {
       this.dropped += 1;
       return false;
     }
-    this.unsentPieces = cutIntoPieces(this.modules.encode([item]), this.joinedBytesMax);
+    session.sendInPieces(this.modules.encode([item]));
     const aheadBytes = (FRAMES_AHEAD + 1) * (this.joinedBytesMax + itemBytes(NO_PIECE));
     this.largestItemBytes = Math.max(this.largestItemBytes, aheadBytes);
-    this.sendBacklog();
     return true;
-  }
-
-  /** Fills the connection's send buffer. A snapshot and the queue take turns. */
-  private sendBacklog(): void {
-    for (let { connection } = this; connection !== undefined; connection = this.connection) {
-      const hasMore = this.queue.isBacklogged || this.unsentPieces !== undefined;
-      if (!hasMore || this.spaceIn(connection) <= 0) return;
-      const next = this.unsentPieces?.next();
-      if (next?.done === false) this.sendFrame(connection, [next.value]);
-      else this.unsentPieces = undefined;
-      this.flush(this.joinedBytesMax);
-    }
   }
 
   /** Why the last connection attempt failed. */
@@ -481,10 +478,10 @@ export class PeerLink {
   }
 
   /** Logs each kind of failure once, not each attempt. */
-  private showFailure(event: string, failure: string): void {
+  private showFailure(event: string, failure: string, level: 'info' | 'warn' = 'warn'): void {
     if (this.failuresShown.has(failure) || this.failuresShown.size >= FAILURES_SHOWN_MAX) return;
     this.failuresShown.add(failure);
-    this.modules.logger.warn(event, { peer: this.peer, reason: failure });
+    this.modules.logger[level](event, { peer: this.peer, reason: failure });
   }
 
   private dialLater(): void {

@@ -20,6 +20,11 @@ export class SendQueue {
   private ready: PeerItem[] = [];
   /** The flows that have items, in the order of their next turns. */
   private readonly flows = new Map<string, PeerItem[]>();
+  /**
+   * A request that follows all writes is put at the end of each flow of writes, and is sent when
+   * the last of them reaches it. This counts the flows that have not.
+   */
+  private readonly barriers = new Map<PeerItem, number>();
 
   get isBacklogged(): boolean {
     return this.flows.size > 0;
@@ -40,10 +45,17 @@ export class SendQueue {
   add(item: PeerItem, spaceBytes: number): void {
     const isKeepingUp = !this.isBacklogged && this.bytes < spaceBytes;
     this.bytes += itemBytes(item);
+    if (!isKeepingUp && this.addBarrier(item)) return;
     const flow = isKeepingUp ? undefined : this.flowOf(item);
     if (flow === undefined) this.ready.push(item);
     else if (this.flows.has(flow)) this.flows.get(flow)!.push(item);
     else this.flows.set(flow, [item]);
+  }
+
+  /** Adds an item that the next `take` returns in any case. */
+  addReady(item: PeerItem): void {
+    this.ready.push(item);
+    this.bytes += itemBytes(item);
   }
 
   /** Removes the items that are ready, and items of the flows until they add up to `spaceBytes`. */
@@ -61,9 +73,12 @@ export class SendQueue {
       const turnEnd = Math.min(takenBytes + TURN_BYTES, spaceBytes);
       let count = 0;
       for (; count < items.length && takenBytes < turnEnd; count += 1) {
-        takenBytes += itemBytes(items[count]!);
+        const item = items[count]!;
+        if (this.barriers.size > 0 && this.waitsForOtherFlows(item)) continue;
+        takenBytes += itemBytes(item);
+        taken.push(item);
       }
-      for (const item of items.splice(0, count)) taken.push(item);
+      items.splice(0, count);
       this.flows.delete(flow);
       if (items.length > 0) this.flows.set(flow, items);
     }
@@ -74,7 +89,25 @@ export class SendQueue {
   clear(): void {
     this.ready = [];
     this.flows.clear();
+    this.barriers.clear();
     this.bytes = 0;
+  }
+
+  /** Returns false unless the item has to wait for writes. */
+  private addBarrier(item: PeerItem): boolean {
+    if (item.kind !== 'request' || item.followsWrites !== true) return false;
+    const writes = [...this.flows].filter(([flow]) => flow.startsWith('to '));
+    if (writes.length === 0) return false;
+    for (const [, items] of writes) items.push(item);
+    this.barriers.set(item, writes.length);
+    return true;
+  }
+
+  private waitsForOtherFlows(item: PeerItem): boolean {
+    const others = (this.barriers.get(item) ?? 1) - 1;
+    if (others === 0) this.barriers.delete(item);
+    else this.barriers.set(item, others);
+    return others > 0;
   }
 
   /** Returns undefined for a control message. */

@@ -9,6 +9,7 @@ import type { PartitionId } from '../../model/topic-partition.ts';
 import type { OpenInBase } from '../../partition/transactions/needed-markers.ts';
 import { flotilla } from '../../protocol/generated/peer.js';
 import { decodeHeader, joinFrame, openFrame, type PeerHeader } from '../../protocol/peer-frame.ts';
+import { writeSequence, type FrameSequence } from './frame-sequence.ts';
 import { checkIdleHeartbeats } from './idle-heartbeat.ts';
 import type { CleanEndResponse, CleanEndRequest } from '../compaction-poller.ts';
 import type { Leadership } from '../leadership-table.ts';
@@ -38,14 +39,20 @@ const PORT_MAX = 65_535;
  * Encodes the items as one frame. The header comes first, followed by the payloads of Raft
  * messages, requests and responses, in that order.
  */
-export function encodePeerFrame(items: readonly PeerItem[]): readonly Uint8Array[] {
+export function encodePeerFrame(
+  items: readonly PeerItem[],
+  sequence?: FrameSequence,
+): readonly Uint8Array[] {
   const messages: WrittenMessage[] = [];
   const payloads: Uint8Array[] = [];
   for (const item of items) {
     if (item.kind === 'raft') messages.push(prepareMessage(item, payloads));
   }
   const header = messages.length === items.length ? undefined : encodeOthers(items, payloads);
-  return joinFrame(header, payloads, (writer) => writeMessages(writer, messages));
+  return joinFrame(header, payloads, (writer) => {
+    writeMessages(writer, messages);
+    if (sequence !== undefined) writeSequence(writer, sequence);
+  });
 }
 
 function encodeOthers(items: readonly PeerItem[], payloads: Uint8Array[]): PeerHeader {

@@ -72,6 +72,8 @@ export interface PeerRequest {
    * (peers/send-queue.ts). It is not sent to the peer.
    */
   readonly writesTo?: TopicPartition | undefined;
+  /** True if the request must arrive after all earlier writes. It is not sent to the peer. */
+  readonly followsWrites?: boolean | undefined;
 }
 
 export interface PeerResponse {

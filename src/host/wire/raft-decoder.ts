@@ -25,7 +25,7 @@ const SCALE_MAX = 2 ** 49;
  * Thrown to fall back to the generated code. A single instance is reused because capturing a stack
  * trace is slow.
  */
-const NOT_FAST_PATH = new Error('an unusual item');
+export const NOT_FAST_PATH = new Error('an unusual item');
 
 export interface FastPathItems {
   readonly items: RaftItem[];
@@ -45,6 +45,10 @@ export function readFastPathItems(header: Uint8Array, payload: Uint8Array): Fast
   const [fields, payloads] = [new Fields(header), new ByteReader(payload)];
   const read = { items: [] as RaftItem[], headerBytes: 0, payloadBytes: 0 };
   try {
+    if (fields.isAt(TAGS.frame.sequence)) {
+      fields.skipRest(fields.enter(TAGS.frame.sequence));
+      read.headerBytes = fields.position;
+    }
     while (fields.isAt(TAGS.frame.messages)) {
       read.items.push(readItem(fields, payloads));
       read.headerBytes = fields.position;
@@ -128,14 +132,15 @@ function readPosition(fields: Fields, tag: number): Position {
 }
 
 /** Reads the fields of nested messages. Each field must be in the expected order or absent. */
-class Fields {
+export class Fields {
   private readonly bytes: Uint8Array;
-  private at = 0;
+  private at: number;
   /** The index in `bytes` at which the current nested message ends. */
   private end: number;
 
-  constructor(bytes: Uint8Array) {
+  constructor(bytes: Uint8Array, at = 0) {
     this.bytes = bytes;
+    this.at = at;
     this.end = bytes.length;
   }
 
@@ -163,6 +168,12 @@ class Fields {
 
   leave(outer: number): void {
     if (this.at !== this.end) throw NOT_FAST_PATH;
+    this.end = outer;
+  }
+
+  /** Leaves a nested message without reading its remaining fields. */
+  skipRest(outer: number): void {
+    this.at = this.end;
     this.end = outer;
   }
 

@@ -9,7 +9,15 @@ const [VARINT, BYTES] = [0, 2];
  * type.
  */
 export const TAGS = {
-  frame: { messages: tag(1, BYTES) },
+  frame: { messages: tag(1, BYTES), sequence: tag(12, BYTES) },
+  sequence: {
+    number: tag(1, VARINT),
+    isBulk: tag(2, VARINT),
+    after: tag(3, VARINT),
+    confirmsMain: tag(4, VARINT),
+    confirmsBulk: tag(5, VARINT),
+    isBulkMoving: tag(6, VARINT),
+  },
   group: {
     topicId: tag(1, BYTES),
     partition: tag(2, VARINT),

@@ -28,6 +28,7 @@ const DISK_OPERATIONS = ['sync', 'write', 'read', 'truncate', 'rename', 'syncDir
 const hasDamage = (plan: SwarmPlan): boolean => plan.damagedBroker !== undefined;
 const hasNewAddresses = (plan: SwarmPlan): boolean => plan.hasNewAddresses;
 const hasFlakyDisks = (plan: SwarmPlan): boolean => plan.hasFlakyDisks;
+const hasLinkStalls = (plan: SwarmPlan): boolean => !plan.without.has('link-stall');
 const hasDiskFaults = (plan: SwarmPlan): boolean => plan.hasDiskFaults;
 
 const FAULTS = {
@@ -59,6 +60,7 @@ const FAULTS = {
     inflict: (context) => onTwo(context, (a, b) => context.world.simulation.network.reset(a, b)),
   },
   'link-stall': { weight: 2, inflict: stallLink },
+  'connection-fault': { weight: 3, isIn: hasLinkStalls, inflict: failConnection },
   isolation: { weight: 1, inflict: isolate },
   'slow-link': { weight: 2, inflict: clogLink },
   'lossy-links': { weight: 3, inflict: loseMessages },
@@ -87,11 +89,13 @@ export const FAULT_KINDS = Object.keys(FAULTS) as FaultKind[];
 /**
  * The kinds of faults that a run's plan may turn off individually. The other kinds belong to three
  * sets (data corruption, address changes and flaky disks). Each set is turned on as a whole, and
- * only for some seeds.
+ * only for some seeds. Faults of a single connection come with link stalls.
  */
 export const USUAL_KINDS = FAULT_KINDS.filter(
   (kind) =>
-    ![hasDamage, hasNewAddresses, hasFlakyDisks].some((isIn) => faultOf(kind).isIn === isIn),
+    ![hasDamage, hasNewAddresses, hasFlakyDisks, hasLinkStalls].some(
+      (isIn) => faultOf(kind).isIn === isIn,
+    ),
 );
 
 /** Picks a random fault, injects it, and returns its name. */
@@ -199,6 +203,17 @@ function onTwo(context: FaultContext, act: (a: string, b: string) => void): bool
 function stallLink(context: FaultContext): boolean {
   const ms = context.random.integer(100, 3000);
   return onTwo(context, (a, b) => context.world.simulation.network.stall(a, b, ms));
+}
+
+/** Stalls or resets one of the connections between two brokers, while the others keep working. */
+function failConnection(context: FaultContext): boolean {
+  const { random, world } = context;
+  const ends = world.simulation.network.endsOf(hostOf(anyId(context)), hostOf(anyId(context)));
+  if (ends.length === 0) return false;
+  const end = ends[random.integer(1, ends.length) - 1]!;
+  if (random.chance(0.3)) end.reset();
+  else end.stall(random.integer(100, 6000));
+  return true;
 }
 
 /** For a few seconds, everything sent on the link arrives in order but late. */

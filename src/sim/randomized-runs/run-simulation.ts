@@ -36,6 +36,10 @@ import { awaitHealth, checkAll, repair } from './final-checks.ts';
 import { noteBroken, pause, type SwarmWorld } from './shared-simulation-state.ts';
 import { TOPIC } from './plan.ts';
 import { MalformedBytes } from '../../base/byte-reader.ts';
+import { readSequence } from '../../host/wire/frame-sequence.ts';
+import { decodePeerFrame, encodePeerFrame } from '../../host/wire/peer-codec.ts';
+import { concatenate } from '../byte-chunks.ts';
+import type { SplitMessage } from '../pipe.ts';
 import { splitFrame } from '../../protocol/peer-frame.ts';
 import type { SimRandom } from '../sim-random.ts';
 
@@ -211,6 +215,7 @@ async function begin(
 ): Promise<{ world: SwarmWorld; resets: () => number }> {
   const random = simulation.random('swarm/begin');
   simulation.network.isMessage = isRaftFrame;
+  simulation.network.splitMessage = splitRaftFrame;
   // Buffer the first log lines. `SwarmWorld` checks each line, but it can only be created after the
   // brokers have started.
   const early: string[] = [];
@@ -403,16 +408,23 @@ function countResets(world: SwarmWorld): () => number {
  */
 function isRaftFrame(frame: Uint8Array): boolean {
   try {
-    const { messages, leadership, beats, beatAnswer, requests, responses, places } =
+    const { messages, leadership, beats, beatAnswer, requests, responses, places, sequence } =
       splitFrame(frame).header;
     const others = leadership.length + requests.length + responses.length + places.length;
-    return messages.length > 0 && others === 0 && !beats && !beatAnswer;
+    return messages.length > 0 && others === 0 && !beats && !beatAnswer && !sequence?.isBulk;
   } catch (error) {
     // A frame that cannot be parsed does not use the inter-broker protocol, so it contains no Raft
     // messages.
     if (error instanceof MalformedBytes) return false;
     throw error;
   }
+}
+
+/** Only the Raft messages are mistreated. The frame's number stays in its place, as over TCP. */
+function splitRaftFrame(frame: Uint8Array): SplitMessage {
+  const sequence = readSequence(frame);
+  const message = concatenate(encodePeerFrame(decodePeerFrame(frame)));
+  return { message, rest: sequence && encodePeerFrame([], sequence) };
 }
 
 // The broker settings for a simulation run with share groups or KIP-848 consumer groups.

@@ -222,8 +222,8 @@ export const BROKER_MUTANTS: Mutants = {
     edits: [
       {
         file: 'host/peers/send-queue.ts',
-        search: 'this.bytes += itemBytes(item);',
-        replace: 'this.bytes = 0;',
+        search: 'this.bytes += itemBytes(item);\n    if (!isKeepingUp',
+        replace: 'this.bytes = 1;\n    if (!isKeepingUp',
       },
     ],
     finders: [tests('unit/host/peers/peer-link.test.ts')],
@@ -295,7 +295,7 @@ export const BROKER_MUTANTS: Mutants = {
       {
         file: 'host/peers/peer-link.ts',
         search:
-          "if (connection !== undefined && isSentOnce(item)) this.hangUp('the peer is not reading');",
+          "if (session !== undefined && isSentOnce(item)) this.hangUp('the peer is not reading');",
         replace: '',
       },
     ],

@@ -19,6 +19,8 @@ const SYNC_MS_MAX = 2000;
 export const SYNCS_PER_WRITE = 8;
 /** The candidate's vote, the other votes and the term start, each behind a sync that is in progress. */
 const SYNCS_PER_ELECTION = 6;
+/** How long a write beside a burst may take. The burst itself takes at least three seconds. */
+const QUIET_WRITE_MS = 500;
 const BURST_TOPIC = 'burst';
 const BURST_BATCH_BYTES = 256 * 1024;
 const MEGABIT = 125_000;
@@ -85,11 +87,7 @@ async function slowLinks({ world, clients, random }: Stage): Promise<void> {
   simulation.trace(`swarm: ${fault}`);
   world.scenarioFaults['saturated-links'] += 1;
   const epochs = epochsOf(world);
-  // A record waits for the socket's buffer, the bytes that the broker has handed to the socket, and
-  // one frame of each bursting partition. That can happen on four hops: to the leader, to a follower
-  // and back from each.
-  const hopMs = ((7 + partitionCount) * 1024 * 1024 * 1000) / bytesPerSecond;
-  const limit = { fault, ms: Math.ceil(4 * hopMs) };
+  const limit = { fault, ms: QUIET_WRITE_MS };
   for (const from of fleet.ids) {
     for (const to of fleet.ids) {
       simulation.network.link(hostOf(from), hostOf(to)).bytesPerSecondMax = bytesPerSecond;
