@@ -1,5 +1,5 @@
 /**
- * Runs all Raft groups of a process. It provides ticks, messaging over one connection per pair of
+ * Runs all Raft groups of a process. It provides ticks, messaging over one link per pair of
  * brokers, disk access and the leadership table. The host knows about partitions but not topics;
  * `broker/` tells it which partitions exist.
  */

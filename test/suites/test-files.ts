@@ -39,6 +39,7 @@ const SLOW_TESTS: ReadonlySet<string> = new Set([
   'test/unit/gateway/watches.test.ts',
   'test/unit/features/groups/state/model.test.ts',
   'test/unit/host/peers/address-discovery.test.ts',
+  'test/unit/host/peers/peer-session.test.ts',
   'test/unit/host/wire/peer-codec.test.ts',
   'test/unit/json-socket/json-socket.test.ts',
   'test/unit/metadata/entries.test.ts',

@@ -2,6 +2,7 @@
  * A test fixture for connections between brokers. Each `PeerSide` simulates one broker's end,
  * including the handshake and the stored identities of its peers.
  */
+import { uuidToText } from '../../src/base/kafka-uuid-base64url.ts';
 import {
   handshakeAsDialer,
   handshakeAsListener,
@@ -13,7 +14,11 @@ import {
 import type { Hello } from '../../src/host/peers/handshake-frame-codec.ts';
 import { PeerIdentities } from '../../src/host/peers/peer-identities.ts';
 import type { PeerItem } from '../../src/host/wire/peer-item.ts';
-import { PeerLink, type PeerLinkOptions } from '../../src/host/peers/peer-link.ts';
+import {
+  PeerLink,
+  type PeerLinkModules,
+  type PeerLinkOptions,
+} from '../../src/host/peers/peer-link.ts';
 import { StartHistory } from '../../src/host/files/start-history.ts';
 import { Tunnels } from '../../src/host/peers/tunnels.ts';
 import { nodeId, uuid, type NodeId, type Uuid } from '../../src/model/ids.ts';
@@ -79,6 +84,8 @@ export class PeerSide {
    * a duplicate broker, which has the same identity as a broker that is already running.
    */
   atWork: Refusal | undefined;
+  /** False stands for a release without bulk connections. `encodeIds` cannot number frames. */
+  hasBulk = false;
   readonly links = new Map<NodeId, PeerLink>();
   readonly tunnels: Tunnels;
   private readonly handshake: HandshakeModules;
@@ -95,6 +102,7 @@ export class PeerSide {
     const host = hostOf(self.nodeId);
     this.network = simulation.network.node(host);
     this.clock = simulation.clock(host);
+    const nonces = simulation.random(`nonces/${self.nodeId}`);
     this.handshake = {
       clock: this.clock,
       ...opened,
@@ -106,6 +114,7 @@ export class PeerSide {
       linkOf: (peer) => this.links.get(peer),
       unknownPeers: { mayCome: () => false, welcome: (peer) => this.links.get(peer)! },
       acceptTunnel: (peer, client) => this.tunnels.accept(peer, client),
+      drawNonce: () => (this.hasBulk ? uuid(uuidToText(nonces.bytes(16))) : undefined),
       acceptBulk: (peer, nonce) => this.links.get(peer)?.acceptBulk(nonce),
       checkDuplicateBroker: () => Promise.resolve(this.atWork),
       lostDisk: () => undefined,
@@ -149,7 +158,11 @@ export class PeerSide {
     await handshakeAsDialer(this.handshake, connection, nodeId(peer));
   }
 
-  linkTo(peer: number, options: Partial<PeerLinkOptions> = {}): PeerLink {
+  linkTo(
+    peer: number,
+    options: Partial<PeerLinkOptions> = {},
+    modules: Partial<PeerLinkModules> = {},
+  ): PeerLink {
     const link = new PeerLink(
       {
         peer: nodeId(peer),
@@ -175,6 +188,7 @@ export class PeerSide {
         received: (_from, frame) => this.frames.push([...frame]),
         opened: (node) => this.note(`opened ${node}`),
         closed: (node, reason) => this.note(`closed ${node}: ${reason}`),
+        ...modules,
       },
     );
     this.links.set(nodeId(peer), link);

@@ -86,8 +86,8 @@ export interface HandshakeModules {
    * this broker. Throws HandshakeRejected if there are too many tunnels.
    */
   readonly acceptTunnel: (peer: NodeId, client: PassedClient) => HandshakeTarget;
-  /** Returns a nonce for a main connection. Without this, the broker offers no bulk connections. */
-  readonly drawNonce?: () => Uuid;
+  /** Returns a nonce for a main connection. Without one, the broker offers no bulk connections. */
+  readonly drawNonce: () => Uuid | undefined;
   /** Returns undefined unless the nonce belongs to the current main connection to the peer. */
   readonly acceptBulk: (peer: NodeId, nonce: Uuid) => HandshakeTarget | undefined;
   /** Returns a rejection if another process is already running under this identity. */
@@ -223,7 +223,7 @@ function runHandshake(
       const { client, bulkFor } = called ?? {};
       const isMain = called === undefined ? other?.nonce !== undefined : !client && !bulkFor;
       // An unknown peer gets no nonce, because this broker has no address at which to dial it.
-      if (isMain && modules.linkOf(peer) !== undefined) nonce = modules.drawNonce?.();
+      if (isMain && modules.linkOf(peer) !== undefined) nonce = modules.drawNonce();
       const sent = {
         ...hello,
         ...(client && { client }),

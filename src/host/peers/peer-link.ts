@@ -380,6 +380,7 @@ export class PeerLink {
     if (address === undefined) throw new NetworkFault('unreachable', 'the peer has no address');
     const connection = await this.modules.network.connect(address);
     await this.modules.runBulkHandshake(connection, { peer: this.peer, bulkFor, target });
+    this.modules.logger.info('peer-bulk-connected', { peer: this.peer });
   }
 
   private get unconfirmedBytesMax(): number {

@@ -47,6 +47,25 @@ it('TLS between brokers can be enabled by changing peer.ssl from "off" to "accep
     expect(await readWhole(cluster, { topic: TOPIC, partition })).toEqual(numbers);
   }
 
+  // Large batches take the bulk connections. A plaintext one would be refused by now.
+  await cluster.createTopic('large', PARTITIONS.length);
+  const large = 'x'.repeat(200_000);
+  const producer = new Kafka({ brokers: cluster.urls }).producer();
+  await producer.connect();
+  const messages = PARTITIONS.map((partition) => ({ partition, value: large }));
+  await producer.send({ topic: 'large', messages });
+  await producer.disconnect();
+  for (const partition of PARTITIONS) {
+    expect(await readWhole(cluster, { topic: 'large', partition })).toEqual([large]);
+  }
+  for (const { nodeId } of cluster.places) {
+    await cluster.until(`broker ${nodeId} has a bulk connection to its newest peer`, () =>
+      Promise.resolve(
+        cluster.logOf(nodeId).split('peer-connected').at(-1)!.includes('peer-bulk-connected'),
+      ),
+    );
+  }
+
   // Turn TLS off again on broker 3. Its own /readyz response must name the setting as the problem.
   const { configPath, httpPort } = cluster.place(3);
   writeFileSync(configPath, `${before[2]}peer.ssl: off\n`);

@@ -184,6 +184,7 @@ describe('when a burst saturates the links between brokers', () => {
       const slowestMs = await slowestBeside(world, burst);
       expect(highestEpoch(world)).toBe(1);
       expect(slowestMs).toBeLessThan(Math.max(...(await burst)) / 3);
+      expect(slowestMs).toBeLessThan(100);
     });
   });
 
@@ -248,6 +249,38 @@ describe('when a burst saturates the links between brokers', () => {
     });
   });
 });
+
+test.each(['stall', 'reset'] as const)(
+  "a %s of all of a leader's bulk connections causes no election, and fails no write",
+  async (fault) => {
+    await inWorld({ brokers: 3 }, async (world) => {
+      const { cluster, simulation } = world;
+      await create(world, 'quiet', spread(3));
+      await create(world, 'burst', spread(3));
+      limitLinks(world, 100 * MEGABIT);
+      const value = 'x'.repeat(200 * KIB);
+      const request = { topic: 'burst', acks: -1, timeoutMs: 30_000 } as const;
+      const burst = Promise.all(
+        Array.from({ length: 30 }, (_, n) =>
+          cluster.broker(1).produce({ ...request, partition: n % 3, records: batchOf(value) }),
+        ),
+      );
+      await pause(simulation, 50);
+      for (const id of [2, 3]) {
+        // Broker 1 has dialed two connections to each peer, of which the main one came first.
+        const ends = simulation.network.endsOf(hostOf(1), hostOf(id));
+        const port = cluster.node(id).replicas.peers.address.port;
+        const [, bulk] = ends.filter(({ remote }) => remote.port === port);
+        if (fault === 'stall') bulk!.stall(60_000);
+        else bulk!.reset();
+      }
+      expect(await slowestBeside(world, burst)).toBeLessThan(1000);
+      expect(highestEpoch(world)).toBe(1);
+      const offsets = (await burst).map(({ baseOffset }) => baseOffset);
+      expect(offsets).toEqual(offsets.map((_, n) => Math.floor(n / 3)));
+    });
+  },
+);
 
 test('a write that was forwarded to a frozen leader succeeds on its successor within three seconds', async () => {
   await inWorld({ brokers: 3 }, async (world) => {

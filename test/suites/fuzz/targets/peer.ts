@@ -1,6 +1,7 @@
 /** Fuzzes peer traffic: the handshake, which anyone can send, and the frames that follow it. */
 import { MalformedBytes } from '../../../../src/base/byte-reader.ts';
 import { crc32c } from '../../../../src/base/crc32c.ts';
+import { readSequence } from '../../../../src/host/wire/frame-sequence.ts';
 import { encodeIdleHeartbeat } from '../../../../src/host/wire/idle-heartbeat.ts';
 import { decodePeerFrame, encodePeerFrame } from '../../../../src/host/wire/peer-codec.ts';
 import {
@@ -24,6 +25,14 @@ import { accepted, type Target } from '../target.ts';
 const ID = uuid('AAAAAAAAAAAAAAAAAAAABA');
 const HELLO: Hello = { nodeId: nodeId(3), clusterId: ID, directoryId: ID, formatId: ID };
 const START = { start: 7, startId: ID, mark: 2 };
+const SEQUENCE = {
+  number: 300,
+  isBulk: true,
+  after: 7,
+  confirmsMain: 2,
+  confirmsBulk: 1,
+  isBulkMoving: true,
+};
 const PREFIX_BYTES = 8;
 
 export const peerHello: Target = {
@@ -42,6 +51,8 @@ export const peerHello: Target = {
         kind: 'hello',
         hello: { ...HELLO, client: { host: 'a', port: 9 }, isIdentityCheck: true },
       }),
+      encodeHello({ kind: 'hello', hello: { ...HELLO, nonce: ID } }),
+      encodeHello({ kind: 'hello', hello: { ...HELLO, bulkFor: ID } }),
       encodeHello({ kind: 'welcome' }),
       encodeHello({ kind: 'refusal', reason: 'an other cluster é' }),
       encodeHello({ kind: 'refusal', reason: 'too old', cause: 'outdated' }),
@@ -60,6 +71,8 @@ export const peerFrame: Target = {
   weight: 100,
   seeds: peerSeeds,
   run: (input) => {
+    const sequence = readSequence(input);
+    requireSame(sequence, readSequence(joined(encodePeerFrame([], sequence))), 'a sequence');
     const items = decodePeerFrame(input);
     requireProportion(items, input);
     requireSame(items, decodePeerFrame(joined(encodePeerFrame(items))), 'a peer frame');
@@ -139,8 +152,8 @@ function peerSeeds(): Seed[] {
     { kind: 'request', id: 5, body: Uint8Array.of(1, 2), payloads: [Uint8Array.of(9, 9, 9)] },
     { kind: 'response', id: 6, body: Uint8Array.of(3), payloads: [] },
   ];
-  return [...items.map((item) => [item]), items].map((frame) => {
-    const bytes = joined(encodePeerFrame(frame));
+  return [...items.map((item) => [item]), items].map((frame, at) => {
+    const bytes = joined(encodePeerFrame(frame, at % 2 === 0 ? SEQUENCE : undefined));
     const headerBytes = new DataView(bytes.buffer).getUint32(0);
     return seedOf(bytes, protobufMarks(bytes, PREFIX_BYTES, PREFIX_BYTES + headerBytes));
   });
