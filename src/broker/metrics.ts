@@ -23,7 +23,7 @@ export function observeReplicas(
 ): ReplicaObserver & { synced(seconds: number): void } {
   const elections = meter.counter(
     'flotilla_raft_elections_total',
-    'Elections that this broker started, by reason.',
+    'Elections that this broker started, by reason. Failed pre-votes and leadership transfers do not count.',
     ['reason'],
   );
   startAtZero(elections, 'reason', ['election-timeout', 'campaign-requested']);

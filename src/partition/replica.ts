@@ -81,6 +81,7 @@ export class Replica {
   retentionBlockedByMs: number | undefined;
   private stopped = false;
   private lastInSync: readonly NodeId[] = [];
+  private preVoteReason = '';
   /**
    * The callback that resumes this replica's Raft ticks. It is set only while the replica is idle
    * and the host has stopped ticking it (host/idle-heartbeats.ts).
@@ -574,7 +575,10 @@ export class Replica {
     const { logger, observer } = this.modules;
     const { role, term, leader, reason } = change;
     logger.info('role-changed', { role, term, leader, reason });
-    if (role === 'pre-candidate') observer.elected(reason);
+    // A pre-vote that fails changes nothing, and is repeated for as long as a link is down.
+    if (role === 'candidate' && reason === 'majority-of-pre-votes')
+      observer.elected(this.preVoteReason);
+    if (role === 'pre-candidate') this.preVoteReason = reason;
     this.wasServing = false;
     this.producers?.activeChanged();
     if (role !== 'leader') {

@@ -3,6 +3,7 @@
 import { expect, test } from 'vitest';
 import { alertRules } from '../../../src/cli/generate/prometheus-rules.ts';
 import { PrometheusMeter } from '../../../src/nodejs/prometheus-meter.ts';
+import { hostOf } from '../../../src/sim/sim-cluster.ts';
 import { inWorld, pause } from '../../support/sim-broker.ts';
 
 test.each([1, 2, 3])('broker %i reports the outage when the other two are down', (survivor) => {
@@ -43,4 +44,26 @@ test('a missing controller and a job without targets are critical alerts', () =>
       'absent(up{job="brokers"})',
     ]),
   );
+});
+
+test('a pre-vote that fails does not count as an election', () => {
+  const meters: PrometheusMeter[] = [];
+  const meterOf = (id: number) => (meters[id] = new PrometheusMeter({ processMetrics: false }));
+  const timeouts = async (): Promise<number> => {
+    const texts = await Promise.all([2, 3].map((id) => meters[id]!.metricsText()));
+    const pattern = /^flotilla_raft_elections_total\{reason="election-timeout"\} (\d+)$/m;
+    return texts.reduce((sum, text) => sum + Number(pattern.exec(text)![1]), 0);
+  };
+  return inWorld({ brokers: 3, meterOf }, async ({ cluster, simulation }) => {
+    await cluster.broker(1).createTopic({ name: 'orders', placed: [[1, 2, 3]] });
+    await pause(simulation, 2000);
+    const before = await timeouts();
+    simulation.network.partition(hostOf(1), hostOf(2));
+    await pause(simulation, 10_000);
+    expect(await timeouts()).toBe(before);
+
+    cluster.kill(1);
+    await pause(simulation, 3000);
+    expect(await timeouts()).toBeGreaterThan(before);
+  });
 });
