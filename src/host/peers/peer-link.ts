@@ -480,8 +480,9 @@ export class PeerLink {
 
   /** Logs each kind of failure once, not each attempt. */
   private showFailure(event: string, failure: string, level: 'info' | 'warn' = 'warn'): void {
-    if (this.failuresShown.has(failure) || this.failuresShown.size >= FAILURES_SHOWN_MAX) return;
-    this.failuresShown.add(failure);
+    const key = `${event} ${failure}`;
+    if (this.failuresShown.has(key) || this.failuresShown.size >= FAILURES_SHOWN_MAX) return;
+    this.failuresShown.add(key);
     this.modules.logger[level](event, { peer: this.peer, reason: failure });
   }
 
