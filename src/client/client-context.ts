@@ -35,6 +35,8 @@ export interface ClientContext {
   readonly isSecure: boolean;
   readonly login: LoginOptions;
   readonly connectionTimeoutMs: number;
+  /** How long each attempt of an admin request waits for a connection. */
+  readonly adminWaitMs: number;
   readonly requestTimeoutMs: number;
   readonly probeIntervalMs: number;
   readonly retry: RetrySettings;
@@ -60,7 +62,9 @@ export interface ClientKind<Namespace extends string> {
   readonly config: { readonly retry?: RetryOptions; readonly metadataMaxAge?: Duration };
 }
 
-const CONNECTION_TIMEOUT_MS = 1000;
+/** Opening a connection with TLS takes four round trips. */
+const CONNECTION_TIMEOUT_MS = 3000;
+const ADMIN_WAIT_MS = 1000;
 const PROBE_INTERVAL_MS = 2000;
 export const METADATA_MAX_AGE_MS = 300_000;
 
@@ -81,6 +85,7 @@ export function createParts<Namespace extends string, Payloads extends object = 
     clock: platform.clock,
     logger,
   });
+  const isConsumer = namespace === 'consumer' || namespace === 'shareConsumer';
   const networkTypes = [names.REQUEST, names.REQUEST_TIMEOUT, names.REQUEST_QUEUE_SIZE];
   const options: ClusterOptions = {
     ...context,
@@ -90,7 +95,8 @@ export function createParts<Namespace extends string, Payloads extends object = 
     retry: retryOptions(context.retry, config.retry),
     // Admin requests fail fast because a person is waiting for them. Producers and consumers keep
     // waiting for a connection.
-    ...(namespace === 'admin' ? { connectionWaitMsMax: context.connectionTimeoutMs } : {}),
+    ...(namespace === 'admin' ? { connectionWaitMsMax: context.adminWaitMs } : {}),
+    hasControlConnection: isConsumer && !platform.embedded,
     listeners: {
       isObserved: () => networkTypes.some((type) => emitter.hasListeners(type)),
       request: (payload) => emitter.emit(names.REQUEST, payload),
@@ -137,6 +143,7 @@ export function contextOf(config: KafkaConfig, defaults: ClientPlatform): Client
     isSecure: config.ssl === true,
     login: config,
     connectionTimeoutMs: optionalDuration(config, 'connectionTimeout', CONNECTION_TIMEOUT_MS),
+    adminWaitMs: optionalDuration(config, 'connectionTimeout', ADMIN_WAIT_MS),
     requestTimeoutMs: optionalDuration(config, 'requestTimeout', REQUEST_TIMEOUT_MS),
     probeIntervalMs: optionalDuration(config, 'probeIntervalMs', PROBE_INTERVAL_MS, 100),
     retry: retryOptions(config.retry),

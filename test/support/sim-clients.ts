@@ -29,11 +29,17 @@ interface ClientOptions {
   readonly host?: string;
   /** Collects the client's connections. */
   readonly sockets?: Set<Connection>;
-  /** As in a browser, the client keeps one connection, and its sockets hide partial frames. */
+  /** As in a browser, the client does not connect to leaders, and its sockets hide partial frames. */
   readonly isBrowser?: boolean;
   /** As on a real machine, the client allows for pauses of its process. */
   readonly canSleep?: boolean;
   readonly config?: Partial<KafkaConfig>;
+}
+
+function hidePartialFrames(socket: Connection): Connection {
+  const handle = socket.handle.bind(socket);
+  socket.handle = (handlers) => handle({ ...handlers, alive: () => undefined });
+  return Object.assign(socket, { showsOnlyFrames: true });
 }
 
 export function clientIn(
@@ -44,7 +50,7 @@ export function clientIn(
   const createSocket = async (url: string): Promise<Connection> => {
     const socket = await network.connect({ host: new URL(url).hostname, port: GATEWAY_PORT });
     sockets?.add(socket);
-    return isBrowser ? Object.assign(socket, { showsOnlyFrames: true }) : socket;
+    return isBrowser ? hidePartialFrames(socket) : socket;
   };
   return new Kafka(
     {

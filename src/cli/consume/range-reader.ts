@@ -139,9 +139,9 @@ export class RangeReader extends TopicReader {
         this.outages.delete(partition);
         listener.started(end, offset);
       },
-      received: (count, leaderEpoch) => {
+      received: (count, leaderEpoch, bytes) => {
         this.outages.delete(partition);
-        listener.received(count, leaderEpoch);
+        listener.received(count, leaderEpoch, bytes);
       },
       refused: (error, startedMs) => {
         const sinceMs = this.outages.get(partition)?.sinceMs ?? startedMs;

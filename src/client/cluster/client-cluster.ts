@@ -2,12 +2,16 @@
 import { KafkaJSNumberOfRetriesExceeded } from '../errors.ts';
 import type { Lifecycle, Resource } from '../lifecycle.ts';
 import type { Abortable } from '../types/config.ts';
-import { Cluster, type ClusterOptions } from './cluster.ts';
+import type { FlotillaConnection } from '../connection/open-connection.ts';
+import { Cluster, type ClusterOptions, type RequestOptions } from './cluster.ts';
+import { ControlConnection } from './control-connection.ts';
+import type { ApiName } from './request-observer.ts';
 
 /** How long a call that connects by itself waits for a broker. It is a send's default timeout. */
 const FIRST_CALL_MS = 120_000;
 
 export class ClientCluster extends Cluster {
+  readonly control = new ControlConnection(this);
   private readonly lifecycle: Lifecycle;
   private resource!: Resource;
 
@@ -36,7 +40,7 @@ export class ClientCluster extends Cluster {
   }
 
   override async disconnect(): Promise<void> {
-    await super.disconnect();
+    await Promise.all([super.disconnect(), this.control.close()]);
     this.unregisterIfClosed();
   }
 
@@ -55,6 +59,18 @@ export class ClientCluster extends Cluster {
         if (!hasTime || !(error instanceof KafkaJSNumberOfRetriesExceeded)) throw error;
       }
     }
+  }
+
+  protected override attempt<T>(
+    api: ApiName,
+    call: (broker: FlotillaConnection) => Promise<T>,
+    options: RequestOptions<T>,
+  ): Promise<T> {
+    const send = (via: Cluster): Promise<T> =>
+      via === this
+        ? super.attempt(api, call, options)
+        : via.request(api, call, { ...options, retry: false });
+    return this.control.run({ send, repeat: options.repeat });
   }
 
   private unregisterIfClosed(): void {

@@ -42,6 +42,7 @@ import type { Abortable, BrokersFunction, Logger } from '../types/config.ts';
 import type { ClientStatus } from '../types/instrumentation-events.ts';
 import type { LoginOptions } from '../types/authentication-options.ts';
 import { isLoginRejected } from '../login/is-authentication-error.ts';
+import { BacklogDetector } from '../connection/backlog-detector.ts';
 import { BrokerList, type LearnedBrokers } from './broker-list.ts';
 import { InFlightCounter } from './in-flight-counter.ts';
 import { type ApiName, RequestObserver, type RequestListeners } from './request-observer.ts';
@@ -71,13 +72,17 @@ export interface ClusterOptions {
    * the client has connected or has failed to reach any broker.
    */
   readonly connectionWaitMsMax?: number;
+  /** True if small requests may get their own connection. See control-connection.ts. */
+  readonly hasControlConnection?: boolean;
   readonly retry: RetrySettings;
   readonly listeners: RequestListeners;
 }
 
-export interface RequestOptions extends Abortable {
+export interface RequestOptions<T = unknown> extends Abortable {
   /** The retry options for this request. `false` means a single attempt. */
   readonly retry?: RetrySettings | false;
+  /** See `ControlRequest`. */
+  readonly repeat?: (via: Cluster, original: Promise<T>) => Promise<T>;
 }
 
 interface ConnectionListener {
@@ -99,6 +104,11 @@ const KAFKA_PORT_HINT =
  * doubles each time that a round times out, until it reaches this value.
  */
 const ROUND_MS_MAX = 8000;
+/**
+ * The only address gets a second attempt in parallel after this long. It may be a load balancer that
+ * has passed the first one to a frozen broker.
+ */
+const SAME_BROKER_MS = 1000;
 /**
  * How long the other brokers have to respond before the client falls back on the one that it is
  * leaving. A broker that is cut off is idle, so it would otherwise respond first.
@@ -328,16 +338,24 @@ export class Cluster {
   request<T>(
     api: ApiName,
     call: (broker: FlotillaConnection) => Promise<T>,
-    { retry: override, signal }: RequestOptions = {},
+    request: RequestOptions<T> = {},
   ): Promise<T> {
+    const { retry: override, signal } = request;
     const { platform, retry: usual } = this.options;
     const options = override === false ? { retries: 0 } : { ...usual, ...override };
-    const once = async (): Promise<T> =>
-      this.send(api, await this.connectionWithTimeout(signal), call, { signal });
+    const once = (): Promise<T> => this.attempt(api, call, request);
     if (override === false) return once();
     // If the caller passed no signal, stop retrying when the client disconnects. Otherwise the
     // retry timer would keep the process alive.
     return retry(platform, options, once, signal ?? this.lifetime?.signal);
+  }
+
+  protected async attempt<T>(
+    api: ApiName,
+    call: (broker: FlotillaConnection) => Promise<T>,
+    { signal }: RequestOptions<T>,
+  ): Promise<T> {
+    return this.send(api, await this.connectionWithTimeout(signal), call, { signal });
   }
 
   /**
@@ -366,7 +384,10 @@ export class Cluster {
       const response = await this.inFlight.during(api, connection, () =>
         this.observer.observe(api, connection.url, () => call(connection)),
       );
-      if (connection === this.current) this.brokerHealth.succeeded(api, about);
+      if (connection === this.current) {
+        this.brokerHealth.succeeded(api, about);
+        if (api === 'Produce') this.brokerHealth.wrote(startedMs, clock.monotonic());
+      }
       return response;
     } catch (cause) {
       const error = toKafkaJSError(cause, connection.url);
@@ -405,6 +426,7 @@ export class Cluster {
   ): void {
     const { clock, embedded } = this.options.platform;
     const nowMs = clock.monotonic();
+    if (this.brokerHealth.isOnlySlow(requested.startedMs, nowMs)) return;
     // Inside a broker, one long request may only mean that the whole process was paused.
     this.brokerHealth.failed(error, embedded ? { ...requested, startedMs: nowMs } : requested);
     if (!this.brokerHealth.isLost(nowMs, embedded?.isolatedMs)) return;
@@ -511,16 +533,20 @@ export class Cluster {
       timer = startPauseTolerantTimer(clock, loginMs, () => timeOut(reason));
     };
     try {
-      return await openAnyConnection(platform.createSocket, urls, {
+      const isRepeated = urls.length === 1 && !only && roundMs > SAME_BROKER_MS;
+      const attempts = isRepeated ? [...urls, ...urls] : urls;
+      const connection = await openAnyConnection(platform.createSocket, attempts, {
         clientName: clientId,
         requestTimeoutMs,
         clock,
         signal: round.signal,
         login,
         loginStarted,
-        lastBrokerMs,
+        lastBrokerMs: isRepeated ? SAME_BROKER_MS : lastBrokerMs,
         transactionCodec,
       });
+      connection.useBacklogDetector(new BacklogDetector(clock, connection));
+      return connection;
     } catch (error) {
       if (isLoginRejected(error)) throw toKafkaJSError(error);
       const { message } = error as Error;

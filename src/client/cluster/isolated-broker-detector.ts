@@ -18,6 +18,8 @@ import type { ApiName } from './request-observer.ts';
 const UNHEALTHY_MS = 2000;
 const GRACE_MS_MAX = 32_000;
 const GRACE_RESET_MS = 60_000;
+/** A write that takes this long has waited for a link or a disk, and not just for an election. */
+const SLOW_WRITE_MS = 5000;
 
 const ISOLATION_ERRORS: readonly string[] = [
   'LEADER_NOT_AVAILABLE',
@@ -58,6 +60,8 @@ export class IsolatedBrokerDetector {
    * still go to the old broker.
    */
   private isLeaving = false;
+  /** When a slow write last succeeded. */
+  private slowWriteMs = -Infinity;
 
   succeeded(api: ApiName, about = ALL): void {
     if (FROM_MEMORY.includes(api)) return;
@@ -65,6 +69,18 @@ export class IsolatedBrokerDetector {
     if (about !== this.leftFor) return;
     this.leftFor = undefined;
     this.graceMs = UNHEALTHY_MS;
+  }
+
+  wrote(startedMs: number, nowMs: number): void {
+    if (nowMs - startedMs >= SLOW_WRITE_MS) this.slowWriteMs = nowMs;
+  }
+
+  /**
+   * True if a slow write succeeded in the second half of a failed request's wait. The broker then
+   * reaches leaders, and another broker would use the same slow links.
+   */
+  isOnlySlow(startedMs: number, nowMs: number): boolean {
+    return this.slowWriteMs > (startedMs + nowMs) / 2;
   }
 
   failed(error: Error, { startedMs, about = ALL }: { startedMs: number; about?: string }): void {

@@ -20,6 +20,12 @@ import type { Logger } from '../types/config.ts';
 
 /** A client is busy from this many batches within a second. Other clients keep one connection. */
 const BUSY_BATCHES = 10;
+/**
+ * A large batch counts as several of this size, but at most as `WEIGHT_MAX`. A single batch says
+ * nothing about the rate, because it may have taken minutes.
+ */
+const BATCH_BYTES = 256 * 1024;
+const WEIGHT_MAX = 4;
 const BUSY_WINDOW_MS = 1000;
 const CHECK_MS = 250;
 /** A direct connection is closed if it carries fewer than `BUSY_BATCHES` within this time. */
@@ -77,15 +83,16 @@ export class LeaderRoutes {
   }
 
   /** Called for each batch that was written or received, on any connection. */
-  succeeded(tp: TopicPartition, leaderEpoch: number): void {
+  succeeded(tp: TopicPartition, leaderEpoch: number, bytes: number): void {
     if (this.isClosed) return;
+    const batches = Math.min(Math.max(bytes / BATCH_BYTES, 1), WEIGHT_MAX);
     const nowMs = this.host.clock.monotonic();
     if (nowMs - this.window.fromMs > BUSY_WINDOW_MS) this.window = { fromMs: nowMs, batches: 0 };
-    this.window.batches += 1;
+    this.window.batches += batches;
     const link = this.routes.get(tp);
     if (link !== undefined) {
       link.usedMs = nowMs;
-      link.batches += 1;
+      link.batches += batches;
     } else if (this.window.batches < BUSY_BATCHES) return;
     const topic = this.topics.get(tp.topic);
     if (topic !== undefined) topic.usedMs = nowMs;

@@ -43,6 +43,7 @@ import {
   type ServerFrame,
 } from '../../protocol/client-frame.ts';
 import { installed } from '../lazy-group-codec.ts';
+import type { BacklogDetector } from './backlog-detector.ts';
 import { helloFromWire, type ServerHello } from './handshake-response.ts';
 import {
   DeadConnectionDetector,
@@ -103,6 +104,8 @@ export class BrokerClient implements api.BrokerApi {
   readonly writes: RequestThrottle;
   /** @internal */
   readonly fetches: RequestThrottle;
+  /** @internal */
+  declare backlog?: BacklogDetector;
   private readonly clock: Clock;
   private readonly connection: Connection;
   private readonly options: BrokerClientOptions;
@@ -226,6 +229,11 @@ export class BrokerClient implements api.BrokerApi {
 
   onSilence(listener: SilenceListener): void {
     this.liveness.watch(listener);
+  }
+
+  /** @internal The detector is passed in to keep it out of the `core` build, which has no room. */
+  useBacklogDetector(detector: BacklogDetector): void {
+    this.backlog = this.pending.clock = detector;
   }
 
   isSilent(): boolean {
@@ -400,9 +408,10 @@ export class BrokerClient implements api.BrokerApi {
     if (this.closeReason !== undefined) throw lost(this.closeReason);
     const id = this.pending.nextId();
     const chunks = encodeRequest(id, request);
-    this.checkSize(chunks);
+    const bytes = sizeOf(chunks);
+    this.checkSize(bytes);
     const answer = this.pending
-      .add(id, timeoutMs + this.sendingMs(chunks))
+      .add(id, timeoutMs + this.sendingMs(bytes), bytes)
       .then((frame): ResponseOf<Kind> => {
         const body = frame[kind];
         if (!body)
@@ -419,8 +428,8 @@ export class BrokerClient implements api.BrokerApi {
    * Extra time for sending the request. On a slow link, sending a large request takes longer than
    * waiting for its response.
    */
-  private sendingMs(chunks: readonly Uint8Array[]): number {
-    const bytes = this.connection.bufferedBytes + sizeOf(chunks);
+  private sendingMs(requestBytes: number): number {
+    const bytes = this.connection.bufferedBytes + requestBytes;
     return bytes < LARGE_BYTES_MIN ? 0 : transferMs(bytes);
   }
 
@@ -428,9 +437,8 @@ export class BrokerClient implements api.BrokerApi {
    * Throws if the request exceeds the broker's frame size limit. Sending it would make the broker
    * close the connection, and all other requests in flight would fail.
    */
-  private checkSize(chunks: readonly Uint8Array[]): void {
+  private checkSize(bytes: number): void {
     const bytesMax = this.serverHello?.limits.frameBytesMax;
-    const bytes = sizeOf(chunks);
     if (bytesMax === undefined || bytes <= bytesMax) return;
     throw new BrokerError(
       'MESSAGE_TOO_LARGE',
@@ -448,6 +456,7 @@ export class BrokerClient implements api.BrokerApi {
       this.closeOnViolation(error.message);
       return;
     }
+    this.backlog?.received(frame);
     const { correlationId, error, draining, onTheWay, throttle } = frame;
     if (error) return this.pending.reject(correlationId, this.errorOf(error));
     if (throttle) {

@@ -80,6 +80,10 @@ export interface FlotillaConnection extends BrokerApi, ShareApi {
   readonly writes: BrokerClient['writes'];
   /** @internal */
   readonly fetches: BrokerClient['fetches'];
+  /** @internal */
+  readonly backlog?: BrokerClient['backlog'];
+  /** @internal */
+  readonly useBacklogDetector: BrokerClient['useBacklogDetector'];
   /** Sends a ClusterRequest of cluster.proto and returns the ClusterResponse. */
   administer(request: Uint8Array): Promise<Uint8Array>;
   /**
@@ -171,7 +175,8 @@ export async function prepareLogin(options: LoginSettings): Promise<Authenticato
 /**
  * Connects to the first broker that responds. Brokers are tried in order, and the next attempt
  * starts as soon as one fails or is briefly silent. Once one responds, the others are aborted, so
- * that the client logs in only once. They get another chance if that login breaks off.
+ * that the client logs in only once. They get another chance if that login breaks off. An address
+ * that is listed twice is tried again only while it is silent.
  *
  * If `signal` is aborted with a BrokerError, that is reported as the cause.
  */
@@ -182,8 +187,8 @@ export async function openAnyConnection(
 ): Promise<FlotillaConnection> {
   const { clock, signal, lastBrokerMs = NEXT_BROKER_MS } = options;
   const login = options.login ?? (hasLogin(options) ? await prepareLogin(options) : undefined);
-  const untried = [...urls];
-  const failures: string[] = [];
+  let untried = [...urls];
+  const failures = new Set<string>();
   const attempts = new Map<AbortController, string>();
   let next: Timer | undefined;
   const waitMs = (): number => (untried.length === 1 ? lastBrokerMs : NEXT_BROKER_MS);
@@ -201,14 +206,15 @@ export async function openAnyConnection(
     const fail = (url: string, error: unknown): void => {
       if (isLoginRejected(error)) return reject(error);
       const what = messageOf(signal?.reason instanceof BrokerError ? signal.reason : error);
-      failures.push(what.includes(url) ? what : `${url}: ${what}`);
+      failures.add(what.includes(url) ? what : `${url}: ${what}`);
+      untried = untried.filter((other) => other !== url);
       if (attempts.size === 0 || waitMs() === NEXT_BROKER_MS) tryNext();
     };
     const tryNext = (): void => {
       next?.cancel();
       const url = signal?.aborted ? undefined : untried.shift();
       if (url === undefined) {
-        const message = `No broker is reachable. ${failures.join(' ')}`.trim();
+        const message = `No broker is reachable. ${[...failures].join(' ')}`.trim();
         if (attempts.size === 0) reject(new BrokerError('NETWORK_EXCEPTION', message));
         return;
       }

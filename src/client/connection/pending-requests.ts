@@ -1,11 +1,15 @@
 import { BrokerError } from '../../model/errors.ts';
-import type { Clock, Timer } from '../../platform/clock.ts';
+import type { Timer } from '../../platform/clock.ts';
 import type { ServerFrame } from '../../protocol/client-frame.ts';
 
 interface Pending {
   readonly resolve: (frame: ServerFrame) => void;
   readonly reject: (error: BrokerError) => void;
   readonly timer: Timer;
+}
+
+interface RequestTimers {
+  setTimer(timeoutMs: number, expire: () => void, requestBytes?: number): Timer;
 }
 
 const CORRELATION_ID_MAX = 0xffff_ffff;
@@ -17,7 +21,7 @@ const PENDING_MAX = 65_536;
 
 /** The requests that are waiting for a response. Each one completes exactly once. */
 export class PendingRequests {
-  private readonly clock: Clock;
+  clock: RequestTimers;
   private readonly isTaken: (id: number) => boolean;
   private readonly requests = new Map<number, Pending>();
   private lastId = 0;
@@ -26,7 +30,7 @@ export class PendingRequests {
    * `isTaken` reports whether a correlation id is still in use elsewhere, for example by an open
    * subscription. `nextId` skips such ids.
    */
-  constructor(clock: Clock, isTaken: (id: number) => boolean) {
+  constructor(clock: RequestTimers, isTaken: (id: number) => boolean) {
     this.clock = clock;
     this.isTaken = isTaken;
   }
@@ -49,16 +53,19 @@ export class PendingRequests {
     return this.lastId;
   }
 
-  add(id: number, timeoutMs: number): Promise<ServerFrame> {
+  add(id: number, timeoutMs: number, requestBytes?: number): Promise<ServerFrame> {
     return new Promise((resolve, reject) => {
-      const timer = this.clock.setTimer(timeoutMs, () =>
-        this.reject(
-          id,
-          new BrokerError(
-            'REQUEST_TIMED_OUT',
-            `The broker did not respond within ${timeoutMs} ms.`,
+      const timer = this.clock.setTimer(
+        timeoutMs,
+        () =>
+          this.reject(
+            id,
+            new BrokerError(
+              'REQUEST_TIMED_OUT',
+              `The broker did not respond within ${timeoutMs} ms.`,
+            ),
           ),
-        ),
+        requestBytes,
       );
       this.requests.set(id, { resolve, reject, timer });
     });

@@ -5,6 +5,8 @@
  */
 import type { SyncGroupRequest, JoinedMember } from '../../api/group/requests.ts';
 import type { Timer } from '../../platform/clock.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import type { ControlRequest } from '../cluster/control-connection.ts';
 import type { FlotillaConnection } from '../connection/open-connection.ts';
 import {
   KafkaJSError,
@@ -44,6 +46,7 @@ export class ClassicMember {
   private readonly options: ClassicMemberOptions;
   private readonly membership: ClassicMembership;
   private timer: Timer | undefined;
+  private latest: Requests | undefined;
 
   constructor(context: ConsumerContext, options: ClassicMemberOptions) {
     this.context = context;
@@ -79,6 +82,7 @@ export class ClassicMember {
   leave(failure: string | undefined): LeaveRequest | undefined {
     const [effect] = this.membership.step({ kind: 'leave', failure }, this.nowMs());
     this.timer?.cancel();
+    this.latest = undefined;
     if (effect?.kind !== 'leave') return undefined;
     return (connection) =>
       this.context.cluster.send('LeaveGroup', connection, (broker) =>
@@ -117,13 +121,21 @@ export class ClassicMember {
 
   private async request(effect: Requests): Promise<void> {
     const { request } = effect;
-    const { cluster } = this.context;
-    try {
-      const connection = await cluster.connection();
+    const send = async (via: Cluster) => {
+      const connection = await via.connection();
       const sentMs = this.nowMs();
-      const input = await cluster.send(API_NAMES[effect.kind], connection, (broker) =>
+      const input = await via.send(API_NAMES[effect.kind], connection, (broker) =>
         responseOf(broker, effect, this.context),
       );
+      return { connection, sentMs, input };
+    };
+    // The member may have left or moved on while the request waited.
+    const repeat: ControlRequest<Awaited<ReturnType<typeof send>>>['repeat'] = (via, original) =>
+      this.latest === effect ? send(via) : original;
+    this.latest = effect;
+    try {
+      const { control } = this.context.cluster;
+      const { connection, sentMs, input } = await control.run({ send, repeat });
       if (effect.kind === 'heartbeat') this.reportHeartbeat(effect);
       if (effect.kind !== 'join') this.options.lease.renew(sentMs, connection);
       this.step(input);

@@ -4,6 +4,7 @@ import { BrokerError } from '../../model/errors.ts';
 import type { Term } from '../../model/ids.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import { sleep, withTimeout } from '../../platform/timers.ts';
+import type { Cluster } from '../cluster/cluster.ts';
 import type { FlotillaConnection } from '../connection/open-connection.ts';
 import { KafkaJSError } from '../errors.ts';
 import { optionalDuration, optionalNumber } from '../parse-numbers.ts';
@@ -35,6 +36,7 @@ const LAST_COMMIT_MS_MAX = 10_000;
  * responds.
  */
 const UNSTABLE_PAUSE_MS = 100;
+const CONFIRM_PAUSE_MS = 1000;
 
 export class GroupOffsets {
   private readonly options: OwnershipOptions;
@@ -129,8 +131,9 @@ export class GroupOffsets {
     member: () => MemberIdentity | undefined,
   ): Promise<void> {
     const { cluster, emitter } = this.options.context;
-    const commit = async (broker: FlotillaConnection): Promise<MemberIdentity> => {
-      const identity = member();
+    let identity: MemberIdentity | undefined;
+    const commit = async (broker: FlotillaConnection): Promise<void> => {
+      identity = member();
       if (identity === undefined) {
         throw new BrokerError(
           'ILLEGAL_GENERATION',
@@ -144,14 +147,48 @@ export class GroupOffsets {
       });
       const rejected = response.partitions.find(({ error }) => error !== undefined);
       if (rejected) throw new BrokerError(rejected.error!);
-      return identity;
     };
-    const sender = await this.options.host.deadline.run((signal) =>
-      cluster.request('OffsetCommit', commit, { signal }),
+    const repeat = (via: Cluster, original: Promise<void>) => this.confirm(offsets, via, original);
+    await this.options.host.deadline.run((signal) =>
+      cluster.request('OffsetCommit', commit, { signal, repeat }),
     );
-    const { groupId, memberId, generationId: groupGenerationId } = sender;
+    const { groupId, memberId, generationId: groupGenerationId } = identity!;
     const payload = { groupId, memberId, groupGenerationId, topics: topicsOf(offsets) };
     emitter.emit('consumer.commit_offsets', payload);
+  }
+
+  /**
+   * Ends a commit whose response waits behind records, once the coordinator shows its offsets. A
+   * second copy could overtake the first, which would then overwrite a later commit.
+   */
+  private async confirm(
+    offsets: readonly OffsetToCommit[],
+    via: Cluster,
+    original: Promise<void>,
+  ): Promise<void> {
+    const groupId = this.options.config.groupId!;
+    const request = {
+      kind: 'fetch-offsets',
+      groupId,
+      partitions: offsets,
+      keepsZero: true,
+    } as const;
+    const isStored = async (broker: FlotillaConnection): Promise<boolean> => {
+      const stored = new TopicPartitionMap<CommittedOffset>();
+      for (const one of (await broker.group<'fetch-offsets'>(request)).offsets)
+        stored.set(one, one);
+      return offsets.every((one) => {
+        const { offset, metadata } = stored.get(one) ?? {};
+        return offset === one.offset && metadata === one.metadata;
+      });
+    };
+    const answered = original.then(() => true);
+    for (;;) {
+      const fetched = via.request('OffsetFetch', isStored, { retry: false }).catch(() => false);
+      if (await Promise.race([answered, fetched])) return;
+      if (await withTimeout(via.options.platform.clock, CONFIRM_PAUSE_MS, answered, () => false))
+        return;
+    }
   }
 
   /**

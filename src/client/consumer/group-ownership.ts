@@ -195,7 +195,7 @@ export abstract class GroupOwnership<Session extends ActiveSession>
     const { cluster, logger } = this.context;
     let tried: FlotillaConnection | undefined;
     for (let attempt = 0; attempt < LEAVE_ATTEMPTS_MAX; attempt += 1) {
-      const connection = cluster.currentConnection();
+      const connection = cluster.control.cluster.currentConnection();
       if (connection === undefined || connection === tried) break;
       tried = connection;
       try {

@@ -429,8 +429,8 @@ export class OwnedPartitions {
           logger.warn('The topic was deleted and created again', { ...tp, offset: at });
           this.seek(tp, { offset: at });
         },
-        received: (numberOfBatches, leaderEpoch) => {
-          cluster.routes?.succeeded(tp, leaderEpoch);
+        received: (numberOfBatches, leaderEpoch, bytes) => {
+          cluster.routes?.succeeded(tp, leaderEpoch, bytes);
           cluster.pushed(about);
           const nowMs = platform.clock.monotonic();
           const duration = Math.round(nowMs - waitingSinceMs);

@@ -87,7 +87,7 @@ export interface FeedListener {
    * Called for each response from the broker. A response without batches only confirms that the
    * connected broker can still reach the partition leader.
    */
-  received(batchesCount: number, leaderEpoch: Term): void;
+  received(batchesCount: number, leaderEpoch: Term, bytes: number): void;
   gap(gap: Gap): void;
   /**
    * Called when the broker has been unable to serve the partition since `sinceMs`. Either this
@@ -323,9 +323,10 @@ export class PartitionFetcher {
     if (state.kind !== 'subscribed') return;
     this.highWatermark = info.highWatermark;
     if (!this.follow(info.continuity, state.link)) return;
-    for (const bytes of batches) this.hold(bytes);
+    for (const batch of batches) this.hold(batch);
     this.giveCredit();
-    this.listener.received(batches.length, info.leaderEpoch);
+    const bytes = batches.reduce((sum, { length }) => sum + length, 0);
+    this.listener.received(batches.length, info.leaderEpoch, bytes);
     if (this.isReadable) this.listener.readable();
   }
 

@@ -27,7 +27,7 @@ export interface BatchQueueOptions {
 const CAPACITY_BYTES_MIN = 1024;
 /**
  * The batch size at which pipelining starts. A smaller batch waits for the previous batch's
- * response, so that it can grow. A batch of at least this size does not wait, because its
+ * response (but see batch-pacer.ts), so that it can grow. A batch of at least this size does not wait, because its
  * per-request overhead is small and the brokers can process it while the client builds the next
  * one.
  */
@@ -152,17 +152,16 @@ export class BatchQueue {
 
   /**
    * Returns the remaining linger time of the first batch, or 0 if the batch can be sent now.
-   * Returns undefined if the queue is empty, or if the batch must wait until no other batch is in
-   * flight.
+   * Returns undefined if the queue is empty. `smallWaitMs` is how long a small batch must wait
+   * because of those in flight, and is Infinity if it must wait for their responses.
    */
-  waitMs(isIdle: boolean): number | undefined {
+  waitMs(smallWaitMs: number): number | undefined {
     const { head } = this;
     if (head === undefined) return undefined;
     const isFull = this.batches.length > 1 || head.sizeBytes >= head.bytesMax;
     if (isFull || this.isFlushing) return 0;
     const { lingerMs, clock } = this.options;
-    if (lingerMs === 0)
-      return isIdle || head.sizeBytes >= this.unlessBusy(PIPELINED_BYTES) ? 0 : undefined;
+    if (lingerMs === 0) return head.sizeBytes >= this.unlessBusy(PIPELINED_BYTES) ? 0 : smallWaitMs;
     return Math.max(Math.ceil(head.openedAt + lingerMs - clock.monotonic()), 0);
   }
 

@@ -36,6 +36,7 @@ import { FlotillaOutcomeUnknown, KafkaJSNumberOfRetriesExceeded } from '../error
 import type { FlotillaConnection } from '../connection/open-connection.ts';
 import { JitteredBackoff, isRetriable, type RetrySettings } from '../retry.ts';
 import type { ClientPlatform } from '../platform-interface.ts';
+import { BatchPacer } from './batch-pacer.ts';
 import { BatchQueue } from './batch-queue.ts';
 import type { ProducerBatch, SendOptions } from './producer-batch.ts';
 import type { BatchSlice, Outcome, SliceOwner } from './batch-result.ts';
@@ -103,6 +104,8 @@ export interface PartitionQueueOptions {
         readonly failed: (cluster: Cluster) => void;
       }
     | undefined;
+  /** The bytes that are queued or in flight in the topic's send buffer. */
+  readonly bufferedBytes?: (topic: string) => number;
   readonly observer?: PartitionQueueObserver;
   readonly spares?: BufferPool;
   readonly scheduler: SendScheduler;
@@ -129,12 +132,19 @@ const INVALID_IN_A_ROW_MAX = 32;
  */
 const SPLIT_TIMEOUT_SHARE = 1 / 4;
 
+/** How long the broker may wait for the replicas, unless the send has a `timeout`. */
+const TIMEOUT_MS = 30_000;
+const TIMEOUT_MS_MAX = 90_000;
+/** The slowest replication that a burst allows for. This is 1 Mbit/s. */
+const BURST_BYTES_PER_SECOND = 125_000;
+
 export class PartitionQueue {
   readonly topic: string;
   readonly partition: number;
   private readonly options: PartitionQueueOptions;
   private readonly queue: BatchQueue;
   private readonly sequencer: Sequencer;
+  private readonly pacer: BatchPacer;
   /**
    * The batches that have left the queue, in sending order. Each is in flight, has failed, or is
    * waiting for a connection, a producer id or compression.
@@ -149,6 +159,7 @@ export class PartitionQueue {
    */
   private connection: FlotillaConnection | undefined;
   private backoff: JitteredBackoff;
+  private lastSentMs = 0;
   private linger: Timer | undefined;
   private expiry: Timer | undefined;
   /** The last failure since a batch was written. */
@@ -188,6 +199,7 @@ export class PartitionQueue {
       isBusy: () => this.via.inFlight.isBusy,
     });
     this.sequencer = new Sequencer(options.identify);
+    this.pacer = new BatchPacer(options.maxInFlight);
     this.backoff = this.newBackoff();
   }
 
@@ -298,8 +310,11 @@ export class PartitionQueue {
       const connection = this.route();
       if (this.awaitingResponse > 0 && connection !== this.connection) return;
       const { sharedRoundTripMs: tookMs } = this;
-      if (tookMs !== undefined && this.queue.mayHeadGrow && scheduler.holds(this, tookMs)) return;
+      const mayHold = tookMs !== undefined && this.queue.mayHeadGrow && !this.isPaced;
+      if (mayHold && scheduler.holds(this, tookMs)) return;
       const batch = this.queue.shift()!;
+      this.linger?.cancel();
+      this.linger = undefined;
       this.sent.push(batch);
       this.restartTimeout(batch);
       this.options.observer?.left(this.partition, batch);
@@ -355,9 +370,20 @@ export class PartitionQueue {
         length < this.options.maxInFlight &&
         this.connection?.writes.isHolding !== true);
     if (!hasTurn) return false;
-    const waitMs = this.queue.waitMs(isIdle);
-    if (waitMs !== undefined && waitMs > 0) this.armLinger(waitMs);
+    const waitMs = this.queue.waitMs(isIdle ? 0 : this.paceMs())!;
+    if (waitMs > 0 && waitMs < Infinity) this.armLinger(waitMs);
     return waitMs === 0;
+  }
+
+  /** True if a small batch follows the one in flight after an interval. */
+  private get isPaced(): boolean {
+    return this.awaitingResponse > 0 && this.paceMs() < Infinity;
+  }
+
+  private paceMs(): number {
+    if (this.connection?.writes.hasQuota) return Infinity;
+    const nowMs = this.options.cluster.options.platform.clock.monotonic();
+    return Math.max(this.lastSentMs + this.pacer.intervalMs(nowMs) - nowMs, 0);
   }
 
   private armLinger(waitMs: number): void {
@@ -372,9 +398,9 @@ export class PartitionQueue {
     this.connection = connection;
     this.awaitingResponse += 1;
     batch.isAwaitingResponse = true;
-    batch.sentAt = this.options.cluster.options.platform.clock.monotonic();
+    batch.sentAt = this.lastSentMs = this.options.cluster.options.platform.clock.monotonic();
     const { topic, partition } = this;
-    const { acks, timeoutMs, transaction } = batch.options;
+    const { acks, timeoutMs = this.defaultTimeoutMs(acks), transaction } = batch.options;
     const { isTraced: trace } = batch;
     const isEarliest = batch === this.sent[0];
     const plain = { topic, partition, acks, timeoutMs, records: batch.bytes!, trace, isEarliest };
@@ -391,6 +417,18 @@ export class PartitionQueue {
       .catch(this.onBug);
   }
 
+  /**
+   * A batch that times out at the broker must be uploaded again. In a burst it waits behind the
+   * others, so it gets time for them too, but leaves some for a retry.
+   */
+  private defaultTimeoutMs(acks: number): number {
+    const { bufferedBytes, deliveryTimeoutMs } = this.options;
+    const bytes = acks === 0 ? 0 : (bufferedBytes?.(this.topic) ?? 0);
+    const burstMs = Math.floor(bytes / BURST_BYTES_PER_SECOND) * 1000;
+    const msMax = Math.min(Math.floor(0.75 * deliveryTimeoutMs), TIMEOUT_MS_MAX);
+    return Math.max(Math.min(TIMEOUT_MS + burstMs, msMax), TIMEOUT_MS);
+  }
+
   private seal(batch: ProducerBatch): void {
     if (batch.isSealed) return;
     if (batch.options.isIdempotent) return this.sequencer.seal(batch);
@@ -403,8 +441,9 @@ export class PartitionQueue {
     batch.isAwaitingResponse = false;
     if (this.state === 'closed') return;
     const { scheduler, cluster } = this.options;
-    const tookMs = cluster.options.platform.clock.monotonic() - batch.sentAt;
-    this.sharedRoundTripMs = batch.singleSends > 1 ? tookMs : undefined;
+    const nowMs = cluster.options.platform.clock.monotonic();
+    this.sharedRoundTripMs = batch.singleSends > 1 ? nowMs - batch.sentAt : undefined;
+    if (!(response instanceof Error)) this.pacer.written(batch.sentAt, nowMs);
     scheduler.answered(batch);
     if (!(response instanceof Error)) this.written(batch, response);
     else if (classify.isDuplicate(response)) this.written(batch, undefined);
@@ -426,7 +465,8 @@ export class PartitionQueue {
     this.mayBeUnknown = false;
     this.invalidInARow = 0;
     this.forgetInvalidIfEmpty();
-    if (receipt && this.mayGoDirect) this.via.routes?.succeeded(this, receipt.leaderEpoch);
+    if (receipt && this.mayGoDirect)
+      this.via.routes?.succeeded(this, receipt.leaderEpoch, batch.bytes?.length ?? 0);
     if (receipt && receipt.waitedFor !== 'sent') {
       // Offsets go back if the topic was recreated, possibly with another number of partitions.
       if (receipt.baseOffset <= this.lastOffset) this.options.cluster.topics.forget(this.topic);

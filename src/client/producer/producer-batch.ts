@@ -16,7 +16,8 @@ import type { BufferPool } from './buffer-pool.ts';
 /** The options that all records of a batch share. */
 export interface SendOptions {
   readonly acks: Acks;
-  readonly timeoutMs: number;
+  /** Undefined if the application has not set it. */
+  readonly timeoutMs: number | undefined;
   readonly compression: CompressionTypes;
   /** The batch carries a producer id and a sequence. */
   readonly isIdempotent: boolean;

@@ -86,6 +86,7 @@ export class RecordSender implements DeliveryOwner {
       ...given?.accumulator,
       cluster,
       isolatesInvalidRecords: true,
+      bufferedBytes: (topic) => (this.buffers.get(topic) ?? this.buffer).usedBytes,
       connections: connections && {
         clusterOf: (topic, pinned) => this.clusterOf(topic, pinned),
         failed: (failed) => connections.failed(failed),

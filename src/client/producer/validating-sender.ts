@@ -27,7 +27,6 @@ export interface ValidatingSenderOptions {
   readonly transaction?: TransactionClaim;
 }
 
-const TIMEOUT_MS = 30_000;
 const KNOWN_COMPRESSIONS: ReadonlySet<unknown> = new Set(Object.values(CompressionTypes));
 
 export class ValidatingSender {
@@ -84,7 +83,7 @@ export class ValidatingSender {
     const { settings, transaction } = this.options;
     const acks =
       batch.acks === 'all' ? -1 : optionalNumber(batch as { acks?: number }, 'acks', -1, -1);
-    const timeoutMs = optionalDuration(batch, 'timeout', TIMEOUT_MS);
+    const timeoutMs = optionalDuration(batch, 'timeout', undefined);
     const compression = batch.compression ?? CompressionTypes.None;
     if (acks !== -1 && acks !== 0 && acks !== 1) {
       throw new KafkaJSNonRetriableError('acks must be -1 (all), 1 (the leader) or 0 (none).');

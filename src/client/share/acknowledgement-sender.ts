@@ -11,6 +11,7 @@ import type {
   Problem,
   SharedPartition,
 } from '../../api/share/requests.ts';
+import type { Cluster } from '../cluster/cluster.ts';
 import { typeOf } from '../consumer/kafka-error-name.ts';
 import { isRetriable } from '../retry.ts';
 import { askShare } from './send-request.ts';
@@ -160,16 +161,22 @@ export class AcknowledgementSender {
       lockMs: lockMsOf(this.context),
     } as const;
     let problems: readonly (Rejection | undefined)[];
-    try {
-      const connection = cluster.currentConnection() ?? (await cluster.connection());
-      if (this.isClosed) return;
-      const response = await cluster.send('ShareAcknowledge', connection, (broker) =>
+    const send = async (via: Cluster) => {
+      const connection = via.currentConnection() ?? (await via.connection());
+      if (this.isClosed) return undefined;
+      const response = await via.send('ShareAcknowledge', connection, (broker) =>
         askShare<'acknowledge'>(broker, request),
       );
+      return { via, connection, response };
+    };
+    try {
+      const answered = await cluster.control.run({ send });
+      if (answered === undefined) return;
+      const { via, connection, response } = answered;
       problems = groups.map((_, at) => rejectionOf(response.partitions[at]!.error));
       for (const [at, entries] of groups.entries()) {
-        if (connection !== cluster.currentConnection()) break;
-        this.reportRenewal(entries[0]!, response.partitions[at]!.error);
+        if (connection !== via.currentConnection()) break;
+        this.reportRenewal(via, entries[0]!, response.partitions[at]!.error);
       }
     } catch (error) {
       const rejection = { name: typeOf(error), message: String(error), passes: isRetriable(error) };
@@ -183,9 +190,9 @@ export class AcknowledgementSender {
    * client is connected to. If that broker repeatedly fails to reach the partition leader,
    * `cluster` switches to another broker before the locks expire.
    */
-  private reportRenewal(entry: Entry, problem: Problem | undefined): void {
+  private reportRenewal(cluster: Cluster, entry: Entry, problem: Problem | undefined): void {
     if (entry.disposition.type !== 'renew') return;
-    const { cluster, platform } = this.context;
+    const { platform } = this.context;
     const about = keyOf(entry.partition);
     // If the renewal failed, report the outage as starting now, not when the request was sent.
     // Otherwise, an ordinary leader failover could look like a long outage, and the client would

@@ -56,7 +56,7 @@ export class ShareMembership {
     const { cluster, logger } = this.context;
     this.ended.abort();
     this.timer?.cancel();
-    const connection = cluster.currentConnection();
+    const connection = cluster.control.cluster.currentConnection();
     if (connection === undefined) return;
     await cluster
       .send('ShareGroupHeartbeat', connection, (broker) => askShare(broker, this.request(LEAVE)))

@@ -23,12 +23,13 @@ export interface KafkaConfig extends LoginOptions {
   /**
    * The timeout in ms for the first round of connection attempts. It doubles after each round that
    * times out, up to 8 s.
-   * @default 1000
+   * @default 3000
    */
   connectionTimeout?: Duration;
   /**
    * How many ms to wait for a response. If a request allows the broker to wait, as a fetch does
-   * with its maximum wait time, that time is added to this timeout.
+   * with its maximum wait time, that time is added to this timeout. It starts again while the
+   * response waits behind data that keeps moving.
    * @default 30000
    */
   requestTimeout?: Duration;
@@ -62,7 +63,7 @@ export interface KafkaConfig extends LoginOptions {
   probeIntervalMs?: Duration;
   /**
    * In Node, a busy producer or consumer also connects to the leaders of its partitions. `false`
-   * keeps it on one connection.
+   * turns that off.
    * @default true
    */
   connectToLeaders?: boolean;

@@ -100,7 +100,8 @@ export interface ProducerConfig {
   /**
    * How many ms a record waits for others to fill its batch. Even with 0, records are batched while
    * earlier ones are in flight. When many sends of one record share small batches, these also wait for
-   * the producer's other partitions, for one round trip and at most 10 ms.
+   * the producer's other partitions, for one round trip and at most 10 ms. If distance makes a
+   * round trip take over 20 ms, small batches do not wait for responses.
    * @default 0
    */
   lingerMs?: Duration;
@@ -137,7 +138,8 @@ export interface ProducerRecord extends Abortable {
    */
   acks?: number | 'all';
   /**
-   * How many ms the broker may wait for the replicas.
+   * How many ms the broker may wait for the replicas. The default grows by a second for every
+   * 125 kB that the producer has buffered, up to 90 s or three quarters of `deliveryTimeoutMs`.
    * @default 30000
    */
   timeout?: Duration;

@@ -122,9 +122,9 @@ const HELD_FRAMES_MAX = 65_536;
 /**
  * The session announces a message of at least this size before sending it. A browser sees nothing
  * until a whole message has arrived, so on a slow link it could otherwise conclude that the broker
- * is dead. Smaller messages arrive within eight seconds even on the slowest links.
+ * is dead. Smaller messages arrive within four seconds even on the slowest links.
  */
-const PROGRESS_NOTICE_BYTES_MIN = 64 * 1024;
+const PROGRESS_NOTICE_BYTES_MIN = 32 * 1024;
 /**
  * While the session cannot answer a client's probe, it sends a notice after each interval of this
  * length in which it sent nothing else. Otherwise the client would switch to another broker.
@@ -260,6 +260,11 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
    */
   pieces(pieces: readonly Uint8Array[]): void {
     this.receive(messageInPieces(pieces));
+  }
+
+  /** Part of a frame has arrived, or a ping. */
+  alive(): void {
+    this.busy();
   }
 
   drained(): void {

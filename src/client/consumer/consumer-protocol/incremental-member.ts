@@ -5,6 +5,7 @@
 import type { ConsumerHeartbeatRequest, MemberIdentity } from '../../../api/group/requests.ts';
 import { BrokerError } from '../../../model/errors.ts';
 import type { Timer } from '../../../platform/clock.ts';
+import type { Cluster } from '../../cluster/cluster.ts';
 import { type Deferred, deferred } from '../../deferred.ts';
 import { KafkaJSError, KafkaJSNonRetriableError } from '../../errors.ts';
 import type { FlotillaConnection } from '../../connection/open-connection.ts';
@@ -90,7 +91,7 @@ export class IncrementalMember {
     this.unlisten?.();
     if (effect?.kind !== 'leave') return undefined;
     const body = { ...effect.body, ...(failure !== undefined && { reason: failure }) };
-    return (connection) => this.send(connection, body);
+    return (connection) => this.send(this.context.cluster, connection, body);
   }
 
   private async beat(request: number, body: ConsumerHeartbeatRequest): Promise<void> {
@@ -98,14 +99,21 @@ export class IncrementalMember {
     const requested = this.nextResponse;
     let input: MemberInput;
     let renew: (() => void) | undefined;
-    try {
-      const connection = await cluster.connection();
+    const send = async (via: Cluster) => {
+      const connection = await via.connection();
       // Drop the heartbeat if it became outdated during the wait for a connection. For example, the
       // consumer might have left the group in the meantime. A heartbeat that joins the group would
       // then add a member that no longer exists.
       if (!this.membership.isAwaited(request)) throw new KafkaJSError('It is outdated.');
       const sentMs = platform.clock.monotonic();
-      const response = await this.send(connection, body);
+      return { connection, sentMs, response: await this.send(via, connection, body) };
+    };
+    // A response may carry changes that the coordinator does not repeat. After a failure, the next
+    // heartbeat is a full one.
+    const repeat = () => Promise.reject(new KafkaJSError('The response waits behind records.'));
+    try {
+      const { waitMs } = body;
+      const { connection, sentMs, response } = await cluster.control.run({ send, repeat, waitMs });
       renew = () => this.lease.renew(sentMs, connection);
       const { memberId, memberEpoch: groupGenerationId } = response;
       emitter.emit('consumer.heartbeat', { groupId: body.groupId, memberId, groupGenerationId });
@@ -123,8 +131,8 @@ export class IncrementalMember {
     requested?.resolve();
   }
 
-  private send(connection: FlotillaConnection, body: ConsumerHeartbeatRequest) {
-    return this.context.cluster.send('ConsumerGroupHeartbeat', connection, async (broker) => {
+  private send(via: Cluster, connection: FlotillaConnection, body: ConsumerHeartbeatRequest) {
+    return via.send('ConsumerGroupHeartbeat', connection, async (broker) => {
       if (!broker.hello.features.includes('consumer-protocol')) {
         throw new BrokerError('UNSUPPORTED_VERSION', 'The broker is too old for this protocol.');
       }

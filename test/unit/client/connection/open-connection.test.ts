@@ -72,7 +72,7 @@ async function connect({ socketMs = 0, loginMs = 0, lagMs = 0, ...faults }: Cond
 }
 
 it('a slow login starts no attempt at another broker, and outlasts connectionTimeout', async () => {
-  expect(await connect({ loginMs: 3000 })).toEqual({ sockets: 1, logins: 1 });
+  expect(await connect({ loginMs: 5000 })).toEqual({ sockets: 1, logins: 1 });
 });
 
 it('of several parallel attempts, only the first that gets a response logs in', async () => {
@@ -88,8 +88,8 @@ it('another broker is tried if the login breaks off', async () => {
 });
 
 it.each([
-  [{ socketMs: 60_000 }, /ws:\/\/b1: no response within 1000 ms \(connectionTimeout\)/],
-  [{ isSilent: true }, /ws:\/\/b1: no response within 1000 ms \(connectionTimeout\)/],
+  [{ socketMs: 60_000 }, /ws:\/\/b1: no response within 3000 ms \(connectionTimeout\)/],
+  [{ isSilent: true }, /ws:\/\/b1: no response within 3000 ms \(connectionTimeout\)/],
   [{ loginMs: 60_000 }, /the login did not finish within 8000 ms/],
 ])('a timeout is reported as one (%o)', async (conditions, message) => {
   await expect(connect(conditions)).rejects.toThrow(message);

@@ -175,6 +175,7 @@ export class ConsumerWorld {
       isSecure: false,
       login: {},
       connectionTimeoutMs: 1000,
+      adminWaitMs: 1000,
       probeIntervalMs: 2000,
       requestTimeoutMs: 30_000,
       retry: { initialRetryTime: 100, retries: 3 },

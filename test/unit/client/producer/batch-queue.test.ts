@@ -38,10 +38,10 @@ function makeQueue(inFlight = () => 0): { queue: BatchQueue; add: (count: number
 test('a small batch is held back until the previous batch gets its response, but a large enough batch is sent immediately', () => {
   const { queue, add } = makeQueue(() => 1);
   add(8);
-  expect(queue.waitMs(true)).toBe(0);
-  expect(queue.waitMs(false)).toBeUndefined();
+  expect(queue.waitMs(0)).toBe(0);
+  expect(queue.waitMs(Infinity)).toBe(Infinity);
   add(8);
-  expect(queue.waitMs(false)).toBe(0);
+  expect(queue.waitMs(Infinity)).toBe(0);
 });
 
 test('the producer builds small batches while few batches are in flight, and larger batches when more are in flight', () => {
