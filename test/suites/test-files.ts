@@ -86,6 +86,7 @@ const EXTENDED_TESTS: ReadonlySet<string> = new Set([
   'test/e2e/docs/json-socket-faults.test.ts',
   'test/e2e/docs/recovery.test.ts',
   'test/e2e/docs/shop.test.ts',
+  'test/e2e/client/chromium-slow-link.test.ts',
   'test/e2e/client/silent-consumers.test.ts',
   'test/e2e/client/testing-cli-groups.test.ts',
   'test/e2e/client/testing-leaks.test.ts',
