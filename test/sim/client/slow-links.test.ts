@@ -48,7 +48,10 @@ async function fill(world: ClientWorld, count: number, perBatch: number, partiti
   await producer.connect();
   for (let at = 0; at < count / perBatch; at += 1) {
     const message = { value: KB, partition: at % partitions };
-    await producer.send({ topic: TOPIC, messages: Array(perBatch).fill(message) });
+    await producer.send({
+      topic: TOPIC,
+      messages: Array.from({ length: perBatch }, () => message),
+    });
   }
   await producer.disconnect();
 }
@@ -229,7 +232,10 @@ describe('while bytes keep moving', () => {
       const { kafka, warnings } = observedClient(world, { isBrowser: true });
       const producer = kafka.producer();
       await producer.connect();
-      await producer.send({ topic: TOPIC, messages: Array(6).fill({ value: KB.repeat(1000) }) });
+      await producer.send({
+        topic: TOPIC,
+        messages: Array.from({ length: 6 }, () => ({ value: KB.repeat(1000) })),
+      });
       expect(warnings).toEqual([]);
       expect(uploadedBytes(world)).toBeLessThan(6_100_000);
     }));
@@ -240,7 +246,7 @@ describe('while bytes keep moving', () => {
       const { kafka, warnings } = observedClient(world, { isBrowser: true });
       const producer = kafka.producer();
       await producer.connect();
-      const messages = Array(4).fill({ value: KB.repeat(900) });
+      const messages = Array.from({ length: 4 }, () => ({ value: KB.repeat(900) }));
       await producer.send({ topic: TOPIC, messages, timeout: 20_000 });
       expect(warnings).toEqual([]);
     }));
