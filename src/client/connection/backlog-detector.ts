@@ -8,7 +8,12 @@
 import type { Clock, Timer } from '../../platform/clock.ts';
 import { startPauseTolerantTimer } from '../../platform/pause-tolerant-timer.ts';
 import type { ServerFrame } from '../../protocol/client-frame.ts';
-import type { FlotillaConnection } from './open-connection.ts';
+
+interface ProbedConnection {
+  readonly handshakeMs: number;
+  isSilent(): boolean;
+  describeCluster(): Promise<unknown>;
+}
 
 /** The time for the response to a probe, in addition to two round trips. */
 const PROBE_MS = 500;
@@ -21,14 +26,14 @@ const EXTENSION_MS_MAX = 20 * 60_000;
 
 export class BacklogDetector {
   private readonly clock: Clock;
-  private readonly connection: FlotillaConnection;
+  private readonly connection: ProbedConnection;
   /** When data last moved. Infinity while an announced message is in transit. */
   private movedMs = -Infinity;
   private largeRequests = 0;
   /** Set until the response arrives. `isLate` resolves as soon as it is overdue. */
   private probe: { readonly sentMs: number; readonly isLate: Promise<boolean> } | undefined;
 
-  constructor(clock: Clock, connection: FlotillaConnection) {
+  constructor(clock: Clock, connection: ProbedConnection) {
     this.clock = clock;
     this.connection = connection;
   }
