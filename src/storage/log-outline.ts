@@ -78,6 +78,18 @@ export class LogOutline {
     return this.terms.termAt(position);
   }
 
+  /**
+   * The offset up to which `position` is followed only by batches and gaps of its own term, and by
+   * none of Raft's entries.
+   */
+  batchesEnd(position: Position): Offset {
+    const run = this.runs.find(
+      ({ from, to }) => isBefore(from, position) && isBefore(position, to),
+    );
+    const placed = this.placed.find((one) => isBefore(position, one.position));
+    return earlier(run?.to ?? position, placed?.position ?? run?.to ?? position).nextOffset;
+  }
+
   /** The latest configuration at or before `position`. */
   configurationAt(position: Position): Configuration {
     const placed = this.placed.findLast((one) => isAtOrBefore(one.position, position));

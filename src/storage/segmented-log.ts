@@ -501,6 +501,7 @@ export class SegmentedLog implements Log {
       range,
       (batch) => (baseOffsetAt(batch) < nextOffset ? undefined : batch),
       isDiskFull ? undefined : pace,
+      nextOffset,
     );
     return false;
   }

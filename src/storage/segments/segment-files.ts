@@ -237,6 +237,10 @@ export class SegmentFiles {
     return this.outline.termAt(position);
   }
 
+  batchesEnd(position: Position): Offset {
+    return this.outline.batchesEnd(position);
+  }
+
   pathOf(segment: Segment): string {
     return logPath(this.options.directory, segment.name);
   }

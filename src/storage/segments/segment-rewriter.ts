@@ -171,10 +171,12 @@ export class SegmentRewriter implements Rewriter {
     return { batches, next: entries.at(-1)!.end.nextOffset };
   }
 
+  /** Most batches before `keptFrom`, which `keptOf` must remove, are not even read. */
   rewrite(
     { from, to }: LogRange,
     keptOf: BatchFilter,
     pace?: CopyPace,
+    keptFrom = 0,
   ): Promise<Position | undefined> {
     return this.alone(() => {
       const candidates = this.modules.files.closed
@@ -182,7 +184,7 @@ export class SegmentRewriter implements Rewriter {
         .slice(0, SOURCES_MAX)
         .map(sourceOf);
       return this.replaceWith(candidates[0], (copy) =>
-        this.compact(copy, candidates, keptOf, pace),
+        this.compact(copy, candidates, keptOf, keptFrom, pace),
       );
     });
   }
@@ -267,6 +269,7 @@ export class SegmentRewriter implements Rewriter {
     copy: SegmentCopy,
     candidates: readonly SwapSource[],
     keptOf: BatchFilter,
+    keptFrom: number,
     pace: CopyPace = () => Promise.resolve(true),
   ): Promise<readonly SwapSource[]> {
     const first = candidates[0]!.segment;
@@ -293,16 +296,29 @@ export class SegmentRewriter implements Rewriter {
         if (!(await copy.hasSpaceFor(pendingBytes + next.bytes))) break;
         if (!isCopying) await startCopying(next.start);
       }
-      await this.forEach({ from: next.start, to: end }, async (entry) => {
+      const entriesFrom: EntriesFrom = async (at) => {
+        const gap = isCopying ? this.gapAfter(at, Math.min(keptFrom, end.nextOffset)) : undefined;
+        return gap === undefined ? this.read(at, end) : [gap];
+      };
+      const visit = async (entry: LogEntry): Promise<void> => {
         const left =
           entry.kind === 'batch' ? compactedEntryOf(entry, await keptOf(entry.bytes)) : entry;
         if (left !== entry && !isCopying) await startCopying(entry.prev);
         if (isCopying) await copy.add(left);
         await spend(entryBytesOf(entry) + (isCopying ? entryBytesOf(left) : 0));
-      });
+      };
+      await this.forEach({ from: next.start, to: end }, visit, entriesFrom);
       sources.push(source);
     }
     return sources;
+  }
+
+  /** A gap for the batches from `prev` to the next of Raft's entries, or at most to `endOffset`. */
+  private gapAfter(prev: Position, endOffset: number): LogEntry | undefined {
+    const { files } = this.modules;
+    if (endOffset <= prev.nextOffset) return undefined;
+    const end = position(Math.min(files.batchesEnd(prev), endOffset), 0);
+    return isBefore(prev, end) ? { kind: 'gap', prev, end, term: files.termAt(end)! } : undefined;
   }
 
   private async forEach(

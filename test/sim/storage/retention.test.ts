@@ -1,10 +1,11 @@
 // Goal: with default segment settings, a topic's size follows its retention, and a trim frees space.
 // Method: simulated brokers with megabytes of records, whose log sizes are compared with the limits.
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { partitionSizes } from '../../../src/broker/admin-operations/describe-topic-sizes.ts';
 import { nodeId } from '../../../src/model/ids.ts';
 import { BatchBuilder } from '../../../src/record/batch-builder.ts';
 import { hostOf } from '../../../src/sim/sim-cluster.ts';
+import { LogReader } from '../../../src/storage/reading/log-reader.ts';
 import { inWorld, leaderOf, pause, readAll, type World } from '../../support/sim-broker.ts';
 
 const MIB = 1024 * 1024;
@@ -183,5 +184,29 @@ test("rewriting the first segment keeps to the cleaner's rate limit", async () =
     expect(largest(world)).toBeGreaterThan(10 * MIB);
     await pause(world.simulation, 15_000);
     expect(largest(world)).toBeLessThan(3 * MIB);
+  });
+});
+
+test('rewriting the first segment reads few of the records that it drops', async () => {
+  await inWorld(THREE, async (world) => {
+    const { cluster, simulation } = world;
+    await create(world, LARGE_SEGMENTS);
+    await write(world, 30 * RECORD_BYTES);
+    // The part that is dropped has Raft's own entries too.
+    const next = ((await leaderOf(cluster.broker(1), 't'))! % 3) + 1;
+    await cluster.broker(1).transferLeadership(TP, nodeId(next));
+    await write(world, 34 * RECORD_BYTES);
+    await pause(simulation, 12_000);
+    const reads = vi.spyOn(LogReader.prototype, 'entries');
+    await cluster.broker(1).deleteRecords({ ...TP, beforeOffset: 60 });
+    await pause(simulation, 5000);
+    expect(largest(world)).toBeLessThan(2 * MIB);
+    const counts = reads.mock.calls.map(([from, to]) => to.nextOffset - from.nextOffset);
+    reads.mockRestore();
+    const recordsPerBroker = counts.reduce((sum, count) => sum + count, 0) / 3;
+    expect(recordsPerBroker).toBeGreaterThanOrEqual(4);
+    expect(recordsPerBroker).toBeLessThan(16);
+    await restartAll(world);
+    expect(await countFrom(world, 60)).toBe(4);
   });
 });
