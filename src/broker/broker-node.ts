@@ -109,7 +109,7 @@ export interface BrokerNodeModules {
 export interface BrokerNodeLimits {
   readonly host?: Partial<HostLimits>;
   readonly metadataSegmentBytes?: number;
-  readonly segmentBytesFloor?: number;
+  readonly segmentBytesFloor?: number | undefined;
   /** The pause between two compaction passes over one log. */
   readonly swapIntervalMs?: number;
   readonly streams?: Partial<StreamTuning>;
@@ -239,6 +239,7 @@ export class BrokerNode {
       machineClock,
       image: () => this.metadata.image,
       timeOf: async (to) => this.broker.askBroker(to, ownLoad, {}),
+      steadyMs: skippedTime.steadyMs,
       skippedSince: skippedTime.since,
     });
     const cluster: ClusterContext = {
@@ -256,7 +257,6 @@ export class BrokerNode {
       brokersExpected: meta.voters.length,
       metadataCaughtUp: () => this.broker.own.metadataCaughtUp(),
       skippedSince: clusterTime.skippedSince,
-      steadyMs: skippedTime.steadyMs,
       lastRanAtMs: skippedTime.lastRanAtMs,
       takeProducerId: () => producerIds.take(),
       askBroker: (to, query, requested) => this.broker.askBroker(to, query, requested),

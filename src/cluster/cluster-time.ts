@@ -31,12 +31,19 @@ interface Measurement extends ClockReading {
   readonly isComplete: boolean;
   /** The date from which a majority saw the time pass. */
   readonly witnessedFromMs: number;
+  readonly steadyMs: number;
 }
 
 /** A broker that is too old to report a field omits it. */
 interface TimeReport {
+  /** By the machine's clock. */
   readonly timeMs?: number | undefined;
-  /** See `ClockJumps.steadyMs`. */
+  /** The cluster's date at the last measurement, plus the monotonic time since. */
+  readonly dateMs?: number | undefined;
+  /**
+   * How long that date is known to have advanced without a forward jump. A broker knows this from
+   * its monotonic clock, even if its wall clock is wrong, or from a majority that it has asked.
+   */
   readonly steadyMs?: number | undefined;
 }
 
@@ -44,6 +51,8 @@ export interface ClusterTimeModules {
   readonly machineClock: Clock;
   readonly image: () => MetadataImage;
   readonly timeOf: (broker: NodeId) => Promise<TimeReport>;
+  /** See `ClockJumps.steadyMs`. */
+  readonly steadyMs: () => number;
   /** See `ClockJumps.since`. */
   readonly skippedSince: (dateMs: number, beginningMs?: number) => number;
 }
@@ -55,7 +64,7 @@ const RESPONSE_MS_MAX = 400;
 const RETRY_MS = 1000;
 /** A smaller difference between two clocks is ordinary drift. */
 const DRIFT_MS_MAX = 100;
-/** A broker whose clock is further behind the median has not seen that time pass. */
+/** A broker whose date is further behind the median has not seen that time pass. */
 const WITNESS_BEHIND_MS_MAX = 60_000;
 
 /**
@@ -134,6 +143,15 @@ export class ClusterTime {
   /** Like `date`, but assumes that all clocks have made a forward jump that is not confirmed yet. */
   latestDate(): number {
     return this.date() + ((this.last?.brokerCount ?? 1) > 1 ? Math.max(0, this.jumpMs()) : 0);
+  }
+
+  /** What this broker tells one that measures the time. */
+  report(): { timeMs: number; dateMs?: number; steadyMs: number } {
+    const { clock, last } = this;
+    if (last === undefined) return { timeMs: clock.now(), steadyMs: this.modules.steadyMs() };
+    const passedMs = clock.monotonic() - last.monotonicMs;
+    const dateMs = Math.floor(last.wallMs + last.dateAheadMs + passedMs);
+    return { timeMs: clock.now(), dateMs, steadyMs: last.steadyMs + passedMs };
   }
 
   /** Call this when more brokers may be able to respond, so that `date` is right before it is used. */
@@ -221,19 +239,24 @@ export class ClusterTime {
     this.hasNewPeer = false;
     const { clock } = this;
     const start = { wallMs: clock.now(), monotonicMs: clock.monotonic() };
+    const before = this.report();
+    const guessMs = (this.last?.dateAheadMs ?? 0) - this.jumpMs();
     // Fenced brokers never respond, and a recovery can leave a single broker.
     const brokers = unfencedBrokers(this.modules.image());
     const clocksMin = brokers.length > 2 ? 2 : 1;
     const ahead: number[] = [];
     const witnesses: { aheadMs: number; steadyMs: number }[] = [];
+    let peerDateAheadMs = 0;
     const responded = new Condition(clock);
     let pending = brokers.length;
     const ask = async (broker: NodeId): Promise<void> => {
-      const { timeMs, steadyMs } = await this.modules.timeOf(broker).catch((): TimeReport => ({}));
+      const report = await this.modules.timeOf(broker).catch((): TimeReport => ({}));
+      const { timeMs, dateMs, steadyMs } = report;
       const span = { askedMs: start.wallMs, answeredMs: clock.now() - this.jumpMs(start) };
       if (timeMs !== undefined) {
-        const aheadMs = clockAheadMs(timeMs, span);
-        ahead.push(aheadMs);
+        ahead.push(clockAheadMs(timeMs, span));
+        const aheadMs = clockAheadMs(dateMs ?? timeMs, span);
+        if (dateMs !== undefined) peerDateAheadMs = aheadMs;
         if (steadyMs !== undefined) witnesses.push({ aheadMs, steadyMs });
       }
       pending -= 1;
@@ -247,8 +270,12 @@ export class ClusterTime {
     }
     ahead.sort((a, b) => a - b);
     const [earliestMs, latestMs] = [ahead[(ahead.length - 1) >> 1]!, ahead[ahead.length >> 1]!];
-    const guessMs = (this.last?.dateAheadMs ?? 0) - this.jumpMs() + this.jumpMs(start);
-    const dateAheadMs = Math.min(Math.max(guessMs, earliestMs), latestMs);
+    const isComplete = ahead.length === brokers.length;
+    // A broker that starts while another is down may have only two clocks, and its own may be the
+    // wrong one. A peer's date comes from a measurement that probably had more.
+    const wantedMs = this.last === undefined && !isComplete ? peerDateAheadMs : guessMs;
+    const dateAheadMs = Math.min(Math.max(wantedMs, earliestMs), latestMs);
+    const ownSteadyMs = dateAheadMs - guessMs > WITNESS_BEHIND_MS_MAX ? 0 : before.steadyMs;
     const majorityMs = witnesses
       .filter(({ aheadMs }) => aheadMs >= earliestMs - WITNESS_BEHIND_MS_MAX)
       .map(({ steadyMs }) => steadyMs)
@@ -258,7 +285,8 @@ export class ClusterTime {
       ahead: { earliestMs, latestMs },
       dateAheadMs,
       brokerCount: brokers.length,
-      isComplete: ahead.length === brokers.length,
+      isComplete,
+      steadyMs: Math.max(ownSteadyMs, majorityMs ?? 0),
       witnessedFromMs: start.wallMs + earliestMs - (majorityMs ?? -Infinity),
     };
   }

@@ -45,8 +45,6 @@ export interface ClusterContext {
   readonly metadataCaughtUp: () => Promise<void>;
   /** `ClusterTime.skippedSince`, for the coordinators, whose rules count by `clock`. */
   readonly skippedSince: (dateMs: number) => number;
-  /** `ClockJumps.steadyMs`, which this broker reports with its time. */
-  readonly steadyMs: () => number;
   /** When this broker last ran before this start. */
   readonly lastRanAtMs: number;
   readonly takeProducerId: ProducerIdAllocator['take'];

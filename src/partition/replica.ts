@@ -79,6 +79,8 @@ export class Replica {
   isAwaitingRetention = false;
   /** The future timestamp that kept the last retention check from deleting the first segment. */
   retentionBlockedByMs: number | undefined;
+  /** The same for the first object of a tiered partition, when this replica last led it. */
+  archiveBlockedByMs: number | undefined;
   private stopped = false;
   private lastInSync: readonly NodeId[] = [];
   /**

@@ -24,6 +24,7 @@ import { readJson, textIn } from '../../cluster/broker-query.ts';
 interface OwnLoad extends Load {
   readonly pendingGrowths?: readonly Growth[];
   readonly setAside?: string | undefined;
+  readonly dateMs?: number | undefined;
   readonly steadyMs?: number | undefined;
   readonly overdue?: Overdue | undefined;
   readonly fullDisk?: readonly LargeTopic[] | undefined;
@@ -38,7 +39,7 @@ export const ownLoad: AdminQuery<Empty, OwnLoad> = {
   asked: { toWire: () => ({ load: {} }), fromWire: ({ load }) => (load == null ? undefined : {}) },
   own: textIn('load'),
   answer: async (broker) => {
-    const { host, traffic, machineClock, program, archive, pendingGrowths, scheduling } = broker;
+    const { host, traffic, clusterTime, program, archive, pendingGrowths, scheduling } = broker;
     const growths = pendingGrowths();
     const space = program?.recentDiskSpace?.();
     return {
@@ -48,8 +49,7 @@ export const ownLoad: AdminQuery<Empty, OwnLoad> = {
       setAside: host.setAside.directory,
       overdue: scheduling.mostOverdue(),
       fullDisk: largestTopicsIfFull(broker),
-      timeMs: machineClock.now(),
-      steadyMs: broker.steadyMs(),
+      ...clusterTime.report(),
       ...(growths.length > 0 && { pendingGrowths: growths }),
       ...(program && { version: program.version }),
       ...(space && { disk: { size: space.size, available: space.available } }),
@@ -76,6 +76,7 @@ export const listLoads = operation({
         pendingGrowths: _growths,
         setAside: _setAside,
         overdue: _overdue,
+        dateMs: _dateMs,
         steadyMs: _steadyMs,
         fullDisk: _fullDisk,
         ...own
@@ -86,7 +87,8 @@ export const listLoads = operation({
 
 function blockedRetentionOf(replicas: Iterable<Replica>): Pick<Load, 'blockedRetention'> {
   const blockedRetention = [];
-  for (const { options, retentionBlockedByMs: ms } of replicas) {
+  for (const { options, isLeader, retentionBlockedByMs, archiveBlockedByMs } of replicas) {
+    const ms = retentionBlockedByMs ?? (isLeader ? archiveBlockedByMs : undefined);
     if (ms !== undefined && blockedRetention.length < BLOCKED_SHOWN)
       blockedRetention.push({ partition: options.name, timestamp: showTimestamp(ms) });
   }

@@ -4,6 +4,7 @@
  */
 import type { BrokerApi, ShareApi } from '../../api/broker-api.ts';
 import type { BrokerConfig } from '../../config/resolved-config.ts';
+import type { ClusterTime } from '../../cluster/cluster-time.ts';
 import type { ConnectivityTracker } from '../../cluster/leaders/connectivity-tracker.ts';
 import type { MultiRaftHost } from '../../host/multi-raft-host.ts';
 import type { EntriesChange, EntryBefore } from '../../metadata/entries.ts';
@@ -40,7 +41,7 @@ export interface OperationContext extends StreamWriteContext {
   readonly config: BrokerConfig;
   readonly clock: Clock;
   readonly machineClock: Clock;
-  readonly steadyMs: () => number;
+  readonly clusterTime: Pick<ClusterTime, 'report'>;
   readonly logger: Logger;
   readonly lastRanAtMs: number;
   readonly randomBytes: (length: number) => Uint8Array;

@@ -87,7 +87,15 @@ function blockingTimestamp(
 ): number | undefined {
   if (first === undefined || retentionMs < 0) return undefined;
   const isOld = nowMs - first.createdMs > retentionMs;
-  return isOld && first.maxTimestampMs > nowMs + FUTURE_MS_MIN ? first.maxTimestampMs : undefined;
+  return isOld ? futureMsOf(first, nowMs) : undefined;
+}
+
+/** The newest timestamp of a segment or an archived object, if it is far in the future. */
+export function futureMsOf(
+  { maxTimestampMs }: Pick<SegmentView, 'maxTimestampMs'>,
+  nowMs: number,
+): number | undefined {
+  return maxTimestampMs > nowMs + FUTURE_MS_MIN ? maxTimestampMs : undefined;
 }
 
 /** A producer can send a timestamp beyond the range of dates. */

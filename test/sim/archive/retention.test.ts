@@ -1,6 +1,7 @@
 // Goal: local retention frees the disks of a tiered topic in time. Method: simulated brokers with a
 // bucket in memory.
 import { expect, test } from 'vitest';
+import { retentionChecks } from '../../../src/cli/doctor/retention-checks.ts';
 import { BatchBuilder } from '../../../src/record/batch-builder.ts';
 import { TIERED, withArchive } from '../../support/archive-world.ts';
 
@@ -22,6 +23,27 @@ test('a timestamp in the far future does not hold up local.retention.ms', () =>
     await world.sleep(20_000);
     expect(world.localStart('orders')).toBeGreaterThan(30);
     expect(await world.read('orders')).toHaveLength(41);
+  }));
+
+test('doctor names a tiered partition whose archive a future timestamp blocks, until it is trimmed', () =>
+  withArchive({}, async (world) => {
+    await world.create('orders', {
+      ...TIERED,
+      'retention.ms': '20000',
+      'message.timestamp.after.max.ms': '9223372036854775807',
+    });
+    const builder = new BatchBuilder();
+    builder.append({ key: null, value: new Uint8Array(1), timestampMs: Date.UTC(2200, 0) });
+    const request = { topic: 'orders', partition: 0, acks: -1, timeoutMs: 2000 } as const;
+    await world.broker.produce({ ...request, records: builder.finish() });
+    await world.fill('orders', 40);
+    await world.sleep(30_000);
+    expect(await retentionChecks(world.broker)).toMatchObject([
+      { isOk: false, finding: expect.stringMatching(/orders\/0.*2200-01-01/) },
+    ]);
+    await world.broker.deleteRecords({ ...request, beforeOffset: 41 });
+    await world.sleep(30_000);
+    expect(await retentionChecks(world.broker)).toEqual([]);
   }));
 
 test('a restore does not outrun local retention', () =>

@@ -103,7 +103,7 @@ function makeOlder(ids: readonly number[]): void {
   const answer = ownLoad.answer.bind(ownLoad);
   vi.spyOn(ownLoad, 'answer').mockImplementation(async (broker, ...rest) => {
     const load = await answer(broker, ...rest);
-    return ids.includes(broker.self) ? { ...load, steadyMs: undefined } : load;
+    return ids.includes(broker.self) ? { ...load, dateMs: undefined, steadyMs: undefined } : load;
   });
 }
 
@@ -115,6 +115,42 @@ test('a returning replica deletes what has expired before it copies', () =>
     run.expectNothingEarly();
   }));
 
+test.each([-WEEK, WEEK])('it also does if the clock of another broker is off by %i ms', (wallMs) =>
+  withTopic(async (run) => {
+    await run.world.cluster.stopBroker(3);
+    await run.write(MINUTE);
+    run.setClock(2, wallMs);
+    await run.write(7 * MINUTE);
+    await run.bringBack(3);
+    await run.write(MINUTE);
+    expect(run.logOf(3)!.sizeBytes).toBeLessThan(BYTES_MAX);
+  }),
+);
+
+test('a broker that has returned goes on deleting while the next one is down', () =>
+  withTopic(async (run) => {
+    await run.world.cluster.stopBroker(3);
+    await run.write(8 * MINUTE);
+    await run.bringBack(3);
+    await run.world.cluster.stopBroker(2);
+    // Only a measurement without broker 2 can lose what that broker has confirmed.
+    run.setClock(3, 1000);
+    await run.write(6 * MINUTE);
+    expect(run.logOf(3)!.sizeBytes).toBeLessThan(BYTES_MAX);
+  }));
+
+test('a broker that restarts with a wrong clock while another is down stamps the right date', () =>
+  withTopic(async (run) => {
+    const { cluster, simulation } = run.world;
+    run.setClock(2, -WEEK);
+    await cluster.stopBroker(3);
+    await cluster.stopBroker(2);
+    await run.bringBack(2);
+    await pause(simulation, STEP_MS);
+    const errorMs = cluster.node(2).clock.now() - simulation.clock('cli').now();
+    expect(Math.abs(errorMs)).toBeLessThan(1000);
+  }));
+
 test('with an older broker, too few saw the time pass, and the replica keeps its records', () =>
   withTopic(async (run) => {
     makeOlder([2]);
@@ -123,6 +159,27 @@ test('with an older broker, too few saw the time pass, and the replica keeps its
     await run.bringBack(3);
     await run.write(STEP_MS);
     expect(run.logOf(3)!.logStartOffset).toBeLessThan(6);
+  }));
+
+test('if those records fill its disk, health advises deleting only them', () =>
+  withTopic(async (run) => {
+    const { cluster, simulation } = run.world;
+    makeOlder([2]);
+    await cluster.stopBroker(3);
+    await run.write(8 * MINUTE);
+    await run.bringBack(3);
+    simulation.disk(hostOf(3)).isFull = true;
+    await run.write(MINUTE);
+    const { reasons, commands } = await cluster.broker(1).clusterHealth();
+    expect(reasons).toContainEqual(expect.stringMatching(/broker 3 .* expired records of t/));
+    expect(commands?.join()).not.toContain('retention.bytes');
+    const [, before] = /topic trim t --before ([^,]+)/.exec(commands?.join() ?? '')!;
+    const partition = { topic: 't', partition: 0 };
+    const at = { kind: 'timestamp', timestampMs: Date.parse(before!) } as const;
+    const { offset } = await cluster.broker(1).listOffsets({ ...partition, at });
+    await cluster.broker(1).deleteRecords({ ...partition, beforeOffset: offset! });
+    await run.write(MINUTE);
+    expect((await cluster.broker(1).clusterHealth()).reasons).toEqual([]);
   }));
 
 test('a cluster that was off starts no retention check, even for records that had expired before', () =>
@@ -212,11 +269,10 @@ test.each(SEEDS)('outages and one wrong clock delete nothing early or late (seed
       await run.write(random.integer(1, 12) * MINUTE);
       await run.bringBack(away);
       await run.write(MINUTE);
-      // A clock that catches up has skipped all earlier time, so it cannot make up a majority with
-      // the broker that kept running in the first round.
-      // A clock that is still behind confirms nothing either.
-      if (older.length > 0 || wasBehind || wallMs < 0) continue;
-      for (const id of cluster.ids) expect(run.logOf(id)!.sizeBytes).toBeLessThan(BYTES_MAX);
+      if (older.length > 0) continue;
+      // What a clock skips from hours behind lies before this young cluster was founded.
+      const ids = cluster.ids.filter((id) => id !== wrong || !wasBehind);
+      for (const id of ids) expect(run.logOf(id)!.sizeBytes).toBeLessThan(BYTES_MAX);
     }
   }, seed),
 );

@@ -6,7 +6,7 @@ import { topicConfigOf } from '../../../metadata/topic-configs.ts';
 import type { NodeId, Uuid } from '../../../model/ids.ts';
 import { isOwnTopic } from '../../../model/topic-partition.ts';
 import type { Log } from '../../../storage/log.ts';
-import { SEGMENT_BYTES_FLOOR } from '../../../storage/retention.ts';
+import { newestMsOf, SEGMENT_BYTES_FLOOR } from '../../../storage/retention.ts';
 import type { OperationContext } from '../../admin-operations/operation-context.ts';
 import type { Reason } from './unhealthy-partitions.ts';
 
@@ -16,15 +16,19 @@ export interface LargeTopic {
   readonly bytes: number;
   /** A config, as `name=value`, that frees about half of that. Absent if none would. */
   readonly limit?: string;
+  /** Set instead, if much of it is older than this date and only kept because of skipped time. */
+  readonly expiredBefore?: string;
 }
 
 const TOPICS_SHOWN = 3;
 /** A little under half, because up to a tenth more stays in the first segment. */
 const KEPT_SHARE = 0.4;
+/** Up to a fifth of a log is normally past its retention. */
+const EXPIRED_SHARE_MIN = 0.2;
 
 /** Largest first. Undefined unless the disk is full. */
 export function largestTopicsIfFull(
-  broker: Pick<OperationContext, 'host' | 'image' | 'config' | 'settings'>,
+  broker: Pick<OperationContext, 'host' | 'image' | 'config' | 'settings' | 'clock'>,
 ): LargeTopic[] | undefined {
   const replicas = [...broker.host.allReplicas()];
   if (replicas.every(({ log }) => log.obstacle === undefined)) return undefined;
@@ -43,13 +47,28 @@ export function largestTopicsIfFull(
     // A full disk has no room to rewrite a large segment.
     const hasSmallSegments =
       ((closed[0] ?? open)?.bytes ?? 0) <= Math.max(SEGMENT_BYTES_FLOOR, largest.sizeBytes / 2);
-    const hasRetention =
-      !isOwnTopic(topic.name) && isDeletedByRetention(topicConfigOf(topic.configs, broker.config));
+    const config = topicConfigOf(topic.configs, broker.config);
+    const hasRetention = !isOwnTopic(topic.name) && isDeletedByRetention(config);
     const isTiered = broker.settings.archive(topicId)?.isTiered === true;
+    const keptFromMs = broker.clock.now() - config.retentionMs;
+    const expires = hasRetention && !isTiered && config.retentionMs >= 0;
+    // A size limit would also delete records that have not expired, on all brokers.
+    if (expires && bytesBefore(largest, keptFromMs) > EXPIRED_SHARE_MIN * largest.sizeBytes)
+      return { name: topic.name, bytes, expiredBefore: new Date(keptFromMs).toISOString() };
     const limit = `${isTiered ? 'local.' : ''}retention.bytes=${Math.floor(KEPT_SHARE * largest.sizeBytes)}`;
     return { name: topic.name, bytes, ...(hasRetention && hasSmallSegments && { limit }) };
   });
   return topics.toSorted((a, b) => b.bytes - a.bytes).slice(0, TOPICS_SHOWN);
+}
+
+/** The size of the oldest segments whose records are all older than `dateMs`. */
+function bytesBefore({ rewriter: { closed, open } }: Log, dateMs: number): number {
+  let bytes = 0;
+  for (const [at, segment] of closed.entries()) {
+    if (newestMsOf(segment, closed[at + 1] ?? open) >= dateMs) break;
+    bytes += segment.bytes;
+  }
+  return bytes;
 }
 
 /** Brokers usually fill up together, so those with the same largest topic share one reason. */
@@ -58,9 +77,16 @@ export function fullDiskReasons(disks: ReadonlyMap<NodeId, readonly LargeTopic[]
   for (const [nodeId, topics] of [...disks].toSorted(([a], [b]) => a - b)) {
     const [largest] = topics;
     if (largest === undefined || reasons.has(largest.name)) continue;
-    const { name, limit } = largest;
+    const { name, limit, expiredBefore } = largest;
     const listed = topics.map((one) => `${one.name} (${showBytes(one.bytes)})`).join(', ');
     const text = `The largest topics on the full disk of broker ${nodeId} are: ${listed}.`;
+    if (expiredBefore !== undefined) {
+      reasons.set(name, {
+        text: `${text} It still holds expired records of ${name}, as a broker may for a day after an outage or a clock jump. If the brokers' clocks are right, delete those now.`,
+        command: `npx flotilla topic trim ${shellOperand(name)} --before ${expiredBefore}`,
+      });
+      continue;
+    }
     // A tiered topic usually fills a disk because its uploads fail.
     const caveat = limit?.startsWith('local.')
       ? ' That frees only uploaded records, so first fix any problem that `archive status` shows.'
