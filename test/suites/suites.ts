@@ -79,6 +79,7 @@ export const SUITES: Readonly<Record<string, Suite>> = {
       ['--seeds', '50000..50003'],
       ['--seeds', '1000000..1000008'],
       ['--seeds', '2000000..2000005'],
+      ['--seeds', '3000005..3000006'],
     ],
   },
   interop: {

@@ -209,7 +209,7 @@ export class BrokerLifecycle {
    * Starts a broker. If a disk fault makes the start fail, the broker is killed and can be started
    * again, just as a real process would exit and be restarted.
    */
-  private start(id: number): void {
+  start(id: number): void {
     const lifetime = this.nextIncarnation(id);
     const start = this.starting?.(id);
     this.states.set(id, 'starting');

@@ -24,6 +24,8 @@ export const LETTERS = 'dlq.queue';
  * A topic whose retention or compaction is turned off during the run (scenarios/stale-retention-config.ts).
  */
 export const RECONFIGURED = 'reconfigured';
+/** A topic whose records expire by age (scenarios/long-outages.ts). */
+export const EXPIRING = 'expiring';
 
 /**
  * Which clients write and read. `raw` is direct calls to the brokers, `shipped` is the production
@@ -48,6 +50,8 @@ export interface SwarmPlan {
   readonly partitions: number;
   readonly rounds: number;
   readonly segmentBytes: number;
+  /** If set, the topics have no `segment.bytes`, and the default rolling has this floor. */
+  readonly segmentBytesFloor?: number;
   readonly retentionBytes: number | undefined;
   /**
    * How often the metadata partition takes a snapshot. The interval is tiny, so a broker that was
@@ -184,6 +188,8 @@ const FIRST_WITH_SCENARIO = 900_000;
 const FIRST_WITH_GRAY_FAILURE = 1_000_000;
 /** Seeds from this number up check the order of writes while the brokers' limits are used up. */
 const FIRST_WITH_BUSY_BROKERS = 2_000_000;
+/** Seeds from this number up check retention during long outages, and with a wrong clock. */
+const FIRST_WITH_LONG_OUTAGES = 3_000_000;
 const CRASHES = ['kill', 'power-cut', 'kill-leader', 'slow-leader-lost', 'lost-votes', 'blackout'];
 const RANDOM_DAMAGE = ['bit-flip', 'misdirected-write', 'lost-write'];
 
@@ -208,6 +214,7 @@ export function drawPlan(seed: number, random: SimRandom, kinds: readonly string
     isLight: false,
   };
   if (seed < FIRST_WITH_CHANGES) return seed % 12 === 4 ? withFlakyDisks(plan) : plan;
+  if (seed >= FIRST_WITH_LONG_OUTAGES) return withLongOutages(shortened(plan, random), random);
   if (seed >= FIRST_WITH_BUSY_BROKERS) return withBusyBrokers(shortened(plan, random), random);
   if (seed >= FIRST_WITH_GRAY_FAILURE) return withGrayFailure(shortened(plan, random), random);
   if (seed >= FIRST_WITH_SCENARIO) return withScenario(shortened(plan, random), random);
@@ -365,6 +372,26 @@ function withBusyBrokers(short: SwarmPlan, random: SimRandom): SwarmPlan {
     ...(random.chance(0.4) && { peerBufferedBytesMax: random.integer(300_000, 600_000) }),
   };
   return { ...withGrayFailure(short, random), scenario: 'busy-brokers', narrowLimits };
+}
+
+/** The ordinary faults follow the outages, and hit a main topic that rolls by default. */
+function withLongOutages(short: SwarmPlan, random: SimRandom): SwarmPlan {
+  const floor = random.integer(2000, 6000);
+  return {
+    ...short,
+    scenario: 'long-outages',
+    segmentBytesFloor: floor,
+    retentionBytes: random.chance(0.7) ? random.integer(4000, 12_000) : undefined,
+    isLight: true,
+    partitions: 1,
+    rounds: random.integer(3, 5),
+    // As with the real floor, one write of a replica that catches up is no larger than a segment.
+    narrowLimits: { appendBytesMax: Math.floor(floor / 2), inflightBytesMax: floor },
+    hasBadClocks: false,
+    hasTable: false,
+    hasCompaction: false,
+    hasNewAddresses: false,
+  };
 }
 
 /**

@@ -233,7 +233,7 @@ async function begin(
     },
     settingsOf: (id) => scenarioSettings(plan, id, simulation.random('swarm/scenario-settings')),
     hasGateways: plan.clients !== 'raw' || plan.scenario === 'delayed-requests' || isGray,
-    limits: limitsOf(plan),
+    limits: { ...limitsOf(plan), segmentBytesFloor: plan.segmentBytesFloor },
     onLogLine: (line) => onLogLine(line),
     watcherOf: (id) => both(checks.watch.watcherOf(id), observer?.watcherOf(id)),
   });
@@ -339,7 +339,7 @@ function limitsOf(plan: SwarmPlan): object {
 async function createTopic(world: SwarmWorld): Promise<Uuid> {
   const { segmentBytes, retentionBytes, partitions, hasBadClocks } = world.plan;
   const configs: Record<string, string> = {
-    'segment.bytes': String(segmentBytes),
+    ...(world.plan.segmentBytesFloor === undefined && { 'segment.bytes': String(segmentBytes) }),
     'retention.ms': '-1',
   };
   if (retentionBytes !== undefined) configs['retention.bytes'] = String(retentionBytes);

@@ -20,6 +20,7 @@ import { ProgressDuringFault } from '../checkers/progress-during-fault.ts';
 import { RackSpread } from '../checkers/rack-spread.ts';
 import { RaftCheckers } from '../checkers/raft-checkers.ts';
 import { RaftObserver } from '../checkers/raft-observer.ts';
+import { NoEarlyExpiry, ReplicaFitsSizing } from '../checkers/retention-holds.ts';
 import type { WatchedPartition } from '../checkers/synced-disks.ts';
 import { ShareCheckers } from '../checkers/shares/share-group-checkers.ts';
 import { CoverageCounts } from '../checkers/coverage-counts.ts';
@@ -33,7 +34,7 @@ import { isGrayFailure } from './scenarios/fault-scenario-interface.ts';
 import { originOf } from './unique-record-values.ts';
 import { PartitionHistory } from './partition-history.ts';
 import type { SwarmPlan } from './plan.ts';
-import { BALANCES, LETTERS, OUTPUTS, RECONFIGURED, TABLE, TOPIC } from './plan.ts';
+import { BALANCES, EXPIRING, LETTERS, OUTPUTS, RECONFIGURED, TABLE, TOPIC } from './plan.ts';
 
 const REPLICAS = 3;
 
@@ -57,6 +58,8 @@ export class SwarmChecks {
   readonly shares: ShareCheckers;
   readonly configChangeHolds: ConfigChangeHolds;
   readonly rackSpread: RackSpread;
+  readonly noEarlyExpiry: NoEarlyExpiry;
+  readonly replicaFitsSizing: ReplicaFitsSizing;
 
   constructor(plan: SwarmPlan, simulation: Simulation, broken: (error: unknown) => void) {
     const { tallies } = this;
@@ -84,6 +87,7 @@ export class SwarmChecks {
       BALANCES,
       LETTERS,
       RECONFIGURED,
+      EXPIRING,
       METADATA_TOPIC,
       GROUPS_TOPIC,
       TRANSACTIONS_TOPIC,
@@ -115,6 +119,12 @@ export class SwarmChecks {
     if (plan.scenario !== 'stale-config') tallies.excuse('ConfigChangeHolds');
     this.rackSpread = new RackSpread(tallies.of('RackSpread'));
     if (plan.scenario !== 'racks') tallies.excuse('RackSpread');
+    this.noEarlyExpiry = new NoEarlyExpiry(tallies.of('NoEarlyExpiry'));
+    this.replicaFitsSizing = new ReplicaFitsSizing(tallies.of('ReplicaFitsSizing'));
+    if (plan.scenario !== 'long-outages') {
+      tallies.excuse('NoEarlyExpiry');
+      tallies.excuse('ReplicaFitsSizing');
+    }
     this.liveness = new LivenessAfterHeal(tallies.of('LivenessAfterHeal'));
     this.progress = new ProgressDuringFault(tallies.of('ProgressDuringFault'));
     if (!isGrayFailure(plan.scenario)) tallies.excuse('ProgressDuringFault');

@@ -186,7 +186,11 @@ export async function showRetentionMonth(): Promise<string> {
     clock,
     logger: { ...SILENT_LOGGER, warn: (event) => assert.fail(event) },
     replicas: () => partitions.values() as Iterable<unknown> as Iterable<Replica>,
-    clusterTime: { ready: async () => undefined, ageOf: (dateMs) => clock.ms - dateMs },
+    clusterTime: {
+      ready: async () => undefined,
+      ageOf: (dateMs) => clock.ms - dateMs,
+      hasBeenAway: false,
+    },
     metadataCaughtUp: async () => undefined,
     // Rolling alone has to do it, without rewriting any segment.
     mayLeaveGaps: () => false,

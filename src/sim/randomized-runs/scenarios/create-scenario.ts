@@ -6,6 +6,7 @@ import type { SwarmWorld } from '../shared-simulation-state.ts';
 import { createBadBlocks, slowCleanerSettings } from './bad-blocks.ts';
 import { createBusyBrokers } from './busy-brokers.ts';
 import { createDelayedRequests } from './delayed-transaction-requests.ts';
+import { createLongOutages } from './long-outages.ts';
 import { createRacks, rackOf } from './rack-failures.ts';
 import type { Scenario, ScenarioName } from './fault-scenario-interface.ts';
 import { createSilentBroker, createSlowDisks, createSlowLinks } from './gray-failures.ts';
@@ -13,6 +14,7 @@ import { createStaleConfig } from './stale-retention-config.ts';
 
 const CREATORS: Record<ScenarioName, (world: SwarmWorld) => Scenario | Promise<Scenario>> = {
   'stale-config': createStaleConfig,
+  'long-outages': createLongOutages,
   racks: createRacks,
   'bad-blocks': createBadBlocks,
   'delayed-requests': createDelayedRequests,
@@ -29,11 +31,13 @@ export async function createScenario(world: SwarmWorld): Promise<Scenario | unde
 
 /** Returns the scenario's broker settings. Called each time a broker starts. */
 export function scenarioSettings(
-  { scenario, damagedBroker }: SwarmPlan,
+  { scenario, damagedBroker, seed }: SwarmPlan,
   broker: number,
   random: SimRandom,
 ): Readonly<Record<string, unknown>> {
   if (scenario === 'racks') return { 'broker.rack': rackOf(broker) };
+  // A large journal would copy a whole catch-up in one write. Real catch-ups bypass the journal.
+  if (scenario === 'long-outages') return { 'journal.bytes': seed % 2 === 0 ? 0 : 4000 };
   if (scenario === 'stale-config') return compactionSettings(random);
   return scenario === 'bad-blocks' && broker === damagedBroker ? slowCleanerSettings(random) : {};
 }

@@ -9,10 +9,17 @@ export const SCENARIOS = ['stale-config', 'racks', 'bad-blocks', 'delayed-reques
  * and with default settings, because they check progress while the fault lasts.
  */
 export const GRAY_FAILURES = ['slow-disks', 'slow-links', 'silent-broker'] as const;
-export type ScenarioName = (typeof SCENARIOS | typeof GRAY_FAILURES)[number] | 'busy-brokers';
+export type ScenarioName =
+  | (typeof SCENARIOS | typeof GRAY_FAILURES)[number]
+  | 'busy-brokers'
+  | 'long-outages';
 
 export const SCENARIO_FAULTS = [
   'controller-cut-off',
+  'long-outage',
+  'restart-in-outage',
+  'clock-ahead',
+  'clock-behind',
   'rack-outage',
   'bad-block',
   'delayed-request',

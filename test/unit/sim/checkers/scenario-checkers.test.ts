@@ -5,6 +5,7 @@ import { Tally } from '../../../../src/sim/checkers/checker-base-class.ts';
 import { ConfigChangeHolds } from '../../../../src/sim/checkers/config-change-holds.ts';
 import { ProgressDuringFault } from '../../../../src/sim/checkers/progress-during-fault.ts';
 import { RackSpread } from '../../../../src/sim/checkers/rack-spread.ts';
+import { NoEarlyExpiry, ReplicaFitsSizing } from '../../../../src/sim/checkers/retention-holds.ts';
 import { SendOrder } from '../../../../src/sim/checkers/send-order.ts';
 
 describe('the ConfigChangeHolds checker', () => {
@@ -30,6 +31,22 @@ describe('the ConfigChangeHolds checker', () => {
   test('fails if a record that a broker must keep is returned with a different value', () => {
     const records = [{ ...recordAt(5), value: 'other' }];
     expect(() => protecting(5).compare('events', 3, records)).toThrow(/lost 1 of 1 records/);
+  });
+});
+
+describe('the retention checkers', () => {
+  const topic = { retentionMs: 60_000, segmentBytesFloor: 100 };
+
+  test('fail if a record is deleted before its retention', () => {
+    const checker = new NoEarlyExpiry(new Tally('NoEarlyExpiry'));
+    checker.deleted(2, 7, 60_000, topic);
+    expect(() => checker.deleted(2, 7, 58_000, topic)).toThrow(/broker 2 has deleted offset 7/);
+  });
+
+  test('fail if a replica is larger than the formula allows', () => {
+    const checker = new ReplicaFitsSizing(new Tally('ReplicaFitsSizing'));
+    checker.measured(3, 1300, 1000, topic);
+    expect(() => checker.measured(3, 1301, 1000, topic)).toThrow(/broker 3 holds 1301 of 1300/);
   });
 });
 
