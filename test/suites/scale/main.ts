@@ -42,6 +42,7 @@ import { showStart } from './start.ts';
 import { showUnauthenticated } from './unauthenticated.ts';
 import { showText } from './text.ts';
 import { showUpgrade } from './upgrade.ts';
+import { showYear } from './year.ts';
 
 type Item = (tell: (line: string) => void) => Promise<string>;
 
@@ -55,6 +56,7 @@ const ITEMS: Readonly<Record<string, Item>> = {
   memory: showMemory,
   aging: showAging,
   'retention-month': showRetentionMonth,
+  year: showYear,
   'heap-costs': showHeapCosts,
   'idle-connections': showIdleConnections,
   'idle-consumers': showIdleConsumers,
