@@ -42,15 +42,18 @@ export function nodeClients(name: string, main: string, urls: string[]): Clients
       await producer.connect();
       let sent = 0;
       const sendAll = async (): Promise<void> => {
-        while (sent < records) {
+        for (;;) {
           const length = Math.min(BURST.callRecords, records - sent);
+          if (length === 0) return;
           const messages = Array.from({ length }, () => ({ key: `${sent++}`, value: VALUE }));
           await producer.send({ topic, messages });
         }
       };
-      await Promise.all(Array.from({ length: BURST.calls }, sendAll)).finally(() =>
-        producer.disconnect(),
-      );
+      try {
+        await Promise.all(Array.from({ length: BURST.calls }, sendAll));
+      } finally {
+        await producer.disconnect();
+      }
     },
   };
 }
