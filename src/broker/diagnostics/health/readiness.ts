@@ -29,7 +29,9 @@ export function readinessOf({
   if (lookup.known(METADATA_PARTITION) === undefined) {
     if (refusal === undefined && isolation !== undefined) {
       const isHungUpOn = callsPlain && isolation.includes('closed during the handshake');
-      const hint = isHungUpOn ? '; perhaps they require TLS, and peer.ssl is off here' : '';
+      const hint = isHungUpOn
+        ? '; either they have no data yet, which their /readyz explains, or they require TLS and peer.ssl is off here'
+        : '';
       reasons.push(`This broker cannot reach any of the others (${isolation}${hint}).`);
     }
     reasons.push('The metadata partition has no leader.');
