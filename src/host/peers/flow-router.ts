@@ -9,6 +9,7 @@
  * earlier main frames. An item that returns to the main connection waits there for the flow's last
  * bulk frame, without holding up other items.
  */
+import { invariant } from '../../base/invariant.ts';
 import type { Position } from '../../model/log-position.ts';
 import { partitionKey, showTopicPartition } from '../../model/topic-partition.ts';
 import { mayOvertake } from '../../raft/messages.ts';
@@ -147,6 +148,7 @@ export class FlowRouter {
 
   private release(flow: Flow, smallBytes: number): void {
     flow.smallBytes -= smallBytes;
+    invariant(flow.smallBytes >= 0 && flow.bulkItems >= 0, 'an item is confirmed only once');
     if (flow.smallBytes === 0 && flow.bulkItems === 0) this.flows.delete(flow.key);
   }
 

@@ -4,6 +4,7 @@
  * from the log. The leader validates writes against the whole log, including uncommitted batches.
  * Reads depend only on the committed part of the log.
  */
+import { invariant } from '../../base/invariant.ts';
 import { offset, term, type Offset, type Term } from '../../model/ids.ts';
 import type { OpenTransaction, TransactionMarker } from '../../model/transaction-types.ts';
 import {
@@ -118,6 +119,7 @@ export class TransactionTable {
   append(batch: Uint8Array, nowMs: number): void {
     const producerId = producerIdAt(batch);
     const at = baseOffsetAt(batch);
+    invariant(at > (this.uncommitted.at(-1)?.offset ?? -1), 'batches are recorded in log order');
     const before = this.markerOf(producerId);
     if (isTransactionMarker(batch)) {
       const written = decodeTransactionMarker(batch);

@@ -174,6 +174,7 @@ export class LogTailCache {
    * `start`.
    */
   boundaryAtOrBefore(position: Position): Position {
+    invariant(isAtOrBefore(this.startsAt, position), 'the cache reaches back to the position');
     const after = this.indexAfter(position);
     return after === this.head ? this.startsAt : this.entries[after - 1]!.end;
   }
@@ -206,6 +207,7 @@ export class LogTailCache {
    * between two entries or inside a gap left by compaction.
    */
   between(from: Position, upTo: Position): LogEntry[] {
+    invariant(isAtOrBefore(this.startsAt, from), 'the cache has the first entry that is read');
     const behind = this.indexAfter(upTo);
     const found = copiesOf(this.entries.slice(this.indexAfter(from), behind) as TailEntry[]);
     const [first] = found;

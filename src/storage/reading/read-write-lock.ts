@@ -2,6 +2,7 @@
  * A read-write lock for a log's files. It coordinates reads with changes that remove data from the
  * files, such as a truncation. Only one such change runs at a time.
  */
+import { invariant } from '../../base/invariant.ts';
 
 export class ReadWriteLock {
   /**
@@ -60,6 +61,7 @@ export class ReadWriteLock {
   }
 
   private async keepClosed(changing: Promise<void>): Promise<void> {
+    invariant(this.changing === undefined, 'one change removes bytes from a log at a time');
     this.changing = changing;
     try {
       await changing;
