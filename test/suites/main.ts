@@ -16,6 +16,11 @@ const CI_JOBS = 2;
 /** The lines that name a failed test, state its error, or point to the failing line of a test. */
 const FAILURE_LINE = /^\s*(?:FAIL |\w*Error: |❯ .*test\/.*:\d+:\d+|http:.*#\/)/;
 const SUMMARY_LINES_MAX = 10;
+/** The line in which Vitest reports how long a file took. */
+const FILE_LINE = / (test\/\S+) \(\d+ tests?\b.*\) (\d+)ms/g;
+const SLOWEST_FILES = 20;
+
+const fileTimes: { path: string; ms: number }[] = [];
 
 /** `.ci/run` runs the `runtime` suite itself, on another version of Node. */
 function groupOf(name: string, { ci, release }: Suite): string {
@@ -68,14 +73,16 @@ async function runInCi(name: string): Promise<string | undefined> {
     break;
   }
   const seconds = Math.round((performance.now() - startedMs) / 1000);
-  const lines = Buffer.concat(output).toString().trimEnd().split('\n');
+  const text = stripVTControlCharacters(Buffer.concat(output).toString());
+  for (const [, path, ms] of text.matchAll(FILE_LINE)) fileTimes.push({ path: path!, ms: +ms! });
+  const lines = text.trimEnd().split('\n');
   if (failedArgs === undefined) {
     console.log(`ok     ${name}, ${seconds} s; ${lines.at(-1)!.trim()}`);
     return undefined;
   }
   console.log(lines.join('\n'));
   const command = ['npm run suite --', name, ...failedArgs].join(' ');
-  const failures = lines.map(stripVTControlCharacters).filter((line) => FAILURE_LINE.test(line));
+  const failures = lines.filter((line) => FAILURE_LINE.test(line));
   const shown = failures.slice(0, SUMMARY_LINES_MAX).map((line) => line.slice(0, 400));
   return [...shown, `FAILED ${name}, ${seconds} s; to repeat it: ${command}`].join('\n');
 }
@@ -90,6 +97,9 @@ async function runCi(): Promise<number> {
     }
   };
   await Promise.all(Array.from({ length: CI_JOBS }, work));
+  console.log('\nThe slowest test files:');
+  for (const { path, ms } of fileTimes.toSorted((a, b) => b.ms - a.ms).slice(0, SLOWEST_FILES))
+    console.log(`${(ms / 1000).toFixed(0).padStart(5)} s  ${path}`);
   // The summaries come last, because a long log is often shown only in part.
   for (const summary of summaries) console.log(`\n${summary}`);
   return summaries.length === 0 ? 0 : 1;
