@@ -40,7 +40,7 @@ Kafka clients retry only the codes that they know, so two codes cover many cases
 
 - The client has exceeded its quota. Only this cause is a quota.
 - A write waited until its timeout, for example for a disk, for replication or for a leadership transfer.
-- A connection or a broker has reached one of the [limits](limits.md) on requests in flight, subscriptions, waiting readers, forwarded requests, open transactions or logins.
+- A connection or a broker has reached one of its limits on requests in flight, subscriptions, waiting readers, forwarded requests, open transactions or logins.
 - A coordinator or the controller has too many requests waiting, or an earlier metadata change is still being committed.
 - Other requests keep changing the same thing, such as the IDs of scheduled records.
 - The topic is being restored, or a batch's transaction has to be confirmed again.

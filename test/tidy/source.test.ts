@@ -118,7 +118,6 @@ describe('the sources', () => {
     const users = source.filter(({ text }) => /\bmachineClock\b/.test(withoutComments(text)));
     expect(users.map(({ path }) => path)).toEqual([
       'src/broker/admin-operations/describe-local-broker.ts',
-      'src/broker/admin-operations/list-loads.ts',
       'src/broker/admin-operations/operation-context.ts',
       'src/broker/broker-node.ts',
       'src/broker/broker.ts',
