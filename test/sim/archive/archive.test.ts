@@ -511,10 +511,9 @@ describe('a restore from the archive in object storage', () => {
         replicationFactor: 3,
         configs: {},
       };
-      const { topicId } = await broker.ask(operations.beginRestore, {
-        ...topic,
-        validateOnly: false,
-      });
+      const { topicId } = await world.use((one) =>
+        one.ask(operations.beginRestore, { ...topic, validateOnly: false }),
+      );
       const [records, base] = [batchOf('far out'), 5_000_000_000];
       stampBatch(records, base, 0);
       stampProducer(records, { id: 7, epoch: 0, baseSequence: 0 });
