@@ -8,6 +8,7 @@ import { explanationOf } from '../../../src/broker/diagnostics/groups/collect-di
 import { PrometheusMeter } from '../../../src/nodejs/prometheus-meter.ts';
 import { installRecordCodecs } from '../../../src/nodejs/compression-codecs.ts';
 import { BATCH_HEADER_BYTES, replaceRecords } from '../../../src/record/batch-header.ts';
+import { hostOf } from '../../../src/sim/sim-cluster.ts';
 import { errorOf } from '../../support/group-member.ts';
 import {
   LETTERS,
@@ -15,10 +16,10 @@ import {
   onShareStage,
   QUEUE,
   seen,
-  type ShareStage,
+  ShareStage,
 } from '../../support/share-stage.ts';
-import { batchOf } from '../../support/sim-broker.ts';
-import { A, type Stage } from '../../support/transaction-stage.ts';
+import { batchOf, inWorld } from '../../support/sim-broker.ts';
+import { A, Stage } from '../../support/transaction-stage.ts';
 
 interface Watched {
   readonly lines: string[];
@@ -140,6 +141,34 @@ it("a compressed record whose uncompressed size exceeds the topic's limit is sti
       [1_400_000],
     );
   }));
+
+it('an automatically created dead-letter topic accepts the records of a broker whose clock is ahead', () => {
+  const settings = {
+    'errors.deadletterqueue.auto.create.topics.enable': true,
+    'auto.leader.rebalance.enable': false,
+    'default.replication.factor': 2,
+    'offsets.topic.num.partitions': 1,
+  };
+  // Of two clocks, neither outvotes the other, so a broker that starts with a wrong one keeps it.
+  return inWorld({ brokers: 2, settings }, async (world) => {
+    const stage = new Stage(world);
+    const queue = new ShareStage(stage);
+    await stage.broker.createTopic({ name: A.topic, placed: [[2]] });
+    await stage.cluster.stopBroker(2);
+    stage.simulation.skewOf(hostOf(2)).wallMs = 2 * 3_600_000;
+    await stage.cluster.startBroker(2);
+    await queue.add(['first', 'second']);
+    await queue.configure({ 'errors.deadletterqueue.topic.name': LETTERS.topic });
+    const member = await queue.join('ann');
+    const jobs = await member.fetch();
+    // The first dead letter creates the topic. Broker 1 validates the timestamp of the second.
+    await member.tell('reject', jobs.slice(0, 1));
+    await stage.until(async () => (await queue.progress())?.unfinished, 1);
+    await stage.lead(LETTERS, 1);
+    await member.tell('reject', jobs.slice(1));
+    await stage.until(async () => (await queue.letters()).length, 2);
+  });
+});
 
 it("if a leader fails to write a dead-letter record, the next leader writes it once the share group's progress is queried", () =>
   onShareStage({}, async (queue, stage) => {

@@ -164,4 +164,16 @@ export const SHARE_MUTANTS: Mutants = {
     ],
     finders: [delivery('cannot be written')],
   },
+  'dead-letter-create-time': {
+    what: 'a dead-letter topic uses CreateTime, so it rejects the records of a broker whose clock is ahead',
+    faults: ['stuck-job'],
+    edits: [
+      {
+        file: 'model/dead-letter-topic.ts',
+        search: "'message.timestamp.type': 'LogAppendTime',",
+        replace: "'message.timestamp.type': 'CreateTime',",
+      },
+    ],
+    finders: [tests('sim/share/losses.test.ts', 'whose clock is ahead')],
+  },
 };

@@ -537,4 +537,22 @@ export const STORAGE_MUTANTS: Mutants = {
       { kind: 'tests', file: 'unit/host/files/set-aside-logs.test.ts', title: 'stays open' },
     ],
   },
+  'disk-error-fails-shutdown': {
+    what: 'a disk error while a clean shutdown is recorded fails the shutdown, although all entries are durable',
+    faults: ['bad-sector'],
+    edits: [
+      {
+        file: 'storage/segmented-log.ts',
+        search: 'await unless(isDiskFault, step,',
+        replace: 'await unless(isOutOfSpace, step,',
+      },
+    ],
+    finders: [
+      {
+        kind: 'tests',
+        file: 'unit/storage/segmented-log.test.ts',
+        title: 'does not fail the shutdown',
+      },
+    ],
+  },
 };

@@ -257,6 +257,20 @@ describe('a disk that fails', () => {
     }
   });
 
+  it('during a clean shutdown does not fail the shutdown, and loses no synced entries', async () => {
+    for (const operation of ['write', 'sync', 'rename', 'syncDirectory'] as const) {
+      const rig = await new LogRig(new SimDisk()).open();
+      rig.append(rig.maker.batches(3));
+      await rig.recorder.synced();
+      rig.disk.failAll(operation, DIRECTORY, 'io');
+      await expect(rig.log.close(), operation).resolves.toBeUndefined();
+      rig.disk.clearFaults();
+      rig.disk.crash('power');
+      await rig.reopen();
+      expect(rig.log.lastPosition, operation).toEqual(position(3, 0));
+    }
+  });
+
   it('during a truncation causes a log failure, but the log can be reopened after a crash', async () => {
     const rig = await new LogRig(new SimDisk()).open();
     for (let n = 0; n < 2; n += 1) {
