@@ -536,3 +536,19 @@ async function healed(world: World, writer: ReturnType<typeof writeOn>): Promise
   const read = await readAll(cluster.broker(3), TOPIC);
   expect(read.filter((value) => acknowledged.includes(value))).toEqual(acknowledged);
 }
+
+test('after a power failure, a metadata voter is elected with the vote of a broker that joined after it', async () => {
+  await inWorld({ brokers: 1 }, async ({ cluster, simulation }) => {
+    for (const id of [2, 3]) await cluster.join(id);
+    await pause(simulation, 5000);
+    // Broker 2 misses a change, so only broker 1 can win the next election. Broker 1 knows broker 2
+    // only from its metadata log, which it does not apply before that election.
+    await cluster.stopBroker(2);
+    await cluster.broker(1).createTopic({ name: TOPIC, placed: [[1]] });
+    for (const id of [1, 3]) cluster.kill(id, 'power');
+    await Promise.all([1, 2].map((id) => cluster.startBroker(id)));
+    await pause(simulation, 10_000);
+    const created = await cluster.broker(2).createTopic({ name: 'later', placed: [[2]] });
+    expect(created.name).toBe('later');
+  });
+});

@@ -511,4 +511,29 @@ export const BROKER_MUTANTS: Mutants = {
     ],
     finders: [{ kind: 'tests', file: 'unit/host/ticker.test.ts', title: 'however often' }],
   },
+  'voters-in-log-unknown': {
+    what: 'a restarted broker ignores the brokers in its unapplied metadata log, so no leader is elected',
+    faults: ['blocked-change'],
+    edits: [
+      {
+        file: 'broker/broker-node.ts',
+        search:
+          'this.host.peers.set([...image.brokers, ...image.removedBrokers].map(peerAddressOf));',
+        replace: '',
+      },
+    ],
+    finders: [tests('sim/cluster/moves.test.ts', 'a broker that joined after it')],
+  },
+  'removed-voter-leaves-early': {
+    what: 'a removed broker is disconnected while the metadata quorum still needs its vote',
+    faults: ['blocked-change'],
+    edits: [
+      {
+        file: 'cluster/metadata/quorum-reconciler.ts',
+        search: 'leaving.filter((id) => hasLeft(replica, id))',
+        replace: 'leaving',
+      },
+    ],
+    finders: [tests('sim/cluster/broker-removal.test.ts', 'can be killed as soon as')],
+  },
 };
