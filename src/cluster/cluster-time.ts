@@ -114,8 +114,8 @@ export class ClusterTime {
   }
 
   /** True if a broker that did not respond might have seen the time that this one has skipped. */
-  private get lacksWitnesses(): boolean {
-    const { isComplete, witnessedFromMs } = this.last!;
+  get lacksWitnesses(): boolean {
+    const { isComplete = false, witnessedFromMs = Infinity } = this.last ?? {};
     const { skippedSince } = this.modules;
     return !isComplete && skippedSince(0) > skippedSince(0, witnessedFromMs);
   }

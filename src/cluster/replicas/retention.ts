@@ -18,7 +18,7 @@ export interface RetentionModules {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly replicas: () => Iterable<Replica>;
-  readonly clusterTime: Pick<ClusterTime, 'ready' | 'ageOf' | 'hasBeenAway'>;
+  readonly clusterTime: Pick<ClusterTime, 'ready' | 'ageOf' | 'hasBeenAway' | 'lacksWitnesses'>;
   /** Limits the rate at which a first segment is rewritten. */
   readonly throttle?: Pick<CompactionThrottle, 'spent'>;
   /** False while an older version might read the logs, which then must have no offset gaps. */
@@ -51,6 +51,8 @@ const POLL_MS = 1000;
 const RETURNING_POLL_MS = 50;
 /** After this long, a returning replica copies records although it could not delete any. */
 const RETURNING_MS_MAX = 5000;
+/** A starting broker connects to its peers one by one. One that takes longer is probably down. */
+const WITNESS_WAIT_MS = 1000;
 /** A replica whose oldest records are this many times as old as they may be has been away. */
 const OVERDUE_FACTOR = 1.1;
 /** A log is checked after this fraction of `retention.ms` or `retention.bytes`. */
@@ -65,6 +67,7 @@ export class Retention {
   /** The replicas that may have to delete before they copy, and their timers for giving that up. */
   private readonly returning = new Map<Replica, Timer>();
   private readonly report: RetentionReport;
+  private witnessesDueAtMs: number | undefined;
   private isPolling = false;
   /** When the next retention check is due, on the monotonic clock. */
   private dueAtMs: number;
@@ -119,8 +122,10 @@ export class Retention {
   }
 
   private async releaseReturning(): Promise<void> {
-    const { clusterTime, settingsOf } = this.modules;
+    const { clock, clusterTime, settingsOf } = this.modules;
     await clusterTime.ready();
+    this.witnessesDueAtMs ??= clock.monotonic() + WITNESS_WAIT_MS;
+    if (clusterTime.lacksWitnesses && clock.monotonic() < this.witnessesDueAtMs) return;
     for (const replica of this.returning.keys()) {
       // After a stop of the whole cluster there is nothing to copy, so the usual check is soon enough.
       const mustDelete =

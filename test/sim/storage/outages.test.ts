@@ -107,13 +107,18 @@ function makeOlder(ids: readonly number[]): void {
   });
 }
 
-test('a returning replica deletes what has expired before it copies', () =>
-  withTopic(async (run) => {
-    await run.world.cluster.stopBroker(3);
-    await run.write(8 * MINUTE);
-    expect(await run.bringBack(3)).toBeLessThan(BYTES_MAX);
-    run.expectNothingEarly();
-  }));
+test.each([0, 300])(
+  'a returning replica deletes what has expired before it copies, with a peer that is %i ms late',
+  (lateMs) =>
+    withTopic(async (run) => {
+      const { cluster, simulation } = run.world;
+      await cluster.stopBroker(3);
+      await run.write(8 * MINUTE);
+      simulation.network.stall(hostOf(2), hostOf(3), lateMs);
+      expect(await run.bringBack(3)).toBeLessThan(BYTES_MAX);
+      run.expectNothingEarly();
+    }),
+);
 
 test.each([-WEEK, WEEK])('it also does if the clock of another broker is off by %i ms', (wallMs) =>
   withTopic(async (run) => {

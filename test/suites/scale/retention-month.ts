@@ -190,6 +190,7 @@ export async function showRetentionMonth(): Promise<string> {
       ready: async () => undefined,
       ageOf: (dateMs) => clock.ms - dateMs,
       hasBeenAway: false,
+      lacksWitnesses: false,
     },
     metadataCaughtUp: async () => undefined,
     // Rolling alone has to do it, without rewriting any segment.

@@ -51,6 +51,7 @@ function start(...replicas: readonly FakeReplica[]) {
       ready: async () => undefined,
       ageOf: (dateMs) => clock.now() - dateMs,
       hasBeenAway: false,
+      lacksWitnesses: false,
     },
     mayLeaveGaps: () => false,
     metadataCaughtUp,
