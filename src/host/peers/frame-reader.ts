@@ -74,6 +74,8 @@ export class FrameReader {
     }
     this.lastMain = number;
     if (after <= this.lastBulk) return this.deliver(frame);
+    // If `after` is damaged, the frame would wait for hours, and later frames would overtake it.
+    openFrame(frame);
     this.waitingMainBytes += frame.length;
     if (this.waitingMainBytes > WAITING_MAIN_BYTES_MAX) {
       throw new MalformedBytes('too many main frames wait for a bulk frame');
@@ -98,6 +100,8 @@ export class FrameReader {
     if (isOnMain && this.waitingBulk.length > 0) {
       throw new MalformedBytes(`resent bulk frame ${number} follows a frame that still waits`);
     }
+    // If `after` is damaged, the intact copy that the peer resends would be dropped as a duplicate.
+    openFrame(frame);
     this.waitingBulk.push({ frame, after });
     this.waitingBulkBytes += frame.length;
   }

@@ -363,6 +363,10 @@ describe('a peer is disconnected for', () => {
   const NONE = { isBulk: false, after: 0, confirmsMain: 0, confirmsBulk: 0, isBulkMoving: false };
   const frame = (fields: Partial<FrameSequence>, items: PeerItem[] = []): readonly Uint8Array[] =>
     encodePeerFrame(items, { ...NONE, number: 1, ...fields });
+  /** Flips a bit of the header's checksum, as if any of its fields were damaged. */
+  const damaged = ([header]: readonly Uint8Array[]): Uint8Array[] => [
+    header!.map((byte, at) => (at === 4 ? byte ^ 1 : byte)),
+  ];
   type Frame = (next: number) => readonly Uint8Array[];
 
   test.each<[string, 'main' | 'bulk', Frame]>([
@@ -374,6 +378,8 @@ describe('a peer is disconnected for', () => {
     ['bulk frame 1 is confirmed', 'main', (number) => frame({ number, confirmsBulk: 1 })],
     ['waits for a later main frame', 'main', () => frame({ isBulk: true, after: 1000 })],
     ['too many main frames', 'main', (number) => frame({ number, after: 1 }, [read(1, 1 << 20)])],
+    ['fails its checksum', 'main', (number) => damaged(frame({ number, after: 1000 }))],
+    ['fails its checksum', 'bulk', () => damaged(frame({ isBulk: true, after: 1000 }))],
     ['is truncated', 'main', (number) => [frame({ number })[0]!.subarray(0, -1)]],
   ])('a frame that it reports as "%s", on the %s connection', async (reason, on, make) => {
     await play({}, async (pair) => {
