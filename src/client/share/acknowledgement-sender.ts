@@ -169,8 +169,13 @@ export class AcknowledgementSender {
       );
       return { via, connection, response };
     };
+    let original: ReturnType<typeof send> | undefined;
+    const repeat = (via: Cluster, first: typeof original) => {
+      original = first;
+      return send(via);
+    };
     try {
-      const answered = await cluster.control.run({ send });
+      const answered = await cluster.control.run({ send, repeat });
       if (answered === undefined) return;
       const { via, connection, response } = answered;
       problems = groups.map((_, at) => rejectionOf(response.partitions[at]!.error));
@@ -182,7 +187,19 @@ export class AcknowledgementSender {
       const rejection = { name: typeOf(error), message: String(error), passes: isRetriable(error) };
       problems = groups.map(() => rejection);
     }
-    for (const [at, entries] of groups.entries()) this.answered(entries, problems[at], failures);
+    for (const [at, entries] of groups.entries()) {
+      const problem = problems[at];
+      const end = (rejection?: Rejection): void => this.answered(entries, rejection, failures);
+      // The broker rejects the second copy of a result that it has stored, so the first one decides.
+      // Later requests do not wait for its response.
+      const isRenewal = entries[0]!.disposition.type === 'renew';
+      if (original && !isRenewal && problem?.name === 'INVALID_RECORD_STATE') {
+        void original.then(
+          (first) => end(rejectionOf(first?.response.partitions[at]!.error)),
+          () => end(problem),
+        );
+      } else end(problem);
+    }
   }
 
   /**

@@ -209,6 +209,28 @@ describe('a queue worker', () => {
       await world.until(() => attempts.length === 4, 300_000);
       expect([warnings, attempts]).toEqual([[], [1, 1, 1, 1]]);
     }));
+
+  it('reports an acknowledgement as stored although its response waits behind a large job', () =>
+    ClientWorld.run({}, async (world) => {
+      const producer = world.kafka({ host: 'writer' }).producer();
+      await producer.connect();
+      limitClient(world, 100);
+      const { kafka, warnings } = observedClient(world);
+      const worker = kafka.shareConsumer({ groupId: 'g', concurrency: 4 });
+      const results: boolean[] = [];
+      await worker.subscribe({ topics: [TOPIC] });
+      await worker.run(async ({ offset, ack }) => {
+        if (offset === '0') {
+          await world.pause(500);
+          await producer.send({ topic: TOPIC, messages: [{ value: KB.repeat(300) }] });
+        }
+        results.push(await ack());
+      });
+      await world.pause(3000);
+      await producer.send(RECORD);
+      await world.until(() => results.length === 2);
+      expect([warnings, results]).toEqual([[], [true, true]]);
+    }));
 });
 
 describe('while bytes keep moving', () => {
