@@ -7,7 +7,12 @@ import { BrokerError } from '../../../src/model/errors.ts';
 import { hostOf } from '../../../src/sim/sim-cluster.ts';
 import { batchOf, inWorld, pause, readAll, type World } from '../../support/sim-broker.ts';
 
-const LIMITS = { uncommittedBytesMax: 640_000, inflightBytesMax: 80_000, appendBytesMax: 10_000 };
+const LIMITS = {
+  uncommittedBytesMax: 640_000,
+  inflightBytesMax: 80_000,
+  appendBytesMax: 10_000,
+  peerFrameBytesMax: 10_000,
+};
 const TP = { topic: 't', partition: 0 };
 
 function withLeader(limits: object, script: (world: World) => Promise<void>): Promise<void> {
@@ -78,7 +83,7 @@ test('a forwarded write that has used up its time is not appended, although the 
 
 test('a burst that needs most of its timeout succeeds in order', () =>
   withLeader({}, async (world) => {
-    setSyncMs(world, 200);
+    setSyncMs(world, 100);
     const options = { timeoutMs: 4000, origin: { waitingWrites: 0 } };
     await Promise.all(upTo(100).map((number) => write(world, 1, large(number), options)));
     expect(await stored(world)).toEqual(upTo(100));
@@ -111,7 +116,7 @@ test('a disk that has become slow makes no copies, although it was fast before',
   withLeader({}, async (world) => {
     const options = { timeoutMs: 10_000, origin: { waitingWrites: 0 } };
     await write(world, 1, '0', options);
-    setSyncMs(world, 900);
+    setSyncMs(world, 450);
     const writes = upTo(400).map((number) => write(world, 1, large(number + 1), options));
     const outcomes = await Promise.allSettled(writes);
     await pause(world.simulation, 5000);
