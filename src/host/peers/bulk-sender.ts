@@ -2,16 +2,19 @@
  * The bulk connection on which this broker sends to a peer. It lasts as long as one main
  * connection, and is dialed again if it fails.
  *
- * A frame is kept until the peer confirms it. If the bulk connection closes or stalls, those frames
- * are resent on the main connection, which then carries everything. Closing the main connection
- * instead would make the peer's followers campaign against a healthy leader.
+ * If the bulk connection closes or stalls, the unconfirmed frames are resent on the main connection,
+ * which then carries everything. Closing the main connection instead would make the peer's followers
+ * campaign against a healthy leader.
+ *
+ * They are resent without their log entries, which Raft sends again by itself. Keeping those until
+ * they are confirmed would move their buffers to the old generation, and cause full collections.
  */
 import { messageOf } from '../../base/error-message.ts';
 import { MalformedBytes } from '../../base/byte-reader.ts';
 import type { Connection } from '../../platform/network.ts';
 import type { FrameSequence } from '../wire/frame-sequence.ts';
-import type { PeerItem } from '../wire/peer-item.ts';
-import { FlowRouter } from './flow-router.ts';
+import { payloadBytes, type PeerItem } from '../wire/peer-item.ts';
+import { FlowRouter, type BulkItem } from './flow-router.ts';
 import { FRAMES_AHEAD, FrameWriter, type FrameSink } from './frame-writer.ts';
 import type { HandshakeTarget } from './handshake.ts';
 
@@ -41,8 +44,8 @@ const REDIAL_BEATS_MAX = 600;
 
 interface SentFrame {
   readonly number: number;
-  readonly items: readonly PeerItem[];
-  readonly chunks: readonly Uint8Array[];
+  readonly routed: readonly BulkItem[];
+  readonly toResend: readonly PeerItem[];
   readonly bytes: number;
 }
 
@@ -90,9 +93,10 @@ export class BulkSender implements HandshakeTarget, FrameSink {
     const number = (this.lastSent += 1);
     const chunks = this.modules.encode(items, number);
     const bytes = chunks.reduce((sum, chunk) => sum + chunk.length, 0);
-    this.unconfirmed.push({ number, items, chunks, bytes });
+    const routed = this.router.sentInBulk(items, number);
+    const toResend = items.filter((item) => !carriesEntries(item));
+    this.unconfirmed.push({ number, routed, toResend, bytes });
     this.unconfirmedBytes += bytes;
-    this.router.sentInBulk(items, number);
     this.connection!.send(chunks);
   }
 
@@ -142,7 +146,9 @@ export class BulkSender implements HandshakeTarget, FrameSink {
   /** Moves everything that is unconfirmed or unsent to the main connection. */
   fallBack(reason: string): void {
     if (this.state !== 'open') return;
-    const frames = this.unconfirmed.map(({ chunks }) => chunks);
+    const frames = this.unconfirmed.map(({ toResend, number }) =>
+      this.modules.encode(toResend, number),
+    );
     this.close(reason);
     this.dialLater();
     this.modules.fallBack(frames);
@@ -159,9 +165,9 @@ export class BulkSender implements HandshakeTarget, FrameSink {
     this.noteProgress();
     if (this.state === 'open') this.redialBeats = REDIAL_BEATS_MIN;
     while (this.unconfirmed.length > 0 && this.unconfirmed[0]!.number <= upTo) {
-      const { items, number, bytes } = this.unconfirmed.shift()!;
+      const { routed, number, bytes } = this.unconfirmed.shift()!;
       this.unconfirmedBytes -= bytes;
-      this.router.bulkConfirmed(items, number);
+      this.router.bulkConfirmed(routed, number);
     }
     if (this.writer.isBacklogged && this.spaceBytes() > 0) this.modules.writable();
   }
@@ -200,4 +206,8 @@ export class BulkSender implements HandshakeTarget, FrameSink {
     this.beatsUntilDial = this.redialBeats;
     this.redialBeats = Math.min(2 * this.redialBeats, REDIAL_BEATS_MAX);
   }
+}
+
+function carriesEntries(item: PeerItem): boolean {
+  return item.kind === 'raft' && item.message.kind === 'append-entries' && payloadBytes(item) > 0;
 }

@@ -47,6 +47,14 @@ interface Flow {
   waitingBytes: number;
 }
 
+/** What remains of an item in an unconfirmed bulk frame. It does not keep the payload alive. */
+export interface BulkItem {
+  readonly flow: Flow;
+  readonly smallBytes: number;
+  readonly isWrite: boolean;
+  readonly hasStart: boolean;
+}
+
 export class FlowRouter {
   private readonly windowBytes: number;
   /** The flows that have unconfirmed items. */
@@ -90,27 +98,33 @@ export class FlowRouter {
     return route;
   }
 
-  sentInBulk(items: readonly PeerItem[], frame: number): void {
+  sentInBulk(items: readonly PeerItem[], frame: number): BulkItem[] {
+    const sent: BulkItem[] = [];
     for (const item of items) {
       const flow = this.knownFlowOf(item);
       if (flow === undefined) continue;
       flow.unsentItems -= 1;
       flow.lastBulkFrame = frame;
+      const bytes = sizeOf(item);
+      sent.push({
+        flow,
+        smallBytes: this.isSmall(bytes) ? bytes : 0,
+        isWrite: item.kind === 'request',
+        hasStart: startOf(item) !== undefined,
+      });
     }
+    return sent;
   }
 
-  bulkConfirmed(items: readonly PeerItem[], frame: number): void {
-    for (const item of items) {
-      const flow = this.knownFlowOf(item);
-      if (flow === undefined) continue;
+  bulkConfirmed(items: readonly BulkItem[], frame: number): void {
+    for (const { flow, smallBytes, isWrite, hasStart } of items) {
       flow.bulkItems -= 1;
-      if (item.kind === 'request') this.bulkWrites -= 1;
-      if (startOf(item) !== undefined) flow.starts.shift();
+      if (isWrite) this.bulkWrites -= 1;
+      if (hasStart) flow.starts.shift();
       while (flow.waiting.length > 0 && flow.waiting[0]!.after <= frame) {
         this.countWaiting(flow, -flow.waiting.shift()!.bytes);
       }
-      const bytes = sizeOf(item);
-      this.release(flow, this.isSmall(bytes) ? bytes : 0);
+      this.release(flow, smallBytes);
     }
   }
 

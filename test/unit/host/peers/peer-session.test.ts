@@ -1,5 +1,6 @@
 // Goal: the main and bulk connections together deliver every item once and every flow in order,
-// whatever happens to a bulk connection, and small items do not wait for large ones.
+// whatever happens to a bulk connection, and small items do not wait for large ones. Only log entries
+// may be lost with a connection, because Raft resends them.
 // Method: broker 1 sends real frames to broker 2 on a simulated network, with a small window.
 import { describe, expect, test } from 'vitest';
 import { encodeHello, type Hello } from '../../../../src/host/peers/handshake-frame-codec.ts';
@@ -136,7 +137,7 @@ function snapshot(id: number, bytes: number): PeerItem {
   return raftItem({ ...GROUP, partition: 99 }, { kind: 'install-snapshot', ...message }, 0);
 }
 
-test('under stalls and resets of single connections, every item arrives once and in its order', async () => {
+test('under stalls and resets of single connections, items arrive once and in their order', async () => {
   const seen = { bulk: 0, returned: 0, resent: 0 };
   for (let seed = 1; seed <= 25; seed += 1) {
     await play({ seed }, async ({ simulation, clock, link, received, main, ...pair }) => {
@@ -145,17 +146,18 @@ test('under stalls and resets of single connections, every item arrives once and
       path.latencyUs = [100, random.integer(200, 80_000)];
       if (random.chance(0.5)) path.bytesPerSecondMax = random.integer(200_000, 2_000_000);
       const logs = [0, 1, 2].map(() => new EntryMaker());
-      const lastOf = new Map<string, number>();
+      const sentIn = new Map<string, number[]>();
       /** The items that must arrive before each item that was sent. */
       const before = new Map<number, number[]>();
       const send = (item: PeerItem, follows: string[], flow?: string): void => {
         if (!link.send(item)) return expect(item).toMatchObject({ id: { partition: 99 } });
         before.set(
           idIn(item),
-          follows.flatMap((key) => lastOf.get(key) ?? []),
+          follows.flatMap((key) => sentIn.get(key) ?? []),
         );
-        if (flow !== undefined) lastOf.set(flow, idIn(item));
+        if (flow !== undefined) sentIn.set(flow, [...(sentIn.get(flow) ?? []), idIn(item)]);
       };
+      const withEntries = new Set<number>();
       let mainStalledAtMs = -Infinity;
       for (let id = 1; id <= 300; id += 1) {
         const partition = random.integer(0, 2);
@@ -165,6 +167,7 @@ test('under stalls and resets of single connections, every item arrives once and
         if (kind <= 7) {
           const entry = log.batch({ valueBytes: bytes });
           send(append(id, partition, entry.prev, [entry]), [entries], entries);
+          withEntries.add(id);
         } else if (kind <= 14) send(write(id, partition, bytes), [writes], writes);
         else if (kind <= 16) send(append(id, partition, log.position), [entries]);
         else if (kind === 17) send(connectionClosed(id), ['to 0', 'to 1', 'to 2']);
@@ -187,7 +190,11 @@ test('under stalls and resets of single connections, every item arrives once and
       }
       await sleep(clock, 20_000);
       const byId = (a: number, b: number): number => a - b;
-      expect(received.toSorted(byId), `seed ${seed}`).toEqual([...before.keys()]);
+      const hasFailed = pair.events.includes('peer-bulk-failed');
+      const isLost = (id: number): boolean =>
+        hasFailed && withEntries.has(id) && !received.includes(id);
+      const expected = [...before.keys()].filter((id) => !isLost(id));
+      expect(received.toSorted(byId), `seed ${seed}`).toEqual(expected);
       const early = received.filter((id, at) =>
         before.get(id)!.some((earlier) => received.indexOf(earlier) > at),
       );
@@ -197,7 +204,7 @@ test('under stalls and resets of single connections, every item arrives once and
         if (sequence?.isBulk) seen.bulk += 1;
         else if (sequence?.after) seen.returned += 1;
       }
-      if (pair.events.includes('peer-bulk-failed')) seen.resent += 1;
+      if (hasFailed) seen.resent += 1;
     });
   }
   for (const count of Object.values(seen)) expect(count).toBeGreaterThan(10);
