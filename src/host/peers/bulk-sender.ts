@@ -118,6 +118,7 @@ export class BulkSender implements HandshakeTarget, FrameSink {
   /** `mainFrame` is the number of the next main frame. */
   beat(silentBeatsMax: number, mainFrame: number): void {
     if (this.state === 'idle') this.beatsUntilDial -= 1;
+    this.router.beat();
     if (this.unconfirmed.length === 0) return;
     this.beatsWithoutProgress += 1;
     if (this.beatsWithoutProgress === silentBeatsMax) this.stalledAtMain = mainFrame;

@@ -3,7 +3,8 @@
  *
  * The entries of a partition form a flow, and so do the writes forwarded to a partition, and all
  * read responses. Flows share a small window of unconfirmed bytes on the main connection, and each
- * may fill a quarter of what the window has left. The rest goes to the bulk connection.
+ * may fill a quarter of what the window has left. The rest goes to the bulk connection. On a fast
+ * link the window grows, because using both connections costs more system calls.
  *
  * A flow keeps its order when it changes connections. A bulk frame waits at the receiver for all
  * earlier main frames. An item that returns to the main connection waits there for the flow's last
@@ -21,11 +22,13 @@ import { itemBytes, payloadBytes, type PeerItem } from '../wire/peer-item.ts';
  */
 export type Route = 'control' | 'window' | 'bulk' | number;
 
-/** A small write waits for at most this much of other flows. */
+/** A small write waits for at most this much of other flows, and for one heartbeat's worth more. */
 export const WINDOW_BYTES = 128 * 1024;
 /** The limit for the main frames that wait at the receiver. It is part of the protocol. */
 export const WAITING_MAIN_BYTES_MAX = 1024 * 1024;
 const SHARE = 1 / 4;
+/** The most that is added to the window, as a multiple of it. */
+const GROWTH_MAX = 3;
 /** The typical header size of an item. `itemBytes` is an upper bound, and four times as much. */
 const HEADER_BYTES = 100;
 /** Queue workers get their records in the body of a response. */
@@ -61,6 +64,9 @@ export class FlowRouter {
   private readonly flows = new Map<string, Flow>();
   private readonly window: { frame: number; flow: Flow; bytes: number }[] = [];
   private usedBytes = 0;
+  /** The bytes of small items that the peer has confirmed in this heartbeat interval. */
+  private confirmedBytes = 0;
+  private addedBytes = 0;
   private waitingBytes = 0;
   private bulkWrites = 0;
 
@@ -136,10 +142,17 @@ export class FlowRouter {
     }
   }
 
+  /** Adds to the window what the link has just carried in one heartbeat interval. */
+  beat(): void {
+    const isFast = this.confirmedBytes > this.windowBytes;
+    this.addedBytes = isFast ? Math.min(this.confirmedBytes, GROWTH_MAX * this.windowBytes) : 0;
+    this.confirmedBytes = 0;
+  }
+
   private choose(flow: Flow, item: PeerItem, bytes: number): Route {
-    const shareBytes = SHARE * (this.windowBytes - this.usedBytes);
+    const shareBytes = SHARE * (this.windowBytes + this.addedBytes - this.usedBytes);
     const flowBytes = flow.smallBytes + bytes;
-    if (flowBytes > shareBytes) return 'bulk';
+    if (flowBytes > shareBytes || !this.isSmall(bytes)) return 'bulk';
     if (flow.bulkItems === 0) return 'window';
     // A flow near its share would otherwise alternate, and cost two socket writes in every turn.
     if (flowBytes > shareBytes / 2) return 'bulk';
@@ -162,6 +175,7 @@ export class FlowRouter {
 
   private release(flow: Flow, smallBytes: number): void {
     flow.smallBytes -= smallBytes;
+    this.confirmedBytes += smallBytes;
     invariant(flow.smallBytes >= 0 && flow.bulkItems >= 0, 'an item is confirmed only once');
     if (flow.smallBytes === 0 && flow.bulkItems === 0) this.flows.delete(flow.key);
   }
