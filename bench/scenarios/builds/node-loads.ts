@@ -1,4 +1,5 @@
 /** Runs the loads of the Node comparison on one cluster, with the client of that cluster's build. */
+import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { ClusterProcesses } from '../../../test/support/cluster-processes.ts';
 import type { Job } from '../../compare/node/driver.ts';
@@ -34,9 +35,11 @@ export class NodeLoads implements Disposable {
     const batchesSoFar = (): Promise<number> =>
       totalOf(cluster, 'flotilla_log_appended_batches_total');
     const batchesBefore = await batchesSoFar();
+    const callsBefore = systemCalls(pids);
     const beforeMs = new CpuSnapshot().of(pids);
     const figures = await this.run(job, topic, seconds);
     const brokersMs = new CpuSnapshot().of(pids) - beforeMs;
+    const calls = systemCalls(pids) - callsBefore;
     const batches = (await batchesSoFar()) - batchesBefore;
     if (job.isTopicNew) await cluster.ask((client) => client.deleteTopic(topic));
     const { records = 0, recordsPerSecond, p50Ms = 0, p99Ms = 0, clientMicros = 0 } = figures;
@@ -47,6 +50,7 @@ export class NodeLoads implements Disposable {
       ...(job.command === 'single' && { 'records per batch': records / batches }),
       'client CPU us per record': clientMicros,
       'broker CPU us per record': (brokersMs * 1000) / records,
+      'broker reads and writes per 1,000 records': (1000 * calls) / records,
       'client resident MB': figures.clientBytes! / 1e6,
       'resident MB per broker': brokersBytes / pids.length / 1e6,
     };
@@ -78,4 +82,11 @@ export class NodeLoads implements Disposable {
       measureMs,
     });
   }
+}
+
+/** The read and write system calls so far. They vary less than CPU time on a shared machine. */
+function systemCalls(pids: readonly number[]): number {
+  return pids
+    .flatMap((pid) => [...readFileSync(`/proc/${pid}/io`, 'utf8').matchAll(/^sysc[rw]: (\d+)/gm)])
+    .reduce((sum, [, count]) => sum + Number(count), 0);
 }
