@@ -50,6 +50,12 @@ import type { RemoteLog } from './remote-log.ts';
 
 export type { ReplicaObserver, ReplicaOptions } from './replica-options.ts';
 
+/** A segment or an archived object with a timestamp in the future. */
+export interface RetentionBlocker {
+  readonly timestampMs: number;
+  readonly endOffset: number;
+}
+
 export class Replica {
   readonly key: PartitionKey;
   readonly options: ReplicaOptions;
@@ -77,10 +83,10 @@ export class Replica {
   hasDamagedLog = false;
   /** Set while a follower must delete expired records before it copies new ones. */
   isAwaitingRetention = false;
-  /** The future timestamp that kept the last retention check from deleting the first segment. */
-  retentionBlockedByMs: number | undefined;
+  /** The first segment, if a future timestamp kept the last retention check from deleting it. */
+  retentionBlocker: RetentionBlocker | undefined;
   /** The same for the first object of a tiered partition, when this replica last led it. */
-  archiveBlockedByMs: number | undefined;
+  archiveBlocker: RetentionBlocker | undefined;
   private stopped = false;
   private lastInSync: readonly NodeId[] = [];
   private preVoteReason = '';

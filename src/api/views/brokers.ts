@@ -80,7 +80,12 @@ export interface Load {
   /** A partition that cannot be compacted. Compaction of the others continues. */
   readonly uncompacted?: UncompactedPartition;
   /** A few of the partitions whose retention a timestamp in the future blocks. */
-  readonly blockedRetention?: readonly { readonly partition: string; readonly timestamp: string }[];
+  readonly blockedRetention?: readonly {
+    readonly partition: string;
+    readonly timestamp: string;
+    /** The end of the segment or archived object that holds the timestamp. */
+    readonly endOffset: number;
+  }[];
   readonly traffic: TrafficBySecond;
   /** The broker's wall-clock time. Older versions omit it. */
   readonly timeMs?: number;

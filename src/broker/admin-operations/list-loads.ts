@@ -87,10 +87,17 @@ export const listLoads = operation({
 
 function blockedRetentionOf(replicas: Iterable<Replica>): Pick<Load, 'blockedRetention'> {
   const blockedRetention = [];
-  for (const { options, isLeader, retentionBlockedByMs, archiveBlockedByMs } of replicas) {
-    const ms = retentionBlockedByMs ?? (isLeader ? archiveBlockedByMs : undefined);
-    if (ms !== undefined && blockedRetention.length < BLOCKED_SHOWN)
-      blockedRetention.push({ partition: options.name, timestamp: showTimestamp(ms) });
+  for (const { options, isLeader, log, retentionBlocker, archiveBlocker } of replicas) {
+    // A trim ends the problem at once, although the next retention check may be minutes away.
+    const isTrimmed = log.logStartOffset >= (retentionBlocker?.endOffset ?? 0);
+    const blocker = !isTrimmed ? retentionBlocker : isLeader ? archiveBlocker : undefined;
+    if (blocker === undefined || blockedRetention.length === BLOCKED_SHOWN) continue;
+    const { timestampMs, endOffset } = blocker;
+    blockedRetention.push({
+      partition: options.name,
+      timestamp: showTimestamp(timestampMs),
+      endOffset,
+    });
   }
   return blockedRetention.length === 0 ? {} : { blockedRetention };
 }

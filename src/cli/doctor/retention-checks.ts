@@ -7,13 +7,17 @@ import { problem, type Check } from './check-result.ts';
 export async function retentionChecks(broker: Pick<BrokerApi, 'ask'>): Promise<Check[]> {
   const loads = await broker.ask(listLoads, {});
   const blocked = loads.flatMap((load) => ('own' in load ? (load.own.blockedRetention ?? []) : []));
-  const timestamps = new Map(blocked.map(({ partition, timestamp }) => [partition, timestamp]));
-  return Array.from(timestamps, ([partition, timestamp]) => {
-    const topic = shellOperand(partition.slice(0, partition.lastIndexOf('/')));
+  // Replicas roll their segments at different offsets, and a trim must pass the highest.
+  blocked.sort((a, b) => a.endOffset - b.endOffset);
+  const highest = new Map(blocked.map((one) => [one.partition, one]));
+  return Array.from(highest.values(), ({ partition, timestamp, endOffset }) => {
+    const slash = partition.lastIndexOf('/');
+    const topic = shellOperand(partition.slice(0, slash));
+    const trim = `${topic} --partition ${partition.slice(slash + 1)} --before ${endOffset}`;
     return problem(
       { name: 'retention' },
       `retention.ms deletes nothing in ${partition}, because one of its oldest records is dated ${timestamp}.`,
-      `correct the producer's timestamps, and delete the old records: npx flotilla topic trim ${topic} --before OFFSET`,
+      `correct the producer's timestamps. Then delete that record's whole segment, once its other records are no longer needed: npx flotilla topic trim ${trim}`,
     );
   });
 }

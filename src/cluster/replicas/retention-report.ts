@@ -1,5 +1,5 @@
 /** Logs what retention has deleted, and notices when a timestamp in the future blocks it. */
-import type { Replica } from '../../partition/replica.ts';
+import type { Replica, RetentionBlocker } from '../../partition/replica.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { Logger } from '../../platform/logger.ts';
 import type { LogSettings, SegmentView } from '../../storage/log.ts';
@@ -59,14 +59,16 @@ export class RetentionReport {
         newestTimestamp: showTimestamp(newestMs),
       });
     }
-    const timestampMs = blockingTimestamp(first, settings, clock.now());
-    if (
-      timestampMs !== undefined &&
-      replica.retentionBlockedByMs === undefined &&
-      this.mayLog(partition)
-    )
-      logger.warn('retention-blocked', { partition, timestamp: showTimestamp(timestampMs) });
-    replica.retentionBlockedByMs = timestampMs;
+    const blocker = blockingSegment(first, settings, clock.now());
+    if (blocker !== undefined && replica.retentionBlocker === undefined && this.mayLog(partition)) {
+      const { timestampMs, endOffset } = blocker;
+      logger.warn('retention-blocked', {
+        partition,
+        timestamp: showTimestamp(timestampMs),
+        endOffset,
+      });
+    }
+    replica.retentionBlocker = blocker;
   }
 
   private mayLog(partition: string): boolean {
@@ -80,22 +82,23 @@ export class RetentionReport {
   }
 }
 
-function blockingTimestamp(
+function blockingSegment(
   first: SegmentView | undefined,
   { retentionMs }: LogSettings,
   nowMs: number,
-): number | undefined {
+): RetentionBlocker | undefined {
   if (first === undefined || retentionMs < 0) return undefined;
   const isOld = nowMs - first.createdMs > retentionMs;
-  return isOld ? futureMsOf(first, nowMs) : undefined;
+  return isOld ? blockerOf(first.maxTimestampMs, first.to.nextOffset, nowMs) : undefined;
 }
 
-/** The newest timestamp of a segment or an archived object, if it is far in the future. */
-export function futureMsOf(
-  { maxTimestampMs }: Pick<SegmentView, 'maxTimestampMs'>,
+/** Undefined unless the newest timestamp of a segment or an archived object is far in the future. */
+export function blockerOf(
+  timestampMs: number,
+  endOffset: number,
   nowMs: number,
-): number | undefined {
-  return maxTimestampMs > nowMs + FUTURE_MS_MIN ? maxTimestampMs : undefined;
+): RetentionBlocker | undefined {
+  return timestampMs > nowMs + FUTURE_MS_MIN ? { timestampMs, endOffset } : undefined;
 }
 
 /** A producer can send a timestamp beyond the range of dates. */

@@ -8,7 +8,7 @@ import { ArchiveDamage, type StoredHead } from './format/stored-partition.ts';
 import { shellOperand } from '../../base/shell-quoting.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { position } from '../../model/log-position.ts';
-import { futureMsOf } from '../../cluster/replicas/retention-report.ts';
+import { blockerOf } from '../../cluster/replicas/retention-report.ts';
 import type { Replica } from '../../partition/replica.ts';
 import type { ArchiveSettings } from '../../cluster/metadata/topic-settings.ts';
 import type { BacklogAge } from './backlog-age.ts';
@@ -205,8 +205,10 @@ async function dropExpired(
   };
   const [first] = update.entries;
   const hasAgeLimit = (retention?.retentionMs ?? -1) >= 0 && limit === Infinity;
-  replica.archiveBlockedByMs =
-    hasAgeLimit && first ? futureMsOf(first, context.clock.now()) : undefined;
+  replica.archiveBlocker =
+    hasAgeLimit && first
+      ? blockerOf(first.maxTimestampMs, first.to, context.clock.now())
+      : undefined;
   if (first === undefined) return;
   if (first.kind === 'object' && !isExpired(first, bytesOf(update.entries) - first.bytes)) return;
   const defaults = await cleanup.defaults();

@@ -38,10 +38,12 @@ test('doctor names a tiered partition whose archive a future timestamp blocks, u
     await world.broker.produce({ ...request, records: builder.finish() });
     await world.fill('orders', 40);
     await world.sleep(30_000);
-    expect(await retentionChecks(world.broker)).toMatchObject([
+    const checks = await retentionChecks(world.broker);
+    expect(checks).toMatchObject([
       { isOk: false, finding: expect.stringMatching(/orders\/0.*2200-01-01/) },
     ]);
-    await world.broker.deleteRecords({ ...request, beforeOffset: 41 });
+    const beforeOffset = Number(/--before (\d+)/.exec(JSON.stringify(checks))![1]);
+    await world.broker.deleteRecords({ ...request, beforeOffset });
     await world.sleep(30_000);
     expect(await retentionChecks(world.broker)).toEqual([]);
   }));

@@ -59,13 +59,14 @@ test('doctor and the log name a partition that a future timestamp blocks, until 
   inWorld(OPTIONS, async (world) => {
     const broker = world.cluster.broker(1);
     await create(world);
-    await write(world, Date.UTC(2200, 0));
+    for (const timestampMs of [Date.UTC(2200, 0), 1, 1]) await write(world, timestampMs);
     await pause(world.simulation, 20_000);
-    expect(await retentionChecks(broker)).toMatchObject([
+    const checks = await retentionChecks(broker);
+    expect(checks).toMatchObject([
       { isOk: false, finding: expect.stringMatching(/t\/0.*2200-01-01/) },
     ]);
+    expect(JSON.stringify(checks)).toContain('topic trim t --partition 0 --before 3');
     expect(logged('retention-blocked')).toEqual([expect.stringContaining('t/0')]);
-    await broker.deleteRecords({ topic: 't', partition: 0, beforeOffset: 1 });
-    await pause(world.simulation, 3000);
+    await broker.deleteRecords({ topic: 't', partition: 0, beforeOffset: 3 });
     expect(await retentionChecks(broker)).toEqual([]);
   }));
