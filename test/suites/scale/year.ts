@@ -12,6 +12,7 @@ import type { Disk } from '../../../src/platform/disk.ts';
 import { fastTurns } from '../../../src/sim/seed-runner/run-pending-microtasks.ts';
 import { DATA_DIRECTORY, hostOf, SimCluster } from '../../../src/sim/sim-cluster.ts';
 import { Simulation } from '../../../src/sim/simulation.ts';
+import { GROUP_HISTORY, HISTORY } from '../../../src/storage/event-files.ts';
 import { commitOf, joinAndSync, persistently } from '../../support/group-member.ts';
 import { batchOf, pause, type World } from '../../support/sim-broker.ts';
 import { ScriptedProducer } from '../../support/transaction-world.ts';
@@ -123,6 +124,8 @@ async function usageIn(disk: Disk, directory: string): Promise<Usage> {
   const usages = (await disk.list(directory)).map(async ({ name, kind }) => {
     const path = `${directory}/${name}`;
     if (kind === 'directory') return usageIn(disk, path);
+    // These rotate at 8 MiB, which this load reaches only after decades.
+    if (name === HISTORY || name === GROUP_HISTORY) return { bytes: 0, files: 1 };
     const file = await disk.open(path, 'read');
     const bytes = await file.size();
     await file.close();
