@@ -89,6 +89,19 @@ describe('the S3 client', () => {
     expect(await store.put('a', chunks)).toBe('9300010');
   });
 
+  test('does not reuse the connection of a rejected write, which MinIO closes unannounced', async () => {
+    const closing = new Set<unknown>();
+    const mock = s3Mock();
+    const store = await storeAt((request, response) => {
+      const { socket } = request;
+      if (closing.has(socket)) return void socket.destroy();
+      response.on('finish', () => response.statusCode === 412 && closing.add(socket));
+      mock(request, response);
+    });
+    await probeStore(store, 'cluster', 1);
+    expect(closing.size).toBe(2);
+  });
+
   test('passes the startup check on a server that throttles every other write', async () => {
     let puts = 0;
     const faultOf = (method: string) =>

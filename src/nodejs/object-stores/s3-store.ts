@@ -250,6 +250,8 @@ export class S3Store implements ObjectStore {
         request.on('error', reject);
         request.on('response', (response) => {
           progressed();
+          // MinIO closes the connection after it rejects a write, without saying so in a header.
+          if (method === 'PUT' && response.statusCode !== 200) request.shouldKeepAlive = false;
           readResponse(response, progressed).then(
             (read) => resolve({ ...read, credentials }),
             reject,
