@@ -90,6 +90,7 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     takes: '4 min',
     command: script('test/suites/interop/main.ts'),
     ci: [['--only', 'flotilla,kafkajs,confluent']],
+    release: IN_FULL,
   },
   chaos: {
     finds: 'records that real brokers lose or duplicate under real faults (--smoke)',
