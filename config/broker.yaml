@@ -242,12 +242,12 @@
 # message.timestamp.type.
 # log.message.timestamp.type: CreateTime
 
-# How far a record's timestamp may be behind the leader's clock, for topics without
+# How far a record's timestamp may be behind the median of the brokers' clocks, for topics without
 # message.timestamp.before.max.ms.
 # log.message.timestamp.before.max.ms: 9223372036854775807
 
-# How far a record's timestamp may be ahead of the leader's clock, for topics without
-# message.timestamp.after.max.ms.
+# How far a record's timestamp may be ahead of the median of the brokers' clocks, for topics
+# without message.timestamp.after.max.ms.
 # log.message.timestamp.after.max.ms: 3600000
 
 ## Log
@@ -297,7 +297,7 @@
 # log.cleaner.dedupe.buffer.size: 134217728
 
 # The maximum number of bytes that compaction reads and writes per second, across all logs on the
-# broker.
+# broker. It also limits the rewrite of a first segment that is mostly deleted.
 # log.cleaner.io.max.bytes.per.second: 9223372036854775807
 
 # The durability of acknowledged writes. With fsync, a record counts as written once it is synced

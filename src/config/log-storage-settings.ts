@@ -85,7 +85,7 @@ export const LOG_SETTINGS = {
     schema: z.int().min(1024),
     default: Number.MAX_SAFE_INTEGER,
     unit: 'bytes',
-    doc: 'The maximum number of bytes that compaction reads and writes per second, across all logs on the broker.',
+    doc: 'The maximum number of bytes that compaction reads and writes per second, across all logs on the broker. It also limits the rewrite of a first segment that is mostly deleted.',
   },
   'log.durability': {
     schema: z.enum(['fsync']),

@@ -240,13 +240,13 @@ export const SETTINGS = {
     schema: longMilliseconds,
     default: Number.MAX_SAFE_INTEGER,
     unit: 'ms',
-    doc: "How far a record's timestamp may be behind the leader's clock, for topics without `message.timestamp.before.max.ms`.",
+    doc: "How far a record's timestamp may be behind the median of the brokers' clocks, for topics without `message.timestamp.before.max.ms`.",
   },
   'log.message.timestamp.after.max.ms': {
     schema: longMilliseconds,
     default: 3_600_000,
     unit: 'ms',
-    doc: "How far a record's timestamp may be ahead of the leader's clock, for topics without `message.timestamp.after.max.ms`.",
+    doc: "How far a record's timestamp may be ahead of the median of the brokers' clocks, for topics without `message.timestamp.after.max.ms`.",
   },
 
   ...LOG_SETTINGS,

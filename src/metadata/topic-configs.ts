@@ -104,11 +104,11 @@ const DEFINITIONS = {
   ),
   'message.timestamp.before.max.ms': effective(
     'log.message.timestamp.before.max.ms',
-    "How far a record's timestamp may be behind the leader's clock.",
+    "How far a record's timestamp may be behind the median of the brokers' clocks.",
   ),
   'message.timestamp.after.max.ms': effective(
     'log.message.timestamp.after.max.ms',
-    "How far a record's timestamp may be ahead of the leader's clock.",
+    "How far a record's timestamp may be ahead of the median of the brokers' clocks.",
   ),
   'min.insync.replicas': effective(
     'min.insync.replicas',
