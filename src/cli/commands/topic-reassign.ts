@@ -7,6 +7,7 @@ import { shellOperand } from '../../base/shell-quoting.ts';
 import { countOf } from '../../base/format-units.ts';
 import { listMoves, movePartitions } from '../../broker/admin-operation-registry.ts';
 import type { ReplicaPlacement } from '../../metadata/broker-loads.ts';
+import type { PlannedMove } from '../../metadata/plan-replica-balancing.ts';
 import { replicationReason } from '../../metadata/reassignment-reasons.ts';
 import { ratePart } from '../../metadata/apply-reassignment-records.ts';
 import { NODE_ID_MAX, nodeId, type NodeId } from '../../model/ids.ts';
@@ -20,6 +21,7 @@ import {
 } from '../reassignments/start-reassignments.ts';
 import { planReplicationFactor } from '../reassignments/plan-reassignments.ts';
 import { changeCluster, printJson, printResult, readFromCluster } from '../output-options.ts';
+import { printNotice } from '../output/stdout.ts';
 import { findTopic } from '../find-topic.ts';
 
 interface Wanted {
@@ -56,9 +58,24 @@ function registerReassign(topic: Command): void {
       const from = placementOf(placements, name, partition).replicas;
       return { topic: name, partition, from, to: replicas };
     });
+    warnOfFewerReplicas(name, moves);
     await startMoves(moves, 'reassigned by hand', options);
     await printJson(options, { moves });
   });
+}
+
+/** `--to 2:1` is easily meant as "let broker 1 lead". It is not rejected, because scripts use it. */
+function warnOfFewerReplicas(name: string, moves: readonly PlannedMove[]): void {
+  const flags = moves
+    .filter(({ from, to }) => to.length < from.length)
+    .map(({ partition, from, to }) => {
+      const replicas = [...new Set([...to, ...from])].slice(0, from.length);
+      return `--to ${partition}:${replicas.join(',')}`;
+    });
+  if (flags.length === 0) return;
+  printNotice(
+    `Warning: --to lists all replicas, so ${countOf(flags.length, 'partition')} will have fewer than before. To keep their number: npx flotilla topic reassign ${shellOperand(name)} ${flags.join(' ')}`,
+  );
 }
 
 async function cancel(name: string, options: MoveOptions): Promise<void> {
@@ -71,11 +88,13 @@ async function cancel(name: string, options: MoveOptions): Promise<void> {
     if (back.length > 0) await admin.ask(movePartitions, { moves: back, ...settings });
     return back.length;
   });
-  const verb = options.dryRun === true ? 'would go' : 'goes';
+  const verb = options.dryRun === true ? 'would go' : 'will go';
   await printResult(
     options,
     { topic: name, count },
-    `${countOf(count, 'partition')} of ${name} ${verb} back to the previous replicas.`,
+    count === 0
+      ? `No partition of ${name} is moving.`
+      : `${countOf(count, 'partition')} of ${name} ${verb} back to the previous replicas.`,
   );
 }
 
