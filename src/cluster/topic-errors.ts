@@ -1,12 +1,27 @@
 import { shellOperand } from '../base/shell-quoting.ts';
 import { BrokerError } from '../model/errors.ts';
-import { METADATA_TOPIC, topicNameFault } from '../model/topic-partition.ts';
+import { METADATA_TOPIC, STREAM_TABLE_TOPIC, topicNameFault } from '../model/topic-partition.ts';
 import { GROUPS_TOPIC, SCHEDULE_TOPIC, TRANSACTIONS_TOPIC } from '../model/topic-partition.ts';
 
 /** The maximum length of a topic name in error messages. Longer names are truncated. */
 const SHOWN_CHARACTERS_MAX = 60;
 
+/** What makes the brokers create each internal topic. Its name is reserved, so no user can. */
+const FIRST_USES: ReadonlyMap<string, string> = new Map([
+  [GROUPS_TOPIC, 'consumer group'],
+  [TRANSACTIONS_TOPIC, 'transactional producer'],
+  [SCHEDULE_TOPIC, 'scheduled record'],
+  [STREAM_TABLE_TOPIC, 'checkpoint of durable streams'],
+]);
+
 export function unknownTopic(name: string, streamsTopic?: string): BrokerError {
+  const firstUse = FIRST_USES.get(name);
+  if (firstUse !== undefined) {
+    return new BrokerError(
+      'UNKNOWN_TOPIC_OR_PARTITION',
+      `There is no topic "${name}" yet; the brokers create it for the first ${firstUse}.`,
+    );
+  }
   // An ordinary topic with that name would disable streams.
   if (name === streamsTopic) {
     return new BrokerError(

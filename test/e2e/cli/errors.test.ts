@@ -57,6 +57,12 @@ describe('the CLI reports a one-sentence error for', () => {
     ]);
   });
 
+  test('an internal topic that does not exist yet, which nobody can create by hand', async () => {
+    expect(await refused('topic', 'reassign', '__transaction_state', '--to', '0:1,2,3')).toBe(
+      'Error: There is no topic "__transaction_state" yet; the brokers create it for the first transactional producer.\nNext: list the topics with: npx flotilla topic list\n',
+    );
+  });
+
   test('an unknown topic or partition', async () => {
     const unknown =
       'Error: There is no topic "nowhere".\nNext: create it with: npx flotilla topic create nowhere\n';
