@@ -51,7 +51,9 @@ async function once(cache: string, name: string, work: () => Promise<void>): Pro
 
 export async function buildImage(cache: string): Promise<void> {
   await run('podman', 'image', 'exists', BASE).catch(() => {
+    // This Node looks for openssl.cnf in the cache, and exits if the image's user may not enter /root.
     const script = `tar -C "$1" -c . | podman import -c 'ENV PATH=/usr/local/bin:/usr/bin:/bin' \
+      -c 'ENV OPENSSL_CONF=/dev/null' \
       -c 'ENV npm_config_offline=true' -c 'ENV npm_config_cache=/npm-cache' - "$2"`;
     return run('sh', '-ec', script, 'sh', join(cache, 'debian'), BASE);
   });

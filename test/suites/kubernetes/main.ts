@@ -111,6 +111,13 @@ function showLogs(work: string): void {
     const lines = readFileSync(join(work, name), 'utf8').trimEnd().split('\n');
     console.log(`--- ${name}\n${lines.slice(-LOG_LINES_SHOWN).join('\n')}`);
   }
+  const names = spawnSync('podman', ['ps', '--all', '--format', '{{.Names}}'], {
+    encoding: 'utf8',
+  });
+  for (const name of names.stdout.split('\n').filter(Boolean)) {
+    console.log(`--- ${name}`);
+    spawnSync('podman', ['logs', '--tail', String(LOG_LINES_SHOWN), name], { stdio: 'inherit' });
+  }
 }
 
 process.exit(await (options.inside === undefined ? outside() : inside(options.inside)));

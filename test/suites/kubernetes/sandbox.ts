@@ -1,7 +1,7 @@
 /** Configures podman inside the suite's own network, mount and PID namespaces. */
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { run } from './programs.ts';
+import { eventually, run } from './programs.ts';
 
 export interface Sandbox {
   /** The directory for downloads and container images. It is kept between runs. */
@@ -70,6 +70,7 @@ runroot = "/run/containers/storage"
  * affected, because the suite has its own podman storage directory.
  */
 export async function removeContainers(): Promise<void> {
-  await run('podman', 'rm', '--all', '--force', '--volumes', '--time', '0');
+  // podman fails if a container exits by itself at that moment.
+  await eventually(() => run('podman', 'rm', '--all', '--force', '--volumes', '--time', '0'));
   await run('podman', 'volume', 'rm', '--all', '--force');
 }
