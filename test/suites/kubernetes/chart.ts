@@ -120,10 +120,12 @@ async function checkValues(): Promise<void> {
   await assert.rejects(install('external.enabled=true'), /without authentication/);
 }
 
-/** Returns the page's `kubectl exec` line for this command, without its redirection. */
+/** Returns the page's `kubectl exec` line for this command, without a terminal or redirection. */
 function commandInManual(name: string): string {
-  const page = readFileSync('docs/operate/kubernetes.md', 'utf8');
-  return new RegExp(`^kubectl exec \\S+ -- flotilla ${name}[^>\n]*`, 'm').exec(page)![0].trim();
+  const page = readFileSync('docs/operate/kubernetes.md', 'utf8').replaceAll('exec -it', 'exec');
+  const [line] = new RegExp(`^kubectl exec \\S+ -- flotilla ${name}[^>\n]*`, 'm').exec(page) ?? [];
+  assert(line !== undefined, `kubernetes.md does not show how to run ${name}`);
+  return line.trim();
 }
 
 class Release {
@@ -310,7 +312,7 @@ class Release {
     }
     assert.equal(this.load!.acknowledged.length, before, 'a minority acknowledged a write');
     assert.equal(survivor.isReady, true);
-    await this.exec(commandInManual('cluster recover'));
+    await this.exec(`${commandInManual('cluster recover')} --yes`);
   }
 
   async maintain(): Promise<void> {
