@@ -62,6 +62,11 @@ export class DamagedBroker {
     return this.directories.has(partitionDirectory(DATA_DIRECTORY, topic, partition));
   }
 
+  /** True if the file at this path was corrupted, even under an earlier name. */
+  hasCorrupted(broker: number, path: string): boolean {
+    return broker === this.id && this.hits.some(({ node }) => node === this.disk.fileAt(path));
+  }
+
   starting(): void {
     const corrupted = this.hits.filter((hit) => this.isFatal(hit)).map(({ path }) => path);
     this.corruptedAtStart = [...new Set(corrupted)];

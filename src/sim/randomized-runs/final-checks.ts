@@ -2,6 +2,7 @@
  * The end of a run: all faults are repaired, and then every guarantee is checked against every
  * replica.
  */
+import { METADATA } from '../../host/files/partition-directories.ts';
 import type { NodeId } from '../../model/ids.ts';
 import { isBefore } from '../../model/log-position.ts';
 import { hostOf, DATA_DIRECTORY } from '../sim-cluster.ts';
@@ -335,12 +336,17 @@ async function checkLeftovers(world: SwarmWorld): Promise<void> {
   }
 }
 
-async function leftoversOf({ simulation, fleet }: SwarmWorld, id: number): Promise<string[]> {
+async function leftoversOf(world: SwarmWorld, id: number): Promise<string[]> {
+  const { simulation, fleet, checks } = world;
   const topics = await fleet.broker(id).describeTopics();
   const names = (await simulation.disk(hostOf(id)).list(DATA_DIRECTORY)).map(({ name }) => name);
   const isKnown = (name: string): boolean => {
     const [, strayOf] = STRAY.exec(name) ?? [];
-    if (strayOf !== undefined) return topics.some(({ topicId }) => topicId === strayOf);
+    if (strayOf !== undefined) {
+      // A flipped bit can make another valid topic id, and a broker keeps what it never hosted.
+      if (checks.damaged?.hasCorrupted(id, `${DATA_DIRECTORY}/${name}/${METADATA}`)) return true;
+      return topics.some(({ topicId }) => topicId === strayOf);
+    }
     const [, topic, partition] = PARTITION.exec(name) ?? [];
     if (topic === undefined || topic === OWN) return true;
     const replicas = topics.find((one) => one.name === topic)?.partitions[Number(partition)]
