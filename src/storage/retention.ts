@@ -24,6 +24,8 @@ export const YOUNG_SEGMENT_MS = 30_000;
 const ROLLING_SHARE_MAX = 1 / 50;
 /** A bulk load may fill a young segment to this many times the floor. */
 const BULK_FLOORS = 32;
+/** But only to this share of the free space, because a full disk can free only whole segments. */
+const BULK_FREE_SHARE_MAX = 1 / 16;
 
 export interface ActiveSegment {
   /** The time since its first write, by the wall clock. */
@@ -34,6 +36,8 @@ export interface ActiveSegment {
   readonly rollMs: number;
   /** How far its timestamps have advanced. */
   readonly spanMs?: number;
+  /** The free space on the disk when the segment began, if it is known. */
+  readonly freeBytes?: number | undefined;
 }
 
 const SETTLED: ActiveSegment = { ageMs: 0, openMs: Infinity, rollMs: 0 };
@@ -46,7 +50,7 @@ const SETTLED: ActiveSegment = { ageMs: 0, openMs: Infinity, rollMs: 0 };
 export function segmentBytesMax(
   settings: LogSettings,
   logBytes: number,
-  { ageMs, openMs, rollMs, spanMs = 0 } = SETTLED,
+  { ageMs, openMs, rollMs, spanMs = 0, freeBytes = Infinity } = SETTLED,
 ): number {
   const { segmentBytes, retentionMs, retentionBytes, followsRetention = false } = settings;
   if (!followsRetention) return segmentBytes;
@@ -54,12 +58,14 @@ export function segmentBytesMax(
   const isSpread = retentionMs >= 0 && spanMs >= retentionMs / SEGMENTS_PER_LOG;
   const isYoung = openMs < YOUNG_SEGMENT_MS && !isSpread;
   const isOld = retentionMs >= 0 && ageMs >= retentionMs / SEGMENTS_PER_LOG;
-  const bulkBytes = floorOf(settings) * BULK_FLOORS;
-  const byLog = isYoung ? Math.max(logBytes / 2, bulkBytes) : logBytes / SEGMENTS_PER_LOG;
+  const roomBytes = Math.floor(BULK_FREE_SHARE_MAX * freeBytes);
+  const bulkBytes = Math.min(floorOf(settings) * BULK_FLOORS, roomBytes);
+  const youngBytes = isYoung ? Math.max(Math.min(logBytes / 2, roomBytes), bulkBytes) : 0;
+  const byLog = Math.max(logBytes / SEGMENTS_PER_LOG, youngBytes);
   const bySize = retentionBytes < 0 ? Infinity : retentionBytes / SEGMENTS_PER_LOG;
   const bytes = isOld ? 0 : Math.floor(Math.min(byLog, bySize));
   const isRollCostly = isYoung && rollMs > ROLLING_SHARE_MAX * openMs;
-  return Math.min(segmentBytes, Math.max(bytes, isRollCostly ? bulkBytes : floorOf(settings)));
+  return Math.min(segmentBytes, Math.max(bytes, floorOf(settings), isRollCostly ? bulkBytes : 0));
 }
 
 export interface RetentionInput {

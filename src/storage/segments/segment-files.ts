@@ -125,6 +125,7 @@ export class SegmentFiles {
   private isClosed = false;
   /** How long it took to create the newest segment's file and make its name durable. */
   private rollMs = 0;
+  private freeBytes: number | undefined;
 
   /**
    * Keeps the name of the newest segment in a separate file. This field is undefined as long as the
@@ -268,13 +269,19 @@ export class SegmentFiles {
    */
   async prepareWrite(firstEntryBytes: number, settings: LogSettings): Promise<number> {
     const { clock } = this.modules;
-    const { rollMs } = this;
+    const { rollMs, freeBytes } = this;
     const last = this.segments.at(-1);
     if (last !== undefined && !this.isRolled) {
       const ageMs = clock.now() - last.createdMs;
       const openMs = clock.monotonic() - last.openedMs;
       const spanMs = last.maxTimestampMs - (last.index?.timestamps[0] ?? last.maxTimestampMs);
-      const bytesMax = segmentBytesMax(settings, this.bytes, { ageMs, openMs, rollMs, spanMs });
+      const bytesMax = segmentBytesMax(settings, this.bytes, {
+        ageMs,
+        openMs,
+        rollMs,
+        spanMs,
+        freeBytes,
+      });
       const isFull = last.bytes + SEAL_BYTES + firstEntryBytes > bytesMax;
       // Only a snapshot deletes the segments of a state machine, and it takes megabytes to cause one.
       const isKept = this.modules.hasStateMachine === true && last.bytes < SEGMENT_BYTES_FLOOR;
@@ -282,7 +289,7 @@ export class SegmentFiles {
       if (!last.spansAnOffset || !(isFull || isOld)) return bytesMax - last.bytes;
       await this.roll();
     }
-    return segmentBytesMax(settings, this.bytes, { ageMs: 0, openMs: 0, rollMs });
+    return segmentBytesMax(settings, this.bytes, { ageMs: 0, openMs: 0, rollMs, freeBytes });
   }
 
   /**
@@ -359,6 +366,11 @@ export class SegmentFiles {
       segment.createdMs = Math.floor(writtenMs);
       segment.openedMs = clock.monotonic();
       this.rollMs = openingMs + (segment.openedMs - syncedMs);
+      // The write does not wait for it, because it matters only once the segment has megabytes.
+      this.modules.disk.freeBytes(this.options.directory).then(
+        (bytes) => (this.freeBytes = bytes),
+        () => undefined,
+      );
     }
     for (const run of encoded.runs) segment.addRun(run);
     for (const entry of entries) this.outline.add(entry);

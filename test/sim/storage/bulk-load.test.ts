@@ -11,9 +11,15 @@ import { inWorld, pause } from '../../support/sim-broker.ts';
 const MIB = 1024 * 1024;
 const IN_FLIGHT = 16;
 
-function load(count: number, syncMs: number, configs: Record<string, string>, pauseMs = 0) {
+function load(
+  count: number,
+  syncMs: number,
+  configs: Record<string, string>,
+  { pauseMs = 0, freeBytes = Infinity } = {},
+) {
   return inWorld({ brokers: 1, virtualMsMax: 600_000 }, async ({ cluster, simulation }) => {
     const broker = cluster.broker(1);
+    simulation.disk(hostOf(1)).limitFreeBytes(freeBytes);
     await broker.createTopic({ name: 't', placed: [[1]], configs });
     const { log } = [...cluster.replicas(1)].find(({ options }) => options.name === 't/0')!;
     simulation.disk(hostOf(1)).syncDelayMs = syncMs;
@@ -65,8 +71,14 @@ test.each([
 
 test('a load of 16 MB/s exceeds a small retention.bytes by at most two seconds of writes', async () => {
   const limit = 8 * MIB;
-  const { peakBytes } = await load(160, 0, { 'retention.bytes': String(limit) }, 1000);
+  const { peakBytes } = await load(160, 0, { 'retention.bytes': String(limit) }, { pauseMs: 1000 });
   expect(peakBytes).toBeLessThan(1.2 * limit + 4 * MIB + 2 * IN_FLIGHT * MIB);
+});
+
+// A full disk has no room to copy part of a segment, so only whole ones can be deleted.
+test.each([0, 200])('a small disk with %i ms syncs still gets small segments', async (ms) => {
+  const { segments } = await load(60, ms, {}, { freeBytes: 128 * MIB });
+  expect(segments).toBeGreaterThan(7);
 });
 
 test('a long bulk load leaves an older half that can be deleted without a copy', () => {
