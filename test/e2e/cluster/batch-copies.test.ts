@@ -9,7 +9,8 @@ import { expect, onTestFinished, test } from 'vitest';
 import { ClusterProcesses } from '../../support/cluster-processes.ts';
 import { batchOf } from '../../support/sim-broker.ts';
 
-const BATCHES = 100;
+/** Enough to hide what is copied only once, such as the responses that compare the clocks. */
+const BATCHES = 2000;
 
 /**
  * Returns a script that counts the bytes that a broker copies in memory, and appends the total to
