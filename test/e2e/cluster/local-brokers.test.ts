@@ -43,7 +43,9 @@ it(
       cluster.until(`the brokers have ${expected.join(', ')} replicas`, async () => {
         const counts = (await brokers()).map(({ replicas }) => replicas);
         const moves = await cluster.ask((client) => client.ask(listMoves, {}));
-        return counts.join() === expected.join() && moves.length === 0;
+        // A timeout then says what was different.
+        if (counts.join() === expected.join() && moves.length === 0) return true;
+        throw new Error(`They have ${counts.join(', ')}, and the moves ${JSON.stringify(moves)}.`);
       });
 
     // First restart only machine 1, so that it runs two brokers with `broker.rack` set while the

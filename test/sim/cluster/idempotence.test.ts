@@ -236,15 +236,15 @@ describe('a producer that retries a batch', () => {
     });
   });
 
-  test("is still deduplicated after the leader's wall clock jumps ahead by more than producer.id.expiration.ms", async () => {
+  test('is still deduplicated after all wall clocks jump ahead by more than producer.id.expiration.ms', async () => {
     await inWorld({ brokers: 3 }, async (world) => {
       await createTopic(world);
       const { cluster, simulation } = world;
       const leader = await anyLeader(world);
       const first = await outcomeOf(cluster, leader, { sequence: 0 });
-      // Move the leader's wall clock forward by two days, which is longer than
-      // `producer.id.expiration.ms`.
-      simulation.skewOf(hostOf(leader)).wallMs += 2 * 86_400_000;
+      // One wrong clock would not change the cluster's time, which is their median.
+      for (const id of cluster.ids) simulation.skewOf(hostOf(id)).wallMs += 2 * 86_400_000;
+      await pause(simulation, 5000);
       expect(await outcomeOf(cluster, leader, { sequence: 0 })).toEqual(first);
       expect(await readAll(cluster.broker(leader), TOPIC)).toHaveLength(1);
     });

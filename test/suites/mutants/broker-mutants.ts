@@ -23,7 +23,7 @@ export const BROKER_MUTANTS: Mutants = {
           "this.step({ kind: 'persisted', position, term: term < 0 ? term : this.raft.currentTerm });",
       },
     ],
-    finders: [swarm(20)],
+    finders: [tests('unit/partition/replica.test.ts', 'even if the term has changed')],
   },
   'acknowledged-when-appended': {
     what: 'acks=all is acknowledged as soon as the leader has appended',
@@ -441,7 +441,6 @@ export const BROKER_MUTANTS: Mutants = {
       },
     ],
     finders: [
-      { kind: 'swarm', seedsMax: 3, firstSeed: 5 },
       tests('sim/cluster/addresses.test.ts', 'data directories were formatted with the correct'),
     ],
   },

@@ -25,7 +25,7 @@ export const COMPACTION_MUTANTS: Mutants = {
         file: 'sim/storage/tombstones.test.ts',
         title: 'a follower that was down during the deletion',
       },
-      { kind: 'swarm', firstSeed: 30_103, seedsMax: 20 },
+      { kind: 'swarm', firstSeed: 30_195, seedsMax: 200 },
     ],
   },
   'stale-clean-end': {

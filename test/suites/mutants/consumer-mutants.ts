@@ -34,7 +34,10 @@ export const CONSUMER_MUTANTS: Mutants = {
       'withAssignment: hasUpdate || isFull(request) || !member.hasConfirmed',
       'withAssignment: hasUpdate',
     ),
-    finders: [unit('heartbeat', 'the response to a full heartbeat always includes'), SWARM],
+    finders: [
+      unit('heartbeat', 'the response to a full heartbeat always includes'),
+      { kind: 'swarm', firstSeed: 50_068, seedsMax: 150 },
+    ],
   },
   'epoch-rises-in-revocation': {
     what: 'a member advances to the new epoch while it still owns partitions that are assigned to other members (KAFKA-19974)',

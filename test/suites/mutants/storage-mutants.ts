@@ -10,11 +10,6 @@ const crashes = (subject: string): Finder => ({
   imagesMax: 20_000,
 });
 const swarm: Finder = { kind: 'swarm', seedsMax: 40 };
-/**
- * Runs the randomized simulation from `firstSeed`. Choose that seed so that one of the first runs
- * has a broker whose disk corrupts data.
- */
-const swarmFrom = (firstSeed: number): Finder => ({ kind: 'swarm', firstSeed, seedsMax: 20 });
 
 const NO_LOG_SYNC: Edit = {
   file: 'storage/segments/segment-files.ts',
@@ -100,7 +95,7 @@ export const STORAGE_MUTANTS: Mutants = {
         replace: 'return;',
       },
     ],
-    finders: [crashes('damage'), swarmFrom(452)],
+    finders: [crashes('damage')],
   },
   'torn-taken-for-damage': {
     what: 'a torn tail is treated as damage, so every power failure loses the replica',

@@ -3,7 +3,7 @@
 import { describe, expect, test } from 'vitest';
 import { leadershipOf } from '../../../src/host/leadership-table.ts';
 import type { BrokerError } from '../../../src/model/errors.ts';
-import { nodeId } from '../../../src/model/ids.ts';
+import { nodeId, term } from '../../../src/model/ids.ts';
 import { configurationOf } from '../../support/log-entries.ts';
 import { singleReplica } from '../../support/single-replica.ts';
 
@@ -68,6 +68,22 @@ describe('a caller of a replica', () => {
     append();
     expect(rig.replica.raft.lastPosition.nextOffset).toBe(nextOffset + 100);
   });
+});
+
+test('a write counts as synced even if the term has changed before its sync completes', async () => {
+  const rig = await singleReplica();
+  const { raft } = rig.replica;
+  rig.append(1).catch(() => undefined);
+  await rig.simulation.runFor(0);
+  const { lastPosition, currentTerm } = raft;
+  const result = { kind: 'success', matchIndex: lastPosition } as const;
+  const later = term(currentTerm + 1);
+  const message = { kind: 'append-entries-response', term: later, readContext: 0, result } as const;
+  rig.replica.step({ kind: 'received', from: nodeId(2), message });
+  expect(raft.currentTerm).toBe(later);
+  expect(raft.durable).not.toEqual(lastPosition);
+  await rig.sync();
+  expect(raft.durable).toEqual(lastPosition);
 });
 
 test('a snapshot stores the Raft membership as of the snapshot position, not a later membership change that could still be truncated', async () => {
