@@ -175,7 +175,7 @@ export class ConnectivityTracker implements Connectivity {
 
   private async ask(peer: NodeId): Promise<void> {
     if (this.polled.has(peer)) return;
-    const { self, clock, askBroker } = this.modules;
+    const { self, clock, host, askBroker } = this.modules;
     this.polled.add(peer);
     // Older brokers reject the query.
     const links = { from: self, reached: this.linked() };
@@ -184,6 +184,12 @@ export class ConnectivityTracker implements Connectivity {
     if (response === undefined) return;
     const leaders = new Map(response.leaders.map((row) => [partitionKey(row.id), row]));
     this.reports.set(peer, { reached: response.reached, leaders, atMs: clock.monotonic() });
+    // Only a new leader announces a change, so this broker may still be naming its predecessor.
+    for (const [key, { term }] of leaders) {
+      const known = host.leadership.get(key);
+      if (known?.leader !== undefined && known.term < term)
+        host.leadership.disown(key, known.leader);
+    }
   }
 
   private reportOf(peer: NodeId): Report | undefined {

@@ -3,6 +3,8 @@
 // Method: three simulated brokers with cut links, and clients that reach all of them.
 // `npm run suite -- split-network` does the same with real clients.
 import { describe, expect, test } from 'vitest';
+import { nodeId } from '../../../src/model/ids.ts';
+import { GROUPS_TOPIC } from '../../../src/model/topic-partition.ts';
 import { hostOf } from '../../../src/sim/sim-cluster.ts';
 import { ProfiledClient, type ProfileName } from '../../support/kafka-client-profiles.ts';
 import { nameOf } from '../../support/kafka-gateway-world.ts';
@@ -40,7 +42,7 @@ function split(script: (world: SplitWorld) => Promise<void>): Promise<void> {
 async function metadata({ raw, profile }: ProfiledClient, name = SPREAD) {
   const response = await raw.ask('Metadata', profile.Metadata, { topics: [{ name }] });
   return {
-    brokers: response.brokers.map(({ nodeId }) => nodeId),
+    brokers: response.brokers.map((broker) => broker.nodeId),
     controller: response.controllerId,
     leaders: response.topics[0]!.partitions.map(({ leaderId }) => leaderId),
   };
@@ -128,6 +130,30 @@ describe('with one broken link', () => {
         await wait(1000);
         expect(client.raw.isClosed).toBe(false);
       }
+    }));
+
+  test('a broker stops naming a coordinator whose successor it cannot reach', () =>
+    split(async ({ cut, wait, connect, cluster }) => {
+      const coordinatorAt = async (broker: number): Promise<unknown> => {
+        const { raw } = await connect('librdkafka', broker);
+        const response = raw.ask('FindCoordinator', 2, { key: 'any' });
+        return response.then(
+          ({ nodeId: id }) => id,
+          () => 'disconnected',
+        );
+      };
+      const old = (await coordinatorAt(1)) as number;
+      const [next, asked] = cluster.ids.filter((id) => id !== old) as [number, number];
+      cut(next, asked);
+      await wait(5000);
+      const [topic] = await cluster.broker(old).describeTopics([GROUPS_TOPIC]);
+      for (const { partition } of topic!.partitions.filter(({ leader }) => leader === old)) {
+        const tp = { topic: GROUPS_TOPIC, partition };
+        await cluster.broker(old).transferLeadership(tp, nodeId(next));
+      }
+      await wait(2000);
+      expect(await coordinatorAt(asked)).toBe('disconnected');
+      expect(await coordinatorAt(old)).toBe(next);
     }));
 
   test.each([
