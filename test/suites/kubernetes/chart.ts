@@ -124,7 +124,7 @@ async function checkValues(): Promise<void> {
 function commandInManual(name: string): string {
   const page = readFileSync('docs/operate/kubernetes.md', 'utf8').replaceAll('exec -it', 'exec');
   const [line] = new RegExp(`^kubectl exec \\S+ -- flotilla ${name}[^>\n]*`, 'm').exec(page) ?? [];
-  assert(line !== undefined, `kubernetes.md does not show how to run ${name}`);
+  assert(line !== undefined, `the manual does not show how to run ${name}`);
   return line.trim();
 }
 

@@ -13,6 +13,8 @@ import { singleReplica } from '../../../support/single-replica.ts';
 import { batchOf, T } from '../../record/samples.ts';
 
 const MIB = 1024 * 1024;
+/** Virtual time keeps running while a real thread decompresses, so no write may time out. */
+const timeoutMs = 0x7fff_ffff;
 const RULES: WriteRules = {
   batchBytesMax: MIB,
   minInSyncReplicas: 1,
@@ -31,13 +33,13 @@ const KEY = new Uint8Array(1);
 
 async function makeRig(rules: Partial<WriteRules> = {}) {
   const { clock, replica, simulation, sync } = await singleReplica();
-  const limits = { fetchBytesMax: MIB, waitMsMax: 1000, timeoutMsMax: 60_000 };
+  const limits = { fetchBytesMax: MIB, waitMsMax: 1000, timeoutMsMax: timeoutMs };
   const service = new PartitionService(clock, limits, { fetched: () => undefined }, () =>
     expect.unreachable(),
   );
   /** Resolves with the offset, or with the error's name. */
   const send = (batch: Uint8Array, origin = 'a'): Promise<number | string> => {
-    const request = { topic: 'orders', partition: 0, acks: -1, timeoutMs: 60_000, origin } as const;
+    const request = { topic: 'orders', partition: 0, acks: -1, timeoutMs, origin } as const;
     return service
       .produce(replica, { ...RULES, ...rules }, { ...request, records: batch.slice() })
       .then(
