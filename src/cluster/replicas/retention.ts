@@ -121,24 +121,26 @@ export class Retention {
     replica.wake();
   }
 
-  private async releaseReturning(): Promise<void> {
+  /** Returns the replicas that must delete first, once it is known whether the cluster ran meanwhile. */
+  private async releaseReturning(): Promise<ReadonlySet<Replica> | undefined> {
     const { clock, clusterTime, settingsOf } = this.modules;
     await clusterTime.ready();
     this.witnessesDueAtMs ??= clock.monotonic() + WITNESS_WAIT_MS;
-    if (clusterTime.lacksWitnesses && clock.monotonic() < this.witnessesDueAtMs) return;
+    if (clusterTime.lacksWitnesses && clock.monotonic() < this.witnessesDueAtMs) return undefined;
     for (const replica of this.returning.keys()) {
       // After a stop of the whole cluster there is nothing to copy, so the usual check is soon enough.
       const mustDelete =
         clusterTime.hasBeenAway && isOverdue(replica, settingsOf(replica), clusterTime.ageOf);
       if (!mustDelete) this.release(replica);
     }
+    return new Set(this.returning.keys());
   }
 
   private async poll(): Promise<void> {
     const { clock, clusterTime, replicas, settingsOf } = this.modules;
     // An idle broker must notice a clock jump too, or its next write gets the date before the jump.
     void clusterTime.ready();
-    if (this.returning.size > 0) await this.releaseReturning();
+    const overdue = this.returning.size > 0 ? await this.releaseReturning() : undefined;
     this.report.flush();
     const atMs = clock.monotonic();
     const areAllDue = this.isPostponed || atMs >= this.dueAtMs;
@@ -150,7 +152,7 @@ export class Retention {
       const isDue =
         this.unfinished.delete(replica) ||
         areAllDue ||
-        this.returning.has(replica) ||
+        overdue?.has(replica) === true ||
         isDueEarly(replica, settings, last, atMs);
       if (!isDue && last !== undefined) continue;
       const { logStartOffset, isTrimmed } = replica.log;

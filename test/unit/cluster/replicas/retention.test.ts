@@ -5,7 +5,7 @@ import { Retention } from '../../../../src/cluster/replicas/retention.ts';
 import { position, type Position } from '../../../../src/model/log-position.ts';
 import type { Replica } from '../../../../src/partition/replica.ts';
 import { SILENT_LOGGER } from '../../../../src/platform/logger.ts';
-import type { LogSettings } from '../../../../src/storage/log.ts';
+import type { LogSettings, SegmentView } from '../../../../src/storage/log.ts';
 import { ManualClock, settle } from '../../gateway/recording-connection.ts';
 
 const INTERVAL_SECONDS = 5;
@@ -17,9 +17,11 @@ function fakeReplica() {
     settings: { retentionMs: 1000, retentionBytes: -1 } as Partial<LogSettings> | undefined,
     configured: undefined as LogSettings | undefined,
     deletions: [] as { nowMs: number; limit: number; settings: LogSettings | undefined }[],
+    isAwaitingRetention: false,
+    wake: () => undefined,
     log: {
       sizeBytes: 0,
-      rewriter: { closed: [] },
+      rewriter: { closed: [] as Partial<SegmentView>[] },
       obstacle: undefined as string | undefined,
       configure: (settings: LogSettings) => void (replica.configured = settings),
     },
@@ -43,16 +45,17 @@ function start(...replicas: readonly FakeReplica[]) {
   const clock = new ManualClock();
   const warnings: string[] = [];
   const metadataCaughtUp = vi.fn(async (): Promise<void> => undefined);
+  const clusterTime = {
+    ready: async () => undefined,
+    ageOf: (dateMs: number) => clock.now() - dateMs,
+    hasBeenAway: false,
+    lacksWitnesses: false,
+  };
   const retention = new Retention(INTERVAL_SECONDS * 1000, {
     clock,
     logger: { ...SILENT_LOGGER, warn: (event) => void warnings.push(event) },
     replicas: () => replicas as unknown as Replica[],
-    clusterTime: {
-      ready: async () => undefined,
-      ageOf: (dateMs) => clock.now() - dateMs,
-      hasBeenAway: false,
-      lacksWitnesses: false,
-    },
+    clusterTime,
     mayLeaveGaps: () => false,
     metadataCaughtUp,
     settingsOf: (replica) =>
@@ -65,7 +68,7 @@ function start(...replicas: readonly FakeReplica[]) {
       await settle();
     }
   };
-  return { clock, warnings, metadataCaughtUp, retention, pass };
+  return { clock, clusterTime, warnings, metadataCaughtUp, retention, pass };
 }
 
 const timesOf = ({ deletions }: FakeReplica) => deletions.map(({ nowMs }) => nowMs);
@@ -144,3 +147,29 @@ test('retention deletes nothing if the broker stops while it is waiting for the 
   await pass(INTERVAL_SECONDS);
   expect([replica.deletions, clock.pendingTimers]).toEqual([[], 0]);
 });
+
+test.each([
+  ['the cluster ran without it, so it deletes at once', true, 1],
+  ['the whole cluster was off, so it waits for the usual check', false, 0],
+])(
+  'a replica with expired records deletes none until a late peer reports the time: %s',
+  async (_, hasBeenAway, deletionCount) => {
+    const replica = fakeReplica();
+    replica.log.rewriter.closed.push({ createdMs: 0, maxTimestampMs: 0, untimedMs: -1 });
+    const { clock, clusterTime, retention, pass } = start(replica);
+    const poll = async (): Promise<void> => {
+      clock.pass(50);
+      await settle();
+    };
+    await pass(2);
+    clusterTime.lacksWitnesses = true;
+    retention.opened(replica as unknown as Replica, replica.settings as LogSettings);
+    for (let polls = 0; polls < 10; polls += 1) await poll();
+    expect(replica).toMatchObject({ isAwaitingRetention: true, deletions: [] });
+
+    Object.assign(clusterTime, { hasBeenAway, lacksWitnesses: false });
+    await poll();
+    expect(replica.deletions).toHaveLength(deletionCount);
+    expect(replica.isAwaitingRetention).toBe(hasBeenAway);
+  },
+);
