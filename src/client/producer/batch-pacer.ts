@@ -17,7 +17,7 @@ const TOGETHER_PAUSE_MS = 30_000;
 
 export class BatchPacer {
   private readonly maxInFlight: number;
-  private roundTripMs = Infinity;
+  private roundTripMs: number | undefined;
   private pausedUntilMs = -Infinity;
   private lastSentMs = -Infinity;
   private lastAnsweredMs = -Infinity;
@@ -27,10 +27,15 @@ export class BatchPacer {
     this.maxInFlight = maxInFlight;
   }
 
-  /** The time between small batches. Infinity if each waits for the previous one's response. */
-  intervalMs(nowMs: number): number {
+  /**
+   * The time between small batches. Infinity if each waits for the previous one's response. Until
+   * the first response, the connection's handshake tells the distance.
+   */
+  intervalMs(nowMs: number, handshakeMs = 0): number {
+    const roundTripMs = this.roundTripMs ?? handshakeMs;
+    if (nowMs < this.pausedUntilMs || roundTripMs < ROUND_TRIP_MS_MIN) return Infinity;
     // Half a batch is left free, so that a slightly late response does not delay the next one.
-    return nowMs < this.pausedUntilMs ? Infinity : this.roundTripMs / (this.maxInFlight - 0.5);
+    return roundTripMs / (this.maxInFlight - 0.5);
   }
 
   written(sentMs: number, nowMs: number): void {

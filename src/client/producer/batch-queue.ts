@@ -27,9 +27,9 @@ export interface BatchQueueOptions {
 const CAPACITY_BYTES_MIN = 1024;
 /**
  * The batch size at which pipelining starts. A smaller batch waits for the previous batch's
- * response (but see batch-pacer.ts), so that it can grow. A batch of at least this size does not wait, because its
- * per-request overhead is small and the brokers can process it while the client builds the next
- * one.
+ * response (but see batch-pacer.ts), so that it can grow. A batch of at least this size does not
+ * wait, because its per-request overhead is small and the brokers can process it while the client
+ * builds the next one.
  */
 const PIPELINED_BYTES = 16 * 1024;
 /**

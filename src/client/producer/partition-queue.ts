@@ -383,7 +383,8 @@ export class PartitionQueue {
   private paceMs(): number {
     if (this.connection?.writes.hasQuota) return Infinity;
     const nowMs = this.options.cluster.options.platform.clock.monotonic();
-    return Math.max(this.lastSentMs + this.pacer.intervalMs(nowMs) - nowMs, 0);
+    const intervalMs = this.pacer.intervalMs(nowMs, this.connection?.handshakeMs);
+    return Math.max(this.lastSentMs + intervalMs - nowMs, 0);
   }
 
   private armLinger(waitMs: number): void {
@@ -558,12 +559,16 @@ export class PartitionQueue {
     batches: readonly ProducerBatch[],
   ): Promise<FlotillaConnection | undefined> {
     const first = batches[0]!;
-    const { compress } = this.options;
+    const { cluster, compress } = this.options;
     try {
       if (first.error !== undefined) await this.recoverFrom(first.error, first.failedAttempts);
       for (const batch of batches) if (!batch.isSettled) batch.error = undefined;
+      const { isIdempotent } = first.options;
+      // The id comes over the producer's own connection, so a backlog's can open meanwhile.
+      const isEarly = this.via !== cluster && cluster.isConnected();
+      if (isIdempotent && isEarly) await this.sequencer.acquire();
       const connection = await this.connect();
-      if (first.options.isIdempotent) await this.sequencer.acquire();
+      if (isIdempotent) await this.sequencer.acquire();
       for (const batch of batches) {
         const { compression } = batch.options;
         if (compression === 0 || batch.bytes !== undefined) continue;

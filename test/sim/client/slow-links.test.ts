@@ -369,6 +369,31 @@ describe('200 small sends a second', () => {
   );
 });
 
+describe('the first sends to a broker that is 300 ms away', () => {
+  async function distantTopic(world: ClientWorld) {
+    const { up, down } = linksOf(world);
+    delay([...up, ...down], 300);
+    return world.kafkaOn((await leaderOf(world.cluster.broker(1), TOPIC))!).topic(TOPIC);
+  }
+
+  it('do not wait for the first response', () =>
+    ClientWorld.run({}, async (world) => {
+      const topic = await distantTopic(world);
+      const first = topic.send({ value: 0 });
+      // The handshake takes two round trips, and the metadata and the producer id one each.
+      await world.pause(4 * 300 + 100);
+      expect(await world.time(topic.send({ value: 1 }))).toBeLessThan(1.2 * 300);
+      await first;
+    }));
+
+  it("get a producer id while their backlog's connection opens", () =>
+    ClientWorld.run({}, async (world) => {
+      const topic = await distantTopic(world);
+      const backlog = [{ value: KB.repeat(600) }, { value: KB.repeat(600) }];
+      expect(await world.time(topic.send(backlog))).toBeLessThan(5.5 * 300);
+    }));
+});
+
 it('a producer of four large batches a second connects to their leader', () =>
   ClientWorld.run({}, async (world) => {
     const leader = (await leaderOf(world.cluster.broker(1), TOPIC))!;
