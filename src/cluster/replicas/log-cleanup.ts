@@ -58,9 +58,7 @@ export class LogCleanup {
 
   opened(replica: Replica): void {
     this.compaction.attach(replica);
-    const { clusterTime, settings } = this.modules;
-    if (clusterTime.hasSkipped)
-      this.retention.opened(replica, settings.logRetention(replica.options.id.topicId));
+    this.retention.opened(replica, this.modules.settings.logRetention(replica.options.id.topicId));
   }
 
   start(): void {

@@ -18,7 +18,10 @@ export interface RetentionModules {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly replicas: () => Iterable<Replica>;
-  readonly clusterTime: Pick<ClusterTime, 'ready' | 'ageOf' | 'hasBeenAway' | 'lacksWitnesses'>;
+  readonly clusterTime: Pick<
+    ClusterTime,
+    'ready' | 'ageOf' | 'hasSkipped' | 'hasBeenAway' | 'lacksWitnesses'
+  >;
   /** Limits the rate at which a first segment is rewritten. */
   readonly throttle?: Pick<CompactionThrottle, 'spent'>;
   /** False while an older version might read the logs, which then must have no offset gaps. */
@@ -62,6 +65,7 @@ export class Retention {
   private readonly intervalMs: number;
   private readonly modules: RetentionModules;
   private readonly checked = new WeakMap<Replica, Checked>();
+  private readonly openedBytes = new WeakMap<Replica, number>();
   /** The replicas to check at the next poll, because their last check did not finish. */
   private readonly unfinished = new WeakSet<Replica>();
   /** The replicas that may have to delete before they copy, and their timers for giving that up. */
@@ -104,8 +108,10 @@ export class Retention {
 
   /** The cluster's time may not be known yet, so this goes by the date, and `poll` decides. */
   opened(replica: Replica, settings: LogSettings | undefined): void {
-    const { clock } = this.modules;
-    if (this.stopped || !isOverdue(replica, settings, (dateMs) => clock.now() - dateMs)) return;
+    const { clock, clusterTime } = this.modules;
+    this.openedBytes.set(replica, replica.log.sizeBytes);
+    if (this.stopped || !clusterTime.hasSkipped) return;
+    if (!isOverdue(replica, settings, (dateMs) => clock.now() - dateMs)) return;
     replica.isAwaitingRetention = true;
     this.returning.set(
       replica,
@@ -156,8 +162,8 @@ export class Retention {
         isDueEarly(replica, settings, last, atMs);
       if (!isDue && last !== undefined) continue;
       const { logStartOffset, isTrimmed } = replica.log;
-      // A log can already be too large when it is first seen.
-      const sizeBytes = isDue ? replica.log.sizeBytes : 0;
+      // A log can grow too large before it is first seen. What it held at the start is no growth.
+      const sizeBytes = isDue ? replica.log.sizeBytes : (this.openedBytes.get(replica) ?? 0);
       this.checked.set(replica, { settings, atMs, sizeBytes, logStartOffset });
       const isLimited = settings.retentionMs >= 0 || settings.retentionBytes >= 0;
       if (isDue && (isLimited || isTrimmed)) due.push(replica);

@@ -189,6 +189,7 @@ export async function showRetentionMonth(): Promise<string> {
     clusterTime: {
       ready: async () => undefined,
       ageOf: (dateMs) => clock.ms - dateMs,
+      hasSkipped: false,
       hasBeenAway: false,
       lacksWitnesses: false,
     },

@@ -48,6 +48,7 @@ function start(...replicas: readonly FakeReplica[]) {
   const clusterTime = {
     ready: async () => undefined,
     ageOf: (dateMs: number) => clock.now() - dateMs,
+    hasSkipped: false,
     hasBeenAway: false,
     lacksWitnesses: false,
   };
@@ -162,7 +163,7 @@ test.each([
       await settle();
     };
     await pass(2);
-    clusterTime.lacksWitnesses = true;
+    Object.assign(clusterTime, { hasSkipped: true, lacksWitnesses: true });
     retention.opened(replica as unknown as Replica, replica.settings as LogSettings);
     for (let polls = 0; polls < 10; polls += 1) await poll();
     expect(replica).toMatchObject({ isAwaitingRetention: true, deletions: [] });
@@ -173,3 +174,17 @@ test.each([
     expect(replica.isAwaitingRetention).toBe(hasBeenAway);
   },
 );
+
+test.each([
+  ['since it was opened is checked at once', 0, [2000]],
+  ['before the broker stopped waits for the usual check', 6e6, []],
+])('a log that has outgrown its size limit %s', async (_, openedBytes, times) => {
+  const replica = fakeReplica();
+  replica.settings = { retentionMs: 86_400_000, retentionBytes: 5e6, followsRetention: true };
+  replica.log.sizeBytes = openedBytes;
+  const { retention, pass } = start(replica);
+  retention.opened(replica as unknown as Replica, replica.settings as LogSettings);
+  replica.log.sizeBytes = 6e6;
+  await pass(INTERVAL_SECONDS - 1);
+  expect(timesOf(replica)).toEqual(times);
+});
