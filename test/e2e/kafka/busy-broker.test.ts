@@ -37,6 +37,13 @@ async function kcat(topic: string, lines: readonly string[], ...options: string[
   expect(await once(child, 'exit')).toEqual([0, null]);
 }
 
+/** A plain connection does not retry, and the leader of a busy partition may move during the read. */
+function read(topic: string, partition = 0): Promise<string[]> {
+  return cluster.until(`${topic} has been read`, () =>
+    cluster.ask((client) => readText(client, topic, partition)),
+  );
+}
+
 function valuesOf(writer: number, count: number): string[] {
   return Array.from({ length: count }, (_, n) => `${writer} ${n} `.padEnd(1000, 'x'));
 }
@@ -56,7 +63,7 @@ test.skipIf(!hasKcat())(
     const lines = valuesOf(0, 40_000).map((value, n) => `${n % 1000}:${value}`);
     const settings = ['linger.ms=100', 'batch.size=2000000', 'message.max.bytes=2000000'];
     await kcat('prices', lines, '-K:', '-z', 'zstd', ...settings.flatMap((one) => ['-X', one]));
-    const values = await cluster.ask((client) => readText(client, 'prices'));
+    const values = await read('prices');
     expect(outOfOrder(values, 0)).toEqual([]);
     expect(values.length).toBe(lines.length);
   },
@@ -75,7 +82,7 @@ test('one large gzip send of kafkajs to a compacted topic writes each row once',
   }));
   await producer.send({ topic: 'rows', compression: CompressionTypes.GZIP, messages });
   for (let partition = 0; partition < 12; partition += 1) {
-    const values = await cluster.ask((client) => readText(client, 'rows', partition));
+    const values = await read('rows', partition);
     expect(values.length).toBe(150);
   }
 });
@@ -91,7 +98,7 @@ test.skipIf(!hasKcat() || !canStall)(
     await sleep(2500);
     disk!.setSyncMs(0);
     await writing;
-    const values = await cluster.ask((client) => readText(client, 'logs'));
+    const values = await read('logs');
     expect(writers.flatMap((writer) => outOfOrder(values, writer))).toEqual([]);
     expect(values.length).toBe(120_000);
   },
