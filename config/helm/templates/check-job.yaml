@@ -36,10 +36,20 @@ spec:
             - |
               sh /etc/flotilla/start.sh check-config
               {{- if $checksHealth }}
+              # A partition counts as under-replicated for a moment after its leader has moved.
+              is_healthy() {
+                for pause in 0 1 3; do
+                  sleep "$pause"
+                  report=$(flotilla cluster health 2>&1) && code=0 && break
+                  code=1
+                done
+                printf '%s\n' "$report"
+                return "$code"
+              }
               # Argo CD also runs this hook before the first installation.
               if ! getent hosts {{ include "flotilla.domain" . }} > /dev/null; then
                 echo 'There are no brokers to check.'
-              elif ! flotilla cluster health; then
+              elif ! is_healthy; then
                 echo 'To upgrade an unhealthy cluster, set skipHealthCheck=true.'
                 exit 1
               fi
