@@ -113,3 +113,41 @@ it('a job that has been postponed is no longer suspected of crashing its worker'
     await stop();
     expect(runs).toBeGreaterThan(20);
   }));
+
+it('a member that holds other jobs gets the last attempt of an abandoned one', () =>
+  onShareStage({ brokers: 1 }, async (queue) => {
+    await queue.configure({ 'share.delivery.count.limit': '2' });
+    await queue.add(numbered(2));
+    const [busy, crashing] = [await queue.join('ann'), await queue.join('bob')];
+    await busy.fetch(1, KEPT);
+    await crashing.fetch(1);
+    crashing.reconnect();
+    expect(seen(await busy.fetch(1, KEPT))).toEqual(['j1#2']);
+  }));
+
+it.each([3, 4, 5])(
+  'with %i attempts, the jobs of a crashed worker run together again',
+  (attempts) =>
+    withQueue(async (world) => {
+      await world.send(...numbered(10));
+      const stop = await world.supervised({ attempts }, async ({ attempt }, crash) => {
+        await world.cluster.sleep(attempt === 1 ? '1s' : '60s');
+        if (attempt === 1) await crash();
+      });
+      await world.drained('75s');
+      await stop();
+    }),
+);
+
+it.each([2, 3, 4])('with %i attempts, only the poison job becomes a dead letter', (attempts) =>
+  withQueue(async (world) => {
+    await world.send(...numbered(40));
+    const stop = await world.supervised({ attempts }, async ({ value }, crash) => {
+      await world.cluster.sleep(500);
+      await (String(value) === 'j3' ? crash() : world.cluster.sleep('5s'));
+    });
+    await world.drained('200s');
+    await stop();
+    expect((await world.deadLetters()).map(({ value }) => value)).toEqual(['j3']);
+  }),
+);

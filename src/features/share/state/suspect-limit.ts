@@ -19,6 +19,11 @@ export interface SuspectLoad {
 /** The limit applies to suspects with at most this many attempts left. */
 const LIMITED_ATTEMPTS = 3;
 const REDUCTION_PER_ATTEMPT = 4;
+/**
+ * Most crashes have nothing to do with the jobs, so this many may always share their second attempt.
+ * It is the default concurrency. With three attempts and a poison record, as many then run alone.
+ */
+const SECOND_ATTEMPTS_MIN = 10;
 
 export function hasRoomFor(
   { attempts, silence }: Attempts,
@@ -28,5 +33,6 @@ export function hasRoomFor(
   const reductions = LIMITED_ATTEMPTS + 1 - (attemptsMax - attempts);
   if (silence === undefined || capacity === 0 || reductions <= 0) return true;
   const alike = held.reduce((count, used) => count + Number(used === attempts), 0);
+  if (attempts === 1 && alike < SECOND_ATTEMPTS_MIN) return true;
   return alike < capacity / REDUCTION_PER_ATTEMPT ** reductions;
 }
