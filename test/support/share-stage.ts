@@ -164,8 +164,12 @@ export class Member {
             (one) => one.firstOffset <= offset && offset <= one.lastOffset,
           );
           const text = decoder.decode(value ?? undefined);
-          return range ? { topic, partition, offset, attempt: range.attempt, value: text } : [];
-        }),
+          if (range === undefined) return [];
+          const job = { topic, partition, offset, attempt: range.attempt, value: text };
+          return { job, rank: range.rank ?? 0 };
+        })
+        .toSorted((a, b) => a.rank - b.rank)
+        .map(({ job }) => job),
     );
   }
 

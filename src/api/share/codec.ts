@@ -320,6 +320,7 @@ function fetchedToWire(one: FetchedPartition): WireOutcome {
     ...range,
     isSuspect: range.isSuspect ?? null,
     wasAbandoned: range.wasAbandoned ?? null,
+    rank: range.rank ?? null,
   }));
   return { ...outcomeToWire(one), topicId: one.topicId ?? null, batches, acquired };
 }
@@ -330,6 +331,7 @@ function fetchedOf(wire: WireOutcome): FetchedPartition {
     attempt: one.attempt ?? 0,
     isSuspect: one.isSuspect || undefined,
     wasAbandoned: one.wasAbandoned || undefined,
+    rank: one.rank || undefined,
   }));
   return { ...partitionOf(wire), ...outcomeOf(wire), batches: wire.batches ?? [], acquired };
 }

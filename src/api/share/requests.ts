@@ -289,6 +289,7 @@ export interface AcquiredRecords extends OffsetRange {
   readonly attempt: number;
   readonly isSuspect?: boolean | undefined;
   readonly wasAbandoned?: boolean | undefined;
+  readonly rank?: number | undefined;
 }
 
 /**

@@ -22,12 +22,14 @@ export interface AcquiredRecord {
   error?: unknown;
 }
 
+/** Returns the records in the order in which they should start. */
 export async function acquiredIn(
   fetched: FetchedPartition,
   toBytes: ClientPlatform['toBytes'],
 ): Promise<AcquiredRecord[]> {
   const records = new Map<number, AcquiredRecord>();
-  for (const { firstOffset, lastOffset, attempt } of fetched.acquired) {
+  const ranges = [...fetched.acquired].sort((a, b) => (a.rank ?? 0) - (b.rank ?? 0));
+  for (const { firstOffset, lastOffset, attempt } of ranges) {
     for (let offset = firstOffset; offset <= lastOffset; offset += 1) {
       records.set(offset, { offset, attempt });
     }

@@ -1,9 +1,13 @@
 /**
- * Acquires records for one fetch in one partition: first the records that are due for redelivery,
- * then new ones.
+ * Acquires records for one fetch in one partition. Retries and new records alternate, so neither
+ * kind can starve the other. Retries go in the order in which they fell due.
+ *
+ * Suspects (state/suspect-limit.ts) go before both, by offset. A poison record then meets the same
+ * records in each attempt, instead of costing ever new ones an attempt. They cannot starve the others,
+ * because each such delivery follows an attempt that was used up.
  */
 import type { OpenBatch } from '../../record/open-batch.ts';
-import type { DeliveryTracker, Lease } from './state/delivery-tracker.ts';
+import type { DeliveryTracker, Lease, Unfinished } from './state/delivery-tracker.ts';
 import type { FetchBudget } from './state/fetch-budget.ts';
 import type { AcquiredRecords } from '../../api/share/requests.ts';
 import type { BatchReader } from './batch-cache.ts';
@@ -31,13 +35,24 @@ export interface Acquisition {
 const READS_MAX = 64;
 const LARGE_BATCH_BYTES = 256 * 1024;
 
+interface Part {
+  readonly batch: OpenBatch;
+  readonly offsets: number[];
+}
+
+type Waiting = readonly [offset: number, record: Unfinished];
+
 /**
  * Collects the records that a fetch acquires. If a log read fails partway through the fetch, the
  * records collected so far are still returned to the consumer.
  */
 export class FetchedRecords {
+  /** In the order of delivery. */
   readonly acquired: (AcquiredRecords & { lastOffset: number })[] = [];
-  private readonly parts: { batch: OpenBatch; offsets: number[] }[] = [];
+  private readonly parts: Part[] = [];
+  /** By base offset, because the same batch may have been read twice. */
+  private readonly partAt = new Map<number, Part>();
+  private isAscending = true;
 
   /**
    * True if the last batch has records that were not acquired, and is so large that reading it
@@ -48,26 +63,35 @@ export class FetchedRecords {
     return batch.heldBytes > LARGE_BATCH_BYTES && offsets.at(-1)! + 1 < batch.endOffset;
   }
 
-  /**
-   * True if `batch` is the last batch from which records were acquired. It is compared by base
-   * offset, because the same batch may have been read twice.
-   */
   has(batch: OpenBatch): boolean {
-    return this.parts.at(-1)?.batch.baseOffset === batch.baseOffset;
+    return this.partAt.has(batch.baseOffset);
   }
 
   add(batch: OpenBatch, offset: number, attempt: number, wasAbandoned?: true): void {
-    if (!this.has(batch)) this.parts.push({ batch, offsets: [] });
-    this.parts.at(-1)!.offsets.push(offset);
+    let part = this.partAt.get(batch.baseOffset);
+    if (part === undefined) {
+      part = { batch, offsets: [] };
+      this.parts.push(part);
+      this.partAt.set(batch.baseOffset, part);
+    }
+    part.offsets.push(offset);
     const last = this.acquired.at(-1);
+    if (last !== undefined && offset < last.lastOffset) this.isAscending = false;
     const isAlike = last?.attempt === attempt && last.wasAbandoned === wasAbandoned;
     if (isAlike && last.lastOffset === offset - 1) last.lastOffset = offset;
     else this.acquired.push({ firstOffset: offset, lastOffset: offset, attempt, wasAbandoned });
   }
 
+  /** The protocol lists batches and ranges by offset. `rank` keeps the order of delivery. */
   finish(): { batches: Uint8Array[]; acquired: readonly AcquiredRecords[] } {
-    const batches = this.parts.map(({ batch, offsets }) => batch.cut(offsets));
-    return { batches, acquired: this.acquired };
+    let { acquired } = this;
+    if (!this.isAscending) {
+      this.parts.sort((a, b) => a.batch.baseOffset - b.batch.baseOffset);
+      for (const { offsets } of this.parts) offsets.sort((a, b) => a - b);
+      acquired = acquired.map((range, rank) => ({ ...range, rank }));
+      acquired.sort((a, b) => a.firstOffset - b.firstOffset);
+    }
+    return { batches: this.parts.map(({ batch, offsets }) => batch.cut(offsets)), acquired };
   }
 }
 
@@ -83,34 +107,73 @@ export async function acquire(what: Acquisition, collected: FetchedRecords): Pro
     const batch = reads > READS_MAX ? undefined : await reader.read(offset, readCommitted);
     return what.isWanted() ? batch : undefined;
   };
-  const retries = [...delivery.retries()].toSorted(([a], [b]) => a - b);
-  for (const [offset, record] of retries) {
-    if (budget.isFull || offset >= end) return;
-    if (!budget.admits(record)) continue;
+  const { retries, returned } = waitingIn(what);
+  const hasNew = (): boolean =>
+    returned.length > 0 || (delivery.hasRoom && delivery.nextOffset < end);
+  // While only one kind has records, nobody saves up turns, but that kind keeps the one it has.
+  if (!hasNew()) delivery.retriesAhead = 0;
+  else if (!nextRetry(retries, budget)) delivery.retriesAhead = Number(delivery.retriesAhead > 0);
+  while (!budget.isFull) {
+    // If the oldest retry needs a smaller fetch, the later ones wait with it.
+    const retry = nextRetry(retries, budget);
+    const hasRetry = retry !== undefined && budget.admits(retry);
+    const isRetryNext = hasRetry && (isSuspect(retry) || delivery.retriesAhead <= 0 || !hasNew());
+    if (!isRetryNext && !hasNew()) return;
+    const waiting = (isRetryNext ? retries : returned).pop();
+    const offset = waiting?.[0] ?? delivery.nextOffset;
     const batch = reader.known(offset, readCommitted) ?? (await read(offset));
     if (batch === undefined) return;
-    if (delivery.unfinished.get(offset) !== record) continue;
-    if (batch.firstFrom(offset) !== offset) delivery.remove(offset);
+    if (waiting === undefined) {
+      if (!takeNew(what, collected, batch, hasRetry)) return;
+    } else if (delivery.unfinished.get(offset) !== waiting[1]) continue;
+    else if (batch.firstFrom(offset) !== offset) delivery.remove(offset);
     else if (!take(what, collected, { batch, offset })) return;
-  }
-  while (!budget.isFull && delivery.hasRoom && delivery.nextOffset < end) {
-    const from = delivery.nextOffset;
-    const batch = reader.known(from, readCommitted) ?? (await read(from));
-    if (batch === undefined || !takeNew(what, collected, batch)) return;
   }
 }
 
+/** The due retries, and the new records that were returned unstarted. Each list ends with its next. */
+function waitingIn({ delivery, end }: Acquisition): { retries: Waiting[]; returned: Waiting[] } {
+  const [retries, returned]: [Waiting[], Waiting[]] = [[], []];
+  for (const one of delivery.retries()) {
+    if (one[0] < end) (one[1].dueAtMs === undefined ? returned : retries).push(one);
+  }
+  const dueAtMs = ([, record]: Waiting): number =>
+    isSuspect(record) ? Number.MIN_SAFE_INTEGER : record.dueAtMs!;
+  retries.sort((a, b) => dueAtMs(b) - dueAtMs(a) || b[0] - a[0]);
+  returned.sort((a, b) => b[0] - a[0]);
+  return { retries, returned };
+}
+
+function isSuspect({ silence }: Unfinished): boolean {
+  return silence !== undefined;
+}
+
+/** Drops the suspects for which there is no room, and returns the retry that is then next. */
+function nextRetry(retries: Waiting[], budget: FetchBudget): Unfinished | undefined {
+  for (; retries.length > 0; retries.pop()) {
+    const [, record] = retries.at(-1)!;
+    if (!isSuspect(record) || budget.admits(record)) return record;
+  }
+  return undefined;
+}
+
 /**
- * Acquires the batch's records that have not been delivered yet. Returns false if it had to stop
- * before the end of the batch.
+ * Acquires the batch's records that have not been delivered yet, until a retry has its turn.
+ * Returns false if the fetch has reached its byte limit.
  */
-function takeNew(what: Acquisition, collected: FetchedRecords, batch: OpenBatch): boolean {
+function takeNew(
+  what: Acquisition,
+  collected: FetchedRecords,
+  batch: OpenBatch,
+  hasRetry: boolean,
+): boolean {
   const { delivery, budget } = what;
   for (;;) {
     const offset = batch.firstFrom(delivery.nextOffset);
     if (offset === undefined) break;
     const isFull = budget.isFull && !(budget.finishesBatch && collected.has(batch));
-    if (isFull || !delivery.hasRoom || !take(what, collected, { batch, offset })) return false;
+    if (isFull || !delivery.hasRoom || (hasRetry && delivery.retriesAhead <= 0)) return true;
+    if (!take(what, collected, { batch, offset })) return false;
   }
   delivery.skipTo(batch.endOffset);
   return true;

@@ -11,6 +11,15 @@ import type { TopicPartition } from '../../model/topic-partition.ts';
 import type { Clock } from '../../platform/clock.ts';
 
 const STICKY_MS = 100;
+const GOLDEN_RATIO = (Math.sqrt(5) - 1) / 2;
+
+/**
+ * Spreads consecutive turns evenly over `count` choices, without a period. A worker at its rate limit
+ * returns, say, every third fetch. With `turn % count`, that could always be the same partition's.
+ */
+export function choiceFor(turn: number, count: number): number {
+  return Math.floor(((turn * GOLDEN_RATIO) % 1) * count);
+}
 
 export class FetchRotation {
   private readonly clock: Clock;
@@ -24,16 +33,13 @@ export class FetchRotation {
     this.clock = clock;
   }
 
-  /**
-   * Returns the index in `wanted` of the partition at which the fetch starts. The result can be
-   * past the end of the array, so the caller must use `result % wanted.length`.
-   */
+  /** Returns the index in `wanted` of the partition at which the fetch starts. */
   first(groupId: string, wanted: readonly TopicPartition[], holder: { turn: number }): number {
     const stay = this.stickyPartitions.get(groupId);
     const isMeant = ({ topic, partition }: TopicPartition): boolean =>
       partition === stay?.partition && topic === stay.topic;
     const at = stay === undefined ? -1 : wanted.findIndex(isMeant);
-    return at === -1 ? (holder.turn += 1) : at;
+    return at === -1 ? choiceFor((holder.turn += 1), wanted.length) : at;
   }
 
   /**

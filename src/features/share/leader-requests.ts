@@ -11,6 +11,7 @@ import type {
   FetchResponse,
   PartitionProgress,
   Problem,
+  SharedPartition,
 } from '../../api/share/requests.ts';
 import type { SuspectLoad } from './state/suspect-limit.ts';
 
@@ -88,4 +89,18 @@ export interface ShareLeader {
 export function problemOf(error: unknown): Problem {
   if (error instanceof BrokerError) return { name: error.errorName, message: error.message };
   throw error;
+}
+
+export function areSamePartitions(
+  now: readonly SharedPartition[],
+  before: readonly SharedPartition[] | undefined,
+): boolean {
+  if (now === before) return true;
+  return (
+    now.length === before?.length &&
+    now.every(({ topic, topicId, partition }, at) => {
+      const other = before[at]!;
+      return partition === other.partition && topicId === other.topicId && topic === other.topic;
+    })
+  );
 }

@@ -17,7 +17,14 @@ import type {
   FetchResponse,
   SharedPartition,
 } from '../../api/share/requests.ts';
-import { problemOf, type ShareLeader, type WorkerFetch, type WorkerId } from './leader-requests.ts';
+import { choiceFor } from './fetch-rotation.ts';
+import {
+  areSamePartitions,
+  problemOf,
+  type ShareLeader,
+  type WorkerFetch,
+  type WorkerId,
+} from './leader-requests.ts';
 
 export interface ShareFetchSessionModules {
   readonly clock: Clock;
@@ -126,9 +133,9 @@ export class ShareFetchSession {
     while (!this.hasEnded) {
       const leaders = [...leadersOf(topics)];
       const isDue = ([leader, partitions]: (typeof leaders)[number]): boolean =>
-        !areSame(partitions, this.awaited.get(leader)?.partitions);
+        !areSamePartitions(partitions, this.awaited.get(leader)?.partitions);
       const due = leaders.filter(isDue);
-      const next = due[(this.id.worker + this.serial) % due.length];
+      const next = due[choiceFor(this.id.worker + this.serial, due.length)];
       if (next !== undefined) {
         const [leader, partitions] = next;
         const found = await this.acquire(leader, { ...request, partitions });
@@ -311,17 +318,4 @@ export class ShareFetchSession {
 /** True if a call was not executed, because too many others are waiting. */
 function isBusy(error: unknown): boolean {
   return error instanceof BrokerError && error.errorName === 'THROTTLING_QUOTA_EXCEEDED';
-}
-
-function areSame(
-  now: readonly SharedPartition[],
-  before: readonly SharedPartition[] | undefined,
-): boolean {
-  return (
-    now.length === before?.length &&
-    now.every(
-      ({ topicId, partition }, at) =>
-        topicId === before[at]!.topicId && partition === before[at]!.partition,
-    )
-  );
 }

@@ -108,12 +108,12 @@ describe('records that a share group consumes', () => {
       await queue.add(numbered(8));
       const member = await queue.join('one');
       const sizes: number[] = [];
-      for (let attempt = 1; attempt <= 5; attempt += 1) {
+      for (let fetch = 1; fetch <= 6; fetch += 1) {
         const jobs = await member.fetch(8);
         sizes.push(jobs.length);
         await member.tell('release', jobs);
       }
-      expect(sizes).toEqual([8, 8, 8, 4, 1]);
+      expect(sizes).toEqual([8, 8, 8, 4, 4, 1]);
     }));
 
   test('are split out of a large batch to match the requested count, unless the member asks for whole batches', () =>

@@ -20,7 +20,7 @@ test('a new leader redelivers unacknowledged records, and keeps the count of the
     await member.tell('release', [jobs[2]!]);
     expect(seen(await member.fetch())).toEqual(['j2#2']);
     stage.cluster.kill(2);
-    expect(seen(await member.fetch(10, LONG))).toEqual(['j0#1', 'j2#2', 'j4#1']);
+    expect(seen(await member.fetch(10, LONG))).toEqual(['j2#2', 'j0#1', 'j4#1']);
   }));
 
 test('a coordinator change loses no record lock and no acknowledgement', () =>

@@ -117,6 +117,11 @@ export interface Unfinished extends Attempts {
   readonly untilMs: number;
   /** When the last delivery attempt began. Renewing the lock does not change this time. */
   readonly acquiredAtMs: number;
+  /**
+   * When the record's retry fell due, or will. Undefined for a new record. Returning a record
+   * unstarted does not change this, so it keeps its place.
+   */
+  readonly dueAtMs: number | undefined;
 }
 
 type Entry = { -readonly [Field in keyof Unfinished]: Unfinished[Field] } & {
@@ -147,6 +152,12 @@ export class DeliveryTracker {
    * is due at this time.
    */
   deadlineMs = Number.POSITIVE_INFINITY;
+  /**
+   * How many more retries than new records have been delivered, which decides whose turn it is.
+   * Records that were returned unstarted do not count, or a rate limit could cancel every turn of
+   * one kind.
+   */
+  retriesAhead = 0;
   /**
    * The unfinished records, by offset. Records are inserted in increasing offset order and never
    * reinserted, so iterating over the map visits them in offset order.
@@ -183,6 +194,7 @@ export class DeliveryTracker {
       for (let offset = range.firstOffset; offset <= range.lastOffset; offset += 1) {
         const entry = this.add(offset);
         Object.assign(entry, { attempts, silence, reason });
+        if (attempts > 0 || this.pages.has(offset)) entry.dueAtMs = nowMs + dueInMs;
         if (isArchiving) this.move(offset, entry, 'archiving');
         else if (dueInMs > 0) this.delay(offset, entry, nowMs + dueInMs);
         else this.move(offset, entry, 'available');
@@ -200,11 +212,20 @@ export class DeliveryTracker {
   /**
    * True if the number of unfinished records is below its limit, so that another record can be
    * acquired for its first delivery. Up to `delayedMax` records that are waiting for a retry do not
-   * count toward the limit.
+   * count toward the limit. A record stays in its page until it is acquired, so that includes the
+   * retries that are due.
    */
   get hasRoom(): boolean {
     const { unfinishedMax, delayedMax } = this.modules.rules();
-    return this.entries.size - Math.min(this.delayedCount, delayedMax) < unfinishedMax;
+    const waiting = Math.max(this.delayedCount, this.pages.recordCount);
+    // Retries need no room, so running ones could otherwise take all of it.
+    const isTurnOfNew = waiting > 0 && this.retriesAhead > 0;
+    const exempt = isTurnOfNew ? delayedMax : Math.min(waiting, delayedMax);
+    return this.entries.size - exempt < unfinishedMax;
+  }
+
+  get hasAvailable(): boolean {
+    return this.available.size > 0;
   }
 
   get hasLetters(): boolean {
@@ -238,6 +259,7 @@ export class DeliveryTracker {
     entry.lease = lease;
     entry.acquiredAtMs = nowMs;
     entry.attempts += 1;
+    this.retriesAhead += entry.dueAtMs === undefined ? -1 : 1;
     if (lease.isKept && lease.detachedBy === undefined) this.version += 1;
     this.wakeAt(entry, nowMs + lease.lockMs);
     return entry.attempts;
@@ -356,7 +378,7 @@ export class DeliveryTracker {
       } else {
         Object.assign(entry, { silence: undefined, reason: reason ?? entry.reason });
         if (type === 'reject') this.archive(offset, entry, 'rejected');
-        else this.fail(offset, entry, afterMs > 0 ? nowMs + afterMs : undefined);
+        else this.fail(offset, entry, nowMs, afterMs);
       }
     }
   }
@@ -367,7 +389,8 @@ export class DeliveryTracker {
    * immediately.
    */
   release(holder: Lease['holder'], cause: Detachment = 'connection'): void {
-    const graceEndMs = this.modules.clock.monotonic() + LOCK_GRACE_MS;
+    const nowMs = this.modules.clock.monotonic();
+    const graceEndMs = nowMs + LOCK_GRACE_MS;
     for (const [offset, entry] of this.unpaged) {
       if (entry.lease?.holder !== holder) continue;
       entry.lease = {
@@ -376,7 +399,7 @@ export class DeliveryTracker {
         detachedBy: entry.lease.isKept ? cause : 'connection',
       };
       if (entry.lease.isKept) this.wakeAt(entry, Math.min(entry.untilMs, graceEndMs));
-      else this.abandon(offset, entry);
+      else this.abandon(offset, entry, nowMs);
     }
   }
 
@@ -410,7 +433,7 @@ export class DeliveryTracker {
       if (entry.state !== 'acquired' && entry.state !== 'delayed') continue;
       if (entry.untilMs > nowMs) this.wakeAt(entry, entry.untilMs);
       else if (entry.state === 'delayed') this.move(offset, entry, 'available');
-      else this.abandon(offset, entry);
+      else this.abandon(offset, entry, nowMs);
     }
   }
 
@@ -497,6 +520,7 @@ export class DeliveryTracker {
   private unacquire(offset: number, entry: Entry): void {
     if (entry.lease?.isKept) this.version += 1;
     entry.attempts -= 1;
+    this.retriesAhead -= entry.dueAtMs === undefined ? -1 : 1;
     this.move(offset, entry, 'available');
   }
 
@@ -520,7 +544,7 @@ export class DeliveryTracker {
   }
 
   /** Called when a lock has ended without an acknowledgement. */
-  private abandon(offset: number, entry: Entry): void {
+  private abandon(offset: number, entry: Entry, nowMs: number): void {
     const { detachedBy, isProvisional } = entry.lease!;
     if (detachedBy === 'failover' || isProvisional) {
       // Do not count the delivery attempt, because there is no evidence that the member started
@@ -531,11 +555,12 @@ export class DeliveryTracker {
       return;
     }
     entry.silence = detachedBy ?? 'lock';
-    this.fail(offset, entry);
+    this.fail(offset, entry, nowMs);
   }
 
   private delay(offset: number, entry: Entry, untilMs: number): void {
     this.move(offset, entry, 'delayed');
+    entry.dueAtMs = untilMs;
     this.wakeAt(entry, untilMs);
     // The record stays in its page until it is acquired, so the end of a delay needs no write.
     if (this.modules.rules().hasPages && this.unpaged.delete(offset)) {
@@ -549,11 +574,12 @@ export class DeliveryTracker {
     this.modules.lost('removed', firstOffset, count);
   }
 
-  private fail(offset: number, entry: Entry, delayedUntilMs?: number): void {
+  private fail(offset: number, entry: Entry, nowMs: number, afterMs = 0): void {
     const { attemptsMax } = this.modules.rules();
     if (entry.attempts >= attemptsMax) return this.archive(offset, entry, 'exhausted');
-    if (delayedUntilMs === undefined) this.move(offset, entry, 'available');
-    else this.delay(offset, entry, delayedUntilMs);
+    entry.dueAtMs = nowMs;
+    if (afterMs === 0) this.move(offset, entry, 'available');
+    else this.delay(offset, entry, nowMs + afterMs);
     entry.changedIn = this.version += 1;
     this.modules.ended(entry.silence === undefined ? 'released' : 'abandoned');
   }
@@ -574,6 +600,7 @@ export class DeliveryTracker {
       lease: undefined,
       untilMs: 0,
       acquiredAtMs: 0,
+      dueAtMs: undefined,
       changedIn: 0,
     };
     this.entries.set(offset, entry);
