@@ -35,6 +35,7 @@ import {
   type Fetcher,
 } from './share-partition.ts';
 import { FetchRotation } from './fetch-rotation.ts';
+import { VisitedPartitions } from './visited-partitions.ts';
 
 export interface LedSharesModules extends SharePartitionModules {
   /** Returns the local replica of the partition. Throws a BrokerError on failure. */
@@ -48,6 +49,7 @@ interface Holder {
   readonly broker: NodeId;
   readonly stamp: number;
   turn: number;
+  readonly visited: VisitedPartitions;
   /** The partitions from which this worker might have acquired records. */
   readonly partitions: Set<SharePartition>;
   /** The callbacks that wake this worker's waiting fetches when the worker is removed. */
@@ -113,19 +115,27 @@ export class LeaderPartitions implements ShareLeader {
     let partitions: FetchedPartition[] = [];
     const sources = new Map<FetchedPartition, SharePartition>();
     holder.running.add(serial);
-    const first = this.rotation.first(groupId, wanted, holder);
+    const visited = holder.visited.of(wanted, this.modules.clock.monotonic());
+    const indexes = undrained(visited);
+    const first = this.rotation.first(
+      groupId,
+      indexes.map((index) => wanted[index]!),
+      holder,
+    );
     for (
       let at = 0;
-      at < wanted.length && !budget.isFull && budget.fits(1) && isWanted();
+      at < indexes.length && !budget.isFull && budget.fits(1) && isWanted();
       at += 1
     ) {
-      const tp = wanted[(first + at) % wanted.length]!;
+      const index = indexes[(first + at) % indexes.length]!;
+      const tp = wanted[index]!;
       const collected = new FetchedRecords();
       let partition: SharePartition | undefined;
       try {
         partition = this.partitionOf(groupId, tp);
         if (partition.refusal !== undefined) throw partition.refusal;
         partition.visit(fetcher);
+        visited[index] = partition;
         if (!partition.hasRecordsFor(fetcher)) continue;
         holder.partitions.add(partition);
         await partition.acquire({ budget, lease, isWanted }, collected);
@@ -163,13 +173,19 @@ export class LeaderPartitions implements ShareLeader {
     const { clock } = this.modules;
     const holder = this.holderOf(fetch, fetch.request);
     const fetcher = fetcherOf(holder, fetch);
-    const partitions = wanted.map((tp) => this.partitionOf(groupId, tp));
+    const visited = holder.visited.of(wanted, clock.monotonic());
+    for (const index of undrained(visited)) {
+      const partition = this.partitionOf(groupId, wanted[index]!);
+      partition.visit(fetcher);
+      visited[index] = partition;
+    }
+    const partitions = visited as SharePartition[];
     for (const partition of partitions) partition.takeBackLost(fetch.request);
-    for (const partition of partitions) partition.visit(fetcher);
     // If records already seem to be available, still wait 1 ms. The caller has just failed to
     // acquire records and will try again. If that kept failing, returning immediately would cause a
     // busy loop that blocks the event loop.
-    if (partitions.some((partition) => partition.hasRecordsFor(fetcher))) return sleep(clock, 1);
+    if (partitions.some((one) => !one.isDrained && one.hasRecordsFor(fetcher)))
+      return sleep(clock, 1);
     const changed = new Condition(clock);
     const woken = changed.wait({ timeoutMs: waitMsMax });
     // `wake` calls `stop` synchronously, to remove this worker from the wait queue (`FetchWaitQueue`)
@@ -304,6 +320,7 @@ export class LeaderPartitions implements ShareLeader {
         broker,
         stamp: this.modules.nextStamp(),
         turn: worker,
+        visited: new VisitedPartitions(),
         partitions: new Set(),
         waiters: new Set(),
         running: new Set(),
@@ -379,6 +396,13 @@ async function onceStored(
     }),
   );
   return fetched.filter((_, at) => isSafe[at]);
+}
+
+/** The indexes of the partitions that a fetch has to visit. */
+function undrained(visited: readonly (SharePartition | undefined)[]): number[] {
+  const indexes: number[] = [];
+  for (let at = 0; at < visited.length; at += 1) if (!visited[at]?.isDrained) indexes.push(at);
+  return indexes;
 }
 
 function fetcherOf({ stamp }: Holder, { takesLast, suspects, request }: WorkerFetch): Fetcher {

@@ -181,6 +181,13 @@ export class SharePartition implements Writer {
     return isStored && !delivery.hasLetters && delivery.deadlineMs === Number.POSITIVE_INFINITY;
   }
 
+  /** True if no member could get a record or an error. This is much cheaper than `hasRecordsFor`. */
+  get isDrained(): boolean {
+    const { delivery, replica } = this;
+    if (delivery === undefined || delivery.hasAvailable) return false;
+    return delivery.nextOffset >= replica.highWatermark && this.isCurrent && replica.isServing;
+  }
+
   /** Why delivery is blocked, as a sentence. */
   get obstacle(): string | undefined {
     const { delivery } = this;
