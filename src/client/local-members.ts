@@ -42,6 +42,8 @@ export interface LocalMember {
   handlersOf(tp: TopicPartition): Iterable<Promise<void>>;
   /** True if a handler of an earlier generation is still running on the partition. */
   hasZombie(tp: TopicPartition): boolean;
+  /** Crashes the consumer, which restarts if the error is retriable. */
+  fail(error: Error): void;
 }
 
 /**

@@ -208,7 +208,7 @@ export abstract class GroupOwnership<Session extends ActiveSession>
     return false;
   }
 
-  protected fail(error: Error): void {
+  fail(error: Error): void {
     this.firstAssignment.resolve();
     this.host.failed(error);
   }

@@ -6,13 +6,21 @@
 import { listenForAbort } from '../../../base/abort-signal-listeners.ts';
 import { BrokerError, errorNameOf, ERRORS } from '../../../model/errors.ts';
 import type { ProducerIdentity, TransactionOutcome } from '../../../model/transaction-types.ts';
+import { sleep } from '../../../platform/timers.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { ApiName } from '../../cluster/request-observer.ts';
-import { FlotillaOutcomeUnknown, KafkaJSProtocolError } from '../../errors.ts';
+import {
+  FlotillaOutcomeUnknown,
+  KafkaJSError,
+  KafkaJSNumberOfRetriesExceeded,
+  KafkaJSProtocolError,
+} from '../../errors.ts';
 import type { FlotillaConnection } from '../../connection/open-connection.ts';
 import { isRetriable, retry, throwIfAborted } from '../../retry.ts';
 import type { ProducerSettings } from '../producer-settings.ts';
 import { expired, timedOut, typeOf } from '../classify-error.ts';
+
+const REPEAT_MS = 1000;
 
 export class CoordinatorClient {
   readonly transactionalId: string;
@@ -72,13 +80,33 @@ export class CoordinatorClient {
   /**
    * Commits the transaction. Rejects with FlotillaOutcomeUnknown if the transaction may have
    * committed. Any other error means that it has not committed. `wasTried` is true if an earlier
-   * call ended with an unknown outcome.
+   * call ended with an unknown outcome. With `outlastsOutage`, a commit that has been sent is
+   * repeated until a coordinator responds or the producer closes.
    */
-  async commit(wasTried: boolean): Promise<void> {
+  async commit(wasTried: boolean, outlastsOutage: boolean): Promise<void> {
     if (this.isFresh) return;
     let tries = wasTried ? 1 : 0;
+    let hasWaited = false;
+    const end = async (outcome: TransactionOutcome): Promise<ProducerIdentity> => {
+      const { platform, logger } = this.cluster.options;
+      for (;;) {
+        try {
+          return await this.end(outcome, () => (tries += 1));
+        } catch (error) {
+          const isOutage = error instanceof KafkaJSNumberOfRetriesExceeded;
+          if (!outlastsOutage || !isOutage || tries === 0) throw error;
+          if (!hasWaited) {
+            logger.warn(
+              `The commit is in doubt; repeating it until a broker responds. ${error.message}`,
+            );
+          }
+          hasWaited = true;
+          await sleep(platform.clock, REPEAT_MS, this.lifetime.signal);
+        }
+      }
+    };
     try {
-      this.adopt(await this.end('commit', () => (tries += 1)));
+      this.adopt(await end('commit'));
     } catch (cause) {
       const error = cause as Error;
       if (tries === 0 || (tries === 1 && !wasTried && isRejection(error))) throw error;
@@ -88,7 +116,13 @@ export class CoordinatorClient {
       // After such a rejection, try to abort the transaction to find out. A successful abort proves
       // that it was not committed, so throw the original error. In all other cases, the outcome is
       // still unknown.
-      if (isRejection(error) && (await this.abortsNow())) throw error;
+      //
+      // The producer keeps its old epoch, although the response has a new one. The application may
+      // still call `abort`, which the coordinator then accepts as a retry of this one.
+      if (isRejection(error) && (await end('abort').catch(() => false))) {
+        // The rejection itself is not retriable, and would stop the consumer.
+        throw hasWaited ? new KafkaJSError('The transaction timed out during an outage.') : error;
+      }
       throw new FlotillaOutcomeUnknown(
         `The transaction may or may not have committed; call commit() again to find out, or resume from the committed offsets. ${error.message}`,
         { cause },
@@ -169,20 +203,6 @@ export class CoordinatorClient {
       leaving?.();
       return broker.transaction<'end'>({ kind: 'end', ...producer, outcome, raisesEpoch: true });
     });
-  }
-
-  /**
-   * Aborts the transaction, and returns true on success.
-   *
-   * The producer deliberately keeps its old epoch, although the response contains a new one. The
-   * application might still call `abort` itself. That call then sends EndTxn with the old epoch
-   * again, and the coordinator accepts it as a retry of this abort.
-   */
-  private abortsNow(): Promise<boolean> {
-    return this.end('abort').then(
-      () => true,
-      () => false,
-    );
   }
 
   private adopt({ producerId, producerEpoch }: ProducerIdentity): void {

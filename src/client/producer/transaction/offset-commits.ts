@@ -14,7 +14,7 @@ import { checkName } from '../../admin/validate-arguments.ts';
 import { commitsOf } from '../../consumer/validate-offset-arguments.ts';
 import { TopicPartitionMap } from '../../consumer/topic-partition-map.ts';
 import { protocolError } from '../../error-mapping.ts';
-import { KafkaJSNonRetriableError } from '../../errors.ts';
+import { KafkaJSError, KafkaJSNonRetriableError } from '../../errors.ts';
 import type { LocalMember, LocalMembers, MemberSession } from '../../local-members.ts';
 import type { Offsets } from '../../types/producer.ts';
 import type { CoordinatorClient } from './coordinator-client.ts';
@@ -47,6 +47,11 @@ export class OffsetCommits {
     for (const member of members.running)
       if (member.session) this.history.set(member.session, member);
     members.histories.add(this.history);
+  }
+
+  /** True if the transaction has offsets of a consumer of the same `Kafka` object. */
+  get hasMembers(): boolean {
+    return this.lent.size > 0;
   }
 
   async send({
@@ -88,6 +93,17 @@ export class OffsetCommits {
       committer.soon();
     }
     this.lent.clear();
+  }
+
+  /**
+   * Called if the producer was fenced or closed before it learned the outcome. Only the group's
+   * offsets can then tell a member where to continue, so it restarts.
+   */
+  leftInDoubt(): void {
+    const message = "The outcome of a commit is unknown; restarting from the group's offsets.";
+    for (const member of this.members.running) {
+      if (member.session && this.lent.has(member.session)) member.fail(new KafkaJSError(message));
+    }
   }
 
   /**

@@ -132,10 +132,12 @@ export class OpenTransaction {
     try {
       if (!this.failure) await Promise.all([this.sender.flush(), ...this.inFlight]);
       if (this.failure) throw onlyAbort(this.failure);
-      await this.link.commit(this.ambiguousError !== undefined);
+      // A member would deliver its records again if this call failed, so the outcome must be known.
+      await this.link.commit(this.ambiguousError !== undefined, this.offsets.hasMembers);
     } catch (error) {
       this.ambiguousError = error instanceof FlotillaOutcomeUnknown ? error : undefined;
-      if (!this.ambiguousError) this.failure ??= error as Error;
+      if (this.ambiguousError) this.offsets.leftInDoubt();
+      else this.failure ??= error as Error;
       this.state = this.ambiguousError ? 'in-doubt' : 'open';
       throw error;
     }
