@@ -11,8 +11,15 @@ import type { NewRecord } from '../../record/batch-builder.ts';
 import type { RecordView } from '../../record/iterate-records.ts';
 import { partitionForKey } from '../../record/murmur2.ts';
 import { groupOfParkedTopic, toHeaders } from '../consumer/retries/retry-headers.ts';
+import { JOB_ID_HEADER, jobIdOf } from '../share/job-id.ts';
 import { DeadLetterReader } from './dead-letter-reader.ts';
-import { failedRecordIn, PUT_BACK_HEADER, retryFactsIn, type DeadLetter } from './formats.ts';
+import {
+  failedRecordIn,
+  PUT_BACK_HEADER,
+  retryFactsIn,
+  textOf,
+  type DeadLetter,
+} from './formats.ts';
 import type { DeadLetterQueue } from './list-dead-letters.ts';
 import { OrderedBatches, sizeOf } from './ordered-batches.ts';
 import { ReceiptWriter, type Writer } from './receipt-writer.ts';
@@ -169,8 +176,11 @@ function toSource(broker: Writer, queue: DeadLetterQueue) {
     const found = await recordOf(letter);
     if (typeof found === 'string') return found;
     const { key, value, headers } = failedRecordIn('share', found);
-    const { topic, partition } = letter.source;
-    const record = { key, value, headers: [...headers, mark], timestampMs: now() };
+    const { topic, partition, offset } = letter.source;
+    const id = jobIdOf(letter.source, offset, textOf(found, JOB_ID_HEADER));
+    const own = headers.filter((header) => header.key !== JOB_ID_HEADER);
+    const added = [{ key: JOB_ID_HEADER, value: encoder.encode(id) }, mark];
+    const record = { key, value, headers: [...own, ...added], timestampMs: now() };
     return { tp: { topic, partition }, record };
   };
 }

@@ -85,10 +85,11 @@ async function decode<Value>(
   format: ValueFormat<Value>,
   job: SharedMessage,
 ): Promise<TopicJob<Value>> {
-  const { partition, attempt, ack, retry, postpone, extend, reject } = job;
+  const { id, partition, attempt, ack, retry, postpone, extend, reject } = job;
   try {
     return {
       ...(await format.decode(partition, job)),
+      id,
       attempt,
       // The job creates its signal on first use, because that is expensive.
       get signal() {

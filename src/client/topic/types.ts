@@ -204,7 +204,10 @@ export interface TopicWorkerOptions extends Abortable, ShareConsumerConfig {
 }
 
 export type TopicJob<Value> = TopicRecord<Value> &
-  Pick<SharedMessage, 'attempt' | 'signal' | 'ack' | 'retry' | 'postpone' | 'extend' | 'reject'>;
+  Pick<
+    SharedMessage,
+    'id' | 'attempt' | 'signal' | 'ack' | 'retry' | 'postpone' | 'extend' | 'reject'
+  >;
 
 export interface TopicWorker<Value> extends Omit<ShareConsumer, 'subscribe' | 'run' | 'messages'> {
   /**

@@ -72,6 +72,11 @@ export interface ShareConsumerConfig {
  * in which case the record may be redelivered.
  */
 export interface SharedMessage extends KafkaMessage {
+  /**
+   * The topic, partition and offset that the job was first written to, such as `mails/0/17`. It is
+   * the same in every attempt, also after the retry of a dead letter, so use it as an idempotency key.
+   */
+  readonly id: string;
   readonly topic: string;
   readonly partition: number;
   /** The number of this delivery attempt, starting at 1. */

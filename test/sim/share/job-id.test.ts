@@ -1,0 +1,74 @@
+// Goal: the idempotency keys that the guides recommend never change for a record, and differ between
+// records. Method: simulated brokers. The CLI and the console retry through the same `putBack`.
+import { expect, it } from 'vitest';
+import { QUEUE, withQueue, type QueueWorld } from '../../support/queue-world.ts';
+
+const { groupId, topic } = QUEUE;
+
+async function retryDeadLetter({ admin, cluster }: QueueWorld, trustCopies = false): Promise<void> {
+  await cluster.sleep('10s');
+  if (trustCopies) {
+    await admin.deleteTopicRecords({ topic, partitions: [{ partition: 0, offset: '-1' }] });
+  }
+  expect((await admin.retryDeadLetters({ groupId, trustCopies })).retried).toHaveLength(1);
+}
+
+it.each([false, true])('a job keeps its id in every retry (from the copy: %s)', (trustCopies) =>
+  withQueue(async (world) => {
+    await world.send(1);
+    const runs: string[] = [];
+    await using worker = world.kafka.topic(topic).worker({ groupId, attempts: 2 });
+    await worker.run((job) => runs.push(`${job.id} at ${job.offset}`) < 5 && job.retry(0));
+    await retryDeadLetter(world, trustCopies);
+    await retryDeadLetter(world, trustCopies);
+    await world.drained();
+    expect(runs).toEqual([0, 0, 1, 1, 2].map((offset) => `jobs/0/0 at ${offset}`));
+  }),
+);
+
+it('a new job that is sent with the headers of a retried one has its own id', () =>
+  withQueue(async (world) => {
+    await world.send(1);
+    const ids: string[] = [];
+    await using worker = await world.worker();
+    await worker.run(async ({ id, headers, reject }) => {
+      if (ids.push(id) === 1) await reject();
+      else if (ids.length === 2) await world.kafka.topic(topic).send({ value: 2, headers });
+    });
+    await retryDeadLetter(world);
+    await world.drained();
+    expect(ids).toEqual(['jobs/0/0', 'jobs/0/0', 'jobs/0/2']);
+  }));
+
+it.each(['other/0/0', 'jobs/1/0', 'jobs/0/7', 'jobs/0/', 'jobs/0/-1', ''])(
+  'a job ignores the id "%s", which is no earlier record of its partition',
+  (id) =>
+    withQueue(async (world) => {
+      const jobs = world.kafka.topic(topic);
+      await jobs.send([{ value: 0 }, { value: 1, headers: { '__dlq.job.id': id } }]);
+      const ids: string[] = [];
+      await using worker = jobs.worker({ groupId });
+      await worker.run((job) => ids.push(job.id));
+      await world.drained();
+      expect(ids).toEqual(['jobs/0/0', 'jobs/0/1']);
+    }),
+);
+
+it("a consumer's record keeps its partition and offset in every retry", () =>
+  withQueue(
+    async (world) => {
+      const jobs = world.kafka.topic(topic);
+      await jobs.send(['good', 'bad'].map((value) => ({ value, partition: 2 })));
+      const keys: string[] = [];
+      const retryLater = { delays: [100] };
+      await using consumer = jobs.consumer({ groupId, fromBeginning: true, retryLater });
+      await consumer.run(({ value, partition, offset }) => {
+        if (value === 'bad' && keys.push(`${partition}/${offset}`) < 5) throw new Error('No.');
+      });
+      await retryDeadLetter(world);
+      await retryDeadLetter(world);
+      await world.cluster.until(() => keys.length === 5);
+      expect(new Set(keys)).toEqual(new Set(['2/1']));
+    },
+    { partitions: 3 },
+  ));
