@@ -167,7 +167,7 @@ export class RequestDispatcher {
       else this.respond(exchange, reply);
     } catch (error) {
       const reply = errorResponse(error, logger);
-      if (!response.headersSent) this.respond(exchange, reply);
+      if (!response.headersSent) this.respond(exchange, route.onError?.(request, reply) ?? reply);
       else endWithError(exchange, call?.isEventStream === true, error === STOPPING, reply);
     } finally {
       call?.finish();

@@ -1,4 +1,5 @@
 /** The types shared by the two HTTP APIs that read and write data: topics and durable streams. */
+import type { IncomingMessage } from 'node:http';
 import type { AuthenticatedRequest } from './authenticated-request.ts';
 import type { HttpResponse } from '../response-builders.ts';
 
@@ -10,6 +11,8 @@ export interface DataRoute {
   readonly api: 'topics' | 'streams';
   /** The handlers by HTTP method. */
   readonly methods: ReadonlyMap<string, DataHandler>;
+  /** May replace the response to any error, including those raised before the handler runs. */
+  readonly onError?: (request: IncomingMessage, reply: HttpResponse) => HttpResponse;
 }
 
 /** Finds the route for a path. Returns undefined if the path does not belong to this API. */

@@ -20,7 +20,7 @@ import {
   type HttpHeaders,
   type HttpResponse,
 } from '../response-builders.ts';
-import { readStream, type StreamTarget } from './read-stream.ts';
+import { keepEventSource, readStream, type StreamTarget } from './read-stream.ts';
 import { rethrowAsHttpError } from './stream-errors.ts';
 import {
   parseAppendHeaders,
@@ -61,7 +61,11 @@ export function streamsApi(streams: StreamService): DataApi {
       return handle(call, { streams, name, path, authorize }).catch(rethrowAsHttpError);
     },
   ]);
-  const streamRoute: DataRoute = { api: 'streams', methods: new Map(methods) };
+  const streamRoute: DataRoute = {
+    api: 'streams',
+    methods: new Map(methods),
+    onError: keepEventSource,
+  };
   return (path) => {
     if (path === LIST_PATH) return listRoute;
     return STREAM_PREFIX.test(path) ? streamRoute : undefined;

@@ -1,4 +1,5 @@
 /** Handles GET on a durable stream: a catch-up read, a long poll, or Server-Sent Events. */
+import type { IncomingMessage } from 'node:http';
 import { onAbort } from '../../../base/abort-signal-listeners.ts';
 import {
   StreamError,
@@ -68,6 +69,20 @@ export async function readStream(
   authorize();
   const headers = { ...headersOf(page), 'Stream-Cursor': nextCursor(call, cursor) };
   return page.isEmpty ? noContent(headers) : pageResponse(call, page, headers, from !== 'now');
+}
+
+/**
+ * An EventSource gives up after any error status, but reconnects when a stream ends. So while the
+ * broker is unavailable, one that resumes gets a stream that has only the error, as a comment. The
+ * connection is closed, so that a load balancer can choose another broker.
+ */
+export function keepEventSource(request: IncomingMessage, reply: HttpResponse): HttpResponse {
+  const { method, headers, url = '' } = request;
+  const isResuming =
+    method === 'GET' && 'last-event-id' in headers && /[?&]live=sse(?:&|$)/.test(url);
+  if (!isResuming || (reply.status !== 503 && reply.status !== 504)) return reply;
+  const body = `: ${String(reply.body).trimEnd()}\n\n`;
+  return { status: 200, type: EVENT_STREAM, body, headers: { Connection: 'close' } };
 }
 
 function headersOf({ next, isUpToDate, isClosed }: StreamPage): HttpHeaders {

@@ -188,6 +188,26 @@ describe('the HTTP streams API', () => {
     await events.return(undefined);
   });
 
+  it('makes a resuming EventSource try again while its stream is unavailable', async () => {
+    await using own = await startCluster();
+    const url = streamUrl('progress', httpUrlOf(own));
+    const headers = { 'Last-Event-ID': offsetOf(await fetch(url, { method: 'PUT' })) };
+    await Promise.all([own.kill(2), own.kill(3)]);
+    const live = `${url}?offset=-1&live=sse`;
+    let isAnswered = false;
+    const responses = Promise.all([fetch(live), fetch(live, { headers })]).finally(
+      () => (isAnswered = true),
+    );
+    await eventually(async () => {
+      await own.advance(2000);
+      expect(isAnswered).toBe(true);
+    });
+    const [first, resumed] = await responses;
+    expect([first.status, resumed.status]).toEqual([503, 200]);
+    expect(resumed.headers.get('content-type')).toMatch(/^text\/event-stream/);
+    expect(await resumed.text()).toMatch(/^: .*STREAM_UNAVAILABLE.*\n\n$/);
+  });
+
   it.each([
     ['PUT', 'bad%ff', {}, '400 INVALID_REQUEST'],
     ['PUT', 'a//b', {}, '400 INVALID_REQUEST'],
