@@ -156,6 +156,7 @@ export class ConsumerRun {
     this.isRunning = false;
     this.stopped.notifyAll();
     this.timer?.cancel();
+    this.lease.pause.stop();
     const { deadline } = this;
     const { retries } = this.invoker;
     deadline.start();
@@ -291,6 +292,7 @@ export class ConsumerRun {
         graceOver: this.deadline.grace.signal,
         isPaused: (tp) => this.isPaused(tp),
         isExpired: () => this.lease.isExpired(),
+        awaitsHeartbeat: () => this.lease.pause.isActive(),
         metadataIsStale: () => void this.checkTopics(false),
         failed: (error) => this.fail(error),
         progressed,

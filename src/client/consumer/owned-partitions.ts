@@ -55,6 +55,8 @@ export interface OwnedPartitionsOptions {
   readonly isPaused: (tp: TopicPartition) => boolean;
   /** True while the group may have given the partitions to another member (session-lease.ts). */
   readonly isExpired: () => boolean;
+  /** See heartbeat-pause.ts. */
+  readonly awaitsHeartbeat: () => boolean;
   /** Called when the broker does not know a partition that is in the client's metadata. */
   readonly metadataIsStale: (topic: string) => void;
   readonly failed: (error: Error) => void;
@@ -314,12 +316,16 @@ export class OwnedPartitions {
         positions: this.positions.only(tp),
         clock: context.platform.clock,
         toBytes: context.platform.toBytes,
-        isPaused: () => options.isPaused(tp) || options.isExpired() || mayBeUnassigned(),
+        isPaused: () =>
+          options.isPaused(tp) ||
+          options.awaitsHeartbeat() ||
+          options.isExpired() ||
+          mayBeUnassigned(),
         isExpired: options.isExpired,
         openFeed: (at, readable) => this.openFeed(partition, at, { creditBytes, readable }),
         creditBytes,
         ready: (ready) => this.enqueue(ready),
-        isContended: () => this.queue.size + this.urgent.size > 0,
+        isContended: () => this.queue.size + this.urgent.size > 0 || options.awaitsHeartbeat(),
         failed: options.failed,
         progressed: options.progressed,
         onBug: context.platform.onBug,

@@ -62,7 +62,7 @@ export interface WorkerOptions {
   readonly creditBytes: number;
   /** Notifies the consumer that this worker is ready, so that it can call `process`. */
   readonly ready: (worker: Worker) => void;
-  /** True if another partition is waiting for a free handler. */
+  /** True if another partition is waiting for a free handler, or a heartbeat for the event loop. */
   readonly isContended: () => boolean;
   /** Stops or restarts the consumer. */
   readonly failed: (error: Error) => void;

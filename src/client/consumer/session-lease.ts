@@ -9,11 +9,13 @@
  */
 import type { FlotillaConnection } from '../connection/open-connection.ts';
 import type { ConsumerContext } from './consumer-context.ts';
+import { HeartbeatPause } from './heartbeat-pause.ts';
 
 /** The coordinator shortens the session of a member whose connection closed, but not below this. */
 const DISCONNECTED_MS_MIN = 10_000;
 
 export class SessionLease {
+  readonly pause: HeartbeatPause;
   private readonly context: ConsumerContext;
   private readonly resumed: () => void;
   private connection: FlotillaConnection | undefined;
@@ -27,6 +29,7 @@ export class SessionLease {
   constructor(context: ConsumerContext, resumed: () => void) {
     this.context = context;
     this.resumed = resumed;
+    this.pause = new HeartbeatPause(context, resumed);
   }
 
   /**
@@ -51,6 +54,7 @@ export class SessionLease {
     const { sessionTimeout, heartbeatInterval } = this.context.settings;
     const { clock, embedded } = this.context.platform;
     embedded?.leased(sentMs + sessionTimeout);
+    this.pause.renewed(sentMs);
     this.renewedMs = sentMs;
     this.renewedDateMs = clock.now() - (clock.monotonic() - sentMs);
     if (connection !== this.connection) {
