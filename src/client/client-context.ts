@@ -74,8 +74,10 @@ export function createParts<Namespace extends string, Payloads extends object = 
   kind: ClientKind<Namespace>,
 ): ClientParts<Namespace, Payloads> {
   const { namespace, eventTypes = [], config } = kind;
-  // The sessions and locks of consumers expire on the brokers, whether or not the client sleeps.
-  const mayWait = namespace === 'producer' || namespace === 'admin';
+  // A consumer's session expires on the brokers, whether or not the client sleeps. So do a worker's
+  // locks, but a request that timed out in a blocked event loop would close their connection.
+  const mayWait =
+    namespace === 'producer' || namespace === 'admin' || namespace === 'shareConsumer';
   const platform = mayWait ? withAwakeClock(context.platform) : context.platform;
   const logger = context.logger.namespace(namespace[0]!.toUpperCase() + namespace.slice(1));
   const names = clientEvents<string>(namespace);

@@ -39,6 +39,8 @@ export interface Entry {
    * the new delivery.
    */
   readonly upToFetch: number | undefined;
+  /** For a renewal, its job. Each attempt reads this anew, so that a retry shortens no lock. */
+  readonly renewed?: { readonly extendedUntilMs: number | undefined } | undefined;
   /** When the lock expires, on the monotonic clock. */
   readonly untilMs: number;
   readonly done: (isStored: boolean) => void;
@@ -54,6 +56,8 @@ const IN_FLIGHT_MAX = 3;
  * limit even if every failure reason has the maximum length.
  */
 const ENTRIES_MAX = 500;
+/** One failover can reject hundreds of acknowledgements, so only one in this time is logged. */
+const LOG_EVERY_MS = 1000;
 const NO_LEADER: ReadonlySet<string> = new Set(['LEADER_NOT_AVAILABLE', 'NOT_LEADER_OR_FOLLOWER']);
 
 export class AcknowledgementSender {
@@ -65,6 +69,7 @@ export class AcknowledgementSender {
   private readonly timers = new Set<Timer>();
   private queue: Entry[] = [];
   private inFlight = 0;
+  private quietUntilMs = -Infinity;
   private isDue = false;
   private isClosed = false;
 
@@ -158,7 +163,7 @@ export class AcknowledgementSender {
       groupId,
       memberId,
       partitions,
-      lockMs: lockMsOf(this.context),
+      lockMs: this.lockMsFor(groups),
     } as const;
     let problems: readonly (Rejection | undefined)[];
     const send = async (via: Cluster) => {
@@ -202,6 +207,15 @@ export class AcknowledgementSender {
     }
   }
 
+  private lockMsFor(groups: readonly Entry[][]): number {
+    let untilMs = -Infinity;
+    for (const entries of groups) {
+      for (const { renewed } of entries)
+        untilMs = Math.max(untilMs, renewed?.extendedUntilMs ?? untilMs);
+    }
+    return lockMsOf(this.context, untilMs - this.context.platform.clock.monotonic());
+  }
+
   /**
    * Tells `cluster` whether a lock renewal succeeded. Renewals go through the broker that the
    * client is connected to. If that broker repeatedly fails to reach the partition leader,
@@ -209,7 +223,7 @@ export class AcknowledgementSender {
    */
   private reportRenewal(cluster: Cluster, entry: Entry, problem: Problem | undefined): void {
     if (entry.disposition.type !== 'renew') return;
-    const { platform } = this.context;
+    const { platform } = cluster.options;
     const about = keyOf(entry.partition);
     // If the renewal failed, report the outage as starting now, not when the request was sent.
     // Otherwise, an ordinary leader failover could look like a long outage, and the client would
@@ -228,7 +242,7 @@ export class AcknowledgementSender {
       this.onBacklogReduced();
     } else for (const entry of entries) this.leaderless.delete(entry);
     if (rejection.name === 'INVALID_RECORD_STATE') {
-      if (entries.length === 1) return this.finish(entries, false);
+      if (entries.length === 1) return this.rejected(entries[0]!, rejection, failures);
       // The broker rejects all acknowledgements for a partition if the lock on any one of the
       // records was lost. Split the list in half and retry each half to isolate that record.
       // Otherwise, the other records would stay locked until their locks expire.
@@ -249,6 +263,23 @@ export class AcknowledgementSender {
       });
       this.timers.add(timer);
     }
+  }
+
+  /** A lost renewal is logged when its job is aborted, and an unstarted job has nothing to repeat. */
+  private rejected(entry: Entry, { message }: Rejection, failures: number): void {
+    const { platform, logger } = this.context;
+    const { type, isUnstarted } = entry.disposition;
+    const nowMs = platform.clock.monotonic();
+    if (type !== 'renew' && type !== 'gap' && !isUnstarted && nowMs >= this.quietUntilMs) {
+      this.quietUntilMs = nowMs + LOG_EVERY_MS;
+      const { topic, partition } = entry.partition;
+      const unless = failures > 0 ? ', unless an earlier request has stored it' : '';
+      logger.warn(
+        `The result of a job was rejected, so the job may run again${unless}. ${message} If no broker has failed, a blocked event loop has probably let the lock expire: raise handlerTimeout, set concurrency to 1, or compute in a worker thread`,
+        { topic, partition, offset: String(entry.offset) },
+      );
+    }
+    this.finish([entry], false);
   }
 
   private finish(entries: readonly Entry[], isStored: boolean): void {

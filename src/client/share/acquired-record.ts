@@ -30,19 +30,20 @@ interface Arrival extends TopicPartition {
   readonly isSuspect: boolean;
 }
 
-/**
- * Lets a `AcquiredRecord` check whether the share consumer is stopping, and extend its own processing
- * timeout.
- */
+/** What the acquired records need from the worker's main loop. */
 export interface DeliveryHost {
   isStopping(): boolean;
   extend(delivery: AcquiredRecord, ms: number): void;
+  /** Called with how late a timer has fired. */
+  stalled(ms: number): void;
 }
 
 export class AcquiredRecord {
   readonly message: SharedMessage;
   /** Called when the record is acknowledged or its lock is lost. */
   onOver: (() => void) | undefined;
+  /** The latest time that the handler has asked for with `extend`, on the monotonic clock. */
+  extendedUntilMs: number | undefined;
   private readonly context: ShareContext;
   private readonly host: DeliveryHost;
   private readonly arrival: Arrival;
@@ -85,7 +86,10 @@ export class AcquiredRecord {
         return this.decide({ type: 'release', isPostponed: true, afterMs });
       },
       extend: (time) => {
-        host.extend(this, checkedMs('time', time));
+        const ms = checkedMs('time', time);
+        const untilMs = context.platform.clock.monotonic() + ms;
+        this.extendedUntilMs = Math.max(this.extendedUntilMs ?? 0, untilMs);
+        host.extend(this, ms);
         return this.renew();
       },
     };

@@ -79,6 +79,8 @@ export class AcquiredRecords {
    */
   private readonly returns: AcknowledgementSender;
   private readonly renewals: AcknowledgementSender;
+  /** A request has one lock duration, so jobs that have called `extend` are renewed apart. */
+  private readonly extensions: AcknowledgementSender;
   /** The records that are not acknowledged yet, by partition and offset. */
   private readonly held = new Map<string, Held>();
   private readonly changed: () => void;
@@ -96,6 +98,7 @@ export class AcquiredRecords {
     this.acknowledgements = new AcknowledgementSender(context, changed);
     this.returns = new AcknowledgementSender(context, changed);
     this.renewals = new AcknowledgementSender(context, () => undefined);
+    this.extensions = new AcknowledgementSender(context, () => undefined);
   }
 
   /**
@@ -143,7 +146,8 @@ export class AcquiredRecords {
     this.timer?.cancel();
     for (const { delivery } of this.held.values()) delivery.abort(why);
     this.held.clear();
-    for (const queue of [this.acknowledgements, this.returns, this.renewals]) queue.close();
+    for (const queue of [this.acknowledgements, this.returns, this.renewals, this.extensions])
+      queue.close();
   }
 
   private async receivePartition(
@@ -208,16 +212,17 @@ export class AcquiredRecords {
       offset: number;
       disposition: Disposition;
       upToFetch?: number | undefined;
+      renewed?: AcquiredRecord;
     },
   ): Promise<boolean> {
-    const { partition, offset, disposition, upToFetch } = entry;
+    const { partition, offset, disposition, upToFetch, renewed } = entry;
     const untilMs = this.context.platform.clock.monotonic() + lockMsOf(this.context);
     return new Promise((resolve) => {
       const done = (isStored: boolean): void => {
         resolve(isStored);
         this.changed();
       };
-      queue.add({ partition, offset, disposition, upToFetch, untilMs, done });
+      queue.add({ partition, offset, disposition, upToFetch, renewed, untilMs, done });
     });
   }
 
@@ -226,7 +231,13 @@ export class AcquiredRecords {
     if (delivery.isOver) return false;
     held.isRenewable = true;
     held.renewingSinceMs ??= this.context.platform.clock.monotonic();
-    const isRenewed = await this.send(this.renewals, { partition, offset, disposition: RENEW });
+    const queue = delivery.extendedUntilMs === undefined ? this.renewals : this.extensions;
+    const isRenewed = await this.send(queue, {
+      partition,
+      offset,
+      disposition: RENEW,
+      renewed: delivery,
+    });
     held.renewingSinceMs = undefined;
     // A failed renewal does not matter if a later fetch has delivered the record again with a new
     // lock.
@@ -241,7 +252,9 @@ export class AcquiredRecords {
     const dueMs = clock.monotonic() + RENEW_EVERY_MS;
     this.timer ??= clock.setTimer(RENEW_EVERY_MS, () => {
       this.timer = undefined;
-      this.checkRenewals(clock.monotonic() - dueMs > BLOCKED_MS);
+      const lateMs = clock.monotonic() - dueMs;
+      if (lateMs > BLOCKED_MS) this.host.stalled(lateMs);
+      this.checkRenewals(lateMs > BLOCKED_MS);
       this.renewAll();
       if (this.held.size > 0) this.renewLater();
     });

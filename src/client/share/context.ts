@@ -47,8 +47,9 @@ export interface MemberContext extends ShareContext {
 export const LOCK_MARGIN_MS = 5000;
 const INT32_MAX = 0x7fff_ffff;
 
-export function lockMsOf({ handlerTimeout }: ShareSettings): number {
-  return Math.min(Math.ceil(handlerTimeout) + LOCK_MARGIN_MS, INT32_MAX);
+/** `extendedMs` is the time that is left of a job's `extend`. */
+export function lockMsOf({ handlerTimeout }: ShareSettings, extendedMs = 0): number {
+  return Math.min(Math.ceil(Math.max(handlerTimeout, extendedMs)) + LOCK_MARGIN_MS, INT32_MAX);
 }
 
 /**

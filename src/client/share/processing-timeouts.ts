@@ -20,6 +20,7 @@ export class ProcessingTimeouts {
   >();
   private latest: Deadline | undefined;
 
+  /** `expired` must call `end`. */
   constructor(clock: Clock, expired: (delivery: AcquiredRecord, afterMs: number) => void) {
     this.clock = clock;
     this.expired = expired;
@@ -42,10 +43,10 @@ export class ProcessingTimeouts {
     job.deadline.open.add(delivery);
   }
 
-  /** Returns how long the job ran, or Infinity if it had already timed out. */
-  end(delivery: AcquiredRecord): number {
+  /** Returns how long the job ran, or undefined if it is not running. */
+  end(delivery: AcquiredRecord): number | undefined {
     const job = this.running.get(delivery);
-    if (job === undefined) return Infinity;
+    if (job === undefined) return undefined;
     this.running.delete(delivery);
     this.leave(delivery, job.deadline);
     return this.clock.monotonic() - job.sinceMs;
@@ -56,7 +57,10 @@ export class ProcessingTimeouts {
     if (this.latest?.atMs === atMs && this.latest.open.size > 0) return this.latest;
     const open = new Set<AcquiredRecord>();
     const timer = this.clock.setTimer(atMs - this.clock.monotonic(), () => {
-      for (const delivery of [...open]) this.expired(delivery, Math.floor(this.end(delivery)));
+      for (const delivery of open) {
+        const { sinceMs } = this.running.get(delivery)!;
+        this.expired(delivery, Math.floor(this.clock.monotonic() - sinceMs));
+      }
     });
     return (this.latest = { atMs, open, timer });
   }

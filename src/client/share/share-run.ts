@@ -12,6 +12,7 @@ import { askShare } from './send-request.ts';
 import { type MemberContext, pauseMs } from './context.ts';
 import { ProcessingTimeouts } from './processing-timeouts.ts';
 import { type AcquiredRecord, UNSTARTED } from './acquired-record.ts';
+import { BlockingDetector } from './blocking-detector.ts';
 import { Fetcher } from './fetcher.ts';
 import { setUpGroup } from './group-setup.ts';
 import { type Fetched, AcquiredRecords } from './acquired-records.ts';
@@ -37,11 +38,6 @@ const UNCONFIRMED_AHEAD = 2;
  * It is short because container orchestrators kill a stopping process after 30 s.
  */
 const FINAL_ACKS_MS_MAX = 5000;
-/**
- * A handler that blocks the event loop for this long gets one job at a time, so that each job is
- * acknowledged before the next one starts.
- */
-const BLOCKING_MS = 500;
 
 export class ShareRun {
   private readonly context: MemberContext;
@@ -66,7 +62,7 @@ export class ShareRun {
    * job runs at the same time, so that another crash can be attributed to this job.
    */
   private suspect: { readonly delivery: AcquiredRecord; isStarting: boolean } | undefined;
-  private wasBlocked = false;
+  private readonly blocking: BlockingDetector;
   /**
    * How long a handler may run. This is the `handlerTimeout` option, or less if the broker granted
    * a shorter record lock in the most recent fetch response.
@@ -92,7 +88,9 @@ export class ShareRun {
     this.deadlines = new ProcessingTimeouts(platform.clock, (delivery, ms) =>
       this.expire(delivery, ms),
     );
+    this.blocking = new BlockingDetector(context, () => this.wake());
     const host = {
+      stalled: (ms: number) => void this.blocking.stalled(ms),
       isStopping: () => this.isStopping,
       extend: (delivery: AcquiredRecord, ms: number) => this.deadlines.extend(delivery, ms),
     };
@@ -211,6 +209,11 @@ export class ShareRun {
     return this.slots.size === 0 && this.acquiredRecords.unconfirmed === 0;
   }
 
+  /** True if the next job is the only one that is waiting, running or not yet acknowledged. */
+  private isAlone(): boolean {
+    return this.slots.size === 1 && this.acquiredRecords.unconfirmed === 0;
+  }
+
   private get takesJobs(): boolean {
     return !this.isStopping && !this.context.isPaused();
   }
@@ -225,13 +228,18 @@ export class ShareRun {
   }
 
   private handOut(): void {
+    const { blocking } = this;
     const { clock } = this.context.platform;
     this.assignSlots(this.prefetched.take(Math.max(this.context.concurrency - this.slots.size, 0)));
     // Check `takesJobs` in every iteration, because a handler may pause or stop the worker.
     while (this.waiting.length > 0 && this.takesJobs) {
+      if (blocking.state === 'probing') return;
+      // The locks of waiting jobs would run down during a block, and other workers may be idle.
+      if (blocking.state === 'blocking' && !this.isAlone()) return this.putBackUnstarted();
       const delivery = this.waiting[0]!;
+      const wanted = blocking.state === 'free' ? this.waiting.length : 1;
       const mayStart = (): boolean =>
-        this.receiver.demand > 0 && (this.limiter?.take(this.waiting.length) ?? true);
+        this.receiver.demand > 0 && (this.limiter?.take(wanted) ?? true);
       if (!delivery.isOver && !mayStart()) {
         // A job that waited here for the rate limit would lose an attempt if the worker crashed.
         if (this.limiter?.isThrottled) this.putBackUnstarted();
@@ -244,9 +252,9 @@ export class ShareRun {
       }
       const startedMs = clock.monotonic();
       this.deadlines.start(delivery, this.timeoutMs);
+      blocking.jobStarts();
       this.receiver.take(delivery, () => this.ended(delivery));
-      this.wasBlocked = clock.monotonic() - startedMs >= BLOCKING_MS;
-      if (this.wasBlocked) this.putBackUnstarted();
+      if (blocking.called(clock.monotonic() - startedMs)) this.putBackUnstarted();
     }
   }
 
@@ -279,10 +287,11 @@ export class ShareRun {
   }
 
   private fetchIfDue(): void {
-    const { fetcher, context, wasBlocked } = this;
+    const { fetcher, context } = this;
+    const isBlocking = this.blocking.state === 'blocking';
     if (!fetcher?.isOpen || fetcher.isBusy || this.backoff || !this.takesJobs) return;
     if (this.limiter?.isThrottled) return;
-    if (this.suspect || (wasBlocked && this.acquiredRecords.unconfirmed > 0)) return;
+    if (this.suspect || this.blocking.state === 'probing' || (isBlocking && !this.isIdle)) return;
     const unconfirmedMax =
       UNCONFIRMED_PER_SLOT * context.concurrency + UNCONFIRMED_AHEAD * this.prefetched.wanted;
     if (this.acquiredRecords.backlog >= unconfirmedMax) return;
@@ -291,7 +300,7 @@ export class ShareRun {
     const capacity = Math.min(
       context.concurrency - this.slots.size,
       demand,
-      wasBlocked ? 1 : Infinity,
+      isBlocking ? 1 : Infinity,
     );
     if (capacity <= 0) return;
     const throttled = fetcher.throttled();
@@ -306,17 +315,22 @@ export class ShareRun {
   private async fetch(fetcher: Fetcher, capacity: number): Promise<void> {
     fetcher.isBusy = true;
     const fetchNumber = (this.fetches += 1);
+    const { blocks } = this.blocking;
     let failure: Error | undefined;
     try {
       const response = await fetcher.fetch({
         recordsMax: capacity,
-        aheadMax: this.prefetched.wanted,
+        aheadMax: this.blocking.state === 'free' ? this.prefetched.wanted : 0,
         fetchNumber,
         firstLostFetch: this.received + 1 < fetchNumber ? this.received + 1 : undefined,
       });
       if (response === undefined) return;
       this.received = Math.max(this.received, fetchNumber);
       const fetched = await this.acquiredRecords.receive(response, fetchNumber);
+      // The response may have waited for a blocking handler, while its locks ran down.
+      if (blocks !== this.blocking.blocks) {
+        await Promise.all(fetched.deliveries.flatMap((one) => (one.isSuspect ? [] : one.renew())));
+      }
       this.accept(fetched, capacity);
       if (fetched.deliveries.length === 0)
         failure = fetched.refusal && toKafkaJSError(fetched.refusal);
@@ -375,12 +389,14 @@ export class ShareRun {
   }
 
   private ended(delivery: AcquiredRecord): void {
-    this.prefetched.jobTook(this.deadlines.end(delivery));
-    this.freeSlot(delivery);
+    this.prefetched.jobTook(this.freeSlot(delivery) ?? Infinity);
   }
 
-  private freeSlot(delivery: AcquiredRecord): void {
-    this.deadlines.end(delivery);
+  /** Returns how long the job ran, if it was still running. */
+  private freeSlot(delivery: AcquiredRecord): number | undefined {
+    const tookMs = this.deadlines.end(delivery);
+    if (tookMs !== undefined) this.blocking.jobEnded(tookMs);
     if (this.slots.delete(delivery)) this.wake();
+    return tookMs;
   }
 }

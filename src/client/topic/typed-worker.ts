@@ -6,6 +6,7 @@ import { KafkaJSNonRetriableError } from '../errors.ts';
 import type { Lifecycle, Resource } from '../lifecycle.ts';
 import { isRetriable } from '../retry.ts';
 import type { ShareConsumer, SharedMessage } from '../types/share.ts';
+import { andThen, orElse, type MaybePromise } from './maybe-promise.ts';
 import type { TopicJob, TopicWorker } from './types.ts';
 import type { ValueFormat } from './value-format.ts';
 
@@ -56,7 +57,8 @@ export function typedWorker<Value>(parts: TypedWorkerOptions<Value>): TopicWorke
       if (signal) unlisten = onAbort(signal, () => void stop());
       await stopping;
       if (running === call) await consumer.subscribe({ topics: [format.topic], fromBeginning });
-      if (running === call) await consumer.run(async (job) => handler(await decode(format, job)));
+      // Without an `await`, the consumer sees at once that a handler has blocked the event loop.
+      if (running === call) await consumer.run((job) => andThen(decode(format, job), handler));
     } catch (error) {
       if (running !== call) return;
       closed.settle(error as Error);
@@ -81,14 +83,15 @@ export function typedWorker<Value>(parts: TypedWorkerOptions<Value>): TopicWorke
   };
 }
 
-async function decode<Value>(
+function decode<Value>(
   format: ValueFormat<Value>,
   job: SharedMessage,
-): Promise<TopicJob<Value>> {
+): MaybePromise<TopicJob<Value>> {
   const { id, partition, attempt, ack, retry, postpone, extend, reject } = job;
-  try {
-    return {
-      ...(await format.decode(partition, job)),
+  return andThen(
+    orElse(() => format.decode(partition, job), undecodable),
+    (record) => ({
+      ...record,
       id,
       attempt,
       // The job creates its signal on first use, because that is expensive.
@@ -100,8 +103,10 @@ async function decode<Value>(
       postpone,
       extend,
       reject,
-    };
-  } catch (error) {
-    throw isRetriable(error) ? error : deadLetterError(error);
-  }
+    }),
+  );
+}
+
+function undecodable(error: unknown): never {
+  throw isRetriable(error) ? error : deadLetterError(error);
 }

@@ -102,8 +102,8 @@ export interface SharedMessage extends KafkaMessage {
    */
   readonly postpone: (delay: Duration) => Promise<boolean>;
   /**
-   * Gives the handler at least this much time from now, regardless of `handlerTimeout`. Resolves
-   * with false if the lock is lost.
+   * Gives the handler at least this much time from now, regardless of `handlerTimeout`. Await it
+   * before you block the event loop. Resolves with false if the lock is lost.
    */
   readonly extend: (time: Duration) => Promise<boolean>;
   /** Marks the record as permanently failed, which makes it a dead letter. */
