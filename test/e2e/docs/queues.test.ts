@@ -61,3 +61,10 @@ it('the example loop in the queue documentation processes orders, and stops on C
   expect(offsets!.partitions.filter(({ lag }) => lag !== 0)).toEqual([]);
   expect((await admin.describeShareGroup('bookkeeping')).state).toBe('Empty');
 });
+
+it('the webhook example serves a small customer long before the 5,000 jobs of a large one', async () => {
+  const lines: string[] = [];
+  await using _ = start('webhooks.mjs', lines);
+  // At ten jobs a second, a worker without the cap would need longer than this waits.
+  await eventually(() => expect(lines.join()).toContain('calling small for webhooks/'));
+});

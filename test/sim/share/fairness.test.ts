@@ -84,6 +84,26 @@ it('due retries beyond the limit on record locks leave room for new jobs', () =>
     expect(seen(await member.fetch(12))).toContain('j30#1');
   }));
 
+it("beside 5,000 jobs of a capped customer, the others' jobs start within seconds", () =>
+  withQueue(async (world) => {
+    const { cluster } = world;
+    await world.send(...Array<string>(5000).fill('large'));
+    let [running, others] = [0, 0];
+    await using worker = await world.worker();
+    await worker.run(async (job) => {
+      if (String(job.value) === 'small') return (others += 1);
+      // Unlike in the guide, all of them are due again at once.
+      if (running >= 2) return void job.postpone(1);
+      running += 1;
+      await cluster.sleep('1s');
+      return (running -= 1);
+    });
+    for (let sent = 1; sent <= 3; sent += 1) {
+      await world.send('small');
+      await cluster.until(() => others === sent, sent === 1 ? '5s' : '1s');
+    }
+  }));
+
 const STEP_MS = 100;
 const LOCK_MS = 250;
 const ATTEMPTS = 5;
