@@ -41,6 +41,10 @@ const ONCE: Record<string, Case> = {
   },
   'a-consumer': CONSUMER,
   'a-concurrent-consumer': { ...CONSUMER, options: { ...SESSION, concurrency: 12 } },
+  'the-consumer-protocol': {
+    ...CONSUMER,
+    options: { ...SESSION, concurrency: 12, groupProtocol: 'consumer' },
+  },
 };
 const TOO_LONG: Record<string, Case> = {
   handlerTimeout: { ...WORKER, count: 1, steps: [{ block: 12_000 }] },

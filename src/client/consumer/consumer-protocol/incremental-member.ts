@@ -94,7 +94,9 @@ export class IncrementalMember {
     return (connection) => this.send(this.context.cluster, connection, body);
   }
 
-  private async beat(request: number, body: ConsumerHeartbeatRequest): Promise<void> {
+  private async beat(request: number, wanted: ConsumerHeartbeatRequest): Promise<void> {
+    // The coordinator must not hold a heartbeat that the handlers are waiting for.
+    const body = wanted.waitMs && this.lease.pause.isActive() ? { ...wanted, waitMs: 0 } : wanted;
     const { cluster, emitter, platform } = this.context;
     const requested = this.nextResponse;
     let input: MemberInput;
