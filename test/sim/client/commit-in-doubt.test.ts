@@ -27,7 +27,7 @@ const RECORDS = 4;
 const OUTAGE_MS = 180_000;
 
 function guide(page: string, name: string): (kafka: Kafka) => Promise<void> {
-  const blocks = codeBlocks(readFileSync(join(ROOT, 'docs/guides', page), 'utf8'));
+  const blocks = codeBlocks(readFileSync(join(ROOT, page), 'utf8'));
   const { code } = blocks.find((block) => block.code.startsWith(`// ${name}`))!;
   const body = code.replaceAll(/^(?:import|const kafka =).*$/gm, '');
   return compileFunction(`return (async () => {${body}})();`, ['kafka']) as never;
@@ -53,14 +53,14 @@ const PROGRAMS = [
     group: 'invoices',
     from: 'sales',
     to: 'invoices',
-    run: guide('transactions.md', 'invoices.mjs'),
+    run: guide('docs/guides/transactions.md', 'invoices.mjs'),
     countOf: lengthOf,
   },
   {
     group: 'count',
     from: 'views',
     to: 'views-per-minute',
-    run: guide('state.md', 'count.mjs'),
+    run: guide('docs/guides/state.md', 'count.mjs'),
     countOf: (values: unknown[]) => values.at(-1),
   },
   { group: 'copy', from: 'from', to: 'to', run: copyEachMessage, countOf: lengthOf },

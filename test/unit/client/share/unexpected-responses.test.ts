@@ -49,7 +49,8 @@ async function share(request: ShareRequest): Promise<object> {
 }
 
 async function running(handler: (job: SharedMessage) => unknown): Promise<ShareConsumer> {
-  const worker = world.shareConsumer({ groupId: 'g', deadLetterTopic: false });
+  // The fake broker ignores how many records a fetch asks for, which would enlarge the prefetch.
+  const worker = world.shareConsumer({ groupId: 'g', deadLetterTopic: false, fetchAhead: 0 });
   await world.sim.run(worker.subscribe({ topics: ['t'] }));
   await world.sim.run(worker.run(handler));
   return worker;
