@@ -62,6 +62,8 @@ export class DevBrokers {
   private readonly processes: readonly BrokerProcess[];
   private starting: readonly Promise<boolean>[] = [];
   private hasBeenReady = false;
+  /** Brokers serve before the cluster is ready, so a client may delete `demo` in between. */
+  private hasHadDemo = false;
   private lastDeath: Death | undefined;
 
   constructor(options: DevBrokersOptions) {
@@ -98,7 +100,7 @@ export class DevBrokers {
     await import('../../client/connection/node-connection.ts');
   }
 
-  /** Waits until the topic `demo` exists and every partition has a leader. */
+  /** Waits until the topic `demo` has been created and every partition has a leader. */
   async untilReady(signal: AbortSignal): Promise<TopicDescription[]> {
     const started = sleep(START_MS_MAX, undefined, { signal, ref: false }).catch(() => undefined);
     await Promise.race([untilMajorityServes(this.starting), started]);
@@ -218,14 +220,16 @@ export class DevBrokers {
   }
 
   /**
-   * Describes the topics. Returns undefined if no broker can respond. If the topic `demo` is
-   * missing, creates it and returns undefined too.
+   * Describes the topics. Returns undefined if no broker can respond. If the topic `demo` has
+   * not been seen yet, creates it and returns undefined too.
    */
   private async tryTopics(): Promise<TopicDescription[] | undefined> {
     try {
       const topics = await this.client.use((broker) => broker.describeTopics());
-      if (!topics.some((topic) => topic.name === DEMO_TOPIC)) {
+      this.hasHadDemo ||= topics.some((topic) => topic.name === DEMO_TOPIC);
+      if (!this.hasHadDemo) {
         await this.client.use((broker) => this.createDemo(broker));
+        this.hasHadDemo = true;
         return undefined;
       }
       return topics;

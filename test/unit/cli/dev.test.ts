@@ -277,3 +277,27 @@ test.each([
   ).rejects.toThrow(error);
   expect(existsSync(data)).toBe(false);
 });
+
+test.each([[[]], [[{ name: 'demo' }]]])(
+  'a demo topic that is deleted during the start is not created again (%j)',
+  async (atFirst) => {
+    const brokers = new DevBrokers({
+      layout: { directory, httpPort: 8081, kafkaPort: 9092 },
+      cluster: makeCluster(1, 9081),
+      isVerbose: false,
+      logOutput: process.stdout,
+      printNotice: () => undefined,
+      dataOption: '',
+    });
+    const lists = [atFirst, []];
+    let created = 0;
+    const broker = {
+      describeTopics: async () => lists.shift(),
+      createTopic: async () => (created += 1),
+    };
+    vi.spyOn(brokers.client, 'use').mockImplementation((call) => call(broker as never));
+    await brokers['tryTopics']();
+    expect(await brokers['tryTopics']()).toEqual([]);
+    expect(created).toBe(1 - atFirst.length);
+  },
+);
