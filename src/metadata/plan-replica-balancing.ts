@@ -3,7 +3,7 @@
  * effects, so operators can review a plan before it is executed.
  */
 import type { NodeId } from '../model/ids.ts';
-import type { TopicPartition } from '../model/topic-partition.ts';
+import { GROUPS_TOPIC, type TopicPartition } from '../model/topic-partition.ts';
 import { BrokerLoads, type ReplicaPlacement, type EligibleBrokers } from './broker-loads.ts';
 import { evenOut } from './balance-replicas.ts';
 import type { WantedMove } from './membership-requests.ts';
@@ -18,7 +18,7 @@ export interface PlannedMove extends TopicPartition {
  * Plans a rebalance that copies as few replicas as possible. It has three goals, in priority order.
  * First, no two replicas of a partition share a rack unnecessarily. Second, the brokers' replica
  * counts differ by at most one, as far as racks allow. Third, their preferred leader counts differ
- * by at most one.
+ * by at most one, both for `__consumer_offsets` alone and for all topics together.
  */
 export function planBalance(
   places: readonly ReplicaPlacement[],
@@ -43,7 +43,11 @@ export function planBalance(
       neighbours(to, partition, from) <= neighbours(from, partition, from),
     replaced: ({ from, to }) => loads.move(from, to),
   });
-  balanceLeaders(replicas, eligibleBrokers);
+  // These leaders coordinate the groups, so a broker with all of them would stop every group at once.
+  const offsets = replicas.filter((_, at) => places[at]!.topic === GROUPS_TOPIC);
+  const others = replicas.filter((_, at) => places[at]!.topic !== GROUPS_TOPIC);
+  balanceLeaders(offsets, [], eligibleBrokers);
+  balanceLeaders(others, offsets, eligibleBrokers);
   return places.flatMap((place, at) => {
     const after = replicas[at]!;
     return after.join() === place.replicas.join() ? [] : [moveOf(place, after)];
@@ -80,18 +84,31 @@ function findRackSpreadMove(
 
 /**
  * Spreads the preferred leaders evenly across the brokers. It only reorders each partition's
- * replica list, so no data is copied.
+ * replica list, so no data is copied. The leaders of `fixed` count, but do not move.
  */
-function balanceLeaders(replicas: readonly NodeId[][], { ids }: EligibleBrokers): void {
+function balanceLeaders(
+  replicas: readonly NodeId[][],
+  fixed: readonly NodeId[][],
+  { ids }: EligibleBrokers,
+): void {
   const led = new Map(ids.map((id) => [id, new Set<NodeId[]>()]));
   for (const partition of replicas) led.get(partition[0]!)?.add(partition);
-  const leads = (id: NodeId) => led.get(id)?.size ?? Infinity;
+  const fixedCounts = new Map(
+    ids.map((id) => [id, fixed.filter(([first]) => first === id).length]),
+  );
+  const leads = (id: NodeId) => (led.get(id)?.size ?? Infinity) + (fixedCounts.get(id) ?? 0);
+  // The brokers that have no leadership to hand over.
+  const finished = new Set<NodeId>();
   for (;;) {
     const byLeads = ids.toSorted((a, b) => leads(a) - leads(b));
-    const busiest = byLeads.at(-1);
+    const busiest = byLeads.findLast((id) => !finished.has(id));
     if (busiest === undefined) return;
     const swap = leaderSwap(led.get(busiest)!, leads, leads(byLeads[0]!));
-    if (swap === undefined || leads(busiest) - leads(swap.next) < 2) return;
+    if (swap === undefined || leads(busiest) - leads(swap.next) < 2) {
+      finished.add(busiest);
+      continue;
+    }
+    finished.clear();
     const { partition, next } = swap;
     partition[partition.indexOf(next)] = busiest;
     partition[0] = next;

@@ -170,3 +170,21 @@ describe('with racks', () => {
     );
   });
 });
+
+it('a balance spreads the leaders of __consumer_offsets, even if the totals are even', () => {
+  const placements = [ids(1, 2, 3), ids(2, 3, 1), ids(3, 1, 2)].flatMap((replicas, first) =>
+    Array.from({ length: 6 }, (_, at) => ({
+      topic: first === 0 ? '__consumer_offsets' : 't',
+      partition: 6 * first + at,
+      replicas,
+    })),
+  );
+  const brokers = eligibleBrokers(1, 2, 3);
+  const lists = after(placements, planBalance(placements, brokers));
+  const counts = (some: typeof lists) =>
+    brokers.ids.map((id) => some.filter(([first]) => first === id).length);
+  expect(counts(lists.slice(0, 6))).toEqual([2, 2, 2]);
+  expect(counts(lists)).toEqual([6, 6, 6]);
+  const balanced = placements.map((one, at) => ({ ...one, replicas: ids(...lists[at]!) }));
+  expect(planBalance(balanced, brokers)).toEqual([]);
+});
