@@ -23,7 +23,7 @@ export interface RaftRow {
 
 const RAFT_COLUMNS: readonly Column<RaftRow>[] = [
   { head: 'NODE', cell: ({ replica }) => replica.nodeId },
-  { head: 'ROLE', cell: ({ replica }) => (replica.isReachable ? replica.role : 'unreachable') },
+  { head: 'ROLE', cell: roleOf },
   { head: 'TERM', cell: ({ replica }) => (replica.isReachable ? replica.term : undefined) },
   {
     head: 'VOTED-FOR',
@@ -41,6 +41,15 @@ const RAFT_COLUMNS: readonly Column<RaftRow>[] = [
   },
   { head: 'LAST-CONTACT', cell: ({ progress }) => showContact(progress?.lastContactMs) },
 ];
+
+/** Only the leader reports which replicas have no vote. */
+function roleOf({ replica, progress }: RaftRow): string {
+  if (progress?.isLearner) {
+    if (!replica.isReachable) return 'unreachable learner';
+    if (replica.role === 'follower') return 'learner';
+  }
+  return replica.isReachable ? replica.role : 'unreachable';
+}
 
 /**
  * Returns the follower's lag, or undefined if the leader has not heard from the follower in the

@@ -139,3 +139,17 @@ test('user topics are listed before internal ones', () => {
   const rows = allLeaderRows(names.map((name) => ({ name, partitions: [partition] })));
   expect(rows.map(({ topic }) => topic)).toEqual(['a', 'b', '__consumer_offsets']);
 });
+
+test('raft describe says which replicas are learners', () => {
+  const replicas = PARTITION.replicas.map((one) =>
+    one.isReachable
+      ? {
+          ...one,
+          followers: (one.followers ?? []).map((follower) => ({ ...follower, isLearner: true })),
+        }
+      : one,
+  );
+  expect(renderPartition({ ...PARTITION, replicas })).toMatch(
+    /^1 +learner .*\n2 +leader .*\n3 +unreachable learner /m,
+  );
+});
