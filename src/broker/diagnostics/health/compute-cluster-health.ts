@@ -203,13 +203,20 @@ async function stateReasons(
   const disks = new Map<NodeId, readonly LargeTopic[]>();
   for (const nodeId of outOfSyncAndFull) disks.set(nodeId, (await stateOf(nodeId))?.fullDisk ?? []);
   const obstacles = await reasonsOf(brokers, async (nodeId) => {
-    const state = await stateOf(nodeId);
-    if (state !== undefined) archives.set(nodeId, state.archive);
-    const { obstacle, uncompacted, clockAheadMs, pendingGrowths = [] } = state ?? {};
+    // Ask twice, so that one pause of a busy broker does not make the cluster unhealthy.
+    const state = (await stateOf(nodeId)) ?? (await stateOf(nodeId));
+    if (state === undefined) {
+      return {
+        text: `Broker ${nodeId} did not respond, so its disk, clock and backup were not checked.`,
+        command: 'npx flotilla doctor',
+      };
+    }
+    archives.set(nodeId, state.archive);
+    const { obstacle, uncompacted, clockAheadMs, pendingGrowths = [] } = state;
     growths.push(...pendingGrowths.map(growthReason));
-    if (state?.setAside !== undefined) copies.push(setAsideReason(nodeId, state.setAside));
-    if (state?.fullDisk !== undefined) disks.set(nodeId, state.fullDisk);
-    if (state?.overdue !== undefined) overdue.push(state.overdue);
+    if (state.setAside !== undefined) copies.push(setAsideReason(nodeId, state.setAside));
+    if (state.fullDisk !== undefined) disks.set(nodeId, state.fullDisk);
+    if (state.overdue !== undefined) overdue.push(state.overdue);
     if (clockAheadMs !== undefined) ahead.set(nodeId, clockAheadMs);
     // Report the reason for rejected writes first, because a full disk also explains why compaction
     // fails.

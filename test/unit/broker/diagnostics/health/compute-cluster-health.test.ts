@@ -73,7 +73,7 @@ const noFault: HealthQueries = {
   startOf: (id) => `start ${id}`,
   faultOf: nothing,
   metadataFaultOf: nothing,
-  stateOf: nothing,
+  stateOf: async () => ({}),
   notReady: () => [],
   replicasOf: () => Promise.resolve([]),
 };
@@ -146,12 +146,28 @@ describe('the cluster health report', () => {
       const { isHealthy, reasons } = await clusterHealthOf(imageOf(2), host, {
         ...noFault,
         stateOf: async (broker) =>
-          broker === 1 ? { obstacle: { partition: 'orders/1', reason } } : undefined,
+          broker === 1 ? { obstacle: { partition: 'orders/1', reason } } : {},
       });
       expect(isHealthy).toBe(false);
       expect(reasons).toEqual([`Broker 1, orders/1: ${reason}.`]);
     });
   });
+
+  test.each([
+    [1, []],
+    [2, [expect.stringContaining('Broker 2 did not respond')]],
+  ])(
+    'names a connected broker only if it fails to respond twice (%d)',
+    async (failures, expected) => {
+      await play(async (host) => {
+        learn(host, 0, [1, 2]);
+        let left = failures;
+        const stateOf = async (broker: number) => (broker === 2 && left-- > 0 ? undefined : {});
+        const { reasons } = await clusterHealthOf(imageOf(1), host, { ...noFault, stateOf });
+        expect(reasons).toEqual(expected);
+      });
+    },
+  );
 
   test('summarizes all leaderless partitions in a single reason, which says that writes are failing', async () => {
     await play(async (host) => {
