@@ -22,8 +22,11 @@ export interface ClientPlatform {
   /** Set inside a broker, where there is no other broker to switch to. */
   readonly embedded?: {
     readonly isolatedMs: number;
-    /** Called once the client has not reached a leader or a coordinator for `isolatedMs`. */
-    readonly isolated: () => void;
+    /**
+     * Called when the client has not reached the leader of `partition` for `isolatedMs`. The name is
+     * empty if it has not reached its coordinator.
+     */
+    readonly isolated: (partition: string) => void;
     /** Says until when, on the monotonic clock, no other member gets the consumer's partitions. */
     readonly leased: (untilMs: number) => void;
   };

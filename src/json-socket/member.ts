@@ -75,8 +75,7 @@ export class Member implements Role {
     this.options = options;
     this.client = new EmbeddedClient(host, {
       isolatedMs: ISOLATED_MS,
-      // Otherwise the member would wait in silence, because a consumer retries without a limit.
-      isolated: () => host.close(ISOLATED),
+      isolated: (partition) => this.unreachable(partition),
       leased: (untilMs) => this.watchLease(untilMs),
     });
     const context = createConsumerContext(this.client.context, config);
@@ -85,6 +84,16 @@ export class Member implements Role {
     context.emitter.on('consumer.gap', ({ payload }) =>
       host.modules.logger.warn('group-skipped-records', { groupId, ...payload }),
     );
+  }
+
+  /**
+   * A consumer retries without a limit, so the socket ends if another broker may do better. None
+   * does for a partition that is down, and reconnecting would only rebalance the group.
+   */
+  private unreachable(partition: string): void {
+    const { broker, logger } = this.host.modules;
+    if (partition === '' || broker.connectivity?.().isPartial()) this.host.close(ISOLATED);
+    else logger.warn('group-partition-unavailable', { groupId: this.options.groupId, partition });
   }
 
   get heldBytes(): number {

@@ -33,6 +33,8 @@ const PENDING_BYTES_MAX = 1024 * 1024;
 const FRAME_OVERHEAD_BYTES = 500;
 /** After this long, the client should try another broker. */
 const DELIVERY_MS_MAX = 30_000;
+/** One record for a partition that has lost its leader ends the socket, and lookups are local. */
+const METADATA_AGE_MS_MAX = 1000;
 
 export class Writer implements Role {
   heldBytes = 0;
@@ -55,6 +57,7 @@ export class Writer implements Role {
     this.client = new EmbeddedClient(host);
     this.producer = createProducer(this.client.context, {
       allowAutoTopicCreation: false,
+      metadataMaxAge: METADATA_AGE_MS_MAX,
       deliveryTimeoutMs: DELIVERY_MS_MAX,
     });
   }

@@ -73,7 +73,7 @@ const SEE_BROKERS = 'see which brokers are running: npx flotilla cluster health'
 
 export class LineProducer implements PartitionQueueObserver {
   private readonly options: LineProducerOptions;
-  private readonly chooser: PartitionChooser;
+  readonly chooser: PartitionChooser;
   private readonly sendOptions: SendOptions;
   private open: OpenAccumulator | undefined;
   /** The records appended since the last `send`, by partition. */

@@ -9,6 +9,7 @@ export class PartitionChooser {
   private readonly partitionCount: number;
   private readonly fixed: number | undefined;
   private sticky: number;
+  private leaderless: ReadonlySet<number> = new Set();
   /**
    * The last key and its partition are cached, because all records of one command may have the same
    * key.
@@ -33,7 +34,16 @@ export class PartitionChooser {
     return this.ofLastKey;
   }
 
+  /** Records without a key skip these partitions from now on, unless there is no other. */
+  avoid(leaderless: readonly number[]): void {
+    const known = leaderless.filter((partition) => partition < this.partitionCount);
+    this.leaderless = new Set(known.length < this.partitionCount ? known : []);
+    if (this.leaderless.has(this.sticky)) this.batchClosed(this.sticky);
+  }
+
   batchClosed(partition: number): void {
-    if (partition === this.sticky) this.sticky = (this.sticky + 1) % this.partitionCount;
+    if (partition !== this.sticky) return;
+    do this.sticky = (this.sticky + 1) % this.partitionCount;
+    while (this.leaderless.has(this.sticky));
   }
 }

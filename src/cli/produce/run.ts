@@ -28,6 +28,9 @@ import {
 import { StallDetector } from './stall-detector.ts';
 import { TraceReport } from './trace-report.ts';
 import type { RecordHeader } from '../../record/iterate-records.ts';
+import { keylessPartition, leaderlessIn } from '../../record/keyless-partition.ts';
+import { sleep } from '../../platform/timers.ts';
+import { systemClock } from '../../client/system-clock.ts';
 
 export interface ProduceOptions {
   readonly partition?: number;
@@ -48,6 +51,7 @@ export interface ProduceOptions {
 
 const WAITING_BYTES_MAX = 16 << 20;
 const PROGRESS_MS = 500;
+const LEADER_CHECK_MS = 1000;
 
 export interface ProduceRun {
   readonly client: ClusterClient;
@@ -82,10 +86,8 @@ export async function runProduce(run: ProduceRun): Promise<number> {
     );
   }
   const compress = await compressorOf(options.compression ?? 'none');
-  const { partitionCount, messageBytesMax, needsKeys, retentionMs } = await unlessInterrupted(
-    readLimits(client, topic, partition),
-    interrupted,
-  );
+  const { partitionCount, leaderless, messageBytesMax, needsKeys, retentionMs } =
+    await unlessInterrupted(readLimits(client, topic, partition), interrupted);
   if (needsKeys && format === 'text' && !hasKeys) {
     throw new CliError(
       `Topic "${topic}" is compacted, so each record needs a key.`,
@@ -109,7 +111,7 @@ export async function runProduce(run: ProduceRun): Promise<number> {
     compression: options.compression ?? 'none',
     compress,
     waitingBytesMax: WAITING_BYTES_MAX,
-    firstPartition: Math.floor(Math.random() * partitionCount),
+    firstPartition: keylessPartition(partitionCount, leaderless, Math.random()),
     report,
     traces,
   });
@@ -118,6 +120,10 @@ export async function runProduce(run: ProduceRun): Promise<number> {
   }
   await unlessInterrupted(producer.connect(interrupted), interrupted);
   const startedAt = performance.now();
+  const stopAvoiding =
+    partition === undefined && key === null
+      ? avoidLeaderless(run, producer, leaderless)
+      : undefined;
   const stopProgress = showProgress(report);
   const watch = new StallDetector({ topic, report, interrupted, printNotice: printAboveProgress });
   try {
@@ -141,6 +147,7 @@ export async function runProduce(run: ProduceRun): Promise<number> {
     await Promise.race([readInput(pumping, producer, report), watch.givenUp]);
   } finally {
     watch.stop();
+    stopAvoiding?.();
     stopProgress();
     traces?.end();
     printNotice(report.summary((performance.now() - startedAt) / 1000));
@@ -150,6 +157,26 @@ export async function runProduce(run: ProduceRun): Promise<number> {
   }
   if (report.rejectedRecords > 0) return 1;
   return interrupted.aborted ? 130 : 0;
+}
+
+/** Keeps records without a key away from partitions without a leader. Returns a function that stops. */
+function avoidLeaderless(
+  { client, topic }: ProduceRun,
+  { chooser }: LineProducer,
+  atStart: readonly number[],
+): () => void {
+  chooser.avoid(atStart);
+  const stop = new AbortController();
+  const follow = async (): Promise<never> => {
+    for (;;) {
+      await sleep(systemClock, LEADER_CHECK_MS, stop.signal);
+      // The producer reports a cluster that does not respond.
+      const [found] = await client.use((broker) => broker.describeTopics([topic])).catch(() => []);
+      if (found?.partitions.length) chooser.avoid(leaderlessIn(found.partitions));
+    }
+  };
+  follow().catch(() => undefined);
+  return () => stop.abort();
 }
 
 interface Rules {
@@ -163,10 +190,14 @@ async function readLimits(
   client: ClusterClient,
   topic: string,
   partition: number | undefined,
-): Promise<{ partitionCount: number } & Rules> {
+): Promise<{ partitionCount: number; leaderless: number[] } & Rules> {
   const read = async (broker: BrokerApi) => {
     const found = await findTopic(broker, topic, partition);
-    return { partitionCount: found.partitions.length, ...(await readRules(broker, topic)) };
+    return {
+      partitionCount: found.partitions.length,
+      leaderless: leaderlessIn(found.partitions),
+      ...(await readRules(broker, topic)),
+    };
   };
   return await retrying(() => client.use(read), retryingAtStart(mayReadAgain));
 }

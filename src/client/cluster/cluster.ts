@@ -429,9 +429,10 @@ export class Cluster {
     if (this.brokerHealth.isOnlySlow(requested.startedMs, nowMs)) return;
     // Inside a broker, one long request may only mean that the whole process was paused.
     this.brokerHealth.failed(error, embedded ? { ...requested, startedMs: nowMs } : requested);
-    if (!this.brokerHealth.isLost(nowMs, embedded?.isolatedMs)) return;
-    if (embedded) embedded.isolated();
-    else this.leaveIsolatedBroker(connection);
+    if (embedded) {
+      const about = this.brokerHealth.takeLost(nowMs, embedded.isolatedMs);
+      if (about !== undefined) embedded.isolated(about);
+    } else if (this.brokerHealth.isLost(nowMs)) this.leaveIsolatedBroker(connection);
   }
 
   /**

@@ -89,9 +89,15 @@ export class IsolatedBrokerDetector {
     this.outSinceMs.set(about, Math.min(this.outSinceMs.get(about) ?? startedMs, startedMs));
   }
 
-  /** `graceMs` replaces the wait that doubles. */
-  isLost(nowMs: number, graceMs?: number): boolean {
-    return this.longest(nowMs, graceMs) !== undefined;
+  isLost(nowMs: number): boolean {
+    return this.longest(nowMs) !== undefined;
+  }
+
+  /** Returns a partition, or `ALL`, that has been failing for `graceMs`, and restarts its wait. */
+  takeLost(nowMs: number, graceMs: number): string | undefined {
+    const about = this.longest(nowMs, graceMs);
+    if (about !== undefined) this.outSinceMs.delete(about);
+    return about;
   }
 
   /**

@@ -9,12 +9,14 @@ import type { SessionConnection } from '../session-connection-type.ts';
 import type { SessionModules } from './session.ts';
 import type { ClientSession, ListenerContext } from './client-session.ts';
 import { WsConnection } from './ws-connection.ts';
+import type { LocalBroker } from '../../cluster/local-broker.ts';
 
 export const JSON_SUBPROTOCOL = 'json';
 /** A browser cannot set headers, so it offers its token as a subprotocol, which is never echoed. */
 export const TOKEN_PREFIX = 'bearer.';
 
 export interface JsonSocketModules extends SessionModules {
+  readonly broker: SessionModules['broker'] & Partial<Pick<LocalBroker, 'connectivity'>>;
   readonly rejections: RejectionLog;
   readonly streamsTopic: string | undefined;
   /** Set in the simulator. */

@@ -6,6 +6,8 @@ import { simulate } from '../../../src/testing/index.ts';
 import type { SimulatedCluster } from '../../../src/testing/simulated-cluster.ts';
 import type { JsonFrame } from '../../support/json-socket.ts';
 import { openSimulated } from '../../support/simulated-json-socket.ts';
+import { hostOf } from '../../../src/sim/sim-cluster.ts';
+import type { SimulatedBroker } from '../../../src/testing/simulated-broker.ts';
 
 const range = (end: number): number[] => Array.from({ length: end }, (_, at) => at);
 
@@ -205,4 +207,79 @@ it('a record that is not acknowledged never becomes a dead letter', () =>
     const admin = cluster.kafka().admin();
     await admin.connect();
     expect(await admin.listDeadLetters({ groupId: 'billing' })).toEqual([]);
+  }));
+
+/** Each partition has two replicas, so the loss of broker 5 stops `orders/1` and no coordinator. */
+function onFiveBrokers(script: (cluster: SimulatedCluster) => Promise<void>) {
+  return simulate({ brokers: 5, seed: 1 }, async (cluster) => {
+    const { broker } = (cluster.brokers[0] as SimulatedBroker).node!;
+    await broker.createTopic({
+      name: 'orders',
+      placed: [
+        [1, 2],
+        [5, 4],
+      ],
+    });
+    await cluster.ready('orders');
+    await script(cluster);
+  });
+}
+
+it('a member keeps its socket beside a partition that is down, and reads it when it is back', () =>
+  onFiveBrokers(async (cluster) => {
+    const member = await join(cluster, '', { workMs: 1, broker: 1 });
+    await cluster.sleep(5000);
+    await cluster.kill(5);
+    await cluster.sleep(100_000);
+    expect(member.error).toBe('');
+    await fill(cluster, 1);
+    await until(cluster, () => member.handled.length === 1);
+    await cluster.restart(5);
+    await fill(cluster, 2, 2);
+    await until(cluster, () => member.handled.length === 3);
+  }));
+
+it('a member is sent away if only its own broker cannot reach a leader', () =>
+  onFiveBrokers(async (cluster) => {
+    const { nodeId: broker } = await (await cluster.client()).findCoordinator('billing');
+    expect(broker).toBeLessThan(4);
+    const member = await join(cluster, '', { workMs: 1, broker });
+    await cluster.sleep(5000);
+    cluster['simulation'].network.partition(hostOf(broker), hostOf(5));
+    await cluster.sleep(100_000);
+    expect(member.error).toContain('LEADER_NOT_AVAILABLE');
+  }));
+
+it('frames without a key avoid a partition that went down after the socket opened', () =>
+  onFiveBrokers(async (cluster) => {
+    const partitions: unknown[] = [];
+    const receive = (frame: JsonFrame) => void partitions.push(frame.error ?? frame.partition);
+    const socket = await openSimulated(cluster, '/v1/topics/orders/records', {
+      broker: 1,
+      receive,
+    });
+    socket.send({ value: 'first' });
+    await until(cluster, () => partitions.length === 1);
+    await cluster.kill(5);
+    await cluster.sleep(5000);
+    for (const value of 'abcd') socket.send({ value });
+    await cluster.sleep(1000);
+    expect(partitions).toEqual([expect.any(Number), 0, 0, 0, 0]);
+  }));
+
+it("the client's keyless sends avoid a partition once a write to it has failed", () =>
+  onFiveBrokers(async (cluster) => {
+    const orders = cluster.kafka().topic('orders');
+    await orders.send({ value: 0 });
+    await cluster.kill(5);
+    await cluster.sleep(10_000);
+    let stored = 0;
+    for (const value of range(20)) {
+      orders.send({ value }).then(
+        () => (stored += 1),
+        () => undefined,
+      );
+      await cluster.sleep(1000);
+    }
+    expect(stored).toBe(19);
   }));

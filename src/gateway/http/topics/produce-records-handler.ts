@@ -19,6 +19,7 @@ import {
   retryDuringFailover,
   type LookupModules,
 } from './topic-lookup.ts';
+import { keylessPartition, leaderlessIn } from '../../../record/keyless-partition.ts';
 
 export interface WriteModules extends LookupModules {
   /**
@@ -44,12 +45,12 @@ export async function writeRecords(
   const { access, clock, headers, query } = call;
   access.check('write', topicOf({ topic }));
   const options = parseWriteOptions(query, headers);
-  const partitionCount = (await findOrCreateTopic(call, topic, modules)).partitions.length;
+  const { partitions } = await findOrCreateTopic(call, topic, modules);
   const { bytesMax } = await writeRulesOf(topic, modules);
   return call.withBody(bytesMax, (body) => {
     for (const { value } of options.headers) call.quota.charge('producer_byte_rate', value!.length);
     const records = parseRecords(body, options, clock.now());
-    const { requests, placements } = buildBatches(topic, partitionCount, records);
+    const { requests, placements } = buildBatches(topic, partitions, records);
     // Authorize every batch before writing any. If the client is not allowed to write one of the
     // record keys, the whole request then fails and nothing is written.
     for (const request of requests) checkWrite(access, request);
@@ -96,16 +97,16 @@ export async function findOrCreateTopic(
 
 function buildBatches(
   topic: string,
-  partitionCount: number,
+  partitions: TopicDescription['partitions'],
   records: readonly JsonRecord[],
 ): { requests: ProduceRequest[]; placements: Placement[] } {
+  const partitionCount = partitions.length;
   // Send all records without a key to the same random partition, so that they stay in order.
-  const keylessPartition = Math.floor(Math.random() * partitionCount);
+  const keyless = keylessPartition(partitionCount, leaderlessIn(partitions), Math.random());
   const builders = new Map<number, BatchBuilder>();
   const placements = records.map(({ record, partition: requested }): Placement => {
     const { key } = record;
-    const partition =
-      requested ?? (key === null ? keylessPartition : partitionForKey(key, partitionCount));
+    const partition = requested ?? (key === null ? keyless : partitionForKey(key, partitionCount));
     checkPartition(topic, partition, partitionCount);
     const builder = builders.get(partition) ?? new BatchBuilder();
     builders.set(partition, builder);
