@@ -5,6 +5,8 @@ import { BrokerError, type ErrorName } from '../model/errors.ts';
 import { topicNameFault, type TopicPartition } from '../model/topic-partition.ts';
 import { CliError } from './cli-error.ts';
 import { isBrokerError } from './connect/cluster-client.ts';
+import { partitionsIn } from '../api/views/unavailable-partitions.ts';
+import { leaderlessIn } from '../record/keyless-partition.ts';
 
 /**
  * This error has its own class so that the CLI can recognize it and suggest a topic with a similar
@@ -81,4 +83,8 @@ export async function suggestTopic(
     `There is no topic "${topic}"; the nearest name is ${nearest}.`,
     'list the topics with: npx flotilla topic list',
   );
+}
+
+export function unavailableIn({ name, partitions }: TopicDescription): TopicPartition[] {
+  return partitionsIn(name, leaderlessIn(partitions));
 }

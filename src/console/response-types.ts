@@ -1,5 +1,5 @@
 /** The response types of the HTTP JSON views, derived from the broker's types. */
-import type { GroupListing } from '../api/group/requests.ts';
+import type { ListGroupsResponse } from '../api/group/requests.ts';
 import type { ClusterDescription, ClusterHealth, TopicDescription } from '../api/broker-api.ts';
 import type { BrokerAtWork, TrafficBySecond } from '../api/views/brokers.ts';
 import type { MovesNow } from '../api/views/reassignments.ts';
@@ -32,6 +32,4 @@ export interface TopicsView {
 }
 
 /** `/v1/groups` */
-export interface GroupsView {
-  readonly groups: readonly GroupListing[];
-}
+export type GroupsView = Omit<ListGroupsResponse, 'kind'>;

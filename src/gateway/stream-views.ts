@@ -48,7 +48,12 @@ async function showStreams(
   const isVisible = (name: string): boolean => isAllowed(encoder.encode(name));
   if (pathname === LIST_PATH) {
     const prefix = searchParams.get('prefix') ?? '';
-    return streams.list({ prefix, limit: LIST_LIMIT, isVisible: allowedKeys && isVisible });
+    return streams.list({
+      prefix,
+      limit: LIST_LIMIT,
+      allowsPartial: true,
+      isVisible: allowedKeys && isVisible,
+    });
   }
   const name = searchParams.get('name') ?? '';
   if (!isVisible(name)) throw keyNotAllowed(streams.topic, allowedKeys!);

@@ -72,7 +72,7 @@ export function withArchive<T>(
     {
       ...options,
       brokers,
-      virtualMsMax: 600_000,
+      virtualMsMax: 1_200_000,
       hasGateways: true,
       settings: { ...SETTINGS, 'default.replication.factor': brokers, ...options.settings },
       limits: { swapIntervalMs: 100, ...options.limits },

@@ -10,6 +10,7 @@ import { iterateRecords } from '../../src/record/iterate-records.ts';
 import { SimCluster, type SimClusterOptions } from '../../src/sim/sim-cluster.ts';
 import { Simulation } from '../../src/sim/simulation.ts';
 import { settle } from './settle.ts';
+import type { BrokerNode } from '../../src/broker/broker-node.ts';
 
 export interface World {
   readonly simulation: Simulation;
@@ -35,16 +36,56 @@ export function pause(simulation: Simulation, ms: number): Promise<void> {
   return new Promise((resolve) => simulation.after(ms, resolve));
 }
 
+/**
+ * With `shared`, the controller places the topics. With `separate`, the internal topics get three
+ * more brokers to themselves, so that no coordinator has a replica of what its clients read.
+ */
+export const LAYOUTS = ['shared', 'separate'] as const;
+export type Layout = (typeof LAYOUTS)[number];
+
+interface WorldOptions extends SimClusterOptions {
+  readonly seed?: number;
+  readonly virtualMsMax?: number;
+  readonly layout?: Layout;
+}
+
+/** Chooses the brokers of each topic that is created through this broker, until it restarts. */
+export function placeTopics(
+  node: BrokerNode,
+  brokersOf: (partition: number, isInternal: boolean) => number[],
+): void {
+  const admin = node['admin'];
+  const create = admin['create'].bind(admin);
+  admin['create'] = ({ partitionCount = 1, replicationFactor = 3, ...request }, isInternal) => {
+    const placed = Array.from({ length: partitionCount }, (_, partition) =>
+      brokersOf(partition, isInternal).slice(0, replicationFactor),
+    );
+    return create({ placed, ...request }, isInternal);
+  };
+}
+
+function separateInternalTopics({ ids, nodes }: SimCluster): void {
+  for (const node of nodes) {
+    placeTopics(node, (partition, isInternal) => {
+      const brokers = isInternal ? ids.slice(-3) : ids.slice(0, -3);
+      return brokers.map((_, at) => brokers[(partition + at) % brokers.length]!);
+    });
+  }
+}
+
 /** Runs the script in a new simulation, once the brokers have started and registered. */
 export async function inWorld<T>(
-  options: SimClusterOptions & { readonly seed?: number; readonly virtualMsMax?: number },
+  options: WorldOptions,
   script: (world: World) => Promise<T>,
 ): Promise<T> {
   const simulation = new Simulation({ seed: options.seed ?? 1, settle });
-  const cluster = new SimCluster(simulation, options);
+  const isSeparate = options.layout === 'separate';
+  const brokers = options.brokers + (isSeparate ? 3 : 0);
+  const cluster = new SimCluster(simulation, { ...options, brokers });
   const run = async (): Promise<T> => {
     await cluster.start();
     while (cluster.nodes.some((node) => node.readiness().length > 0)) await pause(simulation, 20);
+    if (isSeparate) separateInternalTopics(cluster);
     return script({ simulation, cluster });
   };
   return simulation.run(run(), options.virtualMsMax ?? 120_000);

@@ -83,6 +83,7 @@ export function requestFromWire(wire: Wire): GroupRequest {
       kind: 'list',
       ...(wire.list.all ? {} : { states: list(wire.list.states, text) }),
       ...(wire.list.types?.length ? { types: list(wire.list.types, text) } : {}),
+      ...(wire.list.allowsPartial ? { allowsPartial: true } : {}),
       ...(wire.list.withLag ? { withLag: true } : {}),
       ...(typeof wire.list.topic === 'string' ? { topic: text(wire.list.topic) } : {}),
     };
@@ -124,6 +125,7 @@ function listToWire(request: GroupRequestOf<'list'>): NonNullable<Wire['list']> 
     states: [...(states ?? [])],
     types: [...types],
     withLag,
+    allowsPartial: request.allowsPartial ?? null,
     topic,
   };
 }

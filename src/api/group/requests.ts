@@ -268,6 +268,8 @@ export interface ListGroupsRequest {
   readonly states?: readonly string[];
   readonly types?: readonly string[];
   readonly withLag?: boolean;
+  /** If true, an unavailable coordinator is reported in `unlisted`, and does not fail the request. */
+  readonly allowsPartial?: boolean;
   readonly topic?: string;
 }
 
@@ -280,11 +282,17 @@ export interface GroupListing {
   readonly lag?: number;
   readonly trend?: LagTrend;
   readonly partitions?: number;
+  /** Set if the group was measured and has no `lag`. It is 0 if the group reads no partition. */
+  readonly unknownPartitions?: number;
+  /** The lag of the other partitions, to which `trend` then refers. */
+  readonly partialLag?: number;
 }
 
 export interface ListGroupsResponse {
   readonly kind: 'list';
   readonly groups: readonly GroupListing[];
+  /** The partitions of `__consumer_offsets` whose groups are missing. */
+  readonly unlisted?: readonly number[];
 }
 
 export interface DeleteGroupsRequest {

@@ -55,7 +55,12 @@ export function responseToWire(response: GroupResponse): Wire {
     case 'describe':
       return { describe: { groups: response.groups.map(descriptionToWire) } };
     case 'list':
-      return { list: { groups: response.groups.map((one) => ({ ...one, ...stateToWire(one) })) } };
+      return {
+        list: {
+          groups: response.groups.map((one) => ({ ...one, ...stateToWire(one) })),
+          unlisted: [...(response.unlisted ?? [])],
+        },
+      };
     case 'delete':
       return {
         delete: {
@@ -244,7 +249,10 @@ function listFromWire(wire: NonNullable<Wire['list']>): GroupResponseOf<'list'> 
       ...numberIn(others, 'lag'),
       ...(isLagTrend(trend) ? { trend } : {}),
       ...numberIn(others, 'partitions'),
+      ...numberIn(others, 'unknownPartitions'),
+      ...numberIn(others, 'partialLag'),
     })),
+    ...(wire.unlisted?.length ? { unlisted: wire.unlisted } : {}),
   };
 }
 

@@ -16,6 +16,7 @@ import { streamWrite } from '../../features/streams/write-forwarding.ts';
 import type { OperationContext, AdminQuery } from './operation-context.ts';
 import type { Operation } from './define-admin-operation.ts';
 import type { PeerResponse, PeerRequest } from '../../cluster/broker-query.ts';
+import { logEndsQuery } from '../../cluster/replicas/log-ends.ts';
 
 /**
  * All queries that one broker can send to another. An incoming request is looked up by searching
@@ -27,6 +28,7 @@ const QUERIES: readonly AdminQuery[] = [
   schedulerCall,
   cutQuery,
   linksQuery,
+  logEndsQuery,
   ...Object.values<Operation>(operations).flatMap(({ question }) => question ?? []),
 ];
 const RESPONSE_MS_MAX = 1000;

@@ -74,7 +74,7 @@ export function registerCluster(program: Command): void {
       state: await broker.clusterHealth(),
       groups: options.format === 'json' ? undefined : await groupsOf(broker),
     }));
-    const behind = groupChecks(groups).filter(({ isOk }) => !isOk);
+    const behind = groups ? groupChecks(groups).filter(({ isOk }) => !isOk) : [];
     await writeOutput(
       options.format === 'json'
         ? renderJson(state)
@@ -103,7 +103,7 @@ export function registerCluster(program: Command): void {
 }
 
 interface HealthContext {
-  /** Groups that are falling behind. They do not make the cluster unhealthy. */
+  /** Groups that are falling behind or were not checked. They do not make the cluster unhealthy. */
   readonly behind?: readonly Check[];
   readonly options?: BrokerOption;
 }

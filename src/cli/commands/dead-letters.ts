@@ -33,6 +33,9 @@ import {
 } from '../output-options.ts';
 import { printNotice, writeOutput } from '../output/stdout.ts';
 import { oneLine, printable, renderJson, type Column } from '../output/table.ts';
+import { printAvailable } from '../partial-result.ts';
+import { unavailableNotice } from '../../api/views/unavailable-partitions.ts';
+import { findTopic, unavailableIn } from '../find-topic.ts';
 
 interface Options extends ReadingOptions {
   readonly topic?: string;
@@ -52,8 +55,15 @@ export function registerDeadLetters(group: Command): void {
     .description('list, inspect and retry the records that a consumer group or queue gave up on');
   const list = subcommand(parent, 'list', 'list the dead letters of a group, with their reasons');
   addReadingOptions(list).action(async (groupId: string, options: Options) => {
-    const { letters } = await readFromCluster(options, (broker) => find(broker, groupId, options));
-    await printRows(options.format, COLUMNS, letters);
+    await printAvailable(options, {
+      read: async (broker) => {
+        const queue = await openDeadLetters(broker, groupId, options.topic);
+        const skipped = unavailableIn(await findTopic(broker, queue.topic));
+        return { skipped, letters: await listDeadLetters(broker, { ...queue, skipped }) };
+      },
+      missingIn: ({ skipped }) => unavailableNotice(skipped),
+      print: ({ letters }) => printRows(options.format, COLUMNS, letters),
+    });
   });
   registerShow(parent);
   const retry = subcommand(

@@ -17,7 +17,7 @@ export function registerDoctor(program: Command): void {
   const command = program
     .command('doctor')
     .description(
-      `check for problems and suggest fixes; exit code ${PROBLEMS_EXIT_CODE} if there are any`,
+      `check for problems and suggest fixes; exit code ${PROBLEMS_EXIT_CODE} if there are any, or if a check is incomplete`,
     )
     .option('--config <file>', "check this machine instead, using a broker's configuration file")
     .option(

@@ -22,6 +22,8 @@ import {
   groupPartitions,
   partitionsOf,
   type GroupPartition,
+  isUnavailable,
+  showTotalLag,
 } from '../group/group-offsets.ts';
 import { renderExplanation } from '../group/render-group-diagnostics.ts';
 import { queueJson, renderQueue, type FoundQueue } from '../group/show-share-group.ts';
@@ -46,7 +48,7 @@ import {
   type ReadingOptions,
 } from '../output-options.ts';
 import { printNotice, writeOutput } from '../output/stdout.ts';
-import { renderJson, renderTable, type Column } from '../output/table.ts';
+import { renderJson, renderTable, type Column, oneLine } from '../output/table.ts';
 import { registerDeadLetters } from './dead-letters.ts';
 import { registerGroupConfig } from './group-config.ts';
 import { partitionSizes } from '../../broker/admin-operations/describe-topic-sizes.ts';
@@ -55,12 +57,24 @@ import { countDeadLetters } from '../../client/dead-letters/count-dead-letters.t
 import { decompressed } from '../batch-compression.ts';
 import { isBrokerError } from '../connect/cluster-client.ts';
 import { withDeadLetters, type DeadLetterCount } from '../../api/views/dead-letter-count.ts';
+import { printAvailable } from '../partial-result.ts';
+import { listWithLag } from '../doctor/group-checks.ts';
+import {
+  isLagUnknown,
+  showPartialLag,
+  unknownLagNotice,
+  unlistedNotice,
+} from '../../api/views/unknown-lag.ts';
+import { unavailableNotice } from '../../api/views/unavailable-partitions.ts';
 
 const LIST_COLUMNS: readonly Column<GroupListing>[] = [
   { head: 'GROUP', cell: (group) => group.groupId },
   { head: 'STATE', cell: (group) => group.state },
   { head: 'MEMBERS', cell: (group) => group.members },
-  { head: 'LAG', cell: (group) => group.lag },
+  {
+    head: 'LAG',
+    cell: (group) => (isLagUnknown(group) ? showPartialLag(group.partialLag) : group.lag),
+  },
   { head: 'TREND', cell: (group) => group.trend },
   { head: 'PROTOCOL', cell: (group) => group.protocolType },
   { head: 'TYPE', cell: (group) => group.type },
@@ -144,14 +158,22 @@ function registerList(group: Command): void {
     );
   type Options = ReadingOptions & { topic?: string; type?: string };
   addReadingOptions(command).action(async ({ topic, type, ...options }: Options) => {
-    const { groups } = await readFromCluster(options, (broker) =>
-      broker.group({ kind: 'list', withLag: true, ...(topic === undefined ? {} : { topic }) }),
-    );
-    const sorted = groups
-      .map((one) => ({ ...one, type: one.type ?? 'classic' }))
-      .filter((one) => type === undefined || one.type === type)
-      .toSorted((a, b) => (a.groupId < b.groupId ? -1 : 1));
-    await printRows(options.format, LIST_COLUMNS, sorted);
+    await printAvailable(options, {
+      read: (broker) => listWithLag(broker, topic),
+      missingIn: unlistedNotice,
+      print: async ({ groups }) => {
+        const sorted = groups
+          .map((one) => ({ ...one, type: one.type ?? 'classic' }))
+          .filter((one) => type === undefined || one.type === type)
+          .toSorted((a, b) => (a.groupId < b.groupId ? -1 : 1));
+        await printRows(options.format, LIST_COLUMNS, sorted);
+        const notice = unknownLagNotice(sorted);
+        if (notice)
+          printNotice(
+            `${oneLine(notice)} See the partitions with: npx flotilla group describe GROUP`,
+          );
+      },
+    });
   });
 }
 
@@ -167,9 +189,8 @@ function registerDescribe(group: Command): void {
     .description('show the members, assignments, offsets and lag of a group')
     .argument('<group>');
   addReadingOptions(command).action(async (groupId: string, options: ReadingOptions) => {
-    const found = await readFromCluster(
-      options,
-      async (broker): Promise<FoundGroup | FoundQueue> => {
+    await printAvailable(options, {
+      read: async (broker): Promise<FoundGroup | FoundQueue> => {
         const described = await describeGroup(broker, groupId);
         if (described === undefined) throw new UnknownGroup(groupId);
         const coordinator = await broker.findCoordinator(groupId);
@@ -181,11 +202,16 @@ function registerDescribe(group: Command): void {
           partitions: await groupPartitions(broker, described),
         };
       },
-    );
-    const isJson = options.format === 'json';
-    if ('view' in found)
-      await writeOutput(isJson ? queueJson(found) : withCommandName(renderQueue(found)));
-    else await writeOutput(isJson ? jsonOf(found) : withCommandName(renderGroup(found)));
+      // A queue's description already names its unavailable partitions.
+      missingIn: (found) =>
+        'view' in found ? undefined : unavailableNotice(found.partitions.filter(isUnavailable)),
+      print: async (found) => {
+        const isJson = options.format === 'json';
+        if ('view' in found)
+          await writeOutput(isJson ? queueJson(found) : withCommandName(renderQueue(found)));
+        else await writeOutput(isJson ? jsonOf(found) : withCommandName(renderGroup(found)));
+      },
+    });
   });
 }
 
@@ -207,7 +233,7 @@ export function renderGroup({ group, coordinator, partitions }: FoundGroup): str
     ...epochs,
     { head: 'ASSIGNOR', cell: (one) => one.protocolName },
     { head: 'MEMBERS', cell: (one) => one.members.length },
-    { head: 'LAG', cell: () => lag },
+    { head: 'LAG', cell: () => showTotalLag(lag, partitions) },
     { head: 'COORDINATOR', cell: () => coordinator.nodeId },
   ];
   const parts = [renderTable(columns, [group])];
@@ -258,7 +284,8 @@ function registerExplain(group: Command): void {
     .argument('<group>');
   addReadingOptions(command).action(async (groupId: string, options: ReadingOptions) => {
     const explanation = await readFromCluster(options, async (broker) => {
-      const found = await explanationOf(broker, groupId);
+      const found =
+        (await describeGroup(broker, groupId)) && (await explanationOf(broker, groupId));
       if (found === undefined) throw new UnknownGroup(groupId);
       const findings = withDeadLetters(found.findings, await deadLettersOf(broker, groupId));
       return { ...found, findings };

@@ -28,7 +28,7 @@ import {
   selectedIds,
   type SelectionOptions,
 } from '../dead-letters/selection.ts';
-import { findTopic } from '../find-topic.ts';
+import { findTopic, unavailableIn } from '../find-topic.ts';
 import {
   addReadingOptions,
   printResult,
@@ -38,6 +38,8 @@ import {
 } from '../output-options.ts';
 import { oneLine, type Column } from '../output/table.ts';
 import { listCommand } from './dead-letters.ts';
+import { printAvailable } from '../partial-result.ts';
+import { unavailableNotice } from '../../api/views/unavailable-partitions.ts';
 
 const COLUMNS: readonly Column<ReturnType<typeof rowOf>>[] = [
   { head: 'RECORD', cell: (row) => row.record },
@@ -55,8 +57,18 @@ export function registerParked(program: Command): void {
   const list = parked.command('list').description('list the dead letters in a topic');
   addReadingOptions(list.argument('<topic>')).action(
     async (topic: string, options: ReadingOptions) => {
-      const letters = await readFromCluster(options, (broker) => lettersIn(broker, topic));
-      await printRows(options.format, COLUMNS, letters.map(rowOf));
+      await printAvailable(options, {
+        read: async (broker) => {
+          const skipped = unavailableIn(await findTopic(broker, topic));
+          const letters =
+            skipped.length === 0
+              ? lettersIn(broker, topic)
+              : listDeadLetters(broker, { ...queueIn(topic, undefined), skipped });
+          return { skipped, letters: await letters };
+        },
+        missingIn: ({ skipped }) => unavailableNotice(skipped),
+        print: ({ letters }) => printRows(options.format, COLUMNS, letters.map(rowOf)),
+      });
     },
   );
   registerChange(parked, RETRY);

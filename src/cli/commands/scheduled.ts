@@ -10,12 +10,15 @@ import {
   changeCluster,
   printJson,
   printRows,
-  readFromCluster,
   type FormatOption,
   type ReadingOptions,
 } from '../output-options.ts';
 import { printNotice } from '../output/stdout.ts';
 import { oneLine, type Column } from '../output/table.ts';
+import { printAvailable } from '../partial-result.ts';
+import { partitionsIn, unavailableNotice } from '../../api/views/unavailable-partitions.ts';
+import { SCHEDULE_TOPIC } from '../../model/topic-partition.ts';
+import type { PendingList } from '../../features/scheduling/requests.ts';
 
 interface Row {
   readonly id: string;
@@ -53,9 +56,15 @@ export function registerScheduled(program: Command): void {
 }
 
 async function list(topic: string, options: ReadingOptions & { limit: number }): Promise<void> {
-  const { total, records } = await readFromCluster(options, (broker) =>
-    broker.ask(listScheduled, { topic, limit: options.limit }),
-  );
+  await printAvailable(options, {
+    read: (broker) =>
+      broker.ask(listScheduled, { topic, limit: options.limit, allowsPartial: true }),
+    missingIn: ({ unlisted }) => unavailableNotice(partitionsIn(SCHEDULE_TOPIC, unlisted)),
+    print: (found) => printList(found, options),
+  });
+}
+
+async function printList({ total, records }: PendingList, options: FormatOption): Promise<void> {
   const decoder = new TextDecoder();
   const rows = records.map(({ id, dueMs, partition, key, valueBytes }) => ({
     id,

@@ -12,6 +12,7 @@ import { renderJson } from '../output/table.ts';
 import { abortById, abortHanging, type AbortOptions } from '../txn/abort.ts';
 import { askAboutTransactions, findTransaction, idleIds } from '../txn/look-up-transactions.ts';
 import { noticesOf, renderList, renderTransaction } from '../txn/render-transactions.ts';
+import { printAvailable } from '../partial-result.ts';
 
 export function registerTxn(program: Command): void {
   const txn = program.command('txn').description('inspect and abort transactions');
@@ -39,13 +40,18 @@ function registerList(txn: Command): void {
         'remove one of them.',
       );
     }
-    const { view, idle } = await readFromCluster(options, async (broker) => ({
-      view: await askAboutTransactions(viewTransactions(broker, topic)),
-      idle: all ? await idleIds(broker) : [],
-    }));
-    const rows = [...view.transactions, ...idle];
-    await writeOutput(format === 'json' ? renderJson(rows) : withCommandName(renderList(rows)));
-    for (const notice of noticesOf(view)) printNotice(notice);
+    await printAvailable(options, {
+      read: async (broker) => {
+        const view = await askAboutTransactions(viewTransactions(broker, topic));
+        return { view, idle: all && !view.coordinatorsProblem ? await idleIds(broker) : [] };
+      },
+      missingIn: ({ view }) => (all ? view.coordinatorsProblem : undefined),
+      print: async ({ view, idle }) => {
+        const rows = [...view.transactions, ...idle];
+        await writeOutput(format === 'json' ? renderJson(rows) : withCommandName(renderList(rows)));
+        for (const notice of noticesOf(view)) printNotice(notice);
+      },
+    });
   });
 }
 

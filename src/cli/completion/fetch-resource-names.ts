@@ -20,7 +20,7 @@ const READ: Readonly<Record<NameKind, (broker: BrokerApi) => Promise<string[]>>>
       partitions.map(({ partition }) => `${name}/${partition}`),
     ),
   groups: async (broker) => {
-    const { groups } = await broker.group({ kind: 'list' });
+    const { groups } = await broker.group({ kind: 'list', allowsPartial: true });
     return groups.map(({ groupId }) => groupId);
   },
   'transactional-ids': async (broker) => {

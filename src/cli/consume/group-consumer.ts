@@ -23,6 +23,7 @@ import { findTopic } from '../find-topic.ts';
 import { type DecodeRecord, decodesRecords } from './decode-record.ts';
 import type { RecordWriter } from './output-formats.ts';
 import { RecordOutput } from './record-output.ts';
+import { leaderlessNotices } from './stall-notices.ts';
 
 export interface GroupConsumeOptions {
   readonly groupId: string;
@@ -51,7 +52,8 @@ export async function runGroupConsume(run: GroupConsumeRun): Promise<void> {
     () => client.use((broker) => findTopic(broker, topic)),
     retryingAtStart(mayReadAgain),
   );
-  await unlessInterrupted(found, interrupted);
+  for (const notice of leaderlessNotices(await unlessInterrupted(found, interrupted)))
+    printNotice(notice);
   const output = new RecordOutput({
     recordsMax: options.count ?? Number.POSITIVE_INFINITY,
     format: options.format,

@@ -36,6 +36,8 @@ export interface Outage {
   readonly error: Error | undefined;
   /** When the outage began, on the monotonic clock. */
   readonly sinceMs: number;
+  /** True if the command follows other partitions that it can read. */
+  readonly isPartial?: boolean;
 }
 
 export class RangeReader extends TopicReader {
@@ -85,7 +87,9 @@ export class RangeReader extends TopicReader {
     const { topic, ranges } = this.options;
     if (this.cluster.isConnected()) {
       this.disconnectedSinceMs = undefined;
-      return this.outages.values().next().value;
+      const [first] = this.outages.values();
+      const isPartial = !this.options.exitAtEnd && this.outages.size < ranges.size;
+      return first && { ...first, isPartial };
     }
     this.disconnectedSinceMs ??= this.context.platform.clock.monotonic();
     const [partition] = ranges.keys();

@@ -7,12 +7,7 @@ import { withTimeout } from '../../platform/timers.ts';
 import type { ConnectionFactory } from '../connect/connection-factory.ts';
 import { kafkaConfig } from '../connect/client-library-config.ts';
 import { installNatives } from '../native-modules.ts';
-import {
-  ClusterClient,
-  mayReadAgain,
-  retrying,
-  retryingAtStart,
-} from '../connect/cluster-client.ts';
+import { ClusterClient, mayReadAgain, retrying } from '../connect/cluster-client.ts';
 import { unlessInterrupted } from '../shutdown-signals.ts';
 import { LAST_WRITE_MS } from '../stall-timeouts.ts';
 import { OutputClosed, printNotice, writeOutput } from '../output/stdout.ts';
@@ -26,6 +21,10 @@ import { TableOutput } from './table-output.ts';
 import type { StartAt } from './parse-offset-option.ts';
 import { resolveRange, type ReadRange } from './resolve-offset-range.ts';
 import type { WantedKeys } from '../../client/topic-reader/read-options.ts';
+import { PartialResult, readAvailable } from '../partial-result.ts';
+import { partitionsIn, unavailableNotice } from '../../api/views/unavailable-partitions.ts';
+import { leaderlessIn } from '../../record/keyless-partition.ts';
+import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 
 export interface ConsumeOptions {
   readonly startAt: StartAt;
@@ -53,11 +52,14 @@ export interface ConsumeRun {
 export async function runConsume(run: ConsumeRun): Promise<void> {
   const { client, topic, options } = run;
   await installNatives();
-  const resolving = retrying(
-    () => client.use((broker) => resolveRanges(broker, topic, options)),
-    retryingAtStart(mayReadAgain),
+  const startedMs = Date.now();
+  const resolving = readAvailable(
+    client,
+    (broker) => resolveRanges(broker, topic, options),
+    (found) => unavailableNotice(found.unavailable),
   );
-  const ranges = await unlessInterrupted(resolving, run.interrupted);
+  const { ranges, unavailable } = await unlessInterrupted(resolving, run.interrupted);
+  const missing = unavailableNotice(unavailable);
   const { isTable = false, exitAtEnd = isTable, readUncommitted = false } = options;
   const output = new (isTable ? TableOutput : RecordOutput)({
     recordsMax: options.count ?? Number.POSITIVE_INFINITY,
@@ -80,12 +82,32 @@ export async function runConsume(run: ConsumeRun): Promise<void> {
   onAbort(run.interrupted, () => stop.abort());
   const notices = { clock: systemClock, printNotice, signal: stop.signal };
   const watchers = [watchOutages(() => reader.outage(), client.urls, notices)];
+  if (!exitAtEnd && missing !== undefined) {
+    printNotice(`${missing} Reading the other partitions meanwhile.`);
+    // Waiting producers write as soon as the leader is back, which is before its end is looked up.
+    const startAt: StartAt =
+      options.startAt.kind === 'end' ? { kind: 'time', timestampMs: startedMs } : options.startAt;
+    const addLater = async (tp: TopicPartition): Promise<void> => {
+      const resolve = () => client.use((broker) => resolveRange(broker, tp, startAt, options));
+      const range = await retrying(resolve, {
+        giveUpAfterMs: Infinity,
+        mayRepeat: mayReadAgain,
+        signal: stop.signal,
+      });
+      stop.signal.throwIfAborted();
+      printNotice(`${showTopicPartition(tp)} has a leader again.`);
+      reader.addPartition(tp.partition, { offset: range.start });
+    };
+    watchers.push(
+      new Promise((_, reject) => void Promise.all(unavailable.map(addLater)).catch(reject)),
+    );
+  }
   if (!exitAtEnd && !readUncommitted) {
     const atEnd = { ...options, startAt: { kind: 'end' } } as const;
     watchers.push(
       watchTransactions(
         topic,
-        () => client.use((broker) => resolveRanges(broker, topic, atEnd)),
+        async () => (await client.use((broker) => resolveRanges(broker, topic, atEnd))).ranges,
         notices,
       ),
     );
@@ -106,7 +128,12 @@ export async function runConsume(run: ConsumeRun): Promise<void> {
     const held = [...ranges].find(([, { heldBack }]) => heldBack !== undefined);
     if (held && !output.isComplete)
       printNotice(openTransactionNotice({ topic, partition: held[0] }, held[1].end));
+    const hasEnough = output.isComplete;
     await output.finish();
+    if (exitAtEnd && missing !== undefined) {
+      if (!hasEnough) throw new PartialResult(missing);
+      printNotice(missing);
+    }
   } catch (error) {
     // If the program that reads the output has closed it, there is no way to know how many records
     // that program received. In that case, the `finally` block does not print the record count.
@@ -135,16 +162,19 @@ async function createReader(
   return new RangeReader(contextOf(config, nodePlatform), options);
 }
 
+/** Skips the partitions without a leader, unless there is no other. */
 async function resolveRanges(
   broker: BrokerApi,
   topic: string,
   options: ConsumeOptions,
-): Promise<Map<number, ReadRange>> {
+): Promise<{ ranges: Map<number, ReadRange>; unavailable: TopicPartition[] }> {
   const found = await findTopic(broker, topic, options.partition);
-  const partitions =
-    options.partition === undefined
-      ? found.partitions.map((one) => one.partition)
-      : [options.partition];
+  const wanted = found.partitions.filter(
+    (one) => one.partition === (options.partition ?? one.partition),
+  );
+  const leaderless = leaderlessIn(wanted);
+  const skipped = leaderless.length < wanted.length ? leaderless : [];
+  const partitions = wanted.map((one) => one.partition).filter((one) => !skipped.includes(one));
   const ranges = partitions.map(
     async (partition) =>
       [
@@ -152,5 +182,5 @@ async function resolveRanges(
         await resolveRange(broker, { topic, partition }, options.startAt, options),
       ] as const,
   );
-  return new Map(await Promise.all(ranges));
+  return { ranges: new Map(await Promise.all(ranges)), unavailable: partitionsIn(topic, skipped) };
 }

@@ -15,6 +15,7 @@ import { findTopic } from '../find-topic.ts';
 import { decodesRecords } from './decode-record.ts';
 import { isFlushed, type GroupConsumeRun } from './group-consumer.ts';
 import { RecordOutput } from './record-output.ts';
+import { leaderlessNotices } from './stall-notices.ts';
 
 export async function runShareConsume(run: GroupConsumeRun): Promise<void> {
   const { client, connector, topic, options, interrupted } = run;
@@ -22,7 +23,8 @@ export async function runShareConsume(run: GroupConsumeRun): Promise<void> {
     () => client.use((broker) => findTopic(broker, topic)),
     retryingAtStart(mayReadAgain),
   );
-  await unlessInterrupted(found, interrupted);
+  for (const notice of leaderlessNotices(await unlessInterrupted(found, interrupted)))
+    printNotice(notice);
   const { groupId, count: recordsMax = Number.POSITIVE_INFINITY, format } = options;
   const output = new RecordOutput({ recordsMax, format, write: writeOutput });
   const decode =

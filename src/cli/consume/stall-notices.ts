@@ -1,6 +1,6 @@
 /** Tells the user why `flotilla consume` prints nothing: an outage or an open transaction. */
 import { OVERDUE_MS } from '../../broker/diagnostics/health/list-open-transactions.ts';
-import type { TopicPartition } from '../../model/topic-partition.ts';
+import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import { sleep } from '../../platform/timers.ts';
 import type { Clock } from '../../platform/clock.ts';
 import { NoBrokerReachable } from '../connect/cluster-client.ts';
@@ -8,6 +8,9 @@ import { splitStep } from '../error-hint.ts';
 import { NOTICE_AGAIN_MS, NOTICE_MS } from '../stall-timeouts.ts';
 import type { Outage } from './range-reader.ts';
 import type { ReadRange } from './resolve-offset-range.ts';
+import type { TopicDescription } from '../../api/broker-api.ts';
+import { unavailableIn } from '../find-topic.ts';
+import { showPartitions } from '../../api/views/group-diagnostic-finding.ts';
 
 const OUTAGE_CHECK_MS = 500;
 const OUTAGE_MS_MAX = 120_000;
@@ -25,7 +28,8 @@ export interface NoticeContext {
 
 /**
  * Reports outages with one rate-limited notice for all partitions, because the partitions are
- * usually waiting for the same broker. If an outage lasts too long, rejects with its error.
+ * usually waiting for the same broker. If an outage leaves nothing to read for too long, rejects
+ * with its error.
  */
 export async function watchOutages(
   currentOutage: () => Outage | undefined,
@@ -38,7 +42,7 @@ export async function watchOutages(
     if (outage === undefined) continue;
     const { tp, error = new NoBrokerReachable(urls), sinceMs } = outage;
     const nowMs = clock.monotonic();
-    if (nowMs - sinceMs > OUTAGE_MS_MAX) throw error;
+    if (nowMs - sinceMs > OUTAGE_MS_MAX && !outage.isPartial) throw error;
     if (nowMs - sinceMs < NOTICE_MS || nowMs < nextNoticeMs) continue;
     nextNoticeMs = nowMs + NOTICE_AGAIN_MS;
     printNotice(
@@ -83,4 +87,10 @@ export function openTransactionNotice(
   offset: number,
 ): string {
   return `${topic}/${partition}: an open transaction blocks the records from offset ${offset} on. Print them with --uncommitted, or see which it is: npx flotilla txn list`;
+}
+
+/** Names the partitions that a member of a group cannot read when it starts. */
+export function leaderlessNotices(topic: TopicDescription): string[] {
+  const names = unavailableIn(topic).map(showTopicPartition);
+  return names.length === 0 ? [] : [`Waiting for a leader of ${showPartitions(names)}.`];
 }

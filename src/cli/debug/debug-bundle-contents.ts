@@ -73,7 +73,7 @@ export function contentsOf(sources: BundleSources): BundledFile[] {
     {
       name: 'groups.json',
       about: 'names and states of consumer groups',
-      read: ask((broker) => broker.group({ kind: 'list' })),
+      read: ask((broker) => broker.group({ kind: 'list', allowsPartial: true })),
     },
     {
       name: 'history.json',

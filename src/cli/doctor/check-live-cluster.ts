@@ -17,12 +17,12 @@ import { brokerUrl, schemeOf } from '../../client/connection/broker-url.ts';
 import { systemClock } from '../../client/system-clock.ts';
 import { withTimeout } from '../../platform/timers.ts';
 import { resolveBrokerUrls, withCluster, type BrokerOption } from '../connect/broker-urls.ts';
-import { mayReadAgain, retrying, retryingAtStart } from '../connect/cluster-client.ts';
+import { isBrokerError } from '../connect/cluster-client.ts';
 import type { ConnectionFactory } from '../connect/connection-factory.ts';
 import { findKafkaPort } from '../detect-kafka-listener.ts';
 import { readUpgradeState } from '../rolling-upgrade-progress.ts';
 import { brokerChecks, NEEDED_METRICS, type QueriedBroker } from './per-broker-checks.ts';
-import { ok, problem, type Check } from './check-result.ts';
+import { ok, problem, type Check, unknown } from './check-result.ts';
 import { retentionChecks } from './retention-checks.ts';
 import { agreementChecks } from './drift-checks.ts';
 import { groupChecks, groupsOf, stuckGroupChecks } from './group-checks.ts';
@@ -37,23 +37,25 @@ import {
   MISSING_REPLICA,
   MISSING_REPLICAS,
 } from '../../model/parsed-messages.ts';
+import { readAvailable } from '../partial-result.ts';
 
 const RESPONSE_MS_MAX = 5000;
 const CONCURRENT_REQUESTS_MAX = 16;
 
 export async function examineCluster(options: BrokerOption): Promise<Check[]> {
   return await withCluster(options, async (client, connector) => {
-    const { cluster, health, self, groups, transactions, upgrade } = await retrying(
-      () =>
-        client.use(async (broker) => ({
-          cluster: await broker.describeCluster(),
-          health: await broker.clusterHealth(),
-          self: await broker.ask(describeSelf, { metrics: [] }),
-          groups: await groupsOf(broker),
-          transactions: await transactionsOf(broker),
-          upgrade: await readUpgradeState(broker).catch(() => undefined),
-        })),
-      retryingAtStart(mayReadAgain),
+    const { cluster, health, self, groups, transactions, upgrade } = await readAvailable(
+      client,
+      async (broker) => ({
+        cluster: await broker.describeCluster(),
+        health: await broker.clusterHealth(),
+        self: await broker.ask(describeSelf, { metrics: [] }),
+        groups: await groupsOf(broker),
+        transactions: await transactionsOf(broker),
+        upgrade: await readUpgradeState(broker).catch(() => undefined),
+      }),
+      // In a healthy cluster, a coordinator that does not respond is still loading its groups.
+      (seen) => (seen.health.isHealthy ? seen.groups.missing : undefined),
     );
     const scheme = schemeOf(resolveBrokerUrls(options).urls[0]!);
     const asked = await some(inOrder(cluster.brokers), (broker) =>
@@ -64,9 +66,11 @@ export async function examineCluster(options: BrokerOption): Promise<Check[]> {
     const checks = [
       ...healthChecks(health),
       ...groupChecks(groups),
-      ...(await client.use((broker) => stuckGroupChecks(broker, groups)).catch(() => [])),
+      ...(await client
+        .use((broker) => stuckGroupChecks(broker, groups))
+        .catch(notRun('stuck-groups'))),
       ...transactionChecks(transactions),
-      ...(await client.use(retentionChecks).catch(() => [])),
+      ...(await client.use(retentionChecks).catch(notRun('retention'))),
       ...asked.map(({ check }) => check),
       ...kafka,
       ...found.flatMap(brokerChecks),
@@ -78,6 +82,10 @@ export async function examineCluster(options: BrokerOption): Promise<Check[]> {
     const away = cluster.brokers.filter((one) => !one.isConnected).map(({ nodeId }) => nodeId);
     return markConsequences(checks, { away, reasons: health.reasons });
   });
+}
+
+function notRun(name: string): (error: unknown) => Check[] {
+  return (error) => [unknown({ name }, `The ${name} check did not run: ${sentenceOf(error)}`)];
 }
 
 function healthChecks({ reasons, commands = [] }: ClusterHealth): Check[] {
@@ -218,6 +226,8 @@ function isExplained({ name, broker, finding }: Check, { away, reasons }: KnownC
       // Treat a "missing replica" failure as a duplicate. It is caused by a problem with a broker,
       // and the health report already lists that problem.
       return finding.includes(MISSING_REPLICA) || finding.includes(MISSING_REPLICAS);
+    case 'retention':
+    case 'transactions':
     case 'websocket':
     case 'kafka-port':
       return broker !== undefined && away.includes(broker);
@@ -239,28 +249,34 @@ function isExplained({ name, broker, finding }: Check, { away, reasons }: KnownC
 /** Maximum number of transactions to report. `txn list` shows the rest. */
 const NAMED_MAX = 10;
 
-/**
- * Returns undefined if the transactions cannot be listed, for example because the brokers run an
- * older version.
- */
+/** Resolves with the error if the transactions cannot be listed. */
 export function transactionsOf(
   broker: Pick<BrokerApi, 'ask' | 'transaction'>,
-): Promise<TransactionsView | undefined> {
-  return viewTransactions(broker).catch(() => undefined);
+): Promise<TransactionsView | Error> {
+  return viewTransactions(broker).catch((error: Error) => error);
 }
 
-export function transactionChecks(view: TransactionsView | undefined): Check[] {
-  if (view === undefined) return [];
+export function transactionChecks(view: TransactionsView | Error): Check[] {
+  // A version without transactions has none to check.
+  if (isBrokerError(view) && view.errorName === 'UNSUPPORTED_VERSION') return [];
+  if (view instanceof Error) return notRun('transactions')(view);
   const where = { name: 'transactions' };
   const overdue = view.transactions.filter(({ isOverdue }) => isOverdue);
-  if (overdue.length > 0) {
-    return overdue.slice(0, NAMED_MAX).map((one) => {
-      const { text, next, command } = adviceFor(one);
-      return problem(where, text, `${next.replace(/\.$/, ':')} ${command}`);
-    });
+  const checks = overdue.slice(0, NAMED_MAX).map((one) => {
+    const { text, next, command } = adviceFor(one);
+    return problem(where, text, `${next.replace(/\.$/, ':')} ${command}`);
+  });
+  for (const { nodeId: broker, reason } of view.notAsked) {
+    checks.push(
+      unknown({ ...where, broker }, `Transactions on broker ${broker} were not checked: ${reason}`),
+    );
   }
-  // If some brokers could not be queried, they may have long-running transactions, so do not report
-  // this check as passed. Other checks report unreachable brokers.
-  const isWhole = view.notAsked.length === 0 && view.coordinatorsProblem === undefined;
-  return isWhole ? [ok(where, 'No long-running transaction is blocking consumers.')] : [];
+  if (view.coordinatorsProblem !== undefined) {
+    checks.push(
+      unknown(where, `The transactional ids were not checked: ${view.coordinatorsProblem}`),
+    );
+  }
+  return checks.length > 0
+    ? checks
+    : [ok(where, 'No long-running transaction is blocking consumers.')];
 }

@@ -7,6 +7,8 @@ export interface Check {
   readonly name: string;
   readonly broker?: number;
   readonly isOk: boolean;
+  /** Set if the check could not be made. `isOk` is then false. */
+  readonly isUnknown?: true;
   /** What the check found, in one sentence. */
   readonly finding: string;
   /** The suggested fix, unless the finding already includes it. */
@@ -28,20 +30,39 @@ export function problem(where: Where, finding: string, next?: string): Check {
   return { ...where, isOk: false, finding, ...(next === undefined ? {} : { next }) };
 }
 
+export function unknown(where: Where, finding: string, next?: string): Check {
+  return { ...problem(where, finding, next), isUnknown: true };
+}
+
 export function renderChecks(checks: readonly Check[]): string {
   const table = renderTable(
     [
       { head: 'CHECK', cell: ({ name }) => name },
       { head: 'BROKER', cell: ({ broker }) => broker },
-      { head: 'RESULT', cell: ({ isOk }) => (isOk ? 'ok' : 'PROBLEM') },
+      {
+        head: 'RESULT',
+        cell: ({ isOk, isUnknown }) => (isOk ? 'ok' : isUnknown ? 'UNKNOWN' : 'PROBLEM'),
+      },
       { head: 'FINDING', cell: ({ finding }) => finding },
     ],
     checks,
   );
   const problems = checks.filter(({ isOk, isConsequence }) => !isOk && isConsequence !== true);
   if (problems.length === 0) return `${table}\nNo problems found.\n`;
-  const steps = problems.map(({ finding, next }) => `- ${withNext(finding, next)}`);
-  return `${table}\n${countOf(problems.length, 'problem')}:\n${steps.join('')}`;
+  const found = renderSteps(
+    'problem',
+    problems.filter(({ isUnknown }) => !isUnknown),
+  );
+  return `${table}${found}${renderSteps(
+    'incomplete check',
+    problems.filter(({ isUnknown }) => isUnknown),
+  )}`;
+}
+
+function renderSteps(noun: string, checks: readonly Check[]): string {
+  if (checks.length === 0) return '';
+  const steps = checks.map(({ finding, next }) => `- ${withNext(finding, next)}`);
+  return `\n${countOf(checks.length, noun)}:\n${steps.join('')}`;
 }
 
 /** Formats the finding on one line and the suggested fix, if any, on the next. */

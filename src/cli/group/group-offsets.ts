@@ -7,14 +7,15 @@ import { viewGroup } from '../../broker/diagnostics/groups/group-view.ts';
 import type { LagTrend } from '../../api/group/lag-trend.ts';
 import type { GroupDescription, GroupMemberDescription } from '../../api/group/requests.ts';
 import { assignedPartitions } from '../../features/groups/state/decode-member-metadata.ts';
-import { BrokerError, type ErrorName } from '../../model/errors.ts';
+import { BrokerError, type ErrorName, ERRORS } from '../../model/errors.ts';
 import { byTopicAndPartition, type TopicPartition } from '../../model/topic-partition.ts';
+import { showPartialLag } from '../../api/views/unknown-lag.ts';
 
 export interface GroupPartition extends TopicPartition {
   /** The group's committed offset, or undefined if it has none in this partition. */
   readonly committed: number | undefined;
   /**
-   * The partition's high watermark. Undefined if the partition no longer exists, or if its offsets
+   * The partition's high watermark. Undefined if there is a `fault`, or if its offsets
    * were not looked up because the group has too many partitions.
    */
   readonly end: number | undefined;
@@ -28,6 +29,8 @@ export interface GroupPartition extends TopicPartition {
   readonly trend?: LagTrend | undefined;
   /** When the first unread record was written. */
   readonly unreadSinceMs?: number | undefined;
+  /** Why the partition's leader did not report its offsets. */
+  readonly fault?: ErrorName | undefined;
 }
 
 /**
@@ -43,6 +46,10 @@ export async function describeGroup(
 ): Promise<GroupDescription | undefined> {
   const { groups } = await broker.group({ kind: 'describe', groupIds: [groupId] });
   const [group] = groups;
+  if (group?.error === 'COORDINATOR_NOT_AVAILABLE') {
+    // Its error names the partition of __consumer_offsets that has no leader.
+    await broker.findCoordinator(groupId);
+  }
   if (group?.error !== undefined) throw errorOf(group.error);
   return group === undefined || group.state === 'Dead' ? undefined : group;
 }
@@ -55,12 +62,39 @@ export async function groupPartitions(
   const view = await viewGroup(broker, groupId);
   const rows = (view?.partitions ?? []).map((one): GroupPartition => {
     const { topic, partition, offset: committed, end, lag, memberId, fault, trend } = one;
-    // Throw any partition error other than an unknown partition, so that the caller retries.
-    if (fault !== undefined && fault !== 'UNKNOWN_TOPIC_OR_PARTITION') throw errorOf(fault);
+    if (fault !== undefined && !ERRORS[fault].retriable) throw errorOf(fault);
     const { unreadSinceMs } = one;
-    return { topic, partition, committed, end, lag, memberId, trend, unreadSinceMs };
+    return {
+      topic,
+      partition,
+      committed,
+      end,
+      lag,
+      memberId,
+      trend,
+      unreadSinceMs,
+      ...(fault && { fault }),
+    };
   });
   return rows;
+}
+
+type Measured = Pick<GroupPartition, 'lag' | 'end' | 'fault'>;
+
+export function isUnavailable({ fault }: Measured): boolean {
+  return fault !== undefined && fault !== 'UNKNOWN_TOPIC_OR_PARTITION';
+}
+
+/** Marks the total `lag` as partial if the end of an existing partition is unknown. */
+export function showTotalLag(
+  lag: number | undefined,
+  partitions: readonly Measured[],
+): number | string | undefined {
+  const isPartial = partitions.some(
+    (one) =>
+      one.lag === undefined && one.end === undefined && one.fault !== 'UNKNOWN_TOPIC_OR_PARTITION',
+  );
+  return isPartial ? showPartialLag(lag) : lag;
 }
 
 /**

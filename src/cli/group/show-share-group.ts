@@ -10,6 +10,7 @@ import { recordsIn, showRange } from '../../broker/diagnostics/groups/describe-s
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import type { UnfinishedRecords } from '../../api/share/requests.ts';
 import { oneLine, renderJson, renderTable, type Column } from '../output/table.ts';
+import { showTotalLag } from './group-offsets.ts';
 
 export interface FoundQueue {
   readonly view: GroupView;
@@ -62,7 +63,7 @@ export function renderQueue({ view, coordinator }: FoundQueue): string {
     { head: 'TYPE', cell: (one) => one.type },
     { head: 'STATE', cell: (one) => one.state },
     { head: 'MEMBERS', cell: (one) => one.members.length },
-    { head: 'LAG', cell: () => lag },
+    { head: 'LAG', cell: () => showTotalLag(lag, partitions) },
     { head: 'MAX-ATTEMPTS', cell: () => rules?.attemptsMax },
     { head: 'MAX-LOCKS', cell: () => rules?.locksMax },
     { head: 'DEAD-LETTERS', cell: () => rules && (rules.deadLetterTopic ?? 'none') },

@@ -20,7 +20,7 @@ export async function suggestGroup(
   broker: BrokerApi,
   { groupId }: UnknownGroup,
 ): Promise<CliError> {
-  const { groups } = await broker.group<'list'>({ kind: 'list' });
+  const { groups } = await broker.group<'list'>({ kind: 'list', allowsPartial: true });
   const names = groups.map((group) => group.groupId).filter((name) => name !== groupId);
   return new UnknownGroup(groupId, nearestName(groupId, names));
 }

@@ -29,6 +29,8 @@ export interface DeadLetterQueue extends Pick<ScanOptions, 'decompress'> {
   readonly groupType: GroupType;
   /** The dead-letter topic. */
   readonly topic: string;
+  /** The partitions of `topic` that a list leaves out, because they have no leader. */
+  readonly skipped?: readonly TopicPartition[];
   /**
    * Lets a share group's retry use the copy in the dead letter if the original record is deleted or
    * not readable. This is a risk, because anyone who can write to `topic` can forge that copy.
@@ -53,6 +55,7 @@ export async function listDeadLetters(
   const found: DeadLetter[][] = [];
   const count = await partitionCountOf(broker, topic);
   for (let partition = 0; partition < count; partition += 1) {
+    if (queue.skipped?.some((one) => one.partition === partition)) continue;
     const open = await unsettledIn(broker, queue, { topic, partition }, lastOffsets);
     const own = open.filter((letter) => groupId === undefined || letter.groupId === groupId);
     found.push(withoutRepeats(own, groupType));

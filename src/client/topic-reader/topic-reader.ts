@@ -245,9 +245,14 @@ export class TopicReader {
   private async addNewPartitions(): Promise<void> {
     for (const { partitionId } of await this.cluster.topics.renewed(this.topic)) {
       if (this.states.has(partitionId) || this.wanted.partition !== undefined) continue;
-      const { feed } = this.add(partitionId, { start: 'earliest', end: 0 });
-      feed.attach(this.withOptions(this.cluster.currentConnection()));
+      this.addPartition(partitionId, 'earliest');
     }
+  }
+
+  /** Adds a partition to a read that has begun, and that has no end. */
+  addPartition(partition: number, start: Span['start']): void {
+    const { feed } = this.add(partition, { start, end: 0 });
+    feed.attach(this.withOptions(this.cluster.currentConnection()));
   }
 
   /** Never rejects. */

@@ -20,6 +20,16 @@ export function Loading() {
   );
 }
 
+/** Says what the page could not read. Renders nothing without a notice. */
+export function Incomplete({ notice }: { readonly notice: string | undefined }) {
+  if (notice === undefined) return null;
+  return (
+    <p class="stale" role="status">
+      {notice}
+    </p>
+  );
+}
+
 export function Failure({ error }: { readonly error: ViewError }) {
   const isForbidden = error.name.endsWith('AUTHORIZATION_FAILED');
   return (

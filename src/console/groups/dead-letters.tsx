@@ -7,7 +7,7 @@ import type { DeadLetterQueue } from '../../client/dead-letters/list-dead-letter
 import { Button } from '../components/button.tsx';
 import { Command } from '../components/copyable-cli-command.tsx';
 import { FormDialog, PutBackDialog } from '../components/form-dialog.tsx';
-import { Failure, Loading } from '../components/states.tsx';
+import { Failure, Loading, Incomplete } from '../components/states.tsx';
 import { Age } from '../components/time.tsx';
 import { UserText } from '../components/untrusted-text.tsx';
 import { blockedReason, type BlockedReason } from '../broker-client/permission-denied-reasons.ts';
@@ -24,7 +24,7 @@ type Choice =
   | { readonly action: 'retry' | 'delete'; readonly letter: DeadLetter }
   | { readonly action: 'retry-all' };
 
-export function DeadLetters({ queue, found, count: counted, refresh }: GroupLetters) {
+export function DeadLetters({ queue, missing, found, count: counted, refresh }: GroupLetters) {
   const { groupId, topic } = queue;
   const shownMax = useSignal(SHOWN_FIRST);
   const chosen = useSignal<Choice | undefined>(undefined);
@@ -46,6 +46,7 @@ export function DeadLetters({ queue, found, count: counted, refresh }: GroupLett
           </Button>
         )}
       </p>
+      <Incomplete notice={missing} />
       {found === undefined ? <Loading /> : !Array.isArray(found) && <Failure error={found} />}
       <ul class="queue-records" aria-label="Dead letters">
         {shown.map((letter) => (
@@ -63,7 +64,7 @@ export function DeadLetters({ queue, found, count: counted, refresh }: GroupLett
           <Button onClick={() => (shownMax.value += 100)}>Show more</Button>
         </p>
       )}
-      {counted?.bound && (
+      {counted?.bound && !missing && (
         <p class="quiet">
           This page reads the last {count(LAST_OFFSETS)} records of each partition. To list all dead
           letters:{' '}

@@ -2,7 +2,7 @@
 import type { ReadonlySignal } from '@preact/signals';
 import type { ComponentChildren } from 'preact';
 import type { GroupListing } from '../../api/group/requests.ts';
-import { Empty, Show } from '../components/states.tsx';
+import { Empty, Show, Incomplete } from '../components/states.tsx';
 import { Table, type Column } from '../components/table.tsx';
 import type { View } from '../broker-client/use-api-subscription.ts';
 import { href } from '../router.ts';
@@ -11,6 +11,7 @@ import { count } from '../format-values.ts';
 import './groups.css';
 import { GroupState, stateLabel } from './group-state-badge.tsx';
 import { Trend, trendLabel } from './lag-trend.tsx';
+import { isLagUnknown, showPartialLag, unlistedNotice } from '../../api/views/unknown-lag.ts';
 
 /**
  * The columns of the groups table. The extra columns in `more` are inserted before the lag column.
@@ -39,8 +40,8 @@ export function groupColumns(
     ...more,
     {
       title: lagTitle,
-      value: ({ lag }) => lag,
-      cell: ({ lag }) => count(lag),
+      value: ({ lag, partialLag }) => lag ?? partialLag,
+      cell: (group) => (isLagUnknown(group) ? showPartialLag(group.partialLag) : count(group.lag)),
       isNumber: true,
       weight: 1.6,
     },
@@ -65,16 +66,19 @@ interface GroupsTableProps {
 export function GroupsTable({ label, view, columns, sorted, children }: GroupsTableProps) {
   return (
     <Show view={view}>
-      {({ groups }) => (
-        <Table
-          label={label}
-          noun="group"
-          rows={sorted(groups)}
-          columns={columns}
-          keyOf={({ groupId }) => groupId}
-          hrefOf={({ groupId }) => href`/groups/${groupId}`}
-          empty={<Empty>{children}</Empty>}
-        />
+      {(listed) => (
+        <>
+          <Incomplete notice={unlistedNotice(listed)} />
+          <Table
+            label={label}
+            noun="group"
+            rows={sorted(listed.groups)}
+            columns={columns}
+            keyOf={({ groupId }) => groupId}
+            hrefOf={({ groupId }) => href`/groups/${groupId}`}
+            empty={<Empty>{listed.unlisted ? 'No other group was found.' : children}</Empty>}
+          />
+        </>
       )}
     </Show>
   );

@@ -14,6 +14,8 @@ import { connection } from '../broker-client/broker-connection.ts';
 import { useView, type ViewError } from '../broker-client/use-api-subscription.ts';
 import type { TopicView } from '../topics/response-types.ts';
 import type { GroupView } from './response-types.ts';
+import { partitionsIn, unavailableNotice } from '../../api/views/unavailable-partitions.ts';
+import { leaderlessIn } from '../../record/keyless-partition.ts';
 
 /** The page reads only this many offsets at the end of each partition. */
 export const LAST_OFFSETS = 2000;
@@ -24,6 +26,8 @@ export interface GroupLetters {
   /** The dead letters, newest first. Undefined while they are loading. */
   readonly found: DeadLetter[] | ViewError | undefined;
   readonly count: DeadLetterCount | undefined;
+  /** Names the partitions that could not be read. */
+  readonly missing: string | undefined;
   readonly refresh: () => void;
 }
 
@@ -40,6 +44,7 @@ export function useGroupLetters(
   const view = useView<TopicView>(queue && `/v1/topics/${queue.topic}`, INTERVAL_MS).value;
   const partitions = view.value?.partitions;
   const ends = partitions?.map(({ endOffset }) => endOffset).join();
+  const skipped = queue ? partitionsIn(queue.topic, leaderlessIn(partitions ?? [])) : [];
   const loaded = useSignal<{ groupId: string; found: GroupLetters['found'] } | undefined>(
     undefined,
   );
@@ -48,7 +53,7 @@ export function useGroupLetters(
   useEffect(() => {
     if (broker === undefined || !queue || ends === undefined) return undefined;
     let isWanted = true;
-    void listDeadLetters(broker, queue, LAST_OFFSETS)
+    void listDeadLetters(broker, { ...queue, skipped }, LAST_OFFSETS)
       .then(
         (letters) => letters.toReversed().toSorted((a, b) => b.atMs - a.atMs),
         ({ errorName: name = 'UNKNOWN_SERVER_ERROR', message }: Partial<BrokerError> & Error) => ({
@@ -58,18 +63,24 @@ export function useGroupLetters(
       )
       .then((found) => isWanted && (loaded.value = { groupId, found }));
     return () => void (isWanted = false);
-  }, [broker, groupId, queue?.topic, ends, refreshCount.value]);
+  }, [broker, groupId, queue?.topic, ends, skipped.length, refreshCount.value]);
   if (!queue) return undefined;
   if (queue.groupType === 'consumer' && view.error?.name === 'UNKNOWN_TOPIC_OR_PARTITION')
     return undefined;
   const found = loaded.value?.groupId === groupId ? loaded.value.found : view.error;
-  const isPartial = partitions?.some(
-    (one) => (one.endOffset ?? 0) - (one.startOffset ?? 0) > LAST_OFFSETS,
-  );
+  const isPartial =
+    skipped.length > 0 ||
+    partitions?.some((one) => (one.endOffset ?? 0) - (one.startOffset ?? 0) > LAST_OFFSETS);
   const count = Array.isArray(found)
     ? { ...queue, count: found.length, ...(isPartial && { bound: 'at least' as const }) }
     : undefined;
-  return { queue, found, count, refresh: () => void (refreshCount.value += 1) };
+  return {
+    queue,
+    missing: unavailableNotice(skipped),
+    found,
+    count,
+    refresh: () => void (refreshCount.value += 1),
+  };
 }
 
 function queueOf(groupId: string, group: GroupView | 'missing'): GroupLetters['queue'] | undefined {

@@ -4,7 +4,7 @@ import { countOf } from '../../base/format-units.ts';
 import { Button } from '../components/button.tsx';
 import { Command } from '../components/copyable-cli-command.tsx';
 import { Dialog } from '../components/dialog.tsx';
-import { Failure } from '../components/states.tsx';
+import { Failure, Incomplete } from '../components/states.tsx';
 import { bytes as sizeOf } from '../format-values.ts';
 import { matcherOf } from './filter/match-filter.ts';
 import { exportLines, type ExportEnd } from './reader/export-json-lines.ts';
@@ -82,6 +82,7 @@ function ExportDialog({
   return (
     <Dialog title="Export" onClose={onClose}>
       <h2>Export as JSON Lines</h2>
+      <Incomplete notice={search.missing} />
       {value.kind === 'running' && (
         <>
           <p role="status">
@@ -95,21 +96,31 @@ function ExportDialog({
           <Button onClick={() => stop.current.abort()}>Stop and save</Button>
         </>
       )}
-      {value.kind === 'ended' && <Ended topic={topic} end={value.end} />}
+      {value.kind === 'ended' && (
+        <Ended topic={topic} end={value.end} isPartial={search.missing !== undefined} />
+      )}
       {value.kind === 'failed' && <Failure error={viewErrorOf(value.error)} />}
       {value.kind !== 'running' && <Button onClick={onClose}>Close</Button>}
     </Dialog>
   );
 }
 
-function Ended({ topic, end }: { readonly topic: string; readonly end: ExportEnd }) {
+function Ended({
+  topic,
+  end,
+  isPartial,
+}: {
+  readonly topic: string;
+  readonly isPartial: boolean;
+  readonly end: ExportEnd;
+}) {
   const { why, lines, bytes, unreadable } = end;
   if (lines === 0) return <p role="status">No records match, so no file was saved.</p>;
   return (
     <>
       <p role="status">
         Saved {topic}.jsonl with {countOf(lines, 'record')} ({sizeOf(bytes)}).{' '}
-        {why === 'complete' && 'These are all the matches.'}
+        {why === 'complete' && !isPartial && 'These are all the matches.'}
         {why === 'stopped' && 'The export was stopped; there may be more.'}
         {(why === 'lines' || why === 'bytes') &&
           'The export reached its size limit; there are more.'}

@@ -6,6 +6,7 @@ import type { RecordToSend } from '../../client/core.ts';
 import { partitionForKey } from '../../record/murmur2.ts';
 import { JsonTokens, NotJson } from './value/json-tokens.ts';
 import { jsonLines } from './value/json-pretty-printer.ts';
+import { keylessPartition } from '../../record/keyless-partition.ts';
 
 /** `same` keeps the value of the record that is being resent. */
 export type ValueFormat = 'text' | 'json' | 'base64' | 'null' | 'same';
@@ -92,10 +93,15 @@ function headerFrom(line: string, index: number): { key: string; value: Uint8Arr
 
 /**
  * Chooses a partition by hashing the key as Kafka's clients do, so that records with the same key
- * go to the same partition. A record without a key goes to a random partition.
+ * go to the same partition. A record without a key goes to a random partition with a leader.
  */
-export function partitionFor(key: RecordToSend['key'], partitionCount: number): number {
-  if (key === null || key === undefined) return Math.floor(Math.random() * partitionCount);
+export function partitionFor(
+  key: RecordToSend['key'],
+  partitionCount: number,
+  leaderless: readonly number[] = [],
+): number {
+  if (key === null || key === undefined)
+    return keylessPartition(partitionCount, leaderless, Math.random());
   const bytes = typeof key === 'string' ? encoder.encode(key) : key;
   return partitionForKey(bytes, partitionCount);
 }

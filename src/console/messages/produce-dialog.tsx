@@ -22,6 +22,7 @@ import type { ReadRecord } from './reader/read-record.ts';
 export interface ProduceTarget {
   readonly topic: string;
   readonly partitionCount: number;
+  readonly leaderless: readonly number[];
   /** What the user may do with the topic. */
   readonly allowed: readonly string[];
 }
@@ -69,7 +70,8 @@ export function ProduceDialog({ target, record, onClose }: ProduceDialogProps) {
     state.value = { kind: 'sending' };
     try {
       const made = draft === undefined ? recordFrom(fields) : recordToResend(fields, draft);
-      const partition = chosen === '' ? partitionFor(made.key, partitionCount) : Number(chosen);
+      const partition =
+        chosen === '' ? partitionFor(made.key, partitionCount, target.leaderless) : Number(chosen);
       const request = { topic, partition, acks: -1, timeoutMs: TIMEOUT_MS } as const;
       const receipt = await write((broker) =>
         broker.produce({ ...request, records: toBatch([made]) }),

@@ -6,4 +6,6 @@ export interface Search {
   readonly filter: Filter;
   readonly position: Position;
   readonly partitions: readonly number[];
+  /** Names the partitions that the search leaves out, because they have no leader. */
+  readonly missing: string | undefined;
 }

@@ -3,9 +3,9 @@
  * the view.
  */
 import { useComputed, useSignal, useSignalEffect } from '@preact/signals';
-import { useEffect, useMemo } from 'preact/hooks';
+import { useEffect, useMemo, useRef } from 'preact/hooks';
 import { Button } from '../components/button.tsx';
-import { Failure } from '../components/states.tsx';
+import { Failure, Incomplete } from '../components/states.tsx';
 import { textsIn } from '../form-field-reader.ts';
 import { parameter, setParameter } from '../router.ts';
 import { fetchSchemaById } from './fetch-schema.ts';
@@ -25,17 +25,26 @@ import { ReadingState } from './search-status.tsx';
 import type { Search } from './record-search-query.ts';
 import { viewErrorOf } from './view-error.ts';
 import { whenConnected } from './when-connected.ts';
+import { partitionsIn, unavailableNotice } from '../../api/views/unavailable-partitions.ts';
 
 const END: Position = { kind: 'end' };
 /** The URL parameters whose controls a phone hides behind the Options button. */
 const OPTIONS = ['at', 'columns', 'partition', 'order'];
+/** Longer than an election, which must not restart the search. */
+const LEADER_CHANGE_MS = 3000;
 
 interface MessagesProps extends ProduceTarget {
   /** The current end offset of each partition. Null if it is unknown. */
   readonly endOffsets: readonly (number | null)[];
 }
 
-export function Messages({ topic, partitionCount, allowed, endOffsets }: MessagesProps) {
+export function Messages({
+  topic,
+  partitionCount,
+  leaderless,
+  allowed,
+  endOffsets,
+}: MessagesProps) {
   const feed = useMemo(() => {
     installSchemas({ fetchSchema: fetchSchemaById, notify: addDecodeNotice });
     return new MessageFeed(topic, whenConnected);
@@ -52,7 +61,14 @@ export function Messages({ topic, partitionCount, allowed, endOffsets }: Message
   const wanted = useComputed(() =>
     JSON.stringify(['search', 'at', 'partition', 'columns'].map((name) => parameter(name) ?? null)),
   );
+  const down = useSettled(JSON.stringify(leaderless.length < partitionCount ? leaderless : []));
+  // A search in one partition has no other to go on with, so it waits for the leader.
+  const toSkip = useComputed(() => (parameter('partition') === undefined ? down.value : '[]'));
+  const opened = useRef('');
   useSignalEffect(() => {
+    const skipped = JSON.parse(toSkip.value) as number[];
+    const staysLive = opened.current === wanted.value && feed.activity.peek().kind === 'live';
+    opened.current = wanted.value;
     const [text, at, partition, fields] = JSON.parse(wanted.value) as (string | null)[];
     filterError.value = undefined;
     const position = at == null ? END : parsePosition(at, Date.now());
@@ -63,11 +79,16 @@ export function Messages({ topic, partitionCount, allowed, endOffsets }: Message
       const filter = parseFilter(text ?? '', Date.now());
       if (position === undefined) return;
       const all = Array.from({ length: partitionCount }, (_, index) => index);
-      const partitions = partition === null ? all : all.filter((one) => `${one}` === partition);
-      search.value = { filter, position, partitions };
+      const partitions = all.filter((one) =>
+        partition === null ? !skipped.includes(one) : `${one}` === partition,
+      );
+      const missing = unavailableNotice(partitionsIn(topic, skipped));
+      search.value = { filter, position, partitions, missing };
       columns.value = chosen.columns;
       clearDecodeNotices();
-      void feed.open({ position, partitions, matches: matcherOf(filter), columns: chosen.columns });
+      void feed
+        .open({ position, partitions, matches: matcherOf(filter), columns: chosen.columns })
+        .then(() => (staysLive ? feed.goLive() : undefined));
     } catch (error) {
       if (!(error instanceof FilterError)) throw error;
       filterError.value = error;
@@ -78,8 +99,8 @@ export function Messages({ topic, partitionCount, allowed, endOffsets }: Message
   const isLive = activity.kind === 'live';
   // Keep the object's identity stable, because hundreds of memoized rows depend on it.
   const target = useMemo(
-    () => ({ topic, partitionCount, allowed }),
-    [topic, partitionCount, allowed.join(' ')],
+    () => ({ topic, partitionCount, leaderless, allowed }),
+    [topic, partitionCount, leaderless.join(), allowed.join(' ')],
   );
   const hasNewer = feed.nextOffsets.value.some(
     ({ partition, at }) => at < (endOffsets[partition] ?? Infinity),
@@ -149,6 +170,7 @@ export function Messages({ topic, partitionCount, allowed, endOffsets }: Message
       )}
       {search.value !== undefined && (
         <>
+          <Incomplete notice={search.value.missing} />
           <ReadingState feed={feed} isFiltered={parameter('search') !== undefined} />
           <DecodeNotices topic={topic} />
           <MessageList
@@ -162,6 +184,16 @@ export function Messages({ topic, partitionCount, allowed, endOffsets }: Message
       )}
     </div>
   );
+}
+
+/** Follows `value` once it has stayed the same for `LEADER_CHANGE_MS`. */
+function useSettled(value: string) {
+  const settled = useSignal(value);
+  useEffect(() => {
+    const timer = setTimeout(() => (settled.value = value), LEADER_CHANGE_MS);
+    return () => clearTimeout(timer);
+  }, [value]);
+  return settled;
 }
 
 /** An invalid list does not hide the records: the table keeps its usual columns. */

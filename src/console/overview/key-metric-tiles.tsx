@@ -9,6 +9,7 @@ import { bytes, bytesPerSecond, count, UNKNOWN } from '../format-values.ts';
 import { Chart } from './chart.tsx';
 import { throughputOf } from './throughput.ts';
 import { diskUsed, percent, versionsOf } from './warnings.ts';
+import { isLagUnknown, knownLag, showPartialLag } from '../../api/views/unknown-lag.ts';
 
 function Tile({
   title,
@@ -117,16 +118,18 @@ function Versions({ brokers }: BrokersView) {
 }
 
 function HighestLag() {
-  const groups = useView<GroupsView>('/v1/groups', 2000).value.value?.groups;
-  const [first] = (groups ?? []).toSorted((a, b) => (b.lag ?? -1) - (a.lag ?? -1));
-  const lag = first?.lag ?? undefined;
+  const { groups, unlisted } = useView<GroupsView>('/v1/groups', 2000).value.value ?? {};
+  const measured = (groups ?? []).filter((one) => (one.lag ?? one.partialLag) !== undefined);
+  const [first] = measured.toSorted((a, b) => knownLag(b) - knownLag(a));
+  const lag = first && knownLag(first);
+  const isPartial = unlisted !== undefined || groups?.some(isLagUnknown);
   return (
     <Tile
       title="Highest lag"
-      value={count(lag)}
+      value={isPartial ? showPartialLag(lag) : count(lag)}
       more={
         first === undefined || lag === undefined ? (
-          groups?.length === 0 ? (
+          groups?.length === 0 && !isPartial ? (
             'No consumer groups'
           ) : (
             'Not known yet'

@@ -5,6 +5,12 @@ import type { BrokerRow } from '../response-types.ts';
 import { bytes } from '../format-values.ts';
 import type { TransactionRow } from '../transactions/response-types.ts';
 import { showDeadLetters, type DeadLetterCount } from '../../api/views/dead-letter-count.ts';
+import {
+  isLagUnknown,
+  knownLag,
+  unknownLagNotice,
+  type ListedLag,
+} from '../../api/views/unknown-lag.ts';
 
 export interface Warning {
   readonly text: string;
@@ -14,7 +20,9 @@ export interface Warning {
 
 interface WarningSources {
   readonly brokers: readonly Pick<BrokerRow, 'nodeId' | 'disk' | 'version'>[];
-  readonly groups: readonly Pick<GroupListing, 'groupId' | 'lag' | 'trend'>[];
+  readonly groups: readonly (ListedLag & Pick<GroupListing, 'trend'>)[];
+  /** Says which groups are missing from `groups`. */
+  readonly missingGroups?: string | undefined;
   readonly transactions: readonly Pick<TransactionRow, 'isOverdue' | 'text'>[];
   readonly deadLetters: readonly DeadLetterCount[];
 }
@@ -31,6 +39,7 @@ const LAG_PROBLEMS: Readonly<Record<string, string>> = {
 export function warningsOf({
   brokers,
   groups,
+  missingGroups,
   transactions,
   deadLetters,
 }: WarningSources): Warning[] {
@@ -41,7 +50,10 @@ export function warningsOf({
       .map(({ text }) => ({ text, page: ['transactions'] })),
     ...deadLetters.filter(({ count }) => count > 0).map(deadLetterWarning),
     ...versionWarning(brokers),
-    ...groups.toSorted((a, b) => (b.lag ?? 0) - (a.lag ?? 0)).flatMap(lagWarning),
+    ...[missingGroups, unknownLagNotice(groups)].flatMap((text) =>
+      text === undefined ? [] : { text, page: ['groups'] },
+    ),
+    ...groups.toSorted((a, b) => knownLag(b) - knownLag(a)).flatMap(lagWarning),
   ];
 }
 
@@ -75,9 +87,11 @@ function versionWarning(brokers: WarningSources['brokers']): Warning[] {
   return [{ text: `The brokers run different versions: ${versions.join(', ')}.` }];
 }
 
-function lagWarning({ groupId, lag, trend }: WarningSources['groups'][number]): Warning[] {
+function lagWarning(group: WarningSources['groups'][number]): Warning[] {
+  const { groupId, trend } = group;
+  const lag = knownLag(group);
   const problem = LAG_PROBLEMS[trend ?? ''];
   if (!lag || problem === undefined) return [];
-  const text = `Group ${groupId} ${problem}: its lag is ${countOf(lag, 'record')}.`;
+  const text = `Group ${groupId} ${problem}: its lag is ${isLagUnknown(group) ? 'at least ' : ''}${countOf(lag, 'record')}.`;
   return [{ text, page: ['groups', groupId] }];
 }

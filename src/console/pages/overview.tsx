@@ -9,13 +9,18 @@ import { useDeadLetters } from '../overview/use-dead-letters.ts';
 import { warningsOf } from '../overview/warnings.ts';
 import type { BrokersView, ClusterView, GroupsView } from '../response-types.ts';
 import type { TransactionsView } from '../transactions/response-types.ts';
+import { unlistedNotice } from '../../api/views/unknown-lag.ts';
 
 export function Overview() {
   const cluster = useView<ClusterView>('/v1/cluster');
   const brokers = useView<BrokersView>('/v1/brokers').value.value?.brokers;
+  const { value: listed, error } = useView<GroupsView>('/v1/groups', 2000).value;
   const warnings = warningsOf({
     brokers: brokers ?? [],
-    groups: useView<GroupsView>('/v1/groups', 2000).value.value?.groups ?? [],
+    groups: listed?.groups ?? [],
+    missingGroups: listed
+      ? unlistedNotice(listed)
+      : error && `No group was checked: ${error.message}`,
     transactions:
       useView<TransactionsView>('/v1/transactions', 5000).value.value?.transactions ?? [],
     deadLetters: useDeadLetters(),

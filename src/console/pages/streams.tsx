@@ -2,7 +2,7 @@
 import { useEffect, useState } from 'preact/hooks';
 import { Badge } from '../components/badge.tsx';
 import { Command } from '../components/copyable-cli-command.tsx';
-import { Show } from '../components/states.tsx';
+import { Show, Incomplete } from '../components/states.tsx';
 import { Table, type Column } from '../components/table.tsx';
 import { Age } from '../components/time.tsx';
 import { UserText } from '../components/untrusted-text.tsx';
@@ -10,6 +10,8 @@ import { brokerUrl } from '../broker-client/broker-connection.ts';
 import { useView } from '../broker-client/use-api-subscription.ts';
 import { href, parameter, setParameter } from '../router.ts';
 import { count } from '../format-values.ts';
+import type { TopicPartition } from '../../model/topic-partition.ts';
+import { unavailableNotice } from '../../api/views/unavailable-partitions.ts';
 
 /**
  * This type and the next describe the JSON that src/gateway/stream-views.ts sends.
@@ -56,10 +58,11 @@ function stateOf({ isClosed }: { readonly isClosed: boolean }): string {
 export function Streams() {
   const prefix = parameter('prefix') ?? '';
   const path = `/console/streams?${new URLSearchParams({ prefix })}`;
-  const view = useView<{ readonly streams: readonly StreamRow[]; readonly total: number }>(
-    path,
-    2000,
-  );
+  const view = useView<{
+    readonly streams: readonly StreamRow[];
+    readonly total: number;
+    readonly unlisted?: readonly TopicPartition[];
+  }>(path, 2000);
   const list = view.value.value;
   const empty = prefix ? (
     'No stream has a name with this prefix.'
@@ -86,6 +89,7 @@ export function Streams() {
           {list && `${count(list.streams.length)} of ${count(list.total)}`}
         </span>
       </div>
+      <Incomplete notice={unavailableNotice(list?.unlisted ?? [])} />
       <Show view={view}>
         {({ streams }) => (
           <Table
@@ -94,7 +98,7 @@ export function Streams() {
             columns={COLUMNS}
             keyOf={({ name }) => name}
             hrefOf={({ name }) => href`/streams/${name}`}
-            empty={empty}
+            empty={list?.unlisted ? 'The other partitions hold none.' : empty}
           />
         )}
       </Show>

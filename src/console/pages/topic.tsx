@@ -15,6 +15,7 @@ import { Settings } from '../topics/topic-settings-view.tsx';
 import type { TopicView } from '../topics/response-types.ts';
 import { TopicActions } from '../topics/topic-actions.tsx';
 import { BlockingTransactions } from '../transactions/blocking-transactions.tsx';
+import { leaderlessIn } from '../../record/keyless-partition.ts';
 
 export function Topic({ topic: name }: { readonly topic: string }) {
   const view = useView<TopicView>(`/v1/topics/${encodeURIComponent(name)}`);
@@ -76,6 +77,7 @@ function TopicTabs({ topic, readers }: { readonly topic: TopicView; readonly rea
                 key={partitions.length}
                 topic={name}
                 partitionCount={partitions.length}
+                leaderless={leaderlessIn(partitions)}
                 allowed={allowed}
                 endOffsets={partitions.map(({ endOffset }) => endOffset)}
               />

@@ -11,6 +11,7 @@ import { useView, type View } from '../broker-client/use-api-subscription.ts';
 import { href } from '../router.ts';
 import type { GroupsView } from '../response-types.ts';
 import { count } from '../format-values.ts';
+import { knownLag } from '../../api/views/unknown-lag.ts';
 
 export type Readers = ReadonlySignal<View<GroupsView>>;
 
@@ -47,10 +48,10 @@ const NAMED_MAX = 3;
 /** Shows the names of the first few groups that read the topic, for the page header. */
 export function ReadBy({ readers }: { readonly readers: Readers }) {
   const seesAll = useRights()?.cluster.includes('describe') === true;
-  const groups = readers.value.value?.groups;
+  const { groups, unlisted } = readers.value.value ?? {};
   if (groups === undefined) return null;
   // Show "no consumer groups" only if this user has permission to see all groups.
-  if (groups.length === 0) return seesAll ? <> · no consumer groups</> : null;
+  if (groups.length === 0) return seesAll && !unlisted ? <> · no consumer groups</> : null;
   const named = furthestBehindFirst(groups).slice(0, NAMED_MAX);
   const more = groups.length - named.length;
   return (
@@ -71,5 +72,5 @@ export function ReadBy({ readers }: { readonly readers: Readers }) {
 }
 
 export function furthestBehindFirst(groups: readonly GroupListing[]): readonly GroupListing[] {
-  return groups.toSorted((a, b) => (b.lag ?? 0) - (a.lag ?? 0) || (a.groupId < b.groupId ? -1 : 1));
+  return groups.toSorted((a, b) => knownLag(b) - knownLag(a) || (a.groupId < b.groupId ? -1 : 1));
 }

@@ -3,7 +3,7 @@ import { useSignal } from '@preact/signals';
 import { shellWord } from '../../base/shell-quoting.ts';
 import { Button } from '../components/button.tsx';
 import { FormDialog } from '../components/form-dialog.tsx';
-import { Show } from '../components/states.tsx';
+import { Show, Incomplete } from '../components/states.tsx';
 import { Table, type Column } from '../components/table.tsx';
 import { Time } from '../components/time.tsx';
 import { UserText } from '../components/untrusted-text.tsx';
@@ -12,6 +12,8 @@ import { blockedReason } from '../broker-client/permission-denied-reasons.ts';
 import { useView } from '../broker-client/use-api-subscription.ts';
 import { bytes, count } from '../format-values.ts';
 import type { TopicView } from './response-types.ts';
+import { partitionsIn, unavailableNotice } from '../../api/views/unavailable-partitions.ts';
+import { SCHEDULE_TOPIC } from '../../model/topic-partition.ts';
 
 interface Row {
   readonly id: string;
@@ -24,6 +26,7 @@ interface Row {
 interface ScheduledView {
   readonly total: number | null;
   readonly records: readonly Row[];
+  readonly unlisted?: readonly number[];
 }
 
 const COLUMNS: readonly Column<Row>[] = [
@@ -66,8 +69,9 @@ export function Scheduled({ topic: { name, allowed } }: { readonly topic: TopicV
   return (
     <>
       <Show view={view}>
-        {({ total, records }) => (
+        {({ total, records, unlisted }) => (
           <>
+            <Incomplete notice={unavailableNotice(partitionsIn(SCHEDULE_TOPIC, unlisted))} />
             {total !== null && total > records.length && (
               <p class="quiet">
                 Showing the first {count(records.length)} of {count(total)} scheduled records.
@@ -78,7 +82,11 @@ export function Scheduled({ topic: { name, allowed } }: { readonly topic: TopicV
               rows={records}
               columns={[...COLUMNS, action]}
               keyOf={(row) => row.id}
-              empty="No records are scheduled for this topic."
+              empty={
+                unlisted
+                  ? 'The other partitions hold none.'
+                  : 'No records are scheduled for this topic.'
+              }
             />
           </>
         )}

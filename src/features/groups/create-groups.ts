@@ -50,7 +50,7 @@ export function createGroups(modules: GroupModules): GroupRouter {
     shares: shareGroupContext(modules),
   };
   const logs = new LogEnds(modules);
-  const tails = new EmptyTails(modules);
+  const tails = new EmptyTails({ ...modules, logs });
   const retries = new RetryTopics(modules);
   const partitionCountOf = (name: string) => metadata.image.topic(name)?.partitions.length ?? 0;
   const router = new GroupRouter(
@@ -73,6 +73,7 @@ export function createGroups(modules: GroupModules): GroupRouter {
         },
         logStart: (tp) => modules.offsetAt(tp, 'earliest'),
       }),
+      logs,
       lagHistory: new LagHistory({ logs, tails, retries, partitionCountOf }),
       retries,
       topic: new StateTopic(

@@ -11,12 +11,13 @@ import {
   TRANSACTIONS_TOPIC,
   type TopicPartition,
 } from '../../model/topic-partition.ts';
-import type { Replica } from '../../partition/replica.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { BrokerApi } from '../../api/broker-api.ts';
+import { markersFrom, type LogEnds } from '../../cluster/replicas/log-ends.ts';
 
 export interface EmptyTailsModules {
   readonly clock: Clock;
+  readonly logs: Pick<LogEnds, 'remoteMarkersFrom'>;
   readonly host: MultiRaftHost;
   readonly metadata: { readonly image: MetadataImage };
   /** Queries the partition leader, which may be another broker. */
@@ -49,7 +50,6 @@ const IN_FLIGHT_MAX = 64;
 export class EmptyTails {
   private readonly modules: EmptyTailsModules;
   private readonly tails = new Map<string, Tail>();
-  private readonly markers = new WeakMap<Replica, { end: number; from: number }>();
   private inFlight = 0;
 
   constructor(modules: EmptyTailsModules) {
@@ -71,26 +71,9 @@ export class EmptyTails {
     const replica = host.replica(key);
     if (replica !== undefined && replica.highWatermark === end) {
       if (replica.producers?.transactions.isEmpty === true) return end - from;
-      if (from >= this.markersFrom(replica)) return 0;
-    }
+      if (from >= markersFrom(replica)) return 0;
+    } else if (from >= this.modules.logs.remoteMarkersFrom(tp, end)) return 0;
     return this.isEmptyAtLeader(`${key} ${from}`, tp, { from, end }) ? 0 : end - from;
-  }
-
-  /**
-   * Returns an offset from which the committed log contains only transaction markers, or the high
-   * watermark if the log does not end with a marker. Only each producer's last marker is tracked,
-   * so there can be more markers directly before the returned offset.
-   */
-  private markersFrom(replica: Replica): number {
-    const end = replica.highWatermark;
-    const known = this.markers.get(replica);
-    if (known?.end === end) return known.from;
-    const last = replica.producers?.transactions.markers.values() ?? [];
-    const offsets = new Set<number>(Array.from(last, ({ offset }) => offset));
-    let from: number = end;
-    while (offsets.has(from - 1)) from -= 1;
-    this.markers.set(replica, { end, from });
-    return from;
   }
 
   private isEmptyAtLeader(

@@ -23,7 +23,7 @@ export interface GroupLag extends TopicPartition {
 
 export interface GroupLags {
   readonly shown: readonly GroupLag[];
-  /** The number of entries left out of `shown`. */
+  /** The number of entries left out of `shown`, including those whose lag is unknown. */
   readonly omitted: number;
 }
 
@@ -32,10 +32,10 @@ export interface GroupLags {
  */
 const SHOWN_MAX = 10_000;
 /**
- * The maximum number of (group, partition) pairs that are examined, so that a metrics scrape does
- * not block the broker.
+ * The maximum number of (group, partition) pairs without a committed offset that are examined, so
+ * that a metrics scrape does not block the broker.
  */
-const EXAMINED_MAX = 50_000;
+const UNCOMMITTED_MAX = 50_000;
 
 interface GroupLagModules {
   readonly logs: LogEnds;
@@ -77,30 +77,42 @@ export class GroupLagView {
   private measure(): GroupLags {
     const nowMs = this.clock.monotonic();
     const found: (Position & Record<'offset' | 'records' | 'end', number>)[] = [];
-    const log = { tails: this.tails, retries: this.retries, endOf: this.logs.get.bind(this.logs) };
+    const endOf: LogEnds['get'] = (tp, end) => this.logs.watch(tp, end);
+    const log = { tails: this.tails, retries: this.retries, endOf };
+    // Many groups read the same partitions.
+    const endsByTopic = new Map<string, (number | undefined)[]>();
     let omitted = 0;
+    /** A lag up to this one is not among the highest. */
+    let threshold = -Infinity;
+    const keepHighest = (): void => {
+      found.sort((a, b) => b.records - a.records);
+      omitted += found.splice(SHOWN_MAX).length;
+      threshold = found.at(-1)!.records;
+    };
     const examine = (position: Position): void => {
-      if (found.length >= EXAMINED_MAX) {
-        omitted += 1;
-        return;
-      }
+      let ends = endsByTopic.get(position.topic);
+      if (ends === undefined) endsByTopic.set(position.topic, (ends = []));
       // If the group has no committed offset, count its lag from the log start offset. The broker
       // cannot know whether the client started at the earliest or the latest offset.
-      const offset = position.offset ?? this.logs.get(position, 'earliest');
-      const end = this.logs.get(position, 'latest');
-      if (end === undefined || offset === undefined) return;
+      const offset = position.offset ?? endOf(position, 'earliest');
+      const end = (ends[position.partition] ??= endOf(position, 'latest'));
+      if (end === undefined || offset === undefined || end - offset <= threshold) {
+        if (position.partition < this.partitionCountOf(position.topic)) omitted += 1;
+        return;
+      }
       found.push({
         ...position,
         offset,
         records: lagAt(position, { from: offset, end }, { ...log, groupId: position.groupId }),
         end,
       });
+      if (found.length >= 2 * SHOWN_MAX) keepHighest();
     };
     for (const position of storedPositions(this.groups)) examine(position);
     // Next, compute the lag of the partitions that have no committed offset. There can be many of
     // them, so they come last and have their own limit. For example, if a group has committed to
     // only one partition of a 1,000-partition topic, the other 999 are all checked here.
-    let remaining = EXAMINED_MAX;
+    let remaining = UNCOMMITTED_MAX;
     for (const { activeCoordinator, image } of this.groups.runtime.shards) {
       if (activeCoordinator === undefined) continue;
       const { partitionCountOf, retries } = this;
@@ -116,11 +128,7 @@ export class GroupLagView {
         }
       }
     }
-    if (found.length > SHOWN_MAX) {
-      found.sort((a, b) => b.records - a.records);
-      omitted += found.length - SHOWN_MAX;
-      found.length = SHOWN_MAX;
-    }
+    if (found.length > SHOWN_MAX) keepHighest();
     const shown = found.map(({ groupId, topic, partition, offset, records, end }) => {
       const name = showTopicPartition({ topic, partition });
       this.times.record(name, Math.max(offset, end), nowMs);

@@ -35,6 +35,7 @@ import { handleWithRestores } from './restoring-topics.ts';
 import { fanOut, isMultiGroupRequest, type Coordinators } from './multi-group-requests.ts';
 import type { GroupShard } from './group-shard.ts';
 import type { MetadataPartition } from '../../cluster/metadata/metadata-partition.ts';
+import type { LogEnds } from '../../cluster/replicas/log-ends.ts';
 
 export interface GroupRouterOptions extends CoordinatorRuntimeOptions {
   /** The longest time that a join or sync waits for the other members. */
@@ -48,6 +49,7 @@ export interface GroupRouterOptions extends CoordinatorRuntimeOptions {
 
 export interface GroupRouterModules extends HandlerModules, CoordinatorRuntimeModules<GroupShard> {
   readonly metadata: MetadataPartition;
+  readonly logs: Pick<LogEnds, 'stop'>;
 }
 
 /**
@@ -79,6 +81,10 @@ export class GroupRouter {
       isConnected: (broker) => host.peers.isConnected(broker),
     });
     host.onPeerChange(() => this.calls.peersChanged());
+  }
+
+  stopMeasuringLag(): void {
+    this.modules.logs.stop();
   }
 
   pruneLagHistory(): void {

@@ -37,7 +37,7 @@ export interface HandlerModules {
   readonly logStarts: Pick<LogStarts, 'clampToLogStart'>;
   readonly lagHistory: Pick<
     LagHistory,
-    'committed' | 'list' | 'listForTopic' | 'describe' | 'prune'
+    'committed' | 'load' | 'list' | 'listForTopic' | 'describe' | 'prune'
   >;
   readonly retries: Pick<RetryTopics, 'refresh' | 'deleteFinished'>;
   readonly admit: Admit;
@@ -179,7 +179,10 @@ async function list(
   const { topic } = request;
   if (request.withLag !== true && topic === undefined) return response;
   const ids = response.groups.map(({ groupId }) => groupId);
-  await retries.refresh(shard.image, ids);
+  await Promise.all([
+    retries.refresh(shard.image, ids),
+    lagHistory.load(ids, shard, activeCoordinator, topic),
+  ]);
   const lags =
     topic === undefined
       ? lagHistory.list(ids, shard, activeCoordinator)
@@ -207,6 +210,7 @@ async function inspect(
 ): Promise<GroupResponse> {
   await retries.refresh(shard.image, [groupId]);
   const activeCoordinator = await shard.leadership.confirmActive();
+  await lagHistory.load([groupId], shard, activeCoordinator);
   const atMs = Math.floor(activeCoordinator.nowMs());
   // Convert commit times to the coordinator's clock, so that they are comparable with `atMs` and
   // the members' timestamps.

@@ -2,10 +2,10 @@
  * Tracks the lag of groups over time. It keeps a few samples for each group that commits or is
  * queried. Other groups cost nothing, and the number of tracked partitions is bounded.
  */
-import { totalOf, trendOf, type LagSample, type LagTrend } from '../../api/group/lag-trend.ts';
-import type { OffsetTrail } from '../../api/group/requests.ts';
+import { totalOf, TREND_WINDOW_MS, trendOf, type LagSample } from '../../api/group/lag-trend.ts';
+import type { GroupListing, OffsetTrail } from '../../api/group/requests.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
-import type { LogEnds } from '../../cluster/replicas/log-ends.ts';
+import type { LogEnd, LogEnds } from '../../cluster/replicas/log-ends.ts';
 import type { GroupShard } from './group-shard.ts';
 import type { EmptyTails } from './empty-tails.ts';
 import type { ActiveGroupCoordinator } from './active-group-coordinator.ts';
@@ -30,11 +30,10 @@ interface GroupHistory {
   readonly total: readonly LagSample[];
   /** When the latest sample in `total` was appended. */
   readonly totalAppendedAtMs: number;
-  /**
-   * True if the latest measurement found the lag of every partition. If false, the samples in
-   * `total` are out of date.
-   */
-  readonly isTotalKnown: boolean;
+  /** How many partitions the latest measurement missed. If any, `total` is out of date. */
+  readonly unknownPartitions: number;
+  /** The lag of the other partitions. */
+  readonly partialLag: number;
 }
 
 type ByPartition = ReadonlyMap<string, readonly LagSample[]>;
@@ -45,15 +44,10 @@ interface Position extends TopicPartition, Delivered {
   readonly committedAtMs?: number | undefined;
 }
 
-export interface GroupLag {
-  readonly lag?: number;
-  readonly trend?: LagTrend;
-  /**
-   * The number of partitions that the group reads in the requested topic. Only set if the request
-   * names a topic.
-   */
-  readonly partitions?: number;
-}
+export type GroupLag = Pick<
+  GroupListing,
+  'lag' | 'trend' | 'partitions' | 'unknownPartitions' | 'partialLag'
+>;
 
 const INTERVAL_MS = 10_000;
 /**
@@ -77,7 +71,7 @@ const PARTITIONS_MAX = 50_000;
 const MEASURED_PER_REQUEST_MAX = 5000;
 
 interface LagHistoryModules {
-  readonly logs: Pick<LogEnds, 'get' | 'known'>;
+  readonly logs: Pick<LogEnds, 'get' | 'load'>;
   readonly tails: Pick<EmptyTails, 'lag'>;
   readonly retries: Pick<RetryTopics, 'dueEnd' | 'ofSources'>;
   readonly partitionCountOf: PartitionCountOf;
@@ -88,27 +82,55 @@ export class LagHistory {
   /** The lag history of each group, by group id. The most recently measured group is last. */
   private readonly histories = new Map<string, GroupHistory>();
   private readonly details = new Map<string, ByPartition>();
+  /** The groups whose sample waits for offsets from other brokers. */
+  private readonly sampling = new Set<string>();
   private partitions = 0;
 
   constructor(modules: LagHistoryModules) {
     this.modules = modules;
   }
 
-  /**
-   * Samples the group's lag after an offset commit, at most once per `INTERVAL_MS`. It uses only
-   * the log end offsets that this broker already knows, and does not query other brokers.
-   */
+  /** Samples the group's lag after an offset commit, at most once per `INTERVAL_MS`. */
   committed(groupId: string, shard: GroupShard, activeCoordinator: ActiveGroupCoordinator): void {
     const history = this.histories.get(groupId);
-    if (history !== undefined && activeCoordinator.nowMs() - history.appendedAtMs < INTERVAL_MS) {
+    if (history !== undefined) {
       history.isOutdated = true;
-      return;
+      if (activeCoordinator.nowMs() - history.appendedAtMs < INTERVAL_MS) return;
     }
-    this.measure(groupId, {
-      shard,
-      activeCoordinator,
-      endOf: (tp, end) => this.modules.logs.known(tp, end),
+    if (this.sampling.has(groupId)) return;
+    const loading = this.load([groupId], shard, activeCoordinator);
+    if (loading === undefined) return void this.measure(groupId, shard, activeCoordinator);
+    this.sampling.add(groupId);
+    void loading.then(() => {
+      this.sampling.delete(groupId);
+      if (shard.activeCoordinator === activeCoordinator)
+        this.measure(groupId, shard, activeCoordinator);
     });
+  }
+
+  /**
+   * Fetches the offsets that `describe`, `list` or `listForTopic` will need from other brokers.
+   * Returns undefined if there is nothing to wait for.
+   */
+  load(
+    groupIds: readonly string[],
+    shard: GroupShard,
+    activeCoordinator: ActiveGroupCoordinator,
+    topic?: string,
+  ): Promise<unknown> | undefined {
+    const wanted: [TopicPartition, LogEnd][] = [];
+    let count = 0;
+    for (const groupId of this.dueAmong(groupIds, activeCoordinator)) {
+      if (count >= MEASURED_PER_REQUEST_MAX) break;
+      if (this.positionsOf(groupId, shard, activeCoordinator, topic).next().done) continue;
+      for (const position of this.positionsOf(groupId, shard, activeCoordinator)) {
+        count += 1;
+        wanted.push([position, 'latest']);
+        if (position.offset === undefined || position.delivered)
+          wanted.push([position, 'earliest']);
+      }
+    }
+    return this.modules.logs.load(wanted);
   }
 
   /** Forgets the groups that have expired, were deleted, or have another coordinator now. */
@@ -125,7 +147,7 @@ export class LagHistory {
     shard: GroupShard,
     activeCoordinator: ActiveGroupCoordinator,
   ): OffsetTrail[] {
-    if (this.isDue(groupId, activeCoordinator)) this.measureAll(groupId, shard, activeCoordinator);
+    if (this.isDue(groupId, activeCoordinator)) this.measure(groupId, shard, activeCoordinator);
     const details = this.details.get(groupId);
     return Array.from(this.positionsOf(groupId, shard, activeCoordinator), (position) => {
       const { topic, partition, committedAtMs } = position;
@@ -144,14 +166,14 @@ export class LagHistory {
     shard: GroupShard,
     activeCoordinator: ActiveGroupCoordinator,
   ): ReadonlyMap<string, GroupLag> {
-    const age = (groupId: string): number => this.histories.get(groupId)?.measuredAtMs ?? 0;
-    const due = groupIds.filter((groupId) => this.isDue(groupId, activeCoordinator));
     let measured = 0;
-    for (const groupId of due.toSorted((a, b) => age(a) - age(b))) {
+    for (const groupId of this.dueAmong(groupIds, activeCoordinator)) {
       if (measured >= MEASURED_PER_REQUEST_MAX) break;
-      measured += 1 + this.measureAll(groupId, shard, activeCoordinator);
+      measured += 1 + this.measure(groupId, shard, activeCoordinator);
     }
-    return new Map(groupIds.map((groupId) => [groupId, this.lagOf(groupId)]));
+    return new Map(
+      groupIds.map((groupId) => [groupId, this.lagOf(groupId, shard, activeCoordinator)]),
+    );
   }
 
   /** Like `list`, but only for groups that read this topic, and only their lag on this topic. */
@@ -171,10 +193,12 @@ export class LagHistory {
     }
     this.list([...partitionsByGroup.keys()], shard, activeCoordinator);
     return new Map(
-      Array.from(partitionsByGroup, ([groupId, names]) => {
-        const details = this.details.get(groupId);
-        const samples = totalOf(names.map((name) => details?.get(name) ?? []));
-        return [groupId, { partitions: names.length, ...lagIn(samples) }];
+      Array.from(partitionsByGroup, ([groupId, names]): [string, GroupLag] => {
+        const samples = this.currentSamples(groupId, activeCoordinator, names);
+        const { lag, ...rest } = { partitions: names.length, ...lagIn(totalOf(samples)) };
+        const unknownPartitions = names.length - samples.length;
+        if (lag !== undefined && unknownPartitions === 0) return [groupId, { ...rest, lag }];
+        return [groupId, { ...rest, unknownPartitions, partialLag: lag ?? 0 }];
       }),
     );
   }
@@ -206,9 +230,56 @@ export class LagHistory {
     }
   }
 
-  private lagOf(groupId: string): GroupLag {
-    const { total = [], isTotalKnown = false } = this.histories.get(groupId) ?? {};
-    return isTotalKnown ? lagIn(total) : {};
+  private lagOf(
+    groupId: string,
+    shard: GroupShard,
+    activeCoordinator: ActiveGroupCoordinator,
+  ): GroupLag {
+    const history = this.recentHistory(groupId, activeCoordinator);
+    if (history === undefined) {
+      const readsNothing = this.positionsOf(groupId, shard, activeCoordinator).next().done;
+      return readsNothing ? { unknownPartitions: 0 } : {};
+    }
+    const { total, unknownPartitions, partialLag } = history;
+    if (unknownPartitions === 0) return lagIn(total);
+    const trend = trendOf(totalOf(this.currentSamples(groupId, activeCoordinator)));
+    return { unknownPartitions, partialLag, ...(trend && { trend }) };
+  }
+
+  /** A group that a request had no time for must not appear with the lag of long ago. */
+  private recentHistory(
+    groupId: string,
+    activeCoordinator: ActiveGroupCoordinator,
+  ): GroupHistory | undefined {
+    const history = this.histories.get(groupId);
+    return history && activeCoordinator.nowMs() - history.measuredAtMs <= TREND_WINDOW_MS
+      ? history
+      : undefined;
+  }
+
+  /** The samples of the partitions whose lag the latest measurement found. */
+  private currentSamples(
+    groupId: string,
+    activeCoordinator: ActiveGroupCoordinator,
+    names?: readonly string[],
+  ): (readonly LagSample[])[] {
+    const history = this.recentHistory(groupId, activeCoordinator);
+    const details = this.details.get(groupId);
+    if (history === undefined || details === undefined) return [];
+    return Array.from(names ?? details.keys(), (name) => details.get(name) ?? []).filter(
+      (samples) => samples.at(-1)?.atMs === history.measuredAtMs,
+    );
+  }
+
+  /** The groups that need a new measurement, those with the oldest one first. */
+  private dueAmong(
+    groupIds: readonly string[],
+    activeCoordinator: ActiveGroupCoordinator,
+  ): string[] {
+    const age = (groupId: string): number => this.histories.get(groupId)?.measuredAtMs ?? 0;
+    return groupIds
+      .filter((groupId) => this.isDue(groupId, activeCoordinator))
+      .sort((a, b) => age(a) - age(b));
   }
 
   private isDue(groupId: string, activeCoordinator: ActiveGroupCoordinator): boolean {
@@ -220,53 +291,50 @@ export class LagHistory {
     );
   }
 
-  private measureAll(
+  private measure(
     groupId: string,
     shard: GroupShard,
     activeCoordinator: ActiveGroupCoordinator,
   ): number {
-    return this.measure(groupId, {
-      shard,
-      activeCoordinator,
-      endOf: (tp, end) => this.modules.logs.get(tp, end),
-    });
-  }
-
-  private measure(groupId: string, { shard, activeCoordinator, endOf }: Measurement): number {
+    const endOf: LogEnds['get'] = (tp, end) => this.modules.logs.get(tp, end);
     const before = this.histories.get(groupId);
     const atMs = Math.floor(activeCoordinator.nowMs());
     const isNew = before === undefined || atMs - before.appendedAtMs >= INTERVAL_MS;
     const detailsBefore = this.details.get(groupId);
     const details = new Map<string, readonly LagSample[]>();
     const log = { ...this.modules, groupId, endOf };
-    let sum: number | undefined = 0;
+    let partialLag = 0;
+    let unknownPartitions = 0;
     for (const position of this.positionsOf(groupId, shard, activeCoordinator)) {
       const name = showTopicPartition(position);
       const end = endOf(position, 'latest');
       const from = position.offset ?? endOf(position, 'earliest');
       const lag =
         end === undefined || from === undefined ? undefined : lagAt(position, { from, end }, log);
-      sum = sum === undefined || lag === undefined ? undefined : sum + lag;
+      if (lag !== undefined) partialLag += lag;
+      else if (position.partition < log.partitionCountOf(position.topic)) unknownPartitions += 1;
       details.set(name, withSample(detailsBefore?.get(name), { atMs, lag, isNew }));
     }
     this.histories.delete(groupId);
     this.keepDetails(groupId, details);
     if (details.size === 0) return 0;
-    const isTotalKnown = sum !== undefined;
+    const isTotalKnown = unknownPartitions === 0;
     // Skip the sample if the total lag is unknown, so that the earlier samples still show the
     // trend.
-    //
-    // For example, the total can be unknown when an offset commit triggers the measurement. Such a
-    // measurement does not ask other brokers for their log end offsets.
     const appendedMs = before?.totalAppendedAtMs ?? -Infinity;
     const isNewTotal = isTotalKnown && atMs - appendedMs >= INTERVAL_MS;
-    const total = withSample(before?.total, { atMs, lag: sum, isNew: isNewTotal });
+    const total = withSample(before?.total, {
+      atMs,
+      lag: isTotalKnown ? partialLag : undefined,
+      isNew: isNewTotal,
+    });
     this.histories.set(groupId, {
       shard,
       measuredAtMs: atMs,
       isOutdated: false,
       total,
-      isTotalKnown,
+      unknownPartitions,
+      partialLag,
       totalAppendedAtMs: isNewTotal ? atMs : appendedMs,
       appendedAtMs: isNew ? atMs : before.appendedAtMs,
     });
@@ -291,12 +359,6 @@ export class LagHistory {
     this.partitions -= this.details.get(groupId)?.size ?? 0;
     this.details.delete(groupId);
   }
-}
-
-interface Measurement {
-  readonly shard: GroupShard;
-  readonly activeCoordinator: ActiveGroupCoordinator;
-  readonly endOf: LogEnds['get'];
 }
 
 /** Returns the current lag, which is the newest sample, and the trend of the samples. */

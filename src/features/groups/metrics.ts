@@ -65,7 +65,7 @@ export function registerGroupGauges(meter: Meter, groups: GroupRouter, lags: Gro
   );
   meter.gauge(
     'flotilla_group_lag_omitted',
-    'Group partitions omitted from the lag metrics. Each broker reports only the 10,000 that are furthest behind.',
+    'Group partitions omitted from the lag metrics, because their lag is unknown or there are too many. Each broker reports the 10,000 that are furthest behind, and examines at most 50,000 that have no committed offset.',
     [],
     () => [{ labels: {}, value: lags.read().omitted }],
   );

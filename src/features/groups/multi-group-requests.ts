@@ -36,21 +36,28 @@ export async function fanOut(
   return deleteGroups(coordinators, request);
 }
 
-/** Fails if one coordinator fails: an incomplete list would suggest that the missing groups are gone. */
+/**
+ * Fails if one coordinator fails, unless the caller reads `unlisted`. To any other, an incomplete
+ * list would suggest that the missing groups are gone.
+ */
 async function listGroups(
   coordinators: Coordinators,
   request: GroupRequestOf<'list'>,
 ): Promise<GroupResponseOf<'list'>> {
   const partitions = Array.from({ length: coordinators.partitionCount }, (_, at) => at);
-  const listed = partitions.map((partition) => listPartition(coordinators, partition, request));
-  return { kind: 'list', groups: (await Promise.all(listed)).flat() };
+  const listed = await Promise.all(
+    partitions.map((partition) => listPartition(coordinators, partition, request)),
+  );
+  const unlisted = partitions.filter((partition) => listed[partition] === undefined);
+  const groups = listed.flatMap((some) => some ?? []);
+  return { kind: 'list', groups, ...(unlisted.length > 0 && { unlisted }) };
 }
 
 async function listPartition(
   coordinators: Coordinators,
   partition: number,
   request: GroupRequestOf<'list'>,
-): Promise<readonly GroupListing[]> {
+): Promise<readonly GroupListing[] | undefined> {
   try {
     const response = await coordinators.ask(partition, request);
     const { groups } = response as GroupResponseOf<'list'>;
@@ -63,6 +70,7 @@ async function listPartition(
     );
   } catch (error) {
     if (!(error instanceof BrokerError)) throw error;
+    if (request.allowsPartial && error.retriable) return undefined;
     throw new BrokerError(
       'COORDINATOR_NOT_AVAILABLE',
       `The groups of ${showTopicPartition({ topic: GROUPS_TOPIC, partition })} cannot be listed now: ${error.message}`,

@@ -45,6 +45,8 @@ export interface CancelRequest extends ChangeRequest {
 
 export interface ListRequest extends TopicRequest {
   readonly limit: number;
+  /** If true, a partition without a leader is reported in `unlisted`, and does not fail the request. */
+  readonly allowsPartial?: boolean;
 }
 
 export interface PendingRecord {
@@ -60,6 +62,8 @@ export interface PendingList {
   readonly total: number | undefined;
   /** The pending records, ordered by due time. */
   readonly records: readonly PendingRecord[];
+  /** The partitions of the internal topic whose records are missing, also from `total`. */
+  readonly unlisted?: readonly number[];
 }
 
 export interface Scheduling {

@@ -57,21 +57,22 @@ export function cancelFromWire({ topic, requestId, ids }: WireCancel): CancelReq
   return { topic: topic ?? '', requestId: requestId ?? '', ids: ids ?? [] };
 }
 
-export function listRequestToWire({ topic, limit }: ListRequest): WireListRequest {
-  return { topic, limit };
+export function listRequestToWire({ topic, limit, allowsPartial }: ListRequest): WireListRequest {
+  return { topic, limit, ...(allowsPartial && { allowsPartial }) };
 }
 
-export function listRequestFromWire({ topic, limit }: WireListRequest): ListRequest {
-  return { topic: topic ?? '', limit: limit ?? 0 };
+export function listRequestFromWire({ topic, limit, allowsPartial }: WireListRequest): ListRequest {
+  return { topic: topic ?? '', limit: limit ?? 0, ...(allowsPartial && { allowsPartial }) };
 }
 
-export function listToWire({ total, records }: PendingList): WireList {
-  return { total: total ?? null, records: [...records] };
+export function listToWire({ total, records, unlisted = [] }: PendingList): WireList {
+  return { total: total ?? null, records: [...records], unlisted: [...unlisted] };
 }
 
-export function listFromWire({ total, records }: WireList): PendingList {
+export function listFromWire({ total, records, unlisted }: WireList): PendingList {
   return {
     total: total ?? undefined,
+    ...(unlisted?.length ? { unlisted } : {}),
     records: (records ?? []).map((record) => ({
       id: record.id ?? '',
       dueMs: record.dueMs ?? 0,

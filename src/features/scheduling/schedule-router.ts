@@ -21,6 +21,7 @@ import type {
   Scheduling,
 } from './requests.ts';
 import { checkIds, checkListLimit, checkSchedule } from './validate-schedule-requests.ts';
+import { BrokerError } from '../../model/errors.ts';
 
 export interface ScheduleRouterModules {
   readonly config: BrokerConfig;
@@ -78,9 +79,18 @@ export class ScheduleRouter implements Scheduling {
     checkListLimit(request.limit);
     const { topicId } = await this.findTopic(request.topic);
     const store = this.findStore();
+    const unlisted: number[] = [];
     const responses = await Promise.all(
       (store?.partitions ?? []).map((_, partition) =>
-        this.modules.send(store!, { kind: 'list', partition, topicId, request }),
+        this.modules
+          .send(store!, { kind: 'list', partition, topicId, request })
+          .catch((error: unknown): SchedulerResponse => {
+            const isDown =
+              error instanceof BrokerError && error.errorName === 'LEADER_NOT_AVAILABLE';
+            if (!isDown || !request.allowsPartial) throw error;
+            unlisted.push(partition);
+            return {};
+          }),
       ),
     );
     const total = responses.reduce((sum, { list }) => sum + (list?.total ?? 0), 0);
@@ -88,6 +98,7 @@ export class ScheduleRouter implements Scheduling {
     return {
       total: request.allowedKeys === undefined ? total : undefined,
       records: records.toSorted((a, b) => a.dueMs - b.dueMs).slice(0, request.limit),
+      ...(unlisted.length > 0 && { unlisted }),
     };
   }
 

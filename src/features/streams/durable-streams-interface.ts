@@ -201,6 +201,8 @@ export interface ListStreamsRequest {
    * `total`.
    */
   readonly isVisible?: ((name: string) => boolean) | undefined;
+  /** If true, a partition without a leader is reported in `unlisted`, and does not fail the call. */
+  readonly allowsPartial?: boolean;
   /** Runs the scan of all streams, which blocks the thread, so that the caller can measure it. */
   readonly timed?: (scan: () => StreamList) => StreamList;
 }
@@ -209,6 +211,8 @@ export interface StreamList {
   readonly streams: readonly StreamInfo[];
   /** The number of streams with the prefix, on all pages. */
   readonly total: number;
+  /** The partitions whose streams are missing, also from `total`. */
+  readonly unlisted?: readonly { readonly topic: string; readonly partition: number }[];
   /** The value of `after` for the next page. Undefined on the last page. */
   readonly next?: string | undefined;
 }

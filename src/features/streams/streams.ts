@@ -21,6 +21,7 @@ import type { StreamTable } from './stream-table.ts';
 import { batchBytesOf } from './stream-writer.ts';
 import { sendWrite } from './write-forwarding.ts';
 import type { WriteCommand, WriteOutcome } from './write-rules.ts';
+import type { TopicPartition } from '../../model/topic-partition.ts';
 
 const PAGE_BYTES_MAX = 1024 * 1024;
 const LISTED_MAX = 1000;
@@ -112,15 +113,29 @@ export class Streams implements api.StreamService {
       throw invalid(`The limit must be between 1 and ${LISTED_MAX}.`);
     }
     const { host } = this;
-    await this.retry(async () => {
+    const unlisted = await this.retry(async () => {
       if (host.isStopped) throw notServing();
       await host.topics.find();
-      await Promise.all(host.partitions.map(({ partition }) => partition.catchUp()));
+      const down = host.partitions.filter(
+        ({ partition }) =>
+          request.allowsPartial && this.modules.lookup.known(partition.id) === undefined,
+      );
+      await Promise.all(
+        host.partitions
+          .filter((one) => !down.includes(one))
+          .map(({ partition }) => partition.catchUp()),
+      );
+      return down.map(({ partition }) => partition.id);
     });
-    return timed(() => this.scan(request, limit));
+    const list = timed(() => this.scan(request, limit, unlisted));
+    return unlisted.length === 0 ? list : { ...list, unlisted };
   }
 
-  private scan(request: api.ListStreamsRequest, limit: number): api.StreamList {
+  private scan(
+    request: api.ListStreamsRequest,
+    limit: number,
+    unlisted: readonly TopicPartition[],
+  ): api.StreamList {
     const { prefix = '', after = '', isVisible } = request;
     // Sorting all stream names would block the broker, so keep only the lowest `limit + 1` names
     // during the scan. The extra name shows whether there is another page.
@@ -128,6 +143,7 @@ export class Streams implements api.StreamService {
     let highest: string | undefined;
     let total = 0;
     for (const { partition } of this.host.partitions) {
+      if (unlisted.includes(partition.id)) continue;
       for (const name of partition.table.rows.keys()) {
         if (!name.startsWith(prefix) || isVisible?.(name) === false) continue;
         total += 1;

@@ -126,10 +126,8 @@ const NAMED_ROUTES: readonly NamedRoute[] = [
     path: /^\/v1\/topics\/([a-zA-Z0-9._-]{1,249})\/groups$/,
     routeTo:
       (topic) =>
-      async ({ broker }) => {
-        const { groups } = await broker.group({ kind: 'list', withLag: true, topic });
-        return json(200, { groups });
-      },
+      async ({ broker }) =>
+        json(200, await listGroups(broker, { topic })),
   },
   {
     shown: '/v1/topics/TOPIC/transactions',
@@ -270,9 +268,14 @@ function decoded(text: string | undefined): string | undefined {
   }
 }
 
-async function listGroups(broker: BrokerApi): Promise<object> {
-  const { groups } = await broker.group({ kind: 'list', withLag: true });
-  return { groups };
+async function listGroups(broker: BrokerApi, filter?: { topic: string }): Promise<object> {
+  const { groups, unlisted } = await broker.group({
+    kind: 'list',
+    withLag: true,
+    allowsPartial: true,
+    ...filter,
+  });
+  return { groups, ...(unlisted && { unlisted }) };
 }
 
 function readinessResponse(reasons: readonly string[]): HttpResponse {

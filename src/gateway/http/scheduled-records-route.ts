@@ -12,9 +12,14 @@ export const SCHEDULED_ROUTE: NamedRoute = {
   routeTo:
     (topic) =>
     async ({ broker }) => {
-      const { total = null, records } = await broker.ask(listScheduled, { topic, limit: LIMIT });
+      const {
+        total = null,
+        records,
+        unlisted,
+      } = await broker.ask(listScheduled, { topic, limit: LIMIT, allowsPartial: true });
       return json(200, {
         total,
+        ...(unlisted && { unlisted }),
         records: records.map((record) => ({
           ...record,
           key: record.key && decoder.decode(record.key),

@@ -1,4 +1,4 @@
-// Goal: the generated alerts fire in a total outage and for an empty backup, and not before.
+// Goal: the generated alerts fire in an outage, for lag and for an empty backup, and not before.
 // Method: scrapes simulated brokers that use the real meter, and gives the series and the rules to
 // `promtool test rules`. The tests are skipped without promtool.
 import { spawnSync } from 'node:child_process';
@@ -10,6 +10,8 @@ import { prometheusRules } from '../../../src/cli/generate/prometheus-rules.ts';
 import { PrometheusMeter } from '../../../src/nodejs/prometheus-meter.ts';
 import { hostOf } from '../../../src/sim/sim-cluster.ts';
 import { withArchive, type ArchiveWorld } from '../../support/archive-world.ts';
+import { commitOf } from '../../support/group-member.ts';
+import { batchOf } from '../../support/sim-broker.ts';
 
 const INTERVAL_S = 30;
 const SETTINGS = {
@@ -109,6 +111,35 @@ describe.skipIf(spawnSync('promtool', ['--version']).status !== 0)('the alerts',
       scraper.targets.clear();
       await scraper.scrape(world, 1.5);
       scraper.expectFiring('FlotillaNoBrokers');
+    }));
+
+  test('fire on five brokers for a group that is behind, and for one partition without a leader', () =>
+    withScraper(5, async (world, scraper) => {
+      const { cluster, broker } = world;
+      const { nodeId: coordinator } = await broker.findCoordinator('billing');
+      const others = cluster.ids.filter((id) => id !== coordinator);
+      await broker.createTopic({ name: 'far', placed: [others.slice(0, 3)] });
+      await world.sleep(1000);
+      await broker.group(commitOf('billing', 'far', 0));
+      await broker.produce({
+        topic: 'far',
+        partition: 0,
+        acks: -1,
+        timeoutMs: 3000,
+        records: batchOf('a'),
+      });
+      await scraper.scrape(world, 12);
+      scraper.expectFiring('FlotillaConsumerBehind');
+
+      // No other partition loses its majority.
+      await broker.group(commitOf('billing', 'far', 1));
+      const lost = others.at(-1)!;
+      await broker.createTopic({ name: 'pair', placed: [[lost, coordinator]] });
+      await world.sleep(1000);
+      cluster.kill(lost);
+      scraper.targets.delete(lost);
+      await scraper.scrape(world, 1.5);
+      scraper.expectFiring('FlotillaPartitionWithoutLeader');
     }));
 
   test('fire while the bucket accepts no records, and end once it has them', () =>

@@ -12,7 +12,14 @@ import {
   joinRequest,
   persistently,
 } from '../../support/group-member.ts';
-import { batchOf, inWorld, pause, type World } from '../../support/sim-broker.ts';
+import {
+  batchOf,
+  inWorld,
+  pause,
+  type World,
+  LAYOUTS,
+  type Layout,
+} from '../../support/sim-broker.ts';
 
 const GROUP = 'billing';
 
@@ -26,7 +33,7 @@ interface Measured extends World {
 }
 
 function measured(
-  settings: Readonly<Record<string, unknown>>,
+  options: { settings?: Readonly<Record<string, unknown>>; layout?: Layout },
   script: (world: Measured) => Promise<void>,
 ): Promise<void> {
   const meters = new Map<number, PrometheusMeter>();
@@ -38,7 +45,7 @@ function measured(
   };
   const onLogLine = (line: string): void => void logLines.push(line);
   return inWorld(
-    { brokers: 3, settings, meterOf, onLogLine, virtualMsMax: 400_000 },
+    { brokers: 3, ...options, meterOf, onLogLine, virtualMsMax: 400_000 },
     async (world) => {
       const { simulation, cluster } = world;
       const wait = (ms: number) => pause(simulation, ms);
@@ -61,106 +68,113 @@ async function produce({ cluster }: World, topic: string, partition: number, cou
   }
 }
 
-test("the group metrics report states, commits, rebalances and lag, including the lag of partitions that are not on the coordinator's broker", async () => {
-  await measured({}, async (world) => {
-    const { simulation, cluster, numbers } = world;
-    // Each partition has a single replica, so two of them are not on the coordinator.
-    await cluster.broker(1).createTopic({ name: 't', partitionCount: 3, replicationFactor: 1 });
-    await pause(simulation, 500);
-    const member = await joinAndSync(cluster.broker(2), GROUP);
-    const identity = { memberId: member.memberId, generationId: member.generationId };
-    for (const partition of [0, 1, 2]) {
-      await produce(world, 't', partition, 5 + partition);
-      await cluster.broker(1).group({ ...commitOf(GROUP, 't', 3, partition), ...identity });
-    }
-    await numbers();
-    await pause(simulation, 100);
-    const lag = (partition: number, value: number) =>
-      `flotilla_group_lag{group="billing",topic="t",partition="${partition}",partition_index="${partition}"} ${value}`;
-    const lines = await numbers();
-    expect(lines).toContain('flotilla_groups{state="Stable"} 1');
-    expect(lines).toContain('flotilla_group_offset_commits_total 3');
-    expect(lines).toContain('flotilla_group_rebalances_total 1');
-    for (const partition of [0, 1, 2]) expect(lines).toContain(lag(partition, 2 + partition));
-
-    // The end offsets of partitions on other brokers are cached for a few seconds. A scrape starts
-    // a refresh of the cache, so only the following scrape shows the new lag.
-    for (const partition of [0, 1, 2]) await produce(world, 't', partition, 10);
-    await pause(simulation, 5000);
-    await numbers();
-    await pause(simulation, 100);
-    const later = await numbers();
-    for (const partition of [0, 1, 2]) expect(later).toContain(lag(partition, 12 + partition));
-  });
-});
-
-test("a partition without a committed offset counts all of its records as lag, even after the group's member has left", async () => {
-  await measured({}, async (world) => {
-    const { simulation, cluster, numbers } = world;
-    const broker = cluster.broker(1);
-    await broker.createTopic({ name: 't', partitionCount: 2, replicationFactor: 1 });
-    await pause(simulation, 500);
-    for (const partition of [0, 1]) await produce(world, 't', partition, 5);
-    let joined = await broker.group(joinRequest(GROUP, ''));
-    joined = await broker.group(joinRequest(GROUP, joined.memberId));
-    const identity = { memberId: joined.memberId, generationId: joined.generationId };
-    const assignment = encodeMemberAssignment({ version: 0, assignment: { t: [0, 1] } });
-    const assignments = [{ memberId: joined.memberId, assignment }];
-    await broker.group({ kind: 'sync', groupId: GROUP, ...identity, assignments });
-    const lags = async (): Promise<readonly string[]> => {
-      // Scrape the metrics several times. A scrape only triggers the requests for end offsets to
-      // other brokers, so the new lag appears in a later scrape.
-      await numbers();
-      await pause(simulation, 5100);
+test.each(LAYOUTS)(
+  "the group metrics report states, commits, rebalances and lag, including the lag of partitions that are not on the coordinator's broker (%s)",
+  async (layout) => {
+    await measured({ layout }, async (world) => {
+      const { simulation, cluster, numbers } = world;
+      // Each partition has a single replica, so two of them are not on the coordinator.
+      await cluster.broker(1).createTopic({ name: 't', partitionCount: 3, replicationFactor: 1 });
+      await pause(simulation, 500);
+      const member = await joinAndSync(cluster.broker(2), GROUP);
+      const identity = { memberId: member.memberId, generationId: member.generationId };
+      for (const partition of [0, 1, 2]) {
+        await produce(world, 't', partition, 5 + partition);
+        await cluster.broker(1).group({ ...commitOf(GROUP, 't', 3, partition), ...identity });
+      }
       await numbers();
       await pause(simulation, 100);
+      const lag = (partition: number, value: number) =>
+        `flotilla_group_lag{group="billing",topic="t",partition="${partition}",partition_index="${partition}"} ${value}`;
       const lines = await numbers();
-      return lines.filter((line) => line.startsWith('flotilla_group_lag{')).toSorted();
-    };
-    const lag = (partition: number, value: number) =>
-      `flotilla_group_lag{group="billing",topic="t",partition="${partition}",partition_index="${partition}"} ${value}`;
-    expect(await lags()).toEqual([lag(0, 5), lag(1, 5)]);
-    await broker.group({ ...commitOf(GROUP, 't', 2, 1), ...identity });
-    await broker.group({ kind: 'leave', groupId: GROUP, members: [identity] });
-    expect(await lags()).toEqual([lag(0, 5), lag(1, 3)]);
-  });
-});
+      expect(lines).toContain('flotilla_groups{state="Stable"} 1');
+      expect(lines).toContain('flotilla_group_offset_commits_total 3');
+      expect(lines).toContain('flotilla_group_rebalances_total 1');
+      for (const partition of [0, 1, 2]) expect(lines).toContain(lag(partition, 2 + partition));
 
-test('the lag of a group includes partitions without a committed offset, even after a coordinator failover', async () => {
-  await measured({}, async (world) => {
-    const { simulation, cluster, numbers } = world;
-    const wait = (ms: number) => pause(simulation, ms);
-    const { nodeId: coordinator } = await cluster.broker(1).findCoordinator(GROUP);
-    const broker = cluster.broker((coordinator % 3) + 1);
-    await broker.createTopic({ name: 't', partitionCount: 3, replicationFactor: 3 });
-    await wait(500);
-    for (const partition of [0, 1, 2]) await produce(world, 't', partition, 5);
-    await broker.group(commitOf(GROUP, 't', 2, 1));
-    const expectFullLag = async (): Promise<void> => {
-      const list = () => broker.group({ kind: 'list', withLag: true });
-      // The first request only starts to fetch the end offsets from other brokers.
-      await persistently(list, wait);
-      await wait(1100);
-      expect((await list()).groups).toMatchObject([{ groupId: GROUP, lag: 13 }]);
-      const view = await viewGroup(broker, GROUP);
-      expect(view?.partitions.map(({ lag }) => lag)).toEqual([5, 3, 5]);
-    };
-    await expectFullLag();
-    const gauges = (await numbers()).filter((line) => line.startsWith('flotilla_group_lag{'));
-    expect(gauges.map((line) => line.split(' ')[1]!).toSorted()).toEqual(['3', '5', '5']);
+      // The offsets of other brokers stay current between scrapes.
+      await pause(simulation, 65_000);
+      for (const partition of [0, 1, 2]) await produce(world, 't', partition, 10);
+      await pause(simulation, 5100);
+      const later = await numbers();
+      for (const partition of [0, 1, 2]) expect(later).toContain(lag(partition, 12 + partition));
+    });
+  },
+);
 
-    cluster.kill(coordinator, 'power');
-    await wait(10_000);
-    await expectFullLag();
-  });
-});
+test.each(LAYOUTS)(
+  "a partition without a committed offset counts all of its records as lag, even after the group's member has left (%s)",
+  async (layout) => {
+    await measured({ layout }, async (world) => {
+      const { simulation, cluster, numbers } = world;
+      const broker = cluster.broker(1);
+      await broker.createTopic({ name: 't', partitionCount: 2, replicationFactor: 1 });
+      await pause(simulation, 500);
+      for (const partition of [0, 1]) await produce(world, 't', partition, 5);
+      let joined = await broker.group(joinRequest(GROUP, ''));
+      joined = await broker.group(joinRequest(GROUP, joined.memberId));
+      const identity = { memberId: joined.memberId, generationId: joined.generationId };
+      const assignment = encodeMemberAssignment({ version: 0, assignment: { t: [0, 1] } });
+      const assignments = [{ memberId: joined.memberId, assignment }];
+      await broker.group({ kind: 'sync', groupId: GROUP, ...identity, assignments });
+      const lags = async (): Promise<readonly string[]> => {
+        // The first scrape only starts to fetch the offsets of other brokers.
+        await numbers();
+        await pause(simulation, 100);
+        const lines = await numbers();
+        return lines.filter((line) => line.startsWith('flotilla_group_lag{')).toSorted();
+      };
+      const lag = (partition: number, value: number) =>
+        `flotilla_group_lag{group="billing",topic="t",partition="${partition}",partition_index="${partition}"} ${value}`;
+      expect(await lags()).toEqual([lag(0, 5), lag(1, 5)]);
+      await broker.group({ ...commitOf(GROUP, 't', 2, 1), ...identity });
+      await broker.group({ kind: 'leave', groupId: GROUP, members: [identity] });
+      expect(await lags()).toEqual([lag(0, 5), lag(1, 3)]);
+    });
+  },
+);
+
+test.each(LAYOUTS)(
+  'the lag of a group includes partitions without a committed offset, even after a coordinator failover (%s)',
+  async (layout) => {
+    await measured({ layout }, async (world) => {
+      const { simulation, cluster, numbers } = world;
+      const wait = (ms: number) => pause(simulation, ms);
+      const { nodeId: coordinator } = await cluster.broker(1).findCoordinator(GROUP);
+      const broker = cluster.broker((coordinator % 3) + 1);
+      await broker.createTopic({ name: 't', partitionCount: 3, replicationFactor: 3 });
+      await wait(500);
+      for (const partition of [0, 1, 2]) await produce(world, 't', partition, 5);
+      await broker.group(commitOf(GROUP, 't', 2, 1));
+      const expectFullLag = async (): Promise<void> => {
+        const list = () => broker.group({ kind: 'list', withLag: true });
+        // A follower learns the high watermark a little later, and a measurement lasts a second.
+        await wait(1100);
+        expect((await persistently(list, wait)).groups).toMatchObject([
+          { groupId: GROUP, lag: 13 },
+        ]);
+        const view = await viewGroup(broker, GROUP);
+        expect(view?.partitions.map(({ lag }) => lag)).toEqual([5, 3, 5]);
+      };
+      await expectFullLag();
+      await numbers();
+      await wait(100);
+      const gauges = (await numbers()).filter((line) => line.startsWith('flotilla_group_lag{'));
+      expect(gauges.map((line) => line.split(' ')[1]!).toSorted()).toEqual(['3', '5', '5']);
+
+      cluster.kill(coordinator, 'power');
+      await wait(10_000);
+      await expectFullLag();
+    });
+  },
+);
 
 test("the broker logs a warning before a group's offsets expire, and another one when they have expired", async () => {
   const settings = {
     'offsets.retention.minutes': 2,
     'offsets.retention.check.interval.ms': 10_000,
   };
-  await measured(settings, async ({ simulation, cluster, logLines }) => {
+  await measured({ settings }, async ({ simulation, cluster, logLines }) => {
     const created = { name: 't', partitionCount: 1, replicationFactor: 3 };
     await cluster.broker(1).createTopic(created);
     await cluster.broker(1).group(commitOf(GROUP, 't', 1));

@@ -14,7 +14,15 @@ import { BrokerError } from '../../../src/model/errors.ts';
 import { nodeId } from '../../../src/model/ids.ts';
 import { anonymous } from '../../../src/model/principal.ts';
 import { commitOf, joinRequest } from '../../support/group-member.ts';
-import { batchOf, inWorld, leaderOf, pause, type World } from '../../support/sim-broker.ts';
+import {
+  batchOf,
+  inWorld,
+  leaderOf,
+  pause,
+  type World,
+  LAYOUTS,
+  type Layout,
+} from '../../support/sim-broker.ts';
 import { leaveHanging, ScriptedProducer, valuesIn } from '../../support/transaction-world.ts';
 import { transactionChecks, transactionsOf } from '../../../src/cli/doctor/check-live-cluster.ts';
 
@@ -28,8 +36,12 @@ interface Scene extends World {
   readonly wait: (ms: number) => Promise<void>;
 }
 
-function withProducer(script: (scene: Scene) => Promise<void>, replicationFactor = 3) {
-  return inWorld({ brokers: 3, settings: SETTINGS }, async (world) => {
+function withProducer(
+  script: (scene: Scene) => Promise<void>,
+  replicationFactor = 3,
+  layout: Layout = 'shared',
+) {
+  return inWorld({ brokers: 3, settings: SETTINGS, layout }, async (world) => {
     const broker = world.cluster.broker(1);
     const wait = (ms: number) => pause(world.simulation, ms);
     await broker.createTopic({ name: 'orders', partitionCount: 3, replicationFactor });
@@ -185,9 +197,11 @@ describe('the list of open transactions', () => {
     }, 1));
 });
 
-describe('the diagnosis of a group', () => {
+describe.each(LAYOUTS)('the diagnosis of a group (%s)', (layout) => {
+  const inLayout = (script: (scene: Scene) => Promise<void>) => withProducer(script, 3, layout);
+
   test('reports no problem while the group waits for an open transaction, unless the transaction stays open for a long time', () =>
-    withProducer(async (scene) => {
+    inLayout(async (scene) => {
       const { broker, producer } = scene;
       await produce(broker, 'read');
       const stay = await memberAt(scene, 1);
@@ -220,7 +234,7 @@ describe('the diagnosis of a group', () => {
     }));
 
   test('reports lag if the group has unread records before the start of an open transaction', () =>
-    withProducer(async (scene) => {
+    inLayout(async (scene) => {
       await produce(scene.broker, 'unread');
       const stay = await memberAt(scene, 0);
       await scene.producer.send(A, 'a1');
@@ -229,7 +243,7 @@ describe('the diagnosis of a group', () => {
     }));
 
   test("explains that the group's offsets are pending in a transaction", () =>
-    withProducer(async (scene) => {
+    inLayout(async (scene) => {
       await produce(scene.broker, 'read');
       const stay = await memberAt(scene, 0);
       await scene.producer.sendOffset('billing', A, 1);
@@ -238,7 +252,7 @@ describe('the diagnosis of a group', () => {
     }));
 
   test('shows no lag if only transaction markers and aborted records are left', () =>
-    withProducer(async (scene) => {
+    inLayout(async (scene) => {
       const { broker, producer } = scene;
       const lags = async () => [
         (await viewGroup(broker, 'billing'))!.partitions[0]!.lag,

@@ -139,9 +139,13 @@ test('doctor reports a problem once, with its fix, even if it makes several chec
 
 test('doctor reports a consumer group only if it is known to be falling behind', () => {
   const group = { groupId: 'g', protocolType: 'consumer', state: 'Stable', lag: 700 } as const;
-  expect(problemsOf(groupChecks([{ ...group, trend: 'growing' }]))).toEqual(['groups']);
-  expect(groupChecks([{ ...group, trend: 'keeping-up' }])).toMatchObject([{ isOk: true }]);
-  expect(groupChecks(undefined)).toEqual([]);
+  expect(problemsOf(groupChecks({ groups: [{ ...group, trend: 'growing' }] }))).toEqual(['groups']);
+  expect(groupChecks({ groups: [{ ...group, trend: 'keeping-up' }] })).toMatchObject([
+    { isOk: true },
+  ]);
+  expect(groupChecks({ groups: [], missing: 'No coordinator.' })).toMatchObject([
+    { isOk: false, isUnknown: true },
+  ]);
 });
 
 test('doctor reports a default replication factor above the broker count, and a min.insync.replicas that tolerates no broker failure', () => {

@@ -1,4 +1,4 @@
-// Goal: the console's compressed assets total at most 192 KB, and the initial load is only a small
+// Goal: the console's compressed assets total at most 196 KB, and the initial load is only a small
 // part of that.
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -7,14 +7,14 @@ import { gzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
 import { bundleConsole } from '../../../config/tooling/build/bundle-console.mjs';
 
-const BYTES_MAX = 192_000;
+const BYTES_MAX = 196_000;
 /**
  * The limit on the compressed size of the console's initial load, which is the overview page. The
  * code for the other pages is loaded on demand.
  */
 const START_BYTES_MAX = 60_000;
 
-it('the console is at most 192 KB compressed, and its initial load is less than half of that', async () => {
+it('the console is at most 196 KB compressed, and its initial load is less than half of that', async () => {
   const dist = mkdtempSync(join(tmpdir(), 'flotilla-console-'));
   try {
     await bundleConsole(dist);

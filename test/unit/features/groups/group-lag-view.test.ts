@@ -24,7 +24,7 @@ function viewOf(groups: number): GroupLagView {
     },
   };
   const shards = [{ activeCoordinator: {}, image }];
-  const logs = { get: () => groups } as unknown as LogEnds;
+  const logs = { watch: () => groups } as unknown as LogEnds;
   const tails = { lag: (_: unknown, from: number, end: number) => end - from };
   return new GroupLagView({ runtime: { shards } } as unknown as GroupRouter, {
     logs,
@@ -51,9 +51,8 @@ test.each([12_000, 70_000])(
     const { shown, omitted } = viewOf(groups).read();
     expect(shown).toHaveLength(10_000);
     expect(omitted).toBe(groups - 10_000);
-    const lookedAt = Math.min(groups, 50_000);
-    expect(shown[0]!.records).toBe(lookedAt - 1);
-    expect(shown.at(-1)!.records).toBe(lookedAt - 10_000);
+    expect(shown[0]!.records).toBe(groups - 1);
+    expect(shown.at(-1)!.records).toBe(groups - 10_000);
   },
 );
 
@@ -76,7 +75,7 @@ test('when there are too many partitions to report lag for, those with a committ
     return offset(...args);
   };
   const { shown, omitted } = new GroupLagView({ runtime: { shards } } as unknown as GroupRouter, {
-    logs: { get: ({ topic }: { topic: string }) => (topic === 'orders' ? 7 : 0) } as never,
+    logs: { watch: ({ topic }: { topic: string }) => (topic === 'orders' ? 7 : 0) } as never,
     tails: { lag: (_, from, end) => end - from },
     retries: { dueEnd: (_groupId, _tp, { end }) => end, ofSources: () => [] },
     clock,

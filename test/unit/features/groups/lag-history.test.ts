@@ -19,20 +19,16 @@ class World {
   end = 10;
   asked = 0;
   assigned = 1;
-  /**
-   * If false, the end offset is unknown when a group commits. This can happen in a real broker,
-   * because a commit does not ask other brokers for end offsets.
-   */
   isEndKnown = true;
   readonly image = new GroupImage();
   readonly history = new LagHistory({
     logs: {
-      get: (tp, end) => this.lookUp(tp, end),
-      known: (tp, end) => (this.isEndKnown ? this.lookUp(tp, end) : undefined),
+      load: () => undefined,
+      get: (tp, end) => (this.isEndKnown ? this.lookUp(tp, end) : undefined),
     },
     tails: { lag: (_tp, from, end) => Math.max(0, end - from) },
     retries: { dueEnd: (_groupId, _tp, { end }) => end, ofSources: () => [] },
-    partitionCountOf: () => 0,
+    partitionCountOf: () => (this.isEndKnown ? 0 : 2),
   });
   readonly activeCoordinator = {
     nowMs: () => this.nowMs,
@@ -107,6 +103,7 @@ it("a group's lag trend is reported even if the log end offset was unknown durin
     world.commit('g', 4);
     world.nowMs += STEP_MS;
   }
+  world.isEndKnown = true;
   const [lag] = world.history.list(['g'], world.shard, world.activeCoordinator).values();
   expect(lag).toEqual({ lag: 56 + 60, trend: 'growing' });
 });
