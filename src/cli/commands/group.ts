@@ -284,8 +284,7 @@ function registerExplain(group: Command): void {
     .argument('<group>');
   addReadingOptions(command).action(async (groupId: string, options: ReadingOptions) => {
     const explanation = await readFromCluster(options, async (broker) => {
-      const found =
-        (await describeGroup(broker, groupId)) && (await explanationOf(broker, groupId));
+      const found = await explanationOf(broker, groupId);
       if (found === undefined) throw new UnknownGroup(groupId);
       const findings = withDeadLetters(found.findings, await deadLettersOf(broker, groupId));
       return { ...found, findings };

@@ -81,7 +81,9 @@ async function createConsumer({ client, connector, options }: GroupConsumeRun): 
   const { groupId, readUncommitted = false } = options;
   const { Kafka } = await import('../../client/node/kafka.ts');
   const kafka = new Kafka(await kafkaConfig(client, connector, 'flotilla-consume'));
-  const consumer = kafka.consumer({ groupId, readUncommitted });
+  // With another policy, an offset of 0 in a partition without a leader delays all the others.
+  const gaps = options.isFromStart && ({ gapPolicy: 'continue' } as const);
+  const consumer = kafka.consumer({ groupId, readUncommitted, ...gaps });
   consumer.on(consumer.events.GROUP_JOIN, ({ payload }) => {
     const count = Object.values(payload.memberAssignment).flat().length;
     printNotice(`Joined group ${groupId} as ${payload.memberId}: ${countOf(count, 'partition')}.`);

@@ -43,6 +43,7 @@ beforeAll(async () => {
     await broker.produce({ topic: 'orders', partition, acks: -1, timeoutMs: 30_000, records });
   }
   for (const id of GROUPS) await persistently(() => broker.group(commitOf(id, 'orders', 0)), sleep);
+  await broker.group(commitOf('d', 'orders', 0, 1));
   await schedule(
     broker,
     3_600_000,
@@ -66,6 +67,7 @@ afterAll(() => rig?.stop() ?? cluster[Symbol.asyncDispose]());
 test.concurrent.each([
   ['consume orders -e', 1, /^in-0\n$/, /orders\/1 has no/],
   ['group describe b', 1, /at least 1[^]*orders +0 +0 +1 +1/, /orders\/1 has no/],
+  ['consume orders -g d -n 1', 0, /^in-0\n$/, /leader of orders\/1/],
   ['group describe a', 1, /^$/, /__consumer_offsets\/\d/],
   ['group explain a', 1, /^$/, /__consumer_offsets\/\d/],
   ['group list', 1, /Empty +0 +at least 1/, /not fully known[^]*__consumer_offsets\/\d/],
@@ -95,6 +97,7 @@ describe.skipIf(chromiumPath === undefined)('the console', () => {
     ['/topics/orders', /orders\/1 has no reachable leader[^]*in-0/],
     [`/topics/${TOPIC}?tab=scheduled`, /incomplete, because __flotilla_scheduled[^]*Cancel/],
     ['/groups', /cannot be listed[^]*at least 1/],
+    ['/groups/a', /__consumer_offsets\/1 has no leader/],
     ['/streams', /incomplete, because[^]*open/],
     ['/', /not fully known/],
   ])('%s shows what it can read, and names the rest', async (address, text) => {

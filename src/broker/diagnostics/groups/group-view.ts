@@ -76,7 +76,8 @@ interface WaitingRetries {
   readonly dueMs: number;
 }
 
-export type GroupViewApi = Pick<BrokerApi, 'group' | 'listOffsets' | 'ask'> & Partial<ShareApi>;
+export type GroupViewApi = Pick<BrokerApi, 'group' | 'listOffsets' | 'ask'> &
+  Partial<ShareApi & Pick<BrokerApi, 'findCoordinator'>>;
 type Position = CommittedOffset & Pick<PartitionView, 'memberId' | 'delivery'>;
 
 /** The number of partition leaders queried concurrently. */
@@ -111,6 +112,8 @@ export async function viewGroup(
 ): Promise<GroupView | undefined> {
   const { groups } = await broker.group({ kind: 'describe', groupIds: [groupId] });
   const [group] = groups;
+  // Its error names the partition of __consumer_offsets that has no leader.
+  if (group?.error === 'COORDINATOR_NOT_AVAILABLE') await broker.findCoordinator?.(groupId);
   if (group?.error !== undefined) throw new BrokerError(group.error);
   if (group === undefined || group.state === 'Dead') return undefined;
   if (group.type === 'share') return viewQueue(broker, group);
