@@ -38,8 +38,11 @@ export type {
 
 export interface BrokerApi {
   describeCluster(): Promise<ClusterDescription>;
-  /** Returns all topics if `names` is undefined. For an unknown name, the entry has an `error`. */
-  describeTopics(names?: readonly string[]): Promise<TopicDescription[]>;
+  /**
+   * Returns all topics if `names` is undefined. For an unknown name, the entry has an `error`. With
+   * `only`, the broker may leave out the other partitions, and then sets `partitionCount`.
+   */
+  describeTopics(names?: readonly string[], only?: readonly number[]): Promise<TopicDescription[]>;
   produce(request: ProduceRequest): Promise<ProduceReceipt>;
   /** Long poll: waits until `bytesMin` are available or `waitMsMax` has passed. Returns committed records only. */
   fetch(request: FetchRequest): Promise<FetchResult>;
@@ -172,6 +175,8 @@ export interface TopicDescription {
   readonly topicId?: Uuid;
   readonly error?: { readonly name: string; readonly message: string };
   readonly partitions: readonly PartitionLeadership[];
+  /** Set if `partitions` may be incomplete. */
+  readonly partitionCount?: number;
 }
 
 /** A partition's leadership as the responding broker knows it, which may be stale. */

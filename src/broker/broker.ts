@@ -218,7 +218,10 @@ export class Broker implements LocalBroker {
     });
   }
 
-  describeTopics(names?: readonly string[]): Promise<api.TopicDescription[]> {
+  describeTopics(
+    names?: readonly string[],
+    only?: readonly number[],
+  ): Promise<api.TopicDescription[]> {
     const { image } = this.modules.metadata;
     if (names === undefined && image.brokers.length === 0) {
       return Promise.reject(
@@ -229,21 +232,24 @@ export class Broker implements LocalBroker {
       );
     }
     const wanted = names ?? image.topics.map((topic) => topic.name).toSorted();
-    return Promise.resolve(wanted.map((name) => this.describeTopic(name)));
+    return Promise.resolve(wanted.map((name) => this.describeTopic(name, only)));
   }
 
-  private describeTopic(name: string): api.TopicDescription {
+  private describeTopic(name: string, only?: readonly number[]): api.TopicDescription {
     const topic = this.modules.metadata.image.topic(name);
     if (topic === undefined) {
       const { errorName, message } = this.placements.noSuchTopic(name);
       return { name, error: { name: errorName, message }, partitions: [] };
     }
-    const partitions = topic.partitions.map((replicas, partition) => {
+    const partitionCount = topic.partitions.length;
+    const wanted = only?.filter((one) => one in topic.partitions) ?? [...topic.partitions.keys()];
+    const partitions = wanted.map((partition) => {
+      const replicas = topic.partitions[partition]!;
       const row = this.leadershipOf({ topicId: topic.topicId, partition }, replicas);
       const target = topic.moved?.get(partition)?.move?.target;
       return target === undefined ? row : { ...row, target: target.map(({ nodeId }) => nodeId) };
     });
-    return { name, topicId: topic.topicId, partitions };
+    return { name, topicId: topic.topicId, partitions, ...(only && { partitionCount }) };
   }
 
   private leadershipOf(

@@ -437,6 +437,17 @@ export const SETTINGS = {
     default: 20_000,
     doc: 'The maximum number of open client connections. Further connections are rejected. Clients are also limited to half of the open-file limit.',
   },
+  'subscriptions.max': {
+    schema: z.int().min(1).max(100_000_000),
+    default: 100_000,
+    doc: 'The maximum number of subscriptions on this broker. A reader or consumer over WebSocket or HTTP takes one for each partition that it reads. At the limit, `flotilla/client` warns and waits, and HTTP readers get status 503.',
+  },
+  'key.cache.max.bytes': {
+    schema: z.int().min(0),
+    default: 64 * 1024 * 1024,
+    unit: 'bytes',
+    doc: 'The most memory for the keys of records that were read with a key filter or a key-limited token. Later readers use them to skip batches. A record takes the length of its key plus 1 byte, and a batch 16 bytes. 0 turns the cache off.',
+  },
   'max.connections.per.ip': {
     schema: z.int().min(1).max(NO_LIMIT),
     default: NO_LIMIT,

@@ -26,7 +26,7 @@ export function brokerFor(clientName: string, broker: BrokerApi, consoleWrites =
 function readOnly(broker: BrokerApi & Partial<ShareApi>): BrokerApi & ShareApi {
   return {
     describeCluster: () => broker.describeCluster(),
-    describeTopics: (names) => broker.describeTopics(names),
+    describeTopics: (names, only) => broker.describeTopics(names, only),
     fetch: (request) => broker.fetch(request),
     listOffsets: (request) => broker.listOffsets(request),
     describeTopicConfig: (name) => broker.describeTopicConfig(name),

@@ -15,6 +15,22 @@ import { withTimeout } from '../platform/timers.ts';
  */
 const LATE_MS = 5000;
 
+/**
+ * Receives the outcome of a fetch. Exactly one of the two methods is called for each fetch. Neither
+ * method may throw.
+ */
+export interface FetchReceiver {
+  /** True if `fetched` may take long, so that it must run in a slice of the `DeliveryQueue`. */
+  readonly decodesBatches?: boolean;
+  fetched(result: FetchResult): void;
+  /** `dueMs` is when the leader should have responded, if the request does not imply that. */
+  failed(error: unknown, dueMs?: number): void;
+}
+
+export interface FetchSource {
+  fetch(request: FetchRequest, receiver: FetchReceiver): void;
+}
+
 export class SharedFetches {
   private readonly broker: Pick<BrokerApi, 'fetch'>;
   private readonly clock: Clock;

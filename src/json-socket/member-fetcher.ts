@@ -7,7 +7,8 @@
  */
 import type { FetchRequest, FetchResult } from '../api/broker-api.ts';
 import { MalformedBytes } from '../base/byte-reader.ts';
-import type { Fetcher, FetchReceiver } from '../gateway/ws/fan-out.ts';
+import type { FetchReceiver, FetchSource } from '../gateway/shared-fetches.ts';
+import type { Fetcher } from '../gateway/ws/fan-out.ts';
 import { BrokerError } from '../model/errors.ts';
 import { baseOffsetAt, crcAt, lastOffsetDeltaAt, leaderEpochAt } from '../record/batch-header.ts';
 import { CodecMissing } from '../record/compression.ts';
@@ -34,15 +35,22 @@ const FETCHED_BYTES_PER_MS = 1_000_000;
 
 export class MemberFetcher implements Fetcher {
   readonly frames: Fetcher['frames'];
+  readonly filters: Fetcher['filters'];
+  readonly timers: Fetcher['timers'];
+  readonly starts: Fetcher['starts'];
   private readonly host: RoleHost;
   private readonly cursors = new Map<string, Cursor>();
 
   constructor(host: RoleHost) {
     this.host = host;
-    this.frames = host.modules.fanOut.frames;
+    const { fanOut } = host.modules;
+    this.frames = fanOut.frames;
+    this.filters = fanOut.filters;
+    this.timers = fanOut.timers;
+    this.starts = fanOut.starts;
   }
 
-  fetch(request: FetchRequest, receiver: FetchReceiver): void {
+  fetch(request: FetchRequest, receiver: FetchReceiver, filtered?: FetchSource): void {
     const { cache, memory, fanOut } = this.host.modules;
     const { topicId, partition, offset } = request;
     const name = `${topicId}/${partition}`;
@@ -69,8 +77,10 @@ export class MemberFetcher implements Fetcher {
       if (batch) cache.charge(batch.bytes / FETCHED_BYTES_PER_MS);
     }
     this.cursors.delete(name);
-    fanOut.fetch(request, {
-      failed: (error) => receiver.failed(error),
+    // The key cache would decode a backlog outside of the time limits above.
+    const source = filtered && request.waitMsMax > 0 ? filtered : fanOut;
+    source.fetch(request, {
+      failed: (error, dueMs) => receiver.failed(error, dueMs),
       fetched: (result) => {
         const fresh = { empty: { ...result, batches: [] }, wantedBytes: 0 };
         this.cursors.set(name, fresh);

@@ -79,6 +79,7 @@ export async function readCommitted(
   const epoch = replica.raft.currentTerm;
   replica.refuseUnlessReadable();
   await untilServing(replica);
+  const start = readableStart(replica);
   for (;;) {
     const result = await readNow(replica, read);
     if (result.batches.length === 0 && read.offset < replica.log.logStartOffset) {
@@ -88,8 +89,10 @@ export async function readCommitted(
     const leftMs = read.deadlineMs - monotonic();
     const isEnough = sizeOf(result.batches) >= read.bytesMin || isCutShort(result, read);
     if (leftMs <= 0 || isEnough || epoch !== replica.raft.currentTerm) return result;
+    // A gateway must tell its filtered readers their positions if the log start has passed them.
+    if (result.batches.length === 0 && result.logStartOffset > start) return result;
     const after = awaitedOffset(result, read.offset);
-    if (!hasMoved(replica, after)) await replica.waiters.wait(after, leftMs);
+    if (!hasMoved(replica, after)) await replica.waiters.wait(after, leftMs, { isReader: true });
   }
 }
 

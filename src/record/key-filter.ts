@@ -25,6 +25,14 @@ interface RecordPositions {
   readonly keyLengths: Int32Array;
 }
 
+export type BatchKeys = Pick<RecordPositions, 'bytes' | 'keyStarts' | 'keyLengths'>;
+
+/**
+ * The most decompressed bytes to filter for one fetch response. Filtering blocks the event loop, so
+ * any remaining batches are left for the next fetch.
+ */
+export const PLAIN_BYTES_MAX = 16 * 1024 * 1024;
+
 /**
  * Caches where each record lies within a batch. Thousands of readers may filter the same batch by
  * different keys at about the same time, and the cache lets them decompress and parse it only once.
@@ -46,9 +54,13 @@ export function keepRecords(batchBytes: Uint8Array, patterns: readonly KeyPatter
     kept.reduce((size, record) => size + ends[record]! - starts[record]!, 0),
   );
   let at = 0;
-  for (const record of kept) {
-    records.set(bytes.subarray(starts[record], ends[record]), at);
-    at += ends[record]! - starts[record]!;
+  for (let index = 0; index < kept.length; index += 1) {
+    const start = starts[kept[index]!]!;
+    // Copy adjacent records at once, for filters that match most of them.
+    while (index + 1 < kept.length && kept[index + 1] === kept[index]! + 1) index += 1;
+    const end = ends[kept[index]!]!;
+    records.set(bytes.subarray(start, end), at);
+    at += end - start;
   }
   return replaceRecords(batchBytes, records, 0, kept.length);
 }
@@ -74,6 +86,16 @@ export function everyKey(batchBytes: Uint8Array, patterns: readonly KeyPattern[]
     if (!patterns.some((pattern) => matchesKey(bytes, keyStart, keyLength, pattern))) return false;
   }
   return true;
+}
+
+/** Undefined if the batch cannot be decoded. Filtering it then decides what a reader gets. */
+export function keysIn(batchBytes: Uint8Array): BatchKeys | undefined {
+  try {
+    const positions = positionsIn(batchBytes);
+    return positions.keyStarts.length === recordsCountAt(batchBytes) ? positions : undefined;
+  } catch {
+    return undefined;
+  }
 }
 
 function positionsIn(batchBytes: Uint8Array): RecordPositions {

@@ -59,6 +59,11 @@ export const LIMITS = {
     effect: 'new scheduled records are rejected',
     advice: 'cancel scheduled records, or raise scheduled.records.max',
   },
+  subscriptions: {
+    subject: 'subscriptions',
+    effect: 'new readers and consumers wait',
+    advice: 'close readers, add brokers, or raise subscriptions.max',
+  },
 } as const;
 
 export type LimitName = keyof typeof LIMITS;

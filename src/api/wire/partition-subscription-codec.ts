@@ -48,6 +48,8 @@ export interface SubscribeRequest {
    * Only records whose key starts with this prefix are delivered. If undefined, all records are.
    */
   readonly keyPrefix?: Uint8Array | undefined;
+  readonly isExactKey?: boolean | undefined;
+  readonly keepAliveMs?: number | undefined;
   /** If true, the records of open and aborted transactions are delivered too. */
   readonly readUncommitted?: boolean | undefined;
 }
@@ -77,39 +79,47 @@ interface WireState {
   leaderEpoch?: Maybe<number>;
 }
 
-export const subscribeRequest = {
-  toWire(request: SubscribeRequest): flotilla.v1.SubscribeRequest.$Properties {
-    const { partition, from, credit, tellStalls, keyPrefix } = request;
-    const start =
-      from.kind === 'offset'
-        ? { offset: from.offset, lastEpoch: from.lastEpoch ?? null, topicId: from.topicId ?? null }
-        : { [from.kind]: {} };
-    return {
-      topic: partition.topic,
-      partition: partition.partition,
-      ...start,
-      creditBytes: clampedUint32(credit.bytes, 'creditBytes'),
-      creditRecords: clampedUint32(credit.records, 'creditRecords'),
-      tellStalls,
-      keyPrefix: keyPrefix ?? null,
-      readUncommitted: request.readUncommitted ?? null,
-    };
-  },
-  fromWire(wire: flotilla.v1.SubscribeRequest.$Properties): SubscribeRequest {
-    const credit = { bytes: wire.creditBytes ?? 0, records: wire.creditRecords ?? 0 };
-    if (credit.bytes > CREDIT_MAX || credit.records > CREDIT_MAX) {
-      throw invalid(`The credit of a subscription is at most ${CREDIT_MAX} bytes and records.`);
-    }
-    return {
-      partition: { topic: wire.topic ?? '', partition: wire.partition ?? 0 },
-      from: startFromWire(wire),
-      credit,
-      tellStalls: wire.tellStalls ?? false,
-      keyPrefix: wire.keyPrefix?.length ? wire.keyPrefix : undefined,
-      ...(wire.readUncommitted ? { readUncommitted: true } : {}),
-    };
-  },
-};
+export function subscribeRequestToWire(
+  request: SubscribeRequest,
+): flotilla.v1.SubscribeRequest.$Properties {
+  const { partition, from, credit, tellStalls, keyPrefix } = request;
+  const start =
+    from.kind === 'offset'
+      ? { offset: from.offset, lastEpoch: from.lastEpoch ?? null, topicId: from.topicId ?? null }
+      : { [from.kind]: {} };
+  return {
+    topic: partition.topic,
+    partition: partition.partition,
+    ...start,
+    creditBytes: clampedUint32(credit.bytes, 'creditBytes'),
+    creditRecords: clampedUint32(credit.records, 'creditRecords'),
+    tellStalls,
+    keyPrefix: keyPrefix ?? null,
+    isExactKey: request.isExactKey ?? null,
+    keepAliveMs: request.keepAliveMs ?? null,
+    readUncommitted: request.readUncommitted ?? null,
+  };
+}
+
+/** It is a function of its own so that the client's bundles can leave it out. */
+export function subscribeRequestFromWire(
+  wire: flotilla.v1.SubscribeRequest.$Properties,
+): SubscribeRequest {
+  const credit = { bytes: wire.creditBytes ?? 0, records: wire.creditRecords ?? 0 };
+  if (credit.bytes > CREDIT_MAX || credit.records > CREDIT_MAX) {
+    throw invalid(`The credit of a subscription is at most ${CREDIT_MAX} bytes and records.`);
+  }
+  return {
+    partition: { topic: wire.topic ?? '', partition: wire.partition ?? 0 },
+    from: startFromWire(wire),
+    credit,
+    tellStalls: wire.tellStalls ?? false,
+    keyPrefix: wire.keyPrefix?.length ? wire.keyPrefix : undefined,
+    ...(wire.isExactKey ? { isExactKey: true } : {}),
+    ...(wire.keepAliveMs ? { keepAliveMs: wire.keepAliveMs } : {}),
+    ...(wire.readUncommitted ? { readUncommitted: true } : {}),
+  };
+}
 
 function startFromWire(wire: flotilla.v1.SubscribeRequest.$Properties): SubscriptionFrom {
   if (wire.earliest) return { kind: 'earliest' };

@@ -183,6 +183,7 @@ export const topicDescriptions = {
         topicId: topic.topicId ?? null,
         error: topic.error ?? null,
         partitions: topic.partitions.map(leadershipToWire),
+        partitionCount: topic.partitionCount ?? null,
       })),
     };
   },
@@ -198,6 +199,7 @@ function topicFromWire(wire: flotilla.v1.Topic.$Properties): TopicDescription {
     ...(topicId ? { topicId: uuidOf(topicId) } : {}),
     ...(error ? { error: { name: error.name ?? '', message: error.message ?? '' } } : {}),
     partitions: (wire.partitions ?? []).map(leadershipFromWire),
+    ...(wire.partitionCount ? { partitionCount: wire.partitionCount } : {}),
   };
 }
 

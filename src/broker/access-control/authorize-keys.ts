@@ -6,6 +6,7 @@ import { TooManyBytes } from '../../record/compression.ts';
 import {
   everyKey,
   keepRecords,
+  PLAIN_BYTES_MAX,
   plainBytesOf,
   type KeyPattern,
   keyNotAllowed,
@@ -38,12 +39,6 @@ export function allowedPart(access: Access, topic: string, result: FetchResult):
   if (allowed === undefined) return result;
   return { ...result, batches: keepKeys(result.batches, patternsOf(allowed)) };
 }
-
-/**
- * The most decompressed bytes to filter for one fetch response. Filtering blocks the event loop, so
- * any remaining batches are left for the client's next fetch.
- */
-const PLAIN_BYTES_MAX = 16 * 1024 * 1024;
 
 /**
  * Keeps only the records with matching keys. If several consecutive batches have no match, only the

@@ -86,7 +86,7 @@ export function guardedApi(
   const change = changeOf(access);
   return {
     describeCluster: () => broker.describeCluster(),
-    describeTopics: (names) => describeAllowed(broker, names, access),
+    describeTopics: (names, only) => describeAllowed(broker, names, only, access),
     produce: (request) => {
       const rejection = refusalIn(() => checkWrite(access, request));
       return rejection === undefined ? broker.produce(request) : Promise.reject(rejection);
@@ -282,15 +282,17 @@ function configsOf(changes: Readonly<Record<string, string | null>>): AuditDetai
 async function describeAllowed(
   broker: BrokerApi,
   names: readonly string[] | undefined,
+  only: readonly number[] | undefined,
   access: Access,
 ): Promise<TopicDescription[]> {
   if (names === undefined) {
-    const topics = await broker.describeTopics();
+    const topics = await broker.describeTopics(undefined, only);
     return topics.filter(({ name }) => access.allows('describe', { kind: 'topic', name }));
   }
   const rejections = names.map((name) => refusalOf(access, 'describe', { kind: 'topic', name }));
   const described = await broker.describeTopics(
     names.filter((_, at) => rejections[at] === undefined),
+    only,
   );
   const allowed = described.values();
   return names.flatMap((name, at) => {

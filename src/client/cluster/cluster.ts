@@ -136,6 +136,7 @@ const DRAIN_GRACE_MS = 1000;
 const LEAVE_GRACE_MS = 1000;
 /** How long `disconnect` waits for the closing handshake, which a frozen broker never completes. */
 const CLOSE_MS_MAX = 500;
+const LIMIT_WARNING_MS = 60_000;
 
 export class Cluster {
   readonly topics: TopicCache;
@@ -178,6 +179,7 @@ export class Cluster {
   private shortLivedConnections = 0;
   /** When `current` was established. */
   private connectedMs = -Infinity;
+  private nextLimitWarningMs = -Infinity;
   private readonly brokerHealth = new IsolatedBrokerDetector();
   readonly inFlight = new InFlightCounter();
 
@@ -197,12 +199,12 @@ export class Cluster {
     this.topics = new TopicCache({
       clock: platform.realClock ?? platform.clock,
       maxAgeMs: options.metadataMaxAgeMs,
-      describe: (names) =>
+      describe: (names, only) =>
         this.request('Metadata', async (broker) =>
-          requireTopicMetadata(await broker.describeTopics(names)),
+          requireTopicMetadata(await broker.describeTopics(names, only)),
         ),
-      poll: async (names) =>
-        requireTopicMetadata((await this.current?.describeTopics(names)) ?? []),
+      poll: async (names, only) =>
+        requireTopicMetadata((await this.current?.describeTopics(names, only)) ?? []),
       createTopic: (name) =>
         this.request('CreateTopics', (broker) =>
           broker.createTopic({ name, isAutomatic: true }).then(() => {
@@ -415,7 +417,16 @@ export class Cluster {
     error: BrokerError,
     requested: { readonly startedMs: number; readonly about: string },
   ): void {
-    const { current } = this;
+    const { current, options } = this;
+    const nowMs = options.platform.clock.monotonic();
+    if (error.errorName === 'THROTTLING_QUOTA_EXCEEDED' && nowMs >= this.nextLimitWarningMs) {
+      this.nextLimitWarningMs = nowMs + LIMIT_WARNING_MS;
+      options.logger.warn('Waiting to read, because the broker is at a limit', {
+        broker: current?.url,
+        partition: requested.about,
+        error: error.message,
+      });
+    }
     if (current) this.failed(current, toKafkaJSError(error, current.url), requested);
   }
 

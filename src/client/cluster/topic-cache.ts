@@ -1,5 +1,6 @@
 /** Caches topic metadata for `metadataMaxAge`. */
-import type { PartitionLeadership, TopicDescription } from '../../api/broker-api.ts';
+import type { BrokerApi, PartitionLeadership, TopicDescription } from '../../api/broker-api.ts';
+import { partitionCountOf } from '../../api/partition-count.ts';
 import { ERRORS, type ErrorName } from '../../model/errors.ts';
 import type { Uuid } from '../../model/ids.ts';
 import type { Clock } from '../../platform/clock.ts';
@@ -26,9 +27,9 @@ export interface TopicCacheOptions {
   readonly clock: Clock;
   readonly maxAgeMs: number;
   /** Fetches the metadata from a broker, with retries. */
-  readonly describe: (names: readonly string[] | undefined) => Promise<TopicDescription[]>;
+  readonly describe: BrokerApi['describeTopics'];
   /** Like `describe`, but it tries once, and a failure says nothing about the broker's health. */
-  readonly poll: (names: readonly string[]) => Promise<TopicDescription[]>;
+  readonly poll: BrokerApi['describeTopics'];
   /**
    * Creates a topic. If automatic topic creation is disabled on the broker, the promise resolves
    * with the error that the caller should throw. Any other failure rejects the promise.
@@ -102,7 +103,7 @@ export class TopicCache {
 
   /** Returns true if the topic with this id has been deleted, even if another has its name now. */
   async isDeleted(topic: string, id: Uuid): Promise<boolean> {
-    const [{ error, topicId = id } = {}] = await this.options.poll([topic]);
+    const [{ error, topicId = id } = {}] = await this.options.poll([topic], []);
     return error?.name === 'UNKNOWN_TOPIC_OR_PARTITION' || topicId !== id;
   }
 
@@ -115,10 +116,12 @@ export class TopicCache {
     const counts = new Map<string, number>();
     for (let at = 0; at < topics.length; at += NAMES_PER_REQUEST_MAX) {
       const names = topics.slice(at, at + NAMES_PER_REQUEST_MAX);
-      for (const { name, error, partitions } of await describe(names)) {
-        if (partitions.length === 0 && error?.name !== 'UNKNOWN_TOPIC_OR_PARTITION') continue;
-        counts.set(name, partitions.length);
-        if (this.peek(name)?.length !== partitions.length) this.forget(name);
+      for (const topic of await describe(names, [])) {
+        const { name, error } = topic;
+        const count = partitionCountOf(topic);
+        if (count === 0 && error?.name !== 'UNKNOWN_TOPIC_OR_PARTITION') continue;
+        counts.set(name, count);
+        if (this.peek(name)?.length !== count) this.forget(name);
       }
     }
     return counts;

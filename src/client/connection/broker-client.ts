@@ -246,8 +246,12 @@ export class BrokerClient implements api.BrokerApi {
     );
   }
 
-  async describeTopics(names?: readonly string[]): Promise<api.TopicDescription[]> {
+  async describeTopics(
+    names?: readonly string[],
+    only?: readonly number[],
+  ): Promise<api.TopicDescription[]> {
     const describeTopics = requests.describeTopicsRequest.toWire(names);
+    if (only?.length === 0) describeTopics.countsOnly = true;
     return responses.topicDescriptions.fromWire(
       await this.call('describeTopics', { describeTopics }),
     );

@@ -27,6 +27,14 @@ export interface SubscribeOptions extends TopicPartition {
   readonly topicId?: Uuid;
   /** The broker omits records whose key lacks this prefix. Older brokers send all records. */
   readonly keyPrefix?: Uint8Array;
+  /** The key must equal `keyPrefix`. Older brokers ignore this. */
+  readonly isExactKey?: boolean;
+  /**
+   * For a reader without a group: the broker shows that it is alive at this interval, and reports
+   * the topic's partition count to one such subscription. Older brokers do neither.
+   */
+  readonly keepAliveMs?: number;
+  readonly onPartitionCount?: (count: number) => void;
   /** Includes the records of open and aborted transactions. */
   readonly readUncommitted?: boolean;
   /**

@@ -1,6 +1,6 @@
 /** The subscriptions of one connection, by the correlation id of their request. */
 import {
-  subscribeRequest,
+  subscribeRequestToWire,
   subscribeResponse,
   recordsHeader,
 } from '../../api/wire/partition-subscription-codec.ts';
@@ -117,6 +117,8 @@ export class SubscriptionRegistry {
     } else if (frame.subscriptionStalled) {
       const { error, stalledMs } = frame.subscriptionStalled;
       subscription.options.onStalled?.(errorResponse.fromWire(error ?? {}), stalledMs ?? 0);
+    } else if (frame.response === 'partitionCount') {
+      subscription.options.onPartitionCount?.(frame.partitionCount!);
     } else if (frame.subscriptionEnded) {
       this.active.delete(frame.correlationId);
       const { error, nextOffset } = frame.subscriptionEnded;
@@ -155,9 +157,9 @@ function deliver(subscription: Active, wire: flotilla.v1.SubscribedRecords.$Prop
 }
 
 function requestOf(options: SubscribeOptions): flotilla.v1.SubscribeRequest.$Properties {
-  const { topic, partition, start, lastEpoch, topicId, keyPrefix } = options;
-  const { creditBytes, creditRecords, readUncommitted } = options;
-  return subscribeRequest.toWire({
+  const { topic, partition, start, lastEpoch, topicId, creditBytes, creditRecords } = options;
+  return subscribeRequestToWire({
+    ...options,
     partition: { topic, partition },
     from:
       typeof start === 'string'
@@ -165,8 +167,6 @@ function requestOf(options: SubscribeOptions): flotilla.v1.SubscribeRequest.$Pro
         : { kind: 'offset', offset: offsetFrom(start.offset), lastEpoch, topicId },
     credit: { bytes: creditBytes, records: creditRecords },
     tellStalls: options.onStalled !== undefined,
-    keyPrefix,
-    readUncommitted,
   });
 }
 

@@ -45,10 +45,12 @@ const CREDIT_BYTES_MAX = 1024 * 1024;
 const CREDIT_BYTES_MIN = 16 * 1024;
 const CREDIT_RECORDS = 100_000;
 /**
- * How often to check whether partitions have been added to the topic. Records in a new partition
- * are not read until the next check.
+ * How often to check whether partitions have been added to the topic, unless the broker reports
+ * them. Records in a new partition are not read until the next check.
  */
 const NEW_PARTITIONS_MS = 10_000;
+/** The broker's keep-alives come this much sooner than the client would probe it. */
+const KEEP_ALIVE_SHARE = 0.9;
 /**
  * The maximum backoff between subscribe attempts. It is short, so that reading resumes soon after a
  * partition has a leader again.
@@ -77,6 +79,8 @@ export class TopicReader {
   /** Resolves when the reader's state changes. */
   private change: Deferred<void> = deferred();
   private timer: Timer | undefined;
+  /** The partition count that the broker has reported, and will report again if it changes. */
+  private reportedCount: number | undefined;
 
   /** `started` is called once the start of every partition is fixed. */
   constructor(context: ClientContext, topic: string, wanted: WantedRecords, started?: () => void) {
@@ -107,6 +111,7 @@ export class TopicReader {
       });
       unlisten = this.cluster.onConnection({
         connected: (link) => {
+          this.reportedCount = undefined;
           for (const { feed } of this.states.values()) feed.attach(this.withOptions(link));
         },
         refused: (error) => this.fail(error),
@@ -130,19 +135,30 @@ export class TopicReader {
    * only after the first batch or mark.
    */
   async sync(signal: AbortSignal): Promise<void> {
-    const { cluster, syncs } = this;
+    const { syncs } = this;
     await unlessAborted(this.addNewPartitions(), signal);
     const waits = [...this.states.values()].map(async (state) => {
-      // The last stable offset would miss a committed transaction whose marker is still on its way.
-      const { offset: end = 0 } = await cluster.request(
-        'ListOffsets',
-        (broker) => broker.listOffsets({ ...state.tp, at: { kind: 'latest' } }),
-        { signal },
-      );
+      const end = await this.latestOffset(state.tp, signal);
       if (end <= (state.position ?? 0)) return;
       await unlessAborted(new Promise<void>((done) => syncs.add({ state, end, done })), signal);
     });
     await Promise.all([...waits, unlessAborted(this.requireSameTopic(), signal)]);
+  }
+
+  /**
+   * The request also makes the broker report a filtered subscription's position up to that offset,
+   * so it has to use the same connection.
+   */
+  private async latestOffset(tp: TopicPartition, signal: AbortSignal): Promise<number> {
+    const { cluster } = this;
+    const connection = cluster.currentConnection();
+    // The last stable offset would miss a committed transaction whose marker is still on its way.
+    const { offset = 0 } = await cluster.request(
+      'ListOffsets',
+      (broker) => broker.listOffsets({ ...tp, at: { kind: 'latest' } }),
+      { signal },
+    );
+    return connection === cluster.currentConnection() ? offset : this.latestOffset(tp, signal);
   }
 
   /** The offsets of a recreated topic may be below the positions, which are those of the old one. */
@@ -235,6 +251,7 @@ export class TopicReader {
   protected scheduleRefresh(): void {
     const { clock } = this.context.platform;
     this.timer = clock.setTimer(NEW_PARTITIONS_MS, () => {
+      if (this.reportedCount === this.states.size) return this.scheduleRefresh();
       void this.refresh().then(() => {
         if (this.cluster.isOpen()) this.scheduleRefresh();
       });
@@ -267,14 +284,20 @@ export class TopicReader {
   }
 
   /**
-   * Asks the broker to filter records by key prefix. The client must still filter them itself:
-   * older brokers ignore the prefix, and a prefix also matches keys that are longer than the
-   * requested key.
+   * Asks the broker to filter records by key, and to save an idle reader its polls. The client must
+   * still filter the records itself, because older brokers ignore some of these options.
    */
   protected withOptions(link: FeedLink | undefined): FeedLink | undefined {
     const { keys } = this.wanted;
-    if (link === undefined || keys === undefined) return link;
-    return { subscribe: (options) => link.subscribe({ ...options, keyPrefix: keys.prefix }) };
+    const more = {
+      ...(keys && { keyPrefix: keys.prefix, isExactKey: keys.isWhole }),
+      keepAliveMs: Math.floor(KEEP_ALIVE_SHARE * this.cluster.options.probeIntervalMs),
+      onPartitionCount: (count: number): void => {
+        this.reportedCount = count;
+        if (this.timer && count !== this.states.size) void this.refresh();
+      },
+    };
+    return link && { subscribe: (options) => link.subscribe({ ...options, ...more }) };
   }
 
   private add(partition: number, { start, end }: Span): PartitionState {

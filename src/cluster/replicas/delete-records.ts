@@ -30,6 +30,7 @@ export async function deleteRecordsOf(replica: Replica, before: Offset): Promise
   // Delete from the archive first, or readers would still find the records there.
   await remoteLog?.deleteBefore(committed);
   await replica.producers?.deleteBefore(remoteLog ? committed : before, replica.commitIndex);
+  replica.waiters.wakeReaders();
   const { logStartOffset } = replica.log;
   if (remoteLog === undefined) return logStartOffset;
   return offset(Math.max(readableStart(replica), Math.min(committed, logStartOffset)));

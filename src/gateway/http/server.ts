@@ -20,6 +20,7 @@ import { guardedApi } from '../../broker/access-control/authorize.ts';
 import type { Authentication } from '../../model/sasl-authentication-interfaces.ts';
 import type { ClientQuotas } from '../../broker/access-control/quotas/client-quotas.ts';
 import type { StreamService } from '../../features/streams/durable-streams-interface.ts';
+import type { LimitMonitor } from '../../cluster/limit-monitor.ts';
 import { SETTINGS } from '../../config/settings.ts';
 import { UNNAMED_LISTENER } from '../../model/advertised-listeners.ts';
 import {
@@ -96,6 +97,7 @@ export interface HttpGatewayOptions {
   readonly authorizer?: Authorizer;
   /** If undefined, clients are not throttled. */
   readonly quotas?: ClientQuotas;
+  readonly limitMonitor?: LimitMonitor;
   /** If undefined, durable streams are not served. */
   readonly streams?: StreamService;
   /**
@@ -205,6 +207,13 @@ export async function startHttpGateway(options: HttpGatewayOptions): Promise<Htt
     httpReaders: (): number => data.readers,
   });
   const { fanOut, allowance } = gateway;
+  options.limitMonitor?.watch('subscriptions', limits.subscriptionsOfAllMax, () => allowance.taken);
+  options.meter.gauge(
+    'flotilla_key_cache_bytes',
+    'The memory of the cache that lets readers with a key filter skip batches. `key.cache.max.bytes` limits it.',
+    [],
+    () => [{ labels: {}, value: fanOut.filters.cache.bytes }],
+  );
   const data = new RequestDispatcher({
     ...options,
     apis: [

@@ -20,6 +20,7 @@ import {
   encodeTransactionResponse,
 } from '../../api/transaction/codec.ts';
 import { brokerThrough, clusterThrough, type ClientRoute } from '../advertised-broker-addresses.ts';
+import type { ConnectionReaders } from '../key-filters/connection-readers.ts';
 import { retryAdminChange } from '../retry-admin-change.ts';
 import type { SessionLimits } from './limits.ts';
 
@@ -46,6 +47,7 @@ export interface OperationContext {
   readonly clientRoute?: ClientRoute | undefined;
   /** Waits briefly for the latest cluster metadata. Never rejects. */
   readonly catchUp?: (() => Promise<void>) | undefined;
+  readonly readers?: ConnectionReaders;
 }
 
 /**
@@ -79,6 +81,7 @@ export async function handleOperation(
     case 'listOffsets': {
       const request = requests.listOffsetsRequest.fromWire(frame.listOffsets!);
       const listed = await broker.listOffsets(request);
+      if (request.at.kind === 'latest') context.readers?.awaitOffset(request, listed.offset ?? 0);
       return encodeResponse(frame.correlationId, {
         listOffsets: responses.listedOffset.toWire(listed),
       });
@@ -188,15 +191,16 @@ type TopicOperation = Extract<
 async function describeTopics(
   broker: BrokerApi,
   names: readonly string[] | undefined,
+  only: readonly number[] | undefined,
   { catchUp }: OperationContext,
 ): Promise<TopicDescription[]> {
-  if (catchUp === undefined) return broker.describeTopics(names);
+  if (catchUp === undefined) return broker.describeTopics(names, only);
   if (names !== undefined) {
-    const topics = await broker.describeTopics(names);
+    const topics = await broker.describeTopics(names, only);
     if (topics.every(({ error }) => error?.name !== 'UNKNOWN_TOPIC_OR_PARTITION')) return topics;
   }
   await catchUp();
-  return broker.describeTopics(names);
+  return broker.describeTopics(names, only);
 }
 
 async function aboutTopics(
@@ -208,7 +212,8 @@ async function aboutTopics(
   switch (operation) {
     case 'describeTopics': {
       const names = requests.describeTopicsRequest.fromWire(frame.describeTopics!);
-      const topics = await describeTopics(broker, names, context);
+      const only = frame.describeTopics!.countsOnly ? [] : undefined;
+      const topics = await describeTopics(broker, names, only, context);
       return encodeResponse(frame.correlationId, {
         describeTopics: responses.topicDescriptions.toWire(topics),
       });

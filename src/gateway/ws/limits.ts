@@ -77,9 +77,9 @@ export const SESSION_LIMITS: SessionLimits = {
 };
 
 /** The maximum number of subscriptions of all clients of a broker together. */
-export const SUBSCRIPTIONS_OF_ALL_MAX = 100_000;
+export const SUBSCRIPTIONS_OF_ALL_MAX = SETTINGS['subscriptions.max'].default;
 
-/** A counter with a limit, shared by all sessions of a gateway. */
+/** Counts and limits the subscriptions of all sessions of a gateway. */
 export class Allowance {
   private readonly most: number;
   private used = 0;
@@ -90,6 +90,11 @@ export class Allowance {
 
   get taken(): number {
     return this.used;
+  }
+
+  /** What a client is told when `take` fails. */
+  get refusal(): string {
+    return `This broker has reached its maximum of ${this.most} subscriptions, one for each partition that a client reads; close some readers, add brokers, or raise subscriptions.max.`;
   }
 
   /** Increments the counter and returns true, or returns false if it is already at the limit. */

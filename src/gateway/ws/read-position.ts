@@ -11,13 +11,14 @@ import type {
   ListedOffset,
   TopicDescription,
 } from '../../api/broker-api.ts';
+import { partitionCountOf } from '../../api/partition-count.ts';
 import type { SubscriptionFrom } from '../../api/wire/partition-subscription-codec.ts';
 import { CONTIGUOUS, type Continuity } from '../../model/offset-gaps.ts';
 import { BrokerError, ERRORS, type ErrorName, type LogRange } from '../../model/errors.ts';
 import { offset, term, type Offset, type Term, type Uuid } from '../../model/ids.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import { baseOffsetAt, lastOffsetDeltaAt, leaderEpochAt } from '../../record/batch-header.ts';
-import type { FetchReceiver } from './fan-out.ts';
+import type { FetchReceiver } from '../shared-fetches.ts';
 import type { SubscriptionReads } from './subscription-reads.ts';
 
 export type RecoveryAction =
@@ -40,7 +41,7 @@ export class ReadPosition {
   next = offset(0);
   /** Whether the subscriber also gets the records of open and aborted transactions. */
   readonly readUncommitted: boolean;
-  private readonly tp: TopicPartition;
+  readonly tp: TopicPartition;
   private readonly broker: BrokerApi;
   private readonly reads: SubscriptionReads;
   private topic: Uuid | undefined;
@@ -76,16 +77,14 @@ export class ReadPosition {
   /**
    * Looks up the topic. Call this before any other method. Returns true if the partition has a
    * known leader; otherwise, later calls may have to wait for one. Rejects with a BrokerError if
-   * the lookup fails.
-   *
-   * Each lookup describes all partitions of the topic. To avoid repeating it for many partitions,
-   * pass the topic's description as `known`.
+   * the lookup fails. `known` saves the lookup.
    */
   async find(known?: TopicDescription): Promise<boolean> {
-    const topic = known ?? (await this.broker.describeTopics([this.tp.topic]))[0];
+    const { topic: name, partition } = this.tp;
+    const topic = known ?? (await this.broker.describeTopics([name], [partition]))[0];
     if (topic?.topicId === undefined) throw unknownTopic(this.tp, topic?.error);
     this.topic = topic.topicId;
-    return topic.partitions[this.tp.partition]?.leader !== undefined;
+    return topic.partitions.find((one) => one.partition === partition)?.leader !== undefined;
   }
 
   /** Sets the position at which the subscription starts. Rejects with a BrokerError on failure. */
@@ -130,6 +129,10 @@ export class ReadPosition {
     if (this.readUncommitted) request.readUncommitted = true;
     if (this.lastEpoch !== undefined) request.lastFetchedEpoch = this.lastEpoch;
     this.reads.fetch(request, receiver);
+  }
+
+  close(): void {
+    this.reads.close();
   }
 
   answered(): void {
@@ -239,14 +242,14 @@ export class ReadPosition {
    * later.
    */
   private async unlessTopicIsGone(error: BrokerError): Promise<RecoveryAction> {
-    const [topic] = await this.broker.describeTopics([this.tp.topic]);
+    const [topic] = await this.broker.describeTopics([this.tp.topic], []);
     // Retry later if the metadata lookup itself failed, because that does not show whether the
     // topic still exists.
     if (topic === undefined || (topic.error && topic.error.name !== 'UNKNOWN_TOPIC_OR_PARTITION')) {
       return RETRY_LATER;
     }
     const isSame = this.topic === undefined || topic.topicId === this.topic;
-    if (isSame && this.tp.partition < topic.partitions.length) return RETRY_LATER;
+    if (isSame && this.tp.partition < partitionCountOf(topic)) return RETRY_LATER;
     if (error.errorName === 'UNKNOWN_TOPIC_OR_PARTITION') return { kind: 'none', error };
     const gone = `${showTopicPartition(this.tp)} was deleted; if there is a new topic with this name, subscribe again.`;
     return { kind: 'none', error: new BrokerError('UNKNOWN_TOPIC_OR_PARTITION', gone) };

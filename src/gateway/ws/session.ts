@@ -132,6 +132,13 @@ const PROGRESS_NOTICE_BYTES_MIN = 32 * 1024;
 const BUSY_NOTICE_MS = 500;
 /** A broker that cannot reach the controller answers from its own metadata after this long. */
 const CATCH_UP_MS_MAX = 500;
+/** The requests that readers send in bulk when they start or stop. See start-pacer.ts. */
+const PACED: ReadonlySet<RequestKind> = new Set([
+  'describeTopics',
+  'listOffsets',
+  'subscribe',
+  'unsubscribe',
+]);
 
 export class Session implements ConnectionHandlers, SubscriptionSession, WatchingSession {
   readonly guard: ConnectionGuard;
@@ -154,6 +161,8 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
   private readonly pendingFrames = new BoundedQueue<ClientMessage>(HELD_FRAMES_MAX);
   private state: 'greeting' | 'open' | 'draining' | 'ended' = 'greeting';
   private isPaused = false;
+  /** True while a request waits for the `StartPacer`. Later requests wait behind it. */
+  private isPaced = false;
   private clientName = '';
   private sendsProgressNotices = false;
   private sendsThrottleNotices = false;
@@ -288,6 +297,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
   drain(withinMs: number): void {
     if (this.state === 'open') {
       this.state = 'draining';
+      this.subscriptions.filtered.reportProgress();
       this.send(encodeResponse(0, { draining: { withinMs } }));
       this.writes?.stop();
       this.fetches?.stop();
@@ -342,6 +352,14 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
   push(frame: ResponseChunks, batches: readonly Uint8Array[]): void {
     this.modules.meter.pushed(batches.reduce((sum, batch) => sum + recordsCountAt(batch), 0));
     this.chargeRead(frame);
+    this.send(frame);
+  }
+
+  get hasUnsentFrames(): boolean {
+    return this.outbox.unsentBytes > 0;
+  }
+
+  notify(frame: ResponseChunks): void {
     this.send(frame);
   }
 
@@ -418,8 +436,22 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
     }
     if (this.login.isUnauthenticated && !isOfLogin(kind))
       return this.fail(kind, correlationId, NO_LOGIN);
-    this.begin(kind, correlationId, message);
+    if (PACED.has(kind) && !this.modules.fanOut.starts.admit())
+      this.beginLater(kind, correlationId, message);
+    else this.begin(kind, correlationId, message);
     this.updateFlow();
+  }
+
+  private beginLater(kind: RequestKind, correlationId: number, message: ClientMessage): void {
+    this.isPaced = true;
+    const begin = (): void => {
+      this.isPaced = false;
+      if (this.state === 'ended') return;
+      this.begin(kind, correlationId, message);
+      this.resumeReading();
+      this.stopWhenDrained();
+    };
+    this.modules.fanOut.starts.wait(this.guard.wrap(begin));
   }
 
   private begin(kind: RequestKind, correlationId: number, message: ClientMessage): void {
@@ -518,6 +550,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
           host,
           clientRoute,
           catchUp: this.catchUp,
+          readers: this.subscriptions.filtered,
         });
       }
     }
@@ -585,6 +618,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
 
   private setPrincipal(principal: Principal): void {
     this.access.principal = principal;
+    this.subscriptions.filtered.principalChanged();
     this.endPendingLogin();
     this.helloTimer.cancel();
     this.connection.limitFrames?.(Infinity);
@@ -606,7 +640,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
   }
 
   private stopWhenDrained(): void {
-    const isIdle = this.inFlight.promised === 0 && this.pendingFrames.size === 0;
+    const isIdle = this.inFlight.promised === 0 && this.pendingFrames.size === 0 && !this.isPaced;
     if (this.state === 'draining' && isIdle && !this.shares.mayHoldRecords) this.stop();
   }
 
@@ -639,6 +673,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
 
   private isFull(): boolean {
     const { inFlight, outbox, login, requestThrottle } = this;
+    if (this.isPaced) return true;
     return inFlight.isFull || outbox.isCongested || login.isUndecided || requestThrottle.isWaiting;
   }
 

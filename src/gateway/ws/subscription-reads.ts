@@ -4,66 +4,102 @@
  * joins a fetch, and when the result is delivered.
  */
 import type { FetchRequest, FetchResult } from '../../api/broker-api.ts';
-import { topicOf, type Access } from '../../broker/access-control/authorizer-types.ts';
+import { topicOf } from '../../broker/access-control/authorizer-types.ts';
 import { allowedPart, keepKeys } from '../../broker/access-control/authorize-keys.ts';
-import type { KeyPattern } from '../../record/key-filter.ts';
-import type { Fetcher, FetchReceiver } from './fan-out.ts';
+import { BrokerError } from '../../model/errors.ts';
+import { BATCH_HEADER_BYTES } from '../../record/batch-header.ts';
+import type { ConnectionReaders } from '../key-filters/connection-readers.ts';
+import type { FilteredReader, ReaderOptions } from '../key-filters/filtered-reader.ts';
+import type { FetchReceiver } from '../shared-fetches.ts';
+import type { Fetcher } from './fan-out.ts';
+
+const CLOSED = new BrokerError('INVALID_REQUEST', 'The subscription has ended.');
 
 export class SubscriptionReads implements FetchReceiver {
   private readonly fanOut: Fetcher;
-  private readonly access: Access;
-  private readonly topic: string;
-  /**
-   * The key filter that the client asked for. It is applied after the key restrictions in the
-   * client's token.
-   */
-  private readonly keyPatterns: readonly KeyPattern[] | undefined;
+  private readonly readers: ConnectionReaders;
+  private readonly options: ReaderOptions;
+  /** Set while the client's filter or its token limits the keys. */
+  private filtered: FilteredReader | undefined;
+  private isClosed = false;
   /**
    * Receives the result of the current fetch. A subscription has only one fetch in flight at a
    * time.
    */
   private receiver: FetchReceiver | undefined;
 
-  constructor(fanOut: Fetcher, access: Access, topic: string, keyPrefix: Uint8Array | undefined) {
+  constructor(fanOut: Fetcher, readers: ConnectionReaders, options: ReaderOptions) {
     this.fanOut = fanOut;
-    this.access = access;
-    this.topic = topic;
-    this.keyPatterns = keyPrefix && [{ bytes: keyPrefix, isExact: false }];
+    this.readers = readers;
+    this.options = options;
   }
 
   fetch(request: FetchRequest, receiver: FetchReceiver): void {
+    const { readers, options } = this;
+    if (this.isClosed) return receiver.failed(CLOSED);
     try {
-      this.access.check('read', topicOf(request));
+      readers.access.check('read', topicOf(request));
     } catch (error) {
       return receiver.failed(error);
     }
     this.receiver = receiver;
-    this.fanOut.fetch(request, this);
+    if (options.filter ?? readers.access.allowedKeys('read', request.topic)) {
+      this.filtered ??= readers.open(options);
+    } else this.closeFiltered();
+    this.fanOut.fetch(request, this, this.filtered);
+  }
+
+  /** Fails the fetch in flight, and any later one. */
+  close(): void {
+    this.isClosed = true;
+    this.closeFiltered();
+    this.failed(CLOSED);
   }
 
   fetched(shared: FetchResult): void {
-    const { access, topic, keyPatterns } = this;
+    if (this.isClosed) return;
     let result: FetchResult;
     try {
-      result = allowedPart(access, topic, shared);
-      if (keyPatterns) result = { ...result, batches: keepKeys(result.batches, keyPatterns) };
+      result = this.visiblePart(shared);
     } catch (error) {
-      return this.failed(error);
+      // The leader has responded, so the wait until now was no stall.
+      return this.failed(error, Infinity);
     }
-    this.takeReceiver().fetched(result);
+    this.takeReceiver()?.fetched(result);
   }
 
-  failed(error: unknown): void {
-    this.takeReceiver().failed(error);
+  failed(error: unknown, dueMs?: number): void {
+    this.takeReceiver()?.failed(error, dueMs);
+  }
+
+  private visiblePart(shared: FetchResult): FetchResult {
+    const { access } = this.readers;
+    const { tp, filter } = this.options;
+    if (isOnlyProgress(shared)) {
+      access.check('read', topicOf(tp));
+      return shared;
+    }
+    const result = allowedPart(access, tp.topic, shared);
+    return filter ? { ...result, batches: keepKeys(result.batches, [filter]) } : result;
+  }
+
+  private closeFiltered(): void {
+    if (this.filtered) this.readers.close(this.filtered);
+    this.filtered = undefined;
   }
 
   /**
    * Returns the receiver and drops the reference to it. The receiver can hold a promise for the
    * fetch result, so keeping the reference would keep that result in memory.
    */
-  private takeReceiver(): FetchReceiver {
-    const receiver = this.receiver!;
+  private takeReceiver(): FetchReceiver | undefined {
+    const { receiver } = this;
     this.receiver = undefined;
     return receiver;
   }
+}
+
+/** True if the result has no records, and only moves the reader's position. */
+export function isOnlyProgress({ batches }: FetchResult): boolean {
+  return batches.length === 1 && batches[0]!.length === BATCH_HEADER_BYTES;
 }

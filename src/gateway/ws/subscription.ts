@@ -32,7 +32,7 @@ import type { Clock, Timer } from '../../platform/clock.ts';
 import type { ConnectionGuard } from '../../platform/connection-guard.ts';
 import { backoffMs } from '../../platform/timers.ts';
 import { recordsCountAt } from '../../record/batch-header.ts';
-import type { FetchReceiver } from './fan-out.ts';
+import type { FetchReceiver } from '../shared-fetches.ts';
 import { readStateOf } from './push-frames.ts';
 import type { ReadPosition } from './read-position.ts';
 import { StallTracker } from './stall-tracker.ts';
@@ -189,6 +189,10 @@ export class Subscription implements FetchReceiver {
     });
   }
 
+  get topic(): string {
+    return this.position.tp.topic;
+  }
+
   get nextOffset(): Offset {
     return this.position.next;
   }
@@ -238,6 +242,7 @@ export class Subscription implements FetchReceiver {
     this.state = 'ended';
     this.first = undefined;
     this.backoffTimer?.cancel();
+    this.position.close();
   }
 
   /** Receives the result of the long poll. */
@@ -259,11 +264,11 @@ export class Subscription implements FetchReceiver {
   }
 
   /** Called when the long poll has failed. */
-  failed(error: unknown): void {
+  failed(error: unknown, dueMs = this.polledAtMs + POLL_MS): void {
     // Measure the stall from the end of the poll's wait time (`POLL_MS`), not from its start. Even
     // a healthy leader can hold a long poll for that long.
     if (this.state !== 'polling') return;
-    this.recover('polling', error, this.polledAtMs + POLL_MS).catch(this.output.guard.fail);
+    this.recover('polling', error, dueMs).catch(this.output.guard.fail);
   }
 
   /**

@@ -9,7 +9,7 @@
 import type { Access } from '../../broker/access-control/authorizer-types.ts';
 import type { BrokerApi, FetchResult } from '../../api/broker-api.ts';
 import {
-  subscribeRequest,
+  subscribeRequestFromWire,
   subscribeResponse,
 } from '../../api/wire/partition-subscription-codec.ts';
 import type { Continuity } from '../../model/offset-gaps.ts';
@@ -21,6 +21,8 @@ import type { ConnectionGuard } from '../../platform/connection-guard.ts';
 import type { flotilla } from '../../protocol/generated/flotilla.js';
 import type { Allowance, SessionLimits } from './limits.ts';
 import type { ResponseChunks } from './execute-request.ts';
+import { ConnectionReaders } from '../key-filters/connection-readers.ts';
+import { IdleNotices, type NotifiedSession } from './idle-notices.ts';
 import { ReadPosition } from './read-position.ts';
 import type { Fetcher } from './fan-out.ts';
 import { SubscriptionReads } from './subscription-reads.ts';
@@ -40,8 +42,7 @@ export interface SubscriptionModules {
 }
 
 /** What the subscriptions need from their session. */
-export interface SubscriptionSession {
-  readonly guard: ConnectionGuard;
+export interface SubscriptionSession extends NotifiedSession {
   readonly quotaBytesPerSecond: number;
   /**
    * Whether the connection's send buffer has space for `bytes` more, in addition to the data that
@@ -67,6 +68,7 @@ export interface SubscriptionSession {
 const ENDED_IDS_MAX = 1024;
 
 export class Subscriptions implements SubscriptionOutput {
+  readonly filtered: ConnectionReaders;
   private readonly modules: SubscriptionModules;
   private readonly session: SubscriptionSession;
   private readonly active = new Map<number, Subscription>();
@@ -78,10 +80,12 @@ export class Subscriptions implements SubscriptionOutput {
   private readonly starting = new Set<Subscription>();
   /** The send buffer space that is reserved for the results of the log reads in flight. */
   private reservedBytes = 0;
+  private notices: IdleNotices | undefined;
 
   constructor(modules: SubscriptionModules, session: SubscriptionSession) {
     this.modules = modules;
     this.session = session;
+    this.filtered = new ConnectionReaders(modules.fanOut, modules.access);
   }
 
   has(id: number): boolean {
@@ -96,15 +100,26 @@ export class Subscriptions implements SubscriptionOutput {
     id: number,
     wire: flotilla.v1.SubscribeRequest.$Properties,
   ): Promise<ResponseChunks> {
-    const { partition, keyPrefix, ...wanted } = subscribeRequest.fromWire(wire);
-    const { access, allowance, broker, clock, fanOut, limits } = this.modules;
-    if (this.active.size >= limits.subscriptionsMax || !allowance.take()) {
+    const {
+      partition,
+      keyPrefix,
+      isExactKey = false,
+      keepAliveMs,
+      ...wanted
+    } = subscribeRequestFromWire(wire);
+    const { allowance, broker, clock, fanOut, limits } = this.modules;
+    if (this.active.size >= limits.subscriptionsMax) {
       throw new BrokerError(
         'THROTTLING_QUOTA_EXCEEDED',
-        `This connection has ${this.active.size} subscriptions and this broker ${allowance.taken}; the maximum is reached, so end some first.`,
+        `This connection has ${this.active.size} subscriptions; the maximum is reached, so end some first.`,
       );
     }
-    const reads = new SubscriptionReads(fanOut, access, partition.topic, keyPrefix);
+    if (!allowance.take()) throw new BrokerError('THROTTLING_QUOTA_EXCEEDED', allowance.refusal);
+    const reads = new SubscriptionReads(fanOut, this.filtered, {
+      tp: partition,
+      filter: keyPrefix && { bytes: keyPrefix, isExact: isExactKey },
+      mayCommit: keyPrefix === undefined && keepAliveMs === undefined,
+    });
     const position = new ReadPosition(partition, broker, reads, wanted.readUncommitted);
     const subscription = new Subscription(id, wanted, position, { clock, output: this });
     this.active.set(id, subscription);
@@ -113,8 +128,13 @@ export class Subscriptions implements SubscriptionOutput {
     this.wantTurn(subscription);
     try {
       const start = await subscription.started;
+      if (keepAliveMs !== undefined && this.active.get(id) === subscription) {
+        this.notices ??= new IdleNotices(broker, fanOut.timers, this.session);
+        this.notices.add(id, partition.topic, keepAliveMs);
+      }
       return encodeResponse(id, { subscribe: subscribeResponse.toWire(start) });
     } catch (error) {
+      subscription.end();
       this.forget(subscription);
       throw error;
     }
@@ -230,6 +250,7 @@ export class Subscriptions implements SubscriptionOutput {
     this.active.delete(subscription.id);
     this.waiting.delete(subscription);
     this.starting.delete(subscription);
+    this.notices?.delete(subscription.id, subscription.topic);
     this.modules.allowance.giveBack();
   }
 
@@ -239,14 +260,17 @@ export class Subscriptions implements SubscriptionOutput {
       const [next] = this.session.hasCapacityWith(0) ? this.waiting : this.starting;
       if (next === undefined) break;
       this.waiting.delete(next);
-      this.starting.delete(next);
-      this.giveTurn(next);
+      this.reservedBytes += READ_BYTES_MAX;
+      const { starts } = this.modules.fanOut;
+      // A filtered read sends little, so the send buffer does not slow it down.
+      const isPaced = this.starting.delete(next) || !this.filtered.isEmpty;
+      if (!isPaced || starts.admit()) this.giveTurn(next);
+      else starts.wait(this.guard.wrap(() => this.giveTurn(next)));
     }
     if (this.waiting.size > 0 && !this.session.hasCapacityWith(0)) this.session.awaitCapacity();
   }
 
   private giveTurn(subscription: Subscription): void {
-    this.reservedBytes += READ_BYTES_MAX;
     const turn = { isOver: false };
     const end = (): void => {
       if (turn.isOver) return;

@@ -15,6 +15,7 @@ import { AddressLimits, type AddressLimitsOptions } from '../address-limits.ts';
 import { mayConnect } from '../allowed-origins.ts';
 import { challengesOf, principalOf } from '../authenticate-http-request.ts';
 import type { RejectionLog } from '../rejection-log.ts';
+import { StartPacer } from '../start-pacer.ts';
 import { Allowance, SUBSCRIPTIONS_OF_ALL_MAX } from './limits.ts';
 import { Session, type SessionModules } from './session.ts';
 import { FanOut } from './fan-out.ts';
@@ -44,6 +45,7 @@ export interface GatewayLimits extends AddressLimitsOptions {
   /** How long a graceful shutdown waits for requests in flight. */
   readonly drainMs: number;
   readonly subscriptionsOfAllMax: number;
+  readonly keyCacheBytesMax: number;
 }
 
 /**
@@ -60,6 +62,7 @@ export const GATEWAY_LIMITS: GatewayLimits = {
   closeMsMax: 1000,
   drainMs: SETTINGS['websocket.drain.ms'].default,
   subscriptionsOfAllMax: SUBSCRIPTIONS_OF_ALL_MAX,
+  keyCacheBytesMax: SETTINGS['key.cache.max.bytes'].default,
 };
 
 /** Accepts clients of the `kafka` subprotocol. */
@@ -142,6 +145,8 @@ export class WebSocketGateway {
   private readonly addresses: AddressLimits;
   private readonly pings: PingMonitor;
   private readonly jsonPings: PingMonitor;
+  /** Has its own queue, so that a handshake does not wait behind the starts of other readers. */
+  private readonly upgrades: StartPacer;
   private isClosing = false;
 
   constructor(modules: GatewayModules, limits: GatewayLimits) {
@@ -154,7 +159,7 @@ export class WebSocketGateway {
       ...(modules.loadJsonSockets ? [JSON_SUBPROTOCOL] : []),
     ];
     this.allowance = new Allowance(limits.subscriptionsOfAllMax);
-    this.fanOut = new FanOut(modules.broker, modules.clock);
+    this.fanOut = new FanOut(modules.broker, modules.clock, limits.keyCacheBytesMax);
     this.httpReaders = modules.httpReaders ?? (() => 0);
     this.modules = {
       ...modules,
@@ -168,6 +173,7 @@ export class WebSocketGateway {
       pendingLogins: new PendingLogins(limits.pendingLoginsMax),
     };
     this.limits = limits;
+    this.upgrades = new StartPacer(modules.clock);
     this.addresses = new AddressLimits(limits, modules.clock);
     const options = {
       noServer: true,
@@ -214,6 +220,18 @@ export class WebSocketGateway {
     // would crash the process.
     stream.on('error', () => stream.destroy());
     const guard = socketGuard(request.socket, this.modules.logger);
+    const start = (): void => this.startUpgrade(request, stream, head, listenerContext, guard);
+    if (this.upgrades.admit()) start();
+    else this.upgrades.wait(guard.wrap(start));
+  }
+
+  private startUpgrade(
+    request: IncomingMessage,
+    stream: Duplex,
+    head: Buffer,
+    listenerContext: ListenerContext,
+    guard: ConnectionGuard,
+  ): void {
     if (this.wantsJson(request)) {
       return void this.upgradeToJson(request, stream, head, listenerContext, guard).catch(
         guard.fail,
@@ -256,6 +274,7 @@ export class WebSocketGateway {
   async drain(): Promise<void> {
     this.isClosing = true;
     this.pings.stop();
+    this.fanOut.filters.cache.stop();
     this.jsonPings.stop();
     const gone = [...this.clients].map(
       ({ socket }) => new Promise<void>((resolve) => socket.once('close', () => resolve())),

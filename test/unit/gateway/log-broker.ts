@@ -68,11 +68,15 @@ export class LogBroker {
   }
 
   /** Appends one batch. */
-  append(records = 1, valueBytes = 10): void {
+  append(records = 1, valueBytes = 10, key?: string): void {
     const builder = new BatchBuilder();
     const base = this.end;
     for (let i = 0; i < records; i += 1) {
-      builder.append({ key: null, value: new Uint8Array(valueBytes), timestampMs: 1000 });
+      builder.append({
+        key: key === undefined ? null : Buffer.from(key),
+        value: new Uint8Array(valueBytes),
+        timestampMs: 1000,
+      });
     }
     const batch = builder.finish();
     stampBatch(batch, base, this.epoch);

@@ -11,19 +11,23 @@
 import { setImmediate as nextEventLoopTurn } from 'node:timers/promises';
 import { MalformedBytes } from '../../../base/byte-reader.ts';
 import type { FetchResult, ListOffsetsRequest, TopicDescription } from '../../../api/broker-api.ts';
-import { topicOf } from '../../../broker/access-control/authorizer-types.ts';
+import { partitionCountOf } from '../../../api/partition-count.ts';
+import { listenForAbort } from '../../../base/abort-signal-listeners.ts';
+import { refusalOf, topicOf } from '../../../broker/access-control/authorizer-types.ts';
 import { BrokerError } from '../../../model/errors.ts';
 import { offset } from '../../../model/ids.ts';
 import { endFor } from '../../../partition/reader.ts';
+import type { Timer } from '../../../platform/clock.ts';
 import { backoffMs, sleep } from '../../../platform/timers.ts';
 import { CodecMissing } from '../../../record/compression.ts';
 import { READ_BYTES_MAX } from '../../../record/batch-cursor.ts';
 import { jsonLineOf } from '../../../record/json-line.ts';
-import { iterateRecords, type RecordView } from '../../../record/iterate-records.ts';
+import { iterateRecords } from '../../../record/iterate-records.ts';
+import { ConnectionReaders } from '../../key-filters/connection-readers.ts';
 import type { Fetcher } from '../../ws/fan-out.ts';
 import type { Allowance } from '../../ws/limits.ts';
 import { ReadPosition } from '../../ws/read-position.ts';
-import { SubscriptionReads } from '../../ws/subscription-reads.ts';
+import { isOnlyProgress, SubscriptionReads } from '../../ws/subscription-reads.ts';
 import type { AuthenticatedRequest } from '../request-handling/authenticated-request.ts';
 import type { ClientCall } from '../request-handling/client-call.ts';
 import { EVENT_STREAM, namedEvent } from '../request-handling/server-sent-events.ts';
@@ -34,6 +38,7 @@ import {
   describeTopic,
   FAILOVER_MS_MAX,
   findTopic,
+  hasName,
   RETRY_BACKOFF,
   retryDuringFailover,
   type LookupModules,
@@ -83,6 +88,10 @@ const NEW_PARTITIONS_CHECK_MS = 5000;
  * partition, and it has to fit into the headers of the request with which the client reconnects.
  */
 const EVENT_PARTITIONS_MAX = 500;
+/** The progress of all partitions that arrives within this time is sent as one position. */
+const POSITION_DELAY_MS = 20;
+/** How many partitions of one reader look up their offsets at a time. */
+const OPENING_MAX = 64;
 const RECONNECT_MS = 1000;
 const FROM_BEGINNING: Since = { kind: 'offsets', offsets: new Map() };
 
@@ -110,7 +119,7 @@ export async function readRecords(
   // An EventSource gives up after a 429, so its events are only delayed.
   if (!sendsEvents) call.quota.check('consumer_byte_rate');
   try {
-    await reader.open();
+    await modules.fanOut.starts.run(() => reader.open());
     // The client has reconnected but has nothing left to read. Respond with 204, which is how a
     // server stops an EventSource from reconnecting.
     if (lastEventId && reader.isComplete) return noContent();
@@ -133,6 +142,11 @@ export class TopicReader {
   private readonly modules: ReadModules;
   private readonly cursors: PartitionCursor[] = [];
   private subscriptions = 0;
+  private readonly filtered: ConnectionReaders;
+  private sentId = '';
+  /** Set until the position has been sent, so that a slow client queues at most one. */
+  private positionTimer: Timer | undefined;
+  private isClosed = false;
   /**
    * The number of partitions that are fetching a backlog, writing to the HTTP response, or waiting
    * to do either. Only one partition at a time may fetch a backlog or write.
@@ -152,6 +166,7 @@ export class TopicReader {
     this.options = options;
     this.modules = modules;
     this.sink = sink;
+    this.filtered = new ConnectionReaders(modules.fanOut, call.access);
   }
 
   get isComplete(): boolean {
@@ -164,26 +179,29 @@ export class TopicReader {
    */
   async open(): Promise<void> {
     const { partition, since } = this.options;
-    let description = await findTopic(this.call, this.topic, this.modules);
+    let description = await findTopic(this.call, this.topic, this.modules, []);
     const { metadataCaughtUp } = this.modules;
     const named = since.kind === 'offsets' ? [...since.offsets.keys()] : [];
     // Another broker may have given the client a partition that this one does not know yet.
-    if (metadataCaughtUp && named.some((one) => one >= description.partitions.length)) {
+    if (metadataCaughtUp && named.some((one) => one >= partitionCountOf(description))) {
       await retryDuringFailover(this.call, metadataCaughtUp);
-      description = await describeTopic(this.call, this.topic);
+      description = await describeTopic(this.call, this.topic, []);
     }
     // A time of day such as 14:30 looks like offsets.
     if (!this.sink.isResumed) {
-      for (const one of named) checkPartition(this.topic, one, description.partitions.length);
+      for (const one of named) checkPartition(this.topic, one, partitionCountOf(description));
     }
     if (partition === undefined) return void (await this.addPartitions(description, since));
-    checkPartition(this.topic, partition, description.partitions.length);
+    checkPartition(this.topic, partition, partitionCountOf(description));
+    this.reserve(1);
     this.cursors.push(await this.openPartition(description, partition, since));
   }
 
   async run(): Promise<void> {
     const { call, cursors, options, sink } = this;
     const sendsEvents = sink.format === 'events';
+    // A filtered poll has no time limit, so it would not notice that the call has ended.
+    listenForAbort(call.signal, () => this.close());
     // Send an event id right away, so that the client can resume even if it is disconnected before
     // the first record. Some clients ignore the id of an event without data.
     if (sendsEvents) {
@@ -200,15 +218,32 @@ export class TopicReader {
     for (let added = [...cursors]; ;) {
       for (const cursor of added) this.follow(cursor).catch((error) => call.abort(error));
       await sleep(call.clock, NEW_PARTITIONS_CHECK_MS, call.signal);
-      added =
-        options.partition === undefined
-          ? await this.addPartitions(await describeTopic(call, this.topic), FROM_BEGINNING)
-          : [];
+      this.schedulePosition();
+      added = options.partition === undefined ? await this.addNewPartitions() : [];
     }
   }
 
   close(): void {
+    this.isClosed = true;
+    this.positionTimer?.cancel();
+    for (const { position } of this.cursors) position.close();
     for (; this.subscriptions > 0; this.subscriptions -= 1) this.modules.allowance.giveBack();
+  }
+
+  private reserve(subscriptions: number): void {
+    const { allowance } = this.modules;
+    for (let left = subscriptions; left > 0; left -= 1) {
+      if (!allowance.take()) throw new HttpError(503, 'TOO_MANY_CONNECTIONS', allowance.refusal);
+      this.subscriptions += 1;
+    }
+  }
+
+  private async addNewPartitions(): Promise<PartitionCursor[]> {
+    const description = await describeTopic(this.call, this.topic, []).catch((error: unknown) => {
+      // The broker's metadata is not current. The next check asks again.
+      if (!hasName(error, 'LEADER_NOT_AVAILABLE')) throw error;
+    });
+    return description ? this.addPartitions(description, FROM_BEGINNING) : [];
   }
 
   /** Opens the partitions that are not being read yet. */
@@ -216,18 +251,24 @@ export class TopicReader {
     description: TopicDescription,
     since: Since,
   ): Promise<PartitionCursor[]> {
-    const count = description.partitions.length;
+    const count = partitionCountOf(description);
     if (this.sink.format !== 'lines' && count > EVENT_PARTITIONS_MAX) {
       throw invalidRequest(
         `${this.sink.format === 'events' ? 'Server-Sent Events' : 'A reader with positions'} can follow at most ${EVENT_PARTITIONS_MAX} partitions; add "partition".`,
       );
     }
     const first = this.cursors.length;
-    const added = await Promise.all(
-      Array.from({ length: count - first }, (_, index) =>
-        this.openPartition(description, first + index, since),
-      ),
-    );
+    this.reserve(count - first);
+    const added: PartitionCursor[] = [];
+    let next = first;
+    const openRest = async (): Promise<void> => {
+      while (next < count && !this.isClosed) {
+        const partition = next++;
+        added[partition - first] = await this.openPartition(description, partition, since);
+      }
+    };
+    await Promise.all(Array.from({ length: Math.min(count - first, OPENING_MAX) }, openRest));
+    this.call.signal.throwIfAborted();
     this.cursors.push(...added);
     return added;
   }
@@ -238,17 +279,19 @@ export class TopicReader {
     since: Since,
   ): Promise<PartitionCursor> {
     const { call, topic, options, modules } = this;
-    if (!modules.allowance.take()) {
-      const reason = 'This broker has reached its maximum number of subscriptions.';
-      throw new HttpError(503, 'TOO_MANY_CONNECTIONS', reason);
-    }
-    this.subscriptions += 1;
     const list = async (at: ListOffsetsRequest['at'], readCommitted = true) => {
       const request = { topic, partition, at, readCommitted };
-      return (await retryDuringFailover(call, () => call.broker.listOffsets(request))).offset;
+      const attempt = () => modules.fanOut.starts.run(() => call.broker.listOffsets(request));
+      return (await retryDuringFailover(call, attempt)).offset;
     };
-    const reads = new SubscriptionReads(modules.fanOut, call.access, topic, options.keyPrefix);
-    const position = new ReadPosition({ topic, partition }, call.broker, reads);
+    const tp = { topic, partition };
+    const filter = options.keyPrefix && { bytes: options.keyPrefix, isExact: options.isExactKey };
+    const reads = new SubscriptionReads(modules.fanOut, this.filtered, {
+      tp,
+      filter,
+      mayCommit: false,
+    });
+    const position = new ReadPosition(tp, call.broker, reads);
     await position.find(description);
     // If the timestamp lookup below finds no record, reading starts at `end`. Get `end` before that
     // lookup, so that a record written between the two requests is not skipped.
@@ -278,6 +321,7 @@ export class TopicReader {
         isBehind = await (isBehind ? this.catchUp(cursor) : this.poll(cursor));
         progressMs = clock.monotonic();
       } catch (error) {
+        signal.throwIfAborted();
         const remedy = await position.repair(error);
         if (remedy.kind === 'none') throw remedy.error;
         if (end !== Infinity && clock.monotonic() - progressMs > FAILOVER_MS_MAX) throw error;
@@ -300,7 +344,8 @@ export class TopicReader {
   private catchUp(cursor: PartitionCursor): Promise<boolean> {
     return this.exclusively(async () => {
       this.call.signal.throwIfAborted();
-      return this.write(cursor, await cursor.position.fetch(CHUNK_BYTES));
+      const result = await cursor.position.fetch(CHUNK_BYTES);
+      return this.modules.fanOut.starts.run(() => this.write(cursor, result));
     });
   }
 
@@ -311,9 +356,33 @@ export class TopicReader {
     );
     cursor.position.answered();
     if (result.batches.length === 0) return false;
+    if (isOnlyProgress(result) && !this.options.isBounded) {
+      cursor.position.pass(result.batches[0]!);
+      this.schedulePosition();
+      return cursor.position.next < endFor(result, cursor.position);
+    }
     // If another partition is using the HTTP response (`queued > 0`), discard these records.
     // Returning true makes the caller fetch them again in this partition's turn.
     return this.queued > 0 || this.exclusively(async () => this.write(cursor, result));
+  }
+
+  /** Tells a filtered reader how far it has got without a record, so that it resumes from there. */
+  private schedulePosition(): void {
+    const { call, sink } = this;
+    if (sink.format === 'lines' || this.filtered.isEmpty || this.positionTimer) return;
+    if (this.position() === this.sentId) return;
+    const send = async (): Promise<void> => {
+      this.positionTimer = undefined;
+      if (this.isClosed || this.position() === this.sentId) return;
+      const id = this.eventId();
+      const isEvent = sink.format === 'events';
+      await this.send(
+        isEvent ? `id: ${id}\n${namedEvent('position', '{}')}` : `{"position":"${id}"}\n`,
+      );
+    };
+    this.positionTimer = call.clock.setTimer(POSITION_DELAY_MS, () => {
+      this.exclusively(send).catch((error) => call.abort(error));
+    });
   }
 
   private exclusively<T>(step: () => Promise<T>): Promise<T> {
@@ -345,7 +414,12 @@ export class TopicReader {
 
   private send(text: string): Promise<void> {
     const { call, topic } = this;
-    return this.sink.send(text, () => call.access.check('read', topicOf({ topic })));
+    return this.sink.send(text, () => {
+      const refusal = refusalOf(call.access, 'read', topicOf({ topic }));
+      // The records were authorized when they were fetched, and the position has passed them. A
+      // retry would skip them.
+      if (refusal && !refusal.retriable) throw refusal;
+    });
   }
 
   /** Encodes about `bytesMax` of records and advances the position past them. */
@@ -369,7 +443,7 @@ export class TopicReader {
       try {
         for (const record of iterateRecords(batch, READ_BYTES_MAX)) {
           if (record.offset >= end) break;
-          if (record.offset < from || !this.hasWantedKey(record)) continue;
+          if (record.offset < from) continue;
           position.next = offset(record.offset + 1);
           text += this.format(jsonLineOf(source, record, toBase64));
           if (text.length >= bytesMax) return text;
@@ -398,19 +472,16 @@ export class TopicReader {
   }
 
   /**
-   * True if the record passes the request's key filter. The fetch returns only keys that start with
-   * the requested key, so a key matches exactly if it also has the same length.
-   */
-  private hasWantedKey({ key }: RecordView): boolean {
-    return !this.options.isExactKey || key?.length === this.options.keyPrefix?.length;
-  }
-
-  /**
    * Returns the id for a Server-Sent Event, which lists the next offset of each partition, as in
    * `0:17,1:4`. A client resumes from that point by sending the id as Last-Event-ID or as the
    * `since` parameter.
    */
   private eventId(): string {
+    this.sentId = this.position();
+    return this.sentId;
+  }
+
+  private position(): string {
     return this.cursors.map(({ partition, position }) => `${partition}:${position.next}`).join(',');
   }
 }

@@ -17,8 +17,9 @@ export interface LookupModules {
 export async function describeTopic(
   { broker }: ClientCall,
   topic: string,
+  only?: readonly number[],
 ): Promise<TopicDescription> {
-  const [found] = await broker.describeTopics([topic]);
+  const [found] = await broker.describeTopics([topic], only);
   if (found?.topicId !== undefined) return found;
   const name = (found?.error?.name ?? 'UNKNOWN_TOPIC_OR_PARTITION') as ErrorName;
   throw new BrokerError(name, found?.error?.message);
@@ -32,13 +33,14 @@ export async function findTopic(
   call: ClientCall,
   topic: string,
   { metadataCaughtUp }: LookupModules,
+  only?: readonly number[],
 ): Promise<TopicDescription> {
   try {
-    return await describeTopic(call, topic);
+    return await describeTopic(call, topic, only);
   } catch (error) {
     if (!hasName(error, 'UNKNOWN_TOPIC_OR_PARTITION') || !metadataCaughtUp) throw error;
     await retryDuringFailover(call, metadataCaughtUp);
-    return describeTopic(call, topic);
+    return describeTopic(call, topic, only);
   }
 }
 

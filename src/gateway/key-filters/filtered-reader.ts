@@ -1,0 +1,211 @@
+/**
+ * Fetches for one subscription that wants only some keys, and avoids the batches that have none of
+ * them. At the log end, its long poll waits in the partition's tail, without a time limit. Behind
+ * the log end, it skips what the key cache rules out. Its results still have to be filtered.
+ */
+import type { FetchRequest, FetchResult } from '../../api/broker-api.ts';
+import { refusalOf, topicOf, type Access } from '../../broker/access-control/authorizer-types.ts';
+import { BrokerError } from '../../model/errors.ts';
+import type { Term } from '../../model/ids.ts';
+import type { TopicPartition } from '../../model/topic-partition.ts';
+import { baseOffsetAt, leaderEpochAt } from '../../record/batch-header.ts';
+import { emptyBatchBefore } from '../../record/empty-batches.ts';
+import type { KeyPattern } from '../../record/key-filter.ts';
+import { endOffsetOf } from '../../storage/reading/find-timestamp.ts';
+import type { FetchReceiver, FetchSource } from '../shared-fetches.ts';
+import type { KeySearch } from './key-cache.ts';
+import {
+  PartitionTail,
+  tailName,
+  type FilterModules,
+  type WaitingReader,
+} from './partition-tail.ts';
+import { areSamePatterns, wantedPatterns } from './patterns.ts';
+
+export interface ReaderOptions {
+  readonly tp: TopicPartition;
+  /** The keys that the client asked for. Its token may allow fewer. */
+  readonly filter: KeyPattern | undefined;
+  /** True if the client may be a group's member, whose position shows as lag. */
+  readonly mayCommit: boolean;
+}
+
+export class FilteredReader implements FetchSource, WaitingReader {
+  readonly options: ReaderOptions;
+  request!: FetchRequest;
+  patterns: readonly KeyPattern[] = [];
+  private readonly modules: FilterModules;
+  private readonly access: Access;
+  private accessVersion: unknown;
+  /** False if a new token has lifted the only restriction. `patterns` then has no meaning. */
+  private isFiltered = true;
+  private receiver: FetchReceiver | undefined;
+  private tail: PartitionTail | undefined;
+  /** The epoch of the leader that has accepted the reader's position. */
+  private leaderEpoch: Term | undefined;
+  /** How far a tail has looked beyond the offset of `request` without a match. */
+  private scanned: FetchRequest | undefined;
+  /** The client may be waiting to reach this offset. */
+  private awaitedOffset = 0;
+
+  constructor(modules: FilterModules, access: Access, options: ReaderOptions) {
+    this.modules = modules;
+    this.access = access;
+    this.options = options;
+    this.updatePatterns();
+  }
+
+  get needsProgress(): boolean {
+    return this.request.offset < this.awaitedOffset;
+  }
+
+  fetch(request: FetchRequest, receiver: FetchReceiver): void {
+    if (this.scanned && request.offset !== this.request.offset) this.scanned = undefined;
+    this.request = request;
+    this.receiver = receiver;
+    if (this.accessVersion !== this.access.version) this.updatePatterns();
+    this.tail = this.findTail();
+    if (this.tail) this.tail.add(this);
+    else this.read();
+  }
+
+  /** Reports all further progress at once, until the reader has reached `offset`. */
+  awaitOffset(offset: number): void {
+    this.awaitedOffset = Math.max(this.awaitedOffset, offset);
+  }
+
+  reportProgress(): void {
+    this.tail?.reportProgress(this);
+  }
+
+  /** Must be called as soon as the client's token changes, or the tail would skip its new keys. */
+  updatePatterns(): void {
+    const { access, options, tail } = this;
+    this.accessVersion = access.version;
+    const patterns = wantedPatterns(options.filter, access.allowedKeys('read', options.tp.topic));
+    this.isFiltered = patterns !== undefined;
+    if (patterns && areSamePatterns(patterns, this.patterns)) return;
+    tail?.remove(this);
+    this.patterns = patterns ?? [];
+    if (tail) this.modules.deliveries.add('tokens', [this], () => this.read());
+  }
+
+  /** Fails a waiting poll if the client may no longer read the topic. */
+  checkAccess(): void {
+    const refusal = this.tail && refusalOf(this.access, 'read', topicOf(this.options.tp));
+    if (refusal) this.fail(refusal, this.modules.clock.monotonic());
+  }
+
+  /** Drops the fetch in flight, whose receiver then gets no call. */
+  close(): void {
+    this.takeReceiver();
+  }
+
+  removed(scanned: FetchRequest): void {
+    this.tail = undefined;
+    if (scanned.offset > this.request.offset) this.scanned = scanned;
+  }
+
+  complete(result: FetchResult): void {
+    // A client that has just started, or has waited for a leader, may want to reach the log end.
+    if (result.leaderEpoch !== this.leaderEpoch) this.awaitOffset(result.highWatermark);
+    this.leaderEpoch = result.leaderEpoch;
+    this.takeReceiver()?.fetched(result);
+  }
+
+  tailFailed(error: unknown, dueMs: number): void {
+    if (isAboutPosition(error)) this.read();
+    else this.fail(error, dueMs);
+  }
+
+  read(): void {
+    if (this.receiver === undefined) return;
+    const { request, scanned } = this;
+    const from = scanned ? skipTo(request, scanned.offset, scanned.lastFetchedEpoch!) : request;
+    const search = this.isFiltered ? this.modules.cache.search(from, this.patterns) : undefined;
+    if (search === undefined || !continues(from, search)) return this.send(from, from, search);
+    const start = search.matches[0]?.start ?? search.end;
+    const next = start > from.offset ? skipTo(from, start, search.epoch) : from;
+    this.send(from, { ...next, bytesMax: search.bytesMax }, search);
+  }
+
+  private findTail(): PartitionTail | undefined {
+    const { modules, request, leaderEpoch } = this;
+    if (request.waitMsMax === 0 || leaderEpoch === undefined || this.scanned) return undefined;
+    const tail = modules.tails.get(tailName(request, leaderEpoch));
+    if (tail === undefined) return new PartitionTail(modules, request, leaderEpoch);
+    if (tail.accepts(request)) return tail;
+    const search = this.needsProgress ? undefined : modules.cache.search(request, this.patterns);
+    return search && tail.acceptsAfter(request, search) ? tail : undefined;
+  }
+
+  /** Fetches `sent`, which starts after `from` if the cache has ruled out the offsets between. */
+  private send(from: FetchRequest, sent: FetchRequest, search?: KeySearch): void {
+    const { source, cache, clock } = this.modules;
+    const { request } = this;
+    const dueMs = clock.monotonic() + sent.waitMsMax;
+    const usesCache = sent.offset > from.offset;
+    const skips = sent.offset > request.offset;
+    source.fetch(sent, {
+      decodesBatches: true,
+      fetched: (result) => {
+        if (this.receiver === undefined) return;
+        // The reader must learn of deleted records, as it would without the cache.
+        if (usesCache && from.offset < result.logStartOffset) return this.send(from, from);
+        cache.add(sent, result.batches);
+        let batches = search ? withoutMisses(result.batches, search) : result.batches;
+        if (skips && batches.length === 0) {
+          batches = [emptyBatchBefore(sent.offset, sent.lastFetchedEpoch!)];
+        }
+        this.complete({ ...result, batches });
+      },
+      failed: (error) => {
+        if (!skips || !isAboutPosition(error)) return this.fail(error, dueMs);
+        if (!usesCache) this.scanned = undefined;
+        else if (sent.offset >= (error.logRange?.startOffset ?? 0)) cache.forget(sent);
+        const earlier = usesCache ? from : request;
+        this.send(earlier, earlier);
+      },
+    });
+  }
+
+  private fail(error: unknown, dueMs: number): void {
+    this.leaderEpoch = undefined;
+    this.takeReceiver()?.failed(error, dueMs);
+  }
+
+  private takeReceiver(): FetchReceiver | undefined {
+    const { receiver } = this;
+    this.receiver = undefined;
+    this.tail?.remove(this);
+    return receiver;
+  }
+}
+
+/** The fetch does not wait, because the skipped offsets are already progress to report. */
+function skipTo(request: FetchRequest, offset: number, lastFetchedEpoch: Term): FetchRequest {
+  return { ...request, offset, lastFetchedEpoch, bytesMin: 0, waitMsMax: 0 };
+}
+
+/** True if the leader's check of the cached epoch also covers the reader's own position. */
+function continues({ lastFetchedEpoch }: FetchRequest, { epoch }: KeySearch): boolean {
+  return (lastFetchedEpoch ?? epoch) === epoch;
+}
+
+function isAboutPosition(error: unknown): error is BrokerError {
+  if (!(error instanceof BrokerError)) return false;
+  return error.errorName === 'OFFSET_OUT_OF_RANGE' || error.errorName === 'UNKNOWN_LEADER_EPOCH';
+}
+
+/** Drops the batches that the search has ruled out. The last stays, to show how far the read got. */
+function withoutMisses(batches: readonly Uint8Array[], search: KeySearch): Uint8Array[] {
+  const { matches } = search;
+  let next = 0;
+  return batches.filter((batch) => {
+    const end = endOffsetOf(batch);
+    const isKnown = end <= search.end && leaderEpochAt(batch) === search.epoch;
+    if (!isKnown || batch === batches.at(-1)) return true;
+    while (next < matches.length && matches[next]!.end <= baseOffsetAt(batch)) next += 1;
+    return next < matches.length && matches[next]!.start < end;
+  });
+}
