@@ -19,6 +19,7 @@ const SCENARIOS: Readonly<Record<string, string>> = {
   conditions: 'whether anyone is worse off than in a release, in virtual time',
   cores: 'several brokers per machine',
   'fan-out': 'pushes to many WebSocket subscribers',
+  feeds: "pages that each follow one user's records, beside NATS JetStream",
   'json-socket': 'JSON over a bare WebSocket, compared with the client',
   links: 'members and small writes on long, thin and lossy links, beside Kafka',
   queue: 'job queues, compared with BullMQ',

@@ -607,6 +607,16 @@
 # also limited to half of the open-file limit.
 # connections.max: 20000
 
+# The maximum number of subscriptions on this broker. A reader or consumer over WebSocket or HTTP
+# takes one for each partition that it reads. At the limit, flotilla/client warns and waits, and
+# HTTP readers get status 503.
+# subscriptions.max: 100000
+
+# The most memory for the keys of records that were read with a key filter or a key-limited token.
+# Later readers use them to skip batches. A record takes the length of its key plus 1 byte, and a
+# batch 16 bytes. 0 turns the cache off.
+# key.cache.max.bytes: 67108864
+
 # The maximum number of connections from one IP address. Kafka, WebSocket and plain HTTP
 # connections are counted separately. Note that behind a load balancer, all clients may share one
 # address.

@@ -8,6 +8,7 @@ import { ServerProcess } from './server-process.ts';
 
 export interface NatsCluster extends AsyncDisposable {
   readonly servers: string[];
+  readonly webSockets: string[];
   pids(): number[];
 }
 
@@ -15,23 +16,27 @@ export interface NatsCluster extends AsyncDisposable {
 export async function startNats(
   { directory, wrapper }: ClusterOptions,
   name: 'nats' | 'nats-synced',
+  program = NATS_SERVER,
 ): Promise<NatsCluster> {
-  const addresses = (await freePorts(6)).map((port) => `${HOST}:${port}`);
-  const [servers, routes] = [addresses.slice(0, 3), addresses.slice(3)];
+  const addresses = (await freePorts(9)).map((port) => `${HOST}:${port}`);
+  const [servers, routes] = [addresses.slice(0, 3), addresses.slice(3, 6)];
+  const webSockets = addresses.slice(6);
   const processes = servers.map((listen, i) => {
     const data = join(directory, `${name}-${i}`);
     const config = {
       server_name: String(i),
       listen,
+      websocket: { listen: webSockets[i], no_tls: true },
       jetstream: { store_dir: data, ...(name === 'nats-synced' && { sync_interval: 'always' }) },
       cluster: { name, listen: routes[i], routes: routes.map((route) => `nats://${route}`) },
     };
     writeFileSync(`${data}.conf`, JSON.stringify(config, undefined, 2));
-    const command = [...wrapper, NATS_SERVER, '--config', `${data}.conf`];
+    const command = [...wrapper, program, '--config', `${data}.conf`];
     return new ServerProcess(`NATS server ${i}`, command, `${data}.log`);
   });
   return {
     servers,
+    webSockets: webSockets.map((address) => `ws://${address}`),
     pids: () => processes.flatMap((server) => server.pids()),
     async [Symbol.asyncDispose]() {
       await Promise.all(processes.map((server) => server.kill9()));
