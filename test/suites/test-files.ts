@@ -83,6 +83,7 @@ const EXTENDED_TESTS: ReadonlySet<string> = new Set([
   'test/e2e/cluster/local-brokers.test.ts',
   'test/e2e/cli/operators.test.ts',
   'test/e2e/cli/queue.test.ts',
+  'test/e2e/docs/browsers.test.ts',
   'test/e2e/docs/json-socket-faults.test.ts',
   'test/e2e/docs/recovery.test.ts',
   'test/e2e/client/chromium-slow-link.test.ts',

@@ -5,6 +5,7 @@ import { COMPACTION_MUTANTS } from './compaction-mutants.ts';
 import { CONSUMER_MUTANTS } from './consumer-mutants.ts';
 import { FORMATION_MUTANTS } from './formation-mutants.ts';
 import { GROUP_MUTANTS } from './group-mutants.ts';
+import { KEY_FILTER_MUTANTS } from './key-filter-mutants.ts';
 import type { Mutants } from './mutant.ts';
 import { RAFT_MUTANTS } from './raft-mutants.ts';
 import { SCENARIO_MUTANTS } from './scenario-mutants.ts';
@@ -30,4 +31,5 @@ export const MUTANTS: Mutants = {
   ...FORMATION_MUTANTS,
   ...ARCHIVE_MUTANTS,
   ...STREAM_MUTANTS,
+  ...KEY_FILTER_MUTANTS,
 };
