@@ -161,17 +161,20 @@ export const listOffsetsRequest = {
   },
 };
 
-export const describeTopicsRequest = {
-  toWire(names?: readonly string[]): flotilla.v1.DescribeTopicsRequest.$Properties {
-    return names === undefined ? { all: true } : { names: [...names] };
-  },
-  fromWire(wire: flotilla.v1.DescribeTopicsRequest.$Properties): readonly string[] | undefined {
-    if (wire.all) return undefined;
-    const names = wire.names ?? [];
-    if (names.length > NAMES_MAX) throw invalid(`A request can name at most ${NAMES_MAX} topics.`);
-    return names;
-  },
-};
+export function describeTopicsRequestToWire(
+  names?: readonly string[],
+): flotilla.v1.DescribeTopicsRequest.$Properties {
+  return names === undefined ? { all: true } : { names: [...names] };
+}
+
+export function describeTopicsRequestFromWire(
+  wire: flotilla.v1.DescribeTopicsRequest.$Properties,
+): readonly string[] | undefined {
+  if (wire.all) return undefined;
+  const names = wire.names ?? [];
+  if (names.length > NAMES_MAX) throw invalid(`A request can name at most ${NAMES_MAX} topics.`);
+  return names;
+}
 
 export const createTopicRequest = {
   toWire(request: CreateTopicRequest): flotilla.v1.CreateTopicRequest.$Properties {

@@ -175,22 +175,25 @@ export const producerIdentity = {
   },
 };
 
-export const topicDescriptions = {
-  toWire(topics: readonly TopicDescription[]): flotilla.v1.DescribeTopicsResponse.$Properties {
-    return {
-      topics: topics.map((topic) => ({
-        name: topic.name,
-        topicId: topic.topicId ?? null,
-        error: topic.error ?? null,
-        partitions: topic.partitions.map(leadershipToWire),
-        partitionCount: topic.partitionCount ?? null,
-      })),
-    };
-  },
-  fromWire(wire: flotilla.v1.DescribeTopicsResponse.$Properties): TopicDescription[] {
-    return (wire.topics ?? []).map(topicFromWire);
-  },
-};
+export function topicDescriptionsToWire(
+  topics: readonly TopicDescription[],
+): flotilla.v1.DescribeTopicsResponse.$Properties {
+  return {
+    topics: topics.map((topic) => ({
+      name: topic.name,
+      topicId: topic.topicId ?? null,
+      error: topic.error ?? null,
+      partitions: topic.partitions.map(leadershipToWire),
+      partitionCount: topic.partitionCount ?? null,
+    })),
+  };
+}
+
+export function topicDescriptionsFromWire(
+  wire: flotilla.v1.DescribeTopicsResponse.$Properties,
+): TopicDescription[] {
+  return (wire.topics ?? []).map(topicFromWire);
+}
 
 function topicFromWire(wire: flotilla.v1.Topic.$Properties): TopicDescription {
   const { topicId, error } = wire;

@@ -250,9 +250,9 @@ export class BrokerClient implements api.BrokerApi {
     names?: readonly string[],
     only?: readonly number[],
   ): Promise<api.TopicDescription[]> {
-    const describeTopics = requests.describeTopicsRequest.toWire(names);
+    const describeTopics = requests.describeTopicsRequestToWire(names);
     if (only?.length === 0) describeTopics.countsOnly = true;
-    return responses.topicDescriptions.fromWire(
+    return responses.topicDescriptionsFromWire(
       await this.call('describeTopics', { describeTopics }),
     );
   }

@@ -211,11 +211,11 @@ async function aboutTopics(
 ): Promise<ResponseChunks> {
   switch (operation) {
     case 'describeTopics': {
-      const names = requests.describeTopicsRequest.fromWire(frame.describeTopics!);
+      const names = requests.describeTopicsRequestFromWire(frame.describeTopics!);
       const only = frame.describeTopics!.countsOnly ? [] : undefined;
       const topics = await describeTopics(broker, names, only, context);
       return encodeResponse(frame.correlationId, {
-        describeTopics: responses.topicDescriptions.toWire(topics),
+        describeTopics: responses.topicDescriptionsToWire(topics),
       });
     }
     case 'createTopic': {
