@@ -101,7 +101,7 @@ export class QueueWorld {
       // down.
       await this.cluster.sleep(200);
       const topics = await this.admin.fetchShareGroupOffsets(QUEUE);
-      return topics[0]?.partitions.every(({ lag }) => lag === 0) === true;
+      return topics[0]?.partitions.every(({ lag, delayed }) => lag === 0 && delayed === 0) === true;
     }, withinMax);
   }
 

@@ -356,6 +356,8 @@ function progressToWire(one: PartitionProgress): WireProgress {
     removed,
     removedAtMs,
     isCompacted,
+    delayed: one.delayed ?? null,
+    idleMs: one.idleMs ?? null,
   };
 }
 
@@ -372,6 +374,8 @@ function progressOf(wire: WireProgress): PartitionProgress {
   return {
     removed: wire.removed ? { count: wire.removed, atMs: wire.removedAtMs ?? 0 } : undefined,
     isCompacted: wire.isCompacted || undefined,
+    delayed: wire.delayed || undefined,
+    idleMs: wire.idleMs ?? undefined,
     ...topicPartitionOf(wire),
     topicId: idOf(wire.topicId),
     unfinished: wire.unfinished ?? 0,

@@ -164,6 +164,13 @@ export interface PartitionProgress extends TopicPartition {
   readonly obstacle?: string | undefined;
   readonly removed?: Removed | undefined;
   readonly isCompacted?: boolean | undefined;
+  readonly delayed?: number | undefined;
+  readonly idleMs?: number | undefined;
+}
+
+/** The records that are running or could run now. This is the lag everywhere but in Kafka's API. */
+export function dueLagOf({ lag, delayed = 0 }: PartitionProgress): number | undefined {
+  return lag === undefined ? undefined : lag - delayed;
 }
 
 /** The records that retention, compaction or DeleteRecords removed before the group had finished them. */

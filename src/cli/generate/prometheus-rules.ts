@@ -144,6 +144,22 @@ function alertsOf(job: string): readonly Alert[] {
       'npx flotilla group describe {{ $labels.group }}',
     ],
     [
+      'FlotillaJobsRemoved',
+      'critical',
+      '1m',
+      `rate(flotilla_share_records_lost_total{${own},how="removed"}[15m]) > 0`,
+      'Retention, compaction or a deletion has removed unfinished jobs. The event share-records-removed in the log of broker {{ $labels.instance }} names the group.',
+      'npx flotilla group explain GROUP',
+    ],
+    [
+      'FlotillaNewDeadLetters',
+      'warning',
+      '1m',
+      `sum(rate(flotilla_share_attempts_total{${own},outcome=~"rejected|exhausted"}[15m])) > 0`,
+      'Jobs were rejected or have failed their last attempt. They are dead letters now, or lost if their queue has no dead-letter topic. The overview of the console names the groups that have dead letters.',
+      'npx flotilla group dead-letters list GROUP',
+    ],
+    [
       'FlotillaLimitNear',
       'warning',
       '10m',

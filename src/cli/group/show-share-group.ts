@@ -40,6 +40,7 @@ const PARTITION_COLUMNS: readonly Column<PartitionView>[] = [
   { head: 'LOCKS', cell: (row) => row.delivery?.unfinished },
   { head: 'TREND', cell: (row) => row.trend },
   { head: 'OLDEST', cell: (row) => duration(row.unreadSinceMs && Date.now() - row.unreadSinceMs) },
+  { head: 'DELAYED', cell: (row) => row.delivery?.delayed },
 ];
 
 const RANGE_COLUMNS: readonly Column<Range>[] = [

@@ -3,7 +3,7 @@
  * other group, with `listGroups` and `deleteGroups`.
  */
 import { BrokerError } from '../../model/errors.ts';
-import type { PartitionProgress, Problem } from '../../api/share/requests.ts';
+import { dueLagOf, type PartitionProgress, type Problem } from '../../api/share/requests.ts';
 import { checkName, checkNames } from '../admin/validate-arguments.ts';
 import { endsOf, resolveOffset } from '../admin/offsets.ts';
 import type { Cluster } from '../cluster/cluster.ts';
@@ -113,11 +113,12 @@ function throwFirst(outcomes: readonly { readonly error?: Problem | undefined }[
 }
 
 function offsetsOf(progress: PartitionProgress): SharePartitionOffsets {
-  const { partition, startOffset, nextOffset, unfinished, lag = null, obstacle = null } = progress;
+  const { partition, startOffset, nextOffset, unfinished, delayed = 0, obstacle = null } = progress;
   return {
     partition,
     unfinished,
-    lag,
+    delayed,
+    lag: dueLagOf(progress) ?? null,
     obstacle,
     startOffset: startOffset?.toString() ?? null,
     nextOffset: nextOffset?.toString() ?? null,

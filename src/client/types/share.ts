@@ -223,9 +223,11 @@ export interface SharePartitionOffsets {
   nextOffset: string | null;
   /** How many delivered records are not finished. */
   unfinished: number;
+  /** How many of them were retried or postponed, and are not due yet. */
+  delayed: number;
   /**
-   * The `unfinished` count plus the number of offsets from `nextOffset` to the end of the log. Null
-   * if the leader did not respond.
+   * The records that are running or could run now: `unfinished` without `delayed`, plus the offsets
+   * from `nextOffset` to the end of the log. Null if the leader did not respond.
    */
   lag: number | null;
   /**

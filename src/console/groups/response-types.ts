@@ -54,6 +54,8 @@ export interface PartitionRow {
    * the group has not finished processing. This field and `records` are set only for share groups.
    */
   readonly unfinished?: number;
+  /** How many of those wait for a retry that is not due yet. */
+  readonly delayed?: number;
   readonly records?: readonly RecordsRow[];
 }
 

@@ -52,6 +52,7 @@ export function Queue({ group }: { readonly group: GroupView }) {
           State: <GroupState state={state} />,
           Members: count(members.length),
           Lag: count(lag),
+          Delayed: count(partitions.reduce((sum, { delayed = 0 }) => sum + delayed, 0)),
           'Attempts per record': count(rules?.attemptsMax),
           'Locks per partition': count(rules?.locksMax),
         }}

@@ -53,6 +53,7 @@ export function createGroups(modules: GroupModules): GroupRouter {
   const tails = new EmptyTails({ ...modules, logs });
   const retries = new RetryTopics(modules);
   const partitionCountOf = (name: string) => metadata.image.topic(name)?.partitions.length ?? 0;
+  const date = () => modules.clusterTime.date();
   const router = new GroupRouter(
     {
       self,
@@ -74,7 +75,7 @@ export function createGroups(modules: GroupModules): GroupRouter {
         logStart: (tp) => modules.offsetAt(tp, 'earliest'),
       }),
       logs,
-      lagHistory: new LagHistory({ logs, tails, retries, partitionCountOf }),
+      lagHistory: new LagHistory({ logs, tails, retries, partitionCountOf, date }),
       retries,
       topic: new StateTopic(
         {
@@ -106,7 +107,7 @@ export function createGroups(modules: GroupModules): GroupRouter {
   registerGroupGauges(
     meter,
     router,
-    new GroupLagView(router, { logs, tails, retries, clock, partitionCountOf }),
+    new GroupLagView(router, { logs, tails, retries, clock, partitionCountOf, date }),
   );
   watchLimits(modules.limits, router, coordinatorOptions.settings);
   return router;
@@ -148,8 +149,9 @@ function consumerGroupContext({ config, metadata, lookup }: ClusterContext): Con
   };
 }
 
-function shareGroupContext({ config, metadata }: ClusterContext): ShareGroupContext {
+function shareGroupContext({ config, metadata, clusterTime }: ClusterContext): ShareGroupContext {
   return {
+    date: () => clusterTime.date(),
     topic: (name) => {
       const topic = metadata.image.topic(name);
       return topic && { topicId: topic.topicId, partitionCount: topic.partitions.length };

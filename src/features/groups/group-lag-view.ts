@@ -17,6 +17,8 @@ import {
 export interface GroupLag extends TopicPartition {
   readonly groupId: string;
   readonly records: number;
+  /** The records whose retry is not due yet. Undefined where there can be none. */
+  readonly delayed: number | undefined;
   /** The age of the first record that the group has not committed. */
   readonly seconds: number;
 }
@@ -42,6 +44,8 @@ interface GroupLagModules {
   readonly tails: Pick<EmptyTails, 'lag'>;
   readonly retries: Pick<RetryTopics, 'dueEnd' | 'ofSources'>;
   readonly clock: Clock;
+  /** The cluster's time. */
+  readonly date: () => number;
   readonly partitionCountOf: PartitionCountOf;
 }
 
@@ -52,6 +56,7 @@ export class GroupLagView {
   private readonly tails: Pick<EmptyTails, 'lag'>;
   private readonly retries: Pick<RetryTopics, 'dueEnd' | 'ofSources'>;
   private readonly clock: Clock;
+  private readonly date: () => number;
   private readonly times = new RecordAgeEstimator(SHOWN_MAX);
   private lags: GroupLags | undefined;
 
@@ -63,6 +68,7 @@ export class GroupLagView {
     this.logs = logs;
     this.tails = tails;
     this.clock = clock;
+    this.date = modules.date;
   }
 
   /** The result is cached briefly, so that all gauges of one scrape see the same values. */
@@ -108,7 +114,7 @@ export class GroupLagView {
       });
       if (found.length >= 2 * SHOWN_MAX) keepHighest();
     };
-    for (const position of storedPositions(this.groups)) examine(position);
+    for (const position of storedPositions(this.groups, this.date)) examine(position);
     // Next, compute the lag of the partitions that have no committed offset. There can be many of
     // them, so they come last and have their own limit. For example, if a group has committed to
     // only one partition of a 1,000-partition topic, the other 999 are all checked here.
@@ -129,13 +135,16 @@ export class GroupLagView {
       }
     }
     if (found.length > SHOWN_MAX) keepHighest();
-    const shown = found.map(({ groupId, topic, partition, offset, records, end }) => {
+    const shown = found.map(({ groupId, topic, partition, offset, records, end, delivered }) => {
       const name = showTopicPartition({ topic, partition });
       this.times.record(name, Math.max(offset, end), nowMs);
       // A retry is late only by the time since it became due.
-      const ageMs = this.times.ageMs(name, offset, nowMs) - (retryDelayOf(groupId, topic) ?? 0);
-      const seconds = records === 0 ? 0 : Math.max(ageMs, 0) / 1000;
-      return { groupId, topic, partition, records, seconds };
+      const delayMs = retryDelayOf(groupId, topic);
+      const ageMs =
+        this.times.ageMs(name, delivered?.waitingOffset ?? offset, nowMs) - (delayMs ?? 0);
+      const seconds = records === 0 ? 0 : Math.max(ageMs, delivered?.overdueMs ?? 0) / 1000;
+      const delayed = delivered?.delayed ?? (delayMs && Math.max(end - offset - records, 0));
+      return { groupId, topic, partition, records, delayed, seconds };
     });
     return { shown, omitted };
   }
@@ -148,12 +157,15 @@ interface Position extends TopicPartition, Delivered {
 }
 
 /** Yields the committed offsets of consumer groups and the positions of share groups. */
-function* storedPositions(groups: GroupRouter): Generator<Position, void, undefined> {
+function* storedPositions(
+  groups: GroupRouter,
+  date: () => number,
+): Generator<Position, void, undefined> {
   for (const { activeCoordinator, image } of groups.runtime.shards) {
     if (activeCoordinator === undefined) continue;
     yield* image.allOffsets();
     for (const groupId of image.shares.groupIds) {
-      for (const position of sharePositionsOf(image.shares, groupId))
+      for (const position of sharePositionsOf(image.shares, groupId, date))
         yield { ...position, groupId };
     }
   }

@@ -75,6 +75,8 @@ interface LagHistoryModules {
   readonly tails: Pick<EmptyTails, 'lag'>;
   readonly retries: Pick<RetryTopics, 'dueEnd' | 'ofSources'>;
   readonly partitionCountOf: PartitionCountOf;
+  /** The cluster's time. */
+  readonly date: () => number;
 }
 
 export class LagHistory {
@@ -215,7 +217,7 @@ export class LagHistory {
   ): Generator<Position, void, undefined> {
     const isWanted = (name: string): boolean => topic === undefined || name === topic;
     yield* topic === undefined ? image.offsetsOf(groupId) : image.offsetsOfTopic(groupId, topic);
-    for (const position of sharePositionsOf(image.shares, groupId)) {
+    for (const position of sharePositionsOf(image.shares, groupId, this.modules.date)) {
       if (isWanted(position.topic)) yield position;
     }
     const partitionCountOf = (name: string) =>

@@ -47,15 +47,26 @@ export function registerGroupGauges(meter: Meter, groups: GroupRouter, lags: Gro
     lags.read().shown.map((lag) => ({ labels: labels(lag), value: value(lag) }));
   meter.gauge(
     'flotilla_group_lag',
-    'Records between the committed offset and the high watermark, for groups that this broker coordinates. If a partition has no committed offset, all its records count. For a share group, this is the number of unfinished records.',
+    'Records between the committed offset and the high watermark, for groups that this broker coordinates. If a partition has no committed offset, all its records count. For a share group, this is the number of unfinished records. Retries count only once they are due.',
     ['group', 'topic', 'partition', 'partition_index'],
     perPartition(flotillaLabels, ({ records }) => records),
   );
   meter.gauge(
     'flotilla_group_lag_seconds',
-    'Age of the oldest record that the group has not committed, as far as this broker has observed it. 0 if there is no lag.',
+    'Age of the oldest record that the group has not committed, as far as this broker has observed it. A retry counts from when it fell due, and a running job does not count. 0 if there is no lag.',
     ['group', 'topic', 'partition', 'partition_index'],
     perPartition(flotillaLabels, ({ seconds }) => seconds),
+  );
+  meter.gauge(
+    'flotilla_group_delayed_records',
+    'Records whose retry is not due yet, in share groups and in the retry topics of consumer groups. They are not part of flotilla_group_lag.',
+    ['group', 'topic', 'partition', 'partition_index'],
+    () =>
+      lags
+        .read()
+        .shown.flatMap((lag) =>
+          lag.delayed === undefined ? [] : { labels: flotillaLabels(lag), value: lag.delayed },
+        ),
   );
   meter.gauge(
     'kafka_consumergroup_lag',

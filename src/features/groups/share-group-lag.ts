@@ -5,7 +5,7 @@
 import type { ShareImage } from './state/share/share-image.ts';
 import { uuid } from '../../model/ids.ts';
 import { partitionKey, type TopicPartition } from '../../model/topic-partition.ts';
-import { decodeDelivery, progressOf } from './state/share/persisted-delivery-state.ts';
+import { backlogOf, pagesByPartition, type Backlog } from './state/share/backlog.ts';
 import type { LogEnds } from '../../cluster/replicas/log-ends.ts';
 import type { EmptyTails } from './empty-tails.ts';
 import type { RetryTopics } from './retry-topics.ts';
@@ -13,15 +13,8 @@ import type { RetryTopics } from './retry-topics.ts';
 interface Progress {
   /** The offset of the first record that the group has not finished processing. */
   readonly offset: number;
-  readonly delivered: { readonly nextOffset: number; readonly unfinished: number };
+  readonly delivered: Backlog;
 }
-
-/**
- * Caches the decoded delivery state of each share partition, keyed by its encoded bytes. Every
- * write creates a new byte array, so the cache is never stale and each state is decoded at most
- * once.
- */
-const decoded = new WeakMap<Uint8Array, Progress>();
 
 /**
  * Yields the share group's progress in each partition. A partition is skipped if no member has
@@ -30,24 +23,19 @@ const decoded = new WeakMap<Uint8Array, Progress>();
 export function* sharePositionsOf(
   image: ShareImage,
   groupId: string,
+  date: () => number,
 ): Generator<TopicPartition & Progress, void, undefined> {
   const positions = image.all('partition', groupId);
+  const pages = pagesByPartition(image.all('page', groupId));
   for (const [id, { name: topic, partitionCount }] of image.all('topic', groupId)) {
     for (let partition = 0; partition < partitionCount; partition += 1) {
-      const state = positions.get(partitionKey({ topicId: uuid(id), partition }))?.state;
-      if (state !== undefined) yield { topic, partition, ...progressIn(state) };
+      const key = partitionKey({ topicId: uuid(id), partition });
+      const state = positions.get(key)?.state;
+      if (state === undefined) continue;
+      const delivered = backlogOf(state, pages.get(key) ?? [], date);
+      yield { topic, partition, offset: delivered.startOffset, delivered };
     }
   }
-}
-
-function progressIn(state: Uint8Array): Progress {
-  let progress = decoded.get(state);
-  if (progress === undefined) {
-    const { startOffset: offset, ...delivered } = progressOf(decodeDelivery(state));
-    progress = { offset, delivered };
-    decoded.set(state, progress);
-  }
-  return progress;
 }
 
 export type Delivered = Partial<Pick<Progress, 'delivered'>>;
@@ -61,7 +49,8 @@ interface Log {
 
 /**
  * Returns a group's lag in one partition, given the group's position `from`. For a share group, the
- * records that it has already finished beyond that position do not count as lag.
+ * records that it has already finished beyond that position do not count as lag, nor do those whose
+ * retry is not due yet.
  */
 export function lagAt(
   position: TopicPartition & Delivered,
@@ -71,8 +60,10 @@ export function lagAt(
   if (position.delivered === undefined) {
     return tails.lag(position, from, retries.dueEnd(groupId, position, { from, end }));
   }
-  const { nextOffset, unfinished } = position.delivered;
+  const { nextOffset, unfinished, delayed } = position.delivered;
   return (
-    unfinished + tails.lag(position, Math.max(nextOffset, endOf(position, 'earliest') ?? 0), end)
+    unfinished -
+    delayed +
+    tails.lag(position, Math.max(nextOffset, endOf(position, 'earliest') ?? 0), end)
   );
 }

@@ -33,7 +33,8 @@ export function measured(
     isCompacted: replica.compaction.status !== undefined || undefined,
   };
   if (stored.records === undefined || open?.delivery === undefined) return progress;
-  return { ...progress, records: recordsOf(open.delivery, nowMs), obstacle: open.obstacle };
+  const idleMs = Math.floor(nowMs - open.usedAtMs);
+  return { ...progress, records: recordsOf(open.delivery, nowMs), obstacle: open.obstacle, idleMs };
 }
 
 function recordsOf(delivery: DeliveryTracker, nowMs: number): UnfinishedRecords[] {

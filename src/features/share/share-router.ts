@@ -208,7 +208,14 @@ export class ShareRouter {
         obstacle: problemOf(error).message,
       }),
     });
-    return { kind: 'offsets', partitions };
+    // A leader of an older version drops `delayed`.
+    return {
+      kind: 'offsets',
+      partitions: partitions.map((one, at) => ({
+        ...one,
+        delayed: stored.partitions[at]!.delayed,
+      })),
+    };
   }
 
   /**

@@ -142,6 +142,37 @@ describe.skipIf(spawnSync('promtool', ['--version']).status !== 0)('the alerts',
       scraper.expectFiring('FlotillaPartitionWithoutLeader');
     }));
 
+  test('fire for a dead letter and for removed jobs, but not for retries that are waiting', () =>
+    withScraper(1, async (world, scraper) => {
+      const { broker } = world;
+      const tp = { topic: 'jobs', partition: 0 };
+      await broker.createTopic({ name: tp.topic, partitionCount: 1 });
+      await broker.findCoordinator('workers');
+      const member = { groupId: 'workers', memberId: 'ann', topics: [tp.topic] };
+      const client = { clientId: 'test', clientHost: '', fromBeginning: true };
+      await broker.share({ kind: 'heartbeat', ...member, ...client, memberEpoch: 0 });
+      const connection = new AbortController();
+      const fail = async (offset: number, type: 'release' | 'reject'): Promise<void> => {
+        await broker.produce({ ...tp, acks: -1, timeoutMs: 3000, records: batchOf('job') });
+        const limits = { recordsMax: 1, bytesMax: 1000, waitMsMax: 3000 };
+        await broker.share({ kind: 'fetch', ...member, ...limits }, connection);
+        const one = { firstOffset: offset, lastOffset: offset, types: [type], afterMs: 3_600_000 };
+        const partitions = [{ ...tp, acknowledgements: [one] }];
+        await broker.share({ kind: 'acknowledge', ...member, partitions });
+      };
+      await fail(0, 'release');
+      await scraper.scrape(world, 12);
+      scraper.expectFiring();
+
+      await fail(1, 'reject');
+      await scraper.scrape(world, 2);
+      scraper.expectFiring('FlotillaNewDeadLetters');
+
+      await broker.deleteRecords({ ...tp, beforeOffset: 2 });
+      await scraper.scrape(world, 3);
+      scraper.expectFiring('FlotillaJobsRemoved', 'FlotillaNewDeadLetters');
+    }));
+
   test('fire while the bucket accepts no records, and end once it has them', () =>
     withScraper(1, async (world, scraper) => {
       const prefix = await world.prefix('orders');

@@ -14,10 +14,12 @@ import type { ShareApi } from '../../../api/broker-api.ts';
 
 export interface DeliveryView extends Pick<
   PartitionProgress,
-  'nextOffset' | 'obstacle' | 'removed' | 'isCompacted'
+  'nextOffset' | 'obstacle' | 'removed' | 'isCompacted' | 'idleMs'
 > {
   /** How many delivered records are not finished. */
   readonly unfinished: number;
+  /** How many of them wait for a retry that is not due yet. They are not lag. */
+  readonly delayed: number;
   /** The first few ranges of unfinished records. */
   readonly records: readonly UnfinishedRecords[];
 }
@@ -42,12 +44,33 @@ export function rulesIn(entries: readonly GroupConfigEntry[]): QueueRules {
 }
 
 export function deliveryIn(progress: PartitionProgress): DeliveryView {
-  const { nextOffset, obstacle, removed, isCompacted, records = [] } = progress;
+  const {
+    nextOffset,
+    obstacle,
+    removed,
+    isCompacted,
+    idleMs,
+    delayed = 0,
+    records = [],
+  } = progress;
   // `progress.unfinished` comes from the coordinator and can be too low, because the coordinator is
   // not notified when a record is acquired. So report at least the number of unfinished records
   // that `records` lists.
   const unfinished = Math.max(progress.unfinished, recordsIn(records));
-  return { nextOffset, unfinished, records, obstacle, removed, isCompacted };
+  return { nextOffset, unfinished, delayed, records, obstacle, removed, isCompacted, idleMs };
+}
+
+/** How many records of the lag have never been delivered. */
+export function undeliveredOf(lag: number, { unfinished, delayed }: DeliveryView): number {
+  return Math.max(0, lag + delayed - unfinished);
+}
+
+/** The first record of the lag, if delayed records may come before it and it is known. */
+export function firstDueOffset(delivery: DeliveryView | undefined): number | undefined {
+  if (!delivery?.delayed) return undefined;
+  const { records, delayed, unfinished, nextOffset } = delivery;
+  if (delayed === unfinished) return nextOffset;
+  return records.find(({ state }) => state !== 'delayed')?.firstOffset;
 }
 
 export function recordsIn(ranges: readonly OffsetRange[]): number {

@@ -11,7 +11,7 @@ import {
   type Finding,
 } from '../../../api/views/group-diagnostic-finding.ts';
 import type { GroupView, PartitionView } from './group-view.ts';
-import { recordsIn } from './describe-share-group.ts';
+import { recordsIn, undeliveredOf } from './describe-share-group.ts';
 
 type Range = UnfinishedRecords & TopicPartition;
 
@@ -118,7 +118,7 @@ function locksTaken(view: GroupView): Finding[] {
   const delayed = recordsIn(ranges.filter(({ state }) => state === 'delayed'));
   const held = recordsIn(ranges.filter(({ heldMs = 0 }) => heldMs >= HELD_LONG_MS));
   const behind = full.reduce(
-    (sum, { lag = 0, delivery }) => sum + Math.max(0, lag - delivery!.unfinished),
+    (sum, { lag = 0, delivery }) => sum + undeliveredOf(lag, delivery!),
     0,
   );
   const locks = view.rules?.locksMax ?? full[0]!.delivery!.unfinished;

@@ -5,6 +5,7 @@
 import { shellOperand } from '../../../base/shell-quoting.ts';
 import { countOf, showDuration } from '../../../base/format-units.ts';
 import { showTopicPartition } from '../../../model/topic-partition.ts';
+import { undeliveredOf } from './describe-share-group.ts';
 import { explainPartitions } from './explain-partitions.ts';
 import { explainRecords } from './explain-records.ts';
 import { explainRemovals } from './explain-removals.ts';
@@ -48,20 +49,31 @@ export function explainQueue(facts: GroupFacts): Finding[] {
 export function healthyQueue({ group, partitions, rules }: GroupView): Finding {
   const members = countOf(group.members.length, 'member');
   const lag = lagOf(partitions);
+  const delayed = delayedIn(partitions);
   const letters = rules?.deadLetterTopic !== undefined && {
     next: `Records that the group gives up on go to ${rules.deadLetterTopic}. Check whether there are any.`,
     command: `npx flotilla group dead-letters list ${shellOperand(group.groupId)}`,
   };
   if (lag === 0) {
-    const text = `The queue is empty and has ${members}.`;
+    const text =
+      delayed === ''
+        ? `The queue is empty and has ${members}.`
+        : `The queue has ${members}, and no record is due.${delayed}`;
     return { kind: 'all-read', level: 'fine', text, ...letters };
   }
-  const text = `The queue is running with ${members}, and ${countOf(lag, 'record')} ${lag === 1 ? 'is' : 'are'} not finished yet.`;
+  const text = `The queue is running with ${members}, and ${countOf(lag, 'record')} ${lag === 1 ? 'is' : 'are'} not finished yet.${delayed}`;
   return { kind: 'reading', level: 'fine', text, ...letters };
 }
 
 function lagOf(partitions: readonly PartitionView[]): number {
   return partitions.reduce((sum, { lag = 0 }) => sum + lag, 0);
+}
+
+/** A sentence to append, or nothing. */
+function delayedIn(partitions: readonly PartitionView[]): string {
+  const count = partitions.reduce((sum, { delivery }) => sum + delivery!.delayed, 0);
+  if (count === 0) return '';
+  return ` Apart from that, ${countOf(count, 'record')} ${count === 1 ? 'is' : 'are'} waiting for a retry.`;
 }
 
 function waiting(partitions: readonly PartitionView[]): string {
@@ -77,7 +89,7 @@ function noMembers({ group, partitions }: GroupView): Finding[] {
     {
       kind: 'nobody-reads',
       level: lagOf(partitions) === 0 ? 'notice' : 'problem',
-      text: `Share group ${group.groupId} is not consuming: it has no members, and ${waiting(partitions)}.`,
+      text: `Share group ${group.groupId} is not consuming: it has no members, and ${waiting(partitions)}.${delayedIn(partitions)}`,
       next: `Start its workers. A share consumer belongs to the group if its groupId (group.id) is ${group.groupId}.`,
     },
   ];
@@ -107,7 +119,7 @@ function notFetched(view: GroupView, nowMs: number): Finding[] {
   if (group.members.length === 0 || signs === undefined) return [];
   const behind = partitions.filter(
     ({ lag = 0, delivery, heldAt }) =>
-      lag > delivery!.unfinished && delivery!.obstacle === undefined && heldAt === undefined,
+      undeliveredOf(lag, delivery!) > 0 && delivery!.obstacle === undefined && heldAt === undefined,
   );
   const subscribed = new Set(signs.members.flatMap(({ topics }) => topics));
   const left = behind.filter(({ topic }) => !subscribed.has(topic));
@@ -133,7 +145,9 @@ function slow(view: GroupView, behind: readonly PartitionView[], nowMs: number):
   const isAtWork = view.partitions.some(({ delivery }) =>
     delivery!.records.some(({ state }) => state === 'acquired'),
   );
-  const standing = behind.filter(({ trend, unreadSinceMs = nowMs }) => {
+  const standing = behind.filter(({ trend, unreadSinceMs = nowMs, delivery }) => {
+    // Members that finish or postpone their jobs quickly hold none most of the time.
+    if ((delivery!.idleMs ?? Infinity) < WAITING_MS) return false;
     return (trend === 'steady' || trend === 'growing') && nowMs - unreadSinceMs > WAITING_MS;
   });
   if (!isAtWork && standing.length > 0) {
@@ -144,7 +158,7 @@ function slow(view: GroupView, behind: readonly PartitionView[], nowMs: number):
         level: 'problem',
         partitions,
         text: `The members hold no records, although ${waiting(standing)} on ${showPartitions(partitions)} and the lag is not falling. They are probably not fetching.`,
-        next: "Check the workers' logs. Each must call run or poll, and needs permission to read the topic.",
+        next: "Unless they are paused or waiting for their rateLimit, check the workers' logs. Each must call run or poll, and needs permission to read the topic.",
       },
     ];
   }
@@ -157,7 +171,7 @@ function slow(view: GroupView, behind: readonly PartitionView[], nowMs: number):
       level: 'notice',
       partitions,
       text: `Lag is growing on ${showPartitions(partitions)}: ${waiting(growing)}.`,
-      next: 'Add workers, or raise their concurrency. A share group can have more workers than partitions.',
+      next: 'Add workers, or raise their concurrency or rateLimit. A share group can have more workers than partitions.',
     },
   ];
 }

@@ -12,6 +12,7 @@ import type {
   GroupResponseOf,
   OffsetTrail,
 } from '../../../api/group/requests.ts';
+import { dueLagOf } from '../../../api/share/requests.ts';
 import type { QueueRules } from '../../../api/views/group-description-types.ts';
 import { assignedPartitions } from '../../../features/groups/state/decode-member-metadata.ts';
 import { firstWaitingRetry } from '../../../features/groups/retry-topics.ts';
@@ -24,7 +25,13 @@ import {
 } from '../../../model/topic-partition.ts';
 import type { BrokerApi, ListOffsetsRequest, ShareApi } from '../../../api/broker-api.ts';
 import { groupConfigs } from '../../admin-operations/group-configs.ts';
-import { deliveryIn, rulesIn, sharesOf, type DeliveryView } from './describe-share-group.ts';
+import {
+  deliveryIn,
+  firstDueOffset,
+  rulesIn,
+  sharesOf,
+  type DeliveryView,
+} from './describe-share-group.ts';
 
 export interface GroupView {
   readonly group: GroupDescription;
@@ -157,7 +164,8 @@ async function viewQueue(broker: GroupViewApi, group: GroupDescription): Promise
   const measured = await eachOf(
     partitions.toSorted(byTopicAndPartition),
     async (progress, index) => {
-      const { topic, partition, startOffset: offset, lag } = progress;
+      const { topic, partition, startOffset: offset } = progress;
+      const lag = dueLagOf(progress);
       const delivery = deliveryIn(progress);
       const position = { topic, partition, offset, metadata: '', memberId: undefined, delivery };
       const ends = index < ENDS_MAX ? await endsOf(broker, position) : UNKNOWN_ENDS;
@@ -300,7 +308,8 @@ async function withUnread(
   one: PartitionView,
   { isWanted, readsAll }: Record<'isWanted' | 'readsAll', boolean>,
 ): Promise<PartitionView> {
-  const { topic, partition, offset, start = 0, end = 0 } = one;
+  const { topic, partition, start = 0, end = 0 } = one;
+  const offset = firstDueOffset(one.delivery) ?? one.offset;
   const from = Math.max(offset ?? 0, start);
   const committed = { topic, partition, readCommitted: !readsAll };
   const { offset: stable = end } = await broker.listOffsets({

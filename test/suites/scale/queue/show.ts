@@ -148,7 +148,10 @@ async function untilDrained(admin: Admin, tell: (line: string) => void): Promise
     const request = { groupId: 'workers', withRecords: true };
     // This request fails until the first worker has joined, because the group does not exist yet.
     const topics = await admin.fetchShareGroupOffsets(request).catch(() => []);
-    const lag = topics[0]?.partitions.reduce((sum, one) => sum + (one.lag ?? Infinity), 0);
+    const lag = topics[0]?.partitions.reduce(
+      (sum, one) => sum + (one.lag ?? Infinity) + one.delayed,
+      0,
+    );
     if (lag !== undefined && lag < least.lag) least = { lag, atMs: performance.now() };
     if (look % 10 === 9) tell(`${showCount(least.lag)} jobs are left`);
     if (performance.now() - least.atMs < STANDSTILL_MS_MAX) continue;

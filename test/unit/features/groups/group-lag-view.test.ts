@@ -30,6 +30,7 @@ function viewOf(groups: number): GroupLagView {
     logs,
     tails,
     retries: { dueEnd: (_groupId, _tp, { end }) => end, ofSources: () => [] },
+    date: () => 0,
     clock,
     partitionCountOf: () => 1,
   });
@@ -78,6 +79,7 @@ test('when there are too many partitions to report lag for, those with a committ
     logs: { watch: ({ topic }: { topic: string }) => (topic === 'orders' ? 7 : 0) } as never,
     tails: { lag: (_, from, end) => end - from },
     retries: { dueEnd: (_groupId, _tp, { end }) => end, ofSources: () => [] },
+    date: () => 0,
     clock,
     partitionCountOf: (topic) => (topic === 'wide' ? 1000 : 1),
   }).read();

@@ -28,6 +28,7 @@ class World {
     },
     tails: { lag: (_tp, from, end) => Math.max(0, end - from) },
     retries: { dueEnd: (_groupId, _tp, { end }) => end, ofSources: () => [] },
+    date: () => 0,
     partitionCountOf: () => (this.isEndKnown ? 0 : 2),
   });
   readonly activeCoordinator = {

@@ -29,6 +29,7 @@ import {
   type EncodedPage,
   type StoredRange,
 } from './persisted-delivery-state.ts';
+import { backlogOf, pagesByPartition } from './backlog.ts';
 import { utf8Length } from '../records.ts';
 import type { ShareStep } from './share-step.ts';
 
@@ -65,16 +66,8 @@ export function openPartition(share: ShareStep, id: PartitionId): Opened {
   return { kind: 'open', token, state: stored?.state, begins, pages };
 }
 
-/** Returns the group's pages by partition key. */
 function pagesOf(share: ShareStep): Map<string, EncodedPage[]> {
-  const byPartition = new Map<string, EncodedPage[]>();
-  for (const [name, { state }] of share.all('page')) {
-    const slash = name.lastIndexOf('/');
-    const key = name.slice(0, slash);
-    if (!byPartition.has(key)) byPartition.set(key, []);
-    byPartition.get(key)!.push({ id: Number(name.slice(slash + 1)), state });
-  }
-  return byPartition;
+  return pagesByPartition(share.all('page'));
 }
 
 function writePages(share: ShareStep, id: PartitionId, pages: readonly EncodedPage[]): void {
@@ -110,13 +103,16 @@ export function showOffsets(
 ): ShareResponseOf<'offsets'> {
   share.requireGroup();
   const partitions: PartitionProgress[] = [];
-  const pages = withRecords ? pagesOf(share) : undefined;
+  const pages = pagesOf(share);
+  const date = (): number => share.clusterContext.date?.() ?? share.step.dateMs;
   for (const [id, { name, partitionCount }] of share.all('topic')) {
     for (let partition = 0; partition < partitionCount; partition += 1) {
       const place = { topic: name, topicId: uuid(id), partition };
       const state = share.all('partition').get(partitionKey(place))?.state;
-      const shown = pages && (pages.get(partitionKey(place)) ?? []);
-      partitions.push({ ...place, unfinished: 0, ...(state && progressIn(state, shown)) });
+      const own = pages.get(partitionKey(place)) ?? [];
+      const progress = state && progressIn(state, withRecords ? own : undefined);
+      const delayed = state && backlogOf(state, own, date).delayed;
+      partitions.push({ ...place, unfinished: 0, ...progress, ...(delayed && { delayed }) });
     }
   }
   return { kind: 'offsets', partitions };

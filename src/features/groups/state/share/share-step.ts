@@ -11,6 +11,8 @@ import { shareRecord, type ShareKind, type ShareValues } from './records.ts';
 export interface ShareGroupContext {
   topic(name: string): { readonly topicId: Uuid; readonly partitionCount: number } | undefined;
   isRestoring?(name: string): boolean;
+  /** The cluster's time, in which delays are stored. */
+  date?(): number;
   timesOf(groupId: string): {
     readonly sessionTimeoutMs: number;
     readonly heartbeatIntervalMs: number;
