@@ -115,3 +115,21 @@ it('a hidden tab, whose timers fire once a minute, opens no further connection',
     await world.pause(300_000);
     expect(sockets.size).toBe(1);
   }));
+
+it('an idle worker leaves a frozen broker as fast as with a clock that counts its sleep', async () => {
+  const switchMs = (canSleep: boolean): Promise<number> =>
+    ClientWorld.run({}, async (world) => {
+      const worker = world.kafkaOn(1, { canSleep }).topic(TOPIC).worker({ groupId: 'idle' });
+      await worker.run(() => undefined);
+      await world.pause(20_000);
+      const frozenMs = world.now;
+      world.freeze(1);
+      for await (const status of worker.status()) {
+        if (status.kind === 'connected' && !status.broker.includes(hostOf(1))) break;
+      }
+      return world.now - frozenMs;
+    });
+  const [awakeMs, realMs] = [await switchMs(true), await switchMs(false)];
+  expect(realMs).toBeGreaterThan(1000);
+  expect(awakeMs).toBeLessThan(Math.min(realMs + 100, 4000));
+});
