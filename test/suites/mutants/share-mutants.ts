@@ -164,6 +164,46 @@ export const SHARE_MUTANTS: Mutants = {
     ],
     finders: [delivery('cannot be written')],
   },
+  'share-write-dropped': {
+    what: 'a failed write of share group state is not retried',
+    faults: ['stuck-job'],
+    edits: [
+      { file: 'features/share/state-persister.ts', search: 'writers.add(writer);', replace: '' },
+    ],
+    finders: [tests('sim/share/state-failures.test.ts', 'is reported, and retried')],
+  },
+  'share-write-silent': {
+    what: 'a failed write of share group state is not reported',
+    faults: ['stuck-job'],
+    edits: [
+      { file: 'features/share/state-persister.ts', search: 'one.failed(error);', replace: '' },
+    ],
+    finders: [tests('sim/share/state-failures.test.ts', 'is reported, and retried')],
+  },
+  'last-attempt-withheld': {
+    what: 'a member that holds any record gets no last attempt of an abandoned one',
+    faults: ['stuck-job'],
+    edits: [
+      {
+        file: 'features/share/leader-partitions.ts',
+        search: 'isDelivered && budget.isLast',
+        replace: 'isDelivered',
+      },
+    ],
+    finders: [tests('sim/share/crashes.test.ts', 'a member that holds other jobs')],
+  },
+  'retries-starve-new': {
+    what: 'due retries always go before new records',
+    faults: ['stuck-job'],
+    edits: [
+      {
+        file: 'features/share/acquire-records.ts',
+        search: 'delivery.retriesAhead <= 0 || !hasNew()',
+        replace: 'true',
+      },
+    ],
+    finders: [tests('sim/share/fairness.test.ts', 'under any mix of outcomes')],
+  },
   'dead-letter-create-time': {
     what: 'a dead-letter topic uses CreateTime, so it rejects the records of a broker whose clock is ahead',
     faults: ['stuck-job'],
