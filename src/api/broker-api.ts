@@ -36,13 +36,26 @@ export type {
   CreateTopicRequest,
 } from '../model/topic-admin-types.ts';
 
+export interface DescribeOptions {
+  /**
+   * For diagnosis. A broker that cannot reach a majority answers from the metadata that it has,
+   * instead of with LEADER_NOT_AVAILABLE.
+   */
+  readonly allowStale?: boolean;
+}
+
+export interface DescribeTopicsOptions extends DescribeOptions {
+  /** The broker may leave out the other partitions, and then sets `partitionCount`. */
+  readonly only?: readonly number[] | undefined;
+}
+
 export interface BrokerApi {
   describeCluster(): Promise<ClusterDescription>;
-  /**
-   * Returns all topics if `names` is undefined. For an unknown name, the entry has an `error`. With
-   * `only`, the broker may leave out the other partitions, and then sets `partitionCount`.
-   */
-  describeTopics(names?: readonly string[], only?: readonly number[]): Promise<TopicDescription[]>;
+  /** Returns all topics if `names` is undefined. For an unknown name, the entry has an `error`. */
+  describeTopics(
+    names?: readonly string[],
+    options?: DescribeTopicsOptions,
+  ): Promise<TopicDescription[]>;
   produce(request: ProduceRequest): Promise<ProduceReceipt>;
   /** Long poll: waits until `bytesMin` are available or `waitMsMax` has passed. Returns committed records only. */
   fetch(request: FetchRequest): Promise<FetchResult>;
@@ -55,7 +68,7 @@ export interface BrokerApi {
     partitionCount: number,
     options?: AddPartitionsOptions,
   ): Promise<void>;
-  describeTopicConfig(name: string): Promise<ConfigEntry[]>;
+  describeTopicConfig(name: string, options?: DescribeOptions): Promise<ConfigEntry[]>;
   /** `null` resets a key to its default. */
   alterTopicConfig(name: string, changes: Readonly<Record<string, string | null>>): Promise<void>;
   /**

@@ -43,7 +43,8 @@ export class BackgroundTasks {
   private readonly modules: BackgroundTasksModules;
 
   constructor(modules: BackgroundTasksModules) {
-    const { self, config, host, admin, image } = modules;
+    const { self, config, host, admin, image, gate } = modules;
+    const lacksMetadata = (): boolean => host.hasMetadataReplicaFailed || gate.isClosed;
     this.modules = modules;
     this.balance = new LeaderBalancer(
       { self, checkIntervalMs: 1000 * config.leaderImbalanceCheckIntervalSeconds },
@@ -51,11 +52,11 @@ export class BackgroundTasks {
         ...modules,
         replicas: () => host.allReplicas(),
         isConnected: (broker) => host.peers.isConnected(broker),
-        isDraining: () => host.hasMetadataReplicaFailed || image().brokerState(self) === 'draining',
+        isDraining: () => lacksMetadata() || image().brokerState(self) === 'draining',
         preferredLeader: (id) => {
-          // If the local metadata replica has failed, hand leadership to any other replica. This
-          // broker's metadata is stale, so it would not learn about partition reassignments.
-          if (host.hasMetadataReplicaFailed) return anotherLeader(host, id, this.balance.unable);
+          // Without current metadata, this broker can neither check permissions nor learn of
+          // reassignments, so any other replica is a better leader.
+          if (lacksMetadata()) return anotherLeader(host, id, this.balance.unable);
           return config.autoLeaderRebalanceEnable || image().brokerState(self) === 'draining'
             ? preferredLeader(image(), id)
             : undefined;
@@ -70,7 +71,11 @@ export class BackgroundTasks {
       defaultRate: () => copyRateOf(modules.image(), self, config),
       complete: (reached) => admin.completeMoves(reached),
     });
-    this.members = new QuorumReconciler({ ...modules, votersMax: config.metadataVoters });
+    this.members = new QuorumReconciler({
+      ...modules,
+      votersMax: config.metadataVoters,
+      connectivity: this.connectivity,
+    });
     this.renewal = new ReplicaReplacer({
       ...modules,
       renew: (tp, reason) => admin.renewReplica(tp, self, reason),

@@ -68,7 +68,9 @@ import { clockAheadMs } from '../cluster/cluster-time.ts';
 import type { Connectivity } from '../cluster/leaders/connectivity.ts';
 import type { ClusterContext } from '../cluster/context.ts';
 import { WriteForwarder } from '../cluster/replicas/write-forwarder.ts';
-import { MetadataCatchUp } from '../cluster/metadata/metadata-catch-up.ts';
+import type { Handovers } from '../cluster/leaders/handovers.ts';
+import { TopicDescriptions } from '../cluster/leaders/topic-descriptions.ts';
+import type { MetadataStatus } from '../cluster/metadata/metadata-gate.ts';
 
 export interface BrokerOptions {
   readonly self: NodeId;
@@ -92,6 +94,7 @@ export interface BrokerModules extends ClusterContext {
   readonly streams: OperationContext['streams'];
   readonly streamService: StreamService;
   readonly producerIds: ProducerIdAllocator;
+  readonly handovers: Handovers;
   readonly balance: LeaderBalancer;
   readonly connectivity: OperationContext['connectivity'];
   readonly pendingGrowths: OperationContext['pendingGrowths'];
@@ -115,6 +118,7 @@ export class Broker implements LocalBroker {
   private readonly modules: BrokerModules;
   private readonly proxies: LeaderProxies;
   private readonly placements: PartitionPlacements;
+  private readonly descriptions: TopicDescriptions;
   private readonly partialBatches: PartialBatches;
   private readonly forwarder: WriteForwarder;
 
@@ -123,6 +127,7 @@ export class Broker implements LocalBroker {
     this.modules = modules;
     this.streamService = modules.streamService;
     this.placements = new PartitionPlacements(modules);
+    this.descriptions = new TopicDescriptions({ ...modules, placements: this.placements });
     this.partialBatches = new PartialBatches(modules.clock);
     this.forwarder = new WriteForwarder(options.self, modules, modules.partitions.waiting);
     this.context = this.operationContext();
@@ -134,10 +139,8 @@ export class Broker implements LocalBroker {
       onOpened: (listener) => peers.onOpened(listener),
       ask: (peer) => this.remote(peer, DESCRIBE_MS_MAX).isLeaderProxy(),
     });
-    const catchUp = new MetadataCatchUp(options.self, options.leaderWaitMs, modules);
     this.own = new LocalReplicas(options, {
       ...modules,
-      metadataCaughtUp: () => catchUp.run(),
       places: this.placements,
       deleteEverywhere: (request) => this.deleteRecords(request),
     });
@@ -199,7 +202,8 @@ export class Broker implements LocalBroker {
 
   describeCluster(): Promise<api.ClusterDescription> {
     const { metadata, host, lookup } = this.modules;
-    const brokers = metadata.image.brokers.map((broker) => ({
+    const image = metadata.storedImage;
+    const brokers = image.brokers.map((broker) => ({
       nodeId: broker.nodeId,
       host: broker.host,
       httpPort: broker.httpPort,
@@ -208,7 +212,7 @@ export class Broker implements LocalBroker {
       ...(broker.listeners === undefined ? {} : { listeners: broker.listeners }),
       isConnected: host.peers.isConnected(broker.nodeId),
       ...(broker.rack === undefined ? {} : { rack: broker.rack }),
-      ...(metadata.image.brokerState(broker.nodeId) === 'draining' ? { isDraining: true } : {}),
+      ...(image.brokerState(broker.nodeId) === 'draining' ? { isDraining: true } : {}),
     }));
     return Promise.resolve({
       clusterId: this.options.clusterId,
@@ -220,50 +224,9 @@ export class Broker implements LocalBroker {
 
   describeTopics(
     names?: readonly string[],
-    only?: readonly number[],
+    options?: api.DescribeTopicsOptions,
   ): Promise<api.TopicDescription[]> {
-    const { image } = this.modules.metadata;
-    if (names === undefined && image.brokers.length === 0) {
-      return Promise.reject(
-        new BrokerError(
-          'LEADER_NOT_AVAILABLE',
-          'This broker has not received the cluster metadata yet, so it knows no topics; try another broker, or check the cluster with: npx flotilla cluster health',
-        ),
-      );
-    }
-    const wanted = names ?? image.topics.map((topic) => topic.name).toSorted();
-    return Promise.resolve(wanted.map((name) => this.describeTopic(name, only)));
-  }
-
-  private describeTopic(name: string, only?: readonly number[]): api.TopicDescription {
-    const topic = this.modules.metadata.image.topic(name);
-    if (topic === undefined) {
-      const { errorName, message } = this.placements.noSuchTopic(name);
-      return { name, error: { name: errorName, message }, partitions: [] };
-    }
-    const partitionCount = topic.partitions.length;
-    const wanted = only?.filter((one) => one in topic.partitions) ?? [...topic.partitions.keys()];
-    const partitions = wanted.map((partition) => {
-      const replicas = topic.partitions[partition]!;
-      const row = this.leadershipOf({ topicId: topic.topicId, partition }, replicas);
-      const target = topic.moved?.get(partition)?.move?.target;
-      return target === undefined ? row : { ...row, target: target.map(({ nodeId }) => nodeId) };
-    });
-    return { name, topicId: topic.topicId, partitions, ...(only && { partitionCount }) };
-  }
-
-  private leadershipOf(
-    id: PartitionId,
-    replicas: readonly { readonly nodeId: NodeId }[],
-  ): api.PartitionLeadership {
-    const row = this.modules.host.leadership.get(partitionKey(id));
-    return {
-      partition: id.partition,
-      leader: row?.leader,
-      leaderEpoch: row?.term ?? term(0),
-      replicas: replicas.map((replica) => replica.nodeId),
-      inSyncReplicas: row?.inSync ?? [],
-    };
+    return this.descriptions.topics(names, options);
   }
 
   async produce(request: api.ProduceRequest): Promise<api.ProduceReceipt> {
@@ -339,8 +302,8 @@ export class Broker implements LocalBroker {
     return this.applied(this.modules.admin.addPartitions(name, partitionCount, options));
   }
 
-  async describeTopicConfig(name: string): Promise<api.ConfigEntry[]> {
-    return this.modules.settings.describe(name);
+  describeTopicConfig(name: string, options?: api.DescribeOptions): Promise<api.ConfigEntry[]> {
+    return this.descriptions.configs(name, options);
   }
 
   async alterTopicConfig(
@@ -377,7 +340,9 @@ export class Broker implements LocalBroker {
 
   async describePartition(tp: TopicPartition): Promise<api.PartitionDescription> {
     const { id, replicas } = this.placements.locate(tp);
-    const row = this.modules.host.leadership.get(partitionKey(id));
+    const { handovers, host } = this.modules;
+    if (!handovers.isEmpty) await handovers.of(partitionKey(id));
+    const row = host.leadership.get(partitionKey(id));
     // Query the leader first, because its response matters most. This broker limits its pending
     // requests to other brokers, so the later queries might be rejected.
     const requested = new Map<NodeId, Promise<api.ReplicaDescription>>();
@@ -453,9 +418,12 @@ export class Broker implements LocalBroker {
       : restartCommand.replaceAll('{id}', String(nodeId));
   }
 
-  clusterHealth(): Promise<api.ClusterHealth> {
-    const { metadata, host } = this.modules;
-    return clusterHealthOf(metadata.image, host, {
+  async clusterHealth(): Promise<api.ClusterHealth> {
+    const { metadata, host, gate, handovers, connectivity } = this.modules;
+    if (!handovers.isEmpty) await handovers.ended();
+    return clusterHealthOf(metadata.storedImage, host, {
+      gate,
+      isBehind: (nodeId) => connectivity.isBehind(nodeId),
       startOf: (nodeId) => this.startCommandOf(nodeId),
       faultOf: async (nodeId, tp) => {
         const described = await this.describeReplicaOf(nodeId, tp);
@@ -569,6 +537,10 @@ export class Broker implements LocalBroker {
 
   connectivity(): Connectivity {
     return this.modules.connectivity;
+  }
+
+  metadataStatus(): MetadataStatus {
+    return this.modules.gate.status;
   }
 
   isLeaderProxy(nodeId: NodeId): boolean | undefined {

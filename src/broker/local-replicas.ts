@@ -68,6 +68,7 @@ import {
 } from '../cluster/replicas/write-checks.ts';
 import { isInSync } from '../partition/in-sync-replicas.ts';
 import { logEndOffset, positionPair } from '../partition/kafka-offsets.ts';
+import type { MetadataGate } from '../cluster/metadata/metadata-gate.ts';
 
 export interface LocalReplicasOptions {
   readonly self: NodeId;
@@ -85,7 +86,7 @@ export interface LocalReplicasModules {
   readonly groups: GroupRouter;
   readonly transactions: TransactionRouter;
   readonly shares: ShareRouter;
-  readonly metadataCaughtUp: () => Promise<void>;
+  readonly gate: MetadataGate;
   /** Deletes the records on every reachable replica of the partition. */
   readonly deleteEverywhere: (request: DeleteRecordsRequest) => Promise<Offset>;
 }
@@ -108,6 +109,25 @@ export class LocalReplicas implements OwnReplicas {
    * tracing.
    */
   produce(request: ProduceRequest, receivedMs?: number): Promise<ProduceReceipt> {
+    if (this.modules.gate.isClosed) return this.appendWhileBehind(request, receivedMs);
+    return this.append(request, receivedMs);
+  }
+
+  /** The topic may have been deleted, or its configs may have changed. */
+  private async appendWhileBehind(
+    request: ProduceRequest,
+    receivedMs?: number,
+  ): Promise<ProduceReceipt> {
+    const { gate, places } = this.modules;
+    const stale = gate.error()!;
+    if (gate.couldCommitAlone(places.locate(request).replicas)) throw stale;
+    return this.append(request, receivedMs).catch((error: unknown) => {
+      const isFinal = error instanceof BrokerError && !error.retriable && error.written !== 'maybe';
+      throw isFinal ? stale : error;
+    });
+  }
+
+  private append(request: ProduceRequest, receivedMs?: number): Promise<ProduceReceipt> {
     const { partitions, settings } = this.modules;
     try {
       rejectWriteToInternalTopic(request.topic);
@@ -204,7 +224,7 @@ export class LocalReplicas implements OwnReplicas {
   }
 
   metadataCaughtUp(): Promise<void> {
-    return this.modules.metadataCaughtUp();
+    return this.modules.gate.catchUp();
   }
 
   async deleteRecords(request: DeleteRecordsRequest): Promise<Offset> {
@@ -357,7 +377,7 @@ function describeReplica(replica: Replica, tickMs: number): ReplicaState {
     role: replica.role,
     term: raft.currentTerm,
     votedFor: raft.votedFor,
-    leader: raft.leader,
+    leader: raft.hasLeaderContact ? raft.leader : undefined,
     logStartOffset: log.logStartOffset,
     logEnd: positionPair(raft.lastPosition),
     syncedEnd: positionPair(raft.durable),

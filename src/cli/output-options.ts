@@ -1,16 +1,22 @@
 /** Shared by all commands: the `--json` option, text or JSON output, and retries during an election. */
 import { Option, type Command } from 'commander';
 import type { BrokerApi } from '../api/broker-api.ts';
-import { addBrokerOption, withCluster, type BrokerOption } from './connect/broker-urls.ts';
+import {
+  addBrokerOption,
+  resolveBrokerUrls,
+  withCluster,
+  type BrokerOption,
+} from './connect/broker-urls.ts';
 import {
   mayReadAgain,
   mayWriteAgain,
   retrying,
   retryingAtStart,
 } from './connect/cluster-client.ts';
-import { printLines, writeOutput } from './output/stdout.ts';
+import { printLines, printNotice, writeOutput } from './output/stdout.ts';
 import { renderJson, renderTable, type Column, type OutputFormat } from './output/table.ts';
 import { withCommandName } from './output/command-name.ts';
+import { allowingStale, STALE_NOTICE } from '../api/stale-descriptions.ts';
 
 export interface FormatOption {
   readonly format: OutputFormat;
@@ -79,6 +85,30 @@ export async function readFromCluster<T>(
   return await withCluster(option, (client) =>
     retrying(() => client.use(read), retryingAtStart(mayReadAgain)),
   );
+}
+
+/** Long enough for a broker that has just started to find the others. */
+const CURRENT_WAIT_MS = 1000;
+
+/**
+ * Like `readFromCluster`, for a command that only shows topics. If no broker has current metadata, it
+ * shows what one of them has, and says so.
+ */
+export async function inspectCluster<T>(
+  option: BrokerOption,
+  read: (broker: BrokerApi) => Promise<T>,
+): Promise<T> {
+  const startedMs = performance.now();
+  let attemptsLeft = resolveBrokerUrls(option).urls.length;
+  return await readFromCluster(option, async (broker) => {
+    attemptsLeft -= 1;
+    if (attemptsLeft >= 0 || performance.now() - startedMs < CURRENT_WAIT_MS)
+      return await read(broker);
+    let isStale = false;
+    const result = await read(allowingStale(broker, () => (isStale = true)));
+    if (isStale) printNotice(STALE_NOTICE);
+    return result;
+  });
 }
 
 /**

@@ -16,6 +16,7 @@ import type { LocalBroker } from './local-broker.ts';
 import type { ProducerIdAllocator } from './metadata/producer-id-allocator.ts';
 import type { TopicPartition } from '../model/topic-partition.ts';
 import type { Replica } from '../partition/replica.ts';
+import type { MetadataGate } from './metadata/metadata-gate.ts';
 
 /** What every feature receives from its broker. A broker builds one, and inner classes take a `Pick` of it. */
 export interface ClusterContext {
@@ -30,6 +31,7 @@ export interface ClusterContext {
   readonly self: NodeId;
   readonly host: MultiRaftHost;
   readonly metadata: MetadataPartition;
+  readonly gate: MetadataGate;
   readonly lookup: LeaderLookup;
   readonly admin: ControllerClient;
   readonly settings: TopicSettings;

@@ -31,6 +31,7 @@ import type {
   ShareApi,
 } from '../api/broker-api.ts';
 import type { Connectivity } from './leaders/connectivity.ts';
+import type { MetadataStatus } from './metadata/metadata-gate.ts';
 
 export type TopicConfigDecision = (
   entries: readonly ConfigEntry[],
@@ -55,6 +56,7 @@ export interface LocalBroker extends BrokerApi, ShareApi {
    */
   limitCopies(rate: number | undefined): Promise<void>;
   connectivity(): Connectivity;
+  metadataStatus(): MetadataStatus;
   /**
    * Whether the broker `nodeId` accepts Kafka requests for any partition and forwards them to the
    * real leader. Undefined if the answer is not known yet.

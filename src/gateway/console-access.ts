@@ -26,10 +26,10 @@ export function brokerFor(clientName: string, broker: BrokerApi, consoleWrites =
 function readOnly(broker: BrokerApi & Partial<ShareApi>): BrokerApi & ShareApi {
   return {
     describeCluster: () => broker.describeCluster(),
-    describeTopics: (names, only) => broker.describeTopics(names, only),
+    describeTopics: (...request) => broker.describeTopics(...request),
     fetch: (request) => broker.fetch(request),
     listOffsets: (request) => broker.listOffsets(request),
-    describeTopicConfig: (name) => broker.describeTopicConfig(name),
+    describeTopicConfig: (...request) => broker.describeTopicConfig(...request),
     describePartition: (tp) => broker.describePartition(tp),
     clusterHealth: () => broker.clusterHealth(),
     group: (request, options) =>

@@ -17,11 +17,14 @@ export interface Leadership {
   readonly leader: NodeId | undefined;
   /** The in-sync replicas that the leader last announced. Empty if unknown. */
   readonly inSync: readonly NodeId[];
+  /** Set in the announcement of a leader that has stepped down for a candidate. */
+  readonly isHandover?: true;
 }
 
 export class LeadershipTable {
   private readonly rows = new Map<PartitionKey, Leadership>();
   private readonly listeners = new Set<(row: Leadership) => void>();
+  private readonly handoverListeners = new Set<(key: PartitionKey) => void>();
 
   get(key: PartitionKey): Leadership | undefined {
     return this.rows.get(key);
@@ -39,6 +42,7 @@ export class LeadershipTable {
     const known = this.rows.get(key);
     if (known !== undefined && !isNewer(row, known)) return false;
     this.rows.set(key, row);
+    if (known?.leader !== undefined && row.leader === undefined) this.handoverBegan(key);
     for (const listener of this.listeners) listener(row);
     return true;
   }
@@ -53,6 +57,15 @@ export class LeadershipTable {
     this.rows.set(key, { ...known, leader: undefined, inSync: [] });
   }
 
+  /** Handles the announcement that `leader` no longer leads in the row's term. */
+  steppedDown(leader: NodeId, { id, term, isHandover }: Leadership): void {
+    const key = partitionKey(id);
+    const known = this.rows.get(key);
+    if (known?.leader !== leader || known.term > term) return;
+    this.disown(key, leader);
+    if (isHandover) this.handoverBegan(key);
+  }
+
   forget(key: PartitionKey): void {
     this.rows.delete(key);
   }
@@ -61,6 +74,15 @@ export class LeadershipTable {
   onChange(listener: (row: Leadership) => void): () => void {
     this.listeners.add(listener);
     return () => this.listeners.delete(listener);
+  }
+
+  /** Calls the listener when a partition loses its leader to an election that is under way. */
+  onHandover(listener: (key: PartitionKey) => void): void {
+    this.handoverListeners.add(listener);
+  }
+
+  private handoverBegan(key: PartitionKey): void {
+    for (const listener of this.handoverListeners) listener(key);
   }
 }
 

@@ -36,7 +36,7 @@ import { IdleHeartbeats } from './idle-heartbeats.ts';
 import { MessageTap } from './message-tap.ts';
 import { EarlyMessages } from './early-messages.ts';
 import type { HostOptions, PartitionSpec } from './multi-raft-options.ts';
-import { LeadershipTable, leadershipOf } from './leadership-table.ts';
+import { LeadershipTable, leadershipOf, type Leadership } from './leadership-table.ts';
 import { deliver } from './deliver-raft-message.ts';
 import { raftItem, type PartitionItem, type RaftItem } from './wire/peer-item.ts';
 import { PeerConnections } from './peers/peer-connections.ts';
@@ -540,7 +540,10 @@ export class MultiRaftHost {
 
   private received(from: NodeId, item: PartitionItem): void {
     if (item.kind === 'leadership') {
-      for (const row of item.rows) this.leadership.learn(row);
+      for (const row of item.rows) {
+        if (row.leader === undefined) this.leadership.steppedDown(from, row);
+        else this.leadership.learn(row);
+      }
       return;
     }
     if (item.kind === 'start-mark') return this.marks.received(from, item.mark);
@@ -600,14 +603,30 @@ export class MultiRaftHost {
   private leadershipChanged(replica: Replica): void {
     if (this.replicas.get(replica.key) !== replica) return;
     if (replica.role === 'failed') this.modules.watcher?.failed?.(replica);
+    if (!replica.isLeader) this.announceStepDown(replica);
     const row = leadershipOf(replica);
     this.leadership.learn(row);
-    if (!replica.isLeader) {
-      // If this broker has just stepped down and no new leader is known yet, the leadership table
-      // still names this broker as the leader. Clear that entry.
-      if (row.leader === undefined) this.leadership.disown(replica.key, this.options.self.nodeId);
-      return;
-    }
+    if (replica.isLeader) this.peers.broadcast({ kind: 'leadership', rows: [row] });
+  }
+
+  /**
+   * Without this, the other brokers would name this one until the partition has a new leader, which
+   * may be never. The row has the term that ended, so older brokers ignore it.
+   */
+  private announceStepDown({ key, raft }: Replica): void {
+    const { nodeId: self } = this.options.self;
+    const known = this.leadership.get(key);
+    if (known?.leader !== self) return;
+    // A leader that a reassignment removes has asked its successor to campaign.
+    const isRemoved = !raft.configuration.voters.some(({ nodeId }) => nodeId === self);
+    const isHandover = raft.currentTerm > known.term || isRemoved;
+    const row: Leadership = {
+      ...known,
+      leader: undefined,
+      inSync: [],
+      ...(isHandover && { isHandover }),
+    };
+    this.leadership.steppedDown(self, row);
     this.peers.broadcast({ kind: 'leadership', rows: [row] });
   }
 }

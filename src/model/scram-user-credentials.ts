@@ -78,10 +78,12 @@ export interface Users {
    */
   onRemoved(user: string, removed: () => void): () => void;
   /**
-   * Resolves when all changes committed before the call have been applied. Rejects with a
+   * Resolves when all changes committed before the broker started have been applied. Rejects with a
    * BrokerError.
    */
   caughtUp(): Promise<void>;
+  /** Says why a new user or password may be missing. Undefined if the users are current. */
+  staleReason?(): string | undefined;
 }
 
 export function isScramMechanism(name: string): name is ScramMechanism {

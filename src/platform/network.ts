@@ -91,6 +91,8 @@ export interface Connection {
   pause(): void;
   resume(): void;
   close(reason: string): void;
+  /** Like `close`, but the peer sees a socket error. Absent if the transport cannot do that. */
+  closeWithReset?(reason: string): void;
 }
 
 export type NetworkFaultKind =

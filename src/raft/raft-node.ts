@@ -150,6 +150,13 @@ export class RaftNode {
     return leaderOf(this.state);
   }
 
+  /** Unlike `leader`, this also turns false on a learner, which never campaigns. */
+  get hasLeaderContact(): boolean {
+    const { role, settings } = this.state;
+    if (role.kind !== 'follower') return role.kind === 'leader';
+    return role.leader !== undefined && role.ticksSinceContact <= settings.electionTicksMax;
+  }
+
   get commitIndex(): Position {
     return this.state.commitIndex;
   }

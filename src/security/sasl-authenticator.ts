@@ -58,8 +58,9 @@ export function createAuthentication(
       const mechanism = mechanisms(client).find((one) => one === name);
       if (mechanism === undefined) return undefined;
       const exchange = exchangeOf[mechanism](client);
-      const ready = mechanism === 'OAUTHBEARER' ? () => Promise.resolve() : usersKnown;
-      return new Attempt(exchange, { ...modules, ...settings, client, ready });
+      const hasPassword = mechanism !== 'OAUTHBEARER';
+      const ready = hasPassword ? usersKnown : () => Promise.resolve();
+      return new Attempt(exchange, { ...modules, ...settings, client, ready, hasPassword });
     },
     // Removing a user ends that user's sessions only if they logged in with a password. Token
     // logins are unaffected, because a token has its own expiry and does not need a stored user.
@@ -101,6 +102,7 @@ interface AttemptModules extends AuthenticationModules, AuthenticationSettings {
   readonly client: ClientOrigin;
   /** Resolves when the broker has loaded its users, which takes a moment after startup. */
   readonly ready: () => Promise<void>;
+  readonly hasPassword: boolean;
 }
 
 class Attempt implements SaslExchange {
@@ -117,7 +119,7 @@ class Attempt implements SaslExchange {
   }
 
   async answer(message: Uint8Array): Promise<SaslResponse> {
-    const { clock, ready } = this.modules;
+    const { clock, ready, hasPassword, users } = this.modules;
     await ready();
     const beganMs = clock.monotonic();
     try {
@@ -126,8 +128,13 @@ class Attempt implements SaslExchange {
       return { reply, principal: this.principalOf(identity) };
     } catch (error) {
       if (!(error instanceof BrokerError) || error.retriable) throw error;
+      const stale = hasPassword ? users.staleReason?.() : undefined;
       await this.passed(beganMs);
-      throw error;
+      if (stale === undefined) throw error;
+      throw new BrokerError(
+        'LEADER_NOT_AVAILABLE',
+        `${error.message} ${stale}; if the password is new, try another broker.`,
+      );
     }
   }
 

@@ -376,6 +376,6 @@ export abstract class ClusterControls {
 
 async function isInformed({ node }: Slot): Promise<boolean> {
   if (node === undefined) return false;
-  const { controller, brokers } = await node.broker.describeCluster();
-  return controller !== undefined && brokers.length > 0;
+  const { controller } = await node.broker.describeCluster();
+  return controller !== undefined && node.broker.metadataStatus() === 'current';
 }

@@ -20,7 +20,7 @@ export async function describe(
 ): Promise<TopicDescription | undefined> {
   const rejections: string[] = [];
   for (const { node } of slots) {
-    const [description] = (await node?.broker.describeTopics([topic])) ?? [];
+    const [description] = (await node?.broker.describeTopics([topic], { allowStale: true })) ?? [];
     if (description?.error === undefined && description !== undefined) return description;
     rejections.push(...(description?.error === undefined ? [] : [description.error.name]));
   }

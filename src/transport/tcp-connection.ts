@@ -183,6 +183,16 @@ export class TcpConnection implements Connection {
     this.ended(reason);
   }
 
+  closeWithReset(reason: string): void {
+    if (this.closeReason !== undefined) return;
+    // Node resets only a TCP socket, and has no public way to the one below TLS.
+    const { socket } = this;
+    const tcp = 'encrypted' in socket ? (socket as { _parent?: Socket })._parent : socket;
+    tcp?.resetAndDestroy();
+    socket.destroy();
+    this.ended(reason);
+  }
+
   /**
    * The hard limit on buffered bytes. If the caller keeps sending after `send` has returned false,
    * the connection is closed at this limit.

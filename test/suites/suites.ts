@@ -77,6 +77,7 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     command: ['node', 'config/tooling/run-sim.mjs'],
     ci: [
       ['--seeds', '1..8'],
+      ['--seeds', '5000000..5000007'],
       ['--seeds', '40008..40011'],
       ['--seeds', '50000..50003'],
       ['--seeds', '1000000..1000008'],

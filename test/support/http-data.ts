@@ -37,12 +37,13 @@ export interface TestListener extends AsyncDisposable {
   readonly clock: AdvanceableClock;
 }
 
-/** Starts an extra HTTP listener on broker 1. With `tokens`, it requires a login. */
+/** Starts an extra HTTP listener on broker `id`. With `tokens`, it requires a login. */
 export async function startListener(
   cluster: TestCluster,
   { tokens, ...options }: Partial<HttpGatewayOptions> & { tokens?: Record<string, KnownToken> },
+  id = 1,
 ): Promise<TestListener> {
-  const { broker, authorizer, quotas, streams } = nodeOf(cluster);
+  const { broker, authorizer, quotas, streams } = nodeOf(cluster, id);
   const clock = new AdvanceableClock();
   const gateway = await startHttpGateway({
     listeners: [{ host: '127.0.0.1', port: 0, protocol: tokens ? 'SASL_PLAINTEXT' : 'PLAINTEXT' }],

@@ -80,6 +80,7 @@ export async function runCell(
   };
 
   simulation.network.heal();
+  await condition.after?.(testbed);
   await testbed.sleep(SETTLE_MS);
   if (!backlog)
     for await (const record of other.topic('main').read({ until: 'now' })) handle(record);
@@ -98,6 +99,7 @@ class SeenRecords {
   add(key: unknown, n: number): void {
     if (this.distinct.has(n)) return void (this.copies += 1);
     this.distinct.add(n);
+    if (key === null) return;
     if (n < (this.highest.get(String(key)) ?? 0)) this.reordered += 1;
     else this.highest.set(String(key), n);
   }

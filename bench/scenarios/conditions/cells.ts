@@ -10,5 +10,6 @@ export interface Cell {
 export const CELLS: readonly Cell[] = Object.entries(LOADS).flatMap(([loadName, load]) =>
   Object.entries(CONDITIONS)
     .filter(([name]) => load.under?.test(name) ?? true)
+    .filter(([, { loads }]) => loads?.test(loadName) ?? true)
     .map(([name, condition]) => ({ name: `${loadName}; ${name}`, load, condition })),
 );

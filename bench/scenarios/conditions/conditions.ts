@@ -1,12 +1,16 @@
 /** What the world does to a load. Broker 1 leads the load's first partition, and is the controller. */
 import { hostOf } from '../../../src/sim/sim-cluster.ts';
-import type { Testbed } from './testbed.ts';
+import { BROKERS, type Testbed } from './testbed.ts';
 
 export interface Condition {
   /** Runs before the load starts. */
   readonly before?: (testbed: Testbed) => unknown;
   /** Runs just after it has started. */
   readonly during?: (testbed: Testbed) => unknown;
+  /** Runs before the records are counted. */
+  readonly after?: (testbed: Testbed) => unknown;
+  /** The loads that run under it, if not all. */
+  readonly loads?: RegExp;
   /** Responses can get lost, so at-least-once clients may repeat and reorder records. */
   readonly isOutage?: true;
   /** By how much chance can lengthen a bystander's wait, as when it just misses a large write. */
@@ -54,4 +58,36 @@ export const CONDITIONS: Readonly<Record<string, Condition>> = {
     isOutage: true,
   },
   'own broker stopped': { during: (testbed) => testbed.stop(2), isOutage: true },
+  // The clients' broker misses a change.
+  'link to the controller dead': {
+    during: async (testbed) => {
+      testbed.simulation.network.partition(hostOf(1), hostOf(2));
+      await testbed.cluster.broker(1).alterTopicConfig('main', { 'retention.ms': '-1' });
+    },
+    isOutage: true,
+  },
+  'staggered start': {
+    during: async (testbed) => {
+      for (const id of BROKERS) testbed.cluster.kill(id);
+      await Promise.all(
+        [2, 3, 1].map((id, at) => testbed.sleep(500 + 4000 * at).then(() => testbed.restart(id))),
+      );
+    },
+    isOutage: true,
+  },
+  // The load's topic gets one more partition, whose leader survives.
+  'five brokers, one partition down': {
+    before: async (testbed) => {
+      const broker = testbed.cluster.broker(1);
+      for (const id of [4, 5]) await testbed.join(id);
+      const [main] = await broker.describeTopics(['main']);
+      await broker.addPartitions('main', main!.partitions.length + 1, { placed: [[3, 4, 5]] });
+      await testbed.sleep(3000);
+      for (const id of [4, 5]) testbed.cluster.kill(id);
+    },
+    after: (testbed) => testbed.restart(4),
+    // A key of that partition can only wait.
+    loads: /keyless|group|worker|rdkafka/,
+    isOutage: true,
+  },
 };

@@ -64,6 +64,11 @@ export const LOADS: Readonly<Record<string, Load>> = {
   'array to 12': { partitions: 12, run: sending(() => [messages(600, 10_000)]) },
   'large to 1': { partitions: 1, run: sending(() => singles(24, 900_000)) },
   steady: { partitions: 3, run: sending(() => singles(300, 200), 20) },
+  keyless: {
+    partitions: 3,
+    under: /healthy|down|dead|staggered/,
+    run: sending(() => messages(100, 200).map(({ value }) => [{ value }]), 50),
+  },
   'one bad record': {
     partitions: 1,
     configs: { 'cleanup.policy': 'compact' },
@@ -90,8 +95,9 @@ export const LOADS: Readonly<Record<string, Load>> = {
     partitions: 12,
     backlog: () => messages(600, 10_000),
     isAtLeastOnce: true,
-    run: ({ kafka, handle }) =>
-      kafka.topic('main').consumer({ groupId: 'g', fromBeginning: true }).run(handle),
+    // `run` resolves only once every partition has a start offset, which takes a leader.
+    run: async ({ kafka, handle }) =>
+      void kafka.topic('main').consumer({ groupId: 'g', fromBeginning: true }).run(handle),
   },
   'queue worker': {
     partitions: 3,

@@ -64,19 +64,12 @@ export class Testbed {
   }
 
   async start(): Promise<void> {
-    const { simulation, cluster } = this;
+    const { cluster } = this;
     await cluster.start();
-    // The listeners are opened here, because those of `hasGateways` have no quotas in 0.7.0.
-    for (const id of BROKERS) {
-      const name = hostOf(id);
-      const { broker, quotas } = cluster.node(id);
-      const [clock, network] = [simulation.clock(name), simulation.network.node(name)];
-      const logger = traceLogger((line) => simulation.trace(line), { node: id });
-      this.gateways.set(id, await openGateways(name, { broker, quotas, clock, network, logger }));
-    }
+    for (const id of cluster.ids) await this.listen(id);
     await this.until(async () => {
       const { brokers } = await cluster.broker(1).describeCluster();
-      return brokers.length === BROKERS.length;
+      return brokers.length === cluster.ids.length;
     });
     // The first group request creates the coordinators' topic.
     const admin = this.kafka('other').admin();
@@ -98,6 +91,18 @@ export class Testbed {
     const attempt = () =>
       this.cluster.broker(to).transferLeadership({ topic, partition }, nodeId(to));
     if (!(await this.until(() => attempt().then(() => true), TRANSFER_MS_MAX))) await attempt();
+  }
+
+  /** Adds a broker that has no replica yet. */
+  async join(id: number): Promise<void> {
+    await this.cluster.join(id);
+    await this.listen(id);
+    await this.until(() => this.cluster.node(id).readiness().length === 0);
+  }
+
+  async restart(id: number): Promise<void> {
+    await this.cluster.startBroker(id);
+    await this.listen(id);
   }
 
   async stop(id: number): Promise<void> {
@@ -149,6 +154,16 @@ export class Testbed {
       await this.sleep(POLL_MS);
     }
     return true;
+  }
+
+  /** The listeners are opened here, because those of `hasGateways` have no quotas in 0.7.0. */
+  private async listen(id: number): Promise<void> {
+    const { simulation, cluster } = this;
+    const name = hostOf(id);
+    const { broker, quotas } = cluster.node(id);
+    const [clock, network] = [simulation.clock(name), simulation.network.node(name)];
+    const logger = traceLogger((line) => simulation.trace(line), { node: id });
+    this.gateways.set(id, await openGateways(name, { broker, quotas, clock, network, logger }));
   }
 
   /** Broker 1 leads partition 0, broker 2 partition 1, and so on. */

@@ -119,6 +119,7 @@ const GUARDS: Guards = {
     throw new BrokerError('INVALID_REQUEST', 'Only brokers can report a disconnected client.');
   },
   list: async (access, request, ask) => {
+    access.checkCurrent?.();
     const { groups, ...response } = await ask(request);
     const { topic } = request;
     const isHidden = topic !== undefined && !access.allows('describe', topicOf({ topic }));

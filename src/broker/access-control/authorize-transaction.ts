@@ -57,6 +57,7 @@ async function allowed(
       };
     }
     case 'list': {
+      access.checkCurrent?.();
       const { transactions } = (await ask()) as TransactionResponseOf<'list'>;
       const shown = transactions.filter((one) => access.allows('describe', transactionalIdOf(one)));
       return { kind: 'list', transactions: shown };

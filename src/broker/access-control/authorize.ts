@@ -17,7 +17,12 @@ import {
   type Resource,
 } from './authorizer-types.ts';
 import { targetOf } from './acl/authorization-error.ts';
-import type { BrokerApi, ShareApi, TopicDescription } from '../../api/broker-api.ts';
+import type {
+  BrokerApi,
+  DescribeTopicsOptions,
+  ShareApi,
+  TopicDescription,
+} from '../../api/broker-api.ts';
 import type { AuditDetails } from './audit.ts';
 import { checkDeadLetterChange } from './authorize-dead-letters.ts';
 import { authorizeGroupRequest, authorizeLocalGroupRequest } from './authorize-group.ts';
@@ -63,6 +68,7 @@ export function guarded(broker: LocalBroker, access: Access): LocalBroker {
     limitCopies: (rate) =>
       change('alter-configs', CLUSTER, () => broker.limitCopies(rate), { copyRate: rate }),
     connectivity: () => broker.connectivity(),
+    metadataStatus: () => broker.metadataStatus(),
     isLeaderProxy: (nodeId) => broker.isLeaderProxy(nodeId),
     lostMsAgo: (nodeId) => broker.lostMsAgo(nodeId),
     findTransactionCoordinator: (transactionalId) =>
@@ -86,7 +92,7 @@ export function guardedApi(
   const change = changeOf(access);
   return {
     describeCluster: () => broker.describeCluster(),
-    describeTopics: (names, only) => describeAllowed(broker, names, only, access),
+    describeTopics: (names, options) => describeAllowed(broker, names, access, options),
     produce: (request) => {
       const rejection = refusalIn(() => checkWrite(access, request));
       return rejection === undefined ? broker.produce(request) : Promise.reject(rejection);
@@ -95,6 +101,7 @@ export function guardedApi(
     listOffsets: (request) =>
       allow('describe', topicOf(request), () => broker.listOffsets(request)),
     createTopic: async (request) => {
+      access.checkCurrent?.();
       if (!access.allows('create', CLUSTER)) {
         access.check('create', { kind: 'topic', name: request.name });
       }
@@ -115,8 +122,10 @@ export function guardedApi(
       if (options?.validateOnly === true) return allow('alter', resource, add);
       return change('alter', resource, add, { partitions: count });
     },
-    describeTopicConfig: (name) =>
-      allow('describe-configs', { kind: 'topic', name }, () => broker.describeTopicConfig(name)),
+    describeTopicConfig: (name, options) =>
+      allow('describe-configs', { kind: 'topic', name }, () =>
+        broker.describeTopicConfig(name, options),
+      ),
     alterTopicConfig: (name, changes) =>
       change(
         'alter-configs',
@@ -282,17 +291,18 @@ function configsOf(changes: Readonly<Record<string, string | null>>): AuditDetai
 async function describeAllowed(
   broker: BrokerApi,
   names: readonly string[] | undefined,
-  only: readonly number[] | undefined,
   access: Access,
+  options: DescribeTopicsOptions | undefined,
 ): Promise<TopicDescription[]> {
   if (names === undefined) {
-    const topics = await broker.describeTopics(undefined, only);
+    access.checkCurrent?.();
+    const topics = await broker.describeTopics(undefined, options);
     return topics.filter(({ name }) => access.allows('describe', { kind: 'topic', name }));
   }
   const rejections = names.map((name) => refusalOf(access, 'describe', { kind: 'topic', name }));
   const described = await broker.describeTopics(
     names.filter((_, at) => rejections[at] === undefined),
-    only,
+    options,
   );
   const allowed = described.values();
   return names.flatMap((name, at) => {

@@ -30,6 +30,11 @@ export interface Authorizer {
    */
   allows(principal: Principal, operation: Operation, resource: Resource): boolean;
   /**
+   * Throws a retriable error if the broker's ACLs are out of date. `check` includes this, so only a
+   * request that relies on `allows` alone must call it.
+   */
+  checkCurrent?(principal: Principal): void;
+  /**
    * True if the principal may do everything. If this method is absent, each resource must be
    * checked.
    */
@@ -50,6 +55,7 @@ export const ALLOW_ALL: Authorizer = {
 export interface Access {
   check(operation: Operation, resource: Resource): void;
   allows(operation: Operation, resource: Resource): boolean;
+  checkCurrent?(): void;
   /** Writes an audit log entry for a change that the client made. */
   changed(event: AuditEvent, details: AuditDetails): void;
   /**
@@ -99,6 +105,10 @@ class PrincipalAccess implements Access {
 
   readonly allows: Access['allows'] = (operation, resource) =>
     this.authorizer.allows(this.principal(), operation, resource);
+
+  checkCurrent(): void {
+    this.authorizer.checkCurrent?.(this.principal());
+  }
 
   readonly changed: Access['changed'] = (event, details) =>
     this.authorizer.audit?.tell(event, this.principal(), details);

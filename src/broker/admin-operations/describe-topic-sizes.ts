@@ -98,8 +98,9 @@ export const logSizes = operation({
     }),
   ),
   question: ownSizes,
-  execute: async ({ locate, queryEach }, request) => {
-    if (request.topic !== undefined) locate({ topic: request.topic, partition: 0 });
+  execute: async ({ locate, storedImage, queryEach }, request) => {
+    const { topic } = request;
+    if (topic !== undefined && !storedImage().topic(topic)) locate({ topic, partition: 0 });
     return queryEach(ownSizes, request);
   },
 });

@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { PartitionLeadership, TopicDescription } from '../../api/broker-api.ts';
+import type { BrokerApi, PartitionLeadership, TopicDescription } from '../../api/broker-api.ts';
 import { internalTopicsLast } from '../../model/topic-partition.ts';
 import { withCluster } from '../connect/broker-urls.ts';
 import { mayReadAgain, retrying, type ClusterClient } from '../connect/cluster-client.ts';
@@ -8,12 +8,14 @@ import { interruption } from '../shutdown-signals.ts';
 import {
   addReadingOptions,
   printRows,
-  readFromCluster,
+  inspectCluster,
   type ReadingOptions,
 } from '../output-options.ts';
-import { writeOutput } from '../output/stdout.ts';
+import { printNotice, writeOutput } from '../output/stdout.ts';
 import { renderTable, type Column } from '../output/table.ts';
 import { findTopic } from '../find-topic.ts';
+import { allowingStale, STALE_NOTICE } from '../../api/stale-descriptions.ts';
+import { BrokerError } from '../../model/errors.ts';
 
 export interface LeaderRow extends PartitionLeadership {
   readonly topic: string;
@@ -50,7 +52,7 @@ export function registerLeaders(program: Command): void {
   addReadingOptions(command).action(async (given: string[], options: Options) => {
     const names = given.length === 0 ? undefined : [...new Set(given)];
     const read = () =>
-      readFromCluster(options, (broker) =>
+      inspectCluster(options, (broker) =>
         names === undefined
           ? broker.describeTopics()
           : Promise.all(names.map((name) => findTopic(broker, name))),
@@ -71,8 +73,16 @@ async function watch(
   interrupted: AbortSignal,
 ): Promise<void> {
   let shown = new Map<string, LeaderRow>();
+  let wasStale = false;
   while (!interrupted.aborted) {
-    const topics = await retrying(() => client.use((broker) => broker.describeTopics(names)), {
+    let isStale = false;
+    const describe = async (broker: BrokerApi): Promise<TopicDescription[]> => {
+      const described = await allowingStale(broker, () => (isStale = true)).describeTopics(names);
+      const { error } = described.find((one) => one.error?.name === 'LEADER_NOT_AVAILABLE') ?? {};
+      if (error) throw new BrokerError('LEADER_NOT_AVAILABLE', error.message);
+      return described;
+    };
+    const topics = await retrying(() => client.use(describe), {
       giveUpAfterMs: WATCH_SILENCE_MS_MAX,
       mayRepeat: mayReadAgain,
       signal: interrupted,
@@ -81,6 +91,8 @@ async function watch(
       throw error;
     });
     if (topics === undefined) return;
+    if (isStale && !wasStale) printNotice(STALE_NOTICE);
+    wasStale = isStale;
     const rows = allLeaderRows(topics);
     const changes = changesBetween(shown, rows);
     if (changes.length > 0) {

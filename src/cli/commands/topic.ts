@@ -11,6 +11,7 @@ import {
   changeCluster,
   printResult,
   printRows,
+  inspectCluster,
   readFromCluster,
   type ReadingOptions,
 } from '../output-options.ts';
@@ -123,7 +124,7 @@ async function explainExisting(
 function registerList(topic: Command): void {
   addReadingOptions(topic.command('list').description('list all topics')).action(
     async (options: ReadingOptions) => {
-      const topics = await readFromCluster(options, (broker) => broker.describeTopics());
+      const topics = await inspectCluster(options, (broker) => broker.describeTopics());
       await printRows(options.format, TOPIC_COLUMNS, topics);
     },
   );
@@ -135,7 +136,7 @@ function registerDescribe(topic: Command): void {
     .description('show the partitions, offsets, sizes and configs of a topic')
     .argument('<name>');
   addReadingOptions(command).action(async (name: string, options: ReadingOptions) => {
-    const { found, configs, compaction } = await readFromCluster(options, async (broker) => {
+    const { found, configs, compaction } = await inspectCluster(options, async (broker) => {
       const topic = await findTopic(broker, name);
       const entries = await broker.describeTopicConfig(name);
       const sizes = await sizesOf(broker, name);
@@ -236,7 +237,7 @@ function registerConfig(topic: Command): void {
         await broker.alterTopicConfig(name, changes);
       });
     }
-    const entries = await readFromCluster(options, async (broker) => {
+    const entries = await inspectCluster(options, async (broker) => {
       await findTopic(broker, name);
       return await broker.describeTopicConfig(name);
     });

@@ -68,7 +68,7 @@ export function contentsOf(sources: BundleSources): BundledFile[] {
     {
       name: 'topics.json',
       about: 'names, leaders and replicas of all topics',
-      read: ask((broker) => broker.describeTopics()),
+      read: ask((broker) => broker.describeTopics(undefined, { allowStale: true })),
     },
     {
       name: 'groups.json',
@@ -101,7 +101,7 @@ export function contentsOf(sources: BundleSources): BundledFile[] {
  * Under-replicated partitions are chosen first.
  */
 async function readHistories(broker: BrokerApi): Promise<unknown> {
-  const topics = await broker.describeTopics();
+  const topics = await broker.describeTopics(undefined, { allowStale: true });
   const partitions = topics.flatMap(({ name, partitions: all }) =>
     all.map(({ partition, replicas, inSyncReplicas }) => ({
       topic: name,

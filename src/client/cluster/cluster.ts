@@ -51,7 +51,7 @@ import { returnToPreferred } from './preferred-broker.ts';
 import { SilentBrokerFailover } from './silent-broker-failover.ts';
 import { StatusFeed } from './status-feed.ts';
 import { TopicCache } from './topic-cache.ts';
-import { IsolatedBrokerDetector } from './isolated-broker-detector.ts';
+import { IsolatedBrokerDetector, METADATA } from './isolated-broker-detector.ts';
 
 export interface ClusterOptions {
   readonly platform: ClientPlatform;
@@ -201,10 +201,10 @@ export class Cluster {
       maxAgeMs: options.metadataMaxAgeMs,
       describe: (names, only) =>
         this.request('Metadata', async (broker) =>
-          requireTopicMetadata(await broker.describeTopics(names, only)),
+          requireTopicMetadata(await broker.describeTopics(names, { only })),
         ),
       poll: async (names, only) =>
-        requireTopicMetadata((await this.current?.describeTopics(names, only)) ?? []),
+        requireTopicMetadata((await this.current?.describeTopics(names, { only })) ?? []),
       createTopic: (name) =>
         this.request('CreateTopics', (broker) =>
           broker.createTopic({ name, isAutomatic: true }).then(() => {
@@ -394,7 +394,12 @@ export class Cluster {
     } catch (cause) {
       const error = toKafkaJSError(cause, connection.url);
       if (connection === this.current) {
-        this.failed(connection, error, about === undefined ? { startedMs } : { startedMs, about });
+        const subject = api === 'Metadata' && !this.options.platform.embedded ? METADATA : about;
+        this.failed(
+          connection,
+          error,
+          subject === undefined ? { startedMs } : { startedMs, about: subject },
+        );
       } else if (isRetriable(error) && !isThrottled(cause)) this.routes?.failed(connection);
       throw error;
     }

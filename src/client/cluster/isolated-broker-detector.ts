@@ -31,10 +31,12 @@ const ISOLATION_ERRORS: readonly string[] = [
 ];
 
 /**
- * Requests that a broker serves from its own state even when it is cut off from the cluster. Their
- * success does not show that the broker is healthy.
+ * The key for Metadata requests. A broker may serve them from its own state, so their success says
+ * nothing about other requests. If they fail, the broker has already found out that it is behind or
+ * cut off, so the client leaves at the first retry instead of waiting for an election.
  */
-const FROM_MEMORY: readonly ApiName[] = ['Metadata'];
+export const METADATA = 'the metadata';
+const METADATA_GRACE_MS = 200;
 
 /**
  * Failures are tracked by partition. This key is used for requests that are not for one specific
@@ -64,7 +66,7 @@ export class IsolatedBrokerDetector {
   private slowWriteMs = -Infinity;
 
   succeeded(api: ApiName, about = ALL): void {
-    if (FROM_MEMORY.includes(api)) return;
+    if (api === 'Metadata') about = METADATA;
     this.outSinceMs.delete(about);
     if (about !== this.leftFor) return;
     this.leftFor = undefined;
@@ -107,7 +109,7 @@ export class IsolatedBrokerDetector {
   left(nowMs: number): void {
     const about = this.longest(nowMs);
     const graceMs = about === undefined ? this.graceMs : this.graceMsFor(about);
-    this.graceMs = Math.min(graceMs * 2, GRACE_MS_MAX);
+    this.graceMs = Math.min(Math.max(graceMs, UNHEALTHY_MS) * 2, GRACE_MS_MAX);
     this.leftFor = about;
     this.leftMs = nowMs;
     this.leaving();
@@ -140,6 +142,7 @@ export class IsolatedBrokerDetector {
 
   private graceMsFor(about: string): number {
     const sinceMs = this.outSinceMs.get(about) ?? this.leftMs;
-    return sinceMs - this.leftMs >= GRACE_RESET_MS ? UNHEALTHY_MS : this.graceMs;
+    if (sinceMs - this.leftMs < GRACE_RESET_MS) return this.graceMs;
+    return about === METADATA ? METADATA_GRACE_MS : UNHEALTHY_MS;
   }
 }

@@ -248,10 +248,11 @@ export class BrokerClient implements api.BrokerApi {
 
   async describeTopics(
     names?: readonly string[],
-    only?: readonly number[],
+    options?: api.DescribeTopicsOptions,
   ): Promise<api.TopicDescription[]> {
     const describeTopics = requests.describeTopicsRequestToWire(names);
-    if (only?.length === 0) describeTopics.countsOnly = true;
+    if (options?.only?.length === 0) describeTopics.countsOnly = true;
+    if (options?.allowStale) describeTopics.allowStale = true;
     return responses.topicDescriptionsFromWire(
       await this.call('describeTopics', { describeTopics }),
     );
@@ -296,9 +297,12 @@ export class BrokerClient implements api.BrokerApi {
     await this.call('addPartitions', { addPartitions });
   }
 
-  async describeTopicConfig(name: string): Promise<api.ConfigEntry[]> {
+  async describeTopicConfig(
+    name: string,
+    options?: api.DescribeOptions,
+  ): Promise<api.ConfigEntry[]> {
     return responses.configEntries.fromWire(
-      await this.call('describeTopicConfig', { describeTopicConfig: { name } }),
+      await this.call('describeTopicConfig', { describeTopicConfig: { name, ...options } }),
     );
   }
 

@@ -1,4 +1,7 @@
-/** Implements `Connectivity`. Brokers exchange nothing while all their links are up. */
+/**
+ * Implements `Connectivity`. Brokers exchange nothing while all their links are up and their metadata
+ * is current.
+ */
 import type { ClusterDescription, TopicDescription } from '../../api/broker-api.ts';
 import type { Leadership } from '../../host/leadership-table.ts';
 import type { NodeId } from '../../model/ids.ts';
@@ -18,6 +21,8 @@ interface Links {
   readonly from: NodeId;
   /** The brokers that `from` is connected to, including itself. */
   readonly reached: readonly NodeId[];
+  /** True if its metadata gate is closed. Older brokers omit this. */
+  readonly isBehind?: boolean | undefined;
 }
 
 interface LinksResponse extends Links {
@@ -25,8 +30,7 @@ interface LinksResponse extends Links {
   readonly leaders: readonly Leadership[];
 }
 
-interface Report {
-  readonly reached: readonly NodeId[];
+interface Report extends Links {
   readonly leaders: ReadonlyMap<PartitionKey, Leadership>;
   readonly atMs: number;
 }
@@ -50,7 +54,7 @@ function hasLinks({ reached }: Links): boolean {
   return Array.isArray(reached);
 }
 
-type Modules = Pick<ClusterContext, 'self' | 'clock' | 'host' | 'metadata' | 'askBroker'>;
+type Modules = Pick<ClusterContext, 'self' | 'clock' | 'host' | 'metadata' | 'gate' | 'askBroker'>;
 
 export class ConnectivityTracker implements Connectivity {
   private readonly modules: Modules;
@@ -63,6 +67,9 @@ export class ConnectivityTracker implements Connectivity {
 
   constructor(modules: Modules) {
     this.modules = modules;
+    modules.gate.onClosedChange(() => {
+      if (modules.gate.isClosed || this.reports.size + this.polled.size > 0) this.askAll();
+    });
   }
 
   start(): void {
@@ -99,6 +106,27 @@ export class ConnectivityTracker implements Connectivity {
     return this.isReached(broker) || this.isCutOff();
   }
 
+  isBehind(broker: NodeId): boolean {
+    const { self, gate } = this.modules;
+    return broker === self ? gate.isClosed : this.reportOf(broker)?.isBehind === true;
+  }
+
+  servesNothing(broker: NodeId): boolean {
+    if (!this.isBehind(broker)) return false;
+    return ![...this.modules.host.leadership.all()].some(({ leader }) => leader === broker);
+  }
+
+  /** The peers that reach more brokers than this one, the best first. */
+  betterConnected(): NodeId[] {
+    const brokers = [this.modules.self, ...this.peerIds()];
+    const countOf = ({ reached }: Links): number =>
+      brokers.filter((id) => reached.includes(id)).length;
+    return this.recentReports()
+      .filter((report) => countOf(report) > this.linked().length)
+      .toSorted((a, b) => countOf(b) - countOf(a))
+      .map(({ from }) => from);
+  }
+
   reachesAll(broker: NodeId): boolean {
     const { self, host } = this.modules;
     if (broker === self) return !this.unlinked().some((id) => this.isReached(id));
@@ -129,9 +157,11 @@ export class ConnectivityTracker implements Connectivity {
     return {
       ...cluster,
       controller: cluster.controller ?? this.reportedLeadership(METADATA_PARTITION)?.leader,
-      brokers: cluster.brokers.map((one) =>
-        one.isConnected || !this.mayBeRunning(one.nodeId) ? one : { ...one, isConnected: true },
-      ),
+      brokers: cluster.brokers.map((one) => ({
+        ...one,
+        isConnected:
+          (one.isConnected || this.mayBeRunning(one.nodeId)) && !this.servesNothing(one.nodeId),
+      })),
     };
   }
 
@@ -146,19 +176,24 @@ export class ConnectivityTracker implements Connectivity {
     return { ...topic, partitions };
   }
 
-  /** Handles the poll of a peer that lacks a link. */
-  respond({ from, reached }: Links): LinksResponse {
-    const { self, host, clock } = this.modules;
+  /** Handles the poll of a peer that lacks a link, or is behind. */
+  respond({ from, reached, isBehind }: Links): LinksResponse {
+    const { host, clock } = this.modules;
     // This broker may be polling that peer too, and only the responses carry leaders.
     const leaders = this.unlinked().length > 0 ? this.reportOf(from)?.leaders : undefined;
     if (host.peers.isKnown(from)) {
-      this.reports.set(from, { reached, leaders: leaders ?? new Map(), atMs: clock.monotonic() });
+      this.reports.set(from, {
+        from,
+        reached,
+        isBehind,
+        leaders: leaders ?? new Map(),
+        atMs: clock.monotonic(),
+      });
     }
     const missed = this.linked().filter((id) => !reached.includes(id));
     const rows = missed.length === 0 ? [] : [...host.leadership.all()];
     return {
-      from: self,
-      reached: this.linked(),
+      ...this.links(),
       leaders: rows.filter(({ leader }) => leader !== undefined && missed.includes(leader)),
     };
   }
@@ -168,22 +203,28 @@ export class ConnectivityTracker implements Connectivity {
       if (this.reportOf(peer) === undefined) this.reports.delete(peer);
     }
     this.pollsWithoutLink = this.unlinked().length === 0 ? 0 : this.pollsWithoutLink + 1;
-    if (this.pollsWithoutLink < POLLS_MIN) return;
-    for (const peer of this.linked()) if (peer !== this.modules.self) void this.ask(peer);
+    if (this.pollsWithoutLink < POLLS_MIN && !this.modules.gate.isClosed) return;
+    this.askAll();
     if (this.isPartial()) for (const listener of [...this.listeners]) listener();
+  }
+
+  private askAll(): void {
+    const { peers } = this.modules.host;
+    for (const peer of peers.ids) if (peers.isConnected(peer)) void this.ask(peer);
   }
 
   private async ask(peer: NodeId): Promise<void> {
     if (this.polled.has(peer)) return;
-    const { self, clock, host, askBroker } = this.modules;
+    const { clock, host, askBroker } = this.modules;
     this.polled.add(peer);
     // Older brokers reject the query.
-    const links = { from: self, reached: this.linked() };
+    const links = this.links();
     const response = await askBroker(peer, linksQuery, links).catch(() => undefined);
     this.polled.delete(peer);
     if (response === undefined) return;
+    if (links.isBehind !== this.modules.gate.isClosed) void this.ask(peer);
     const leaders = new Map(response.leaders.map((row) => [partitionKey(row.id), row]));
-    this.reports.set(peer, { reached: response.reached, leaders, atMs: clock.monotonic() });
+    this.reports.set(peer, { ...response, from: peer, leaders, atMs: clock.monotonic() });
     // Only a new leader announces a change, so this broker may still be naming its predecessor.
     for (const [key, { term }] of leaders) {
       const known = host.leadership.get(key);
@@ -219,6 +260,11 @@ export class ConnectivityTracker implements Connectivity {
     return leader !== undefined && peers.isConnected(leader);
   }
 
+  private links(): Links {
+    const { self, gate } = this.modules;
+    return { from: self, reached: this.linked(), isBehind: gate.isClosed };
+  }
+
   private linked(): NodeId[] {
     const { self, host } = this.modules;
     return [self, ...this.peerIds().filter((id) => host.peers.isConnected(id))];
@@ -229,7 +275,8 @@ export class ConnectivityTracker implements Connectivity {
   }
 
   private peerIds(): NodeId[] {
-    const { self, metadata } = this.modules;
+    const { self, metadata, gate, host } = this.modules;
+    if (gate.status === 'starting') return host.peers.ids;
     return metadata.image.brokers.map(({ nodeId }) => nodeId).filter((id) => id !== self);
   }
 }

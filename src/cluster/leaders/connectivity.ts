@@ -26,6 +26,10 @@ export interface Connectivity {
   isReached(broker: NodeId): boolean;
   /** Whether to list the broker to Kafka clients. */
   mayBeRunning(broker: NodeId): boolean;
+  /** True if the broker's metadata gate is closed. */
+  isBehind(broker: NodeId): boolean;
+  /** True if the broker is behind and leads no partition, so that no client needs it. */
+  servesNothing(broker: NodeId): boolean;
   /** False if the broker is known to lack a link to a running broker. */
   reachesAll(broker: NodeId): boolean;
   /** True if this broker knows the partition, but cannot reach a leader of it. */
@@ -33,7 +37,7 @@ export interface Connectivity {
   /** The leader to which this broker would send a write now, if it knows one. */
   leaderOf(tp: TopicPartition): NodeId | undefined;
   lacksController(): boolean;
-  /** Returns the description with `isConnected` set for every broker that may be running. */
+  /** Returns the description with `isConnected` set for every broker that may serve clients. */
   completeCluster(cluster: ClusterDescription): ClusterDescription;
   /** Adds the leaders that only this broker's peers can reach. */
   completeTopic(topic: TopicDescription): TopicDescription;

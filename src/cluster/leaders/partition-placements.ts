@@ -13,6 +13,7 @@ import {
 import { unknownTopic } from '../topic-errors.ts';
 import type { LeaderLookup } from './leader-lookup.ts';
 import { METADATA_PARTITION, type MetadataPartition } from '../metadata/metadata-partition.ts';
+import type { MetadataGate } from '../metadata/metadata-gate.ts';
 
 export interface PartitionPlacement {
   readonly id: PartitionId;
@@ -21,6 +22,7 @@ export interface PartitionPlacement {
 
 export interface PartitionPlacementsModules {
   readonly metadata: MetadataPartition;
+  readonly gate: MetadataGate;
   readonly lookup: LeaderLookup;
   readonly config?: { readonly streamsTopic: string };
 }
@@ -50,9 +52,12 @@ export class PartitionPlacements {
     const topic = image.topic(tp.topic);
     if (topic === undefined) throw this.noSuchTopic(tp.topic);
     if (tp.topicId !== undefined && tp.topicId !== topic.topicId) {
-      throw new BrokerError(
-        'UNKNOWN_TOPIC_ID',
-        `Topic "${tp.topic}" has the id ${topic.topicId}, not ${tp.topicId}: it was deleted and created again, or this broker does not know that yet.`,
+      throw (
+        this.modules.gate.error() ??
+        new BrokerError(
+          'UNKNOWN_TOPIC_ID',
+          `Topic "${tp.topic}" has the id ${topic.topicId}, not ${tp.topicId}: it was deleted and created again, or this broker does not know that yet.`,
+        )
       );
     }
     let placements = this.known.get(topic);
@@ -62,24 +67,27 @@ export class PartitionPlacements {
     }
     const placement = placements[tp.partition];
     if (placement === undefined) {
-      throw new BrokerError(
-        'UNKNOWN_TOPIC_OR_PARTITION',
-        `Topic "${tp.topic}" has partitions 0 to ${topic.partitions.length - 1}, not ${tp.partition}.`,
+      throw (
+        this.modules.gate.error() ??
+        new BrokerError(
+          'UNKNOWN_TOPIC_OR_PARTITION',
+          `Topic "${tp.topic}" has partitions 0 to ${topic.partitions.length - 1}, not ${tp.partition}.`,
+        )
       );
     }
     return placement;
   }
 
   /**
-   * Returns the error for a topic that is not in this broker's metadata. A broker that has not
-   * received the metadata yet returns LEADER_NOT_AVAILABLE, because it cannot know that the topic
-   * does not exist.
+   * Returns the error for a topic that is not in this broker's metadata. The error is final only if
+   * this broker would have learned of the topic.
    */
   noSuchTopic(name: string): BrokerError {
-    const { metadata, lookup, config } = this.modules;
-    const isInformed =
-      metadata.image.brokers.length > 0 && lookup.known(METADATA_PARTITION) !== undefined;
-    if (isInformed) return unknownTopic(name, config?.streamsTopic);
+    const { gate, lookup, config } = this.modules;
+    const stale = gate.error();
+    if (stale !== undefined) return stale;
+    if (lookup.known(METADATA_PARTITION) !== undefined)
+      return unknownTopic(name, config?.streamsTopic);
     return new BrokerError(
       'LEADER_NOT_AVAILABLE',
       `This broker receives no updates of the cluster metadata, so it does not know whether topic "${name}" exists; try another broker, or check the cluster with: npx flotilla cluster health`,

@@ -14,6 +14,7 @@ import { membersOf } from '../../raft/quorum.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
 import { METADATA_PARTITION } from './metadata-partition.ts';
 import { wantedVoters, type MetadataBroker } from './metadata-voters.ts';
+import type { ConnectivityTracker } from '../leaders/connectivity-tracker.ts';
 
 export interface QuorumReconcilerModules {
   readonly clock: Clock;
@@ -21,6 +22,7 @@ export interface QuorumReconcilerModules {
   readonly image: () => MetadataImage;
   /** The maximum number of voters (the `metadata.voters` setting). */
   readonly votersMax: number;
+  readonly connectivity: Pick<ConnectivityTracker, 'betterConnected'>;
 }
 
 const CHECK_INTERVAL_MS = 1000;
@@ -36,6 +38,8 @@ const REMOVAL_NOTICE_CHECKS = 10;
  * become a voter again later without copying the whole log.
  */
 const LOST_MS = 60_000;
+/** A restarted broker connects to its peers one after the other, which must not move the controller. */
+const HANDOVER_CHECKS = 3;
 
 /** Changes the voters and learners of the metadata partition while this broker is its leader. */
 export class QuorumReconciler {
@@ -44,6 +48,8 @@ export class QuorumReconciler {
   private readonly awaySinceMs = new Map<NodeId, number>();
   private timer: Timer | undefined;
   private checks = 0;
+  /** For how many checks in a row another voter has reached more brokers. */
+  private checksWithBetter = 0;
 
   constructor(modules: QuorumReconcilerModules) {
     this.modules = modules;
@@ -65,6 +71,7 @@ export class QuorumReconciler {
     const replica = host.replica(partitionKey(METADATA_PARTITION));
     const { brokers, level } = image();
     if (replica !== undefined) this.release(replica);
+    if (replica !== undefined && this.handOver(replica)) return;
     // At metadata level 0 (the oldest feature version of a cluster), brokers cannot join or leave
     // the cluster.
     if (replica?.isServing !== true || level === 0) {
@@ -87,6 +94,21 @@ export class QuorumReconciler {
     const membership = nextMetadataMembers(raft.configuration, known, votersMax);
     if (membership === undefined || raft.membershipBlocker(membership) !== undefined) return;
     replica.step({ kind: 'membership-proposed', membership });
+  }
+
+  /**
+   * Only the controller sends metadata, so it should be a voter that reaches as many brokers as
+   * possible. It moves only for a gain, so it does not move back when the link returns.
+   */
+  private handOver(replica: Replica): boolean {
+    const better = replica.isServing ? this.modules.connectivity.betterConnected() : [];
+    const { voters } = replica.raft.configuration;
+    const to = better.find((id) => has(voters, id) && !silentMembers(replica).has(id));
+    this.checksWithBetter = to === undefined ? 0 : this.checksWithBetter + 1;
+    if (to === undefined || this.checksWithBetter < HANDOVER_CHECKS) return false;
+    this.checksWithBetter = 0;
+    replica.step({ kind: 'transfer-requested', to });
+    return true;
   }
 
   /**

@@ -60,8 +60,14 @@ export function Show<Shape>({
 }) {
   const { value, error, staleSinceMs } = view.value;
   if (value === undefined) return error === undefined ? <Loading /> : <Failure error={error} />;
+  const { staleMetadata } = Object(value) as { staleMetadata?: string };
   return (
     <>
+      {staleMetadata && (
+        <p class="stale" role="status">
+          {staleMetadata}
+        </p>
+      )}
       {error !== undefined && staleSinceMs !== undefined && (
         <p class="stale" role="status">
           Last updated <Age ms={staleSinceMs} />: {error.message}

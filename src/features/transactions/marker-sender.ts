@@ -28,6 +28,7 @@ import type { LeaderLookup } from '../../cluster/leaders/leader-lookup.ts';
 import { PartitionPlacements } from '../../cluster/leaders/partition-placements.ts';
 import type { MetadataPartition } from '../../cluster/metadata/metadata-partition.ts';
 import { rejectWhileRestoring } from '../../cluster/replicas/write-checks.ts';
+import type { MetadataGate } from '../../cluster/metadata/metadata-gate.ts';
 
 export interface MarkerSenderOptions {
   readonly self: NodeId;
@@ -40,6 +41,7 @@ export interface MarkerSenderOptions {
 export interface MarkerSenderModules {
   readonly clock: Clock;
   readonly host: MultiRaftHost;
+  readonly gate: MetadataGate;
   readonly lookup: LeaderLookup;
   readonly metadata: MetadataPartition;
   readonly metadataCaughtUp: () => Promise<void>;

@@ -24,6 +24,7 @@ import { SCHEMA_ROUTE } from './schema-route.ts';
 import type { TransactionView } from '../../api/views/transactions.ts';
 import { viewTransactions } from '../../broker/diagnostics/health/list-open-transactions.ts';
 import { adviceFor } from '../../broker/diagnostics/health/transaction-advice.ts';
+import { allowingStale, STALE_NOTICE } from '../../api/stale-descriptions.ts';
 
 const TEXT = 'text/plain; charset=utf-8';
 /** The content type that Prometheus expects. */
@@ -59,20 +60,17 @@ const ROUTES: ReadonlyMap<string, Route> = new Map<string, Route>([
     '/v1/topics',
     async ({ broker, query }) => {
       const isSummary = new URLSearchParams(query).has('summary');
-      return json(
-        200,
-        isSummary ? await showTopicSummaries(broker) : { topics: await broker.describeTopics() },
-      );
+      return json(200, await orStale(broker, isSummary ? showTopicSummaries : showTopics));
     },
   ],
   [
     '/v1/partitions',
     async ({ broker }) => {
-      const topics = await broker.describeTopics();
+      const { topics, ...notice } = await orStale(broker, showTopics);
       const partitions = topics.flatMap(({ name, topicId, partitions }) =>
         partitions.map((partition) => ({ topic: name, topicId, ...partition })),
       );
-      return json(200, { partitions });
+      return json(200, { partitions, ...notice });
     },
   ],
   [
@@ -80,7 +78,7 @@ const ROUTES: ReadonlyMap<string, Route> = new Map<string, Route>([
     async ({ broker }) => {
       // Use plain `JSON.stringify`, which is four times as fast as the `json` helper. The response
       // can have 10,000 rows, and already uses null for missing values.
-      const body = JSON.stringify(await leaderMap(broker));
+      const body = JSON.stringify(await orStale(broker, leaderMap));
       return { ...json(200, {}), body: `${body}\n` };
     },
   ],
@@ -117,7 +115,7 @@ const NAMED_ROUTES: readonly NamedRoute[] = [
       (topic) =>
       async ({ broker, access }) =>
         json(200, {
-          ...(await showTopic(broker, topic)),
+          ...(await orStale(broker, (any) => showTopic(any, topic))),
           allowed: allowedOn(access, { kind: 'topic', name: topic }),
         }),
   },
@@ -300,4 +298,18 @@ function mayAbort(access: Access, { transactionalId }: TransactionView): boolean
   return transactionalId === undefined
     ? access.allows('alter', { kind: 'cluster' })
     : access.allows('write', transactionalIdOf({ transactionalId }));
+}
+
+async function showTopics(broker: BrokerApi) {
+  return { topics: await broker.describeTopics() };
+}
+
+/** Shows a view even on a broker that is cut off, and then adds the field `staleMetadata`. */
+async function orStale<View extends object>(
+  broker: BrokerApi,
+  show: (broker: BrokerApi) => Promise<View>,
+): Promise<View & { staleMetadata?: string }> {
+  let isStale = false;
+  const view = await show(allowingStale(broker, () => (isStale = true)));
+  return isStale ? { ...view, staleMetadata: STALE_NOTICE } : view;
 }

@@ -64,10 +64,8 @@ export async function topicsOf(
 }
 
 /** Like Kafka, omits brokers that are down, because a client could not connect to them. */
-export function kafkaNodes({ brokers, nodeId }: ClusterDescription, nodeOf: Naming): KafkaNode[] {
-  return brokers
-    .filter((broker) => broker.isConnected || broker.nodeId === nodeId)
-    .flatMap((broker) => nodeOf(broker) ?? []);
+export function kafkaNodes({ brokers }: ClusterDescription, nodeOf: Naming): KafkaNode[] {
+  return brokers.filter((broker) => broker.isConnected).flatMap((broker) => nodeOf(broker) ?? []);
 }
 
 /**

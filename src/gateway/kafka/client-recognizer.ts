@@ -94,11 +94,18 @@ export interface Workarounds {
    * leader. So one connection does not show which batch is the earliest (write-order.ts).
    */
   readonly writesToTwoLeaders?: true;
+  /** The client ignores the brokers of a Metadata response with a topic error (referral.ts). */
+  readonly failsOnTopicError?: true;
+  /** A consumer drops a topic from its subscription after any error in Metadata (referral.ts). */
+  readonly unsubscribesOnTopicError?: true;
+  /** The client knows the brokers by the time that it asks for all topics (referral.ts). */
+  readonly asksForBrokersFirst?: true;
 }
 
 const KAFKAJS_ADMIN_OR_SARAMA: Workarounds = { failsOnLeaderlessPartition: true };
 const KAFKAJS: Workarounds = {
   seesOneLeader: true,
+  failsOnTopicError: true,
   forwardsReads: 'always',
   failsOnFetchError: true,
   emptyBatchAs: 'control-record',
@@ -113,9 +120,13 @@ const PLATFORMATIC: Workarounds = {
   failsOnLeaderHints: true,
 };
 const KAFKA_PYTHON_2_0: Workarounds = { emptyBatchAs: 'earlier-record', exposesMarkers: true };
-const LIBRDKAFKA: Workarounds = { retriesUnsupportedVersion: true };
+const LIBRDKAFKA: Workarounds = {
+  retriesUnsupportedVersion: true,
+  unsubscribesOnTopicError: true,
+  asksForBrokersFirst: true,
+};
 const LIBRDKAFKA_2_10: Workarounds = { ...LIBRDKAFKA, seesLostBrokers: true };
-const JAVA: Workarounds = { writesToTwoLeaders: true };
+const JAVA: Workarounds = { writesToTwoLeaders: true, asksForBrokersFirst: true };
 const TAKEN_FOR_KAFKAJS: Workarounds = { forwardsReads: 'if-misdirected' };
 const KAFKA_GO_READER: Workarounds = { ...TAKEN_FOR_KAFKAJS, emptyBatchAs: 'earlier-record' };
 const NO_WORKAROUNDS: Workarounds = {};

@@ -7,6 +7,8 @@
 import type { Connectivity } from '../../cluster/leaders/connectivity.ts';
 import type { Clock } from '../../platform/clock.ts';
 import { CLOSE } from '../websocket-close-codes.ts';
+import { sleep } from '../../platform/timers.ts';
+import { Disconnect } from './connection-errors.ts';
 
 export interface ClientRedirectModules {
   readonly connectivity: () => Connectivity;
@@ -18,6 +20,7 @@ export interface ClientRedirectModules {
 
 /** How long requests may wait for an unreachable leader. An election takes less. */
 const WAIT_MS_MAX = 2000;
+const DISCONNECT_MS = 100;
 export const UNREACHABLE_BROKERS = 'this broker cannot reach all other brokers; try another one';
 /** Over a WebSocket, kafkajs refreshes its metadata only after a close that is not an error. */
 export const REDIRECT_CLOSE_CODE = CLOSE.goingAway;
@@ -28,6 +31,7 @@ export class ClientRedirect {
   private readonly requests = new Set<() => boolean>();
   private waitingSinceMs: number | undefined;
   private shouldDrain = false;
+  private hasSeenMetadata = false;
 
   constructor(modules: ClientRedirectModules) {
     this.modules = modules;
@@ -39,6 +43,23 @@ export class ClientRedirect {
    */
   respondedWithoutLeader(): void {
     this.shouldDrain = this.modules.connectivity().isPartial();
+  }
+
+  /** Call this once for each Metadata request. */
+  isFirstMetadata(): boolean {
+    const isFirst = !this.hasSeenMetadata;
+    this.hasSeenMetadata = true;
+    return isFirst;
+  }
+
+  /**
+   * Closes the connection in place of a response. The delay lets the writes in flight get theirs, and
+   * paces a client that finds no better broker.
+   */
+  async disconnect(reason: string): Promise<never> {
+    this.modules.drain(reason);
+    await sleep(this.modules.clock, DISCONNECT_MS);
+    throw new Disconnect(reason, REDIRECT_CLOSE_CODE);
   }
 
   /** Ends the connection if `lacksLeader` stays true, during this request or across several. */

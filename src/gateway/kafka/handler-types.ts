@@ -24,6 +24,8 @@ export interface ClientFacts {
    * clients that do not send a name.
    */
   softwareName: string;
+  /** True once the connection has sent ApiVersions. */
+  hasHandshake?: true;
   /**
    * The number of Fetch requests on this connection so far. It is used to rotate the partition that
    * each fetch reads first.

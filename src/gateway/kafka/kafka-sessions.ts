@@ -26,6 +26,7 @@ import { createKafkaMeter } from './listener-metrics.ts';
 import { LocalReplicaReader } from '../../cluster/replicas/local-replica-reader.ts';
 import { KafkaSession, type KafkaClientRoute, type KafkaSessionModules } from './session.ts';
 import { ShareSessions } from './share-sessions.ts';
+import { METADATA_TOPIC } from '../../model/topic-partition.ts';
 
 export interface KafkaSessionsOptions {
   readonly autoCreatesTopics: boolean;
@@ -45,6 +46,8 @@ export interface KafkaSessionsModules {
   readonly logger: Logger;
   readonly meter: Meter;
 }
+
+const STARTING = 'this broker has not found its cluster yet';
 
 export class KafkaSessions {
   private readonly sessions = new Set<KafkaSession>();
@@ -128,6 +131,7 @@ export class KafkaSessions {
    * directly.
    */
   admit(connection: SessionConnection, route: KafkaClientRoute): void {
+    if (this.rejectWhileStarting(connection)) return;
     const { host } = connection.remote;
     const rejection = this.addresses.refusalOf(host);
     if (rejection === undefined) {
@@ -136,6 +140,20 @@ export class KafkaSessions {
     }
     this.modules.rejections.tell(rejection, { remote: host, reason: rejection });
     rejectConnection(connection, rejection);
+  }
+
+  /**
+   * Like Kafka, a broker takes no clients until it has caught up. kafkajs tries its next seed only
+   * after a socket error, and gives up if the connection closes during SASL.
+   */
+  rejectWhileStarting(connection: SessionConnection): boolean {
+    const { broker } = this.modules;
+    if (broker.metadataStatus() !== 'starting') return false;
+    const { logs } = broker.own.describeLogs();
+    if (logs.some(({ isLeader, topic }) => isLeader && topic !== METADATA_TOPIC)) return false;
+    connection.closeWithReset?.(STARTING);
+    rejectConnection(connection, STARTING, CLOSE.tryAgainLater);
+    return true;
   }
 
   /** Starts a session for the connection. `ended` is called once, when the session ends. */

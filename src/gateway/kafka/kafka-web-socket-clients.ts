@@ -105,14 +105,16 @@ export class KafkaWebSocketClients {
     wanted: number | undefined,
     login?: PassedClient['login'],
   ): WebSocketClient {
-    const { self, others } = this.modules;
+    const { self, others, sessions } = this.modules;
     const broker = (wanted ?? self) as NodeId;
+    const isRelayed = broker !== self && others.isConnected(broker);
+    if (!isRelayed && sessions.rejectWhileStarting(connection)) return CLOSED_CLIENT;
     if (broker === self) return asWebSocketClient(this.serve(connection, login));
     if (!others.isKnown(broker)) {
       rejectConnection(connection, `There is no broker ${broker} in this cluster.`, CLOSE.policy);
       return CLOSED_CLIENT;
     }
-    return others.isConnected(broker)
+    return isRelayed
       ? this.relayToBroker(connection, broker, login)
       : this.placeholder(connection, broker, login);
   }

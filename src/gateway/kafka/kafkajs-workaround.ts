@@ -50,7 +50,8 @@ export function oneLeaderFor(
   const proxies = nodes.filter(
     ({ nodeId }) => connectivity.isReached(nodeId) && broker.isLeaderProxy(nodeId) === true,
   );
-  return choose(proxies.filter(({ nodeId }) => connectivity.reachesAll(nodeId))) ?? choose(proxies);
+  const current = proxies.filter(({ nodeId }) => !connectivity.isBehind(nodeId));
+  return choose(current.filter(({ nodeId }) => connectivity.reachesAll(nodeId))) ?? choose(current);
 }
 
 /** Whether this broker should forward the client's read to the partition leader. */

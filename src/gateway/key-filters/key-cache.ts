@@ -166,7 +166,7 @@ export class KeyCache {
   /** Drops the partitions that nobody reads anymore, and those of deleted topics. */
   private async expire(): Promise<void> {
     const names = new Set(Array.from(this.logs.values(), ({ topic }) => topic));
-    const topics = await this.broker.describeTopics([...names], []).catch(() => []);
+    const topics = await this.broker.describeTopics([...names], { only: [] }).catch(() => []);
     const ids = new Map(topics.map(({ name, topicId }) => [name, topicId]));
     for (const log of this.logs.values()) {
       const isDeleted = ids.has(log.topic) && ids.get(log.topic) !== log.topicId;

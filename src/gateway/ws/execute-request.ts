@@ -194,13 +194,13 @@ async function describeTopics(
   only: readonly number[] | undefined,
   { catchUp }: OperationContext,
 ): Promise<TopicDescription[]> {
-  if (catchUp === undefined) return broker.describeTopics(names, only);
+  if (catchUp === undefined) return broker.describeTopics(names, { only });
   if (names !== undefined) {
-    const topics = await broker.describeTopics(names, only);
+    const topics = await broker.describeTopics(names, { only });
     if (topics.every(({ error }) => error?.name !== 'UNKNOWN_TOPIC_OR_PARTITION')) return topics;
   }
   await catchUp();
-  return broker.describeTopics(names, only);
+  return broker.describeTopics(names, { only });
 }
 
 async function aboutTopics(
@@ -213,7 +213,9 @@ async function aboutTopics(
     case 'describeTopics': {
       const names = requests.describeTopicsRequestFromWire(frame.describeTopics!);
       const only = frame.describeTopics!.countsOnly ? [] : undefined;
-      const topics = await describeTopics(broker, names, only, context);
+      const topics = frame.describeTopics!.allowStale
+        ? await broker.describeTopics(names, { only, allowStale: true })
+        : await describeTopics(broker, names, only, context);
       return encodeResponse(frame.correlationId, {
         describeTopics: responses.topicDescriptionsToWire(topics),
       });
@@ -234,7 +236,10 @@ async function aboutTopics(
       return encodeResponse(frame.correlationId, { addPartitions: {} });
     }
     case 'describeTopicConfig': {
-      const entries = await broker.describeTopicConfig(frame.describeTopicConfig!.name ?? '');
+      const { name, allowStale } = frame.describeTopicConfig!;
+      const entries = await broker.describeTopicConfig(name ?? '', {
+        allowStale: allowStale === true,
+      });
       return encodeResponse(frame.correlationId, {
         describeTopicConfig: responses.configEntries.toWire(entries),
       });

@@ -80,7 +80,9 @@ export class IdleNotices {
   }
 
   private async checkPartitions(): Promise<void> {
-    const topics = await this.broker.describeTopics([...this.topics.keys()], []).catch(() => []);
+    const topics = await this.broker
+      .describeTopics([...this.topics.keys()], { only: [] })
+      .catch(() => []);
     for (const topic of topics) {
       const followed = this.topics.get(topic.name);
       const count = partitionCountOf(topic);

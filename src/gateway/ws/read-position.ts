@@ -81,7 +81,7 @@ export class ReadPosition {
    */
   async find(known?: TopicDescription): Promise<boolean> {
     const { topic: name, partition } = this.tp;
-    const topic = known ?? (await this.broker.describeTopics([name], [partition]))[0];
+    const topic = known ?? (await this.broker.describeTopics([name], { only: [partition] }))[0];
     if (topic?.topicId === undefined) throw unknownTopic(this.tp, topic?.error);
     this.topic = topic.topicId;
     return topic.partitions.find((one) => one.partition === partition)?.leader !== undefined;
@@ -242,7 +242,7 @@ export class ReadPosition {
    * later.
    */
   private async unlessTopicIsGone(error: BrokerError): Promise<RecoveryAction> {
-    const [topic] = await this.broker.describeTopics([this.tp.topic], []);
+    const [topic] = await this.broker.describeTopics([this.tp.topic], { only: [] });
     // Retry later if the metadata lookup itself failed, because that does not show whether the
     // topic still exists.
     if (topic === undefined || (topic.error && topic.error.name !== 'UNKNOWN_TOPIC_OR_PARTITION')) {

@@ -365,6 +365,10 @@ export class PeerConnections {
     return peer === undefined || this.isKnown(peer) || this.isRemoved(peer) ? undefined : peer;
   }
 
+  get ids(): NodeId[] {
+    return [...this.links.keys()];
+  }
+
   isConnected(peer: NodeId): boolean {
     return peer === this.options.self.nodeId || this.links.get(peer)?.isOpen === true;
   }

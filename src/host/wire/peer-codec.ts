@@ -212,6 +212,7 @@ function encodeLeadership(row: Leadership): flotilla.peer.v1.LeadershipUpdate.$P
     term,
     ...(leader === undefined ? {} : { leader }),
     inSyncReplicas: [...inSync],
+    ...(row.isHandover && { isHandover: true }),
   };
 }
 
@@ -222,6 +223,7 @@ function decodeLeadership(wire: WireLeadership): Leadership {
     term: decodeTerm(wire.term),
     leader: leader === undefined || leader === null ? undefined : decodeNodeId(leader),
     inSync: wire.inSyncReplicas.map(decodeNodeId),
+    ...(wire.isHandover && { isHandover: true }),
   };
 }
 

@@ -190,6 +190,8 @@ const FIRST_WITH_GRAY_FAILURE = 1_000_000;
 const FIRST_WITH_BUSY_BROKERS = 2_000_000;
 /** Seeds from this number up check retention during long outages, and with a wrong clock. */
 const FIRST_WITH_LONG_OUTAGES = 3_000_000;
+/** Seeds from this number up check the brokers' answers beside a dead link or a dead partition. */
+const FIRST_WITH_PARTIAL_FAILURE = 5_000_000;
 const CRASHES = ['kill', 'power-cut', 'kill-leader', 'slow-leader-lost', 'lost-votes', 'blackout'];
 const RANDOM_DAMAGE = ['bit-flip', 'misdirected-write', 'lost-write'];
 
@@ -214,6 +216,8 @@ export function drawPlan(seed: number, random: SimRandom, kinds: readonly string
     isLight: false,
   };
   if (seed < FIRST_WITH_CHANGES) return seed % 12 === 4 ? withFlakyDisks(plan) : plan;
+  if (seed >= FIRST_WITH_PARTIAL_FAILURE)
+    return withPartialFailure(shortened(plan, random), random);
   if (seed >= FIRST_WITH_LONG_OUTAGES) return withLongOutages(shortened(plan, random), random);
   if (seed >= FIRST_WITH_BUSY_BROKERS) return withBusyBrokers(shortened(plan, random), random);
   if (seed >= FIRST_WITH_GRAY_FAILURE) return withGrayFailure(shortened(plan, random), random);
@@ -337,6 +341,22 @@ function withScenario(short: SwarmPlan, random: SimRandom): SwarmPlan {
     case 'delayed-requests':
       return { ...plan, hasTransactions: true };
   }
+}
+
+function withPartialFailure(short: SwarmPlan, random: SimRandom): SwarmPlan {
+  const hasDeadLink = random.chance(0.6);
+  return {
+    ...short,
+    scenario: hasDeadLink ? 'dead-link' : 'dead-partition',
+    brokers: random.integer(hasDeadLink ? 3 : 5, 7),
+    isLight: true,
+    rounds: random.integer(2, 4),
+    // A topic with one replica would not survive them.
+    hasDiskFaults: false,
+    hasTable: false,
+    hasCompaction: false,
+    hasNewAddresses: false,
+  };
 }
 
 function withGrayFailure(short: SwarmPlan, random: SimRandom): SwarmPlan {

@@ -17,6 +17,7 @@ import { LastValues } from '../checkers/last-values.ts';
 import { LivenessAfterHeal } from '../checkers/liveness-after-heal.ts';
 import { SendOrder } from '../checkers/send-order.ts';
 import { ProgressDuringFault } from '../checkers/progress-during-fault.ts';
+import { CurrentAnswers } from '../checkers/current-answers.ts';
 import { RackSpread } from '../checkers/rack-spread.ts';
 import { RaftCheckers } from '../checkers/raft-checkers.ts';
 import { RaftObserver } from '../checkers/raft-observer.ts';
@@ -57,6 +58,7 @@ export class SwarmChecks {
   readonly consumers: ConsumerCheckers;
   readonly shares: ShareCheckers;
   readonly configChangeHolds: ConfigChangeHolds;
+  readonly currentAnswers: CurrentAnswers;
   readonly rackSpread: RackSpread;
   readonly noEarlyExpiry: NoEarlyExpiry;
   readonly replicaFitsSizing: ReplicaFitsSizing;
@@ -117,6 +119,9 @@ export class SwarmChecks {
     this.consumers = new ConsumerCheckers(tallies, plan.hasConsumerGroups);
     this.configChangeHolds = new ConfigChangeHolds(tallies.of('ConfigChangeHolds'));
     if (plan.scenario !== 'stale-config') tallies.excuse('ConfigChangeHolds');
+    this.currentAnswers = new CurrentAnswers(tallies.of('CurrentAnswers'));
+    if (plan.scenario !== 'dead-link' && plan.scenario !== 'dead-partition')
+      tallies.excuse('CurrentAnswers');
     this.rackSpread = new RackSpread(tallies.of('RackSpread'));
     if (plan.scenario !== 'racks') tallies.excuse('RackSpread');
     this.noEarlyExpiry = new NoEarlyExpiry(tallies.of('NoEarlyExpiry'));

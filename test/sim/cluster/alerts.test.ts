@@ -134,7 +134,7 @@ describe.skipIf(spawnSync('promtool', ['--version']).status !== 0)('the alerts',
       // No other partition loses its majority.
       await broker.group(commitOf('billing', 'far', 1));
       const lost = others.at(-1)!;
-      await broker.createTopic({ name: 'pair', placed: [[lost, coordinator]] });
+      await broker.createTopic({ name: 'pair', placed: [[coordinator, lost]] });
       await world.sleep(1000);
       cluster.kill(lost);
       scraper.targets.delete(lost);

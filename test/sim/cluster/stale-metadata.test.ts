@@ -1,6 +1,6 @@
 // Goal: a broker deletes and compacts records only under a topic config that the controller has confirmed as current.
 // Method: whole simulated brokers. One follower of the partition cannot reach the controller while the config changes.
-import { describe, expect, test, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { nodeId } from '../../../src/model/ids.ts';
 import { METADATA_TOPIC } from '../../../src/model/topic-partition.ts';
 import { hostOf } from '../../../src/sim/sim-cluster.ts';
@@ -12,6 +12,7 @@ import {
   readAll,
   type World,
 } from '../../support/sim-broker.ts';
+import { ConnectivityTracker } from '../../../src/cluster/leaders/connectivity-tracker.ts';
 
 const TOPIC = 'events';
 const PARTITION = { topic: TOPIC, partition: 0 };
@@ -23,6 +24,12 @@ const RECORDS = 50;
 const SETTLED_MS = 15_000;
 
 type Configs = Readonly<Record<string, string>>;
+
+// The controller stays where it is, as it does if no voter reaches more brokers.
+beforeEach(
+  () => void vi.spyOn(ConnectivityTracker.prototype, 'betterConnected').mockReturnValue([]),
+);
+afterEach(() => void vi.restoreAllMocks());
 
 /** Creates the topic, and cuts the link between the controller and one follower. */
 async function isolateFollower({ cluster, simulation }: World, configs: Configs) {

@@ -73,16 +73,19 @@ test('the KIP-848 APIs are advertised and served only after the cluster upgrade 
     { metadataLevel: 5 },
   ));
 
-test('a broker advertises the KIP-848 APIs right after startup, before it has its metadata', () =>
+test('a starting broker rejects connections until it can advertise the KIP-848 APIs', () =>
   atGateway(
     async ({ cluster, connect, simulation }) => {
       await cluster.broker(1).ask(finalizeUpgrade, { isAutomatic: false });
       await pause(simulation, 500);
       for (const id of cluster.ids) cluster.kill(id, 'power');
       await cluster.startBroker(1);
-      const client = await connect();
-      expect((await announced(client)).keys).toEqual(NEW_KEYS);
-      expect(nameOf(await beat(client, {}))).toMatch(/COORDINATOR/);
+      await expect(announced(await connect())).rejects.toThrow('closed');
+      // It would accept them if it led a partition from a snapshot.
+      expect(cluster.broker(1).hasModernGroups()).toBe(true);
+      await cluster.startBroker(2);
+      await pause(simulation, 2000);
+      expect((await announced(await connect())).keys).toEqual(NEW_KEYS);
     },
     { brokers: 3, metadataLevel: 5 },
   ));

@@ -44,7 +44,7 @@ async function metadata({ raw, profile }: ProfiledClient, name = SPREAD) {
   return {
     brokers: response.brokers.map((broker) => broker.nodeId),
     controller: response.controllerId,
-    leaders: response.topics[0]!.partitions.map(({ leaderId }) => leaderId),
+    leaders: response.topics[0]?.partitions.map(({ leaderId }) => leaderId),
   };
 }
 
@@ -63,18 +63,32 @@ describe('a broker that is cut off from its peers', () => {
       await wait(5000);
       const client = await connect('librdkafka');
       const seen = await metadata(client);
-      expect(seen).toEqual({ brokers: [1, 2, 3], controller: 2, leaders: [-1, -1, -1] });
+      expect(seen).toEqual({ brokers: [1, 2, 3], controller: 2, leaders: [] });
       await wait(1000);
       expect(client.raw.isClosed).toBe(true);
       expect((await metadata(await connect('librdkafka', 2))).brokers).toEqual([2, 3]);
     }));
 
-  test('gives kafkajs the same leader as the majority does', () =>
+  test('lists only the others to kafkajs, which then asks them for the topic', () =>
     split(async ({ cut, wait, connect }) => {
       cut(1, 2, 3);
       await wait(5000);
-      const { leaders } = await metadata(await connect('kafkajs', 2));
-      expect((await metadata(await connect('kafkajs'))).leaders).toEqual(leaders);
+      expect(await metadata(await connect('kafkajs'))).toMatchObject({
+        brokers: [2, 3],
+        leaders: undefined,
+      });
+    }));
+
+  test('disconnects a client that knows the others, and a librdkafka consumer, without a topic error', () =>
+    split(async ({ cut, wait, connect }) => {
+      const running = await connect('librdkafka');
+      await metadata(running);
+      cut(1, 2, 3);
+      await wait(5000);
+      await expect(metadata(running)).rejects.toThrow('closed');
+      const { raw } = await connect('librdkafka');
+      const request = { topics: [{ name: SPREAD }], allowAutoTopicCreation: false };
+      await expect(raw.ask('Metadata', 9, request)).rejects.toThrow('closed');
     }));
 
   test('disconnects clients that wait for a leader, a coordinator or a producer id', () =>
@@ -123,10 +137,10 @@ describe('with one broken link', () => {
       const before = await metadata(await connect('librdkafka'));
       expect(before.leaders).toEqual([1, 2, 3]);
       cut(1, 2);
-      await wait(5000);
+      await wait(10_000);
       for (const broker of [1, 2, 3]) {
         const client = await connect('librdkafka', broker);
-        expect(await metadata(client)).toEqual(before);
+        expect(await metadata(client)).toEqual({ ...before, controller: 3 });
         await wait(1000);
         expect(client.raw.isClosed).toBe(false);
       }

@@ -1,9 +1,11 @@
 /**
  * `npm run suite -- split-network` cuts links between three brokers, each in a network namespace,
- * while clients still reach all three. It reports each client's longest gap during the cut.
+ * while clients still reach all three, and the metadata changes.
+ * It reports each client's longest gap during the cut.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
+import { ClusterClient, mayReadAgain, retrying } from '../../../src/cli/connect/cluster-client.ts';
 import { weightOf } from '../../../src/gateway/kafka/kafkajs-workaround.ts';
 import { nodeId } from '../../../src/model/ids.ts';
 import {
@@ -84,6 +86,7 @@ async function measure(fault: string, setup: Setup): Promise<Map<string, number>
     network.drop(routes);
     console.log(`${fault}: dropping ${routes.map((route) => route.join(' to ')).join(', ')}`);
     await sleep(NOTICED_MS);
+    await changeMetadata(cluster.urls[third! - 1]!, `${libraries[0]!.name}-${fault}`);
     const noticedMs = Date.now();
     const clients = [...running, ...startClients('new')];
     if (!isShort) await sleep(CUT_MS - NOTICED_MS);
@@ -100,6 +103,15 @@ async function measure(fault: string, setup: Setup): Promise<Map<string, number>
     for (const probe of probes) probe[Symbol.dispose]();
     network.drop([]);
   }
+}
+
+/** The broker that cannot reach the controller misses this change. */
+async function changeMetadata(url: string, topic: string): Promise<void> {
+  const client = new ClusterClient([url]);
+  const change = () =>
+    client.use((broker) => broker.alterTopicConfig(topic, { 'retention.ms': '-1' }));
+  await retrying(change, { giveUpAfterMs: PROGRESS_MS_MAX, mayRepeat: mayReadAgain });
+  await client.close();
 }
 
 function clientsOf(

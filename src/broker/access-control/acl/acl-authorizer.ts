@@ -12,6 +12,7 @@ import type { Audit } from '../audit.ts';
 import type { AccessDecision, AccessQuery } from './access-query.ts';
 import { AclRules, type EntrySource } from './acl-rules.ts';
 import { notGranted, refusal, targetOf } from './authorization-error.ts';
+import type { MetadataGate } from '../../../cluster/metadata/metadata-gate.ts';
 
 export interface AclAuthorizerOptions {
   /** Principals such as `User:alice` that may do everything. */
@@ -20,16 +21,26 @@ export interface AclAuthorizerOptions {
   readonly trustsAnonymous: boolean;
   /** Records denied requests. */
   readonly audit?: Pick<Audit, 'tell'>;
+  readonly gate?: MetadataGate;
+  /** True if the stored ACLs apply before the broker has caught up (`allow.stale.logins`). */
+  readonly allowsStale?: boolean;
 }
 
 export function authorizerFor(
   config: BrokerConfig,
   image: () => EntrySource,
   audit: Audit,
+  gate: MetadataGate,
 ): AclAuthorizer {
   const trustsAnonymous = config.anonymousAccess === 'all';
   return new AclAuthorizer(
-    { superUsers: superUsersOf(config.superUsers), trustsAnonymous, audit },
+    {
+      superUsers: superUsersOf(config.superUsers),
+      trustsAnonymous,
+      audit,
+      gate,
+      allowsStale: config.allowStaleLogins,
+    },
     new AclRules(image),
   );
 }
@@ -39,8 +50,13 @@ export class AclAuthorizer implements Authorizer {
   private readonly trustsAnonymous: boolean;
   readonly audit: Pick<Audit, 'tell'> | undefined;
   private readonly rules: AclRules;
+  private readonly gate: MetadataGate | undefined;
+  private readonly allowsStale: boolean;
 
-  constructor({ superUsers, trustsAnonymous, audit }: AclAuthorizerOptions, rules: AclRules) {
+  constructor(options: AclAuthorizerOptions, rules: AclRules) {
+    const { superUsers, trustsAnonymous, audit, gate, allowsStale = false } = options;
+    this.gate = gate;
+    this.allowsStale = allowsStale;
     this.superUsers = new Set(superUsers);
     this.trustsAnonymous = trustsAnonymous;
     this.audit = audit;
@@ -48,13 +64,32 @@ export class AclAuthorizer implements Authorizer {
   }
 
   check(principal: Principal, operation: Operation, resource: Resource): void {
-    if (this.allows(principal, operation, resource)) return;
+    if (this.allows(principal, operation, resource)) {
+      // Health and metrics must stay available, to show why the broker is behind.
+      if (resource.kind !== 'cluster' || operation !== 'describe') this.checkCurrent(principal);
+      return;
+    }
+    // A token's own limits do not depend on the metadata, but a missing ACL may have been added.
+    const isFinal = this.usesStoredAcls || !isGranted(principal.grants, operation, resource);
+    const stale = isFinal ? undefined : this.gate?.error();
+    if (stale !== undefined) throw stale;
     if (!this.isRoutineDenial(principal, operation, resource)) {
       this.audit?.tell('access-refused', principal, { operation, resource: targetOf(resource) });
     }
     if (!isGranted(principal.grants, operation, resource)) throw notGranted(operation, resource);
     const isDenied = this.decidingAcl(principal, operation, resource) !== undefined;
     throw refusal(principal, { operation, resource, isDenied });
+  }
+
+  checkCurrent(principal: Principal): void {
+    const { gate } = this;
+    if (gate?.isClosed !== true || this.usesStoredAcls) return;
+    // Trusted users need no ACLs, but one with a password may have been removed.
+    if (!this.isTrusted(principal) || principal.shownBy === 'password') throw gate.error()!;
+  }
+
+  private get usesStoredAcls(): boolean {
+    return this.allowsStale && this.gate?.status === 'starting';
   }
 
   allows(principal: Principal, operation: Operation, resource: Resource): boolean {
@@ -70,7 +105,7 @@ export class AclAuthorizer implements Authorizer {
   }
 
   get version(): object {
-    return this.rules.version;
+    return this.gate?.status === 'behind' ? this.gate : this.rules.version;
   }
 
   get acls(): Iterable<Acl> {

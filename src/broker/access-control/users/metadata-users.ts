@@ -18,6 +18,7 @@ import {
 export interface MetadataUsersModules {
   readonly image: () => Pick<MetadataImage, 'entries' | 'entriesVersion'>;
   readonly caughtUp: () => Promise<void>;
+  readonly staleReason?: () => string | undefined;
   readonly randomBytes: (length: number) => Uint8Array;
 }
 
@@ -85,6 +86,10 @@ export class MetadataUsers implements Users {
       );
       if (!isThere) for (const notify of [...watchers]) notify();
     }
+  }
+
+  staleReason(): string | undefined {
+    return this.modules.staleReason?.();
   }
 
   caughtUp(): Promise<void> {

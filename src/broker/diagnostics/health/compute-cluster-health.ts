@@ -35,6 +35,7 @@ import { crowdedPlacements } from '../../../metadata/plan-replica-balancing.ts';
 import { showPartitions } from '../../../api/views/group-diagnostic-finding.ts';
 import { isLoopback } from '../../../config/classify-listener-addresses.ts';
 import type { BrokerRegistration } from '../../../metadata/entities.ts';
+import type { MetadataGate } from '../../../cluster/metadata/metadata-gate.ts';
 
 const REASONS_MAX = 20;
 const OVERDUE_MS_MAX = 5 * 60_000;
@@ -52,6 +53,8 @@ interface Asked {
  * brokers.
  */
 export interface HealthQueries extends ReplicaQueries {
+  readonly gate: Pick<MetadataGate, 'status' | 'isCutOff'>;
+  readonly isBehind: (nodeId: NodeId) => boolean;
   /** The command that restarts the given broker, to show in messages. */
   readonly startOf: (nodeId: NodeId) => string;
   /** Why a replica is not taking part in replication. */
@@ -108,22 +111,27 @@ export async function clusterHealthOf(
   reasons.push(...absenceReasons(away, host.peers, questions));
   const outOfSync = new OutOfSync(away.map(({ nodeId }) => nodeId));
   if (host.leadership.get(partitionKey(METADATA_PARTITION))?.leader === undefined) {
-    // Report that the metadata partition has no leader (NO_METADATA). If this broker has no
-    // metadata at all yet, which shows as an empty broker list, report why the broker is not ready
-    // instead.
-    const [text = NO_METADATA] = brokers.length === 0 ? questions.notReady() : [];
-    const isCause = text === NO_METADATA && !isExplained;
-    const isMajorityAway =
-      text === NO_METADATA && 2 * away.length >= brokers.length && !isRecovering;
+    // A broker that has never found its cluster says why.
+    const [why = NO_METADATA] = questions.gate.status === 'starting' ? questions.notReady() : [];
+    if (why !== NO_METADATA) reasons.unshift({ text: why });
+    const isMajorityAway = away.length > 0 && 2 * away.length >= brokers.length && !isRecovering;
     reasons.push({
-      text: isMajorityAway ? `${text} ${IF_LOST}` : text,
-      ...(isCause && { command: SHOW_METADATA }),
+      text: isMajorityAway ? `${NO_METADATA} ${IF_LOST}` : NO_METADATA,
+      ...(!isExplained && { command: SHOW_METADATA }),
     });
     const nodeIds = brokers.map(({ nodeId }) => nodeId);
     outOfSync.add(nodeIds, { topic: METADATA_TOPIC, partition: 0 });
   } else {
     const present = brokers.filter((broker) => host.peers.isConnected(broker.nodeId));
     reasons.push(...(await metadataFaults(present, questions)));
+  }
+  if (!questions.gate.isCutOff) {
+    for (const { nodeId } of brokers.filter((broker) => questions.isBehind(broker.nodeId))) {
+      // A failed replica was reported above, with its cause.
+      if ((await questions.metadataFaultOf(nodeId)) !== undefined) continue;
+      const text = `Broker ${nodeId} lacks the latest metadata, so it sends its clients to other brokers.`;
+      reasons.push({ text, command: SHOW_METADATA });
+    }
   }
   for (const { tp, missing } of unhealthy) outOfSync.add(missing, tp);
   reasons.push(...(await outOfSync.faults(questions.faultOf)));

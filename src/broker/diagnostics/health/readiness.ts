@@ -6,10 +6,12 @@ import { partitionKey } from '../../../model/topic-partition.ts';
 import type { LeaderLookup } from '../../../cluster/leaders/leader-lookup.ts';
 import { METADATA_PARTITION } from '../../../cluster/metadata/metadata-partition.ts';
 import type { AssignedPartitions } from '../../../cluster/replicas/assigned-partitions.ts';
+import type { MetadataGate } from '../../../cluster/metadata/metadata-gate.ts';
 
 export interface ReadinessModules {
   readonly host: MultiRaftHost;
   readonly lookup: Pick<LeaderLookup, 'known'>;
+  readonly gate: Pick<MetadataGate, 'reason'>;
   readonly wanted: Pick<AssignedPartitions, 'all'>;
   readonly isRegistered: boolean;
   /** True if this broker connects to other brokers without TLS. */
@@ -19,6 +21,7 @@ export interface ReadinessModules {
 export function readinessOf({
   host,
   lookup,
+  gate,
   wanted,
   isRegistered,
   callsPlain,
@@ -50,6 +53,7 @@ export function readinessOf({
   if (diskBlocker !== undefined)
     reasons.push(`No partition on this broker accepts writes: ${diskBlocker}.`);
   if (!isRegistered) reasons.push('This broker is not registered with the cluster yet.');
+  if (reasons.length === 0 && gate.reason !== undefined) reasons.push(`${gate.reason}.`);
   for (const [key, spec] of wanted.all) {
     const name = `${spec.topic}/${spec.id.partition}`;
     const damage = host.failures.of(key);

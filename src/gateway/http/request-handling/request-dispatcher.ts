@@ -22,6 +22,8 @@ import {
 } from './authenticated-request.ts';
 import { namedEvent } from './server-sent-events.ts';
 import { watchSlowReader } from './slow-reader.ts';
+import { refusalIn } from '../../../broker/access-control/authorizer-types.ts';
+import { awaitPermissions } from '../topics/topic-lookup.ts';
 
 export interface RequestDispatcherModules extends Omit<
   AuthenticatedRequestModules,
@@ -162,12 +164,14 @@ export class RequestDispatcher {
         exchange,
         await authenticate(request, listener),
       );
+      if (refusalIn(() => call!.access.checkCurrent?.())) await awaitPermissions(call);
       const reply = await handler(call);
       if (reply === undefined) response.end();
       else this.respond(exchange, reply);
     } catch (error) {
       const reply = errorResponse(error, logger);
-      if (!response.headersSent) this.respond(exchange, route.onError?.(request, reply) ?? reply);
+      if (!response.headersSent)
+        this.respond(exchange, route.onError?.(request, reply, error) ?? reply);
       else endWithError(exchange, call?.isEventStream === true, error === STOPPING, reply);
     } finally {
       call?.finish();

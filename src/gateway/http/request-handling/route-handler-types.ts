@@ -12,7 +12,11 @@ export interface DataRoute {
   /** The handlers by HTTP method. */
   readonly methods: ReadonlyMap<string, DataHandler>;
   /** May replace the response to any error, including those raised before the handler runs. */
-  readonly onError?: (request: IncomingMessage, reply: HttpResponse) => HttpResponse;
+  readonly onError?: (
+    request: IncomingMessage,
+    reply: HttpResponse,
+    error: unknown,
+  ) => HttpResponse;
 }
 
 /** Finds the route for a path. Returns undefined if the path does not belong to this API. */

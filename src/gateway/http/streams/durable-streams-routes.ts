@@ -200,6 +200,7 @@ async function listStreams(
 ): Promise<HttpResponse> {
   const { access, query } = call;
   const { topic } = streams;
+  access.checkCurrent?.();
   if (!access.allows('read', topicOf({ topic }))) return json(200, { streams: [], total: 0 });
   const allowed = access.allowedKeys('read', topic);
   const mayRead = keyFilter(allowed);

@@ -19,7 +19,7 @@ export async function describeTopic(
   topic: string,
   only?: readonly number[],
 ): Promise<TopicDescription> {
-  const [found] = await broker.describeTopics([topic], only);
+  const [found] = await broker.describeTopics([topic], { only });
   if (found?.topicId !== undefined) return found;
   const name = (found?.error?.name ?? 'UNKNOWN_TOPIC_OR_PARTITION') as ErrorName;
   throw new BrokerError(name, found?.error?.message);
@@ -38,10 +38,22 @@ export async function findTopic(
   try {
     return await describeTopic(call, topic, only);
   } catch (error) {
+    if (isUnavailable(error)) {
+      return retryDuringFailover(call, () => describeTopic(call, topic), isUnavailable);
+    }
     if (!hasName(error, 'UNKNOWN_TOPIC_OR_PARTITION') || !metadataCaughtUp) throw error;
     await retryDuringFailover(call, metadataCaughtUp);
     return describeTopic(call, topic, only);
   }
+}
+
+/** Waits until this broker's ACLs are current. */
+export function awaitPermissions(call: ClientCall): Promise<void> {
+  return retryDuringFailover(call, async () => call.access.checkCurrent?.());
+}
+
+function isUnavailable(error: unknown): boolean {
+  return hasName(error, 'LEADER_NOT_AVAILABLE');
 }
 
 export function hasName(error: unknown, name: ErrorName): boolean {

@@ -1,7 +1,11 @@
 /** The route `/v1/topics/TOPIC/records`, which produces with POST and consumes with GET. */
+import type { IncomingMessage } from 'node:http';
 import type { DataApi, DataHandler } from '../request-handling/route-handler-types.ts';
 import { readRecords, type ReadModules } from './read-records.ts';
 import { writeRecords, type WriteModules } from './produce-records-handler.ts';
+import { EVENT_STREAM, namedEvent } from '../request-handling/server-sent-events.ts';
+import type { HttpResponse } from '../response-builders.ts';
+import { hasName } from './topic-lookup.ts';
 
 const PATH = /^\/v1\/topics\/([a-zA-Z0-9._-]{1,249})\/records$/;
 
@@ -17,6 +21,17 @@ export function topicsApi(modules: ReadModules & WriteModules): DataApi {
       ['GET', (call) => readRecords(call, topic, modules)],
       ['POST', (call) => writeRecords(call, topic, modules)],
     ]);
-    return { api: 'topics', methods };
+    return { api: 'topics', onError: keepEventSource, methods };
   };
+}
+
+/** An EventSource gives up after any error status, but reconnects when a stream ends. */
+function keepEventSource(
+  { headers }: IncomingMessage,
+  reply: HttpResponse,
+  error: unknown,
+): HttpResponse {
+  if (headers.accept !== EVENT_STREAM || !hasName(error, 'LEADER_NOT_AVAILABLE')) return reply;
+  const body = namedEvent('error', String(reply.body).trimEnd());
+  return { status: 200, type: EVENT_STREAM, body, headers: { Connection: 'close' } };
 }

@@ -62,6 +62,7 @@ export const apiVersions: Handler<'ApiVersions'> = async (
   { version, body },
   { client, served, broker },
 ) => {
+  client.hasHandshake = true;
   const { clientSoftwareName, clientSoftwareVersion } = body;
   if (version >= 3) {
     if (!SOFTWARE.test(clientSoftwareName) || !SOFTWARE.test(clientSoftwareVersion)) {

@@ -23,6 +23,8 @@ import { lostNodes } from '../librdkafka-workaround.ts';
 import { oneLeaderFor } from '../kafkajs-workaround.ts';
 import { isNameHidden, NO_ID } from '../topic-ids.ts';
 import { describedPartition } from '../partition-metadata-responses.ts';
+import { referral } from '../referral.ts';
+import { unlessUnavailable } from '../../../api/stale-descriptions.ts';
 
 type TopicDraft = ResponseDraft<'Metadata'>['topics'][number];
 /** `hidden` is the response for a topic id whose name is unknown or must not be shown. */
@@ -32,16 +34,20 @@ export const metadata: Handler<'Metadata'> = async (request, at) => {
   const { version, body } = request;
   const requested = version === 0 && body.topics?.length === 0 ? null : body.topics;
   const mayCreate = at.autoCreatesTopics && body.allowAutoTopicCreation;
+  const isFirst = at.redirect.isFirstMetadata();
+  const found: readonly RequestedTopic[] | undefined =
+    requested === null
+      ? await allTopics(at)
+      : await requestedTopics(requested, { version, at, mayCreate });
   const cluster = await clusterOf(at.broker);
   const nodes = kafkaNodes(cluster, at.nodeOf);
   // This broker knows nothing of the cluster yet, so the client should ask another one.
   if (nodes.length === 0) {
     throw new Disconnect('this broker has not found its cluster yet', CLOSE.tryAgainLater);
   }
-  const found: readonly RequestedTopic[] =
-    requested === null
-      ? await topicsOf(at.broker)
-      : await requestedTopics(requested, { version, at, mayCreate });
+  if (found === undefined || isRefused(found, at)) {
+    return referral(request, { cluster, nodes, isFirst }, at);
+  }
   const described = found.filter((one) => 'partitions' in one);
   if (described.some(lacksLeader)) at.redirect.respondedWithoutLeader();
   const { seesOneLeader, failsOnLeaderlessPartition } = at.workarounds;
@@ -71,6 +77,26 @@ interface RequestContext {
   readonly mayCreate: boolean;
 }
 
+/** Undefined if this broker cannot tell. */
+async function allTopics({
+  broker,
+  workarounds,
+}: CallContext): Promise<TopicDescription[] | undefined> {
+  const topics = await topicsOf(broker).catch(unlessUnavailable);
+  if (topics || workarounds.asksForBrokersFirst || workarounds.failsOnTopicError) return topics;
+  // Clients such as sarama always ask for all topics, and must keep the partitions that work here.
+  const known = await broker
+    .describeTopics(undefined, { allowStale: true })
+    .catch(unlessUnavailable);
+  return (
+    known &&
+    topicsOf(
+      broker,
+      known.map(({ name }) => name),
+    )
+  );
+}
+
 async function requestedTopics(
   requested: NonNullable<RequestBody<'Metadata'>['topics']>,
   { version, at, mayCreate }: RequestContext,
@@ -93,6 +119,13 @@ async function requestedTopics(
     if (!isById[index] || !isNameHidden(name, at.access)) return topic;
     return { hidden: { ...unknownId(topicId, version), errorCode: errorCodeOf(topic) } };
   });
+}
+
+/** True if the broker has described nothing, because its metadata may be out of date. */
+function isRefused(found: readonly RequestedTopic[], { broker }: CallContext): boolean {
+  if (broker.metadataStatus() === 'current') return false;
+  if (found.length === 0) return false;
+  return found.every((one) => 'hidden' in one || one.error !== undefined);
 }
 
 function lacksLeader({ error, partitions }: TopicDescription): boolean {

@@ -89,6 +89,9 @@ async function fetchNamed(
   const rejections = names?.map((name) =>
     name === undefined ? unknownTopicId() : refusalOf(access, 'describe', { kind: 'topic', name }),
   );
+  // The Java consumer fails on a retriable error for a partition, but not on one for the group.
+  const stale = rejections?.find((error) => error?.errorName === 'LEADER_NOT_AVAILABLE');
+  if (stale) throw stale;
   const partitions = topics?.flatMap(({ partitionIndexes }, at) => {
     const topic = names![at];
     if (topic === undefined || rejections![at] !== undefined) return [];

@@ -7,6 +7,7 @@ import { createBadBlocks, slowCleanerSettings } from './bad-blocks.ts';
 import { createBusyBrokers } from './busy-brokers.ts';
 import { createDelayedRequests } from './delayed-transaction-requests.ts';
 import { createLongOutages } from './long-outages.ts';
+import { createDeadLink, createDeadPartition } from './partial-failures.ts';
 import { createRacks, rackOf } from './rack-failures.ts';
 import type { Scenario, ScenarioName } from './fault-scenario-interface.ts';
 import { createSilentBroker, createSlowDisks, createSlowLinks } from './gray-failures.ts';
@@ -15,6 +16,8 @@ import { createStaleConfig } from './stale-retention-config.ts';
 const CREATORS: Record<ScenarioName, (world: SwarmWorld) => Scenario | Promise<Scenario>> = {
   'stale-config': createStaleConfig,
   'long-outages': createLongOutages,
+  'dead-link': createDeadLink,
+  'dead-partition': createDeadPartition,
   racks: createRacks,
   'bad-blocks': createBadBlocks,
   'delayed-requests': createDelayedRequests,

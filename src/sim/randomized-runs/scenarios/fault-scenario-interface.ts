@@ -11,11 +11,14 @@ export const SCENARIOS = ['stale-config', 'racks', 'bad-blocks', 'delayed-reques
 export const GRAY_FAILURES = ['slow-disks', 'slow-links', 'silent-broker'] as const;
 export type ScenarioName =
   | (typeof SCENARIOS | typeof GRAY_FAILURES)[number]
+  | 'dead-link'
+  | 'dead-partition'
   | 'busy-brokers'
   | 'long-outages';
 
 export const SCENARIO_FAULTS = [
   'controller-cut-off',
+  'dead-partition',
   'long-outage',
   'restart-in-outage',
   'clock-ahead',

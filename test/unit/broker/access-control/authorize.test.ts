@@ -81,6 +81,7 @@ describe('a broker with authorization checks', () => {
     expect(await reached(refuse)).toEqual(
       new Set([
         ...['describeCluster', 'describeTopics', 'isLeaderProxy', 'lostMsAgo', 'group'],
+        'metadataStatus',
         ...['hasTransactions', 'hasModernGroups', 'connectivity', 'transaction', 'own.transaction'],
         ...['own.topicName', 'own.metadataCaughtUp', 'own.read', 'own.openReader', 'own.group'],
       ]),

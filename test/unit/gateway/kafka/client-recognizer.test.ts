@@ -99,17 +99,23 @@ const handshake = (version: number) => request('ApiVersions', version, {});
 const produceIn = (version: number) =>
   request('Produce', version, { acks: -1, timeoutMs: 1, topicData: [] });
 
+const LIBRDKAFKA = {
+  retriesUnsupportedVersion: true,
+  unsubscribesOnTopicError: true,
+  asksForBrokersFirst: true,
+};
+
 test.each([
-  ['librdkafka', 12, { retriesUnsupportedVersion: true }],
-  ['librdkafka', 13, { retriesUnsupportedVersion: true, seesLostBrokers: true }],
-  ['confluent-kafka-python', 13, { retriesUnsupportedVersion: true, seesLostBrokers: true }],
+  ['librdkafka', 12, LIBRDKAFKA],
+  ['librdkafka', 13, { ...LIBRDKAFKA, seesLostBrokers: true }],
+  ['confluent-kafka-python', 13, { ...LIBRDKAFKA, seesLostBrokers: true }],
   [
     'platformatic-kafka',
     12,
     { needsCoordinatorForwarding: true, reusesSequences: true, failsOnLeaderHints: true },
   ],
-  ['apache-kafka-java', 13, { writesToTwoLeaders: true }],
-  ['apache-kafka-java', 6, { writesToTwoLeaders: true }],
+  ['apache-kafka-java', 13, { writesToTwoLeaders: true, asksForBrokersFirst: true }],
+  ['apache-kafka-java', 6, { writesToTwoLeaders: true, asksForBrokersFirst: true }],
 ])(
   "a client's workarounds are chosen from its software name (%s) and its Metadata request version (%d)",
   (name, version, expected) => {

@@ -7,6 +7,7 @@ import { ProgressDuringFault } from '../../../../src/sim/checkers/progress-durin
 import { RackSpread } from '../../../../src/sim/checkers/rack-spread.ts';
 import { NoEarlyExpiry, ReplicaFitsSizing } from '../../../../src/sim/checkers/retention-holds.ts';
 import { SendOrder } from '../../../../src/sim/checkers/send-order.ts';
+import { CurrentAnswers } from '../../../../src/sim/checkers/current-answers.ts';
 
 describe('the ConfigChangeHolds checker', () => {
   const recordAt = (offset: number) => ({ offset, key: 'k', value: `v${offset}` });
@@ -107,4 +108,12 @@ describe('the RackSpread checker', () => {
     checker.reported([spread], false);
     expect(() => checker.reported([spread], true)).toThrow(/but there is none/);
   });
+});
+
+test('the CurrentAnswers checker fails on a short read, and on a leader that has stepped down', () => {
+  const checker = new CurrentAnswers(new Tally('CurrentAnswers'));
+  checker.finishedRead(1, ['a', 'unacknowledged'], ['a']);
+  checker.namedLeader(1, 'orders/0', undefined, undefined);
+  expect(() => checker.finishedRead(1, ['a'], ['a', 'b'])).toThrow('1 of 2 records');
+  expect(() => checker.namedLeader(1, 'orders/0', 4, undefined)).toThrow('but nobody does');
 });

@@ -75,6 +75,8 @@ const noFault: HealthQueries = {
   metadataFaultOf: nothing,
   stateOf: async () => ({}),
   notReady: () => [],
+  gate: { status: 'current', isCutOff: false } as const,
+  isBehind: () => false,
   replicasOf: () => Promise.resolve([]),
 };
 

@@ -1,0 +1,53 @@
+/**
+ * Tracks the partitions whose leader has given way to a candidate that is still collecting its votes.
+ * Kafka goes from one leader to the next in one step, and some clients never recover from a response
+ * without a leader. So a description waits for the vote, which takes a round trip and two syncs.
+ */
+import type { Leadership, LeadershipTable } from '../../host/leadership-table.ts';
+import { partitionKey, type PartitionKey } from '../../model/topic-partition.ts';
+import type { Clock } from '../../platform/clock.ts';
+
+interface Handover {
+  readonly next: Promise<Leadership | undefined>;
+  readonly end: (next?: Leadership) => void;
+}
+
+export class Handovers {
+  private readonly pending = new Map<PartitionKey, Handover>();
+
+  constructor(table: LeadershipTable, clock: Clock, waitMsMax: number) {
+    table.onHandover((key) => {
+      this.pending.get(key)?.end();
+      let resolve!: Handover['end'];
+      const next = new Promise<Leadership | undefined>((settle) => (resolve = settle));
+      const end: Handover['end'] = (row) => {
+        timer.cancel();
+        this.pending.delete(key);
+        resolve(row);
+      };
+      const timer = clock.setTimer(waitMsMax, () => end());
+      this.pending.set(key, { next, end });
+    });
+    table.onChange((row) => {
+      if (row.leader !== undefined) this.pending.get(partitionKey(row.id))?.end(row);
+    });
+  }
+
+  get isEmpty(): boolean {
+    return this.pending.size === 0;
+  }
+
+  /** Resolves with the next leadership, or with undefined if the election takes too long. */
+  of(key: PartitionKey): Handover['next'] | undefined {
+    return this.pending.get(key)?.next;
+  }
+
+  /** Waits for the handovers that are in progress now. */
+  async ended(): Promise<void> {
+    await Promise.all([...this.pending.values()].map(({ next }) => next));
+  }
+
+  stop(): void {
+    for (const { end } of this.pending.values()) end();
+  }
+}

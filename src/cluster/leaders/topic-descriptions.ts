@@ -1,0 +1,137 @@
+/** Describes topics and their configs to clients, if the metadata gate allows it. */
+import type {
+  ConfigEntry,
+  DescribeOptions,
+  DescribeTopicsOptions,
+  PartitionLeadership,
+  TopicDescription,
+} from '../../api/broker-api.ts';
+import type { Leadership } from '../../host/leadership-table.ts';
+import type { Topic } from '../../metadata/entities.ts';
+import type { MetadataImage } from '../../metadata/metadata-image.ts';
+import { describeTopicConfig } from '../../metadata/topic-configs.ts';
+import type { BrokerError } from '../../model/errors.ts';
+import { term } from '../../model/ids.ts';
+import { partitionKey } from '../../model/topic-partition.ts';
+import type { ClusterContext } from '../context.ts';
+import type { Handovers } from './handovers.ts';
+import type { PartitionPlacements } from './partition-placements.ts';
+
+interface Modules extends Pick<ClusterContext, 'config' | 'gate' | 'host' | 'lookup' | 'metadata'> {
+  readonly handovers: Handovers;
+  readonly placements: PartitionPlacements;
+}
+
+export class TopicDescriptions {
+  private readonly modules: Modules;
+
+  constructor(modules: Modules) {
+    this.modules = modules;
+  }
+
+  async topics(
+    names?: readonly string[],
+    options?: DescribeTopicsOptions,
+  ): Promise<TopicDescription[]> {
+    const { gate, handovers, placements } = this.modules;
+    const image = this.imageFor(names, options);
+    if (image === undefined) {
+      const error = gate.error()!;
+      if (names === undefined) throw error;
+      return names.map((name) => failed(name, error));
+    }
+    const wanted = names ?? image.topics.map(({ name }) => name).toSorted();
+    const described = wanted.map((name) => {
+      const topic = image.topic(name);
+      return topic
+        ? this.describe(topic, options?.only)
+        : failed(name, placements.noSuchTopic(name));
+    });
+    if (handovers.isEmpty) return described;
+    return Promise.all(described.map((topic) => this.withNextLeaders(topic)));
+  }
+
+  async configs(name: string, options?: DescribeOptions): Promise<ConfigEntry[]> {
+    const image = this.imageFor([name], options);
+    if (image?.topic(name) === undefined) throw this.modules.placements.noSuchTopic(name);
+    return describeTopicConfig(image, name, this.modules.config);
+  }
+
+  /**
+   * Undefined if the client should ask another broker. A broker that is cut off answers only if it
+   * reaches a leader of one of the topics, because partitions must keep working without a
+   * controller. Otherwise the client would take this partition count to the majority.
+   */
+  private imageFor(
+    names: readonly string[] | undefined,
+    options: DescribeOptions | undefined,
+  ): MetadataImage | undefined {
+    const { gate, metadata } = this.modules;
+    const { image } = metadata;
+    if (gate.status === 'current') return image;
+    if (options?.allowStale === true && gate.isCutOff) return metadata.storedImage;
+    if (gate.isClosed) return undefined;
+    // A single replica leads wherever it is, which says nothing about the list of topics.
+    const topics =
+      names?.flatMap((name) => image.topic(name) ?? []) ??
+      image.topics.filter(({ partitions }) => partitions.every((replicas) => replicas.length > 1));
+    return topics.some((topic) => this.hasLeader(topic)) ? image : undefined;
+  }
+
+  private hasLeader({ topicId, partitions }: Topic): boolean {
+    const { gate, lookup } = this.modules;
+    return partitions.some((_, partition) => {
+      const leader = lookup.known({ topicId, partition });
+      return leader !== undefined && gate.hears(leader);
+    });
+  }
+
+  private describe(
+    { name, topicId, partitions, moved }: Topic,
+    only?: readonly number[],
+  ): TopicDescription {
+    const { leadership } = this.modules.host;
+    const wanted = only?.filter((one) => one in partitions) ?? [...partitions.keys()];
+    const described = wanted.map((partition) => {
+      const known = leadership.get(partitionKey({ topicId, partition }));
+      const row: PartitionLeadership = {
+        partition,
+        leader: known?.leader,
+        leaderEpoch: known?.term ?? term(0),
+        replicas: partitions[partition]!.map(({ nodeId }) => nodeId),
+        inSyncReplicas: known?.inSync ?? [],
+      };
+      const target = moved?.get(partition)?.move?.target;
+      return target === undefined ? row : { ...row, target: target.map(({ nodeId }) => nodeId) };
+    });
+    return {
+      name,
+      topicId,
+      partitions: described,
+      ...(only && { partitionCount: partitions.length }),
+    };
+  }
+
+  private async withNextLeaders(topic: TopicDescription): Promise<TopicDescription> {
+    const { topicId } = topic;
+    if (topicId === undefined) return topic;
+    const partitions = [...topic.partitions];
+    const waits = partitions.flatMap((row, at) => {
+      if (row.leader !== undefined) return [];
+      const handover = this.modules.handovers.of(
+        partitionKey({ topicId, partition: row.partition }),
+      );
+      return handover?.then((next) => (partitions[at] = next ? ledBy(row, next) : row)) ?? [];
+    });
+    await Promise.all(waits);
+    return { ...topic, partitions };
+  }
+}
+
+function ledBy(row: PartitionLeadership, next: Leadership): PartitionLeadership {
+  return { ...row, leader: next.leader, leaderEpoch: next.term, inSyncReplicas: next.inSync };
+}
+
+function failed(name: string, { errorName, message }: BrokerError): TopicDescription {
+  return { name, error: { name: errorName, message }, partitions: [] };
+}
