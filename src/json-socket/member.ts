@@ -18,6 +18,7 @@ import { jsonLineOf } from '../record/json-line.ts';
 import { EmbeddedClient } from './embedded-client.ts';
 import { type MemberRequest, parseAck } from './requests.ts';
 import type { Role, RoleHost } from './role.ts';
+import { unlessUnavailable } from '../api/stale-descriptions.ts';
 
 interface Unacknowledged {
   readonly resolve: () => void;
@@ -166,7 +167,7 @@ export class Member implements Role {
     const { call } = this.host;
     for (;;) {
       await sleep(call.clock, TOPIC_CHECK_MS, call.signal);
-      await describeTopic(call, this.options.topic);
+      await describeTopic(call, this.options.topic).catch(unlessUnavailable);
     }
   }
 

@@ -402,7 +402,9 @@ async function idleLag(at: Clients): Promise<number> {
   const { groups } = JSON.parse(await at.http('/v1/groups')) as {
     groups: { groupId: string; lag?: number }[];
   };
-  return groups.find(({ groupId }) => groupId === 'idle')?.lag ?? tryAgain('unknown lag');
+  const lag = groups.find(({ groupId }) => groupId === 'idle')?.lag ?? 0;
+  // Lag is measured on followers too, which are a heartbeat behind.
+  return lag < RECORDS ? tryAgain(`a lag of ${lag}`) : lag;
 }
 
 /** A leader may take a moment to step down, so only a lasting difference is wrong. */

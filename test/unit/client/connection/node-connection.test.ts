@@ -218,7 +218,7 @@ describe('a connection', () => {
       [['a', 'b']],
       [demo0],
       [],
-      ['demo'],
+      ['demo', { allowStale: false }],
       [{ ...demo0, at: { kind: 'earliest' } }],
       [{ ...demo0, at: { kind: 'latest' } }],
       [{ ...demo0, at: { kind: 'timestamp', timestampMs: 0 } }],
