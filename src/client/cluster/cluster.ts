@@ -199,12 +199,12 @@ export class Cluster {
     this.topics = new TopicCache({
       clock: platform.realClock ?? platform.clock,
       maxAgeMs: options.metadataMaxAgeMs,
-      describe: (names, only) =>
+      describe: (names, options) =>
         this.request('Metadata', async (broker) =>
-          requireTopicMetadata(await broker.describeTopics(names, { only })),
+          requireTopicMetadata(await broker.describeTopics(names, options)),
         ),
-      poll: async (names, only) =>
-        requireTopicMetadata((await this.current?.describeTopics(names, { only })) ?? []),
+      poll: async (names, options) =>
+        requireTopicMetadata((await this.current?.describeTopics(names, options)) ?? []),
       createTopic: (name) =>
         this.request('CreateTopics', (broker) =>
           broker.createTopic({ name, isAutomatic: true }).then(() => {

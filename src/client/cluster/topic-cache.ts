@@ -103,7 +103,7 @@ export class TopicCache {
 
   /** Returns true if the topic with this id has been deleted, even if another has its name now. */
   async isDeleted(topic: string, id: Uuid): Promise<boolean> {
-    const [{ error, topicId = id } = {}] = await this.options.poll([topic], []);
+    const [{ error, topicId = id } = {}] = await this.options.poll([topic], { only: [] });
     return error?.name === 'UNKNOWN_TOPIC_OR_PARTITION' || topicId !== id;
   }
 
@@ -116,7 +116,7 @@ export class TopicCache {
     const counts = new Map<string, number>();
     for (let at = 0; at < topics.length; at += NAMES_PER_REQUEST_MAX) {
       const names = topics.slice(at, at + NAMES_PER_REQUEST_MAX);
-      for (const topic of await describe(names, [])) {
+      for (const topic of await describe(names, { only: [] })) {
         const { name, error } = topic;
         const count = partitionCountOf(topic);
         if (count === 0 && error?.name !== 'UNKNOWN_TOPIC_OR_PARTITION') continue;

@@ -194,13 +194,13 @@ async function describeTopics(
   only: readonly number[] | undefined,
   { catchUp }: OperationContext,
 ): Promise<TopicDescription[]> {
-  if (catchUp === undefined) return broker.describeTopics(names, { only });
+  if (catchUp === undefined) return broker.describeTopics(names, only && { only });
   if (names !== undefined) {
-    const topics = await broker.describeTopics(names, { only });
+    const topics = await broker.describeTopics(names, only && { only });
     if (topics.every(({ error }) => error?.name !== 'UNKNOWN_TOPIC_OR_PARTITION')) return topics;
   }
   await catchUp();
-  return broker.describeTopics(names, { only });
+  return broker.describeTopics(names, only && { only });
 }
 
 async function aboutTopics(

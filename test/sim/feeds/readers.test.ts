@@ -205,7 +205,9 @@ it('a group with a key-limited token commits past other keys within seconds', ()
     await write(world, others(9));
     await world.pause(4000);
     // The member's polls ask only for the number of partitions.
-    expect(new Set(described.mock.calls.map(([, only]) => only?.length))).toEqual(new Set([0]));
+    expect(new Set(described.mock.calls.map(([, options]) => options?.only?.length))).toEqual(
+      new Set([0]),
+    );
     const [topic] = await admin.fetchOffsets({ groupId: 'g', topics: [TOPIC] });
     expect(topic!.partitions.find(({ partition }) => partition === 0)!.offset).toBe('9');
   }));
