@@ -99,8 +99,8 @@ class SeenRecords {
   add(key: unknown, n: number): void {
     if (this.distinct.has(n)) return void (this.copies += 1);
     this.distinct.add(n);
-    if (key === null) return;
-    if (n < (this.highest.get(String(key)) ?? 0)) this.reordered += 1;
-    else this.highest.set(String(key), n);
+    if (typeof key !== 'string') return;
+    if (n < (this.highest.get(key) ?? 0)) this.reordered += 1;
+    else this.highest.set(key, n);
   }
 }
