@@ -117,7 +117,10 @@ async function fetch(access: Access, request: FetchRequest, ask: Ask): Promise<F
     rejected.length === 0 ? request : { ...request, partitions, waitMsMax: 0 },
   );
   // Check the permissions again, because the client may have lost one while the fetch was waiting.
-  const found = response.partitions.map((one) => refusedOf(one) ?? one);
+  // Stale metadata alone withholds nothing: the records are locked, and have used up an attempt.
+  const found = response.partitions.map((one) =>
+    mayReadWhole(access, one) ? one : (refusedOf(one) ?? one),
+  );
   return { ...response, partitions: [...found, ...rejected] };
 }
 

@@ -255,6 +255,24 @@ test('adding offsets to a transaction requires write permission on its transacti
     );
   }));
 
+test('a share fetch returns the records that it acquired if the metadata gate closed while it waited', () =>
+  onShareStage(ONE_BROKER, async (queue, stage) => {
+    const { broker } = await userWith(stage, 'ann', [`read topic ${A.topic}`, 'all group *']);
+    const member = await queue.join('ann');
+    const limits = { recordsMax: 10, bytesMax: 1 << 20, waitMsMax: 5000 };
+    const fetched = broker.share(
+      { kind: 'fetch', ...member.identity, ...limits, topics: [A.topic] },
+      member.connection,
+    );
+    await stage.pause(500);
+    const gate = stage.cluster.node(1)['gate'];
+    gate.status = 'behind';
+    // The job stands for one that was written through another broker.
+    gate.couldCommitAlone = () => false;
+    await queue.add(['job']);
+    expect((await fetched).partitions.flatMap(({ acquired }) => acquired)).toHaveLength(1);
+  }));
+
 test('a share fetch returns no records if the permission was revoked while it waited', () =>
   onShareStage(ONE_BROKER, async (queue, stage) => {
     const { broker } = await userWith(stage, 'eve', [`read topic ${A.topic}`, 'all group *']);
