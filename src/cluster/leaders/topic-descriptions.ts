@@ -59,7 +59,7 @@ export class TopicDescriptions {
 
   /**
    * Undefined if the client should ask another broker. A broker that is cut off answers only if it
-   * reaches a leader of one of the topics, because partitions must keep working without a
+   * can still serve some partition, because partitions must keep working without a
    * controller. Otherwise the client would take this partition count to the majority.
    */
   private imageFor(
@@ -75,7 +75,17 @@ export class TopicDescriptions {
     const topics =
       names?.flatMap((name) => image.topic(name) ?? []) ??
       image.topics.filter(({ partitions }) => partitions.every((replicas) => replicas.length > 1));
-    return topics.some((topic) => this.hasLeader(topic)) ? image : undefined;
+    if (topics.some((topic) => this.hasLeader(topic))) return image;
+    // Clients ask for their topics one by one, and a refusal would also stop those that work.
+    return image.topics.some((topic) => this.reachesQuorum(topic)) ? image : undefined;
+  }
+
+  /** True if a majority of some replicated partition is within reach. */
+  private reachesQuorum({ partitions }: Topic): boolean {
+    return partitions.some((replicas) => {
+      const heard = replicas.filter(({ nodeId }) => this.modules.gate.hears(nodeId)).length;
+      return heard > 1 && 2 * heard > replicas.length;
+    });
   }
 
   private hasLeader({ topicId, partitions }: Topic): boolean {

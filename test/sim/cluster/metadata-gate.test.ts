@@ -165,6 +165,18 @@ test('without a controller, a partition that has a leader keeps working for a us
     }
   }));
 
+test('without a controller, a topic that is down is described for clients that also read one that works', () =>
+  withOrders(5, [3, 1, 2], async ({ cluster, simulation }) => {
+    await cluster.broker(1).createTopic({ name: 'down', placed: [[2, 4, 5]] });
+    for (const id of [2, 4, 5]) cluster.kill(id);
+    await pause(simulation, 3000);
+    const describeDown = () => cluster.broker(1).describeTopics(['down']);
+    expect(await describeDown()).toMatchObject([{ partitions: [{ leader: undefined }] }]);
+    cluster.kill(3);
+    await pause(simulation, 3000);
+    expect(await describeDown()).toMatchObject([{ error: { name: 'LEADER_NOT_AVAILABLE' } }]);
+  }));
+
 test('a lone survivor describes its topics on request, and counts its brokers, also after a restart', () =>
   withOrders(3, [1, 2, 3], async ({ cluster, simulation }) => {
     for (const id of [2, 3]) cluster.kill(id);
