@@ -6,6 +6,7 @@ import type { connection } from '../broker-client/broker-connection.ts';
 import type { GroupsView } from '../response-types.ts';
 import type { TopicSummaries, TopicSummary } from '../topics/response-types.ts';
 import type { DeadLetterCount } from '../../api/views/dead-letter-count.ts';
+import type { OverviewCount } from './warnings.ts';
 import { countDeadLetters } from '../../client/dead-letters/count-dead-letters.ts';
 
 type Connection = NonNullable<typeof connection.value>;
@@ -23,23 +24,30 @@ export class DeadLetterCounter {
   }
 
   /**
-   * Counts the dead letters. Skips the groups and topics that are unavailable, or that this user is
-   * not authorized to read.
+   * Counts the dead letters. An unavailable topic has no count. Skips the groups and topics that
+   * this user is not authorized to read.
    */
-  async count(): Promise<DeadLetterCount[]> {
+  async count(): Promise<OverviewCount[]> {
+    const unknown: OverviewCount[] = [];
     const counts = new Map<string, DeadLetterCount>();
     for (const { topic, ...group } of await this.sources()) {
-      if (!topic.records) continue;
       const source = { ...group, topic: topic.name };
+      if (topic.records === null && topic.withoutLeader > 0) unknown.push(source);
+      if (!topic.records) continue;
       const key = JSON.stringify([source, topic.written, topic.records]);
       const options = { offsets: topic.records, decompress };
-      const count =
-        this.previous.get(key) ??
-        (await countDeadLetters(this.broker, source, options).catch(() => undefined));
-      if (count !== undefined) counts.set(key, count);
+      try {
+        counts.set(
+          key,
+          this.previous.get(key) ?? (await countDeadLetters(this.broker, source, options)),
+        );
+      } catch (error) {
+        const { errorName } = error as { errorName?: string };
+        if (errorName !== 'TOPIC_AUTHORIZATION_FAILED') unknown.push(source);
+      }
     }
     this.previous = counts;
-    return [...counts.values()];
+    return [...counts.values(), ...unknown];
   }
 
   private async sources(): Promise<Source[]> {
@@ -82,5 +90,5 @@ export class DeadLetterCounter {
 }
 
 interface Source extends Pick<DeadLetterCount, 'groupId' | 'groupType'> {
-  readonly topic: Pick<TopicSummary, 'name' | 'records' | 'written'>;
+  readonly topic: Pick<TopicSummary, 'name' | 'records' | 'written' | 'withoutLeader'>;
 }

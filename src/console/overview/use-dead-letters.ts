@@ -1,7 +1,7 @@
 import { useSignal } from '@preact/signals';
 import { useEffect } from 'preact/hooks';
 import { connection } from '../broker-client/broker-connection.ts';
-import type { DeadLetterCount } from '../../api/views/dead-letter-count.ts';
+import type { OverviewCount } from './warnings.ts';
 
 const INTERVAL_MS = 15_000;
 
@@ -9,8 +9,8 @@ const INTERVAL_MS = 15_000;
  * Returns the dead letter counts, which are refreshed periodically. The list is empty until the
  * first count is complete.
  */
-export function useDeadLetters(): readonly DeadLetterCount[] {
-  const counts = useSignal<readonly DeadLetterCount[]>([]);
+export function useDeadLetters(): readonly OverviewCount[] {
+  const counts = useSignal<readonly OverviewCount[]>([]);
   const broker = connection.value;
   useEffect(() => {
     if (broker === undefined) return undefined;

@@ -4,7 +4,11 @@ import { countOf } from '../../base/format-units.ts';
 import type { BrokerRow } from '../response-types.ts';
 import { bytes } from '../format-values.ts';
 import type { TransactionRow } from '../transactions/response-types.ts';
-import { showDeadLetters, type DeadLetterCount } from '../../api/views/dead-letter-count.ts';
+import {
+  showDeadLetters,
+  type DeadLetterCount,
+  type DeadLetterSource,
+} from '../../api/views/dead-letter-count.ts';
 import {
   isLagUnknown,
   knownLag,
@@ -18,13 +22,16 @@ export interface Warning {
   readonly page?: readonly string[];
 }
 
+/** Has no count if the dead-letter topic could not be read. */
+export type OverviewCount = DeadLetterCount | (DeadLetterSource & { readonly count?: undefined });
+
 interface WarningSources {
   readonly brokers: readonly Pick<BrokerRow, 'nodeId' | 'disk' | 'version'>[];
   readonly groups: readonly (ListedLag & Pick<GroupListing, 'trend'>)[];
   /** Says which groups are missing from `groups`. */
   readonly missingGroups?: string | undefined;
   readonly transactions: readonly Pick<TransactionRow, 'isOverdue' | 'text'>[];
-  readonly deadLetters: readonly DeadLetterCount[];
+  readonly deadLetters: readonly OverviewCount[];
 }
 
 const DISK_USED_MAX = 0.9;
@@ -48,7 +55,7 @@ export function warningsOf({
     ...transactions
       .filter(({ isOverdue }) => isOverdue)
       .map(({ text }) => ({ text, page: ['transactions'] })),
-    ...deadLetters.filter(({ count }) => count > 0).map(deadLetterWarning),
+    ...deadLetters.filter(({ count }) => count !== 0).map(deadLetterWarning),
     ...versionWarning(brokers),
     ...[missingGroups, unknownLagNotice(groups)].flatMap((text) =>
       text === undefined ? [] : { text, page: ['groups'] },
@@ -77,8 +84,12 @@ function diskWarning(broker: WarningSources['brokers'][number]): Warning[] {
   return [{ text, page: ['brokers', String(broker.nodeId)] }];
 }
 
-function deadLetterWarning(letters: DeadLetterCount): Warning {
-  return { text: showDeadLetters(letters), page: ['groups', letters.groupId] };
+function deadLetterWarning(letters: OverviewCount): Warning {
+  const text =
+    letters.count === undefined
+      ? `The dead letters of group ${letters.groupId} were not counted, because ${letters.topic} cannot be read now.`
+      : showDeadLetters(letters);
+  return { text, page: ['groups', letters.groupId] };
 }
 
 function versionWarning(brokers: WarningSources['brokers']): Warning[] {
