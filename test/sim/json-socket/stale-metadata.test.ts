@@ -9,7 +9,7 @@ import type { SimulatedBroker } from '../../../src/testing/simulated-broker.ts';
 import { openSimulated } from '../../support/simulated-json-socket.ts';
 import { acl } from '../../unit/broker/access-control/acl/acls.ts';
 
-it.each(['since=beginning&until=now'])(
+it.each(['since=beginning&until=now', 'since=beginning'])(
   'a throttled reader with ACLs and %s skips nothing when the metadata gate closes',
   (query) =>
     simulate({ seed: 1, config: { 'anonymous.access': 'acl' } }, async (cluster) => {
