@@ -2,6 +2,7 @@
  * The work of the two load processes. One writes, and the other holds the pages, so that busy pages
  * do not change the rate. A value is `USER SEQUENCE TIME`, padded to 100 bytes.
  */
+import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { quantile } from '../../support/statistics.ts';
 import type { Clients, Send } from './clients.ts';
@@ -20,6 +21,7 @@ const nowMs = (): number => Number(process.hrtime.bigint()) / 1e6;
 export class Load {
   private readonly clients: Clients;
   private readonly urls: readonly string[];
+  private readonly pauses = monitorEventLoopDelay();
   private send!: Send;
   private sequence = 0;
   private pages = 0;
@@ -28,6 +30,7 @@ export class Load {
   constructor(clients: Clients, urls: readonly string[]) {
     this.clients = clients;
     this.urls = urls;
+    this.pauses.enable();
   }
 
   /** Each of `visitors` users gets `PAGE_RECORDS` of the records, evenly spaced. */
@@ -76,6 +79,13 @@ export class Load {
     while (this.delaysMs.length < records && nowMs() < endMs) await sleep(5);
     const delaysMs = this.delaysMs.splice(0);
     return delaysMs.length < records ? Infinity : quantile(delaysMs, 0.99);
+  }
+
+  /** This process's longest pause since the last call, which the delays include. */
+  async takePauseMs(): Promise<number> {
+    const { max } = this.pauses;
+    this.pauses.reset();
+    return max / 1e6;
   }
 
   private valueFor(user: string, dueMs: number): string {

@@ -46,13 +46,15 @@ export async function measure(servers: Servers, sizes: Sizes, log: (line: string
     (await cost(() => sleep(1000 * seconds * sizes.scale))).cores;
   const run = async (readers: number, seconds: number, rate = RATE) => {
     await pages.call('growTo', readers);
+    await pages.call('takePauseMs');
     const records = Math.ceil(rate * seconds * sizes.scale);
     let p99Ms = Infinity;
     const { cpuMs } = await cost(async () => {
       await writer.call('write', records, rate, readers || sizes.pages);
       p99Ms = await pages.call('receive', readers && records);
     });
-    const delay = readers > 0 ? `, p99 ${p99Ms.toFixed(0)} ms` : '';
+    const pause = `the pages paused for up to ${(await pages.call('takePauseMs')).toFixed(0)} ms`;
+    const delay = readers > 0 ? `, p99 ${p99Ms.toFixed(0)} ms; ${pause}` : '';
     log(`${readers} pages, ${rate} records/s: ${(cpuMs / records).toFixed(2)} ms each${delay}`);
     return { recordMs: cpuMs / records, p99Ms };
   };
