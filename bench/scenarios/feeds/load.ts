@@ -78,6 +78,8 @@ export class Load {
     const endMs = nowMs() + DELIVERY_MS_MAX;
     while (this.delaysMs.length < records && nowMs() < endMs) await sleep(5);
     const delaysMs = this.delaysMs.splice(0);
+    if (delaysMs.length < records)
+      console.error(`${delaysMs.length} of ${records} records arrived.`);
     return delaysMs.length < records ? Infinity : quantile(delaysMs, 0.99);
   }
 

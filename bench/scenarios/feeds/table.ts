@@ -27,7 +27,7 @@ export function renderTable(
     }) => `${show(firstLoadMs)} ms`,
     'CPU for a later page load': ({ repeatedLoadMs }) => `${show(repeatedLoadMs)} ms`,
     [`Delivery p99 with ${pages} pages`]: ({ all }) =>
-      all.p99Ms === Infinity ? 'records missing' : `${show(all.p99Ms)} ms`,
+      all.p99Ms === Infinity ? 'incomplete after 10 s' : `${show(all.p99Ms)} ms`,
     [`Highest rate with a p99 below ${P99_MS_MAX} ms`]: ({ highestRate }) =>
       `${highestRate === undefined ? `below ${RATE}` : show(highestRate)} records/s`,
   };

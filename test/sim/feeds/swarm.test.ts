@@ -168,6 +168,9 @@ class Run {
     const partition = this.random.integer(0, 1);
     const start = this.random.integer(this.starts[partition]!, this.ends[partition]!);
     this.starts[partition] = start;
+    // A broker that has just restarted rejects a trim until its metadata is current.
+    while (this.world.cluster.nodes.some((node) => node.readiness().length > 0))
+      await this.world.pause(100);
     const admin = this.world.kafka().admin();
     await admin.connect();
     await admin.deleteTopicRecords({
