@@ -7,12 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { countOf, showBytes } from '../../base/format-units.ts';
 import type { KafkaBatch } from '../../client/consumer/kafka-batch.ts';
 import type { Consumer, StreamBatch } from '../../client/types/consumer.ts';
-import {
-  ClusterClient,
-  mayReadAgain,
-  retrying,
-  retryingAtStart,
-} from '../connect/cluster-client.ts';
+import { ClusterClient } from '../connect/cluster-client.ts';
 import type { ConnectionFactory } from '../connect/connection-factory.ts';
 import { orAborted } from '../../platform/timers.ts';
 import { unlessInterrupted } from '../shutdown-signals.ts';
@@ -24,6 +19,7 @@ import { type DecodeRecord, decodesRecords } from './decode-record.ts';
 import type { RecordWriter } from './output-formats.ts';
 import { RecordOutput } from './record-output.ts';
 import { leaderlessNotices } from './stall-notices.ts';
+import { awaitMetadata } from '../connect/await-metadata.ts';
 
 export interface GroupConsumeOptions {
   readonly groupId: string;
@@ -48,10 +44,7 @@ export async function runGroupConsume(run: GroupConsumeRun): Promise<void> {
   const { client, topic, options, interrupted } = run;
   // Look up the topic first, so that topic and connection errors read the same as in other
   // commands.
-  const found = retrying(
-    () => client.use((broker) => findTopic(broker, topic)),
-    retryingAtStart(mayReadAgain),
-  );
+  const found = awaitMetadata(client, (broker) => findTopic(broker, topic), interrupted);
   for (const notice of leaderlessNotices(await unlessInterrupted(found, interrupted)))
     printNotice(notice);
   const output = new RecordOutput({

@@ -6,7 +6,6 @@
 import { countOf, showBytes } from '../../base/format-units.ts';
 import type { SharedMessage } from '../../client/types/share.ts';
 import type { RecordView } from '../../record/iterate-records.ts';
-import { mayReadAgain, retrying, retryingAtStart } from '../connect/cluster-client.ts';
 import { unlessInterrupted } from '../shutdown-signals.ts';
 import { kafkaConfig } from '../connect/client-library-config.ts';
 import { LAST_WRITE_MS } from '../stall-timeouts.ts';
@@ -16,13 +15,11 @@ import { decodesRecords } from './decode-record.ts';
 import { isFlushed, type GroupConsumeRun } from './group-consumer.ts';
 import { RecordOutput } from './record-output.ts';
 import { leaderlessNotices } from './stall-notices.ts';
+import { awaitMetadata } from '../connect/await-metadata.ts';
 
 export async function runShareConsume(run: GroupConsumeRun): Promise<void> {
   const { client, connector, topic, options, interrupted } = run;
-  const found = retrying(
-    () => client.use((broker) => findTopic(broker, topic)),
-    retryingAtStart(mayReadAgain),
-  );
+  const found = awaitMetadata(client, (broker) => findTopic(broker, topic), interrupted);
   for (const notice of leaderlessNotices(await unlessInterrupted(found, interrupted)))
     printNotice(notice);
   const { groupId, count: recordsMax = Number.POSITIVE_INFINITY, format } = options;

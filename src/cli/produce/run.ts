@@ -5,12 +5,7 @@ import type { KafkaConfig } from '../../client/types/config.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { CompressionName } from '../../record/compression.ts';
 import { CliError } from '../cli-error.ts';
-import {
-  ClusterClient,
-  mayReadAgain,
-  retrying,
-  retryingAtStart,
-} from '../connect/cluster-client.ts';
+import { ClusterClient } from '../connect/cluster-client.ts';
 import { compressorOf } from '../batch-compression.ts';
 import { unlessInterrupted } from '../shutdown-signals.ts';
 import { installNatives } from '../native-modules.ts';
@@ -31,6 +26,7 @@ import type { RecordHeader } from '../../record/iterate-records.ts';
 import { keylessPartition, leaderlessIn } from '../../record/keyless-partition.ts';
 import { sleep } from '../../platform/timers.ts';
 import { systemClock } from '../../client/system-clock.ts';
+import { awaitMetadata } from '../connect/await-metadata.ts';
 
 export interface ProduceOptions {
   readonly partition?: number;
@@ -52,6 +48,8 @@ export interface ProduceOptions {
 const WAITING_BYTES_MAX = 16 << 20;
 const PROGRESS_MS = 500;
 const LEADER_CHECK_MS = 1000;
+/** As long as a record would wait for its delivery. */
+const GIVE_UP_MS = 120_000;
 
 export interface ProduceRun {
   readonly client: ClusterClient;
@@ -68,7 +66,7 @@ export interface ProduceRun {
 
 /** Returns the exit code. If the run fails, prints the summary line and then throws. */
 export async function runProduce(run: ProduceRun): Promise<number> {
-  const { client, topic, options, interrupted } = run;
+  const { topic, options, interrupted } = run;
   await installNatives();
   const { format = 'text', partition } = options;
   const key = options.key === undefined ? null : new TextEncoder().encode(options.key);
@@ -87,7 +85,7 @@ export async function runProduce(run: ProduceRun): Promise<number> {
   }
   const compress = await compressorOf(options.compression ?? 'none');
   const { partitionCount, leaderless, messageBytesMax, needsKeys, retentionMs } =
-    await unlessInterrupted(readLimits(client, topic, partition), interrupted);
+    await unlessInterrupted(readLimits(run, partition), interrupted);
   if (needsKeys && format === 'text' && !hasKeys) {
     throw new CliError(
       `Topic "${topic}" is compacted, so each record needs a key.`,
@@ -187,8 +185,7 @@ interface Rules {
 }
 
 async function readLimits(
-  client: ClusterClient,
-  topic: string,
+  { client, topic, interrupted }: ProduceRun,
   partition: number | undefined,
 ): Promise<{ partitionCount: number; leaderless: number[] } & Rules> {
   const read = async (broker: BrokerApi) => {
@@ -199,7 +196,7 @@ async function readLimits(
       ...(await readRules(broker, topic)),
     };
   };
-  return await retrying(() => client.use(read), retryingAtStart(mayReadAgain));
+  return await awaitMetadata(client, read, interrupted, GIVE_UP_MS);
 }
 
 /**

@@ -6,12 +6,9 @@
 import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import { once } from 'node:events';
 import { expect, test } from 'vitest';
-import { toBatch } from '../../../src/client/core.ts';
 import { builtCommand } from '../../support/built-command.ts';
 import { ClusterProcesses } from '../../support/cluster-processes.ts';
 import { brokersOf } from './text-round-trip.ts';
-
-const DEMO = { topic: 'demo', partition: 0, acks: -1, timeoutMs: 10_000 } as const;
 
 /**
  * Starts a CLI command in the background. `said(text)` waits until the command has printed `text`
@@ -59,11 +56,11 @@ test('during an outage, the produce and consume commands report what they are wa
   await using cluster = await ClusterProcesses.start();
   await cluster.createTopic('demo');
   const reading = await begin(cluster, 'consume', 'demo');
-  await cluster.ask((client) => client.produce({ ...DEMO, records: toBatch([{ value: 'zero' }]) }));
+  const { child, said, stderr } = await begin(cluster, 'produce', 'demo');
+  child.stdin.write('zero\n');
   await once(reading.child.stdout, 'data');
   const leader = await cluster.leaderOf({ topic: 'demo', partition: 0 });
   for (const nodeId of cluster.nodeIds) if (nodeId !== leader) await cluster.kill9(nodeId);
-  const { child, said, stderr } = await begin(cluster, 'produce', 'demo');
   child.stdin.write('one\ntwo\n');
   await said('2 records are still not acknowledged');
   expect(stderr()).toContain('npx flotilla cluster health');
@@ -75,4 +72,10 @@ test('during an outage, the produce and consume commands report what they are wa
   reading.child.kill('SIGTERM');
   await once(reading.child, 'close');
   expect(reading.stderr()).toContain('1 record, 4 B');
+  const late = await begin(cluster, 'produce', 'demo');
+  const closed = once(late.child, 'close');
+  late.child.stdin.end('three\n');
+  await late.said('cannot reach a majority');
+  await cluster.restart(cluster.nodeIds.find((nodeId) => nodeId !== leader)!);
+  expect(await closed).toEqual([0, null]);
 });
