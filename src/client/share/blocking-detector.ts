@@ -17,6 +17,8 @@ export class BlockingDetector {
   state: 'unknown' | 'probing' | 'free' | 'blocking' = 'unknown';
   /** How many blocks there have been. */
   blocks = 0;
+  /** When jobs last had to run one at a time, on the monotonic clock. */
+  blockedAtMs = -Infinity;
   private readonly clock: Clock;
   private readonly changed: () => void;
   private quietMs = BLOCKING_MS / 10;
@@ -62,6 +64,7 @@ export class BlockingDetector {
     this.blocks += 1;
     if (!this.hasCallBlocked && ms < this.harmfulMs) return false;
     this.state = 'blocking';
+    this.blockedAtMs = this.clock.monotonic();
     this.quietMs = Math.min(ms / 10, QUIET_MS_MAX);
     if (this.running > 0) this.startWatch();
     return true;

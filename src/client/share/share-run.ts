@@ -237,9 +237,8 @@ export class ShareRun {
       // The locks of waiting jobs would run down during a block, and other workers may be idle.
       if (blocking.state === 'blocking' && !this.isAlone()) return this.putBackUnstarted();
       const delivery = this.waiting[0]!;
-      const wanted = blocking.state === 'free' ? this.waiting.length : 1;
       const mayStart = (): boolean =>
-        this.receiver.demand > 0 && (this.limiter?.take(wanted) ?? true);
+        this.receiver.demand > 0 && (this.limiter?.take(this.permitsWanted()) ?? true);
       if (!delivery.isOver && !mayStart()) {
         // A job that waited here for the rate limit would lose an attempt if the worker crashed.
         if (this.limiter?.isThrottled) this.putBackUnstarted();
@@ -256,6 +255,14 @@ export class ShareRun {
       this.receiver.take(delivery, () => this.ended(delivery));
       if (blocking.called(clock.monotonic() - startedMs)) this.putBackUnstarted();
     }
+  }
+
+  /** A block returns the waiting jobs, and their permits would be lost for the rest of the period. */
+  private permitsWanted(): number {
+    const { platform, rateLimit } = this.context;
+    const { state, blockedAtMs } = this.blocking;
+    const mayBlock = platform.clock.monotonic() - blockedAtMs < 2 * rateLimit!.perMs;
+    return state === 'free' && !mayBlock ? this.waiting.length : 1;
   }
 
   private handleSuspect(): void {

@@ -1,0 +1,31 @@
+// Goal: a worker whose handlers block the event loop keeps its throughput. Method: simulated brokers,
+// and a worker whose clock jumps in the handler.
+import { expect, it } from 'vitest';
+import type { Clock } from '../../../src/platform/clock.ts';
+import { ClientWorld, TOPIC } from '../../support/client-world.ts';
+
+function blockingClient(world: ClientWorld) {
+  const real = world.simulation.clock('client');
+  let blockedMs = 0;
+  const clock: Clock = {
+    now: () => real.now(),
+    monotonic: () => real.monotonic() + blockedMs,
+    setTimer: (delayMs, fire) => real.setTimer(delayMs, fire),
+  };
+  return { kafka: world.kafka({ config: { clock } }), block: (ms: number) => (blockedMs += ms) };
+}
+
+it('jobs that block and then wait get the whole rate limit', () =>
+  ClientWorld.run({}, async (world) => {
+    const { kafka, block } = blockingClient(world);
+    const jobs = kafka.topic(TOPIC);
+    await jobs.send(Array.from({ length: 30 }, (_, value) => ({ value })));
+    let runs = 0;
+    await jobs.worker({ groupId: 'workers', rateLimit: { max: 10, per: '1m' } }).run(() => {
+      runs += 1;
+      block(600);
+      return world.pause(2000);
+    });
+    await world.pause(90_000);
+    expect(runs).toBe(20);
+  }));
