@@ -58,14 +58,16 @@ const IN_FLIGHT_MAX = 3;
 const ENTRIES_MAX = 500;
 /** One failover can reject hundreds of acknowledgements, so only one in this time is logged. */
 const LOG_EVERY_MS = 1000;
+/** A partition that has no leader for longer than this is not just electing one. */
+const FAILOVER_MS = 10_000;
 const NO_LEADER: ReadonlySet<string> = new Set(['LEADER_NOT_AVAILABLE', 'NOT_LEADER_OR_FOLLOWER']);
 
 export class AcknowledgementSender {
   private readonly context: MemberContext;
   private readonly onBacklogReduced: () => void;
   private readonly open = new Set<Entry>();
-  /** The pending acknowledgements whose partition had no leader at the last attempt. */
-  private readonly leaderless = new Set<Entry>();
+  /** The pending acknowledgements whose partition had no leader at the last attempt, and since when. */
+  private readonly leaderless = new Map<Entry, number>();
   private readonly timers = new Set<Timer>();
   private queue: Entry[] = [];
   private inFlight = 0;
@@ -95,6 +97,13 @@ export class AcknowledgementSender {
    */
   get backlog(): number {
     return this.open.size - this.leaderless.size;
+  }
+
+  /** True if an acknowledgement is pending, other than for a partition that seems to stay offline. */
+  get expectsResponse(): boolean {
+    if (this.backlog > 0) return true;
+    const nowMs = this.context.platform.clock.monotonic();
+    return [...this.leaderless.values()].some((sinceMs) => nowMs - sinceMs < FAILOVER_MS);
   }
 
   add(entry: Entry): void {
@@ -238,7 +247,8 @@ export class AcknowledgementSender {
     if (rejection === undefined) return this.finish(entries, true);
     const { platform, logger } = this.context;
     if (NO_LEADER.has(rejection.name)) {
-      for (const entry of entries) this.leaderless.add(entry);
+      const nowMs = platform.clock.monotonic();
+      for (const entry of entries) this.leaderless.set(entry, this.leaderless.get(entry) ?? nowMs);
       this.onBacklogReduced();
     } else for (const entry of entries) this.leaderless.delete(entry);
     if (rejection.name === 'INVALID_RECORD_STATE') {

@@ -113,6 +113,10 @@ export class AcquiredRecords {
     return this.acknowledgements.size + this.returns.size;
   }
 
+  get expectsResponse(): boolean {
+    return this.acknowledgements.expectsResponse || this.returns.expectsResponse;
+  }
+
   async receive({ lockMs, partitions }: FetchResponse, fetchNumber: number): Promise<Fetched> {
     const deliveries: AcquiredRecord[] = [];
     for (const fetched of partitions) await this.receivePartition(fetched, fetchNumber, deliveries);

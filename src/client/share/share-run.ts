@@ -209,9 +209,9 @@ export class ShareRun {
     return this.slots.size === 0 && this.acquiredRecords.unconfirmed === 0;
   }
 
-  /** True if the next job is the only one that is waiting, running or not yet acknowledged. */
-  private isAlone(): boolean {
-    return this.slots.size === 1 && this.acquiredRecords.unconfirmed === 0;
+  /** True if only `count` jobs are waiting or running, and a block would delay no acknowledgement. */
+  private holdsOnly(count: number): boolean {
+    return this.slots.size === count && !this.acquiredRecords.expectsResponse;
   }
 
   private get takesJobs(): boolean {
@@ -235,7 +235,7 @@ export class ShareRun {
     while (this.waiting.length > 0 && this.takesJobs) {
       if (blocking.state === 'probing') return;
       // The locks of waiting jobs would run down during a block, and other workers may be idle.
-      if (blocking.state === 'blocking' && !this.isAlone()) return this.putBackUnstarted();
+      if (blocking.state === 'blocking' && !this.holdsOnly(1)) return this.putBackUnstarted();
       const delivery = this.waiting[0]!;
       const mayStart = (): boolean =>
         this.receiver.demand > 0 && (this.limiter?.take(this.permitsWanted()) ?? true);
@@ -298,7 +298,8 @@ export class ShareRun {
     const isBlocking = this.blocking.state === 'blocking';
     if (!fetcher?.isOpen || fetcher.isBusy || this.backoff || !this.takesJobs) return;
     if (this.limiter?.isThrottled) return;
-    if (this.suspect || this.blocking.state === 'probing' || (isBlocking && !this.isIdle)) return;
+    if (this.suspect || this.blocking.state === 'probing' || (isBlocking && !this.holdsOnly(0)))
+      return;
     const unconfirmedMax =
       UNCONFIRMED_PER_SLOT * context.concurrency + UNCONFIRMED_AHEAD * this.prefetched.wanted;
     if (this.acquiredRecords.backlog >= unconfirmedMax) return;

@@ -29,3 +29,23 @@ it('jobs that block and then wait get the whole rate limit', () =>
     await world.pause(90_000);
     expect(runs).toBe(20);
   }));
+
+it('a result for a partition without a leader does not stop the other partitions', () =>
+  ClientWorld.run({}, async (world) => {
+    const broker = world.cluster.broker(1);
+    await broker.createTopic({ name: 'jobs', partitionCount: 3, replicationFactor: 1 });
+    await world.pause(1000);
+    const [topic] = await broker.describeTopics(['jobs']);
+    const { kafka, block } = blockingClient(world);
+    const jobs = kafka.topic('jobs');
+    await jobs.send({ value: 0, partition: 0 });
+    let runs = 0;
+    await jobs.worker({ groupId: 'workers' }).run(() => {
+      block(600);
+      if ((runs += 1) === 1) world.cluster.kill(topic!.partitions[0]!.replicas[0]!, 'power');
+    });
+    await world.until(() => runs === 1);
+    await jobs.send(Array.from({ length: 10 }, (_, value) => ({ value, partition: 1 })));
+    await world.pause(40_000);
+    expect(runs).toBe(11);
+  }));
