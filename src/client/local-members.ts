@@ -34,6 +34,8 @@ export interface LocalMember {
    * single offset cannot describe its progress.
    */
   readonly isByRecord: boolean;
+  /** True once the consumer is being stopped, other than by a crash. */
+  readonly isStopRequested: boolean;
   reads(topic: string): boolean;
   /**
    * The handlers that are running on the partition, including those started in earlier group

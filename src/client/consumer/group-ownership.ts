@@ -60,6 +60,7 @@ export abstract class GroupOwnership<Session extends ActiveSession>
   readonly groupId: string;
   readonly isByRecord: boolean;
   session: Session | undefined;
+  isStopRequested = false;
   protected readonly context: ConsumerContext;
   protected readonly host: OwnershipHost;
   protected readonly offsets: GroupOffsets;
@@ -111,6 +112,7 @@ export abstract class GroupOwnership<Session extends ActiveSession>
   }
 
   stop(failure?: string): Promise<void> {
+    this.isStopRequested ||= failure === undefined;
     this.stopping ??= this.leave(failure);
     return this.stopping;
   }

@@ -144,3 +144,42 @@ it.each(['fenced', 'disconnected'])(
       { brokers: 1 },
     ),
 );
+
+it.each([1000, 150_000])(
+  'a consumer that is stopped %i ms into an outage does not wait for its end',
+  (afterMs) =>
+    withTopics(
+      async (world) => {
+        const { kafka, simulation } = world;
+        await kafka.topic(IN.topic).send({ value: 0 });
+        const producer = await producerOf(kafka);
+        let isDown = false;
+        world.interceptor = async (request, pass) => {
+          if (request.kind !== 'end') return pass();
+          world.interceptor = undefined;
+          await pass();
+          world.cluster.kill(1, 'power');
+          isDown = true;
+          return new Promise(() => undefined);
+        };
+        const delivered: string[] = [];
+        const handler = ({ offset }: { offset: string }) => {
+          delivered.push(offset);
+          const next = offsetOf('copy', IN, Number(offset) + 1);
+          return producer.transaction(({ sendOffsets }) => sendOffsets(next));
+        };
+        const consumer = kafka.topic(IN.topic).consumer({ groupId: 'copy', fromBeginning: true });
+        await consumer.run(handler);
+        await until(world, () => isDown);
+        await pause(simulation, afterMs);
+        const stopped = consumer.stop().then(() => 'stopped');
+        expect(await Promise.race([stopped, pause(simulation, OUTAGE_MS)])).toBe('stopped');
+        await restart(world, 1);
+        await kafka.topic(IN.topic).send({ value: 1 });
+        await consumer.run(handler);
+        await until(world, () => delivered.length > 1);
+        expect(delivered).toEqual(['0', '1']);
+      },
+      { brokers: 1 },
+    ),
+);

@@ -80,10 +80,10 @@ export class CoordinatorClient {
   /**
    * Commits the transaction. Rejects with FlotillaOutcomeUnknown if the transaction may have
    * committed. Any other error means that it has not committed. `wasTried` is true if an earlier
-   * call ended with an unknown outcome. With `outlastsOutage`, a commit that has been sent is
-   * repeated until a coordinator responds or the producer closes.
+   * call ended with an unknown outcome. While `outlastsOutage` is true, a commit that has been sent
+   * is repeated until a coordinator responds or the producer closes.
    */
-  async commit(wasTried: boolean, outlastsOutage: boolean): Promise<void> {
+  async commit(wasTried: boolean, outlastsOutage: () => boolean): Promise<void> {
     if (this.isFresh) return;
     let tries = wasTried ? 1 : 0;
     let hasWaited = false;
@@ -94,7 +94,7 @@ export class CoordinatorClient {
           return await this.end(outcome, () => (tries += 1));
         } catch (error) {
           const isOutage = error instanceof KafkaJSNumberOfRetriesExceeded;
-          if (!outlastsOutage || !isOutage || tries === 0) throw error;
+          if (!outlastsOutage() || !isOutage || tries === 0) throw error;
           if (!hasWaited) {
             logger.warn(
               `The commit is in doubt; repeating it until a broker responds. ${error.message}`,

@@ -49,9 +49,9 @@ export class OffsetCommits {
     members.histories.add(this.history);
   }
 
-  /** True if the transaction has offsets of a consumer of the same `Kafka` object. */
+  /** True if the transaction has offsets of a consumer of the same `Kafka` object that is to go on. */
   get hasMembers(): boolean {
-    return this.lent.size > 0;
+    return [...this.lent.keys()].some((session) => !this.history.get(session)?.isStopRequested);
   }
 
   async send({

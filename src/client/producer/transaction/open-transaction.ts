@@ -133,7 +133,7 @@ export class OpenTransaction {
       if (!this.failure) await Promise.all([this.sender.flush(), ...this.inFlight]);
       if (this.failure) throw onlyAbort(this.failure);
       // A member would deliver its records again if this call failed, so the outcome must be known.
-      await this.link.commit(this.ambiguousError !== undefined, this.offsets.hasMembers);
+      await this.link.commit(this.ambiguousError !== undefined, () => this.offsets.hasMembers);
     } catch (error) {
       this.ambiguousError = error instanceof FlotillaOutcomeUnknown ? error : undefined;
       if (this.ambiguousError) this.offsets.leftInDoubt();
