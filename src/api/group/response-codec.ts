@@ -251,6 +251,7 @@ function listFromWire(wire: NonNullable<Wire['list']>): GroupResponseOf<'list'> 
       ...numberIn(others, 'partitions'),
       ...numberIn(others, 'unknownPartitions'),
       ...numberIn(others, 'partialLag'),
+      ...numberIn(others, 'delayed'),
     })),
     ...(wire.unlisted?.length ? { unlisted: wire.unlisted } : {}),
   };

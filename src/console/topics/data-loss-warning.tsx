@@ -1,4 +1,6 @@
 /** Shows what deleting a topic's records would lose, for the confirmation dialogs. */
+import type { GroupListing } from '../../api/group/requests.ts';
+import { knownLag } from '../../api/views/unknown-lag.ts';
 import { countOf } from '../../base/format-units.ts';
 import { UserText } from '../components/untrusted-text.tsx';
 import { useRights } from '../broker-client/cluster-permissions.ts';
@@ -8,11 +10,15 @@ import { furthestBehindFirst, useReaders } from './readers.tsx';
 
 const NAMED_MAX = 5;
 
+function lossOf(group: GroupListing): number {
+  return knownLag(group) + (group.delayed ?? 0);
+}
+
 export function Losses(contents: Contents) {
   const { name, sizeBytes } = contents;
   const { value, error } = useReaders(name).value;
   const seesAll = useRights()?.cluster.includes('describe') === true;
-  const groups = furthestBehindFirst(value?.groups ?? []);
+  const groups = furthestBehindFirst(value?.groups ?? []).toSorted((a, b) => lossOf(b) - lossOf(a));
   const more = groups.length - NAMED_MAX;
   return (
     <ul class="losses">
@@ -20,7 +26,7 @@ export function Losses(contents: Contents) {
         <strong>{messagesIn(contents)}</strong>
         {sizeBytes !== null && `, ${bytes(sizeBytes)}`}. This cannot be undone.
       </li>
-      {groups.slice(0, NAMED_MAX).map(({ groupId, members = 0, lag = 0 }) => (
+      {groups.slice(0, NAMED_MAX).map(({ groupId, members = 0, lag = 0, delayed = 0 }) => (
         <li key={groupId}>
           Group{' '}
           <strong>
@@ -28,6 +34,7 @@ export function Losses(contents: Contents) {
           </strong>{' '}
           reads it{members > 0 && ` with ${countOf(members, 'member')}`}
           {lag > 0 ? `, and has not read ${countOf(lag, 'record')} yet.` : '.'}
+          {delayed > 0 && ` It has ${countOf(delayed, 'record')} waiting for a retry.`}
         </li>
       ))}
       {more > 0 && <li>{countOf(more, 'more group reads', 'more groups read')} it.</li>}

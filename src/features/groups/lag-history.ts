@@ -46,7 +46,7 @@ interface Position extends TopicPartition, Delivered {
 
 export type GroupLag = Pick<
   GroupListing,
-  'lag' | 'trend' | 'partitions' | 'unknownPartitions' | 'partialLag'
+  'lag' | 'trend' | 'partitions' | 'unknownPartitions' | 'partialLag' | 'delayed'
 >;
 
 const INTERVAL_MS = 10_000;
@@ -185,19 +185,22 @@ export class LagHistory {
     shard: GroupShard,
     activeCoordinator: ActiveGroupCoordinator,
   ): ReadonlyMap<string, GroupLag> {
-    const partitionsByGroup = new Map<string, readonly string[]>();
+    const partitionsByGroup = new Map<string, readonly Position[]>();
     for (const groupId of groupIds) {
-      const read = Array.from(
-        this.positionsOf(groupId, shard, activeCoordinator, topic),
-        showTopicPartition,
-      );
+      const read = [...this.positionsOf(groupId, shard, activeCoordinator, topic)];
       if (read.length > 0) partitionsByGroup.set(groupId, read);
     }
     this.list([...partitionsByGroup.keys()], shard, activeCoordinator);
     return new Map(
-      Array.from(partitionsByGroup, ([groupId, names]): [string, GroupLag] => {
+      Array.from(partitionsByGroup, ([groupId, read]): [string, GroupLag] => {
+        const names = read.map(showTopicPartition);
+        const delayed = read.reduce((sum, { delivered }) => sum + (delivered?.delayed ?? 0), 0);
         const samples = this.currentSamples(groupId, activeCoordinator, names);
-        const { lag, ...rest } = { partitions: names.length, ...lagIn(totalOf(samples)) };
+        const { lag, ...rest } = {
+          partitions: names.length,
+          ...(delayed > 0 && { delayed }),
+          ...lagIn(totalOf(samples)),
+        };
         const unknownPartitions = names.length - samples.length;
         if (lag !== undefined && unknownPartitions === 0) return [groupId, { ...rest, lag }];
         return [groupId, { ...rest, unknownPartitions, partialLag: lag ?? 0 }];

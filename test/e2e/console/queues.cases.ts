@@ -13,7 +13,7 @@ export const cases: ConsoleCases = (rig) => {
     const config = { 'console.writes': true };
     cluster = await startCluster({
       brokers: 1,
-      topics: { mails: 1, orders: 2, bills: 1, jobs: 1 },
+      topics: { mails: 1, orders: 2, bills: 1, jobs: 1, reminders: 1 },
       config,
     });
   });
@@ -53,6 +53,17 @@ export const cases: ConsoleCases = (rig) => {
     await page.getByText('0 dead letters in').waitFor();
     await eventually(() => expect(done).toEqual(['bad']));
     await worker.stop({ graceMs: 0 });
+  });
+
+  it('the warning before a topic is deleted names its postponed jobs', async () => {
+    await using reminders = cluster.kafka().topic('reminders');
+    await reminders.send([{ value: 1 }, { value: 2 }]);
+    await using worker = reminders.worker({ groupId: 'reminder' });
+    await worker.run((job) => job.postpone('1h'));
+    const page = await rig().open('/topics/reminders', { url: cluster.url });
+    await page.getByText('Actions', { exact: true }).click();
+    await page.getByRole('button', { name: 'Delete topic' }).click();
+    await page.getByText('It has 2 records waiting for a retry.').waitFor();
   });
 
   it("a group's page starts with its dead letters and their values, and retries all of them", async () => {

@@ -53,6 +53,9 @@ it.each([0, 3_600_000])(
       await shown();
       await stage.pause(20_000);
       expect(await shown()).toEqual({ lags: [0, 0, 0], delayed: 30, seconds: 0 });
+      const { topic } = (await queue.progress())!;
+      const readers = await stage.broker.group({ kind: 'list', withLag: true, topic });
+      expect(readers.groups).toMatchObject([{ lag: 0, delayed: 30 }]);
       // Kafka's DescribeShareGroupOffsets and older clients report this field.
       expect((await queue.progress())?.lag).toBe(30);
       const { findings } = (await explanationOf(stage.broker, QUEUE))!;
