@@ -28,7 +28,7 @@ it('the CLI shows which share group member holds which records, and lists, shows
   await worker.subscribe({ topics: ['mails'] });
   await worker.run(async (job) => {
     if (String(job.value) === 'slow') await new Promise(() => undefined);
-    if (isRepaired) done.push(String(job.value));
+    if (isRepaired) done.push(`${String(job.value)} ${job.id}`);
     else await job.reject(`No ${String(job.value)}`);
   });
   await eventually(async () => {
@@ -50,7 +50,7 @@ it('the CLI shows which share group member holds which records, and lists, shows
   expect(await run('group dead-letters delete mailer mails/0/1')).toContain('Deleted 1 dead');
   expect(await run('group dead-letters retry mailer --all')).toContain('Retried 1 dead');
   expect(await run('group dead-letters retry mailer mails/0/2')).toContain('has no dead letter');
-  await eventually(() => expect(done).toEqual(['worse']));
+  await eventually(() => expect(done).toEqual(['worse mails/0/2']));
   await worker.stop({ graceMs: 0 });
 });
 

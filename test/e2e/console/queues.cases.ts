@@ -27,7 +27,7 @@ export const cases: ConsoleCases = (rig) => {
     await worker.run(async (job) => {
       if (job.offset === '0') await new Promise(() => undefined);
       if (job.offset === '1') await job.reject(MARKUP);
-      else done.push(String(job.value));
+      else done.push(`${String(job.value)} ${job.id}`);
     });
     const page = await rig().open('/groups', { url: cluster.url });
     await page
@@ -51,7 +51,7 @@ export const cases: ConsoleCases = (rig) => {
     await page.getByRole('dialog').getByText('All other consumers').waitFor();
     await page.getByRole('dialog').getByRole('button', { name: 'Retry' }).click();
     await page.getByText('0 dead letters in').waitFor();
-    await eventually(() => expect(done).toEqual(['bad']));
+    await eventually(() => expect(done).toEqual(['bad mails/0/1']));
     await worker.stop({ graceMs: 0 });
   });
 
