@@ -86,6 +86,8 @@ export interface Connection {
    * wait for `drained`. The chunks must not change afterward.
    */
   send(chunks: readonly Uint8Array[]): boolean;
+  /** Writes the sent frames at once, if the transport would hold them until the end of the turn. */
+  uncork?(): void;
   /** Limits the size of subsequent frames. Cannot exceed the transport's own limit. */
   limitFrames?(bytesMax: number): void;
   pause(): void;

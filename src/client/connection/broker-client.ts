@@ -389,6 +389,10 @@ export class BrokerClient implements api.BrokerApi {
     return this.call('share', { share }, this.timeoutMs(waitMs));
   }
 
+  uncork(): void {
+    this.connection.uncork?.();
+  }
+
   async findCoordinator(groupId: string): Promise<api.BrokerDescription> {
     return responses.brokerDescription.fromWire(
       await this.call('findCoordinator', { findCoordinator: { groupId } }),

@@ -81,6 +81,8 @@ export interface FlotillaConnection extends BrokerApi, ShareApi {
   /** @internal */
   readonly fetches: BrokerClient['fetches'];
   /** @internal */
+  uncork?(): void;
+  /** @internal */
   readonly backlog?: BrokerClient['backlog'];
   /** @internal */
   readonly useBacklogDetector: BrokerClient['useBacklogDetector'];

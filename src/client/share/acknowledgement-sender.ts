@@ -130,8 +130,13 @@ export class AcknowledgementSender {
     this.finish([...this.open], false);
   }
 
-  private flush(): void {
-    while (this.inFlight < IN_FLIGHT_MAX && this.queue.length > 0) {
+  /** Does not wait for the requests in flight, whose responses a blocked event loop cannot read. */
+  sendAll(): void {
+    this.flush(Infinity);
+  }
+
+  private flush(inFlightMax = IN_FLIGHT_MAX): void {
+    while (this.inFlight < inFlightMax && this.queue.length > 0) {
       this.inFlight += 1;
       void this.send(this.takeByPartition(), 0).then(() => {
         this.inFlight -= 1;

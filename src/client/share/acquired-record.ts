@@ -34,8 +34,8 @@ interface Arrival extends TopicPartition {
 export interface DeliveryHost {
   isStopping(): boolean;
   extend(delivery: AcquiredRecord, ms: number): void;
-  /** Called with how late a timer has fired. */
-  stalled(ms: number): void;
+  /** Called with how late a timer is, and how long ago it was set. The block lies between the two. */
+  stalled(lateMs: number, elapsedMs: number): void;
 }
 
 export class AcquiredRecord {

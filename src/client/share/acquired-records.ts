@@ -85,6 +85,7 @@ export class AcquiredRecords {
   private readonly held = new Map<string, Held>();
   private readonly changed: () => void;
   private timer: Timer | undefined;
+  private dueMs = 0;
   private isClosed = false;
 
   /**
@@ -144,14 +145,18 @@ export class AcquiredRecords {
     }
   }
 
+  /** Call this when a job ends, because the next one may block before any timer can fire. */
+  renewIfBlocked(): void {
+    if (this.timer && !this.isClosed && this.lateMs > BLOCKED_MS) this.renewNow();
+  }
+
   /** Aborts all held records. Nothing is sent after this. */
   close(why: Error): void {
     this.isClosed = true;
     this.timer?.cancel();
     for (const { delivery } of this.held.values()) delivery.abort(why);
     this.held.clear();
-    for (const queue of [this.acknowledgements, this.returns, this.renewals, this.extensions])
-      queue.close();
+    for (const sender of this.senders) sender.close();
   }
 
   private async receivePartition(
@@ -251,17 +256,36 @@ export class AcquiredRecords {
   }
 
   private renewLater(): void {
-    if (this.isClosed) return;
+    if (this.isClosed || this.timer) return;
     const { clock } = this.context.platform;
-    const dueMs = clock.monotonic() + RENEW_EVERY_MS;
-    this.timer ??= clock.setTimer(RENEW_EVERY_MS, () => {
-      this.timer = undefined;
-      const lateMs = clock.monotonic() - dueMs;
-      if (lateMs > BLOCKED_MS) this.host.stalled(lateMs);
-      this.checkRenewals(lateMs > BLOCKED_MS);
-      this.renewAll();
-      if (this.held.size > 0) this.renewLater();
-    });
+    this.dueMs = clock.monotonic() + RENEW_EVERY_MS;
+    this.timer = clock.setTimer(RENEW_EVERY_MS, () => this.renewNow());
+  }
+
+  private renewNow(): void {
+    const { context, lateMs } = this;
+    const wasBlocked = lateMs > BLOCKED_MS;
+    this.timer?.cancel();
+    this.timer = undefined;
+    this.checkRenewals(wasBlocked);
+    this.renewAll({ evenIfPending: wasBlocked });
+    if (wasBlocked) {
+      this.host.stalled(lateMs, lateMs + RENEW_EVERY_MS);
+      const allowedMs =
+        Math.max(Math.min(this.held.size, context.concurrency), 1) * context.handlerTimeout;
+      context.blockMsMax = Math.max(context.blockMsMax, Math.min(2 * lateMs, allowedMs));
+      for (const sender of this.senders) sender.sendAll();
+      context.cluster.control.cluster.currentConnection()?.uncork?.();
+    }
+    if (this.held.size > 0) this.renewLater();
+  }
+
+  private get lateMs(): number {
+    return this.context.platform.clock.monotonic() - this.dueMs;
+  }
+
+  private get senders(): AcknowledgementSender[] {
+    return [this.acknowledgements, this.returns, this.renewals, this.extensions];
   }
 
   private checkRenewals(wasBlocked: boolean): void {

@@ -38,6 +38,11 @@ export interface MemberContext extends ShareContext {
   readonly memberId: string;
   readonly topics: readonly string[];
   readonly fromBeginning: boolean;
+  /**
+   * The longest block of the event loop to expect, judging by those so far. Concurrent jobs can block
+   * one after another with no chance of a renewal in between, so the locks must outlast this.
+   */
+  blockMsMax: number;
 }
 
 /**
@@ -48,8 +53,9 @@ export const LOCK_MARGIN_MS = 5000;
 const INT32_MAX = 0x7fff_ffff;
 
 /** `extendedMs` is the time that is left of a job's `extend`. */
-export function lockMsOf({ handlerTimeout }: ShareSettings, extendedMs = 0): number {
-  return Math.min(Math.ceil(Math.max(handlerTimeout, extendedMs)) + LOCK_MARGIN_MS, INT32_MAX);
+export function lockMsOf({ handlerTimeout, blockMsMax }: MemberContext, extendedMs = 0): number {
+  const neededMs = Math.max(handlerTimeout, extendedMs, blockMsMax);
+  return Math.min(Math.ceil(neededMs) + LOCK_MARGIN_MS, INT32_MAX);
 }
 
 /**

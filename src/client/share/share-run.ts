@@ -90,7 +90,10 @@ export class ShareRun {
     );
     this.blocking = new BlockingDetector(context, () => this.wake());
     const host = {
-      stalled: (ms: number) => void this.blocking.stalled(ms),
+      stalled: (lateMs: number, elapsedMs: number) => {
+        this.blocking.stalled(lateMs);
+        this.deadlines.discount(elapsedMs, context);
+      },
       isStopping: () => this.isStopping,
       extend: (delivery: AcquiredRecord, ms: number) => this.deadlines.extend(delivery, ms),
     };
@@ -398,6 +401,7 @@ export class ShareRun {
 
   private ended(delivery: AcquiredRecord): void {
     this.prefetched.jobTook(this.freeSlot(delivery) ?? Infinity);
+    this.acquiredRecords.renewIfBlocked();
   }
 
   /** Returns how long the job ran, if it was still running. */

@@ -128,7 +128,7 @@ export class ShareWorker {
       throw rejection('This worker has no topics; call subscribe() first.');
     const { context, fromBeginning = true } = this;
     const memberId = uuidToText(context.platform.random.bytes(16));
-    const member = { ...context, memberId, topics: [...this.topics], fromBeginning };
+    const member = { ...context, memberId, topics: [...this.topics], fromBeginning, blockMsMax: 0 };
     const abort = (): void => void this.halt(running, undefined);
     const run = new ShareRun(member, receiver);
     const running: Running = { run, unlisten: listenForAbort(signal, abort) };

@@ -255,7 +255,7 @@ export class WsConnection implements Connection {
     atEndOfTurn(() => this.uncork());
   }
 
-  private uncork(): void {
+  uncork(): void {
     if (!this.isCorked) return;
     this.isCorked = false;
     this.sendsOfEarlierTicks = this.sends;

@@ -31,6 +31,8 @@ const STRETCH = { wait: 1, block: 4000 };
 const ONCE: Record<string, Case> = {
   'jobs-that-block': { ...WORKER, steps: [{ block: 1300 }] },
   'jobs-that-await-first': { ...WORKER, steps: [{ wait: 1, block: 1300 }] },
+  'jobs-that-start-together': { ...WORKER, steps: [{ wait: 300, block: 1300 }] },
+  'jobs-that-await-last': { ...WORKER, steps: [{ wait: 300, block: 650 }, { wait: 300 }] },
   'an-extended-job': { ...WORKER, count: 1, steps: [{ extend: '1m', block: 12_000 }] },
   'a-job-in-stretches': {
     ...WORKER,
@@ -60,6 +62,8 @@ beforeAll(async () => {
   const cases = Object.entries({ ...ONCE, ...TOO_LONG });
   const topics = Object.fromEntries(cases.map(([name]) => [name, 1]));
   cluster = await startCluster({ brokers: 1, topics });
+  // Each program has an exit listener.
+  process.setMaxListeners(process.getMaxListeners() + cases.length);
   const script = join(ROOT, 'test/e2e/client/blocking-handler.mjs');
   const client = join(await builtCommand(), '../../library/client.mjs');
   for (const [name, one] of cases) {

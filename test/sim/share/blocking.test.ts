@@ -49,3 +49,30 @@ it('a result for a partition without a leader does not stop the other partitions
     await world.pause(40_000);
     expect(runs).toBe(11);
   }));
+
+it.each([
+  [1, 13],
+  [4, 40],
+])('of %i jobs that never end, each times out after %i s, mostly blocked', (count, seconds) =>
+  ClientWorld.run({}, async (world) => {
+    const jobs = world.kafka({ canSleep: true }).topic(TOPIC);
+    await jobs.send(Array.from({ length: count }, (_, value) => ({ value })));
+    const aborts: string[] = [];
+    await jobs
+      .worker({ groupId: 'workers', handlerTimeout: '10s', attempts: 1 })
+      .run(({ signal }) => {
+        signal.addEventListener('abort', () => aborts.push(String(signal.reason)));
+        return new Promise(() => undefined);
+      });
+    // The second block outlasts the first locks.
+    for (const blockMs of [12_000, 17_000, 3000]) {
+      await world.pause(1000);
+      world.simulation.suspendNode('client');
+      await world.pause(blockMs);
+      world.simulation.resumeNode('client');
+    }
+    await world.until(() => aborts.length === count);
+    const tookMs = aborts.map((text) => Number(/not handled within (\d+)/.exec(text)?.[1]));
+    expect(tookMs.map((ms) => Math.round(ms / 1000))).toEqual(aborts.map(() => seconds));
+  }),
+);
