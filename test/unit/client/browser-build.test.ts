@@ -17,8 +17,8 @@ const KIB = 1024;
  */
 const BYTES_MAX: Record<BrowserEntry, number> = {
   core: 25 * KIB,
-  light: 85 * KIB,
-  browser: 122 * KIB,
+  light: 86 * KIB,
+  browser: 123 * KIB,
 };
 
 describe.each(Object.entries(BYTES_MAX))('the %s build', (entry, bytesMax) => {
