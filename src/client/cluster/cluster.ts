@@ -777,7 +777,7 @@ function autoCreateDisabled(error: unknown): Error {
  * whether the topic exists. The request then counts as failed, and repeated failures make the
  * client switch to another broker.
  */
-function requireTopicMetadata(topics: TopicDescription[]): TopicDescription[] {
+export function requireTopicMetadata(topics: TopicDescription[]): TopicDescription[] {
   const unanswered = topics.find(({ error }) => error?.name === 'LEADER_NOT_AVAILABLE');
   if (unanswered === undefined) return topics;
   throw new BrokerError('LEADER_NOT_AVAILABLE', unanswered.error!.message);

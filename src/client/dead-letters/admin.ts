@@ -3,7 +3,7 @@ import type { ShareApi } from '../../api/broker-api.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { groupEntries } from '../admin/group-configs.ts';
 import { checkName, checkNames } from '../admin/validate-arguments.ts';
-import type { Cluster } from '../cluster/cluster.ts';
+import { requireTopicMetadata, type Cluster } from '../cluster/cluster.ts';
 import { decompressBatch } from '../codecs/batch-compression.ts';
 import { parkedTopicOf } from '../consumer/retries/retry-headers.ts';
 import { toKafkaJSError } from '../error-mapping.ts';
@@ -114,7 +114,8 @@ function brokerOf(cluster: Cluster, { topic }: DeadLetterQueue): Writer & ShareA
       throw brokerErrorIn(error) ?? error;
     });
   return {
-    describeTopics: (names) => request('Metadata', (broker) => broker.describeTopics(names)),
+    describeTopics: (names) =>
+      request('Metadata', (broker) => broker.describeTopics(names).then(requireTopicMetadata)),
     listOffsets: (wanted) => request('ListOffsets', (broker) => broker.listOffsets(wanted)),
     fetch: (wanted) => request('Fetch', (broker) => broker.fetch(wanted)),
     share: (wanted) => request('DescribeShareGroupOffsets', (broker) => askShare(broker, wanted)),
