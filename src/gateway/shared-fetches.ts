@@ -22,7 +22,8 @@ const LATE_MS = 5000;
 export interface FetchReceiver {
   /** True if `fetched` may take long, so that it must run in a slice of the `DeliveryQueue`. */
   readonly decodesBatches?: boolean;
-  fetched(result: FetchResult): void;
+  /** `listedOffset` is an end offset that may be newer than the result. See listed-offsets.ts. */
+  fetched(result: FetchResult, listedOffset?: number): void;
   /** `dueMs` is when the leader should have responded, if the request does not imply that. */
   failed(error: unknown, dueMs?: number): void;
 }

@@ -71,6 +71,7 @@ export class ConnectionReaders {
 
   /** Called when the client learns a partition's end offset, which it may then wait to reach. */
   awaitOffset({ topic, partition }: TopicPartition, offset: number): void {
+    this.modules.filters.listed.add({ topic, partition }, offset);
     const readers = this.readers?.get(partition)?.filter((one) => one.options.tp.topic === topic);
     if (readers === undefined) return;
     for (const reader of readers) reader.awaitOffset(offset);

@@ -148,8 +148,9 @@ export class FilteredReader implements FetchSource, WaitingReader {
     const skips = sent.offset > request.offset;
     source.fetch(sent, {
       decodesBatches: true,
-      fetched: (result) => {
+      fetched: (result, listedOffset = 0) => {
         if (this.receiver === undefined) return;
+        if (this.leaderEpoch === undefined) this.awaitOffset(listedOffset);
         // The reader must learn of deleted records, as it would without the cache.
         if (usesCache && from.offset < result.logStartOffset) return this.send(from, from);
         cache.add(sent, result.batches);

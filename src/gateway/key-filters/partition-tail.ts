@@ -14,6 +14,7 @@ import { emptyBatchBefore } from '../../record/empty-batches.ts';
 import { keysIn, PLAIN_BYTES_MAX, type KeyPattern } from '../../record/key-filter.ts';
 import { endOffsetOf } from '../../storage/reading/find-timestamp.ts';
 import type { DeliveryQueue } from '../delivery-queue.ts';
+import type { ListedOffsets } from '../listed-offsets.ts';
 import type { FetchReceiver, FetchSource } from '../shared-fetches.ts';
 import { logName, type KeyCache, type KeySearch } from './key-cache.ts';
 import { KeyIndex } from './key-index.ts';
@@ -24,6 +25,7 @@ export interface FilterModules {
   readonly clock: Clock;
   readonly deliveries: DeliveryQueue;
   readonly cache: KeyCache;
+  readonly listed: ListedOffsets;
   /** By `tailName`. A tail adds and removes itself. */
   readonly tails: Map<string, PartitionTail>;
 }

@@ -8,6 +8,7 @@ import type { Clock } from '../../platform/clock.ts';
 import { DeliveryQueue } from '../delivery-queue.ts';
 import { KeyCache } from '../key-filters/key-cache.ts';
 import type { FilterModules } from '../key-filters/partition-tail.ts';
+import { ListedOffsets } from '../listed-offsets.ts';
 import { fetchInTime, fetchKey, type FetchReceiver, type FetchSource } from '../shared-fetches.ts';
 import { SharedTimers } from '../shared-timers.ts';
 import { StartPacer } from '../start-pacer.ts';
@@ -43,7 +44,14 @@ export class FanOut {
     this.timers = new SharedTimers(clock, this.deliveries);
     this.starts = new StartPacer(clock, this.deliveries);
     const cache = new KeyCache(broker, clock, keyCacheBytes);
-    this.filters = { source: this, clock, deliveries: this.deliveries, cache, tails: new Map() };
+    this.filters = {
+      source: this,
+      clock,
+      deliveries: this.deliveries,
+      cache,
+      tails: new Map(),
+      listed: new ListedOffsets(),
+    };
   }
 
   /**
@@ -63,7 +71,10 @@ export class FanOut {
   private start(key: string, request: FetchRequest): FetchReceiver[] {
     const receivers: FetchReceiver[] = [];
     this.inFlight.set(key, receivers);
+    const endRead = request.waitMsMax === 0 ? this.filters.listed.startRead(request) : undefined;
+    let listedOffset: number | undefined;
     const complete = (deliver: (receiver: FetchReceiver) => void, bytes: number): void => {
+      listedOffset = endRead?.();
       this.inFlight.delete(key);
       if (this.latest?.receivers === receivers) this.latest = undefined;
       // If only one subscriber is waiting for this fetch, deliver the result immediately. The queue
@@ -73,7 +84,8 @@ export class FanOut {
       this.deliveries.add(`${request.partition} ${request.topic}`, receivers, deliver, bytes);
     };
     fetchInTime(this.broker, this.clock, request).then(
-      (result) => complete((receiver) => receiver.fetched(result), sizeOf(result.batches)),
+      (result) =>
+        complete((receiver) => receiver.fetched(result, listedOffset), sizeOf(result.batches)),
       (error: unknown) => complete((receiver) => receiver.failed(error), 0),
     );
     return receivers;

@@ -154,6 +154,29 @@ it('`ready`, `until` and `sync()` wait for no timer', () =>
     expect(world.simulation.now - startedMs).toBeLessThan(1000);
   }));
 
+it('`until` waits for no timer after sharing a read that began before the last write', () =>
+  FeedWorld.run({ ...ONE, partitions: 1 }, async (world) => {
+    await write(world, ['ann']);
+    const broker = world.cluster.broker(1);
+    const fetch = broker.fetch.bind(broker);
+    vi.spyOn(broker, 'fetch').mockImplementationOnce(async (request) => {
+      const result = await fetch(request);
+      await world.pause(400);
+      return result;
+    });
+    const bystander = world.follow({ kind: 'client' });
+    await world.pause(100);
+    await write(world, ['bob']);
+    const startedMs = world.simulation.now;
+    const keys = [];
+    for await (const { key } of world.kafka().read(TOPIC, { ...filter, until: 'now' })) {
+      keys.push(String(key));
+    }
+    await world.pause(100);
+    expect([keys, keysOf(bystander)]).toEqual([['ann'], ['ann', 'bob']]);
+    expect(world.simulation.now - startedMs).toBeLessThan(1000);
+  }));
+
 it('a waiting client gets the keys of a new token, and no longer those of the old one', () =>
   FeedWorld.run(ONE, async (world) => {
     const feed = await started(world, { kind: 'client', grants: [filter], tokenMs: 4000 });

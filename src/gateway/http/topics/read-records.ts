@@ -296,6 +296,7 @@ export class TopicReader {
     // If the timestamp lookup below finds no record, reading starts at `end`. Get `end` before that
     // lookup, so that a record written between the two requests is not skipped.
     const end = (await list({ kind: 'latest' }))!;
+    if (options.isBounded) this.filtered.awaitOffset(tp, end);
     if (since.kind === 'end') position.next = end;
     else if (since.kind === 'time') {
       position.next = (await list({ kind: 'timestamp', timestampMs: since.timestampMs })) ?? end;
