@@ -464,7 +464,9 @@ async function openKafkaGateways(
     for (const listener of listenersOf(config, 'kafka')) {
       const tls = tlsFor(listener, modules);
       const options = { ...kafkaConnectionOptions(config, kafkaFrameBudget), logger };
-      const network = tls === undefined ? kafkaNetwork : new TcpNetwork({ ...options, tls });
+      const isRejecting = (): boolean => sessions.isStarting;
+      const network =
+        tls === undefined ? kafkaNetwork : new TcpNetwork({ ...options, tls, isRejecting });
       const entrance = {
         ...listener,
         isEncrypted: tls !== undefined,

@@ -93,7 +93,7 @@ export interface Connection {
   pause(): void;
   resume(): void;
   close(reason: string): void;
-  /** Like `close`, but the peer sees a socket error. Absent if the transport cannot do that. */
+  /** Like `close`, but the peer sees a socket error, unless it uses TLS. Absent if the transport cannot do that. */
   closeWithReset?(reason: string): void;
 }
 

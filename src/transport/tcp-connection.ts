@@ -185,11 +185,9 @@ export class TcpConnection implements Connection {
 
   closeWithReset(reason: string): void {
     if (this.closeReason !== undefined) return;
-    // Node resets only a TCP socket, and has no public way to the one below TLS.
-    const { socket } = this;
-    const tcp = 'encrypted' in socket ? (socket as { _parent?: Socket })._parent : socket;
-    tcp?.resetAndDestroy();
-    socket.destroy();
+    // Node cannot reset a TLS socket, and crashes if the socket below one is reset.
+    if ('encrypted' in this.socket) this.socket.destroy();
+    else this.socket.resetAndDestroy();
     this.ended(reason);
   }
 

@@ -34,6 +34,8 @@ export interface TcpNetworkOptions extends TcpConnectionOptions {
   readonly logger?: Logger;
   /** TLS for incoming connections. Undefined means plain TCP. */
   readonly tls?: ServerTls;
+  /** While this is true, TLS handshakes are broken off, which a client sees as a socket error. */
+  readonly isRejecting?: () => boolean;
 }
 
 const DEFAULTS: TcpNetworkOptions = {
@@ -62,7 +64,7 @@ export class TcpNetwork implements Network {
   }
 
   private createServer(accept: (connection: Connection) => void): Server {
-    const { tls, logger } = this.options;
+    const { tls, logger, isRejecting } = this.options;
     if (tls === undefined) {
       return createServer({ ...SOCKET_OPTIONS, pauseOnConnect: true }, (socket) => {
         // The connection has replaced `socket`, so the guard of the server could not close it.
@@ -76,6 +78,9 @@ export class TcpNetwork implements Network {
         accept(this.connectionOn(socket, { certifiedName: tls.userOf(socket) }));
     });
     tls.guard(server);
+    server.on('connection', (socket: Socket) => {
+      if (isRejecting?.()) socket.destroy();
+    });
     return server;
   }
 

@@ -142,15 +142,20 @@ export class KafkaSessions {
     rejectConnection(connection, rejection);
   }
 
-  /**
-   * Like Kafka, a broker takes no clients until it has caught up. kafkajs tries its next seed only
-   * after a socket error, and gives up if the connection closes during SASL.
-   */
-  rejectWhileStarting(connection: SessionConnection): boolean {
+  /** Like Kafka, a broker takes no clients until it has caught up, unless a partition needs it. */
+  get isStarting(): boolean {
     const { broker } = this.modules;
     if (broker.metadataStatus() !== 'starting') return false;
     const { logs } = broker.own.describeLogs();
-    if (logs.some(({ isLeader, topic }) => isLeader && topic !== METADATA_TOPIC)) return false;
+    return !logs.some(({ isLeader, topic }) => isLeader && topic !== METADATA_TOPIC);
+  }
+
+  /**
+   * kafkajs tries its next seed only after a socket error, and gives up if the connection closes
+   * during SASL.
+   */
+  rejectWhileStarting(connection: SessionConnection): boolean {
+    if (!this.isStarting) return false;
     connection.closeWithReset?.(STARTING);
     rejectConnection(connection, STARTING, CLOSE.tryAgainLater);
     return true;
