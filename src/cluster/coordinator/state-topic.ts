@@ -123,7 +123,7 @@ export class StateTopic {
     }
     throw new BrokerError(
       'COORDINATOR_NOT_AVAILABLE',
-      `${this.options.name} does not exist yet: ${error.message}`,
+      `${this.options.name} is not known to this broker yet: ${error.message}`,
     );
   }
 }

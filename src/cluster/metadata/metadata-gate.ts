@@ -33,6 +33,7 @@ const REASONS = {
   behind: 'has missed changes to the cluster metadata',
   'cut-off': 'cannot reach a majority of the brokers, so its cluster metadata may be out of date',
 } as const;
+const ADVICE = 'try another broker, or check the cluster with: npx flotilla cluster health';
 
 const CHECK_MS = 250;
 /** A new controller rejects a catch-up until its term start is committed. */
@@ -99,13 +100,10 @@ export class MetadataGate {
    * The retriable error that replaces a final one, such as an unknown topic or a denied permission.
    * Undefined if the metadata is current.
    */
-  error(): BrokerError | undefined {
+  error(advice = ADVICE): BrokerError | undefined {
     const { reason } = this;
     if (reason === undefined) return undefined;
-    return new BrokerError(
-      'LEADER_NOT_AVAILABLE',
-      `${reason}; try another broker, or check the cluster with: npx flotilla cluster health`,
-    );
+    return new BrokerError('LEADER_NOT_AVAILABLE', `${reason}; ${advice}`);
   }
 
   /** A peer that has reconnected counts only once it has said how new its metadata is. */

@@ -13,6 +13,7 @@ import type { AccessDecision, AccessQuery } from './access-query.ts';
 import { AclRules, type EntrySource } from './acl-rules.ts';
 import { notGranted, refusal, targetOf } from './authorization-error.ts';
 import type { MetadataGate } from '../../../cluster/metadata/metadata-gate.ts';
+import type { BrokerError } from '../../../model/errors.ts';
 
 export interface AclAuthorizerOptions {
   /** Principals such as `User:alice` that may do everything. */
@@ -71,7 +72,7 @@ export class AclAuthorizer implements Authorizer {
     }
     // A token's own limits do not depend on the metadata, but a missing ACL may have been added.
     const isFinal = this.usesStoredAcls || !isGranted(principal.grants, operation, resource);
-    const stale = isFinal ? undefined : this.gate?.error();
+    const stale = isFinal ? undefined : this.staleError();
     if (stale !== undefined) throw stale;
     if (!this.isRoutineDenial(principal, operation, resource)) {
       this.audit?.tell('access-refused', principal, { operation, resource: targetOf(resource) });
@@ -85,7 +86,16 @@ export class AclAuthorizer implements Authorizer {
     const { gate } = this;
     if (gate?.isClosed !== true || this.usesStoredAcls) return;
     // Trusted users need no ACLs, but one with a password may have been removed.
-    if (!this.isTrusted(principal) || principal.shownBy === 'password') throw gate.error()!;
+    if (!this.isTrusted(principal) || principal.shownBy === 'password') throw this.staleError()!;
+  }
+
+  /** Before the first catch-up, this user could not run the health check that the gate advises. */
+  private staleError(): BrokerError | undefined {
+    const { gate } = this;
+    if (gate?.status !== 'starting') return gate?.error();
+    return gate.error(
+      'start the other brokers, or try one of them. If a majority is lost for good, restart this one with allow.stale.logins=true.',
+    );
   }
 
   private get usesStoredAcls(): boolean {
