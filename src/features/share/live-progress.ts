@@ -37,23 +37,41 @@ export function measured(
   return { ...progress, records: recordsOf(open.delivery, nowMs), obstacle: open.obstacle, idleMs };
 }
 
+/** Keeps different due times apart, unless the extra ranges would leave other records unlisted. */
 function recordsOf(delivery: DeliveryTracker, nowMs: number): UnfinishedRecords[] {
+  const ranges = rangesOf(delivery, nowMs, isSimilarDelay);
+  return ranges.length < RECORD_RANGES_SHOWN_MAX ? ranges : rangesOf(delivery, nowMs, () => true);
+}
+
+/** Records that get the same delay one after another are not due in the same millisecond. */
+function isSimilarDelay(aMs: number, bMs: number): boolean {
+  return Math.abs(aMs - bMs) <= Math.max(1000, aMs / 10);
+}
+
+function rangesOf(
+  delivery: DeliveryTracker,
+  nowMs: number,
+  canMerge: typeof isSimilarDelay,
+): UnfinishedRecords[] {
   const ranges: UnfinishedRecords[] = [];
   for (const [offset, record] of delivery.unfinished) {
     const { state, attempts } = record;
     const [memberId, reason] = [record.lease?.holder.memberId, reasonFor(record)];
+    const isTimed = state === 'acquired' || state === 'delayed';
+    const leftMs = isTimed ? Math.max(0, Math.ceil(record.untilMs - nowMs)) : undefined;
     const last = ranges.at(-1);
     const isAlike =
       last?.lastOffset === offset - 1 &&
       last.state === state &&
       last.attempts === attempts &&
       last.memberId === memberId &&
-      last.reason === reason;
-    if (isAlike) ranges[ranges.length - 1] = { ...last, lastOffset: offset };
-    else if (ranges.length >= RECORD_RANGES_SHOWN_MAX) break;
+      last.reason === reason &&
+      (state !== 'delayed' || canMerge(last.leftMs!, leftMs!));
+    if (isAlike) {
+      const nextMs = state === 'delayed' ? Math.min(last.leftMs!, leftMs!) : last.leftMs;
+      ranges[ranges.length - 1] = { ...last, lastOffset: offset, leftMs: nextMs };
+    } else if (ranges.length >= RECORD_RANGES_SHOWN_MAX) break;
     else {
-      const isTimed = state === 'acquired' || state === 'delayed';
-      const leftMs = isTimed ? Math.max(0, Math.ceil(record.untilMs - nowMs)) : undefined;
       const heldMs = state === 'acquired' ? Math.floor(nowMs - record.acquiredAtMs) : undefined;
       const range = { firstOffset: offset, lastOffset: offset };
       ranges.push({ ...range, state, attempts, memberId, leftMs, heldMs, reason });
