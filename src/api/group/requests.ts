@@ -286,7 +286,7 @@ export interface GroupListing {
   readonly unknownPartitions?: number;
   /** The lag of the other partitions, to which `trend` then refers. */
   readonly partialLag?: number;
-  /** In a list for one topic, a share group's records whose retry is not due yet. */
+  /** A share group's records whose retry is not due yet. */
   readonly delayed?: number;
 }
 

@@ -80,6 +80,8 @@ const LIST_COLUMNS: readonly Column<GroupListing>[] = [
   { head: 'TYPE', cell: (group) => group.type },
 ];
 
+const DELAYED_COLUMN: Column<GroupListing> = { head: 'DELAYED', cell: (group) => group.delayed };
+
 const MEMBER_COLUMNS: readonly Column<GroupMemberDescription>[] = [
   { head: 'MEMBER', cell: (member) => member.memberId },
   { head: 'CLIENT', cell: (member) => member.clientId },
@@ -166,7 +168,8 @@ function registerList(group: Command): void {
           .map((one) => ({ ...one, type: one.type ?? 'classic' }))
           .filter((one) => type === undefined || one.type === type)
           .toSorted((a, b) => (a.groupId < b.groupId ? -1 : 1));
-        await printRows(options.format, LIST_COLUMNS, sorted);
+        const more = sorted.some((one) => one.delayed) ? [DELAYED_COLUMN] : [];
+        await printRows(options.format, [...LIST_COLUMNS, ...more], sorted);
         const notice = unknownLagNotice(sorted);
         if (notice)
           printNotice(

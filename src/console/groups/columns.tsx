@@ -49,7 +49,7 @@ export function partitionColumns(
     {
       title: 'Trend',
       value: ({ trend }) => trendLabel(trend),
-      cell: ({ trend, lag }) => <Trend trend={trend} lag={lag} />,
+      cell: ({ trend, lag, delayed }) => <Trend trend={trend} lag={lag} delayed={delayed} />,
       weight: 1.7,
     },
     {

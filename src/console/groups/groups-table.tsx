@@ -48,7 +48,7 @@ export function groupColumns(
     {
       title: 'Trend',
       value: ({ trend }) => trendLabel(trend),
-      cell: ({ trend, lag }) => <Trend trend={trend} lag={lag} />,
+      cell: ({ trend, lag, delayed }) => <Trend trend={trend} lag={lag} delayed={delayed} />,
       weight: 1.9,
     },
   ];

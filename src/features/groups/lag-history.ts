@@ -34,6 +34,8 @@ interface GroupHistory {
   readonly unknownPartitions: number;
   /** The lag of the other partitions. */
   readonly partialLag: number;
+  /** A share group's records whose retry was not due yet. */
+  readonly delayed: number;
 }
 
 type ByPartition = ReadonlyMap<string, readonly LagSample[]>;
@@ -246,9 +248,10 @@ export class LagHistory {
       return readsNothing ? { unknownPartitions: 0 } : {};
     }
     const { total, unknownPartitions, partialLag } = history;
-    if (unknownPartitions === 0) return lagIn(total);
+    const delayed = history.delayed > 0 && { delayed: history.delayed };
+    if (unknownPartitions === 0) return { ...lagIn(total), ...delayed };
     const trend = trendOf(totalOf(this.currentSamples(groupId, activeCoordinator)));
-    return { unknownPartitions, partialLag, ...(trend && { trend }) };
+    return { unknownPartitions, partialLag, ...delayed, ...(trend && { trend }) };
   }
 
   /** A group that a request had no time for must not appear with the lag of long ago. */
@@ -309,6 +312,7 @@ export class LagHistory {
     const details = new Map<string, readonly LagSample[]>();
     const log = { ...this.modules, groupId, endOf };
     let partialLag = 0;
+    let delayed = 0;
     let unknownPartitions = 0;
     for (const position of this.positionsOf(groupId, shard, activeCoordinator)) {
       const name = showTopicPartition(position);
@@ -318,6 +322,7 @@ export class LagHistory {
         end === undefined || from === undefined ? undefined : lagAt(position, { from, end }, log);
       if (lag !== undefined) partialLag += lag;
       else if (position.partition < log.partitionCountOf(position.topic)) unknownPartitions += 1;
+      delayed += position.delivered?.delayed ?? 0;
       details.set(name, withSample(detailsBefore?.get(name), { atMs, lag, isNew }));
     }
     this.histories.delete(groupId);
@@ -340,6 +345,7 @@ export class LagHistory {
       total,
       unknownPartitions,
       partialLag,
+      delayed,
       totalAppendedAtMs: isNewTotal ? atMs : appendedMs,
       appendedAtMs: isNew ? atMs : before.appendedAtMs,
     });

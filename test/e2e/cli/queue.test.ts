@@ -9,7 +9,7 @@ import { eventually } from '../../support/eventually.ts';
 let cluster: TestCluster;
 
 beforeAll(async () => {
-  cluster = await startCluster({ brokers: 1, topics: { mails: 1, jobs: 1, orders: 3 } });
+  cluster = await startCluster({ brokers: 1, topics: { mails: 1, jobs: 1, orders: 3, later: 1 } });
 });
 afterAll(() => cluster[Symbol.asyncDispose]());
 
@@ -52,6 +52,18 @@ it('the CLI shows which share group member holds which records, and lists, shows
   expect(await run('group dead-letters retry mailer mails/0/2')).toContain('has no dead letter');
   await eventually(() => expect(done).toEqual(['worse mails/0/2']));
   await worker.stop({ graceMs: 0 });
+});
+
+it('"group list" counts delayed jobs', async () => {
+  await using later = cluster.kafka().topic('later');
+  await later.send([{ value: 1 }, { value: 2 }]);
+  await using worker = later.worker({ groupId: 'reminder' });
+  await worker.run((job) => job.postpone('1h'));
+  await eventually(async () => {
+    expect(await run('group list')).toMatch(
+      /TYPE +DELAYED\n[^]*^reminder +Stable +1 +0 .* share +2$/m,
+    );
+  });
 });
 
 it('the CLI can consume in a share group, configure the group, reset its offsets and delete it', async () => {

@@ -55,7 +55,7 @@ export const cases: ConsoleCases = (rig) => {
     await worker.stop({ graceMs: 0 });
   });
 
-  it('the warning before a topic is deleted names its postponed jobs', async () => {
+  it('the list of groups and the warning before a topic is deleted name postponed jobs', async () => {
     await using reminders = cluster.kafka().topic('reminders');
     await reminders.send([{ value: 1 }, { value: 2 }]);
     await using worker = reminders.worker({ groupId: 'reminder' });
@@ -64,6 +64,8 @@ export const cases: ConsoleCases = (rig) => {
     await page.getByText('Actions', { exact: true }).click();
     await page.getByRole('button', { name: 'Delete topic' }).click();
     await page.getByText('It has 2 records waiting for a retry.').waitFor();
+    const groups = await rig().open('/groups', { url: cluster.url });
+    await groups.getByText('2 delayed', { exact: true }).waitFor();
   });
 
   it("a group's page starts with its dead letters and their values, and retries all of them", async () => {

@@ -56,6 +56,8 @@ it.each([0, 3_600_000])(
       const { topic } = (await queue.progress())!;
       const readers = await stage.broker.group({ kind: 'list', withLag: true, topic });
       expect(readers.groups).toMatchObject([{ lag: 0, delayed: 30 }]);
+      const all = await stage.broker.group({ kind: 'list', withLag: true });
+      expect(all.groups).toMatchObject([{ lag: 0, delayed: 30 }]);
       // Kafka's DescribeShareGroupOffsets and older clients report this field.
       expect((await queue.progress())?.lag).toBe(30);
       const { findings } = (await explanationOf(stage.broker, QUEUE))!;
