@@ -24,6 +24,42 @@ export const SCENARIO_MUTANTS: Mutants = {
     ],
     finders: [scenarioFrom(900_000)],
   },
+  'gate-stays-open': {
+    what: 'a broker answers from its metadata although a peer has newer metadata',
+    faults: ['stale-config'],
+    edits: [
+      {
+        file: 'cluster/metadata/metadata-gate.ts',
+        search: "doubt.applied < doubt.committed ? 'behind' : 'current'",
+        replace: "'current'",
+      },
+    ],
+    finders: [scenarioFrom(5_000_000)],
+  },
+  'controller-stays': {
+    what: 'the controller stays although another voter reaches more brokers',
+    faults: ['stale-config'],
+    edits: [
+      {
+        file: 'cluster/metadata/quorum-reconciler.ts',
+        search: 'const HANDOVER_CHECKS = 3;',
+        replace: 'const HANDOVER_CHECKS = Infinity;',
+      },
+    ],
+    finders: [scenarioFrom(5_000_000)],
+  },
+  'step-down-ignored': {
+    what: 'a broker keeps naming a leader that has lost its majority',
+    faults: ['stale-config'],
+    edits: [
+      {
+        file: 'host/multi-raft-host.ts',
+        search: 'this.leadership.steppedDown(from, row);',
+        replace: 'continue;',
+      },
+    ],
+    finders: [scenarioFrom(5_000_000)],
+  },
   'down-rack-skipped': {
     what: 'placement prefers a second replica in one rack to a broker in a rack that is down',
     faults: ['shared-rack'],

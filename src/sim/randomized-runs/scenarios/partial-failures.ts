@@ -168,7 +168,7 @@ async function readTopic(broker: Broker): Promise<string[]> {
       const { batches, highWatermark } = await broker.fetch({ ...request, waitMsMax: 0 });
       end = highWatermark;
       for (const record of batches.flatMap((batch) => [...iterateRecords(batch)])) {
-        values.push(new TextDecoder().decode(record.value));
+        values.push(new TextDecoder().decode(record.value ?? undefined));
         offset = record.offset + 1;
       }
     }
