@@ -18,7 +18,7 @@ import { findTopic } from '../find-topic.ts';
 import { type DecodeRecord, decodesRecords } from './decode-record.ts';
 import type { RecordWriter } from './output-formats.ts';
 import { RecordOutput } from './record-output.ts';
-import { leaderlessNotices } from './stall-notices.ts';
+import { leaderlessNotices, limitNotices } from './stall-notices.ts';
 import { awaitMetadata } from '../connect/await-metadata.ts';
 
 export interface GroupConsumeOptions {
@@ -73,7 +73,8 @@ export async function runGroupConsume(run: GroupConsumeRun): Promise<void> {
 async function createConsumer({ client, connector, options }: GroupConsumeRun): Promise<Consumer> {
   const { groupId, readUncommitted = false } = options;
   const { Kafka } = await import('../../client/node/kafka.ts');
-  const kafka = new Kafka(await kafkaConfig(client, connector, 'flotilla-consume'));
+  const config = await kafkaConfig(client, connector, 'flotilla-consume');
+  const kafka = new Kafka({ ...config, ...limitNotices(printNotice) });
   // With another policy, an offset of 0 in a partition without a leader delays all the others.
   const gaps = options.isFromStart && ({ gapPolicy: 'continue' } as const);
   const consumer = kafka.consumer({ groupId, readUncommitted, ...gaps });

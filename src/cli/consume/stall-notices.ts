@@ -1,5 +1,8 @@
 /** Tells the user why `flotilla consume` prints nothing: an outage or an open transaction. */
 import { OVERDUE_MS } from '../../broker/diagnostics/health/list-open-transactions.ts';
+import type { KafkaConfig } from '../../client/types/config.ts';
+import { logLevel } from '../../client/kafkajs-enums.ts';
+import { BrokerError } from '../../model/errors.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import { sleep } from '../../platform/timers.ts';
 import type { Clock } from '../../platform/clock.ts';
@@ -45,8 +48,12 @@ export async function watchOutages(
     if (nowMs - sinceMs > OUTAGE_MS_MAX && !outage.isPartial) throw error;
     if (nowMs - sinceMs < NOTICE_MS || nowMs < nextNoticeMs) continue;
     nextNoticeMs = nowMs + NOTICE_AGAIN_MS;
+    // The error for a limit has its own advice, and the cluster is healthy.
+    const isAtLimit =
+      error instanceof BrokerError && error.errorName === 'THROTTLING_QUOTA_EXCEEDED';
+    const advice = isAtLimit ? '' : ' See which brokers are running: npx flotilla cluster health';
     printNotice(
-      `${tp.topic}/${tp.partition} has been unreadable for ${Math.round((nowMs - sinceMs) / 1000)} s: ${splitStep(error.message).sentence} See which brokers are running: npx flotilla cluster health`,
+      `${tp.topic}/${tp.partition} has been unreadable for ${Math.round((nowMs - sinceMs) / 1000)} s: ${splitStep(error.message).sentence}${advice}`,
     );
   }
 }
@@ -93,4 +100,19 @@ export function openTransactionNotice(
 export function leaderlessNotices(topic: TopicDescription): string[] {
   const names = unavailableIn(topic).map(showTopicPartition);
   return names.length === 0 ? [] : [`Waiting for a leader of ${showPartitions(names)}.`];
+}
+
+/** Client options that print the client's warning about a broker's limit, and no other log entry. */
+export function limitNotices(
+  printNotice: (line: string) => void,
+): Pick<KafkaConfig, 'logLevel' | 'logCreator'> {
+  return {
+    logLevel: logLevel.WARN,
+    logCreator:
+      () =>
+      ({ log }) => {
+        if (!log.message.includes('the broker is at a limit')) return;
+        printNotice(`Waiting to read ${String(log['partition'])}: ${String(log['error'])}`);
+      },
+  };
 }

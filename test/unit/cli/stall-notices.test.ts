@@ -1,5 +1,12 @@
 import { expect, test } from 'vitest';
-import { watchOutages, watchTransactions } from '../../../src/cli/consume/stall-notices.ts';
+import {
+  limitNotices,
+  watchOutages,
+  watchTransactions,
+} from '../../../src/cli/consume/stall-notices.ts';
+import { BrokerError } from '../../../src/model/errors.ts';
+import { FeedWorld, TOPIC } from '../../support/feed-world.ts';
+import { clientIn } from '../../support/sim-clients.ts';
 import { ManualClock, settle } from '../gateway/recording-connection.ts';
 
 function fixture() {
@@ -41,3 +48,28 @@ test('an open transaction that blocks the reader is reported once, and only if i
   await pass(90_000);
   expect(lines).toEqual([expect.stringContaining('blocks the records from offset 9 on')]);
 });
+
+test('a reader at a limit is not told to check the health of the cluster', async () => {
+  const { context, lines, pass } = fixture();
+  const error = new BrokerError('THROTTLING_QUOTA_EXCEEDED', 'Raise the limit.');
+  void watchOutages(
+    () => ({ tp: { topic: 'demo', partition: 1 }, error, sinceMs: 0 }),
+    [],
+    context,
+  );
+  await pass(4000);
+  expect(lines).toEqual(['demo/1 has been unreadable for 3 s: Raise the limit.']);
+});
+
+test('a member of a group says that it waits at the limit on subscriptions', () =>
+  FeedWorld.run({ brokers: 1, subscriptionsMax: 1 }, async (world) => {
+    const { context, lines } = fixture();
+    const getToken = () => Buffer.from('{}').toString('hex');
+    const config = { getToken, ...limitNotices(context.printNotice) };
+    const consumer = clientIn(world, { config }).consumer({ groupId: 'g' });
+    await consumer.connect();
+    await consumer.subscribe({ topics: [TOPIC] });
+    await consumer.run({ eachMessage: async () => undefined });
+    await world.pause(10_000);
+    expect(lines).toEqual([expect.stringMatching(/^Waiting to read orders.*subscriptions.max/)]);
+  }));
