@@ -82,6 +82,13 @@ export class ConnectionReaders {
     for (const reader of this.all()) reader.updatePatterns();
   }
 
+  /** Reports all positions, which may take several turns of the event loop, and calls `done`. */
+  flushProgress(done: () => void): void {
+    if (this.isEmpty) return done();
+    this.reportProgress();
+    this.modules.filters.deliveries.add('progress', [this], done);
+  }
+
   reportProgress(readers = this.all()): void {
     this.modules.filters.deliveries.add('progress', readers, (reader) => reader.reportProgress());
   }

@@ -295,9 +295,12 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
 
   /** Tells the client that the broker is stopping, and closes the connection once all its requests are answered. */
   drain(withinMs: number): void {
+    this.subscriptions.filtered.flushProgress(this.guard.wrap(() => this.startDraining(withinMs)));
+  }
+
+  private startDraining(withinMs: number): void {
     if (this.state === 'open') {
       this.state = 'draining';
-      this.subscriptions.filtered.reportProgress();
       this.send(encodeResponse(0, { draining: { withinMs } }));
       this.writes?.stop();
       this.fetches?.stop();
