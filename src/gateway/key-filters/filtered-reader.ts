@@ -47,6 +47,8 @@ export class FilteredReader implements FetchSource, WaitingReader {
   private scanned: FetchRequest | undefined;
   /** The client may be waiting to reach this offset. */
   private awaitedOffset = 0;
+  /** The error for the next fetch, if the last one reported progress in its place. */
+  private failure: { readonly error: unknown; readonly dueMs: number } | undefined;
 
   constructor(modules: FilterModules, access: Access, options: ReaderOptions) {
     this.modules = modules;
@@ -63,6 +65,7 @@ export class FilteredReader implements FetchSource, WaitingReader {
     if (this.scanned && request.offset !== this.request.offset) this.scanned = undefined;
     this.request = request;
     this.receiver = receiver;
+    if (this.failure) return this.fail(this.failure.error, this.failure.dueMs);
     if (this.accessVersion !== this.access.version) this.updatePatterns();
     this.tail = this.findTail();
     if (this.tail) this.tail.add(this);
@@ -113,9 +116,14 @@ export class FilteredReader implements FetchSource, WaitingReader {
     this.takeReceiver()?.fetched(result);
   }
 
-  tailFailed(error: unknown, dueMs: number): void {
-    if (isAboutPosition(error)) this.read();
-    else this.fail(error, dueMs);
+  tailFailed(error: unknown, dueMs: number, progress: FetchResult | undefined): void {
+    if (isAboutPosition(error)) return this.read();
+    if (!progress || refusalOf(this.access, 'read', topicOf(this.options.tp))) {
+      return this.fail(error, dueMs);
+    }
+    // The error may make the client resume on another broker, so it needs its position first.
+    this.failure = { error, dueMs };
+    this.complete(progress);
   }
 
   read(): void {
@@ -171,7 +179,7 @@ export class FilteredReader implements FetchSource, WaitingReader {
   }
 
   private fail(error: unknown, dueMs: number): void {
-    this.leaderEpoch = undefined;
+    this.leaderEpoch = this.failure = undefined;
     this.takeReceiver()?.failed(error, dueMs);
   }
 

@@ -41,7 +41,8 @@ export interface WaitingReader {
   complete(result: FetchResult): void;
   /** Makes the reader fetch for itself. */
   read(): void;
-  tailFailed(error: unknown, dueMs: number): void;
+  /** `progress` moves the reader to the tail, if it is behind. */
+  tailFailed(error: unknown, dueMs: number, progress: FetchResult | undefined): void;
 }
 
 /** The sizes that unfiltered subscriptions use, so that a tail shares their long poll. */
@@ -147,7 +148,14 @@ export class PartitionTail implements FetchReceiver {
   }
 
   failed(error: unknown): void {
-    this.close((reader) => reader.tailFailed(error, this.dueMs));
+    const { request, state } = this;
+    this.close((reader) => {
+      const isPassed = reader.request.offset < request.offset;
+      const progress = isPassed
+        ? resultFor(reader.request, NO_BATCHES, request, state!)
+        : undefined;
+      reader.tailFailed(error, this.dueMs, progress);
+    });
   }
 
   private poll(): void {

@@ -4,6 +4,7 @@ import { afterEach, expect, it, vi } from 'vitest';
 import { SLICE_PUSHES } from '../../../src/gateway/delivery-queue.ts';
 import { Session } from '../../../src/gateway/ws/session.ts';
 import { nodeId } from '../../../src/model/ids.ts';
+import { hostOf } from '../../../src/sim/sim-cluster.ts';
 import { FeedWorld, TOPIC } from '../../support/feed-world.ts';
 import { keyedBatchOf, leaderOf } from '../../support/sim-broker.ts';
 
@@ -39,4 +40,20 @@ it('a busy broker reports the position before it closes a drained connection', (
     (notified.mock.contexts[0] as Session).drain(5000);
     for (let ms = 0; ms < 100 && allowance.taken > 0; ms++) await world.pause(1);
     expect([world.pushes, allowance.taken]).toEqual([1, 0]);
+  }));
+
+it('a client that leaves an isolated broker reports no gap after a trim of other keys', () =>
+  FeedWorld.run({ partitions: 1 }, async (world) => {
+    const { feed, id, leader, write } = await idleClient(world);
+    for (const other of world.cluster.ids) {
+      if (other !== id) world.simulation.network.partition(hostOf(id), hostOf(other));
+    }
+    // The trim takes effect, although the isolated replica does not confirm it.
+    void leader.own.deleteRecords({ ...tp, beforeOffset: 1 }).catch(() => undefined);
+    await world.pause(500);
+    expect((await leader.listOffsets({ ...tp, at: { kind: 'earliest' } })).offset).toBe(1);
+    await write('ann');
+    await world.pause(8000);
+    expect(feed.records).toHaveLength(1);
+    expect(feed.warnings.join()).not.toContain('deleted');
   }));
