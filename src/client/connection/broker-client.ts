@@ -459,7 +459,6 @@ export class BrokerClient implements api.BrokerApi {
   }
 
   private receive(bytes: Uint8Array): void {
-    this.liveness.markAlive();
     let frame: ServerFrame;
     try {
       frame = decodeServerFrame(bytes);
@@ -468,8 +467,14 @@ export class BrokerClient implements api.BrokerApi {
       this.closeOnViolation(error.message);
       return;
     }
-    this.backlog?.received(frame);
     const { correlationId, error, draining, onTheWay, throttle } = frame;
+    if (onTheWay && correlationId && this.pending.size) {
+      // A keep-alive does not show that requests reach the broker, so discard its bytes too.
+      if (!this.connection.showsOnlyFrames) this.connection.hasMoved?.();
+      return;
+    }
+    this.liveness.markAlive();
+    this.backlog?.received(frame);
     if (error) return this.pending.reject(correlationId, this.errorOf(error));
     if (throttle) {
       const throttled = throttle.isRead ? this.fetches : this.writes;

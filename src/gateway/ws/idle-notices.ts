@@ -25,7 +25,6 @@ interface FollowedTopic {
 const INTERVAL_MS_MIN = 500;
 const INTERVAL_MS_MAX = 20_000;
 const PARTITIONS_CHECK_MS = 5000;
-const KEEP_ALIVE = encodeResponse(0, { onTheWay: {} });
 
 export class IdleNotices {
   private readonly broker: BrokerApi;
@@ -76,7 +75,11 @@ export class IdleNotices {
 
   private keepAlive(): void {
     // A client that does not read must not make the send queue grow.
-    if (!this.session.hasUnsentFrames) this.session.notify(KEEP_ALIVE);
+    if (this.session.hasUnsentFrames) return;
+    // The id tells it from the notice that the broker is busy with a request.
+    const [followed] = this.topics.values();
+    const [id] = followed!.subscriptions;
+    this.session.notify(encodeResponse(id!, { onTheWay: {} }));
   }
 
   private async checkPartitions(): Promise<void> {

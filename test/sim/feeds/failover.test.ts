@@ -57,3 +57,14 @@ it('a client that leaves an isolated broker reports no gap after a trim of other
     expect(feed.records).toHaveLength(1);
     expect(feed.warnings.join()).not.toContain('deleted');
   }));
+
+it('keep-alives do not hold a client whose requests no longer reach the broker', () =>
+  FeedWorld.run({}, async (world) => {
+    const table = world.kafka().table(TOPIC);
+    await table.ready;
+    await world.pause(10_000);
+    world.simulation.network.stall('client', hostOf(brokerInUse(world)), 600_000);
+    const startedMs = world.simulation.now;
+    await table.sync();
+    expect(world.simulation.now - startedMs).toBeLessThan(4000);
+  }));
