@@ -458,8 +458,14 @@ export class Broker implements LocalBroker {
   private async stateOf(nodeId: NodeId): Promise<BrokerState | undefined> {
     const { machineClock } = this.modules;
     const askedMs = machineClock.now();
-    const load = await askBroker(this.context, nodeId, ownLoad, {}).catch(() => undefined);
+    const load = await askBroker(this.context, nodeId, ownLoad, {}).catch((error: unknown) =>
+      error instanceof BrokerError && error.errorName === 'UNSUPPORTED_VERSION'
+        ? ('too-old' as const)
+        : undefined,
+    );
     if (load === undefined) return undefined;
+    // It has responded, and a rolling upgrade waits until the cluster is healthy.
+    if (load === 'too-old') return {};
     const { obstacle, uncompacted, archive, timeMs, pendingGrowths, setAside, overdue } = load;
     if (timeMs === undefined) return { obstacle, uncompacted };
     const ahead = clockAheadMs(timeMs, { askedMs, answeredMs: machineClock.now() });

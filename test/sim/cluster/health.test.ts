@@ -1,9 +1,10 @@
 // Goal: `cluster health` reports why a partition is out of sync, and how to fix a broker whose
 // metadata is damaged.
 // Method: simulated brokers. One is down, or its metadata log is damaged.
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { movePartitions } from '../../../src/broker/admin-operation-registry.ts';
 import { METADATA_PARTITION } from '../../../src/cluster/metadata/metadata-partition.ts';
+import { BrokerError } from '../../../src/model/errors.ts';
 import { nodeId } from '../../../src/model/ids.ts';
 import { partitionKey } from '../../../src/model/topic-partition.ts';
 import { DATA_DIRECTORY, hostOf } from '../../../src/sim/sim-cluster.ts';
@@ -76,3 +77,14 @@ test("a partition's description includes the leader's state even if the limit on
     expect(replicas.map((replica) => replica.isReachable)).toEqual([true, false, true]);
   });
 });
+
+test('a broker that is too old to report its state does not make the cluster unhealthy', () =>
+  inWorld({ brokers: 3 }, async (world) => {
+    const question = vi.spyOn(world.cluster.node(3).broker.forwarded, 'question');
+    question.mockRejectedValue(new BrokerError('UNSUPPORTED_VERSION'));
+    expect(await reasonsAt(world, 1)).toEqual([]);
+    question.mockRejectedValue(new BrokerError('REQUEST_TIMED_OUT'));
+    expect(await reasonsAt(world, 1)).toEqual([
+      expect.stringContaining('Broker 3 did not respond'),
+    ]);
+  }));
