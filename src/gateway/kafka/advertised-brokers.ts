@@ -5,6 +5,7 @@
 import type {
   BrokerDescription,
   ClusterDescription,
+  DescribeOptions,
   TopicDescription,
 } from '../../api/broker-api.ts';
 import type { Connectivity } from '../../cluster/leaders/connectivity.ts';
@@ -58,8 +59,9 @@ export async function clusterOf(broker: LocalBroker): Promise<ClusterDescription
 export async function topicsOf(
   broker: LocalBroker,
   names?: readonly string[],
+  options?: DescribeOptions,
 ): Promise<TopicDescription[]> {
-  const topics = await broker.describeTopics(names);
+  const topics = await broker.describeTopics(names, options);
   return topics.map((topic) => broker.connectivity().completeTopic(topic));
 }
 

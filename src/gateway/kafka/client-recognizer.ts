@@ -100,6 +100,8 @@ export interface Workarounds {
   readonly unsubscribesOnTopicError?: true;
   /** The client knows the brokers by the time that it asks for all topics (referral.ts). */
   readonly asksForBrokersFirst?: true;
+  /** A consumer does not join its group if its Metadata request is disconnected (handlers/metadata.ts). */
+  readonly stallsWithoutMetadata?: true;
 }
 
 const KAFKAJS_ADMIN_OR_SARAMA: Workarounds = { failsOnLeaderlessPartition: true };
@@ -125,7 +127,11 @@ const LIBRDKAFKA: Workarounds = {
   unsubscribesOnTopicError: true,
   asksForBrokersFirst: true,
 };
-const LIBRDKAFKA_2_10: Workarounds = { ...LIBRDKAFKA, seesLostBrokers: true };
+const LIBRDKAFKA_2_10: Workarounds = {
+  ...LIBRDKAFKA,
+  seesLostBrokers: true,
+  stallsWithoutMetadata: true,
+};
 const JAVA: Workarounds = { writesToTwoLeaders: true, asksForBrokersFirst: true };
 const TAKEN_FOR_KAFKAJS: Workarounds = { forwardsReads: 'if-misdirected' };
 const KAFKA_GO_READER: Workarounds = { ...TAKEN_FOR_KAFKAJS, emptyBatchAs: 'earlier-record' };

@@ -20,6 +20,7 @@ export interface ClientRedirectModules {
 
 /** How long requests may wait for an unreachable leader. An election takes less. */
 const WAIT_MS_MAX = 2000;
+const HOLD_MS_MAX = 15_000;
 const DISCONNECT_MS = 100;
 export const UNREACHABLE_BROKERS = 'this broker cannot reach all other brokers; try another one';
 /** Over a WebSocket, kafkajs refreshes its metadata only after a close that is not an error. */
@@ -60,6 +61,13 @@ export class ClientRedirect {
     this.modules.drain(reason);
     await sleep(this.modules.clock, DISCONNECT_MS);
     throw new Disconnect(reason, REDIRECT_CLOSE_CODE);
+  }
+
+  /** Holds a request while `isBehind`, for about twice the time that the controller takes to move. */
+  async holdWhile(isBehind: () => boolean): Promise<void> {
+    const { clock } = this.modules;
+    const endMs = clock.monotonic() + HOLD_MS_MAX;
+    while (isBehind() && clock.monotonic() < endMs) await sleep(clock, DISCONNECT_MS);
   }
 
   /** Ends the connection if `lacksLeader` stays true, during this request or across several. */

@@ -91,6 +91,16 @@ describe('a broker that is cut off from its peers', () => {
       await expect(raw.ask('Metadata', 9, request)).rejects.toThrow('closed');
     }));
 
+  test('gives a consumer of librdkafka 2.10 partitions without a leader, because it would not ask again', () =>
+    split(async ({ cut, wait, connect }) => {
+      cut(1, 2, 3);
+      await wait(5000);
+      const { raw } = await connect('librdkafka');
+      const request = { topics: [{ name: SPREAD }], allowAutoTopicCreation: false };
+      const { topics } = await raw.ask('Metadata', 13, request);
+      expect(topics[0]!.partitions.map(({ leaderId }) => leaderId)).toEqual([-1, -1, -1]);
+    }));
+
   test('disconnects clients that wait for a leader, a coordinator or a producer id', () =>
     split(async ({ cut, wait, connect, simulation }) => {
       const [producer, consumer] = [await connect('librdkafka'), await connect('kafkajs')];
@@ -132,6 +142,17 @@ describe('a broker that is cut off from its peers', () => {
 });
 
 describe('with one broken link', () => {
+  test('a consumer of librdkafka 2.10 waits for a broker that is behind', () =>
+    split(async ({ cut, wait, connect, cluster }) => {
+      cut(1, 2);
+      await cluster.broker(3).addPartitions(SPREAD, 4);
+      await wait(1500);
+      expect(cluster.broker(2).metadataStatus()).toBe('behind');
+      const { raw } = await connect('librdkafka', 2);
+      const request = { topics: [{ name: SPREAD }], allowAutoTopicCreation: false };
+      expect((await raw.ask('Metadata', 13, request)).topics[0]!.partitions).toHaveLength(4);
+    }));
+
   test('every broker reports all brokers, all leaders and the controller', () =>
     split(async ({ cut, wait, connect }) => {
       const before = await metadata(await connect('librdkafka'));

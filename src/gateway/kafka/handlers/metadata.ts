@@ -35,10 +35,18 @@ export const metadata: Handler<'Metadata'> = async (request, at) => {
   const requested = version === 0 && body.topics?.length === 0 ? null : body.topics;
   const mayCreate = at.autoCreatesTopics && body.allowAutoTopicCreation;
   const isFirst = at.redirect.isFirstMetadata();
+  // Such a consumer survives neither a topic error nor a disconnect. It waits for a broker that is
+  // behind. From one that is cut off, it gets partitions without a leader, and so asks another.
+  const allowStale = at.workarounds.stallsWithoutMetadata === true && !body.allowAutoTopicCreation;
+  if (allowStale && requested?.length) {
+    await at.redirect.holdWhile(
+      () => at.broker.metadataStatus() === 'behind' && !at.leaving.aborted,
+    );
+  }
   const found: readonly RequestedTopic[] | undefined =
     requested === null
       ? await allTopics(at)
-      : await requestedTopics(requested, { version, at, mayCreate });
+      : await requestedTopics(requested, { version, at, mayCreate, allowStale });
   const cluster = await clusterOf(at.broker);
   const nodes = kafkaNodes(cluster, at.nodeOf);
   // This broker knows nothing of the cluster yet, so the client should ask another one.
@@ -75,6 +83,7 @@ interface RequestContext {
   readonly version: number;
   readonly at: CallContext;
   readonly mayCreate: boolean;
+  readonly allowStale: boolean;
 }
 
 /** Undefined if this broker cannot tell. */
@@ -99,7 +108,7 @@ async function allTopics({
 
 async function requestedTopics(
   requested: NonNullable<RequestBody<'Metadata'>['topics']>,
-  { version, at, mayCreate }: RequestContext,
+  { version, at, mayCreate, allowStale }: RequestContext,
 ): Promise<RequestedTopic[]> {
   // A topic is requested by id if its name is null. The Java client sends an empty name instead of
   // null, so an empty name with an id counts too.
@@ -110,7 +119,9 @@ async function requestedTopics(
     isById[index] ? at.broker.own.topicName(topicId) : name!,
   );
   const known = names.filter((name) => name !== undefined);
-  const described = new Map((await topicsOf(at.broker, known)).map((one) => [one.name, one]));
+  const described = new Map(
+    (await topicsOf(at.broker, known, { allowStale })).map((one) => [one.name, one]),
+  );
   if (mayCreate) await createMissing(described, at);
   return requested.map(({ topicId }, index) => {
     const name = names[index];

@@ -107,8 +107,12 @@ const LIBRDKAFKA = {
 
 test.each([
   ['librdkafka', 12, LIBRDKAFKA],
-  ['librdkafka', 13, { ...LIBRDKAFKA, seesLostBrokers: true }],
-  ['confluent-kafka-python', 13, { ...LIBRDKAFKA, seesLostBrokers: true }],
+  ['librdkafka', 13, { ...LIBRDKAFKA, seesLostBrokers: true, stallsWithoutMetadata: true }],
+  [
+    'confluent-kafka-python',
+    13,
+    { ...LIBRDKAFKA, seesLostBrokers: true, stallsWithoutMetadata: true },
+  ],
   [
     'platformatic-kafka',
     12,
