@@ -33,7 +33,8 @@ export const KNOWN_FAULTS = {
   'half-change': 'A crash in the middle of a change leaves neither the old nor the new log.',
   retention: 'Retention removes what a replica or a reader still needs.',
   'stale-config': 'A broker deletes records under a topic config that has since changed.',
-  'stale-answer': 'A broker answers a client from metadata or a leadership that has since changed.',
+  'stale-metadata':
+    'A broker answers a client from metadata or a leadership that has since changed.',
   'shared-rack': 'The loss of one rack takes a majority of replicas or voters with it.',
   'full-disk': 'Freeing space on a full disk fails for lack of space.',
   'bad-sector': 'A few unreadable sectors stop a partition.',

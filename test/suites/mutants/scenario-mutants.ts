@@ -26,7 +26,7 @@ export const SCENARIO_MUTANTS: Mutants = {
   },
   'gate-stays-open': {
     what: 'a broker answers from its metadata although a peer has newer metadata',
-    faults: ['stale-answer'],
+    faults: ['stale-metadata'],
     edits: [
       {
         file: 'cluster/metadata/metadata-gate.ts',
@@ -38,7 +38,7 @@ export const SCENARIO_MUTANTS: Mutants = {
   },
   'controller-stays': {
     what: 'the controller stays although another voter reaches more brokers',
-    faults: ['stale-answer'],
+    faults: ['stale-metadata'],
     edits: [
       {
         file: 'cluster/metadata/quorum-reconciler.ts',
@@ -50,7 +50,7 @@ export const SCENARIO_MUTANTS: Mutants = {
   },
   'step-down-ignored': {
     what: 'a broker keeps naming a leader that has lost its majority',
-    faults: ['stale-answer'],
+    faults: ['stale-metadata'],
     edits: [
       {
         file: 'host/multi-raft-host.ts',
