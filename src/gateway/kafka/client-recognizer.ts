@@ -96,11 +96,9 @@ export interface Workarounds {
   readonly writesToTwoLeaders?: true;
   /** The client ignores the brokers of a Metadata response with a topic error (referral.ts). */
   readonly failsOnTopicError?: true;
-  /** A consumer drops a topic from its subscription after any error in Metadata (referral.ts). */
-  readonly unsubscribesOnTopicError?: true;
   /** The client knows the brokers by the time that it asks for all topics (referral.ts). */
   readonly asksForBrokersFirst?: true;
-  /** A consumer does not join its group if its Metadata request is disconnected (handlers/metadata.ts). */
+  /** After a topic error or a disconnect in Metadata, a consumer does not join its group (referral.ts). */
   readonly stallsWithoutMetadata?: true;
 }
 
@@ -124,14 +122,10 @@ const PLATFORMATIC: Workarounds = {
 const KAFKA_PYTHON_2_0: Workarounds = { emptyBatchAs: 'earlier-record', exposesMarkers: true };
 const LIBRDKAFKA: Workarounds = {
   retriesUnsupportedVersion: true,
-  unsubscribesOnTopicError: true,
+  stallsWithoutMetadata: true,
   asksForBrokersFirst: true,
 };
-const LIBRDKAFKA_2_10: Workarounds = {
-  ...LIBRDKAFKA,
-  seesLostBrokers: true,
-  stallsWithoutMetadata: true,
-};
+const LIBRDKAFKA_2_10: Workarounds = { ...LIBRDKAFKA, seesLostBrokers: true };
 const JAVA: Workarounds = { writesToTwoLeaders: true, asksForBrokersFirst: true };
 const TAKEN_FOR_KAFKAJS: Workarounds = { forwardsReads: 'if-misdirected' };
 const KAFKA_GO_READER: Workarounds = { ...TAKEN_FOR_KAFKAJS, emptyBatchAs: 'earlier-record' };

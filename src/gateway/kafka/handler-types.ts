@@ -24,8 +24,10 @@ export interface ClientFacts {
    * clients that do not send a name.
    */
   softwareName: string;
-  /** True once the connection has sent ApiVersions. */
-  hasHandshake?: true;
+  /** The correlation id of the connection's ApiVersions request, once it has sent one. */
+  handshakeId?: number;
+  /** True from the connection's JoinGroup request until its SyncGroup. */
+  isJoining?: boolean;
   /**
    * The number of Fetch requests on this connection so far. It is used to rotate the partition that
    * each fetch reads first.

@@ -24,13 +24,33 @@ interface View {
 const BOOTSTRAP_REQUESTS_MAX = 10;
 const STALE = 'the metadata of this broker may be out of date; try another one';
 
+/**
+ * A referral would keep some consumers out of their group: librdkafka until its next periodic
+ * refresh, and kafkajs, which drops a coordinator that is not listed, for a session timeout. So these
+ * wait for a broker that is behind. Returns true if a broker that is cut off should respond with the
+ * partitions that it knows, which have no leaders and so make librdkafka ask another.
+ */
+export async function holdConsumer(
+  { body }: Request,
+  isFirst: boolean,
+  { workarounds, client, broker, redirect, leaving }: CallContext,
+): Promise<boolean> {
+  if (body.topics?.length === 0) return false;
+  const wouldStall = workarounds.stallsWithoutMetadata === true && !body.allowAutoTopicCreation;
+  if (wouldStall || (workarounds.failsOnTopicError && client.isJoining))
+    await redirect.holdWhile(() => broker.metadataStatus() === 'behind' && !leaving.aborted);
+  // A tool such as kcat takes its first response as final. A group member repeats a request twice.
+  const isFirstEver = isFirst && client.handshakeId === 1;
+  return wouldStall && !isFirstEver;
+}
+
 export async function referral(
   request: Request,
   { cluster, nodes, isFirst }: View,
   at: CallContext,
 ): Promise<ResponseDraft<'Metadata'>> {
   const { body, correlationId } = request;
-  const { failsOnTopicError, unsubscribesOnTopicError, asksForBrokersFirst } = at.workarounds;
+  const { failsOnTopicError, stallsWithoutMetadata, asksForBrokersFirst } = at.workarounds;
   const response = (brokers: readonly KafkaNode[]) => ({
     brokers,
     clusterId: cluster.clusterId,
@@ -42,14 +62,14 @@ export async function referral(
     // it comes from the seed. Only there does another request, ApiVersions, come first.
     const asksAgain = body.topics !== null && body.allowAutoTopicCreation;
     const others = nodes.filter(({ nodeId }) => nodeId !== cluster.nodeId);
-    const isSeed = isFirst && at.client.hasHandshake;
+    const isSeed = isFirst && at.client.handshakeId !== undefined;
     if ((asksAgain || isSeed) && others.length > 0) return { ...response(others), topics: [] };
     return at.redirect.disconnect(STALE);
   }
   const isNew = isFirst && correlationId <= BOOTSTRAP_REQUESTS_MAX;
   const isConsumer = !body.allowAutoTopicCreation;
   const named = body.topics?.length ? body.topics : undefined;
-  const wouldMislead = named ? unsubscribesOnTopicError && isConsumer : asksForBrokersFirst;
+  const wouldMislead = named ? stallsWithoutMetadata && isConsumer : asksForBrokersFirst;
   if (!isNew || wouldMislead) return at.redirect.disconnect(STALE);
   at.redirect.respondedWithoutLeader();
   // Only a topic can carry the error. In the response for all topics, an internal one does.

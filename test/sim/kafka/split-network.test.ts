@@ -48,6 +48,19 @@ async function metadata({ raw, profile }: ProfiledClient, name = SPREAD) {
   };
 }
 
+type Topics = { name: string }[] | null;
+/** Those of librdkafka 2.0 and 2.10, and of a subscription to a pattern. */
+const CONSUMER_REQUESTS: [version: number, topics: Topics][] = [
+  [4, [{ name: SPREAD }]],
+  [13, [{ name: SPREAD }]],
+  [4, null],
+];
+
+async function partitionsFor({ raw }: ProfiledClient, version: number, topics: Topics) {
+  const response = await raw.ask('Metadata', version, { topics, allowAutoTopicCreation: false });
+  return response.topics.find(({ name }) => name === SPREAD)!.partitions;
+}
+
 function write({ raw, profile }: ProfiledClient, name: string): Promise<string> {
   const topicData = [{ name, partitionData: [{ index: 0, records: batchOf('a') }] }];
   return raw.ask('Produce', profile.Produce, { acks: -1, timeoutMs: 30_000, topicData }).then(
@@ -79,7 +92,7 @@ describe('a broker that is cut off from its peers', () => {
       });
     }));
 
-  test('disconnects a client that knows the others, and a librdkafka consumer, without a topic error', () =>
+  test('disconnects a client that knows the others, and kcat, without a topic error', () =>
     split(async ({ cut, wait, connect }) => {
       const running = await connect('librdkafka');
       await metadata(running);
@@ -91,15 +104,18 @@ describe('a broker that is cut off from its peers', () => {
       await expect(raw.ask('Metadata', 9, request)).rejects.toThrow('closed');
     }));
 
-  test('gives a consumer of librdkafka 2.10 partitions without a leader, because it would not ask again', () =>
-    split(async ({ cut, wait, connect }) => {
-      cut(1, 2, 3);
-      await wait(5000);
-      const { raw } = await connect('librdkafka');
-      const request = { topics: [{ name: SPREAD }], allowAutoTopicCreation: false };
-      const { topics } = await raw.ask('Metadata', 13, request);
-      expect(topics[0]!.partitions.map(({ leaderId }) => leaderId)).toEqual([-1, -1, -1]);
-    }));
+  test.each(CONSUMER_REQUESTS)(
+    'gives partitions without a leader to a librdkafka consumer, in Metadata %i for %j',
+    (version, topics) =>
+      split(async ({ cut, wait, connect }) => {
+        cut(1, 2, 3);
+        await wait(5000);
+        const client = await connect('librdkafka');
+        await client.raw.ask('Metadata', version, { topics: [] });
+        const partitions = await partitionsFor(client, version, topics);
+        expect(partitions.map(({ leaderId }) => leaderId)).toEqual([-1, -1, -1]);
+      }),
+  );
 
   test('disconnects clients that wait for a leader, a coordinator or a producer id', () =>
     split(async ({ cut, wait, connect, simulation }) => {
@@ -142,15 +158,37 @@ describe('a broker that is cut off from its peers', () => {
 });
 
 describe('with one broken link', () => {
-  test('a consumer of librdkafka 2.10 waits for a broker that is behind', () =>
-    split(async ({ cut, wait, connect, cluster }) => {
-      cut(1, 2);
-      await cluster.broker(3).addPartitions(SPREAD, 4);
-      await wait(1500);
-      expect(cluster.broker(2).metadataStatus()).toBe('behind');
-      const { raw } = await connect('librdkafka', 2);
-      const request = { topics: [{ name: SPREAD }], allowAutoTopicCreation: false };
-      expect((await raw.ask('Metadata', 13, request)).topics[0]!.partitions).toHaveLength(4);
+  async function leaveSecondBehind({ cut, wait, cluster }: SplitWorld): Promise<void> {
+    cut(1, 2);
+    await cluster.broker(3).addPartitions(SPREAD, 4);
+    await wait(1500);
+    expect(cluster.broker(2).metadataStatus()).toBe('behind');
+  }
+
+  test.each(CONSUMER_REQUESTS)(
+    'a librdkafka consumer waits for a broker that is behind, in Metadata %i for %j',
+    (version, topics) =>
+      split(async (world) => {
+        await leaveSecondBehind(world);
+        const client = await world.connect('librdkafka', 2);
+        expect(await partitionsFor(client, version, topics)).toHaveLength(4);
+      }),
+  );
+
+  test('kafkajs waits for a coordinator that is behind while it joins a group', () =>
+    split(async (world) => {
+      await leaveSecondBehind(world);
+      const client = await world.connect('kafkajs', 2);
+      await client.raw.ask('JoinGroup', 5, {
+        groupId: 'any',
+        sessionTimeoutMs: 30_000,
+        memberId: '',
+        protocolType: 'consumer',
+        protocols: [{ name: 'range', metadata: new Uint8Array() }],
+      });
+      const { brokers, leaders } = await metadata(client);
+      expect(brokers).toContain(2);
+      expect(leaders).toHaveLength(4);
     }));
 
   test('every broker reports all brokers, all leaders and the controller', () =>

@@ -149,7 +149,8 @@ async function waitForProgress(clients: Client[], sinceMs: number, when: string)
     const details = stalled.map(
       ({ probe, clientId }) => `${clientId}\n${probe.errorsOf(clientId)}`,
     );
-    throw new Error(`These clients stalled ${when}:\n${details.join('\n')}`);
+    const names = stalled.map(({ clientId }) => clientId).join(', ');
+    throw new Error(`These clients stalled ${when}: ${names}\n${details.join('\n')}`);
   }
 }
 

@@ -59,10 +59,10 @@ function featuresOf(finalizedFeaturesEpoch: number, levels: Readonly<Record<stri
 }
 
 export const apiVersions: Handler<'ApiVersions'> = async (
-  { version, body },
+  { version, body, correlationId },
   { client, served, broker },
 ) => {
-  client.hasHandshake = true;
+  client.handshakeId = correlationId;
   const { clientSoftwareName, clientSoftwareVersion } = body;
   if (version >= 3) {
     if (!SOFTWARE.test(clientSoftwareName) || !SOFTWARE.test(clientSoftwareVersion)) {

@@ -23,7 +23,7 @@ import { lostNodes } from '../librdkafka-workaround.ts';
 import { oneLeaderFor } from '../kafkajs-workaround.ts';
 import { isNameHidden, NO_ID } from '../topic-ids.ts';
 import { describedPartition } from '../partition-metadata-responses.ts';
-import { referral } from '../referral.ts';
+import { holdConsumer, referral } from '../referral.ts';
 import { unlessUnavailable } from '../../../api/stale-descriptions.ts';
 
 type TopicDraft = ResponseDraft<'Metadata'>['topics'][number];
@@ -35,17 +35,10 @@ export const metadata: Handler<'Metadata'> = async (request, at) => {
   const requested = version === 0 && body.topics?.length === 0 ? null : body.topics;
   const mayCreate = at.autoCreatesTopics && body.allowAutoTopicCreation;
   const isFirst = at.redirect.isFirstMetadata();
-  // Such a consumer survives neither a topic error nor a disconnect. It waits for a broker that is
-  // behind. From one that is cut off, it gets partitions without a leader, and so asks another.
-  const allowStale = at.workarounds.stallsWithoutMetadata === true && !body.allowAutoTopicCreation;
-  if (allowStale && requested?.length) {
-    await at.redirect.holdWhile(
-      () => at.broker.metadataStatus() === 'behind' && !at.leaving.aborted,
-    );
-  }
+  const allowStale = await holdConsumer(request, isFirst, at);
   const found: readonly RequestedTopic[] | undefined =
     requested === null
-      ? await allTopics(at)
+      ? await allTopics(at, allowStale)
       : await requestedTopics(requested, { version, at, mayCreate, allowStale });
   const cluster = await clusterOf(at.broker);
   const nodes = kafkaNodes(cluster, at.nodeOf);
@@ -87,11 +80,11 @@ interface RequestContext {
 }
 
 /** Undefined if this broker cannot tell. */
-async function allTopics({
-  broker,
-  workarounds,
-}: CallContext): Promise<TopicDescription[] | undefined> {
-  const topics = await topicsOf(broker).catch(unlessUnavailable);
+async function allTopics(
+  { broker, workarounds }: CallContext,
+  allowStale: boolean,
+): Promise<TopicDescription[] | undefined> {
+  const topics = await topicsOf(broker, undefined, { allowStale }).catch(unlessUnavailable);
   if (topics || workarounds.asksForBrokersFirst || workarounds.failsOnTopicError) return topics;
   // Clients such as sarama always ask for all topics, and must keep the partitions that work here.
   const known = await broker

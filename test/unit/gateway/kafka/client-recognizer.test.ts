@@ -101,18 +101,14 @@ const produceIn = (version: number) =>
 
 const LIBRDKAFKA = {
   retriesUnsupportedVersion: true,
-  unsubscribesOnTopicError: true,
+  stallsWithoutMetadata: true,
   asksForBrokersFirst: true,
 };
 
 test.each([
   ['librdkafka', 12, LIBRDKAFKA],
-  ['librdkafka', 13, { ...LIBRDKAFKA, seesLostBrokers: true, stallsWithoutMetadata: true }],
-  [
-    'confluent-kafka-python',
-    13,
-    { ...LIBRDKAFKA, seesLostBrokers: true, stallsWithoutMetadata: true },
-  ],
+  ['librdkafka', 13, { ...LIBRDKAFKA, seesLostBrokers: true }],
+  ['confluent-kafka-python', 13, { ...LIBRDKAFKA, seesLostBrokers: true }],
   [
     'platformatic-kafka',
     12,
