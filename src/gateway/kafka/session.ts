@@ -5,8 +5,8 @@
  *   open --drain--> draining --all requests answered--> ended
  *   open or draining --close, error, slow reader, idle timeout, stop--> ended
  *
- * Requests reach the broker in arrival order and are processed concurrently. Responses are sent in
- * the same order. As in Kafka, an error that the protocol cannot express closes the connection. The
+ * Requests that do not depend on each other run concurrently (request-order.ts). Responses are sent
+ * in arrival order. As in Kafka, an error that the protocol cannot express closes the connection. The
  * session stops reading when too much is in flight or the client does not read its responses.
  */
 import { MalformedBytes } from '../../base/byte-reader.ts';
@@ -27,7 +27,7 @@ import {
   type KafkaRequest,
   type UnknownRequest,
 } from '../../protocol/kafka/frames.ts';
-import { apiNameOf, APIS, type ApiName } from '../../protocol/kafka/api-registry.ts';
+import { apiNameOf, APIS } from '../../protocol/kafka/api-registry.ts';
 import { BrokerError, ERRORS } from '../../model/errors.ts';
 import type { Authentication } from '../../model/sasl-authentication-interfaces.ts';
 import { initialPrincipal, type Principal } from '../../model/principal.ts';
@@ -63,7 +63,7 @@ import type { KafkaMeter } from './listener-metrics.ts';
 import { ReadAhead } from './read-ahead.ts';
 import type { ConnectionTransactions, LateRequests } from './late-requests.ts';
 import { ResponseQueue } from './response-queue.ts';
-import { hasAcknowledgements } from './share-acknowledgements.ts';
+import { isLongPoll, RequestOrder } from './request-order.ts';
 import type { ShareSessions } from './share-sessions.ts';
 import { IdleTimeout } from './idle-timeout.ts';
 import { WriteOrder } from './write-order.ts';
@@ -119,6 +119,8 @@ interface Task {
   /** The memory that a fetch has reserved for its response. */
   readonly room?: () => FetchReservation | undefined;
   readonly failed: (error: unknown) => void;
+  /** Called last, so that no request starts after one that has closed the connection. */
+  readonly finished?: () => void;
 }
 
 const SIZE_BYTES = 4;
@@ -139,6 +141,7 @@ export class KafkaSession implements ConnectionHandlers {
   private endPendingLogin: () => void = () => undefined;
   private readonly throttle: QuotaThrottle;
   private readonly outbox: SendQueue;
+  private readonly order: RequestOrder;
   private readonly replies: ResponseQueue;
   private readonly responses: ConnectionMemory;
   private readonly client: ClientFacts;
@@ -244,6 +247,7 @@ export class KafkaSession implements ConnectionHandlers {
       giveUp: (reason) => this.end(reason, CLOSE.tryAgainLater),
       tookToSend: (seconds) => modules.meter.tookToSend(seconds),
     });
+    this.order = new RequestOrder(modules.broker.own);
     this.replies = new ResponseQueue((chunks) => this.send(chunks));
     this.responses = new ConnectionMemory({
       clock,
@@ -388,18 +392,22 @@ export class KafkaSession implements ConnectionHandlers {
     let room: FetchReservation | undefined;
     const open = () =>
       (room ??= this.responses.openReservation(() => throttle.readBytes(clientId)));
-    const startedMs = this.modules.clock.monotonic();
     const context = this.contextOf(request, throttleMs > 0, open);
-    const answered = handleRequest(request, context, (answerBytes): number => {
-      if (isFetch && throttleMs === 0) throttleMs = throttle.fetched(clientId, answerBytes);
-      return Math.max(throttleMs, throttle.use(clientId, 'request_percentage', takenMs));
+    const answered = this.order.run(request, () => {
+      const startedMs = this.modules.clock.monotonic();
+      const response = handleRequest(request, context, (answerBytes): number => {
+        if (isFetch && throttleMs === 0) throttleMs = throttle.fetched(clientId, answerBytes);
+        return Math.max(throttleMs, throttle.use(clientId, 'request_percentage', takenMs));
+      });
+      const takenMs = this.modules.clock.monotonic() - startedMs;
+      return response;
     });
-    const takenMs = this.modules.clock.monotonic() - startedMs;
     this.follow(answered, {
       bytes,
-      waits: onlyWaits(request) ? 1 : 0,
+      waits: isLongPoll(request) ? 1 : 0,
       room: () => room,
       failed: (error) => this.fail(request, error),
+      finished: () => this.order.finished(request),
     });
   }
 
@@ -415,7 +423,7 @@ export class KafkaSession implements ConnectionHandlers {
 
   private follow(
     answered: Promise<Uint8Array[] | undefined>,
-    { bytes, waits, room, failed }: Task,
+    { bytes, waits, room, failed, finished }: Task,
   ): void {
     const reply = this.replies.open();
     this.requests += 1;
@@ -428,7 +436,7 @@ export class KafkaSession implements ConnectionHandlers {
       this.requestBytes -= bytes;
       room?.()?.close();
       this.modules.budget.giveBack(bytes);
-      if (this.state === 'ended') return;
+      if (this.state === 'ended') return finished?.();
       respond();
       this.countResponses();
       const { rejectedBecause } = this.login;
@@ -436,6 +444,7 @@ export class KafkaSession implements ConnectionHandlers {
         this.end(rejectedBecause, CLOSE.policy);
       this.updateFlow();
       this.stopWhenDrained();
+      finished?.();
     };
     answered
       .then(
@@ -561,6 +570,7 @@ export class KafkaSession implements ConnectionHandlers {
   }
 
   private release(how?: ConnectionEnd): void {
+    this.order.close();
     this.endPendingLogin();
     this.leaving.abort();
     this.disconnected.abort(how);
@@ -580,10 +590,3 @@ const UPDATE_FEATURES_KEY = 57;
 const NO_UPDATE_FEATURES =
   'UpdateFeatures is not supported; to finish an upgrade, run: npx flotilla cluster upgrade --finalize';
 const STOPPING = 'the broker is stopping';
-const WAITING: ReadonlySet<ApiName> = new Set<ApiName>(['Fetch', 'JoinGroup', 'SyncGroup']);
-
-function onlyWaits(request: KafkaRequest): boolean {
-  return request.name === 'ShareFetch'
-    ? !hasAcknowledgements(request.body)
-    : WAITING.has(request.name);
-}

@@ -23,7 +23,7 @@ export class Side {
    * and title.
    */
   readonly answers = new Map<string, Answer>();
-  private readonly address: string;
+  readonly address: string;
   /**
    * Maps values that are specific to this broker, such as its port and ids, to placeholders such as
    * `<port>`. This makes the responses of the two brokers comparable.

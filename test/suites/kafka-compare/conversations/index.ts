@@ -4,6 +4,7 @@ import { configs } from './configs.ts';
 import { frames } from './frames.ts';
 import { groups } from './groups.ts';
 import { consumerProtocol } from './consumer-protocol.ts';
+import { order } from './order.ts';
 import { records } from './records.ts';
 import { sessions } from './sessions.ts';
 import { shareGroups } from './share-groups.ts';
@@ -29,5 +30,6 @@ export const CONVERSATIONS: Readonly<Record<string, Conversation>> = {
   transactions,
   'consumer-protocol': consumerProtocol,
   'share-groups': shareGroups,
+  order,
   frames,
 };

@@ -141,22 +141,22 @@ describe('on a Kafka client connection', () => {
       wanted.push(room!.take(bytesMax));
       return [fetchResult([batchOf(600)])];
     };
-    const receipt = deferred<ProduceReceipt>();
-    const broker = localBroker({ read }, { produce: () => receipt.promise });
+    const coordinator = deferred<never>();
+    const broker = localBroker({ read }, { findCoordinator: () => coordinator.promise });
     const limits = { fetchBytesInFlight: 1000, fetchBytesLeast: 10 };
     const world = new SessionWorld(broker, limits);
     const ask = async (): Promise<void> => {
       world.ask('Fetch', 12, { ...fetchBody, maxBytes: 1e6 });
       await settle();
     };
-    world.ask('Produce', 7, produceBody(-1));
+    world.ask('FindCoordinator', 3, { key: 'g', keyType: 0 });
     await ask();
     await ask();
     await ask();
     expect(wanted[0]).toBe(1000);
     expect(wanted[1]).toBeLessThan(400);
     expect(wanted[2]).toBe(10);
-    receipt.resolve(RECEIPT);
+    coordinator.reject(new BrokerError('COORDINATOR_NOT_AVAILABLE'));
     await settle();
     await ask();
     expect(wanted[3]).toBe(1000);
