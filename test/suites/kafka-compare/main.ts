@@ -34,6 +34,8 @@ const SETTINGS = {
 const OF_KAFKA = {
   'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
   'super.users': 'User:ANONYMOUS',
+  // The first retention check, by default after 30 s, would delete the records with old timestamps.
+  'log.initial.task.delay.ms': 3_600_000,
   'log.cleaner.dedupe.buffer.size': 2 * 1024 * 1024,
   'transaction.state.log.replication.factor': 1,
   'transaction.state.log.min.isr': 1,
