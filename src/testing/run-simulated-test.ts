@@ -82,6 +82,9 @@ async function runOnce(
     await cluster.until(
       async () => (await broker.describeCluster()).brokers.length === slots.length,
     );
+    await cluster.until(() =>
+      slots.every(({ node }) => node!.memberParts.metadata.image.level > 0),
+    );
     await Promise.all(topicsOf(options).map((topic) => broker.createTopic(topic)));
     await cluster.ready();
     await test(cluster);

@@ -155,7 +155,8 @@ async function untilJoined(slots: readonly RestartableBroker[]): Promise<void> {
     for (const { node } of slots) {
       if (node === undefined || node.readiness().length > 0) return undefined;
       const { brokers } = await node.broker.describeCluster();
-      if (brokers.length < slots.length) return undefined;
+      if (brokers.length < slots.length || node.memberParts.metadata.image.level === 0)
+        return undefined;
     }
     return true;
   });

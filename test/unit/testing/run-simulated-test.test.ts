@@ -174,3 +174,10 @@ describe('a failing test', () => {
     await expect(simulate(options, async () => {})).rejects.toThrow(text);
   });
 });
+
+it('a compacted topic can be created at the start', async () => {
+  const topics = { prices: { partitions: 1, configs: { 'cleanup.policy': 'compact' } } };
+  await expect(
+    simulate({ brokers: 5, seed: 1, runs: 10, topics }, async () => undefined),
+  ).resolves.toBeUndefined();
+});
