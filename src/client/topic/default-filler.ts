@@ -6,7 +6,7 @@
  */
 import type { BytesLike } from '../types/bytes.ts';
 import { InvalidValue } from './errors.ts';
-import { differences, type Field, kindOf, valueAt, withFields } from './fields.ts';
+import { differences, type Field, isSame, kindOf, valueAt, withFields } from './fields.ts';
 import { andThen, type MaybePromise, orElse } from './maybe-promise.ts';
 
 /** A value as it is stored, as the codec decodes it, and as a reader gets it. */
@@ -26,19 +26,30 @@ export interface FillerRuns {
 
 /** Each kind of field that is added on trial costs up to five runs of the schema. */
 const TRIALS_MAX = 32;
+const VERDICTS_MAX = 1000;
 
 export class DefaultFiller {
   private readonly runs: FillerRuns;
+  /** By kind, the constant defaults that are left out because a random field hides their effect. */
+  private readonly constants = new Map<string, unknown>();
+  /** Pairs of a default that is stored and a field that is random with or without it. */
+  private readonly randomBeside = new Set<string>();
 
   constructor(runs: FillerRuns) {
     this.runs = runs;
   }
 
-  fill(plain: Encoded, fields: readonly Field[]): MaybePromise<BytesLike> {
+  fill(plain: Encoded, found: readonly Field[]): MaybePromise<BytesLike> {
+    const { constants, randomBeside } = this;
+    const fields =
+      constants.size === 0
+        ? found
+        : found.filter(({ path, value }) => !isSame(constants.get(kindOf(path)), value));
     if (fields.length === 0) return plain.bytes;
     const all = unlessInvalid(() => this.runs.readBack(withFields(plain.input, fields)));
     return andThen(all, (filled) => {
-      if (filled && differences(plain.output, filled.output)?.length === 0) return filled.bytes;
+      const isKnown = (pair: string): boolean => randomBeside.has(pair);
+      if (filled && pairsOf(fields, plain, filled).every(isKnown)) return filled.bytes;
       // The schema may have changed `plain.input` in place.
       return andThen(this.runs.decode(plain.bytes), (input) =>
         andThen(
@@ -78,33 +89,50 @@ export class DefaultFiller {
     const runPlain = (): MaybePromise<Encoded> => this.runs.readBack(plain.input);
     const runFilled = (): MaybePromise<Encoded> => this.runs.readBack(input);
     const check = (filled: Encoded): MaybePromise<Encoded | undefined> => {
-      const changed = differences(plain.output, filled.output)?.map(String);
-      if (!changed?.length) return changed && filled;
+      const changed = differences(plain.output, filled.output).map(String);
+      if (changed.length === 0) return filled;
       return andThen(inTurn(runFilled, runPlain), ([filled2, plain2]) => {
         const [variesFilled, varies] = [differ(filled, filled2), differ(plain, plain2)];
         if (changed.some((path) => !variesFilled.has(path) && !varies.has(path))) return undefined;
         // A random field hides whether a default affects it. So that doubt is accepted only for
         // defaults that readers could not repeat, which a version number never is.
         const changing = new Set(missingFrom(plain2, fields));
-        const isNeeded = fields.every((field) => changing.has(field) || mayBeTime(field.value));
+        const constant = fields.filter((field) => !changing.has(field) && !mayBeTime(field.value));
         return andThen(inTurn(runPlain, runFilled), ([plain3, filled3]) => {
           // A clock that ticks once leaves one of these pairs equal.
           const unlike = [differ(filled2, plain2), differ(plain3, filled3)];
           const stillVaries = differ(plain2, plain3);
+          const isRandom = (path: string): boolean =>
+            stillVaries.has(path) && variesFilled.has(path);
+          if (changed.every(isRandom)) this.remember(constant, pairsOf(fields, plain, filled));
           const isChance = (path: string): boolean =>
-            unlike.some((paths) => !paths.has(path)) ||
-            (isNeeded && stillVaries.has(path) && variesFilled.has(path));
+            unlike.some((paths) => !paths.has(path)) || (constant.length === 0 && isRandom(path));
           return changed.every(isChance) ? filled : undefined;
         });
       });
     };
     return unlessInvalid(() => andThen(runFilled(), check));
   }
+
+  private remember(constant: readonly Field[], pairs: readonly string[]): void {
+    const { constants, randomBeside } = this;
+    if (constants.size + randomBeside.size >= VERDICTS_MAX) return;
+    for (const { path, value } of constant) constants.set(kindOf(path), value);
+    if (constant.length === 0) for (const pair of pairs) randomBeside.add(pair);
+  }
+}
+
+/** Pairs each kind of default with each kind of field that differs between the outputs. */
+function pairsOf(fields: readonly Field[], a: Encoded, b: Encoded): string[] {
+  const changed = differences(a.output, b.output);
+  if (changed.length === 0) return [];
+  const kinds = [...new Set(fields.map(({ path }) => kindOf(path)))];
+  return [...new Set(changed.map(kindOf))].flatMap((at) => kinds.map((kind) => `${kind} ${at}`));
 }
 
 /** The fields that have another value in this run's output. */
 function missingFrom({ output }: Encoded, fields: readonly Field[]): Field[] {
-  return fields.filter(({ path, value }) => differences(valueAt(output, path), value)?.[0]);
+  return fields.filter(({ path, value }) => differences(valueAt(output, path), value)[0]);
 }
 
 /** Two runs within a millisecond do not show that a time changes. It has a year or a timestamp. */
@@ -133,5 +161,5 @@ function unlessInvalid(
 }
 
 function differ(a: Encoded, b: Encoded): Set<string> {
-  return new Set(differences(a.output, b.output)?.map(String));
+  return new Set(differences(a.output, b.output).map(String));
 }

@@ -53,28 +53,29 @@ export function isSame(a: unknown, b: unknown): boolean {
 }
 
 /**
- * Returns the paths at which two outputs of one schema differ. Returns undefined if they have objects
- * that hide their content.
+ * Returns the paths at which two outputs of one schema differ. A function or an object that hides its
+ * content counts as different.
  */
-export function differences(first: unknown, second: unknown): Path[] | undefined {
+export function differences(first: unknown, second: unknown): Path[] {
   const found: Path[] = [];
   const seen = new Set<unknown>();
-  const compare = (a: unknown, b: unknown, path: Path): boolean => {
-    if (Object.is(a, b) || seen.has(a)) return true;
-    if (typeof a === 'function') return false;
-    if (Object(a) !== a || tagOf(a) !== tagOf(b)) return found.push(path) > 0;
+  const compare = (a: unknown, b: unknown, path: Path): void => {
+    if (Object.is(a, b) || seen.has(a)) return;
+    if (typeof a !== 'object' || tagOf(a) !== tagOf(b)) return void found.push(path);
     if (ArrayBuffer.isView(a)) {
-      return areSameBytes(bytesOf(a), bytesOf(b as ArrayBufferView)) || found.push(path) > 0;
+      if (!areSameBytes(bytesOf(a), bytesOf(b as ArrayBufferView))) found.push(path);
+      return;
     }
     const [one, other] = [contentOf(a as object), contentOf(b as object)];
-    if (one === undefined || other === undefined) return false;
-    const keys = [...new Set([...Object.keys(one), ...Object.keys(other)])];
+    if (one === undefined || other === undefined) return void found.push(path);
     seen.add(a);
-    const isComparable = keys.every((key) => compare(one[key], other[key], [...path, key]));
+    for (const key of new Set([...Object.keys(one), ...Object.keys(other)])) {
+      compare(one[key], other[key], [...path, key]);
+    }
     seen.delete(a);
-    return isComparable;
   };
-  return compare(first, second, []) ? found : undefined;
+  compare(first, second, []);
+  return found;
 }
 
 function contentOf(value: object): Container | undefined {

@@ -123,18 +123,46 @@ it('a default ID is stored although a transform gives another field a new value 
   expect(String(await topicWith(schema).send({}))).toMatch(/^\{"id":"id-\d+"\}$/);
 });
 
-it('no default is stored if the outputs cannot be compared, and a changing one is reported', async () => {
-  class Money {
-    readonly #cents = 5;
-    get cents(): number {
-      return this.#cents;
-    }
+class Money {
+  readonly #cents: number;
+  constructor(cents: number) {
+    this.#cents = cents;
   }
+  get cents(): number {
+    return this.#cents;
+  }
+}
+
+it.each<[string, (cents: number) => unknown]>([
+  ['private fields', (cents) => new Money(cents)],
+  ['a function', (cents) => ({ get: () => cents })],
+  ['an ArrayBuffer', (cents) => new ArrayBuffer(cents)],
+])('beside an object with %s, a default ID is stored and a version is not', async (_, wrap) => {
   const { send, warnings } = topicWith(
-    z.object({ id, price: z.number().transform(() => new Money()) }),
+    versioned.extend({ id }).transform((x) => ({ id: x.id, v: 2, price: wrap(centsOf(x)) })),
   );
-  expect(String(await send({ price: 5 }))).toBe('{"price":5}');
-  expect(warnings).toEqual([expect.stringContaining('gives id another value on every read')]);
+  for (let n = 0; n < 3; n += 1) {
+    expect(String(await send({ amount: 5 }))).toMatch(/^\{"amount":5,"id":"id-\d+"\}$/);
+  }
+  expect(warnings).toEqual([]);
+});
+
+it('a random transform beside a constant default costs further runs only at first', async () => {
+  let runs = 0;
+  const { send } = topicWith(versioned.extend({ id }).transform((x) => ({ ...x, at: ++runs })));
+  await send({ amount: 5 });
+  runs = 0;
+  expect(String(await send({ amount: 6 }))).toMatch(/^\{"amount":6,"id":"id-\d+"\}$/);
+  expect(runs).toBe(2);
+});
+
+it('a default that replaces null is stored, and a transform of null is not', async () => {
+  const note = v.pipe(
+    v.nullable(v.string()),
+    v.transform((text) => `${text}!`),
+  );
+  const { send } = topicWith(v.object({ id: v.nullish(v.string(), () => `id-${++count}`), note }));
+  expect(String(await send({ id: null, note: null }))).toMatch(/^\{"id":"id-\d+","note":null\}$/);
 });
 
 const versioned = z.object({ v: z.number().default(1), amount: z.number() });
