@@ -91,19 +91,34 @@ export class TypedTopic<Value, Input> implements Topic<Value, Input> {
     given: OneOrMany<TopicMessage<Input>>,
     options?: TopicSendOptions,
   ): Promise<Receipt | RecordMetadata[]>;
-  async send(
+  send(
     given: OneOrMany<TopicMessage<Input>>,
     options: TopicSendOptions = {},
+  ): Promise<Receipt | RecordMetadata[]> {
+    // The transaction reports the error too, so the application need not await this send.
+    const result = this.sendMessages(given, options, (error): never => {
+      result.catch(() => undefined);
+      throw error;
+    });
+    return result;
+  }
+
+  private async sendMessages(
+    given: OneOrMany<TopicMessage<Input>>,
+    options: TopicSendOptions,
+    failedInTransaction: (error: unknown) => never,
   ): Promise<Receipt | RecordMetadata[]> {
     this.check(TOPIC_SEND, options);
     const { transaction, ...rest } = options;
     const send = (sender: Sender, messages: Message[]): Promise<RecordMetadata[]> =>
       sender.send({ ...rest, topic: this.name, messages });
     const receipts = await (transaction
-      ? openTransactionOf(transaction).sendWhenReady(
-          async () => this.encode(TOPIC_MESSAGE, given),
-          (sender, messages) => send(this.tracer?.sender(sender) ?? sender, messages),
-        )
+      ? openTransactionOf(transaction)
+          .sendWhenReady(
+            async () => this.encode(TOPIC_MESSAGE, given),
+            (sender, messages) => send(this.tracer?.sender(sender) ?? sender, messages),
+          )
+          .catch(failedInTransaction)
       : this.sender.submit(this.encode(TOPIC_MESSAGE, given), send, options.signal ?? undefined));
     if (Array.isArray(given)) return receipts;
     const { partition, baseOffset } = receipts[0]!;

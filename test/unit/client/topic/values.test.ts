@@ -1,7 +1,7 @@
 // Goal: every read of a record gives the same, exact value, or the send or the read is rejected with
 // the working form. Method: the real client against a simulated broker, with zod and valibot.
 import * as v from 'valibot';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { z } from 'zod';
 import type { Topic } from '../../../../src/client/index.ts';
 import type { Kafka } from '../../../../src/client/kafka.ts';
@@ -219,6 +219,21 @@ describe('a send in a transaction', () => {
       await expect(orders.send({ value: 1 }, { transaction: aborted })).rejects.toThrow('ended');
       const transaction = producer as never;
       await expect(orders.send({ value: 1 }, { transaction })).rejects.toThrow('has begun');
+    }));
+
+  it('causes no unhandled rejection if it is not awaited and fails', () =>
+    withKafka(async (kafka) => {
+      const orders = kafka.topic('orders', { schema: slow });
+      const producer = kafka.producer({ transactionalId: 't' });
+      await producer.connect();
+      const unhandled = vi.fn<() => void>();
+      process.on('unhandledRejection', unhandled);
+      onTestFinished(() => void process.off('unhandledRejection', unhandled));
+      const transaction = await producer.transaction();
+      for (const value of [1, -1]) void orders.send({ value }, { transaction });
+      await transaction.abort();
+      expect(await read(orders)).toEqual([]);
+      expect(unhandled).not.toHaveBeenCalled();
     }));
 
   it('prevents the commit if its value is invalid', () =>
