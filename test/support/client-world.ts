@@ -26,6 +26,7 @@ export class ClientWorld implements World {
   ): Promise<T> {
     // Clients cannot load modules in virtual time.
     await import('../../src/client/consumer/lazy-features.ts');
+    await import('../../src/client/login/authenticator.ts');
     await import('../../src/client/share/index.ts');
     const settings = { 'offsets.topic.num.partitions': 1, 'http.port': GATEWAY_PORT, ...more };
     return inWorld({ brokers: 3, seed, settings, virtualMsMax }, async (parts) => {

@@ -52,6 +52,7 @@ export interface FeedOptions {
   readonly filter?: Keys;
   /** The keys of its next token. Undefined allows all. */
   grants?: readonly Keys[] | undefined;
+  readonly user?: string;
   readonly tokenMs?: number;
   /** How long it takes for a record, or for a chunk of text. */
   readonly delayMs?: number;
@@ -132,9 +133,9 @@ export class FeedWorld implements World {
       sockets: feed.sockets ?? new Set(),
       config: {
         getToken: () =>
-          Buffer.from(JSON.stringify({ grants: feed.grants, tokenMs: feed.tokenMs })).toString(
-            'hex',
-          ),
+          Buffer.from(
+            JSON.stringify({ user: feed.user, grants: feed.grants, tokenMs: feed.tokenMs }),
+          ).toString('hex'),
         retry: { retries: Infinity, maxRetryTime: 1000 },
         logLevel: 2,
         logCreator:
@@ -261,10 +262,10 @@ function refuseWhileSet(world: FeedWorld): Authorizer {
   };
 }
 
-function principalOf({ grants, tokenMs }: FeedOptions, clock: Clock): Principal {
+function principalOf({ user = 'shop', grants, tokenMs }: FeedOptions, clock: Clock): Principal {
   return {
     ...({
-      name: 'shop',
+      name: user,
       shownBy: 'token',
       host: 'client',
       door: 'http',

@@ -436,12 +436,16 @@ export class BrokerClient implements api.BrokerApi {
     return { id, answer };
   }
 
+  get bufferedBytes(): number {
+    return this.connection.bufferedBytes;
+  }
+
   /**
    * Extra time for sending the request. On a slow link, sending a large request takes longer than
    * waiting for its response.
    */
   private sendingMs(requestBytes: number): number {
-    const bytes = this.connection.bufferedBytes + requestBytes;
+    const bytes = this.bufferedBytes + requestBytes;
     return bytes < LARGE_BYTES_MIN ? 0 : transferMs(bytes);
   }
 

@@ -77,6 +77,8 @@ export interface FlotillaConnection extends BrokerApi, ShareApi {
   /** The round-trip time of the hello request. */
   readonly handshakeMs: number;
   /** @internal */
+  readonly bufferedBytes: number;
+  /** @internal */
   readonly writes: BrokerClient['writes'];
   /** @internal */
   readonly fetches: BrokerClient['fetches'];

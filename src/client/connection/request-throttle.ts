@@ -82,16 +82,32 @@ export class RequestThrottle {
   }
 
   private release(): void {
+    if (this.isHolding) return;
+    // Small requests go first, or each would wait for a batch of every other topic. They get only half
+    // of the window, so that the turns go on.
+    for (const requests of this.held.values()) {
+      for (const request of requests) {
+        if (this.inFlightBytes + request.payload.length > this.windowBytes / 2) break;
+        this.sendHeld(requests, request);
+      }
+    }
+    this.takeTurns();
+  }
+
+  private takeTurns(): void {
     for (const [topic, requests] of this.held) {
       if (this.isHolding) return;
       this.held.delete(topic);
       const [request] = requests;
-      if (request === undefined) continue;
-      requests.delete(request);
-      this.heldCount -= 1;
-      if (requests.size > 0) this.held.set(topic, requests);
-      request.send();
+      if (requests.size > 1) this.held.set(topic, requests);
+      if (request) this.sendHeld(requests, request);
     }
+  }
+
+  private sendHeld(requests: Set<Held>, request: Held): void {
+    requests.delete(request);
+    this.heldCount -= 1;
+    request.send();
   }
 
   private count<T>(bytes: number, response: Promise<T>): Promise<T> {

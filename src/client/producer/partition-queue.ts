@@ -101,7 +101,7 @@ export interface PartitionQueueOptions {
   readonly connections?:
     | {
         readonly clusterOf: (topic: string, pinned?: Cluster) => Cluster;
-        readonly failed: (cluster: Cluster) => void;
+        readonly holds: (topic: string) => boolean;
       }
     | undefined;
   /** The bytes that are queued or in flight in the topic's send buffer. */
@@ -137,6 +137,8 @@ const TIMEOUT_MS = 30_000;
 const TIMEOUT_MS_MAX = 90_000;
 /** The slowest replication that a burst allows for. This is 1 Mbit/s. */
 const BURST_BYTES_PER_SECOND = 125_000;
+/** How often a held batch is checked. A browser's socket does not report that it has drained. */
+const HOLD_MS = 2;
 
 export class PartitionQueue {
   readonly topic: string;
@@ -303,10 +305,11 @@ export class PartitionQueue {
   }
 
   sendReadyBatches(): void {
-    const { scheduler } = this.options;
+    const { scheduler, connections } = this.options;
     this.watchDeadline();
     while (this.state === 'sending' && this.canSendHead()) {
       this.chooseCluster();
+      if (connections?.holds(this.topic)) return this.armLinger(HOLD_MS);
       const connection = this.route();
       if (this.awaitingResponse > 0 && connection !== this.connection) return;
       const { sharedRoundTripMs: tookMs } = this;
@@ -343,19 +346,6 @@ export class PartitionQueue {
 
   private route(): FlotillaConnection | undefined {
     return this.mayGoDirect ? this.via.connectionFor(this) : this.via.currentConnection();
-  }
-
-  /** Falls back on the producer's own connection, which costs the batch no retry. */
-  private async connect(): Promise<FlotillaConnection> {
-    const { connections, cluster } = this.options;
-    const { signal } = this.lifetime;
-    this.chooseCluster();
-    if (this.via === cluster) return cluster.connection(signal);
-    return this.via.connection(signal).catch(() => {
-      connections!.failed(this.via);
-      this.via = cluster;
-      return cluster.connection(signal);
-    });
   }
 
   private canSendHead(): boolean {
@@ -522,6 +512,10 @@ export class PartitionQueue {
       if (connection === undefined || (wasBusy && this.hasFailed())) continue;
       if (batches.some(({ isSettled }) => isSettled)) continue;
       if (this.awaitingResponse > 0 && connection !== this.connection) break;
+      if (this.options.connections?.holds(this.topic)) {
+        await sleep(this.via.options.platform.clock, HOLD_MS);
+        continue;
+      }
       for (const batch of batches) this.transmit(batch, connection);
       break;
     }
@@ -559,21 +553,20 @@ export class PartitionQueue {
     batches: readonly ProducerBatch[],
   ): Promise<FlotillaConnection | undefined> {
     const first = batches[0]!;
-    const { cluster, compress } = this.options;
+    const { compress } = this.options;
     try {
       if (first.error !== undefined) await this.recoverFrom(first.error, first.failedAttempts);
       for (const batch of batches) if (!batch.isSettled) batch.error = undefined;
       const { isIdempotent } = first.options;
-      // The id comes over the producer's own connection, so a backlog's can open meanwhile.
-      const isEarly = this.via !== cluster && cluster.isConnected();
-      if (isIdempotent && isEarly) await this.sequencer.acquire();
-      const connection = await this.connect();
+      this.chooseCluster();
+      const connection = await this.via.connection(this.lifetime.signal);
       if (isIdempotent) await this.sequencer.acquire();
       for (const batch of batches) {
         const { compression } = batch.options;
         if (compression === 0 || batch.bytes !== undefined) continue;
         batch.bytes = await compress(compression, batch.finish());
       }
+      this.chooseCluster();
       return this.route() ?? connection;
     } catch (error) {
       this.noteFailure(first, error as Error);

@@ -89,7 +89,7 @@ export class RecordSender implements DeliveryOwner {
       bufferedBytes: (topic) => (this.buffers.get(topic) ?? this.buffer).usedBytes,
       connections: connections && {
         clusterOf: (topic, pinned) => this.clusterOf(topic, pinned),
-        failed: (failed) => connections.failed(failed),
+        holds: (topic) => connections.holds(topic),
       },
       compress: (type, batch) => compressBatch(type, batch, toBytes),
       decompress: (batch) => decompressBatch(batch, toBytes),

@@ -1,114 +1,108 @@
 /**
- * Gives a topic of a shared producer its own connection while it has a backlog. On the shared one,
- * every other topic would wait until the link or the quota has taken all batches in flight.
+ * Moves the topics of a shared producer to a second connection while they have a backlog. On the
+ * shared one, every other topic would wait until the link has taken all batches in flight.
  *
  * Only the connection changes. A partition keeps its queue and its sequence numbers, and moves once
- * it has nothing in flight. Each connection is a `Cluster`, so it fails over and finds leaders.
+ * it has nothing in flight. The second connection is a `Cluster`, so it fails over and finds leaders.
+ *
+ * It is not used under a quota, because a broker gives each connection a turn. Topics then take
+ * turns on the shared one (request-throttle.ts).
  */
-import type { Timer } from '../../platform/clock.ts';
+import type { Clock, Timer } from '../../platform/clock.ts';
 import { Cluster } from '../cluster/cluster.ts';
 import type { TopicConnections } from '../producer/topic-connections.ts';
 
-/** The most that a topic buffers for the shared connection. */
-const SHARED_BYTES_MAX = 32 * 1024;
-/** The same while the producer has only one topic, which then saves a handshake. It is one batch. */
-const ALONE_BYTES_MAX = 1024 * 1024;
-/** Further topics with a backlog share these. */
-const CONNECTIONS_MAX = 8;
+/** More than one full batch is a backlog. */
+const BACKLOG_BYTES = 1024 * 1024;
+/** Enough to connect to a near broker, which keeps the whole backlog off the shared connection. */
+const CONNECT_WAIT_MS = 20;
 const IDLE_MS = 60_000;
 /** After a failure to connect, backlogs use the shared connection for this long. */
 const BACKOFF_MS = 10_000;
 
-interface Usage {
-  readonly topics: Set<string>;
-  /** True if a partition has asked for the connection since `idleCheck` was set. */
-  isUsed: boolean;
-  idleCheck?: Timer;
-}
-
 export class BacklogConnections implements TopicConnections {
   private readonly shared: Cluster;
-  private readonly open = new Map<Cluster, Usage>();
-  private readonly byTopic = new Map<string, Cluster>();
-  private firstTopic: string | undefined;
-  private bytesMax = ALONE_BYTES_MAX;
+  private readonly clock: Clock;
+  /** The topics that have not drained since they had a backlog. */
+  private readonly topics = new Set<string>();
+  private second: Cluster | undefined;
+  /** The user of the latest shared connection. `getToken` may return another user's token. */
+  private user: string | undefined;
+  private waitUntilMs = -Infinity;
   private backoffUntilMs = -Infinity;
+  /** True if a partition has been given `second` since `idleCheck` was set. */
+  private isUsed = false;
+  private idleCheck: Timer | undefined;
 
   constructor(shared: Cluster) {
     this.shared = shared;
+    this.clock = shared.options.platform.clock;
   }
 
   clusterOf(topic: string, bufferedBytes: number, pinned?: Cluster): Cluster {
-    if ((this.firstTopic ??= topic) !== topic) this.bytesMax = SHARED_BYTES_MAX;
-    const cluster =
-      (pinned?.isOpen() ? pinned : this.byTopic.get(topic)) ??
-      (bufferedBytes > this.bytesMax ? this.assign(topic) : this.shared);
-    const usage = this.open.get(cluster);
-    if (usage) usage.isUsed = true;
-    return cluster;
+    const { shared, topics } = this;
+    if (bufferedBytes > BACKLOG_BYTES) topics.add(topic);
+    const main = shared.currentConnection();
+    const wantsSecond = pinned?.isOpen()
+      ? pinned !== shared
+      : topics.has(topic) && !main?.writes.hasQuota;
+    if (!wantsSecond) return shared;
+    if (main) {
+      this.user = main.hello.user;
+      if (!this.second && this.clock.monotonic() >= this.backoffUntilMs) this.connect(main.url);
+    }
+    const hello = this.second?.currentConnection()?.hello;
+    if (!hello) return shared;
+    if (hello.user !== this.user) this.failed('It logged in as another user.');
+    this.isUsed = true;
+    return this.second ?? shared;
+  }
+
+  /** A batch loses no time by waiting here instead of behind a backlog in the shared socket. */
+  holds(topic: string): boolean {
+    if (!this.second || this.second.isConnected() || !this.topics.has(topic)) return false;
+    const unsentBytes = this.shared.currentConnection()?.bufferedBytes ?? 0;
+    return unsentBytes > BACKLOG_BYTES || this.clock.monotonic() < this.waitUntilMs;
   }
 
   drained(topic: string): void {
-    const cluster = this.byTopic.get(topic);
-    if (cluster === undefined) return;
-    this.open.get(cluster)!.topics.delete(topic);
-    this.byTopic.delete(topic);
-  }
-
-  failed(cluster: Cluster): void {
-    // An outage of all brokers is no reason to stay on the shared connection afterward.
-    if (this.open.has(cluster) && this.shared.isConnected()) {
-      this.backoffUntilMs = this.shared.options.platform.clock.monotonic() + BACKOFF_MS;
-    }
-    void this.disconnect(cluster);
+    this.topics.delete(topic);
   }
 
   async close(): Promise<void> {
-    await Promise.all([...this.open.keys()].map((cluster) => this.disconnect(cluster)));
+    const { second } = this;
+    this.second = undefined;
+    this.idleCheck?.cancel();
+    await second?.disconnect();
   }
 
-  private assign(topic: string): Cluster {
-    const { open, shared } = this;
-    const sizeOf = (cluster: Cluster): number => open.get(cluster)!.topics.size;
-    // After an outage, an idle one may still be waiting for its next attempt to reconnect.
-    for (const cluster of open.keys()) {
-      if (sizeOf(cluster) === 0 && !cluster.isConnected()) void this.disconnect(cluster);
-    }
-    const [leastUsed] = [...open.keys()].sort((a, b) => sizeOf(a) - sizeOf(b));
-    const isReused = leastUsed && (sizeOf(leastUsed) === 0 || open.size >= CONNECTIONS_MAX);
-    const cluster = isReused ? leastUsed : this.connect();
-    if (cluster === undefined) return shared;
-    open.get(cluster)!.topics.add(topic);
-    this.byTopic.set(topic, cluster);
-    return cluster;
-  }
-
-  private connect(): Cluster | undefined {
+  private connect(firstUrl: string): void {
     const { options } = this.shared;
-    const firstUrl = this.shared.currentConnection()?.url;
-    if (!firstUrl || options.platform.clock.monotonic() < this.backoffUntilMs) return undefined;
-    const cluster = new Cluster({ ...options, firstUrl, retry: { ...options.retry, retries: 0 } });
-    const usage = { topics: new Set<string>(), isUsed: false };
-    this.open.set(cluster, usage);
-    this.closeIfIdle(cluster, usage);
-    cluster.connect().catch(() => this.failed(cluster));
-    return cluster;
+    const second = new Cluster({ ...options, firstUrl, retry: { ...options.retry, retries: 0 } });
+    const failed = (error: unknown): void => {
+      if (this.second === second) this.failed(String(error));
+    };
+    this.second = second;
+    this.waitUntilMs = this.clock.monotonic() + CONNECT_WAIT_MS;
+    this.closeIfIdle();
+    second.onConnection({ connected: () => undefined, refused: failed });
+    second.connect().catch(failed);
   }
 
-  private closeIfIdle(cluster: Cluster, usage: Usage): void {
-    usage.isUsed = false;
-    usage.idleCheck = this.shared.options.platform.clock.setTimer(IDLE_MS, () => {
-      if (usage.isUsed || usage.topics.size > 0) this.closeIfIdle(cluster, usage);
-      else void this.disconnect(cluster);
+  private failed(error: string): void {
+    // An outage of all brokers is no reason to stay on the shared connection afterward.
+    if (this.shared.isConnected()) {
+      this.backoffUntilMs = this.clock.monotonic() + BACKOFF_MS;
+      this.shared.options.logger.info('No second connection for a backlog', { error });
+    }
+    void this.close();
+  }
+
+  private closeIfIdle(): void {
+    this.isUsed = false;
+    this.idleCheck = this.clock.setTimer(IDLE_MS, () => {
+      if (this.isUsed || this.topics.size > 0) this.closeIfIdle();
+      else void this.close();
     });
-  }
-
-  private async disconnect(cluster: Cluster): Promise<void> {
-    const usage = this.open.get(cluster);
-    if (usage === undefined) return;
-    this.open.delete(cluster);
-    usage.idleCheck?.cancel();
-    for (const topic of usage.topics) this.byTopic.delete(topic);
-    await cluster.disconnect();
   }
 }

@@ -1,5 +1,5 @@
-// Goal: a topic does not wait for the backlog of another topic of its producer, and only topics with
-// a backlog cost connections. Method: the real client and simulated brokers, on a thin link or
+// Goal: a topic does not wait for the backlog of another topic of its producer, and the connection
+// for backlogs costs no time. Method: the real client and simulated brokers, on a thin link or
 // under a quota.
 import { expect, it } from 'vitest';
 import { changeQuotas } from '../../../src/broker/admin-operation-registry.ts';
@@ -7,6 +7,7 @@ import type { Kafka } from '../../../src/client/kafka.ts';
 import type { Connection } from '../../../src/platform/network.ts';
 import { hostOf } from '../../../src/sim/sim-cluster.ts';
 import { ClientWorld, TOPIC } from '../../support/client-world.ts';
+import { FeedWorld } from '../../support/feed-world.ts';
 import { GATEWAY_PORT } from '../../support/resuming-reader.ts';
 import { readAll } from '../../support/sim-broker.ts';
 
@@ -96,30 +97,81 @@ it.each([
   }),
 );
 
-it('only topics with a backlog get connections, which are limited, reused and closed', () =>
+it('backlogs begin above 1 MiB, and share one connection that closes when it is idle', () =>
   ClientWorld.run({}, async (world) => {
-    const names = range(30).map((at) => `topic-${at}`);
+    const names = range(10).map((at) => `topic-${at}`);
     await createTopics(world, names);
     const { kafka, open } = clientOf(world);
-    const send = (name: string, bytes: number) => kafka.topic(name).send(messagesOf(1, bytes));
-    await Promise.all(names.map((name) => send(name, 1000)));
+    const send = (name: string, bytes: number) => kafka.topic(name).send(messagesOf(2, bytes / 2));
+    await Promise.all(names.map((name) => send(name, 1_040_000)));
     expect(open.size).toBe(1);
-    for (const name of names) await send(name, 100_000);
+    await Promise.all(names.map((name) => send(name, 1_050_000)));
     expect(open.size).toBe(2);
-    await Promise.all(names.map((name) => send(name, 100_000)));
-    expect(open.size).toBe(9);
     await world.pause(130_000);
     expect(open.size).toBe(1);
-    await send(names[0]!, 100_000);
+    await send(names[0]!, 1_050_000);
     await kafka.close();
     expect(open.size).toBe(0);
   }));
 
-it("a producer's only topic sends a large record without a second connection", () =>
+/** A connected client whose further logins take `tokenMs`. */
+async function withSlowLogins(world: ClientWorld, tokenMs: number): Promise<Kafka> {
+  await createTopics(world, ['quiet']);
+  let calls = 0;
+  const getToken = () => world.pause(calls++ === 0 ? 0 : tokenMs).then(() => 'token');
+  const kafka = world.kafkaOn(1, { isBrowser: true, config: { getToken } });
+  await kafka.topic('quiet').send({ value: 0 });
+  return kafka;
+}
+
+it.each([4, 300])('a send of %i records of 10 kB does not wait while getToken hangs', (count) =>
   ClientWorld.run({}, async (world) => {
+    const orders = (await withSlowLogins(world, 600_000)).topic(TOPIC);
+    for (const _ of range(4)) {
+      expect(await world.time(orders.send(messagesOf(count, 10_000)))).toBeLessThan(100);
+      await world.pause(7000);
+    }
+    expect(await written(world)).toHaveLength(4 * count);
+  }),
+);
+
+it('until its connection is open, a backlog fills only the socket of the shared one', () =>
+  ClientWorld.run({ partitions: 24 }, async (world) => {
+    const kafka = await withSlowLogins(world, 400);
+    const link = world.simulation.network.link('client', hostOf(1));
+    link.bytesPerSecondMax = 1_000_000;
+    const sent = kafka.topic(TOPIC).send(messagesOf(1500, 10_000, 24));
+    await world.pause(300);
+    expect(link.sentBytes).toBeGreaterThan(link.socketBufferBytes);
+    expect(link.sentBytes).toBeLessThan(link.socketBufferBytes + 2_500_000);
+    expect(await world.time(sent)).toBeLessThan(15_000);
+  }));
+
+it.each([true, false])('backlogs gain nothing against a quota (known before: %s)', (isKnown) =>
+  ClientWorld.run({}, async (world) => {
+    const names = range(8).map((at) => `topic-${at}`);
+    await createTopics(world, ['quiet', ...names]);
+    await setQuota(world, 200_000);
     const { kafka, open } = clientOf(world);
-    await kafka.topic(TOPIC).send(messagesOf(1, 900_000));
-    expect(open.size).toBe(1);
+    if (isKnown) await kafka.topic('quiet').send({ value: 0 });
+    const sent = Promise.all(names.map((name) => kafka.topic(name).send(messagesOf(2, 900_000))));
+    await world.pause(1000);
+    expect(open.size).toBe(isKnown ? 1 : 2);
+    // A batch uses 4.5 s of the quota.
+    const clients = [clientOf(world).kafka, ...(isKnown ? [kafka] : [])];
+    const waits = await Promise.all(clients.map((one) => slowestBeside(world, one, sent)));
+    expect(Math.max(...waits)).toBeLessThan(10_000);
+  }),
+);
+
+it('a backlog is not written as another user', () =>
+  FeedWorld.run({}, async (world) => {
+    const token = { user: 'ann', grants: [{}] as object[] | undefined };
+    const orders = world.kafka(token).topic(TOPIC, { producer: { idempotent: false } });
+    const refusal = { type: 'TOPIC_AUTHORIZATION_FAILED' };
+    await expect(orders.send({ value: 0 })).rejects.toMatchObject(refusal);
+    Object.assign(token, { user: 'bob', grants: undefined });
+    await expect(orders.send(messagesOf(300, 10_000))).rejects.toMatchObject(refusal);
   }));
 
 it('a backlog uses the shared connection if it gets no other, and spends no retry', () =>
@@ -140,8 +192,13 @@ it.each([-1, 1, 0] as const)(
       const orders = kafka.topic(TOPIC);
       const sends = [];
       for (const at of range(400)) {
-        sends.push(orders.send({ value: `${at}`.padEnd(at % 20 === 10 ? 50_000 : 0) }, { acks }));
-        await world.pause(at % 7);
+        sends.push(
+          orders.send(
+            { value: `${at}`.padEnd(at % 100 >= 10 && at % 100 < 14 ? 600_000 : 0) },
+            { acks },
+          ),
+        );
+        if (at % 100 >= 13) await world.pause(at % 7);
       }
       await Promise.all(sends);
       await world.pause(1000);
@@ -167,7 +224,7 @@ it('a backlog does not wait for the backoff of an idle connection that was lost'
     await createTopics(world, ['quiet']);
     let isRefused = false;
     const { kafka, open } = clientOf(world, () => isRefused);
-    const send = () => kafka.topic(TOPIC).send(messagesOf(1, 50_000));
+    const send = () => kafka.topic(TOPIC).send(messagesOf(2, 600_000));
     await kafka.topic('quiet').send({ value: 0 });
     await send();
     isRefused = true;
@@ -175,5 +232,5 @@ it('a backlog does not wait for the backoff of an idle connection that was lost'
     await world.pause(40_000);
     isRefused = false;
     expect(await world.time(send())).toBeLessThan(100);
-    expect(await written(world)).toEqual([0, 0]);
+    expect(await written(world)).toEqual([0, 1, 0, 1]);
   }));
