@@ -1,17 +1,19 @@
 /**
  * Runs ordinary loads under ordinary conditions in virtual time, and exits with 1 if anyone is worse
- * off than before. `npm run bench -- conditions --against 0.8.0` compares every cell with a release.
+ * off than before. `npm run bench -- conditions --against 0.8.0` compares every cell with a release,
+ * and allows only the costs in `conditions/accepted.ts`.
  * Without `--against`, it compares the cells of `conditions/table.md` with that table, as CI does.
  */
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CliError } from '../../src/cli/cli-error.ts';
 import { ROOT } from '../../test/support/built-command.ts';
 import { commandOf, releaseAt } from '../../test/suites/scale/released.ts';
 import { benchCommand, parseCount } from '../support/arguments.ts';
+import { findAccepted } from './conditions/accepted.ts';
 import { measure } from './conditions/build.ts';
 import { type Cell, CELLS } from './conditions/cells.ts';
-import { FIGURES, type Figures, judge, type Result, type Verdict } from './conditions/figures.ts';
+import { FIGURES, type Figures, judge, type Result } from './conditions/figures.ts';
 import { readTable, writeTable } from './conditions/table.ts';
 
 interface Flags {
@@ -51,8 +53,9 @@ const before =
     ? new Map([...table].map(([name, { figures }]) => [name, figures]))
     : await measureBuild(flags.against);
 const after = await measureBuild(flags.of ?? ROOT);
+const release = flags.against && versionOf(flags.against);
 
-const counts: Record<Verdict, number> = { violated: 0, worse: 0, better: 0, same: 0, moot: 0 };
+const counts = { violated: 0, worse: 0, accepted: 0, better: 0, same: 0, moot: 0 };
 for (const cell of cells) compare(cell, before.get(cell.name), after.get(cell.name)!);
 if (counts.violated > 0) process.exitCode = 1;
 else if (flags.against !== undefined) process.exitCode = counts.worse > 0 ? 1 : 0;
@@ -64,15 +67,23 @@ else if (counts.worse + counts.better > 0) {
   process.exitCode = 1;
 }
 console.log(
-  `${cells.length} cells: ${counts.violated} violations, ${counts.worse} figures worse, ${counts.better} better`,
+  `${cells.length} cells: ${counts.violated} violations, ${counts.worse} figures worse, ${counts.accepted} accepted, ${counts.better} better`,
 );
 
-function measureBuild(build: string): Promise<Map<string, Result>> {
-  const checkout = existsSync(join(build, 'src'))
+function checkoutOf(build: string): string {
+  return existsSync(join(build, 'src'))
     ? build
     : join(commandOf(releaseAt(build), console.error), '../../..');
+}
+
+function versionOf(build: string): string {
+  const manifest = readFileSync(join(checkoutOf(build), 'package.json'), 'utf8');
+  return (JSON.parse(manifest) as { version: string }).version;
+}
+
+function measureBuild(build: string): Promise<Map<string, Result>> {
   return measure(
-    checkout,
+    checkoutOf(build),
     cells.map(({ name }) => name),
     flags.seed,
   );
@@ -93,7 +104,8 @@ function compare(cell: Cell, old: Result | undefined, now: Result): void {
   const notes: string[] = [];
   for (const figure of FIGURES) {
     const verdict = judge(cell, figure, baseline, now);
-    counts[verdict] += 1;
+    const cost = verdict === 'worse' && findAccepted(release, name, figure, now[figure]);
+    counts[cost ? 'accepted' : verdict] += 1;
     const change = `${figure} ${baseline[figure] === now[figure] ? '' : `${baseline[figure]} -> `}${now[figure]}`;
     if (verdict === 'moot') figures[figure] = now[figure];
     if (verdict === 'same' || verdict === 'moot') {
@@ -101,7 +113,8 @@ function compare(cell: Cell, old: Result | undefined, now: Result): void {
         notes.push(change);
       continue;
     }
-    notes.push(`${change} ${verdict === 'better' ? verdict : verdict.toUpperCase()}`);
+    if (cost) notes.push(`${change} accepted up to ${cost.max} (${cost.why})`);
+    else notes.push(`${change} ${verdict === 'better' ? verdict : verdict.toUpperCase()}`);
     figures[figure] = now[figure];
     if (verdict === 'worse') why = flags.why ?? '';
   }

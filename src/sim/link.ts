@@ -20,6 +20,8 @@ const SOCKET_BUFFER_BYTES = 4 * 1024 * 1024;
 
 /** A one-way link from one node to another. */
 export class Link {
+  /** Without one, bytes count as unsent until they arrive. A link with a bottleneck always has one. */
+  hasSocketBuffer = false;
   /** Whether the link is cut: nothing gets through, and TCP keeps trying. */
   isCut = false;
   stalledUntilUs = 0;
@@ -66,7 +68,7 @@ export class Link {
    * whatever it sends next, however urgent that is.
    */
   get socketBufferBytes(): number {
-    return this.bandwidth === undefined ? 0 : SOCKET_BUFFER_BYTES;
+    return this.bandwidth !== undefined || this.hasSocketBuffer ? SOCKET_BUFFER_BYTES : 0;
   }
 
   drawDelayUs(bytes: number): number {

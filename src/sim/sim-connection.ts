@@ -21,6 +21,8 @@ export interface SimConnectionOptions {
 export class SimConnection implements Connection, PipeSender, PipeReceiver {
   readonly remote: Address;
   readonly node: string;
+  /** When this end last sent or received a frame. */
+  activeAtUs: number;
   private handlers: ConnectionHandlers | undefined;
   private isPaused = false;
   private wantsDrained = false;
@@ -32,6 +34,7 @@ export class SimConnection implements Connection, PipeSender, PipeReceiver {
     this.options = options;
     this.remote = options.remote;
     this.node = options.node;
+    this.activeAtUs = options.timeline.nowUs;
   }
 
   get bufferedBytes(): number {
@@ -67,6 +70,7 @@ export class SimConnection implements Connection, PipeSender, PipeReceiver {
   send(chunks: readonly Uint8Array[]): boolean {
     if (this.closeReason !== undefined || this.options.lifetime.isOver) return false;
     const { outgoing, highMarkBytes, bufferedBytesMax } = this.options;
+    this.activeAtUs = this.options.timeline.nowUs;
     outgoing.send(chunks);
     if (outgoing.bufferedBytes < highMarkBytes) return true;
     this.wantsDrained = true;
@@ -121,6 +125,7 @@ export class SimConnection implements Connection, PipeSender, PipeReceiver {
   }
 
   received(frame: Uint8Array): void {
+    this.activeAtUs = this.options.timeline.nowUs;
     this.handlers!.frame(frame);
   }
 

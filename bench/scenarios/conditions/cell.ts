@@ -22,6 +22,8 @@ export async function runCell(
   await testbed.start();
   await testbed.createTopic('main', load.partitions, load.configs);
   await testbed.createTopic('quiet', 3);
+  await load.before?.(testbed);
+  testbed.tokenMs = condition.tokenMs;
   const [kafka, other] = [testbed.kafka('load'), testbed.kafka('other')];
   const bystanders = { siblingMs: kafka.topic('quiet'), strangerMs: other.topic('quiet') };
   for (const quiet of Object.values(bystanders)) await quiet.send({ value: 0 });

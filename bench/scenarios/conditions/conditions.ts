@@ -15,11 +15,26 @@ export interface Condition {
   readonly isOutage?: true;
   /** By how much chance can lengthen a bystander's wait, as when it just misses a large write. */
   readonly chanceMs?: number;
+  /** See `Testbed`. */
+  readonly tokenMs?: number;
 }
 
 const slowSyncs = (ms: number) => (testbed: Testbed) => {
   for (const disk of testbed.disks) disk.syncDelayMs = ms;
 };
+
+const PROXY_IDLE_MS = 60_000;
+
+/** A proxy between the brokers forgets idle connections, and tells neither end. */
+async function idleBehindProxy(testbed: Testbed): Promise<void> {
+  const { simulation } = testbed;
+  for (let seconds = 0; seconds < 3600; seconds += 1) {
+    await testbed.sleep(1000);
+    for (const end of testbed.peerEnds) {
+      if (simulation.now - end.activeAtUs / 1000 > PROXY_IDLE_MS) end.stall(Infinity);
+    }
+  }
+}
 
 export const CONDITIONS: Readonly<Record<string, Condition>> = {
   healthy: {},
@@ -37,12 +52,23 @@ export const CONDITIONS: Readonly<Record<string, Condition>> = {
     before: ({ peerLinks }) => peerLinks.forEach((link) => (link.bytesPerSecondMax = 2e6)),
   },
   'client 300 ms away': {
-    before: ({ clientLinks }) =>
-      clientLinks.flat().forEach((link) => (link.latencyUs = [150_000, 151_000])),
+    before: ({ clientLinks }) => {
+      for (const link of clientLinks.flat()) link.latencyUs = [150_000, 151_000];
+      for (const link of clientLinks[0]) link.hasSocketBuffer = true;
+    },
   },
   'client on 1 MB/s': {
     before: ({ clientLinks, simulation }) =>
       clientLinks.forEach((links) => simulation.network.limit(links, 1e6)),
+  },
+  'logins of 3 s': { tokenMs: 3000, loads: /medium|array|large to 1$/ },
+  'an idle hour behind a proxy': { before: idleBehindProxy, loads: /occasional/ },
+  'busiest connection reset': {
+    during: async (testbed) => {
+      await testbed.sleep(2000);
+      testbed.peerEnds.sort((a, b) => b.bufferedBytes - a.bufferedBytes)[0]!.reset();
+    },
+    loads: /catch-up/,
   },
   'clock 2 h behind': {
     before: ({ simulation }) => (simulation.skewOf(hostOf(1)).wallMs = -7.2e6),

@@ -27,6 +27,8 @@ export interface Load {
   readonly configs?: Readonly<Record<string, string>>;
   /** What the topic holds at the start. The load ends once it has handled all of it. */
   readonly backlog?: () => Message[];
+  /** Runs before anything is measured. */
+  readonly before?: (testbed: Testbed) => Promise<unknown>;
   readonly run: (run: Run) => Promise<unknown>;
   /** The client may repeat records after an outage. */
   readonly isAtLeastOnce?: true;
@@ -60,10 +62,50 @@ function viaRdkafka(testbed: Testbed): (messages: Message[]) => Promise<void> {
   };
 }
 
+const TEN_TOPICS = Array.from({ length: 10 }, (_, at) => `topic-${at}`);
+
+/** The calls that are timed are the small ones of another client with the same quota. */
+const toTenTopics = (count: number, bytes: number, under: RegExp): Load => ({
+  partitions: 3,
+  under,
+  before: (testbed) => Promise.all(TEN_TOPICS.map((name) => testbed.createTopic(name, 3))),
+  run: ({ testbed, kafka, call }) => {
+    const busy = TEN_TOPICS.map(async (name) => {
+      for (const message of messages(count, bytes)) await kafka.topic(name).send(message);
+    });
+    const main = testbed.kafka('load').topic('main');
+    return Promise.all([...busy, call(singles(5, 100), (some) => main.send(some), 3000)]);
+  },
+});
+
 export const LOADS: Readonly<Record<string, Load>> = {
   'array to 12': { partitions: 12, run: sending(() => [messages(600, 10_000)]) },
   'large to 1': { partitions: 1, run: sending(() => singles(24, 900_000)) },
   steady: { partitions: 3, run: sending(() => singles(300, 200), 20) },
+  'occasional medium': {
+    partitions: 3,
+    under: /healthy|ms a|logins|proxy/,
+    run: sending(() => singles(3, 50_000), 10_000),
+  },
+  'medium to 10 topics': toTenTopics(30, 40_000, /healthy/),
+  'large to 10 topics': toTenTopics(1, 900_000, /quota/),
+  // Broker 3 returns 60 MB behind, on 100 Mbit/s.
+  'catch-up': {
+    partitions: 1,
+    under: /healthy|reset/,
+    before: async (testbed) => {
+      await testbed.createTopic('behind', 6);
+      for (const partition of [1, 2, 4, 5]) await testbed.transfer('behind', partition, 1);
+      await testbed.transfer('quiet', 2, 1);
+      await testbed.stop(3);
+      const behind = testbed.kafka('other').topic('behind');
+      for (const { value } of messages(120, 500_000)) {
+        await behind.send({ partition: value.n % 6, value });
+      }
+      for (const link of testbed.peerLinks) link.bytesPerSecondMax = 12.5e6;
+    },
+    run: ({ testbed }) => testbed.restart(3).then(() => testbed.untilCaughtUp('behind', 3)),
+  },
   keyless: {
     partitions: 3,
     under: /healthy|down|dead|staggered/,

@@ -5,7 +5,7 @@ import { Simulation } from '../../../src/sim/simulation.ts';
 import { runCell } from './cell.ts';
 import { CELLS } from './cells.ts';
 
-const VIRTUAL_MS_MAX = 20 * 60_000;
+const VIRTUAL_MS_MAX = 90 * 60_000;
 
 const [seed, ...names] = process.argv.slice(2);
 await useNativeChecksum();

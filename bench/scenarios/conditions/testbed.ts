@@ -12,6 +12,7 @@ import { GROUPS_TOPIC, METADATA_TOPIC } from '../../../src/model/topic-partition
 import type { Connection } from '../../../src/platform/network.ts';
 import type { Link } from '../../../src/sim/link.ts';
 import { hostOf, SimCluster } from '../../../src/sim/sim-cluster.ts';
+import type { SimConnection } from '../../../src/sim/sim-connection.ts';
 import type { SimDisk } from '../../../src/sim/sim-disk.ts';
 import {
   type Gateways,
@@ -35,6 +36,8 @@ export class Testbed {
   readonly cluster: SimCluster;
   /** How many connections the machine `load` has opened. */
   connections = 0;
+  /** If set, clients log in, and `getToken` takes this long. */
+  tokenMs: number | undefined;
   private readonly gateways = new Map<number, Gateways>();
 
   constructor(simulation: Simulation) {
@@ -51,6 +54,13 @@ export class Testbed {
       BROKERS.filter((to) => to !== from).map((to) =>
         this.simulation.network.link(hostOf(from), hostOf(to)),
       ),
+    );
+  }
+
+  /** Both ends of every connection between brokers. */
+  get peerEnds(): SimConnection[] {
+    return BROKERS.flatMap((from) =>
+      BROKERS.flatMap((to) => this.simulation.network.endsOf(hostOf(from), hostOf(to))),
     );
   }
 
@@ -93,6 +103,15 @@ export class Testbed {
     if (!(await this.until(() => attempt().then(() => true), TRANSFER_MS_MAX))) await attempt();
   }
 
+  /** Waits until the broker has as many of the topic's records as broker 1. */
+  async untilCaughtUp(topic: string, id: number): Promise<void> {
+    const recordsOn = (broker: number): number =>
+      [...this.cluster.node(broker).replicas.allReplicas()]
+        .filter(({ options }) => options.name.startsWith(`${topic}/`))
+        .reduce((sum, { raft }) => sum + raft.durable.nextOffset, 0);
+    await this.until(() => recordsOn(id) === recordsOn(1));
+  }
+
   /** Adds a broker that has no replica yet. */
   async join(id: number): Promise<void> {
     await this.cluster.join(id);
@@ -122,6 +141,7 @@ export class Testbed {
       brokers: URLS,
       clientId: name,
       logLevel: 0,
+      ...(this.tokenMs && { getToken: () => this.sleep(this.tokenMs!).then(() => 'token') }),
       clock: this.simulation.clock(name),
       // The highest integer keeps the brokers in their listed order.
       random: {

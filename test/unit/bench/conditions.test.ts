@@ -1,5 +1,6 @@
 // Goal: the comparison of builds reports real losses, and nothing that chance explains.
 import { expect, it } from 'vitest';
+import { ACCEPTED, findAccepted } from '../../../bench/scenarios/conditions/accepted.ts';
 import { CELLS } from '../../../bench/scenarios/conditions/cells.ts';
 import { FIGURES, type Figures, judge } from '../../../bench/scenarios/conditions/figures.ts';
 import { readTable } from '../../../bench/scenarios/conditions/table.ts';
@@ -27,4 +28,14 @@ it('the table has only existing cells, and one for every load', () => {
   expect(listed).not.toContain(undefined);
   const loads = new Set(listed.map((cell) => cell!.load));
   expect(CELLS.filter(({ load }) => !loads.has(load))).toEqual([]);
+});
+
+it.each(ACCEPTED)('$figure of $cell is accepted only up to its bound, against $against', (cost) => {
+  const { against, cell, figure, max } = cost;
+  expect(CELLS.map(({ name }) => name)).toContain(cell);
+  expect(findAccepted(against, cell, figure, max)).toBe(cost);
+  expect(findAccepted(against, cell, figure, max + 1)).toBeUndefined();
+  expect(findAccepted('0.1.0', cell, figure, max)).toBeUndefined();
+  expect(findAccepted(against, 'another cell', figure, max)).toBeUndefined();
+  expect(findAccepted(against, cell, 'missing', max)).toBeUndefined();
 });
