@@ -35,6 +35,7 @@ import { recordsCountAt } from '../../record/batch-header.ts';
 import type { FetchReceiver } from '../shared-fetches.ts';
 import { readStateOf } from './push-frames.ts';
 import type { ReadPosition } from './read-position.ts';
+import { isOnlyProgress } from './subscription-reads.ts';
 import { StallTracker } from './stall-tracker.ts';
 
 /** A subscription's interface to the connection and to the session's other subscriptions. */
@@ -372,7 +373,9 @@ export class Subscription implements FetchReceiver {
     this.state = 'paused';
     this.logEnd = endFor(result, this.position);
     this.stall?.answered();
-    if (isEmpty || hasRoom) this.push(result);
+    // A filtered reader's position takes a few bytes to send, but a long search to find again.
+    const isSmall = isOnlyProgress(result) && this.output.hasRoom;
+    if (isEmpty || hasRoom || isSmall) this.push(result);
     if (isEmpty && (isEarly || this.position.next < this.logEnd)) return this.backOff();
     this.retries = 0;
     this.proceed();

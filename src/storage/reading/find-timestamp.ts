@@ -13,7 +13,9 @@ import {
 import { iterateRecords } from '../../record/iterate-records.ts';
 import type { Log } from '../log.ts';
 
-const SEARCH_BYTES = 1024 * 1024;
+/** The index usually leads close to the record, so the reads start small. */
+const SEARCH_BYTES_MIN = 16 * 1024;
+const SEARCH_BYTES_MAX = 1024 * 1024;
 
 export interface TimestampQuery {
   readonly timestampMs: number;
@@ -37,8 +39,9 @@ export async function findTimestampIn(
   query: TimestampQuery,
 ): Promise<FoundTimestamp | undefined> {
   let next = query.from;
+  let bytes = SEARCH_BYTES_MIN;
   while (next < query.before) {
-    const batches = await log.readBatches(next, query.before, SEARCH_BYTES);
+    const batches = await log.readBatches(next, query.before, bytes);
     for (const batch of batches) {
       const found = findInBatch(batch, query);
       if (found !== undefined) return found;
@@ -46,6 +49,7 @@ export async function findTimestampIn(
     const last = batches.at(-1);
     if (last === undefined) return undefined;
     next = endOffsetOf(last);
+    bytes = Math.min(8 * bytes, SEARCH_BYTES_MAX);
   }
   return undefined;
 }

@@ -94,6 +94,15 @@ describe.each(KINDS)('a %s reader', (kind) => {
       expect(fetched.mock.calls.flatMap(([{ batches }]) => batches)).toHaveLength(3);
     }));
 
+  it('passes each partition without its keys only once', () =>
+    FeedWorld.run({ partitions: 12 }, async (world) => {
+      for (let partition = 0; partition < 12; partition += 1)
+        await write(world, ['bob'], partition);
+      const fetched = vi.spyOn(SubscriptionReads.prototype, 'fetched');
+      await started(world, { kind, filter });
+      expect(fetched.mock.calls.flatMap(([{ batches }]) => batches)).toHaveLength(12);
+    }));
+
   it('starts in steps beside others, without describing its topic for each partition', () =>
     FeedWorld.run({ ...ONE, partitions: 100 }, async (world) => {
       const broker = world.cluster.broker(1);
