@@ -74,7 +74,8 @@ export function percent(fraction: number): string {
 }
 
 export function versionsOf(brokers: WarningSources['brokers']): string[] {
-  return [...new Set(brokers.flatMap(({ version }) => version ?? []))].toSorted();
+  const versions = new Set(brokers.flatMap(({ version }) => version ?? []));
+  return [...versions].toSorted((a, b) => a.localeCompare(b, 'en', { numeric: true }));
 }
 
 function diskWarning(broker: WarningSources['brokers'][number]): Warning[] {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { warningsOf } from '../../../src/console/overview/warnings.ts';
+import { versionsOf, warningsOf } from '../../../src/console/overview/warnings.ts';
 import { nodeId } from '../../../src/model/ids.ts';
 
 const GB = 1e9;
@@ -38,4 +38,9 @@ test('warns about disks, transactions, dead letters, versions and lag, in that o
       page: ['groups', 'reports'],
     },
   ]);
+});
+
+test('versions are listed by their numbers', () => {
+  const brokers = ['0.10.0', '0.9.0'].map((version, at) => ({ nodeId: nodeId(at + 1), version }));
+  expect(versionsOf(brokers)).toEqual(['0.9.0', '0.10.0']);
 });
