@@ -7,7 +7,7 @@ import { once } from 'node:events';
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { ROOT } from '../tidy/sources.ts';
-import { commandOf, RECENT_RELEASES } from './scale/released.ts';
+import { commandOf, RECENT_RELEASES, releaseAt, type Release } from './scale/released.ts';
 import { SUITES } from './suites.ts';
 
 export interface Step {
@@ -19,6 +19,8 @@ export interface Step {
 /** How suites say that the machine lacks something. They still exit with code 0. */
 const SKIP_LINE = /^\s*skipped\b.*(?:needs|installed|not on this machine)/i;
 const SPEED_LOADS = 'node-single,node-batched-new,node-consume,large';
+/** Losses that are within the noise from one release to the next add up against this one. */
+const SPEED_BASELINE = releaseAt('0.7.0');
 
 function releaseSteps(): Step[] {
   const previous = RECENT_RELEASES.at(-1)!;
@@ -30,7 +32,7 @@ function releaseSteps(): Step[] {
       command: () => npm('suite', name, ...args),
     })),
   );
-  const builds = () => [commandOf(previous, console.log), 'dist/command/main.js'];
+  const builds = (old: Release) => [commandOf(old, console.log), 'dist/command/main.js'];
   return [
     { name: 'ci', command: () => [join(ROOT, '.ci/run')] },
     ...suites,
@@ -38,10 +40,10 @@ function releaseSteps(): Step[] {
       name: `conditions against ${previous.version}`,
       command: () => npm('bench', 'conditions', '--against', previous.version),
     },
-    {
-      name: `speed against ${previous.version} (read its table)`,
-      command: () => npm('bench', 'builds', ...builds(), '--loads', SPEED_LOADS),
-    },
+    ...[previous, SPEED_BASELINE].map((old) => ({
+      name: `speed against ${old.version} (read its table)`,
+      command: () => npm('bench', 'builds', ...builds(old), '--loads', SPEED_LOADS),
+    })),
   ];
 }
 
