@@ -384,3 +384,18 @@ test('until the upgrade is finalized, transactions are rejected with an error th
     },
     { metadataLevel: 4 },
   ));
+
+test('ListTransactions returns only the ids that the broker coordinates', () =>
+  inWorld({ brokers: 3, hasGateways: true }, async (world) => {
+    await pause(world.simulation, 2000);
+    const { nodeId } = await world.cluster.broker(1).findTransactionCoordinator('pay');
+    await (await ProfiledClient.connect(world, 'librdkafka', { broker: nodeId })).start('pay');
+    for (const broker of world.cluster.ids) {
+      const { raw } = await ProfiledClient.connect(world, 'librdkafka', { broker });
+      const request = { stateFilters: [], producerIdFilters: [] };
+      expect(await raw.ask('ListTransactions', 0, request)).toMatchObject({
+        errorCode: 0,
+        transactionStates: broker === nodeId ? [{ transactionalId: 'pay' }] : [],
+      });
+    }
+  }));

@@ -41,3 +41,13 @@ test('the end offset samples of a partition are reset when its log is truncated'
   times.record('orders/0', 10, 5000);
   expect(times.ageMs('orders/0', 3, 9000)).toBe(4000);
 });
+
+test('each partition keeps its samples up to the limit, beyond which the first is evicted', () => {
+  const times = new RecordAgeEstimator(2);
+  const ages = () => ['a/0', 'b/0', 'c/0'].map((name) => times.ageMs(name, 0, 9000));
+  times.record('a/0', 1, 1000);
+  times.record('b/0', 1, 2000);
+  expect(ages()).toEqual([8000, 7000, 0]);
+  times.record('c/0', 1, 3000);
+  expect(ages()).toEqual([0, 7000, 6000]);
+});
