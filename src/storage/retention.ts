@@ -137,7 +137,7 @@ export function expiredBefore(
 ): number {
   const { retentionMs, retentionBytes } = settings;
   const keptFromMs = nowMs - retentionMs - skippedSince(0);
-  // The index does not show where the records without a timestamp are.
+  // An index that an older version wrote leaves out the records without a timestamp.
   const byAge =
     retentionMs < 0 || segment.untimedMs >= Math.max(keptFromMs, 0)
       ? 0

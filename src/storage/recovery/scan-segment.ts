@@ -200,7 +200,7 @@ export function maxTimestampOf(entries: readonly LogEntry[]): number {
   return max;
 }
 
-function isUntimed(entry: LogEntry): boolean {
+export function isUntimed(entry: LogEntry): boolean {
   return entry.kind === 'batch' && maxTimestampAt(entry.bytes) < 0;
 }
 

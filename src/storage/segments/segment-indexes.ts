@@ -11,7 +11,7 @@ import { DiskFault, type Disk, type DiskFile } from '../../platform/disk.ts';
 import type { Logger } from '../../platform/logger.ts';
 import { LogDamage } from '../log.ts';
 import type { CacheBudget, CacheMember } from '../reading/cache-budget.ts';
-import { findSeals, maxTimestampOf } from '../recovery/scan-segment.ts';
+import { findSeals, isUntimed, maxTimestampOf } from '../recovery/scan-segment.ts';
 import { readIndexFiles, type IndexLocation } from './index-files.ts';
 import { openRun, walkRuns, type RunSource } from './read-segment-blocks.ts';
 import type { Segment } from './segment.ts';
@@ -165,7 +165,9 @@ export class SegmentIndexes {
         }
         index.add(prev, run.filePosition, maxTimestampMs ?? -1);
         if (maxTimestampMs !== undefined) {
-          maxTimestampMs = Math.max(maxTimestampMs, maxTimestampOf(entries));
+          // The seals of a rewritten segment do not have the time of the original write.
+          const untimedMs = entries.some(isUntimed) ? segment.maxTimestampMs : -1;
+          maxTimestampMs = Math.max(maxTimestampMs, maxTimestampOf(entries), untimedMs);
         }
         end = last.end;
         return true;

@@ -241,10 +241,11 @@ export class SegmentRewriter implements Rewriter {
       if (!isUnchanged) {
         const finished = await copy.finish(sources);
         // The copy's headers have only the time at which its first source was created.
-        if (finished.segment.untimedMs >= 0)
-          finished.segment.untimedMs = Math.max(
-            ...sources.map(({ segment }) => untimedBound(segment)),
-          );
+        if (finished.segment.untimedMs >= 0) {
+          const untimedMs = Math.max(...sources.map(({ segment }) => untimedBound(segment)));
+          finished.segment.untimedMs = untimedMs;
+          finished.segment.index!.dropTimesBefore(untimedMs);
+        }
         isSwapped = await this.swap(finished);
       }
       return isUnchanged || isSwapped ? sources.at(-1)!.end : undefined;

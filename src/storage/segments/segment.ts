@@ -64,9 +64,9 @@ export class Segment {
   }
 
   addRun(run: RunLocation): void {
-    this.untimedMs = Math.max(this.untimedMs, run.untimedMs);
     invariant(this.index !== undefined, 'the index of a growing segment is in memory');
-    this.index.add(run.prev, run.filePosition, this.maxTimestampMs);
+    this.index.add(run.prev, run.filePosition, Math.max(this.maxTimestampMs, this.untimedMs));
+    this.untimedMs = Math.max(this.untimedMs, run.untimedMs);
     this.maxTimestampMs = Math.max(this.maxTimestampMs, run.maxTimestampMs);
   }
 

@@ -35,7 +35,8 @@ export class SparseIndex {
   readonly filePositions: number[] = [];
   /**
    * The time index, stored as two parallel arrays in increasing order. No record before offset
-   * `timeOffsets[i]` has a timestamp later than `timestamps[i]`.
+   * `timeOffsets[i]` has a timestamp later than `timestamps[i]`. For a record without a timestamp,
+   * the time of its write counts, because retention deletes by this index.
    */
   readonly timestamps: number[] = [];
   readonly timeOffsets: number[] = [];
@@ -115,6 +116,12 @@ export class SparseIndex {
    */
   offsetBefore(timestampMs: number): number | undefined {
     return this.timeOffsets[floorOf(this.timestamps, timestampMs - 1)];
+  }
+
+  dropTimesBefore(timestampMs: number): void {
+    const count = floorOf(this.timestamps, timestampMs - 1) + 1;
+    this.timestamps.splice(0, count);
+    this.timeOffsets.splice(0, count);
   }
 
   /** Removes the index entries that point at or after `filePosition`. */

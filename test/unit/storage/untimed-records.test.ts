@@ -8,16 +8,16 @@ import { stampBatch } from '../../../src/record/batch-header.ts';
 import { SimDisk } from '../../../src/sim/sim-disk.ts';
 import type { SegmentedLog } from '../../../src/storage/segmented-log.ts';
 import { SETTINGS } from '../../support/log-entries.ts';
-import { openLog } from '../../support/log-rig.ts';
+import { DIRECTORY, openLog } from '../../support/log-rig.ts';
 import { settle } from '../../support/settle.ts';
 import { ManualClock } from '../gateway/recording-connection.ts';
 
 const HOUR = 3_600_000;
 const settings = { ...SETTINGS, retentionMs: 24 * HOUR };
 
-async function append(log: SegmentedLog, timestampMs: number): Promise<void> {
+async function append(log: SegmentedLog, timestampMs: number, valueBytes = 10): Promise<void> {
   const builder = new BatchBuilder();
-  builder.append({ key: null, value: new Uint8Array(10), timestampMs });
+  builder.append({ key: null, value: new Uint8Array(valueBytes), timestampMs });
   const [bytes, prev] = [builder.finish(), log.lastPosition];
   stampBatch(bytes, prev.nextOffset, term(1));
   log.append([
@@ -58,3 +58,31 @@ test.each(
   expect(await startAt(writtenMs + 24 * HOUR)).toBe(offset(0));
   expect(await startAt(writtenMs + 24 * HOUR + 1)).toBe(offset(3));
 });
+
+test.each(['a restart', 'a rewrite and a restart', 'the loss of the time index'])(
+  'after %s, an old timestamp does not expire the records before it',
+  async (event) => {
+    const clock = new ManualClock();
+    const disk = new SimDisk({ seed: 1 });
+    await disk.makeDirectory('/data');
+    await disk.syncDirectory('/');
+    const large = { ...settings, segmentBytes: 2 ** 30, segmentMs: 1000 * HOUR };
+    let log = await openLog(disk, { settings: large, clock });
+    clock.pass(HOUR);
+    await append(log, -1);
+    clock.pass(100 * HOUR);
+    for (let n = 0; n < 12; n += 1) await append(log, n === 9 ? HOUR : -1, 900_000);
+    await log.rewriter.closeOpen();
+    if (event === 'a rewrite and a restart') {
+      const whole = { from: position(0, 0), to: log.lastPosition };
+      await log.rewriter.rewrite(whole, (batch) => (batch.length < 1000 ? undefined : batch));
+    }
+    await append(log, -1);
+    await log.close();
+    log = await openLog(disk, { settings: { ...large, followsRetention: true }, clock });
+    if (event === 'the loss of the time index')
+      await disk.remove(`${DIRECTORY}/${'0'.repeat(20)}.timeindex`);
+    await log.shrinkFirstSegment(clock.now() + 23 * HOUR, log.lastPosition, () => log.baseState);
+    expect(log.logStartOffset).toBe(0);
+  },
+);
