@@ -343,7 +343,7 @@ async function openGateways(
   );
   const authentication = createAuthentication(
     { mechanisms: config.saslEnabledMechanisms, loginMsMax: config.connectionsMaxReauthMs },
-    { users: node.users, clock, checkToken: await openTokenCheck(config, modules) },
+    { users: node.users, clock, checkToken: await openTokenCheck(config, { clock, logger }) },
   );
   const others = node.replicas.peers;
   const http = await startHttpGateway({

@@ -25,6 +25,10 @@ export class ClusterClock implements Clock {
     return this.time?.date() ?? this.machineClock.now();
   }
 
+  checkJump(): Promise<void> | undefined {
+    return this.time?.checkJump();
+  }
+
   monotonic(): number {
     return this.machineClock.monotonic();
   }

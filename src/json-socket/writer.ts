@@ -45,7 +45,7 @@ export class Writer implements Role {
   private readonly pending = new Set<Pending>();
   private readonly answered: Condition;
   private partitionCount: number;
-  /** Set while a frame's partition is looked up. Later frames wait for it, and fail with it. */
+  /** Set while a frame's partition or date is looked up. Later frames wait for it, and fail with it. */
   private lookup: Promise<void> | undefined;
   private isFinishing = false;
 
@@ -76,18 +76,24 @@ export class Writer implements Role {
     if (this.isFinishing) return;
     const { host, options } = this;
     const { topic } = options;
-    const { id, record, partition } = parseWrite(frame, options.bytesMax, host.call.clock.now());
+    const { clock } = host.call;
+    const [nowMs, jump] = [clock.now(), clock.checkJump?.()];
+    const { id, record, partition } = parseWrite(frame, options.bytesMax, nowMs);
     const { key, value, headers, timestampMs } = record;
     this.checkKey(id, key);
     if (partition !== undefined && partition >= this.partitionCount) this.lookUp(partition);
+    if (jump !== undefined) this.holdFrames(() => jump);
     const entry: Pending = { bytes: frame.length + FRAME_OVERHEAD_BYTES, response: undefined };
     this.pending.add(entry);
     this.heldBytes += entry.bytes;
     // To the producer, the number 0 means the current time.
     const timestamp = timestampMs === 0 ? '0' : timestampMs;
     const message = { key, value, timestamp, ...(headers && { headers: byName(headers) }) };
-    const messages = [partition === undefined ? message : { ...message, partition }];
-    const send = (): Promise<RecordMetadata[]> => this.producer.send({ topic, messages });
+    const send = (): Promise<RecordMetadata[]> => {
+      if (jump !== undefined && timestampMs === nowMs) message.timestamp = clock.now();
+      const messages = [partition === undefined ? message : { ...message, partition }];
+      return this.producer.send({ topic, messages });
+    };
     const sent = this.lookup ? this.lookup.then(send) : send();
     sent
       .then(
@@ -130,12 +136,16 @@ export class Writer implements Role {
   /** The partition may have been added since the socket opened. */
   private lookUp(partition: number): void {
     const { topic } = this.options;
-    const lookup = Promise.resolve(this.lookup).then(async () => {
+    this.holdFrames(async () => {
       if (partition >= this.partitionCount) {
         this.partitionCount = (await describeTopic(this.host.call, topic)).partitions.length;
       }
       checkPartition(topic, partition, this.partitionCount);
     });
+  }
+
+  private holdFrames(step: () => Promise<void>): void {
+    const lookup = Promise.resolve(this.lookup).then(step);
     this.lookup = lookup;
     lookup.then(
       () => {

@@ -14,4 +14,9 @@ export interface Clock {
    * simulated clock lacks it, because work takes no time there.
    */
   nextTurn?(): Promise<void>;
+  /**
+   * Returns a promise while `now` may be behind, because the machine's clock has jumped forward and
+   * the other brokers are being asked. Wait for it before stamping a record.
+   */
+  checkJump?(): Promise<void> | undefined;
 }

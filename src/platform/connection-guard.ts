@@ -56,6 +56,7 @@ export class ConnectionGuard {
     return {
       now: () => clock.now(),
       monotonic: () => clock.monotonic(),
+      checkJump: () => clock.checkJump?.(),
       setTimer: (delayMs, fire) => clock.setTimer(delayMs, () => this.run(fire)),
     };
   }

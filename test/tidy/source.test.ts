@@ -121,7 +121,6 @@ describe('the sources', () => {
       'src/broker/admin-operations/operation-context.ts',
       'src/broker/broker-node.ts',
       'src/broker/broker.ts',
-      'src/broker/recovery/cluster-recovery.ts',
       'src/cluster/cluster-clock.ts',
       'src/cluster/cluster-time.ts',
       'src/cluster/context.ts',

@@ -86,6 +86,7 @@ export interface Load {
     /** The end of the segment or archived object that holds the timestamp. */
     readonly endOffset: number;
   }[];
+  readonly retentionDelay?: RetentionDelay;
   readonly traffic: TrafficBySecond;
   /** The broker's wall-clock time. Older versions omit it. */
   readonly timeMs?: number;
@@ -114,3 +115,8 @@ export interface BrokerSetting extends ConfigEntry {
   /** True if the setting can be changed without a restart. */
   readonly changesAtRunTime: boolean;
 }
+
+/** Why a broker keeps data that has expired by its date. */
+export type RetentionDelay =
+  | { readonly cause: 'no-majority' | 'clocks-disagree' }
+  | { readonly cause: 'skipped-time'; readonly skippedMs: number; readonly leftMs: number };

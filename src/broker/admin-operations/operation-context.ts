@@ -41,7 +41,7 @@ export interface OperationContext extends StreamWriteContext {
   readonly config: BrokerConfig;
   readonly clock: Clock;
   readonly machineClock: Clock;
-  readonly clusterTime: Pick<ClusterTime, 'report'>;
+  readonly clusterTime: Pick<ClusterTime, 'report' | 'delay'>;
   readonly logger: Logger;
   readonly lastRanAtMs: number;
   readonly randomBytes: (length: number) => Uint8Array;

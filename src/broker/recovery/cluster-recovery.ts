@@ -119,10 +119,10 @@ export class ClusterRecovery {
   }
 
   private age(): Pick<RecoveryPlan, 'ageMs'> {
-    const { host, machineClock, lastRanAtMs } = this.broker;
+    const { host, clock, lastRanAtMs } = this.broker;
     if (this.lost.length === 0) return {};
     const ages = this.lost.flatMap((id) => host.peers.lostMsAgo(id) ?? []);
-    const ageMs = ages.length > 0 ? Math.min(...ages) : machineClock.now() - lastRanAtMs;
+    const ageMs = ages.length > 0 ? Math.min(...ages) : clock.now() - lastRanAtMs;
     return { ageMs: Math.max(0, Math.round(ageMs)) };
   }
 

@@ -1,10 +1,12 @@
 import type { BrokerApi } from '../../api/broker-api.ts';
+import type { RetentionDelay } from '../../api/views/brokers.ts';
+import { showDuration } from '../../base/format-units.ts';
 import { shellOperand } from '../../base/shell-quoting.ts';
 import { listLoads } from '../../broker/admin-operations/list-loads.ts';
-import { problem, type Check, unknown } from './check-result.ts';
+import { ok, problem, type Check, unknown } from './check-result.ts';
 import { failuresIn } from '../../cluster/query-result.ts';
 
-/** Names the partitions whose retention is blocked by a timestamp in the future. */
+/** Says where retention waits for the brokers' clocks, or for a timestamp in the future. */
 export async function retentionChecks(broker: Pick<BrokerApi, 'ask'>): Promise<Check[]> {
   const loads = await broker.ask(listLoads, {});
   const blocked = loads.flatMap((load) => ('own' in load ? (load.own.blockedRetention ?? []) : []));
@@ -27,5 +29,30 @@ export async function retentionChecks(broker: Pick<BrokerApi, 'ask'>): Promise<C
       `Retention on broker ${nodeId} was not checked: ${reason}`,
     ),
   );
-  return [...checks, ...silent];
+  const delays = loads.flatMap((load) =>
+    'own' in load && load.own.retentionDelay
+      ? checkDelay(load.nodeId, load.own.retentionDelay)
+      : [],
+  );
+  return [...checks, ...delays, ...silent];
+}
+
+function checkDelay(broker: number, delay: RetentionDelay): Check {
+  const where = { name: 'retention', broker };
+  const waits = `Retention on broker ${broker} is waiting`;
+  // This follows every long stop of a cluster, and the clock check reports a wrong clock.
+  if (delay.cause === 'skipped-time') {
+    return ok(
+      where,
+      `${waits} for up to ${showDuration(delay.leftMs)}, because the date skipped ${showDuration(delay.skippedMs)} in a stop or a clock jump.`,
+    );
+  }
+  const start = 'start the brokers that are down';
+  return delay.cause === 'no-majority'
+    ? problem(where, `${waits} for a majority of the brokers to report their time.`, start)
+    : problem(
+        where,
+        `${waits} for the earlier clocks, because no majority agrees on the time.`,
+        `synchronize the clocks with NTP, and ${start}`,
+      );
 }

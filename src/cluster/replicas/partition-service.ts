@@ -233,6 +233,9 @@ export class PartitionService {
       verification instanceof Promise
         ? yield* this.waiting.resultOf('transaction', verification)
         : verification;
+    const needsDate = arrival.rules.isLogAppendTime || header.maxTimestamp < 0;
+    const jump = needsDate ? this.clock.checkJump?.() : undefined;
+    if (jump !== undefined) yield* this.waiting.resultOf('clock', jump);
     const sequence = sequenceOf(header);
     for (;;) {
       const earlier = sequence && replica.producers?.lastFrom(sequence);

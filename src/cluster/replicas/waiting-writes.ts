@@ -29,6 +29,7 @@ const CAUSES = {
   forwarding: 'the leader to take the writes that this broker has already forwarded',
   validation: 'compressed batches to be validated',
   transaction: 'the coordinator to confirm the transaction',
+  clock: 'the other brokers to confirm a jump of the clock',
 } as const;
 
 export type WaitCause = keyof typeof CAUSES;
@@ -90,7 +91,7 @@ export class WaitingWrites {
     this.onWait = (cause) => delayed.add(1, { cause });
     meter.gauge(
       'flotilla_produce_waiting_batches',
-      'Produced batches that are waiting to be appended or forwarded, by cause: `replication`, `disk`, `transfer` (of leadership), `forwarding`, `validation` or `transaction`.',
+      'Produced batches that are waiting to be appended or forwarded, by cause: `replication`, `disk`, `transfer` (of leadership), `forwarding`, `validation`, `transaction` or `clock`.',
       ['cause'],
       () => {
         const queues = [...this.connections.values()].flatMap((each) => [...each.values()]);

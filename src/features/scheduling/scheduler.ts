@@ -86,7 +86,7 @@ export class Scheduler {
     }
     const topic = first && this.modules.image().topicById(first.topicId as Uuid)?.name;
     if (topic === undefined) return undefined;
-    const ms = this.modules.clusterTime.lastKnown().latestMs - firstMs;
+    const ms = this.modules.clusterTime.now() - firstMs;
     return ms > 0 ? { topic, ms } : undefined;
   }
 

@@ -2,6 +2,7 @@
 // the clock jumps while the broker is running or while it is stopped.
 // Method: change the wall clock of one simulated broker.
 import { expect, test } from 'vitest';
+import { retentionChecks } from '../../../src/cli/doctor/retention-checks.ts';
 import { BatchBuilder } from '../../../src/record/batch-builder.ts';
 import { iterateRecords } from '../../../src/record/iterate-records.ts';
 import { hostOf } from '../../../src/sim/sim-cluster.ts';
@@ -139,7 +140,7 @@ test("a leader whose clock is behind accepts a producer's correct timestamp", as
   });
 });
 
-test('a second after all clocks have jumped, an idle leader stamps the new time', async () => {
+test('the first write after all clocks have jumped gets the new time', async () => {
   await inWorld({ brokers: 3 }, async ({ cluster, simulation }) => {
     const configs = { 'message.timestamp.type': 'LogAppendTime' };
     await cluster.broker(1).createTopic({ name: 'kept', placed: [[1]], configs });
@@ -147,9 +148,44 @@ test('a second after all clocks have jumped, an idle leader stamps the new time'
     for (let round = 0; round < 3; round += 1) {
       await pause(simulation, 2300);
       for (const id of cluster.ids) simulation.skewOf(hostOf(id)).wallMs += WEEKS;
-      await pause(simulation, 1100);
       const receipt = await cluster.broker(1).produce({ ...request, records: batchOf('a record') });
       expect(simulation.clock(hostOf(1)).now() - receipt.logAppendTimeMs).toBeLessThan(1000);
     }
+  });
+});
+
+test('doctor says why retention is waiting', async () => {
+  await inWorld({ brokers: 3 }, async (world) => {
+    const { cluster, simulation } = world;
+    const check = async (): Promise<string | undefined> => {
+      await pause(simulation, 7000);
+      const found = (await retentionChecks(cluster.broker(1))).find(({ broker }) => broker === 1);
+      return found && `${found.isOk ? 'ok' : 'problem'}: ${found.finding}`;
+    };
+    expect(await check()).toBeUndefined();
+    for (const id of cluster.ids) simulation.skewOf(hostOf(id)).wallMs = WEEKS;
+    expect(await check()).toMatch(/^ok: .* up to 2[34] h.* skipped 2[01] d/);
+    await cluster.stopBroker(3);
+    setClock(world, 0);
+    expect(await check()).toMatch(/^problem: .* no majority agrees/);
+    // The controller keeps its quorum, although half of the brokers are down.
+    await cluster.join(4);
+    for (const id of [4, 1]) await cluster.stopBroker(id);
+    await cluster.startBroker(1);
+    expect(await check()).toMatch(/^problem: .* for a majority/);
+  });
+});
+
+test('the broker with the right clock keeps its records when the other two jump', async () => {
+  const settings = { 'log.retention.check.interval.ms': 1000 };
+  await inWorld({ brokers: 3, settings }, async (world) => {
+    const { cluster, simulation } = world;
+    await create(world);
+    await write(world, 'a record');
+    for (const id of [2, 3]) simulation.skewOf(hostOf(id)).wallMs = WEEKS;
+    await cluster.stopBroker(1);
+    await cluster.startBroker(1);
+    await pause(simulation, 20_000);
+    expect(await readAll(cluster.broker(1), 'kept')).toEqual(['a record']);
   });
 });

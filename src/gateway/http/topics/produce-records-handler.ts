@@ -47,6 +47,7 @@ export async function writeRecords(
   const options = parseWriteOptions(query, headers);
   const { partitions } = await findOrCreateTopic(call, topic, modules);
   const { bytesMax } = await writeRulesOf(topic, modules);
+  await clock.checkJump?.();
   return call.withBody(bytesMax, (body) => {
     for (const { value } of options.headers) call.quota.charge('producer_byte_rate', value!.length);
     const records = parseRecords(body, options, clock.now());

@@ -2,7 +2,7 @@
 // skipped time until the broker has run for one more day.
 // Method: a manual clock, and a simulated disk that keeps its contents across broker restarts.
 import { expect, test } from 'vitest';
-import { CLOCK_FILE, ClockJumps } from '../../../../src/cluster/replicas/clock-jumps.ts';
+import { ageBy, CLOCK_FILE, ClockJumps } from '../../../../src/cluster/replicas/clock-jumps.ts';
 import { SimDisk } from '../../../../src/sim/sim-disk.ts';
 import { SILENT } from '../../../support/log-entries.ts';
 import { settle } from '../../../support/settle.ts';
@@ -31,6 +31,7 @@ class Machine {
       },
       logger: { ...SILENT, warn: (event) => void this.warnings.push(event) },
     });
+    this.ageOf(START);
     await settle();
     return this;
   }
@@ -46,7 +47,9 @@ class Machine {
 
   /** Returns the age that log retention would compute for data with this timestamp. */
   ageOf(dateMs: number): number {
-    return this.wallMs - dateMs - this.skipped.since(dateMs);
+    const history = this.skipped.measured(this.wallMs, this.monotonicMs, []);
+    this.skipped.storeIfDue();
+    return ageBy(history, dateMs);
   }
 }
 
@@ -70,6 +73,15 @@ test('the computed age of data is correct after the wall clock jumps forward and
   expect(machine.ageOf(START)).toBe(HOUR);
   await machine.run(25 * HOUR);
   expect(machine.ageOf(START)).toBe(26 * HOUR);
+});
+
+test('a partial correction leaves the rest of the jump out, also for new data with the true date', async () => {
+  const machine = await new Machine().start();
+  machine.wallMs += WEEKS;
+  await machine.run(2 * HOUR);
+  machine.wallMs -= 3 * HOUR;
+  expect(machine.ageOf(START)).toBe(2 * HOUR);
+  expect(machine.ageOf(START + 2 * HOUR)).toBe(0);
 });
 
 test('after a broker is down for weeks, retention excludes the downtime from record age until the broker has run for another 24 hours', async () => {
