@@ -188,7 +188,7 @@ const FIRST_WITH_SCENARIO = 900_000;
 const FIRST_WITH_GRAY_FAILURE = 1_000_000;
 /** Seeds from this number up check the order of writes while the brokers' limits are used up. */
 const FIRST_WITH_BUSY_BROKERS = 2_000_000;
-/** Seeds from this number up check retention during long outages, and with a wrong clock. */
+/** Seeds from this number up check retention during long outages, and with wrong clocks. */
 const FIRST_WITH_LONG_OUTAGES = 3_000_000;
 /** Seeds from this number up check the brokers' answers beside a dead link or a dead partition. */
 const FIRST_WITH_PARTIAL_FAILURE = 5_000_000;
@@ -400,6 +400,7 @@ function withLongOutages(short: SwarmPlan, random: SimRandom): SwarmPlan {
   return {
     ...short,
     scenario: 'long-outages',
+    brokers: random.integer(3, 7),
     segmentBytesFloor: floor,
     retentionBytes: random.chance(0.7) ? random.integer(4000, 12_000) : undefined,
     isLight: true,

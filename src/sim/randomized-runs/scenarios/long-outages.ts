@@ -1,6 +1,6 @@
 /**
  * A topic with default segment rolling is written for several times its retention, while brokers
- * are down for hours or days and one broker's clock is wrong. After each record, the simulation
+ * are down for hours or days and some clocks are wrong. After each record, the simulation
  * skips a fiftieth of the retention on all clocks, so days take only minutes of simulated events.
  */
 import { partitionKey, type PartitionKey } from '../../../model/topic-partition.ts';
@@ -22,8 +22,6 @@ const STEPS_PER_RETENTION = 50;
 const STEP_PAUSE_MS = 550;
 /** A skip between a question for the time and its answer would spoil that measurement. */
 const MEASURED_MS = 50;
-/** A cluster cannot have seen a time pass that lies before its founding. */
-const CLUSTER_AGE_MS = 60 * 24 * HOUR_MS;
 const OUTAGES = 2;
 /** At most what a batch header, a run header and a seal add to a record on disk. */
 const OVERHEAD_BYTES = 200;
@@ -47,7 +45,7 @@ export async function createLongOutages(world: SwarmWorld): Promise<Scenario> {
   const { topicId } = await world.fleet.broker(1).createTopic({
     name: EXPIRING,
     partitionCount: 1,
-    replicationFactor: 3,
+    replicationFactor: world.plan.brokers,
     configs: {
       'retention.ms': String(retentionMs),
       'message.timestamp.type': stamp === 'broker' ? 'LogAppendTime' : 'CreateTime',
@@ -66,16 +64,14 @@ class LongOutages implements Scenario {
   private readonly random: SimRandom;
   /** For each offset, the true time at which its record was first sent. */
   private readonly sentAtMs: number[] = [];
-  /** The only broker whose clock is ever wrong. */
-  private readonly wrong: number;
-  /** The brokers that may keep expired records for a day, as docs/internals/storage.md explains. */
-  private readonly mayBeLate = new Set<number>();
+  /** The brokers whose clocks are ever wrong. */
+  private readonly wrong: readonly number[];
 
   constructor(world: SwarmWorld, topic: ExpiringTopic, random: SimRandom) {
     this.world = world;
     this.topic = topic;
     this.random = random;
-    this.wrong = random.integer(1, 3);
+    this.wrong = this.minority();
   }
 
   start(): Promise<void>[] {
@@ -85,13 +81,11 @@ class LongOutages implements Scenario {
   async runAlone(): Promise<void> {
     const { world, random } = this;
     world.pace = QUIET_PACE;
-    world.simulation.skip(CLUSTER_AGE_MS);
-    await pause(world, STEP_PAUSE_MS);
     await this.write(STEPS_PER_RETENTION);
     for (let n = 0; n < OUTAGES; n += 1) {
-      if (random.chance(0.7)) this.setClock();
+      if (random.chance(0.7)) this.setClocks();
       await this.write(random.integer(2, 10));
-      await this.outage(random.integer(1, 3));
+      await this.outage(this.minority().slice(random.chance(0.3) ? -1 : 0));
       await this.write(random.integer(5, 15));
     }
     world.pace = 1;
@@ -101,39 +95,47 @@ class LongOutages implements Scenario {
     this.checkAges();
   }
 
-  private setClock(): void {
-    const { world, random, wrong, topic } = this;
-    const wallMs = Math.round((topic.retentionMs * random.integer(-300, 300)) / 100);
-    world.simulation.skewOf(hostOf(wrong)).wallMs = wallMs;
-    world.simulation.trace(`swarm: the clock of broker ${wrong} is off by ${wallMs} ms`);
-    world.scenarioFaults[wallMs < 0 ? 'clock-behind' : 'clock-ahead'] += 1;
+  /** Draws as many brokers as the others can outvote. */
+  private minority(): number[] {
+    const ids = [...this.world.fleet.ids];
+    const length = (ids.length - 1) >> 1;
+    return Array.from({ length }, () => ids.splice(this.random.integer(0, ids.length - 1), 1)[0]!);
   }
 
-  private async outage(away: number): Promise<void> {
-    const { world, random, wrong } = this;
+  private setClocks(): void {
+    const { world, random, topic } = this;
+    let wallMs: number | undefined;
+    for (const id of this.wrong) {
+      // Brokers on one machine share their clock.
+      if (wallMs === undefined || random.chance(0.5))
+        wallMs = Math.round((topic.retentionMs * random.integer(-300, 300)) / 100);
+      world.simulation.skewOf(hostOf(id)).wallMs = wallMs;
+      world.simulation.trace(`swarm: the clock of broker ${id} is off by ${wallMs} ms`);
+      world.scenarioFaults[wallMs < 0 ? 'clock-behind' : 'clock-ahead'] += 1;
+    }
+  }
+
+  private async outage(away: readonly number[]): Promise<void> {
+    const { world, random } = this;
     const { fleet } = world;
-    const others = fleet.ids.filter((id) => id !== away);
-    await this.shutDown(away);
+    const others = fleet.ids.filter((id) => !away.includes(id));
+    for (const id of away) await this.shutDown(id);
     world.scenarioFaults['long-outage'] += 1;
     await this.write(random.integer(5, 30));
-    if (random.chance(0.3)) this.setClock();
+    if (random.chance(0.3)) this.setClocks();
     await this.write(1);
     if (random.chance(0.3)) {
-      const restarted = others[random.integer(0, 1)]!;
+      const restarted = others[random.integer(0, others.length - 1)]!;
       await this.shutDown(restarted);
       fleet.start(restarted);
       while (!fleet.isUp(restarted)) await pause(world, 100);
       world.scenarioFaults['restart-in-outage'] += 1;
-      // A restart loses what others have confirmed, and two brokers cannot confirm it again. After
-      // it, only its own clock tells a broker what time it has seen pass.
-      this.mayBeLate.add(restarted);
-      if (restarted === wrong) this.mayBeLate.add(away);
       await this.write(1);
       const partition = { topic: EXPIRING, partition: 0 };
       await moveLeader(world, fleet.broker(restarted), partition, restarted);
     }
     await this.write(random.integer(5, 30));
-    fleet.start(away);
+    for (const id of away) fleet.start(id);
     await awaitHealth(world);
   }
 
@@ -194,15 +196,15 @@ class LongOutages implements Scenario {
     const { fleet, simulation } = world;
     // A copy of a record without a timestamp ages from the time of the copy.
     if (topic.stamp === 'none') return;
-    // Of two clocks, the brokers go by the earlier one.
-    const isBehind = simulation.skewOf(hostOf(this.wrong)).wallMs < 0 && fleet.isUp(this.wrong);
-    if (isBehind && fleet.up.length < 3) return;
+    // A record expires only once a majority of all clocks says so.
+    const notBehind = fleet.up.filter((id) => simulation.skewOf(hostOf(id)).wallMs >= 0);
+    if (notBehind.length <= fleet.ids.length / 2) return;
     const retained = this.sentAtMs.filter((ms) => ms >= simulation.now - topic.retentionMs);
     const bytes =
       Math.max(retained.length, STEPS_PER_RETENTION) * (topic.valueBytes + OVERHEAD_BYTES);
     for (const id of fleet.up) {
       const log = fleet.replica(id, topic.key)?.log;
-      if (log !== undefined && !this.mayBeLate.has(id))
+      if (log !== undefined)
         world.checks.replicaFitsSizing.measured(id, log.sizeBytes, bytes, topic);
     }
   }
