@@ -42,6 +42,7 @@ export type Effect =
       readonly to: NodeId;
       readonly request: Omit<AppendEntriesRequest, 'entries'>;
       readonly upTo: Position;
+      readonly bytes: number;
     }
   /**
    * Send the heartbeat of an idle Raft group, batched with those of other groups. The response goes

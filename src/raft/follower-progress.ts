@@ -43,6 +43,17 @@ export interface Replicate {
   ticksWithoutProgress: number;
 }
 
+/**
+ * Lasts from when the leader goes back until the peer acknowledges an entry that it lacked. Requests
+ * from before may still be on their way, and the peer will reject each. Resending a window for each
+ * would multiply the traffic, so one message is in flight, and only a loss check can show it lost.
+ */
+export interface Recovery {
+  /** Where the peer's log is thought to end. */
+  readonly from: Position;
+  hasCheckedForLoss: boolean;
+}
+
 export interface Peer {
   readonly nodeId: NodeId;
   /**
@@ -58,6 +69,7 @@ export interface Peer {
    */
   matchIndex: Position;
   progress: Progress;
+  recovery: Recovery | undefined;
   /**
    * The highest commit index that this peer can have learned from the leader's messages. For
    * example, if a message carries commit index 10 but its entries end at 7, the peer can only
@@ -113,6 +125,7 @@ export function newPeer({ nodeId, directoryId }: ReplicaId, logEnd: Position): P
     isVoter: false,
     matchIndex: ORIGIN,
     progress: probeFrom(logEnd),
+    recovery: undefined,
     commitSent: ORIGIN,
     sentSinceHeartbeat: 0,
     ticksSinceContact: Infinity,
@@ -129,6 +142,11 @@ export function newPeer({ nodeId, directoryId }: ReplicaId, logEnd: Position): P
 
 export function probeFrom(nextIndex: Position): Probe {
   return { kind: 'probe', nextIndex, isOutstanding: false, carried: undefined };
+}
+
+export function goBack(peer: Peer, nextIndex: Position, peerLogEnd = nextIndex): void {
+  peer.progress = probeFrom(nextIndex);
+  peer.recovery = { from: later(nextIndex, peerLogEnd), hasCheckedForLoss: false };
 }
 
 /**

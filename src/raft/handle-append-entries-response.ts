@@ -12,9 +12,9 @@ import { becomeCatchUp } from './send-append-entries.ts';
 import { sendTimeoutNowIfCaughtUp } from './leadership-transfer.ts';
 import type { AppendEntriesResponse } from './messages.ts';
 import {
+  goBack,
   noteAcknowledged,
   noteCaughtUp,
-  probeFrom,
   replicateFrom,
   type Peer,
 } from './follower-progress.ts';
@@ -58,6 +58,7 @@ function handleSuccess(raft: RaftState, peer: Peer, matchIndex: Position): void 
   const hasGrown = isBefore(peer.matchIndex, matchIndex);
   peer.matchIndex = later(peer.matchIndex, matchIndex);
   if (hasGrown && !isBefore(matchIndex, peer.target.position)) peer.roundTicks = peer.target.ticks;
+  if (peer.recovery && isBefore(peer.recovery.from, peer.matchIndex)) peer.recovery = undefined;
   noteCaughtUp(peer, log.lastPosition);
   const { progress } = peer;
   if (progress.kind === 'replicate') {
@@ -82,11 +83,19 @@ function handleRejection(raft: RaftState, peer: Peer, refused: Rejection): void 
   const { log } = raft;
   const { progress } = peer;
   if (progress.kind === 'replicate' && isBefore(peer.matchIndex, refused.prevLogIndex)) {
+    const isLatest = isSamePosition(refused.prevLogIndex, progress.nextIndex);
+    if (peer.recovery && !(peer.recovery.hasCheckedForLoss && isLatest)) {
+      raft.settings.trace?.({
+        mark: 'append-entries-response/already-resent',
+        text: `${peer.nodeId} refuses ${showPosition(refused.prevLogIndex)}, already resent -> ignore`,
+      });
+      return;
+    }
     raft.settings.trace?.({
       mark: 'append-entries-response/lost',
       text: `${peer.nodeId} refuses ${showPosition(refused.prevLogIndex)} -> probe from match ${showPosition(peer.matchIndex)}`,
     });
-    peer.progress = probeFrom(peer.matchIndex);
+    goBack(peer, peer.matchIndex, refused.hint.position);
     return;
   }
   const isOutstanding =
@@ -122,5 +131,5 @@ function backtrack(raft: RaftState, peer: Peer, refused: Rejection): void {
     mark: 'append-entries-response/backtrack',
     text: `${peer.nodeId} refuses, hint ${showPosition(hint.position)}^${hint.term} -> probe ${showPosition(boundary.position)}^${boundary.term}`,
   });
-  peer.progress = probeFrom(boundary.position);
+  goBack(peer, boundary.position);
 }

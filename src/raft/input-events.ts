@@ -59,6 +59,8 @@ export type Input =
    * sooner than usual. The election still begins with a PreVote round.
    */
   | { readonly kind: 'peer-disconnected'; readonly peer: NodeId }
+  /** The entries in flight to a broker may be lost, although it is still connected. */
+  | { readonly kind: 'entries-lost'; readonly peer: NodeId }
   /** Bytes keep arriving from a broker, but its heartbeats are still on their way behind them. */
   | { readonly kind: 'peer-delayed'; readonly peer: NodeId }
   /** Lead in `term` without a majority. Allowed only when `canForceElection(term)` returns true. */

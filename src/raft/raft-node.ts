@@ -35,7 +35,7 @@ import {
   rejectAppendEntries,
 } from './handle-append-entries-request.ts';
 import { handleAppendEntriesResponse } from './handle-append-entries-response.ts';
-import { replicate } from './send-append-entries.ts';
+import { entriesLost, replicate } from './send-append-entries.ts';
 import { idleHeartbeatAcked, handleIdleHeartbeat } from './idle-heartbeat.ts';
 import { copyAllowed } from './learner-throttle.ts';
 import {
@@ -322,6 +322,8 @@ export class RaftNode {
         return readRequested(state, input.id);
       case 'peer-disconnected':
         return peerDisconnected(state, input.peer);
+      case 'entries-lost':
+        return entriesLost(state, input.peer);
       case 'peer-delayed':
         return peerDelayed(state, input.peer);
       case 'election-forced':

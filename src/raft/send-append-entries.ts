@@ -7,7 +7,7 @@ import { isBefore, isSamePosition, later, earlier, type Position } from '../mode
 import type { NodeId } from '../model/ids.ts';
 import { withEntries, type AppendEntriesRequest } from './messages.ts';
 import { copyBytesAllowed, noteCopied } from './learner-throttle.ts';
-import { nextIndexOf, noteSent, type Peer } from './follower-progress.ts';
+import { goBack, nextIndexOf, noteSent, type Peer } from './follower-progress.ts';
 import type { LogRange } from './raft-log.ts';
 import { send, type Leader, type RaftState } from './state.ts';
 
@@ -30,7 +30,7 @@ function appendEntries(raft: RaftState, peer: Peer): void {
   if (progress.kind !== 'replicate') return;
   while (
     isBefore(progress.nextIndex, log.lastPosition) &&
-    progress.inflight.length < settings.inflightMessagesMax &&
+    progress.inflight.length < (peer.recovery ? 1 : settings.inflightMessagesMax) &&
     progress.inflightBytes < settings.inflightBytesMax &&
     copyBytesAllowed(peer) > 0 &&
     log.isReady(progress.nextIndex)
@@ -47,7 +47,8 @@ function appendEntries(raft: RaftState, peer: Peer): void {
  * carries the commit index and the current ReadIndex round.
  *
  * If the leader is still probing for the point where a peer's log matches its own, the heartbeat
- * replaces the previous probe.
+ * replaces the previous probe. In a recovery the peer is connected, so the probe's entries still count
+ * as in flight: the heartbeat may only have overtaken them.
  */
 export function sendHeartbeats(raft: RaftState, leader: Leader): void {
   for (const peer of leader.peers.values()) sendHeartbeat(raft, leader, peer);
@@ -57,7 +58,7 @@ export function sendHeartbeat(raft: RaftState, leader: Leader, peer: Peer): void
   const { progress } = peer;
   if (progress.kind === 'probe') {
     progress.isOutstanding = true;
-    progress.carried = undefined;
+    if (!peer.recovery) progress.carried = undefined;
   }
   const prev =
     progress.kind === 'replicate' ? peer.matchIndex : nextIndexOf(progress, raft.log.base.position);
@@ -89,11 +90,20 @@ export function checkForLoss(raft: RaftState, peer: Peer): void {
   if (progress.inflight.length === 0) progress.ticksWithoutProgress = 0;
   if (progress.ticksWithoutProgress < raft.settings.electionTicksMin) return;
   progress.ticksWithoutProgress = 0;
+  if (peer.recovery) peer.recovery.hasCheckedForLoss = true;
   raft.settings.trace?.({
     mark: 'append-entries/loss-check',
     text: `no progress of ${peer.nodeId} -> ask whether it has all that was sent`,
   });
   sendEmpty(raft, peer, progress.nextIndex, 0);
+}
+
+export function entriesLost(raft: RaftState, to: NodeId): void {
+  const peer = raft.role.kind === 'leader' ? raft.role.peers.get(to) : undefined;
+  if (peer === undefined) return;
+  const { progress } = peer;
+  if (progress.kind === 'probe' && progress.carried) goBack(peer, progress.nextIndex);
+  if (progress.kind === 'replicate' && progress.inflight.length > 0) goBack(peer, peer.matchIndex);
 }
 
 /** The peer needs entries from before the start of this log, so it must be sent a snapshot. */
@@ -132,7 +142,13 @@ function sendRange(
   }
   const range = raft.log.boundaryAfter(from, bytesMax);
   const request = requestFrom(raft, from, 0);
-  raft.outbox.emit({ kind: 'send-entries', to: peer.nodeId, request, upTo: range.end });
+  raft.outbox.emit({
+    kind: 'send-entries',
+    to: peer.nodeId,
+    request,
+    upTo: range.end,
+    bytes: range.bytes,
+  });
   noteCommitSent(raft, peer, range.end);
   noteCopied(peer, range.bytes);
   return range;

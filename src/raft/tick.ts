@@ -192,6 +192,7 @@ export function peerDisconnected(raft: RaftState, nodeId: NodeId): void {
   const { role } = raft;
   if (role.kind === 'leader') {
     const peer = role.peers.get(nodeId);
+    if (peer) peer.recovery = undefined;
     if (peer?.progress.kind === 'replicate') {
       peer.progress = { ...probeFrom(peer.matchIndex), isOutstanding: true };
     }

@@ -198,7 +198,10 @@ export class RaftSchedule {
         return this.changeMembership();
       case 'disconnect':
         return this.ifUp(server, () =>
-          world.step(server.id, { kind: 'peer-disconnected', peer: nodeId(this.anyServer().id) }),
+          world.step(server.id, {
+            kind: this.reads % 2 === 0 ? 'peer-disconnected' : 'entries-lost',
+            peer: nodeId(this.anyServer().id),
+          }),
         );
       default:
         this.reads += 1;

@@ -42,6 +42,7 @@
  *   restart 2                 Restarts server 2.
  *   cut 2                     Makes `stabilize` drop all messages to and from server 2.
  *   heal                      Undoes every `cut`.
+ *   lost 1 2                  Notifies server 1 that its entries for server 2 may be lost.
  *   disconnect 2 1            Notifies server 2 that its connection to server 1 has closed.
  *   members 1 1,2+3           Asks leader 1 to change to voters 1 and 2, with learner 3.
  *   transfer 1 2              Asks leader 1 to transfer leadership to server 2.
@@ -129,6 +130,7 @@ export class RaftScript {
       restart: () => world.restart(id),
       cut: () => this.cut.add(id),
       disconnect: () => world.step(id, { kind: 'peer-disconnected', peer: nodeId(count!) }),
+      lost: () => world.step(id, { kind: 'entries-lost', peer: nodeId(count!) }),
       members: () => this.changeMembership(id, argument!),
       transfer: () => world.step(id, { kind: 'transfer-requested', to: nodeId(count!) }),
       read: () => world.step(id, { kind: 'read-requested', id: count! }),
