@@ -206,6 +206,7 @@ export class MultiRaftHost {
         received: (from, item) => this.received(from, item),
         opened: (peer) => this.peerOpened(peer),
         closed: (peer) => this.peerClosed(peer),
+        entriesLost: (peer) => this.stepAwake({ kind: 'entries-lost', peer }),
         metadataPartition: () => this.metadataPartition(),
         excluded: exclude,
       },
@@ -355,6 +356,7 @@ export class MultiRaftHost {
         this.messages.sent(key, to, message, this.peers.isConnected(to));
         this.peers.send(to, raftItem(spec.id, message, generation));
       },
+      entryBudgetOf: (to) => this.peers.entryBudgetOf(to),
       sendIdleHeartbeat: (to, term, commitIndex) => {
         const message = { kind: 'beat', term, commitIndex } as const;
         this.messages.sent(key, to, message, this.peers.isConnected(to));

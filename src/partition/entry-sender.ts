@@ -2,24 +2,24 @@
  * Turns the Raft core's `send-entries` effects into AppendEntries messages. Entries in memory are
  * sent immediately. Entries on disk are sent once they are read, and later entries for the same
  * follower are queued behind them to preserve the core's order. Heartbeats do not wait for the disk.
- * Entries of a term that has ended in the meantime are dropped.
+ * Entries of a term that has ended in the meantime are dropped. While the link to the follower is
+ * nearly full, entries wait here without being read.
  */
 import type { NodeId, Offset, Term } from '../model/ids.ts';
-import type { LogEntry } from '../model/log-entry.ts';
-import type { Position } from '../model/log-position.ts';
-import {
-  mayOvertake,
-  withEntries,
-  type AppendEntriesRequest,
-  type Message,
-} from '../raft/messages.ts';
+import { isSamePosition, type Position } from '../model/log-position.ts';
+import type { Effect } from '../raft/effects.ts';
+import { mayOvertake, withEntries, type Message } from '../raft/messages.ts';
 import { DiskFault } from '../platform/disk.ts';
 import { LogDamage, type Log } from '../storage/log.ts';
+import type { EntryBudget } from './entry-budget.ts';
+
+type SendEntries = Omit<Extract<Effect, { kind: 'send-entries' }>, 'kind'>;
 
 export interface EntrySenderModules {
   readonly log: Log;
   readonly currentTerm: () => Term;
   readonly send: (to: NodeId, message: Message) => void;
+  readonly budgetOf?: ((to: NodeId) => EntryBudget | undefined) | undefined;
   /**
    * Reports that a read found damaged entries in the log, so that the replica can repair them. The
    * Raft core resends the entries later.
@@ -36,12 +36,16 @@ export interface EntrySenderModules {
  * Raft next probes that follower.
  */
 const QUEUED_MAX = 1024;
+const DONE = Promise.resolve();
 
 interface Queue {
   tail: Promise<void>;
   length: number;
   /** The start of the entries that are being read. */
   readingFrom: Position;
+  /** The end of the last entries in the queue. */
+  end: Position;
+  isDiscarded: boolean;
 }
 
 export class EntrySender {
@@ -64,49 +68,74 @@ export class EntrySender {
     this.send(to, { kind: 'install-snapshot', term, base, logStartOffset, state });
   }
 
-  sendEntries(to: NodeId, request: Omit<AppendEntriesRequest, 'entries'>, upTo: Position): void {
-    const queue = this.queueOf(to);
+  sendEntries(effect: SendEntries): void {
+    const { to, request, upTo } = effect;
     const readingFrom = request.prevLogIndex;
-    if (queue !== undefined) {
-      this.enqueue(to, queue, () => {
-        queue.readingFrom = readingFrom;
-        return this.readAndSend(to, request, upTo);
+    const known = this.queueOf(to);
+    if (known !== undefined && isSamePosition(known.end, readingFrom)) {
+      known.end = upTo;
+      return this.enqueue(to, known, () => {
+        known.readingFrom = readingFrom;
+        return this.sendInTurn(effect, known);
       });
-      return;
     }
-    const reading = this.readAndSend(to, request, upTo);
-    if (reading === undefined) return;
-    this.enqueue(to, { tail: Promise.resolve(), length: 0, readingFrom }, () => reading);
+    // The core has gone back, so the follower would reject what is queued.
+    this.discard(to);
+    const queue = { tail: DONE, length: 0, readingFrom, end: upTo, isDiscarded: false };
+    const sending = this.sendInTurn(effect, queue);
+    if (sending !== undefined) this.track(to, queue, sending);
+  }
+
+  /** Drops what is queued for the follower. */
+  discard(to: NodeId): void {
+    const queue = this.queueOf(to);
+    if (queue === undefined) return;
+    queue.isDiscarded = true;
+    this.queues.delete(to);
+    this.modules.budgetOf?.(to)?.grant(queue);
+  }
+
+  discardAll(): void {
+    for (const to of this.queues.keys()) this.discard(to);
   }
 
   private queueOf(to: NodeId): Queue | undefined {
     return this.queues.size === 0 ? undefined : this.queues.get(to);
   }
 
-  private readAndSend(
-    to: NodeId,
-    request: Omit<AppendEntriesRequest, 'entries'>,
-    upTo: Position,
-  ): Promise<void> | undefined {
-    if (request.term !== this.modules.currentTerm()) return undefined;
+  private sendInTurn(effect: SendEntries, queue: Queue): Promise<void> | undefined {
+    const { to, bytes } = effect;
+    const budget = this.modules.budgetOf?.(to);
+    let sending: Promise<void> | undefined;
+    try {
+      sending =
+        budget === undefined || budget.tryReserve(bytes)
+          ? this.readAndSend(effect, queue)
+          : budget.reserve(queue, bytes).then(() => this.readAndSend(effect, queue));
+      return sending?.finally(() => budget?.release(bytes));
+    } finally {
+      if (sending === undefined) budget?.release(bytes);
+    }
+  }
+
+  private readAndSend(effect: SendEntries, queue: Queue): Promise<void> | undefined {
+    if (this.isStale(effect, queue)) return undefined;
+    const { to, request, upTo } = effect;
     const found = this.modules.log.readEntries(request.prevLogIndex, upTo);
     if (!('then' in found)) {
-      this.deliver(to, request, found);
+      this.pass(to, withEntries(request, found));
       return undefined;
     }
     return found.then(
-      (entries) => this.deliver(to, request, entries),
+      (entries) => {
+        if (!this.isStale(effect, queue)) this.pass(to, withEntries(request, entries));
+      },
       (error: unknown) => this.readFailed(error),
     );
   }
 
-  private deliver(
-    to: NodeId,
-    request: Omit<AppendEntriesRequest, 'entries'>,
-    entries: readonly LogEntry[],
-  ): void {
-    if (request.term !== this.modules.currentTerm()) return;
-    this.pass(to, withEntries(request, entries));
+  private isStale({ request }: SendEntries, queue: Queue): boolean {
+    return queue.isDiscarded || request.term !== this.modules.currentTerm();
   }
 
   /**
@@ -135,13 +164,17 @@ export class EntrySender {
 
   private enqueue(to: NodeId, queue: Queue, act: () => Promise<void> | undefined | void): void {
     if (queue.length >= QUEUED_MAX) return;
+    const sending = queue.tail.then(() => (queue.isDiscarded ? undefined : act()));
+    this.track(to, queue, sending);
+  }
+
+  private track(to: NodeId, queue: Queue, sending: Promise<void>): void {
     queue.length += 1;
-    queue.tail = queue.tail
-      .then(act)
+    queue.tail = sending
       .catch((error: unknown) => this.modules.failed(String(error)))
       .then(() => {
         queue.length -= 1;
-        if (queue.length === 0) this.queues.delete(to);
+        if (queue.length === 0 && !queue.isDiscarded) this.queues.delete(to);
       });
     this.queues.set(to, queue);
   }

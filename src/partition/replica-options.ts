@@ -9,6 +9,7 @@ import type { Position } from '../model/log-position.ts';
 import type { PartitionId } from '../model/topic-partition.ts';
 import type { Clock } from '../platform/clock.ts';
 import type { Logger } from '../platform/logger.ts';
+import type { EntrySenderModules } from './entry-sender.ts';
 import type { Effect } from '../raft/effects.ts';
 import type { Message } from '../raft/messages.ts';
 import type { RaftOptions } from '../raft/options.ts';
@@ -53,6 +54,7 @@ export interface ReplicaModules<Self> {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly send: (to: NodeId, message: Message) => void;
+  readonly entryBudgetOf?: EntrySenderModules['budgetOf'];
   readonly sendIdleHeartbeat: (to: NodeId, term: Term, commitIndex: Position) => void;
   /** Called when this replica's view of the leader, term or in-sync set may have changed. */
   readonly leadershipChanged: (replica: Self) => void;

@@ -128,6 +128,7 @@ export class Replica {
       log: modules.log,
       currentTerm: () => this.raft.currentTerm,
       send: modules.send,
+      budgetOf: modules.entryBudgetOf,
       damaged: (damage) => void this.repairs.found(damage),
       failed: (reason) => this.fail(reason),
       deletedBefore: () => this.producers?.deletedBefore,
@@ -247,6 +248,7 @@ export class Replica {
   private stepNow(input: Input): void {
     if (this.fault !== undefined || this.stopped) return;
     if (input.kind === 'received' && this.setAside.blocks(this.raft, input.message)) return;
+    if (input.kind === 'peer-disconnected') this.sender.discard(input.peer);
     this.wake();
     try {
       this.watchDiskSpace();
@@ -445,6 +447,7 @@ export class Replica {
    */
   async stop({ willBeDeleted = false } = {}): Promise<void> {
     this.stopped = true;
+    this.sender.discardAll();
     this.repairs.stop();
     this.applier?.stop();
     this.waiters.wakeAll();
@@ -517,7 +520,7 @@ export class Replica {
       case 'send':
         return this.sender.send(effect.to, effect.message);
       case 'send-entries':
-        return this.sender.sendEntries(effect.to, effect.request, effect.upTo);
+        return this.sender.sendEntries(effect);
       case 'send-beat':
         return this.modules.sendIdleHeartbeat(effect.to, effect.term, effect.commitIndex);
       case 'send-snapshot':

@@ -186,6 +186,7 @@ export class PeerSide {
         runBulkHandshake: (connection, dial) => handshakeForBulk(this.handshake, connection, dial),
         encode: encodeIds,
         received: (_from, frame) => this.frames.push([...frame]),
+        entriesLost: () => undefined,
         opened: (node) => this.note(`opened ${node}`),
         closed: (node, reason) => this.note(`closed ${node}: ${reason}`),
         ...modules,

@@ -6,14 +6,14 @@
  * which then carries everything. Closing the main connection instead would make the peer's followers
  * campaign against a healthy leader.
  *
- * They are resent without their log entries, which Raft sends again by itself. Keeping those until
+ * They are resent without their AppendEntries, which Raft is told to send again. Keeping those until
  * they are confirmed would move their buffers to the old generation, and cause full collections.
  */
 import { messageOf } from '../../base/error-message.ts';
 import { MalformedBytes } from '../../base/byte-reader.ts';
 import type { Connection } from '../../platform/network.ts';
 import type { FrameSequence } from '../wire/frame-sequence.ts';
-import { payloadBytes, type PeerItem } from '../wire/peer-item.ts';
+import type { PeerItem } from '../wire/peer-item.ts';
 import { FlowRouter, type BulkItem } from './flow-router.ts';
 import { FRAMES_AHEAD, FrameWriter, type FrameSink } from './frame-writer.ts';
 import type { HandshakeTarget } from './handshake.ts';
@@ -36,11 +36,16 @@ export interface BulkSenderModules {
   /** The frames, and then the items in `writer`, must be sent on the main connection. */
   readonly fallBack: (frames: readonly (readonly Uint8Array[])[]) => void;
   readonly failed: (reason: string) => void;
+  /** Called once if the connection stays down. */
+  readonly missing: (reason: string) => void;
 }
 
 /** The pause between two dials in heartbeats. It doubles until a connection has delivered a frame. */
 const REDIAL_BEATS_MIN = 10;
 const REDIAL_BEATS_MAX = 600;
+/** An idle connection gets an empty frame this often, because proxies ignore TCP's keepalives. */
+const KEEPALIVE_BEATS = 50;
+const MISSING_BEATS = 300;
 
 interface SentFrame {
   readonly number: number;
@@ -63,6 +68,10 @@ export class BulkSender implements HandshakeTarget, FrameSink {
   private beatsUntilDial = 0;
   private redialBeats = REDIAL_BEATS_MIN;
   private beatsWithoutProgress = 0;
+  private idleBeats = 0;
+  /** The heartbeats without a connection since one last delivered a frame. */
+  private missingBeats = 0;
+  private lastFailure = 'the dial has not finished';
   /** The connection has stalled if the peer confirms this main frame, but reports no progress. */
   private stalledAtMain = Infinity;
 
@@ -90,11 +99,12 @@ export class BulkSender implements HandshakeTarget, FrameSink {
   }
 
   sendFrame(items: readonly PeerItem[]): void {
+    this.idleBeats = 0;
     const number = (this.lastSent += 1);
     const chunks = this.modules.encode(items, number);
     const bytes = chunks.reduce((sum, chunk) => sum + chunk.length, 0);
     const routed = this.router.sentInBulk(items, number);
-    const toResend = items.filter((item) => !carriesEntries(item));
+    const toResend = items.filter((item) => !isAppendEntries(item));
     this.unconfirmed.push({ number, routed, toResend, bytes });
     this.unconfirmedBytes += bytes;
     this.connection!.send(chunks);
@@ -119,7 +129,12 @@ export class BulkSender implements HandshakeTarget, FrameSink {
   beat(silentBeatsMax: number, mainFrame: number): void {
     if (this.state === 'idle') this.beatsUntilDial -= 1;
     this.router.beat();
-    if (this.unconfirmed.length === 0) return;
+    if (!this.isOpen && (this.missingBeats += 1) === MISSING_BEATS)
+      this.modules.missing(this.lastFailure);
+    if (this.unconfirmed.length === 0) {
+      if (this.isOpen && (this.idleBeats += 1) >= KEEPALIVE_BEATS) this.sendFrame([]);
+      return;
+    }
     this.beatsWithoutProgress += 1;
     if (this.beatsWithoutProgress === silentBeatsMax) this.stalledAtMain = mainFrame;
   }
@@ -151,7 +166,7 @@ export class BulkSender implements HandshakeTarget, FrameSink {
       this.modules.encode(toResend, number),
     );
     this.close(reason);
-    this.dialLater();
+    this.dialLater(reason);
     this.modules.fallBack(frames);
   }
 
@@ -164,7 +179,10 @@ export class BulkSender implements HandshakeTarget, FrameSink {
   private release(upTo: number): void {
     this.lastConfirmed = upTo;
     this.noteProgress();
-    if (this.state === 'open') this.redialBeats = REDIAL_BEATS_MIN;
+    if (this.state === 'open') {
+      this.redialBeats = REDIAL_BEATS_MIN;
+      this.missingBeats = 0;
+    }
     while (this.unconfirmed.length > 0 && this.unconfirmed[0]!.number <= upTo) {
       const { routed, number, bytes } = this.unconfirmed.shift()!;
       this.unconfirmedBytes -= bytes;
@@ -198,17 +216,18 @@ export class BulkSender implements HandshakeTarget, FrameSink {
     this.modules.dial(this).catch((error: unknown) => {
       if (this.state !== 'dialing') return;
       this.modules.failed(messageOf(error));
-      this.dialLater();
+      this.dialLater(messageOf(error));
     });
   }
 
-  private dialLater(): void {
+  private dialLater(reason: string): void {
+    this.lastFailure = reason;
     this.state = 'idle';
     this.beatsUntilDial = this.redialBeats;
     this.redialBeats = Math.min(2 * this.redialBeats, REDIAL_BEATS_MAX);
   }
 }
 
-function carriesEntries(item: PeerItem): boolean {
-  return item.kind === 'raft' && item.message.kind === 'append-entries' && payloadBytes(item) > 0;
+export function isAppendEntries(item: PeerItem): boolean {
+  return item.kind === 'raft' && item.message.kind === 'append-entries';
 }

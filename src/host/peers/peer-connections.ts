@@ -82,6 +82,7 @@ export interface PeerConnectionsModules {
   readonly received: (from: NodeId, item: PartitionItem) => void;
   readonly opened: (peer: NodeId) => void;
   readonly closed: (peer: NodeId) => void;
+  readonly entriesLost: PeerLinkModules['entriesLost'];
   /**
    * Returns this broker's view of the metadata partition, which decides whether an unknown peer is
    * accepted (unknown-peers.ts).
@@ -385,6 +386,10 @@ export class PeerConnections {
 
   send(to: NodeId, item: PeerItem): void {
     (this.links.get(to) ?? this.unknownPeers.get(to))?.send(item);
+  }
+
+  entryBudgetOf(to: NodeId): PeerLink['entryBudget'] | undefined {
+    return this.links.get(to)?.entryBudget;
   }
 
   queueLengths(): readonly QueueLength[] {

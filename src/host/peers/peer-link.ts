@@ -14,6 +14,7 @@
 import { messageOf } from '../../base/error-message.ts';
 import type { QueueLength } from '../../base/queue-length.ts';
 import type { NodeId, Uuid } from '../../model/ids.ts';
+import { EntryBudget } from '../../partition/entry-budget.ts';
 import { Backoff } from '../../platform/timers.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
 import type { Logger } from '../../platform/logger.ts';
@@ -68,6 +69,8 @@ export interface PeerLinkModules {
   readonly received: (peer: NodeId, frame: Uint8Array) => void;
   readonly opened: (peer: NodeId) => void;
   readonly closed: (peer: NodeId, reason: string) => void;
+  /** Called when AppendEntries were dropped with a bulk connection. */
+  readonly entriesLost: (peer: NodeId) => void;
 }
 
 /**
@@ -84,7 +87,16 @@ const FAILURES_SHOWN_MAX = 16;
  * The share of the buffer limit that each kind of item may fill, so that a burst crowds out neither
  * quiet partitions nor readers. Messages that are never resent count as control messages.
  */
-const BUFFER_SHARE = { writes: 0.5, busy: 1, quiet: 1.25, read: 1.5, control: 2 } as const;
+const BUFFER_SHARE = {
+  writes: 0.5,
+  entries: 0.75,
+  busy: 1,
+  quiet: 1.25,
+  read: 1.5,
+  control: 2,
+} as const;
+/** Entries up to this share of the buffer limit do not wait for space. By default, that is 64 KiB. */
+const SMALL_ENTRIES_SHARE = 1 / 2048;
 /** The share of the buffer limit that bulk frames may take until the peer confirms them. */
 const UNCONFIRMED_SHARE = 0.5;
 /**
@@ -107,6 +119,7 @@ function isSentOnce({ kind }: PeerItem): boolean {
 export class PeerLink {
   readonly peer: NodeId;
   readonly liveness: LivenessCheck;
+  readonly entryBudget: EntryBudget;
   /** Reassembles a large frame that the peer sends in several pieces. */
   readonly pieces = new Pieces();
   private readonly options: PeerLinkOptions;
@@ -145,6 +158,10 @@ export class PeerLink {
       maxMs: options.reconnectMsMax,
     });
     this.liveness = new LivenessCheck(modules.clock);
+    this.entryBudget = new EntryBudget(
+      SMALL_ENTRIES_SHARE * options.bufferedBytesMax,
+      (reservedBytes) => this.hasSpaceForEntries(reservedBytes),
+    );
   }
 
   private get connection(): Connection | undefined {
@@ -253,6 +270,13 @@ export class PeerLink {
     return true;
   }
 
+  /** One message may always use the room of a quiet partition, or readers could stop replication. */
+  private hasSpaceForEntries(reservedBytes: number): boolean {
+    const share = (this.waitingBytes + reservedBytes) / this.options.bufferedBytesMax;
+    if (share <= BUFFER_SHARE.entries) return true;
+    return share <= BUFFER_SHARE.quiet && reservedBytes === 0 && !this.session?.hasEntries;
+  }
+
   private hasSpaceFor(session: PeerSession, item: PeerItem): boolean {
     const { bufferedBytesMax } = this.options;
     if (this.waitingBytes <= bufferedBytesMax) return true;
@@ -300,6 +324,7 @@ export class PeerLink {
     this.missedHeartbeats = 0;
     this.liveness.beat();
     session.received(frame);
+    this.entryBudget.wake();
   }
 
   /**
@@ -327,6 +352,7 @@ export class PeerLink {
     this.liveness.stop();
     this.pieces.clear();
     this.modules.closed(this.peer, reason);
+    this.entryBudget.wake();
     this.dialLater();
   }
 
@@ -347,6 +373,7 @@ export class PeerLink {
     session?.drain(reason);
     session?.close(reason);
     session?.connection.close(reason);
+    this.entryBudget.wake();
   }
 
   /** Closes the connection to a peer that has broken the protocol. */
@@ -371,6 +398,8 @@ export class PeerLink {
         received: (frame) => this.modules.received(peer, frame),
         malformed: (error) => this.malformed(error),
         bulkFailed: (reason) => this.showFailure('peer-bulk-failed', reason, 'info'),
+        bulkMissing: (reason) => this.modules.logger.warn('peer-bulk-missing', { peer, reason }),
+        entriesLost: () => this.modules.entriesLost(peer),
       },
     );
   }

@@ -9,7 +9,7 @@ import type { Connection } from '../../platform/network.ts';
 import { readSequence, type FrameSequence } from '../wire/frame-sequence.ts';
 import type { PeerItem } from '../wire/peer-item.ts';
 import { cutIntoPieces } from '../wire/snapshot-chunks.ts';
-import { BulkSender, type BulkSenderOptions } from './bulk-sender.ts';
+import { BulkSender, isAppendEntries, type BulkSenderOptions } from './bulk-sender.ts';
 import { FrameReader } from './frame-reader.ts';
 import { FRAMES_AHEAD, FrameWriter, type FrameSink } from './frame-writer.ts';
 import type { HandshakeTarget, Nonces } from './handshake.ts';
@@ -30,6 +30,8 @@ export interface PeerSessionModules {
   readonly received: (frame: Uint8Array) => void;
   readonly malformed: (error: MalformedBytes) => void;
   readonly bulkFailed: (reason: string) => void;
+  readonly bulkMissing: (reason: string) => void;
+  readonly entriesLost: () => void;
 }
 
 export class PeerSession implements FrameSink {
@@ -65,6 +67,10 @@ export class PeerSession implements FrameSink {
 
   get isSendingPieces(): boolean {
     return (this.main.unsentPieces ?? this.bulk?.writer.unsentPieces) !== undefined;
+  }
+
+  get hasEntries(): boolean {
+    return this.main.queue.hasEntries || this.bulk?.writer.queue.hasEntries === true;
   }
 
   hasWritesTo(partition: string): boolean {
@@ -217,12 +223,18 @@ export class PeerSession implements FrameSink {
       },
       writable: () => this.scheduleFlush(),
       fallBack: (frames) => {
-        this.hasResent ||= frames.length > 0;
+        const isLoss = frames.length > 0;
+        this.hasResent ||= isLoss;
         for (const chunks of frames) this.connection.send(chunks);
-        bulk.writer.handOver(this.main, resend);
+        // The follower would reject the entries that follow a gap.
+        bulk.writer.handOver(this.main, (item) => {
+          if (!isLoss || !isAppendEntries(item)) resend(item);
+        });
+        if (isLoss) this.modules.entriesLost();
         this.scheduleFlush();
       },
       failed: this.modules.bulkFailed,
+      missing: this.modules.bulkMissing,
     });
     return bulk;
   }

@@ -37,6 +37,11 @@ export class SendQueue {
     return this.flows.has(flow) ? 'busy' : 'quiet';
   }
 
+  get hasEntries(): boolean {
+    for (const [first] of this.flows.values()) if (first!.kind === 'raft') return true;
+    return false;
+  }
+
   hasWritesTo(partition: string): boolean {
     return this.flows.has(`to ${partition}`);
   }

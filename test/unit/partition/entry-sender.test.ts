@@ -5,6 +5,7 @@ import { describe, expect, test } from 'vitest';
 import { nodeId, term, type Term } from '../../../src/model/ids.ts';
 import type { LogEntry } from '../../../src/model/log-entry.ts';
 import { position, type Position } from '../../../src/model/log-position.ts';
+import { EntryBudget } from '../../../src/partition/entry-budget.ts';
 import { EntrySender } from '../../../src/partition/entry-sender.ts';
 import { DiskFault } from '../../../src/platform/disk.ts';
 import type { Message } from '../../../src/raft/messages.ts';
@@ -40,13 +41,14 @@ class ColdLog extends MemoryLog {
   }
 }
 
-function rig() {
+function rig(budget?: EntryBudget) {
   const log = new ColdLog();
   const sent: string[] = [];
   const damages: string[] = [];
   const state = { term: term(1) };
   const sender = new EntrySender({
     deletedBefore: () => undefined,
+    budgetOf: () => budget,
     log,
     currentTerm: () => state.term,
     send: (to, message) => sent.push(`${to} ${show(message)}`),
@@ -54,7 +56,12 @@ function rig() {
     failed: (reason) => damages.push(`failed: ${reason}`),
   });
   const sendEntries = (from: number, upTo: number, to = FOLLOWER): void =>
-    sender.sendEntries(to, requestFrom(from, state.term), position(upTo, 0));
+    sender.sendEntries({
+      to,
+      request: requestFrom(from, state.term),
+      upTo: position(upTo, 0),
+      bytes: upTo - from,
+    });
   return { log, sent, damages, state, sender, sendEntries };
 }
 
@@ -188,5 +195,50 @@ describe('log entries that must be read from disk for a follower', () => {
     log.reads[0]!.finish();
     await settle();
     expect(sent).toHaveLength(1024);
+  });
+});
+
+describe('while the link is full', () => {
+  function full() {
+    const link = { isFull: true };
+    const budget = new EntryBudget(1, (reservedBytes) => !link.isFull && reservedBytes === 0);
+    const free = (): Promise<void> => ((link.isFull = false), budget.wake(), settle());
+    return { ...rig(budget), budget, free };
+  }
+
+  test('entries are not read, but heartbeats and small entries of other partitions pass', async () => {
+    const { log, sent, sender, sendEntries, budget, free } = full();
+    const quiet = rig(budget);
+    log.isCold = true;
+    sendEntries(0, 2);
+    sender.send(FOLLOWER, heartbeat(0));
+    quiet.sendEntries(0, 1);
+    await settle();
+    expect([log.reads, sent, quiet.sent]).toEqual([[], ['2 0+0'], ['2 0+1']]);
+    log.isCold = false;
+    await free();
+    expect(sent).toEqual(['2 0+0', '2 0+2']);
+  });
+
+  test('the entries that wait are dropped if the leader goes back', async () => {
+    const { sent, sendEntries, free } = full();
+    sendEntries(4, 6);
+    sendEntries(6, 8);
+    sendEntries(0, 2);
+    await free();
+    expect(sent).toEqual(['2 0+2']);
+  });
+
+  test('a read that fails passes its turn on', async () => {
+    const { log, sendEntries, budget, free } = full();
+    const next = rig(budget);
+    log.isCold = true;
+    sendEntries(0, 2);
+    next.sendEntries(0, 2);
+    await free();
+    expect(next.sent).toEqual([]);
+    log.reads[0]!.fail(new Error('broken'));
+    await settle();
+    expect(next.sent).toEqual(['2 0+2']);
   });
 });

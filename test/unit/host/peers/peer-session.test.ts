@@ -1,5 +1,5 @@
 // Goal: the main and bulk connections together deliver every item once and every flow in order,
-// whatever happens to a bulk connection, and small items do not wait for large ones. Only log entries
+// whatever happens to a bulk connection, and small items do not wait for large ones. Only AppendEntries
 // may be lost with a connection, because Raft resends them.
 // Method: broker 1 sends real frames to broker 2 on a simulated network, with a small window.
 import { describe, expect, test } from 'vitest';
@@ -149,7 +149,9 @@ test('under stalls and resets of single connections, items arrive once and in th
       const sentIn = new Map<string, number[]>();
       /** The items that must arrive before each item that was sent. */
       const before = new Map<number, number[]>();
+      const appends = new Set<number>();
       const send = (item: PeerItem, follows: string[], flow?: string): void => {
+        if (item.kind === 'raft' && item.message.kind === 'append-entries') appends.add(idIn(item));
         if (!link.send(item)) return expect(item).toMatchObject({ id: { partition: 99 } });
         before.set(
           idIn(item),
@@ -157,7 +159,6 @@ test('under stalls and resets of single connections, items arrive once and in th
         );
         if (flow !== undefined) sentIn.set(flow, [...(sentIn.get(flow) ?? []), idIn(item)]);
       };
-      const withEntries = new Set<number>();
       let mainStalledAtMs = -Infinity;
       for (let id = 1; id <= 300; id += 1) {
         const partition = random.integer(0, 2);
@@ -167,7 +168,6 @@ test('under stalls and resets of single connections, items arrive once and in th
         if (kind <= 7) {
           const entry = log.batch({ valueBytes: bytes });
           send(append(id, partition, entry.prev, [entry]), [entries], entries);
-          withEntries.add(id);
         } else if (kind <= 14) send(write(id, partition, bytes), [writes], writes);
         else if (kind <= 16) send(append(id, partition, log.position), [entries]);
         else if (kind === 17) send(connectionClosed(id), ['to 0', 'to 1', 'to 2']);
@@ -192,7 +192,7 @@ test('under stalls and resets of single connections, items arrive once and in th
       const byId = (a: number, b: number): number => a - b;
       const hasFailed = pair.events.includes('peer-bulk-failed');
       const isLost = (id: number): boolean =>
-        hasFailed && withEntries.has(id) && !received.includes(id);
+        hasFailed && appends.has(id) && !received.includes(id);
       const expected = [...before.keys()].filter((id) => !isLost(id));
       expect(received.toSorted(byId), `seed ${seed}`).toEqual(expected);
       const early = received.filter((id, at) =>
@@ -296,6 +296,33 @@ describe('a bulk connection', () => {
       link.send(write(2, 0, LARGE));
       await sleep(clock, 10);
       expect([received, sequences.get(2)?.isBulk]).toEqual([[1, 2], true]);
+    });
+  });
+
+  test('is never idle for long enough that a proxy would drop it', async () => {
+    await play({}, async ({ simulation, clock, events, bulk }) => {
+      for (let seconds = 0; seconds < 60; seconds += 1) {
+        await sleep(clock, 1000);
+        expect(simulation.now - bulk()!.activeAtUs / 1000).toBeLessThan(6000);
+      }
+      expect(events).toEqual([]);
+    });
+  });
+
+  test('that stays missing is reported once each time', async () => {
+    let port = PEER_PORT;
+    await play({ laterPort: () => port }, async ({ clock, events, bulk }) => {
+      const warnings = (): number => events.filter((event) => event === 'peer-bulk-missing').length;
+      for (const before of [0, 1]) {
+        port = 1;
+        bulk()!.reset();
+        await sleep(clock, 29_000);
+        expect(warnings()).toBe(before);
+        await sleep(clock, 90_000);
+        expect(warnings()).toBe(before + 1);
+        port = PEER_PORT;
+        await sleep(clock, 70_000);
+      }
     });
   });
 
