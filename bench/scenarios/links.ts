@@ -9,7 +9,12 @@ import { inNamespaces, missingPrograms } from '../../test/support/namespaces.ts'
 import { kafkaVersion, missingKafka } from '../peers/install.ts';
 import { benchCommand } from '../support/arguments.ts';
 import { ShapedNetwork } from '../systems/shaped-network.ts';
-import { NODE_IDS, startFlotillaBrokers, startKafkaBrokers } from './availability/brokers.ts';
+import {
+  type Brokers,
+  NODE_IDS,
+  startFlotillaBrokers,
+  startKafkaBrokers,
+} from './availability/brokers.ts';
 import { kafkaClients, kafkaOf, nodeClients, type Clients } from './links/clients.ts';
 import { ROWS, type Row } from './links/rows.ts';
 
@@ -67,14 +72,14 @@ async function measureAll(directory: string, flags: Flags): Promise<Table> {
     if (column === 'kafka') {
       await using brokers = await startKafkaBrokers(home, network);
       const clients = kafkaClients(`Kafka ${kafkaVersion()}, kcat`, brokers.servers);
-      table.set(clients.name, await measure(rows, clients, brokers.servers, network, flags.scale));
+      table.set(clients.name, await measure(rows, clients, brokers, network, flags.scale));
     } else {
       await using brokers = await startFlotillaBrokers(home, { network, commandOf: () => main });
       const clients =
         column === 'client'
           ? nodeClients('Flotilla, its client', main, brokers.cluster.urls)
           : kafkaClients('Flotilla, kcat', brokers.servers);
-      table.set(clients.name, await measure(rows, clients, brokers.servers, network, flags.scale));
+      table.set(clients.name, await measure(rows, clients, brokers, network, flags.scale));
     }
   }
   return table;
@@ -83,11 +88,11 @@ async function measureAll(directory: string, flags: Flags): Promise<Table> {
 async function measure(
   rows: readonly Row[],
   clients: Clients,
-  servers: string,
+  brokers: Brokers,
   network: ShapedNetwork,
   scale: number,
 ): Promise<Map<string, string>> {
-  const admin = kafkaOf(servers).admin();
+  const admin = kafkaOf(brokers.servers).admin();
   let topics = 0;
   const topic = async (numPartitions: number): Promise<string> => {
     const name = `links-${topics++}`;
@@ -110,7 +115,7 @@ async function measure(
   const cells = new Map<string, string>();
   for (const row of rows) {
     const shape = network.shape.bind(network);
-    const figures = await row.measure({ clients, scale, shape, topic, count });
+    const figures = await row.measure({ clients, brokers, scale, shape, topic, count });
     network.shape({});
     for (const [name, value] of Object.entries(figures)) {
       console.error(`${clients.name}: ${row.name}: ${name}: ${value}`);

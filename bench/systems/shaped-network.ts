@@ -4,7 +4,7 @@
  */
 import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CliError } from '../../src/cli/cli-error.ts';
 
@@ -24,6 +24,11 @@ export interface Link {
 export interface Links {
   readonly brokers?: Link;
   readonly client?: Link;
+}
+
+/** What the namespace of a broker's process has received, including the headers of TCP and IP. */
+export function receivedBytesOf(pid: number): number {
+  return Number(/link0:\s*(\d+)/.exec(readFileSync(`/proc/${pid}/net/dev`, 'utf8'))![1]);
 }
 
 export class ShapedNetwork implements Disposable {

@@ -1,11 +1,13 @@
 /** The links and loads of `npm run bench -- links`. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Link, Links } from '../../systems/shaped-network.ts';
+import { type Link, type Links, receivedBytesOf } from '../../systems/shaped-network.ts';
+import type { Brokers } from '../availability/brokers.ts';
 import { median } from '../../support/statistics.ts';
-import { RECORD_BYTES, VALUE, type Clients } from './clients.ts';
+import { kafkaOf, RECORD_BYTES, VALUE, type Clients } from './clients.ts';
 
 export interface Bed {
   readonly clients: Clients;
+  readonly brokers: Brokers;
   /** Multiplies the amounts of data. */
   readonly scale: number;
   shape(links: Links): void;
@@ -54,7 +56,44 @@ export const ROWS: readonly Row[] = [
     title: 'Beside a burst: 100 Mbit/s and 30 ms between brokers',
     measure: (bed) => besideBurst(bed, { roundTripMs: 30, bitsPerSecond: 1e8 }, 200_000, 200),
   },
+  {
+    name: 'catch-up',
+    title: 'A broker returns 480 MB behind in 48 partitions, on 60 Mbit/s from each leader',
+    measure: catchUp,
+  },
 ];
+
+/** The count ends when the link is quiet, because copies can arrive after the replicas are in sync. */
+async function catchUp(bed: Bed): Promise<Record<string, string>> {
+  const { brokers, clients } = bed;
+  const topic = await bed.topic(48);
+  const records = Math.ceil(480_000 * bed.scale);
+  const bytesBefore = receivedBytesOf(brokers.pid(3));
+  await brokers.stop(3);
+  await clients.burst(topic, records);
+  const admin = kafkaOf(brokers.servers).admin();
+  await admin.connect();
+  const isInSync = async (): Promise<boolean> => {
+    const { topics } = await admin.fetchTopicMetadata({ topics: [topic] });
+    return topics[0]!.partitions.every(({ isr }) => isr.length === 3);
+  };
+  bed.shape({ brokers: { roundTripMs: 2, bitsPerSecond: 6e7 } });
+  const startMs = performance.now();
+  brokers.start(3);
+  let [bytes, isQuiet] = [0, false];
+  while (!isQuiet || !(await isInSync())) {
+    await sleep(1000);
+    const last = bytes;
+    bytes = receivedBytesOf(brokers.pid(3)) - bytesBefore;
+    isQuiet = bytes >= records * RECORD_BYTES && bytes - last < 200_000;
+  }
+  await admin.disconnect();
+  await bed.count(topic, records);
+  return {
+    'bytes received for each byte of values': (bytes / (records * RECORD_BYTES)).toFixed(2),
+    time: `${((performance.now() - startMs) / 1000).toFixed(0)} s`,
+  };
+}
 
 /** The time includes joining the group. It ends after one and a half times what the link needs. */
 async function drain(bed: Bed, batchRecords: number): Promise<Record<string, string>> {
