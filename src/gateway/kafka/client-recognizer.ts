@@ -103,6 +103,10 @@ export interface Workarounds {
 }
 
 const KAFKAJS_ADMIN_OR_SARAMA: Workarounds = { failsOnLeaderlessPartition: true };
+const KAFKAJS_OR_SARAMA_REFRESH: Workarounds = {
+  ...KAFKAJS_ADMIN_OR_SARAMA,
+  failsOnTopicError: true,
+};
 const KAFKAJS: Workarounds = {
   seesOneLeader: true,
   failsOnTopicError: true,
@@ -219,6 +223,7 @@ export class ClientRecognizer {
   private handshakeVersion: number | undefined;
   private matchesKafkajs = true;
   private matchesSarama = false;
+  private isSaramaRuledOut = false;
 
   /** Call this for every request, in order. `softwareName` is empty unless the client has sent one. */
   workaroundsFor(request: KafkaRequest, softwareName: string): Workarounds {
@@ -232,7 +237,11 @@ export class ClientRecognizer {
     }
     if (softwareName !== '') return NO_WORKAROUNDS;
     if (this.matchesKafkajs) {
-      return name === 'Metadata' && this.matchesSarama ? KAFKAJS_ADMIN_OR_SARAMA : KAFKAJS;
+      if (name !== 'Metadata' || this.isSaramaRuledOut) return KAFKAJS;
+      if (this.matchesSarama) return KAFKAJS_ADMIN_OR_SARAMA;
+      // sarama also asks on connections that it opened for something else. This must not decide later
+      // requests: a kafkajs producer can ask for all topics too, and names them before it writes.
+      return isSaramaBootstrap(request) ? KAFKAJS_OR_SARAMA_REFRESH : KAFKAJS;
     }
     if (this.handshakeVersion === undefined && PLATFORMATIC_VERSIONS[name] === version)
       return PLATFORMATIC;
@@ -251,7 +260,7 @@ export class ClientRecognizer {
     if (request.name === 'ApiVersions') this.handshakeVersion = request.version;
     if (this.matchesKafkajs) this.matchesKafkajs = isKafkajsRequest(request);
     if (request.name === 'SaslHandshake' || request.name === 'SaslAuthenticate') return;
-    if (RULES_OUT_SARAMA.has(request.name)) this.matchesSarama = false;
+    if (RULES_OUT_SARAMA.has(request.name)) this.isSaramaRuledOut = true;
     else if (this.first === undefined) this.matchesSarama = isSaramaBootstrap(request);
     this.first ??= { correlationId: request.correlationId };
   }

@@ -86,7 +86,15 @@ test('a connection that first looked like sarama is treated as kafkajs once it s
   const produce = request('Produce', 7, { acks: -1, timeoutMs: 1, topicData: [] });
   expect(workaroundsAfter(bootstrap, metadata).seesOneLeader).toBeUndefined();
   expect(workaroundsAfter(bootstrap, produce, metadata).seesOneLeader).toBe(true);
-  expect(workaroundsAfter(metadata, bootstrap).seesOneLeader).toBe(true);
+  expect(workaroundsAfter(produce, bootstrap).seesOneLeader).toBe(true);
+});
+
+test('a later request for all topics, as from kafka_exporter, sees the real leaders, but a kafkajs producer does not', () => {
+  const offsets = request('ListOffsets', 3, { replicaId: -1, isolationLevel: 0, topics: [] });
+  const all = request('Metadata', 6, { topics: null, allowAutoTopicCreation: false });
+  const named = request('Metadata', 6, { ...ONE_TOPIC, allowAutoTopicCreation: false });
+  expect(workaroundsAfter(offsets, all).seesOneLeader).toBeUndefined();
+  expect(workaroundsAfter(offsets, all, named).seesOneLeader).toBe(true);
 });
 
 test("Fetch v4 gets the kafka-python 2.0 workarounds only if the client's correlation ids start at 1", () => {
