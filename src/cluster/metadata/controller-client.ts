@@ -19,6 +19,7 @@ import {
   type MetadataResponse,
 } from '../../metadata/controller-requests.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
+import type { Logger } from '../../platform/logger.ts';
 import type { Random } from '../../platform/random.ts';
 import type {
   AddPartitionsOptions,
@@ -50,6 +51,7 @@ export interface ControllerClientModules {
   readonly lookup: LeaderLookup;
   readonly host: MultiRaftHost;
   readonly random: Random;
+  readonly logger: Logger;
 }
 
 const CHANGE_MS_MAX = 15_000;
@@ -131,7 +133,12 @@ export class ControllerClient {
     const topicId = uuid(uuidToText(this.modules.random.bytes(16)));
     const response = await this.change({ kind: 'create-topic', ...request, topicId, isInternal });
     if (response.kind !== 'topic-created') throw mismatchedResponse();
-    if (request.validateOnly !== true) await this.awaitLeaders(response.topic, 0);
+    if (request.validateOnly === true) return response.topic;
+    // Kafka's protocol has no field for warnings, and nobody sees those of an automatic creation.
+    for (const warning of isInternal ? [] : response.topic.warnings) {
+      this.modules.logger.warn('topic-warning', { topic: request.name, warning });
+    }
+    await this.awaitLeaders(response.topic, 0);
     return response.topic;
   }
 
