@@ -22,6 +22,11 @@ export interface StateMachine {
    * fails or stops.
    */
   activeChanged?(): void;
+  /**
+   * True if clients read this log. Each snapshot is then stored only when the next one is taken, so
+   * that a reader that is slightly behind stays in range.
+   */
+  readonly hasLogReaders?: boolean;
 }
 
 export interface StateMachineDriverModules {
@@ -55,6 +60,7 @@ export class StateMachineDriver {
   private bytesSinceSnapshot = 0;
   private snapshotBytes: number;
   private isCompacting = false;
+  private previous: { readonly base: LogBase; readonly state: Uint8Array } | undefined;
 
   constructor(modules: StateMachineDriverModules, snapshotEveryBytes: number) {
     this.modules = modules;
@@ -78,6 +84,7 @@ export class StateMachineDriver {
     this.modules.stateMachine.restore(baseState);
     this.snapshotBytes = baseState.length;
     this.bytesSinceSnapshot = 0;
+    this.previous = undefined;
     this.appliedPosition = base.position;
     if (isBefore(this.target, base.position)) this.target = base.position;
     this.modules.applied(this.appliedPosition);
@@ -183,9 +190,13 @@ export class StateMachineDriver {
     const state = stateMachine.snapshot();
     this.snapshotBytes = state.length;
     this.bytesSinceSnapshot = 0;
+    const taken = { base: baseAt(this.appliedPosition), state };
+    const stored = stateMachine.hasLogReaders ? this.previous : taken;
+    if (stateMachine.hasLogReaders) this.previous = taken;
+    if (stored === undefined) return;
     this.isCompacting = true;
     log
-      .compactTo(baseAt(this.appliedPosition), state)
+      .compactTo(stored.base, stored.state)
       .catch((error: unknown) => failed(String(error)))
       .finally(() => {
         this.isCompacting = false;

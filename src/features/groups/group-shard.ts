@@ -38,6 +38,8 @@ const CATCH_UP_RETRY_MS = 1000;
 
 export class GroupShard implements CoordinatorShard {
   readonly id: PartitionId;
+  /** Lag monitors follow the commits. */
+  readonly hasLogReaders = true;
   readonly leadership: CoordinatorLeadership<ActiveGroupCoordinator>;
   private readonly options: ActiveGroupCoordinatorOptions;
   private readonly modules: GroupShardModules;
