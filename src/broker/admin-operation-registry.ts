@@ -31,7 +31,12 @@ export { recoverCluster } from './admin-operations/recover-cluster.ts';
 export { flushArchive } from './admin-operations/flush-archive.ts';
 export { registerBroker } from './admin-operations/register-broker.ts';
 export { repairArchive, resetArchive, resetBucket } from './admin-operations/reset-archive.ts';
-export { beginRestore, finishRestore, importRecords } from './admin-operations/restore.ts';
+export {
+  beginRestore,
+  finishRestore,
+  importRecords,
+  markAccessRestore,
+} from './admin-operations/restore.ts';
 export {
   cancelScheduled,
   listScheduled,

@@ -23,6 +23,9 @@ export const DELETED_TOPICS = 'archive-deleted';
  */
 export const RESTORING = 'restoring';
 export const RESTORED = 'restored';
+/** How far an archive's users, ACLs and quotas have been restored, keyed by its cluster id. */
+export const RESTORED_ACCESS = 'restored-access';
+export const ACCESS_STAGES = { none: 0, started: 1, complete: 2 } as const;
 
 /**
  * The maximum number of deleted topics that are waiting to be removed from the archive. The limit
@@ -75,7 +78,14 @@ export interface RestoreMark {
   readonly omittedRecords?: number;
 }
 
-export function jsonEntry(id: EntryId, value: Ownership | DeletedTopic | RestoreMark): Entry {
+interface AccessMark {
+  readonly stage: number;
+}
+
+export function jsonEntry(
+  id: EntryId,
+  value: Ownership | DeletedTopic | RestoreMark | AccessMark,
+): Entry {
   return { ...id, value: new TextEncoder().encode(JSON.stringify(value)) };
 }
 
@@ -103,6 +113,11 @@ export function restoreMarkOf(
   name: string,
 ): RestoreMark | undefined {
   return readJson(image, { kind, key: name }) as RestoreMark | undefined;
+}
+
+export function accessStageOf(image: Entries, source: string): number {
+  const mark = readJson(image, { kind: RESTORED_ACCESS, key: source }) as AccessMark | undefined;
+  return mark?.stage ?? ACCESS_STAGES.none;
 }
 
 /** The sources of the topics that were restored completely. */

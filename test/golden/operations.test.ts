@@ -36,6 +36,7 @@ import {
   setBrokerState,
   beginRestore,
   finishRestore,
+  markAccessRestore,
   importRecords,
   flushArchive,
   repairArchive,
@@ -510,6 +511,10 @@ const CLIENTS: Readonly<Record<string, readonly Case<Broker, Answer>[]>> = {
       answer: { changed: {} },
     },
   ],
+  'mark-access-restore': [0, 2].map((stage) => ({
+    ask: (broker) => broker.ask(markAccessRestore, { source: 'cluster', stage }),
+    answer: { accessRestoreStage: stage },
+  })),
   'flush-archive': [
     {
       ask: (broker) => broker.ask(flushArchive, { topic: 'orders', partitions: [0, 2] }),

@@ -7,8 +7,11 @@
 import { MalformedBytes } from '../../base/byte-reader.ts';
 import { uuidToText } from '../../base/kafka-uuid-base64url.ts';
 import {
+  ACCESS_STAGES,
+  accessStageOf,
   jsonEntry,
   RESTORED,
+  RESTORED_ACCESS,
   restoreMarkOf,
   RESTORING,
   type RestoreMark,
@@ -206,6 +209,37 @@ export const finishRestore = operation({
         removed: [{ kind: RESTORING, key: name }],
       };
     }),
+});
+
+/** Advances the restore of an archive's users, ACLs and quotas to at least `stage`, and returns its stage. */
+export const markAccessRestore = operation({
+  name: 'mark-access-restore',
+  needs: 'alter',
+  request: requestIn(
+    'markAccessRestore',
+    (wire) => {
+      const [source, stage] = [wire.source ?? '', wire.stage ?? 0];
+      if (source.length > SOURCE_LENGTH_MAX) throw new MalformedBytes('the source is too long');
+      if (stage > ACCESS_STAGES.complete) throw new MalformedBytes('the stage is unknown');
+      return { source, stage };
+    },
+    (request) => request,
+  ),
+  answer: responseIn(
+    'accessRestoreStage',
+    (stage) => stage,
+    (stage) => stage,
+  ),
+  execute: async (broker, { source, stage }) => {
+    await broker.caughtUp();
+    const known = accessStageOf(broker.image(), source);
+    if (stage <= known) return known;
+    await changeEntries(broker, (image) => {
+      const mark = { stage: Math.max(stage, accessStageOf(image, source)) };
+      return { set: [jsonEntry({ kind: RESTORED_ACCESS, key: source }, mark)], removed: [] };
+    });
+    return stage;
+  },
 });
 
 function cutOf({ cutMs }: { readonly cutMs?: number | null | undefined }): { cutMs?: number } {

@@ -17,6 +17,7 @@ import { printNotice } from '../output/stdout.ts';
 import { renderTable, type Column } from '../output/table.ts';
 import { ArchiveReader } from '../restore/archive-reader.ts';
 import type { RestoreJob } from '../restore/restore-context.ts';
+import { showAccess } from '../restore/restore-entries.ts';
 import { restore, type RestoreSummary } from '../restore/restore.ts';
 import {
   previewRestore,
@@ -37,6 +38,7 @@ interface RestoreOptions extends ReadingOptions, SourceOptions {
   readonly at?: { readonly atMs: number; readonly isRelative: boolean };
   readonly partialTransactions?: boolean;
   readonly newestOffsets?: boolean;
+  readonly access?: boolean;
   readonly dryRun?: boolean;
   readonly skipDamaged?: boolean;
   readonly config?: Readonly<Record<string, string>>;
@@ -91,6 +93,12 @@ export function registerRestore(program: Command): void {
         '--partial-transactions',
         'also restore the last transactions, which may be incomplete',
       )
+      .addOption(
+        new Option(
+          '--access',
+          'in a repeated restore, add missing users, ACLs and quotas again',
+        ).conflicts('topic'),
+      )
       .option('--dry-run', 'show what would be restored, and change nothing'),
   ).action(run);
 }
@@ -120,6 +128,7 @@ async function run(options: RestoreOptions): Promise<void> {
     configs,
     ...options.at,
     keepsPartialTransactions: options.partialTransactions,
+    repeatsAccess: options.access,
     skipsDamaged: options.skipDamaged,
     usesNewestOffsets: options.newestOffsets,
   };
@@ -187,10 +196,12 @@ function showSummary(summary: RestoreSummary): string {
   const { catalogMs, topics, skippedTopics, bytes, groups, scheduledRecords } = summary;
   const skipped = `Skipped ${countOf(skippedTopics, 'topic')} that an earlier run had restored.\n`;
   const omitted = `Left out ${countOf(summary.omittedRecords, 'record')} of later transactions, which the archive may have only in part.\n`;
+  const access = showAccess(summary);
   const lost = `Skipped ${countOf(summary.skippedRanges, 'damaged range')}; the warnings list the offsets.\n`;
   return (
     `Restored ${countOf(topics, 'topic')} (${showBytes(bytes)}), the offsets of ${countOf(groups, 'group')} ` +
     `and ${countOf(scheduledRecords, 'scheduled record')} from the catalog of ${new Date(catalogMs).toISOString()}.\n` +
+    (access === undefined ? '' : `Added ${access}.\n`) +
     (topics > 0 && (groups > 0 || summary.omittedRecords > 0) ? showPoint(summary) : '') +
     (summary.omittedRecords > 0 ? omitted : '') +
     (skippedTopics > 0 ? skipped : '') +
@@ -222,12 +233,14 @@ function showPreview(preview: RestorePreview): string {
     ],
     offsets,
   );
+  const access = showAccess(preview);
   const bytes = partitions.reduce((sum, one) => sum + one.bytes, 0);
   return (
     `${renderTable(PARTITION_COLUMNS, partitions)}\n` +
     (offsets.length > 0 ? `${groupTable}\n` : '') +
     `Would restore ${countOf(topics, 'topic')} (${showBytes(bytes)}) and the offsets of ${countOf(groups.length, 'group')} ` +
     `from the catalog of ${new Date(catalogMs).toISOString()}. Nothing was changed.\n` +
+    (access === undefined ? '' : `Would add ${access}.\n`) +
     (preview.omittedRecords > 0
       ? `Would leave out ${countOf(preview.omittedRecords, 'record')} of later transactions, which --partial-transactions includes.\n`
       : '') +

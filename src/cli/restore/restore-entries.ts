@@ -2,7 +2,7 @@
  * Restores users, quotas, group configs and ACLs. Those that already exist in the cluster are left
  * unchanged.
  */
-import { ACL_KIND, aclOfKey } from '../../broker/access-control/acl/acl-entries.ts';
+import { ACL_KIND, aclEntry, aclOfKey } from '../../broker/access-control/acl/acl-entries.ts';
 import { quotaKey, readQuotas } from '../../broker/access-control/quotas/quota-entries.ts';
 import {
   findCredential,
@@ -13,16 +13,24 @@ import {
   changeQuotas,
   changeUsers,
   createAcls,
+  listAcls,
   listConfiguredGroups,
   listQuotas,
   listUsers,
+  markAccessRestore,
 } from '../../broker/admin-operation-registry.ts';
 import { groupsWithConfigs, ownGroupConfigs } from '../../metadata/group-configs.ts';
 import type { MetadataImage } from '../../metadata/metadata-image.ts';
 import { isBrokerError } from '../connect/cluster-client.ts';
 import type { RestoreJob } from './restore-context.ts';
+import type { RestoreRequest } from './restore-plan.ts';
+import { countOf } from '../../base/format-units.ts';
+import { ACCESS_STAGES } from '../../metadata/archive-entries.ts';
+import { oneLine } from '../output/table.ts';
 
 const ENTRIES_PER_REQUEST = 100;
+/** An older broker rejects the unknown request as invalid. */
+const CANNOT_MARK: ReadonlySet<string> = new Set(['INVALID_REQUEST', 'UNSUPPORTED_VERSION']);
 
 export async function restoreGroupConfigs(
   { use, warn }: RestoreJob,
@@ -43,16 +51,76 @@ export async function restoreGroupConfigs(
   }
 }
 
-export async function restoreAccess({ use }: RestoreJob, image: MetadataImage): Promise<void> {
+/** The users and the number of ACLs that a restore adds. */
+export interface AddedAccess {
+  readonly users: readonly string[];
+  readonly acls: number;
+}
+
+export const NO_ACCESS: AddedAccess = { users: [], acls: 0 };
+
+/**
+ * False if an earlier run has restored the users, ACLs and quotas, because those that are missing
+ * now were removed on purpose. `topics` has the state of the archive's topics before this run.
+ */
+export async function needsAccess(
+  job: RestoreJob,
+  request: RestoreRequest,
+  image: MetadataImage,
+  topics: readonly { readonly isComplete: boolean }[],
+): Promise<boolean> {
+  if (request.topic !== undefined) return false;
+  if (request.repeatsAccess === true) return true;
+  const stage = await markAccess(job, 'none');
+  if (stage === ACCESS_STAGES.started) return true;
+  // Older versions record no stage, so only the topics show that they have finished a restore.
+  const isFinished = topics.length > 0 && topics.every(({ isComplete }) => isComplete);
+  if (stage === ACCESS_STAGES.none && !isFinished) return true;
+  const { users, acls } = await previewAccess(job, image);
+  if (users.length + acls > 0) {
+    job.warn(
+      `A repeated restore leaves out ${countOf(users.length, 'user')} and ${countOf(acls, 'ACL')} that the cluster does not have; --access adds them.`,
+    );
+  }
+  return false;
+}
+
+export async function markAccess(
+  { use, source }: RestoreJob,
+  stage: keyof typeof ACCESS_STAGES,
+): Promise<number> {
+  const mark = { source: source.clusterId, stage: ACCESS_STAGES[stage] };
+  try {
+    return await use((broker) => broker.ask(markAccessRestore, mark));
+  } catch (error) {
+    if (isBrokerError(error) && CANNOT_MARK.has(error.errorName)) return ACCESS_STAGES.none;
+    throw error;
+  }
+}
+
+export async function previewAccess(job: RestoreJob, image: MetadataImage): Promise<AddedAccess> {
+  const { users, acls } = await missingAccess(job, image);
+  return { users, acls: acls.length };
+}
+
+async function missingAccess({ use }: RestoreJob, image: MetadataImage) {
+  const users = new Set(usersIn(image).map(({ user }) => user));
   // Keep the passwords of existing users, because one of those users may be running this restore.
-  const users = new Set((await use((broker) => broker.ask(listUsers, {}))).map(({ user }) => user));
+  for (const { user } of await use((broker) => broker.ask(listUsers, {}))) users.delete(user);
+  const keys = new Set(image.entries(ACL_KIND).keys());
+  for (const acl of await use((broker) => broker.ask(listAcls, {}))) keys.delete(aclEntry(acl).key);
+  return { users: [...users], acls: [...keys].flatMap((key) => aclOfKey(key) ?? []) };
+}
+
+export async function restoreAccess(job: RestoreJob, image: MetadataImage): Promise<AddedAccess> {
+  const { use } = job;
+  const { users, acls } = await missingAccess(job, image);
   const credentials = usersIn(image)
-    .filter(({ user }) => !users.has(user))
     .map(({ user, mechanism }) => ({ user, mechanism }))
     .map((id) => ({ ...id, credential: findCredential(image, id)! }));
   // Send a user's credentials for all SCRAM mechanisms in one request. A repeated restore skips
   // existing users, so an interruption must not leave a user with only some of the credentials.
-  for (const names of inChunks([...new Set(credentials.map(({ user }) => user))])) {
+  for (const names of inChunks(users)) {
     const set = credentials.filter(({ user }) => names.includes(user));
     await use((broker) => broker.ask(changeUsers, { set, removed: [] }));
   }
@@ -61,7 +129,6 @@ export async function restoreAccess({ use }: RestoreJob, image: MetadataImage): 
     await use((broker) => broker.ask(changeQuotas, quotas));
   }
   // ACLs come last, because they may take away the permissions that the restore needs.
-  const acls = [...image.entries(ACL_KIND).keys()].flatMap((key) => aclOfKey(key) ?? []);
   // Restore the DENY rules before the ALLOW rules, so that no user temporarily gains access that a
   // DENY rule should block.
   const denied = acls.filter(({ permission }) => permission === 'deny');
@@ -69,6 +136,20 @@ export async function restoreAccess({ use }: RestoreJob, image: MetadataImage): 
   for (const some of inChunks(ordered, 10 * ENTRIES_PER_REQUEST)) {
     await use((broker) => broker.ask(createAcls, some));
   }
+  await markAccess(job, 'complete').catch((error: unknown) => {
+    if (!isBrokerError(error) || error.errorName !== 'CLUSTER_AUTHORIZATION_FAILED') throw error;
+    job.warn(
+      'The restored ACLs keep this user from recording that the restore has finished. Repeat it as a super user before you remove users or ACLs.',
+    );
+  });
+  return { users, acls: acls.length };
+}
+
+/** Undefined if nothing is added. */
+export function showAccess({ users, acls }: AddedAccess): string | undefined {
+  if (users.length + acls === 0) return undefined;
+  const names = users.length === 0 ? '' : ` (${oneLine(users.join(', '))})`;
+  return `${countOf(users.length, 'user')}${names} and ${countOf(acls, 'ACL')}`;
 }
 
 function* inChunks<Item>(items: readonly Item[], size = ENTRIES_PER_REQUEST): Generator<Item[]> {

@@ -35,6 +35,8 @@ export interface RestoreRequest {
   readonly keepsPartialTransactions?: boolean | undefined;
   /** Does not let a partition whose archive is far behind rewind the groups and transactions. */
   readonly usesNewestOffsets?: boolean | undefined;
+  /** Adds the missing users, ACLs and quotas although an earlier run has restored them. */
+  readonly repeatsAccess?: boolean | undefined;
   /** Overrides the archived configs of the restored topics. */
   readonly configs?: Readonly<Record<string, string>> | undefined;
   /** Leaves out the damaged ranges, instead of leaving their topics incomplete. */

@@ -16,6 +16,7 @@ import {
 import { countOmitted, findRestorePoint, warnOfRestorePoint } from './restore-point.ts';
 import { beginRestore } from '../../broker/admin-operation-registry.ts';
 import { isBrokerError } from '../connect/cluster-client.ts';
+import { needsAccess, NO_ACCESS, previewAccess, type AddedAccess } from './restore-entries.ts';
 
 export interface PartitionPreview {
   readonly topic: string;
@@ -28,7 +29,7 @@ export interface PartitionPreview {
   readonly damage: readonly string[];
 }
 
-export interface RestorePreview {
+export interface RestorePreview extends AddedAccess {
   readonly catalogMs: number;
   /** The time of the catalog that supplies the group offsets and the transaction cut. */
   readonly pointMs: number;
@@ -51,13 +52,15 @@ export async function previewRestore(
   const request = await withResumedTime(job, asked);
   const plan = await planRestore(job, request);
   const { requests } = await beginRequests(job, plan, request);
-  await mapConcurrently(requests, REQUESTS_AT_ONCE, async (one) => {
+  const earlier = await mapConcurrently(requests, REQUESTS_AT_ONCE, async (one) => {
     try {
       const { isComplete } = await job.use((broker) => broker.ask(beginRestore, one));
       if (isComplete) job.warn(`${one.name} would be skipped, because it is already restored.`);
+      return { isComplete };
     } catch (error) {
       if (!isBrokerError(error) || !OBSTACLES.has(error.errorName)) throw error;
       job.warn(`The restore would fail. ${error.message}`);
+      return { isComplete: false };
     }
   });
   const point = await findRestorePoint(job, plan, request.usesNewestOffsets === true);
@@ -73,7 +76,10 @@ export async function previewRestore(
   let omittedRecords = 0;
   for (const topic of plan.topics)
     omittedRecords += await countOmitted(job, topic, plan.isUncut ? undefined : point);
+  const { image } = plan.newest;
+  const addsAccess = await needsAccess(job, request, image, earlier);
   return {
+    ...(addsAccess ? await previewAccess(job, image) : NO_ACCESS),
     omittedRecords,
     catalogMs: plan.catalogs[0]!.timeMs,
     pointMs: point.timeMs,

@@ -12,7 +12,15 @@ import { targetOf } from '../../metadata/apply-reassignment-records.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
 import { warnOfDefaults } from './topic-configs.ts';
 import { DamageReport } from './damage-report.ts';
-import { restoreAccess, restoreGroupConfigs } from './restore-entries.ts';
+import {
+  markAccess,
+  needsAccess,
+  NO_ACCESS,
+  restoreAccess,
+  restoreGroupConfigs,
+  showAccess,
+  type AddedAccess,
+} from './restore-entries.ts';
 import { planGroups } from '../../features/archive/format/safe-offsets.ts';
 import { restoreGroups, warnOfRewinds } from './restore-group-offsets.ts';
 import type { RestoredTopic, RestoreJob } from './restore-context.ts';
@@ -36,7 +44,7 @@ import {
 } from './restore-point.ts';
 import { restoreScheduled } from './restore-scheduled-records.ts';
 
-export interface RestoreSummary {
+export interface RestoreSummary extends AddedAccess {
   readonly catalogMs: number;
   /** The time of the catalog that supplied the group offsets and the transaction cut. */
   readonly pointMs: number;
@@ -89,6 +97,8 @@ async function attempt(
     job.use((broker) => broker.ask(beginRestore, one)),
   );
   const point = await choosePoint(job, plan, request, earlier);
+  const addsAccess = await needsAccess(job, request, newest.image, earlier);
+  if (addsAccess) await markAccess(job, 'started');
   const cut = point.hasCut && usesTransactions(newest) ? { cutMs: point.timeMs } : {};
   const states = await mapConcurrently(requests, 1, (one) =>
     job.use((broker) => broker.ask(beginRestore, { ...one, ...cut, validateOnly: false })),
@@ -120,11 +130,14 @@ async function attempt(
     );
     omittedRecords += omitted;
   }
-  if (request.topic === undefined) await restoreAccess(job, newest.image);
+  const access = addsAccess ? await restoreAccess(job, newest.image) : NO_ACCESS;
   if (scheduledRecords === undefined || finished.size < topics.length) {
+    const added = showAccess(access);
+    if (added !== undefined) job.warn(`The restore is incomplete, but has added ${added}.`);
     throw damage.incomplete(topics.filter((one) => !finished.has(one)).map(({ name }) => name));
   }
   const counts = {
+    ...access,
     pointMs: point.timeMs,
     ...(point.isBeforeUncut === true && { isBeforeUncut: true }),
     omittedRecords,

@@ -30,6 +30,7 @@ import {
   setBrokerState,
   beginRestore,
   finishRestore,
+  markAccessRestore,
   importRecords,
   recoverCluster,
   flushArchive,
@@ -206,6 +207,7 @@ const CLUSTER: Readonly<Record<string, Ask>> = {
   'finish-restore': (client, { topic: name }) =>
     client.ask(finishRestore, { name, topicId: BROKER.directoryId }),
   'recover-cluster': (client) => client.ask(recoverCluster, { lost: [] }),
+  'mark-access-restore': (client) => client.ask(markAccessRestore, { source: 'a', stage: 2 }),
   'flush-archive': (client, { topic }) => client.ask(flushArchive, { topic, partitions: [0] }),
   'repair-archive': (client, names) =>
     client.ask(repairArchive, { ...partitionOf(names), mode: 'repair' }),

@@ -1,0 +1,81 @@
+// Goal: a restore reports the users and ACLs that it adds, and a repeated one brings back nobody.
+// Method: one simulated cluster writes an archive, and another one restores it.
+import { expect, test } from 'vitest';
+import * as operations from '../../../src/broker/admin-operation-registry.ts';
+import type { RestoreJob } from '../../../src/cli/restore/restore-context.ts';
+import { previewRestore } from '../../../src/cli/restore/restore-preview.ts';
+import type { Acl } from '../../../src/model/acl.ts';
+import { BrokerError, type ErrorName } from '../../../src/model/errors.ts';
+import { withArchive, type ArchiveWorld } from '../../support/archive-world.ts';
+
+const EVE = { user: 'eve', mechanism: 'SCRAM-SHA-256' } as const;
+const ACL: Acl = {
+  resource: 'topic',
+  name: 'a',
+  pattern: 'literal',
+  principal: 'User:eve',
+  host: '*',
+  operation: 'read',
+  permission: 'allow',
+};
+const ADDED = { users: ['eve'], acls: 1 };
+
+async function inNewCluster(topics: string[], script: (world: ArchiveWorld) => Promise<void>) {
+  const bucket = await withArchive({}, async (world) => {
+    for (const topic of topics) await world.create(topic);
+    const [salt, key] = [new Uint8Array(16), new Uint8Array(32)];
+    const set = [
+      { ...EVE, credential: { salt, iterations: 4096, storedKey: key, serverKey: key } },
+    ];
+    await world.use((one) => one.ask(operations.changeUsers, { set, removed: [] }));
+    await world.use((one) => one.ask(operations.createAcls, [ACL]));
+    await world.sleep(5000);
+    return world.bucket;
+  });
+  await withArchive({ bucket, seed: 2 }, script);
+}
+
+async function expectEveToStayRemoved(world: ArchiveWorld): Promise<void> {
+  await world.broker.ask(operations.changeUsers, { set: [], removed: [EVE] });
+  await world.broker.ask(operations.deleteAcls, [ACL]);
+  const results = [await previewRestore(await world.restoreJob(), {}), await world.restore()];
+  expect(await world.broker.ask(operations.listUsers, {})).toEqual([]);
+  expect(await world.broker.ask(operations.listAcls, {})).toEqual([]);
+  for (const result of results) expect(result).toMatchObject({ users: [], acls: 0 });
+  expect(world.warnings.at(-1)).toMatch(/1 user and 1 ACL.*--access/);
+}
+
+function failing(world: ArchiveWorld, name: string, error: ErrorName): RestoreJob['use'] {
+  return (call) =>
+    world.useGateway((broker) => {
+      const ask = broker.ask.bind(broker);
+      broker.ask = (operation, request) =>
+        operation.name === name ? Promise.reject(new BrokerError(error)) : ask(operation, request);
+      return call(broker);
+    });
+}
+
+test.each([[[]], [['a', 'b']]])('users are restored once, with the topics %j', (topics: string[]) =>
+  inNewCluster(topics, async (world) => {
+    if (topics.length > 0) await world.restore({ topic: 'a' });
+    const results = [await previewRestore(await world.restoreJob(), {}), await world.restore()];
+    for (const topic of topics) await world.broker.deleteTopic(topic);
+    await expectEveToStayRemoved(world);
+    expect(results).toMatchObject([ADDED, ADDED]);
+    expect(await world.restore({ repeatsAccess: true })).toMatchObject(ADDED);
+  }),
+);
+
+test('a restore that was interrupted after its last topic still adds the ACLs', () =>
+  inNewCluster(['a'], async (world) => {
+    const use = failing(world, operations.createAcls.name, 'INVALID_REQUEST');
+    await expect(world.restore({}, use)).rejects.toMatchObject({ errorName: 'INVALID_REQUEST' });
+    expect(await world.restore()).toMatchObject({ topics: 0, users: [], acls: 1 });
+    await expectEveToStayRemoved(world);
+  }));
+
+test('a restore into older brokers is not repeated either', () =>
+  inNewCluster(['a'], async (world) => {
+    await world.restore({}, failing(world, 'mark-access-restore', 'INVALID_REQUEST'));
+    await expectEveToStayRemoved(world);
+  }));
