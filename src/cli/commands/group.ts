@@ -18,7 +18,6 @@ import { addYesOption, confirm, type ConfirmOptions } from '../confirm.ts';
 import { parseStartAt, type StartAt } from '../consume/parse-offset-option.ts';
 import {
   describeGroup,
-  errorOf,
   groupPartitions,
   partitionsOf,
   type GroupPartition,
@@ -66,6 +65,7 @@ import {
   unlistedNotice,
 } from '../../api/views/unknown-lag.ts';
 import { unavailableNotice } from '../../api/views/unavailable-partitions.ts';
+import { itemError } from '../../api/group/item-error.ts';
 
 const LIST_COLUMNS: readonly Column<GroupListing>[] = [
   { head: 'GROUP', cell: (group) => group.groupId },
@@ -369,8 +369,10 @@ function registerDelete(group: Command): void {
 function notDeleted(groupId: string, error: ErrorName): CliError {
   if (error === 'GROUP_ID_NOT_FOUND') return new UnknownGroup(groupId);
   return new CliError(
-    `Group "${groupId}" was not deleted: ${errorOf(error).message}`,
-    `stop its consumers first; list them with: npx flotilla group describe ${shellOperand(groupId)}`,
+    `Group "${groupId}" was not deleted: ${itemError(error, 'delete', groupId).message}`,
+    error === 'NON_EMPTY_GROUP'
+      ? `stop its consumers first; list them with: npx flotilla group describe ${shellOperand(groupId)}`
+      : undefined,
   );
 }
 

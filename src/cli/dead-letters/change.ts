@@ -40,6 +40,12 @@ export async function checkRetry(
   letters: readonly DeadLetter[],
 ): Promise<string | undefined> {
   const [foreign] = await findForeign(sharesOf(broker), queue, letters);
+  if (foreign !== undefined && queue.groupType === 'share') {
+    // The group's offsets omit the topics that the caller may not describe.
+    const [source] = await broker.describeTopics([foreign.source.topic]);
+    if (source?.error?.name === 'TOPIC_AUTHORIZATION_FAILED')
+      throw new CliError(source.error.message);
+  }
   if (foreign !== undefined) throw foreignError(queue, foreign);
   const refusal = await checkSubscribed(broker, queue, letters);
   if (refusal) throw new CliError(oneLine(refusal.problem), refusal.next);

@@ -7,9 +7,10 @@ import { viewGroup } from '../../broker/diagnostics/groups/group-view.ts';
 import type { LagTrend } from '../../api/group/lag-trend.ts';
 import type { GroupDescription, GroupMemberDescription } from '../../api/group/requests.ts';
 import { assignedPartitions } from '../../features/groups/state/decode-member-metadata.ts';
-import { BrokerError, type ErrorName, ERRORS } from '../../model/errors.ts';
+import { type ErrorName, ERRORS } from '../../model/errors.ts';
 import { byTopicAndPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import { showPartialLag } from '../../api/views/unknown-lag.ts';
+import { itemError } from '../../api/group/item-error.ts';
 
 export interface GroupPartition extends TopicPartition {
   /** The group's committed offset, or undefined if it has none in this partition. */
@@ -50,7 +51,7 @@ export async function describeGroup(
     // Its error names the partition of __consumer_offsets that has no leader.
     await broker.findCoordinator(groupId);
   }
-  if (group?.error !== undefined) throw errorOf(group.error);
+  if (group?.error !== undefined) throw itemError(group.error, 'describe', groupId);
   return group === undefined || group.state === 'Dead' ? undefined : group;
 }
 
@@ -62,7 +63,7 @@ export async function groupPartitions(
   const view = await viewGroup(broker, groupId);
   const rows = (view?.partitions ?? []).map((one): GroupPartition => {
     const { topic, partition, offset: committed, end, lag, memberId, fault, trend } = one;
-    if (fault !== undefined && !ERRORS[fault].retriable) throw errorOf(fault);
+    if (fault !== undefined && !ERRORS[fault].retriable) throw itemError(fault, 'describe', topic);
     const { unreadSinceMs } = one;
     return {
       topic,
@@ -120,8 +121,4 @@ export async function eachOf<T, U>(
     answers.push(...(await Promise.all(items.slice(at, at + CONCURRENT_REQUESTS_MAX).map(ask))));
   }
   return answers;
-}
-
-export function errorOf(name: ErrorName): BrokerError {
-  return new BrokerError(name);
 }

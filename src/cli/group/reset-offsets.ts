@@ -13,7 +13,8 @@ import { UnknownGroup } from './unknown-group.ts';
 import type { StartAt } from '../consume/parse-offset-option.ts';
 import { resolveRange } from '../consume/resolve-offset-range.ts';
 import { findTopic } from '../find-topic.ts';
-import { describeGroup, eachOf, errorOf } from './group-offsets.ts';
+import { describeGroup, eachOf } from './group-offsets.ts';
+import { itemError } from '../../api/group/item-error.ts';
 
 export interface SeekRequest {
   readonly groupId: string;
@@ -115,7 +116,7 @@ export async function seekShares(
   if (refused?.error === undefined) return;
   throw new CliError(
     `The offset of ${refused.topic}/${refused.partition} was not moved: ${refused.error.message}`,
-    `check the group with: npx flotilla group describe ${shellOperand(groupId)}`,
+    nextStep(refused.error.name, groupId),
   );
 }
 
@@ -143,9 +144,15 @@ export async function commitSeek(
   const refused = partitions.find(({ error }) => error !== undefined);
   if (refused?.error === undefined) return;
   throw new CliError(
-    `The offset of ${refused.topic}/${refused.partition} was not moved: ${errorOf(refused.error).message}`,
-    `check the group with: npx flotilla group describe ${shellOperand(groupId)}`,
+    `The offset of ${refused.topic}/${refused.partition} was not moved: ${itemError(refused.error, 'read', refused.topic).message}`,
+    nextStep(refused.error, groupId),
   );
+}
+
+/** An authorization error brings its own. */
+function nextStep(errorName: string, groupId: string): string | undefined {
+  if (errorName === 'TOPIC_AUTHORIZATION_FAILED') return undefined;
+  return `check the group with: npx flotilla group describe ${shellOperand(groupId)}`;
 }
 
 async function partitionsOf(

@@ -1,10 +1,10 @@
 import { classicState } from '../../api/group/group-states.ts';
-import { BrokerError } from '../../model/errors.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { protocolError } from '../error-mapping.ts';
 import { KafkaJSDeleteGroupsError } from '../errors.ts';
 import type { DeleteGroupsResult, GroupDescriptions, GroupOverview } from '../types/admin.ts';
 import { checkNames } from './validate-arguments.ts';
+import { itemError } from '../../api/group/item-error.ts';
 
 export async function listGroups(cluster: Cluster): Promise<{ groups: GroupOverview[] }> {
   const { groups } = await cluster.request('ListGroups', (broker) =>
@@ -22,7 +22,8 @@ export async function describeGroups(
   const { toBytes } = cluster.options.platform;
   const { groups } = await cluster.request('DescribeGroups', async (broker) => {
     const response = await broker.group<'describe'>({ kind: 'describe', groupIds });
-    for (const { error } of response.groups) if (error) throw new BrokerError(error);
+    for (const { groupId, error } of response.groups)
+      if (error) throw itemError(error, 'describe', groupId);
     return response;
   });
   return {
@@ -60,7 +61,7 @@ export async function deleteGroups(
     for (const { groupId, error } of groups) if (!error) deleted.add(groupId);
     const failed = groups.flatMap(({ groupId, error: name }) => {
       if (name === undefined) return [];
-      const error = protocolError(name);
+      const error = protocolError(name, itemError(name, 'delete', groupId).message);
       return [{ groupId, errorCode: error.code, error }];
     });
     if (failed.length === 0) return;

@@ -1,6 +1,5 @@
 import type { ListOffsetsRequest } from '../../api/broker-api.ts';
 import type { OffsetToCommit } from '../../api/group/requests.ts';
-import { BrokerError } from '../../model/errors.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
@@ -10,6 +9,7 @@ import type { Admin, FetchOffsetsPartition, SeekEntry } from '../types/admin.ts'
 import { checkName, checkNames } from './validate-arguments.ts';
 import { EARLIEST, LATEST, partitionOf, startOf } from '../consumer/validate-offset-arguments.ts';
 import { describeGroups } from './groups.ts';
+import { itemError } from '../../api/group/item-error.ts';
 
 export async function fetchTopicOffsets(
   cluster: Cluster,
@@ -168,7 +168,7 @@ async function commitWithoutMember(
       offsets,
     });
     const failed = partitions.find(({ error }) => error !== undefined);
-    if (failed?.error) throw new BrokerError(failed.error);
+    if (failed?.error) throw itemError(failed.error, 'read', failed.topic);
   });
 }
 

@@ -155,6 +155,10 @@ async function awaitLeaders(cluster: Cluster, names: string[], timeoutMs: number
   const startedAt = clock.monotonic();
   for (;;) {
     const topics = await cluster.request('Metadata', (broker) => broker.describeTopics(names));
+    for (const { error } of topics) {
+      if (error?.name !== 'TOPIC_AUTHORIZATION_FAILED') continue;
+      throw topicError({ ...error, message: `The topics exist. ${error.message}` });
+    }
     const areLed = topics.every(
       ({ error, partitions }) =>
         !error && partitions.length > 0 && partitions.every(({ leader }) => leader !== undefined),

@@ -28,7 +28,7 @@ import { partitionCountOf, type Reader } from './scan-partition-records.ts';
 /**
  * Why a dead letter cannot be retried. It stays listed.
  *
- * - `foreign`: the record would go to a topic that the group does not read.
+ * - `foreign`: the record would go to a topic that the group does not read, or that the caller may not describe.
  * - `mismatched`: its copy of the record differs from the original.
  * - `unverified`: the original is deleted or not readable, and `trustsCopies` is not set.
  * - `lacking`: the original is gone, and the dead letter has no copy.

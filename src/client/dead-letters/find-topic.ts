@@ -8,6 +8,7 @@ import { parkedTopicOf } from '../consumer/retries/retry-headers.ts';
 import type { GroupType } from './formats.ts';
 import { listDeadLetters } from './list-dead-letters.ts';
 import { partitionCountOf, type Reader, type ScanOptions } from './scan-partition-records.ts';
+import { itemError } from '../../api/group/item-error.ts';
 
 interface Lookup extends Pick<ScanOptions, 'decompress'> {
   readonly groupId: string;
@@ -51,7 +52,7 @@ async function describe(
 ): Promise<{ groupType?: GroupType; failure?: Error }> {
   try {
     const [group] = (await broker.group({ kind: 'describe', groupIds: [groupId] })).groups;
-    if (group?.error !== undefined) return { failure: new BrokerError(group.error) };
+    if (group?.error !== undefined) return { failure: itemError(group.error, 'describe', groupId) };
     if (group === undefined || group.state === 'Dead') return {};
     return { groupType: group.type === 'share' ? 'share' : 'consumer' };
   } catch (error) {

@@ -192,7 +192,7 @@ export interface RetriedDeadLetters {
   /**
    * The dead letters that were not retried, each with a reason:
    *
-   * - `foreign`: the record would go to a topic that the group does not read.
+   * - `foreign`: the record would go to a topic that the group does not read, or that the caller may not describe.
    * - `mismatched`: the dead letter differs from the original record.
    * - `unverified`: the original record is gone. The dead letter has a copy, but `trustCopies` is
    * not set.

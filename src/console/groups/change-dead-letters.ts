@@ -15,7 +15,8 @@ import { write } from '../broker-client/send-mutating-request.ts';
 import { count } from '../format-values.ts';
 
 const SKIPPED: Readonly<Record<SkipReason, string>> = {
-  foreign: 'The record would go to a topic that this group does not read.',
+  foreign:
+    'The record would go to a topic that this group does not read, or that you may not describe.',
   lacking: 'The record no longer exists in any topic.',
   mismatched:
     'The dead letter differs from the record at that offset: it is forged, or the topic was recreated.',

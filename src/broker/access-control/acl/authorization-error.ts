@@ -35,9 +35,19 @@ export function refusal(principal: Principal, rejected: Refused): BrokerError {
   if (line.length > LINE_LENGTH_MAX || hasWildcardName(principal, resource)) {
     return new BrokerError(errorName);
   }
+  if (operation === 'idempotent-write') {
+    // Write permission on any topic is enough, and a producer needs that anyway.
+    const next = `to allow it: npx flotilla acl add ${user} write topic TOPIC`;
+    return new BrokerError(errorName, `${user} may not write any topic; ${next}`);
+  }
+  // Clients describe a topic before they use it, and both permissions include that.
+  const isLookup = operation === 'describe' && resource.kind === 'topic';
+  const instead = isLookup
+    ? ' (instead of describe, use write for a producer, or read for a consumer)'
+    : '';
   const next = isDenied
     ? `this names the rule that denies it: npx flotilla acl why ${line}`
-    : `to allow it: npx flotilla acl add ${line}`;
+    : `to allow it${instead}: npx flotilla acl add ${line}`;
   return new BrokerError(errorName, `${user} may not ${operation} ${target}; ${next}`);
 }
 
@@ -58,10 +68,9 @@ export function notGranted(operation: Operation, resource: Resource): BrokerErro
   const target = resource.kind === 'cluster' ? 'the cluster' : targetOf(resource);
   if (target.length > LINE_LENGTH_MAX) return new BrokerError(errorName);
   const next = 'get one whose flotilla_grants claim includes it';
-  return new BrokerError(
-    errorName,
-    `This token does not grant ${operation} on ${target}; ${next}.`,
-  );
+  const right =
+    operation === 'idempotent-write' ? 'write on any topic' : `${operation} on ${target}`;
+  return new BrokerError(errorName, `This token does not grant ${right}; ${next}.`);
 }
 
 /** Formats a resource as command-line arguments. */

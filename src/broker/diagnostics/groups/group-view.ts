@@ -32,6 +32,7 @@ import {
   sharesOf,
   type DeliveryView,
 } from './describe-share-group.ts';
+import { itemError } from '../../../api/group/item-error.ts';
 
 export interface GroupView {
   readonly group: GroupDescription;
@@ -121,7 +122,7 @@ export async function viewGroup(
   const [group] = groups;
   // Its error names the partition of __consumer_offsets that has no leader.
   if (group?.error === 'COORDINATOR_NOT_AVAILABLE') await broker.findCoordinator?.(groupId);
-  if (group?.error !== undefined) throw new BrokerError(group.error);
+  if (group?.error !== undefined) throw itemError(group.error, 'describe', groupId);
   if (group === undefined || group.state === 'Dead') return undefined;
   if (group.type === 'share') return viewQueue(broker, group);
   const [{ offsets }, signs] = await Promise.all([

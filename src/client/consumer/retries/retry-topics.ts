@@ -137,10 +137,12 @@ async function create(
     }));
     await createTopics(cluster, { topics: [{ topic, configEntries }] });
   } catch (error) {
-    const { message, retriable } = error as Error & { retriable?: boolean };
+    const { message, retriable, type } = error as Error & { retriable?: boolean; type?: string };
     if (retriable === true) throw error;
+    // A refused creation is an aggregate error, which has no type.
+    const step = type === 'TOPIC_AUTHORIZATION_FAILED' ? 'described' : 'created';
     throw new KafkaJSNonRetriableError(
-      `retryLater needs the topic ${topic}, which could not be created: ${message}`,
+      `retryLater needs the topic ${topic}, which could not be ${step}: ${message}`,
       { cause: error },
     );
   }

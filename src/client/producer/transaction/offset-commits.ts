@@ -18,6 +18,7 @@ import { KafkaJSError, KafkaJSNonRetriableError } from '../../errors.ts';
 import type { LocalMember, LocalMembers, MemberSession } from '../../local-members.ts';
 import type { Offsets } from '../../types/producer.ts';
 import type { CoordinatorClient } from './coordinator-client.ts';
+import { itemError } from '../../../api/group/item-error.ts';
 
 export class OffsetCommits {
   private readonly link: CoordinatorClient;
@@ -162,7 +163,8 @@ export class OffsetCommits {
         });
         const rejected = partitions.find(({ error }) => error !== undefined);
         if (rejected === undefined) return;
-        const reason = `The group rejected the offset of ${showTopicPartition(rejected)}: ${rejected.error}.`;
+        const { message } = itemError(rejected.error!, 'read', rejected.topic);
+        const reason = `The group rejected the offset of ${showTopicPartition(rejected)}: ${rejected.error}. ${message}`;
         // Never retry an offset that the group has rejected, even if the error is normally
         // retriable. For example, if the topic was deleted, every retry would get the same unknown
         // topic error.
