@@ -10,7 +10,9 @@ import {
 import { showAcl, showRight, showTarget } from '../../broker/access-control/acl/format-acl.ts';
 import type { BrokerApi } from '../../api/broker-api.ts';
 import { shellWord } from '../../base/shell-quoting.ts';
-import { WILDCARD, type Acl, type AclFilter } from '../../model/acl.ts';
+import { showUser, WILDCARD, type Acl, type AclFilter } from '../../model/acl.ts';
+import { topicNameFault } from '../../model/topic-partition.ts';
+import { CliError } from '../cli-error.ts';
 import { parseHost, parsePrincipal, wantedTarget } from '../acl/parse-acl.ts';
 import {
   addReadingOptions,
@@ -89,8 +91,17 @@ function registerAdd(command: Command): void {
   ).action(async (...given: [...AclArguments, RuleOptions]) => {
     const options = given[4];
     const acl = ruleOf(given.slice(0, 4) as AclArguments, options);
+    checkTopicName(acl);
     await changeCluster(options, (broker) => broker.ask(createAcls, [acl]));
     await printResult(options, [acl], `Added: ${showAcl(acl)}\n`);
+    if (hasLiteralStar(acl)) {
+      printNotice(`Warning: The * in this name matches only a *; ${wildcardAdvice(acl)}`);
+    }
+    if (acl.principal.includes(WILDCARD) && acl.principal !== showUser(WILDCARD)) {
+      printNotice(
+        "Warning: The * in this user matches only a *; name one user, or all with 'User:*'.",
+      );
+    }
     const { isUnknown, access } = await readFromCluster(options, async (broker) => ({
       isUnknown: await isUnknownTopic(broker, acl),
       access: await broker.ask(explainAccess, acl),
@@ -101,6 +112,32 @@ function registerAdd(command: Command): void {
       printNotice(`It has no effect while this rule denies it: ${showAcl(access.acl)}`);
     }
   });
+}
+
+/** Kafka's API accepts such a rule, so `acl remove` must accept it too. */
+function checkTopicName(acl: Acl): void {
+  const { resource, pattern, name } = acl;
+  if (resource !== 'topic') return;
+  // Dots alone are no topic name, but can begin one.
+  if (pattern === 'literal' ? name === WILDCARD : /^\.\.?$/.test(name)) return;
+  const fault = topicNameFault(name);
+  if (fault === undefined) return;
+  throw new CliError(
+    `The rule was not added, because it can never match: the topic name ${shellWord(name)} ${fault}.`,
+    hasLiteralStar(acl) ? wildcardAdvice(acl) : 'name one topic, or a prefix with --prefix.',
+  );
+}
+
+function hasLiteralStar({ name, pattern }: Acl): boolean {
+  return name.includes(WILDCARD) && (name !== WILDCARD || pattern !== 'literal');
+}
+
+function wildcardAdvice(acl: Acl): string {
+  const prefix = acl.name.slice(0, -1);
+  if (prefix.includes(WILDCARD)) return 'a rule covers one name, or a prefix with --prefix.';
+  return prefix === ''
+    ? `to match all names: npx flotilla acl add ${showAcl({ ...acl, pattern: 'literal' })}`
+    : `to match a prefix: npx flotilla acl add ${showAcl({ ...acl, name: prefix, pattern: 'prefixed' })}`;
 }
 
 function registerRemove(command: Command): void {

@@ -73,7 +73,7 @@ function registerList(user: Command): void {
 function registerRemove(user: Command): void {
   const command = user
     .command('remove')
-    .description('remove a user, and close its connections')
+    .description("remove a user's password, and close the connections that used it")
     .argument('<name>');
   addReadingOptions(command).action(async (name: string, options: ReadingOptions) => {
     const removed = await entriesOf(name, options);
@@ -85,6 +85,9 @@ function registerRemove(user: Command): void {
     }
     await changeCluster(options, (broker) => broker.ask(changeUsers, { set: [], removed }));
     await printResult(options, { user: name }, `Removed the user ${name}.`);
+    printNotice(
+      `Only its password was removed. Tokens and certificates for ${name} still log in, and keep its permissions.`,
+    );
     const rules = await rulesOf(name, options);
     if (rules.length === 0) return;
     const lines = rules.map((acl) => `npx flotilla acl remove ${showAcl(acl)}`);

@@ -62,6 +62,20 @@ describe('flotilla acl', () => {
     );
   });
 
+  it('rejects a topic name that can never match, and warns of a * in other names', async () => {
+    for (const flags of ['--deny', '--deny --prefix']) {
+      expect(await acl(`add ann read topic b.* ${flags}`)).toMatch(
+        /^Error: .*never match.*\nNext: .*acl add User:ann read topic b\. --prefix --deny\n$/,
+      );
+    }
+    expect(await acl('add ann read topic * --prefix')).toMatch(/^Error: .*topic '\*'\n$/s);
+    expect(await acl('add ann read topic a,b')).toMatch(/^Error: .*never match/);
+    expect(await acl('list ann')).not.toContain('User:ann');
+    expect(await acl('add ann read group b-*')).toMatch(/^Added: .*group b- --prefix\n$/s);
+    expect(await acl('remove ann read group b-*')).toMatch(/^Removed/);
+    expect(await acl('remove ann read topic b.*')).toMatch(/^There is no such rule/);
+  });
+
   it('lists the rules that apply to a transactional id', async () => {
     await acl('add dan write transactional-id billing- --prefix');
     await acl('add dan describe transactional-id other');
@@ -172,4 +186,11 @@ describe('the command suggested in an authorization error', () => {
     expect(stdout).toContain(' may ');
     expect(stdout).not.toContain(' may not ');
   });
+});
+
+it('a refused group delete names the permission, not the consumers', async () => {
+  await using closed = await startCluster({ brokers: 1, config: { 'anonymous.access': 'acl' } });
+  const env = { FLOTILLA_BROKERS: closed.url };
+  const { stderr } = await flotilla(['group', 'delete', 'g', '--yes'], { env });
+  expect(stderr).toMatch(/\nNext: to allow it: npx flotilla acl add USER delete group g\n$/);
 });
