@@ -15,6 +15,7 @@ import {
   warnOfLocalAddresses,
   warnOfRisks,
 } from './broker/diagnostics/health/startup-config-warnings.ts';
+import { suspectValues } from './nodejs/suspect-values.ts';
 import {
   type HttpGatewayOptions,
   startHttpGateway,
@@ -111,6 +112,7 @@ export async function startBroker(
     }
     const logger = root.child({ node: meta.nodeId });
     warnOfRisks(config, logger);
+    for (const value of suspectValues(config)) logger.warn('setting-value-suspect', value);
     await warnOfOpenData(config.dataDir, logger);
     return await open(await withinOpenFiles(config, logger), meta, { disk, lock, logger });
   } catch (error) {

@@ -8,3 +8,8 @@ export function textOf(bytes: Uint8Array): string {
   if (first === 0xfe && second === 0xff) return new TextDecoder('utf-16be').decode(bytes);
   return new TextDecoder().decode(bytes);
 }
+
+/** True if decoding has replaced invalid bytes, as in a Windows-1252 file with an umlaut. */
+export function hasInvalidBytes(text: string): boolean {
+  return text.includes('\uFFFD');
+}

@@ -42,13 +42,13 @@ async function speaksKafka(url: URL, answerMsMax: number): Promise<boolean> {
   return isAnswered;
 }
 
-function socketTo({ protocol, hostname, port }: URL): Socket {
+function socketTo({ protocol, hostname, port, href }: URL): Socket {
   const host = hostname.replaceAll(/[[\]]/g, '');
   const address = { host, port: Number(port) };
   if (protocol !== 'wss:') return connect(address);
   return connectTls({
     ...address,
-    ...(tlsOptions() as ConnectionOptions | undefined),
+    ...(tlsOptions([href]) as ConnectionOptions | undefined),
     ...(isIP(host) === 0 ? { servername: host } : {}),
   });
 }

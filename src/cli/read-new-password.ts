@@ -4,6 +4,8 @@ import { Writable, type Readable } from 'node:stream';
 import { readTextFile } from '../nodejs/read-text-file.ts';
 import { CliError } from './cli-error.ts';
 import type { Terminal } from './confirm.ts';
+import { hasInvalidBytes } from '../base/decode-text.ts';
+import { warnOfPassword } from './connect/read-credentials.ts';
 
 const CHARACTERS_MAX = 1000;
 
@@ -25,7 +27,16 @@ export async function newPassword(
 function checked(text: string, source: string): string {
   const password = text.replace(/^\uFEFF|\r?\n$/g, '');
   if (password === '') throw new CliError(`${source} is empty.`, 'write the password into it.');
-  if (password.length <= CHARACTERS_MAX && !/[\r\n\0]/.test(password)) return password;
+  if (hasInvalidBytes(password)) {
+    throw new CliError(
+      `${source} is not UTF-8 text. Nothing was changed.`,
+      'save the password as UTF-8.',
+    );
+  }
+  if (password.length <= CHARACTERS_MAX && !/[\r\n\0]/.test(password)) {
+    warnOfPassword(password, source);
+    return password;
+  }
   throw new CliError(
     `${source} is not a valid password.`,
     `a password is one line with at most ${CHARACTERS_MAX} characters.`,

@@ -183,7 +183,7 @@ function read(url: URL): Promise<string> {
   const get = url.protocol === 'https:' ? getOverTls : getPlain;
   return new Promise((resolve, reject) => {
     const signal = AbortSignal.timeout(TIMEOUT_MS);
-    get(url, { ...tlsOptions(), signal } as RequestOptions, (response) => {
+    get(url, { ...tlsOptions([url.href]), signal } as RequestOptions, (response) => {
       text(response).then(resolve, reject);
     }).once('error', reject);
   });

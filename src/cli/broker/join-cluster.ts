@@ -124,7 +124,7 @@ async function connectOnce(urls: readonly string[]) {
   const { connectAny } = await import('../../client/connection/node-connection.ts');
   const login = await new ConnectionFactory().login();
   const signal = AbortSignal.timeout(MEMBER_CHECK_TIMEOUT_MS);
-  return connectAny(urls, { ...login, ssl: tlsOptions(), signal });
+  return connectAny(urls, { ...login, ssl: tlsOptions(urls), signal });
 }
 
 function registrationOf(

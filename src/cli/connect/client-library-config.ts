@@ -19,7 +19,7 @@ export async function kafkaConfig(
   return {
     ...(await connector.login()),
     brokers: urls,
-    createSocket: socketsWith(tlsOptions()),
+    createSocket: socketsWith(tlsOptions(urls)),
     clientId,
     logLevel: logLevel.NOTHING,
   };

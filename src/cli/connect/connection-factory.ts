@@ -24,14 +24,14 @@ export class ConnectionFactory {
 
   async connectWithoutLogin(url: string): Promise<FlotillaConnection> {
     const { connectAny } = await import('../../client/connection/node-connection.ts');
-    return connectAny([url], { ssl: tlsOptions() });
+    return connectAny([url], { ssl: tlsOptions([url]) });
   }
 
   readonly connect = async (urls: readonly string[]): Promise<FlotillaConnection> => {
     const { connectAny } = await import('../../client/connection/node-connection.ts');
     const login = await this.login();
     try {
-      return await connectAny(urls, { ...login, ssl: tlsOptions() });
+      return await connectAny(urls, { ...login, ssl: tlsOptions(urls) });
     } catch (error) {
       const others = this.logins!.slice(1);
       if (!isLoginRejected(error) || others.length === 0) throw error;

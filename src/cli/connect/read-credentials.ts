@@ -6,6 +6,8 @@ import type { Command } from 'commander';
 import type { LoginOptions, SASLOptions } from '../../client/types/authentication-options.ts';
 import { readTextFile } from '../../nodejs/read-text-file.ts';
 import { CliError } from '../cli-error.ts';
+import { hasInvalidBytes } from '../../base/decode-text.ts';
+import { printNotice } from '../output/stdout.ts';
 
 export interface LoginFlags {
   readonly user?: string;
@@ -38,14 +40,14 @@ export async function loginsOf(flags: LoginFlags): Promise<readonly LoginOptions
     // unresponsive broker.
     await readSecret(tokenFile);
     // Read the file again for each login, because the token issuer may replace it.
-    return [{ getToken: () => readSecret(tokenFile) }];
+    return [{ getToken: async () => (await readSecret(tokenFile)).trim() }];
   }
   const username = flags.user ?? variable('FLOTILLA_USER');
   if (username === undefined) {
     if (passwordFile !== undefined) {
       throw new CliError('A password needs a user.', 'add --user NAME.');
     }
-    const token = variable('FLOTILLA_TOKEN');
+    const token = variable('FLOTILLA_TOKEN')?.trim();
     return [token === undefined ? {} : { getToken: () => token }];
   }
   const password =
@@ -56,10 +58,29 @@ export async function loginsOf(flags: LoginFlags): Promise<readonly LoginOptions
       'pass a file that contains it with --password-file, or set FLOTILLA_PASSWORD.',
     );
   }
+  if (passwordFile !== undefined) warnOfPassword(password, passwordFile);
   const mechanisms = ['scram-sha-512', 'scram-sha-256'] as const;
   return mechanisms.map((mechanism): { sasl: SASLOptions } => ({
     sasl: { mechanism, username, password },
   }));
+}
+
+/** A command can log in several times. */
+const checkedSources = new Set<string>();
+
+/** Such a password is used as it is, because the user may have been added with the same file. */
+export function warnOfPassword(password: string, source: string): void {
+  if (checkedSources.has(source)) return;
+  checkedSources.add(source);
+  if (hasInvalidBytes(password)) {
+    printNotice(
+      `Warning: ${source} is not UTF-8 text. Save it as UTF-8, and if the user was added with this file, add it again.`,
+    );
+  } else if (password !== password.trim()) {
+    printNotice(
+      `Warning: ${source} begins or ends with whitespace, which is part of the password.`,
+    );
+  }
 }
 
 function variable(name: string): string | undefined {

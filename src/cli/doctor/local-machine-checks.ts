@@ -18,6 +18,7 @@ import { splitStep } from '../error-hint.ts';
 import { diskSpaceCheck, threadsChecks } from './per-broker-checks.ts';
 import { ok, problem, type Check } from './check-result.ts';
 import { listenersOfSilentClients, SILENT_CLIENTS } from '../../config/warnings.ts';
+import { suspectValues } from '../../nodejs/suspect-values.ts';
 
 const NODE_OLDEST = [20, 19] as const;
 const CERTIFICATE_DAYS_MIN = 14;
@@ -42,6 +43,9 @@ export async function examineHost(readConfig: () => Promise<BrokerConfig>): Prom
     ...(await certificate(config)),
     ...(await certificateOfBroker(config)),
     ...silentClients(config),
+    ...suspectValues(config).map(({ consequence, next }) =>
+      problem({ name: 'setting-value' }, `${consequence}.`, next),
+    ),
     ...threadsChecks(config.threads),
   ];
 }

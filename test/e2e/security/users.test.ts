@@ -32,7 +32,7 @@ it('users are added, listed, changed and removed', async () => {
   const removed = await run('user remove ada');
   expect(removed.stdout.toString()).toBe('Removed the user ada.\n');
   expect(removed.stderr).toBe(
-    'Its permissions remain, and a new user with this name would inherit them. To remove them:\nnpx flotilla acl remove User:ada read topic orders --prefix\n',
+    'Only its password was removed. Tokens and certificates for ada still log in, and keep its permissions.\nIts permissions remain, and a new user with this name would inherit them. To remove them:\nnpx flotilla acl remove User:ada read topic orders --prefix\n',
   );
   expect(JSON.parse((await run('user list --format json')).stdout.toString())).toEqual([]);
   const again = await run('user remove ada');
@@ -40,4 +40,11 @@ it('users are added, listed, changed and removed', async () => {
     1,
     'Error: There is no user ada.\nNext: list the users with: npx flotilla user list\n',
   ]);
+});
+
+it('a new password must be UTF-8, and a space at its end is reported', async () => {
+  const garbled = await run('user add bob', { input: Buffer.from('Grüße-1', 'latin1') });
+  expect([garbled.code, garbled.stderr]).toEqual([1, expect.stringContaining('not UTF-8')]);
+  const spaced = await run('user add bob', { input: 'pencil \r\n' });
+  expect([spaced.code, spaced.stderr]).toEqual([0, expect.stringContaining('whitespace')]);
 });

@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { warnOfRisks } from '../../../src/broker/diagnostics/health/startup-config-warnings.ts';
+import { suspectValues } from '../../../src/nodejs/suspect-values.ts';
 import { formatBroker } from '../../../src/cli/broker/format-data-directory.ts';
 import { examineHost } from '../../../src/cli/doctor/local-machine-checks.ts';
 import { newId } from '../../../src/cli/generate-kafka-uuid.ts';
@@ -77,4 +78,18 @@ it('both doctor and the broker log warn that the `threads` setting has no effect
     'threads-ignored',
     expect.objectContaining({ next: expect.stringContaining('broker start --brokers 2') }),
   );
+});
+
+it.each([
+  [{ 'allowed.origins': ['https://shop.example.org/'] }, 'write https://shop.example.org'],
+  [{ 'allowed.origins': ['https://Shop.example.org:443'] }, 'write https://shop.example.org'],
+  [{ 'allowed.origins': ['https://*.example.org'] }, 'scheme and full host'],
+  [{ 'allowed.origins': ['localhost:3000'] }, 'scheme and full host'],
+  [{ 'broker.rack': 'Z\uFFFDrich' }, 'UTF-8'],
+  [{ 'allowed.origins': ['*', 'null', 'file://', 'http://[::1]:*', 'app://a', 'http://a:81'] }, ''],
+])('doctor checks the value in %j', async (settings, next) => {
+  const problems = await problemsOf([HOST], { 'advertised.host': HOST, ...settings });
+  expect(problems).toEqual(next ? ['setting-value'] : []);
+  const found = suspectValues(resolveBrokerConfig([{ origin: 'broker.yaml', settings }]));
+  expect(found).toMatchObject(next ? [{ next: expect.stringContaining(next) }] : []);
 });

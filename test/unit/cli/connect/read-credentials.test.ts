@@ -23,7 +23,7 @@ afterEach(() => {
   rmSync(directory, { recursive: true });
 });
 
-function fileWith(text: string): string {
+function fileWith(text: string | Buffer): string {
   const file = path.join(directory, 'secret');
   writeFileSync(file, text);
   return file;
@@ -99,4 +99,20 @@ it("the CLI connects with a valid token, and reports the broker's error message 
     'does not offer',
   );
   await gateway.close();
+});
+
+it('whitespace around a token is ignored', async () => {
+  const [login] = await loginsOf({ tokenFile: fileWith('token \r\n\r\n') });
+  expect(await login!.getToken!()).toBe('token');
+});
+
+it.each([
+  ['whitespace', 'pencil \r\n', 'pencil '],
+  ['not UTF-8', Buffer.from('Grün', 'latin1'), 'Gr\uFFFDn'],
+])('a password file keeps its meaning, with one warning: %s', async (warning, text, password) => {
+  using stderr = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
+  const flags = { user: 'ada', passwordFile: fileWith(text) };
+  await loginsOf(flags);
+  expect((await loginsOf(flags))[0]).toMatchObject({ sasl: { password } });
+  expect(stderr.mock.calls).toEqual([[expect.stringContaining(warning)]]);
 });
