@@ -17,7 +17,7 @@ import { JavaProcess } from './program.ts';
 const LINES_EACH = 1000;
 const TOPICS = ['connect-configs', 'connect-offsets', 'connect-status'];
 
-class Worker extends JavaProcess {
+export class Worker extends JavaProcess {
   readonly id: string;
 
   constructor(port: number, cluster: ClusterProcesses) {

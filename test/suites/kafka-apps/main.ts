@@ -11,12 +11,14 @@ import { promisify } from 'node:util';
 import { Results } from '../interop/results.ts';
 import { ClusterProcesses } from '../../support/cluster-processes.ts';
 import { commandLine } from '../../support/command-line.ts';
+import { showClusterTools } from './cluster-tools.ts';
 import { COMPACTS_OFTEN } from './compaction.ts';
 import { showConnect } from './connect.ts';
 import { showDebezium } from './debezium.ts';
 import { showFlink } from './flink.ts';
 import { showConsumerTools, showShareTools } from './group-tools.ts';
 import { APPS_CLASS_PATH, APPS_PYTHON, FLINK_CLASS_PATH, installApps } from './install.ts';
+import { Postgres } from './postgres.ts';
 import { showFaust, showQuix } from './python-tables.ts';
 import { showRegistry } from './registry.ts';
 import { showStreams } from './streams.ts';
@@ -27,6 +29,8 @@ interface App {
   readonly runtime: 'java' | 'python3';
   /** The file that `--install` creates, if the application does not share its runtime's. */
   readonly installed?: string;
+  /** Names another program that the application needs, if it is missing. */
+  readonly lacks?: () => string | undefined;
   readonly show: (cluster: ClusterProcesses, tell: (line: string) => void) => Promise<string>;
 }
 
@@ -37,8 +41,9 @@ const APPS: Readonly<Record<string, App>> = {
   'kafka-transactions': { runtime: 'java', show: showTransactionsTool },
   'consumer-tools': { runtime: 'java', show: showConsumerTools },
   'share-tools': { runtime: 'java', show: showShareTools },
+  'cluster-tools': { runtime: 'java', show: showClusterTools },
   'schema-registry': { runtime: 'java', show: showRegistry },
-  debezium: { runtime: 'java', show: showDebezium },
+  debezium: { runtime: 'java', lacks: () => Postgres.missing(), show: showDebezium },
   flink: {
     runtime: 'java',
     installed: FLINK_CLASS_PATH,
@@ -89,7 +94,7 @@ async function main(): Promise<number> {
   const results = new Results(tell);
   for (const name of only) {
     const app = APPS[name]!;
-    const needed = await missing(app);
+    const needed = (await missing(app)) ?? app.lacks?.();
     if (needed !== undefined) {
       results.skip(`${name}: it needs ${needed}`);
       continue;

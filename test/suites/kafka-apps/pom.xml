@@ -1,5 +1,5 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0">
-  <!-- Kafka Connect with its file connectors, Kafka Streams with its examples, Kafka's tools, and Debezium's engine. -->
+  <!-- Kafka Connect with its file connectors, Kafka Streams with its examples, Kafka's tools, and Debezium's PostgreSQL connector. -->
   <modelVersion>4.0.0</modelVersion>
   <groupId>flotilla</groupId>
   <artifactId>kafka-apps</artifactId>
@@ -37,12 +37,7 @@
     </dependency>
     <dependency>
       <groupId>io.debezium</groupId>
-      <artifactId>debezium-api</artifactId>
-      <version>3.7.1.Final</version>
-    </dependency>
-    <dependency>
-      <groupId>io.debezium</groupId>
-      <artifactId>debezium-embedded</artifactId>
+      <artifactId>debezium-connector-postgres</artifactId>
       <version>3.7.1.Final</version>
     </dependency>
   </dependencies>
