@@ -61,6 +61,7 @@ class Tokens {
     const { config } = this;
     const nameClaim = config.saslOauthbearerSubClaimName;
     const clockTolerance = config.saslOauthbearerClockSkewSeconds;
+    await this.clock.checkJump?.();
     const nowMs = this.clock.now();
     try {
       const { payload } = await jwtVerify(token, this.keyOf, {

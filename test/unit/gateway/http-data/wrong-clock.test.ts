@@ -48,7 +48,7 @@ it.each(['POST', 'a socket'])(
   },
 );
 
-it('a broker with a wrong clock rejects an expired token, and accepts a valid one', async () => {
+it('tokens expire on time on a broker with a wrong clock, and after a sleep', async () => {
   const { publicKey, privateKey } = await generateKeyPair('ES256');
   const directory = mkdtempSync(join(tmpdir(), 'flotilla-tokens-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
@@ -76,4 +76,9 @@ it('a broker with a wrong clock rejects an expired token, and accepts a valid on
   expect([await post(-2 * HOUR_MS, -HOUR_MS), await post(2 * HOUR_MS, HOUR_MS)]).toEqual([
     401, 200,
   ]);
+  for (const id of [2, 3]) {
+    const { machineClock } = nodeOf(cluster, id)['cluster'];
+    vi.spyOn(machineClock, 'now').mockImplementation(() => Date.now() + 8 * HOUR_MS);
+  }
+  expect(await post(8 * HOUR_MS, HOUR_MS)).toBe(401);
 });
