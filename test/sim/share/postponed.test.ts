@@ -143,3 +143,15 @@ it("one group's postponed jobs do not fill the coordinator for other groups", ()
     expect((await member.heartbeat(other)).memberEpoch).toBeGreaterThan(0);
   });
 });
+
+it('a queue with postponed jobs loads while one broker of two is down', () =>
+  onShareStage({ brokers: 1 }, async (queue, stage) => {
+    const { cluster } = stage;
+    await queue.add(numbered(5));
+    await postpone(await queue.join('ann'), 2);
+    await cluster.join(2);
+    await stage.pause(2000);
+    for (const id of [2, 1]) await cluster.stopBroker(id);
+    await cluster.startBroker(1);
+    expect(await (await queue.join('bob')).fetch(5, { waitMsMax: 3000 })).toHaveLength(3);
+  }));

@@ -271,6 +271,32 @@ test('a slow link does not let two brokers of six trust the clock that they shar
   expect(cluster.hoursSince(cluster.nowMs - HOUR)).toEqual([1, 1, 1, 1, 1, 1]);
 });
 
+test('a minority keeps the date of the majority, and a jump of its clocks ages nothing', async () => {
+  const cluster = await started(5);
+  const minority = cluster.machines.slice(3);
+  for (const one of minority) one.wrongMs = MONTH;
+  await cluster.pass(HOUR);
+  for (const one of cluster.machines.slice(0, 3)) cluster.stop(one);
+  await cluster.pass(HOUR);
+  expect(cluster.hoursAhead()).toEqual([0, 0]);
+  for (const one of minority) one.wrongMs += MONTH;
+  await cluster.pass(2 * DAY);
+  expect(cluster.hoursSince(EPOCH_MS)).toEqual([50, 50]);
+  expect(minority[0]!.time!.delay()).toEqual({ cause: 'no-majority' });
+  await cluster.start(cluster.machines[0]!, cluster.machines[1]!, cluster.machines[2]!);
+  await cluster.pass(0);
+  expect(cluster.hoursAhead()).toEqual([0, 0, 0, 0, 0]);
+});
+
+test('nothing is due early if two of the three brokers that run have wrong clocks', async () => {
+  const cluster = await started(5);
+  for (const one of cluster.machines.slice(0, 2)) cluster.stop(one);
+  for (const one of cluster.machines.slice(3)) one.wrongMs = MONTH;
+  await cluster.pass(HOUR);
+  for (const { time } of cluster.running)
+    expect(time!.estimate().earliestMs - cluster.nowMs).toBeLessThan(1000);
+});
+
 test.each([-2, 2])('a clock that is off by %i hours sets no other date', async (hours) => {
   const cluster = await started(3);
   const [first, second] = cluster.machines as [Machine, Machine];
