@@ -101,7 +101,8 @@ export interface ProducerConfig {
    * How many ms a record waits for others to fill its batch. Even with 0, records are batched while
    * earlier ones are in flight. When many sends of one record share small batches, these also wait for
    * the producer's other partitions, for one round trip and at most 10 ms. If distance makes a
-   * round trip take over 20 ms, small batches do not wait for responses.
+   * round trip take over 20 ms, small batches do not wait for responses, provided that the
+   * producer is idempotent and has no quota.
    * @default 0
    */
   lingerMs?: Duration;
