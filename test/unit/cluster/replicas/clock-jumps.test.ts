@@ -65,6 +65,14 @@ test('data does not become older when the wall clock jumps forward', async () =>
   expect(machine.warnings).toEqual(['clock-skipped-time']);
 });
 
+test("a broker warns once that its clock differs from the cluster's date", async () => {
+  const machine = await new Machine().start();
+  machine.wallMs += WEEKS;
+  machine.skipped.measured(START, 0, []);
+  machine.skipped.measured(START, 0, []);
+  expect(machine.warnings).toEqual(['clock-differs']);
+});
+
 test('the computed age of data is correct after the wall clock jumps forward and then back', async () => {
   const machine = await new Machine().start();
   machine.wallMs += WEEKS;
