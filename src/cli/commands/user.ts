@@ -60,6 +60,8 @@ function registerAdd(user: Command): void {
       { user: name, isNew: !isKnown },
       isKnown ? `Changed the password of ${name}.` : `Added the user ${name}.`,
     );
+    if (name.startsWith('User:'))
+      printNotice(`"User:" is part of this name, so ACLs must call the user User:${name}.`);
   });
 }
 

@@ -167,7 +167,7 @@ async function examineKafkaPort(address: AdvertisedAddress): Promise<Check> {
   return problem(
     where,
     `Broker ${nodeId} advertises ${place} to Kafka clients (listener ${listener}), which is not reachable from here.`,
-    `start the broker if it is down; otherwise, correct advertised.listeners of broker ${nodeId}, or open the firewall.`,
+    `start the brokers that are down, because a starting broker accepts Kafka clients only once it has reached the controller; otherwise, correct advertised.listeners of broker ${nodeId}, or open the firewall.`,
   );
 }
 

@@ -52,7 +52,7 @@ function checkDelay(broker: number, delay: RetentionDelay): Check {
     ? problem(where, `${waits} for a majority of the brokers to report their time.`, start)
     : problem(
         where,
-        `${waits} for the earlier clocks, because no majority agrees on the time.`,
+        `Retention on broker ${broker} goes by the earlier clocks and may be late, because no majority agrees on the time.`,
         `synchronize the clocks with NTP, and ${start}`,
       );
 }

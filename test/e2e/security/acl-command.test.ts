@@ -188,6 +188,11 @@ describe('the command suggested in an authorization error', () => {
   });
 });
 
+it('user add says that a name with User: needs that prefix twice in ACLs', async () => {
+  const options = { env: { FLOTILLA_BROKERS: cluster.url }, input: 'a long password\n' };
+  expect((await flotilla(['user', 'add', 'User:zed'], options)).stderr).toContain('User:User:zed');
+});
+
 it('a refused group delete names the permission, not the consumers', async () => {
   await using closed = await startCluster({ brokers: 1, config: { 'anonymous.access': 'acl' } });
   const env = { FLOTILLA_BROKERS: closed.url };

@@ -37,7 +37,7 @@ export function refusal(principal: Principal, rejected: Refused): BrokerError {
   }
   if (operation === 'idempotent-write') {
     // Write permission on any topic is enough, and a producer needs that anyway.
-    const next = `to allow it: npx flotilla acl add ${user} write topic TOPIC`;
+    const next = `to allow it, replace TOPIC in: npx flotilla acl add ${user} write topic TOPIC`;
     return new BrokerError(errorName, `${user} may not write any topic; ${next}`);
   }
   // Clients describe a topic before they use it, and both permissions include that.
