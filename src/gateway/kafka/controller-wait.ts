@@ -3,6 +3,7 @@
  * NOT_CONTROLLER, and none expects it from a cluster that is only moving its controller.
  */
 import type { LocalBroker } from '../../cluster/local-broker.ts';
+import { BrokerError } from '../../model/errors.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { ApiName } from '../../protocol/kafka/api-registry.ts';
 import type { KafkaRequest } from '../../protocol/kafka/frames.ts';
@@ -25,6 +26,7 @@ const CHANGES_METADATA: ReadonlySet<ApiName> = new Set<ApiName>([
 /** For a request without a timeout. Long enough for several elections. */
 const DEFAULT_WAIT_MS = 5000;
 const WAIT_MS_MAX = 300_000;
+const NO_CONTROLLER = 'The metadata partition has no leader that this broker can reach.';
 
 /**
  * Returns the broker that should handle `request`. `leaving` is aborted when the connection is about
@@ -42,8 +44,15 @@ export function waitingForController(
   const deadlineMs = (): number =>
     startMs +
     Math.min(timeoutMs, broker.connectivity().isPartial() ? DEFAULT_WAIT_MS : WAIT_MS_MAX);
-  const retry = <T>(change: () => Promise<T>): Promise<T> =>
-    retryAdminChange(change, { clock, leaving }, deadlineMs);
+  const retry = <T>(change: () => Promise<T>): Promise<T> => {
+    // A connection's admin requests run one at a time, and each attempt waits for an election. Those
+    // waits would add up, and hold up the writes behind them.
+    const isOverdue = clock.monotonic() >= Math.max(deadlineMs(), startMs + DEFAULT_WAIT_MS);
+    if (isOverdue && broker.connectivity().lacksController()) {
+      return Promise.reject(new BrokerError('LEADER_NOT_AVAILABLE', NO_CONTROLLER));
+    }
+    return retryAdminChange(change, { clock, leaving }, deadlineMs);
+  };
   return {
     ...broker,
     createTopic: (...args) => retry(() => broker.createTopic(...args)),
