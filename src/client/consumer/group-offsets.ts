@@ -1,4 +1,5 @@
 /** Fetches and commits offsets for a group member. Shared by both group protocols. */
+import { itemError } from '../../api/group/item-error.ts';
 import type { CommittedOffset, MemberIdentity, OffsetToCommit } from '../../api/group/requests.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { Term } from '../../model/ids.ts';
@@ -146,7 +147,7 @@ export class GroupOffsets {
         offsets,
       });
       const rejected = response.partitions.find(({ error }) => error !== undefined);
-      if (rejected) throw new BrokerError(rejected.error!);
+      if (rejected) throw itemError(rejected.error!, 'read', rejected.topic);
     };
     const repeat = (via: Cluster, original: Promise<void>) => this.confirm(offsets, via, original);
     await this.options.host.deadline.run((signal) =>

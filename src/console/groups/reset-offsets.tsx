@@ -1,6 +1,7 @@
 /** A form that resets a group's offsets, with a preview of the change. */
 import { useSignal, type Signal } from '@preact/signals';
 import { useEffect } from 'preact/hooks';
+import { itemError } from '../../api/group/item-error.ts';
 import { shellWord } from '../../base/shell-quoting.ts';
 import { countOf } from '../../base/format-units.ts';
 import { retryDelayOf } from '../../model/retry-topic.ts';
@@ -300,7 +301,9 @@ async function commit(groupId: string, moves: readonly Move[]): Promise<void> {
     }),
   );
   const refused = partitions.find(({ error }) => error !== undefined);
-  if (refused !== undefined) throw new Error(`${nameOf(refused)} was not moved: ${refused.error}.`);
+  if (refused?.error === undefined) return;
+  const { message } = itemError(refused.error, 'read', refused.topic);
+  throw new Error(`${nameOf(refused)} was not moved: ${message}`);
 }
 
 function wholeNumber(text: string): number {

@@ -62,6 +62,19 @@ async function sendOffsets({ kafka }: Scene) {
   await (await producer.transaction()).sendOffsets({ consumerGroupId: 'g', topics });
 }
 
+async function commitOffsets({ root, kafka }: Scene) {
+  await root.createTopic({ name: 'own' });
+  const consumer = kafka.consumer({ groupId: 'g' });
+  await consumer.connect();
+  await consumer.subscribe({ topics: ['own'] });
+  await consumer.run({ eachMessage: async () => undefined });
+  try {
+    await consumer.commitOffsets([{ topic: 't', partition: 0, offset: '0' }]);
+  } finally {
+    await consumer.disconnect();
+  }
+}
+
 async function retryDeadLetter({ root, broker }: Scene) {
   await seekShares(root, 'g', [STEP]);
   const letter = { id: '0-0', groupId: 'g', source: { topic: 't' } };
@@ -95,6 +108,7 @@ test.each<[string, string[], RegExp, (scene: Scene) => Promise<unknown>]>([
     /acl add \S+ read topic t/,
     sendOffsets,
   ],
+  ['commitOffsets', ['read group g', 'read topic own'], /acl add \S+ read topic t/, commitOffsets],
   ['dead-letters retry', ['describe group g'], /acl add \S+ describe topic t/, retryDeadLetter],
   ['group explain', [], /acl add \S+ describe group g/, ({ broker }) => explanationOf(broker, 'g')],
   ['group seek', [], /acl add \S+ describe group g/, ({ broker }) => describeGroup(broker, 'g')],
