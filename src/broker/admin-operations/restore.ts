@@ -12,6 +12,7 @@ import {
   jsonEntry,
   RESTORED,
   RESTORED_ACCESS,
+  restoredSources,
   restoreMarkOf,
   RESTORING,
   type RestoreMark,
@@ -221,7 +222,7 @@ export const markAccessRestore = operation({
       const [source, stage] = [wire.source ?? '', wire.stage ?? 0];
       if (source.length > SOURCE_LENGTH_MAX) throw new MalformedBytes('the source is too long');
       if (stage > ACCESS_STAGES.complete) throw new MalformedBytes('the stage is unknown');
-      return { source, stage };
+      return { source, stage, ...(wire.onlyIfFirst === true && { onlyIfFirst: true }) };
     },
     (request) => request,
   ),
@@ -230,10 +231,12 @@ export const markAccessRestore = operation({
     (stage) => stage,
     (stage) => stage,
   ),
-  execute: async (broker, { source, stage }) => {
+  execute: async (broker, { source, stage, onlyIfFirst }) => {
     await broker.caughtUp();
     const known = accessStageOf(broker.image(), source);
     if (stage <= known) return known;
+    if (onlyIfFirst && [...restoredSources(broker.image())].some((one) => one.startsWith(source)))
+      return known;
     await changeEntries(broker, (image) => {
       const mark = { stage: Math.max(stage, accessStageOf(image, source)) };
       return { set: [jsonEntry({ kind: RESTORED_ACCESS, key: source }, mark)], removed: [] };

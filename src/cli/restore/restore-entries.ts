@@ -88,8 +88,9 @@ export async function needsAccess(
 export async function markAccess(
   { use, source }: RestoreJob,
   stage: keyof typeof ACCESS_STAGES,
+  options: { readonly onlyIfFirst?: boolean } = {},
 ): Promise<number> {
-  const mark = { source: source.clusterId, stage: ACCESS_STAGES[stage] };
+  const mark = { source: source.clusterId, stage: ACCESS_STAGES[stage], ...options };
   try {
     return await use((broker) => broker.ask(markAccessRestore, mark));
   } catch (error) {

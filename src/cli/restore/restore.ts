@@ -99,6 +99,8 @@ async function attempt(
   const point = await choosePoint(job, plan, request, earlier);
   const addsAccess = await needsAccess(job, request, newest.image, earlier);
   if (addsAccess) await markAccess(job, 'started');
+  // Without a stage, topics restored one by one would look like an older version's full restore.
+  if (request.topic !== undefined) await markAccess(job, 'started', { onlyIfFirst: true });
   const cut = point.hasCut && usesTransactions(newest) ? { cutMs: point.timeMs } : {};
   const states = await mapConcurrently(requests, 1, (one) =>
     job.use((broker) => broker.ask(beginRestore, { ...one, ...cut, validateOnly: false })),

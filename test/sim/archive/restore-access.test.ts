@@ -79,3 +79,18 @@ test('a restore into older brokers is not repeated either', () =>
     await world.restore({}, failing(world, 'mark-access-restore', 'INVALID_REQUEST'));
     await expectEveToStayRemoved(world);
   }));
+
+test('users are restored after every topic was restored with --topic', () =>
+  inNewCluster(['a', 'b'], async (world) => {
+    for (const topic of ['a', 'b']) await world.restore({ topic });
+    expect(await previewRestore(await world.restoreJob(), {})).toMatchObject(ADDED);
+    expect(await world.restore()).toMatchObject({ topics: 0, ...ADDED });
+    await expectEveToStayRemoved(world);
+  }));
+
+test('--topic does not reopen a restore that an older version has finished', () =>
+  inNewCluster(['a'], async (world) => {
+    await world.restore({}, failing(world, 'mark-access-restore', 'INVALID_REQUEST'));
+    await world.restore({ topic: 'a', as: 'copy' });
+    await expectEveToStayRemoved(world);
+  }));
