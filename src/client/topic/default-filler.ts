@@ -6,7 +6,7 @@
  */
 import type { BytesLike } from '../types/bytes.ts';
 import { InvalidValue } from './errors.ts';
-import { differences, type Field, isSame, kindOf, valueAt, withFields } from './fields.ts';
+import { differences, type Field, HIDDEN, isSame, kindOf, valueAt, withFields } from './fields.ts';
 import { andThen, type MaybePromise, orElse } from './maybe-promise.ts';
 
 /** A value as it is stored, as the codec decodes it, and as a reader gets it. */
@@ -27,6 +27,9 @@ export interface FillerRuns {
 /** Each kind of field that is added on trial costs up to five runs of the schema. */
 const TRIALS_MAX = 32;
 const VERDICTS_MAX = 1000;
+const YEAR = /\d{4}/;
+/** A year or a date can be a version, and upgraded data often goes into an object that hides it. */
+const TIMESTAMP = /\d{10}|\d:\d\d/;
 
 export class DefaultFiller {
   private readonly runs: FillerRuns;
@@ -97,7 +100,10 @@ export class DefaultFiller {
         // A random field hides whether a default affects it. So that doubt is accepted only for
         // defaults that readers could not repeat, which a version number never is.
         const changing = new Set(missingFrom(plain2, fields));
-        const constant = fields.filter((field) => !changing.has(field) && !mayBeTime(field.value));
+        const time = changed.some((path) => path.endsWith(HIDDEN)) ? TIMESTAMP : YEAR;
+        const constant = fields.filter(
+          (field) => !changing.has(field) && !mayBeTime(field.value, time),
+        );
         return andThen(inTurn(runPlain, runFilled), ([plain3, filled3]) => {
           // A clock that ticks once leaves one of these pairs equal.
           const unlike = [differ(filled2, plain2), differ(plain3, filled3)];
@@ -135,9 +141,9 @@ function missingFrom({ output }: Encoded, fields: readonly Field[]): Field[] {
   return fields.filter(({ path, value }) => differences(valueAt(output, path), value)[0]);
 }
 
-/** Two runs within a millisecond do not show that a time changes. It has a year or a timestamp. */
-function mayBeTime(value: unknown): boolean {
-  return /\d{4}/.test(
+/** Two runs within a millisecond do not show that a time changes. */
+function mayBeTime(value: unknown, pattern: RegExp): boolean {
+  return pattern.test(
     JSON.stringify(value, (_, inner: unknown) =>
       typeof inner === 'bigint' ? String(inner) : inner,
     ),

@@ -9,6 +9,9 @@ export interface Field {
   readonly value: unknown;
 }
 
+/** Ends the path of a value that cannot be compared. */
+export const HIDDEN = '#hidden';
+
 export function tagOf(value: unknown): string {
   return Object.prototype.toString.call(value).slice('[object '.length, -1);
 }
@@ -61,13 +64,14 @@ export function differences(first: unknown, second: unknown): Path[] {
   const seen = new Set<unknown>();
   const compare = (a: unknown, b: unknown, path: Path): void => {
     if (Object.is(a, b) || seen.has(a)) return;
+    if (typeof a === 'function') return void found.push([...path, HIDDEN]);
     if (typeof a !== 'object' || tagOf(a) !== tagOf(b)) return void found.push(path);
     if (ArrayBuffer.isView(a)) {
       if (!areSameBytes(bytesOf(a), bytesOf(b as ArrayBufferView))) found.push(path);
       return;
     }
     const [one, other] = [contentOf(a as object), contentOf(b as object)];
-    if (one === undefined || other === undefined) return void found.push(path);
+    if (one === undefined || other === undefined) return void found.push([...path, HIDDEN]);
     seen.add(a);
     for (const key of new Set([...Object.keys(one), ...Object.keys(other)])) {
       compare(one[key], other[key], [...path, key]);

@@ -147,6 +147,31 @@ it.each<[string, (cents: number) => unknown]>([
   expect(warnings).toEqual([]);
 });
 
+it.each([
+  [2024, 2025],
+  [20_240_601, 20_250_601],
+  ['2024-06-01', '2025-06-01'],
+])(
+  'beside private fields, default times are stored and the version %s is not',
+  async (old, now) => {
+    const times = { seconds: 1_735_689_600, text: '2025-01-01T00:00:00Z' };
+    const schema = z
+      .object({
+        v: z.literal([old, now]).default(old),
+        seconds: z.number().default(times.seconds),
+        text: z.string().default(times.text),
+        amount: z.number(),
+      })
+      .transform((x) => ({ ...x, v: now, price: new Money(x.amount * (x.v === now ? 1 : 100)) }));
+    const { send, read } = topicWith(schema);
+    for (let n = 0; n < 2; n += 1) {
+      const stored = await send({ amount: 5 });
+      expect(await read(stored)).toHaveProperty('price.cents', 500);
+      expect(JSON.parse(String(stored))).toEqual({ amount: 5, ...times });
+    }
+  },
+);
+
 it('a random transform beside a constant default costs further runs only at first', async () => {
   let runs = 0;
   const { send } = topicWith(versioned.extend({ id }).transform((x) => ({ ...x, at: ++runs })));
