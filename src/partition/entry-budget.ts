@@ -2,11 +2,16 @@
  * Makes the partitions take turns at a link that is nearly full. Their windows together can exceed
  * what the link may queue. It would then drop entries, and send those behind the gap for nothing.
  */
+
+/** How much of new writes may pass between two turns, as a multiple of a small message. */
+const PASSING_MAX = 64;
+
 export class EntryBudget {
   private readonly smallBytesMax: number;
   private readonly hasSpace: (reservedBytes: number) => boolean;
   /** The entries that are being read, and which the link does not count yet. */
   private reservedBytes = 0;
+  private passedBytes = 0;
   private readonly waiting = new Map<object, { bytes: number; resume: () => void }>();
 
   constructor(smallBytesMax: number, hasSpace: (reservedBytes: number) => boolean) {
@@ -14,12 +19,19 @@ export class EntryBudget {
     this.hasSpace = hasSpace;
   }
 
-  /** Small messages never wait. They use the room that the link keeps for quiet partitions. */
-  tryReserve(bytes: number): boolean {
-    const isFree =
-      bytes <= this.smallBytesMax || (this.waiting.size === 0 && this.hasSpace(this.reservedBytes));
-    if (isFree) this.reservedBytes += bytes;
-    return isFree;
+  /**
+   * Small messages never wait. They use the room that the link keeps for quiet partitions. So do a
+   * few new writes, which would otherwise wait for every lagging partition here and in the link.
+   */
+  tryReserve(bytes: number, isNewWrite = false): boolean {
+    if (bytes > this.smallBytesMax) {
+      const mayPass = isNewWrite && this.passedBytes + bytes <= PASSING_MAX * this.smallBytesMax;
+      if (this.waiting.size === 0 && this.hasSpace(this.reservedBytes)) this.passedBytes = 0;
+      else if (mayPass) this.passedBytes += bytes;
+      else return false;
+    }
+    this.reservedBytes += bytes;
+    return true;
   }
 
   /** An owner waits for one reservation at a time. */
@@ -44,6 +56,7 @@ export class EntryBudget {
   /** Called when the link may have space again. */
   wake(): void {
     while (this.waiting.size > 0 && this.hasSpace(this.reservedBytes)) {
+      this.passedBytes = 0;
       this.grant(this.waiting.keys().next().value!);
     }
   }

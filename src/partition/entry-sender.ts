@@ -104,12 +104,13 @@ export class EntrySender {
   }
 
   private sendInTurn(effect: SendEntries, queue: Queue): Promise<void> | undefined {
-    const { to, bytes } = effect;
+    const { to, bytes, upTo } = effect;
+    const isNewWrite = queue.length === 0 && isSamePosition(upTo, this.modules.log.lastPosition);
     const budget = this.modules.budgetOf?.(to);
     let sending: Promise<void> | undefined;
     try {
       sending =
-        budget === undefined || budget.tryReserve(bytes)
+        budget === undefined || budget.tryReserve(bytes, isNewWrite)
           ? this.readAndSend(effect, queue)
           : budget.reserve(queue, bytes).then(() => this.readAndSend(effect, queue));
       return sending?.finally(() => budget?.release(bytes));

@@ -220,6 +220,22 @@ describe('while the link is full', () => {
     expect(sent).toEqual(['2 0+0', '2 0+2']);
   });
 
+  test('new writes pass a catch-up, but only so many between two of its turns', async () => {
+    const { sent, sendEntries, budget, free } = full();
+    const write = (): number => {
+      const quiet = rig(budget);
+      quiet.sendEntries(2, 10);
+      quiet.sender.discardAll();
+      return quiet.sent.length;
+    };
+    sendEntries(0, 2);
+    expect(Array.from({ length: 9 }, write)).toEqual([1, 1, 1, 1, 1, 1, 1, 1, 0]);
+    await free();
+    expect(sent).toEqual(['2 0+2']);
+    budget.tryReserve(1);
+    expect(write()).toBe(1);
+  });
+
   test('the entries that wait are dropped if the leader goes back', async () => {
     const { sent, sendEntries, free } = full();
     sendEntries(4, 6);
