@@ -23,7 +23,7 @@ export class RequestThrottle {
   private readonly held = new Map<string, Set<Held>>();
   private heldCount = 0;
   /** One second of the quota. Sending more at once could get requests rejected. */
-  private windowBytes = Infinity;
+  windowBytes = Infinity;
   private inFlightBytes = 0;
   private wait: Timer | undefined;
 

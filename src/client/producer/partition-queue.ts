@@ -309,15 +309,17 @@ export class PartitionQueue {
     this.watchDeadline();
     while (this.state === 'sending' && this.canSendHead()) {
       this.chooseCluster();
-      if (connections?.holds(this.topic)) return this.armLinger(HOLD_MS);
+      if (connections?.holds(this.topic)) {
+        this.cancelLinger();
+        return this.armLinger(HOLD_MS);
+      }
       const connection = this.route();
       if (this.awaitingResponse > 0 && connection !== this.connection) return;
       const { sharedRoundTripMs: tookMs } = this;
       const mayHold = tookMs !== undefined && this.queue.mayHeadGrow && !this.isPaced;
       if (mayHold && scheduler.holds(this, tookMs)) return;
       const batch = this.queue.shift()!;
-      this.linger?.cancel();
-      this.linger = undefined;
+      this.cancelLinger();
       this.sent.push(batch);
       this.restartTimeout(batch);
       this.options.observer?.left(this.partition, batch);
@@ -375,6 +377,11 @@ export class PartitionQueue {
     const nowMs = this.options.cluster.options.platform.clock.monotonic();
     const intervalMs = this.pacer.intervalMs(nowMs, this.connection?.handshakeMs);
     return Math.max(this.lastSentMs + intervalMs - nowMs, 0);
+  }
+
+  private cancelLinger(): void {
+    this.linger?.cancel();
+    this.linger = undefined;
   }
 
   private armLinger(waitMs: number): void {

@@ -5,8 +5,9 @@
  * Only the connection changes. A partition keeps its queue and its sequence numbers, and moves once
  * it has nothing in flight. The second connection is a `Cluster`, so it fails over and finds leaders.
  *
- * It is not used under a quota, because a broker gives each connection a turn. Topics then take
- * turns on the shared one (request-throttle.ts).
+ * It is not used under a quota of at most one batch per second, because a broker gives each
+ * connection a turn. Topics then take turns on the shared one (request-throttle.ts). A higher quota
+ * may exceed what the link carries, and then nothing makes them take turns.
  */
 import type { Clock, Timer } from '../../platform/clock.ts';
 import { Cluster } from '../cluster/cluster.ts';
@@ -43,9 +44,8 @@ export class BacklogConnections implements TopicConnections {
     const { shared, topics } = this;
     if (bufferedBytes > BACKLOG_BYTES) topics.add(topic);
     const main = shared.currentConnection();
-    const wantsSecond = pinned?.isOpen()
-      ? pinned !== shared
-      : topics.has(topic) && !main?.writes.hasQuota;
+    const hasLowQuota = main && main.writes.windowBytes <= BACKLOG_BYTES;
+    const wantsSecond = pinned?.isOpen() ? pinned !== shared : topics.has(topic) && !hasLowQuota;
     if (!wantsSecond) return shared;
     if (main) {
       this.user = main.hello.user;
@@ -85,7 +85,12 @@ export class BacklogConnections implements TopicConnections {
     this.second = second;
     this.waitUntilMs = this.clock.monotonic() + CONNECT_WAIT_MS;
     this.closeIfIdle();
-    second.onConnection({ connected: () => undefined, refused: failed });
+    second.onConnection({
+      // The broker names the quota only after the first writes, and those would overdraw it.
+      connected: ({ writes }) =>
+        writes.update(0, this.shared.currentConnection()?.writes.windowBytes ?? 0),
+      refused: failed,
+    });
     second.connect().catch(failed);
   }
 

@@ -65,8 +65,10 @@ it.each([
   { calls: 'one array', isFirst: false },
   { calls: 'one array', isFirst: true },
   { calls: 'single sends', isFirst: false },
-])('a small send passes 15 MB on a link of 1 MB/s, with %j', ({ calls, isFirst }) =>
+  { calls: 'one array', isFirst: false, quota: 50_000_000 },
+])('a small send passes 15 MB on a link of 1 MB/s, with %j', ({ calls, isFirst, quota }) =>
   ClientWorld.run({}, async (world) => {
+    if (quota) await setQuota(world, quota);
     await createTopics(world, ['quiet']);
     const { kafka } = clientOf(world);
     if (!isFirst) await kafka.topic('quiet').send({ value: 0 });
@@ -163,6 +165,31 @@ it.each([true, false])('backlogs gain nothing against a quota (known before: %s)
     expect(Math.max(...waits)).toBeLessThan(10_000);
   }),
 );
+
+it('the second connection gains nothing against a quota of just over a batch per second', () =>
+  ClientWorld.run({}, async (world) => {
+    const names = range(4).map((at) => `topic-${at}`);
+    await createTopics(world, ['quiet', ...names]);
+    await setQuota(world, 1_050_000);
+    const { kafka, open } = clientOf(world);
+    await kafka.topic('quiet').send({ value: 0 });
+    const sent = Promise.all(names.map((name) => kafka.topic(name).send(messagesOf(5, 900_000))));
+    const clients = [clientOf(world).kafka, kafka];
+    const waits = await Promise.all(clients.map((one) => slowestBeside(world, one, sent)));
+    expect(Math.max(...waits)).toBeLessThan(2000);
+    expect(open.size).toBe(2);
+  }));
+
+it('a full batch that waited for the second connection does not wait for lingerMs too', () =>
+  ClientWorld.run({}, async (world) => {
+    const orders = clientOf(world).kafka.topic(TOPIC, { producer: { lingerMs: 5000 } });
+    const [first, ...rest] = messagesOf(300, 10_000);
+    const firstMs = world.time(orders.send(first!));
+    await world.pause(100);
+    await orders.send(rest);
+    expect(await firstMs).toBeLessThan(200);
+    expect(await written(world)).toEqual(range(300));
+  }));
 
 it('a backlog is not written as another user', () =>
   FeedWorld.run({}, async (world) => {

@@ -18,7 +18,7 @@ const KIB = 1024;
 const BYTES_MAX: Record<BrowserEntry, number> = {
   core: 25 * KIB,
   light: 86 * KIB,
-  browser: 123 * KIB,
+  browser: 124 * KIB,
 };
 
 describe.each(Object.entries(BYTES_MAX))('the %s build', (entry, bytesMax) => {
