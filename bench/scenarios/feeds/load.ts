@@ -1,6 +1,6 @@
 /**
- * The work of the load processes. One writes, and two others hold the pages, so that busy pages do
- * not change the rate. A value is `USER SEQUENCE TIME`, padded to 100 bytes.
+ * The work of the two load processes. One writes, and the other holds the pages, so that busy pages
+ * do not change the rate. A value is `USER SEQUENCE TIME`, padded to 100 bytes.
  */
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -14,9 +14,6 @@ const STRIDE = 7919;
 const OPENING_MAX = 50;
 const IN_FLIGHT_MAX = 2000;
 const DELIVERY_MS_MAX = 10_000;
-
-/** These pages have their own process, whose small heap adds no long pauses to their delays. */
-const isTimed = (page: number): boolean => page % 10 === 0;
 
 /** The same clock in all processes. */
 const nowMs = (): number => Number(process.hrtime.bigint()) / 1e6;
@@ -49,24 +46,17 @@ export class Load {
     });
   }
 
-  /**
-   * Sends on a fixed schedule, from which the delays count. A failed send shows as missing.
-   * Returns how many records are for timed pages.
-   */
-  async write(records: number, rate: number, users: number): Promise<number> {
-    let timed = 0;
+  /** Sends on a fixed schedule, from which the delays count. A failed send shows as missing. */
+  async write(records: number, rate: number, users: number): Promise<void> {
     const sends: Promise<unknown>[] = [];
     for (let n = 0, startMs = nowMs(); n < records; n += 1) {
       const dueMs = startMs + (1000 * n) / rate;
       const waitMs = dueMs - nowMs();
       if (waitMs > 0) await sleep(waitMs);
-      const page = (this.sequence * STRIDE) % users;
-      if (isTimed(page)) timed += 1;
-      const user = `customer-${page}`;
+      const user = `customer-${(this.sequence * STRIDE) % users}`;
       sends.push(this.send(user, this.valueFor(user, dueMs), false).catch(() => undefined));
     }
     await Promise.all(sends);
-    return timed;
   }
 
   async loadPage(visitor: number): Promise<void> {
@@ -75,12 +65,12 @@ export class Load {
     await close();
   }
 
-  async growTo(pages: number, holdsTimed: boolean): Promise<void> {
+  async growTo(pages: number): Promise<void> {
     const first = this.pages;
     this.pages = pages;
-    await inParallel(pages - first, OPENING_MAX, async (n) => {
-      if (isTimed(first + n) === holdsTimed) await this.open(`customer-${first + n}`, n, 'now');
-    });
+    await inParallel(pages - first, OPENING_MAX, (n) =>
+      this.open(`customer-${first + n}`, n, 'now'),
+    );
   }
 
   /** Waits for that many records, and returns their p99 delay, or Infinity if some are missing. */

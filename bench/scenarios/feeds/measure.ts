@@ -36,9 +36,6 @@ export function somePages({ pages }: Sizes): number {
 export async function measure(servers: Servers, sizes: Sizes, log: (line: string) => void) {
   using writer = await startLoad(servers);
   using pages = await startLoad(servers);
-  using timed = await startLoad(servers);
-  const growTo = (count: number) =>
-    Promise.all([pages.call('growTo', count, false), timed.call('growTo', count, true)]);
   const cost = async (work: () => Promise<unknown>) => {
     const [beforeMs, startMs] = [cpuMsOf(servers), performance.now()];
     await work();
@@ -48,17 +45,15 @@ export async function measure(servers: Servers, sizes: Sizes, log: (line: string
   const idle = async (seconds: number) =>
     (await cost(() => sleep(1000 * seconds * sizes.scale))).cores;
   const run = async (readers: number, seconds: number, rate = RATE) => {
-    await growTo(readers);
-    await timed.call('takePauseMs');
+    await pages.call('growTo', readers);
+    await pages.call('takePauseMs');
     const records = Math.ceil(rate * seconds * sizes.scale);
     let p99Ms = Infinity;
     const { cpuMs } = await cost(async () => {
-      const timedRecords = await writer.call('write', records, rate, readers || sizes.pages);
-      p99Ms = await timed.call('receive', readers && timedRecords);
-      const othersMs = await pages.call('receive', readers && records - timedRecords);
-      if (othersMs === Infinity) p99Ms = Infinity;
+      await writer.call('write', records, rate, readers || sizes.pages);
+      p99Ms = await pages.call('receive', readers && records);
     });
-    const pause = `the timed pages paused for up to ${(await timed.call('takePauseMs')).toFixed(0)} ms`;
+    const pause = `the pages paused for up to ${(await pages.call('takePauseMs')).toFixed(0)} ms`;
     const delay = readers > 0 ? `, p99 ${p99Ms.toFixed(0)} ms; ${pause}` : '';
     log(`${readers} pages, ${rate} records/s: ${(cpuMs / records).toFixed(2)} ms each${delay}`);
     return { recordMs: cpuMs / records, p99Ms };
@@ -76,7 +71,7 @@ export async function measure(servers: Servers, sizes: Sizes, log: (line: string
   const few = await run(FEW_PAGES, SECONDS.short);
   const beforeKb = residentKbOf(servers);
   const some = await run(somePages(sizes), SECONDS.period);
-  const start = await cost(() => growTo(sizes.pages));
+  const start = await cost(() => pages.call('growTo', sizes.pages));
   log(`${sizes.pages} pages have started`);
   const idleCores = (await idle(SECONDS.period)) - emptyCores;
   const all = await run(sizes.pages, SECONDS.period);
