@@ -18,6 +18,13 @@ export const ACCEPTED: readonly AcceptedCost[] = [
     max: 900,
     why: 'A distant producer sends small batches without waiting for responses, to cut latency.',
   },
+  {
+    against: '0.9.0',
+    cell: 'group; staggered start',
+    figure: 'loadMs',
+    max: 15_000,
+    why: 'It depends on the seed: 0.9.0 takes 8 to 15 s with seeds 1 to 9, and is faster only with 1.',
+  },
 ];
 
 export function findAccepted(
