@@ -57,6 +57,8 @@ const GROUP_ERRORS_BY_REQUEST = {
   Heartbeat: { COORDINATOR_LOAD_IN_PROGRESS: 'COORDINATOR_NOT_AVAILABLE' },
   ListTransactions: { NOT_COORDINATOR: 'COORDINATOR_LOAD_IN_PROGRESS' },
   OffsetFetch: { COORDINATOR_NOT_AVAILABLE: 'COORDINATOR_LOAD_IN_PROGRESS' },
+  // The coordinator may have moved to a broker that only the client can reach.
+  OffsetFetchInSplit: { COORDINATOR_NOT_AVAILABLE: 'NOT_COORDINATOR' },
 } satisfies Readonly<Record<string, ErrorOverrides>>;
 
 /**

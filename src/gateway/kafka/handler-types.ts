@@ -24,10 +24,8 @@ export interface ClientFacts {
    * clients that do not send a name.
    */
   softwareName: string;
-  /** The correlation id of the connection's ApiVersions request, once it has sent one. */
-  handshakeId?: number;
-  /** True from the connection's JoinGroup request until its SyncGroup. */
-  isJoining?: boolean;
+  /** True once the connection has sent an ApiVersions request. */
+  hasHandshake?: true;
   /**
    * The number of Fetch requests on this connection so far. It is used to rotate the partition that
    * each fetch reads first.

@@ -25,23 +25,29 @@ const BOOTSTRAP_REQUESTS_MAX = 10;
 const STALE = 'the metadata of this broker may be out of date; try another one';
 
 /**
- * A referral would keep some consumers out of their group: librdkafka until its next periodic
- * refresh, and kafkajs, which drops a coordinator that is not listed, for a session timeout. So these
- * wait for a broker that is behind. Returns true if a broker that is cut off should respond with the
- * partitions that it knows, which have no leaders and so make librdkafka ask another.
+ * A referral would stop some consumers. librdkafka stays out of its group until its next periodic
+ * refresh. A kafkajs group leader asks any broker that it is connected to, and assigns no partitions
+ * of a topic that is missing. Its request looks like a producer's. So both libraries wait for a
+ * broker that is behind.
+ *
+ * Returns true if a broker that is cut off should respond with the partitions that it knows, which
+ * have no leaders and so make librdkafka ask another.
  */
-export async function holdConsumer(
+export async function holdWhileBehind(
   { body }: Request,
   isFirst: boolean,
   { workarounds, client, broker, redirect, leaving }: CallContext,
 ): Promise<boolean> {
   if (body.topics?.length === 0) return false;
   const wouldStall = workarounds.stallsWithoutMetadata === true && !body.allowAutoTopicCreation;
-  if (wouldStall || (workarounds.failsOnTopicError && client.isJoining))
+  if (wouldStall || (workarounds.failsOnTopicError && !isSeed(isFirst, client)))
     await redirect.holdWhile(() => broker.metadataStatus() === 'behind' && !leaving.aborted);
-  // A tool such as kcat takes its first response as final. A group member repeats a request twice.
-  const isFirstEver = isFirst && client.handshakeId === 1;
-  return wouldStall && !isFirstEver;
+  return wouldStall && broker.metadataStatus() !== 'current';
+}
+
+/** True for a new kafkajs client, which sends ApiVersions only on its first connection. */
+function isSeed(isFirst: boolean, client: CallContext['client']): boolean {
+  return isFirst && client.hasHandshake === true;
 }
 
 export async function referral(
@@ -59,11 +65,11 @@ export async function referral(
   if (failsOnTopicError) {
     // kafkajs asks one of the listed brokers for a topic that is missing. Only its admin client, which
     // never allows auto-creation, and a regex subscription would take the response as final, unless
-    // it comes from the seed. Only there does another request, ApiVersions, come first.
+    // it comes from the seed.
     const asksAgain = body.topics !== null && body.allowAutoTopicCreation;
     const others = nodes.filter(({ nodeId }) => nodeId !== cluster.nodeId);
-    const isSeed = isFirst && at.client.handshakeId !== undefined;
-    if ((asksAgain || isSeed) && others.length > 0) return { ...response(others), topics: [] };
+    if ((asksAgain || isSeed(isFirst, at.client)) && others.length > 0)
+      return { ...response(others), topics: [] };
     return at.redirect.disconnect(STALE);
   }
   const isNew = isFirst && correlationId <= BOOTSTRAP_REQUESTS_MAX;

@@ -58,7 +58,7 @@ const CONSUMER_REQUESTS: [version: number, topics: Topics][] = [
 
 async function partitionsFor({ raw }: ProfiledClient, version: number, topics: Topics) {
   const response = await raw.ask('Metadata', version, { topics, allowAutoTopicCreation: false });
-  return response.topics.find(({ name }) => name === SPREAD)!.partitions;
+  return response.topics.findLast(({ name }) => name === SPREAD)!.partitions;
 }
 
 function write({ raw, profile }: ProfiledClient, name: string): Promise<string> {
@@ -92,16 +92,27 @@ describe('a broker that is cut off from its peers', () => {
       });
     }));
 
-  test('disconnects a client that knows the others, and kcat, without a topic error', () =>
+  test('disconnects a client that knows the others, without a topic error', () =>
     split(async ({ cut, wait, connect }) => {
       const running = await connect('librdkafka');
       await metadata(running);
       cut(1, 2, 3);
       await wait(5000);
       await expect(metadata(running)).rejects.toThrow('closed');
+    }));
+
+  test('gives kcat, which reads only the first entry, an error and no partition count', () =>
+    split(async ({ cut, wait, connect }) => {
+      cut(1, 2, 3);
+      await wait(5000);
       const { raw } = await connect('librdkafka');
-      const request = { topics: [{ name: SPREAD }], allowAutoTopicCreation: false };
-      await expect(raw.ask('Metadata', 9, request)).rejects.toThrow('closed');
+      const firstEntry = async (name: string) => {
+        const request = { topics: [{ name }], allowAutoTopicCreation: false };
+        const [first] = (await raw.ask('Metadata', 4, request)).topics;
+        return [nameOf(first!), first!.partitions.length];
+      };
+      expect(await firstEntry(LOCAL)).toEqual(['ok', 1]);
+      expect(await firstEntry(SPREAD)).toEqual(['LEADER_NOT_AVAILABLE', 0]);
     }));
 
   test.each(CONSUMER_REQUESTS)(
@@ -111,7 +122,6 @@ describe('a broker that is cut off from its peers', () => {
         cut(1, 2, 3);
         await wait(5000);
         const client = await connect('librdkafka');
-        await client.raw.ask('Metadata', version, { topics: [] });
         const partitions = await partitionsFor(client, version, topics);
         expect(partitions.map(({ leaderId }) => leaderId)).toEqual([-1, -1, -1]);
       }),
@@ -175,17 +185,12 @@ describe('with one broken link', () => {
       }),
   );
 
-  test('kafkajs waits for a coordinator that is behind while it joins a group', () =>
+  test('kafkajs is referred by its seed once, and then waits, because it may lead a group', () =>
     split(async (world) => {
       await leaveSecondBehind(world);
       const client = await world.connect('kafkajs', 2);
-      await client.raw.ask('JoinGroup', 5, {
-        groupId: 'any',
-        sessionTimeoutMs: 30_000,
-        memberId: '',
-        protocolType: 'consumer',
-        protocols: [{ name: 'range', metadata: new Uint8Array() }],
-      });
+      await client.raw.ask('ApiVersions', 2, {});
+      expect(await metadata(client)).toMatchObject({ brokers: [1, 3], leaders: undefined });
       const { brokers, leaders } = await metadata(client);
       expect(brokers).toContain(2);
       expect(leaders).toHaveLength(4);
@@ -227,6 +232,10 @@ describe('with one broken link', () => {
       await wait(2000);
       expect(await coordinatorAt(asked)).toBe('disconnected');
       expect(await coordinatorAt(old)).toBe(next);
+      // After COORDINATOR_LOAD_IN_PROGRESS, a client would keep asking this broker.
+      const { raw } = await connect('kafkajs', asked);
+      const fetched = await raw.ask('OffsetFetch', 4, { groupId: 'any', topics: null });
+      expect(nameOf(fetched)).toBe('NOT_COORDINATOR');
     }));
 
   test.each([

@@ -59,10 +59,10 @@ function featuresOf(finalizedFeaturesEpoch: number, levels: Readonly<Record<stri
 }
 
 export const apiVersions: Handler<'ApiVersions'> = async (
-  { version, body, correlationId },
+  { version, body },
   { client, served, broker },
 ) => {
-  client.handshakeId = correlationId;
+  client.hasHandshake = true;
   const { clientSoftwareName, clientSoftwareVersion } = body;
   if (version >= 3) {
     if (!SOFTWARE.test(clientSoftwareName) || !SOFTWARE.test(clientSoftwareVersion)) {

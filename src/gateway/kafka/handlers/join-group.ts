@@ -12,7 +12,6 @@ export const joinGroup: Handler<'JoinGroup'> = async ({ version, clientId, body 
   // The response's `protocolName` cannot be null before v7.
   const noProtocol = version >= 7 ? null : '';
   const nothing = { leader: '', protocolName: noProtocol, memberId: body.memberId, members: [] };
-  at.client.isJoining = true;
   try {
     const joined = await at.broker.own.group(
       {

@@ -23,7 +23,7 @@ import { lostNodes } from '../librdkafka-workaround.ts';
 import { oneLeaderFor } from '../kafkajs-workaround.ts';
 import { isNameHidden, NO_ID } from '../topic-ids.ts';
 import { describedPartition } from '../partition-metadata-responses.ts';
-import { holdConsumer, referral } from '../referral.ts';
+import { holdWhileBehind, referral } from '../referral.ts';
 import { unlessUnavailable } from '../../../api/stale-descriptions.ts';
 
 type TopicDraft = ResponseDraft<'Metadata'>['topics'][number];
@@ -35,11 +35,13 @@ export const metadata: Handler<'Metadata'> = async (request, at) => {
   const requested = version === 0 && body.topics?.length === 0 ? null : body.topics;
   const mayCreate = at.autoCreatesTopics && body.allowAutoTopicCreation;
   const isFirst = at.redirect.isFirstMetadata();
-  const allowStale = await holdConsumer(request, isFirst, at);
-  const found: readonly RequestedTopic[] | undefined =
+  const needsPartitions = await holdWhileBehind(request, isFirst, at);
+  const find = (allowStale: boolean): Promise<readonly RequestedTopic[] | undefined> =>
     requested === null
-      ? await allTopics(at, allowStale)
-      : await requestedTopics(requested, { version, at, mayCreate, allowStale });
+      ? allTopics(at, allowStale)
+      : requestedTopics(requested, { version, at, mayCreate, allowStale });
+  const current = await find(false);
+  const found = needsPartitions ? withErrorsFirst(await find(true), current) : current;
   const cluster = await clusterOf(at.broker);
   const nodes = kafkaNodes(cluster, at.nodeOf);
   // This broker knows nothing of the cluster yet, so the client should ask another one.
@@ -129,7 +131,26 @@ async function requestedTopics(
 function isRefused(found: readonly RequestedTopic[], { broker }: CallContext): boolean {
   if (broker.metadataStatus() === 'current') return false;
   if (found.length === 0) return false;
-  return found.every((one) => 'hidden' in one || one.error !== undefined);
+  return found.every(isError);
+}
+
+function isError(topic: RequestedTopic): boolean {
+  return 'hidden' in topic || topic.error !== undefined;
+}
+
+/**
+ * Gives a topic two entries if only stale metadata describes it. kcat sends the same request as a
+ * group member, and would read too few partitions and report success. But it looks at the first
+ * entry, while librdkafka keeps the last.
+ */
+function withErrorsFirst(
+  stale: readonly RequestedTopic[] | undefined,
+  current: readonly RequestedTopic[] = [],
+): RequestedTopic[] | undefined {
+  return stale?.flatMap((topic, index) => {
+    const first = current[index];
+    return first && isError(first) && !isError(topic) ? [first, topic] : [topic];
+  });
 }
 
 function lacksLeader({ error, partitions }: TopicDescription): boolean {

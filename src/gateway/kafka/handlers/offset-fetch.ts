@@ -56,7 +56,8 @@ async function fetchGroup(
     const names = topics && (await namesOf(topics, version, context.broker));
     return await fetchNamed(requested, names, version, context);
   } catch (error) {
-    const { errorCode } = groupError(error, 'OffsetFetch');
+    const isPartial = context.broker.connectivity().isPartial();
+    const { errorCode } = groupError(error, isPartial ? 'OffsetFetchInSplit' : 'OffsetFetch');
     const failed = version === 1 ? (topics ?? []) : [];
     return { groupId, errorCode, topics: failed.map((topic) => failedTopic(topic, errorCode)) };
   }

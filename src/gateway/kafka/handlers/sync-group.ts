@@ -8,7 +8,6 @@ import { identityOf } from '../group-request-conversion.ts';
 
 export const syncGroup: Handler<'SyncGroup'> = async ({ body }, at) => {
   const { protocolType, protocolName, assignments } = body;
-  at.client.isJoining = false;
   try {
     const synced = await at.broker.own.group(
       {
