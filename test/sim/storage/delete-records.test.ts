@@ -80,7 +80,7 @@ describe('deleted records', () => {
   });
 
   test('do not reappear on a broker after the partition is reassigned away from that broker and then back to it', async () => {
-    await inWorld({ brokers: 4 }, async (world) => {
+    await inWorld({ brokers: 3 }, async (world) => {
       const { cluster, simulation } = world;
       const { leader } = await withRecords(world);
       await cluster.broker(leader).own.deleteRecords({ ...TP, beforeOffset: SEVEN });
@@ -88,7 +88,7 @@ describe('deleted records', () => {
       await pause(simulation, 3000);
       const admin = cluster.broker(1);
       for (const replicas of [
-        [1, 2, 4],
+        [1, 2],
         [1, 2, 3],
       ]) {
         await admin.ask(movePartitions, { moves: [{ ...TP, replicas }], reason: 'test' });

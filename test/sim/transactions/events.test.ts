@@ -65,6 +65,12 @@ describe.each(OUTCOMES)('a transaction that later ends with "%s"', (outcome) => 
       await producer.send(A, 'open');
       await producer.sendOffset(GROUP, A, 5);
       await stage.plain(A, 'plain');
+      // A snapshot of the groups is stored only when the next one is taken.
+      const other = await stage.producer('other');
+      for (let n = 0; n < 10; n += 1) {
+        await other.sendOffset('others', A, n);
+        await other.end('commit');
+      }
       await stage.pause(500);
       await stage.blackout();
       expect(await stage.values(A)).toEqual([]);
