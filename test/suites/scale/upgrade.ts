@@ -8,6 +8,7 @@
  *
  * The upgrades from recent releases also have an archive, clients of both releases, and retries
  * that wait in their topics from before the first restart until after the upgrade is finalized.
+ * The upgrade from the last release runs on three brokers and on five.
  *
  * A separate, shorter test upgrades from the earlier multithreaded release. Set `UPGRADE_FROM` to a
  * commit to test only that release.
@@ -51,8 +52,9 @@ export async function showUpgrade(tell: (line: string) => void): Promise<string>
   const { UPGRADE_FROM: only } = process.env;
   for (const release of only === undefined ? RELEASES : [releaseAt(only)]) {
     results.push(
-      await (release === WITH_THREADS ? upgradeFromThreads(tell) : upgradeFrom(release, tell)),
+      await (release === WITH_THREADS ? upgradeFromThreads(tell) : upgradeFrom(release, 3, tell)),
     );
+    if (release === RECENT_RELEASES.at(-1)) results.push(await upgradeFrom(release, 5, tell));
   }
   return results.join('; ');
 }
@@ -99,24 +101,29 @@ async function upgradeFromThreads(tell: (line: string) => void): Promise<string>
   );
 }
 
-async function upgradeFrom(release: Release, tell: (line: string) => void): Promise<string> {
+async function upgradeFrom(
+  release: Release,
+  brokers: number,
+  tell: (line: string) => void,
+): Promise<string> {
   const { commit, level } = release;
   const [released, current] = [commandOf(release, tell), await builtCommand()];
-  const commands = new Map([1, 2, 3].map((nodeId) => [nodeId, released]));
+  const commands = new Map<number, string>();
   const root = mkdtempSync(join(tmpdir(), 'flotilla-upgrade-'));
   using _ = { [Symbol.dispose]: () => rmSync(root, { recursive: true, force: true }) };
   const archiveUrl = pathToFileURL(join(root, 'archive')).href;
   const isRecent = RECENT_RELEASES.includes(release);
   await using cluster = await ClusterProcesses.start({
-    commandOf: (id) => commands.get(id)!,
+    brokers,
+    commandOf: (id) => commands.get(id) ?? released,
     waitMsMax: WAIT_MS_MAX,
     settings: isRecent
       ? { 'remote.storage.url': archiveUrl, 'remote.upload.interval.ms': 2000 }
       : {},
   });
   await using clients = isRecent ? await MixedClients.start(cluster, released) : undefined;
-  await cluster.createTopic('numbers', PARTITIONS);
-  const history = new History(cluster, 'numbers', PARTITIONS);
+  await cluster.createTopic('numbers', brokers);
+  const history = new History(cluster, 'numbers', brokers);
   await using group = await ConvertedGroup.start(cluster, 'numbers');
   for (const command of [current, released, current]) {
     for (const nodeId of cluster.nodeIds) {
@@ -170,7 +177,7 @@ async function upgradeFrom(release: Release, tell: (line: string) => void): Prom
     }
   }
   return (
-    `three brokers upgraded from ${commit} to this release, rolled back, and upgraded again under load: ` +
+    `${brokers} brokers upgraded from ${commit} to this release, rolled back, and upgraded again under load: ` +
     `${showCount(figures.acknowledged)} records acknowledged, 0 lost, ${figures.refused} rejected, ${figures.unknown} with an unknown outcome; once the upgrade was finalized, a partition moved, ${transacted}, ${converted}, and ${compacted}${mixed}`
   );
 }
