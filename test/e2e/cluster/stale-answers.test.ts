@@ -196,11 +196,12 @@ async function change(cluster: TestCluster): Promise<void> {
     broker.addPartitions('orders', 4, { placed: placed(3) }),
     broker.addPartitions('keyed', 4, { placed: placed(3) }),
     broker.alterTopicConfig('keyed', { 'max.message.bytes': '100000' }),
-    broker.createTopic({ name: 'fresh', placed: placed(4) }),
     broker.createTopic({ name: 'single', placed: [[1]] }),
     broker.ask(deleteAcls, [{ principal: 'User:eve' }]),
     addAcls(cluster, 'allow User:ann read topic orders'),
   ]);
+  // It comes last, so a broker that knows it has all changes.
+  await broker.createTopic({ name: 'fresh', placed: placed(4) });
   const kafka = cluster.kafka({ brokers: [cluster.urls[0]!], logLevel: 0 });
   const messages = Array.from({ length: RECORDS }, (_, n) => ({
     key: `k${n}`,
@@ -241,13 +242,13 @@ async function moveLeaders(cluster: TestCluster): Promise<void> {
 function hasNoticed(cluster: TestCluster): boolean {
   const { broker, memberParts } = nodeOf(cluster, X);
   const { image } = memberParts.metadata;
-  const leadsOrders = broker.own
+  const leadsReplicated = broker.own
     .describeLogs()
-    .logs.some((log) => log.isLeader && log.topic === 'orders');
+    .logs.some((log) => log.isLeader && log.topic !== 'single');
   const status = broker.metadataStatus();
   return status === 'current'
     ? image.topic('fresh') !== undefined
-    : status !== 'cut-off' || !leadsOrders;
+    : status !== 'cut-off' || !leadsReplicated;
 }
 
 class TryAgain extends Error {}
