@@ -96,8 +96,8 @@
 # Allows listeners without authentication on addresses that other machines can reach.
 # allow.unauthenticated: false
 
-# Accepts passwords although this broker has not reached a controller since it started. Its users
-# and ACLs may then be out of date, so set this only to run cluster recover.
+# Accepts passwords and applies ACLs although this broker has not reached a controller since it
+# started. Its users and ACLs may then be out of date, so set this only to run cluster recover.
 # allow.stale.logins: false
 
 # The web origins, such as https://console.example.org, whose pages may open a WebSocket to this

@@ -135,7 +135,7 @@ export const SETTINGS = {
   'allow.stale.logins': {
     schema: z.boolean(),
     default: false,
-    doc: 'Accepts passwords although this broker has not reached a controller since it started. Its users and ACLs may then be out of date, so set this only to run `cluster recover`.',
+    doc: 'Accepts passwords and applies ACLs although this broker has not reached a controller since it started. Its users and ACLs may then be out of date, so set this only to run `cluster recover`.',
   },
   'allowed.origins': {
     schema: z.array(z.string()),
