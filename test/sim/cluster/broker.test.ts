@@ -242,6 +242,16 @@ describe('in a simulated cluster', () => {
     });
   });
 
+  test('a rejection in the past does not make a broker unready when one of its peers is down', async () => {
+    await inWorld({ brokers: 3 }, async ({ simulation, cluster }) => {
+      const node = cluster.node(1);
+      node.replicas.peers['theirReason'] = 'broker 1 is not a member of this cluster';
+      cluster.kill(3);
+      await pause(simulation, 3000);
+      expect(node.readiness()).toEqual([]);
+    });
+  });
+
   test("a follower resets its log to the leader's log start if retention deleted the records that it missed while it was down", async () => {
     const settings = { 'log.retention.check.interval.ms': 1000 };
     await inWorld({ brokers: 3, settings }, async ({ simulation, cluster }) => {

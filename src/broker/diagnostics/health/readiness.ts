@@ -28,9 +28,10 @@ export function readinessOf({
 }: ReadinessModules): readonly string[] {
   const reasons: string[] = [];
   const { refusal, isolation } = host.peers;
-  if (refusal !== undefined) reasons.push(`The other brokers reject this one: ${refusal}.`);
   if (lookup.known(METADATA_PARTITION) === undefined) {
-    if (refusal === undefined && isolation !== undefined) {
+    // A refusal may be old, or come from a stray process, so it only explains a missing leader.
+    if (refusal !== undefined) reasons.push(`The other brokers reject this one: ${refusal}.`);
+    else if (isolation !== undefined) {
       const isHungUpOn = callsPlain && isolation.includes('closed during the handshake');
       const hint = isHungUpOn
         ? '; either they have no data yet, which their /readyz explains, or they require TLS and peer.ssl is off here'
