@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 import { existsSync } from 'node:fs';
+import { access } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 import type { BrokerConfig } from '../../config/resolved-config.ts';
@@ -210,6 +211,13 @@ function registerStop(broker: Command): void {
       // meta properties file yet. Stop it without reading its node id from that file.
       if (!existsSync(resolve(dataDir, META_PROPERTIES)) && (await stopBroker(dataDir))) {
         return printResult(options, { wasRunning: true }, 'The broker has stopped.');
+      }
+      // Unlike `existsSync`, this does not take a directory of another user for an empty one.
+      if (await access(resolve(dataDir, META_PROPERTIES)).catch(({ code }) => code === 'ENOENT')) {
+        throw new CliError(
+          `${dataDir} is not the data directory of a broker.`,
+          'name the directory with --data or --config, as when the broker was started.',
+        );
       }
       const { nodeId } = await readMetaProperties(new NodeDisk(), dataDir);
       // With `--brokers N`, stop the supervisor process. If only the broker were stopped, the

@@ -146,6 +146,7 @@ describe('the CLI reports a one-sentence error for', () => {
     ).toBe(
       `Error: ${empty} is not formatted.\nNext: format it with: npx flotilla broker format --data ${empty} ...\n`,
     );
+    expect(await refused('broker', 'stop', '--data', empty)).toContain('with --data or --config');
     const { configPath, dataPath } = cluster.place(1);
     expect(await refused('broker', 'start', '--config', configPath)).toContain(
       `Error: ${dataPath} is in use (process ${cluster.pidOf(1)} holds the lock`,
