@@ -3,7 +3,8 @@
  * (metadata/metadata-feature-level.ts).
  */
 import type { BrokerApi } from '../api/broker-api.ts';
-import { listBrokers } from '../broker/admin-operation-registry.ts';
+import { listBrokers, listLoads } from '../broker/admin-operation-registry.ts';
+import { successesIn } from '../cluster/query-result.ts';
 import { CliError } from './cli-error.ts';
 
 export interface UpgradeState {
@@ -34,7 +35,31 @@ export function upgradeStateOf(
   }
   const isMixed = members.some((broker) => broker.level > reached);
   if (!isMixed) return { sentence: 'The cluster is up to date.', older: [], canFinish: false };
-  const older = members.filter((broker) => broker.level === reached).map(({ nodeId }) => nodeId);
+  return waitingFor(members.filter((broker) => broker.level === reached));
+}
+
+/** Releases can share a metadata level. Undefined unless the running brokers report several versions. */
+export async function readVersionState(
+  broker: Pick<BrokerApi, 'ask'>,
+): Promise<UpgradeState | undefined> {
+  // The earliest releases do not know this request.
+  const loads = successesIn(await broker.ask(listLoads, {}).catch(() => []));
+  return versionStateOf(
+    loads.flatMap(({ nodeId, own: { version } }) => (version ? { nodeId, version } : [])),
+  );
+}
+
+export function versionStateOf(
+  brokers: readonly { readonly nodeId: number; readonly version: string }[],
+): UpgradeState | undefined {
+  const older = brokers.filter(({ version }) =>
+    brokers.some((other) => version.localeCompare(other.version, 'en', { numeric: true }) < 0),
+  );
+  return older.length === 0 ? undefined : waitingFor(older);
+}
+
+function waitingFor(brokers: readonly { readonly nodeId: number }[]): UpgradeState {
+  const older = brokers.map(({ nodeId }) => nodeId);
   const who = older.length === 1 ? `broker ${older[0]} runs` : `brokers ${older.join(', ')} run`;
   const sentence = `The upgrade is not complete: ${who} an older version.`;
   return { sentence, older, canFinish: false };

@@ -27,7 +27,7 @@ import {
   readFromCluster,
   type ReadingOptions,
 } from '../output-options.ts';
-import { readUpgradeState } from '../rolling-upgrade-progress.ts';
+import { readUpgradeState, readVersionState } from '../rolling-upgrade-progress.ts';
 
 export function registerClusterMoves(cluster: Command): void {
   addMoveOptions(
@@ -72,15 +72,18 @@ export function registerClusterMoves(cluster: Command): void {
         changeCluster(options, (broker) => broker.ask(finalizeUpgrade, { isAutomatic: false }));
       await retrying(finalize, { giveUpAfterMs: REGISTERED_MS_MAX, mayRepeat: isOldVersion });
     }
-    const { sentence, older, canFinish } = await readFromCluster(options, readUpgradeState);
+    const [byLevel, byVersion] = await readFromCluster(options, (broker) =>
+      Promise.all([readUpgradeState(broker), readVersionState(broker)]),
+    );
+    const { sentence, older } = byLevel.older.length > 0 ? byLevel : (byVersion ?? byLevel);
     // Check for brokers on the older version even if the finalize request succeeded. A metadata
     // leader that itself runs the older version finds nothing to finalize, so it reports success.
-    if (options.finalize === true && older.length > 0)
+    if (options.finalize === true && byLevel.older.length > 0)
       throw new CliError(
         sentence,
         'restart every broker with the new version, then run this command again.',
       );
-    await printResult(options, { olderBrokers: older, canFinalize: canFinish }, sentence);
+    await printResult(options, { olderBrokers: older, canFinalize: byLevel.canFinish }, sentence);
   });
 }
 

@@ -26,6 +26,7 @@ import {
   METADATA_LEVEL,
   TRANSACTIONS_LEVEL,
 } from '../../../src/metadata/metadata-feature-level.ts';
+import { packageVersion } from '../../../src/nodejs/package-version.ts';
 import { builtCommand } from '../../support/built-command.ts';
 import { ClusterProcesses } from '../../support/cluster-processes.ts';
 import { flotilla } from '../../support/run-command.ts';
@@ -125,12 +126,18 @@ async function upgradeFrom(
   await cluster.createTopic('numbers', brokers);
   const history = new History(cluster, 'numbers', brokers);
   await using group = await ConvertedGroup.start(cluster, 'numbers');
+  const env = { FLOTILLA_BROKERS: cluster.urls.join(',') };
   for (const command of [current, released, current]) {
     for (const nodeId of cluster.nodeIds) {
       await history.progress(300);
       commands.set(nodeId, command);
       await cluster.restart(nodeId);
       await cluster.waitHealthy();
+      if (isRecent && release.version !== packageVersion() && nodeId === 1) {
+        await cluster.until('`cluster upgrade` reports the older brokers', async () =>
+          (await flotilla(['cluster', 'upgrade'], { env })).stdout.includes('an older version'),
+        );
+      }
     }
     await clients?.trim();
     await history.progress(300);
@@ -148,7 +155,6 @@ async function upgradeFrom(
   if (level < COMPACTION_LEVEL) await refuseCompaction(cluster);
   if (level < TRANSACTIONS_LEVEL) await refuseTransactions(cluster, tell);
   if (level < GROUPS_LEVEL) await group.refuseConversion();
-  const env = { FLOTILLA_BROKERS: cluster.urls.join(',') };
   const finalized = await flotilla(['cluster', 'upgrade', '--finalize'], { env });
   if (finalized.code !== 0) throw new Error(finalized.stderr);
   await (await cluster.client()).ask(movePartitions, { moves: move, reason: 'shown' });

@@ -7,7 +7,7 @@ import { type Check, renderChecks } from '../../../src/cli/doctor/check-result.t
 import { kafkaAddressesFor, markConsequences } from '../../../src/cli/doctor/check-live-cluster.ts';
 import { groupChecks } from '../../../src/cli/doctor/group-checks.ts';
 import { agreementChecks } from '../../../src/cli/doctor/drift-checks.ts';
-import { upgradeStateOf } from '../../../src/cli/rolling-upgrade-progress.ts';
+import { upgradeStateOf, versionStateOf } from '../../../src/cli/rolling-upgrade-progress.ts';
 import { nodeId } from '../../../src/model/ids.ts';
 
 const METRICS = `flotilla_disk_available_bytes 50
@@ -120,6 +120,13 @@ test('during an upgrade, doctor reports that some brokers run an older version, 
   const upgraded = members.map(({ nodeId: id }) => ({ nodeId: id, level: 3 }));
   const [versions] = agreementChecks(all, upgradeStateOf(2, upgraded));
   expect(versions).toMatchObject({ isOk: true, finding: expect.stringContaining('--finalize') });
+});
+
+test('an upgrade is in progress while a broker runs an older version with the same features', () => {
+  const stateOf = (...versions: string[]) =>
+    versionStateOf(versions.map((version, at) => ({ nodeId: at + 1, version })));
+  expect(stateOf('0.9.0', '0.10.0', '0.9.0')?.older).toEqual([1, 3]);
+  expect(stateOf('0.10.0', '0.10.0')).toBeUndefined();
 });
 
 test('doctor reports a problem once, with its fix, even if it makes several checks fail', () => {
