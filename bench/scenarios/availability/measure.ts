@@ -11,10 +11,11 @@ import type { Fault } from './faults.ts';
 import { keyOf, PROBE, type Gap, type Window } from './history.ts';
 import { Probe } from './probe.ts';
 
-const LOAD = { topic: 'load', partitions: 12, recordBytes: 1024, producers: 4, rateEach: 0 };
+/** Kafka handles one request per connection at a time, so a few producers do not saturate it. */
+const LOAD = { topic: 'load', partitions: 12, recordBytes: 1024, producers: 20, rateEach: 0 };
 const OVERLOAD_FACTOR = 5;
 /** Small batches warm up the same code, without leaving gigabytes for the kernel to write back. */
-const WARM_UP_LOAD = { recordBytes: 100, 'batch.size': 2048 };
+const WARM_UP_LOAD = { producers: 4, recordBytes: 100, 'batch.size': 2048 };
 const SUSTAINED_SECONDS = 10;
 const QUIET_SECONDS = 2;
 const START_MS_MAX = 60_000;
@@ -93,11 +94,8 @@ export async function measure(
       restarted: NODE_IDS,
       hold: () => wait(seconds * scale),
       overload: async () => {
-        const rateEach = Math.ceil(sustainedPerSecond / LOAD.producers);
-        overloadedPerSecond = await load(seconds, {
-          producers: OVERLOAD_FACTOR * LOAD.producers,
-          rateEach,
-        });
+        const rateEach = Math.ceil((OVERLOAD_FACTOR * sustainedPerSecond) / LOAD.producers);
+        overloadedPerSecond = await load(seconds, { rateEach });
       },
       waitInSync,
     });
