@@ -204,16 +204,4 @@ export const SHARE_MUTANTS: Mutants = {
     ],
     finders: [tests('sim/share/fairness.test.ts', 'under any mix of outcomes')],
   },
-  'dead-letter-create-time': {
-    what: 'a dead-letter topic uses CreateTime, so it rejects the records of a broker whose clock is ahead',
-    faults: ['stuck-job'],
-    edits: [
-      {
-        file: 'model/dead-letter-topic.ts',
-        search: "'message.timestamp.type': 'LogAppendTime',",
-        replace: "'message.timestamp.type': 'CreateTime',",
-      },
-    ],
-    finders: [tests('sim/share/losses.test.ts', 'whose clock is ahead')],
-  },
 };

@@ -18,13 +18,16 @@ function mutant(
 }
 
 export const STREAM_MUTANTS: Mutants = {
-  'stream-append-resent': mutant(
-    'an append to a stream is sent again after a lost response, although its record was committed',
-    'unknown-as-failed',
-    'write-forwarding.ts',
-    'if (outcome !== undefined) return outcome;',
-    '',
-  ),
+  'stream-append-resent': {
+    ...mutant(
+      'an append to a stream is sent again after a lost response, although its record was committed',
+      'unknown-as-failed',
+      'write-forwarding.ts',
+      'if (outcome !== undefined) return outcome;',
+      '',
+    ),
+    finders: [{ kind: 'tests', file: 'sim/streams/streams.test.ts', title: 'response is lost' }],
+  },
   'stream-read-not-confirmed': mutant(
     'a broker reads a stream from its table without asking the leader for the end of the log',
     'stale-answer',
