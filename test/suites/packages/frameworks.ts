@@ -104,6 +104,7 @@ export async function checkHotReload(project: Project): Promise<void> {
   const admin = cluster.kafka().admin();
   await admin.connect();
   assert.equal((await admin.describeGroups(['kitchen'])).groups[0]!.members.length, 1);
+  await admin.disconnect();
 }
 
 export async function checkFrozenFunction(project: Project): Promise<void> {
