@@ -333,6 +333,10 @@ function limitsOf(plan: SwarmPlan): object {
   const swaps = plan.hasCompaction ? { swapIntervalMs: SWAP_INTERVAL_MS } : {};
   const host = {
     ...narrowLimits,
+    // A health check asks all other brokers at once.
+    ...(narrowLimits?.forwardedMax && {
+      forwardedMax: Math.max(narrowLimits.forwardedMax, plan.brokers),
+    }),
     abortedTransactionsMax,
     ...(plan.hasCompaction ? { cleanEndsMs: CLEAN_ENDS_MS } : {}),
   };
