@@ -11,7 +11,7 @@ import type { Fault } from './faults.ts';
 import { keyOf, PROBE, type Gap, type Window } from './history.ts';
 import { Probe } from './probe.ts';
 
-/** Kafka handles one request per connection at a time, so a few producers do not saturate it. */
+/** The sustained load and the overload have the same producers, and differ only in their rate. */
 const LOAD = { topic: 'load', partitions: 12, recordBytes: 1024, producers: 20, rateEach: 0 };
 const OVERLOAD_FACTOR = 5;
 /** Small batches warm up the same code, without leaving gigabytes for the kernel to write back. */
