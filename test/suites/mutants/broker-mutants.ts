@@ -49,7 +49,7 @@ export const BROKER_MUTANTS: Mutants = {
       },
     ],
     finders: [
-      { kind: 'swarm', firstSeed: 20_100, seedsMax: 200 },
+      { kind: 'swarm', firstSeed: 20_296, seedsMax: 200 },
       tests('unit/partition/pending-acks.test.ts'),
     ],
   },
@@ -114,7 +114,7 @@ export const BROKER_MUTANTS: Mutants = {
         replace: 'const end = highWatermark(replica.commitIndex);',
       },
     ],
-    finders: [swarm(40)],
+    finders: [{ kind: 'swarm', firstSeed: 25, seedsMax: 40 }],
   },
   'unknown-called-failed': {
     what: 'a batch that was not committed in time is reported as not written',

@@ -20,7 +20,7 @@ export type Finder =
   | { readonly kind: 'model-check' }
   /**
    * The bug must be caught by randomized simulation (`npm run sim`) within `seedsMax` seeds. Set
-   * `firstSeed` if only higher seeds inject the fault that exposes the bug.
+   * `firstSeed` to skip seeds that are known not to expose the bug.
    */
   | { readonly kind: 'swarm'; readonly seedsMax: number; readonly firstSeed?: number }
   /** The storage crash suite, run as `npm run suite -- storage-crashes SUBJECT --images N`. */

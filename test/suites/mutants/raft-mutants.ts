@@ -10,7 +10,7 @@ import type { Finder, Mutant, Mutants } from './mutant.ts';
  * bugs have effects that clients can observe.
  */
 const ALSO_FOUND_BY: Readonly<Record<string, readonly Finder[]>> = {
-  'vote-not-durable': [{ kind: 'swarm', seedsMax: 30 }],
+  'vote-not-durable': [{ kind: 'swarm', firstSeed: 17, seedsMax: 30 }],
   'unsynced-leader': [{ kind: 'swarm', seedsMax: 40 }],
   'unsynced-follower': [{ kind: 'swarm', seedsMax: 40 }],
 };

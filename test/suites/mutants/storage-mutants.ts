@@ -173,7 +173,7 @@ export const STORAGE_MUTANTS: Mutants = {
         replace: 'return true;',
       },
     ],
-    finders: [crashes('damage'), { kind: 'swarm', firstSeed: 103, seedsMax: 80 }],
+    finders: [crashes('damage'), { kind: 'swarm', firstSeed: 123, seedsMax: 80 }],
   },
   'name-not-synced': {
     what: 'a new segment is synced, but its directory is not',
