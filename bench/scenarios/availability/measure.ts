@@ -1,7 +1,9 @@
 /** Takes one system through the faults, while a probe writes and reads. */
+import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { promisify } from 'node:util';
 import { CliError } from '../../../src/cli/cli-error.ts';
 import type { BrokerNetwork } from '../../../test/support/broker-network.ts';
 import type { JavaClient } from '../../compare/java-client.ts';
@@ -10,6 +12,7 @@ import { NODE_IDS, type Brokers } from './brokers.ts';
 import type { Fault } from './faults.ts';
 import { keyOf, PROBE, type Gap, type Window } from './history.ts';
 import { Probe } from './probe.ts';
+import { sustainableRate } from './sustainable-rate.ts';
 
 /** The sustained load and the overload have the same producers, and differ only in their rate. */
 const LOAD = { topic: 'load', partitions: 12, recordBytes: 1024, producers: 20, rateEach: 0 };
@@ -74,7 +77,13 @@ export async function measure(
   const { history } = probe;
   if (!(await probe.catchUp(START_MS_MAX))) throw new CliError('The probe did not start.');
   await load(warmUpSeconds, WARM_UP_LOAD);
-  const sustainedPerSecond = await load(SUSTAINED_SECONDS);
+  const sustainedPerSecond = await sustainableRate(async () => {
+    const perSecond = await load(SUSTAINED_SECONDS);
+    log(`full load: ${Math.round(perSecond)} records/s`);
+    // Otherwise the kernel would write Kafka's records back during a later run or a fault.
+    await promisify(execFile)('sync', ['--file-system', directory]);
+    return perSecond;
+  });
   log(`warm; the sustainable load is ${Math.round(sustainedPerSecond)} records/s`);
 
   let overloadedPerSecond: number | undefined;

@@ -2,6 +2,7 @@
 // observe. Method: hand-written histories and samples.
 import { describe, expect, it } from 'vitest';
 import { History, PROBE } from '../../../bench/scenarios/availability/history.ts';
+import { sustainableRate } from '../../../bench/scenarios/availability/sustainable-rate.ts';
 import { renderTable } from '../../../bench/scenarios/availability/table.ts';
 import { trendsOf, type Sample } from '../../suites/scale/soak/trends.ts';
 
@@ -68,5 +69,18 @@ describe('the soak test', () => {
 
   it('accepts growth during the warm-up, and a single spike', () => {
     expect(growing((i) => (i === 55 ? 90 : Math.min(30, 10 + 2 * i)))).toEqual([]);
+  });
+});
+
+describe('the sustainable rate', () => {
+  const rateOf = (...rates: number[]) => sustainableRate(() => Promise.resolve(rates.shift() ?? 0));
+
+  it('is the highest of the runs up to the first that gains less than a tenth', async () => {
+    expect(await rateOf(7000, 23_000, 40_000, 42_000, 90_000)).toBe(42_000);
+    expect(await rateOf(45_000, 41_000, 90_000)).toBe(45_000);
+  });
+
+  it('is refused for a system that acknowledges nothing', async () => {
+    await expect(rateOf(0)).rejects.toThrow('did not settle in 8 runs');
   });
 });
