@@ -1,5 +1,6 @@
 import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import type { Address } from '../platform/network.ts';
+import { resetSocket } from '../transport/socket-reset.ts';
 
 /**
  * The port of one broker. It stays open between a kill and a restart, because another program could take it otherwise.
@@ -46,7 +47,7 @@ export class ReservedPort {
   /** Cuts all connections at once, like kill -9. */
   cut(): void {
     this.detach();
-    for (const socket of this.sockets) socket.resetAndDestroy();
+    for (const socket of this.sockets) resetSocket(socket);
   }
 
   async close(): Promise<void> {
@@ -56,7 +57,7 @@ export class ReservedPort {
   }
 
   private accept(socket: Socket): void {
-    if (this.take === undefined) return void socket.resetAndDestroy();
+    if (this.take === undefined) return resetSocket(socket);
     this.sockets.add(socket);
     socket.once('close', () => this.sockets.delete(socket));
     this.take(socket);

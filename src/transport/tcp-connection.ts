@@ -14,6 +14,7 @@ import {
 import { coalesce } from './coalesce-chunks.ts';
 import type { ReadTarget } from './read-target.ts';
 import { plainBytes } from '../base/bytes.ts';
+import { resetSocket } from './socket-reset.ts';
 
 /** The identity proved by the peer's certificate. */
 export type CertifiedIdentity = Pick<Connection, 'certifiedName' | 'isFor'>;
@@ -185,9 +186,7 @@ export class TcpConnection implements Connection {
 
   closeWithReset(reason: string): void {
     if (this.closeReason !== undefined) return;
-    // Node cannot reset a TLS socket, and crashes if the socket below one is reset.
-    if ('encrypted' in this.socket) this.socket.destroy();
-    else this.socket.resetAndDestroy();
+    resetSocket(this.socket);
     this.ended(reason);
   }
 

@@ -1,6 +1,7 @@
 /** A TCP proxy in front of one port that can cut connections on demand. */
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import type { AddressInfo } from 'node:net';
+import { resetSocket } from '../../src/transport/socket-reset.ts';
 import { HOST } from './free-ports.ts';
 
 interface Pair {
@@ -93,7 +94,7 @@ export class CuttingProxy implements AsyncDisposable {
 
   private end(pair: Pair): void {
     if (!this.pairs.delete(pair)) return;
-    pair.client.resetAndDestroy();
-    pair.server.resetAndDestroy();
+    resetSocket(pair.client);
+    resetSocket(pair.server);
   }
 }

@@ -5,6 +5,7 @@
  */
 import type { Socket } from 'node:net';
 import type { Random } from '../../../src/platform/random.ts';
+import { resetSocket } from '../../../src/transport/socket-reset.ts';
 
 const QUEUED_BYTES_MAX = 4 << 20;
 
@@ -89,8 +90,8 @@ export class Link {
   cut(): void {
     for (const { dialer, listener, pipes } of this.pairs) {
       for (const pipe of pipes) pipe.drop();
-      dialer.resetAndDestroy();
-      listener.resetAndDestroy();
+      resetSocket(dialer);
+      resetSocket(listener);
     }
   }
 
@@ -99,7 +100,7 @@ export class Link {
    * other end, so it can arrive at the same time as data from a new connection.
    */
   tear(): void {
-    for (const { dialer } of this.pairs) dialer.resetAndDestroy();
+    for (const { dialer } of this.pairs) resetSocket(dialer);
   }
 }
 

@@ -8,6 +8,7 @@ import { connect, createServer, type AddressInfo, type Server, type Socket } fro
 import { decodeHello } from '../../../src/host/peers/handshake-frame-codec.ts';
 import { SimRandom } from '../../../src/sim/sim-random.ts';
 import { FRAME_HEADER_BYTES } from '../../../src/base/frame-assembler.ts';
+import { resetSocket } from '../../../src/transport/socket-reset.ts';
 import type { BrokerPlace } from '../../support/cluster-processes.ts';
 import { Link } from './link.ts';
 
@@ -100,7 +101,7 @@ export class Proxy {
         socket.on('close', () => this.sockets.delete(socket));
       }
       // If nothing is listening, the dialer must see the same failure as without a proxy.
-      listener.once('error', () => dialer.resetAndDestroy());
+      listener.once('error', () => resetSocket(dialer));
       choose(dialer, listener);
     });
   }
