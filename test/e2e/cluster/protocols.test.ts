@@ -4,7 +4,6 @@
  * contain exactly the normal records.
  */
 import { randomBytes } from 'node:crypto';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import type { FlotillaConnection } from '../../../src/client/connection/node-connection.ts';
 import { encodeHello } from '../../../src/host/peers/handshake-frame-codec.ts';
@@ -160,7 +159,12 @@ describe('the HTTP and WebSocket port', () => {
     const fetch = { ...large, offset: 0, bytesMin: 0, bytesMax: 4 << 20, waitMsMax: 0 };
     for (let id = 2; id < 100; id += 1) socket.send(encodeRequest(id, { fetch })[0]!);
     const closed = closeCode(socket);
-    await sleep(2500);
+    const metrics = async (): Promise<string> => {
+      // The client cannot see pings, and must not be disconnected for that.
+      socket.pong();
+      return (await globalThis.fetch(`http://${HOST}:${cluster.place(1).httpPort}/metrics`)).text();
+    };
+    await expect.poll(metrics).toContain('flotilla_websocket_closes_total{code="1013"} 1');
     streamOf(socket).resume();
     // Whether the client still receives the close frame depends on how much it left unread.
     expect([1006, 1013]).toContain(await closed);
