@@ -6,7 +6,16 @@
  */
 import type { BytesLike } from '../types/bytes.ts';
 import { InvalidValue } from './errors.ts';
-import { differences, type Field, HIDDEN, isSame, kindOf, valueAt, withFields } from './fields.ts';
+import {
+  differences,
+  type Field,
+  HIDDEN,
+  isAbsent,
+  isSame,
+  kindOf,
+  valueAt,
+  withFields,
+} from './fields.ts';
 import { andThen, type MaybePromise, orElse } from './maybe-promise.ts';
 
 /** A value as it is stored, as the codec decodes it, and as a reader gets it. */
@@ -43,22 +52,30 @@ export class DefaultFiller {
   }
 
   fill(plain: Encoded, found: readonly Field[]): MaybePromise<BytesLike> {
-    const { constants, randomBeside } = this;
+    const { constants } = this;
     const fields =
       constants.size === 0
         ? found
         : found.filter(({ path, value }) => !isSame(constants.get(kindOf(path)), value));
     if (fields.length === 0) return plain.bytes;
+    // The schema may have changed `plain.input` in place, so only the bytes show what was given.
+    return andThen(this.runs.decode(plain.bytes), (input) =>
+      this.fillAbsent(
+        { ...plain, input },
+        fields.filter(({ path }) => isAbsent(input, path)),
+      ),
+    );
+  }
+
+  private fillAbsent(plain: Encoded, fields: readonly Field[]): MaybePromise<BytesLike> {
+    if (fields.length === 0) return plain.bytes;
     const all = unlessInvalid(() => this.runs.readBack(withFields(plain.input, fields)));
     return andThen(all, (filled) => {
-      const isKnown = (pair: string): boolean => randomBeside.has(pair);
+      const isKnown = (pair: string): boolean => this.randomBeside.has(pair);
       if (filled && pairsOf(fields, plain, filled).every(isKnown)) return filled.bytes;
-      // The schema may have changed `plain.input` in place.
-      return andThen(this.runs.decode(plain.bytes), (input) =>
-        andThen(
-          this.tryWith({ ...plain, input }, fields),
-          (kept) => kept?.bytes ?? this.fillSome({ ...plain, input }, fields),
-        ),
+      return andThen(
+        this.tryWith(plain, fields),
+        (kept) => kept?.bytes ?? this.fillSome(plain, fields),
       );
     });
   }

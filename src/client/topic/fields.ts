@@ -20,6 +20,13 @@ export function valueAt(root: unknown, path: Path): unknown {
   return path.reduce((value, key) => (value as Container | null | undefined)?.[key], root);
 }
 
+/** True if the path leads to an object that has no value for its last key. */
+export function isAbsent(root: unknown, path: Path): boolean {
+  const parent = valueAt(root, path.slice(0, -1)) as Container;
+  const key = path.at(-1)!;
+  return tagOf(parent) === 'Object' && (!Object.hasOwn(parent, key) || parent[key] === undefined);
+}
+
 /** The elements of an array have the same kinds of fields. */
 export function kindOf(path: Path): string {
   return path.join('.').replace(/\d+/g, '0');

@@ -98,8 +98,7 @@ function collectAdded(input: unknown, output: unknown, path: Path, added: Field[
   if (tag === 'Array' && before!['length'] !== after!['length']) return;
   for (const [key, value] of Object.entries(after!)) {
     const given = Object.hasOwn(before!, key) ? before![key] : undefined;
-    if (given == null && value !== undefined && value !== given)
-      added.push({ path: [...path, key], value });
+    if (given === undefined && value !== undefined) added.push({ path: [...path, key], value });
     else if (typeof given === 'object') collectAdded(given, value, [...path, key], added);
   }
 }

@@ -181,13 +181,101 @@ it('a random transform beside a constant default costs further runs only at firs
   expect(runs).toBe(2);
 });
 
-it('a default that replaces null is stored, and a transform of null is not', async () => {
-  const note = v.pipe(
-    v.nullable(v.string()),
-    v.transform((text) => `${text}!`),
+it('a null is stored as null, whatever the schema makes of it', async () => {
+  const reading = z
+    .number()
+    .nullable()
+    .transform((degrees) => degrees ?? 0);
+  expect(String(await topicWith(z.array(reading)).send([21, null, 23]))).toBe('[21,null,23]');
+  const { send } = topicWith(v.object({ id: v.nullish(v.string(), () => `id-${++count}`) }));
+  expect(String(await send({ id: null }))).toBe('{"id":null}');
+});
+
+const LEAVES = {
+  any: z.unknown().optional(),
+  constant: z.unknown().default(7),
+  random: z.unknown().default(() => `id-${++count}`),
+  object: z.unknown().default(() => ({ a: 1 })),
+  fallback: z
+    .unknown()
+    .optional()
+    .transform((given) => given ?? 0),
+  truthy: z
+    .unknown()
+    .optional()
+    .transform((given) => given || 'none'),
+  caught: z.number().catch(-1),
+  text: z.coerce.string(),
+  date: z.coerce.date().catch(new Date(0)),
+};
+/** Applications write steps that change their argument, too. */
+const STEPS = {
+  none: (row: Row) => row,
+  rename: ({ a, ...rest }: Row) => ({ ...rest, b: a }),
+  overwriteInPlace: (row: Row) => Object.assign(row, { a: 1 }),
+  nestInPlace: (row: Row) => Object.assign(row, { a: {} }),
+  deleteInPlace: (row: Row) => (delete row['b'], row),
+};
+const keyOf = <T extends object>(all: T) => fc.constantFrom(...(Object.keys(all) as (keyof T)[]));
+const leafValue = fc.oneof(fc.constantFrom(null, 0, '', false, '5'), fc.jsonValue({ maxDepth: 1 }));
+
+/** A schema, and the values that have its shape. */
+type Typed = readonly [z.ZodType, fc.Arbitrary<unknown>];
+
+function typed(depth: number): fc.Arbitrary<Typed> {
+  const leaf = keyOf(LEAVES).map((kind): Typed => [LEAVES[kind], leafValue]);
+  const inner = depth === 0 ? leaf : fc.oneof(leaf, typed(depth - 1));
+  const list = fc.tuple(inner, fc.boolean()).map(([[schema, values], reverses]): Typed => [
+    z
+      .array(schema)
+      .transform((all) => (reverses ? all.toReversed() : all))
+      .optional(),
+    fc.array(values, { maxLength: 3 }),
+  ]);
+  const row = fc
+    .tuple(inner, inner, leaf, keyOf(STEPS), keyOf(STEPS))
+    .map(([a, b, c, before, after]): Typed => [
+      z
+        .preprocess(STEPS[before], z.object({ a: a[0], b: b[0], c: c[0] }))
+        .transform((output) => STEPS[after](output as Row))
+        .optional(),
+      fc.record({ a: a[1], b: b[1], c: c[1], extra: leafValue }, { requiredKeys: [] }),
+    ]);
+  return fc.oneof(list, row, row);
+}
+
+/** Returns `stored` without the fields of objects that `given` lacks. */
+function withoutAdded(stored: unknown, given: unknown): unknown {
+  if (!(stored instanceof Object && given instanceof Object)) return stored;
+  const inner = (value: unknown, key: PropertyKey) => withoutAdded(value, Reflect.get(given, key));
+  if (Array.isArray(stored)) return stored.map(inner);
+  const kept = Object.entries(stored).filter(([key]) => Object.hasOwn(given, key));
+  return Object.fromEntries(kept.map(([key, value]) => [key, inner(value, key)]));
+}
+
+it('send only adds absent fields, and changes no value that the caller gave', async () => {
+  const cases = typed(2).chain(([schema, values]) =>
+    fc.tuple(
+      fc.constant(() => topicWith(schema)),
+      fc.array(values, { minLength: 3, maxLength: 3 }),
+    ),
   );
-  const { send } = topicWith(v.object({ id: v.nullish(v.string(), () => `id-${++count}`), note }));
-  expect(String(await send({ id: null, note: null }))).toMatch(/^\{"id":"id-\d+","note":null\}$/);
+  let filled = 0;
+  const property = fc.asyncProperty(cases, async ([topic, values]) => {
+    const { send } = topic();
+    for (const value of values) {
+      const given = JSON.stringify(value);
+      const stored = await send(value).then(String, (error: Error) => {
+        expect(error.name).toBe('FlotillaInvalidRecord');
+        return given;
+      });
+      expect(JSON.stringify(value)).toBe(given);
+      expect(JSON.stringify(withoutAdded(JSON.parse(stored), JSON.parse(given)))).toBe(given);
+      if (stored !== given) filled += 1;
+    }
+  });
+  await fc.assert(property, { numRuns: 1000 });
+  expect(filled).toBeGreaterThan(100);
 });
 
 const versioned = z.object({ v: z.number().default(1), amount: z.number() });
