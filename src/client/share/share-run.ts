@@ -177,6 +177,7 @@ export class ShareRun {
       delivery.abort(why, hasFailed ? { type: 'release', reason: why.message } : UNSTARTED);
       this.freeSlot(delivery);
     }
+    this.blocking.endWatch();
     await this.changed.wait({
       until: () => this.acquiredRecords.unconfirmed === 0,
       timeoutMs: FINAL_ACKS_MS_MAX,
@@ -236,7 +237,7 @@ export class ShareRun {
     this.assignSlots(this.prefetched.take(Math.max(this.context.concurrency - this.slots.size, 0)));
     // Check `takesJobs` in every iteration, because a handler may pause or stop the worker.
     while (this.waiting.length > 0 && this.takesJobs) {
-      if (blocking.state === 'probing') return;
+      if (blocking.isWaiting) return;
       // The locks of waiting jobs would run down during a block, and other workers may be idle.
       if (blocking.state === 'blocking' && !this.holdsOnly(1)) return this.putBackUnstarted();
       const delivery = this.waiting[0]!;
@@ -301,8 +302,7 @@ export class ShareRun {
     const isBlocking = this.blocking.state === 'blocking';
     if (!fetcher?.isOpen || fetcher.isBusy || this.backoff || !this.takesJobs) return;
     if (this.limiter?.isThrottled) return;
-    if (this.suspect || this.blocking.state === 'probing' || (isBlocking && !this.holdsOnly(0)))
-      return;
+    if (this.suspect || this.blocking.isWaiting || (isBlocking && !this.holdsOnly(0))) return;
     const unconfirmedMax =
       UNCONFIRMED_PER_SLOT * context.concurrency + UNCONFIRMED_AHEAD * this.prefetched.wanted;
     if (this.acquiredRecords.backlog >= unconfirmedMax) return;
@@ -407,7 +407,7 @@ export class ShareRun {
   /** Returns how long the job ran, if it was still running. */
   private freeSlot(delivery: AcquiredRecord): number | undefined {
     const tookMs = this.deadlines.end(delivery);
-    if (tookMs !== undefined) this.blocking.jobEnded(tookMs);
+    if (tookMs !== undefined) this.blocking.jobEnded();
     if (this.slots.delete(delivery)) this.wake();
     return tookMs;
   }

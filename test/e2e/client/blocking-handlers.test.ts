@@ -26,6 +26,7 @@ const CONSUMER = {
   options: SESSION,
   steps: [{ block: 1000 }],
 } as const;
+const LIMIT = /one job at a time|concurrently again/;
 const STRETCH = { wait: 1, block: 4000 };
 
 const ONCE: Record<string, Case> = {
@@ -70,7 +71,7 @@ beforeAll(async () => {
     const args = [script, client, cluster.url, JSON.stringify({ name, ...one })];
     const program = new Program([process.execPath, ...args], join(directory, name));
     lines[name] = [];
-    program.onLine((line) => lines[name]!.push(line));
+    program.onLine((line) => LIMIT.test(line) || lines[name]!.push(line));
     programs.push(program);
   }
 });

@@ -2,6 +2,7 @@
 // and a worker whose clock jumps in the handler.
 import { expect, it } from 'vitest';
 import type { Clock } from '../../../src/platform/clock.ts';
+import { sleep } from '../../../src/platform/timers.ts';
 import { ClientWorld, TOPIC } from '../../support/client-world.ts';
 
 function blockingClient(world: ClientWorld) {
@@ -12,7 +13,19 @@ function blockingClient(world: ClientWorld) {
     monotonic: () => real.monotonic() + blockedMs,
     setTimer: (delayMs, fire) => real.setTimer(delayMs, fire),
   };
-  return { kafka: world.kafka({ config: { clock } }), block: (ms: number) => (blockedMs += ms) };
+  const logs: string[] = [];
+  const kafka = world.kafka({
+    config: {
+      clock,
+      logLevel: 2,
+      logCreator:
+        () =>
+        ({ log }) =>
+          void logs.push(log.message),
+    },
+  });
+  const limits = () => logs.flatMap((text) => /one job at a time|concurrently/.exec(text) ?? []);
+  return { kafka, limits, block: (ms: number) => (blockedMs += ms) };
 }
 
 it('jobs that block and then wait get the whole rate limit', () =>
@@ -76,3 +89,59 @@ it.each([
     expect(tookMs.map((ms) => Math.round(ms / 1000))).toEqual(aborts.map(() => seconds));
   }),
 );
+
+it.each(['its first call', 'other code'])('a worker recovers from one stall in %s', (cause) =>
+  ClientWorld.run({}, async (world) => {
+    const { kafka, block, limits } = blockingClient(world);
+    const jobs = kafka.topic(TOPIC);
+    await jobs.send(Array.from({ length: 400 }, (_, value) => ({ value })));
+    let runs = 0;
+    await jobs.worker({ groupId: 'workers' }).run(() => {
+      if ((runs += 1) === 1 && cause === 'its first call') block(20_000);
+      return world.pause(900);
+    });
+    await world.pause(2000);
+    if (cause === 'other code') block(20_000);
+    await world.pause(4000);
+    const before = runs;
+    await world.pause(10_000);
+    expect(runs - before).toBeGreaterThanOrEqual(100);
+    expect(limits()).toEqual(['one job at a time', 'concurrently']);
+  }),
+);
+
+it("a worker is not limited by the blocks of another worker's handler", () =>
+  ClientWorld.run({}, async (world) => {
+    const { kafka, block, limits } = blockingClient(world);
+    const jobs = kafka.topic(TOPIC);
+    await jobs.send(Array.from({ length: 500 }, (_, value) => ({ value })));
+    await jobs.worker({ groupId: 'computes', concurrency: 1 }).run(() => {
+      block(2000);
+      return world.pause(100);
+    });
+    let runs = 0;
+    await jobs.worker({ groupId: 'waits', concurrency: 50, handlerTimeout: '60s' }).run(() => {
+      runs += 1;
+      return world.pause(200);
+    });
+    await world.pause(5000);
+    expect([runs, limits()]).toEqual([500, []]);
+  }));
+
+it('a worker finds out that other code keeps blocking the event loop', () =>
+  ClientWorld.run({}, async (world) => {
+    const jobs = world.kafka().topic(TOPIC);
+    await jobs.send(Array.from({ length: 1500 }, (_, value) => ({ value })));
+    let runs = 0;
+    await jobs.worker({ groupId: 'waits', concurrency: 50, handlerTimeout: '60s' }).run(() => {
+      runs += 1;
+      return sleep(world.simulation.clock('client'), 200);
+    });
+    for (let blocks = 0; blocks < 30; blocks += 1) {
+      await world.pause(40);
+      world.simulation.suspendNode('client');
+      await world.pause(2000);
+      world.simulation.resumeNode('client');
+    }
+    expect(runs).toBeGreaterThan(600);
+  }));
