@@ -15,12 +15,14 @@
  */
 import { constants } from 'node:fs';
 import { mkdir, open, readdir, unlink, writeFile } from 'node:fs/promises';
+import { dirname } from 'node:path';
 import { DiskFault, type DiskLock } from '../platform/disk.ts';
 import { asDiskFault } from './disk-fault.ts';
 import { announcementOf, isOfSameBoot, nextName, seeEachOther } from './directory-lock-file.ts';
 import { holderHere, processesOf, type Holder } from './lock-holder.ts';
 import { UNKNOWN, type Processes } from './process-start-time.ts';
 import { LockHeartbeat, type HeartbeatTimes, type Watched } from './lock-heartbeat.ts';
+import { replacedReason, watchIdentity } from './directory-identity.ts';
 
 /**
  * libuv's UV_FS_O_EXLOCK flag, which opens a file exclusively on Windows (share mode 0). Node
@@ -29,8 +31,8 @@ import { LockHeartbeat, type HeartbeatTimes, type Watched } from './lock-heartbe
 const OPEN_EXCLUSIVE = 0x1000_0000;
 
 /**
- * Called when another process may now hold the lock. Nothing that the lock protects may be written
- * after that.
+ * Called when another process may now hold the lock, or its path leads to another directory. Nothing
+ * that the lock protects may be written after that.
  */
 export type LockLost = (reason: string) => void;
 
@@ -67,13 +69,19 @@ export async function lockByAnnouncement(
     await asDiskFault(path, makeIfAbsent(path));
     await asDiskFault(path, writeFile(`${path}/${own}`, written, { flag: 'wx' }));
   };
+  const isReplaced = watchIdentity(dirname(path));
   let isHeld = false;
   let isLost = false;
   const whenGone = async (wasStopped: boolean): Promise<void> => {
-    if (!isHeld || (!wasStopped && (await canKeepLock(path, own, announce)))) return;
+    if (!isHeld) return;
+    if (!wasStopped && !isReplaced() && (await canKeepLock(path, own, announce))) return;
     sign.end();
     isLost = true;
-    lost?.(`another process has taken the lock ${path}`);
+    lost?.(
+      isReplaced()
+        ? replacedReason(dirname(path))
+        : `another process has taken the lock ${path}; this broker was stopped for too long, or its lock was removed`,
+    );
   };
   await announce();
   const sign = new LockHeartbeat(`${path}/${own}`, whenGone, times);

@@ -12,13 +12,21 @@ import {
 import { dirname } from 'node:path';
 import { constants } from 'node:fs';
 import type { Dirent } from 'node:fs';
-import type { DirectoryEntry, Disk, DiskFile, DiskLock, OpenMode } from '../platform/disk.ts';
+import {
+  DiskFault,
+  type DirectoryEntry,
+  type Disk,
+  type DiskFile,
+  type DiskLock,
+  type OpenMode,
+} from '../platform/disk.ts';
 import { retryWhileInUse } from '../platform/file-in-use.ts';
 import { NodeClock } from './node-clock.ts';
 import { asDiskFault } from './disk-fault.ts';
 import { lockDirectory, type LockLost } from './directory-lock.ts';
 import { freeBytes } from './disk-space.ts';
 import { NodeFile } from './node-file.ts';
+import { replacedReason, watchIdentity } from './directory-identity.ts';
 
 /**
  * The owner can read and write the files. Users in a file's Unix group, such as a backup job, can
@@ -41,6 +49,7 @@ const CLOCK = new NodeClock();
 export class NodeDisk implements Disk {
   private readonly platform: NodeJS.Platform;
   private confirmLock: (() => void) | undefined;
+  private confirmDirectory: (() => void) | undefined;
   private readonly beforeChange = (): void => this.confirmLock?.();
 
   constructor(platform = process.platform) {
@@ -48,7 +57,7 @@ export class NodeDisk implements Disk {
   }
 
   async makeDirectory(path: string): Promise<void> {
-    this.beforeChange();
+    this.beforeChangeByPath();
     await asDiskFault(path, makeDirectories(path));
   }
 
@@ -64,39 +73,47 @@ export class NodeDisk implements Disk {
    * after each write. Other systems sync after each write, because their O_DSYNC might be weaker.
    * For example, macOS leaves the data in the disk's cache.
    */
-  open(path: string, mode: OpenMode): Promise<DiskFile> {
+  async open(path: string, mode: OpenMode): Promise<DiskFile> {
     const { O_RDONLY, O_RDWR, O_CREAT, O_DSYNC } = constants;
     const isThrough = mode === 'write-through';
     const isSyncedBySystem = isThrough && this.platform === 'linux';
     const flags = mode === 'read' ? O_RDONLY : O_RDWR | O_CREAT | (isSyncedBySystem ? O_DSYNC : 0);
     const syncs = isSyncedBySystem ? 'by-system' : isThrough ? 'after-write' : 'when-told';
-    return this.call(
+    const file = await this.call<DiskFile>(
       path,
       () =>
         new Promise((resolve, reject) => {
-          if (mode !== 'read') this.beforeChange();
+          if (mode !== 'read') this.beforeChangeByPath();
           open(path, flags, FILE_MODE, (error, descriptor) => {
             if (error) reject(error);
             else resolve(new NodeFile(descriptor, path, syncs, this.beforeChange));
           });
         }),
     );
+    try {
+      // A volume may have been mounted while the call waited for a thread.
+      this.confirmDirectory?.();
+    } catch (error) {
+      await file.close();
+      throw error;
+    }
+    return file;
   }
 
   async rename(from: string, to: string): Promise<void> {
-    this.beforeChange();
+    this.beforeChangeByPath();
     await this.call(from, () => rename(from, to));
     if (this.platform === 'win32') await this.syncRenamed(to);
   }
 
   async remove(path: string): Promise<void> {
-    this.beforeChange();
+    this.beforeChangeByPath();
     await this.call(path, () => unlink(path));
     if (this.platform === 'win32') await this.call(path, () => assertDeleted(path));
   }
 
   async removeDirectory(path: string): Promise<void> {
-    this.beforeChange();
+    this.beforeChangeByPath();
     await this.call(path, () => rmdir(path));
   }
 
@@ -126,9 +143,23 @@ export class NodeDisk implements Disk {
    * refuses to start any further writes or other modifications.
    */
   async lock(path: string, lost?: LockLost): Promise<DiskLock> {
+    if (lost === undefined) return lockDirectory(path, this.platform);
+    const directory = dirname(path);
+    const isReplaced = watchIdentity(directory);
     const lock = await lockDirectory(path, this.platform, lost);
-    if (lost !== undefined) this.confirmLock = lock.confirm;
+    this.confirmLock = lock.confirm;
+    this.confirmDirectory = () => {
+      if (!isReplaced()) return;
+      lost(replacedReason(directory));
+      throw new DiskFault('locked', path, replacedReason(directory));
+    };
     return lock;
+  }
+
+  /** A write to an open file needs no check of the path, because it cannot reach another directory. */
+  private beforeChangeByPath(): void {
+    this.confirmDirectory?.();
+    this.beforeChange();
   }
 
   private call<T>(path: string, attempt: () => Promise<T>): Promise<T> {
