@@ -132,3 +132,13 @@ test('the file that records clock jumps stays small after 100 jumps, and is repl
   expect(machine.warnings.at(-1)).toBe('clock-file-unreadable');
   expect(machine.warnings.filter((event) => event === 'clock-file-unreadable')).toHaveLength(1);
 });
+
+test('data ages on a machine that runs only an hour a day, and never too fast', async () => {
+  const machine = await new Machine().start();
+  for (let day = 0; day < 90; day += 1) {
+    await machine.run(HOUR);
+    machine.wallMs += 23 * HOUR;
+    expect(machine.ageOf(START)).toBeLessThanOrEqual(machine.wallMs - START - 23 * HOUR);
+  }
+  expect(machine.ageOf(START)).toBeGreaterThan(WEEKS);
+});
