@@ -429,11 +429,18 @@ export class MultiRaftHost {
    * assigned to this broker. `wanted` lists the broker's assigned partitions, and must come from
    * up-to-date metadata.
    */
-  replicasLeft(wanted: ReadonlyMap<PartitionKey, PartitionSpec>): Promise<readonly ReplicaName[]> {
+  replicasLeft(
+    wanted: ReadonlyMap<PartitionKey, PartitionSpec>,
+    metadataEnd: number,
+  ): Promise<readonly ReplicaName[]> {
     const { replicas, failures } = this;
     const isKnown = (key: PartitionKey): boolean =>
       replicas.has(key) || failures.ofOpening(key) !== undefined;
-    return this.files.findLeft(wanted, { isKnown, isOpen: (key) => replicas.has(key) });
+    return this.files.findLeft(
+      wanted,
+      { isKnown, isOpen: (key) => replicas.has(key) },
+      metadataEnd,
+    );
   }
 
   /**

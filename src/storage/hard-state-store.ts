@@ -104,6 +104,10 @@ class HardStateFileStore implements HardStateStore {
     return this.states.get(id);
   }
 
+  keys(): Iterable<PartitionKey> {
+    return this.states.keys();
+  }
+
   write(id: PartitionKey, hardState: HardState): Promise<void> {
     const before = this.states.get(id);
     invariant(

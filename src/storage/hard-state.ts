@@ -7,6 +7,7 @@ import type { PartitionKey } from '../model/topic-partition.ts';
  */
 export interface HardStateStore {
   read(id: PartitionKey): HardState | undefined;
+  keys(): Iterable<PartitionKey>;
   /**
    * Resolves when the state is synced. If writing to the file fails, this call and all later writes
    * are rejected.

@@ -145,7 +145,7 @@ export class ReplicaReconciler {
   private async takeLeftovers(): Promise<void> {
     try {
       const wanted = this.wanted();
-      for (const replica of await this.host.replicasLeft(wanted)) {
+      for (const replica of await this.host.replicasLeft(wanted, this.metadata().end)) {
         const key = partitionKey(replica.id);
         // The metadata partition never appears in `wanted`, so it would look like a leftover
         // replica. Skip it, so that it is not removed.

@@ -238,11 +238,13 @@ export class ReplicaFiles {
 
   /**
    * Finds replicas on disk that are neither assigned to this broker nor open. Requires the local
-   * metadata to be up to date (stray-partitions.ts).
+   * metadata to be up to date (stray-partitions.ts). The tombstones of partitions without files can
+   * be dropped once the metadata log starts at `metadataEnd`.
    */
   async findLeft(
     wanted: ReadonlyMap<PartitionKey, PartitionSpec>,
     here: Readonly<Record<'isKnown' | 'isOpen', (key: PartitionKey) => boolean>>,
+    metadataEnd: number,
   ): Promise<readonly ReplicaName[]> {
     if (this.leftovers === undefined) return [];
     const { nodeId } = this.options.self;
@@ -260,6 +262,11 @@ export class ReplicaFiles {
       isKnown(id) || kept.has(partitionKey(id)) || leftovers.spares(id);
     await this.logs.journal.forgetAllBut(isNeeded);
     await this.threadJournals?.forgetAllBut(isNeeded);
+    const onDisk = new Set([...left, ...spared].map(({ id }) => partitionKey(id)));
+    this.tombstoned.storedFilesGone(
+      (key) => !onDisk.has(key) && !wanted.has(key) && !here.isKnown(key),
+      metadataEnd,
+    );
     return left.map(({ id, topic }) => {
       const { generation } = this.modules.marks.get(partitionKey(id));
       if (generation === 0) return { id, topic };

@@ -20,8 +20,7 @@ export class TombstonedPartitions {
   private readonly hardState: HardStateStore;
   /**
    * For each deleted partition, the end offset of the metadata log at the time of the deletion.
-   * That offset is at or after the deletion record. The map covers only deletions since this broker
-   * started.
+   * That offset is at or after the deletion record.
    */
   private readonly deletedAt = new Map<PartitionKey, number>();
 
@@ -47,6 +46,14 @@ export class TombstonedPartitions {
    */
   filesGone(key: PartitionKey, metadataEnd: number): void {
     this.deletedAt.set(key, metadataEnd);
+  }
+
+  /** Does the same for the tombstones of earlier starts. */
+  storedFilesGone(isGone: (key: PartitionKey) => boolean, metadataEnd: number): void {
+    for (const key of this.hardState.keys()) {
+      if (this.has(key) && !this.deletedAt.has(key) && isGone(key))
+        this.filesGone(key, metadataEnd);
+    }
   }
 
   /**

@@ -12,6 +12,8 @@ import { partitionKey } from '../../../src/model/topic-partition.ts';
 import { DATA_DIRECTORY, hostOf } from '../../../src/sim/sim-cluster.ts';
 import { copyDirectory, removeDirectory } from '../../support/directory-copy.ts';
 import { batchOf, inWorld, pause, type World } from '../../support/sim-broker.ts';
+import { readWholeFile } from '../../../src/storage/disk/checksummed-binary-file.ts';
+import { decodeHardStateFile } from '../../../src/storage/hard-state-file.ts';
 
 const TOPIC = 'orders';
 const METADATA_KEY = partitionKey(METADATA_PARTITION);
@@ -119,7 +121,7 @@ describe('the files of a deleted topic', () => {
       const id = { topicId: uuid('AAAAAAAAAAAAAAAAAAAABA'), partition: 0 };
       host.failures.notOpened(partitionKey(id), { reason: 'the disk is full', isLost: false });
       const successor = { id, topic: TOPIC } as PartitionSpec;
-      const found = await host.replicasLeft(new Map([[partitionKey(id), successor]]));
+      const found = await host.replicasLeft(new Map([[partitionKey(id), successor]]), 0);
       expect(found.map((one) => one.id)).toEqual([old!.options.id]);
     });
   });
@@ -196,5 +198,27 @@ describe('the cleanup of orphaned files', () => {
       await pause(simulation, 10_000);
       expect(await left(world)).toEqual(names);
     });
+  });
+});
+
+test('the tombstones of deleted partitions are dropped although the broker has restarted', async () => {
+  await inWorld({ brokers: 3, limits }, async (world) => {
+    const { cluster, simulation } = world;
+    const path = `${DATA_DIRECTORY}/hard-state`;
+    const rows = async () =>
+      decodeHardStateFile((await readWholeFile(simulation.disk(hostOf(2)), path))!, path).states
+        .size;
+    await create(world, 5);
+    await cluster.broker(1).deleteTopic(TOPIC);
+    await pause(simulation, 1000);
+    await cluster.stopBroker(2);
+    await cluster.startBroker(2);
+    await pause(simulation, 5000);
+    expect(await rows()).toBe(6);
+    await compactMetadata(world);
+    await pause(simulation, 1000);
+    await cluster.broker(1).deleteTopic('another');
+    await pause(simulation, 1000);
+    expect(await rows()).toBe(1);
   });
 });
