@@ -63,6 +63,7 @@ import { findRoute, isPublic } from './monitoring-routes.ts';
 import { streamsApi } from './streams/durable-streams-routes.ts';
 import { topicsApi } from './topics/topic-records-route.ts';
 import { viewsOf } from './views.ts';
+import { trackSockets } from './open-sockets.ts';
 
 export interface HttpListener extends Address {
   /**
@@ -272,7 +273,7 @@ export async function startHttpGateway(options: HttpGatewayOptions): Promise<Htt
     close: async () => {
       const closed = opened.map(({ server }) => closedOf(server));
       await Promise.all([gateway.drain(), data.drain()]);
-      for (const { server } of opened) server.closeAllConnections();
+      for (const { destroySockets } of opened) destroySockets();
       await Promise.all(closed);
     },
   };
@@ -283,6 +284,7 @@ interface OpenListener {
   readonly address: Address;
   readonly policy: Omit<ListenerContext, 'pathPrefix'>;
   readonly tls: HttpTls | undefined;
+  readonly destroySockets: () => void;
 }
 
 /** Opens all listeners. If one fails, closes those already opened. */
@@ -295,6 +297,7 @@ async function openListeners(
     for (const listener of options.listeners) {
       const server = serverFor(listener);
       guardServer(server, options.logger);
+      const destroySockets = trackSockets(server);
       server.headersTimeout = HEADERS_MS_MAX;
       server.requestTimeout = REQUEST_MS_MAX;
       server.keepAliveTimeout = limits.keepAliveMs;
@@ -312,10 +315,11 @@ async function openListeners(
           : undefined,
         isEncrypted: isEncrypted(protocol),
       };
-      opened.push({ server, address, policy, tls });
+      opened.push({ server, address, policy, tls, destroySockets });
     }
     return opened;
   } catch (error) {
+    for (const { destroySockets } of opened) destroySockets();
     await Promise.all(opened.map(({ server }) => closedOf(server)));
     throw error;
   }

@@ -7,6 +7,7 @@ import { createServer as createTlsServer } from 'node:https';
 import { guardServer } from '../../platform/connection-guard.ts';
 import type { Logger } from '../../platform/logger.ts';
 import { listen, type HttpListener } from './server.ts';
+import { trackSockets } from './open-sockets.ts';
 
 export interface WaitingServerOptions {
   readonly listeners: readonly HttpListener[];
@@ -26,10 +27,10 @@ const IDLE_TIMEOUT_MS = 10_000;
 export async function startWaitingServer(
   options: WaitingServerOptions,
 ): Promise<() => Promise<void>> {
-  const servers: Server[] = [];
+  const servers: { server: Server; destroySockets: () => void }[] = [];
   const close = async (): Promise<void> => {
-    const closed = servers.map((server) => new Promise((resolve) => server.close(resolve)));
-    for (const server of servers) server.closeAllConnections();
+    const closed = servers.map(({ server }) => new Promise((resolve) => server.close(resolve)));
+    for (const { destroySockets } of servers) destroySockets();
     await Promise.all(closed);
   };
   try {
@@ -41,8 +42,9 @@ export async function startWaitingServer(
       // Ignore server errors. A failed accept loses only one connection and must not end the
       // process.
       server.on('error', () => undefined);
+      const destroySockets = trackSockets(server);
       await listen(server, listener);
-      servers.push(server);
+      servers.push({ server, destroySockets });
     }
   } catch (error) {
     await close();
