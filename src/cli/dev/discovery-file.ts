@@ -10,6 +10,7 @@ import { readJsonSync, removeSync, writeJsonSync } from 'fs-extra/esm';
 import { renameSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { isLoopback } from '../../config/classify-listener-addresses.ts';
+import { CliError } from '../cli-error.ts';
 
 export interface RunningDev {
   readonly pid: number;
@@ -18,6 +19,19 @@ export interface RunningDev {
 }
 
 const FILE = 'dev.json';
+
+/** The file is overwritten and later deleted, so it must not be a user's own. */
+export function refuseForeignFile(directory: string): void {
+  const path = join(directory, FILE);
+  // A power cut can leave our own file empty.
+  if ((statSync(path, { throwIfNoEntry: false })?.size ?? 0) === 0) return;
+  const found = readJsonSync(path, { throws: false }) as Partial<RunningDev> | null;
+  if (typeof found?.controlPath === 'string') return;
+  throw new CliError(
+    `${path} was not written by "flotilla dev", which needs that name.`,
+    'choose another directory with --data.',
+  );
+}
 
 export function writeRunningDev(directory: string, running: RunningDev): void {
   const path = join(directory, FILE);

@@ -26,7 +26,12 @@ import {
 import { DevBrokers } from './dev-brokers.ts';
 import { assertPortsFree } from '../assert-ports-free.ts';
 import { DEV_HOST, makeDataDirectory, nodeOf, shortPath, type DevLayout } from './layout.ts';
-import { readRunningDev, removeRunningDev, writeRunningDev } from './discovery-file.ts';
+import {
+  readRunningDev,
+  refuseForeignFile,
+  removeRunningDev,
+  writeRunningDev,
+} from './discovery-file.ts';
 import { readUserSettings } from './broker-settings.ts';
 
 export interface DevOptions extends FormatOption {
@@ -43,11 +48,14 @@ const BROKERS_DEFAULT = 3;
 const PORT_MAX = 65_535;
 
 export async function runDev(options: DevOptions, interrupted: AbortSignal): Promise<void> {
+  if (options.data.trim() === '')
+    throw new CliError('--data is empty.', 'name a directory, or leave the option out.');
   const directory = resolve(options.data);
   const dataOption =
     directory === resolve(DATA_DIRECTORY_DEFAULT) ? '' : ` --data ${shellOf().path(directory)}`;
   readUserSettings(options.config);
   makeDataDirectory(directory);
+  refuseForeignFile(directory);
   const lock = await lockDirectory(directory);
   try {
     const known = loadCluster(directory, options);

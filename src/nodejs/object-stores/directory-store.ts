@@ -27,6 +27,8 @@ const PAGE_KEYS = 1000;
  * skip such names.
  */
 const TEMPORARY = '.tmp';
+/** The directory may also hold a user's own files. */
+const TEMPORARY_NAME = /^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/;
 const LOCK = '.lock';
 /** A temporary file older than this is assumed to be left over from a crash, and is deleted. */
 const ABANDONED_MS = 3_600_000;
@@ -124,8 +126,9 @@ export class DirectoryStore implements ObjectStore {
     if (this.isPrepared) return;
     this.isPrepared = true;
     for (const name of await readdir(folder)) {
+      if (!TEMPORARY_NAME.test(name)) continue;
       const file = await stat(join(folder, name)).catch(unlessMissing);
-      if (file !== undefined && Date.now() - file.mtimeMs > ABANDONED_MS) {
+      if (file?.isFile() === true && Date.now() - file.mtimeMs > ABANDONED_MS) {
         await rm(join(folder, name), { force: true });
       }
     }
