@@ -6,6 +6,7 @@ import { collectName, collectSetting } from './option-value-parsers.ts';
 import { CliError } from './cli-error.ts';
 import type { ReadingOptions } from './output-options.ts';
 import type { Column } from './output/table.ts';
+import { durationMsOf } from '../model/duration.ts';
 
 export interface ConfigOptions extends ReadingOptions {
   readonly set?: Readonly<Record<string, string>>;
@@ -21,7 +22,11 @@ export const CONFIG_COLUMNS: readonly Column<ConfigEntry | GroupConfigEntry>[] =
 
 export function addChangeOptions(command: Command): Command {
   return command
-    .option('--set <name=value>', 'set a config; may be repeated', collectSetting)
+    .option(
+      '--set <name=value>',
+      'set a config; may be repeated. Durations and sizes may have a unit, as in 7d or 10GiB',
+      collectSetting,
+    )
     .option('--unset <name>', 'reset a config to its default; may be repeated', collectName);
 }
 
@@ -30,5 +35,33 @@ export function changesOf({ set = {}, unset = [] }: ConfigOptions): Record<strin
   if (both !== undefined) {
     throw new CliError(`"${both}" is both set and unset.`, 'remove one of them.');
   }
-  return { ...set, ...Object.fromEntries(unset.map((name) => [name, null])) };
+  return { ...withoutUnits(set), ...Object.fromEntries(unset.map((name) => [name, null])) };
+}
+
+/** Converts `7d` and `10GiB` to the plain numbers that brokers take. */
+export function withoutUnits(configs: Readonly<Record<string, string>>): Record<string, string> {
+  return Object.fromEntries(
+    Object.entries(configs).map(([name, text]) => [name, withoutUnit(name, text)]),
+  );
+}
+
+function withoutUnit(name: string, text: string): string {
+  const [, count, unit] = /^(\d+(?:\.\d+)?) ?([a-z]+)$/i.exec(text.trim()) ?? [];
+  const isDuration = name.endsWith('.ms');
+  if (unit === undefined || !(isDuration || name.endsWith('.bytes'))) return text;
+  const value = isDuration ? durationMsOf(`${count}${unit}`) : bytesOf(Number(count), unit);
+  if (value !== undefined) return String(Math.round(value));
+  const units = isDuration ? 'ms, s, m, h or d' : 'KiB, MiB, GiB or TiB';
+  throw new CliError(
+    `${name} is "${text}", which is not a valid ${isDuration ? 'duration' : 'size'}.`,
+    `use a number with ${units}.`,
+  );
+}
+
+/** `G` and `GiB` are binary, as in the other commands, and `GB` is decimal. */
+function bytesOf(count: number, unit: string): number | undefined {
+  const [, prefix, suffix] = /^(b$|[kmgt])(ib|b|)$/.exec(unit.toLowerCase()) ?? [];
+  return prefix === undefined
+    ? undefined
+    : count * (suffix === 'b' ? 1000 : 1024) ** 'bkmgt'.indexOf(prefix);
 }

@@ -1,13 +1,15 @@
 /**
- * Asks for confirmation before an irreversible action. It prompts only on a terminal, so scripts
- * are not interrupted.
+ * Asks for confirmation before an irreversible action. It prompts only if standard input is a
+ * terminal, so scripts are not interrupted.
  */
 import type { Command } from 'commander';
+import { openSync, writeSync } from 'node:fs';
 import { createInterface } from 'node:readline';
-import type { Readable, Writable } from 'node:stream';
+import { type Readable, Writable } from 'node:stream';
 import { CliError } from './cli-error.ts';
+import { resolveBrokerUrls, type BrokerOption } from './connect/broker-urls.ts';
 
-export interface ConfirmOptions {
+export interface ConfirmOptions extends Pick<BrokerOption, 'broker'> {
   readonly yes?: boolean;
   /** The message to show if the user declines. */
   readonly refused?: string;
@@ -16,7 +18,7 @@ export interface ConfirmOptions {
 export function addYesOption(command: Command): Command {
   return command.option(
     '-y, --yes',
-    'skip the confirmation; it is always skipped without a terminal',
+    'skip the confirmation; it is always skipped if standard input is not a terminal',
   );
 }
 
@@ -25,23 +27,51 @@ export interface Terminal {
   readonly output: Writable & { readonly isTTY?: boolean };
 }
 
+/** A function is called only if someone can be asked. It returns undefined if nothing would be lost. */
+type Question = string | (() => Promise<string | undefined>);
+
 /**
  * Asks the question, and throws unless the user answers yes. Returns without asking if `--yes` was
- * given or the CLI is not running on a terminal.
+ * given or standard input is not a terminal.
  */
 export async function confirm(
-  question: string,
-  { yes = false, refused = 'Nothing was deleted.' }: ConfirmOptions,
-  { input, output }: Terminal = { input: process.stdin, output: process.stderr },
+  question: Question,
+  options: ConfirmOptions,
+  terminal?: Terminal,
 ): Promise<void> {
-  if (yes || input.isTTY !== true || output.isTTY !== true) return;
+  const { yes = false, refused = 'Nothing was deleted.' } = options;
+  const input = terminal?.input ?? process.stdin;
+  if (yes || input.isTTY !== true) return;
+  const text = typeof question === 'string' ? question : await question();
+  if (text === undefined) return;
+  const output = terminal?.output ?? terminalOutput();
+  output.write(`Cluster: ${resolveBrokerUrls(options).urls.join(',')}\n`);
   const lines = createInterface({ input, output });
   const answer = await new Promise<string>((resolve) => {
     // Ctrl-C and Ctrl-D close the prompt and count as no.
     lines.on('close', () => resolve(''));
-    lines.question(`${question} [y/N] `, resolve);
+    lines.question(`${text} [y/N] `, resolve);
   });
   lines.close();
   if (/^y(es)?$/i.test(answer.trim())) return;
   throw new CliError(refused, 'answer y, or skip the question with --yes.');
+}
+
+/** If standard error is redirected, a question there could be invisible while the command waits. */
+function terminalOutput(): Writable {
+  if (process.stderr.isTTY) return process.stderr;
+  try {
+    const descriptor = openSync(
+      process.platform === 'win32' ? String.raw`\\.\CONOUT$` : '/dev/tty',
+      'r+',
+    );
+    return new Writable({
+      write(chunk: Buffer, _encoding, done) {
+        writeSync(descriptor, chunk);
+        done();
+      },
+    });
+  } catch {
+    return process.stderr;
+  }
 }

@@ -67,14 +67,17 @@ async function recover(options: RecoverOptions): Promise<void> {
     if (isJson) await writeOutput(renderJson(plan));
     return;
   }
-  if (options.yes !== true && !(process.stdin.isTTY && process.stderr.isTTY)) {
+  if (options.yes !== true && !process.stdin.isTTY) {
     throw new CliError('Nothing was changed.', 'confirm the recovery with --yes.');
   }
   const lost = options.lost ?? plan.lost;
-  await confirm(`Give up ${lost.length === 0 ? 'the damaged replicas' : brokersOf(lost)}?`, {
-    ...options,
-    refused: 'Nothing was changed.',
-  });
+  await confirm(
+    `Give up ${lost.length === 0 ? 'the damaged replicas' : brokersOf(lost)}, with every record that no survivor has?`,
+    {
+      ...options,
+      refused: 'Nothing was changed.',
+    },
+  );
   // The question may have been open for a long time.
   if (options.yes !== true) await check();
   const result = await runToEnd(lost, options);

@@ -10,6 +10,7 @@ import {
   changeCluster,
   printJson,
   printRows,
+  readFromCluster,
   type FormatOption,
   type ReadingOptions,
 } from '../output-options.ts';
@@ -19,6 +20,8 @@ import { printAvailable } from '../partial-result.ts';
 import { partitionsIn, unavailableNotice } from '../../api/views/unavailable-partitions.ts';
 import { SCHEDULE_TOPIC } from '../../model/topic-partition.ts';
 import type { PendingList } from '../../features/scheduling/requests.ts';
+import { addYesOption, confirm, type ConfirmOptions } from '../confirm.ts';
+import { countOf } from '../../base/format-units.ts';
 
 interface Row {
   readonly id: string;
@@ -46,8 +49,7 @@ export function registerScheduled(program: Command): void {
       .option('--limit <count>', 'how many to show', parseInteger(1, COUNT_MAX), 100),
   ).action(list);
   addReadingOptions(
-    scheduled
-      .command('cancel')
+    addYesOption(scheduled.command('cancel'))
       .description('cancel pending records')
       .argument('<topic>')
       .argument('[id...]')
@@ -82,7 +84,7 @@ async function printList({ total, records }: PendingList, options: FormatOption)
 async function cancel(
   topic: string,
   ids: string[],
-  options: ReadingOptions & { all?: true },
+  options: ReadingOptions & ConfirmOptions & { all?: true },
 ): Promise<void> {
   if ((ids.length === 0) !== (options.all === true)) {
     throw new CliError(
@@ -102,7 +104,16 @@ async function cancel(
   );
 }
 
-async function cancelAll(topic: string, options: ReadingOptions): Promise<number> {
+async function cancelAll(topic: string, options: ReadingOptions & ConfirmOptions): Promise<number> {
+  const question = async (): Promise<string | undefined> => {
+    const { total, records } = await readFromCluster(options, (broker) =>
+      broker.ask(listScheduled, { topic, limit: 1 }),
+    );
+    if (records.length === 0) return undefined;
+    const what = total === undefined ? 'all scheduled records' : countOf(total, 'scheduled record');
+    return `Cancel ${what} of topic ${topic}?`;
+  };
+  await confirm(question, { ...options, refused: 'Nothing was cancelled.' });
   let count = 0;
   await changeCluster(options, async (broker) => {
     for (;;) {

@@ -23,6 +23,7 @@ import { planReplicationFactor } from '../reassignments/plan-reassignments.ts';
 import { changeCluster, printJson, printResult, readFromCluster } from '../output-options.ts';
 import { printNotice } from '../output/stdout.ts';
 import { findTopic } from '../find-topic.ts';
+import { addYesOption, confirm, type ConfirmOptions } from '../confirm.ts';
 
 interface Wanted {
   readonly partition: number;
@@ -35,10 +36,10 @@ export function registerTopicMoves(topic: Command): void {
 }
 
 function registerReassign(topic: Command): void {
-  type Options = MoveOptions & { readonly to?: readonly Wanted[]; readonly cancel?: boolean };
+  type Options = MoveOptions &
+    ConfirmOptions & { readonly to?: readonly Wanted[]; readonly cancel?: boolean };
   addMoveOptions(
-    topic
-      .command('reassign')
+    addYesOption(topic.command('reassign'))
       .description('move replicas of a topic to other brokers')
       .argument('<name>')
       .option(
@@ -59,6 +60,7 @@ function registerReassign(topic: Command): void {
       return { topic: name, partition, from, to: replicas };
     });
     warnOfFewerReplicas(name, moves);
+    await confirmFewerReplicas(name, moves, options);
     await startMoves(moves, 'reassigned by hand', options);
     await printJson(options, { moves });
   });
@@ -122,16 +124,30 @@ function collectWanted(text: string, collected: readonly Wanted[] = []): Wanted[
 
 function registerReplicationFactor(topic: Command): void {
   addMoveOptions(
-    topic
-      .command('set-replication-factor')
+    addYesOption(topic.command('set-replication-factor'))
       .description('change the replication factor of a topic')
       .argument('<name>')
       .argument('<n>', 'number of replicas', parseCount),
-  ).action(async (name: string, count: number, options: MoveOptions) => {
+  ).action(async (name: string, count: number, options: MoveOptions & ConfirmOptions) => {
     await readFromCluster(options, (broker) => findTopic(broker, name));
     const { placements, eligibleBrokers } = await readPlacement(options);
     const moves = planReplicationFactor(placements, name, count, eligibleBrokers);
+    await confirmFewerReplicas(name, moves, options);
     await startMoves(moves, replicationReason(count), { ...options, topic: name });
     await printJson(options, { moves });
   });
+}
+
+async function confirmFewerReplicas(
+  topic: string,
+  moves: readonly PlannedMove[],
+  options: MoveOptions & ConfirmOptions,
+): Promise<void> {
+  const shrinking = moves.filter(({ from, to }) => to.length < from.length);
+  if (shrinking.length === 0 || options.dryRun === true) return;
+  const dropped = shrinking.reduce((sum, { from, to }) => sum + from.length - to.length, 0);
+  const left = Math.min(...shrinking.map(({ to }) => to.length));
+  const risk = left === 1 ? ' A lost disk then loses records.' : '';
+  const question = `Delete ${countOf(dropped, 'replica')} of topic ${topic}, so that a partition has only ${left}?${risk}`;
+  await confirm(question, { ...options, refused: 'Nothing was changed.' });
 }

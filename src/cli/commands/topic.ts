@@ -4,7 +4,13 @@ import { countOf, showBytes } from '../../base/format-units.ts';
 import { shellOperand } from '../../base/shell-quoting.ts';
 import { CliError } from '../cli-error.ts';
 import { collectSetting, parseCount } from '../option-value-parsers.ts';
-import { addChangeOptions, changesOf, CONFIG_COLUMNS, type ConfigOptions } from '../configs.ts';
+import {
+  addChangeOptions,
+  changesOf,
+  CONFIG_COLUMNS,
+  withoutUnits,
+  type ConfigOptions,
+} from '../configs.ts';
 import { addYesOption, confirm, type ConfirmOptions } from '../confirm.ts';
 import {
   addReadingOptions,
@@ -90,7 +96,7 @@ function registerCreate(topic: Command): void {
           ...(options.replicationFactor === undefined
             ? {}
             : { replicationFactor: options.replicationFactor }),
-          ...(options.config === undefined ? {} : { configs: options.config }),
+          ...(options.config === undefined ? {} : { configs: withoutUnits(options.config) }),
         })
         .catch((error: unknown) => explainExisting(broker, name, options.partitions, error)),
     );
@@ -196,7 +202,11 @@ function registerDelete(topic: Command): void {
     printNotice(
       await readFromCluster(options, (broker) => prepareUndo(broker, name, all, 'delete')),
     );
-    await confirm(`Permanently delete ${what} and all records?`, options);
+    await confirm(async () => {
+      const { describeRecords } = await import('../record-loss.ts');
+      const records = await readFromCluster(options, (broker) => describeRecords(broker, name));
+      return `Permanently delete ${what} and ${records}?`;
+    }, options);
     await changeCluster(options, (broker) => broker.deleteTopic(name));
     await printResult(options, { name }, `Deleted topic ${name}.`);
   });
@@ -229,9 +239,13 @@ function registerConfig(topic: Command): void {
     .description('show the configs of a topic, or change them')
     .argument('<name>');
   addChangeOptions(command);
-  addReadingOptions(command).action(async (name: string, options: ConfigOptions) => {
+  type Options = ConfigOptions & ConfirmOptions;
+  addReadingOptions(addYesOption(command)).action(async (name: string, options: Options) => {
     const changes = changesOf(options);
     if (Object.keys(changes).length > 0) {
+      const question = () =>
+        readFromCluster(options, (broker) => questionFor(broker, name, changes));
+      await confirm(question, { ...options, refused: 'Nothing was changed.' });
       await changeCluster(options, async (broker) => {
         await findTopic(broker, name);
         await broker.alterTopicConfig(name, changes);
@@ -243,4 +257,17 @@ function registerConfig(topic: Command): void {
     });
     await printRows(options.format, CONFIG_COLUMNS, entries);
   });
+}
+
+async function questionFor(
+  broker: BrokerApi,
+  name: string,
+  changes: ReturnType<typeof changesOf>,
+): Promise<string | undefined> {
+  const all = (await findTopic(broker, name)).partitions.map(({ partition }) => partition);
+  const { describeLoss } = await import('../record-loss.ts');
+  const loss = await describeLoss(broker, name, changes);
+  if (loss === undefined) return undefined;
+  printNotice(await prepareUndo(broker, name, all, 'trim'));
+  return `In topic ${name}, this ${loss}. Change it?`;
 }

@@ -77,7 +77,8 @@ function registerRemove(user: Command): void {
     .command('remove')
     .description("remove a user's password, and close the connections that used it")
     .argument('<name>');
-  addReadingOptions(command).action(async (name: string, options: ReadingOptions) => {
+  type Options = ReadingOptions & ConfirmOptions;
+  addYesOption(addReadingOptions(command)).action(async (name: string, options: Options) => {
     const removed = await entriesOf(name, options);
     if (removed.length === 0) {
       throw new CliError(
@@ -85,6 +86,10 @@ function registerRemove(user: Command): void {
         'list the users with: npx flotilla user list',
       );
     }
+    await confirm(`Remove the password of ${name}, and disconnect the clients that use it?`, {
+      ...options,
+      refused: 'Nothing was changed.',
+    });
     await changeCluster(options, (broker) => broker.ask(changeUsers, { set: [], removed }));
     await printResult(options, { user: name }, `Removed the user ${name}.`);
     printNotice(

@@ -1,0 +1,85 @@
+// Goal: a person at a terminal is asked before something is destroyed, wherever the output goes.
+// Method: real commands on a pseudo-terminal of util-linux's `script`, with all output discarded.
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { builtCommand } from '../../support/built-command.ts';
+import { ClusterProcesses } from '../../support/cluster-processes.ts';
+import { flotilla } from '../../support/run-command.ts';
+import { Kafka } from '../../../src/client/index.ts';
+
+describe.runIf(spawnSync('script', ['-qec', 'true', '/dev/null']).status === 0)(
+  'at a terminal',
+  () => {
+    let cluster: ClusterProcesses;
+
+    async function run(line: string, input = ''): Promise<string> {
+      const { code, stdout, stderr } = await flotilla(
+        [...line.split(' '), '--broker', cluster.urls[0]!],
+        { input },
+      );
+      expect(code, stderr).toBe(0);
+      return stdout.toString();
+    }
+
+    async function type(line: string, answer: string): Promise<{ code: number; screen: string }> {
+      const command = `'${process.execPath}' '${await builtCommand()}' ${line} --broker ${cluster.urls[0]} > /dev/null 2>&1`;
+      const child = spawn('script', ['-qec', command, '/dev/null']);
+      let screen = '';
+      child.stdout.on('data', (chunk: Buffer) => {
+        screen += chunk.toString();
+        if (screen.endsWith('[y/N] ')) child.stdin.write(`${answer}\n`);
+      });
+      const [code] = (await once(child, 'close')) as [number];
+      return { code, screen };
+    }
+
+    beforeAll(async () => {
+      cluster = await ClusterProcesses.start({ settings: { 'log.retention.ms': 1 } });
+      await run('topic create orders --config retention.ms=30d');
+      await run('topic create empty');
+      await run('produce orders', 'a\nb\nc\n');
+      const producer = new Kafka({ brokers: cluster.urls }).producer();
+      await producer.connect();
+      await producer.schedule({ topic: 'orders', messages: [{ value: 'later' }], delay: '1h' });
+      await producer.disconnect();
+      await run('user add ann', 'a long password');
+    });
+    afterAll(() => cluster.stop());
+
+    it.each([
+      ['topic delete orders', 'up to 3 records'],
+      ['topic config orders --set retention.ms=1', 'up to 3 records older than'],
+      ['topic config orders --unset retention.ms', 'up to 3 records older than'],
+      ['topic config orders --set retention.bytes=10', 'the oldest of 3 records'],
+      ['topic config orders --set cleanup.policy=compact', 'every record without a key'],
+      ['topic set-replication-factor orders 1', 'Delete 2 replicas'],
+      ['topic reassign orders --to 0:1', 'Delete 2 replicas'],
+      ['scheduled cancel orders --all', '1 scheduled record'],
+      ['user remove ann', 'password of ann'],
+    ])('%s names the cluster and the loss, and takes no for an answer', async (line, loss) => {
+      const { code, screen } = await type(line, 'n');
+      expect(screen).toContain(cluster.urls[0]);
+      expect(screen).toContain(loss);
+      expect(code).toBe(1);
+    });
+
+    it.each([
+      'topic config orders --set retention.ms=7d --set retention.bytes=1.5GiB',
+      'topic config empty --set cleanup.policy=compact',
+      'scheduled cancel empty --all',
+      'user remove ann --yes',
+    ])('%s asks nothing', async (line) => {
+      expect(await type(line, 'n')).toEqual({ code: 0, screen: '' });
+    });
+
+    it('the topic stays as it was until the answer is yes', async () => {
+      expect(await run('topic config orders')).toMatch(
+        /policy +delete[^]*\nretention.bytes +1610612736 [^]*\nretention.ms +604800000 /,
+      );
+      expect(await run('consume orders -e')).toBe('a\nb\nc\n');
+      expect(await type('topic delete orders', 'y')).toMatchObject({ code: 0 });
+      expect(await run('topic list')).not.toContain('orders');
+    });
+  },
+);
