@@ -58,6 +58,10 @@ import { BrokerTls } from './transport/broker-tls.ts';
 import type { ServerTls } from './transport/server-tls.ts';
 import { TcpNetwork, type TcpNetworkOptions } from './transport/tcp-network.ts';
 import { TlsFilesFault } from './transport/pem-file-watcher.ts';
+import type { BrokerRegistration } from './metadata/entities.ts';
+import { unfencedBrokers } from './metadata/fenced-brokers.ts';
+import { findDataPlace } from './nodejs/find-data-place.ts';
+import { foreignFileIn, refusalForRoot } from './nodejs/data-directory-owner.ts';
 
 export interface RunningBroker {
   readonly nodeId: NodeId;
@@ -73,6 +77,7 @@ export interface RunningBroker {
    * the cluster. The caller must still call `stop`.
    */
   readonly excluded: Promise<StorageRefused>;
+  readonly registrations: () => readonly BrokerRegistration[];
   describeMetrics(): readonly MetricDescription[];
   /** Transfers leaderships, then stops. */
   stop(): Promise<void>;
@@ -101,7 +106,7 @@ export async function startBroker(
   const disk = new NodeDisk();
   const lock = await lockData(disk, config.dataDir, (reason) => {
     root.error('data-directory-taken', { reason });
-    end(`${reason}; this broker was stopped for too long, or its lock was removed`);
+    end(reason);
   });
   try {
     const meta = await readMetaProperties(disk, config.dataDir);
@@ -159,6 +164,7 @@ async function open(
     kafkaNetwork: new TcpNetwork({ ...kafkaConnectionOptions(config, kafkaFrameBudget), logger }),
     kafkaFrameBudget,
     random: new NodeRandom(),
+    place: findDataPlace(config.dataDir),
     program: {
       version: packageVersion(),
       runtime: `Node.js ${process.version}, ${process.platform} ${process.arch}`,
@@ -167,8 +173,8 @@ async function open(
       recentDiskSpace: cachedDiskSpace(config.dataDir),
     },
   };
-  await refuseCopies(config.dataDir, meta, modules);
-  const { node, gateways, endpoint } = await openBroker(config, meta, modules);
+  const successor = await refuseCopies(config.dataDir, meta, modules);
+  const { node, gateways, endpoint } = await openBroker(config, meta, { ...modules, successor });
   const stopSelfHealing = config.seeds.length === 0 ? undefined : await startSelfHealing(node);
   logger.info('broker-started', {
     version: packageVersion(),
@@ -197,6 +203,7 @@ async function open(
     broker: node.broker,
     logger,
     excluded: node.excluded,
+    registrations: () => unfencedBrokers(node.memberParts.metadata.image),
     describeMetrics: () => meter.describe(),
     stop: async () => {
       endReadinessLog();
@@ -222,10 +229,17 @@ export async function openTls(
   try {
     const tls = await BrokerTls.open(config, { logger, refused });
     if (tls === undefined) return undefined;
-    const help = 'Unix time at which the certificate of this broker expires. Absent without TLS.';
+    const help =
+      'Unix time at which the certificate of this broker, or a CA in its chain, expires. Absent without TLS.';
     meter.gauge('flotilla_certificate_end_timestamp_seconds', help, [], () => [
-      { labels: {}, value: tls.endsAtMs / 1000 },
+      { labels: {}, value: tls.firstToExpire.endsAtMs / 1000 },
     ]);
+    meter.gauge(
+      'flotilla_certificate_info',
+      'Always 1. The label names the certificate of the chain that expires first. Absent without TLS.',
+      ['certificate'],
+      () => [{ labels: { certificate: tls.firstToExpire.name }, value: 1 }],
+    );
     return tls;
   } catch (error) {
     throw error instanceof TlsFilesFault ? new StartRefused(error.message) : error;
@@ -512,15 +526,21 @@ export async function installNatives(logger: Logger): Promise<void> {
 export async function lockData(
   disk: NodeDisk,
   directory: string,
-  lost?: (reason: string) => void,
+  lost: (reason: string) => void = () => undefined,
 ): Promise<DiskLock> {
+  const foreign = foreignFileIn(directory);
+  if (foreign !== undefined) throw new StartRefused(foreign);
   try {
-    return await disk.lock(`${directory}/lock`, lost);
+    const lock = await disk.lock(`${directory}/lock`, lost);
+    const refusal = refusalForRoot(directory);
+    if (refusal === undefined) return lock;
+    await lock.release();
+    throw new StartRefused(refusal);
   } catch (error) {
     if (!(error instanceof DiskFault)) throw error;
     if (error.kind === 'not-found') {
       throw new StartRefused(
-        `There is no data directory ${directory}; see how to create one with "npx flotilla broker format --help" or, if this broker has lost its disk, how to join as a new broker: npx flotilla broker join --help`,
+        `There is no data directory ${directory}. If this broker has run before, mount its volume, or correct --data or data.dir; see how to create one with "npx flotilla broker format --help" or, if this broker has lost its disk, how to join as a new broker: npx flotilla broker join --help`,
       );
     }
     if (error.kind === 'not-permitted') {

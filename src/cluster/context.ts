@@ -17,6 +17,7 @@ import type { ProducerIdAllocator } from './metadata/producer-id-allocator.ts';
 import type { TopicPartition } from '../model/topic-partition.ts';
 import type { Replica } from '../partition/replica.ts';
 import type { MetadataGate } from './metadata/metadata-gate.ts';
+import type { ClusterDefaults } from './cluster-defaults.ts';
 
 /** What every feature receives from its broker. A broker builds one, and inner classes take a `Pick` of it. */
 export interface ClusterContext {
@@ -37,6 +38,7 @@ export interface ClusterContext {
   readonly settings: TopicSettings;
   readonly limits: LimitMonitor;
   readonly clusterTime: ClusterTime;
+  readonly defaults: ClusterDefaults;
   /**
    * The number of brokers that the cluster is expected to have, including those that have not
    * registered yet. It prevents the internal topics from being created with too few replicas while

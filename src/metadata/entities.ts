@@ -4,6 +4,7 @@ import type { BrokerAddresses } from '../model/advertised-listeners.ts';
 import type { NodeId, Uuid } from '../model/ids.ts';
 import type { ReplicaId } from '../model/log-entry.ts';
 import type { PartitionReplicas } from './replica-placement.ts';
+import type { DataPlace } from '../model/data-place.ts';
 
 export interface BrokerRegistration extends ReplicaId, BrokerAddresses {
   /** The port on `host` that other brokers connect to. */
@@ -12,6 +13,10 @@ export interface BrokerRegistration extends ReplicaId, BrokerAddresses {
   readonly level?: number;
   /** The broker's failure domain: a rack, a room or an availability zone. Undefined if unknown. */
   readonly rack?: string;
+  /** Like `defaults`, it is absent if the broker or the controller has an older version. */
+  readonly place?: DataPlace | undefined;
+  /** The broker's values of the settings in cluster/cluster-defaults.ts, by name. */
+  readonly defaults?: Readonly<Record<string, string>> | undefined;
 }
 
 /** A block of producer ids, `[first, first + count)`, that one broker may hand out to producers. */

@@ -56,7 +56,7 @@ export function producerIdsFromWire(wire: WireProducerIds): ProducerIdBlock {
 }
 
 export function brokerToWire(broker: BrokerRegistration): WireBroker {
-  const { kafkaPort, listeners = [], ...others } = broker;
+  const { kafkaPort, listeners = [], place, defaults = {}, ...others } = broker;
   const at = (door: ListenerKind): WireListener[] => listeners.filter((one) => one.door === door);
   return {
     ...others,
@@ -64,6 +64,8 @@ export function brokerToWire(broker: BrokerRegistration): WireBroker {
     ...(kafkaPort === undefined ? {} : { kafkaPort }),
     httpListeners: at('http'),
     kafkaListeners: at('kafka'),
+    ...(place && { place }),
+    defaults: Object.entries(defaults).map(([name, value]) => ({ name, value })),
   };
 }
 
@@ -79,6 +81,10 @@ function listenersFromWire(
 export function brokerFromWire(wire: WireBroker): BrokerRegistration {
   const kafkaPort = wire.kafkaPort ?? undefined;
   const level = wire.level ?? 0;
+  const { place } = wire;
+  const defaults = (wire.defaults ?? []).map(
+    ({ name, value }) => [name ?? '', value ?? ''] as const,
+  );
   const listeners = [
     ...listenersFromWire('http', wire.httpListeners),
     ...listenersFromWire('kafka', wire.kafkaListeners),
@@ -93,6 +99,8 @@ export function brokerFromWire(wire: WireBroker): BrokerRegistration {
     ...(listeners.length === 0 ? {} : { listeners }),
     ...(level === 0 ? {} : { level }),
     ...(wire.rack ? { rack: wire.rack } : {}),
+    ...(place && { place: { path: place.path ?? '', mountPoint: place.mountPoint ?? '' } }),
+    ...(defaults.length === 0 ? {} : { defaults: Object.fromEntries(defaults) }),
   };
 }
 

@@ -8,6 +8,8 @@ import { DONE, type MetadataRequestOf } from './controller-requests.ts';
 const RACK_LENGTH_MAX = 255;
 /** The limit on HTTP and Kafka listeners combined. */
 const LISTENERS_MAX = 64;
+/** Enough for two paths of Linux's maximum length, and the defaults. */
+const SETUP_LENGTH_MAX = 16_000;
 
 /**
  * A broker registers its addresses every time it starts. Repeating an identical registration
@@ -18,6 +20,12 @@ export function registerBroker(
   { broker }: MetadataRequestOf<'register-broker'>,
 ): MetadataDecision {
   checkAddress(broker);
+  if (setupOf(broker).length > SETUP_LENGTH_MAX) {
+    throw new BrokerError(
+      'INVALID_REQUEST',
+      `The data path and the defaults of a broker can have at most ${SETUP_LENGTH_MAX} characters.`,
+    );
+  }
   const before = image.broker(broker.nodeId);
   if (image.brokerState(broker.nodeId) === 'removed') {
     throw new BrokerError(
@@ -78,8 +86,13 @@ export function isSameRegistration(a: BrokerRegistration, b: BrokerRegistration)
     a.kafkaPort === b.kafkaPort &&
     (a.level ?? 0) === (b.level ?? 0) &&
     a.rack === b.rack &&
+    setupOf(a) === setupOf(b) &&
     shown(a.listeners) === shown(b.listeners)
   );
+}
+
+function setupOf({ place, defaults }: BrokerRegistration): string {
+  return JSON.stringify([place?.path, place?.mountPoint, defaults]);
 }
 
 function shown(listeners: BrokerRegistration['listeners']): string {

@@ -3,7 +3,7 @@
 const FOREIGN = 'comes from an authority (CA) that is not trusted here';
 
 const CERTIFICATE_FAULTS: Readonly<Record<string, string>> = {
-  CERT_HAS_EXPIRED: 'has expired',
+  CERT_HAS_EXPIRED: 'has expired, or its authority (CA) has',
   CERT_NOT_YET_VALID: 'is not valid yet; compare the clocks of both machines',
   DEPTH_ZERO_SELF_SIGNED_CERT: FOREIGN,
   SELF_SIGNED_CERT_IN_CHAIN: FOREIGN,
@@ -66,7 +66,8 @@ const HANDSHAKE_FAULTS: readonly (readonly [code: RegExp, sentence: Sentence])[]
   ],
   [
     /ALERT_CERTIFICATE_EXPIRED/,
-    (caller) => `A ${caller} says that the certificate in ssl.certificate.location has expired.`,
+    (caller) =>
+      `A ${caller} says that the certificate in ssl.certificate.location has expired, or its authority (CA) has.`,
   ],
   [
     /ALERT_(BAD_CERTIFICATE|CERTIFICATE_UNKNOWN)/,

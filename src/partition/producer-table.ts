@@ -108,7 +108,7 @@ export function endOffsetOf(batch: Pick<ProducedBatch, 'baseOffset' | 'count'>):
 
 export class ProducerTable {
   readonly transactions: TransactionTable;
-  private readonly expirationMs: number;
+  expirationMs: number;
   private readonly producers: Map<number, KnownProducer>;
   /**
    * The uncommitted batches of all producers, in log order, starting at index `head`. The elements

@@ -227,6 +227,10 @@ export class Producers {
     return this.table.size;
   }
 
+  expireAfter(expirationMs: number): void {
+    this.table.expirationMs = expirationMs;
+  }
+
   forgetExpired(): void {
     this.table.forgetExpired(this.dates.now());
   }
@@ -389,7 +393,7 @@ export class Producers {
    * Throws MalformedBytes.
    */
   reset(state: Uint8Array): void {
-    this.table = decodeProducerTable(state, this.options.expirationMs, this.options.abortedMax);
+    this.table = decodeProducerTable(state, this.table.expirationMs, this.options.abortedMax);
     this.presumedTo = offset(0);
     this.bytesSinceCheckpoint = 0;
     this.checkpoint = { at: this.table.committedTo, isStored: Promise.resolve(true) };

@@ -11,6 +11,7 @@ import { PeerNetwork } from './peer-network.ts';
 import { ServerTls } from './server-tls.ts';
 import type { TcpNetwork } from './tcp-network.ts';
 import { PemFileWatcher } from './pem-file-watcher.ts';
+import type { ChainLink } from './certificate-chain.ts';
 
 export interface BrokerTlsModules {
   readonly logger: Logger;
@@ -51,9 +52,8 @@ export class BrokerTls {
     return new BrokerTls(config, files, modules);
   }
 
-  /** When the certificate expires, in ms since 1970. */
-  get endsAtMs(): number {
-    return this.files.endsAtMs;
+  get firstToExpire(): ChainLink {
+    return this.files.firstToExpire;
   }
 
   /**

@@ -8,6 +8,7 @@ import { readFile } from 'node:fs/promises';
 import { createSecureContext } from 'node:tls';
 import { textOf } from '../base/decode-text.ts';
 import type { Logger } from '../platform/logger.ts';
+import { comesFrom, firstToExpire, renewalOf, type ChainLink } from './certificate-chain.ts';
 
 export interface TlsPaths {
   readonly certificate: string;
@@ -55,6 +56,7 @@ const WARN_INTERVAL_MS = 24 * 3600 * 1000;
 export class PemFileWatcher {
   /** The certificate, private key and trusted CAs that are currently in use. */
   material: TlsMaterial;
+  firstToExpire: ChainLink;
   private readonly paths: TlsPaths;
   private readonly modules: PemFileWatcherModules;
   private readonly renewed = new Set<() => void>();
@@ -74,6 +76,7 @@ export class PemFileWatcher {
   private constructor(paths: TlsPaths, material: TlsMaterial, modules: PemFileWatcherModules) {
     this.paths = paths;
     this.material = material;
+    this.firstToExpire = firstToExpireIn(paths, material);
     this.seen = material;
     this.modules = modules;
     this.warnOfExpiry();
@@ -90,11 +93,6 @@ export class PemFileWatcher {
     const files = new PemFileWatcher(paths, material, modules);
     files.schedule(pollMs);
     return files;
-  }
-
-  /** When the certificate expires, in ms since 1970. */
-  get endsAtMs(): number {
-    return Date.parse(leafOf(this.material).validTo);
   }
 
   /**
@@ -142,57 +140,72 @@ export class PemFileWatcher {
       }
       check(this.paths, found, this.modules);
       this.material = found;
+      this.firstToExpire = firstToExpireIn(this.paths, found);
       this.refused = undefined;
       this.lastWarning = { event: '', atMs: 0 };
       for (const listener of this.renewed) listener();
       const { certificate } = this.paths;
       this.modules.logger.info('certificate-renewed', {
         certificate,
-        until: leafOf(found).validTo,
+        until: this.firstToExpire.certificate.validTo,
       });
       this.warnOfExpiry();
     } catch (error) {
       this.refused = { found, wasValid };
       this.modules.logger.error('certificate-not-renewed', {
         reason: (error as Error).message,
-        consequence: `the previous certificate stays in use until ${leafOf(this.material).validTo}`,
+        consequence: `the previous certificate stays in use until ${this.firstToExpire.certificate.validTo}`,
       });
     }
   }
 
   private warnOfExpiry(): void {
     const nowMs = Date.now();
-    const { validFrom, validTo } = leafOf(this.material);
-    const [fromMs, toMs] = [Date.parse(validFrom), Date.parse(validTo)];
-    const soonMs = Math.min(EXPIRY_WARNING_MS, (toMs - fromMs) * EXPIRY_WARNING_FRACTION);
-    const certificate = `The certificate in ${this.paths.certificate}`;
-    if (nowMs < fromMs) {
-      this.warn('certificate-not-yet-valid', `${certificate} is not valid before ${validFrom}.`);
-    } else if (nowMs >= toMs) {
-      this.warn('certificate-expired', `${certificate} expired ${validTo}.`);
-    } else if (nowMs >= toMs - soonMs) {
-      this.warn('certificate-expires-soon', `${certificate} ends ${validTo}.`);
+    const { validFrom } = leafOf(this.material);
+    const { name, certificate, endsAtMs } = this.firstToExpire;
+    const lifeMs = endsAtMs - Date.parse(certificate.validFrom);
+    const soonMs = Math.min(EXPIRY_WARNING_MS, lifeMs * EXPIRY_WARNING_FRACTION);
+    if (nowMs < Date.parse(validFrom)) {
+      const reason = `The certificate in ${this.paths.certificate} is not valid before ${validFrom}.`;
+      this.warn('certificate-not-yet-valid', reason);
+    } else if (nowMs >= endsAtMs) {
+      this.warn('certificate-expired', `The ${name} expired ${certificate.validTo}.`);
+    } else if (nowMs >= endsAtMs - soonMs) {
+      this.warn('certificate-expires-soon', `The ${name} ends ${certificate.validTo}.`);
     }
   }
 
-  private warn(event: keyof typeof NEXT_STEPS, reason: string): void {
+  private warn(
+    event: `certificate-${'not-yet-valid' | 'expires-soon' | 'expired'}`,
+    reason: string,
+  ): void {
     const nowMs = Date.now();
     if (event === this.lastWarning.event && nowMs - this.lastWarning.atMs < WARN_INTERVAL_MS)
       return;
     this.lastWarning = { event, atMs: nowMs };
     const { logger } = this.modules;
-    const next = NEXT_STEPS[event];
+    const next =
+      event === 'certificate-not-yet-valid' ? COMPARE_CLOCKS : renewalOf(this.firstToExpire);
     if (event === 'certificate-expires-soon') logger.warn(event, { reason, next });
     else logger.error(event, { reason, consequence: 'clients and other brokers refuse it', next });
   }
 }
 
-const RENEW = 'replace the file; new connections use it at once';
-const NEXT_STEPS = {
-  'certificate-not-yet-valid': 'compare the clocks of this machine and the certificate authority',
-  'certificate-expires-soon': RENEW,
-  'certificate-expired': RENEW,
-} as const;
+const COMPARE_CLOCKS = 'compare the clocks of this machine and the certificate authority';
+
+/** Throws a TlsFilesFault if a file has no certificates. */
+export function firstToExpireIn(
+  paths: Omit<TlsPaths, 'key'>,
+  { cert, ca }: Omit<TlsMaterial, 'key'>,
+): ChainLink {
+  const linksIn = (path: string, text: string) =>
+    certificatesIn(path, text).map((certificate) => ({ certificate, path }));
+  const [leaf, ...intermediates] = linksIn(paths.certificate, cert);
+  return firstToExpire(leaf!, [
+    ...(ca === undefined ? [] : linksIn(paths.ca!, ca)),
+    ...intermediates,
+  ]);
+}
 
 async function read({ certificate, key, ca }: TlsPaths): Promise<TlsMaterial> {
   return {
@@ -252,29 +265,6 @@ function check(
       `The certificate in ${paths.certificate} cannot be used: ${(error as Error).message}.`,
     );
   }
-}
-
-/**
- * True if the certificate chains up to one of the trusted `authorities`. `between` holds the
- * intermediate CAs that came with the certificate.
- */
-function comesFrom(
-  certificate: X509Certificate,
-  authorities: readonly X509Certificate[],
-  between: readonly X509Certificate[],
-): boolean {
-  const isIssuer = (one: X509Certificate): boolean =>
-    certificate.checkIssued(one) && certificate.verify(one.publicKey);
-  if (authorities.some(isIssuer)) return true;
-  const next = between.find(isIssuer);
-  return (
-    next !== undefined &&
-    comesFrom(
-      next,
-      authorities,
-      between.filter((one) => one !== next),
-    )
-  );
 }
 
 function privateKeyIn(path: string, text: string) {

@@ -10,6 +10,8 @@ import {
 } from '../../src/cli/cert/certificate.ts';
 
 const HOUR_MS = 3600 * 1000;
+/** An authority outlasts what it issues. */
+const AUTHORITY_MS = 3650 * 24 * HOUR_MS;
 
 export interface CertificateFiles extends CertificateWithKey {
   readonly certificateFile: string;
@@ -23,9 +25,9 @@ export class TestAuthority {
   readonly ca: CertificateWithKey;
   readonly caFile = join(this.directory, 'ca.pem');
 
-  constructor(name = 'Test authority') {
+  constructor(name = 'Test authority', validity = validFor(0, AUTHORITY_MS)) {
     this.name = name;
-    this.ca = createAuthority(name, validFor(0));
+    this.ca = createAuthority(name, validity);
     mkdirSync(this.directory, { recursive: true });
     writeFileSync(this.caFile, this.ca.certificate);
   }
@@ -52,8 +54,11 @@ export class TestAuthority {
   }
 }
 
-/** A validity period of two hours, centered `fromNowMs` from now. */
-export function validFor(fromNowMs: number): { readonly from: Date; readonly to: Date } {
+/** A validity period that is centered `fromNowMs` from now, and lasts two hours by default. */
+export function validFor(
+  fromNowMs: number,
+  halfMs = HOUR_MS,
+): { readonly from: Date; readonly to: Date } {
   const middle = Date.now() + fromNowMs;
-  return { from: new Date(middle - HOUR_MS), to: new Date(middle + HOUR_MS) };
+  return { from: new Date(middle - halfMs), to: new Date(middle + halfMs) };
 }

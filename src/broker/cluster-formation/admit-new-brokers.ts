@@ -17,9 +17,10 @@ import {
   type Joined,
   type JoinRequest,
 } from './messages.ts';
+import { requireSamePlace } from './require-same-place.ts';
 
 const LOST_MAJORITY_ADVICE =
-  'If a majority of the brokers is down, start them. If a majority has lost its data for good, continue with the remaining brokers: npx flotilla cluster recover';
+  'If a majority of the brokers is down, start them, each with the directory that it used last. If a majority has lost its data for good, continue with the remaining brokers: npx flotilla cluster recover';
 
 export function admitBrokers(parts: MemberParts): void {
   const { config, meta, clock, host, metadata } = parts;
@@ -45,9 +46,12 @@ export function admitBrokers(parts: MemberParts): void {
     // Catch up with the metadata log before checking `isAdmitting`. That way, if the metadata
     // partition has lost its majority, every joining broker gets an error that says so, instead of
     // "another broker is joining".
-    await parts.caughtUp().catch((cause: unknown) => {
+    await parts.caughtUp().catch(async (cause: unknown) => {
+      // If most hosts have made the same mistake, a recovery would give up intact disks.
+      await requireSamePlace(request.broker, parts);
       throw new Error(`${rejection(cause).reason}. ${LOST_MAJORITY_ADVICE}`, { cause });
     });
+    await requireSamePlace(request.broker, parts);
     if (isAdmitting) throw new Error('another broker is joining');
     isAdmitting = true;
     try {

@@ -133,6 +133,7 @@ class Formation {
   private isFenced = false;
   private isFormatting = false;
   private joinAttempts = 0;
+  private refusal: { readonly cause: string; readonly reason: string } | undefined;
 
   constructor(config: BrokerConfig, self: Identity, modules: EmptyBrokerModules) {
     this.config = config;
@@ -189,7 +190,7 @@ class Formation {
     const nowMs = this.modules.clock.monotonic();
     if (this.isFormatting) return 'it is becoming a member of a cluster';
     if (self.clusterId !== undefined) {
-      return `it only joins cluster ${self.clusterId}; unset FLOTILLA_CLUSTER_ID to found a new one`;
+      return `it only joins cluster ${self.clusterId}, and ${this.config.dataDir} is empty; stop it, mount its volume or correct --data or data.dir, and start it again. Only if all data is lost for good, unset FLOTILLA_CLUSTER_ID to found a new one, and leave out --cluster-id`;
     }
     if (member !== undefined && nowMs - member.seenMs < MEMBER_MEMORY_MS) {
       return `${member.name} is running and connects to it; add that broker to seeds`;
@@ -225,6 +226,7 @@ class Formation {
       directoryId: this.self.directoryId,
       ...addressesOf(this.config, host),
       level: METADATA_LEVEL,
+      place: this.modules.place,
       ...(rack === undefined ? {} : { rack }),
     };
     const contact = contacts[this.joinAttempts++ % contacts.length]!;
@@ -239,7 +241,9 @@ class Formation {
     }
     const cause = response.kind === 'rejected' ? response.reason : 'unexpected response';
     const reason = `Cluster ${clusterId} exists, but ${showSeed(contact)} cannot add this broker to it: ${cause}.`;
-    return { reasons: [reason] };
+    // The contacts take turns, and the log shows only a reason that stays the same.
+    if (this.refusal?.cause !== cause) this.refusal = { cause, reason };
+    return { reasons: [this.refusal.reason] };
   }
 
   /**

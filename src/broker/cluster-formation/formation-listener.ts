@@ -11,6 +11,7 @@ import type { Disk } from '../../platform/disk.ts';
 import type { Logger } from '../../platform/logger.ts';
 import type { Connection, Network } from '../../platform/network.ts';
 import type { Random } from '../../platform/random.ts';
+import type { DataPlace } from '../../model/data-place.ts';
 
 export interface EmptyBrokerModules {
   readonly clock: Clock;
@@ -18,6 +19,8 @@ export interface EmptyBrokerModules {
   readonly network: Network;
   readonly random: Random;
   readonly logger: Logger;
+  /** Absent on a simulated disk. */
+  readonly place?: DataPlace | undefined;
   /** Aborted when the broker is told to stop. */
   readonly signal: AbortSignal;
   /**

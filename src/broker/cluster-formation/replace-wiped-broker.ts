@@ -94,7 +94,11 @@ async function takeNextSteps(parts: MemberParts): Promise<void> {
     if (host.peers.isConnected(old)) continue;
     if (metadata.image.brokerState(old) === 'active') {
       await admin.change({ kind: 'set-broker-state', nodeId: old, state: 'draining' });
-      logger.info('replacement-started', { replaces: old });
+      logger.warn('replacement-started', {
+        replaces: old,
+        directory: parts.config.dataDir,
+        consequence: `this broker copies the replicas of broker ${old}, which is then removed for good`,
+      });
     }
     await parts.caughtUp();
     const ids = metadata.image.brokers.map(({ nodeId }) => nodeId);
@@ -105,7 +109,7 @@ async function takeNextSteps(parts: MemberParts): Promise<void> {
       await admin.change({ kind: 'move-partitions', moves, reason });
     } else if (!holdsReplicas(metadata.image, old)) {
       await admin.change({ kind: 'set-broker-state', nodeId: old, state: 'removed' });
-      logger.info('replacement-finished', { replaces: old });
+      logger.warn('replacement-finished', { replaces: old, directory: parts.config.dataDir });
     }
   }
 }

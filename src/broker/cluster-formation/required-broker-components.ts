@@ -6,6 +6,7 @@ import type { Logger } from '../../platform/logger.ts';
 import type { MetaProperties } from '../../storage/meta-properties.ts';
 import type { ControllerClient } from '../../cluster/metadata/controller-client.ts';
 import type { MetadataPartition } from '../../cluster/metadata/metadata-partition.ts';
+import type { Network } from '../../platform/network.ts';
 
 /**
  * The components of a running broker that the cluster formation code uses. That code is loaded only
@@ -16,9 +17,10 @@ export interface MemberParts {
   readonly meta: MetaProperties;
   readonly clock: Clock;
   readonly logger: Logger;
+  readonly network: Network;
   readonly host: MultiRaftHost;
   readonly admin: ControllerClient;
-  readonly metadata: Pick<MetadataPartition, 'image'>;
+  readonly metadata: Pick<MetadataPartition, 'image' | 'storedImage'>;
   readonly broker: Pick<BrokerApi, 'listOffsets'>;
   /**
    * Resolves when this broker's metadata contains everything that was committed before the call.

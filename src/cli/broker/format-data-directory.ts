@@ -8,6 +8,7 @@ import type { MetaProperties } from '../../storage/meta-properties.ts';
 import type { VoterArgument } from '../option-value-parsers.ts';
 import { CliError } from '../cli-error.ts';
 import { newId } from '../generate-kafka-uuid.ts';
+import { endAtOnce } from './end-at-once.ts';
 
 export interface FormatOptions {
   readonly clusterId: string;
@@ -74,7 +75,7 @@ export async function inDataDirectory<T>(
   let lock: DiskLock | undefined;
   try {
     await makeDataDirectory(disk, path);
-    if (locks === true) lock = await disk.lock(`${path}/lock`);
+    if (locks === true) lock = await disk.lock(`${path}/lock`, endAtOnce);
     return await work(disk);
   } catch (error) {
     if (!(error instanceof DiskFault)) throw error;

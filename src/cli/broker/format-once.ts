@@ -80,16 +80,19 @@ async function withSeeds(
   if (config.nodeId !== undefined) {
     throw new CliError(
       `${config.dataDir} is empty and seeds is set, so the cluster assigns this broker's id.`,
-      `remove node.id (${config.origins['node.id']}).`,
+      `if broker ${config.nodeId} has run here before, mount its volume, or correct --data or data.dir. Only for a new broker, remove node.id (${config.origins['node.id']}).`,
     );
   }
   const { whileEmpty } = await import('./startup-probes.ts');
   const { formatFromSeeds } = await import('../../broker/cluster-formation/format-from-seeds.ts');
   const { localClusterId } = await import('../local-brokers/data-directories.ts');
+  const { findDataPlace } = await import('../../nodejs/find-data-place.ts');
   // Never found a second cluster next to local brokers that still belong to the first.
   const wanted = clusterId === undefined ? await localClusterId(config.dataDir) : uuid(clusterId);
-  return inDataDirectory(config.dataDir, { locks: true }, () =>
-    whileEmpty(config, stop, (modules) => formatFromSeeds(config, wanted, modules)),
+  return inDataDirectory(config.dataDir, { locks: true }, (disk) =>
+    whileEmpty(config, stop, (modules) =>
+      formatFromSeeds(config, wanted, { ...modules, disk, place: findDataPlace(config.dataDir) }),
+    ),
   );
 }
 

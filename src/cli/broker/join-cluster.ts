@@ -33,6 +33,8 @@ import { newId } from '../generate-kafka-uuid.ts';
 import { changeCluster, readFromCluster } from '../output-options.ts';
 import { printNotice } from '../output/stdout.ts';
 import { isLoopback } from '../../config/classify-listener-addresses.ts';
+import { votedDefaultsOf } from '../../cluster/cluster-defaults.ts';
+import { findDataPlace } from '../../nodejs/find-data-place.ts';
 
 interface JoinOptions {
   readonly urls: readonly string[];
@@ -137,6 +139,8 @@ function registrationOf(
     directoryId: meta.directoryId,
     ...addressesOf(config, voterHost),
     level: METADATA_LEVEL,
+    place: findDataPlace(config.dataDir),
+    defaults: votedDefaultsOf(config),
     ...(config.brokerRack === undefined ? {} : { rack: config.brokerRack }),
   };
 }

@@ -24,9 +24,9 @@ import { newId } from '../generate-kafka-uuid.ts';
 import { relocate } from '../broker/relocate.ts';
 import { readBrokerConfig } from '../broker/read-broker-config.ts';
 import { withStopFile } from '../broker/stop-file.ts';
-import { printNotice } from '../output/stdout.ts';
 import { registerMembers } from './broker-members.ts';
 import { addFormatOption, printResult, type FormatOption } from '../output-options.ts';
+import { endAtOnce } from '../broker/end-at-once.ts';
 
 export function registerBroker(program: Command): void {
   const broker = program
@@ -171,7 +171,7 @@ function registerStart(broker: Command): void {
     )
     .option(
       '--cluster-id <id>',
-      'cluster id for --voters, the same on all brokers; create it with "broker new-id" (env FLOTILLA_CLUSTER_ID)',
+      'with seeds: never found a cluster, and join only this one. With --voters: the same new id on all brokers, from "broker new-id" (env FLOTILLA_CLUSTER_ID)',
       parseId,
     )
     .option(...STOP_WITH_STDIN);
@@ -317,9 +317,9 @@ async function serve(
   void sendToParent(READY);
   if (toEnroll !== undefined) {
     const { enroll } = await import('../local-brokers/enrollment.ts');
-    const { broker, logger } = running;
+    const { broker, logger, registrations } = running;
     const joined = (position: number) => void sendToParent({ joined: position });
-    void enroll(toEnroll, { broker, logger, joined, signal: stop });
+    void enroll(toEnroll, { broker, logger, registrations, joined, signal: stop });
   }
   const stopped = new Promise<undefined>((done) => {
     if (stop.aborted) done(undefined);
@@ -330,15 +330,6 @@ async function serve(
   if (exclusion === undefined) return;
   await sendToParent(EXCLUDED);
   throw exclusion;
-}
-
-/**
- * Called if the broker loses the lock on its data directory. Prints the error and exits without a
- * clean shutdown, because that would write to a directory that another process may now be using.
- */
-function endAtOnce(reason: string): void {
-  printNotice(`Error: ${reason}.`);
-  process.exit(1);
 }
 
 function stopOf({ stopWithStdin }: Pick<StartOptions, 'stopWithStdin'>): AbortSignal {

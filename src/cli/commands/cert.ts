@@ -38,10 +38,12 @@ export function registerCert(program: Command): void {
 
 export function describeCertificates(directory: string, made: readonly string[]): string {
   if (made.length === 0) {
-    return `${directory} already has all certificates. To renew one, delete it with its key, and run this command again. For another user: --users NAME\n`;
+    return `${directory} already has all certificates. To renew one, delete it with its key, and run this command again, with the same --hosts for broker.pem. For another user: --users NAME\n`;
   }
   const created = `Created in ${directory}, each with its key: ${made.join(', ')}`;
   if (!made.includes('broker.pem')) return `${created}\n`;
+  if (!made.includes('ca.pem'))
+    return `${created}\nCopy broker.pem and broker.key over the old files on each host. Running brokers use them within seconds, without a restart.\n`;
   return `${created}
 They are for testing only: anyone who can read ca.key can impersonate any broker or user.
 
@@ -59,6 +61,7 @@ Unless the configuration names listeners of its own, also turn on TLS for the de
 listener.security.protocol.map: HTTP:SSL,PLAINTEXT:SSL
 
 Next: npx flotilla broker start --config broker.yaml
+If the broker has run before, keep its other options, above all --data.
 
 To run commands as ${ADMIN}, with wss://HOST:PORT in --broker:
 

@@ -15,14 +15,15 @@ import { NodeDisk } from '../../nodejs/node-disk.ts';
 import { META_PROPERTIES, readMetaProperties } from '../../storage/meta-properties.ts';
 import { examineBroker, isFor } from '../../transport/verify-broker-certificate.ts';
 import { splitStep } from '../error-hint.ts';
-import { diskSpaceCheck, threadsChecks } from './per-broker-checks.ts';
+import { diskSpaceCheck, expiryCheck, threadsChecks } from './per-broker-checks.ts';
 import { ok, problem, type Check } from './check-result.ts';
 import { listenersOfSilentClients, SILENT_CLIENTS } from '../../config/warnings.ts';
 import { suspectValues } from '../../nodejs/suspect-values.ts';
+import { textOf } from '../../base/decode-text.ts';
+import { foreignFileIn } from '../../nodejs/data-directory-owner.ts';
+import { firstToExpireIn } from '../../transport/pem-file-watcher.ts';
 
 const NODE_OLDEST = [20, 19] as const;
-const CERTIFICATE_DAYS_MIN = 14;
-const DAY_MS = 86_400_000;
 
 export async function examineHost(readConfig: () => Promise<BrokerConfig>): Promise<Check[]> {
   const where = { name: 'configuration' };
@@ -61,9 +62,16 @@ function silentClients(config: BrokerConfig): Check[] {
 async function dataDirectory({ dataDir, nodeId, seeds }: BrokerConfig): Promise<Check[]> {
   const where = { name: 'data-directory' };
   if (seeds.length > 0 && !existsSync(join(dataDir, META_PROPERTIES))) {
-    return [ok(where, `${dataDir} is not formatted yet. The broker formats it when it starts.`)];
+    const finding = `${dataDir} is not formatted yet. The broker formats it when it starts.`;
+    const next = 'mount its volume, or correct --data or data.dir.';
+    // The cluster's id is set after the first start.
+    return process.env['FLOTILLA_CLUSTER_ID']
+      ? [problem(where, finding, `unless this broker or its disk is new, ${next}`)]
+      : [ok(where, `${finding} If a broker has run on this host before, first ${next}`)];
   }
   try {
+    const foreign = foreignFileIn(dataDir);
+    if (foreign !== undefined) throw new Error(foreign);
     const meta = await readMetaProperties(new NodeDisk(), dataDir);
     await access(dataDir, constants.R_OK | constants.W_OK | constants.X_OK);
     const measured = await diskSpace(dataDir);
@@ -117,19 +125,24 @@ function nodeVersion(): Check {
   return problem(where, finding, `install Node.js ${oldest}.${least} or later.`);
 }
 
-async function certificate({ sslCertificateLocation: path }: BrokerConfig): Promise<Check[]> {
+async function certificate({
+  sslCertificateLocation: path,
+  sslCaLocation: ca,
+}: BrokerConfig): Promise<Check[]> {
   if (path === undefined) return [];
   const where = { name: 'certificate' };
   const next = 'replace the configured files with a valid certificate and its key.';
   try {
-    const endsMs = Date.parse(new X509Certificate(await readFile(path)).validTo);
-    const days = Math.floor((endsMs - Date.now()) / DAY_MS);
-    const date = new Date(endsMs).toISOString().slice(0, 10);
-    if (days >= CERTIFICATE_DAYS_MIN) return [ok(where, `${path} is valid until ${date}.`)];
-    return [problem(where, `${path} is valid only until ${date}.`, next)];
+    const cert = textOf(await readFile(path));
+    const authorities = ca === undefined ? {} : { ca: textOf(await readFile(ca)) };
+    return [expiryCheck(firstToExpireIn({ certificate: path, ca }, { cert, ...authorities }))];
   } catch (error) {
     return [
-      problem(where, `${path} is not a usable certificate: ${(error as Error).message}.`, next),
+      problem(
+        where,
+        `${path} is not a usable certificate: ${(error as Error).message.replace(/\.$/, '')}.`,
+        next,
+      ),
     ];
   }
 }

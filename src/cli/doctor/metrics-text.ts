@@ -13,6 +13,12 @@ export class MetricsText {
     return Number.isNaN(value) ? undefined : value;
   }
 
+  /** The value of the only label of a metric that has one series. */
+  label(name: string): string | undefined {
+    const line = this.lines.find((one) => one.startsWith(`${name}{`)) ?? '';
+    return /="(.*)"\} /.exec(line)?.[1]?.replaceAll(/\\(["\\])/g, '$1');
+  }
+
   /**
    * The upper bound of the bucket that contains the quantile. Undefined if there are no
    * observations.

@@ -9,6 +9,7 @@ import { ignoredThreads } from '../../config/warnings.ts';
 
 /** Name prefixes of the metrics that the checks need. */
 export const NEEDED_METRICS: readonly string[] = [
+  'flotilla_certificate_',
   'flotilla_disk_',
   'flotilla_fsync_duration_seconds',
   LIMIT_USAGE_METRIC,
@@ -17,6 +18,7 @@ export const NEEDED_METRICS: readonly string[] = [
   'process_open_fds',
 ];
 
+const CERTIFICATE_MS_MIN = 14 * 86_400_000;
 const CLOCK_MS_MAX = 2000;
 const FREE_SHARE_MIN = 0.1;
 const SYNC_SECONDS_MAX = 0.1;
@@ -58,8 +60,31 @@ export function brokerChecks(asked: QueriedBroker): Check[] {
     ...diskSpeed(self.nodeId, metrics),
     ...openFiles(self, metrics),
     ...nearLimits(self.nodeId, metrics),
+    ...certificateChain(self.nodeId, metrics),
     ...threadsChecks(Number(threads), self.nodeId),
   ];
+}
+
+function certificateChain(broker: number, metrics: MetricsText): Check[] {
+  const seconds = metrics.value('flotilla_certificate_end_timestamp_seconds');
+  if (seconds === undefined) return [];
+  const name = `${metrics.label('flotilla_certificate_info') ?? 'certificate'} of broker ${broker}`;
+  return [expiryCheck({ name, endsAtMs: seconds * 1000 }, broker)];
+}
+
+export function expiryCheck(
+  { name, endsAtMs }: { readonly name: string; readonly endsAtMs: number },
+  broker?: number,
+): Check {
+  const where = { name: 'certificate', ...(broker !== undefined && { broker }) };
+  const date = new Date(endsAtMs).toISOString().slice(0, 10);
+  if (endsAtMs - Date.now() >= CERTIFICATE_MS_MIN)
+    return ok(where, `The ${name} is valid until ${date}.`);
+  return problem(
+    where,
+    `The ${name} is valid only until ${date}.`,
+    'replace it as in docs/reference/certificates.md.',
+  );
 }
 
 export function threadsChecks(threads: number, broker?: number): Check[] {

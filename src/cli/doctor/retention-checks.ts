@@ -49,7 +49,11 @@ function checkDelay(broker: number, delay: RetentionDelay): Check {
   }
   const start = 'start the brokers that are down';
   return delay.cause === 'no-majority'
-    ? problem(where, `${waits} for a majority of the brokers to report their time.`, start)
+    ? problem(
+        where,
+        `${waits} for a majority of the brokers to report their time.`,
+        `${start}, and remove any that is gone for good: npx flotilla broker remove ID`,
+      )
     : problem(
         where,
         `Retention on broker ${broker} goes by the earlier clocks and may be late, because no majority agrees on the time.`,

@@ -168,12 +168,28 @@ function alertsOf(job: string): readonly Alert[] {
       'npx flotilla doctor',
     ],
     [
+      'FlotillaDefaultsDiffer',
+      'warning',
+      '15m',
+      `max by (setting) (flotilla_default_differs{${own}}) > 0`,
+      'The brokers have different values for {{ $labels.setting }}. Give all of them the same value.',
+      'npx flotilla doctor',
+    ],
+    [
+      'FlotillaRetentionPostponed',
+      'warning',
+      '1h',
+      `flotilla_retention_postponed{${own}} > 0`,
+      'Retention on broker {{ $labels.instance }} is waiting ({{ $labels.cause }}), so its disk can fill up.',
+      'npx flotilla doctor',
+    ],
+    [
       'FlotillaCertificateEnds',
       'warning',
       '1h',
       `flotilla_certificate_end_timestamp_seconds{${own}} - time() < 14 * 86400`,
-      'The certificate of broker {{ $labels.instance }} expires within two weeks. Replace its files with a new certificate and key.',
-      HEALTH,
+      'The certificate of broker {{ $labels.instance }}, or a CA in its chain, expires within two weeks or has expired. Its log says which one to renew.',
+      'npx flotilla doctor',
     ],
   ];
 }

@@ -30,11 +30,15 @@ import {
   markBalancePending,
 } from './data-directories.ts';
 import { addressBlocker, balancingBlocker, joinBlocker } from './preconditions.ts';
+import type { BrokerRegistration } from '../../metadata/entities.ts';
+import { placeDifference } from '../../model/data-place.ts';
+import { findDataPlace } from '../../nodejs/find-data-place.ts';
 
 export interface EnrollmentModules {
   readonly broker: BrokerApi;
   readonly logger: Logger;
   readonly signal: AbortSignal;
+  readonly registrations: () => readonly BrokerRegistration[];
   /**
    * Called when an additional broker has joined and may be started. `position` is its index on this
    * machine, counted from 1.
@@ -130,7 +134,7 @@ async function retry(
 async function joinOne(
   first: BrokerConfig,
   config: BrokerConfig,
-  { broker, logger }: EnrollmentModules,
+  { broker, logger, registrations }: EnrollmentModules,
 ): Promise<string | undefined> {
   const { dataDir } = config;
   if (await hasJoined(dataDir)) return undefined;
@@ -155,11 +159,17 @@ async function joinOne(
       replaceable,
     );
   if (blocker !== undefined) return blocker;
-  await markBalancePending(first.dataDir);
   // Use default permissions, because the first broker's directory already controls access.
   // Owner-only permissions would lock out a backup user that has access through the directory's
   // group.
   await disk.makeDirectory(dataDir);
+  const { host, peerPort } = addressesOf(config, voterHost);
+  const old = registrations().find((one) => one.host === host && one.peerPort === peerPort);
+  const place = findDataPlace(dataDir);
+  // The path follows from that of the first broker, which has been admitted. Only a mount can differ.
+  const difference = old?.place?.path === place.path ? placeDifference(old, place) : undefined;
+  if (difference !== undefined) return difference;
+  await markBalancePending(first.dataDir);
   const nodeId = await formatAndRegister(config, cluster, {
     nodeId: undefined,
     voterHost,

@@ -25,9 +25,9 @@ export async function refuseCopies(
   directory: string,
   meta: MetaProperties,
   modules: IdentityCheckModules,
-): Promise<void> {
+): Promise<string | undefined> {
   const { nodeId, directoryId, clusterId, formatId } = meta;
-  await checkIdentity(
+  return await checkIdentity(
     {
       directory,
       self: { nodeId, directoryId, clusterId, formatId },

@@ -15,12 +15,15 @@ import type { Clock, Timer } from '../../platform/clock.ts';
 import type { MetaProperties } from '../../storage/meta-properties.ts';
 import type { Endpoint } from '../advertised-addresses.ts';
 import type { ControllerClient } from './controller-client.ts';
+import type { DataPlace } from '../../model/data-place.ts';
+import { votedDefaultsOf } from '../cluster-defaults.ts';
 
 const RETRY_MS = 100;
 const REGISTER_INTERVAL_MS = 5000;
 
 export interface RegistrationModules {
   readonly clock: Clock;
+  readonly place?: DataPlace | undefined;
   readonly peers: Pick<PeerConnections, 'address' | 'announce'>;
   readonly admin: Pick<ControllerClient, 'raiseLevel' | 'registerBroker'>;
   readonly image: () => MetadataImage;
@@ -79,6 +82,8 @@ export class Registration {
       ...endpoint,
       peerPort,
       level: METADATA_LEVEL,
+      place: this.modules.place,
+      defaults: votedDefaultsOf(this.config),
       ...(rack === undefined ? {} : { rack }),
     };
     admin.registerBroker(broker).then(

@@ -1,6 +1,6 @@
 /**
  * The effective settings of a topic's partitions on this broker. They are computed once per change
- * of the topic.
+ * of the topic or of the brokers' defaults.
  */
 import type { BrokerConfig } from '../../config/resolved-config.ts';
 import { checkCleanup, isCompacted, isDeletedByRetention } from '../../metadata/cleanup-policy.ts';
@@ -11,6 +11,7 @@ import {
   describeTopicConfig,
   isSet,
   topicConfigOf,
+  type TopicConfig,
 } from '../../metadata/topic-configs.ts';
 import { COMPACTION_LEVEL } from '../../metadata/metadata-feature-level.ts';
 import { BrokerError } from '../../model/errors.ts';
@@ -25,6 +26,7 @@ import type { MetadataPartition } from './metadata-partition.ts';
 import type { WriteRules } from '../replicas/partition-service.ts';
 import { checkTiering, wantsTiering } from '../../metadata/tiered-storage-config.ts';
 import { hasArchive, isArchivedTopic } from '../../metadata/archive-entries.ts';
+import type { ClusterDefaults } from '../cluster-defaults.ts';
 
 export interface ArchiveSettings {
   /** False if new records are not uploaded to the archive. */
@@ -46,7 +48,6 @@ interface Effective {
   readonly compaction: CompactionSettings | undefined;
 }
 
-const KEEP_ALL = { retentionMs: -1, retentionBytes: -1 };
 /**
  * The broker reduces a tiered topic's segment size and age to fit its local retention, because
  * retention deletes only whole segments. It does not reduce them below these values.
@@ -62,17 +63,25 @@ function stricterLimit(a: number, b: number): number {
 export class TopicSettings {
   private readonly metadata: MetadataPartition;
   private readonly config: BrokerConfig;
-  /**
-   * Caches the effective settings of each topic. The cache is never stale, because `Topic` objects
-   * in the metadata are never mutated.
-   */
-  private readonly known = new WeakMap<Topic, Effective>();
+  private readonly defaults: ClusterDefaults;
+  /** A change of a topic needs no eviction, because `Topic` objects are never mutated. */
+  private known = new WeakMap<Topic, Effective>();
   private readonly segmentBytesFloor: number | undefined;
 
-  constructor(metadata: MetadataPartition, config: BrokerConfig, segmentBytesFloor?: number) {
+  constructor(
+    metadata: MetadataPartition,
+    config: BrokerConfig,
+    defaults: ClusterDefaults,
+    segmentBytesFloor?: number,
+  ) {
+    this.defaults = defaults;
     this.segmentBytesFloor = segmentBytesFloor;
     this.metadata = metadata;
     this.config = config;
+  }
+
+  defaultsChanged(): void {
+    this.known = new WeakMap();
   }
 
   writeRules(topicId: Uuid): WriteRules {
@@ -189,8 +198,30 @@ export class TopicSettings {
     return effective;
   }
 
+  /** Every broker gets the same result from a topic's own configs, so those need no exception. */
+  private agreedConfig({ configs }: Topic): TopicConfig {
+    const own = topicConfigOf(configs, this.config);
+    const agreed = (
+      policy: 'delete' | 'compact',
+      limit: 'retentionMs' | 'retentionBytes' | 'minCompactionLagMs' | 'deleteRetentionMs',
+    ): number =>
+      this.defaults.agreed((broker) => {
+        const config = broker === this.config ? own : topicConfigOf(configs, broker);
+        return config.cleanupPolicy.includes(policy) ? config[limit] : -1;
+      });
+    const minCompactionLagMs = agreed('compact', 'minCompactionLagMs');
+    return {
+      ...own,
+      retentionMs: agreed('delete', 'retentionMs'),
+      retentionBytes: agreed('delete', 'retentionBytes'),
+      ...(minCompactionLagMs < 0
+        ? { cleanupPolicy: own.cleanupPolicy.filter((policy) => policy !== 'compact') }
+        : { minCompactionLagMs, deleteRetentionMs: agreed('compact', 'deleteRetentionMs') }),
+    };
+  }
+
   private compute(topic: Topic): Effective {
-    const config = topicConfigOf(topic.configs, this.config);
+    const config = this.agreedConfig(topic);
     const { maxCompactionLagMs, localRetentionBytes, localRetentionMs } = config;
     const isTiered = this.config.remoteStorageUrl !== undefined && wantsTiering(config);
     const limited = (value: number, local: number, min: number): number =>
@@ -201,7 +232,7 @@ export class TopicSettings {
       TIERED_SEGMENT_BYTES_MIN,
     );
     const segmentMs = limited(config.segmentMs, localRetentionMs, TIERED_SEGMENT_MS_MIN);
-    const { retentionMs, retentionBytes } = isDeletedByRetention(config) ? config : KEEP_ALL;
+    const { retentionMs, retentionBytes } = config;
     const archive = {
       isCopied: !config.remoteLogCopyDisable,
       isCompacted: isCompacted(config),

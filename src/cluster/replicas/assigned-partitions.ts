@@ -33,7 +33,7 @@ export class AssignedPartitions {
    * Caches the partitions that this broker should host, per topic. This is safe because a topic
    * object in the metadata image is never mutated.
    */
-  private readonly known = new WeakMap<Topic, ReadonlyMap<PartitionKey, PartitionSpec>>();
+  private known = new WeakMap<Topic, ReadonlyMap<PartitionKey, PartitionSpec>>();
 
   constructor(self: NodeId, modules: AssignedPartitionsModules) {
     this.self = self;
@@ -47,6 +47,11 @@ export class AssignedPartitions {
       for (const [key, spec] of this.of(topic)) wanted.set(key, spec);
     }
     return wanted;
+  }
+
+  /** The cached specs include the log settings. */
+  defaultsChanged(): void {
+    this.known = new WeakMap();
   }
 
   private of(topic: Topic): ReadonlyMap<PartitionKey, PartitionSpec> {

@@ -7,6 +7,9 @@ import type { TopicSettings } from '../metadata/topic-settings.ts';
 import { CompactionScheduler, type CompactionSchedulerModules } from './compaction-scheduler.ts';
 import { Retention } from './retention.ts';
 import type { ClusterTime } from '../cluster-time.ts';
+import type { Meter } from '../../platform/metrics.ts';
+import type { ClusterDefaults } from '../cluster-defaults.ts';
+import { RetentionMonitor } from './retention-monitor.ts';
 
 export interface LogCleanupModules extends Omit<
   CompactionSchedulerModules,
@@ -15,9 +18,12 @@ export interface LogCleanupModules extends Omit<
   readonly host: MultiRaftHost;
   readonly settings: TopicSettings;
   readonly clusterTime: ClusterTime;
+  readonly defaults: ClusterDefaults;
+  readonly meter: Meter;
 }
 
 export class LogCleanup {
+  readonly monitor: RetentionMonitor;
   private readonly modules: LogCleanupModules;
   private readonly retention: Retention;
   private readonly compaction: CompactionScheduler;
@@ -28,7 +34,7 @@ export class LogCleanup {
     const own = {
       ...modules,
       replicas: () => host.allReplicas(),
-      metadataCaughtUp: () => host.placement.caughtUp(),
+      metadataCaughtUp: () => host.placement.caughtUp().then(() => modules.defaults.ready()),
     };
     const isOpen = ({ key, producers }: Replica): boolean =>
       producers !== undefined && host.replica(key)?.producers === producers;
@@ -39,6 +45,7 @@ export class LogCleanup {
       settingsOf: (replica) =>
         isOpen(replica) ? settings.logRetention(replica.options.id.topicId) : undefined,
     });
+    this.monitor = new RetentionMonitor(modules, () => this.retention.isPostponed);
     this.compaction = new CompactionScheduler(
       {
         backoffMs: config.logCleanerBackoffMs,
@@ -56,7 +63,16 @@ export class LogCleanup {
     );
   }
 
+  defaultsChanged(): void {
+    for (const replica of this.modules.host.allReplicas()) this.setProducerExpiry(replica);
+  }
+
+  private setProducerExpiry({ producers }: Replica): void {
+    producers?.expireAfter(this.modules.defaults.config.producerIdExpirationMs);
+  }
+
   opened(replica: Replica): void {
+    this.setProducerExpiry(replica);
     this.compaction.attach(replica);
     this.retention.opened(replica, this.modules.settings.logRetention(replica.options.id.topicId));
   }

@@ -1,5 +1,4 @@
 /** Wires up the consumer group components with this broker's settings. */
-import type { BrokerConfig } from '../../config/resolved-config.ts';
 import type { ConsumerGroupContext } from './state/consumer-protocol/coordinator-context.ts';
 import type { GroupImage } from './state/group-image.ts';
 import type { GroupEvent } from './state/coordinator-result.ts';
@@ -44,7 +43,7 @@ export function createGroups(modules: GroupModules): GroupRouter {
   const leaderWaitMs = config.raftElectionTimeoutMaxMs;
   const observer = observeGroups(meter, logger, modules.remember);
   const coordinatorOptions = {
-    settings: groupSettingsOf(config),
+    settings: groupSettingsOf(modules),
     commitMsMax: config.offsetsCommitTimeoutMs,
     consumers: consumerGroupContext(modules),
     shares: shareGroupContext(modules),
@@ -164,7 +163,7 @@ function shareGroupContext({ config, metadata, clusterTime }: ClusterContext): S
   };
 }
 
-function groupSettingsOf(config: BrokerConfig): GroupSettings {
+function groupSettingsOf({ config, defaults }: ClusterContext): GroupSettings {
   const { peerFrameMaxBytes } = config;
   return {
     sessionTimeoutMinMs: config.groupMinSessionTimeoutMs,
@@ -172,7 +171,9 @@ function groupSettingsOf(config: BrokerConfig): GroupSettings {
     initialRebalanceDelayMs: config.groupInitialRebalanceDelayMs,
     groupSizeMax: config.groupMaxSize,
     offsetMetadataBytesMax: config.offsetMetadataMaxBytes,
-    offsetsRetentionMs: config.offsetsRetentionMinutes * 60_000,
+    get offsetsRetentionMs() {
+      return defaults.config.offsetsRetentionMinutes * 60_000;
+    },
     offsetsRetentionCheckMs: config.offsetsRetentionCheckIntervalMs,
     groupsMax: config.coordinatorGroupsMax,
     memberBytesMax: MEMBER_BYTES_MAX,

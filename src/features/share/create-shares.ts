@@ -27,7 +27,8 @@ export function createShares(
   fetches: FetchObserver,
 ): ShareRouter {
   const { self, config, clock, host, metadata } = cluster;
-  const configOf = (groupId: string) => groupConfigOf(metadata.image, groupId, config).share;
+  const configOf = (groupId: string) =>
+    groupConfigOf(metadata.image, groupId, cluster.defaults.config).share;
   const coordinators = coordinatorAccess(groups, clock);
   const post = { config, image: () => metadata.image, broker: cluster.broker };
   let stamp = 0;

@@ -39,7 +39,9 @@ export function createTransactions(
   startAtZero(ended, 'outcome', ['commit', 'abort', 'time-out']);
   const coordinatorOptions = {
     waitMsMax: COMMIT_MS_MAX,
-    expirationMs: config.transactionalIdExpirationMs,
+    get expirationMs() {
+      return cluster.defaults.config.transactionalIdExpirationMs;
+    },
     stateBytesMax: Math.floor(config.peerFrameMaxBytes / 4),
   };
   const topic = {

@@ -77,6 +77,8 @@ export type Opening =
       readonly cause?: RefusalCause;
       /** With `removed`: the sender's cluster has no fenced broker that is still to be replaced. */
       readonly isComplete?: true;
+      /** With `removed`: a sentence that says which broker has the address now, and where its data is. */
+      readonly successor?: string;
     };
 
 /** "FLPR" in ASCII. */
@@ -115,6 +117,7 @@ const TAG_CERTIFIED_NAME = 6;
 const TAG_PIECES = 7;
 const TAG_COMPLETE = 8;
 const TAG_NONCE = 9;
+const TAG_SUCCESSOR = 10;
 /** The latest time that a Date can represent. */
 const DATE_MS_MAX = 8.64e15;
 const ID_BYTES = 16;
@@ -130,6 +133,10 @@ export function encodeHello(opening: Opening): Uint8Array {
       writer.uint8(TAG_CAUSE).uint16(1).uint8(CAUSES.indexOf(opening.cause));
     }
     if (opening.isComplete) writer.uint8(TAG_COMPLETE).uint16(0);
+    if (opening.successor !== undefined) {
+      const text = new ByteWriter(128).string(opening.successor).finish();
+      writer.uint8(TAG_SUCCESSOR).uint16(text.length).bytes(text);
+    }
     return writer.finish();
   }
   const { hello } = opening;
@@ -240,10 +247,19 @@ function readLogin(reader: ByteReader): NonNullable<PassedClient['login']> {
   return { isEncrypted: reader.uint8() === 1, listener: reader.string() };
 }
 
-function readCause(reader: ByteReader): { cause?: RefusalCause; isComplete?: true } {
+function readCause(reader: ByteReader): {
+  cause?: RefusalCause;
+  isComplete?: true;
+  successor?: string;
+} {
   const fields = readTagged(reader);
   const cause = CAUSES[fields.get(TAG_CAUSE)?.uint8() ?? CAUSES.length];
-  return { ...(cause && { cause }), ...(fields.has(TAG_COMPLETE) && { isComplete: true }) };
+  const successor = fields.get(TAG_SUCCESSOR)?.string();
+  return {
+    ...(cause && { cause }),
+    ...(successor && { successor }),
+    ...(fields.has(TAG_COMPLETE) && { isComplete: true }),
+  };
 }
 
 function readTagged(reader: ByteReader): Map<number, ByteReader> {

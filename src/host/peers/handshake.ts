@@ -62,6 +62,8 @@ export interface HandshakeModules {
   readonly isRemoved: (peer: NodeId) => boolean;
   /** False while the cluster has a fenced broker that is not replaced yet. */
   readonly isComplete: () => boolean;
+  /** Describes the broker that has taken over a removed broker's address. */
+  readonly successorOf?: (peer: NodeId) => string | undefined;
   /**
    * Returns the host names and addresses of the cluster's brokers. The TLS certificate of a
    * connecting broker must be valid for one of them.
@@ -113,6 +115,7 @@ export interface Refusal {
   readonly reason: string;
   readonly cause?: RefusalCause;
   readonly isComplete?: true;
+  readonly successor?: string;
 }
 
 const HANDSHAKE_MS_MAX = 3000;
@@ -354,10 +357,11 @@ function refusalOf(opening: Opening, from: NodeId | undefined): HandshakeRejecte
       `unexpected handshake message from the other broker: received ${opening.kind}`,
     );
   }
-  const { reason, cause } = opening;
+  const { reason, cause, successor } = opening;
   return new HandshakeRejected(`rejected by the other broker: ${reason}`, {
     reason,
     from,
+    ...(successor && { successor }),
     ...(cause === undefined ? {} : { cause }),
   });
 }
@@ -385,7 +389,7 @@ async function refusalFor(
     return { reason };
   }
   if (modules.isRemoved(hello.nodeId)) {
-    const refusal = removedFrom(clusterId, hello.nodeId);
+    const refusal = removedFrom(clusterId, hello.nodeId, modules.successorOf?.(hello.nodeId));
     return modules.isComplete() ? { ...refusal, isComplete: true } : refusal;
   }
   const uncertified = certificateFault(modules, hello, connection);
@@ -405,11 +409,11 @@ async function refusalFor(
   return modules.checkDuplicateBroker(hello);
 }
 
-export function removedFrom(clusterId: Uuid, peer: NodeId): Refusal {
+export function removedFrom(clusterId: Uuid, peer: NodeId, successor?: string): Refusal {
   const reason =
     `broker ${peer} was removed from cluster ${clusterId}, and its id cannot be reused; ` +
     'save any records that only it has with "npx flotilla log export", then let it join with an empty directory: npx flotilla broker join';
-  return { reason, cause: 'removed' };
+  return { reason, cause: 'removed', ...(successor && { successor }) };
 }
 
 /**

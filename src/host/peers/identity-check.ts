@@ -46,12 +46,12 @@ const ANSWER_MS_MAX = 3000;
 
 /**
  * Runs the startup identity check. Rejects with StorageRefused if this broker must not take part in
- * the cluster.
+ * the cluster. If it was removed, resolves with what the others say about its successor.
  */
 export async function checkIdentity(
   call: IdentityCheck,
   modules: IdentityCheckModules,
-): Promise<void> {
+): Promise<string | undefined> {
   const { directory, self } = call;
   const starts = await StartHistory.open(modules.disk, directory, modules.random);
   const answers = await Promise.all(
@@ -84,6 +84,9 @@ export async function checkIdentity(
       throw exclusion(opening, directory);
     }
   }
+  return answers.flatMap(
+    ({ opening }) => (opening?.kind === 'refusal' && opening.successor) || [],
+  )[0];
 }
 
 /**

@@ -132,6 +132,8 @@ export class PeerConnections {
   yieldedTo: NodeId | undefined;
   /** Whether the metadata shows that every fenced broker has been replaced. The broker sets this. */
   isComplete = (): boolean => false;
+  /** See `HandshakeModules`. The broker sets this. */
+  successorOf = (_peer: NodeId): string | undefined => undefined;
 
   constructor(options: PeerConnectionsOptions, modules: PeerConnectionsModules) {
     this.options = options;
@@ -158,6 +160,7 @@ export class PeerConnections {
       expectedDirectory: (peer) => this.directories.get(peer),
       isRemoved: (peer) => this.removed.has(peer),
       isComplete: () => this.isComplete(),
+      successorOf: (peer) => this.successorOf(peer),
       hosts: () => this.discovery.hosts(),
       linkOf: (peer) => this.links.get(peer),
       unknownPeers: this.unknownPeers,
@@ -318,7 +321,12 @@ export class PeerConnections {
    */
   async sendRemovalNotice(leaver: RemovedBroker): Promise<void> {
     if (!this.removed.has(leaver.nodeId)) return;
-    const refusal = await sendRemovalNotice(leaver, this.options.self, this.modules);
+    const refusal = await sendRemovalNotice(
+      leaver,
+      this.options.self,
+      this.modules,
+      this.successorOf(leaver.nodeId),
+    );
     if (refusal?.cause === 'removed') await this.resolveConflict(leaver.nodeId, refusal);
   }
 
@@ -561,12 +569,12 @@ export class PeerConnections {
 
   private noteRefusal(error: unknown): void {
     if (!(error instanceof HandshakeRejected) || error.theirs === undefined) return;
-    const { from, reason, cause } = error.theirs;
+    const { from, reason, cause, successor } = error.theirs;
     // A handshake may have begun before this broker fenced the peer. If the peer has fenced this
     // broker too, `resolveConflict` decides which one stops; otherwise both could.
     if (from !== undefined && this.removed.has(from)) return;
     if (cause === undefined) this.theirReason = reason;
-    else if (cause !== 'outdated') this.exclude({ reason, cause });
+    else if (cause !== 'outdated') this.exclude({ reason, cause, ...(successor && { successor }) });
     // The peer has reported that its own data directory is outdated, so mark the peer as absent. If
     // the peer is connected, the report is stale and is ignored: that broker has since restarted
     // and passed the handshake's check for an outdated directory.
@@ -706,6 +714,7 @@ async function sendRemovalNotice(
   { nodeId, directoryId, address }: RemovedBroker,
   self: Hello,
   modules: Pick<IdentityCheckModules, 'clock' | 'network'>,
+  successor?: string,
 ): Promise<Refusal | undefined> {
   const answer = await askAt(address, self, modules);
   if (answer === undefined) return undefined;
@@ -716,7 +725,9 @@ async function sendRemovalNotice(
     hello.nodeId === nodeId &&
     hello.directoryId === directoryId
   ) {
-    connection.send([encodeHello({ kind: 'refusal', ...removedFrom(self.clusterId, nodeId) })]);
+    connection.send([
+      encodeHello({ kind: 'refusal', ...removedFrom(self.clusterId, nodeId, successor) }),
+    ]);
   }
   connection.close('the connection was only for a single query');
   return opening?.kind === 'refusal' ? opening : undefined;

@@ -42,6 +42,7 @@ import { concatenate } from '../byte-chunks.ts';
 import type { SplitMessage } from '../pipe.ts';
 import { splitFrame } from '../../protocol/peer-frame.ts';
 import type { SimRandom } from '../sim-random.ts';
+import { wrongDefaults } from './wrong-defaults.ts';
 
 export interface SwarmOptions extends Pick<SimulationOptions, 'seed' | 'settle'> {
   /** Observes the run without changing it, so the seed still produces the same run. */
@@ -236,7 +237,10 @@ async function begin(
       ...(hasGroups(plan) ? groupSettings(random) : {}),
       ...(plan.hasConsumerGroups ? consumerSettings(random) : {}),
     },
-    settingsOf: (id) => scenarioSettings(plan, id, simulation.random('swarm/scenario-settings')),
+    settingsOf: (id) => ({
+      ...wrongDefaults(plan, id),
+      ...scenarioSettings(plan, id, simulation.random('swarm/scenario-settings')),
+    }),
     hasGateways: plan.clients !== 'raw' || plan.scenario === 'delayed-requests' || isGray,
     limits: { ...limitsOf(plan), segmentBytesFloor: plan.segmentBytesFloor },
     onLogLine: (line) => onLogLine(line),

@@ -169,7 +169,7 @@ itOnLinux(
     }
     for (const host of hosts) expect(await outputOf(accept!, host)).toMatch(/exit code 0$/);
     const restored = hosts.map((host) =>
-      startBroker('npx flotilla broker start --config broker.yaml --data data', host),
+      startBroker('npx flotilla broker start --config broker.yaml', host),
     );
     await areReady(restored);
     const [login] = use!.split('echo tea');

@@ -41,7 +41,7 @@ const REASONS_MAX = 20;
 const OVERDUE_MS_MAX = 5 * 60_000;
 const NO_METADATA = 'The metadata partition has no leader.';
 const IF_LOST =
-  'If a majority is lost for good, `cluster recover --dry-run` shows what a recovery would keep.';
+  'If all brokers have new addresses, see `broker relocate --help`. If a majority is lost for good, `cluster recover --dry-run` shows what a recovery would keep.';
 const SHOW_METADATA = `npx flotilla raft describe ${METADATA_TOPIC}/0`;
 
 interface Asked {

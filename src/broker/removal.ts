@@ -1,0 +1,54 @@
+/** What a removed broker tells its operator before it exits. */
+import { shellOperand } from '../base/shell-quoting.ts';
+import type { BrokerConfig } from '../config/resolved-config.ts';
+import type { MetadataImage } from '../metadata/metadata-image.ts';
+import type { NodeId } from '../model/ids.ts';
+import { StorageRefused } from '../storage/unusable-directory-error.ts';
+
+interface Removal {
+  readonly nodeId: NodeId;
+  readonly image: MetadataImage;
+  /** A peer's result of `describeSuccessor`. */
+  readonly successor: string | undefined;
+  /** A broker that was recovered separately, and whose cluster continues. */
+  readonly yieldedTo: NodeId | undefined;
+}
+
+export function describeSuccessor(image: MetadataImage, removed: NodeId): string | undefined {
+  const old = image.broker(removed);
+  const next = image.brokers.findLast(
+    ({ nodeId, host, peerPort }) =>
+      nodeId !== removed && host === old?.host && peerPort === old.peerPort,
+  );
+  if (next === undefined) return undefined;
+  const where = next.place
+    ? `${next.place.path}, on the file system that was mounted at ${next.place.mountPoint} when it ran`
+    : 'the directory that its broker-started log line names';
+  return `Broker ${next.nodeId} has replaced it at this address, and keeps the newer records in ${where}.`;
+}
+
+/** Only a broker that has seen its own removal knows that its replicas were moved first. */
+export function removalError(
+  { dataDir, seeds }: BrokerConfig,
+  { nodeId, image, successor, yieldedTo }: Removal,
+): StorageRefused {
+  const rejoin =
+    seeds.length > 0
+      ? `empty ${dataDir} (in Kubernetes, delete this pod's claim and then the pod)`
+      : 'let it join with an empty directory: npx flotilla broker join';
+  if (image.brokerState(nodeId) === 'removed' && successor === undefined) {
+    return new StorageRefused(
+      `Broker ${nodeId} was removed from the cluster, which no longer uses its data; to add it again as a new broker, ${rejoin}.`,
+    );
+  }
+  const newer =
+    successor ??
+    'If another broker has run on this host since, its directory has the newer records.';
+  const why =
+    yieldedTo === undefined
+      ? `${newer} Start the broker with that directory, which a mount may now hide, and empty nothing while a partition has no leader.`
+      : `It and broker ${yieldedTo} were recovered separately, and only that broker's cluster continues.`;
+  return new StorageRefused(
+    `Broker ${nodeId} was removed from the cluster. ${why} If a recovery has fenced broker ${nodeId}, ${dataDir} may hold the last copy of acknowledged records; save each topic with "npx flotilla log export --data ${shellOperand(dataDir)} --topic TOPIC", and only then, to add it again as a new broker, ${rejoin}.`,
+  );
+}

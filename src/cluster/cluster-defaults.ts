@@ -1,0 +1,193 @@
+/**
+ * A default deletes something only if this broker and a majority of the brokers would each delete
+ * it. This is the counterpart of cluster-time.ts for settings.
+ *
+ * Brokers register their defaults in the metadata, so one that is down keeps its vote. An older
+ * version neither registers them nor, as the controller, stores those of others. So while any
+ * registration lacks them, the peers are asked for their settings whenever they connect.
+ */
+import { showSetting } from '../config/broker-config.ts';
+import { camelCase, type BrokerConfig } from '../config/resolved-config.ts';
+import { readSetting } from '../config/setting-definition.ts';
+import { SETTINGS, type SettingName } from '../config/settings.ts';
+import type { BrokerRegistration } from '../metadata/entities.ts';
+import type { NodeId } from '../model/ids.ts';
+import type { Logger } from '../platform/logger.ts';
+import type { Meter } from '../platform/metrics.ts';
+
+const DELETING: readonly SettingName[] = [
+  'log.cleanup.policy',
+  'log.retention.ms',
+  'log.retention.bytes',
+  'log.cleaner.delete.retention.ms',
+  'log.cleaner.min.compaction.lag.ms',
+  'offsets.retention.minutes',
+  'producer.id.expiration.ms',
+  'transactional.id.expiration.ms',
+  'group.share.delivery.count.limit',
+];
+/** The replication factors delete nothing, so a difference is only reported. */
+const COMPARED: readonly SettingName[] = [
+  ...DELETING,
+  'default.replication.factor',
+  'offsets.topic.replication.factor',
+  'transaction.state.log.replication.factor',
+];
+
+type Defaults = Readonly<Record<string, string>>;
+
+export function votedDefaultsOf(config: BrokerConfig): Defaults {
+  return Object.fromEntries(COMPARED.map((name) => [name, showSetting(config, name)]));
+}
+
+export interface ClusterDefaultsModules {
+  readonly logger: Logger;
+  readonly meter: Meter;
+  /** The other brokers that are neither removed nor fenced. */
+  readonly peers: () => readonly Pick<BrokerRegistration, 'nodeId' | 'defaults'>[];
+  readonly isConnected: (peer: NodeId) => boolean;
+  readonly settingsOf: (peer: NodeId) => Promise<readonly { name: string; value: string }[]>;
+  /** Called when `agreed` may return other values. */
+  readonly changed: () => void;
+}
+
+export class ClusterDefaults {
+  /** This broker's config, with the agreed limits for offsets, IDs and delivery attempts. */
+  config: BrokerConfig;
+  private readonly own: BrokerConfig;
+  private readonly modules: ClusterDefaultsModules;
+  /** The config of each peer whose defaults are known. Empty while they all equal this broker's. */
+  private votes = new Map<NodeId, BrokerConfig>();
+  private majority = 1;
+  /** What `votes` was computed from. */
+  private source = '';
+  /** By setting, the peers' differing values as they were logged. */
+  private differences = new Map<SettingName, string>();
+  private readonly responses = new Map<NodeId, Defaults>();
+  private readonly queries = new Map<NodeId, Promise<void>>();
+
+  constructor(own: BrokerConfig, modules: ClusterDefaultsModules) {
+    this.config = own;
+    this.own = own;
+    this.modules = modules;
+    modules.meter.gauge(
+      'flotilla_default_differs',
+      '1 if another broker has a different value for this default of retention, expiry or replication.',
+      ['setting'],
+      () =>
+        COMPARED.map((setting) => ({
+          labels: { setting },
+          value: Number(this.differences.has(setting)),
+        })),
+    );
+  }
+
+  /**
+   * `limitOf` returns the age, size or count beyond which a broker with that config deletes, or -1
+   * for never. The result is the lowest limit at which this broker and a majority do. If fewer than
+   * a majority are known, which only older versions cause, all known brokers must agree.
+   */
+  agreed(limitOf: (config: BrokerConfig) => number): number {
+    const limits = [this.own, ...this.votes.values()]
+      .map(limitOf)
+      .map((one) => (one < 0 ? Infinity : one));
+    const lowest = limits.toSorted((a, b) => a - b).slice(0, this.majority);
+    const limit = Math.max(limits[0]!, ...lowest);
+    return limit === Infinity ? -1 : limit;
+  }
+
+  /** Resolves once the connected peers that had to be asked have responded or timed out. */
+  async ready(): Promise<void> {
+    this.update();
+    await Promise.all(this.queries.values());
+  }
+
+  /** The peer may have restarted with other settings. */
+  peerOpened(peer: NodeId): void {
+    this.queries.delete(peer);
+    this.update();
+  }
+
+  update(): void {
+    const peers = this.modules.peers();
+    if (peers.some(({ defaults }) => defaults === undefined)) {
+      for (const { nodeId } of peers) this.ask(nodeId);
+    } else {
+      this.responses.clear();
+      this.queries.clear();
+    }
+    const known = peers.flatMap(({ nodeId, defaults: registered }) => {
+      const defaults = this.responses.get(nodeId) ?? registered;
+      return defaults === undefined ? [] : [{ nodeId, defaults }];
+    });
+    const source = JSON.stringify([peers.length, known]);
+    if (source === this.source) return;
+    this.source = source;
+    const hadDifferences = this.differences.size > 0;
+    this.majority = ((peers.length + 1) >> 1) + 1;
+    this.votes = new Map(known.map((one) => [one.nodeId, withDefaults(this.own, one.defaults)]));
+    this.findDifferences();
+    if (this.differences.size === 0) this.votes.clear();
+    if (this.differences.size === 0 && !hadDifferences) return;
+    this.config = {
+      ...this.own,
+      offsetsRetentionMinutes: this.agreed((one) => one.offsetsRetentionMinutes),
+      producerIdExpirationMs: this.agreed((one) => one.producerIdExpirationMs),
+      transactionalIdExpirationMs: this.agreed((one) => one.transactionalIdExpirationMs),
+      groupShareDeliveryCountLimit: this.agreed((one) => one.groupShareDeliveryCountLimit),
+    };
+    this.modules.changed();
+  }
+
+  private ask(peer: NodeId): void {
+    if (this.queries.has(peer) || !this.modules.isConnected(peer)) return;
+    const query = this.modules.settingsOf(peer).then(
+      (settings) => {
+        const compared = settings.filter(({ name }) => COMPARED.includes(name as SettingName));
+        this.responses.set(peer, Object.fromEntries(compared.map((one) => [one.name, one.value])));
+        return this.update();
+      },
+      // The next update asks again.
+      () => void this.queries.delete(peer),
+    );
+    this.queries.set(peer, query);
+  }
+
+  private findDifferences(): void {
+    const logged = this.differences;
+    this.differences = new Map();
+    for (const setting of COMPARED) {
+      const value = comparable(this.own, setting);
+      const others = [...this.votes]
+        .filter(([, config]) => comparable(config, setting) !== value)
+        .map(([id, config]) => `${comparable(config, setting) || 'nothing'} on broker ${id}`)
+        .join(', ');
+      if (others === '') continue;
+      this.differences.set(setting, others);
+      if (logged.get(setting) === others) continue;
+      this.modules.logger.warn('default-differs', {
+        setting,
+        value,
+        others,
+        consequence: DELETING.includes(setting)
+          ? 'this broker deletes only what it and a majority of the brokers would each delete'
+          : 'a new topic gets the value of whichever broker creates it',
+        next: `give all brokers the same ${setting}, and restart those that change`,
+      });
+    }
+  }
+}
+
+/** The order of a list does not matter. */
+function comparable(config: BrokerConfig, name: SettingName): string {
+  return showSetting(config, name).split(',').toSorted().join(',');
+}
+
+/** A setting that the peer's version lacks, or whose value this version rejects, stays as it is. */
+function withDefaults(own: BrokerConfig, defaults: Defaults): BrokerConfig {
+  const values = COMPARED.flatMap((name) => {
+    const read = readSetting(SETTINGS[name].schema, defaults[name] ?? showSetting(own, name));
+    return read.kind === 'value' ? [[camelCase(name), read.value] as const] : [];
+  });
+  return { ...own, ...Object.fromEntries(values) };
+}

@@ -1,0 +1,234 @@
+/** An operator's mistakes, each with the advice that the broker must give and what following it means. */
+import { renameSync, rmSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Host } from './host.ts';
+
+/** With `each`, the cluster is healthy again before the next host's turn. */
+export type Scope = 'one' | 'each' | 'two' | 'all';
+
+export interface Slip {
+  readonly name: string;
+  readonly scopes: readonly Scope[];
+  /** Receives a stopped host, and starts it wrongly. */
+  readonly make: (host: Host) => unknown;
+  /** Runs once all hosts of the scope have made the slip. */
+  readonly finish?: (host: Host) => void;
+  /** The first one whose text the broker prints is followed. */
+  readonly advice: readonly Advice[];
+  /** True if the host must end up with a new broker. */
+  readonly replaces?: true;
+}
+
+export interface Advice {
+  readonly says: RegExp;
+  /** True if the broker takes part in the cluster meanwhile, and so gets time to do harm. */
+  readonly isRunning?: true;
+  readonly follow: (host: Host, match: RegExpExecArray, operator: Operator) => Promise<unknown>;
+}
+
+export interface Operator {
+  readonly urls: string;
+  readonly run: (...words: string[]) => Promise<string>;
+}
+
+const EVERYWHERE: readonly Scope[] = ['one', 'each', 'two', 'all'];
+const ONE: readonly Scope[] = ['one'];
+
+const dataOf = (host: Host): string => String(host.settings['data.dir']);
+const elsewhere = (host: Host) => ({ 'data.dir': join(host.directory, 'data') });
+
+async function restart(host: Host, settings = {}): Promise<void> {
+  await host.stop();
+  host.start(settings);
+}
+
+async function stopMountStart(host: Host): Promise<void> {
+  await host.stop();
+  host.mount();
+  host.start();
+}
+
+const USE_THAT_PATH: Advice = {
+  says: /keeps its data in (.+?), not in .+?; stop this broker, and start it with that directory/,
+  follow: (host, [, path]) => restart(host, { 'data.dir': path }),
+};
+const MOUNT: Advice = {
+  says: /mount point that is not mounted; stop this broker, mount the volume, and start it again/,
+  follow: stopMountStart,
+};
+const MOUNT_OR_CORRECT: Advice = {
+  says: /mount its volume,? or correct --data/,
+  follow: stopMountStart,
+};
+const START_AGAIN: Advice = {
+  says: /Error: .*mount point\/data is no longer the directory .* start the broker again/,
+  follow: stopMountStart,
+};
+const SAME_DEFAULT: Advice = {
+  says: /give all brokers the same/,
+  isRunning: true,
+  follow: (host) => restart(host),
+};
+const OWN_ADDRESS: Advice = {
+  says: /give it its own advertised\.host/,
+  follow: (host) => restart(host),
+};
+const HEALS: Advice = { says: /"warn".*replacement-finished/, follow: async () => {} };
+const STARTS: Advice = { says: /broker-ready/, follow: async () => {} };
+const JOIN_AND_REPLACE: Advice = {
+  says: /"npx flotilla broker join --join URL.*npx flotilla broker replace (\d+) NEW_ID/,
+  follow: async (host, [, old], { urls, run }) => {
+    await host.stop();
+    host.start({}, ['join', '--join', urls]);
+    const [, id] = await host.says(/Broker (\d+) is ready/);
+    await run('broker', 'replace', old!, id!);
+  },
+};
+const USE_SUCCESSOR: Advice = {
+  says: /Error: .*has replaced it at this address, and keeps the newer records in .*mount point\/data, on the file system that was mounted at .*Start the broker with that directory/,
+  follow: async (host) => {
+    await host.stop();
+    startOnVolume(host, 'other');
+  },
+};
+
+const withSettings = (settings: object) => (host: Host) => host.start(settings);
+
+export const SLIPS: readonly Slip[] = [
+  {
+    name: 'wrong-path',
+    scopes: EVERYWHERE,
+    make: (host) => host.start(elsewhere(host)),
+    advice: [USE_THAT_PATH, MOUNT_OR_CORRECT],
+  },
+  {
+    name: 'not-mounted',
+    scopes: EVERYWHERE,
+    make: startUnmounted,
+    advice: [MOUNT, MOUNT_OR_CORRECT],
+  },
+  { name: 'mounted-late', scopes: EVERYWHERE, make: mountLate, advice: [START_AGAIN] },
+  {
+    name: 'unmounted-in-use',
+    scopes: EVERYWHERE,
+    make: startUntilReady,
+    finish: (host) => host.unmount(),
+    advice: [START_AGAIN],
+  },
+  {
+    name: 'second-cluster',
+    scopes: ['all'],
+    make: foundSecondCluster,
+    finish: (host) => host.mount(),
+    advice: [START_AGAIN],
+  },
+  {
+    name: 'node-id',
+    scopes: ONE,
+    make: (host) => host.start({ ...elsewhere(host), 'node.id': 3 }),
+    advice: [MOUNT_OR_CORRECT],
+  },
+  { name: 'copied-address', scopes: ONE, make: startCopy, advice: [OWN_ADDRESS] },
+  {
+    name: 'retention-ms',
+    scopes: ONE,
+    make: withSettings({ 'log.retention.ms': 1000 }),
+    advice: [SAME_DEFAULT],
+  },
+  {
+    name: 'retention-bytes',
+    scopes: ONE,
+    make: withSettings({ 'log.retention.bytes': 1024 }),
+    advice: [SAME_DEFAULT],
+  },
+  {
+    name: 'compaction',
+    scopes: ONE,
+    make: withSettings({ 'log.cleanup.policy': 'compact' }),
+    advice: [SAME_DEFAULT],
+  },
+  {
+    name: 'replication',
+    scopes: ONE,
+    make: withSettings({ 'default.replication.factor': 1 }),
+    advice: [SAME_DEFAULT],
+  },
+  { name: 'wiped', scopes: ONE, make: startWiped, advice: [HEALS], replaces: true },
+  {
+    name: 'other-volume',
+    scopes: ONE,
+    make: returnAfterOtherVolume,
+    advice: [USE_SUCCESSOR],
+    replaces: true,
+  },
+  { name: 'moved-and-linked', scopes: ONE, make: moveAndLink, advice: [STARTS] },
+  {
+    name: 'lost-and-new-path',
+    scopes: ONE,
+    make: startAtNewPath,
+    advice: [JOIN_AND_REPLACE],
+    replaces: true,
+  },
+];
+
+function startUnmounted(host: Host): void {
+  host.unmount();
+  host.start();
+}
+
+async function mountLate(host: Host): Promise<void> {
+  startUnmounted(host);
+  await host.says(/waiting-for-cluster|broker-ready/);
+  host.mount();
+}
+
+async function startUntilReady(host: Host): Promise<void> {
+  host.start();
+  await host.says(/broker-ready/);
+}
+
+/** Without the cluster's id, three empty hosts found a cluster below their mount points. */
+async function foundSecondCluster(host: Host): Promise<void> {
+  const id = host.env['FLOTILLA_CLUSTER_ID']!;
+  host.env['FLOTILLA_CLUSTER_ID'] = '';
+  startUnmounted(host);
+  host.env['FLOTILLA_CLUSTER_ID'] = id;
+  await host.says(/broker-ready/);
+}
+
+function startCopy(host: Host): void {
+  host.start({
+    ...elsewhere(host),
+    'advertised.host': host.settings['peer.host'],
+    'peer.host': '127.0.0.9',
+  });
+}
+
+function startWiped(host: Host): void {
+  rmSync(dataOf(host), { recursive: true });
+  host.start();
+}
+
+function startOnVolume(host: Host, volume: string): void {
+  host.unmount();
+  host.mount(volume);
+  host.start();
+}
+
+async function returnAfterOtherVolume(host: Host): Promise<void> {
+  startOnVolume(host, 'other');
+  await host.says(HEALS.says);
+  await host.stop();
+  startOnVolume(host, 'volume');
+}
+
+function moveAndLink(host: Host): void {
+  renameSync(dataOf(host), `${dataOf(host)}-moved`);
+  symlinkSync(`${dataOf(host)}-moved`, dataOf(host));
+  host.start();
+}
+
+function startAtNewPath(host: Host): void {
+  host.settings['data.dir'] = join(host.directory, 'new');
+  host.start();
+}
