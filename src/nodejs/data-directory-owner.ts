@@ -15,7 +15,7 @@ export function foreignFileIn(directory: string): string | undefined {
     const owner: number = ownerOf(path) ?? uid;
     if (owner === uid || mayAccess(path, name === 'lock' ? constants.W_OK : constants.R_OK))
       continue;
-    return `${path} belongs to user ${owner}, and user ${uid} cannot use it; run the broker as its usual user. If that is user ${uid}, run as root: chown -RH ${uid} ${shellWord(directory)}`;
+    return `${path} belongs to user ${owner}, and user ${uid} cannot use it; run the broker as its usual user. If that is user ${uid}, run "chown -RH ${uid} ${shellWord(directory)}" as root.`;
   }
   return undefined;
 }
@@ -29,7 +29,7 @@ export function refusalForRoot(directory: string): string | undefined {
   // Some file systems, such as NFS with root_squash, show root's own files as another user's.
   const lock = join(directory, 'lock');
   if (readdirSync(lock).every((name) => ownerOf(join(lock, name)) === owner)) return undefined;
-  return `${directory} belongs to user ${owner}, who could not use the files that root writes; run this as that user, with "sudo -u '#${owner}'". To run the broker as root from now on: chown -RH 0 ${shellWord(directory)}`;
+  return `${directory} belongs to user ${owner}, who could not use the files that root writes; run this as that user, with "sudo -u '#${owner}'". To run the broker as root from now on, run "chown -RH 0 ${shellWord(directory)}" first.`;
 }
 
 function ownerOf(path: string): number | undefined {

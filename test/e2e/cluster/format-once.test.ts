@@ -102,7 +102,7 @@ describe('broker start with FLOTILLA_VOTERS', () => {
     [
       'new',
       {},
-      'Error: There is no data directory /new.\nNext: see how to create one with "npx flotilla broker format --help" or, if this broker has lost its disk, how to join as a new broker: npx flotilla broker join --help',
+      'Error: There is no data directory /new.\nNext: if this broker has run before, mount its volume, or correct --data or data.dir. Otherwise see how to create one with "npx flotilla broker format --help" or, if this broker has lost its disk, how to join as a new broker: npx flotilla broker join --help',
     ],
   ])('rejects inconsistent settings: %s %j', async (data, env, sentence) => {
     expect(await start(data, env)).toEqual({ code: 1, said: sentence });

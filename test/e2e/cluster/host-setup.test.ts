@@ -96,7 +96,7 @@ it.runIf(process.getuid?.() === 0)(
     expect(stderr).toContain('belongs to user 65534');
     const names = readdirSync(dataPath, { recursive: true, encoding: 'utf8' });
     expect(names.filter((name) => statSync(`${dataPath}/${name}`).uid === 0)).toEqual([]);
-    execFileSync('sh', ['-c', /chown .*/.exec(stderr)![0]]);
+    execFileSync('sh', ['-c', /chown [^"]*/.exec(stderr)![0]]);
     await cluster.restart(1);
   },
 );

@@ -1,6 +1,6 @@
 // Goal: the defaults of one broker, or of the cluster that a backup is restored into, delete no
 // archived records. Method: simulated brokers with different settings. The records are from 1970.
-import { expect, test } from 'vitest';
+import { beforeEach, expect, test, vi } from 'vitest';
 import { decodeCatalog, encodeCatalog } from '../../../src/features/archive/format/catalog.ts';
 import { encodeHead } from '../../../src/features/archive/format/partition-manifest.ts';
 import { nodeId } from '../../../src/model/ids.ts';
@@ -13,6 +13,16 @@ import {
   type ArchiveWorld,
 } from '../../support/archive-world.ts';
 import { MemoryBucket } from '../../support/memory-bucket.ts';
+import { ClusterDefaults } from '../../../src/cluster/cluster-defaults.ts';
+
+// A broker of an older version applies its own defaults to its logs, without a vote.
+beforeEach(() => {
+  const agreed = vi.spyOn(ClusterDefaults.prototype, 'agreed');
+  agreed.mockImplementation(function (this: ClusterDefaults, limitOf) {
+    return limitOf(this['own']);
+  });
+  return () => agreed.mockRestore();
+});
 
 const WEEK = { 'log.retention.ms': 604_800_000 };
 const COMPACTING = { 'log.cleanup.policy': 'compact', 'log.cleaner.max.compaction.lag.ms': 1000 };

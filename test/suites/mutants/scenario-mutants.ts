@@ -18,8 +18,8 @@ export const SCENARIO_MUTANTS: Mutants = {
     edits: [
       {
         file: 'cluster/replicas/log-cleanup.ts',
-        search: 'metadataCaughtUp: () => host.placement.caughtUp(),',
-        replace: 'metadataCaughtUp: () => Promise.resolve(),',
+        search: 'metadataCaughtUp: () => host.placement.caughtUp()',
+        replace: 'metadataCaughtUp: () => Promise.resolve()',
       },
     ],
     finders: [scenarioFrom(900_000)],

@@ -157,7 +157,11 @@ class Trial implements Operator {
 
   private async ask<T>(use: (broker: BrokerApi) => Promise<T>): Promise<T> {
     const connection = await connectAny(this.urls.split(','));
-    return await use(connection).finally(() => connection.close());
+    try {
+      return await use(connection);
+    } finally {
+      await connection.close();
+    }
   }
 }
 

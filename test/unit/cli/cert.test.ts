@@ -81,7 +81,7 @@ it('running the cert command again signs new user certificates with the existing
 });
 
 it("the cert command prints no setting for every broker that contradicts the manual's", () => {
-  const [forAll] = describeCertificates('certificates', ['broker.pem']).split('Unless');
+  const [forAll] = describeCertificates('certificates', ['ca.pem', 'broker.pem']).split('Unless');
   const settings = forAll!.split('\n').filter((line) => /^[\w.]+: /.test(line));
   expect(settings).toContain('super.users: User:CN=admin');
   for (const page of ['three-hosts', 'security']) {

@@ -29,7 +29,7 @@ const serverWith = ({ certificate: cert, key }: CertificateFiles, options = {}):
   createServer({ cert, key, ...options });
 
 it.each<[string, () => CertificateFiles, RegExp]>([
-  ['has expired', () => authority.issue('old', validFor(-DAY_MS)), /has expired \(CERT_HAS/],
+  ['has expired', () => authority.issue('old', validFor(-DAY_MS)), /has expired, .*\(CERT_HAS/],
   ['is not valid yet', () => authority.issue('new', validFor(DAY_MS)), /is not valid yet; compare/],
   [
     'was issued by an untrusted CA',

@@ -134,7 +134,9 @@ it('the lock holder recreates its deleted lock file, unless another process has 
   expect(reasons).toEqual([]);
   writeFileSync(`${path}/1.12345678-5.1`, '');
   removeSync(`${path}/${own}`);
-  await expect.poll(() => reasons).toEqual([`another process has taken the lock ${path}`]);
+  await expect
+    .poll(() => reasons)
+    .toEqual([expect.stringContaining(`another process has taken the lock ${path}`)]);
   await lock.release();
   expect(readdirSync(path)).toEqual(['1.12345678-5.1']);
 });
