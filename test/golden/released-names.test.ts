@@ -42,7 +42,7 @@ function commandNames(command: Command, parent = 'command'): string[] {
 async function exportNames(): Promise<string[]> {
   const { exports } = readJson('package.json') as { exports: object };
   const names: string[] = [];
-  for (const entry of Object.keys(exports)) {
+  for (const entry of Object.keys(exports).filter((path) => path !== './package.json')) {
     expect(ENTRY_POINTS).toHaveProperty([entry]);
     const module = await ENTRY_POINTS[entry]!();
     names.push(...Object.keys(module).map((name) => `export ${entry} ${name}`));

@@ -8,7 +8,7 @@
 import { removeSync } from 'fs-extra/esm';
 import { execFileSync } from 'node:child_process';
 import assert from 'node:assert/strict';
-import { mkdtempSync } from 'node:fs';
+import { mkdtempSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -77,6 +77,7 @@ const CHECKS: Readonly<Record<string, Check>> = {
     ],
     run: checkNest,
   },
+  alias: { installs: ['kafkajs@2.2.4', 'kafkajs-async-retry@1.0.0'], run: checkAlias },
   jest: {
     installs: [FULL, 'jest@30.5.2', 'kafkajs@2.2.4', 'snappy@7.4.3'],
     run: (project) => project.run('jest'),
@@ -117,11 +118,29 @@ function runtime(tool: string, program: string, ...args: string[]): Check {
 
 async function checkFull(project: Project): Promise<void> {
   await checkCommand(project);
+  await checkManifest(project, 'flotilla');
   await checkReadme(project, 'flotilla/client');
   const sbom = await project.run('npm', 'sbom', '--sbom-format', 'cyclonedx');
   const { components } = JSON.parse(sbom) as { components: { name: string }[] };
   const missing = AUDITED.filter((one) => !components.some(({ name }) => name === one));
   assert.deepEqual(missing, []);
+}
+
+/** Replaces kafkajs with the guide's commands, beside a package that has it as a peer dependency. */
+async function checkAlias(project: Project): Promise<void> {
+  const guide = readFileSync(join(ROOT, 'docs/guides/nestjs.md'), 'utf8');
+  const commands = /```sh\n([^`]+)```/.exec(guide)![1]!.replace(/file:\S+/, 'file:"$1"');
+  await project.run('bash', '-ec', commands, 'bash', CLIENT);
+  await project.run('npm', 'ci', '--no-audit');
+  await project.run('node', '-e', "require('kafkajs-async-retry')");
+  await checkManifest(project, 'kafkajs');
+  await checkReadme(project, 'kafkajs');
+}
+
+/** Some frameworks read the version from there. */
+async function checkManifest(project: Project, name: string): Promise<void> {
+  const script = `require('${name}/package.json').version`;
+  assert.equal(await project.run('node', '-p', script), `${version}\n`);
 }
 
 /** Runs the README's program against a cluster of this checkout. */
