@@ -11,6 +11,7 @@ import { ADMIN, ADMIN_CALLS, type AdminCall } from '../options/admin.ts';
 import { warnIfSeconds } from '../options/producer.ts';
 
 const ADMIN_EVENTS: AdminEvents = clientEvents('admin');
+const acls = () => import('./acls.ts');
 const share = () => import('../share/index.ts');
 
 export function createAdmin(context: ClientContext, config: AdminConfig): Admin {
@@ -22,34 +23,33 @@ export function createAdmin(context: ClientContext, config: AdminConfig): Admin 
     namespace: 'admin',
     config,
   });
+  /** False after the first `disconnect`, so that a late call cannot keep the process alive. */
+  let connectsOnDemand = true;
   const disconnect = async (): Promise<void> => {
+    connectsOnDemand = false;
     const wasOpen = cluster.isOpen();
     await cluster.disconnect();
     if (wasOpen) emitter.emit(ADMIN_EVENTS.DISCONNECT, null);
   };
   cluster.closeWith({ stage: 'connections', stop: disconnect });
-  const admin: Admin = {
-    connect: async (options) => {
-      await cluster.connect(options);
-      emitter.emit(ADMIN_EVENTS.CONNECT, null);
-    },
-    disconnect,
+  const requests = {
     listTopics: () => topics.listTopics(cluster),
     createTopics: (request) => topics.createTopics(cluster, request),
     deleteTopics: (request) => topics.deleteTopics(cluster, request.topics).finally(topicsChanged),
-    createPartitions: (request) => topics.createPartitions(cluster, request).finally(topicsChanged),
+    createPartitions: (request) =>
+      topics.createPartitions(cluster, request).catch(unwrap).finally(topicsChanged),
     fetchTopicMetadata: (request) => topics.fetchTopicMetadata(cluster, request?.topics),
     describeCluster: () => topics.describeCluster(cluster),
-    describeConfigs: (request) => configs.describeConfigs(cluster, request.resources),
-    alterConfigs: (request) => configs.alterConfigs(cluster, request),
+    describeConfigs: (request) => configs.describeConfigs(cluster, request.resources).catch(unwrap),
+    alterConfigs: (request) => configs.alterConfigs(cluster, request).catch(unwrap),
     fetchTopicOffsets: (topic) => offsets.fetchTopicOffsets(cluster, topic),
     fetchTopicOffsetsByTimestamp: (topic, timestamp) => {
       warnIfSeconds(context.checker, timestamp);
       return offsets.fetchTopicOffsetsByTimestamp(cluster, topic, timestamp);
     },
-    fetchOffsets: (request) => offsets.fetchOffsets(cluster, request),
+    fetchOffsets: (request) => offsets.fetchOffsets(cluster, request).catch(unwrap),
     setOffsets: (request) => offsets.setOffsets(cluster, request),
-    resetOffsets: (request) => offsets.resetOffsets(cluster, request),
+    resetOffsets: (request) => offsets.resetOffsets(cluster, request).catch(unwrap),
     listGroups: () => groups.listGroups(cluster),
     describeGroups: (groupIds) => groups.describeGroups(cluster, groupIds),
     deleteGroups: (groupIds) => groups.deleteGroups(cluster, groupIds),
@@ -67,9 +67,28 @@ export function createAdmin(context: ClientContext, config: AdminConfig): Admin 
       (await share()).deleteShareGroupOffsets(cluster, requested),
     deleteTopicRecords: async (request) =>
       (await import('./delete-records.ts')).deleteTopicRecords(cluster, request),
-    createAcls: () => missing('manage access control lists', 'use npx flotilla acl'),
-    describeAcls: () => missing('manage access control lists', 'use npx flotilla acl'),
-    deleteAcls: () => missing('manage access control lists', 'use npx flotilla acl'),
+    createAcls: async (request) => (await acls()).createAcls(cluster, request.acl),
+    describeAcls: async (filter) => (await acls()).describeAcls(cluster, filter),
+    deleteAcls: async (request) => (await acls()).deleteAcls(cluster, request.filters),
+  } satisfies Partial<Admin>;
+  let connecting: Promise<void> | undefined;
+  const untyped = requests as Record<string, (...all: never[]) => Promise<unknown>>;
+  for (const [name, request] of Object.entries(untyped)) {
+    untyped[name] = async (...all) => {
+      if (connectsOnDemand && !cluster.isOpen()) {
+        connecting = cluster.connect().finally(() => (connecting = undefined));
+      }
+      if (connecting) await connecting;
+      return await request(...all);
+    };
+  }
+  const admin: Admin = {
+    ...requests,
+    connect: async (options) => {
+      await cluster.connect(options);
+      emitter.emit(ADMIN_EVENTS.CONNECT, null);
+    },
+    disconnect,
     alterPartitionReassignments: () =>
       missing('move replicas between brokers', 'use npx flotilla topic reassign'),
     listPartitionReassignments: () =>
@@ -89,6 +108,11 @@ export function createAdmin(context: ClientContext, config: AdminConfig): Admin 
     };
   }
   return admin;
+}
+
+/** kafkajs does not retry an unknown topic in these calls, so programs look at the error's `type`. */
+function unwrap(error: Error): never {
+  throw topics.isStillUnknown(error) ? error.cause : error;
 }
 
 function missing(what: string, instead: string): Promise<never> {

@@ -3,7 +3,7 @@ import type { Cluster } from '../cluster/cluster.ts';
 import { protocolError } from '../error-mapping.ts';
 import { KafkaJSDeleteGroupsError } from '../errors.ts';
 import type { DeleteGroupsResult, GroupDescriptions, GroupOverview } from '../types/admin.ts';
-import { checkNames } from './validate-arguments.ts';
+import { distinctNames } from './validate-arguments.ts';
 import { itemError } from '../../api/group/item-error.ts';
 
 export async function listGroups(cluster: Cluster): Promise<{ groups: GroupOverview[] }> {
@@ -16,9 +16,9 @@ export async function listGroups(cluster: Cluster): Promise<{ groups: GroupOverv
 /** A group that does not exist is reported with the state 'Dead', not as an error. */
 export async function describeGroups(
   cluster: Cluster,
-  groupIds: string[],
+  given: string[],
 ): Promise<GroupDescriptions> {
-  checkNames('groupId', groupIds);
+  const groupIds = distinctNames('groupId', given);
   const { toBytes } = cluster.options.platform;
   const { groups } = await cluster.request('DescribeGroups', async (broker) => {
     const response = await broker.group<'describe'>({ kind: 'describe', groupIds });
@@ -50,11 +50,11 @@ export async function describeGroups(
  */
 export async function deleteGroups(
   cluster: Cluster,
-  groupIds: string[],
+  given: string[],
 ): Promise<DeleteGroupsResult[]> {
-  checkNames('groupId', groupIds);
+  const groupIds = distinctNames('groupId', given);
   const deleted = new Set<string>();
-  await cluster.request('DeleteGroups', async (broker) => {
+  const rejection = await cluster.request('DeleteGroups', async (broker) => {
     const left = groupIds.filter((groupId) => !deleted.has(groupId));
     if (left.length === 0) return;
     const { groups } = await broker.group<'delete'>({ kind: 'delete', groupIds: left });
@@ -65,9 +65,12 @@ export async function deleteGroups(
       return [{ groupId, errorCode: error.code, error }];
     });
     if (failed.length === 0) return;
-    const isRetriable = failed.every(({ error }) => error.retriable);
     const sentences = failed.map(({ groupId, error }) => `${groupId}: ${error.message}`).join(' ');
-    throw new KafkaJSDeleteGroupsError(`Error in DeleteGroups: ${sentences}`, failed, isRetriable);
+    // As in kafkajs, this error is always `retriable`, so throwing it here means a retry.
+    const failure = new KafkaJSDeleteGroupsError(`Error in DeleteGroups: ${sentences}`, failed);
+    if (failed.every(({ error }) => error.retriable)) throw failure;
+    return failure;
   });
+  if (rejection) throw rejection;
   return groupIds.map((groupId) => ({ groupId, errorCode: 0 }));
 }

@@ -6,7 +6,7 @@ import { KafkaJSNonRetriableError } from '../errors.ts';
 import { wholeNumber } from '../parse-numbers.ts';
 import { retry } from '../retry.ts';
 import type { Admin, FetchOffsetsPartition, SeekEntry } from '../types/admin.ts';
-import { checkName, checkNames } from './validate-arguments.ts';
+import { checkName, distinctNames } from './validate-arguments.ts';
 import { EARLIEST, LATEST, partitionOf, startOf } from '../consumer/validate-offset-arguments.ts';
 import { describeGroups } from './groups.ts';
 import { itemError } from '../../api/group/item-error.ts';
@@ -55,9 +55,8 @@ export async function fetchOffsets(
   request: Parameters<Admin['fetchOffsets']>[0],
 ): Promise<{ topic: string; partitions: FetchOffsetsPartition[] }[]> {
   const { groupId, resolveOffsets = false } = request;
-  const topics = request.topics ?? [];
   checkName('groupId', groupId);
-  checkNames('topic', topics);
+  const topics = distinctNames('topic', request.topics ?? []);
   const wanted = await Promise.all(
     topics.map(async (topic) =>
       (await partitionsOf(cluster, topic)).map((partition) => ({ topic, partition })),
@@ -84,17 +83,21 @@ export async function fetchOffsets(
 /**
  * Sets a group's committed offsets. This is allowed only while the group has no members, because
  * members would not notice the change.
+ *
+ * `fetchOffsets` returns '-1' for a partition without a commit, and writing that back must not skip
+ * its records. So '-1' moves such a partition to its end only with `isReset`.
  */
 export async function setOffsets(
   cluster: Cluster,
   { groupId, topic, partitions }: Parameters<Admin['setOffsets']>[0],
+  isReset = false,
 ): Promise<void> {
   checkName('groupId', groupId);
   checkName('topic', topic);
   if (!Array.isArray(partitions) || partitions.length === 0) {
     throw new KafkaJSNonRetriableError('There are no partitions to set.');
   }
-  const wanted = partitions.map(({ partition, offset }) => {
+  let wanted = partitions.map(({ partition, offset }) => {
     return { tp: partitionOf({ topic, partition }), start: startOf(offset) };
   });
   const { groups } = await describeGroups(cluster, [groupId]);
@@ -103,6 +106,13 @@ export async function setOffsets(
     throw new KafkaJSNonRetriableError(
       `The offsets of group ${groupId} can be set only when it has no members; stop its consumers first. Its state is ${state}.`,
     );
+  }
+  if (!isReset && wanted.some(({ start }) => start === 'latest')) {
+    const [current] = await fetchOffsets(cluster, { groupId, topics: [topic] });
+    const unset = current?.partitions.filter(({ offset }) => Number(offset) === LATEST);
+    const skipped = new Set(unset?.map(({ partition }) => partition));
+    wanted = wanted.filter(({ tp, start }) => start !== 'latest' || !skipped.has(tp.partition));
+    if (wanted.length === 0) return;
   }
   const offsets = await Promise.all(
     wanted.map(async ({ tp, start }): Promise<OffsetToCommit> => {
@@ -116,7 +126,7 @@ export async function resetOffsets(
   cluster: Cluster,
   request: Parameters<Admin['resetOffsets']>[0],
 ): Promise<void> {
-  await setOffsets(cluster, await endsOf(cluster, request));
+  await setOffsets(cluster, await endsOf(cluster, request), true);
 }
 
 /**

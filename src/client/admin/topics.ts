@@ -2,17 +2,19 @@ import type { CreateTopicRequest, TopicDescription } from '../../api/broker-api.
 import { sleep } from '../../platform/timers.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { partitionMetadata, topicError } from '../cluster/topic-cache.ts';
+import { typeOf } from '../consumer/kafka-error-name.ts';
 import {
   KafkaJSAggregateError,
   KafkaJSCreateTopicError,
   KafkaJSNonRetriableError,
   KafkaJSNotImplemented,
+  KafkaJSNumberOfRetriesExceeded,
   KafkaJSProtocolError,
   KafkaJSTimeout,
 } from '../errors.ts';
 import { optionalDuration, optionalNumber, wholeNumber } from '../parse-numbers.ts';
 import type { Admin, ITopicConfig, ITopicMetadata } from '../types/admin.ts';
-import { checkNames, configsOf } from './validate-arguments.ts';
+import { checkNames, configsOf, distinctNames } from './validate-arguments.ts';
 
 const TIMEOUT_MS = 5000;
 const POLL_MS = 100;
@@ -56,11 +58,36 @@ export async function createTopics(
 }
 
 export async function deleteTopics(cluster: Cluster, topics: string[]): Promise<void> {
-  checkNames('topic', topics);
-  for (const topic of topics) {
-    await cluster.request('DeleteTopics', (broker) => broker.deleteTopic(topic));
+  await changeEach(cluster, distinctNames('topic', topics), (topic) =>
+    cluster.request('DeleteTopics', (broker) => broker.deleteTopic(topic)),
+  );
+}
+
+/** True if a request has used up its retries on a topic that does not exist. */
+export function isStillUnknown(error: unknown): boolean {
+  return (
+    error instanceof KafkaJSNumberOfRetriesExceeded &&
+    typeOf(error.cause) === 'UNKNOWN_TOPIC_OR_PARTITION'
+  );
+}
+
+/** As in one Kafka request, a rejected topic does not stop the others. Throws the first rejection. */
+async function changeEach(
+  cluster: Cluster,
+  topics: readonly string[],
+  change: (topic: string, index: number) => Promise<unknown>,
+): Promise<void> {
+  let rejection: unknown;
+  for (const [index, topic] of topics.entries()) {
+    try {
+      await change(topic, index);
+    } catch (error) {
+      if (!(error instanceof KafkaJSProtocolError || isStillUnknown(error))) throw error;
+      rejection ??= error;
+    }
     cluster.topics.forget(topic);
   }
+  if (rejection) throw rejection;
 }
 
 export async function createPartitions(
@@ -70,21 +97,17 @@ export async function createPartitions(
   if (!Array.isArray(topicPartitions) || topicPartitions.length === 0) {
     throw new KafkaJSNonRetriableError('topicPartitions must be a non-empty array.');
   }
-  checkNames(
-    'topic',
-    topicPartitions.map(({ topic }) => topic),
-  );
+  const names = topicPartitions.map(({ topic }) => topic);
+  checkNames('topic', names);
   if (validateOnly)
     throw new KafkaJSNotImplemented('validateOnly is not supported for adding partitions.');
   if (topicPartitions.some(({ assignments }) => assignments && assignments.length > 0)) {
     throw new KafkaJSNotImplemented('The cluster assigns the replicas itself; remove assignments.');
   }
   const counts = topicPartitions.map(({ count }) => wholeNumber('number of partitions', count, 1));
-  for (const [i, { topic }] of topicPartitions.entries()) {
-    const count = counts[i]!;
-    await cluster.request('CreatePartitions', (broker) => broker.addPartitions(topic, count));
-    cluster.topics.forget(topic);
-  }
+  await changeEach(cluster, names, (topic, index) =>
+    cluster.request('CreatePartitions', (broker) => broker.addPartitions(topic, counts[index]!)),
+  );
   return true;
 }
 
@@ -93,8 +116,7 @@ export async function fetchTopicMetadata(
   cluster: Cluster,
   given?: string[],
 ): Promise<{ topics: ITopicMetadata[] }> {
-  const names = given ?? [];
-  checkNames('topic', names);
+  const names = distinctNames('topic', given ?? []);
   const wanted = names.length === 0 ? undefined : names;
   const ask = (): Promise<TopicDescription[]> =>
     cluster.request('Metadata', async (broker) => {

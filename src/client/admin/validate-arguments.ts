@@ -9,11 +9,16 @@ export function checkName(what: string, name: unknown): asserts name is string {
   throw new KafkaJSNonRetriableError(`${String(name)} is not a valid ${what}.`);
 }
 
-/** Checks that `names` is an array of valid names without duplicates. */
-export function checkNames(what: string, names: unknown): asserts names is string[] {
+/** Checks that `names` is an array of valid names, and returns each of them once. */
+export function distinctNames(what: string, names: unknown): string[] {
   if (!Array.isArray(names)) throw new KafkaJSNonRetriableError(`The ${what}s must be an array.`);
   for (const name of names) checkName(what, name);
-  if (new Set(names).size === names.length) return;
+  return [...new Set<string>(names)];
+}
+
+/** Checks that `names` is an array of valid names without duplicates. */
+export function checkNames(what: string, names: unknown): asserts names is string[] {
+  if (distinctNames(what, names).length === (names as string[]).length) return;
   throw new KafkaJSNonRetriableError(`A ${what} is listed twice.`);
 }
 

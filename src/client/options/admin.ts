@@ -1,6 +1,7 @@
 /** The options of the admin client. */
 import { decisive, flag, knownOptions, PLAIN } from '../../model/option-checker.ts';
 import type {
+  AclFilter,
   Admin,
   AdminConfig,
   IResourceConfig,
@@ -16,7 +17,7 @@ export const ADMIN = knownOptions<AdminConfig>('admin()', { retry: RETRY });
 /** The methods that take an object of options, except those that are not implemented. */
 export type AdminCall = Exclude<
   { [Name in keyof Admin]: [Options<Name>] extends [never] ? never : Name }[keyof Admin],
-  `${string}Acls` | `${string}PartitionReassignments`
+  `${string}PartitionReassignments`
 >;
 type Options<Name extends keyof Admin> = Admin[Name] extends (...all: infer All) => unknown
   ? Exclude<Extract<All[0], object>, unknown[]>
@@ -52,6 +53,18 @@ const RESOURCE = knownOptions<ResourceConfigQuery | IResourceConfig>('A resource
   configEntries: PLAIN,
 });
 
+/** A filter without one of the first three matches every value, so a misspelling would delete more. */
+const ACL_FIELDS = {
+  resourceName: decisive(/^(?:name|topic)$/),
+  principal: decisive(/^(?:user|principle)$/),
+  host: decisive(),
+  resourceType: PLAIN,
+  resourcePatternType: PLAIN,
+  operation: PLAIN,
+  permissionType: PLAIN,
+};
+const ACLS = { fields: knownOptions<AclFilter>('An ACL', ACL_FIELDS) };
+
 const RULES: { readonly [Name in AdminCall]: Rules<Name> } = {
   connect: { signal: PLAIN },
   createTopics: {
@@ -73,6 +86,9 @@ const RULES: { readonly [Name in AdminCall]: Rules<Name> } = {
   setOffsets: SET_OFFSETS,
   resetOffsets: RESET_OFFSETS,
   deleteTopicRecords: { topic: PLAIN, partitions: PLAIN },
+  createAcls: { acl: ACLS },
+  describeAcls: ACL_FIELDS,
+  deleteAcls: { filters: ACLS },
   fetchShareGroupOffsets: { groupId: PLAIN, withRecords: PLAIN },
   setShareGroupOffsets: SET_OFFSETS,
   resetShareGroupOffsets: RESET_OFFSETS,

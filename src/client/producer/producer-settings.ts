@@ -42,7 +42,8 @@ const RETRY_MS_MAX = 1000;
 const IN_FLIGHT_MAX = 5;
 
 export function producerSettings(config: ProducerConfig, retry: RetrySettings): ProducerSettings {
-  const isIdempotent = config.idempotent ?? true;
+  // Idempotence needs retries, so a producer that turns them off does not get it by default.
+  const isIdempotent = config.idempotent ?? retryOptions(config.retry).retries !== 0;
   // Only `undefined` selects the default. As in kafkajs, `null` means false.
   const { allowAutoTopicCreation = true } = config;
   const usualRetries = isIdempotent ? Number.MAX_SAFE_INTEGER : (retry.retries ?? RETRIES);
@@ -54,7 +55,9 @@ export function producerSettings(config: ProducerConfig, retry: RetrySettings): 
     );
   }
   if (config.transactionalId) checkName('transactionalId', config.transactionalId);
-  const maxInFlight = optionalNumber(config, 'maxInFlightRequests', IN_FLIGHT_MAX, 1);
+  const maxInFlight = Number.isNaN(config.maxInFlightRequests)
+    ? IN_FLIGHT_MAX
+    : optionalNumber(config, 'maxInFlightRequests', IN_FLIGHT_MAX, 1);
   const lingerMs = optionalDuration(config, 'lingerMs', 0);
   const deliveryTimeoutMs = optionalDuration(config, 'deliveryTimeoutMs', 120_000);
   const deadlineMs = deliveryTimeoutMs > lingerMs ? deliveryTimeoutMs : Infinity;

@@ -3,7 +3,7 @@ import { withTimeout } from '../../platform/timers.ts';
 import type { ClientContext, ClientParts } from '../client-context.ts';
 import { createParts } from '../client-context.ts';
 import type { Cluster } from '../cluster/cluster.ts';
-import { KafkaJSNonRetriableError } from '../errors.ts';
+import { KafkaJSError, KafkaJSNonRetriableError } from '../errors.ts';
 import { clientEvents } from '../instrumentation-events.ts';
 import type { Abortable } from '../types/config.ts';
 import type { Producer, ProducerConfig, ProducerEvents, Transaction } from '../types/producer.ts';
@@ -223,10 +223,11 @@ class FlotillaProducer {
 
   private checkState(): void {
     if (this.state === 'connected') return;
-    throw new KafkaJSNonRetriableError(
-      this.state === 'disconnecting'
-        ? 'The producer is disconnecting and does not accept new messages.'
-        : 'The producer is disconnected; call connect() first.',
-    );
+    // The second is retriable, so that a handler that sends too early does not stop its consumer.
+    throw this.state === 'disconnecting'
+      ? new KafkaJSNonRetriableError(
+          'The producer is disconnecting and does not accept new messages.',
+        )
+      : new KafkaJSError('The producer is disconnected; call connect() first.');
   }
 }

@@ -197,7 +197,10 @@ describe('input validation', () => {
 
   it('rejects a send before connect and after disconnect', async () => {
     const producer = world.kafka().producer();
-    await expect(send(producer, 'a')).rejects.toMatchObject({ name: 'KafkaJSNonRetriableError' });
+    await expect(send(producer, 'a')).rejects.toMatchObject({
+      name: 'KafkaJSError',
+      retriable: true,
+    });
     await world.sim.run(producer.connect());
     await world.sim.run(producer.disconnect());
     await expect(send(producer, 'a')).rejects.toThrow('call connect() first');
