@@ -23,6 +23,8 @@ interface Extras {
   readonly ignored?: readonly string[];
   /** Options that the call cannot honor. They are rejected unless their value is `usual` or false. */
   readonly unsupported?: readonly (readonly [names: RegExp, instead: string, usual?: RegExp])[];
+  /** Keys whose mistakes get only a warning, because kafkajs runs with them and loses no record. */
+  readonly tolerated?: readonly string[];
   /** Rejects every unknown key that has a value. */
   readonly isStrict?: boolean;
 }
@@ -111,13 +113,20 @@ export class OptionChecker {
   private checkKey(known: KnownOptions, given: Given, key: string): void {
     const rule = known.rules.get(key);
     if (rule === undefined) this.checkUnknown(known, given, key);
-    else if (rule !== PLAIN) this.checkValue(key, given[key], rule);
+    else if (rule !== PLAIN) this.checkValue(known, key, given[key], rule);
   }
 
-  private checkValue(key: string, value: unknown, { isFlag, fields, example }: Rule): void {
+  private checkValue(
+    known: KnownOptions,
+    key: string,
+    value: unknown,
+    { isFlag, fields, example }: Rule,
+  ): void {
     // A string from an environment variable would count as true.
     if (isFlag && typeof value === 'string' && OFF.test(value)) {
-      throw new this.Invalid(`Invalid ${key} '${value}': it must be true or false.`);
+      const problem = `Invalid ${key} '${value}': it must be true or false.`;
+      if (!known.tolerated?.includes(key)) throw new this.Invalid(problem);
+      this.warnOnce(known, key, () => `${problem} A string counts as true.`);
     }
     if (fields === undefined || value === undefined) return;
     if (Array.isArray(value)) {
@@ -142,14 +151,18 @@ export class OptionChecker {
     if (isHarmless && !Object.hasOwn(given, key)) return;
     const value = given[key];
     if (value === undefined || value === null) return;
-    if (instead !== undefined && !matches(usual, value)) {
+    const isTolerated = known.tolerated?.includes(key);
+    if (!isTolerated && instead !== undefined && !matches(usual, value)) {
       throw this.noOption(known, key, `${instead}.`);
     }
-    if (known.isStrict || (name !== undefined && isLost(known, given, name, value))) {
+    if (
+      known.isStrict ||
+      (!isTolerated && name !== undefined && isLost(known, given, name, value))
+    ) {
       throw this.noOption(known, key, adviceFor(known, key, name));
     }
-    const message = () =>
-      `${known.call} ignores the unknown option "${key}"; ${adviceFor(known, key, name)}`;
+    const advice = () => (isTolerated && instead ? `${instead}.` : adviceFor(known, key, name));
+    const message = () => `${known.call} ignores the unknown option "${key}"; ${advice()}`;
     this.warnOnce(known, key, message, isHarmless);
   }
 

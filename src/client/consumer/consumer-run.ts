@@ -15,6 +15,7 @@ import type { ConsumerConfig } from '../types/consumer.ts';
 import type { Offsets } from '../types/producer.ts';
 import { EachBatchInvoker, reportBatch, type RunConfig } from './each-batch-invoker.ts';
 import type { ConsumerContext } from './consumer-context.ts';
+import { FetchEvents } from './fetch-events.ts';
 import { OwnedPartitions, type PartitionStart } from './owned-partitions.ts';
 import { commitsOf } from './validate-offset-arguments.ts';
 import type { CreateOwnership, MemberIds, Ownership } from './partition-assignment-interface.ts';
@@ -69,6 +70,8 @@ export class ConsumerRun {
   readonly ownership: Ownership;
   /** If true, `stop` also waits for the handlers that have outlasted a rebalance or a session. */
   awaitsZombies = false;
+  /** Unlike `ownership.consumption`, this stays set during a rebalance. */
+  latestAssignment: OwnedPartitions | undefined;
   private readonly options: RunOptions;
   private readonly runnerHost: RunnerHost;
   private readonly concurrency: number;
@@ -78,6 +81,7 @@ export class ConsumerRun {
   private readonly invoker: RecordInvoker;
   private readonly startOffsets: StartOffsets | undefined;
   private readonly slowCalls: SlowCallMonitor;
+  private readonly fetchEvents: FetchEvents;
   /** Read once, because `isPaused` runs for every record and the config may be a proxy. */
   private readonly topicRun: RunConfig['topicRun'];
   private isRunning = true;
@@ -97,11 +101,13 @@ export class ConsumerRun {
     this.deadline = new ShutdownDeadline(context.platform.clock);
     this.stopped = new Condition(context.platform.clock);
     this.slowCalls = new SlowCallMonitor(context);
+    this.fetchEvents = new FetchEvents(context);
     this.topicRun = run.topicRun;
     this.runnerHost = {
       isRunning: () => this.isRunning,
       isPaused: (tp) => this.isPaused(tp),
       pause: (tp) => this.pause(tp),
+      hasRegained: (worker) => this.hasRegained(worker),
       commitIfDue: () => this.ownership.commitIfDue(),
       autoCommitIfDue: () => this.ownership.autoCommitIfDue(),
       commit: (offsets, worker) => this.commit(offsets, worker),
@@ -128,7 +134,8 @@ export class ConsumerRun {
         // other consumers. Discard them, or they would move the group's offset if such a partition
         // were assigned to this consumer later.
         dropSeeks: () => options.seeks.clear(),
-        consume: (partitions, progressed) => this.consume(partitions, progressed),
+        consume: (partitions, progressed) =>
+          (this.latestAssignment = this.consume(partitions, progressed)),
         handlersOf: (tp) => options.handlers.get(tp) ?? [],
         runningHandlers: () => [
           options.looping(),
@@ -146,8 +153,11 @@ export class ConsumerRun {
     if (!this.isRunning) return;
     this.topicsCheckedMs = this.options.context.platform.clock.monotonic();
     this.watchTopics();
-    await this.ownership.start();
-    const { topicRun } = this.options.run;
+    const { topicRun, ownership } = this;
+    if (!topicRun) {
+      this.fetchEvents.watch(this.options.config, () => ownership.consumption?.isIdle === true);
+    }
+    await ownership.start();
     if (topicRun && (await this.startOffsetsCommitted())) topicRun.started();
   }
 
@@ -156,6 +166,7 @@ export class ConsumerRun {
     this.isRunning = false;
     this.stopped.notifyAll();
     this.timer?.cancel();
+    this.fetchEvents.stop();
     this.lease.pause.stop();
     const { deadline } = this;
     const { retries } = this.invoker;
@@ -184,6 +195,12 @@ export class ConsumerRun {
 
   /** Handles an explicit commit by the application. */
   async commitOffsets(offsets: readonly OffsetToCommit[]): Promise<void> {
+    // Programs commit from timers, where a rejection would end the process during its shutdown.
+    if (!this.isRunning && this.ownership.consumption === undefined) {
+      return this.options.context.logger.warn(
+        'The consumer has stopped, so the offsets were not committed',
+      );
+    }
     const early = offsets.find((one) => this.ownership.consumption?.positions.isAhead(one));
     if (early === undefined) return this.ownership.commit(offsets);
     throw new KafkaJSNonRetriableError(
@@ -250,12 +267,26 @@ export class ConsumerRun {
     return this.options.paused.isPaused(tp) || this.topicRun?.isPaused() === true;
   }
 
-  private async commit(offsets: Offsets, worker: PartitionWorker): Promise<void> {
-    this.requireOwned(worker);
-    const list = offsets.topics.flatMap(({ topic, partitions }) =>
+  private async commit({ topics }: Partial<Offsets>, worker: PartitionWorker): Promise<void> {
+    const { ownership } = this;
+    const isRegained = this.hasRegained(worker);
+    if (!isRegained) this.requireOwned(worker);
+    if (topics === undefined) return ownership.commitResolved();
+    const list = topics.flatMap(({ topic, partitions }) =>
       partitions.map((partition) => ({ topic, ...partition })),
     );
-    await this.ownership.commit(commitsOf(list));
+    if (!isRegained) return ownership.commit(commitsOf(list));
+    // Another member may have had these partitions in between, and committed later offsets.
+    const owned = ownership.consumption!;
+    const commits = commitsOf(list);
+    if (!commits.every((tp) => owned.owns(tp))) throw protocolError('REBALANCE_IN_PROGRESS');
+    const ahead = commits.filter((one) => one.offset > (owned.positions.committedOf(one) ?? -1));
+    if (ahead.length > 0) await ownership.commit(ahead);
+  }
+
+  private hasRegained(worker: Worker): boolean {
+    if (!(worker instanceof PartitionWorker && worker.hasEnded)) return false;
+    return this.ownership.consumption?.hasReplaced(worker) === true;
   }
 
   /**
@@ -289,6 +320,7 @@ export class ConsumerRun {
           topicRun?.startedAtEnd(tp, offset);
         },
         startOffsets: this.startOffsets,
+        fetchEvents: this.fetchEvents,
         graceOver: this.deadline.grace.signal,
         isPaused: (tp) => this.isPaused(tp),
         isExpired: () => this.lease.isExpired(),

@@ -28,7 +28,7 @@ import type { FeedStart } from './partition-fetcher.ts';
 import { groupByTopic, TopicPartitionMap } from './topic-partition-map.ts';
 import { PausedPartitions } from './paused-partitions.ts';
 import { checkRun } from './validate-run-options.ts';
-import { SubscribedTopics } from './subscribed-topics.ts';
+import { SubscribedTopics, wantedOf } from './subscribed-topics.ts';
 import { CONSUMER_FAILED } from '../../model/leave-reasons.ts';
 import type { KnownOptions, OptionChecker } from '../../model/option-checker.ts';
 import { CONNECT } from '../options/client.ts';
@@ -68,6 +68,10 @@ export class FlotillaConsumer {
    * in the meantime.
    */
   private stops = 0;
+  /** The calls of `subscribe` that have not ended. Programs call `run` without awaiting them. */
+  private readonly subscribing = new Set<Promise<void>>();
+  /** False after the first `disconnect`, so that a late call cannot keep the process alive. */
+  private connectsOnDemand = true;
 
   constructor(context: ConsumerContext, config: ConsumerConfig, createOwnership: CreateOwnership) {
     this.context = context;
@@ -99,6 +103,7 @@ export class FlotillaConsumer {
 
   /** The group's history shows `failure` as the reason for leaving. */
   async disconnect(failure?: string): Promise<void> {
+    this.connectsOnDemand = false;
     if (this.streaming?.isInBody) return this.postpone(() => this.disconnect());
     const { cluster, emitter } = this.context;
     await this.stop(failure);
@@ -113,7 +118,15 @@ export class FlotillaConsumer {
       throw new KafkaJSNonRetriableError('Cannot subscribe to topic while consumer is running');
     }
     this.checkOptions(SUBSCRIBE, subscription);
-    await this.topics.subscribe(subscription);
+    const wanted = wantedOf(subscription);
+    const { fromBeginning = false } = subscription;
+    const subscribed = this.whenConnected(() => this.topics.subscribe(wanted, fromBeginning));
+    this.subscribing.add(subscribed);
+    try {
+      await subscribed;
+    } finally {
+      this.subscribing.delete(subscribed);
+    }
   }
 
   assign(partitions: TopicPartitionOffset[]): void {
@@ -237,14 +250,17 @@ export class FlotillaConsumer {
   }
 
   paused(): TopicPartitions[] {
-    const partitions = this.current?.ownership.consumption?.partitions ?? [];
+    // Programs resume only what this returns, so it must list a pause even without an assignment.
+    const { partitions } = this.current?.latestAssignment ?? this.topics;
     return groupByTopic(partitions.filter((tp) => this.pauses.isPaused(tp)));
   }
 
   async describeGroup(): Promise<GroupDescription> {
     const { groupId } = this.config;
     if (groupId === undefined) throw new KafkaJSNonRetriableError('This consumer has no group.');
-    const { groups } = await describeGroups(this.context.cluster, [groupId]);
+    const { groups } = await this.whenConnected(() =>
+      describeGroups(this.context.cluster, [groupId]),
+    );
     return groups[0]!;
   }
 
@@ -309,8 +325,13 @@ export class FlotillaConsumer {
     if (known === SUBSCRIBE) this.given.set(known, options);
   }
 
+  private async whenConnected<Result>(call: () => Promise<Result>): Promise<Result> {
+    if (this.connectsOnDemand && !this.context.cluster.isOpen()) await this.connect();
+    return call();
+  }
+
   private checkSubscribed(): void {
-    if (this.assigned || this.topics.isSubscribed) return;
+    if (this.assigned || this.topics.isSubscribed || this.subscribing.size > 0) return;
     throw new KafkaJSNonRetriableError('This consumer has no topics; call subscribe() first.');
   }
 
@@ -332,9 +353,14 @@ export class FlotillaConsumer {
     });
     // Set before the first await, so that `seek` works right after `run`.
     this.current = started;
+    const isRestart = this.isRestarting && context.cluster.isOpen();
     this.isRestarting = false;
     try {
       await this.connect();
+      // Health checks that turn red at a crash wait for this event.
+      if (isRestart) context.emitter.emit('consumer.connect', null);
+      if (this.subscribing.size > 0) await Promise.allSettled(this.subscribing);
+      this.checkSubscribed();
       if (this.current === started && !this.stopping) await started.start();
     } catch (error) {
       await this.crash(error as Error, started, run);
@@ -351,11 +377,13 @@ export class FlotillaConsumer {
 
   private async end(failure: string | undefined): Promise<void> {
     const { current } = this;
-    if (current === undefined) return;
     // As in kafkajs, stopping the consumer resets the set of paused partitions. The application
     // code that would have resumed them might no longer be running.
     this.pauses = new PausedPartitions();
+    if (current === undefined) return;
     await current.stop(failure && `${CONSUMER_FAILED}${failure}`.slice(0, LEAVE_REASON_LENGTH_MAX));
+    // The last handler may have paused again. Only a restart keeps that.
+    if (!this.isRestarting) this.pauses = new PausedPartitions();
     this.current = undefined;
     this.context.emitter.emit('consumer.stop', null);
   }

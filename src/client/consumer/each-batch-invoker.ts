@@ -43,6 +43,11 @@ export interface TopicRun {
   readonly startOffsets?: ((invoker: RecordInvoker) => StartOffsets) | undefined;
 }
 
+interface BatchCall {
+  isRunning: boolean;
+  sawStopSignal: boolean;
+}
+
 /** A test may have frozen the wall clock, so the checks also run after this many records. */
 const CHECK_EVERY = 16;
 
@@ -66,12 +71,16 @@ export class EachBatchInvoker {
   async run(batch: KafkaBatch, worker: PartitionWorker): Promise<Setback | undefined> {
     const { config, host, invoker } = this;
     const ended = reportBatch(this.context, batch);
+    const isByMessage = typeof config.eachMessage === 'function';
+    const { seekCount } = worker;
     let setback: Setback | undefined;
     if (config.eachTurn) setback = await config.eachTurn({ batch, worker, host, invoker });
-    else if (config.eachMessage !== undefined) setback = await this.runEachMessage(batch, worker);
+    else if (isByMessage) setback = await this.runEachMessage(batch, worker);
     else if (batch.isEmpty()) worker.resolve(batch.endOffset);
     else setback = await this.runEachBatch(batch, worker);
-    if (setback === undefined) ended?.();
+    // A seek may have skipped the rest of the batch, which then gets no later event.
+    const isByTurn = isByMessage && worker.seekCount === seekCount;
+    if (setback === undefined) ended?.(isByTurn ? worker.position : batch.endOffset);
     return setback;
   }
 
@@ -122,11 +131,16 @@ export class EachBatchInvoker {
     batch: KafkaBatch,
     worker: PartitionWorker,
   ): Promise<Setback | undefined> {
-    let sawStopSignal = false;
-    const notify = (isOver: boolean): boolean => (sawStopSignal ||= isOver);
+    const state: BatchCall = { isRunning: true, sawStopSignal: false };
+    const end = (): void => {
+      state.isRunning = false;
+      worker.confirm();
+    };
     try {
-      await this.config.eachBatch!(this.batchPayload(batch, worker, notify), worker);
+      await this.config.eachBatch!(this.batchPayload(batch, worker, state), worker);
+      end();
     } catch (error) {
+      end();
       const call = new HandlerCall(worker.tp, batch.firstOffset()!);
       const failure = { worker, call, error, failures: worker.failuresHere, record: undefined };
       // Nothing is split, because `eachBatch` cannot be combined with retry topics.
@@ -135,7 +149,7 @@ export class EachBatchInvoker {
     // A handler that saw `isRunning()` return false or `isStale()` return true might have stopped
     // in the middle of the batch. In that case, do not resolve the whole batch automatically.
     const { eachBatchAutoResolve = true } = this.config;
-    const isAutoResolved = eachBatchAutoResolve && !sawStopSignal;
+    const isAutoResolved = eachBatchAutoResolve && !state.sawStopSignal;
     if (isAutoResolved) worker.resolve(batch.endOffset);
     return undefined;
   }
@@ -143,22 +157,35 @@ export class EachBatchInvoker {
   private batchPayload(
     batch: KafkaBatch,
     worker: PartitionWorker,
-    notify: (isOver: boolean) => boolean,
+    state: BatchCall,
   ): EachBatchPayload {
     const { host } = this;
+    const { seekCount } = worker;
+    const last = Number(batch.messages.at(-1)!.offset);
+    const notify = (isOver: boolean): boolean => (state.sawStopSignal ||= isOver);
+    // The functions of an earlier call must not confirm what the running one has resolved.
+    const confirm = (): void => void (state.isRunning && worker.confirm());
     return {
-      batch,
-      resolveOffset: (offset) => {
-        const last = batch.messages.at(-1)?.offset;
+      batch: batch.expose(),
+      resolveOffset: (given) => {
+        const offset = wholeNumber('offset', given, -1);
         // If the handler resolves the last record, resolve the whole batch. The batch may end with
         // offsets that have no record, and the handler has no way to resolve those.
-        worker.resolve(offset === last ? batch.endOffset : wholeNumber('offset', offset, -1) + 1);
+        const next = offset === last ? batch.endOffset : offset + 1;
+        if (state.isRunning) worker.resolveTentatively(next);
+        else if (worker.seekCount === seekCount)
+          worker.resolveLate(batch, Math.min(next, batch.endOffset));
       },
       heartbeat: heartbeatOf(host, worker),
       pause: () => host.pause(worker.tp),
-      commitOffsetsIfNecessary: (offsets) =>
-        offsets ? host.commit(offsets, worker) : host.commitIfDue(),
-      uncommittedOffsets: () => host.uncommittedOffsets(),
+      commitOffsetsIfNecessary: (offsets) => {
+        confirm();
+        return offsets ? host.commit(offsets, worker) : host.commitIfDue();
+      },
+      uncommittedOffsets: () => {
+        confirm();
+        return host.uncommittedOffsets();
+      },
       isRunning: () => !notify(!host.isRunning()),
       isStale: () => notify(worker.isStale),
     };
@@ -166,12 +193,13 @@ export class EachBatchInvoker {
 }
 
 /**
- * Emits the batch start event if there are listeners. Returns a function that emits the end event.
+ * Emits the batch start event if there are listeners. Returns a function that emits the end event
+ * for the records before `end`, because a turn may end in the middle of its batch.
  */
 export function reportBatch(
   { emitter, platform }: ConsumerContext,
   batch: KafkaBatch,
-): (() => void) | undefined {
+): ((end?: number) => void) | undefined {
   const isWatched =
     emitter.hasListeners('consumer.start_batch_process') ||
     emitter.hasListeners('consumer.end_batch_process');
@@ -179,9 +207,14 @@ export function reportBatch(
   const facts = factsOf(batch);
   const startMs = platform.clock.monotonic();
   emitter.emit('consumer.start_batch_process', facts);
-  return () => {
+  return (end = batch.endOffset) => {
     const duration = Math.round(platform.clock.monotonic() - startMs);
-    emitter.emit('consumer.end_batch_process', { ...facts, duration });
+    const handled = end < batch.endOffset && {
+      batchSize: batch.messages.filter(({ offset }) => Number(offset) < end).length,
+      lastOffset: String(end - 1),
+      offsetLag: String(batch.taken.highWatermark - end),
+    };
+    emitter.emit('consumer.end_batch_process', { ...facts, ...handled, duration });
   };
 }
 

@@ -46,9 +46,20 @@ export class GroupOffsets {
 
   constructor(options: OwnershipOptions) {
     this.options = options;
-    this.threshold = optionalNumber(options.run, 'autoCommitThreshold', undefined);
+    const { run, context } = options;
+    const given = {
+      autoCommitInterval: run.autoCommitInterval,
+      autoCommitThreshold: run.autoCommitThreshold,
+    };
+    for (const name of ['autoCommitInterval', 'autoCommitThreshold'] as const) {
+      // This comes from an unset environment variable, and kafkajs runs with it.
+      if (!Number.isNaN(given[name])) continue;
+      context.logger.warn(`${name} is NaN, and is ignored`);
+      given[name] = undefined;
+    }
+    this.threshold = optionalNumber(given, 'autoCommitThreshold', undefined);
     const usualMs = this.threshold === undefined ? COMMIT_INTERVAL_MS : undefined;
-    this.intervalMs = optionalDuration(options.run, 'autoCommitInterval', usualMs);
+    this.intervalMs = optionalDuration(given, 'autoCommitInterval', usualMs);
   }
 
   /**

@@ -54,11 +54,11 @@ export function verdictOn(thrown: unknown, failures: number, rules: FailureRules
   if (thrown instanceof MoveFailure) return { kind: 'retry', delayMs };
   if (mode === 'retry-later') return { kind: 'move', isLast: isFinal(thrown) };
   const cause = thrown instanceof Error ? thrown : new Error(reasonOf(thrown));
-  const isRefused = (cause as { retriable?: unknown }).retriable === false;
+  const isRefused = (Object(thrown) as { retriable?: unknown }).retriable === false;
   // An outage can cause any class of error, such as a SyntaxError for a proxy's HTML page.
   const isBug = failures > retriesMax && looksLikeBug(cause);
   if (mode === 'restart' && (isRefused || isBug)) {
-    return { kind: 'stop', error: new KafkaJSNonRetriableError(cause, { cause }) };
+    return { kind: 'stop', error: new KafkaJSNonRetriableError(cause, { cause: thrown }) };
   }
   // A call of this library that has used up its retries is not retriable, but its cause is.
   const isHopeless = isFinal(thrown) || isBug || (isRefused && !isRootRetriable(cause));
@@ -71,6 +71,8 @@ export function verdictOn(thrown: unknown, failures: number, rules: FailureRules
   if (failures % (retriesMax + 1) !== 0) return { kind: 'retry', delayMs };
   const retries = { retryCount: failures - 1, retryTime: delayMs };
   const exceeded = new KafkaJSNumberOfRetriesExceeded(cause, retries);
+  // Listeners read the fields of a thrown plain object, such as an HTTP status.
+  if (mode === 'restart' && Object(thrown) === thrown) Object.assign(exceeded, { cause: thrown });
   return mode === 'restart'
     ? { kind: 'stop', error: exceeded }
     : { kind: 'retry', delayMs, exceeded };

@@ -12,6 +12,13 @@ import type { TakenBatches } from './partition-fetcher.ts';
 
 type ToBytes = (bytes: Uint8Array) => Bytes;
 
+interface Decoded {
+  readonly messages: KafkaMessage[];
+  readonly firstOffset: string | null;
+}
+
+const HIDDEN = { enumerable: false };
+
 export class KafkaBatch implements Batch {
   readonly topic: string;
   readonly partition: number;
@@ -21,7 +28,7 @@ export class KafkaBatch implements Batch {
   /** The batches in encoded form. `decompress` replaces them with uncompressed ones. */
   taken: TakenBatches;
   private readonly toBytes: ToBytes;
-  private decoded: KafkaMessage[] | undefined;
+  private decoded: Decoded | undefined;
 
   constructor(tp: TopicPartition, taken: TakenBatches, toBytes: ToBytes) {
     this.topic = tp.topic;
@@ -51,10 +58,28 @@ export class KafkaBatch implements Batch {
   }
 
   get messages(): KafkaMessage[] {
+    return this.decode().messages;
+  }
+
+  private decode(): Decoded {
     if (this.decoded !== undefined) return this.decoded;
     const [cursor, messages] = [this.cursor(), [] as KafkaMessage[]];
     for (let message = cursor.next(); message; message = cursor.next()) messages.push(message);
-    return (this.decoded = messages);
+    return (this.decoded = { messages, firstOffset: messages[0]?.offset ?? null });
+  }
+
+  /**
+   * Makes this an ordinary object for `eachBatch`, whose handlers replace or shorten `messages`, and
+   * copy, serialize or clone the batch. The offsets still describe the records that were fetched.
+   */
+  expose(): this {
+    return Object.defineProperties(this, {
+      messages: { value: this.messages, writable: true, enumerable: true, configurable: true },
+      endOffset: HIDDEN,
+      taken: HIDDEN,
+      toBytes: HIDDEN,
+      decoded: HIDDEN,
+    });
   }
 
   cursor(): MessageCursor {
@@ -97,11 +122,11 @@ export class KafkaBatch implements Batch {
   }
 
   isEmpty(): boolean {
-    return this.firstOffset() === null;
+    return this.messages.length === 0;
   }
 
   firstOffset(): string | null {
-    return this.messages[0]?.offset ?? null;
+    return this.decode().firstOffset;
   }
 
   lastOffset(): string {

@@ -13,6 +13,7 @@ import { showTopicPartition, type TopicPartition } from '../../model/topic-parti
 import { deferred } from '../deferred.ts';
 import { unlessAborted } from '../retry.ts';
 import { asKafkaJSError, type ConsumerContext } from './consumer-context.ts';
+import type { FetchEvents } from './fetch-events.ts';
 import { PartitionFetcher, type FeedStart } from './partition-fetcher.ts';
 import { TopicPartitionMap } from './topic-partition-map.ts';
 import {
@@ -50,6 +51,7 @@ export interface OwnedPartitionsOptions {
   /** Called when a partition without a committed offset starts at its end. */
   readonly startedAtEnd: (tp: TopicPartition, offset: number) => void;
   readonly startOffsets?: StartOffsets | undefined;
+  readonly fetchEvents: FetchEvents;
   /** Ends every wait for running handlers. */
   readonly graceOver: AbortSignal;
   readonly isPaused: (tp: TopicPartition) => boolean;
@@ -116,6 +118,7 @@ export class OwnedPartitions {
   private readonly options: OwnedPartitionsOptions;
   private readonly waitTimers = new Set<Timer>();
   private readonly workers = new TopicPartitionMap<Worker>();
+  private readonly feeds = new TopicPartitionMap<PartitionFetcher>();
   private readonly queue = new Set<Worker>();
   private readonly urgent = new Set<Worker>();
   private readonly handling = new Set<Promise<void>>();
@@ -156,6 +159,12 @@ export class OwnedPartitions {
       .every((worker) => !this.starting.has(worker) && this.positions.hasCommitted(worker.tp));
   }
 
+  /** True if no handler is running, and each partition is paused or has been read to its end. */
+  get isIdle(): boolean {
+    if (this.isStopped || this.handling.size > 0) return false;
+    return this.partitions.every((tp) => this.options.isPaused(tp) || this.feeds.get(tp)?.isAtEnd);
+  }
+
   get heldBytes(): number {
     return this.workers.values().reduce((sum, { heldBytes = 0 }) => sum + heldBytes, 0);
   }
@@ -174,6 +183,14 @@ export class OwnedPartitions {
    */
   has(worker: Worker): boolean {
     return this.workers.get(worker.tp) === worker;
+  }
+
+  /** True if another worker now reads the same partition of the same topic. */
+  hasReplaced({ tp, topicId }: PartitionWorker): boolean {
+    return (
+      this.workers.get(tp)?.isRevoked === false &&
+      (this.positions.topicIdOf(tp) ?? topicId) === topicId
+    );
   }
 
   /** True if the partition belongs to this assignment. */
@@ -248,6 +265,7 @@ export class OwnedPartitions {
     for (const tp of partitions) {
       this.leaving.delete(this.workers.get(tp)!);
       this.workers.delete(tp);
+      this.feeds.delete(tp);
       this.positions.remove(tp);
     }
     this.dispatch();
@@ -324,6 +342,7 @@ export class OwnedPartitions {
         isExpired: options.isExpired,
         openFeed: (at, readable) => this.openFeed(partition, at, { creditBytes, readable }),
         creditBytes,
+        batchBytesMax: Math.min(context.settings.maxBytesPerPartition, context.settings.maxBytes),
         ready: (ready) => this.enqueue(ready),
         isContended: () => this.queue.size + this.urgent.size > 0 || options.awaitsHeartbeat(),
         failed: options.failed,
@@ -396,10 +415,9 @@ export class OwnedPartitions {
     const { emitter, logger, platform, cluster } = context;
     const about = showTopicPartition(tp);
     const nodeId = (): number => cluster.connectionFor(tp)?.hello.nodeId ?? -1;
-    let waitingSinceMs = platform.clock.monotonic();
     /** The start of a gap, until the subscription has restarted somewhere else. */
     let gapFrom: number | undefined;
-    return new PartitionFetcher(
+    const feed = new PartitionFetcher(
       {
         tp,
         start,
@@ -417,7 +435,8 @@ export class OwnedPartitions {
         readable,
         started: (end, at) => {
           cluster.pushed(about);
-          emitter.emit('consumer.fetch_start', { nodeId: nodeId() });
+          logger.debug('Subscribed to the partition', { ...tp, offset: at });
+          options.fetchEvents.subscribed(nodeId());
           if (end === 'latest' && gapFrom !== undefined) {
             const skipped = { ...tp, from: gapFrom, to: at };
             logger.warn('Skipped to the end of the partition, as fromBeginning is false', skipped);
@@ -438,11 +457,9 @@ export class OwnedPartitions {
         received: (numberOfBatches, leaderEpoch, bytes) => {
           cluster.routes?.succeeded(tp, leaderEpoch, bytes);
           cluster.pushed(about);
-          const nowMs = platform.clock.monotonic();
-          const duration = Math.round(nowMs - waitingSinceMs);
-          waitingSinceMs = nowMs;
-          emitter.emit('consumer.fetch', { numberOfBatches, duration, nodeId: nodeId() });
+          options.fetchEvents.received(nodeId(), numberOfBatches);
         },
+        consumed: () => options.fetchEvents.consumed(nodeId()),
         gap: (gap) => {
           const what =
             gap.kind === 'out-of-range'
@@ -463,6 +480,8 @@ export class OwnedPartitions {
         failed: (error) => options.failed(asKafkaJSError(error)),
       },
     );
+    this.feeds.set(tp, feed);
+    return feed;
   }
 
   private creditBytes(partitionsCount: number): number {

@@ -88,6 +88,8 @@ export interface FeedListener {
    * connected broker can still reach the partition leader.
    */
   received(batchesCount: number, leaderEpoch: Term, bytes: number): void;
+  /** Called when the application has finished at least one batch. */
+  consumed?(): void;
   gap(gap: Gap): void;
   /**
    * Called when the broker has been unable to serve the partition since `sinceMs`. Either this
@@ -152,6 +154,8 @@ export class PartitionFetcher {
    */
   private readonly cuts: Offset[] = [];
   private retries = 0;
+  /** Where the records that the broker may send end. Infinity until it confirms a subscription. */
+  private readableEnd = Infinity;
 
   constructor(options: FeedOptions, listener: FeedListener) {
     this.options = options;
@@ -162,6 +166,12 @@ export class PartitionFetcher {
 
   get isReadable(): boolean {
     return this.held.length > 0;
+  }
+
+  /** True if the application has finished every record that the broker has reported. */
+  get isAtEnd(): boolean {
+    const { next } = this;
+    return typeof next === 'object' && next.offset >= this.readableEnd && this.usedBytes === 0;
   }
 
   get heldBytes(): number {
@@ -210,6 +220,20 @@ export class PartitionFetcher {
     if (unread < cutAt) this.readAgain(unread);
     this.held.unshift(...left);
     this.giveCredit();
+    if (left.length < batches.length) this.listener.consumed?.();
+  }
+
+  /**
+   * Frees the buffered records before `offset`. Returns false instead if the log was truncated after
+   * the batches were taken, because the offset may then belong to another record.
+   */
+  skipTo({ log }: TakenBatches, offset: number): boolean {
+    if (log !== this.log) return false;
+    const { held } = this;
+    while (held[0] && held[0].end <= offset) this.free(held.shift()!.bytes);
+    if (held[0]) held[0].from = Math.max(held[0].from, offset);
+    this.giveCredit();
+    return true;
   }
 
   /** Lets the broker send that much more, until a call with the negative amount. */
@@ -236,6 +260,7 @@ export class PartitionFetcher {
   private detach(): void {
     const { state } = this;
     this.state = { kind: 'detached' };
+    this.readableEnd = Infinity;
     if (state.kind === 'waiting') state.timer.cancel();
     if (state.kind === 'subscribed') void state.subscription.close();
   }
@@ -297,7 +322,7 @@ export class PartitionFetcher {
   private started(start: SubscriptionStart, link: FeedLink): void {
     this.retries = 0;
     this.topicId = start.topicId;
-    this.highWatermark = start.highWatermark;
+    this.noteEnd(start);
     // If the subscription started at 'earliest' or 'latest', pass that keyword to the listener as
     // `end`. The listener then moves the consumer's position to the actual start offset.
     //
@@ -321,13 +346,21 @@ export class PartitionFetcher {
   private receive(batches: readonly Uint8Array[], info: RecordsInfo): void {
     const { state } = this;
     if (state.kind !== 'subscribed') return;
-    this.highWatermark = info.highWatermark;
+    this.noteEnd(info);
     if (!this.follow(info.continuity, state.link)) return;
     for (const batch of batches) this.hold(batch);
     this.giveCredit();
     const bytes = batches.reduce((sum, { length }) => sum + length, 0);
     this.listener.received(batches.length, info.leaderEpoch, bytes);
     if (this.isReadable) this.listener.readable();
+  }
+
+  private noteEnd({
+    highWatermark,
+    lastStableOffset = highWatermark,
+  }: RecordsInfo | SubscriptionStart): void {
+    this.highWatermark = highWatermark;
+    this.readableEnd = this.options.readUncommitted ? highWatermark : lastStableOffset;
   }
 
   private hold(bytes: Uint8Array): void {

@@ -3,6 +3,7 @@
  * turn it continues from the offset that the application resolved: the end of the batch, an offset
  * inside it, or the target of a seek. While a record waits for its retry, so does the partition.
  */
+import type { Uuid } from '../../model/ids.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
@@ -22,6 +23,8 @@ export interface Worker {
   readonly isStopped: boolean;
   /** True if the partition is being revoked, or may already belong to another member. */
   readonly isRevoked: boolean;
+  /** True if a pending seek will deliver a running call's record again. */
+  readonly isRewinding: boolean;
   /** The running calls of the handler. */
   readonly calls: readonly HandlerCall[];
   /** The memory of the fetched records. Only a `RecordWorker` counts it. */
@@ -60,6 +63,8 @@ export interface WorkerOptions {
   readonly openFeed: (start: FeedStart, readable: () => void) => PartitionFetcher;
   /** How many bytes the partition prefetches. */
   readonly creditBytes: number;
+  /** The application's limit for one call of `eachBatch`, which may be far below the credit. */
+  readonly batchBytesMax?: number;
   /** Notifies the consumer that this worker is ready, so that it can call `process`. */
   readonly ready: (worker: Worker) => void;
   /** True if another partition is waiting for a free handler, or a heartbeat for the event loop. */
@@ -85,6 +90,10 @@ export function abortCalls({ calls }: Worker, reason: string): void {
   for (const call of calls) call.abort(new KafkaJSNonRetriableError(reason));
 }
 
+export function redelivers(seekTo: FeedStart | undefined, offset: number): boolean {
+  return typeof seekTo === 'object' ? seekTo.offset <= offset : seekTo === 'earliest';
+}
+
 export const MOVED = "The partition's position has moved, so the result of this call is ignored.";
 
 /**
@@ -102,6 +111,9 @@ export class PartitionWorker implements Worker {
   readonly tp: TopicPartition;
   isStopped = false;
   call: HandlerCall | undefined;
+  /** The offset of the next record to process, once there has been a batch. */
+  position = 0;
+  seekCount = 0;
   /**
    * Set after a call with several records has used up its retries. The records before `end` are
    * then passed one at a time, to find those that fail alone.
@@ -112,8 +124,12 @@ export class PartitionWorker implements Worker {
   private feed: PartitionFetcher;
   private link: FeedLink | undefined;
   private batch: KafkaBatch | undefined;
-  /** The offset of the next record to process, while there is a batch. */
-  private position = 0;
+  /** True if `position` has moved, but must not be committed yet. */
+  private isTentative = false;
+  /** The latest position that may be committed. */
+  private confirmed = 0;
+  /** The handler has had access to the feed's bytes before this offset, and may have changed them. */
+  private deliveredEnd = 0;
   private seekTo: FeedStart | undefined;
   private staleListener: (() => void) | undefined;
   /**
@@ -153,6 +169,19 @@ export class PartitionWorker implements Worker {
 
   get isRevoked(): boolean {
     return this.isStopped || this.options.isExpired();
+  }
+
+  get isRewinding(): boolean {
+    return redelivers(this.seekTo, this.position);
+  }
+
+  /** True once the worker has stopped and its last call has returned. */
+  get hasEnded(): boolean {
+    return this.isStopped && this.batch === undefined;
+  }
+
+  get topicId(): Uuid | undefined {
+    return this.options.positions.topicIdOf(this.tp);
   }
 
   get calls(): HandlerCall[] {
@@ -205,6 +234,7 @@ export class PartitionWorker implements Worker {
 
   seek(start: FeedStart): void {
     this.seekTo = start;
+    this.seekCount += 1;
     abortCalls(this, MOVED);
     this.becomeStale();
     if (this.batch === undefined) this.moveToSeek();
@@ -229,37 +259,70 @@ export class PartitionWorker implements Worker {
     const { batch } = this;
     if (batch === undefined || this.seekTo !== undefined) return;
     this.position = next;
+    this.confirmed = next;
     this.options.positions.resolve(this.tp, next, leaderEpoch ?? batch.leaderEpochBefore(next));
+  }
+
+  /**
+   * Like `resolve`, but nothing is committed before `confirm`. Many `eachBatch` handlers resolve
+   * offsets while they collect records, and store those only at the end.
+   */
+  resolveTentatively(next: number): void {
+    if (this.seekTo !== undefined) return;
+    this.position = next;
+    this.isTentative = true;
+  }
+
+  confirm(): void {
+    if (this.isTentative) this.resolve(this.position);
+    this.isTentative = false;
+  }
+
+  /** Resolves records of a batch whose call has returned. It never moves the position back. */
+  resolveLate(batch: KafkaBatch, next: number): void {
+    if (this.isStopped || next <= this.confirmed || !this.feed.skipTo(batch.taken, next)) return;
+    this.position = Math.max(this.position, next);
+    this.confirmed = next;
+    this.options.positions.resolve(this.tp, next, batch.leaderEpochBefore(next));
+    this.options.progressed();
   }
 
   /** Runs the handler over the partition's batches. Never rejects. */
   async process(): Promise<void> {
+    const { creditBytes, batchBytesMax = Infinity } = this.options;
     // The other half of the credit is filled while the application processes this batch.
-    const taken = this.feed.take(this.options.creditBytes / 2);
+    const taken = this.feed.take(Math.min(creditBytes / 2, batchBytesMax));
     if (taken === undefined) return;
     const { from } = taken.batches[0]!;
     const { feed } = this;
     const batch = new KafkaBatch(this.tp, taken, this.options.toBytes);
     this.batch = batch;
     this.position = from;
+    this.confirmed = from;
     this.turnEndMs = this.options.clock.monotonic() + TURN_MS;
     this.options.positions.begin(this.tp, from);
+    let setback: Setback | undefined;
+    let mustFetchAgain = false;
     try {
       if (batch.isCompressed) await batch.decompress();
-      const setback = this.isStale ? undefined : await this.handle(batch, this);
+      setback = this.isStale ? undefined : await this.handle(batch, this);
       if (setback) this.setBack(setback);
       else if (this.position !== from) this.failures = 0;
       else if (!this.isStale && !this.options.isPaused()) this.pause(STALL_MS);
     } catch (error) {
-      if (!this.isRevoked) this.options.failed(unreadable(error));
+      // A handler that changes a value in place breaks the checksum of its batch. Fetching that
+      // again saves all other handlers a copy. If the new bytes fail too, the batch is corrupt.
+      mustFetchAgain = from < this.deliveredEnd;
+      if (!mustFetchAgain && !this.isRevoked) this.options.failed(unreadable(error));
     }
+    this.deliveredEnd = Math.max(this.deliveredEnd, batch.endOffset);
     this.call = undefined;
     this.batch = undefined;
     this.staleListener = undefined;
     this.options.progressed();
     if (this.isStopped) return;
-    if (this.seekTo !== undefined) this.moveToSeek();
-    else if (this.position < from) this.reopen({ offset: this.position });
+    if (this.seekTo !== undefined) this.moveToSeek(setback?.kind === 'retry' && this.isRewinding);
+    else if (mustFetchAgain || this.position < from) this.reopen({ offset: this.position });
     else feed.putBack(taken, this.position);
     this.wake();
   }
@@ -274,7 +337,8 @@ export class PartitionWorker implements Worker {
   private setBack(setback: Setback): void {
     // A partition's new owner starts at the committed offset. If only the lease has expired, the
     // records are delivered again once it is renewed.
-    if (setback.kind === 'unwanted' || this.isInterrupted) return;
+    if (setback.kind === 'unwanted' || this.isStopped) return;
+    if (this.seekTo !== undefined && !this.isRewinding) return;
     if (setback.kind === 'stop') return this.options.failed(setback.error);
     this.failures = this.failuresHere + 1;
     this.failedAt = this.position;
@@ -296,19 +360,23 @@ export class PartitionWorker implements Worker {
     listener?.();
   }
 
-  private moveToSeek(): void {
+  /** `isRetry` keeps the backoff of a handler that has sought back and thrown. */
+  private moveToSeek(isRetry = false): void {
     const start = this.seekTo!;
     this.seekTo = undefined;
-    this.failedAt = -1;
     this.split = undefined;
-    this.pauseTimer?.cancel();
-    this.pauseTimer = undefined;
+    if (!isRetry) {
+      this.failedAt = -1;
+      this.pauseTimer?.cancel();
+      this.pauseTimer = undefined;
+    }
     if (typeof start === 'object') this.options.positions.resolve(this.tp, start.offset);
     this.reopen(start);
     this.options.progressed();
   }
 
   private reopen(start: FeedStart): void {
+    this.deliveredEnd = 0;
     this.feed.close();
     this.feed = this.openFeed(start);
     this.attach(this.link);

@@ -96,7 +96,9 @@ export class RecordInvoker {
   async failed(failure: FailedCall): Promise<Setback | 'split' | undefined>;
   async failed(failure: FailedCall): Promise<Setback | 'split' | undefined> {
     const { worker, call, error, failures, record } = failure;
-    if (worker.isRevoked || call.isAborted) return { kind: 'unwanted' };
+    // A handler that seeks back to its record and throws needs the backoff like any other.
+    const isRetry = this.rules.mode === 'restart' && worker.isRewinding;
+    if (worker.isRevoked || (call.isAborted && !isRetry)) return { kind: 'unwanted' };
     if (!(error instanceof MoveFailure)) this.log(failure);
     const verdict = verdictOn(error, failures + 1, this.rules);
     if (verdict.kind === 'retry' && verdict.exceeded && !(await this.mayGoOn(verdict.exceeded))) {
@@ -147,6 +149,7 @@ export async function askToRestart(
  */
 export function heartbeatOf(host: RunnerHost, worker: Worker): () => Promise<void> {
   return async () => {
-    if (worker.isRevoked && host.isRunning()) throw protocolError('REBALANCE_IN_PROGRESS');
+    if (!worker.isRevoked || !host.isRunning() || host.hasRegained(worker)) return;
+    throw protocolError('REBALANCE_IN_PROGRESS');
   };
 }

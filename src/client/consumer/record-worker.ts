@@ -24,6 +24,7 @@ import type { FeedLink, FeedStart, PartitionFetcher, TakenBatches } from './part
 import {
   abortCalls,
   MOVED,
+  redelivers,
   unreadable,
   type Worker,
   type WorkerOptions,
@@ -150,6 +151,11 @@ export class RecordWorker implements Worker {
   /** The batch whose records are being decoded. */
   private reading: { readonly cursor: MessageCursor; readonly batch: OpenBatch } | undefined;
   private seekTo: FeedStart | undefined;
+  /** The first record that failed while the latest seek was pending. It keeps its count and backoff. */
+  private rewound:
+    | { readonly offset: number; readonly failures: number; readonly delayMs: number }
+    | undefined;
+  private isBackingOff = false;
   /**
    * True while the whole partition is paused, waiting for handlers that started before the last
    * rebalance.
@@ -193,6 +199,13 @@ export class RecordWorker implements Worker {
     return this.isStopped || this.options.isExpired();
   }
 
+  get isRewinding(): boolean {
+    return (
+      this.seekTo !== undefined &&
+      [...this.attempts.keys()].some((offset) => redelivers(this.seekTo, offset))
+    );
+  }
+
   attach(link: FeedLink | undefined): void {
     this.link = link;
     this.feed.attach(link);
@@ -226,6 +239,8 @@ export class RecordWorker implements Worker {
    * could deliver a record while a handler is still processing another record with the same key.
    */
   seek(start: FeedStart): void {
+    if (!this.rewound || this.seekTo === undefined || !redelivers(start, this.rewound.offset))
+      this.rewound = undefined;
     this.seekTo = start;
     abortCalls(this, MOVED);
     for (const [offset, attempt] of this.attempts) {
@@ -288,7 +303,7 @@ export class RecordWorker implements Worker {
   }
 
   private get isOpen(): boolean {
-    return !this.isStopped && !this.isHeld && this.seekTo === undefined;
+    return !this.isStopped && !this.isHeld && !this.isBackingOff && this.seekTo === undefined;
   }
 
   private get hasFreeSlot(): boolean {
@@ -424,7 +439,8 @@ export class RecordWorker implements Worker {
     }
     const key = message.key === null ? undefined : decoder.decode(message.key);
     if (offset < this.inheritedTo && key !== undefined) this.forgetResults(key);
-    const job: Job = { message, offset, key, batch, failures: 0, creditBytes: 0 };
+    const failures = offset === this.rewound?.offset ? this.rewound.failures : 0;
+    const job: Job = { message, offset, key, batch, failures, creditBytes: 0 };
     batch.unfinished += 1;
     if (this.order.waits(job)) this.countWaiting(batch, 1);
     else if (earlier !== undefined && earlier.isFinished === undefined) this.inherit(job, earlier);
@@ -490,14 +506,22 @@ export class RecordWorker implements Worker {
     batch.unfinished -= 1;
     if (batch.unfinished > 0) return;
     this.extraBytes -= batch.bytes - batch.taken.batches[0]!.bytes.length;
-    this.feed.putBack(batch.taken, batch.end);
+    // A listener of the end event may seek, which replaces the feed.
+    const { feed } = this;
     batch.ended?.();
+    feed.putBack(batch.taken, batch.end);
   }
 
   private setBack(job: Job, setback: Setback): void {
     // The record stays unfinished, so whichever consumer next reads this offset handles it.
-    if (this.isStopped || this.seekTo !== undefined) return;
+    const { seekTo } = this;
+    if (this.isStopped || (seekTo !== undefined && !redelivers(seekTo, job.offset))) return;
     if (setback.kind === 'stop') return this.options.failed(setback.error);
+    if (seekTo !== undefined) {
+      if (setback.kind === 'unwanted' || job.offset > (this.rewound?.offset ?? Infinity)) return;
+      this.rewound = { offset: job.offset, failures: job.failures + 1, delayMs: setback.delayMs };
+      return;
+    }
     if (setback.kind === 'unwanted') return void this.dueRetries.push(job);
     job.failures += 1;
     this.after(setback.delayMs, () => this.dueRetries.push(job));
@@ -535,6 +559,8 @@ export class RecordWorker implements Worker {
     this.usedSlots = 0;
     this.waiting = { records: 0, batches: 0, bytes: 0 };
     this.extraBytes = 0;
+    this.isBackingOff = this.rewound !== undefined;
+    if (this.rewound) this.after(this.rewound.delayMs, () => (this.isBackingOff = false));
     if (typeof start === 'object') this.follow(new OffsetTracker(start));
     this.feed.close();
     this.feed = this.openFeed(start);

@@ -91,9 +91,7 @@ export class SubscribedTopics {
     return this.topics.get(topic)?.fromBeginning ? 'earliest' : 'latest';
   }
 
-  async subscribe(subscription: ConsumerSubscribeTopics | ConsumerSubscribeTopic): Promise<void> {
-    const { fromBeginning = false } = subscription;
-    const wanted = wantedOf(subscription);
+  async subscribe(wanted: readonly (string | RegExp)[], fromBeginning: boolean): Promise<void> {
     const patterns = wanted.filter((topic) => topic instanceof RegExp);
     for (const pattern of patterns)
       this.patterns.push({ pattern: stateless(pattern), fromBeginning });
@@ -203,14 +201,15 @@ export class SubscribedTopics {
   }
 }
 
-function wantedOf(
+export function wantedOf(
   subscription: ConsumerSubscribeTopics | ConsumerSubscribeTopic,
 ): (string | RegExp)[] {
   if (typeof subscription !== 'object') {
     throw new KafkaJSNonRetriableError('subscribe expects an object: { topics: [...] }.');
   }
-  const wanted: unknown = 'topics' in subscription ? subscription.topics : [subscription.topic];
-  if (!Array.isArray(wanted) || wanted.length === 0) {
+  const given = subscription as { topic?: unknown; topics?: unknown };
+  const wanted = given.topics ?? [given.topic];
+  if (!Array.isArray(wanted)) {
     throw new KafkaJSNonRetriableError('`topics` must be an array of topic names and RegExps.');
   }
   for (const topic of wanted as unknown[]) {

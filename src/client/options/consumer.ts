@@ -53,7 +53,10 @@ export const CONSUMER = knownOptions<ConsumerConfig>(
     maxInFlightRequests: PLAIN,
     rackId: PLAIN,
   },
-  { unsupported: [NO_POSITION] },
+  {
+    unsupported: [NO_POSITION],
+    tolerated: ['readUncommitted', 'isolationLevel', 'isolation.level'],
+  },
 );
 
 /** Any unknown key could be meant as the group, without which every instance reads every record. */
@@ -75,6 +78,7 @@ export const SUBSCRIBE = knownOptions<ConsumerSubscribeTopic | ConsumerSubscribe
       // A number is the partition count, from an object that also describes the topic.
       [/^partitions$/, USE_ASSIGN, /^(?:false|[1-9]\d*)$/],
     ],
+    tolerated: ['partition', 'partitions', 'fromBeginning'],
   },
 );
 
@@ -101,7 +105,10 @@ export const RUN = knownOptions<ConsumerRunConfig>(
     retryLater: { ...decisive(), fields: RETRY_LATER },
     ...COMMITTING,
   },
-  { unsupported: [NO_POSITION, [/^signal$/, 'call stop(), or use stream()']] },
+  {
+    unsupported: [NO_POSITION, [/^signal$/, 'call stop(), or use stream()']],
+    tolerated: ['signal'],
+  },
 );
 
 export const STREAM = knownOptions<StreamOptions>(
@@ -127,5 +134,5 @@ export const COMMIT = knownOptions<TopicPartitionOffsetAndMetadata>(
 
 export const PAUSE = knownOptions<Parameters<Consumer['pause']>[0][number]>('pause() or resume()', {
   topic: PLAIN,
-  partitions: decisive(undefined, /^false$/),
+  partitions: PLAIN,
 });

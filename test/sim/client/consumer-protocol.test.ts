@@ -8,6 +8,7 @@ import { deferred } from '../../../src/client/deferred.ts';
 import type { Consumer, ConsumerConfig, ConsumerRunConfig } from '../../../src/client/types.ts';
 import { simulate } from '../../../src/testing/index.ts';
 import type { SimulatedCluster } from '../../../src/testing/simulated-cluster.ts';
+import { onSubscription } from '../../support/subscription-log.ts';
 
 const TOPIC = 'orders';
 const GROUP = 'kitchen';
@@ -24,12 +25,12 @@ class Member {
 
   constructor(cluster: SimulatedCluster, config: ConsumerConfig = {}) {
     const usual = { groupId: GROUP, groupProtocol: 'consumer', retry: { retries: 20 } } as const;
-    const consumer = cluster.kafka().consumer({ ...usual, ...config });
+    const kafka = cluster.kafka(onSubscription(() => (this.starts += 1)));
+    const consumer = kafka.consumer({ ...usual, ...config });
     consumer.on('consumer.group_join', ({ payload }) => {
       this.partitions = payload.memberAssignment[TOPIC] ?? [];
       this.protocol = payload.groupProtocol;
     });
-    consumer.on('consumer.fetch_start', () => (this.starts += 1));
     consumer.on('consumer.crash', ({ payload }) => this.crashes.push(payload.error));
     this.consumer = consumer;
   }

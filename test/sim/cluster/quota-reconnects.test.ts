@@ -83,7 +83,10 @@ it('a new subscription starts at once, but gets no records until the debt is pai
     let [starts, records] = [0, 0];
     for (let second = 0; second < SECONDS; second += 1) {
       const consumer = kafka.consumer({});
-      consumer.on(consumer.events.FETCH_START, () => (starts += 1));
+      const unlisten = consumer.on(consumer.events.FETCH_START, () => {
+        starts += 1;
+        unlisten();
+      });
       consumer.assign([{ topic: TOPIC, partition: 0, offset: '0' }]);
       await consumer.run({ eachMessage: async () => void (records += 1) });
       await world.pause(1000);

@@ -38,8 +38,8 @@ export const CLIENT_MUTANTS: Mutants = {
     edits: [
       {
         file: 'client/consumer/record-invoker.ts',
-        search: 'if (worker.isRevoked || call.isAborted)',
-        replace: 'if (call.isAborted)',
+        search: 'if (worker.isRevoked || (call.isAborted',
+        replace: 'if ((call.isAborted',
       },
     ],
     finders: [sim('typed-consumer', 'while the consumer stops makes no dead letter')],

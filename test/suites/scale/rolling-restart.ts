@@ -9,6 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type Consumer, type ConsumerConfig, Kafka } from '../../../src/client/index.ts';
 import { ClusterProcesses } from '../../support/cluster-processes.ts';
 import { assertNone, median, showCount, showSeconds } from './figures.ts';
+import { onSubscription } from '../../support/subscription-log.ts';
 
 const MEMBERS = 50;
 const PARTITIONS = 100;
@@ -36,7 +37,7 @@ class Observations {
   gapMsMax = { stayed: 0, moved: 0 };
   readonly movedGapsMs: number[] = [];
   /**
-   * `begun` counts the FETCH_START events of all members. `gained` counts how many times a member
+   * `begun` counts the subscriptions of all members. `gained` counts how many times a member
    * was assigned a partition that it did not already own.
    */
   begun = 0;
@@ -74,15 +75,16 @@ export async function showRollingRestart(tell: (line: string) => void): Promise<
   const lines: string[] = [];
   for (const protocol of ['consumer', 'classic'] as const) {
     await cluster.createTopic(protocol, PARTITIONS);
-    const line = await restartAll(new Kafka({ brokers: cluster.urls, logLevel: 0 }), protocol);
+    const line = await restartAll(cluster.urls, protocol);
     tell(line);
     lines.push(line);
   }
   return lines.join('; ');
 }
 
-async function restartAll(kafka: Kafka, protocol: Protocol): Promise<string> {
+async function restartAll(brokers: readonly string[], protocol: Protocol): Promise<string> {
   const seen = new Observations();
+  const kafka = new Kafka({ ...onSubscription(() => (seen.begun += 1)), brokers });
   const ended = new AbortController();
   const feeding = feed(kafka, protocol, ended.signal);
   const places = Array.from({ length: MEMBERS }, (_, place) => place);
@@ -122,7 +124,6 @@ async function join(
   const consumer = kafka.consumer({ groupId: protocol, groupProtocol: protocol });
   let owned: readonly number[] = [];
   let lastMs: number | undefined;
-  consumer.on(consumer.events.FETCH_START, () => (seen.begun += 1));
   consumer.on(consumer.events.GROUP_JOIN, ({ payload }) => {
     const partitions = payload.memberAssignment[protocol] ?? [];
     seen.gained += partitions.filter((partition) => !owned.includes(partition)).length;

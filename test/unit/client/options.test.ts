@@ -49,7 +49,13 @@ function withKafka(
 }
 
 describe('an option that would change which records are handled, or when', () => {
-  const kafka = new Kafka({ brokers: ['ws://unused.invalid'], logLevel: logLevel.NOTHING });
+  // A call that passes the check connects on demand.
+  const createSocket = () => Promise.reject(new Error('No network.'));
+  const kafka = new Kafka({
+    brokers: ['ws://unused.invalid'],
+    logLevel: logLevel.NOTHING,
+    createSocket,
+  });
   const member = (config?: object) => kafka.consumer({ groupId, ...config });
   const worker = (config?: object) => kafka.shareConsumer({ groupId, ...config });
   const producer = kafka.producer();
@@ -65,7 +71,6 @@ describe('an option that would change which records are handled, or when', () =>
     run: (options: object) => member().run({ eachMessage, ...options }),
     stream: (options: never) => member().stream(options),
     seek: (options: object) => member().seek({ topic, partition: 0, offset: 0, ...options }),
-    pause: (options: object) => member().pause([{ topic, ...options }]),
     send: (options: object) => producer.send({ topic, messages, ...options }),
     message: (options: object) => producer.send({ topic, messages: [{ value: '', ...options }] }),
     sendBatch: (options: never) => producer.sendBatch(options),
@@ -79,6 +84,7 @@ describe('an option that would change which records are handled, or when', () =>
       member().commitOffsets([{ topic, partition: 0, offset: 0, ...options }]),
     resetOffsets: (options: object) => admin.resetOffsets({ groupId, topic, ...options }),
     deleteTopics: (options: object) => admin.deleteTopics({ topics: [topic], ...options }),
+    deleteAcls: (filter: never) => admin.deleteAcls({ filters: [filter] }),
     retryDeadLetters: (options: object) => admin.retryDeadLetters({ groupId, ...options }),
     resumable: (options: object) => createResumableStreamContext({ waitUntil: null, ...options }),
   };
@@ -87,23 +93,19 @@ describe('an option that would change which records are handled, or when', () =>
     ['consumer', { groupID: 'a' }, '"groupId"'],
     ['consumer', { 'group.id': 'a' }, '"groupId"'],
     ['consumer', { kafkaJS: { groupId } }, 'without a groupId'],
-    ['member', { 'isolation.level': 'read_uncommitted' }, '"readUncommitted"'],
-    ['member', { readUncommitted: 'false' }, 'true or false'],
     ['member', { gapPolicy: 'error' }, "'fail'"],
     ['member, then subscribe', { fromBeginning: true }, '"fromBeginning" in subscribe()'],
     ['member, then subscribe', { 'auto.offset.reset': 'earliest' }, 'in subscribe()'],
     ['member, then run', { 'enable.auto.commit': false }, '"autoCommit" in run()'],
     ['subscribe', { fromBegining: true }, '"fromBeginning"'],
-    ['subscribe', { fromBeginning: 'false' }, 'true or false'],
-    ['subscribe', { partition: 0 }, 'assign()'],
     ['subscribe', { since: '1h' }, 'kafka.read()'],
     ['subscribe without a group', { groupId }, '"groupId" in consumer()'],
+    ['run', { autoCommit: 'false' }, 'true or false'],
+    ['deleteAcls', { principle: 'User:ann' }, '"principal"'],
     ['run', { autocommit: false }, '"autoCommit"'],
-    ['run', { signal: AbortSignal.abort() }, 'stop()'],
     ['run', { retryLater: { delays: [1], dlq: 'a' } }, '"parkIn"'],
     ['stream', { eachMessage }, 'run()'],
     ['seek', { offset: new Date(0) }, 'fetchTopicOffsetsByTimestamp'],
-    ['pause', { partition: 0 }, '"partitions"'],
     ['send', { delay: '1h' }, 'schedule()'],
     ['send', { delayMs: 5000 }, 'schedule()'],
     ['message', { at: new Date(0) }, 'schedule()'],
@@ -119,7 +121,6 @@ describe('an option that would change which records are handled, or when', () =>
     ['run of a worker', { concurrency: 1 }, '"concurrency" in shareConsumer()'],
     ['send of an instance', new Reminder(), 'schedule()'],
     ['commitOffsets', { offset: new Date(1e12) }, 'cannot be a date'],
-    ['subscribe', { partitions: [0] }, 'assign()'],
     ['resetOffsets', { fromBeginning: true }, '"earliest"'],
     ['resetOffsets', { partitions: [0] }, 'setOffsets()'],
     ['deleteTopics', { validateOnly: true }, 'no dry run'],
@@ -136,6 +137,25 @@ describe('an option that would change which records are handled, or when', () =>
       await consumer.subscribe({ topic });
       const run = consumer.run(untyped({ eachMessage, fromBeginning: true }));
       await expect(run).rejects.toThrow('"fromBeginning" in subscribe()');
+    }));
+
+  it('gets only a warning if kafkajs runs with it, and loses no record', () =>
+    withKafka(async (kafka, warnings) => {
+      await using consumer = kafka.consumer(untyped({ groupId, isolationLevel: 0 }));
+      await consumer.subscribe(untyped({ topic, partition: 0, fromBeginning: 'false' }));
+      await consumer.run(
+        untyped({ eachMessage, signal: AbortSignal.abort(), autoCommitInterval: Number.NaN }),
+      );
+      consumer.pause([untyped({ topic, partition: 0 })]);
+      const advice = [
+        '"readUncommitted"',
+        'assign()',
+        'counts as true',
+        'stop()',
+        'NaN',
+        '"partitions"',
+      ];
+      expect(warnings).toEqual(advice.map((text) => expect.stringContaining(text)));
     }));
 
   it('is rejected by the retry() of a job', () =>

@@ -251,6 +251,7 @@ describeInBoth('controlling a running consumer', (classicOnly) => {
       'consumer.fetch',
       'consumer.start_batch_process',
       'consumer.end_batch_process',
+      'consumer.fetch_start',
       'consumer.commit_offsets',
       'consumer.heartbeat',
       'consumer.stop',

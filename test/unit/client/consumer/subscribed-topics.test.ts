@@ -14,7 +14,7 @@ it('a topic that was absent during the assignment is a change when it is back', 
   const options = { clock: { monotonic: () => 0 }, maxAgeMs: 0, describe, poll: describe };
   const cluster = { topics: new TopicCache(options as unknown as TopicCacheOptions) };
   const topics = new SubscribedTopics({ cluster, settings: {} } as unknown as ConsumerContext);
-  await topics.subscribe({ topics: ['orders'] });
+  await topics.subscribe(['orders'], false);
   expect(await topics.refresh()).toBe('none');
   exists = false;
   await topics.load(['orders']);
