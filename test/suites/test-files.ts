@@ -24,6 +24,7 @@ const SLOW_TESTS: ReadonlySet<string> = new Set([
   'test/contract/client-consumer-kafkajs.test.ts',
   'test/contract/client-consumer.test.ts',
   'test/contract/client-kafkajs.test.ts',
+  'test/contract/kafkajs/slow.test.ts',
   'test/contract/log.test.ts',
   'test/unit/bench/ceil.test.ts',
   'test/unit/suites/chaos/network.test.ts',
