@@ -77,8 +77,7 @@ export interface ProducerConfig {
    */
   allowAutoTopicCreation?: boolean;
   /**
-   * Write each record once, even if the client sends it again. Off by default if the producer's
-   * `retry.retries` is 0.
+   * Write each record once, even if the client sends it again.
    * @default true
    */
   idempotent?: boolean;
