@@ -99,10 +99,12 @@ export class ShareStage {
       .map(({ value, headers }) => ({
         value: decoder.decode(value ?? undefined),
         ...Object.fromEntries(
-          headers.map((one) => [
-            one.key.replace('__dlq.errors.', ''),
-            decoder.decode(one.value ?? undefined),
-          ]),
+          headers
+            .filter((one) => one.key !== '__dlq.source.timestamp')
+            .map((one) => [
+              one.key.replace('__dlq.errors.', ''),
+              decoder.decode(one.value ?? undefined),
+            ]),
         ),
       }));
   }

@@ -43,6 +43,8 @@ export const DEAD_LETTER_HEADERS = {
   attempts: '__dlq.errors.delivery.count',
   reason: '__dlq.errors.message',
 } as const;
+/** The timestamp of the record that a dead letter is a copy of. Kafka has no such header. */
+export const SOURCE_TIMESTAMP_HEADER = '__dlq.source.timestamp';
 
 export interface ShareMember {
   readonly groupId: string;

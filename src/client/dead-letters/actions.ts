@@ -11,7 +11,8 @@ import type { NewRecord } from '../../record/batch-builder.ts';
 import type { RecordView } from '../../record/iterate-records.ts';
 import { partitionForKey } from '../../record/murmur2.ts';
 import { groupOfParkedTopic, toHeaders } from '../consumer/retries/retry-headers.ts';
-import { JOB_ID_HEADER, jobIdOf } from '../share/job-id.ts';
+import { SOURCE_TIMESTAMP_HEADER } from '../../api/share/requests.ts';
+import { JOB_ID_HEADER, JOB_TIMESTAMP_HEADER, jobOriginOf } from '../share/job-id.ts';
 import { DeadLetterReader } from './dead-letter-reader.ts';
 import {
   failedRecordIn,
@@ -170,16 +171,25 @@ function toSource(broker: Writer, queue: DeadLetterQueue) {
     const original = await records.originalOf(letter);
     if (original !== 'gone') return original;
     if (!letter.hasRecord) return 'lacking';
-    return trustsCopies ? ((await records.of(letter)) ?? 'lacking') : 'unverified';
+    if (!trustsCopies) return 'unverified';
+    const copy = await records.of(letter);
+    if (copy === undefined) return 'lacking';
+    const timestampMs = Number(textOf(copy, SOURCE_TIMESTAMP_HEADER) ?? copy.timestampMs);
+    return { ...copy, timestampMs };
   };
   return async (letter: DeadLetter): Promise<Retry> => {
     const found = await recordOf(letter);
     if (typeof found === 'string') return found;
     const { key, value, headers } = failedRecordIn('share', found);
     const { topic, partition, offset } = letter.source;
-    const id = jobIdOf(letter.source, offset, textOf(found, JOB_ID_HEADER));
-    const own = headers.filter((header) => header.key !== JOB_ID_HEADER);
-    const added = [{ key: JOB_ID_HEADER, value: encoder.encode(id) }, mark];
+    const stored = { offset, timestamp: String(found.timestampMs) };
+    const { id, timestamp } = jobOriginOf(letter.source, stored, (name) => textOf(found, name));
+    const added = [
+      { key: JOB_ID_HEADER, value: encoder.encode(id) },
+      { key: JOB_TIMESTAMP_HEADER, value: encoder.encode(timestamp) },
+      mark,
+    ];
+    const own = headers.filter((header) => added.every((one) => one.key !== header.key));
     const record = { key, value, headers: [...own, ...added], timestampMs: now() };
     return { tp: { topic, partition }, record };
   };

@@ -3,7 +3,7 @@
  * of KIP-1191. Consumers write those of a consumer group, with the headers of a retry topic and the
  * dead letter's id as the key.
  */
-import { DEAD_LETTER_HEADERS } from '../../api/share/requests.ts';
+import { DEAD_LETTER_HEADERS, SOURCE_TIMESTAMP_HEADER } from '../../api/share/requests.ts';
 import type { DeadLetterSource } from '../../api/views/dead-letter-count.ts';
 import {
   showTopicPartition,
@@ -69,6 +69,7 @@ const PARTITION_MAX = 0x7fff_ffff;
 const NO_BYTES = new Uint8Array();
 const SHARE_HEADERS: ReadonlySet<string> = new Set([
   ...Object.values(DEAD_LETTER_HEADERS),
+  SOURCE_TIMESTAMP_HEADER,
   PUT_BACK_HEADER,
 ]);
 const decoder = new TextDecoder();

@@ -13,7 +13,7 @@ import type { KafkaMessage } from '../types/consumer.ts';
 import type { SharedMessage } from '../types/share.ts';
 import type { Disposition } from './acknowledgement-sender.ts';
 import type { ShareContext } from './context.ts';
-import { JOB_ID_HEADER, jobIdOf } from './job-id.ts';
+import { jobOriginOf } from './job-id.ts';
 import { RETRY_RECORD } from '../options/queue.ts';
 
 export const ACCEPT: Disposition = { type: 'accept' };
@@ -61,11 +61,15 @@ export class AcquiredRecord {
     const { topic, partition, attempt, message } = arrival;
     const { key, value, timestamp, attributes, offset, headers } = message;
     const signalOf = (): AbortSignal => (this.aborter ??= new AbortController()).signal;
-    const firstId = headers[JOB_ID_HEADER]?.toString();
-    // A handler may pass its headers on to a new job, which must get an id of its own.
-    if (firstId !== undefined) delete headers[JOB_ID_HEADER];
+    const origin = jobOriginOf(arrival, message, (name) => {
+      const text = headers[name]?.toString();
+      // A handler may pass its headers on to a new job, which must get an id of its own.
+      if (text !== undefined) delete headers[name];
+      return text;
+    });
     this.message = {
-      id: jobIdOf(arrival, offset, firstId),
+      id: origin.id,
+      idempotencyKey: `${origin.id}/${origin.timestamp}`,
       topic,
       partition,
       offset,

@@ -1,19 +1,26 @@
-/** A job's id is its first position. The retry of a dead letter is a new record, so it has a header. */
+/**
+ * A job's id is its first position. A restore or a recreated topic gives that position to another job,
+ * so the idempotency key has the first timestamp too. The retry of a dead letter is a new record, and
+ * carries both in headers.
+ */
 import type { TopicPartition } from '../../model/topic-partition.ts';
 
 export const JOB_ID_HEADER = '__dlq.job.id';
+export const JOB_TIMESTAMP_HEADER = '__dlq.job.timestamp';
 
 /**
- * A retry goes to the job's own partition. A header that names anything else was copied from another
- * job, and does not count.
+ * A retry goes to the job's own partition. Headers that name anything else were copied from another
+ * job, and do not count.
  */
-export function jobIdOf(
+export function jobOriginOf(
   { topic, partition }: TopicPartition,
-  offset: number | string,
-  header: string | undefined,
-): string {
+  { offset, timestamp }: { readonly offset: number | string; readonly timestamp: string },
+  header: (name: string) => string | undefined,
+): { readonly id: string; readonly timestamp: string } {
   const prefix = `${topic}/${partition}/`;
-  if (!header?.startsWith(prefix)) return prefix + offset;
-  const first = header.slice(prefix.length);
-  return /^\d+$/.test(first) && Number(first) < Number(offset) ? header : prefix + offset;
+  const [id = '', firstTimestamp = ''] = [header(JOB_ID_HEADER), header(JOB_TIMESTAMP_HEADER)];
+  const first = id.slice(prefix.length);
+  const isRetry = id.startsWith(prefix) && /^\d+$/.test(first) && Number(first) < Number(offset);
+  if (!isRetry) return { id: prefix + offset, timestamp };
+  return { id, timestamp: /^-?\d{1,19}$/.test(firstTimestamp) ? firstTimestamp : timestamp };
 }

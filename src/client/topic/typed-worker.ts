@@ -87,12 +87,13 @@ function decode<Value>(
   format: ValueFormat<Value>,
   job: SharedMessage,
 ): MaybePromise<TopicJob<Value>> {
-  const { id, partition, attempt, ack, retry, postpone, extend, reject } = job;
+  const { id, idempotencyKey, partition, attempt, ack, retry, postpone, extend, reject } = job;
   return andThen(
     orElse(() => format.decode(partition, job), undecodable),
     (record) => ({
       ...record,
       id,
+      idempotencyKey,
       attempt,
       // The job creates its signal on first use, because that is expensive.
       get signal() {

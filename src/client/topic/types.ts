@@ -206,7 +206,15 @@ export interface TopicWorkerOptions extends Abortable, ShareConsumerConfig {
 export type TopicJob<Value> = TopicRecord<Value> &
   Pick<
     SharedMessage,
-    'id' | 'attempt' | 'signal' | 'ack' | 'retry' | 'postpone' | 'extend' | 'reject'
+    | 'id'
+    | 'idempotencyKey'
+    | 'attempt'
+    | 'signal'
+    | 'ack'
+    | 'retry'
+    | 'postpone'
+    | 'extend'
+    | 'reject'
   >;
 
 export interface TopicWorker<Value> extends Omit<ShareConsumer, 'subscribe' | 'run' | 'messages'> {

@@ -74,9 +74,15 @@ export interface ShareConsumerConfig {
 export interface SharedMessage extends KafkaMessage {
   /**
    * The topic, partition and offset that the job was first written to, such as `mails/0/17`. It is
-   * the same in every attempt, also after the retry of a dead letter, so use it as an idempotency key.
+   * the same in every attempt, also after the retry of a dead letter. A restore or a recreated topic
+   * gives it to another job.
    */
   readonly id: string;
+  /**
+   * `id` and the job's first timestamp, such as `mails/0/17/1798761600000`. It is the same in every
+   * attempt and retry, and also differs between jobs after a restore or a recreated topic.
+   */
+  readonly idempotencyKey: string;
   readonly topic: string;
   readonly partition: number;
   /** The number of this delivery attempt, starting at 1. */

@@ -16,7 +16,7 @@ import { BATCH_HEADER_BYTES, replaceRecords } from '../../record/batch-header.ts
 import { CodecMissing, compressAgainInBackground, GZIP } from '../../record/compression.ts';
 import type { RecordView } from '../../record/iterate-records.ts';
 import type { DeliveryTracker, Unfinished } from './state/delivery-tracker.ts';
-import { DEAD_LETTER_HEADERS } from '../../api/share/requests.ts';
+import { DEAD_LETTER_HEADERS, SOURCE_TIMESTAMP_HEADER } from '../../api/share/requests.ts';
 import { reasonFor } from '../groups/state/share/persisted-delivery-state.ts';
 
 export interface LetterSource extends TopicPartition {
@@ -39,7 +39,10 @@ export interface LetterSource extends TopicPartition {
 const LETTERS_MAX = 100;
 const BATCH_BYTES_MAX = 64 * 1024;
 const RETRY_BACKOFF = { initialMs: 100, maxMs: 5000 };
-const OWN_HEADERS: ReadonlySet<string> = new Set(Object.values(DEAD_LETTER_HEADERS));
+const OWN_HEADERS: ReadonlySet<string> = new Set([
+  ...Object.values(DEAD_LETTER_HEADERS),
+  SOURCE_TIMESTAMP_HEADER,
+]);
 const encoder = new TextEncoder();
 
 export class DeadLetterWriter {
@@ -154,6 +157,8 @@ function letterOf(
   // If the record is itself a dead letter that was put back into the queue, drop its old
   // dead-letter headers.
   const kept = record?.headers.filter(({ key }) => !OWN_HEADERS.has(key)) ?? [];
+  if (record)
+    kept.push({ key: SOURCE_TIMESTAMP_HEADER, value: encoder.encode(String(record.timestampMs)) });
   const [key, value] = [record?.key ?? null, record?.value ?? null];
   return { key, value, headers: [...kept, ...own], timestampMs: Math.floor(clock.now()) };
 }

@@ -17,13 +17,19 @@ it('in the example from the retries guide, a failed order is redelivered after a
   await using cluster = await startCluster({ topics: { charges: 1 } });
   await using producer = cluster.kafka().producer();
   await producer.connect();
-  await producer.send({ topic: 'charges', messages: [{ key: 'ann', value: '{"item":"tea"}' }] });
+  const timestamp = String(Date.now());
+  await producer.send({
+    topic: 'charges',
+    messages: [{ key: 'ann', value: '{"item":"tea"}', timestamp }],
+  });
   outputFileSync(join(directory, name!), code!.replace('ws://127.0.0.1:8081', cluster.url));
   const program = spawn(process.execPath, [name!], { cwd: directory });
   try {
     let output = '';
     program.stdout.on('data', (text: Buffer) => (output += text.toString()));
-    const expected = [1, 2].map((attempt) => `attempt ${attempt} to charge tea for charges/0/0\n`);
+    const expected = [1, 2].map(
+      (attempt) => `attempt ${attempt} to charge tea for charges/0/0/${timestamp}\n`,
+    );
     await eventually(() => expect(output).toBe(expected.join('')));
   } finally {
     program.kill('SIGKILL');

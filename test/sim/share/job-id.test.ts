@@ -18,13 +18,32 @@ it.each([false, true])('a job keeps its id in every retry (from the copy: %s)', 
     await world.send(1);
     const runs: string[] = [];
     await using worker = world.kafka.topic(topic).worker({ groupId, attempts: 2 });
-    await worker.run((job) => runs.push(`${job.id} at ${job.offset}`) < 5 && job.retry(0));
+    const keys = new Set<string>();
+    await worker.run((job) => {
+      keys.add(job.idempotencyKey);
+      return runs.push(`${job.id} at ${job.offset}`) < 5 && job.retry(0);
+    });
     await retryDeadLetter(world, trustCopies);
     await retryDeadLetter(world, trustCopies);
     await world.drained();
     expect(runs).toEqual([0, 0, 1, 1, 2].map((offset) => `jobs/0/0 at ${offset}`));
+    expect([...keys]).toEqual([expect.stringMatching(/^jobs\/0\/0\/\d+$/)]);
   }),
 );
+
+it('a job that gets the offset of an earlier one has another idempotency key', () =>
+  withQueue(async (world) => {
+    const [ids, keys] = [new Set<string>(), new Set<string>()];
+    for (let round = 0; round < 2; round += 1) {
+      await world.send(1);
+      await using worker = await world.worker();
+      await worker.run((job) => [ids.add(job.id), keys.add(job.idempotencyKey)]);
+      await world.drained();
+      await world.admin.deleteTopics({ topics: [topic] });
+      await world.admin.createTopics({ topics: [{ topic, numPartitions: 1 }] });
+    }
+    expect([ids.size, keys.size]).toEqual([1, 2]);
+  }));
 
 it('a new job that is sent with the headers of a retried one has its own id', () =>
   withQueue(async (world) => {
@@ -62,13 +81,14 @@ it("a consumer's record keeps its partition and offset in every retry", () =>
       const keys: string[] = [];
       const retryLater = { delays: [100] };
       await using consumer = jobs.consumer({ groupId, fromBeginning: true, retryLater });
-      await consumer.run(({ value, partition, offset }) => {
-        if (value === 'bad' && keys.push(`${partition}/${offset}`) < 5) throw new Error('No.');
+      await consumer.run(({ value, partition, offset, timestamp }) => {
+        if (value === 'bad' && keys.push(`${partition}/${offset}/${timestamp}`) < 5)
+          throw new Error('No.');
       });
       await retryDeadLetter(world);
       await retryDeadLetter(world);
       await world.cluster.until(() => keys.length === 5);
-      expect(new Set(keys)).toEqual(new Set(['2/1']));
+      expect([...new Set(keys)]).toEqual([expect.stringMatching(/^2\/1\/\d+$/)]);
     },
     { partitions: 3 },
   ));
