@@ -21,6 +21,8 @@ import type { ProducerSettings } from '../producer-settings.ts';
 import { expired, timedOut, typeOf } from '../classify-error.ts';
 
 const REPEAT_MS = 1000;
+/** An idle transactional id expires after a week, or after six hours if its coordinator is full. */
+export const RENEW_MS = 3_600_000;
 
 export class CoordinatorClient {
   readonly transactionalId: string;
@@ -41,6 +43,9 @@ export class CoordinatorClient {
   private fenced: Error | undefined;
   /** Identifies this producer until it has an id (`InitRequest.token`). */
   private token = 0;
+  /** When the coordinator last confirmed the id. The monotonic clock stops while a machine sleeps. */
+  private confirmedDateMs = 0;
+  private renewal: Promise<void> | undefined;
   private lifetime = new AbortController();
 
   constructor(cluster: Cluster, settings: ProducerSettings, transactionalId: string) {
@@ -63,9 +68,28 @@ export class CoordinatorClient {
    * transaction that is still open under this transactional id.
    */
   async next(): Promise<ProducerIdentity> {
+    if (this.renewal) await this.renewal;
     if (this.fenced) throw this.fenced;
+    // Renewals have been missed, so the id may have expired.
+    if (this.idleMs > 2 * RENEW_MS) this.isFresh = false;
     if (!this.isFresh) await this.init().catch((error: Error) => this.rejected(error));
     return this.identity!;
+  }
+
+  get idleMs(): number {
+    return this.cluster.options.platform.clock.now() - this.confirmedDateMs;
+  }
+
+  /**
+   * Keeps the id from expiring, after which the coordinator would give it to any producer, even a
+   * replaced one. That one learns here that it is fenced. This bumps the epoch, so no transaction
+   * may be open.
+   */
+  renew(): void {
+    if (this.identity === undefined || this.fenced || this.renewal) return;
+    this.isFresh = false;
+    const done = (): void => (this.renewal = undefined);
+    this.renewal = this.next().then(done, done);
   }
 
   /**
@@ -208,6 +232,7 @@ export class CoordinatorClient {
   private adopt({ producerId, producerEpoch }: ProducerIdentity): void {
     this.identity = { producerId, producerEpoch };
     this.isFresh = true;
+    this.confirmedDateMs = this.cluster.options.platform.clock.now();
   }
 
   /**

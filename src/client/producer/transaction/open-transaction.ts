@@ -92,6 +92,12 @@ export class OpenTransaction {
     });
   }
 
+  /** Resolves when all earlier sends have an outcome, including those that are being encoded. */
+  async flush(): Promise<void> {
+    if (this.lastReady) await this.lastReady.catch(() => undefined);
+    await this.sender.flush();
+  }
+
   /**
    * Starts a send and remembers its error if it fails. `commit` then reports that error, so the
    * application does not have to await each send.

@@ -1,16 +1,20 @@
 /** Runs the transactions of one producer, one at a time. */
+import type { Timer } from '../../../platform/clock.ts';
 import { withTimeout } from '../../../platform/timers.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { deferred } from '../../deferred.ts';
 import { KafkaJSNonRetriableError } from '../../errors.ts';
 import type { Transaction } from '../../types/producer.ts';
-import { CoordinatorClient } from './coordinator-client.ts';
+import { CoordinatorClient, RENEW_MS } from './coordinator-client.ts';
 import { OpenTransaction, type TransactionOptions } from './open-transaction.ts';
 
 export interface TransactionsOptions extends TransactionOptions {
   readonly cluster: Cluster;
   readonly transactionalId: string;
 }
+
+/** A renewal makes the outcome of a commit in doubt unknowable, so it waits this long. */
+const IN_DOUBT_MS_MAX = 24 * RENEW_MS;
 
 export class Transactions {
   private readonly options: TransactionsOptions;
@@ -22,6 +26,7 @@ export class Transactions {
   private runsCount = 0;
   /** The most recent transaction that `finish` aborted because the producer was shutting down. */
   private interrupted: Transaction | undefined;
+  private renewTimer: Timer | undefined;
 
   constructor(options: TransactionsOptions) {
     this.options = options;
@@ -97,11 +102,12 @@ export class Transactions {
   }
 
   async flush(): Promise<void> {
-    await this.last?.sender.flush();
+    await this.last?.flush();
   }
 
   open(): void {
     this.link.open();
+    this.renewLater();
   }
 
   /**
@@ -119,5 +125,24 @@ export class Transactions {
   close(error: Error): void {
     this.link.close(error);
     this.last?.sender.close(error);
+    this.renewTimer?.cancel();
+  }
+
+  private renewLater(): void {
+    const { backgroundClock, realClock, clock } = this.options.cluster.options.platform;
+    this.renewTimer?.cancel();
+    this.renewTimer = (backgroundClock ?? realClock ?? clock).setTimer(RENEW_MS, () => {
+      this.renewLater();
+      void this.renewIfIdle();
+    });
+  }
+
+  private async renewIfIdle(): Promise<void> {
+    const { last, link } = this;
+    if (last?.state === 'in-doubt' && link.idleMs > IN_DOUBT_MS_MAX) last.state = 'ended';
+    if (last?.state !== 'ended') return;
+    // An abort may still be in flight.
+    await last.settled;
+    if (last === this.last && !this.isBeginning) link.renew();
   }
 }
