@@ -6,6 +6,8 @@ import { withAwakeClock } from './awake-clock.ts';
 import type { LearnedBrokers } from './cluster/broker-list.ts';
 import { ClientCluster } from './cluster/client-cluster.ts';
 import type { ClusterOptions } from './cluster/cluster.ts';
+import { CombinedStatus } from './cluster/combined-status.ts';
+import { Logins, ProducerLogin } from './login/logins.ts';
 import { logLevel } from './kafkajs-enums.ts';
 import { KafkaJSNonRetriableError, KafkaJSNotImplemented } from './errors.ts';
 import { clientEvents, EventEmitter } from './instrumentation-events.ts';
@@ -34,6 +36,8 @@ export interface ClientContext {
   readonly topicsChanged: { atMs: number };
   readonly isSecure: boolean;
   readonly login: LoginOptions;
+  readonly logins: Logins;
+  readonly readersStatus: CombinedStatus;
   readonly connectionTimeoutMs: number;
   /** How long each attempt of an admin request waits for a connection. */
   readonly adminWaitMs: number;
@@ -99,6 +103,8 @@ export function createParts<Namespace extends string, Payloads extends object = 
     // waiting for a connection.
     ...(namespace === 'admin' ? { connectionWaitMsMax: context.adminWaitMs } : {}),
     hasControlConnection: isConsumer && !platform.embedded,
+    producerLogin: namespace === 'producer' ? new ProducerLogin(context.logins) : undefined,
+    combinedStatus: namespace === 'reader' ? context.readersStatus : undefined,
     listeners: {
       isObserved: () => networkTypes.some((type) => emitter.hasListeners(type)),
       request: (payload) => emitter.emit(names.REQUEST, payload),
@@ -131,7 +137,7 @@ export function contextOf(config: KafkaConfig, defaults: ClientPlatform): Client
   const logger = createLogger({ level: config.logLevel ?? logLevel.WARN, logCreator, clock });
   const checker = new OptionChecker(KafkaJSNonRetriableError, (message) => logger.warn(message));
   checker.check(KAFKA, config);
-  // The login code is loaded on demand, and would find an invalid value only then.
+  // Otherwise only the first login would find an invalid value.
   optionalDuration(config, 'authenticationTimeout', undefined);
   optionalDuration(config, 'reauthenticationThreshold', undefined);
   return {
@@ -144,6 +150,8 @@ export function contextOf(config: KafkaConfig, defaults: ClientPlatform): Client
     topicsChanged: { atMs: -Infinity },
     isSecure: config.ssl === true,
     login: config,
+    logins: new Logins(),
+    readersStatus: new CombinedStatus(),
     connectionTimeoutMs: optionalDuration(config, 'connectionTimeout', CONNECTION_TIMEOUT_MS),
     adminWaitMs: optionalDuration(config, 'connectionTimeout', ADMIN_WAIT_MS),
     requestTimeoutMs: optionalDuration(config, 'requestTimeout', REQUEST_TIMEOUT_MS),

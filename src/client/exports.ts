@@ -38,5 +38,6 @@ export {
   FlotillaBufferFull,
   FlotillaOutcomeUnknown,
 } from './errors.ts';
+export { FlotillaGrantsChanged } from './topic-reader/visible-keys.ts';
 export { CompressionCodecs, type CompressionCodec } from './codecs/compression-codecs.ts';
 export type * from './types.ts';

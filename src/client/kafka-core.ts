@@ -10,6 +10,7 @@ import { createProducer } from './producer/producer.ts';
 import { readRecords } from './topic-reader/record-async-iterator.ts';
 import { TopicTable } from './topic-reader/topic-table.ts';
 import type { CloseOptions, KafkaConfig, Logger } from './types/config.ts';
+import type { ClientStatus } from './types/instrumentation-events.ts';
 import type { Producer, ProducerConfig } from './types/producer.ts';
 import type { ReadOptions, RecordLoop, Table, TableOptions } from './types/topic-reader.ts';
 
@@ -40,6 +41,24 @@ export class KafkaCore {
     return new TopicTable(this.context, topic, options);
   }
 
+  /**
+   * Yields the current status of the reads and tables, and then each change. It is `connected` only
+   * while none of them is down.
+   */
+  status(): AsyncIterableIterator<ClientStatus> {
+    return this.context.readersStatus.feed.read();
+  }
+
+  /**
+   * Logs in again on every connection, and retries at once those that are down. Earlier sends finish
+   * or fail first. Once this resolves, nothing uses an earlier token. It never rejects: reads, tables
+   * and sends report a login that fails.
+   */
+  reauthenticate(): Promise<void> {
+    const { logins, lifecycle } = this.context;
+    return logins.reauthenticate(lifecycle.flush());
+  }
+
   logger(): Logger {
     return this.context.logger;
   }
@@ -53,6 +72,7 @@ export class KafkaCore {
     const { checker, lifecycle } = this.context;
     checker.check(CLOSE, options);
     await lifecycle.close(optionalDuration(options, 'graceMs', GRACE_MS));
+    this.context.readersStatus.show({ kind: 'closed' });
   }
 
   [Symbol.asyncDispose](): Promise<void> {

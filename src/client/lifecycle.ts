@@ -14,6 +14,8 @@ export interface Resource {
   readonly stage: Stage;
   /** Finishes the current work and disconnects. The `Lifecycle` enforces `graceMs`. */
   readonly stop: (graceMs: number | undefined) => Promise<unknown>;
+  /** Resolves when its sends so far have reached the next stage, or have an outcome. */
+  readonly flush?: () => Promise<unknown> | undefined;
   /** Makes `stop` give up on the handlers that are still running. */
   readonly abandonHandlers?: () => void;
   /** Fails all work at once, because the time is up. */
@@ -54,6 +56,14 @@ export class Lifecycle {
   checkOpen(stage: Stage): void {
     if (this.begun.has(stage)) throw new KafkaJSNonRetriableError(`${this.owner} is closed.`);
     this.parent?.checkOpen(stage);
+  }
+
+  /** Resolves when all sends so far have succeeded or failed. */
+  async flush(): Promise<void> {
+    for (const stage of STAGES) {
+      const due = [...this.open].filter((one) => one.stage === stage);
+      await Promise.allSettled(due.map(async (one) => one.flush?.()));
+    }
   }
 
   /** If this is called several times, the grace period that ends first applies. */

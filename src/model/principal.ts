@@ -67,3 +67,6 @@ export function initialPrincipal(
   const shownBy = certifiedName === ANONYMOUS ? 'silence' : 'certificate';
   return { name: certifiedName, shownBy, ...client };
 }
+
+/** The claim of a token that lists its grants. */
+export const GRANTS_CLAIM = 'flotilla_grants';

@@ -5,7 +5,8 @@ import { BrokerError } from '../model/errors.ts';
 import type { Clock } from '../platform/clock.ts';
 import type { CheckToken } from './bearer-exchange.ts';
 import { refused, type Identity } from './sasl-exchange.ts';
-import { GRANTS_CLAIM, grantsOf } from './token-grants.ts';
+import { GRANTS_CLAIM } from '../model/principal.ts';
+import { grantsOf } from './token-grants.ts';
 import { KeySet, type KeySetModules } from './key-set.ts';
 
 /**

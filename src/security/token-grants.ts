@@ -6,9 +6,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { ACL_OPERATIONS } from '../model/acl.ts';
 import { BrokerError } from '../model/errors.ts';
-import type { Grant } from '../model/principal.ts';
-
-export const GRANTS_CLAIM = 'flotilla_grants';
+import { type Grant, GRANTS_CLAIM } from '../model/principal.ts';
 
 const TEXTS: ReadonlySet<string> = new Set([
   'topic',

@@ -24,6 +24,7 @@ import type { Connection } from '../../src/platform/network.ts';
 import { sleep } from '../../src/platform/timers.ts';
 import { CompressionCodecs } from '../../src/client/codecs/compression-codecs.ts';
 import { removeBackgroundCodecs } from '../../src/record/compression.ts';
+import { grantsOf } from '../../src/security/token-grants.ts';
 import { hostOf } from '../../src/sim/sim-cluster.ts';
 import { sessionModules } from '../unit/gateway/session-modules.ts';
 import { GATEWAY_PORT, openGateway } from './resuming-reader.ts';
@@ -73,6 +74,7 @@ interface WorldOptions {
   readonly brokers?: number;
   readonly partitions?: number;
   readonly configs?: Record<string, string>;
+  readonly settings?: Record<string, number>;
   readonly keyCacheBytes?: number | undefined;
   readonly subscriptionsMax?: number;
 }
@@ -104,6 +106,7 @@ export class FeedWorld implements World {
       'log.cleaner.backoff.ms': 500,
       'log.cleaner.dedupe.buffer.size': 24_000,
       'http.port': GATEWAY_PORT,
+      ...options.settings,
     };
     await inWorld({ brokers, seed, settings, virtualMsMax: 3_600_000 }, async (parts) => {
       const world = new FeedWorld(parts, options);
@@ -130,7 +133,7 @@ export class FeedWorld implements World {
   kafka(feed: Partial<Feed> = {}): Kafka {
     return clientIn(this, {
       isBrowser: true,
-      sockets: feed.sockets ?? new Set(),
+      ...(feed.sockets && { sockets: feed.sockets }),
       config: {
         getToken: () =>
           Buffer.from(
@@ -278,12 +281,30 @@ function principalOf({ user = 'shop', grants, tokenMs }: FeedOptions, clock: Clo
   };
 }
 
+/** The gateways accept it if it has a `sub`. The claim `tokenMs` is the lifetime of each login. */
+export function unsignedToken(claims: object): string {
+  return `e30.${Buffer.from(JSON.stringify(claims)).toString('base64url')}.`;
+}
+
 function acceptTokens(clock: Clock): Authentication {
-  const answer = async (message: Uint8Array) => {
-    const [, token] = /Bearer (\w+)/.exec(Buffer.from(message).toString())!;
-    const claims = JSON.parse(Buffer.from(token!, 'hex').toString()) as FeedOptions;
-    return { reply: new Uint8Array(), principal: principalOf(claims, clock) };
+  const verify = (message: string): Principal => {
+    const [, payload, hex] = /Bearer (?:e30\.([\w-]+)|(\w+))/.exec(message) ?? [];
+    if (hex)
+      return principalOf(JSON.parse(Buffer.from(hex, 'hex').toString()) as FeedOptions, clock);
+    const claims = JSON.parse(Buffer.from(payload ?? 'e30', 'base64url').toString()) as {
+      sub?: string;
+    };
+    if (!claims.sub) throw new BrokerError('SASL_AUTHENTICATION_FAILED');
+    const grants = grantsOf(claims);
+    return {
+      ...principalOf({ ...claims, kind: 'client', user: claims.sub }, clock),
+      ...(grants && { grants }),
+    };
   };
+  const answer = async (message: Uint8Array) => ({
+    reply: new Uint8Array(),
+    principal: verify(Buffer.from(message).toString()),
+  });
   return { mechanisms: () => ['OAUTHBEARER'], begin: () => ({ answer }) };
 }
 

@@ -2,7 +2,7 @@
 import type { ClusterDescription } from '../../api/broker-api.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
 import type { Random } from '../../platform/random.ts';
-import type { FlotillaConnection } from '../connection/open-connection.ts';
+import { absoluteUrl, type FlotillaConnection } from '../connection/open-connection.ts';
 import { brokerUrl, schemeOf } from '../connection/broker-url.ts';
 import { KafkaJSConnectionError, KafkaJSNonRetriableError } from '../errors.ts';
 import type { BrokersFunction } from '../types/config.ts';
@@ -95,7 +95,7 @@ export class BrokerList {
         "brokers must be an array of URLs, such as ['ws://127.0.0.1:8081'] or list.split(',').",
       );
     }
-    const configured = given.map((url: string) => this.secured(url));
+    const configured = given.map((url: string) => this.secured(absoluteUrl(url)));
     const all = [
       ...new Set([...this.firstUrls, ...this.shuffled(configured), ...this.shuffled(this.learned)]),
     ];
@@ -178,7 +178,7 @@ export class BrokerList {
     const scheme = /^(\w+):\/\//.exec(url)?.[1]?.toLowerCase();
     // `url` is undefined if the application took it from an unset environment variable. Reject it
     // here, to avoid a slow DNS lookup for ws://undefined.
-    if (!url || (scheme !== undefined && !SCHEMES.has(scheme))) {
+    if (!url || /^\/(?!\/)/.test(url) || (scheme !== undefined && !SCHEMES.has(scheme))) {
       throw new KafkaJSNonRetriableError(
         `"${url}" is not a broker address; use one such as ws://127.0.0.1:8081.`,
       );

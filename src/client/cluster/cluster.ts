@@ -26,7 +26,6 @@ import {
   hasLogin,
   NEXT_BROKER_MS,
   openAnyConnection,
-  prepareLogin,
 } from '../connection/open-connection.ts';
 import {
   INITIAL_RETRY_MS,
@@ -41,6 +40,10 @@ import { transactionCodec } from '../transaction-protocol-codec.ts';
 import type { Abortable, BrokersFunction, Logger } from '../types/config.ts';
 import type { ClientStatus } from '../types/instrumentation-events.ts';
 import type { LoginOptions } from '../types/authentication-options.ts';
+import { Authenticator, type LoginListener } from '../login/authenticator.ts';
+import type { Logins, ProducerLogin } from '../login/logins.ts';
+import { SessionEnded } from '../login/sasl-exchange.ts';
+import type { CombinedStatus } from './combined-status.ts';
 import { isLoginRejected } from '../login/is-authentication-error.ts';
 import { BacklogDetector } from '../connection/backlog-detector.ts';
 import { BrokerList, type LearnedBrokers } from './broker-list.ts';
@@ -63,6 +66,11 @@ export interface ClusterOptions {
   readonly isSecure: boolean;
   readonly clientId: string;
   readonly login: LoginOptions;
+  readonly logins?: Logins;
+  /** Shared by all connections of one producer. */
+  readonly producerLogin?: ProducerLogin | undefined;
+  /** Set if the connection counts in `kafka.status()`. */
+  readonly combinedStatus?: CombinedStatus | undefined;
   readonly connectionTimeoutMs: number;
   readonly requestTimeoutMs: number;
   readonly probeIntervalMs: number;
@@ -91,6 +99,7 @@ interface ConnectionListener {
   readonly refused: (error: Error) => void;
   /** Called when the result of `connectionFor` has changed for one partition. */
   readonly rerouted?: (tp: TopicPartition) => void;
+  readonly login?: LoginListener;
 }
 
 /**
@@ -179,6 +188,9 @@ export class Cluster {
   private shortLivedConnections = 0;
   /** When `current` was established. */
   private connectedMs = -Infinity;
+  /** `Logins.version` when `current` was established. */
+  private loginVersion: number | undefined;
+  private readonly backoffClock: Clock;
   private nextLimitWarningMs = -Infinity;
   private readonly brokerHealth = new IsolatedBrokerDetector();
   readonly inFlight = new InFlightCounter();
@@ -186,6 +198,7 @@ export class Cluster {
   constructor(options: ClusterOptions) {
     this.options = options;
     const { platform, clientId } = options;
+    this.backoffClock = options.logins?.backoffClock(platform.clock) ?? platform.clock;
     this.roundMs = options.connectionTimeoutMs;
     const brokers = resolveBrokersWithTimeout(
       options.brokers,
@@ -226,7 +239,8 @@ export class Cluster {
       if (signal?.aborted) giveUp();
       const { platform, retry: options } = this.options;
       const attempt = (retryCount: number) => this.firstOpen(lifetime.signal, retryCount);
-      const connection = await retry(platform, options, attempt, lifetime.signal);
+      const backoff = { clock: this.backoffClock, random: platform.random };
+      const connection = await retry(backoff, options, attempt, lifetime.signal);
       // Close the new connection if the application called `disconnect` in the meantime. Do not use
       // `this.lifetime` for this check, because it might already belong to a later `connect` call.
       if (lifetime.signal.aborted) void connection.close();
@@ -258,6 +272,8 @@ export class Cluster {
    */
   async disconnect(): Promise<void> {
     const { current, lifetime } = this;
+    // A first connection that failed has a status too.
+    this.options.combinedStatus?.update(this, { kind: 'closed' });
     if (!lifetime) return;
     this.lifetime = undefined;
     this.current = undefined;
@@ -269,7 +285,7 @@ export class Cluster {
     const { clock } = this.options.platform;
     const closed = Promise.all([current?.close(), this.routes?.close()]);
     if (current) await withTimeout(clock, CLOSE_MS_MAX, closed, () => undefined);
-    this.feed.push({ kind: 'closed' });
+    this.report({ kind: 'closed' });
   }
 
   isConnected(): boolean {
@@ -507,6 +523,11 @@ export class Cluster {
     } catch (error) {
       const { logger, retry: options } = this.options;
       this.brokers.widen();
+      if (!signal.aborted)
+        this.options.combinedStatus?.update(this, {
+          kind: 'reconnecting',
+          attempt: retryCount + 1,
+        });
       if (!signal.aborted && isRetriable(error) && retryCount < (options.retries ?? RETRIES)) {
         const attempt = retryCount + 1;
         logger.warn('No broker is reachable; retrying', { attempt, error: String(error) });
@@ -517,6 +538,32 @@ export class Cluster {
 
   /** Connects to any broker, or to one of `only`. */
   private async open(signal: AbortSignal, only?: string[]): Promise<FlotillaConnection> {
+    const { logins, producerLogin } = this.options;
+    for (;;) {
+      const version = logins?.version;
+      let connection: FlotillaConnection | undefined;
+      try {
+        producerLogin?.check();
+        connection = await this.openOnce(signal, only);
+        const { login, hello } = connection;
+        if (hello.user === undefined) return connection;
+        if (version === logins?.version) {
+          producerLogin?.check(login?.token, hello.user);
+          producerLogin?.loggedIn(login?.token, hello.user);
+          logins?.add(connection, producerLogin);
+          return connection;
+        }
+      } catch (error) {
+        void connection?.close();
+        if (version === logins?.version || signal.aborted)
+          throw isLoginRejected(error) ? toKafkaJSError(error) : error;
+      }
+      // `reauthenticate` was called meanwhile, so this attempt may have had the previous login.
+      void connection?.close();
+    }
+  }
+
+  private async openOnce(signal: AbortSignal, only?: string[]): Promise<FlotillaConnection> {
     const { platform, clientId, requestTimeoutMs } = this.options;
     // Getting the broker list and getting the credentials can both call application code, which may
     // be slow. Stop waiting for that code as soon as the signal aborts.
@@ -576,14 +623,30 @@ export class Cluster {
     }
   }
 
-  private async prepareLogin(): Promise<Awaited<ReturnType<typeof prepareLogin>>> {
-    const { login, platform, logger } = this.options;
+  private async prepareLogin(): Promise<Authenticator> {
+    const { login, logins, producerLogin, platform, logger } = this.options;
     const loginFailed = (error: Error): void =>
       logger.warn('Cannot reauthenticate; retrying until the login expires', {
         error: String(error),
       });
+    const listener: LoginListener = {
+      received: (token, client) => {
+        logins?.received(token);
+        producerLogin?.check(token);
+        for (const one of this.listeners) one.login?.received(token, client);
+      },
+      renewed: (client, error) => {
+        if (!error) producerLogin?.loggedIn(client.login?.token);
+        for (const one of this.listeners) one.login?.renewed(client, error);
+      },
+    };
     try {
-      return await prepareLogin({ ...login, clock: platform.clock, loginFailed });
+      return await Authenticator.prepare({
+        ...login,
+        clock: platform.clock,
+        loginFailed,
+        listener,
+      });
     } catch (error) {
       throw toKafkaJSError(error);
     }
@@ -594,6 +657,7 @@ export class Cluster {
     this.current = connection;
     this.isolated = undefined;
     this.connectedMs = this.options.platform.clock.monotonic();
+    this.loginVersion = this.options.logins?.version;
     this.brokerHealth.moved();
     this.options.logger.debug('Connected', { broker: connection.url });
     void connection.closed
@@ -609,7 +673,7 @@ export class Cluster {
     }
     if (connection.url !== this.preferred) this.returnToPreferred(connection, signal);
     this.brokers.follow(connection, this.options.platform.clock);
-    this.feed.push({ kind: 'connected', broker: connection.url });
+    this.report({ kind: 'connected', broker: connection.url });
     this.settleRound((round) => round.resolve(connection));
     for (const { connected } of [...this.listeners]) connected(connection);
   }
@@ -659,7 +723,7 @@ export class Cluster {
       },
       adopt: (other) => {
         logger.warn('The broker does not respond; switching to another connection', { broker });
-        this.feed.push({ kind: 'disconnected', reason: 'the broker does not respond' });
+        this.report({ kind: 'disconnected', reason: 'the broker does not respond' });
         void connection.close();
         this.adopt(other);
       },
@@ -670,7 +734,7 @@ export class Cluster {
     if (this.current !== connection) return;
     this.current = undefined;
     this.options.logger.info('Connection lost', { broker: connection.url, reason });
-    this.feed.push({ kind: 'disconnected', reason });
+    this.report({ kind: 'disconnected', reason });
     this.brokers.lost(connection.url);
     void this.reconnect();
   }
@@ -682,7 +746,7 @@ export class Cluster {
   private leave(connection: FlotillaConnection, withinMs: number): void {
     if (this.current !== connection) return;
     this.brokerHealth.leaving();
-    this.feed.push({ kind: 'draining', broker: connection.url, withinMs });
+    this.report({ kind: 'draining', broker: connection.url, withinMs });
     const { clock } = this.options.platform;
     const timer = clock.setTimer(withinMs + DRAIN_GRACE_MS, () => void connection.close());
     void connection.closed.then(() => timer.cancel());
@@ -701,18 +765,19 @@ export class Cluster {
     const { platform, retry: options, logger } = this.options;
     const { initialRetryTime = INITIAL_RETRY_MS, maxRetryTime = Infinity } = options;
     const isSteady = platform.clock.monotonic() - this.connectedMs >= STEADY_MS;
-    this.shortLivedConnections = isSteady ? 0 : this.shortLivedConnections + 1;
+    const hasNewLogin = this.loginVersion !== this.options.logins?.version;
+    this.shortLivedConnections = isSteady || hasNewLogin ? 0 : this.shortLivedConnections + 1;
     let waitMsMax =
       this.shortLivedConnections > 1 ? initialRetryTime * 2 ** this.shortLivedConnections : 0;
     for (let attempt = 1; ; attempt += 1) {
       if (waitMsMax > 0) {
         waitMsMax = Math.min(waitMsMax, RECONNECT_MS_MAX, maxRetryTime);
         const waitMs = platform.random.integer(0, Math.ceil(waitMsMax));
-        await sleep(platform.clock, waitMs, lifetime.signal).catch(() => undefined);
+        await sleep(this.backoffClock, waitMs, lifetime.signal).catch(() => undefined);
       }
       if (lifetime.signal.aborted) break;
       waitMsMax = Math.max(waitMsMax * 2, initialRetryTime);
-      this.feed.push({ kind: 'reconnecting', attempt });
+      this.report({ kind: 'reconnecting', attempt });
       try {
         const connection = await this.open(lifetime.signal);
         if (lifetime.signal.aborted) return void connection.close();
@@ -723,17 +788,26 @@ export class Cluster {
         const isRejected = error instanceof KafkaJSSASLAuthenticationError;
         // Give up on a rejected login only after the retries are used up: the application may
         // supply a valid token next time, and a new user may not have reached every broker yet.
-        if (isRejected && attempt > (options.retries ?? RETRIES)) {
+        if (
+          isRejected &&
+          (error.cause instanceof SessionEnded || attempt > (options.retries ?? RETRIES))
+        ) {
           this.isRejected = true;
           this.settleRound((round) => round.reject(error));
           for (const { refused } of [...this.listeners]) refused(error);
           break;
         }
-        logger.warn('No broker is reachable; retrying', { attempt, error: String(error) });
+        const problem = isRejected ? 'The login was rejected' : 'No broker is reachable';
+        logger.warn(`${problem}; retrying`, { attempt, error: String(error) });
         if (!isRejected) this.settleRound((round) => round.reject(error));
       }
     }
     if (this.connectingFor === lifetime) this.connectingFor = undefined;
+  }
+
+  private report(status: ClientStatus): void {
+    this.feed.push(status);
+    if (this.lifetime) this.options.combinedStatus?.update(this, status);
   }
 
   private settleRound(settle: (round: Deferred<FlotillaConnection>) => void): void {

@@ -106,6 +106,8 @@ export class BrokerClient implements api.BrokerApi {
   readonly fetches: RequestThrottle;
   /** @internal */
   declare backlog?: BacklogDetector;
+  /** @internal Set if the client's credentials were used. `token` is the last one accepted. */
+  declare login?: { readonly token: string | undefined; renew(): Promise<void> };
   private readonly clock: Clock;
   private readonly connection: Connection;
   private readonly options: BrokerClientOptions;
@@ -434,6 +436,11 @@ export class BrokerClient implements api.BrokerApi {
       });
     this.connection.send(chunks);
     return { id, answer };
+  }
+
+  /** @internal */
+  get isClosed(): boolean {
+    return this.closeReason !== undefined;
   }
 
   get bufferedBytes(): number {

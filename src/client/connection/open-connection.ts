@@ -78,6 +78,10 @@ export interface FlotillaConnection extends BrokerApi, ShareApi {
   readonly handshakeMs: number;
   /** @internal */
   readonly bufferedBytes: number;
+  /** @internal A callback on `closed` would stay in memory as long as the connection. */
+  readonly isClosed: boolean;
+  /** @internal */
+  readonly login?: BrokerClient['login'];
   /** @internal */
   readonly writes: BrokerClient['writes'];
   /** @internal */
@@ -168,10 +172,8 @@ export function hasLogin({ sasl, getToken }: LoginOptions): boolean {
   return Boolean(sasl || getToken);
 }
 
-/**
- * Imports the login code on demand, so that applications that do not authenticate never load it.
- */
-export async function prepareLogin(options: LoginSettings): Promise<Authenticator> {
+/** Imports the login code on demand, because the `core` build has no room for it. */
+async function prepareLogin(options: LoginSettings): Promise<Authenticator> {
   const { Authenticator } = await import('../login/authenticator.ts');
   return Authenticator.prepare(options);
 }
@@ -248,11 +250,18 @@ export async function openAnyConnection(
   });
 }
 
+/** In a web page, resolves a path such as `/flotilla` against the page's origin. */
+export function absoluteUrl(url: string): string {
+  const { location } = globalThis as { location?: { origin: string } };
+  return location && /^\/(?!\/)/.test(url) ? location.origin + url : url;
+}
+
 /**
  * Converts a broker address to a WebSocket URL. It accepts `host:port` and HTTP URLs too, because
  * users often have those at hand.
  */
 function webSocketUrl(url: string): string {
+  url = absoluteUrl(url);
   if (/^wss?:\/\//i.test(url)) return url;
   if (/^https?:\/\//i.test(url)) return url.replace(/^http/i, 'ws');
   return `ws://${url}`;

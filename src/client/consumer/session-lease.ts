@@ -23,7 +23,6 @@ export class SessionLease {
   private renewedMs = Infinity;
   /** `renewedMs` on the wall clock. */
   private renewedDateMs = Infinity;
-  private timeoutMs = 0;
   private wasExpired = false;
 
   constructor(context: ConsumerContext, resumed: () => void) {
@@ -51,22 +50,22 @@ export class SessionLease {
    * the request was sent, so it ends before the session does.
    */
   renew(sentMs: number, connection: FlotillaConnection): void {
-    const { sessionTimeout, heartbeatInterval } = this.context.settings;
+    const { sessionTimeout } = this.context.settings;
     const { clock, embedded } = this.context.platform;
     embedded?.leased(sentMs + sessionTimeout);
     this.pause.renewed(sentMs);
     this.renewedMs = sentMs;
     this.renewedDateMs = clock.now() - (clock.monotonic() - sentMs);
-    if (connection !== this.connection) {
-      this.connection = connection;
-      this.timeoutMs = sessionTimeout;
-      const shortMs = Math.max(sessionTimeout / 3, 2 * heartbeatInterval, DISCONNECTED_MS_MIN);
-      void connection.closed.then(() => {
-        if (this.connection === connection) this.timeoutMs = Math.min(sessionTimeout, shortMs);
-      });
-    }
+    this.connection = connection;
     if (!this.wasExpired || this.isExpired()) return;
     this.wasExpired = false;
     this.resumed();
+  }
+
+  private get timeoutMs(): number {
+    const { sessionTimeout, heartbeatInterval } = this.context.settings;
+    if (!this.connection?.isClosed) return sessionTimeout;
+    const shortMs = Math.max(sessionTimeout / 3, 2 * heartbeatInterval, DISCONNECTED_MS_MIN);
+    return Math.min(sessionTimeout, shortMs);
   }
 }

@@ -1,6 +1,5 @@
 /**
- * Authenticates connections, and re-authenticates them before the login expires. Only clients that
- * log in load this module.
+ * Authenticates connections, and re-authenticates them before the login expires.
  *
  * The credentials are requested from the application before the connection is opened, because the
  * broker soon closes a connection that has not authenticated.
@@ -10,13 +9,21 @@ import { BrokerError } from '../../model/errors.ts';
 import type { flotilla } from '../../protocol/generated/flotilla.js';
 import type { BrokerClient } from '../connection/broker-client.ts';
 import type { LoginOptions } from '../types/authentication-options.ts';
-import { refused, type Messages } from './sasl-exchange.ts';
+import { refused, type Messages, SessionEnded } from './sasl-exchange.ts';
 import { toMs } from '../../model/duration.ts';
 import { scram } from './scram.ts';
 
 type HelloResponse = flotilla.v1.HelloResponse.$Properties;
 
+export interface LoginListener {
+  /** Called before a token is sent. `client` is set for a renewal. A throw fails the attempt. */
+  readonly received: (token: string | undefined, client?: BrokerClient) => void;
+  /** Called when the broker has answered a renewal, or has failed to. */
+  readonly renewed: (client: BrokerClient, error?: Error) => void;
+}
+
 export interface LoginSettings extends LoginOptions {
+  readonly listener?: LoginListener;
   readonly clock: Clock;
   /**
    * Called when re-authentication fails. The client keeps retrying for as long as the old login is
@@ -40,7 +47,9 @@ export class Authenticator {
   }
 
   static async prepare(settings: LoginSettings): Promise<Authenticator> {
-    return new Authenticator(settings, await mechanismOf(settings));
+    const first = await mechanismOf(settings);
+    settings.listener?.received(first.token);
+    return new Authenticator(settings, first);
   }
 
   /**
@@ -62,37 +71,73 @@ export class Authenticator {
       loginStarted?.();
       hello = await exchange(client, this.first, hello);
     }
-    this.renewInTime(client, hello);
+    // There is nothing to renew if the listener does not authenticate clients.
+    if (hello.login) client.login = new ConnectionLogin(this.settings, client, token, hello);
     return hello;
   }
+}
 
-  private renewInTime(client: BrokerClient, { login }: HelloResponse): void {
-    const { clock, loginFailed, reauthenticationThreshold } = this.settings;
-    const thresholdMs = toMs(reauthenticationThreshold ?? THRESHOLD_MS);
+class ConnectionLogin {
+  token: string | undefined;
+  private readonly settings: LoginSettings;
+  private readonly client: BrokerClient;
+  private timer: Timer | undefined;
+  /** The broker takes one exchange at a time. */
+  private last: Promise<unknown> = Promise.resolve();
+
+  constructor(
+    settings: LoginSettings,
+    client: BrokerClient,
+    token: string | undefined,
+    hello: HelloResponse,
+  ) {
+    this.settings = settings;
+    this.client = client;
+    this.token = token;
+    this.renewInTime(hello);
+    void client.closed.then(() => this.timer?.cancel());
+  }
+
+  renew(): Promise<void> {
+    const renewed = this.last.then(() => this.logIn());
+    this.last = renewed.catch(() => undefined);
+    return renewed;
+  }
+
+  private async logIn(): Promise<void> {
+    const { settings, client } = this;
+    if (client.isClosed) return;
+    const mechanism = await mechanismOf(settings).catch((error: unknown) => {
+      if (error instanceof SessionEnded) void client.close();
+      throw error;
+    });
+    settings.listener?.received(mechanism.token, client);
+    const hello = await exchange(client, mechanism).catch((error: Error) => {
+      settings.listener?.renewed(client, error);
+      throw error;
+    });
+    this.token = mechanism.token;
+    this.renewInTime(hello);
+    settings.listener?.renewed(client);
+  }
+
+  private renewInTime({ login }: HelloResponse): void {
     const lifetimeMs = login?.lifetimeMs;
-    // There is nothing to renew if the login never expires or the listener does not authenticate
-    // clients.
-    if (!lifetimeMs) return;
+    if (!lifetimeMs) return this.timer?.cancel();
+    const thresholdMs = toMs(this.settings.reauthenticationThreshold ?? THRESHOLD_MS);
     const marginMs = Math.min(Math.max(thresholdMs, lifetimeMs / 10), lifetimeMs / 2);
-    let timer: Timer;
-    let isClosed = false;
-    const renew = async (): Promise<void> => {
-      try {
-        const hello = await exchange(client, await mechanismOf(this.settings));
-        if (!isClosed) this.renewInTime(client, hello);
-      } catch (error) {
-        if (isClosed) return;
-        loginFailed?.(error as Error);
-        wait(marginMs / 4);
-      }
-    };
-    const wait = (ms: number): void => {
-      timer = clock.setTimer(Math.max(ms, RENEW_MS_MIN), () => void renew());
-    };
-    wait(lifetimeMs - marginMs);
-    void client.closed.then(() => {
-      isClosed = true;
-      timer.cancel();
+    this.renewAfter(lifetimeMs - marginMs, marginMs / 4);
+  }
+
+  private renewAfter(delayMs: number, retryMs: number): void {
+    const { settings, client } = this;
+    this.timer?.cancel();
+    if (client.isClosed) return;
+    this.timer = settings.clock.setTimer(Math.max(delayMs, RENEW_MS_MIN), () => {
+      this.renew().catch((error: Error) => {
+        if (!client.isClosed) settings.loginFailed?.(error);
+        this.renewAfter(retryMs, retryMs);
+      });
     });
   }
 }
@@ -101,7 +146,8 @@ export class Authenticator {
  * Chooses the SASL mechanism, and gets a token from the application if one is needed.
  *
  * Any failure is reported as a BrokerError. If the application's token callback throws or times
- * out, the error is retriable, because the failure might be temporary.
+ * out, the error is retriable, because the failure might be temporary. The application ends
+ * its session with an error that has `retriable: false`.
  */
 async function mechanismOf(settings: LoginSettings): Promise<Mechanism> {
   const { clock, authenticationTimeout } = settings;
@@ -115,7 +161,8 @@ async function mechanismOf(settings: LoginSettings): Promise<Mechanism> {
     return await Promise.race([chooseMechanism(settings), timeout]);
   } catch (error) {
     if (error instanceof BrokerError) throw error;
-    const { message } = error as Error;
+    const { message, retriable } = error as Error & { retriable?: unknown };
+    if (retriable === false) throw new SessionEnded(`The session has ended: ${message}`);
     throw new BrokerError(
       'NETWORK_EXCEPTION',
       `The application could not get a token: ${message}.`,

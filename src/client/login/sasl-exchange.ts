@@ -9,3 +9,10 @@ export type Messages = AsyncGenerator<Uint8Array, void, Uint8Array>;
 export function refused(sentence: string): BrokerError {
   return new BrokerError('SASL_AUTHENTICATION_FAILED', sentence);
 }
+
+/** A failed login that is not retried. */
+export class SessionEnded extends BrokerError {
+  constructor(message: string) {
+    super('SASL_AUTHENTICATION_FAILED', message);
+  }
+}

@@ -11,6 +11,7 @@ import {
   KafkaJSError,
   KafkaJSNumberOfRetriesExceeded,
   KafkaJSProtocolError,
+  KafkaJSSASLAuthenticationError,
 } from '../errors.ts';
 
 const SEQUENCE_ERRORS: readonly string[] = [
@@ -67,6 +68,7 @@ export function keyMissing({ cause }: Error): Error {
 }
 
 export function isOutcomeUnknown(error: Error): boolean {
+  if (error instanceof KafkaJSSASLAuthenticationError) return false;
   if (!(error instanceof KafkaJSProtocolError)) return true;
   return ERRORS[errorNameOf(error.code)].written === 'maybe';
 }

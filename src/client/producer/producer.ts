@@ -111,6 +111,7 @@ class FlotillaProducer {
     cluster.closeWith({
       stage: 'connections',
       stop: () => this.disconnect(),
+      flush: () => this.flush(),
       abort: () => {
         this.failSends();
         void connections?.close();

@@ -3,6 +3,7 @@
  * only in that mark would collide.
  */
 const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
+const encoder = new TextEncoder();
 const NO_TEXT = '\ufffd';
 
 /**
@@ -14,4 +15,10 @@ export function keyText(key: Uint8Array): string {
   const text = decoder.decode(key);
   if (!text.includes(NO_TEXT)) return text;
   return NO_TEXT + Array.from(key, (byte) => String.fromCharCode(byte)).join('');
+}
+
+/** The inverse of `keyText`. */
+export function keyBytes(text: string): Uint8Array {
+  if (!text.startsWith(NO_TEXT)) return encoder.encode(text);
+  return Uint8Array.from(text.slice(1), (character) => character.charCodeAt(0));
 }

@@ -30,6 +30,10 @@ export class LatestByKey<Value> {
     return this.found.get(key)?.value;
   }
 
+  delete(key: string): void {
+    this.found.delete(key);
+  }
+
   keys(): IterableIterator<string> {
     return this.found.keys();
   }

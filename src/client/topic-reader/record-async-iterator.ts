@@ -7,7 +7,7 @@ import { KafkaJSNonRetriableError } from '../errors.ts';
 import type { Resource } from '../lifecycle.ts';
 import { throwIfAborted } from '../retry.ts';
 import type { ReadOptions, ReadRecord, RecordLoop } from '../types/topic-reader.ts';
-import { TopicReader } from './topic-reader.ts';
+import { closedError, TopicReader } from './topic-reader.ts';
 import { isWanted, wantedRecords } from './read-options.ts';
 import { READ } from '../options/reader.ts';
 
@@ -51,7 +51,7 @@ export function readRecords(
     if (signal?.aborted) giveUp();
     try {
       context.lifecycle.add(resource);
-      const reader = new TopicReader(context, topic, wanted, started.resolve);
+      const reader = new TopicReader(context, topic, wanted, { started: started.resolve });
       for await (const batch of reader.batches(lifetime.signal)) {
         if (batch === 'current') continue;
         const { partition } = batch;
@@ -89,7 +89,7 @@ export function readRecords(
   const leave = (): Promise<Step> => {
     hasLeft = true;
     first = undefined;
-    started.reject(new KafkaJSNonRetriableError(`The read of ${topic} was closed.`));
+    started.reject(closedError(`The read of ${topic}`));
     // Abort first, because a call of `next` may still be waiting for a record.
     lifetime.abort();
     return loop.return(undefined);

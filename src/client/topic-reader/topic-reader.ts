@@ -4,8 +4,10 @@
  * The caller pulls batches, so memory use stays within the subscriptions' flow-control limits.
  */
 import type { Uuid } from '../../model/ids.ts';
+import { isGranted } from '../../model/token-permission-restrictions.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import type { Timer } from '../../platform/clock.ts';
+import { sleep } from '../../platform/timers.ts';
 import type { ClientCluster } from '../cluster/client-cluster.ts';
 import { asKafkaJSError } from '../consumer/consumer-context.ts';
 import { typeOf } from '../consumer/kafka-error-name.ts';
@@ -18,12 +20,38 @@ import {
 } from '../consumer/partition-fetcher.ts';
 import { type ClientContext, createParts } from '../client-context.ts';
 import { type Deferred, deferred } from '../deferred.ts';
-import { KafkaJSOffsetOutOfRange } from '../errors.ts';
+import {
+  KafkaJSNonRetriableError,
+  KafkaJSNumberOfRetriesExceeded,
+  KafkaJSOffsetOutOfRange,
+} from '../errors.ts';
 import { protocolError } from '../error-mapping.ts';
+import type { LoginListener } from '../login/authenticator.ts';
+import { isLoginRejected } from '../login/is-authentication-error.ts';
+import { claimsOf } from '../login/token-claims.ts';
 import { pauseBefore, throwIfAborted, unlessAborted } from '../retry.ts';
 import type { Logger } from '../types/config.ts';
 import { type Span, spanOf } from './offset-range.ts';
 import type { WantedRecords } from './read-options.ts';
+import {
+  areSameKeys,
+  FlotillaGrantsChanged,
+  overlap,
+  type VisibleKeys,
+  visibleKeys,
+} from './visible-keys.ts';
+
+interface ReaderOptions {
+  /** Called once the start of every partition is fixed. */
+  readonly started?: () => void;
+  /**
+   * Set for a table. It is called with the reader's keys at the start, and with the new ones when the
+   * reader fails with FlotillaGrantsChanged.
+   */
+  readonly keysKnown?: (keys: VisibleKeys, hasChanged: boolean) => void;
+  /** A connection that the caller closes. If it is open, the start waits out any outage. */
+  readonly cluster?: ClientCluster;
+}
 
 interface PartitionState {
   readonly tp: TopicPartition;
@@ -56,6 +84,9 @@ const KEEP_ALIVE_SHARE = 0.9;
  * partition has a leader again.
  */
 const BACKOFF_MS_MAX = 5000;
+const RELOAD_BACKOFF_MS = 500;
+/** The broker has no separate error code for this. */
+const OTHER_USER = 'cannot change its user';
 
 export class TopicReader {
   protected readonly context: ClientContext;
@@ -70,7 +101,10 @@ export class TopicReader {
   private readonly behind = new Set<PartitionState>();
   /** The calls of `sync` that wait for a partition to reach an offset. */
   private readonly syncs = new Set<{ state: PartitionState; end: number; done: () => void }>();
-  private readonly started: (() => void) | undefined;
+  private readonly given: ReaderOptions;
+  /** The keys that the reader began with. Undefined without a token. */
+  private firstKeys: VisibleKeys | undefined;
+  private isOver = false;
   /** The partitions whose start is not fixed yet. */
   private readonly starting = new Set<number>();
   private topicId: Uuid | undefined;
@@ -82,15 +116,18 @@ export class TopicReader {
   /** The partition count that the broker has reported, and will report again if it changes. */
   private reportedCount: number | undefined;
 
-  /** `started` is called once the start of every partition is fixed. */
-  constructor(context: ClientContext, topic: string, wanted: WantedRecords, started?: () => void) {
-    this.started = started;
+  constructor(
+    context: ClientContext,
+    topic: string,
+    wanted: WantedRecords,
+    given: ReaderOptions = {},
+  ) {
+    this.given = given;
     this.context = context;
     this.topic = topic;
     this.wanted = wanted;
-    const { cluster, logger } = createParts(context, { namespace: 'reader', config: {} });
-    this.cluster = cluster;
-    this.logger = logger;
+    this.cluster = given.cluster ?? readerCluster(context);
+    this.logger = this.cluster.options.logger;
   }
 
   /**
@@ -105,23 +142,21 @@ export class TopicReader {
   async *batches(signal: AbortSignal): AsyncGenerator<KafkaBatch | 'current', void, undefined> {
     let unlisten = (): void => undefined;
     try {
-      await this.cluster.untilReachable(async () => {
-        await this.cluster.connect({ signal });
-        await this.open(signal);
-      });
+      await this.start(signal);
       unlisten = this.cluster.onConnection({
         connected: (link) => {
-          this.reportedCount = undefined;
-          for (const { feed } of this.states.values()) feed.attach(this.withOptions(link));
+          if (this.accept(link.login?.token)) this.attach(link);
         },
+        login: this.loginListener(),
         refused: (error) => this.fail(error),
       });
       yield* this.follow(signal);
     } finally {
+      this.isOver = true;
       unlisten();
       this.timer?.cancel();
       for (const { feed } of this.states.values()) feed.close();
-      await this.cluster.disconnect();
+      if (!this.given.cluster) await this.cluster.disconnect();
     }
   }
 
@@ -163,9 +198,107 @@ export class TopicReader {
 
   /** The offsets of a recreated topic may be below the positions, which are those of the old one. */
   private async requireSameTopic(): Promise<void> {
-    const { topic, topicId } = this;
-    if (topicId === undefined || !(await this.cluster.topics.isDeleted(topic, topicId))) return;
+    const { topic, topicId, cluster } = this;
+    if (topicId === undefined) return;
+    if (!(await cluster.request('Metadata', () => cluster.topics.isDeleted(topic, topicId))))
+      return;
     throw protocolError('UNKNOWN_TOPIC_OR_PARTITION', `The topic ${topic} has been deleted.`);
+  }
+
+  private async start(signal: AbortSignal): Promise<void> {
+    const { cluster } = this;
+    while (this.given.cluster?.isOpen()) {
+      try {
+        return await this.open(signal);
+      } catch (error) {
+        if (!(error instanceof KafkaJSNumberOfRetriesExceeded)) throw error;
+        await sleep(this.context.platform.clock, RELOAD_BACKOFF_MS, signal);
+      }
+    }
+    await cluster.untilReachable(async () => {
+      await cluster.connect({ signal });
+      await this.open(signal);
+    });
+  }
+
+  private attach(link: FeedLink | undefined): void {
+    this.reportedCount = undefined;
+    for (const { feed } of this.states.values()) feed.attach(this.withOptions(link));
+  }
+
+  /**
+   * The broker applies a token before it responds. So a reader unsubscribes while the broker checks
+   * one that it cannot continue with, and resumes if that token is rejected.
+   */
+  private loginListener(): LoginListener {
+    const { cluster } = this;
+    let pausedOn: object | undefined;
+    return {
+      received: (token, client?: object) => {
+        if (
+          !client ||
+          client !== cluster.currentConnection() ||
+          this.canContinue(this.keysOf(token))
+        )
+          return;
+        pausedOn = client;
+        this.attach(undefined);
+      },
+      renewed: (client: object, error) => {
+        const link = cluster.currentConnection();
+        if (link === undefined || link !== client) return;
+        const wasPaused = pausedOn === client;
+        pausedOn = undefined;
+        // Without a response, it is unknown which token the connection has.
+        const isInDoubt = wasPaused && error && !isLoginRejected(error);
+        if (isInDoubt || error?.message.includes(OTHER_USER)) void link.close();
+        else if (this.accept(link.login?.token) && wasPaused) this.attach(link);
+      },
+    };
+  }
+
+  private keysOf(token: string | undefined): VisibleKeys | undefined {
+    return visibleKeys(token, this.topic, this.wanted.keys);
+  }
+
+  /** A table or a read with `until` promises all records of its keys. A live read does not. */
+  private canContinue(keys: VisibleKeys | undefined): boolean {
+    const { firstKeys } = this;
+    if (firstKeys === undefined || keys === undefined) return true;
+    if (this.wanted.marksNow) return areSameKeys(firstKeys, keys);
+    return firstKeys.length === 0 || overlap(firstKeys, keys);
+  }
+
+  /** Called with each token that a broker has accepted. Returns false if the reader has failed. */
+  private accept(token: string | undefined): boolean {
+    const keys = this.keysOf(token);
+    // The broker may not notice before the next record, and a table would keep its rows until then.
+    if (
+      this.firstKeys &&
+      !isGranted(claimsOf(token)?.grants, 'read', { kind: 'topic', name: this.topic })
+    ) {
+      this.fail(
+        protocolError(
+          'TOPIC_AUTHORIZATION_FAILED',
+          `The new token has no grant to read ${this.topic}.`,
+        ),
+      );
+    }
+    if (this.failure) return false;
+    if (!this.canContinue(keys)) {
+      this.fail(
+        new FlotillaGrantsChanged(
+          `The new token is for other keys of ${this.topic}; start a new read.`,
+        ),
+      );
+      this.given.keysKnown?.(keys!, true);
+      return false;
+    }
+    if (keys && !this.firstKeys?.length) {
+      this.firstKeys = keys;
+      this.given.keysKnown?.(keys, false);
+    }
+    return true;
   }
 
   private async *follow(
@@ -253,7 +386,7 @@ export class TopicReader {
     this.timer = clock.setTimer(NEW_PARTITIONS_MS, () => {
       if (this.reportedCount === this.states.size) return this.scheduleRefresh();
       void this.refresh().then(() => {
-        if (this.cluster.isOpen()) this.scheduleRefresh();
+        if (!this.isOver) this.scheduleRefresh();
       });
     });
   }
@@ -261,7 +394,8 @@ export class TopicReader {
   /** Refreshes the topic's metadata, and starts reading any new partitions from their beginning. */
   private async addNewPartitions(): Promise<void> {
     for (const { partitionId } of await this.cluster.topics.renewed(this.topic)) {
-      if (this.states.has(partitionId) || this.wanted.partition !== undefined) continue;
+      if (this.isOver || this.states.has(partitionId) || this.wanted.partition !== undefined)
+        continue;
       this.addPartition(partitionId, 'earliest');
     }
   }
@@ -338,7 +472,7 @@ export class TopicReader {
       started: (_, at) => {
         cluster.pushed(about);
         advanceTo(at);
-        if (this.starting.delete(tp.partition) && this.starting.size === 0) this.started?.();
+        if (this.starting.delete(tp.partition) && this.starting.size === 0) this.given.started?.();
       },
       identified: (topicId) => void (this.topicId ??= topicId),
       received: () => cluster.pushed(about),
@@ -364,6 +498,15 @@ export class TopicReader {
     this.failure ??= asKafkaJSError(error);
     this.change.resolve();
   }
+}
+
+export function readerCluster(context: ClientContext): ClientCluster {
+  return createParts(context, { namespace: 'reader', config: {} }).cluster;
+}
+
+/** It has the name by which applications recognize an operation that they have canceled. */
+export function closedError(what: string): Error {
+  return Object.assign(new KafkaJSNonRetriableError(`${what} was closed.`), { name: 'AbortError' });
 }
 
 /**

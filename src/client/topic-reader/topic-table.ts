@@ -1,20 +1,23 @@
 /**
  * Implements `kafka.table('settings')`: an in-memory map with the current value of each key of a
- * topic.
+ * topic. When a new token allows other keys, the table loads again on the same connection.
  */
 import type { ClientContext } from '../client-context.ts';
 import { checkName } from '../admin/validate-arguments.ts';
+import type { ClientCluster } from '../cluster/client-cluster.ts';
 import { asKafkaJSError } from '../consumer/consumer-context.ts';
 import { type Deferred, deferred } from '../deferred.ts';
 import type { Resource } from '../lifecycle.ts';
 import { encodeText } from '../producer/encode-message.ts';
+import { throwIfAborted, unlessAborted } from '../retry.ts';
 import type { Bytes, BytesLike } from '../types/bytes.ts';
 import type { KafkaMessage } from '../types/consumer.ts';
 import type { Table, TableChange, TableOptions } from '../types/topic-reader.ts';
-import { keyText } from './key-text.ts';
+import { keyBytes, keyText } from './key-text.ts';
 import { LatestByKey } from './latest-by-key.ts';
-import { TopicReader } from './topic-reader.ts';
-import { isWanted, type WantedKeys, wantedRecords } from './read-options.ts';
+import { closedError, readerCluster, TopicReader } from './topic-reader.ts';
+import { isWanted, type WantedRecords, wantedRecords } from './read-options.ts';
+import { includes, type VisibleKeys } from './visible-keys.ts';
 import { listenForAbort } from '../../base/abort-signal-listeners.ts';
 import { TABLE } from '../options/reader.ts';
 
@@ -25,17 +28,26 @@ type Decode<Value> = (
   signal: AbortSignal,
 ) => Promise<Value>;
 
+/** One read of the topic from its start, with one set of keys. */
+interface Load {
+  readonly reader: TopicReader;
+  /** Aborted when another load replaces this one, or the table ends. */
+  readonly lifetime: AbortController;
+  readonly caughtUp: Deferred<void>;
+}
+
 export class TopicTable<Value = Bytes> implements Table<Value> {
   readonly topic: string;
   private readonly context: ClientContext;
-  private readonly reader: TopicReader;
-  private readonly found = new LatestByKey<Value>();
+  private readonly cluster: ClientCluster;
+  private load: Load;
+  private found = new LatestByKey<Value>();
   private readonly readers = new Set<Changes<Value>>();
   private readonly lifetime = new AbortController();
   private readonly loaded: Deferred<void> = deferred();
   private readonly ended: Deferred<void> = deferred();
   private readonly following: Promise<void>;
-  private readonly wantedKeys: WantedKeys | undefined;
+  private readonly wanted: WantedRecords;
   private failure: Error | undefined;
 
   constructor(
@@ -49,8 +61,10 @@ export class TopicTable<Value = Bytes> implements Table<Value> {
     this.topic = topic;
     context.checker.check(TABLE, options);
     const wanted = wantedRecords(options, context.platform.clock.now());
-    this.wantedKeys = wanted.keys;
-    this.reader = new TopicReader(context, topic, { ...wanted, marksNow: true });
+    this.wanted = { ...wanted, marksNow: true };
+    this.cluster = readerCluster(context);
+    this.load = this.newLoad();
+    listenForAbort(this.lifetime.signal, () => this.load.lifetime.abort());
     const resource: Resource = { stage: 'calls', stop: () => this.close() };
     context.lifecycle.add(resource);
     const unlisten = listenForAbort(options.signal, () => this.lifetime.abort());
@@ -110,11 +124,18 @@ export class TopicTable<Value = Bytes> implements Table<Value> {
   }
 
   async sync(): Promise<void> {
-    const { signal } = this.lifetime;
     await this.ready;
-    await this.reader.sync(signal).catch((error: unknown) => {
-      throw signal.aborted ? this.whyEnded() : error;
-    });
+    for (let load; load !== this.load;) {
+      load = this.load;
+      const { signal } = load.lifetime;
+      try {
+        await unlessAborted(load.caughtUp.promise, signal);
+        await load.reader.sync(signal);
+      } catch (error) {
+        if (this.lifetime.signal.aborted) throw this.whyEnded();
+        if (load === this.load) throw error;
+      }
+    }
   }
 
   async close(): Promise<void> {
@@ -132,34 +153,87 @@ export class TopicTable<Value = Bytes> implements Table<Value> {
     return this.found;
   }
 
+  private newLoad(): Load {
+    const reader = new TopicReader(this.context, this.topic, this.wanted, {
+      cluster: this.cluster,
+      keysKnown: (keys, hasChanged) => {
+        this.keepOnly(keys);
+        if (!hasChanged) return;
+        this.load.lifetime.abort();
+        this.load = this.newLoad();
+      },
+    });
+    return { reader, lifetime: new AbortController(), caughtUp: deferred() };
+  }
+
+  private keepOnly(keys: VisibleKeys): void {
+    for (const key of this.found.keys()) {
+      if (includes(keys, { prefix: keyBytes(key), isWhole: true })) continue;
+      this.found.delete(key);
+      this.changed(key);
+    }
+  }
+
+  /** During a reload, the rows that are still allowed stay readable until the new ones are complete. */
   private async follow(decode: Decode<Value> | undefined): Promise<void> {
-    const { signal } = this.lifetime;
-    for await (const batch of this.reader.batches(signal)) {
-      if (batch === 'current') {
-        this.found.loaded();
-        this.loaded.resolve();
-        continue;
-      }
-      const { partition } = batch;
-      for (const message of batch.iterate()) {
-        const { key, value } = message;
-        if (key === null || (this.wantedKeys && !isWanted(this.wantedKeys, key))) continue;
-        // Copy the value, because the message is a view that would keep its whole batch alive.
-        const copy = value && this.context.platform.toBytes(new Uint8Array(value));
-        const stored =
-          copy && decode ? await decode(partition, { ...message, value: copy }, signal) : copy;
-        this.apply(keyText(key), partition, message, (stored ?? undefined) as Value | undefined);
+    for (let rows = this.found; ; rows = new LatestByKey()) {
+      const { load } = this;
+      try {
+        return await this.fill(rows, load, decode);
+      } catch (error) {
+        if (load !== this.load && !this.lifetime.signal.aborted) continue;
+        await this.cluster.disconnect();
+        throw error;
       }
     }
   }
 
-  private apply(key: string, partition: number, { timestamp }: KafkaMessage, value?: Value): void {
-    if (!this.found.take(key, { partition, timestampMs: Number(timestamp) }, value)) return;
+  private async fill(
+    rows: LatestByKey<Value>,
+    load: Load,
+    decode: Decode<Value> | undefined,
+  ): Promise<void> {
+    const { signal } = load.lifetime;
+    const { keys } = this.wanted;
+    for await (const batch of load.reader.batches(signal)) {
+      throwIfAborted(signal);
+      if (batch === 'current') {
+        this.publish(rows);
+        load.caughtUp.resolve();
+        continue;
+      }
+      const { partition } = batch;
+      for (const message of batch.iterate()) {
+        const { key, value, timestamp } = message;
+        if (key === null || (keys && !isWanted(keys, key))) continue;
+        // Copy the value, because the message is a view that would keep its whole batch alive.
+        const copy = value && this.context.platform.toBytes(new Uint8Array(value));
+        const stored =
+          copy && decode ? await decode(partition, { ...message, value: copy }, signal) : copy;
+        // The key may have been forbidden while its value was decoded.
+        if (load !== this.load) break;
+        const text = keyText(key);
+        const stamp = { partition, timestampMs: Number(timestamp) };
+        const isNewest = rows.take(text, stamp, (stored ?? undefined) as Value | undefined);
+        if (isNewest && rows === this.found) this.changed(text);
+      }
+    }
+  }
+
+  private publish(rows: LatestByKey<Value>): void {
+    const before = this.found;
+    this.found = rows;
+    rows.loaded();
+    if (before !== rows) for (const key of [...before.keys(), ...rows.keys()]) this.changed(key);
+    this.loaded.resolve();
+  }
+
+  private changed(key: string): void {
     for (const reader of this.readers) reader.changed(key);
   }
 
   private whyEnded(): Error {
-    return this.failure ?? asKafkaJSError(new Error('The table was closed.'));
+    return this.failure ?? closedError('The table');
   }
 
   /** Called after `close`, or after an error that retries cannot fix. */
@@ -205,8 +279,8 @@ class Changes<Value> implements AsyncIterableIterator<TableChange<Value>> {
   }
 
   changed(key: string): void {
-    // Move the key to the end, so that the newest change comes last.
-    this.keys.delete(key);
+    // A waiting key keeps its place. Moving it to the end would starve a busy key, and make V8
+    // rebuild the set, of which the waiting `cursor` keeps every copy.
     this.keys.add(key);
     this.nextChange.resolve();
   }

@@ -31,6 +31,7 @@ export class TopicSender {
   private readonly waiting: Resource = {
     stage: 'calls',
     stop: () => this.finish(this.last).then(() => this.abortWaiting()),
+    flush: () => this.last,
     abort: () => this.abortWaiting(),
   };
   /** Open while calls have no outcome. */

@@ -1,51 +1,20 @@
 // Goal: the page of the browser guide gets each of its user's records once, beside 2,000 other
 // readers and through the death of its broker. Method: the guide's program in Chromium, with a
 // signed token, and three broker processes. The test is skipped if Chromium is not installed.
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
-import { exportJWK, generateKeyPair, SignJWT } from 'jose';
+import { readFileSync } from 'node:fs';
 import { chromium } from 'playwright-core';
 import { expect, it, onTestFinished } from 'vitest';
 import { Kafka } from '../../../src/client/index.ts';
 import { scriptForBrowser } from '../../support/browser-bundle.ts';
 import { chromiumPath } from '../../support/chromium.ts';
-import { ClusterProcesses } from '../../support/cluster-processes.ts';
+import type { ClusterProcesses } from '../../support/cluster-processes.ts';
 import { eventually } from '../../support/eventually.ts';
 import { WAIT_MS_MAX } from '../../support/time-limits.ts';
-import { bothProtocols, urlForUsers } from '../cluster/both-protocols.ts';
+import { urlForUsers } from '../cluster/both-protocols.ts';
+import { startWithTokens } from './token-cluster.ts';
 
 const OTHERS = 2000;
 const PARTITIONS = 3;
-const ISSUER = 'https://login.example.org';
-
-async function startWithToken() {
-  const directory = mkdtempSync(join(tmpdir(), 'flotilla-browsers-'));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
-  const { publicKey, privateKey } = await generateKeyPair('ES256');
-  const keys = join(directory, 'keys.json');
-  writeFileSync(keys, JSON.stringify({ keys: [{ ...(await exportJWK(publicKey)), kid: 'a' }] }));
-  const cluster = await ClusterProcesses.start({
-    settings: {
-      'super.users': 'User:shop',
-      'allowed.origins': '*',
-      'sasl.enabled.mechanisms': 'OAUTHBEARER',
-      'sasl.oauthbearer.jwks.endpoint.url': pathToFileURL(keys).href,
-      'sasl.oauthbearer.expected.issuer': ISSUER,
-      'sasl.oauthbearer.expected.audience': 'flotilla',
-    },
-    settingsOf: bothProtocols,
-  });
-  onTestFinished(() => cluster[Symbol.asyncDispose]());
-  await cluster.createTopic('orders', PARTITIONS);
-  const flotilla_grants = [{ operations: ['read'], topic: 'orders', keyPrefix: 'customer-17/' }];
-  const token = await new SignJWT({ flotilla_grants, iss: ISSUER, aud: 'flotilla', sub: 'shop' })
-    .setProtectedHeader({ alg: 'ES256', kid: 'a' })
-    .setExpirationTime('1 hour')
-    .sign(privateKey);
-  return { cluster, token };
-}
 
 /** Connects the page to broker 1, and returns the lines that it logs. */
 async function openPage(cluster: ClusterProcesses, token: string): Promise<string[]> {
@@ -79,7 +48,8 @@ async function follow(kafka: Kafka, user: string): Promise<string[]> {
 it.skipIf(chromiumPath === undefined)(
   "the guide's page gets each of its user's records once, beside 2,000 readers and through a killed broker",
   async () => {
-    const { cluster, token } = await startWithToken();
+    const { cluster, sign } = await startWithTokens(PARTITIONS);
+    const token = await sign(['customer-17/']);
     const kafka = new Kafka({
       brokers: cluster.urls,
       logLevel: 0,

@@ -35,8 +35,8 @@ function start(cluster: SimulatedCluster, page: string, name: string, lines: str
   const { code } = codeBlocks(text).find((block) => block.code.startsWith(`// ${name}\n`))!;
   const log = (...words: unknown[]) => lines.push(words.join(' '));
   const scope = {
-    Kafka: function Kafka({ brokers: _, ...config }: KafkaConfig) {
-      return cluster.kafka(config);
+    Kafka: function Kafka(config: KafkaConfig) {
+      return cluster.kafka({ ...config, brokers: [...cluster.urls] });
     },
     kafka: cluster.kafka(),
     sleep: (ms: number) => cluster.sleep(ms),

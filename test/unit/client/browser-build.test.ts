@@ -11,14 +11,14 @@ const KIB = 1024;
  * The size limit of each build. The project guarantees the limit for `core`. The other two limits
  * only catch accidental growth.
  *
- * Some code is loaded on demand: the login code in all builds, and the group protocol messages in
+ * Some code is loaded on demand: the login code in `core`, and the group protocol messages in
  * the `core` and `light` builds. The error classes for authentication and authorization are always
  * included.
  */
 const BYTES_MAX: Record<BrowserEntry, number> = {
   core: 25 * KIB,
-  light: 86 * KIB,
-  browser: 124 * KIB,
+  light: 93 * KIB,
+  browser: 132 * KIB,
 };
 
 describe.each(Object.entries(BYTES_MAX))('the %s build', (entry, bytesMax) => {
@@ -33,6 +33,8 @@ describe.each(Object.entries(BYTES_MAX))('the %s build', (entry, bytesMax) => {
     // The rest of the share consumer is loaded on first use.
     const ofQueues = inputs.filter((file) => /\/share[/-]/.test(file));
     expect(ofQueues).toEqual(entry === 'browser' ? ['src/client/share/consumer.ts'] : []);
+    // A failed download of this code would end the reads that are starting.
+    expect(inputs.includes('src/client/login/authenticator.ts')).toBe(entry !== 'core');
     if (entry === 'core')
       expect(inputs.filter((file) => /client\/(admin|consumer|producer)\//.test(file))).toEqual([]);
   });

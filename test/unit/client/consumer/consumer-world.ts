@@ -5,6 +5,8 @@
 import { afterAll, beforeAll, describe, it } from 'vitest';
 import type { ClientContext } from '../../../../src/client/client-context.ts';
 import { createConsumer } from '../../../../src/client/consumer/index.ts';
+import { CombinedStatus } from '../../../../src/client/cluster/combined-status.ts';
+import { Logins } from '../../../../src/client/login/logins.ts';
 import { Lifecycle } from '../../../../src/client/lifecycle.ts';
 import { createLogger } from '../../../../src/client/logger.ts';
 import { createShareConsumer } from '../../../../src/client/share/consumer.ts';
@@ -180,6 +182,8 @@ export class ConsumerWorld {
       requestTimeoutMs: 30_000,
       retry: { initialRetryTime: 100, retries: 3 },
       members: { running: new Set(), histories: new Set(), hasTransactions: false },
+      logins: new Logins(),
+      readersStatus: new CombinedStatus(),
       lifecycle: new Lifecycle(clock, 'The client'),
     };
   }

@@ -1,0 +1,417 @@
+// Goal: reads, tables and sends stay right when a token's grants or user change, or its session ends.
+// Method: simulated brokers that take unsigned tokens, and a page whose token the test changes.
+import { expect, it } from 'vitest';
+import type { Kafka } from '../../../src/client/kafka.ts';
+import type { KafkaConfig, ReadOptions, Table } from '../../../src/client/types.ts';
+import type { Connection } from '../../../src/platform/network.ts';
+import { hostOf } from '../../../src/sim/sim-cluster.ts';
+import { FeedWorld, TOPIC, unsignedToken } from '../../support/feed-world.ts';
+import { clientIn } from '../../support/sim-clients.ts';
+
+const TOKEN_MS = 20_000;
+const LOGGED_OUT = Object.assign(new Error('Logged out.'), { retriable: false });
+const REJECTED = 'KafkaJSSASLAuthenticationError';
+
+class Page {
+  readonly kafka: Kafka;
+  readonly sockets = new Set<Connection>();
+  readonly statuses: string[] = [];
+  token: string | Error = '';
+  tokenDelayMs = 0;
+  private readonly world: FeedWorld;
+
+  constructor(world: FeedWorld, config?: Partial<KafkaConfig>) {
+    this.world = world;
+    const getToken = async (): Promise<string> => {
+      const { token } = this;
+      await world.pause(this.tokenDelayMs);
+      if (token instanceof Error) throw token;
+      return token;
+    };
+    const all = { getToken, retry: { retries: Infinity }, ...config };
+    this.kafka = clientIn(world, {
+      host: 'page',
+      isBrowser: true,
+      sockets: this.sockets,
+      config: all,
+    });
+    this.grant('a');
+    const statuses = this.kafka.status();
+    void (async () => {
+      for await (const { kind } of statuses) this.statuses.push(kind);
+    })();
+  }
+
+  /** Each letter is a key prefix. */
+  grant(letters: string, sub = 'shop'): void {
+    const operations = ['read', 'write'];
+    const flotilla_grants = Array.from(letters, (keyPrefix) => ({
+      operations,
+      topic: TOPIC,
+      keyPrefix,
+    }));
+    this.token = unsignedToken({ sub, flotilla_grants, tokenMs: TOKEN_MS });
+  }
+
+  logIn(letters: string, sub?: string): Promise<void> {
+    this.grant(letters, sub);
+    return this.kafka.reauthenticate();
+  }
+
+  cut(): void {
+    for (const socket of this.sockets) socket.close('cut');
+  }
+
+  /** Collects the keys, and then the name of the error. */
+  async read(options?: ReadOptions): Promise<string[]> {
+    const seen: string[] = [];
+    void (async () => {
+      for await (const { key } of this.kafka.read(TOPIC, options)) seen.push(String(key));
+    })().catch((error: Error & { type?: string }) => seen.push(error.type ?? error.name));
+    await this.world.pause(500);
+    return seen;
+  }
+
+  async table(): Promise<Table> {
+    const table = this.kafka.table(TOPIC);
+    await table.ready;
+    return table;
+  }
+
+  send(key: string): Promise<string> {
+    return this.kafka
+      .topic(TOPIC)
+      .send({ key, value: 1 })
+      .then(
+        () => 'sent',
+        ({ name }: Error) => name,
+      );
+  }
+}
+
+interface Rig {
+  readonly world: FeedWorld;
+  readonly page: Page;
+  readonly write: (...keys: string[]) => Promise<unknown>;
+  readonly stored: () => Promise<string>;
+}
+
+function withPage(script: (rig: Rig) => Promise<void>, seed = 1): Promise<void> {
+  return FeedWorld.run({ seed, brokers: 1 }, async (world) => {
+    const topic = world.kafka().topic(TOPIC);
+    let value = 0;
+    const write = async (...keys: string[]) => {
+      await topic.send(keys.map((key) => ({ key, value: (value += 1) })));
+      await world.pause(100);
+    };
+    const stored = async () => {
+      await using table = topic.table();
+      return await keysOf(table);
+    };
+    await write('a1', 'b1', 'c1');
+    await script({ world, page: new Page(world), write, stored });
+  });
+}
+
+async function keysOf(table: Table<unknown>): Promise<string> {
+  await table.sync();
+  return [...table.keys()].sort().join(' ');
+}
+
+const CHANGES = {
+  'a renewal': ({ world }: Rig) => world.pause(TOKEN_MS * 0.6),
+  'a reconnect': ({ page, world }: Rig) => (page.cut(), world.pause(2000)),
+  'reauthenticate()': ({ page }: Rig) => page.kafka.reauthenticate(),
+};
+
+it.each(Object.entries(CHANGES))('a table follows its grants and its user after %s', (_, change) =>
+  withPage(async (rig) => {
+    const table = await rig.page.table();
+    for (const [letters, user, keys] of [
+      ['ab', 'shop', 'a1 b1'],
+      ['b', 'shop', 'b1'],
+      ['c', 'other', 'c1'],
+    ]) {
+      rig.page.grant(letters!, user);
+      await change(rig);
+      expect(await keysOf(table)).toBe(keys);
+    }
+  }),
+);
+
+it.each([1, 2, 3, 4, 5])('a table and its changes come to equal a new table (seed %i)', (seed) =>
+  withPage(async ({ world, page, write }) => {
+    const random = world.simulation.random('logins');
+    const pick = (...all: string[]): string => all[random.integer(0, all.length - 1)]!;
+    const table = await page.table();
+    const mirror = new Map(table);
+    void (async () => {
+      for await (const { key, value } of table.changes()) {
+        if (value) mirror.set(key, value);
+        else mirror.delete(key);
+      }
+    })();
+    for (let round = 0; round < 30; round += 1) {
+      const calls = [write(pick('a', 'b', 'c') + pick('1', '2', '3')), table.sync()];
+      for (let step = random.integer(1, 3); step > 0; step -= 1) {
+        page.tokenDelayMs = random.integer(0, 5);
+        calls.push(page.logIn(pick('a', 'b', 'ab', 'bc', 'abc'), pick('shop', 'shop', 'other')));
+        await world.pause(random.integer(0, 10));
+        if (random.integer(0, 3) === 0) page.cut();
+      }
+      await Promise.all(calls);
+      await table.sync();
+      const rows = new Map(table);
+      await using fresh = await page.table();
+      expect([rows, mirror]).toEqual([new Map(fresh), new Map(fresh)]);
+    }
+  }, seed),
+);
+
+it('a reload drops forbidden rows at once, and keeps the others, the connection and the status', () =>
+  withPage(async ({ page }) => {
+    page.grant('ab');
+    const table = await page.table();
+    await page.logIn('bc');
+    expect([...table.keys()]).toEqual(['b1']);
+    expect(await keysOf(table)).toBe('b1 c1');
+    expect([page.sockets.size, page.statuses]).toEqual([1, ['connected']]);
+  }));
+
+it('a reload outlasts an outage, even with few retries', () =>
+  withPage(async ({ world }) => {
+    const page = new Page(world, { retry: { retries: 1 } });
+    const table = await page.table();
+    await page.logIn('b');
+    world.cluster.kill(1);
+    await world.pause(150_000);
+    await world.start(1);
+    await world.pause(30_000);
+    expect(await keysOf(table)).toBe('b1');
+  }));
+
+it('a new token with the same keys for a reader causes no reload, reconnect or error', () =>
+  withPage(async ({ world, page }) => {
+    page.grant('ab');
+    const own = page.kafka.table(TOPIC, { keyPrefix: 'a' });
+    const all = await page.table();
+    await world.pause(1000);
+    world.requests.length = 0;
+    await page.logIn('ba');
+    await world.pause(2 * TOKEN_MS);
+    await all.close();
+    await page.logIn('ac');
+    expect(await keysOf(own)).toBe('a1');
+    expect(world.requests).toContain('authenticate');
+    expect(world.requests).not.toContain('subscribe');
+    expect([page.sockets.size, page.statuses]).toEqual([2, ['connected']]);
+  }));
+
+it.each(Object.entries(CHANGES))(
+  'a live read ends only without any of its first keys, after %s',
+  (_, change) =>
+    withPage(async (rig) => {
+      rig.page.grant('ab');
+      const seen = await rig.page.read({ since: 'now' });
+      for (const [round, letters] of ['abc', 'bc', 'c'].entries()) {
+        rig.page.grant(letters);
+        await change(rig);
+        await rig.write(`a${round}`);
+        await rig.write(`c${round}`);
+      }
+      expect(seen).toEqual(['a0', 'c0', 'c1', 'FlotillaGrantsChanged']);
+    }),
+);
+
+it('a read with until throws if its keys change', () =>
+  withPage(async ({ page }) => {
+    const loop = page.kafka.read(TOPIC, { until: 'now' });
+    await loop.next();
+    await page.logIn('ab');
+    await expect(loop.next()).rejects.toMatchObject({ name: 'FlotillaGrantsChanged' });
+  }));
+
+it.each([true, false])(
+  'readers fail when a token has no grant for the topic (limited before: %s)',
+  (isLimited) =>
+    withPage(async ({ world, page }) => {
+      if (!isLimited) page.token = unsignedToken({ sub: 'shop' });
+      const [table, seen] = [await page.table(), await page.read({ since: 'now' })];
+      await page.logIn('');
+      await world.pause(1000);
+      expect(() => table.size).toThrow(
+        expect.objectContaining({ type: 'TOPIC_AUTHORIZATION_FAILED' }),
+      );
+      expect(seen).toEqual(['TOPIC_AUTHORIZATION_FAILED']);
+    }),
+);
+
+it.each(Object.entries(CHANGES))(
+  'an ended session fails reads, tables and sends after %s',
+  (_, change) =>
+    withPage(async (rig) => {
+      const { page, world } = rig;
+      await page.send('a1');
+      const [table, seen] = [await page.table(), await page.read({ since: 'now' })];
+      page.token = LOGGED_OUT;
+      await change(rig);
+      await world.pause(100);
+      expect(() => table.size).toThrow('The session has ended: Logged out.');
+      expect([seen, await page.read(), await page.send('a2')]).toEqual([
+        [REJECTED],
+        [REJECTED],
+        REJECTED,
+      ]);
+      expect(page.statuses.at(-1)).toBe('disconnected');
+      await page.logIn('b');
+      expect(await page.send('b2')).toBe('sent');
+      expect(await keysOf(await page.table())).toBe('b1 b2');
+      expect(page.statuses.at(-1)).toBe('connected');
+    }),
+);
+
+it.each([
+  ['throws', new Error('502')],
+  ['returns an error page', '<h1>502 Bad Gateway</h1>'],
+  ['returns a rejected token with other grants', unsignedToken({})],
+])('readers survive while getToken %s', (_, token) =>
+  withPage(async ({ world, page, write }) => {
+    const [table, seen] = [await page.table(), await page.read()];
+    page.token = token;
+    await world.pause(TOKEN_MS * 0.6);
+    await write('a2');
+    expect(table.size).toBe(2);
+    await world.pause(120_000);
+    expect(page.statuses.at(-1)).toBe('reconnecting');
+    await page.logIn('a');
+    await write('a3');
+    expect([table.size, seen, page.statuses.at(-1)]).toEqual([3, ['a1', 'a2', 'a3'], 'connected']);
+  }),
+);
+
+it('a page that starts offline says so, and reauthenticate() ends its backoff', () =>
+  withPage(async ({ world, page }) => {
+    page.token = new Error('Offline.');
+    const seen = await page.read();
+    await world.pause(100_000);
+    await page.logIn('a');
+    await world.pause(100);
+    await page.kafka.close();
+    await world.pause(1);
+    expect([seen, ...new Set(page.statuses)]).toEqual([
+      ['a1'],
+      'reconnecting',
+      'connected',
+      'closed',
+    ]);
+  }));
+
+it.each(['token', 'logout'])('a login that reauthenticate() interrupts discards its %s', (what) =>
+  withPage(async ({ page }) => {
+    page.tokenDelayMs = 1000;
+    if (what === 'logout') page.token = LOGGED_OUT;
+    const seen = await page.read();
+    await page.logIn('b');
+    await page.table();
+    await page.table();
+    expect(seen).toEqual(['b1']);
+  }),
+);
+
+it.each(['shop', 'other'])(
+  'earlier sends finish with their login, and later ones have that of %s',
+  (user) =>
+    withPage(async ({ page }) => {
+      const topic = page.kafka.topic(TOPIC, { producer: { lingerMs: 1000 } });
+      await Promise.all([topic.send({ key: 'a1', value: 1 }), page.send('a1')]);
+      const earlier = topic.send({ key: 'a2', value: 1 });
+      await page.logIn('b', user);
+      await earlier;
+      expect([await page.send('b2'), await page.send('a3')]).toEqual([
+        'sent',
+        'KafkaJSProtocolError',
+      ]);
+    }),
+);
+
+it.each(
+  [true, false].flatMap((hasSent) => [
+    { hasSent, letters: 'a', user: 'shop', outcome: 'sent' },
+    { hasSent, letters: 'a', user: 'other', outcome: REJECTED },
+    { hasSent, letters: 'ab', user: 'shop', outcome: REJECTED },
+  ]),
+)('a send from offline goes out only as its own user: %j', ({ hasSent, letters, user, outcome }) =>
+  withPage(async ({ world, page, stored }) => {
+    await (hasSent ? page.send('a1') : page.table());
+    page.token = new Error('Offline.');
+    page.cut();
+    await world.pause(100);
+    const earlier = [page.send('a2'), page.send('a3')];
+    await world.pause(5000);
+    await page.logIn(letters, user);
+    expect(await Promise.all([...earlier, page.send('a4')])).toEqual([outcome, outcome, 'sent']);
+    expect(await stored()).toBe(outcome === 'sent' ? 'a1 a2 a3 a4 b1 c1' : 'a1 a4 b1 c1');
+  }),
+);
+
+it('a send in flight is not retried as the new user', () =>
+  withPage(async ({ world, page }) => {
+    await page.send('a1');
+    world.simulation.suspendNode(hostOf(1));
+    const earlier = page.send('a2');
+    await world.pause(100);
+    const loggedIn = page.logIn('a', 'other');
+    page.cut();
+    world.simulation.resumeNode(hostOf(1));
+    await loggedIn;
+    expect([await earlier, await page.send('a3')]).toEqual(['FlotillaOutcomeUnknown', 'sent']);
+  }));
+
+it('nothing uses the previous login if reauthenticate() gets no token', () =>
+  withPage(async ({ world, page }) => {
+    await page.send('a1');
+    page.token = new Error('502');
+    await page.kafka.reauthenticate();
+    const sent = page.send('b2');
+    await world.pause(1000);
+    page.grant('b');
+    expect(await sent).toBe('sent');
+  }));
+
+it.each(['shop', 'other'])('a group member and its transaction continue as user %s', (sub) =>
+  withPage(async ({ world, page, write }) => {
+    page.token = unsignedToken({ sub: 'shop' });
+    const topic = page.kafka.topic(TOPIC);
+    const producer = page.kafka.producer({ transactionalId: 'copy' });
+    await producer.connect();
+    const seen: unknown[] = [];
+    await topic.consumer({ groupId: 'copy' }).run(async ({ key }) => {
+      if (seen.push(key) > 1) return;
+      await producer.transaction(async (transaction) => {
+        void topic.send({ key: 'before', value: 1, partition: 0 }, { transaction });
+        page.token = unsignedToken({ sub });
+        await page.kafka.reauthenticate();
+        await topic.send({ key: 'after', value: 1, partition: 0 }, { transaction });
+      });
+    });
+    await write('a2');
+    await world.pause(40_000);
+    expect(seen).toEqual(['a2', 'before', 'after']);
+  }),
+);
+
+it('ready rejects with an AbortError if a table or a read is closed first', () =>
+  withPage(async ({ page }) => {
+    for (const reader of [page.kafka.table(TOPIC), page.kafka.read(TOPIC)]) {
+      const { ready } = reader;
+      await reader[Symbol.asyncDispose]();
+      await expect(ready).rejects.toMatchObject({ name: 'AbortError' });
+    }
+  }));
+
+it('outside a web page, a path is rejected as a broker address', () =>
+  withPage(({ world }) =>
+    expect(new Page(world, { brokers: ['/flotilla'], retry: {} }).table()).rejects.toThrow(
+      'not a broker address',
+    ),
+  ));
