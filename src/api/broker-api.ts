@@ -231,6 +231,11 @@ export interface ProduceRequest extends TopicPartition {
    */
   readonly resumesSequence?: boolean | undefined;
   /**
+   * The producer goes back to sequence 0 as soon as its counter reaches 2^31 - 1, and drops the
+   * remainder. Brokers set it for kafkajs. From any other client, that would hide a lost batch.
+   */
+  readonly wrapsEarly?: boolean | undefined;
+  /**
    * Declares that the producer will not send or resend an earlier batch to this partition. A leader
    * that does not know the producer can then let it continue its sequence at the first attempt.
    */

@@ -32,6 +32,8 @@ export interface Sequence {
   readonly producerEpoch: number;
   readonly baseSequence: number;
   readonly count: number;
+  /** As in `ProduceRequest`. */
+  readonly wrapsEarly?: boolean;
 }
 
 /**
@@ -196,6 +198,8 @@ export class ProducerTable {
     const next = (last.baseSequence + last.count) % SEQUENCES;
     if (wanted.baseSequence === next) return undefined;
     if (wanted.baseSequence === 0 && this.isExpired(producer, nowMs)) return undefined;
+    const hasWrapped = wanted.wrapsEarly && last.baseSequence + last.count >= SEQUENCES - 1;
+    if (hasWrapped && wanted.baseSequence === 0) return undefined;
     const written = producer.batches.findLast((batch) => isSameSequence(batch, wanted));
     if (written !== undefined) return written;
     throw isForgotten(producer, wanted) ? duplicate(wanted) : outOfOrder(wanted, next);

@@ -67,6 +67,7 @@ export const produceRequest = {
       reusesSequences: request.transaction?.reusesSequences ?? null,
       ifEndOffset: request.ifEndOffset === undefined ? null : endOffset(request.ifEndOffset),
       resumesSequence: request.resumesSequence ?? null,
+      wrapsEarly: request.wrapsEarly ? true : null,
       isEarliest: request.isEarliest ? true : null,
       records: request.records,
     };
@@ -95,6 +96,7 @@ export const produceRequest = {
       // null.
       ifEndOffset: wire.ifEndOffset ?? undefined,
       resumesSequence: wire.resumesSequence || undefined,
+      wrapsEarly: wire.wrapsEarly || undefined,
       isEarliest: wire.isEarliest || undefined,
       origin,
       records: wire.records ?? NO_BYTES,

@@ -287,7 +287,7 @@ export class PartitionService {
     const append: Append = {
       bytes: records,
       offsetCount: header.lastOffsetDelta + 1,
-      sequence: sequenceOf(header),
+      sequence: sequenceOf(header, request.wrapsEarly),
       transactionalId,
       reusesSequences: request.transaction?.reusesSequences,
       isRenumbered: isOther,
@@ -571,10 +571,10 @@ function claimOf({ transaction, acks }: ProduceRequest): TransactionClaim {
   throw new BrokerError('INVALID_REQUIRED_ACKS', 'A transaction needs acks=all.');
 }
 
-function sequenceOf(header: BatchHeader): Append['sequence'] {
+function sequenceOf(header: BatchHeader, wrapsEarly = false): Append['sequence'] {
   const { producerId, producerEpoch, baseSequence, lastOffsetDelta } = header;
   if (producerId === NONE) return undefined;
-  return { producerId, producerEpoch, baseSequence, count: lastOffsetDelta + 1 };
+  return { producerId, producerEpoch, baseSequence, count: lastOffsetDelta + 1, wrapsEarly };
 }
 
 /**
