@@ -3,13 +3,13 @@
  * Kafka goes from one leader to the next in one step, and some clients never recover from a response
  * without a leader. So a description waits for the vote, which takes a round trip and two syncs.
  */
-import type { Leadership, LeadershipTable } from '../../host/leadership-table.ts';
+import type { LeadershipTable } from '../../host/leadership-table.ts';
 import { partitionKey, type PartitionKey } from '../../model/topic-partition.ts';
 import type { Clock } from '../../platform/clock.ts';
 
 interface Handover {
-  readonly next: Promise<Leadership | undefined>;
-  readonly end: (next?: Leadership) => void;
+  readonly next: Promise<void>;
+  readonly end: () => void;
 }
 
 export class Handovers {
@@ -19,17 +19,17 @@ export class Handovers {
     table.onHandover((key) => {
       this.pending.get(key)?.end();
       let resolve!: Handover['end'];
-      const next = new Promise<Leadership | undefined>((settle) => (resolve = settle));
-      const end: Handover['end'] = (row) => {
+      const next = new Promise<void>((settle) => (resolve = settle));
+      const end = (): void => {
         timer.cancel();
         this.pending.delete(key);
-        resolve(row);
+        resolve();
       };
-      const timer = clock.setTimer(waitMsMax, () => end());
+      const timer = clock.setTimer(waitMsMax, end);
       this.pending.set(key, { next, end });
     });
     table.onChange((row) => {
-      if (row.leader !== undefined) this.pending.get(partitionKey(row.id))?.end(row);
+      if (row.leader !== undefined) this.pending.get(partitionKey(row.id))?.end();
     });
   }
 
@@ -37,7 +37,7 @@ export class Handovers {
     return this.pending.size === 0;
   }
 
-  /** Resolves with the next leadership, or with undefined if the election takes too long. */
+  /** Resolves when the partition has a leader, or the election has taken too long. */
   of(key: PartitionKey): Handover['next'] | undefined {
     return this.pending.get(key)?.next;
   }

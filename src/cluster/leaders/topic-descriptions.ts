@@ -6,7 +6,6 @@ import type {
   PartitionLeadership,
   TopicDescription,
 } from '../../api/broker-api.ts';
-import type { Leadership } from '../../host/leadership-table.ts';
 import type { Topic } from '../../metadata/entities.ts';
 import type { MetadataImage } from '../../metadata/metadata-image.ts';
 import { describeTopicConfig } from '../../metadata/topic-configs.ts';
@@ -22,6 +21,8 @@ interface Modules extends Pick<ClusterContext, 'config' | 'gate' | 'host' | 'loo
   readonly placements: PartitionPlacements;
 }
 
+const HANDOVER_WAITS_MAX = 3;
+
 export class TopicDescriptions {
   private readonly modules: Modules;
 
@@ -33,7 +34,21 @@ export class TopicDescriptions {
     names?: readonly string[],
     options?: DescribeTopicsOptions,
   ): Promise<TopicDescription[]> {
-    const { gate, handovers, placements } = this.modules;
+    for (let waits = 0; ; waits += 1) {
+      // Describe everything again, because other leaders may have moved during the wait.
+      const described = this.describeAll(names, options);
+      if (this.modules.handovers.isEmpty || waits === HANDOVER_WAITS_MAX) return described;
+      const pending = described.flatMap((topic) => this.handoversOf(topic));
+      if (pending.length === 0) return described;
+      await Promise.all(pending);
+    }
+  }
+
+  private describeAll(
+    names?: readonly string[],
+    options?: DescribeTopicsOptions,
+  ): TopicDescription[] {
+    const { gate, placements } = this.modules;
     const image = this.imageFor(names, options);
     if (image === undefined) {
       const error = gate.error()!;
@@ -41,14 +56,12 @@ export class TopicDescriptions {
       return names.map((name) => failed(name, error));
     }
     const wanted = names ?? image.topics.map(({ name }) => name).toSorted();
-    const described = wanted.map((name) => {
+    return wanted.map((name) => {
       const topic = image.topic(name);
       return topic
         ? this.describe(topic, options?.only)
         : failed(name, placements.noSuchTopic(name));
     });
-    if (handovers.isEmpty) return described;
-    return Promise.all(described.map((topic) => this.withNextLeaders(topic)));
   }
 
   async configs(name: string, options?: DescribeOptions): Promise<ConfigEntry[]> {
@@ -122,24 +135,14 @@ export class TopicDescriptions {
     };
   }
 
-  private async withNextLeaders(topic: TopicDescription): Promise<TopicDescription> {
-    const { topicId } = topic;
-    if (topicId === undefined) return topic;
-    const partitions = [...topic.partitions];
-    const waits = partitions.flatMap((row, at) => {
-      if (row.leader !== undefined) return [];
-      const handover = this.modules.handovers.of(
-        partitionKey({ topicId, partition: row.partition }),
+  private handoversOf({ topicId, partitions }: TopicDescription): Promise<void>[] {
+    if (topicId === undefined) return [];
+    return partitions
+      .filter(({ leader }) => leader === undefined)
+      .flatMap(
+        ({ partition }) => this.modules.handovers.of(partitionKey({ topicId, partition })) ?? [],
       );
-      return handover?.then((next) => (partitions[at] = next ? ledBy(row, next) : row)) ?? [];
-    });
-    await Promise.all(waits);
-    return { ...topic, partitions };
   }
-}
-
-function ledBy(row: PartitionLeadership, next: Leadership): PartitionLeadership {
-  return { ...row, leader: next.leader, leaderEpoch: next.term, inSyncReplicas: next.inSync };
 }
 
 function failed(name: string, { errorName, message }: BrokerError): TopicDescription {

@@ -8,6 +8,7 @@
  */
 import { BrokerError } from '../../model/errors.ts';
 import type { NodeId } from '../../model/ids.ts';
+import { isAtOrBefore, position, type Position } from '../../model/log-position.ts';
 import { METADATA_TOPIC, partitionKey } from '../../model/topic-partition.ts';
 import type { Replica } from '../../partition/replica.ts';
 import type { Timer } from '../../platform/clock.ts';
@@ -175,6 +176,7 @@ export class MetadataGate {
       .describeReplica({ topic: METADATA_TOPIC, partition: 0 })
       .catch(() => undefined);
     doubt.asked.delete(peer);
+    doubt.logEnds.set(peer, state && position(...state.logEnd));
     if (state === undefined || state.role === 'failed') doubt.peers.set(peer, 'silent');
     else if (state.leader === undefined) doubt.peers.set(peer, 'no-controller');
     else {
@@ -189,8 +191,24 @@ export class MetadataGate {
   private update(doubt: Doubt): void {
     if (doubt !== this.doubt || this.status === 'starting') return;
     doubt.applied = this.replica?.applied?.nextOffset ?? doubt.applied;
-    if (this.isCutOff) this.become('cut-off');
+    if (this.isCutOff && !this.blocksChanges(doubt)) this.become('cut-off');
     else this.become(doubt.applied < doubt.committed ? 'behind' : 'current');
+  }
+
+  /**
+   * True if this broker hears half of the voters, without which nothing is committed. It must have
+   * applied all of their entries, because the other half may know that the last one is committed.
+   */
+  private blocksChanges({ logEnds }: Doubt): boolean {
+    const { replica } = this;
+    const applied = replica?.applied;
+    if (replica === undefined || replica.role === 'failed' || applied === undefined) return false;
+    const { configuration, lastPosition } = replica.raft;
+    const level = configuration.voters.filter(({ nodeId }) => {
+      const end = nodeId === this.self ? lastPosition : logEnds.get(nodeId);
+      return end !== undefined && this.hears(nodeId) && isAtOrBefore(end, applied);
+    });
+    return level.length > 0 && 2 * level.length >= configuration.voters.length;
   }
 
   private become(status: MetadataStatus): void {
@@ -205,6 +223,7 @@ export class MetadataGate {
 
 class Doubt {
   readonly peers = new Map<NodeId, PeerStatus>();
+  readonly logEnds = new Map<NodeId, Position | undefined>();
   readonly asked = new Set<NodeId>();
   /** The highest offset that a peer with a controller has reported as committed. */
   committed = 0;

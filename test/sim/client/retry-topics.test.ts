@@ -261,6 +261,24 @@ it('a consumer leaves out a retry topic that it does not need and may not read',
     expect(done).toEqual([0]);
   }));
 
+it('a consumer does not take the error of a broker with stale metadata as permission', () =>
+  ClientWorld.run({}, async (world) => {
+    for (const id of world.cluster.ids) {
+      const broker = world.cluster.broker(id);
+      const fetch = broker.fetch.bind(broker);
+      broker.fetch = (request, ...rest) => {
+        if (request.topic !== 'g.retry.0ms') return fetch(request, ...rest);
+        const isCheck = request.offset === Number.MAX_SAFE_INTEGER;
+        const name = isCheck ? 'LEADER_NOT_AVAILABLE' : 'TOPIC_AUTHORIZATION_FAILED';
+        return Promise.reject(new BrokerError(name));
+      };
+    }
+    await send(world, [0]);
+    const { done } = await failOnce(world.kafka(), { retryLater: { delays: [1000] } });
+    await world.pause(10_000);
+    expect(done).toEqual([0]);
+  }));
+
 it("deleting a group keeps the records of a topic that only has a retry topic's name", () =>
   ClientWorld.run({}, async (world) => {
     const admin = await adminOf(world);

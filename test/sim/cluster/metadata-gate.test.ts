@@ -259,3 +259,83 @@ test.each<[string, (world: World) => Promise<unknown>]>([
       expect(seen).toEqual([1, await leaderOf(cluster.broker(2), 'orders')]);
   }),
 );
+
+test.each([20, 100])(
+  'a graceful stop shows leaders with two successors, and syncs of %i ms',
+  (ms) =>
+    withOrders(5, [1, 2, 3], async (world) => {
+      const { cluster, simulation } = world;
+      await cluster.broker(2).createTopic({
+        name: 'two',
+        placed: [
+          [1, 2, 3],
+          [1, 4, 5],
+        ],
+      });
+      await pause(simulation, 1000);
+      for (const id of cluster.ids) simulation.disk(hostOf(id)).syncDelayMs = ms;
+      const endMs = simulation.now + 2000;
+      const seen = new Set<number>();
+      const watch = async (broker: number): Promise<void> => {
+        const { raw } = await ProfiledClient.connect(world, 'librdkafka', { broker });
+        while (simulation.now < endMs) {
+          const { topics } = await raw.ask('Metadata', 9, { topics: [{ name: 'two' }] });
+          for (const { leaderId } of topics[0]!.partitions) seen.add(leaderId);
+          await pause(simulation, 5);
+        }
+      };
+      const stopped = pause(simulation, 100).then(() => cluster.stopBroker(1));
+      await Promise.all([stopped, ...[2, 3, 4, 5].map(watch)]);
+      expect(seen).not.toContain(-1);
+    }),
+);
+
+test('without a controller, a writer is denied the configs of its topic for good', () =>
+  withOrders(5, [3, 1, 2], async (world) => {
+    const { broker } = await userWith(world, 'ann', ['write topic orders']);
+    for (const id of [2, 4, 5]) world.cluster.kill(id);
+    await pause(world.simulation, 3000);
+    await expect(broker.describeTopicConfig('orders')).rejects.toMatchObject({ retriable: false });
+    await expect(broker.describeTopicConfig('other')).rejects.toMatchObject({ retriable: true });
+  }));
+
+describe('with half of the voters', () => {
+  test.each([
+    [2, [2]],
+    [2, [1]],
+    [4, [2, 3]],
+  ])('of %i down, %j, the others list their topics', (brokers, down) =>
+    withOrders(brokers, [1], async ({ cluster, simulation }) => {
+      for (const id of down) cluster.kill(id);
+      await pause(simulation, 3000);
+      for (const id of cluster.ids.filter((one) => !down.includes(one)))
+        expect(await cluster.broker(id).describeTopics()).toMatchObject([{ name: 'orders' }]);
+    }),
+  );
+
+  test('out of reach, a broker is cut off if its last entry may have been committed', () =>
+    withOrders(2, [1], async ({ cluster, simulation }) => {
+      simulation.disk(hostOf(1)).syncDelayMs = 200;
+      void cluster
+        .broker(2)
+        .addPartitions('orders', 2)
+        .catch(() => undefined);
+      await pause(simulation, 100);
+      simulation.network.partition(hostOf(1), hostOf(2));
+      await pause(simulation, 3000);
+      expect(cluster.broker(1).metadataStatus()).toBe('cut-off');
+    }));
+
+  test('out of reach, a broker is cut off if the voter that it hears has more entries', () =>
+    withOrders(4, [1], async (world) => {
+      const { cluster, simulation } = world;
+      for (const id of [2, 3, 4]) simulation.network.partition(hostOf(1), hostOf(id));
+      await cluster.broker(2).alterTopicConfig('orders', { 'retention.ms': '-1' });
+      for (const id of [2, 3]) cluster.kill(id);
+      await pause(simulation, 3000);
+      simulation.network.heal(hostOf(1), hostOf(4));
+      await pause(simulation, 10_000);
+      expect(cluster.broker(1).connectivity().isReached(nodeId(4))).toBe(true);
+      expect(cluster.broker(1).metadataStatus()).toBe('cut-off');
+    }));
+});

@@ -72,9 +72,11 @@ export class AclAuthorizer implements Authorizer {
     }
     // A token's own limits do not depend on the metadata, but a missing ACL may have been added.
     const isFinal = this.usesStoredAcls || !isGranted(principal.grants, operation, resource);
-    const stale = isFinal ? undefined : this.staleError();
+    // A retriable error would hold up a write that this broker can serve.
+    const isRoutine = this.isRoutineDenial(principal, operation, resource);
+    const stale = isFinal || (isRoutine && !this.gate?.isClosed) ? undefined : this.staleError();
     if (stale !== undefined) throw stale;
-    if (!this.isRoutineDenial(principal, operation, resource)) {
+    if (!isRoutine) {
       this.audit?.tell('access-refused', principal, { operation, resource: targetOf(resource) });
     }
     if (!isGranted(principal.grants, operation, resource)) throw notGranted(operation, resource);

@@ -59,23 +59,31 @@ export async function openRetryTopics(
 }
 
 /**
- * Permission to create or describe a topic does not imply this one. The offset is beyond the end, so
- * the broker returns no records. Only a refusal counts, so an unavailable topic is still read.
+ * Permission to create or describe a topic does not imply this one. The question is a fetch from a
+ * partition that does not exist, so it waits for no leader. A broker with stale metadata gives
+ * LEADER_NOT_AVAILABLE for that, and for a denial too. Only a real partition then shows permission.
  */
 async function mayRead(cluster: Cluster, topic: string): Promise<boolean> {
-  const offset = Number.MAX_SAFE_INTEGER;
-  const request = { topic, partition: 0, offset, bytesMin: 0, bytesMax: 1, waitMsMax: 0 };
-  const fetched = cluster.request('Fetch', (broker) =>
-    broker.fetch(request).then(
-      () => true,
-      (error: unknown) => {
-        if (!(error instanceof BrokerError) || error.errorName === 'NETWORK_EXCEPTION') throw error;
-        return error.errorName !== 'TOPIC_AUTHORIZATION_FAILED';
-      },
-    ),
+  const beyondEnd = { offset: Number.MAX_SAFE_INTEGER, bytesMin: 0, bytesMax: 1, waitMsMax: 0 };
+  for (const partition of [2 ** 31 - 1, 0]) {
+    const errorName = await cluster.request('Fetch', (broker) =>
+      broker.fetch({ topic, partition, ...beyondEnd }).then(
+        () => undefined,
+        (error: unknown) => {
+          if (!(error instanceof BrokerError) || error.errorName === 'NETWORK_EXCEPTION')
+            throw error;
+          return error.errorName;
+        },
+      ),
+    );
+    if (errorName === 'LEADER_NOT_AVAILABLE') continue;
+    if (errorName !== 'TOPIC_AUTHORIZATION_FAILED') return true;
+    cluster.options.logger.info(`This consumer may not read ${topic}, and leaves it out`);
+    return false;
+  }
+  cluster.options.logger.warn(
+    `This consumer leaves out ${topic}: the broker cannot check its ACLs`,
   );
-  if (await fetched) return true;
-  cluster.options.logger.info(`This consumer may not read ${topic}, and leaves it out`);
   return false;
 }
 
