@@ -51,6 +51,13 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     command: tests('scenarios'),
     ci: IN_FULL,
   },
+  'client-faults': {
+    finds: 'real clients that do not carry on after a passing fault (--short); needs root',
+    takes: '12 min',
+    command: script('test/suites/client-faults/main.ts'),
+    ci: [['--short']],
+    release: IN_FULL,
+  },
   check: {
     finds: 'type errors, lint findings, dead code and wrong formatting',
     takes: '2 min',
@@ -98,13 +105,6 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     takes: '1 min',
     command: inOwnNetwork('test/suites/chaos/main.ts'),
     ci: [['--smoke', '--seed', '1792698757']],
-    release: IN_FULL,
-  },
-  'split-network': {
-    finds: 'clients that stall while a broker is cut off from its peers (--short); needs root',
-    takes: '5 min',
-    command: script('test/suites/split-network/main.ts'),
-    ci: [['--short']],
     release: IN_FULL,
   },
   macos: {

@@ -147,7 +147,8 @@ export class ClusterProcesses implements AsyncDisposable {
   /** Formats the data directories without starting any broker. */
   static async format(options: ClusterOptions = {}): Promise<ClusterProcesses> {
     const ports = await freePorts((options.brokers ?? 3) * PORTS_EACH);
-    const cluster = new ClusterProcesses(options, ports, await builtCommand());
+    const command = options.commandOf?.(1) ?? (await builtCommand());
+    const cluster = new ClusterProcesses(options, ports, command);
     for (const nodeId of cluster.nodeIds) await cluster.formatBroker(nodeId);
     return cluster;
   }

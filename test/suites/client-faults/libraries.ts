@@ -1,0 +1,55 @@
+/** The libraries of the matrix, and how to start the probe of each. */
+import { join } from 'node:path';
+import { builtGoProgram, installed, javaClassPath, platformaticPaths } from '../interop/clients.ts';
+import { PYTHON_PACKAGES } from '../interop/install.ts';
+
+export interface Library {
+  readonly name: string;
+  readonly usesWebSocket?: true;
+  /** By default, its producers ask the broker to create a missing topic. */
+  readonly createsTopics?: true;
+  /** Rejects if the library is not installed. */
+  readonly command: () => Promise<string[]>;
+}
+
+const inFolder = (name: string): string => join(import.meta.dirname, name);
+const node = (name: string) => [process.execPath, '--import', 'tsx', inFolder(name)];
+const likeKafkajs = (name: string): Library => ({
+  name,
+  command: async () => [...node('kafkajs-probe.ts'), name],
+});
+
+export const LIBRARIES: readonly Library[] = [
+  { ...likeKafkajs('flotilla'), usesWebSocket: true },
+  { ...likeKafkajs('kafkajs'), createsTopics: true },
+  { ...likeKafkajs('kafkajs-websocket'), usesWebSocket: true },
+  {
+    name: 'kcat',
+    createsTopics: true,
+    command: async () => [...node('kcat-probe.ts'), installed('/usr/bin/kcat')],
+  },
+  {
+    name: 'librdkafka',
+    createsTopics: true,
+    command: async () => [
+      ...['env', `PYTHONPATH=${installed(PYTHON_PACKAGES)}`, 'python3', '-B'],
+      inFolder('librdkafka_probe.py'),
+    ],
+  },
+  {
+    name: 'java',
+    createsTopics: true,
+    command: async () => [
+      ...['java', '-XX:TieredStopAtLevel=1', '-cp', javaClassPath()],
+      inFolder('JavaProbe.java'),
+    ],
+  },
+  { name: 'franz-go', command: async () => [await builtGoProgram('franz-probe')] },
+  {
+    name: 'platformatic',
+    command: async () => {
+      const paths = platformaticPaths();
+      return [paths.node, inFolder('platformatic-probe.ts'), paths.entry];
+    },
+  },
+];

@@ -1,0 +1,68 @@
+/** The probe (see probe.ts) for @platformatic/kafka. Its argument is the path of the library. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import {
+  PARTITIONS,
+  PAUSE_MS,
+  repeat,
+  serve,
+  untilDone,
+  type Command,
+  type Run,
+} from './commands.ts';
+
+const { Consumer, Producer } = (await import(
+  process.argv[2]!
+)) as typeof import('@platformatic/kafka');
+
+function optionsOf({ clientId, brokers, username, password }: Command) {
+  const sasl = { mechanism: 'SCRAM-SHA-256', username, password } as const;
+  return { clientId, bootstrapBrokers: brokers, sasl };
+}
+
+const produce: Run = async (command, report) => {
+  const { clientId, topic } = command;
+  const producer = new Producer(optionsOf(command));
+  // With the default of acks=1, a change of leader may lose an acknowledged record.
+  const send = (partition: number, value: string): Promise<void> =>
+    producer.send({ acks: -1, messages: [{ topic, partition, value: Buffer.from(value) }] }).then(
+      () => report('acked', partition, value),
+      (error: unknown) => report(/failed \d+ times/.test(String(error)) ? 'log' : 'failed', error),
+    );
+  await Promise.all(PARTITIONS.map((one) => repeat((count) => send(one, `${clientId}:${count}`))));
+};
+
+const consume: Run = async (command, report) => {
+  const consumer = new Consumer({ ...optionsOf(command), groupId: command.clientId });
+  consumer.on('error', (error: unknown) => report('stopped', error));
+  const from = { mode: 'committed', fallbackMode: 'earliest' } as const;
+  const open = () => consumer.consume({ topics: [command.topic], ...from });
+  // A stream retries at the old leader, so it ends whenever a leader moves. The consumer stays.
+  await untilDone(async () => {
+    for await (const { partition, value } of await open()) report('read', partition, value);
+  }, report);
+};
+
+const transact: Run = async (command, report) => {
+  const { clientId: transactionalId, topic } = command;
+  const producer = new Producer({ ...optionsOf(command), idempotent: true, transactionalId });
+  await repeat(async (count) => {
+    const value = Buffer.from(String(count));
+    const transaction = await untilDone(() => producer.beginTransaction(), report);
+    try {
+      await transaction.send({
+        messages: PARTITIONS.map((partition) => ({ topic, partition, value })),
+      });
+      // Most faults should begin inside a transaction.
+      await sleep(PAUSE_MS);
+      await transaction.commit();
+      report('committed', count);
+    } catch (error) {
+      report('log', error);
+      report('aborted', count);
+      // After the transaction's timeout, the abort fails and the producer initializes itself again.
+      await transaction.abort().catch((refusal: unknown) => report('log', refusal));
+    }
+  });
+};
+
+serve({ produce, consume, transact });

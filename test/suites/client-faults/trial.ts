@@ -1,0 +1,121 @@
+/** Runs one fault against the clients of several libraries. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { ROLES } from './commands.ts';
+import { FAULTS, type Brokers } from './faults.ts';
+import { NODE_IDS, type TestBed } from './test-bed.ts';
+import type { Client, Problem, Workload } from './workload.ts';
+
+export const RECOVERY_MS_MAX = 60_000;
+export const GAP_MS_MAX = 15_000;
+export const CUT_MS = 25_000;
+/** Only ends a wait for a client that hangs. */
+const WAIT_MS_MAX = 60_000;
+const EARLY_MS = 700;
+const LATE_MS = 4000;
+
+export class Trial {
+  readonly problems: Problem[] = [];
+  /** The longest gap of each client while a link was cut. */
+  readonly gapsMs = new Map<Client, number>();
+  private readonly bed: TestBed;
+  private readonly workloads: readonly Workload[];
+  /** If false, no result depends on how long a client takes. */
+  private readonly isTimed: boolean;
+
+  constructor(bed: TestBed, workloads: readonly Workload[], isTimed: boolean) {
+    this.bed = bed;
+    this.workloads = workloads;
+    this.isTimed = isTimed;
+  }
+
+  async run(fault: string): Promise<void> {
+    const { bed, workloads } = this;
+    const brokers = await this.warmUp();
+    const faultMs = Date.now();
+    console.log(`${fault}: begins at ${new Date().toISOString()}; the controller is ${brokers[0]}`);
+    await FAULTS[fault]!({
+      ...bed,
+      brokers,
+      topics: workloads.map(({ topic }) => topic),
+      startClients: () => this.startClients(brokers),
+      expectProgress: () => this.checkGaps(faultMs),
+    });
+    const limitMs = this.isTimed ? RECOVERY_MS_MAX : WAIT_MS_MAX;
+    await this.waitForProgress(this.clients, 'after the repair', limitMs);
+    for (const workload of workloads) workload.startOnNewTopic('consume', brokers[2]);
+    const checks = workloads.map((workload) => workload.checker());
+    await this.waitUntilNone(limitMs, async () =>
+      (await Promise.all(checks.map((check) => check()))).flat(),
+    );
+    for (const client of this.clients) {
+      const { stoppedBecause, failures } = client.history;
+      if (stoppedBecause !== undefined)
+        this.problems.push({ client, text: `stopped: ${stoppedBecause}` });
+      for (const failure of new Set(failures))
+        this.problems.push({ client, text: `gave up a send: ${failure}` });
+    }
+  }
+
+  private get clients(): Client[] {
+    return this.workloads.flatMap(({ clients }) => clients);
+  }
+
+  private async warmUp(): Promise<Brokers> {
+    const { cluster } = this.bed;
+    await Promise.all(this.workloads.map((workload) => workload.prepare()));
+    await cluster.waitHealthy();
+    for (const workload of this.workloads)
+      for (const role of ROLES) workload.start('running', role);
+    await this.waitForProgress(this.clients, 'before the fault');
+    const controller = await cluster.until('there is a controller', () =>
+      cluster.ask(async (client) => (await client.describeCluster()).controller),
+    );
+    const [second, third] = NODE_IDS.filter((id) => id !== controller);
+    return [controller, second!, third!];
+  }
+
+  private async startClients([, , third]: Brokers): Promise<void> {
+    for (const workload of this.workloads) workload.startOnNewTopic('produce', third);
+    await sleep(EARLY_MS);
+    for (const workload of this.workloads) workload.start('early', 'consume');
+    await sleep(LATE_MS - EARLY_MS);
+    for (const workload of this.workloads) for (const role of ROLES) workload.start('late', role);
+  }
+
+  /** A transaction or a new topic may need the link that is cut, so their clients are left out. */
+  private async checkGaps(faultMs: number): Promise<void> {
+    const clients = this.workloads.flatMap((workload) =>
+      workload.clients.filter(({ topic }) => topic === workload.topic),
+    );
+    if (this.isTimed) await sleep(Math.max(0, faultMs + CUT_MS - Date.now()));
+    else return this.waitForProgress(clients, 'during the fault');
+    for (const client of clients.filter(isAlive)) {
+      const gapMs = client.history.longestGapMs(faultMs, Date.now());
+      this.gapsMs.set(client, gapMs);
+      if (gapMs > GAP_MS_MAX) this.problems.push({ client, text: `had a gap of ${gapMs} ms` });
+    }
+  }
+
+  private waitForProgress(clients: Client[], when: string, limitMs = WAIT_MS_MAX): Promise<void> {
+    const sinceMs = Date.now();
+    return this.waitUntilNone(limitMs, async () =>
+      clients
+        .filter((client) => isAlive(client) && !client.history.hasProgressed(sinceMs))
+        .map((client) => ({ client, text: `stalled ${when}` })),
+    );
+  }
+
+  /** Does not wait for a client that has stopped or stalled. */
+  private async waitUntilNone(limitMs: number, find: () => Promise<Problem[]>): Promise<void> {
+    const endMs = Date.now() + limitMs;
+    const stalled = this.problems.filter(({ text }) => text === 'stalled after the repair');
+    const mayPass = ({ client }: Problem): boolean =>
+      isAlive(client) && !stalled.some((one) => one.client === client);
+    while ((await find()).some(mayPass) && Date.now() < endMs) await sleep(300);
+    this.problems.push(...(await find()));
+  }
+}
+
+function isAlive({ history }: Client): boolean {
+  return history.stoppedBecause === undefined;
+}
