@@ -97,8 +97,8 @@ export const ERRORS = {
   COORDINATOR_NOT_AVAILABLE: {
     code: 15,
     retriable: true,
-    // Kafka clients also get this error when a request times out (gateway/kafka/error-codes.ts). In
-    // that case, the write might have succeeded.
+    // Kafka clients also get this error when a request times out (gateway/kafka/retriable-codes.ts).
+    // In that case, the write might have succeeded.
     written: 'maybe',
     message: 'The group or transactional id has no coordinator at the moment.',
   },

@@ -160,7 +160,11 @@ export class SimCluster {
     this.running.set(id, node);
     if (this.options.hasGateways !== true) return;
     const { broker, quotas } = node;
-    this.gateways.set(id, await openGateways(name, { ...modules, broker, quotas }));
+    const autoCreatesTopics = config.autoCreateTopicsEnable;
+    this.gateways.set(
+      id,
+      await openGateways(name, { ...modules, broker, quotas, autoCreatesTopics }),
+    );
   }
 
   /** Kills a broker. Its disk keeps whatever this kind of crash would leave. */

@@ -22,6 +22,8 @@ export interface GatewaysModules {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly network: Network;
+  /** Applies to the Kafka listener. */
+  readonly autoCreatesTopics?: boolean;
 }
 
 export interface Gateways {
@@ -35,7 +37,7 @@ export async function openGateways(host: string, modules: GatewaysModules): Prom
   const webSocket = await openSessionGateway(modules, { host, port: WEB_SOCKET_PORT });
   const sessions = new KafkaSessions(
     {
-      autoCreatesTopics: false,
+      autoCreatesTopics: modules.autoCreatesTopics ?? false,
       bytesInFlightOfAllMax: SETTINGS['inflight.max.bytes'].default,
       drainMs: DRAIN_MS,
     },

@@ -70,11 +70,17 @@ export interface Workarounds {
    * (late-requests.ts).
    */
   readonly neverRepeatsEndTxn?: true;
+  /** The client takes any failure of SaslAuthenticate as final, even a closed connection. */
+  readonly neverRepeatsLogin?: true;
+  /** The client fails for good once FindCoordinator has failed at every broker. */
+  readonly needsAnyCoordinator?: true;
   /**
    * After a failed send, the client reuses the same sequence numbers for new records. So if a batch
    * has the sequence numbers of an aborted batch, the broker must not discard it as a duplicate.
    */
   readonly reusesSequences?: true;
+  /** See `ProduceRequest.wrapsEarly`. */
+  readonly wrapsSequenceEarly?: true;
   /**
    * If set, responses omit the hint about the current leader (KIP-951), because the client cannot
    * skip tagged fields inside a list.
@@ -116,6 +122,9 @@ const KAFKAJS: Workarounds = {
   commitsEarliest: true,
   needsCoordinatorForwarding: true,
   neverRepeatsEndTxn: true,
+  neverRepeatsLogin: true,
+  needsAnyCoordinator: true,
+  wrapsSequenceEarly: true,
   reusesSequences: true,
 };
 const PLATFORMATIC: Workarounds = {
@@ -243,8 +252,9 @@ export class ClientRecognizer {
       // requests: a kafkajs producer can ask for all topics too, and names them before it writes.
       return isSaramaBootstrap(request) ? KAFKAJS_OR_SARAMA_REFRESH : KAFKAJS;
     }
-    if (this.handshakeVersion === undefined && PLATFORMATIC_VERSIONS[name] === version)
-      return PLATFORMATIC;
+    // Before each login, @platformatic/kafka 2 sends ApiVersions v1, which has no software name.
+    const mayBePlatformatic = this.handshakeVersion === undefined || this.handshakeVersion === 1;
+    if (mayBePlatformatic && PLATFORMATIC_VERSIONS[name] === version) return PLATFORMATIC;
     if (name === 'Fetch' && version === KAFKA_PYTHON_FETCH_VERSION) {
       // Both kafka-python 2.0 and sarama use this Fetch version. If the connection's first request
       // had correlation id 0, the client is sarama, which needs no workarounds.

@@ -7,7 +7,7 @@
 import type { Connectivity } from '../../cluster/leaders/connectivity.ts';
 import type { Clock } from '../../platform/clock.ts';
 import { CLOSE } from '../websocket-close-codes.ts';
-import { sleep } from '../../platform/timers.ts';
+import { sleep, withTimeout } from '../../platform/timers.ts';
 import { Disconnect } from './connection-errors.ts';
 
 export interface ClientRedirectModules {
@@ -61,6 +61,13 @@ export class ClientRedirect {
     this.modules.drain(reason);
     await sleep(this.modules.clock, DISCONNECT_MS);
     throw new Disconnect(reason, REDIRECT_CLOSE_CODE);
+  }
+
+  /** On a broker that is cut off, resolves with undefined instead of waiting for an election. */
+  unlessCutOff<T>(lookup: Promise<T>): Promise<T | undefined> {
+    const { clock, connectivity } = this.modules;
+    if (!connectivity().isCutOff()) return lookup;
+    return withTimeout(clock, DISCONNECT_MS, lookup, () => undefined);
   }
 
   /** Holds a request while `isBehind`, for about twice the time that the controller takes to move. */

@@ -3,11 +3,11 @@ import type { Access } from '../../broker/access-control/authorizer-types.ts';
 import type { AssignedTopic } from '../../api/group/requests.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { operationsOn } from './authorized-operations.ts';
-import { groupError } from './error-codes.ts';
+import { kafkaError } from './error-codes.ts';
 
 export function undescribed(groupId: string, error: unknown) {
   const nothing = { groupState: '', groupEpoch: 0, assignmentEpoch: 0, assignorName: '' };
-  return { ...groupError(error), groupId, ...nothing, members: [] };
+  return { ...kafkaError(error), groupId, ...nothing, members: [] };
 }
 
 export function assignmentOf(topics: readonly AssignedTopic[]) {

@@ -2,6 +2,7 @@ import { encodeResponse, type KafkaRequest } from '../../protocol/kafka/frames.t
 import { API_NAMES, type ApiName } from '../../protocol/kafka/api-registry.ts';
 import { Disconnect, type CallContext, type Handler } from './handler-types.ts';
 import * as handlers from './api-handler-registry.ts';
+import { allowedCode } from './retriable-codes.ts';
 
 const HANDLERS: { readonly [Name in ApiName]?: Handler<Name> } = handlers;
 
@@ -27,7 +28,9 @@ export async function handleRequest(
     throttle(0);
     return undefined;
   }
-  const response = encodeResponse(request, draft);
+  const mapError = (code: number, field: string): number => allowedCode(request, code, field);
+  const response = encodeResponse(request, draft, mapError);
   const throttleTimeMs = throttle(response.reduce((bytes, chunk) => bytes + chunk.length, 0));
-  return throttleTimeMs === 0 ? response : encodeResponse(request, { ...draft, throttleTimeMs });
+  if (throttleTimeMs === 0) return response;
+  return encodeResponse(request, { ...draft, throttleTimeMs }, mapError);
 }

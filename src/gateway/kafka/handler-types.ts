@@ -7,6 +7,7 @@ import type { Naming } from './advertised-brokers.ts';
 import type { Workarounds } from './client-recognizer.ts';
 import type { ClientRedirect } from './client-redirect.ts';
 import type { ClientFetchSession } from './fetch-session-cache.ts';
+import type { ApiVersion } from './retriable-codes.ts';
 import type { RetriedRequests } from './retried-requests.ts';
 import type { ConnectionTransactions } from './late-requests.ts';
 import type { KafkaLimits } from './limits.ts';
@@ -34,6 +35,7 @@ export interface ClientFacts {
 }
 
 export interface CallContext {
+  readonly api: ApiVersion;
   /** The broker API, which checks the client's permissions on each call. */
   readonly broker: LocalBroker;
   readonly access: Access;

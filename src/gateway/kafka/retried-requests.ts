@@ -39,6 +39,14 @@ const LEADER_CHANGES: ReadonlySet<ErrorName> = new Set<ErrorName>([
   'REQUEST_TIMED_OUT',
 ]);
 
+/** How the broker retries a request. The defaults suit a leader change. */
+export interface Hold {
+  readonly isPassing?: (error: unknown) => boolean;
+  /** No attempt starts later than this after the request has arrived. */
+  readonly msMax?: number;
+  readonly pauseMs?: number;
+}
+
 interface Write {
   readonly request: ProduceRequest;
   /** A copy, because an append modifies the header in place. The rest of a batch never changes. */
@@ -102,17 +110,20 @@ export class RetriedRequests {
    * Retries an idempotent request, such as an offset lookup. kafkajs never retries some of these
    * itself.
    */
-  async ask<T>(query: () => Promise<T>, transientErrors = LEADER_CHANGES): Promise<T> {
+  async ask<T>(query: () => Promise<T>, hold: Hold = {}): Promise<T> {
+    const { isPassing = isTransient, msMax, pauseMs } = hold;
     const { clock, gone } = this.modules;
-    let untilMs: number | undefined;
-    for (;;) {
+    let untilMs = msMax === undefined ? undefined : clock.monotonic() + msMax;
+    let ambiguousError: unknown;
+    for (let isRetry = false; ; isRetry = true) {
       try {
         return await query();
       } catch (error) {
-        if (!isTransient(error, transientErrors)) throw error;
-        if (untilMs !== undefined) await this.pause();
+        if (!isPassing(error)) throw error;
+        if (isUnknown(error)) ambiguousError = error;
+        if (isRetry) await this.pause(pauseMs);
         untilMs ??= clock.monotonic() + RETRY_MS_MAX;
-        if (clock.monotonic() >= untilMs || gone.aborted) throw error;
+        if (clock.monotonic() >= untilMs || gone.aborted) throw ambiguousError ?? error;
       }
     }
   }
@@ -174,8 +185,8 @@ export class RetriedRequests {
   }
 
   /** Ends early if the client disconnects, so that no timer outlives the connection. */
-  private pause(): Promise<void> {
-    return sleep(this.modules.clock, PAUSE_MS, this.modules.gone).catch(() => undefined);
+  private pause(ms = PAUSE_MS): Promise<void> {
+    return sleep(this.modules.clock, ms, this.modules.gone).catch(() => undefined);
   }
 }
 
@@ -229,6 +240,6 @@ function mustWait(tp: TopicPartition): BrokerError {
   return new BrokerError('NOT_LEADER_OR_FOLLOWER', waits);
 }
 
-function isTransient(error: unknown, transientErrors = LEADER_CHANGES): boolean {
-  return error instanceof BrokerError && transientErrors.has(error.errorName);
+function isTransient(error: unknown): boolean {
+  return error instanceof BrokerError && LEADER_CHANGES.has(error.errorName);
 }

@@ -15,7 +15,7 @@ import type {
   SaslExchange,
 } from '../../model/sasl-authentication-interfaces.ts';
 import type { Principal } from '../../model/principal.ts';
-import type { Clock } from '../../platform/clock.ts';
+import type { Clock, Timer } from '../../platform/clock.ts';
 import type { ApiName, ResponseDraft } from '../../protocol/kafka/api-registry.ts';
 import { CLOSE } from '../websocket-close-codes.ts';
 import { Disconnect, LoginExpired } from './connection-errors.ts';
@@ -32,6 +32,8 @@ export interface SaslAuthenticatorModules {
   /** Called when the client's user has been deleted. */
   readonly removed: () => void;
 }
+
+type Retry = <T>(step: () => Promise<T>) => Promise<T>;
 
 interface Attempt {
   readonly mechanism: string;
@@ -52,6 +54,7 @@ const UNAUTHENTICATED_SHARE: ReadonlySet<ApiName> = new Set<ApiName>([
   'SaslHandshake',
   'SaslAuthenticate',
 ]);
+const CLOSE_DELAY_MS = 1000;
 const EMPTY = new Uint8Array(0);
 
 export class SaslAuthenticator {
@@ -62,6 +65,7 @@ export class SaslAuthenticator {
   /** If set, the connection is closed for this reason once all responses are sent. */
   private rejection: string | undefined;
   private unauthenticatedBytes = 0;
+  private deferredClose: Timer | undefined;
   private endWatch: (() => void) | undefined;
 
   constructor(client: ClientOrigin, modules: SaslAuthenticatorModules) {
@@ -71,6 +75,17 @@ export class SaslAuthenticator {
 
   stop(): void {
     this.endWatch?.();
+    this.deferredClose?.cancel();
+  }
+
+  /**
+   * Calls `close` a little later, once, if a login is in progress. kafkajs takes a connection that
+   * closes during the exchange for a wrong password, and its consumer stops for good.
+   */
+  defers(close: () => void): boolean {
+    if (this.attempt === undefined || this.deferredClose !== undefined) return false;
+    this.deferredClose = this.modules.clock.setTimer(CLOSE_DELAY_MS, close);
+    return true;
   }
 
   get isUnauthenticated(): boolean {
@@ -136,7 +151,10 @@ export class SaslAuthenticator {
     return { errorCode: NO_ERROR, mechanisms };
   }
 
-  async authenticate(message: Uint8Array): Promise<ResponseDraft<'SaslAuthenticate'>> {
+  async authenticate(
+    message: Uint8Array,
+    retry?: Retry,
+  ): Promise<ResponseDraft<'SaslAuthenticate'>> {
     const { attempt } = this;
     if (attempt === undefined) {
       const why = 'SaslAuthenticate is only for a client that has chosen a mechanism';
@@ -144,7 +162,7 @@ export class SaslAuthenticator {
       return rejectionOf(new BrokerError('ILLEGAL_SASL_STATE', `${why}.`));
     }
     try {
-      const authBytes = await this.response(attempt, message);
+      const authBytes = await this.response(attempt, message, retry);
       const isLoggedIn = this.attempt !== attempt;
       const sessionLifetimeMs = isLoggedIn ? this.lifetimeMs() : 0;
       return { errorCode: NO_ERROR, authBytes, sessionLifetimeMs };
@@ -167,11 +185,16 @@ export class SaslAuthenticator {
     return [frameHeader(reply.length), reply];
   }
 
-  private async response(attempt: Attempt, message: Uint8Array): Promise<Uint8Array> {
+  private async response(
+    attempt: Attempt,
+    message: Uint8Array,
+    retry?: Retry,
+  ): Promise<Uint8Array> {
     if (attempt.isAnswering)
       throw new Disconnect('a SASL message arrived before the response to the previous one');
     attempt.isAnswering = true;
-    const { reply, principal } = await attempt.exchange.answer(message);
+    const answer = () => attempt.exchange.answer(message);
+    const { reply, principal } = await (retry ? retry(answer) : answer());
     attempt.isAnswering = false;
     if (principal !== undefined) this.completeLogin(attempt, principal);
     return reply;

@@ -327,6 +327,7 @@ export class KafkaSession implements ConnectionHandlers {
   /** Stops reading, and closes the connection once the requests already read have been answered. */
   drain(reason = STOPPING): void {
     if (this.state !== 'open') return;
+    if (this.login.defers(() => this.drain(reason))) return;
     this.state = 'draining';
     this.drainReason = reason;
     this.leaving.abort();
@@ -478,6 +479,7 @@ export class KafkaSession implements ConnectionHandlers {
   ): CallContext {
     const { limits, autoCreatesTopics, diskSpace } = this.modules;
     return {
+      api: request,
       broker: waitingForController(this.access.broker, request, this.controllerWait),
       access: this.access.rights,
       limits,

@@ -12,7 +12,7 @@ import {
   type ShareMember,
 } from '../../api/share/requests.ts';
 import type { CallContext } from './handler-types.ts';
-import { errorNamed, partitionError, type Rejection } from './error-codes.ts';
+import { errorNamed, kafkaError, type Rejection } from './error-codes.ts';
 import type { LeaderHint, LeaderHints } from './leader-hints.ts';
 import { keyOfPartition, type SessionPartition, type ShareSession } from './share-sessions.ts';
 import { unknownTopicId, withoutName } from './topic-ids.ts';
@@ -148,7 +148,7 @@ export async function errorFields(
   { hints, at }: { readonly hints: LeaderHints; readonly at: CallContext },
 ): Promise<Rejection & { readonly currentLeader: LeaderHint }> {
   const topic = at.broker.own.topicName(topicId);
-  const rejection = partitionError(withoutName(error, topic, at.access));
+  const rejection = kafkaError(withoutName(error, topic, at.access));
   const hint =
     topic === undefined ? undefined : await hints.of({ topic, partition }, rejection.errorCode);
   return { ...rejection, currentLeader: hint ?? NO_LEADER };

@@ -3,17 +3,19 @@
  * each request version.
  */
 import type { LocalBroker } from '../../cluster/local-broker.ts';
-import { BrokerError, ERRORS, type ErrorName } from '../../model/errors.ts';
+import { BrokerError, ERRORS } from '../../model/errors.ts';
 import type { AddRequest, RefusedPartition } from '../../api/transaction/requests.ts';
 import type { CallContext } from './handler-types.ts';
-import { groupError, type Rejection } from './error-codes.ts';
+import { isRetriable, kafkaError, type Rejection } from './error-codes.ts';
+import type { Hold } from './retried-requests.ts';
 
-const COORDINATOR_CHANGES: ReadonlySet<ErrorName> = new Set<ErrorName>([
-  'NOT_COORDINATOR',
-  'COORDINATOR_NOT_AVAILABLE',
-  'COORDINATOR_LOAD_IN_PROGRESS',
-  'NETWORK_EXCEPTION',
-]);
+/** For a request that the client repeats itself, perhaps at a better broker. */
+export const REPEATED: Hold = { isPassing: isRetriable };
+/**
+ * For a request that kafkajs never repeats. Its timeout is 30 seconds, and the last attempt can take
+ * an election and a commit timeout.
+ */
+export const UNREPEATED: Hold = { isPassing: isRetriable, msMax: 20_000 };
 
 /**
  * Runs a coordinator request. Some clients, such as kafkajs, do not look up the coordinator again
@@ -22,10 +24,11 @@ const COORDINATOR_CHANGES: ReadonlySet<ErrorName> = new Set<ErrorName>([
  */
 export function atCoordinator<T>(
   { broker, workarounds, retried }: CallContext,
+  hold: Hold,
   ask: (coordinator: Pick<LocalBroker, 'transaction' | 'group'>) => Promise<T>,
 ): Promise<T> {
   return workarounds.needsCoordinatorForwarding
-    ? retried.ask(() => ask(broker), COORDINATOR_CHANGES)
+    ? retried.ask(() => ask(broker), hold)
     : ask(broker.own);
 }
 
@@ -38,7 +41,8 @@ export async function addToTransaction(
   request: AddRequest,
   at: CallContext,
 ): Promise<readonly RefusedPartition[]> {
-  const { refused, transactionNumber } = await atCoordinator(at, (coordinator) =>
+  const hold = request.groupId === undefined ? REPEATED : UNREPEATED;
+  const { refused, transactionNumber } = await atCoordinator(at, hold, (coordinator) =>
     coordinator.transaction<'add'>(request),
   );
   if (refused.length > 0) return refused;
@@ -76,7 +80,7 @@ export interface KnownErrors {
  * Converts a BrokerError to an error that the request version supports. Rethrows any other error.
  */
 export function transactionError(error: unknown, known: KnownErrors): Rejection {
-  return groupError(forOlderVersion(error, known));
+  return kafkaError(forOlderVersion(error, known));
 }
 
 export function forOlderVersion(

@@ -28,13 +28,24 @@ export function compileStruct(fields: Fields, version: number, flexible: boolean
   const tagged: TaggedStep[] = [];
   for (const [name, field] of Object.entries(fields)) {
     if (!isWithin(field.versions, version)) continue;
-    const step = { name, field, codec: compileField(field, version, flexible) };
+    const codec = /errorCode$/i.test(name)
+      ? errorCodec(name)
+      : compileField(field, version, flexible);
+    const step = { name, field, codec };
     if (field.tag === undefined) steps.push(step);
     else tagged.push({ ...step, tag: field.tag });
   }
   invariant(flexible || tagged.length === 0, 'only flexible versions have tagged fields');
   tagged.sort((a, b) => a.tag - b.tag);
   return structCodec(steps, flexible ? tagged : undefined, fallbacksOf(fields));
+}
+
+function errorCodec(name: string): Codec<number> {
+  return {
+    minBytes: 2,
+    read: (reader) => reader.int16(),
+    write: (writer, code) => writer.int16(code === 0 ? 0 : (writer.mapError?.(code, name) ?? code)),
+  };
 }
 
 function compileField(field: Field, version: number, flexible: boolean): Codec {
@@ -122,6 +133,7 @@ function writeTagged(writer: WireWriter, tagged: readonly TaggedStep[], value: S
   writer.unsignedVarint(given.length);
   for (const { name, tag, codec } of given) {
     const encoded = new WireWriter();
+    encoded.mapError = writer.mapError;
     codec.write(encoded, value[name]);
     writer.unsignedVarint(tag).unsignedVarint(encoded.size);
     for (const chunk of encoded.chunks()) writer.bulk(chunk);

@@ -84,10 +84,12 @@ export function decodeRequest(frame: Uint8Array): KafkaRequest | UnknownRequest 
 export function encodeResponse<Name extends ApiName>(
   call: Call<Name>,
   draft: ResponseDraft<Name>,
+  mapError?: WireWriter['mapError'],
 ): Uint8Array[] {
   const { name, version, correlationId } = call;
   const api: Api = APIS[name];
   const writer = new WireWriter(smallBytes(256)).int32(0).int32(correlationId);
+  writer.mapError = mapError;
   if (hasTaggedHeader(api, version)) writer.unsignedVarint(0);
   api.response.write(writer, version, draft);
   return sized(writer);

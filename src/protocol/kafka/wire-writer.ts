@@ -24,6 +24,8 @@ interface Insertion {
  * as a record batch, becomes a chunk of its own, so it does not have to be copied.
  */
 export class WireWriter extends ByteWriter {
+  /** Replaces each nonzero error code as it is written. */
+  mapError: ((code: number, field: string) => number) | undefined;
   private insertions: Insertion[] = [];
   private insertedBytes = 0;
 

@@ -10,6 +10,8 @@ import { nodeId } from '../../../src/model/ids.ts';
 import { GROUPS_TOPIC } from '../../../src/model/topic-partition.ts';
 import { PrometheusMeter } from '../../../src/nodejs/prometheus-meter.ts';
 import { commitOf, errorOf, joinAndSync, persistently } from '../../support/group-member.ts';
+import { ProfiledClient } from '../../support/kafka-client-profiles.ts';
+import { nameOf } from '../../support/kafka-gateway-world.ts';
 import { producedBatch } from '../../support/producer-batches.ts';
 import {
   batchOf,
@@ -41,7 +43,7 @@ function watched(
     meters.set(id, new PrometheusMeter({ processMetrics: false })).get(id)!;
   const onLogLine = (line: string): void => void lines.push(line);
   const options = { brokers, settings, meterOf, onLogLine, virtualMsMax: 20 * MINUTE_MS };
-  return inWorld(options, async (world) => {
+  return inWorld({ ...options, hasGateways: true }, async (world) => {
     const topic = { name: TOPIC, partitionCount: 2, replicationFactor: brokers };
     await world.cluster.broker(1).createTopic(topic);
     await script({
@@ -118,6 +120,31 @@ describe('idempotent producers', () => {
       );
       expect(own).toEqual([0, 1, 2].map((sequence) => `${LONG_LIVED}/${sequence}`));
     }));
+
+  test.each([
+    ['kafkajs', 2, 1, 'ok'],
+    ['kafkajs', 2, 5, 'ok'],
+    ['kafkajs', 3, 1, 'OUT_OF_ORDER_SEQUENCE_NUMBER'],
+    ['librdkafka', 2, 1, 'OUT_OF_ORDER_SEQUENCE_NUMBER'],
+  ] as const)('of %s that go from 2^31 - %i plus %i to 0 get %s', (name, below, count, outcome) =>
+    watched(3, {}, async (world) => {
+      const { cluster } = world;
+      // A partition with this many producers lets a new one start at any sequence.
+      await writeOnceEach(world, 0, 100);
+      const leader = await leaderOf(cluster.broker(1), TOPIC);
+      const { raw } = await ProfiledClient.connect(world, name, { broker: (leader % 3) + 1 });
+      const send = async (sequence: number, count = 1): Promise<string> => {
+        const records = producedBatch({ id: LONG_LIVED, sequence, count });
+        const topicData = [{ name: TOPIC, partitionData: [{ index: 0, records }] }];
+        const { responses } = await raw.ask('Produce', 7, { acks: -1, timeoutMs: 5000, topicData });
+        return nameOf(responses[0]!.partitionResponses[0]!);
+      };
+      expect(await send(2 ** 31 - below, count)).toBe('ok');
+      for (const sequence of [0, 0, 1]) expect(await send(sequence)).toBe(outcome);
+      const stored = await readAll(cluster.broker(leader), TOPIC);
+      expect(stored).toHaveLength(100 + count + (outcome === 'ok' ? 2 : 0));
+    }),
+  );
 
   test('continue after every further eviction', () =>
     watched(1, { 'producer.id.expiration.ms': 5000 }, async (world) => {

@@ -1,7 +1,7 @@
 // Goal: a broker that cannot reach others does not report them as down, sends away the Kafka
 // clients that it cannot serve, and keeps those that it can.
 // Method: three simulated brokers with cut links, and clients that reach all of them.
-// `npm run suite -- split-network` does the same with real clients.
+// `npm run suite -- client-faults` does the same with real clients.
 import { describe, expect, test } from 'vitest';
 import { nodeId } from '../../../src/model/ids.ts';
 import { GROUPS_TOPIC } from '../../../src/model/topic-partition.ts';
@@ -140,7 +140,7 @@ describe('a broker that is cut off from its peers', () => {
       expect(await written).toBe('disconnected');
       expect(simulation.now - cutMs).toBeLessThan(7000);
       await wait(1000);
-      const [member, idempotent] = [await connect('kafkajs'), await connect('kafkajs')];
+      const [member, idempotent] = [await connect('java'), await connect('kafkajs')];
       const request = { transactionalId: null, transactionTimeoutMs: 1 };
       await expect(member.raw.ask('FindCoordinator', 2, { key: 'any' })).rejects.toThrow();
       await expect(idempotent.raw.ask('InitProducerId', 1, request)).rejects.toThrow();
@@ -213,7 +213,7 @@ describe('with one broken link', () => {
   test('a broker stops naming a coordinator whose successor it cannot reach', () =>
     split(async ({ cut, wait, connect, cluster }) => {
       const coordinatorAt = async (broker: number): Promise<unknown> => {
-        const { raw } = await connect('librdkafka', broker);
+        const { raw } = await connect('java', broker);
         const response = raw.ask('FindCoordinator', 2, { key: 'any' });
         return response.then(
           ({ nodeId: id }) => id,
@@ -232,10 +232,12 @@ describe('with one broken link', () => {
       await wait(2000);
       expect(await coordinatorAt(asked)).toBe('disconnected');
       expect(await coordinatorAt(old)).toBe(next);
-      // After COORDINATOR_LOAD_IN_PROGRESS, a client would keep asking this broker.
       const { raw } = await connect('kafkajs', asked);
       const fetched = await raw.ask('OffsetFetch', 4, { groupId: 'any', topics: null });
-      expect(nameOf(fetched)).toBe('NOT_COORDINATOR');
+      expect(nameOf(fetched)).toBe('COORDINATOR_LOAD_IN_PROGRESS');
+      // The client would otherwise keep asking this broker.
+      await wait(600);
+      expect(raw.isClosed).toBe(true);
     }));
 
   test.each([

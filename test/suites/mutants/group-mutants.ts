@@ -70,9 +70,9 @@ export const GROUP_MUTANTS: Mutants = {
     faults: ['stuck-consumer'],
     edits: [
       {
-        file: 'gateway/kafka/error-codes.ts',
-        search: "COORDINATOR_LOAD_IN_PROGRESS: 'REBALANCE_IN_PROGRESS',",
-        replace: '',
+        file: 'gateway/kafka/retriable-codes.ts',
+        search: "SyncGroup: ['NOT_COORDINATOR',",
+        replace: "SyncGroup: ['NOT_COORDINATOR', 'COORDINATOR_LOAD_IN_PROGRESS',",
       },
     ],
     finders: [tests('unit/gateway/kafka/transient-errors.test.ts')],

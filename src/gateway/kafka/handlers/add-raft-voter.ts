@@ -5,7 +5,7 @@
  */
 import { BrokerError } from '../../../model/errors.ts';
 import type { Handler } from '../handler-types.ts';
-import { adminError } from '../error-codes.ts';
+import { kafkaError } from '../error-codes.ts';
 import { DUPLICATE_VOTER, findVoter, rejectOtherCluster } from '../voter-checks.ts';
 
 export const addRaftVoter: Handler<'AddRaftVoter'> = async ({ body }, at) => {
@@ -28,6 +28,6 @@ export const addRaftVoter: Handler<'AddRaftVoter'> = async ({ body }, at) => {
       `Flotilla itself chooses an odd number of voters, up to metadata.voters; broker ${voterId} has a copy of the metadata, and becomes a voter when one of them fails or leaves.`,
     );
   } catch (error) {
-    return adminError(error);
+    return kafkaError(error);
   }
 };

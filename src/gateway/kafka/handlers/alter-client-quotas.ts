@@ -9,7 +9,7 @@ import { BrokerError } from '../../../model/errors.ts';
 import { isQuotaLimit, QUOTA_LIMITS, type QuotaChange } from '../../../model/quotas.ts';
 import type { RequestBody } from '../../../protocol/kafka/api-registry.ts';
 import type { Handler } from '../handler-types.ts';
-import { adminError, NO_ERROR, type Rejection } from '../error-codes.ts';
+import { kafkaError, NO_ERROR, type Rejection } from '../error-codes.ts';
 import { quotaEntityOf } from '../quota-entities.ts';
 
 type RequestedEntry = RequestBody<'AlterClientQuotas'>['entries'][number];
@@ -25,21 +25,21 @@ export const alterClientQuotas: Handler<'AlterClientQuotas'> = async (
     entries: entries.map(({ entity }, at) => ({ ...outcomeOf(at), entity })),
   });
   const rejected = refusalOf(access, 'alter-configs', { kind: 'cluster' });
-  if (rejected !== undefined) return response(() => adminError(rejected));
+  if (rejected !== undefined) return response(() => kafkaError(rejected));
   const changes: QuotaChange[] = [];
   const outcomes = entries.map((wanted) => {
     try {
       changes.push(changeOf(wanted));
       return DONE;
     } catch (error) {
-      return adminError(error);
+      return kafkaError(error);
     }
   });
   try {
     if (!validateOnly && changes.length > 0) await broker.ask(changeQuotas, changes);
     return response((at) => outcomes[at]!);
   } catch (error) {
-    const rejection = adminError(error);
+    const rejection = kafkaError(error);
     return response(() => rejection);
   }
 };

@@ -15,7 +15,7 @@ import {
   rejectRepeats,
   rejectUnlessTopic,
 } from '../configs.ts';
-import { adminError, NO_ERROR } from '../error-codes.ts';
+import { kafkaError, NO_ERROR } from '../error-codes.ts';
 
 type RequestedResource = RequestBody<'AlterConfigs'>['resources'][number];
 
@@ -37,7 +37,7 @@ export const alterConfigs: Handler<'AlterConfigs'> = async ({ body }, { broker, 
       }
       return { errorCode: NO_ERROR, errorMessage: null, resourceType, resourceName };
     } catch (error) {
-      return { ...adminError(error), resourceType, resourceName };
+      return { ...kafkaError(error), resourceType, resourceName };
     }
   });
   return { responses: await Promise.all(responses) };

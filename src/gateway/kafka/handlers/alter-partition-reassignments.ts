@@ -13,7 +13,7 @@ import { showTopicPartition, type TopicPartition } from '../../../model/topic-pa
 import type { LocalBroker } from '../../../cluster/local-broker.ts';
 import { byPartition, byTopic } from '../partitions-by-topic.ts';
 import type { Handler } from '../handler-types.ts';
-import { adminError, NO_ERROR, type Rejection } from '../error-codes.ts';
+import { kafkaError, NO_ERROR, type Rejection } from '../error-codes.ts';
 
 const MOVED: MoveOptions = { reason: 'reassigned by a Kafka client' };
 /** The number of partitions that are validated concurrently. */
@@ -61,14 +61,14 @@ export const alterPartitionReassignments: Handler<'AlterPartitionReassignments'>
       ),
     };
   } catch (error) {
-    return { allowReplicationFactorChange, ...adminError(error), responses: [] };
+    return { allowReplicationFactorChange, ...kafkaError(error), responses: [] };
   }
 };
 
 function responseOf(
   error: BrokerError | undefined,
 ): Rejection | { errorCode: number; errorMessage: null } {
-  return error === undefined ? { errorCode: NO_ERROR, errorMessage: null } : adminError(error);
+  return error === undefined ? { errorCode: NO_ERROR, errorMessage: null } : kafkaError(error);
 }
 
 /** Submits the partition moves. Only errors that affect the whole request are thrown. */

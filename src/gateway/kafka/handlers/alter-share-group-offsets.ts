@@ -4,7 +4,7 @@
  */
 import { byPartition } from '../partitions-by-topic.ts';
 import type { Handler } from '../handler-types.ts';
-import { groupError, NO_ERROR, outcomeOf } from '../error-codes.ts';
+import { kafkaError, NO_ERROR, outcomeOf } from '../error-codes.ts';
 import { topicIdsOf } from '../topic-ids.ts';
 
 export const alterShareGroupOffsets: Handler<'AlterShareGroupOffsets'> = async (
@@ -28,6 +28,6 @@ export const alterShareGroupOffsets: Handler<'AlterShareGroupOffsets'> = async (
     }));
     return { errorCode: NO_ERROR, responses };
   } catch (error) {
-    return { ...groupError(error), responses: [] };
+    return { ...kafkaError(error), responses: [] };
   }
 };

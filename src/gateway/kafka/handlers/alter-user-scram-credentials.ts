@@ -11,7 +11,7 @@ import {
 import type { RequestBody } from '../../../protocol/kafka/api-registry.ts';
 import { scramKeysOf } from '../../../protocol/scram-keys.ts';
 import type { Handler } from '../handler-types.ts';
-import { adminError, NO_ERROR, type Rejection } from '../error-codes.ts';
+import { kafkaError, NO_ERROR, type Rejection } from '../error-codes.ts';
 
 type Body = RequestBody<'AlterUserScramCredentials'>;
 type Deletion = Body['deletions'][number];
@@ -34,7 +34,7 @@ export const alterUserScramCredentials: Handler<'AlterUserScramCredentials'> = a
       try {
         return [await read(one)];
       } catch (error) {
-        rejections.set(one.name, adminError(error));
+        rejections.set(one.name, kafkaError(error));
         return [];
       }
     });
@@ -46,10 +46,10 @@ export const alterUserScramCredentials: Handler<'AlterUserScramCredentials'> = a
   const change = { set: set.filter(isTaken), removed: removed.filter(isTaken) };
   try {
     for (const { user, error } of await broker.ask(changeUsers, { ...change, each: true })) {
-      rejections.set(user, adminError(error));
+      rejections.set(user, kafkaError(error));
     }
   } catch (error) {
-    const rejection = adminError(error);
+    const rejection = kafkaError(error);
     for (const { user } of [...change.removed, ...change.set]) rejections.set(user, rejection);
   }
   const users = new Set([...deletions, ...upsertions].map(({ name }) => name));

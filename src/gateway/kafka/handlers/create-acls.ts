@@ -4,7 +4,7 @@ import { checkAcl } from '../../../broker/access-control/acl/validate-acl.ts';
 import type { Acl } from '../../../model/acl.ts';
 import { aclOf } from '../acl-wire-conversion.ts';
 import type { Handler } from '../handler-types.ts';
-import { adminError, NO_ERROR } from '../error-codes.ts';
+import { kafkaError, NO_ERROR } from '../error-codes.ts';
 
 const DONE = { errorCode: NO_ERROR, errorMessage: null };
 
@@ -17,7 +17,7 @@ export const createAcls: Handler<'CreateAcls'> = async ({ body }, { broker }) =>
       acls.push(acl);
       return DONE;
     } catch (error) {
-      return adminError(error);
+      return kafkaError(error);
     }
   });
   try {
@@ -26,7 +26,7 @@ export const createAcls: Handler<'CreateAcls'> = async ({ body }, { broker }) =>
     await broker.ask(operations.createAcls, acls);
     return { results };
   } catch (error) {
-    const rejection = adminError(error);
+    const rejection = kafkaError(error);
     return { results: results.map(() => rejection) };
   }
 };

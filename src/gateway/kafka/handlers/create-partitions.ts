@@ -4,7 +4,7 @@
  */
 import { BrokerError } from '../../../model/errors.ts';
 import type { Handler } from '../handler-types.ts';
-import { adminError, NO_ERROR } from '../error-codes.ts';
+import { kafkaError, NO_ERROR } from '../error-codes.ts';
 import { isNamedTwice, onceEach } from '../deduplicate-topic-names.ts';
 
 export const createPartitions: Handler<'CreatePartitions'> = async ({ body }, { broker }) => {
@@ -23,7 +23,7 @@ export const createPartitions: Handler<'CreatePartitions'> = async ({ body }, { 
       });
       return { name, errorCode: NO_ERROR };
     } catch (error) {
-      return { name, ...adminError(error) };
+      return { name, ...kafkaError(error) };
     }
   });
   return { results: await Promise.all(results) };

@@ -8,7 +8,7 @@ import type { CreateTopicRequest, PlacedByHand } from '../../../model/topic-admi
 import type { RequestBody, ResponseDraft } from '../../../protocol/kafka/api-registry.ts';
 import type { CallContext, Handler } from '../handler-types.ts';
 import { CONFIG_SOURCES } from '../configs.ts';
-import { adminError, NO_ERROR } from '../error-codes.ts';
+import { kafkaError, NO_ERROR } from '../error-codes.ts';
 import { isNamedTwice, onceEach } from '../deduplicate-topic-names.ts';
 
 type RequestedTopic = RequestBody<'CreateTopics'>['topics'][number];
@@ -35,7 +35,7 @@ export const createTopics: Handler<'CreateTopics'> = async ({ version, body }, a
         configs: version >= 5 ? configsOf(request, at) : [],
       };
     } catch (error) {
-      return { name, ...adminError(error), configs: [] };
+      return { name, ...kafkaError(error), configs: [] };
     }
   });
   return { topics: await Promise.all(created) };

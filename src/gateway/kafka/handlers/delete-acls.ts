@@ -5,7 +5,7 @@
 import * as operations from '../../../broker/admin-operation-registry.ts';
 import { aclFilterOf, aclToWire } from '../acl-wire-conversion.ts';
 import type { Handler } from '../handler-types.ts';
-import { adminError, NO_ERROR } from '../error-codes.ts';
+import { kafkaError, NO_ERROR } from '../error-codes.ts';
 
 export const deleteAcls: Handler<'DeleteAcls'> = async ({ body }, { broker }) => {
   try {
@@ -21,7 +21,7 @@ export const deleteAcls: Handler<'DeleteAcls'> = async ({ body }, { broker }) =>
     }));
     return { filterResults };
   } catch (error) {
-    const rejection = { ...adminError(error), matchingAcls: [] };
+    const rejection = { ...kafkaError(error), matchingAcls: [] };
     return { filterResults: body.filters.map(() => rejection) };
   }
 };

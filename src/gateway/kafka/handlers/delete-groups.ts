@@ -1,6 +1,6 @@
 /** DeleteGroups v0-2: deletes empty groups. Any broker can handle it. */
 import type { Handler } from '../handler-types.ts';
-import { groupErrorCode } from '../error-codes.ts';
+import { kafkaErrorCode } from '../error-codes.ts';
 import { WAIT_FOR_COORDINATOR } from '../group-request-conversion.ts';
 
 export const deleteGroups: Handler<'DeleteGroups'> = async ({ body }, { broker }) => {
@@ -9,6 +9,6 @@ export const deleteGroups: Handler<'DeleteGroups'> = async ({ body }, { broker }
     WAIT_FOR_COORDINATOR,
   );
   return {
-    results: groups.map(({ groupId, error }) => ({ groupId, errorCode: groupErrorCode(error) })),
+    results: groups.map(({ groupId, error }) => ({ groupId, errorCode: kafkaErrorCode(error) })),
   };
 };

@@ -8,7 +8,7 @@
 import type { TopicPartition } from '../../../model/topic-partition.ts';
 import type { ResponseDraft } from '../../../protocol/kafka/api-registry.ts';
 import type { CallContext, Handler } from '../handler-types.ts';
-import { NO_ERROR, partitionError } from '../error-codes.ts';
+import { NO_ERROR, kafkaError } from '../error-codes.ts';
 import { isForwarded } from '../kafkajs-workaround.ts';
 
 type Deleted = ResponseDraft<'DeleteRecords'>['topics'][number]['partitions'][number];
@@ -42,6 +42,6 @@ async function remove(
       : await broker.own.deleteRecords(request);
     return { partitionIndex, lowWatermark, errorCode: NO_ERROR };
   } catch (error) {
-    return { partitionIndex, lowWatermark: -1, errorCode: partitionError(error).errorCode };
+    return { partitionIndex, lowWatermark: -1, errorCode: kafkaError(error).errorCode };
   }
 }

@@ -3,7 +3,7 @@
  * can handle it.
  */
 import type { Handler } from '../handler-types.ts';
-import { groupError, NO_ERROR, outcomeOf } from '../error-codes.ts';
+import { kafkaError, NO_ERROR, outcomeOf } from '../error-codes.ts';
 import { topicIdsOf } from '../topic-ids.ts';
 
 export const deleteShareGroupOffsets: Handler<'DeleteShareGroupOffsets'> = async (
@@ -21,6 +21,6 @@ export const deleteShareGroupOffsets: Handler<'DeleteShareGroupOffsets'> = async
     }));
     return { errorCode: NO_ERROR, responses };
   } catch (error) {
-    return { ...groupError(error), responses: [] };
+    return { ...kafkaError(error), responses: [] };
   }
 };

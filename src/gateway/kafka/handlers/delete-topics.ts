@@ -2,7 +2,7 @@
 import { BrokerError } from '../../../model/errors.ts';
 import type { RequestBody, ResponseDraft } from '../../../protocol/kafka/api-registry.ts';
 import type { CallContext, Handler } from '../handler-types.ts';
-import { adminError, NO_ERROR } from '../error-codes.ts';
+import { kafkaError, NO_ERROR } from '../error-codes.ts';
 import { isNamedTwice, onceEach } from '../deduplicate-topic-names.ts';
 import { isNameHidden, NO_ID, unknownTopicId, withoutName } from '../topic-ids.ts';
 
@@ -39,7 +39,7 @@ async function remove(
     return {
       name: shown,
       topicId,
-      ...adminError(withoutName(error, found ?? undefined, access)),
+      ...kafkaError(withoutName(error, found ?? undefined, access)),
     };
   }
 }

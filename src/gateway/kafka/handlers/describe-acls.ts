@@ -4,14 +4,14 @@ import type { Acl } from '../../../model/acl.ts';
 import type { ResponseDraft } from '../../../protocol/kafka/api-registry.ts';
 import { aclFilterOf, aclToWire } from '../acl-wire-conversion.ts';
 import type { Handler } from '../handler-types.ts';
-import { adminError, NO_ERROR } from '../error-codes.ts';
+import { kafkaError, NO_ERROR } from '../error-codes.ts';
 
 export const describeAcls: Handler<'DescribeAcls'> = async ({ body }, { broker }) => {
   try {
     const acls = await broker.ask(listAcls, aclFilterOf(body));
     return { errorCode: NO_ERROR, errorMessage: null, resources: byResource(acls) };
   } catch (error) {
-    return { ...adminError(error), resources: [] };
+    return { ...kafkaError(error), resources: [] };
   }
 };
 

@@ -7,7 +7,7 @@ import { BrokerError } from '../../../model/errors.ts';
 import type { QuotaEntity } from '../../../model/quotas.ts';
 import type { RequestBody } from '../../../protocol/kafka/api-registry.ts';
 import type { Handler } from '../handler-types.ts';
-import { adminError, NO_ERROR } from '../error-codes.ts';
+import { kafkaError, NO_ERROR } from '../error-codes.ts';
 import { isQuotaType, partsOf, quotaFieldOf } from '../quota-entities.ts';
 
 type Component = RequestBody<'DescribeClientQuotas'>['components'][number];
@@ -37,7 +37,7 @@ export const describeClientQuotas: Handler<'DescribeClientQuotas'> = async (
       })),
     };
   } catch (error) {
-    return { ...adminError(error), entries: null };
+    return { ...kafkaError(error), entries: null };
   }
 };
 

@@ -7,7 +7,7 @@ import { BrokerError } from '../../../model/errors.ts';
 import { operationsOn } from '../authorized-operations.ts';
 import { clusterOf, controllerIdOf, kafkaNodes, type KafkaNode } from '../advertised-brokers.ts';
 import type { Handler } from '../handler-types.ts';
-import { adminError, NO_ERROR } from '../error-codes.ts';
+import { kafkaError, NO_ERROR } from '../error-codes.ts';
 
 const [BROKERS, CONTROLLERS] = [1, 2];
 
@@ -20,7 +20,7 @@ export const describeCluster: Handler<'DescribeCluster'> = async ({ body }, at) 
       body.endpointType === CONTROLLERS ? 'MISMATCHED_ENDPOINT_TYPE' : 'UNSUPPORTED_ENDPOINT_TYPE',
       'Controllers do not have a listener for clients.',
     );
-    return { ...adminError(rejection), clusterId: '', brokers: [] };
+    return { ...kafkaError(rejection), clusterId: '', brokers: [] };
   }
   const nodes = kafkaNodes(cluster, nodeOf);
   const isUp = ({ nodeId }: KafkaNode): boolean => nodes.some((node) => node.nodeId === nodeId);

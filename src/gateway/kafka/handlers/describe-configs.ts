@@ -25,7 +25,7 @@ import {
   TOPIC,
   WITHOUT_CONFIGS,
 } from '../configs.ts';
-import { adminError, NO_ERROR } from '../error-codes.ts';
+import { kafkaError, NO_ERROR } from '../error-codes.ts';
 
 type RequestedResource = RequestBody<'DescribeConfigs'>['resources'][number];
 type Described = ResponseDraft<'DescribeConfigs'>['results'][number];
@@ -87,7 +87,7 @@ async function describe(
     });
     return { errorCode: NO_ERROR, errorMessage: null, resourceType, resourceName, configs };
   } catch (error) {
-    return { ...adminError(error), resourceType, resourceName, configs: [] };
+    return { ...kafkaError(error), resourceType, resourceName, configs: [] };
   }
 }
 

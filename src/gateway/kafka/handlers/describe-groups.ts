@@ -12,7 +12,7 @@ import { ERRORS } from '../../../model/errors.ts';
 import type { ResponseDraft } from '../../../protocol/kafka/api-registry.ts';
 import { operationsOn } from '../authorized-operations.ts';
 import type { Handler } from '../handler-types.ts';
-import { groupErrorCode, NO_ERROR } from '../error-codes.ts';
+import { kafkaErrorCode, NO_ERROR } from '../error-codes.ts';
 import { WAIT_FOR_COORDINATOR } from '../group-request-conversion.ts';
 
 type Draft = ResponseDraft<'DescribeGroups'>['groups'][number];
@@ -54,7 +54,7 @@ function draftOf(group: GroupDescription, version: number): Draft {
   return {
     ...(isUnknown && version >= 6
       ? unknown
-      : { errorCode: isUnknown ? groupErrorCode(undefined) : groupErrorCode(error) }),
+      : { errorCode: isUnknown ? kafkaErrorCode(undefined) : kafkaErrorCode(error) }),
     groupId,
     // A group that could not be described has no state.
     groupState: error === undefined || isUnknown ? (CLASSIC_STATES[state] ?? state) : '',

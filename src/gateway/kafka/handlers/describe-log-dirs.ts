@@ -7,14 +7,14 @@ import type { TopicPartition } from '../../../model/topic-partition.ts';
 import { byTopic } from '../partitions-by-topic.ts';
 import { refusalOf } from '../../../broker/access-control/authorizer-types.ts';
 import type { Handler } from '../handler-types.ts';
-import { adminError, NO_ERROR } from '../error-codes.ts';
+import { kafkaError, NO_ERROR } from '../error-codes.ts';
 
 export const describeLogDirs: Handler<'DescribeLogDirs'> = async (
   { body },
   { broker, access, diskSpace },
 ) => {
   const rejected = refusalOf(access, 'describe', { kind: 'cluster' });
-  if (rejected !== undefined) return { ...adminError(rejected), results: [] };
+  if (rejected !== undefined) return { ...kafkaError(rejected), results: [] };
   const { path, logs } = broker.own.describeLogs();
   const isWanted = wanted(body.topics);
   const topics = Array.from(byTopic(logs.filter(isWanted)), ([name, partitions]) => ({

@@ -5,7 +5,7 @@
 import type { ResponseDraft } from '../../../protocol/kafka/api-registry.ts';
 import type { TopicPartition } from '../../../model/topic-partition.ts';
 import type { CallContext, Handler } from '../handler-types.ts';
-import { NO_ERROR, partitionError } from '../error-codes.ts';
+import { NO_ERROR, kafkaError } from '../error-codes.ts';
 
 type Described = ResponseDraft<'DescribeProducers'>['topics'][number]['partitions'][number];
 
@@ -36,6 +36,6 @@ async function describe(tp: TopicPartition, { broker }: CallContext): Promise<De
       ),
     };
   } catch (error) {
-    return { partitionIndex, ...partitionError(error), activeProducers: [] };
+    return { partitionIndex, ...kafkaError(error), activeProducers: [] };
   }
 }

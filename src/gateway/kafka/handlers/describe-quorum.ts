@@ -14,7 +14,7 @@ import type { NodeId, Uuid } from '../../../model/ids.ts';
 import { METADATA_TOPIC, type TopicPartition } from '../../../model/topic-partition.ts';
 import type { ResponseDraft } from '../../../protocol/kafka/api-registry.ts';
 import type { CallContext, Handler } from '../handler-types.ts';
-import { adminError, NO_ERROR, partitionError } from '../error-codes.ts';
+import { kafkaError, NO_ERROR } from '../error-codes.ts';
 
 type Described = ResponseDraft<'DescribeQuorum'>['topics'][number]['partitions'][number];
 type Quorum = Omit<Described, 'errorCode' | 'errorMessage'>;
@@ -26,7 +26,7 @@ const UNKNOWN = -1;
 
 export const describeQuorum: Handler<'DescribeQuorum'> = async ({ body }, at) => {
   const rejected = refusalOf(at.access, 'describe', { kind: 'cluster' });
-  if (rejected !== undefined) return { ...adminError(rejected), topics: [], nodes: [] };
+  if (rejected !== undefined) return { ...kafkaError(rejected), topics: [], nodes: [] };
   const topics = body.topics.map(async ({ topicName, partitions }) => ({
     topicName,
     partitions: await Promise.all(
@@ -67,7 +67,7 @@ async function describe(tp: TopicPartition, { broker, now }: CallContext): Promi
     const nobody = { leaderId: UNKNOWN, leaderEpoch: UNKNOWN, highWatermark: UNKNOWN };
     return {
       partitionIndex: tp.partition,
-      ...partitionError(error),
+      ...kafkaError(error),
       ...nobody,
       currentVoters: [],
       observers: [],

@@ -10,7 +10,7 @@ import type { PartitionProgress } from '../../../api/share/requests.ts';
 import { byPartition, byTopic } from '../partitions-by-topic.ts';
 import type { CallContext, Handler } from '../handler-types.ts';
 import { forEachGroup } from '../group-describe-responses.ts';
-import { groupError, NO_ERROR } from '../error-codes.ts';
+import { kafkaError, NO_ERROR } from '../error-codes.ts';
 import { topicIdsOf } from '../topic-ids.ts';
 
 type Requested = RequestBody<'DescribeShareGroupOffsets'>['groups'][number];
@@ -25,7 +25,7 @@ export const describeShareGroupOffsets: Handler<'DescribeShareGroupOffsets'> = a
     try {
       return { groupId, errorCode: NO_ERROR, topics: await topicsOf(requested.get(groupId)!, at) };
     } catch (error) {
-      return { groupId, ...groupError(error), topics: [] };
+      return { groupId, ...kafkaError(error), topics: [] };
     }
   });
   return { groups };
@@ -52,7 +52,7 @@ async function topicsOf({ groupId, topics }: Requested, at: CallContext): Promis
       partitions: partitions.map((partition) =>
         rejection === undefined
           ? partitionOf(partition, progressOf(name, partition))
-          : { ...partitionOf(partition, undefined), ...groupError(rejection) },
+          : { ...partitionOf(partition, undefined), ...kafkaError(rejection) },
       ),
     };
   });

@@ -2,7 +2,7 @@
 import type { ResponseDraft } from '../../../protocol/kafka/api-registry.ts';
 import { byTopic } from '../partitions-by-topic.ts';
 import type { CallContext, Handler } from '../handler-types.ts';
-import { groupError, NO_ERROR } from '../error-codes.ts';
+import { kafkaError, NO_ERROR } from '../error-codes.ts';
 
 type Described = ResponseDraft<'DescribeTransactions'>['transactionStates'][number];
 
@@ -28,7 +28,7 @@ async function describe(transactionalId: string, { broker }: CallContext): Promi
     };
   } catch (error) {
     return {
-      errorCode: groupError(error).errorCode,
+      errorCode: kafkaError(error).errorCode,
       transactionalId,
       transactionState: '',
       transactionTimeoutMs: 0,

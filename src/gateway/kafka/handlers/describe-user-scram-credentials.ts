@@ -4,7 +4,7 @@ import { BrokerError } from '../../../model/errors.ts';
 import { SCRAM_MECHANISMS, type UserEntry } from '../../../model/scram-user-credentials.ts';
 import type { ResponseDraft } from '../../../protocol/kafka/api-registry.ts';
 import type { Handler } from '../handler-types.ts';
-import { adminError, NO_ERROR } from '../error-codes.ts';
+import { kafkaError, NO_ERROR } from '../error-codes.ts';
 
 type Described = ResponseDraft<'DescribeUserScramCredentials'>['results'][number];
 
@@ -22,7 +22,7 @@ export const describeUserScramCredentials: Handler<'DescribeUserScramCredentials
     });
     return { errorCode: NO_ERROR, results };
   } catch (error) {
-    return { ...adminError(error), results: [] };
+    return { ...kafkaError(error), results: [] };
   }
 };
 
@@ -31,7 +31,7 @@ function describe(
   isDuplicate: boolean,
   entries: readonly UserEntry[] = [],
 ): Omit<Described, 'user'> {
-  const reject = (error: BrokerError) => ({ ...adminError(error), credentialInfos: [] });
+  const reject = (error: BrokerError) => ({ ...kafkaError(error), credentialInfos: [] });
   if (isDuplicate) return reject(new BrokerError('DUPLICATE_RESOURCE'));
   if (entries.length === 0) {
     return reject(new BrokerError('RESOURCE_NOT_FOUND', `There is no user "${user}".`));

@@ -11,7 +11,7 @@ import type { PartitionLeadership } from '../../../api/broker-api.ts';
 import type { LocalBroker } from '../../../cluster/local-broker.ts';
 import { byTopic } from '../partitions-by-topic.ts';
 import type { Handler } from '../handler-types.ts';
-import { adminError, errorNamed, NO_ERROR } from '../error-codes.ts';
+import { kafkaError, errorNamed, NO_ERROR } from '../error-codes.ts';
 
 const [PREFERRED, UNCLEAN] = [0, 1];
 /** The maximum number of concurrent leadership transfers. */
@@ -28,7 +28,7 @@ export const electLeaders: Handler<'ElectLeaders'> = async ({ body }, { broker, 
   const isKnown = electionType === PREFERRED || electionType === UNCLEAN;
   const fault = isKnown ? rejected : (rejected ?? new BrokerError('INVALID_REQUEST'));
   if (fault !== undefined) {
-    const rejection = adminError(fault);
+    const rejection = kafkaError(fault);
     const requested = partitionsIn(topicPartitions ?? []).map((tp) => ({ ...tp, ...rejection }));
     return { errorCode: rejection.errorCode, replicaElectionResults: resultsOf(requested) };
   }
@@ -90,7 +90,7 @@ async function elect(tp: TopicPartition, type: number, broker: LocalBroker): Pro
     await broker.transferLeadership(tp, preferred!).catch(preferredLeaderNotAvailable);
     return { ...tp, errorCode: NO_ERROR, errorMessage: null };
   } catch (error) {
-    return { ...tp, ...adminError(error) };
+    return { ...tp, ...kafkaError(error) };
   }
 }
 

@@ -6,7 +6,7 @@ import { BrokerError } from '../../../model/errors.ts';
 import { CLOSE } from '../../websocket-close-codes.ts';
 import { Disconnect, type Handler } from '../handler-types.ts';
 import { NO_ERROR } from '../error-codes.ts';
-import { atCoordinator, transactionError } from '../transactions.ts';
+import { atCoordinator, transactionError, UNREPEATED } from '../transactions.ts';
 
 const FENCED_FROM = 2;
 const OWN_EPOCH_FROM = 5;
@@ -17,7 +17,7 @@ export const endTxn: Handler<'EndTxn'> = async ({ version, body }, at) => {
   const outcome = committed ? 'commit' : 'abort';
   const transactionNumber = raisesEpoch ? undefined : at.transactions.numberOf(producer);
   try {
-    const { producerId, producerEpoch } = await atCoordinator(at, (coordinator) => {
+    const { producerId, producerEpoch } = await atCoordinator(at, UNREPEATED, (coordinator) => {
       if (!raisesEpoch && at.transactions.isLateEnd(producer)) throw late();
       const request = { kind: 'end', ...producer, outcome, raisesEpoch } as const;
       return coordinator.transaction({ ...request, transactionNumber });

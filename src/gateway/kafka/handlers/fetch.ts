@@ -15,7 +15,7 @@ import type { Isolation } from '../../../model/isolation-level.ts';
 import type { KafkaRequest } from '../../../protocol/kafka/frames.ts';
 import type { RequestBody, ResponseDraft } from '../../../protocol/kafka/api-registry.ts';
 import type { CallContext, Handler } from '../handler-types.ts';
-import { NO_ERROR, partitionError } from '../error-codes.ts';
+import { NO_ERROR, kafkaError } from '../error-codes.ts';
 import { readOf, type FetchSession, type ResponseTopic } from '../fetch-session.ts';
 import { withSkippableEnd } from '../empty-batches.ts';
 import { LeaderHints } from '../leader-hints.ts';
@@ -208,7 +208,7 @@ function draftOf(outcome: ReadOutcome, partition: number, body: Body): Partition
   const abortedTransactions = body.isolationLevel === READ_COMMITTED ? [] : null;
   const nothing = { partitionIndex: partition, highWatermark: -1, records: NO_BYTES };
   if (outcome instanceof BrokerError) {
-    const { errorCode } = partitionError(outcome);
+    const { errorCode } = kafkaError(outcome);
     return { ...nothing, ...boundsOf(outcome), errorCode, abortedTransactions };
   }
   if ('divergingEpoch' in outcome) {

@@ -4,10 +4,12 @@
  * coordinator.
  */
 import { BrokerError } from '../../../model/errors.ts';
-import type { KafkaNode } from '../advertised-brokers.ts';
+import type { KafkaRequest } from '../../../protocol/kafka/frames.ts';
+import { clusterOf, kafkaNodes, type KafkaNode } from '../advertised-brokers.ts';
 import { REDIRECT_CLOSE_CODE, UNREACHABLE_BROKERS } from '../client-redirect.ts';
 import { Disconnect, type CallContext, type Handler } from '../handler-types.ts';
-import { groupError, NO_ERROR, type Rejection } from '../error-codes.ts';
+import { isRetriable, kafkaError, NO_ERROR, type Rejection } from '../error-codes.ts';
+import { oneLeaderFor } from '../kafkajs-workaround.ts';
 import { asFinal } from '../transactions.ts';
 
 const GROUP = 0;
@@ -19,12 +21,13 @@ const SHARE = 2;
  */
 const SHARE_KEY_END = /:[\w-]{22}:\d{1,10}$/;
 
-export const findCoordinator: Handler<'FindCoordinator'> = async ({ version, body }, at) => {
-  const { key, keyType, coordinatorKeys } = body;
-  if (version < 4) return find(key, keyType, version, at);
+export const findCoordinator: Handler<'FindCoordinator'> = async (request, at) => {
+  const { version, body } = request;
+  const { key, coordinatorKeys } = body;
+  if (version < 4) return find(key, request, at);
   const found = coordinatorKeys.map(async (one) => ({
     key: one,
-    ...(await find(one, keyType, version, at)),
+    ...(await find(one, request, at)),
   }));
   return { coordinators: await Promise.all(found) };
 };
@@ -36,11 +39,10 @@ type Found = Pick<KafkaNode, 'host' | 'port'> & { nodeId: number } & (
 
 async function find(
   key: string,
-  keyType: number,
-  version: number,
+  { version, clientId, body: { keyType } }: KafkaRequest<'FindCoordinator'>,
   at: CallContext,
 ): Promise<Found> {
-  const { broker, nodeOf } = at;
+  const { broker, nodeOf, redirect, workarounds } = at;
   try {
     const isShare = keyType === SHARE && version >= 6;
     if (keyType !== GROUP && keyType !== TRANSACTION && !isShare) {
@@ -49,26 +51,41 @@ async function find(
         'Only groups and transactional ids have coordinators.',
       );
     }
-    const coordinator = await (keyType === TRANSACTION
-      ? broker.findTransactionCoordinator(key)
-      : broker.findCoordinator(isShare ? groupIn(key, at) : key));
-    const node = nodeOf(coordinator);
-    if (node === undefined || !coordinator.isConnected) {
-      throw new BrokerError('COORDINATOR_NOT_AVAILABLE');
-    }
+    const lookup =
+      keyType === TRANSACTION
+        ? broker.findTransactionCoordinator(key)
+        : broker.findCoordinator(isShare ? groupIn(key, at) : key);
+    // librdkafka's Metadata request is behind this one, and must be neither held up nor dropped.
+    const coordinator = await (workarounds.stallsWithoutMetadata
+      ? redirect.unlessCutOff(lookup)
+      : lookup);
+    const node = coordinator?.isConnected ? nodeOf(coordinator) : undefined;
+    if (node === undefined) throw new BrokerError('COORDINATOR_NOT_AVAILABLE');
     return { ...node, errorCode: NO_ERROR, errorMessage: null };
   } catch (error) {
-    // After an error code, kafkajs would ask this broker five more times.
-    if (error instanceof BrokerError && error.retriable && broker.connectivity().isPartial()) {
-      throw new Disconnect(UNREACHABLE_BROKERS, REDIRECT_CLOSE_CODE);
+    if (isRetriable(error)) {
+      const node = workarounds.needsAnyCoordinator && (await substituteFor(clientId, at));
+      if (node) return { ...node, errorCode: NO_ERROR, errorMessage: null };
+      if (workarounds.stallsWithoutMetadata) redirect.respondedWithoutLeader();
+      else if (broker.connectivity().isPartial())
+        throw new Disconnect(UNREACHABLE_BROKERS, REDIRECT_CLOSE_CODE);
     }
-    return {
-      nodeId: -1,
-      host: '',
-      port: -1,
-      ...asFinal(groupError(error, 'FindCoordinator'), at),
-    };
+    return { nodeId: -1, host: '', port: -1, ...asFinal(kafkaError(error), at) };
   }
+}
+
+/**
+ * The broker that is most likely to reach the coordinator. It forwards transactional requests, and
+ * answers JoinGroup with NOT_COORDINATOR, after which the consumer backs off and asks again.
+ */
+async function substituteFor(
+  clientId: string | null,
+  { broker, nodeOf }: CallContext,
+): Promise<KafkaNode | undefined> {
+  const cluster = await clusterOf(broker);
+  const nodes = kafkaNodes(cluster, nodeOf);
+  const chosen = oneLeaderFor(clientId, { cluster, nodes }, broker) ?? cluster.nodeId;
+  return nodes.find(({ nodeId }) => nodeId === chosen) ?? nodes[0];
 }
 
 /**

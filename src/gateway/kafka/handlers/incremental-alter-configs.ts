@@ -19,7 +19,7 @@ import {
   rejectRepeats,
   rejectUnlessTopic,
 } from '../configs.ts';
-import { adminError, NO_ERROR } from '../error-codes.ts';
+import { kafkaError, NO_ERROR } from '../error-codes.ts';
 import { isNamedTwice } from '../deduplicate-topic-names.ts';
 import { areThrottles, changeThrottles } from '../replication-throttle-configs.ts';
 
@@ -63,7 +63,7 @@ export const incrementalAlterConfigs: Handler<'IncrementalAlterConfigs'> = async
       else await broker.alterTopicConfig(resourceName, changes);
       return done;
     } catch (error) {
-      return { ...adminError(error), resourceType, resourceName };
+      return { ...kafkaError(error), resourceType, resourceName };
     }
   });
   return { responses: await Promise.all(responses) };

@@ -7,7 +7,7 @@ import type { ProducerIdentity } from '../../../model/transaction-types.ts';
 import type { KafkaRequest } from '../../../protocol/kafka/frames.ts';
 import type { CallContext, Handler } from '../handler-types.ts';
 import { NO_ERROR } from '../error-codes.ts';
-import { asFinal, atCoordinator, transactionError } from '../transactions.ts';
+import { asFinal, atCoordinator, REPEATED, transactionError } from '../transactions.ts';
 
 const FENCED_FROM = 4;
 
@@ -37,7 +37,7 @@ function identityFor(
   // because a transactional producer never gets producer id 0.
   const named =
     producerId > 0 && producerEpoch >= 0 ? { current: { producerId, producerEpoch } } : {};
-  return atCoordinator(at, (coordinator) =>
+  return atCoordinator(at, REPEATED, (coordinator) =>
     coordinator.transaction({ kind: 'init', transactionalId, timeoutMs, ...named }),
   );
 }

@@ -5,7 +5,7 @@
 import { ERRORS } from '../../../model/errors.ts';
 import type { RequestBody, ResponseDraft } from '../../../protocol/kafka/api-registry.ts';
 import type { Handler } from '../handler-types.ts';
-import { groupError, NO_ERROR } from '../error-codes.ts';
+import { kafkaError, NO_ERROR } from '../error-codes.ts';
 import { instanceIdOf } from '../group-request-conversion.ts';
 
 export const joinGroup: Handler<'JoinGroup'> = async ({ version, clientId, body }, at) => {
@@ -39,7 +39,7 @@ export const joinGroup: Handler<'JoinGroup'> = async ({ version, clientId, body 
     }
     return { ...joined, errorCode: NO_ERROR, members: joined.members.map(memberOf) };
   } catch (error) {
-    return { ...nothing, errorCode: groupError(error, 'JoinGroup').errorCode };
+    return { ...nothing, errorCode: kafkaError(error).errorCode };
   }
 };
 

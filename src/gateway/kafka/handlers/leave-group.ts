@@ -3,7 +3,7 @@
  * members, each with its own error.
  */
 import type { Handler } from '../handler-types.ts';
-import { groupErrorCode, groupError, NO_ERROR } from '../error-codes.ts';
+import { kafkaErrorCode, kafkaError, NO_ERROR } from '../error-codes.ts';
 import { instanceIdOf } from '../group-request-conversion.ts';
 
 export const leaveGroup: Handler<'LeaveGroup'> = async ({ version, body }, { broker }) => {
@@ -21,16 +21,16 @@ export const leaveGroup: Handler<'LeaveGroup'> = async ({ version, body }, { bro
       groupId: body.groupId,
       members: leaving,
     });
-    if (version < 3) return { errorCode: groupErrorCode(members[0]?.error) };
+    if (version < 3) return { errorCode: kafkaErrorCode(members[0]?.error) };
     return {
       errorCode: NO_ERROR,
       members: members.map(({ memberId, groupInstanceId = null, error }) => ({
         memberId,
         groupInstanceId,
-        errorCode: groupErrorCode(error),
+        errorCode: kafkaErrorCode(error),
       })),
     };
   } catch (error) {
-    return { errorCode: groupError(error).errorCode };
+    return { errorCode: kafkaError(error).errorCode };
   }
 };

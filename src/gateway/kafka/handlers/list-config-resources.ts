@@ -7,7 +7,7 @@ import { listConfiguredGroups } from '../../../broker/admin-operation-registry.t
 import { ERRORS } from '../../../model/errors.ts';
 import type { Handler } from '../handler-types.ts';
 import { BROKER, GROUP, TOPIC, WITHOUT_CONFIGS } from '../configs.ts';
-import { adminError, NO_ERROR } from '../error-codes.ts';
+import { kafkaError, NO_ERROR } from '../error-codes.ts';
 
 const CLIENT_METRICS = 16;
 const TYPES = [TOPIC, BROKER, GROUP, ...WITHOUT_CONFIGS];
@@ -17,7 +17,7 @@ export const listConfigResources: Handler<'ListConfigResources'> = async (
   { broker, access },
 ) => {
   const rejected = refusalOf(access, 'describe-configs', { kind: 'cluster' });
-  if (rejected !== undefined) return { ...adminError(rejected), configResources: [] };
+  if (rejected !== undefined) return { ...kafkaError(rejected), configResources: [] };
   const requested = version === 0 ? [CLIENT_METRICS] : body.resourceTypes;
   if (requested.some((type) => !TYPES.includes(type))) {
     return { errorCode: ERRORS.UNSUPPORTED_VERSION.code, configResources: [] };

@@ -3,7 +3,7 @@
  * filter.
  */
 import type { Handler } from '../handler-types.ts';
-import { groupError, NO_ERROR } from '../error-codes.ts';
+import { kafkaError, NO_ERROR } from '../error-codes.ts';
 
 export const listGroups: Handler<'ListGroups'> = async ({ body }, { broker }) => {
   const { statesFilter, typesFilter } = body;
@@ -21,6 +21,6 @@ export const listGroups: Handler<'ListGroups'> = async ({ body }, { broker }) =>
     }));
     return { errorCode: NO_ERROR, groups: listed };
   } catch (error) {
-    return { errorCode: groupError(error).errorCode, groups: [] };
+    return { errorCode: kafkaError(error).errorCode, groups: [] };
   }
 };

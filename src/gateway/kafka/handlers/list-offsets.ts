@@ -11,7 +11,7 @@ import { BrokerError } from '../../../model/errors.ts';
 import type { TopicPartition } from '../../../model/topic-partition.ts';
 import type { RequestBody, ResponseDraft } from '../../../protocol/kafka/api-registry.ts';
 import type { CallContext, Handler } from '../handler-types.ts';
-import { NO_ERROR, partitionError } from '../error-codes.ts';
+import { NO_ERROR, kafkaError } from '../error-codes.ts';
 import { isForwarded } from '../kafkajs-workaround.ts';
 
 type RequestedPartition = RequestBody<'ListOffsets'>['topics'][number]['partitions'][number];
@@ -74,7 +74,7 @@ async function find(
       leaderEpoch: found.offset === undefined ? undefined : found.leaderEpoch,
     };
   } catch (error) {
-    return { partitionIndex, errorCode: partitionError(error).errorCode };
+    return { partitionIndex, errorCode: kafkaError(error).errorCode };
   }
 }
 

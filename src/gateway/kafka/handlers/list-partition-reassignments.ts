@@ -7,7 +7,7 @@ import { listMoves } from '../../../broker/admin-operation-registry.ts';
 import type { RequestBody } from '../../../protocol/kafka/api-registry.ts';
 import { byTopic } from '../partitions-by-topic.ts';
 import type { Handler } from '../handler-types.ts';
-import { adminError, NO_ERROR } from '../error-codes.ts';
+import { kafkaError, NO_ERROR } from '../error-codes.ts';
 
 export const listPartitionReassignments: Handler<'ListPartitionReassignments'> = async (
   { body },
@@ -24,7 +24,7 @@ export const listPartitionReassignments: Handler<'ListPartitionReassignments'> =
       })),
     };
   } catch (error) {
-    return { ...adminError(error), topics: [] };
+    return { ...kafkaError(error), topics: [] };
   }
 };
 

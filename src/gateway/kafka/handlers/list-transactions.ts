@@ -4,7 +4,7 @@
  */
 import { TRANSACTION_PHASES } from '../../../api/transaction/requests.ts';
 import type { Handler } from '../handler-types.ts';
-import { groupError, NO_ERROR } from '../error-codes.ts';
+import { kafkaError, NO_ERROR } from '../error-codes.ts';
 
 /**
  * The state names that are valid in a filter. Kafka defines `Dead` and `PrepareEpochFence`, but no
@@ -31,6 +31,6 @@ export const listTransactions: Handler<'ListTransactions'> = async ({ body }, { 
       }));
     return { ...nothing, errorCode: NO_ERROR, transactionStates };
   } catch (error) {
-    return { ...nothing, errorCode: groupError(error, 'ListTransactions').errorCode };
+    return { ...nothing, errorCode: kafkaError(error).errorCode };
   }
 };

@@ -11,7 +11,7 @@ import type { OffsetToCommit, PartitionOutcome } from '../../../api/group/reques
 import { BrokerError, ERRORS } from '../../../model/errors.ts';
 import { byPartition } from '../partitions-by-topic.ts';
 import type { Handler } from '../handler-types.ts';
-import { groupErrorCode, groupError } from '../error-codes.ts';
+import { kafkaErrorCode, kafkaError } from '../error-codes.ts';
 import { identityOf, offsetsOf } from '../group-request-conversion.ts';
 
 /** Kafka's special value for the earliest offset. */
@@ -51,9 +51,9 @@ export const offsetCommit: Handler<'OffsetCommit'> = async ({ version, body }, a
     });
     const failed = located.filter((one) => 'error' in one);
     const outcomeOf = byPartition<PartitionOutcome>([...partitions, ...failed]);
-    return draftOf((name, partition) => groupErrorCode(outcomeOf(name, partition)?.error));
+    return draftOf((name, partition) => kafkaErrorCode(outcomeOf(name, partition)?.error));
   } catch (error) {
-    const { errorCode } = groupError(error);
+    const { errorCode } = kafkaError(error);
     return draftOf(() => errorCode);
   }
 };

@@ -6,7 +6,7 @@ import type { PartitionOutcome } from '../../../api/group/requests.ts';
 import { ERRORS } from '../../../model/errors.ts';
 import { byPartition } from '../partitions-by-topic.ts';
 import type { Handler } from '../handler-types.ts';
-import { groupErrorCode, groupError, NO_ERROR } from '../error-codes.ts';
+import { kafkaErrorCode, kafkaError, NO_ERROR } from '../error-codes.ts';
 import { WAIT_FOR_COORDINATOR } from '../group-request-conversion.ts';
 
 export const offsetDelete: Handler<'OffsetDelete'> = async ({ body }, { broker }) => {
@@ -39,12 +39,12 @@ export const offsetDelete: Handler<'OffsetDelete'> = async ({ body }, { broker }
         partitions: partitions.map(({ partitionIndex }) => ({
           partitionIndex,
           errorCode: isThere(name, partitionIndex)
-            ? groupErrorCode(outcomeOf(name, partitionIndex)?.error)
+            ? kafkaErrorCode(outcomeOf(name, partitionIndex)?.error)
             : ERRORS.UNKNOWN_TOPIC_OR_PARTITION.code,
         })),
       })),
     };
   } catch (error) {
-    return { errorCode: groupError(error).errorCode, topics: [] };
+    return { errorCode: kafkaError(error).errorCode, topics: [] };
   }
 };

@@ -13,7 +13,7 @@ import { BrokerError, ERRORS } from '../../../model/errors.ts';
 import type { RequestBody, ResponseDraft } from '../../../protocol/kafka/api-registry.ts';
 import { byPartition, byTopic } from '../partitions-by-topic.ts';
 import type { CallContext, Handler } from '../handler-types.ts';
-import { groupError, NO_ERROR } from '../error-codes.ts';
+import { isRetriable, kafkaError, NO_ERROR } from '../error-codes.ts';
 import { WAIT_FOR_COORDINATOR } from '../group-request-conversion.ts';
 import { NO_ID, unknownTopicId } from '../topic-ids.ts';
 
@@ -56,8 +56,9 @@ async function fetchGroup(
     const names = topics && (await namesOf(topics, version, context.broker));
     return await fetchNamed(requested, names, version, context);
   } catch (error) {
-    const isPartial = context.broker.connectivity().isPartial();
-    const { errorCode } = groupError(error, isPartial ? 'OffsetFetchInSplit' : 'OffsetFetch');
+    const { errorCode } = kafkaError(error);
+    // The client will ask again, but the coordinator may be on a broker that only the client reaches.
+    if (isRetriable(error)) context.redirect.respondedWithoutLeader();
     const failed = version === 1 ? (topics ?? []) : [];
     return { groupId, errorCode, topics: failed.map((topic) => failedTopic(topic, errorCode)) };
   }
@@ -77,7 +78,7 @@ async function namesOf(
     topics.map(({ name, topicId }) => (version >= 10 ? own.topicName(topicId) : name));
   const names = lookUp();
   if (!names.includes(undefined)) return names;
-  await own.metadataCaughtUp().catch(rejectAsLoading);
+  await own.metadataCaughtUp();
   return lookUp();
 }
 
@@ -152,7 +153,7 @@ async function withIds(
   };
   let described = await describe();
   if (topics.some(({ name }) => described.get(name!)?.topicId === undefined)) {
-    await broker.own.metadataCaughtUp().catch(rejectAsLoading);
+    await broker.own.metadataCaughtUp();
     described = await describe();
   }
   return topics.flatMap((topic) => {
@@ -161,12 +162,6 @@ async function withIds(
     if (!isKnown) throw new BrokerError('COORDINATOR_LOAD_IN_PROGRESS');
     return found.topicId === undefined ? [] : [{ ...topic, topicId: found.topicId }];
   });
-}
-
-/** Converts a broker error to COORDINATOR_LOAD_IN_PROGRESS, which all clients retry. */
-function rejectAsLoading(error: unknown): never {
-  if (!(error instanceof BrokerError)) throw error;
-  throw new BrokerError('COORDINATOR_LOAD_IN_PROGRESS');
 }
 
 function partitionOf(

@@ -5,7 +5,7 @@
 import type { RequestBody, ResponseDraft } from '../../../protocol/kafka/api-registry.ts';
 import type { TopicPartition } from '../../../model/topic-partition.ts';
 import type { CallContext, Handler } from '../handler-types.ts';
-import { NO_ERROR, partitionError } from '../error-codes.ts';
+import { NO_ERROR, kafkaError } from '../error-codes.ts';
 
 type RequestedPartition =
   RequestBody<'OffsetForLeaderEpoch'>['topics'][number]['partitions'][number];
@@ -37,6 +37,6 @@ async function endOf(
       endOffset: end?.endOffset,
     };
   } catch (error) {
-    return { partition, errorCode: partitionError(error).errorCode };
+    return { partition, errorCode: kafkaError(error).errorCode };
   }
 }

@@ -19,7 +19,7 @@ import {
 import { isInTransaction } from '../../../record/transaction-marker.ts';
 import { CLOSE } from '../../websocket-close-codes.ts';
 import { Disconnect, type CallContext, type Handler } from '../handler-types.ts';
-import { NO_ERROR, produceError } from '../error-codes.ts';
+import { NO_ERROR, kafkaError } from '../error-codes.ts';
 import { LeaderHints } from '../leader-hints.ts';
 import { unknownTopicId, withoutName } from '../topic-ids.ts';
 import { forOlderVersion } from '../transactions.ts';
@@ -144,6 +144,7 @@ function startWrite(
       // that case, so that the write needs no permission for that id.
       transaction: transaction && isInTransaction(records) ? transaction : undefined,
       resumesSequence: true,
+      wrapsEarly: at.workarounds.wrapsSequenceEarly,
       isEarliest,
       origin: at.writeOrder.origin,
     };
@@ -178,7 +179,7 @@ async function write(
     };
   } catch (error) {
     const reported = version < IDS_FROM ? error : withoutName(error, topic, at.access);
-    const rejection = produceError(
+    const rejection = kafkaError(
       forOlderVersion(reported, { fenced: false, abortable: version >= ABORTABLE_FROM }),
     );
     const currentLeader =

@@ -4,7 +4,7 @@
  */
 import { BrokerError } from '../../../model/errors.ts';
 import type { Handler } from '../handler-types.ts';
-import { adminError } from '../error-codes.ts';
+import { kafkaError } from '../error-codes.ts';
 import { findVoter, rejectOtherCluster, VOTER_NOT_FOUND } from '../voter-checks.ts';
 
 export const removeRaftVoter: Handler<'RemoveRaftVoter'> = async ({ body }, at) => {
@@ -24,6 +24,6 @@ export const removeRaftVoter: Handler<'RemoveRaftVoter'> = async ({ body }, at) 
       `Broker ${voterId} remains a voter while it belongs to the cluster; to remove it permanently, so that another broker takes over, run: npx flotilla broker remove ${voterId}`,
     );
   } catch (error) {
-    return adminError(error);
+    return kafkaError(error);
   }
 };

@@ -3,7 +3,7 @@
  * request with share session epoch -1 also closes the share session.
  */
 import type { Handler } from '../handler-types.ts';
-import { groupError, NO_ERROR } from '../error-codes.ts';
+import { kafkaError, NO_ERROR } from '../error-codes.ts';
 import { LeaderHints } from '../leader-hints.ts';
 import {
   acknowledge,
@@ -34,6 +34,6 @@ export const shareAcknowledge: Handler<'ShareAcknowledge'> = async ({ body }, at
     const nodeEndpoints = hints.endpoints;
     return { errorCode: NO_ERROR, acquisitionLockTimeoutMs: lockMs, responses, nodeEndpoints };
   } catch (error) {
-    return { ...groupError(error), responses: [], nodeEndpoints: [] };
+    return { ...kafkaError(error), responses: [], nodeEndpoints: [] };
   }
 };

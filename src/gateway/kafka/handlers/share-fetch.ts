@@ -8,7 +8,7 @@ import { BrokerError, type ErrorName } from '../../../model/errors.ts';
 import type { RequestBody, ResponseDraft } from '../../../protocol/kafka/api-registry.ts';
 import type { FetchedPartition } from '../../../api/share/requests.ts';
 import type { CallContext, Handler } from '../handler-types.ts';
-import { errorNamed, groupError, NO_ERROR, partitionError } from '../error-codes.ts';
+import { errorNamed, kafkaError, NO_ERROR } from '../error-codes.ts';
 import { LeaderHints } from '../leader-hints.ts';
 import {
   acknowledge,
@@ -35,11 +35,10 @@ const BATCH_OPTIMISED = 0;
 const RECORD_LIMIT = 1;
 const NO_BYTES = new Uint8Array(0);
 
-/** The partition errors that clients handle. The Java consumer throws on any other. */
-const KNOWN_TO_CLIENTS: ReadonlySet<ErrorName> = new Set<ErrorName>([
-  ...(['NOT_LEADER_OR_FOLLOWER', 'LEADER_NOT_AVAILABLE', 'KAFKA_STORAGE_ERROR'] as const),
-  ...(['UNKNOWN_TOPIC_OR_PARTITION', 'UNKNOWN_TOPIC_ID', 'TOPIC_AUTHORIZATION_FAILED'] as const),
-  ...(['FENCED_LEADER_EPOCH', 'CORRUPT_MESSAGE', 'UNKNOWN_SERVER_ERROR'] as const),
+/** The final errors that reach the application. Those about the member pass once it has rejoined. */
+const REPORTED: ReadonlySet<ErrorName> = new Set<ErrorName>([
+  ...(['TOPIC_AUTHORIZATION_FAILED', 'GROUP_AUTHORIZATION_FAILED'] as const),
+  ...(['INVALID_REQUEST', 'UNKNOWN_SERVER_ERROR'] as const),
 ]);
 
 interface Found extends SessionPartition {
@@ -78,7 +77,7 @@ export const shareFetch: Handler<'ShareFetch'> = async ({ body }, at) => {
     return { errorCode: NO_ERROR, acquisitionLockTimeoutMs, responses, nodeEndpoints };
   } catch (error) {
     return {
-      ...groupError(error),
+      ...kafkaError(error),
       acquisitionLockTimeoutMs: 0,
       responses: [],
       nodeEndpoints: [],
@@ -188,18 +187,8 @@ async function draftOf(
     const acquiredRecords = outcome.acquired.map((one) => ({ ...one, deliveryCount: one.attempt }));
     return { ...draft, records: outcome.batches, acquiredRecords };
   }
-  if (KNOWN_TO_CLIENTS.has(outcome.errorName) || isFinal(outcome)) {
-    return { ...draft, ...(await errorFields(outcome, one, context)) };
-  }
-  // Report any other error, such as a coordinator change, as NOT_LEADER_OR_FOLLOWER. The response
-  // does not name a new leader, so the client waits for new metadata and retries.
-  return {
-    ...draft,
-    ...partitionError(new BrokerError('NOT_LEADER_OR_FOLLOWER', outcome.message)),
-  };
-}
-
-/** True if a retry would not help. */
-function isFinal({ errorName }: BrokerError): boolean {
-  return errorName === 'INVALID_REQUEST' || errorName === 'GROUP_AUTHORIZATION_FAILED';
+  const { retriable, errorName, message } = outcome;
+  const isReported = retriable || REPORTED.has(errorName);
+  const error = isReported ? outcome : new BrokerError('NOT_LEADER_OR_FOLLOWER', message);
+  return { ...draft, ...(await errorFields(error, one, context)) };
 }

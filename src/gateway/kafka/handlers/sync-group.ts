@@ -3,7 +3,7 @@
  * the protocol.
  */
 import type { Handler } from '../handler-types.ts';
-import { groupError, NO_ERROR } from '../error-codes.ts';
+import { kafkaError, NO_ERROR } from '../error-codes.ts';
 import { identityOf } from '../group-request-conversion.ts';
 
 export const syncGroup: Handler<'SyncGroup'> = async ({ body }, at) => {
@@ -24,7 +24,7 @@ export const syncGroup: Handler<'SyncGroup'> = async ({ body }, at) => {
     );
     return { ...synced, errorCode: NO_ERROR };
   } catch (error) {
-    return { errorCode: groupError(error, 'SyncGroup').errorCode, assignment: NOTHING };
+    return { errorCode: kafkaError(error).errorCode, assignment: NOTHING };
   }
 };
 

@@ -2,18 +2,12 @@
  * TxnOffsetCommit v0-5: commits offsets that take effect when the transaction commits. From v5 it
  * also adds the group to the transaction.
  */
-import { BrokerError } from '../../../model/errors.ts';
 import { byPartition } from '../partitions-by-topic.ts';
 import type { Handler } from '../handler-types.ts';
-import { groupErrorCode } from '../error-codes.ts';
+import { kafkaErrorCode } from '../error-codes.ts';
 import { identityOf, offsetsOf } from '../group-request-conversion.ts';
-import { atCoordinator, transactionError } from '../transactions.ts';
+import { atCoordinator, transactionError, UNREPEATED } from '../transactions.ts';
 
-/**
- * The first API version for which the broker returns COORDINATOR_LOAD_IN_PROGRESS. Clients that use
- * older versions treat that error as fatal (KAFKA-7296).
- */
-const LOADING_FROM = 2;
 const ABORTABLE_FROM = 4;
 const ADDS_FROM = 5;
 
@@ -29,7 +23,7 @@ export const txnOffsetCommit: Handler<'TxnOffsetCommit'> = async ({ version, bod
     })),
   });
   try {
-    const { partitions } = await atCoordinator(at, (coordinator) =>
+    const { partitions } = await atCoordinator(at, UNREPEATED, (coordinator) =>
       coordinator.group({
         kind: 'commit-offsets',
         ...identityOf(body),
@@ -43,22 +37,10 @@ export const txnOffsetCommit: Handler<'TxnOffsetCommit'> = async ({ version, bod
       }),
     );
     const outcomeOf = byPartition(partitions);
-    return draftOf((...tp) => groupErrorCode(outcomeOf(...tp)?.error));
+    return draftOf((...tp) => kafkaErrorCode(outcomeOf(...tp)?.error));
   } catch (error) {
     const known = { fenced: false, abortable: version >= ABORTABLE_FROM };
-    const { errorCode } = transactionError(asRetriable(error, version), known);
+    const { errorCode } = transactionError(error, known);
     return draftOf(() => errorCode);
   }
 };
-
-/**
- * Maps CONCURRENT_TRANSACTIONS and COORDINATOR_LOAD_IN_PROGRESS to an error that clients retry in
- * this API version. Clients do not expect CONCURRENT_TRANSACTIONS from a group coordinator at all.
- */
-function asRetriable(error: unknown, version: number): unknown {
-  const name = error instanceof BrokerError ? error.errorName : undefined;
-  if (name !== 'CONCURRENT_TRANSACTIONS' && name !== 'COORDINATOR_LOAD_IN_PROGRESS') return error;
-  return new BrokerError(
-    version < LOADING_FROM ? 'COORDINATOR_NOT_AVAILABLE' : 'COORDINATOR_LOAD_IN_PROGRESS',
-  );
-}

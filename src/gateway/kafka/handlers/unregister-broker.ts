@@ -3,7 +3,7 @@ import { setBrokerState } from '../../../broker/admin-operation-registry.ts';
 import { BrokerError } from '../../../model/errors.ts';
 import { nodeId } from '../../../model/ids.ts';
 import type { Handler } from '../handler-types.ts';
-import { adminError, NO_ERROR } from '../error-codes.ts';
+import { kafkaError, NO_ERROR } from '../error-codes.ts';
 
 export const unregisterBroker: Handler<'UnregisterBroker'> = async ({ body }, { broker }) => {
   const { brokerId } = body;
@@ -14,6 +14,6 @@ export const unregisterBroker: Handler<'UnregisterBroker'> = async ({ body }, { 
     await broker.ask(setBrokerState, { nodeId: nodeId(brokerId), state: 'removed' });
     return { errorCode: NO_ERROR, errorMessage: null };
   } catch (error) {
-    return adminError(error);
+    return kafkaError(error);
   }
 };

@@ -6,7 +6,7 @@ import { BrokerError } from '../../../model/errors.ts';
 import type { TopicPartition } from '../../../model/topic-partition.ts';
 import type { RequestBody } from '../../../protocol/kafka/api-registry.ts';
 import type { CallContext, Handler } from '../handler-types.ts';
-import { NO_ERROR, partitionError } from '../error-codes.ts';
+import { NO_ERROR, kafkaError } from '../error-codes.ts';
 
 type Marker = RequestBody<'WriteTxnMarkers'>['markers'][number];
 
@@ -37,6 +37,6 @@ async function abort(tp: TopicPartition, marker: Marker, { broker }: CallContext
     });
     return NO_ERROR;
   } catch (error) {
-    return partitionError(error).errorCode;
+    return kafkaError(error).errorCode;
   }
 }

@@ -186,3 +186,7 @@ test.each([
     expect(workaroundsAfter(handshake(1), read).forwardsReads).toBe(expected);
   },
 );
+
+test('@platformatic/kafka is recognized after the ApiVersions request that precedes its login', () => {
+  expect(workaroundsAfter(handshake(1), produceIn(11))).toHaveProperty('failsOnLeaderHints');
+});

@@ -40,7 +40,8 @@ function nameOnlyAuthentication(clock: () => Clock, lastsMs?: number): Authentic
               if (name === 'nobody') {
                 throw new BrokerError('SASL_AUTHENTICATION_FAILED', 'Nobody may not come in.');
               }
-              if (name === 'early') throw new BrokerError('NETWORK_EXCEPTION', 'Too early.');
+              if (name === 'early' || (name === 'soon' && clock().monotonic() < 3000))
+                throw new BrokerError('NETWORK_EXCEPTION', 'Too early.');
               const expires = lastsMs === undefined ? {} : { expiresAtMs: clock().now() + lastsMs };
               const principal = { name, shownBy: 'password' as const, ...client, ...expires };
               return { reply: utf8(`hello ${name}`), principal };
@@ -327,4 +328,38 @@ describe('after a transactional producer has written on a newer connection', () 
       expect(await writeOnOlder()).toBe(state);
     },
   );
+});
+
+describe('kafkajs, which never repeats a login', () => {
+  async function after(seconds: number, name: string): Promise<SessionWorld> {
+    const world = worldRequiringLogin();
+    world.ask('SaslHandshake', 1, { mechanism: 'NAME' });
+    world.ask('SaslAuthenticate', 1, { authBytes: utf8(name) });
+    await settle();
+    for (let second = 0; second < seconds; second += 1) {
+      world.clock.advance(1000);
+      await settle();
+    }
+    return world;
+  }
+
+  it('waits until the login can be checked', async () => {
+    const world = await after(3, 'soon');
+    expect(world.take().map(({ body }) => body)).toMatchObject([{}, { errorCode: 0 }]);
+  });
+
+  it('waits for eight seconds at most', async () => {
+    expect((await after(7, 'early')).isEnded).toBe(false);
+    expect((await after(8, 'early')).isEnded).toBe(true);
+  });
+
+  it.each(['ann', 'more'])('has a second to send "%s" to a stopping broker', async (message) => {
+    const world = await after(0, 'more');
+    world.session.drain();
+    world.ask('SaslAuthenticate', 1, { authBytes: utf8(message) });
+    await settle();
+    expect(world.take()).toHaveLength(3);
+    world.clock.advance(1000);
+    expect(world.isEnded).toBe(true);
+  });
 });

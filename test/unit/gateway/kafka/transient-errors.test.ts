@@ -24,7 +24,7 @@ const TRANSIENT_ERRORS: readonly ErrorName[] = [
 
 interface Asked {
   readonly draft: object;
-  /** The errors that both the Java consumer and kafkajs retry for this request. */
+  /** The errors that the Java consumer, librdkafka and kafkajs all retry for this request. */
   readonly known: readonly ErrorName[];
 }
 
@@ -46,7 +46,7 @@ const REQUESTS: Partial<Record<ApiName, Asked>> = {
   Heartbeat: { draft: MEMBER, known: ['COORDINATOR_NOT_AVAILABLE', 'NOT_COORDINATOR'] },
   OffsetFetch: {
     draft: { groupId: 'g', topics: [], groups: [{ groupId: 'g', topics: [] }] },
-    known: ['COORDINATOR_LOAD_IN_PROGRESS', 'NOT_COORDINATOR'],
+    known: ['COORDINATOR_LOAD_IN_PROGRESS'],
   },
   OffsetCommit: {
     draft: {

@@ -1,0 +1,129 @@
+// Goal: during a passing fault, a Kafka client gets no response that it takes as final.
+// Method: three simulated brokers, and the requests of each client. `npm run suite -- client-faults`
+// runs the real clients.
+import { describe, expect, test } from 'vitest';
+import { hostOf } from '../../../src/sim/sim-cluster.ts';
+import { ProfiledClient, type ProfileName } from '../../support/kafka-client-profiles.ts';
+import { nameOf } from '../../support/kafka-gateway-world.ts';
+import { batchOf, inWorld, pause, readAll, type World } from '../../support/sim-broker.ts';
+
+const ORDERS = { topic: 'orders', partition: 0 };
+
+interface FaultWorld extends World {
+  readonly isolate: (broker: number) => void;
+  readonly wait: (ms: number) => Promise<void>;
+  readonly connect: (name: ProfileName, broker: number) => Promise<ProfiledClient>;
+}
+
+/** Broker 1 is the controller, and leads `orders`. */
+function withOrders(script: (world: FaultWorld) => Promise<void>): Promise<void> {
+  const settings = { 'auto.create.topics.enable': true };
+  return inWorld({ brokers: 3, hasGateways: true, settings }, async (world) => {
+    const { cluster, simulation } = world;
+    await cluster.broker(1).createTopic({ name: 'orders', placed: [[1, 2, 3]] });
+    await cluster.broker(1).findCoordinator('any');
+    await cluster.broker(1).findTransactionCoordinator('pay');
+    await pause(simulation, 1000);
+    await script({
+      ...world,
+      isolate: (broker) => {
+        for (const other of cluster.ids.filter((id) => id !== broker))
+          simulation.network.partition(hostOf(broker), hostOf(other));
+      },
+      wait: (ms) => pause(simulation, ms),
+      connect: (name, broker) => ProfiledClient.connect(world, name, { broker }),
+    });
+  });
+}
+
+describe('kafkajs', () => {
+  async function inTransaction({ connect }: FaultWorld) {
+    const client = await connect('kafkajs', 2);
+    const producer = await client.start();
+    await client.add(producer, ORDERS);
+    await client.write(producer, ORDERS, 'a');
+    return { client, producer };
+  }
+
+  test.each([6000, 15_000])('commits although the disks stall for %i ms', (stallMs) =>
+    withOrders(async (world) => {
+      const { cluster, simulation, wait } = world;
+      const { client, producer } = await inTransaction(world);
+      const disks = cluster.ids.map((id) => simulation.disk(hostOf(id)));
+      for (const disk of disks) disk.syncDelayMs = stallMs;
+      const ended = client.end(producer, 'commit');
+      await wait(1000);
+      for (const disk of disks) disk.syncDelayMs = 1;
+      expect(await ended).toBe('ok');
+      await wait(3000);
+      expect(await readAll(cluster.broker(1), 'orders')).toHaveLength(1);
+    }),
+  );
+
+  test('gets an unknown outcome within its timeout if the coordinator stays out of reach', () =>
+    withOrders(async (world) => {
+      const { client, producer } = await inTransaction(world);
+      world.isolate(2);
+      const startMs = world.simulation.now;
+      expect(await client.end(producer, 'commit')).toMatch(/^(NOT_COORDINATOR|.*NOT_AVAILABLE)$/);
+      expect(world.simulation.now - startMs).toBeGreaterThan(20_000);
+      expect(world.simulation.now - startMs).toBeLessThan(27_000);
+    }));
+
+  test('is not held for long by an isolated broker in a request that it can repeat', () =>
+    withOrders(async (world) => {
+      const { client, producer } = await inTransaction(world);
+      world.isolate(2);
+      await world.wait(1500);
+      const startMs = world.simulation.now;
+      expect(await client.add(producer, ORDERS)).not.toBe('ok');
+      expect(world.simulation.now - startMs).toBeLessThan(8000);
+    }));
+
+  test.each([0, 1])('is given another broker as the coordinator of key type %i', (keyType) =>
+    withOrders(async ({ isolate, wait, connect }) => {
+      isolate(2);
+      await wait(5000);
+      const { raw } = await connect('kafkajs', 2);
+      const found = await raw.ask('FindCoordinator', 2, { key: 'pay', keyType });
+      expect(nameOf(found)).toBe('ok');
+      expect([1, 3]).toContain(found.nodeId);
+    }),
+  );
+});
+
+describe('librdkafka', () => {
+  test('may retry a forwarded write whose leader fails', () =>
+    withOrders(async ({ isolate, connect }) => {
+      const { raw } = await connect('librdkafka', 2);
+      isolate(1);
+      const topicData = [{ name: 'orders', partitionData: [{ index: 0, records: batchOf('a') }] }];
+      const { responses } = await raw.ask('Produce', 7, { acks: -1, timeoutMs: 30_000, topicData });
+      expect(nameOf(responses[0]!.partitionResponses[0]!)).toBe('REQUEST_TIMED_OUT');
+    }));
+
+  test('may ask again for a new topic if the controller fails while creating it', () =>
+    withOrders(async ({ isolate, connect }) => {
+      const { raw } = await connect('librdkafka', 2);
+      isolate(1);
+      const request = { topics: [{ name: 'new' }], allowAutoTopicCreation: true };
+      const { topics } = await raw.ask('Metadata', 4, request);
+      expect(nameOf(topics[0]!)).toBe('LEADER_NOT_AVAILABLE');
+    }));
+
+  test('gets the Metadata response behind FindCoordinator before an isolated broker closes', () =>
+    withOrders(async ({ isolate, wait, connect, simulation }) => {
+      isolate(2);
+      await wait(5000);
+      const { raw } = await connect('librdkafka', 2);
+      const startMs = simulation.now;
+      const [found] = await Promise.all([
+        raw.ask('FindCoordinator', 2, { key: 'any' }),
+        raw.ask('Metadata', 13, { topics: [{ name: 'orders' }], allowAutoTopicCreation: false }),
+      ]);
+      expect(nameOf(found)).toBe('COORDINATOR_NOT_AVAILABLE');
+      expect(simulation.now - startMs).toBeLessThan(200);
+      await wait(600);
+      expect(raw.isClosed).toBe(true);
+    }));
+});
