@@ -131,7 +131,7 @@ describe('idempotent producers', () => {
       const { cluster } = world;
       // A partition with this many producers lets a new one start at any sequence.
       await writeOnceEach(world, 0, 100);
-      const leader = await leaderOf(cluster.broker(1), TOPIC);
+      const leader = (await leaderOf(cluster.broker(1), TOPIC))!;
       const { raw } = await ProfiledClient.connect(world, name, { broker: (leader % 3) + 1 });
       const send = async (sequence: number, count = 1): Promise<string> => {
         const records = producedBatch({ id: LONG_LIVED, sequence, count });

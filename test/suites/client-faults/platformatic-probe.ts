@@ -44,7 +44,9 @@ const consume: Run = async (command, report) => {
 
 const transact: Run = async (command, report) => {
   const { clientId: transactionalId, topic } = command;
-  const producer = new Producer({ ...optionsOf(command), idempotent: true, transactionalId });
+  // By default, a transaction times out after five seconds, which fences the producer for good.
+  const options = { idempotent: true, transactionalId, timeout: 60_000 };
+  const producer = new Producer({ ...optionsOf(command), ...options });
   await repeat(async (count) => {
     const value = Buffer.from(String(count));
     const transaction = await untilDone(() => producer.beginTransaction(), report);
@@ -59,8 +61,7 @@ const transact: Run = async (command, report) => {
     } catch (error) {
       report('log', error);
       report('aborted', count);
-      // After the transaction's timeout, the abort fails and the producer initializes itself again.
-      await transaction.abort().catch((refusal: unknown) => report('log', refusal));
+      await transaction.abort();
     }
   });
 };

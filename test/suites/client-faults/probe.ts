@@ -1,6 +1,7 @@
 /**
  * A probe is a process that runs clients of one library. They have their default settings, except
- * that consumers start at the earliest offset. It starts a client for each line of its input:
+ * that consumers start at the earliest offset, and where a probe says why not. It starts a client for
+ * each line of its input:
  *
  *   produce|consume|transact CLIENT_ID TOPIC ADDRESS,ADDRESS,... USER PASSWORD
  *

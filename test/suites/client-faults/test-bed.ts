@@ -55,7 +55,10 @@ export async function startTestBed(
       'num.partitions': 3,
     },
     settingsOf: ({ host, httpPort, kafkaPort }) => ({
-      ...{ 'kafka.host': null, 'kafka.port': null, 'http.host': null, 'http.port': null },
+      'kafka.host': null,
+      'kafka.port': null,
+      'http.host': null,
+      'http.port': null,
       listeners: `SASL_PLAINTEXT://${host}:${kafkaPort}`,
       'http.listeners': `ADMIN://${host}:${httpPort},SASL_PLAINTEXT://${host}:${LOGIN_PORT}`,
     }),

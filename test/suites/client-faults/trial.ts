@@ -9,7 +9,7 @@ export const RECOVERY_MS_MAX = 60_000;
 export const GAP_MS_MAX = 15_000;
 export const CUT_MS = 25_000;
 /** Only ends a wait for a client that hangs. */
-const WAIT_MS_MAX = 60_000;
+const WAIT_MS_MAX = 120_000;
 const EARLY_MS = 700;
 const LATE_MS = 4000;
 

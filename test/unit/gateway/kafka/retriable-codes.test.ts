@@ -58,8 +58,11 @@ it('treats the acknowledgements in a ShareFetch as a write', () => {
   const call = { name: 'ShareFetch', version: 1, correlationId: 1 } as const;
   const { code } = ERRORS.NETWORK_EXCEPTION;
   const partition = {
-    ...{ partitionIndex: 0, errorCode: code, acknowledgeErrorCode: code },
-    ...{ records: new Uint8Array(0), acquiredRecords: [] },
+    partitionIndex: 0,
+    errorCode: code,
+    acknowledgeErrorCode: code,
+    records: new Uint8Array(0),
+    acquiredRecords: [],
     currentLeader: { leaderId: -1, leaderEpoch: -1 },
   };
   const responses = [{ topicId: NO_ID, partitions: [partition] }];

@@ -337,7 +337,7 @@ describe('kafkajs, which never repeats a login', () => {
     world.ask('SaslAuthenticate', 1, { authBytes: utf8(name) });
     await settle();
     for (let second = 0; second < seconds; second += 1) {
-      world.clock.advance(1000);
+      world.clock.pass(1000);
       await settle();
     }
     return world;
@@ -359,7 +359,7 @@ describe('kafkajs, which never repeats a login', () => {
     world.ask('SaslAuthenticate', 1, { authBytes: utf8(message) });
     await settle();
     expect(world.take()).toHaveLength(3);
-    world.clock.advance(1000);
+    world.clock.pass(1000);
     expect(world.isEnded).toBe(true);
   });
 });
