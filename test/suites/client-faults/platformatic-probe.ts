@@ -34,18 +34,23 @@ const produce: Run = async (command, report) => {
 const consume: Run = async (command, report) => {
   const consumer = new Consumer({ ...optionsOf(command), groupId: command.clientId });
   consumer.on('error', (error: unknown) => report('stopped', error));
-  const from = { mode: 'committed', fallbackMode: 'earliest' } as const;
+  // Autocommit also covers the records that a failed stream has not delivered.
+  const from = { mode: 'committed', fallbackMode: 'earliest', autocommit: false } as const;
   const open = () => consumer.consume({ topics: [command.topic], ...from });
   // A stream retries at the old leader, so it ends whenever a leader moves. The consumer stays.
   await untilDone(async () => {
-    for await (const { partition, value } of await open()) report('read', partition, value);
+    for await (const message of await open()) {
+      report('read', message.partition, message.value);
+      if (message.offset % 20n === 0n) await message.commit();
+    }
   }, report);
 };
 
 const transact: Run = async (command, report) => {
   const { clientId: transactionalId, topic } = command;
   // By default, a transaction times out after five seconds, which fences the producer for good.
-  const options = { idempotent: true, transactionalId, timeout: 60_000 };
+  // A write is also retried at the old leader without end.
+  const options = { idempotent: true, transactionalId, timeout: 60_000, retries: 3 };
   const producer = new Producer({ ...optionsOf(command), ...options });
   await repeat(async (count) => {
     const value = Buffer.from(String(count));
