@@ -49,8 +49,7 @@ const consume: Run = async (command, report) => {
 const transact: Run = async (command, report) => {
   const { clientId: transactionalId, topic } = command;
   // By default, a transaction times out after five seconds, which fences the producer for good.
-  // A write is also retried at the old leader without end.
-  const options = { idempotent: true, transactionalId, timeout: 60_000, retries: 3 };
+  const options = { idempotent: true, transactionalId, timeout: 60_000 };
   const producer = new Producer({ ...optionsOf(command), ...options });
   await repeat(async (count) => {
     const value = Buffer.from(String(count));
