@@ -1,12 +1,7 @@
 /** Shared by all commands: the `--json` option, text or JSON output, and retries during an election. */
 import { Option, type Command } from 'commander';
 import type { BrokerApi } from '../api/broker-api.ts';
-import {
-  addBrokerOption,
-  resolveBrokerUrls,
-  withCluster,
-  type BrokerOption,
-} from './connect/broker-urls.ts';
+import { addBrokerOption, withCluster, type BrokerOption } from './connect/broker-urls.ts';
 import {
   mayReadAgain,
   mayWriteAgain,
@@ -98,12 +93,10 @@ export async function inspectCluster<T>(
   option: BrokerOption,
   read: (broker: BrokerApi) => Promise<T>,
 ): Promise<T> {
-  const startedMs = performance.now();
-  let attemptsLeft = resolveBrokerUrls(option).urls.length;
+  let startedMs: number | undefined;
   return await readFromCluster(option, async (broker) => {
-    attemptsLeft -= 1;
-    if (attemptsLeft >= 0 || performance.now() - startedMs < CURRENT_WAIT_MS)
-      return await read(broker);
+    startedMs ??= performance.now();
+    if (performance.now() - startedMs < CURRENT_WAIT_MS) return await read(broker);
     let isStale = false;
     const result = await read(allowingStale(broker, () => (isStale = true)));
     if (isStale) printNotice(STALE_NOTICE);

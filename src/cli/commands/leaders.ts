@@ -82,7 +82,7 @@ async function watch(
       if (error) throw new BrokerError('LEADER_NOT_AVAILABLE', error.message);
       return described;
     };
-    const topics = await retrying(() => client.use(describe), {
+    const topics = await retrying(() => client.poll(describe), {
       giveUpAfterMs: WATCH_SILENCE_MS_MAX,
       mayRepeat: mayReadAgain,
       signal: interrupted,

@@ -170,13 +170,16 @@ export function retryingCalls(client: Pick<ClusterClient, 'use'>): RestoreJob['u
       printNotice(`Waiting for the cluster. ${reason} See: npx flotilla cluster health`);
     }, PROGRESS_EVERY_MS);
     try {
-      return await retrying(() => client.use((broker) => call(broker as BrokerApi & ShareApi)), {
-        giveUpAfterMs: RETRY_MS_MAX,
-        mayRepeat: (error) => {
-          reason = messageOf(error);
-          return mayReadAgain(error);
+      return await retrying(
+        () => client.use((broker: BrokerApi) => call(broker as BrokerApi & ShareApi)),
+        {
+          giveUpAfterMs: RETRY_MS_MAX,
+          mayRepeat: (error) => {
+            reason = messageOf(error);
+            return mayReadAgain(error);
+          },
         },
-      });
+      );
     } finally {
       clearInterval(timer);
     }

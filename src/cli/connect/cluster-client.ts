@@ -1,19 +1,21 @@
 /**
  * A connection to any one broker of a cluster, which reconnects when needed.
  *
- * `use` runs one operation and never retries it. If the broker does not know the leader, the next
- * call goes to another broker. For operations that are safe to repeat, call `retrying`.
+ * `use` runs one operation and never retries it. If the broker may be cut off (api/broker-choice.ts),
+ * the next call goes to another one. For operations that are safe to repeat, call `retrying`.
  */
 import type { BrokerApi } from '../../api/broker-api.ts';
 import { systemClock } from '../../client/system-clock.ts';
 import type { BrokerError } from '../../model/errors.ts';
-import { retry } from '../../platform/timers.ts';
+import { retry, withTimeout } from '../../platform/timers.ts';
 import { CliError } from '../cli-error.ts';
-import { ConnectionFactory, isLoginRejected } from './connection-factory.ts';
+import { isLoginRejected } from './connection-factory.ts';
 import { tlsFaultIn } from './tls.ts';
+import { ISOLATION_ERRORS, reachesController } from '../../api/broker-choice.ts';
 
 /** The part of a connection that this file needs. */
 export interface Connection extends BrokerApi {
+  readonly url: string;
   readonly closed: Promise<string>;
   close(): Promise<void>;
 }
@@ -51,22 +53,38 @@ function rejectionIn(cause: unknown): { sentence: string; next: string } | undef
 /** Runs one call on whichever broker is connected. */
 export type UseBroker = <T>(call: (broker: BrokerApi) => Promise<T>) => Promise<T>;
 
-interface Link {
-  readonly opening: Promise<Connection>;
+interface Link<C extends Connection = Connection> {
+  readonly opening: Promise<C>;
+  /** Undefined until it is open. */
+  url?: string;
   callsInFlight: number;
   isLeft: boolean;
 }
 
-export class ClusterClient {
-  readonly urls: readonly string[];
-  private readonly connect: Connect;
-  private link: Link | undefined;
-  /** Index of the URL that is tried first. */
-  private first = 0;
+const SILENCE_MS_MAX = 5000;
+/** The other brokers have this long to respond, or several times what the first one took. */
+const SEARCH_MS_MIN = 1000;
+const SEARCH_FACTOR = 4;
+/** If no broker reaches a controller, a search for each retry would only slow the command down. */
+const SEARCH_PAUSE_MS = 3000;
 
-  constructor(urls: readonly string[], connect: Connect = new ConnectionFactory().connect) {
+export class ClusterClient<C extends Connection = Connection> {
+  readonly urls: readonly string[];
+  private readonly connect: (urls: readonly string[]) => Promise<C>;
+  private link: Link<C> | undefined;
+  /** The URLs in the order in which they are tried. */
+  private order: readonly string[];
+  private searchAtMs = 0;
+
+  constructor(urls: readonly string[], connect: (urls: readonly string[]) => Promise<C>) {
     this.urls = urls;
+    this.order = urls;
     this.connect = connect;
+  }
+
+  /** Adds brokers for when those that the user named fail. */
+  addFallbacks(urls: Iterable<string>): void {
+    this.order = [...new Set([...this.order, ...urls])];
   }
 
   /**
@@ -74,13 +92,13 @@ export class ClusterClient {
    * from `call`, or with NoBrokerReachable if no connection can be opened. In that case, the next
    * `use` tries to connect again.
    */
-  async use<T>(call: (broker: BrokerApi) => Promise<T>): Promise<T> {
+  async use<T>(call: (broker: C) => Promise<T>): Promise<T> {
     const link = (this.link ??= this.open());
     link.callsInFlight += 1;
     try {
       return await call(await link.opening);
     } catch (error) {
-      if (knowsNoLeader(error)) this.leave(link);
+      if (isBrokerError(error) && ISOLATION_ERRORS.includes(error.errorName)) this.leave(link);
       throw error;
     } finally {
       link.callsInFlight -= 1;
@@ -88,52 +106,92 @@ export class ClusterClient {
     }
   }
 
+  /** Like `use`, for a read that repeats. It also leaves a broker that has become silent or cut off. */
+  async poll<T>(read: (broker: C) => Promise<T>): Promise<T> {
+    const { link } = this;
+    if (link !== undefined && this.urls.length > 1 && performance.now() >= this.searchAtMs) {
+      await this.useUnlessSilent(async (broker) => {
+        if (!reachesController(await broker.describeCluster())) this.leave(link);
+      });
+    }
+    return await this.useUnlessSilent(read);
+  }
+
   async close(): Promise<void> {
     const open = await this.link?.opening.catch(() => undefined);
     await open?.close();
   }
 
-  private open(): Link {
-    const link: Link = { opening: this.connectFromFirst(), callsInFlight: 0, isLeft: false };
+  private useUnlessSilent<T>(read: (broker: C) => Promise<T>): Promise<T> {
+    const link = (this.link ??= this.open());
+    return this.use((broker) =>
+      withTimeout(systemClock, SILENCE_MS_MAX, read(broker), () => {
+        this.leave(link);
+        throw new NoBrokerReachable([broker.url]);
+      }),
+    );
+  }
+
+  private open(): Link<C> {
+    const link: Link<C> = { opening: this.connectToBest(), callsInFlight: 0, isLeft: false };
     const forget = () => {
       if (this.link === link) this.link = undefined;
     };
-    link.opening.then((connection) => connection.closed).then(forget, forget);
+    link.opening
+      .then(({ url, closed }) => {
+        link.url = url;
+        return closed;
+      })
+      .then(forget, forget);
     return link;
   }
 
-  private async connectFromFirst(): Promise<Connection> {
-    const { urls, first } = this;
-    try {
-      return await this.connect([...urls.slice(first), ...urls.slice(0, first)]);
-    } catch (error) {
+  /** Keeps the first broker that responds, unless it is cut off and another one is not. */
+  private async connectToBest(): Promise<C> {
+    const startedMs = performance.now();
+    const first = await this.connect(this.order).catch((error: unknown) => {
       if (error instanceof CliError || isLoginRejected(error)) throw error;
-      throw new NoBrokerReachable(urls, error);
-    }
+      throw new NoBrokerReachable(this.urls, error);
+    });
+    if (this.order.length < 2 || startedMs < this.searchAtMs) return first;
+    const waitMs = Math.max(SEARCH_MS_MIN, SEARCH_FACTOR * (performance.now() - startedMs));
+    if (await firstInCluster([Promise.resolve(first)], waitMs)) return first;
+    const others = this.order.filter((url) => url !== first.url).map((url) => this.connect([url]));
+    const best = (await firstInCluster(others, waitMs)) ?? first;
+    if (best === first) this.searchAtMs = performance.now() + SEARCH_PAUSE_MS;
+    for (const opening of [Promise.resolve(first), ...others])
+      opening.then((one) => (one === best ? undefined : one.close())).catch(() => undefined);
+    return best;
   }
 
   /**
    * Makes the next call go to another broker. Calls in flight on the current connection can still
    * complete.
    */
-  private leave(link: Link): void {
-    if (this.link !== link || this.urls.length < 2) return;
+  private leave(link: Link<C>): void {
+    const { order } = this;
+    if (this.link !== link || order.length < 2) return;
     this.link = undefined;
-    this.first = (this.first + 1) % this.urls.length;
+    const next = order.indexOf(link.url ?? order[0]!) + 1;
+    this.order = [...order.slice(next), ...order.slice(0, next)];
     link.isLeft = true;
   }
 }
 
-/**
- * True if the error says that the broker knows no leader or controller. The client should then try
- * another broker: a broker that is cut off from the network or has lost its data keeps returning
- * such errors, even though the other brokers know the leader.
- */
-function knowsNoLeader(error: unknown): boolean {
-  return isBrokerError(error) && NO_LEADER.has(error.errorName);
+/** The first of these brokers to say that it reaches the controller. */
+function firstInCluster<C extends Connection>(
+  openings: readonly Promise<C>[],
+  waitMs: number,
+): Promise<C | undefined> {
+  const checks = openings.map(async (opening) => {
+    const connection = await opening;
+    if (reachesController(await connection.describeCluster())) return connection;
+    throw new Error('The broker does not reach the controller.');
+  });
+  return withTimeout(systemClock, waitMs, Promise.any(checks), () => undefined).catch(
+    () => undefined,
+  );
 }
-
-const NO_LEADER: ReadonlySet<string> = new Set(['LEADER_NOT_AVAILABLE', 'NOT_CONTROLLER']);
 
 function closeIfUnused(link: Link): void {
   if (!link.isLeft || link.callsInFlight > 0) return;

@@ -15,6 +15,7 @@ import { ProgressTimeout } from './progress-timeout.ts';
 import { writeCluster, type DevCluster } from './broker-list-file.ts';
 import { DEV_HOST, nodeOf, type DevLayout, type DevNode } from './layout.ts';
 import { readUserSettings, writeBrokerConfig } from './broker-settings.ts';
+import { ConnectionFactory } from '../connect/connection-factory.ts';
 
 export const DEMO_TOPIC = 'demo';
 const DEMO_PARTITIONS = 3;
@@ -69,7 +70,10 @@ export class DevBrokers {
   constructor(options: DevBrokersOptions) {
     this.options = options;
     this.nodes = options.cluster.brokers.map((broker) => nodeOf(options.layout, broker));
-    this.client = new ClusterClient(this.nodes.map((node) => node.url));
+    this.client = new ClusterClient(
+      this.nodes.map((node) => node.url),
+      new ConnectionFactory().connect,
+    );
     this.processes = this.nodes.map((node) => {
       const show = (line: string) => options.logOutput.write(`broker ${node.nodeId} | ${line}\n`);
       return new BrokerProcess({

@@ -6,13 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { BrokerApi, ClusterHealth } from '../../api/broker-api.ts';
 import { brokerUrl, schemeOf } from '../../client/connection/broker-url.ts';
 import { withCluster } from '../connect/broker-urls.ts';
-import {
-  ClusterClient,
-  mayReadAgain,
-  retrying,
-  retryingAtStart,
-} from '../connect/cluster-client.ts';
-import type { ConnectionFactory } from '../connect/connection-factory.ts';
+import { mayReadAgain, retrying, retryingAtStart } from '../connect/cluster-client.ts';
 import { orAborted } from '../../platform/timers.ts';
 import { unlessInterrupted } from '../shutdown-signals.ts';
 import { withCommandName } from '../output/command-name.ts';
@@ -21,8 +15,6 @@ import { writeOutput } from '../output/stdout.ts';
 import { oneLine } from '../output/table.ts';
 
 const POLL_MS = 1000;
-/** Switch to another broker if there is no response for this long. */
-const SILENCE_MS_MAX = 5000;
 
 interface Seen {
   readonly health: ClusterHealth;
@@ -34,14 +26,15 @@ export async function watchHealth(
   options: ReadingOptions,
   interrupted: AbortSignal,
 ): Promise<boolean> {
-  return await withCluster(options, async (client, connector) => {
+  return await withCluster(options, async (client) => {
     const scheme = schemeOf(client.urls[0]!);
     const checkOnce = () => client.use((broker) => checkHealth(broker, scheme));
     const first = await unlessInterrupted(
       retrying(checkOnce, retryingAtStart(mayReadAgain)),
       interrupted,
     );
-    const source = new HealthSource(connector, [...client.urls, ...first.urls]);
+    client.addFallbacks(first.urls);
+    const read = () => client.poll((broker) => broker.clusterHealth()).catch(unanswered);
     let shown: ClusterHealth | undefined;
     let health = first.health;
     while (!interrupted.aborted) {
@@ -49,9 +42,8 @@ export async function watchHealth(
       await writeOutput(options.format === 'json' ? change : withCommandName(change));
       shown = health;
       await sleep(POLL_MS, undefined, { signal: interrupted }).catch(() => undefined);
-      health = (await orAborted(source.read(), interrupted)) ?? health;
+      health = (await orAborted(read(), interrupted)) ?? health;
     }
-    source.leave();
     return health.isHealthy;
   });
 }
@@ -63,53 +55,11 @@ async function checkHealth(broker: BrokerApi, scheme: 'ws' | 'wss'): Promise<See
   return { health, urls: others.map((other) => brokerUrl(other, cluster, scheme)) };
 }
 
-class HealthSource {
-  private readonly connector: ConnectionFactory;
-  private urls: readonly string[];
-  private client: ClusterClient | undefined;
-
-  constructor(connector: ConnectionFactory, urls: readonly string[]) {
-    this.connector = connector;
-    this.urls = [...new Set(urls)];
-  }
-
-  async read(): Promise<ClusterHealth> {
-    const client = (this.client ??= new ClusterClient(this.urls, this.connector.connect));
-    const late = new AbortController();
-    try {
-      return await Promise.race([
-        client.use((broker) => broker.clusterHealth()),
-        sleep(SILENCE_MS_MAX, undefined, { signal: late.signal }).then(() => {
-          throw new Silence();
-        }),
-      ]);
-    } catch (error) {
-      if (!(error instanceof Silence) && !mayReadAgain(error)) throw error;
-      this.leave();
-      return unanswered(error as Error);
-    } finally {
-      late.abort();
-    }
-  }
-
-  /** Closes the connection, so that the next check starts with another broker. */
-  leave(): void {
-    this.client?.close().catch(() => undefined);
-    this.client = undefined;
-    this.urls = [...this.urls.slice(1), ...this.urls.slice(0, 1)];
-  }
-}
-
-class Silence extends Error {
-  constructor() {
-    super(`A broker has not responded for ${SILENCE_MS_MAX / 1000} s`);
-  }
-}
-
-function unanswered({ message }: Error): ClusterHealth {
+function unanswered(error: Error): ClusterHealth {
+  if (!mayReadAgain(error)) throw error;
   return {
     isHealthy: false,
-    reasons: [`${message.replace(/\.$/, '')}.`],
+    reasons: [`${error.message.replace(/\.$/, '')}.`],
     brokersConnected: 0,
     brokersKnown: 0,
     partitions: 0,

@@ -10,6 +10,8 @@
  */
 import { KafkaJSProtocolError } from '../errors.ts';
 import type { ApiName } from './request-observer.ts';
+import { ISOLATION_ERRORS } from '../../api/broker-choice.ts';
+import { errorNameOf } from '../../model/errors.ts';
 
 /**
  * How long requests may fail before the client switches brokers. With the default settings, a
@@ -20,15 +22,6 @@ const GRACE_MS_MAX = 32_000;
 const GRACE_RESET_MS = 60_000;
 /** A write that takes this long has waited for a link or a disk, and not just for an election. */
 const SLOW_WRITE_MS = 5000;
-
-const ISOLATION_ERRORS: readonly string[] = [
-  'LEADER_NOT_AVAILABLE',
-  'NOT_LEADER_FOR_PARTITION',
-  'GROUP_COORDINATOR_NOT_AVAILABLE',
-  'NOT_COORDINATOR_FOR_GROUP',
-  'NOT_CONTROLLER',
-  'REQUEST_TIMED_OUT',
-];
 
 /**
  * The key for Metadata requests. A broker may serve them from its own state, so their success says
@@ -87,7 +80,11 @@ export class IsolatedBrokerDetector {
 
   failed(error: Error, { startedMs, about = ALL }: { startedMs: number; about?: string }): void {
     if (this.isLeaving) return;
-    if (!(error instanceof KafkaJSProtocolError) || !ISOLATION_ERRORS.includes(error.type)) return;
+    if (
+      !(error instanceof KafkaJSProtocolError) ||
+      !ISOLATION_ERRORS.includes(errorNameOf(error.code))
+    )
+      return;
     this.outSinceMs.set(about, Math.min(this.outSinceMs.get(about) ?? startedMs, startedMs));
   }
 

@@ -6,6 +6,7 @@ import { sleep } from '../../platform/timers.ts';
 import type { FlotillaConnection } from '../connection/open-connection.ts';
 import type { ClientPlatform } from '../platform-interface.ts';
 import { unlessAborted } from '../retry.ts';
+import { reachesController } from '../../api/broker-choice.ts';
 
 /** The first attempt comes after one to two times this delay, so that clients return one by one. */
 const DELAY_MS_MIN = 30_000;
@@ -31,19 +32,11 @@ export async function returnToPreferred(
       await sleep(clock, random.integer(delayMs, 2 * delayMs), signal);
       const preferred = await open(signal);
       if (preferred === undefined) return;
-      if (await reachesController(preferred, signal)) return adopt(preferred);
+      const described = unlessAborted(preferred.describeCluster(), signal);
+      if (await described.then(reachesController, () => false)) return adopt(preferred);
       void preferred.close();
     } catch {
       // The broker is still down, or `current` has closed.
     }
   }
-}
-
-/** A broker that is cut off from its cluster still completes handshakes. Never rejects. */
-function reachesController(connection: FlotillaConnection, signal: AbortSignal): Promise<boolean> {
-  return unlessAborted(connection.describeCluster(), signal).then(
-    ({ nodeId, controller, brokers }) =>
-      controller === nodeId || brokers.some((one) => one.nodeId === controller && one.isConnected),
-    () => false,
-  );
 }

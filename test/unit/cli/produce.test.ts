@@ -45,7 +45,11 @@ function reaching(broker: MemoryBroker) {
 
 function connectionTo(broker: MemoryBroker): Connection {
   const never = new Promise<string>(() => undefined);
-  return Object.assign(broker.api(), { closed: never, close: async () => undefined });
+  return Object.assign(broker.api(), {
+    url: 'ws://memory',
+    closed: never,
+    close: async () => undefined,
+  });
 }
 
 /**

@@ -24,7 +24,12 @@ function handMade(): HandMade {
   const closed = new Promise<string>((resolve) => {
     lose = () => resolve('lost');
   });
-  const connection = { closed, close: async () => lose() } as unknown as Connection;
+  const describeCluster = async () => ({ nodeId: 1, controller: 1 });
+  const connection = {
+    closed,
+    describeCluster,
+    close: async () => lose(),
+  } as unknown as Connection;
   return { connection, lose: () => lose() };
 }
 
@@ -74,6 +79,7 @@ function rotating(urls: readonly string[]) {
     const { connection } = handMade();
     const end = connection.close.bind(connection);
     return Object.assign(connection, {
+      url,
       close: async () => {
         closed.push(url);
         await end();
@@ -83,7 +89,7 @@ function rotating(urls: readonly string[]) {
   return { client, order, closed };
 }
 
-test.each(['LEADER_NOT_AVAILABLE', 'NOT_CONTROLLER'] as const)(
+test.each(['LEADER_NOT_AVAILABLE', 'NOT_CONTROLLER', 'COORDINATOR_NOT_AVAILABLE'] as const)(
   'the client switches to the next broker after a leadership error, such as %s',
   async (errorName) => {
     const { client, order, closed } = rotating(['ws://a', 'ws://b', 'ws://c']);
@@ -95,9 +101,9 @@ test.each(['LEADER_NOT_AVAILABLE', 'NOT_CONTROLLER'] as const)(
   },
 );
 
-test('the client does not switch brokers after NOT_LEADER_OR_FOLLOWER, or when it knows only one broker', async () => {
+test('the client does not switch brokers after NOT_ENOUGH_REPLICAS, or when it knows only one broker', async () => {
   const three = rotating(['ws://a', 'ws://b', 'ws://c']);
-  const refusal = () => Promise.reject(new BrokerError('NOT_LEADER_OR_FOLLOWER'));
+  const refusal = () => Promise.reject(new BrokerError('NOT_ENOUGH_REPLICAS'));
   for (let i = 0; i < 2; i += 1) await expect(three.client.use(refusal)).rejects.toThrow();
   expect(three.order).toEqual(['ws://a']);
   const only = rotating(['ws://a']);
