@@ -26,13 +26,7 @@ import {
 } from '../group/group-offsets.ts';
 import { renderExplanation } from '../group/render-group-diagnostics.ts';
 import { queueJson, renderQueue, type FoundQueue } from '../group/show-share-group.ts';
-import {
-  commitSeek,
-  countKeptRetries,
-  planSeek,
-  seekShares,
-  type SeekStep,
-} from '../group/reset-offsets.ts';
+import { commitSeek, countKeptRetries, planSeek, seekShares } from '../group/reset-offsets.ts';
 import { UnknownGroup } from '../group/unknown-group.ts';
 import { timeOption } from '../history/parse-time-option.ts';
 import { renderGroupHistory } from '../history/render-group-events.ts';
@@ -66,6 +60,7 @@ import {
 } from '../../api/views/unknown-lag.ts';
 import { unavailableNotice } from '../../api/views/unavailable-partitions.ts';
 import { itemError } from '../../api/group/item-error.ts';
+import type { SeekStep } from '../../model/seek-plan.ts';
 
 const LIST_COLUMNS: readonly Column<GroupListing>[] = [
   { head: 'GROUP', cell: (group) => group.groupId },

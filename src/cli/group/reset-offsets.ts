@@ -3,7 +3,7 @@
  * commits it only on request.
  */
 import { shellOperand } from '../../base/shell-quoting.ts';
-import type { BrokerApi } from '../../api/broker-api.ts';
+import type { BrokerApi, ListOffsetsRequest } from '../../api/broker-api.ts';
 import { countOf } from '../../base/format-units.ts';
 import { sharesOf } from '../../broker/diagnostics/groups/describe-share-group.ts';
 import { retryDelayOf } from '../../model/retry-topic.ts';
@@ -11,7 +11,7 @@ import { byTopicAndPartition, type TopicPartition } from '../../model/topic-part
 import { CliError } from '../cli-error.ts';
 import { UnknownGroup } from './unknown-group.ts';
 import type { StartAt } from '../consume/parse-offset-option.ts';
-import { resolveRange } from '../consume/resolve-offset-range.ts';
+import { planOffsets, type SeekStep } from '../../model/seek-plan.ts';
 import { findTopic } from '../find-topic.ts';
 import { describeGroup, eachOf } from './group-offsets.ts';
 import { itemError } from '../../api/group/item-error.ts';
@@ -27,19 +27,6 @@ export interface SeekRequest {
   /** Move only this partition. Requires `topics` to name exactly one topic. */
   readonly partition?: number;
 }
-
-export interface SeekStep extends TopicPartition {
-  /** The currently committed offset. Undefined if nothing is committed yet. */
-  readonly from: number | undefined;
-  readonly to: number;
-}
-
-/**
- * The isolation level for looking up the new offsets. It is read_uncommitted, because the isolation
- * level of the group's consumers is unknown. A seek to `end` therefore goes to the same end offset
- * that `group describe` shows.
- */
-const WHOLE_LOG = { readUncommitted: true };
 
 /**
  * Computes the new offsets without committing them. Throws if the group has members, because they
@@ -60,18 +47,35 @@ export async function planSeek(broker: BrokerApi, request: SeekRequest): Promise
       ? await startOffsetsOf(broker, groupId)
       : await broker.group({ kind: 'fetch-offsets', groupId });
   const committed = new Map(offsets.map((one) => [`${one.topic}/${one.partition}`, one.offset]));
-  const partitions =
-    request.topics === undefined
-      ? offsets.filter(
-          ({ topic, offset }) =>
-            group?.type === 'share' ||
-            (offset !== undefined && retryDelayOf(groupId, topic) === undefined),
-        )
-      : await partitionsOf(broker, request.topics, request.partition);
-  return await eachOf(partitions.toSorted(byTopicAndPartition), async ({ topic, partition }) => {
-    const { start } = await resolveRange(broker, { topic, partition }, to, WHOLE_LOG);
-    return { topic, partition, from: committed.get(`${topic}/${partition}`), to: start };
+  const read = offsets.filter(
+    ({ topic, offset }) =>
+      group?.type === 'share' ||
+      (offset !== undefined && retryDelayOf(groupId, topic) === undefined),
+  );
+  const topics =
+    request.topics ?? (await withoutDeleted(broker, [...new Set(read.map(({ topic }) => topic))]));
+  const partitions = await partitionsOf(broker, topics, request.partition);
+  const ranges = await eachOf(partitions.toSorted(byTopicAndPartition), async (tp) => {
+    // The consumers' isolation level is unknown, so the end is the one that `group describe` shows.
+    const list = async (at: ListOffsetsRequest['at']) =>
+      (await broker.listOffsets({ ...tp, at, readCommitted: false })).offset;
+    // The earliest offset of a tiered topic is in the archive, which may be unreachable.
+    const start = to.kind === 'end' ? 0 : ((await list({ kind: 'earliest' })) ?? 0);
+    const end = (await list({ kind: 'latest' })) ?? start;
+    const atTime = to.kind === 'time' ? await list({ ...to, kind: 'timestamp' }) : undefined;
+    return { ...tp, from: committed.get(`${tp.topic}/${tp.partition}`), start, end, atTime };
   });
+  const { steps, refusal } = planOffsets(ranges, to);
+  if (refusal === undefined) return steps;
+  throw new CliError(refusal, 'use --to end, or choose one partition with -t and -p.');
+}
+
+/** A group's offsets outlive their topic for a moment. */
+async function withoutDeleted(broker: BrokerApi, names: readonly string[]): Promise<string[]> {
+  const topics = names.length === 0 ? [] : await broker.describeTopics(names);
+  return topics
+    .filter(({ error }) => error?.name !== 'UNKNOWN_TOPIC_OR_PARTITION')
+    .map(({ name }) => name);
 }
 
 /** Counts the unfinished retries in the retry topics that the seek does not move. */

@@ -7,10 +7,12 @@ import { showCount } from '../../base/format-units.ts';
 import { retryDelayOf } from '../../model/retry-topic.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import { nameOf, type GroupView, type PartitionRow } from './response-types.ts';
+import { planOffsets } from '../../model/seek-plan.ts';
 
 export type MoveTo =
   | { readonly kind: 'start' | 'end' }
-  | { readonly kind: 'offset' | 'last'; readonly count: number }
+  | { readonly kind: 'offset'; readonly count: number }
+  | { readonly kind: 'last'; readonly count: number }
   /**
    * `found` holds, for each partition, the offset of the first record at or after `timestampMs`, or
    * null if there is none.
@@ -45,14 +47,21 @@ export function chosenFrom(
 }
 
 /** Skips partitions whose start or end offset is unknown. */
-export function planMoves(partitions: readonly PartitionRow[], to: MoveTo): readonly Move[] {
-  return partitions.flatMap((one) => {
-    const { topic, partition, offset: from, logStartOffset: start, highWatermark: end } = one;
-    if (start === null || end === null) return [];
-    const wanted = targetOffsetIn(nameOf(one), { start, end }, to);
-    if (wanted === undefined) return [];
-    return [{ topic, partition, from, to: Math.min(end, Math.max(start, wanted)) }];
+export function planMoves(
+  partitions: readonly PartitionRow[],
+  to: MoveTo,
+): { readonly moves: readonly Move[]; readonly refusal?: string | undefined } {
+  const known = partitions.flatMap((one) => {
+    const { topic, partition, offset, logStartOffset: start, highWatermark: end } = one;
+    const atTime = to.kind === 'time' ? to.found.get(nameOf(one)) : null;
+    if (start === null || end === null || atTime === undefined) return [];
+    return { topic, partition, from: offset ?? undefined, start, end, atTime: atTime ?? undefined };
   });
+  const { steps, refusal } = planOffsets(
+    known,
+    to.kind === 'offset' ? { kind: 'offset', offset: to.count } : to,
+  );
+  return { moves: steps.map((step) => ({ ...step, from: step.from ?? null })), refusal };
 }
 
 /**
@@ -79,27 +88,6 @@ export function seekCommand(
     (topic === undefined ? '' : ` -t ${shellWord(topic)}`) +
     (partition === undefined ? '' : ` -p ${partition}`);
   return `npx flotilla group seek ${shellOperand(groupId, `--to ${argumentOf(to)}${only} --execute`)}`;
-}
-
-function targetOffsetIn(
-  name: string,
-  { start, end }: { readonly start: number; readonly end: number },
-  to: MoveTo,
-): number | undefined {
-  switch (to.kind) {
-    case 'start':
-      return start;
-    case 'end':
-      return end;
-    case 'last':
-      return end - to.count;
-    case 'offset':
-      return to.count;
-    case 'time': {
-      const found = to.found.get(name);
-      return found === null ? end : found;
-    }
-  }
 }
 
 function argumentOf(to: MoveTo): string {

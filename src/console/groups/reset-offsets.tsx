@@ -79,7 +79,7 @@ function MoveForm({ group }: { readonly group: GroupView }) {
   const timestampMs = new Date(time.value).getTime();
   const found = useOffsetsAt(chosen, kind.value === 'time' ? timestampMs : undefined);
   const to = targetOf(kind.value, { count: number.value, timestampMs, found: found.value });
-  const moves = to === undefined ? [] : planMoves(chosen, to);
+  const { moves, refusal } = to === undefined ? { moves: [] } : planMoves(chosen, to);
   const apply = async (): Promise<void> => {
     outcome.value = undefined;
     try {
@@ -179,7 +179,12 @@ function MoveForm({ group }: { readonly group: GroupView }) {
           </label>
         )}
       </div>
-      {to !== undefined && (
+      {refusal !== undefined && (
+        <p class="failure" role="alert">
+          {refusal}
+        </p>
+      )}
+      {to !== undefined && refusal === undefined && (
         <>
           <Table label="Preview" rows={moves} columns={COLUMNS} keyOf={nameOf} />
           <p class="quiet">Nothing has changed yet: this is a preview.</p>

@@ -161,13 +161,22 @@ test('an assignment of a non-consumer protocol type is not decoded', () => {
 
 test('a dry run of an offset reset shows the new offsets without committing them', async () => {
   await commit('planned', { 0: 2 });
-  expect(await movesOf('planned', { kind: 'start' })).toEqual(['orders/0 2 > 0']);
-  expect(await movesOf('planned', { kind: 'end' })).toEqual(['orders/0 2 > 4']);
-  expect(await movesOf('planned', { kind: 'offset', offset: 3 })).toEqual(['orders/0 2 > 3']);
-  expect(await movesOf('planned', { kind: 'last', count: 1 })).toEqual(['orders/0 2 > 3']);
-  expect(await movesOf('planned', { kind: 'time', timestampMs: 0 })).toEqual(['orders/0 2 > 0']);
+  expect(await movesOf('planned', { kind: 'start' })).toEqual(['orders/0 2 > 0', 'orders/1 - > 0']);
+  expect(await movesOf('planned', { kind: 'end' })).toEqual(['orders/0 2 > 4', 'orders/1 - > 1']);
+  expect(await movesOf('planned', { kind: 'offset', offset: 3 })).toEqual([
+    'orders/0 2 > 3',
+    'orders/1 - > 1',
+  ]);
+  expect(await movesOf('planned', { kind: 'last', count: 1 })).toEqual([
+    'orders/0 2 > 3',
+    'orders/1 - > 0',
+  ]);
+  expect(await movesOf('planned', { kind: 'time', timestampMs: 0 })).toEqual([
+    'orders/0 2 > 0',
+    'orders/1 - > 0',
+  ]);
   const never = { kind: 'time', timestampMs: 9_999_999_999_999 } as const;
-  expect(await movesOf('planned', never)).toEqual(['orders/0 2 > 4']);
+  expect(await movesOf('planned', never)).toEqual(['orders/0 2 > 4', 'orders/1 - > 1']);
   expect(await movesOf('planned', { kind: 'end' }, ['orders', 'audit'])).toEqual([
     'audit/0 - > 0',
     'orders/0 2 > 4',

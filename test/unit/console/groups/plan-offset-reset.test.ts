@@ -32,7 +32,7 @@ describe('the preview of an offset reset', () => {
   ])(
     'shows the new offset, the number of records skipped or reread, and the CLI command for a reset to %o',
     (to, place, effect, word) => {
-      const [move] = planMoves([row(8, [5, 20])], to);
+      const [move] = planMoves([row(8, [5, 20])], to).moves;
       expect(move).toEqual({ topic: 'orders', partition: 0, from: 8, to: place });
       expect(effectOf(move!)).toBe(effect);
       expect(seekCommand('my app', to)).toBe(
@@ -62,13 +62,24 @@ describe('the preview of an offset reset', () => {
 
   it('skips a partition if the offset to reset it to cannot be determined', () => {
     const unknown = { ...row(8, [0, 9]), highWatermark: null };
-    expect(planMoves([unknown], { kind: 'start' })).toEqual([]);
+    expect(planMoves([unknown], { kind: 'start' }).moves).toEqual([]);
     const noTime = { kind: 'time', timestampMs: at, found: new Map() } as const;
-    expect(planMoves([row(8, [0, 9])], noTime)).toEqual([]);
+    expect(planMoves([row(8, [0, 9])], noTime).moves).toEqual([]);
   });
 
   it('shows "starts here" as the effect for a partition that has no committed offset yet', () => {
-    const [move] = planMoves([row(null, [0, 9])], { kind: 'end' });
+    const [move] = planMoves([row(null, [0, 9])], { kind: 'end' }).moves;
     expect(effectOf(move!)).toBe('starts here');
   });
+});
+
+it('an offset beyond the end is refused, except in a shorter partition without a commit', () => {
+  const to = { kind: 'offset', count: 15 } as const;
+  const [long, short, unread] = [row(8, [0, 20]), row(8, [0, 9]), row(null, [0, 9])];
+  for (const rows of [[long, short], [unread]])
+    expect(planMoves(rows, to)).toEqual({
+      moves: [],
+      refusal: expect.stringContaining('15 is out of range'),
+    });
+  expect(planMoves([long, unread], to).moves.map((move) => move.to)).toEqual([15, 9]);
 });
