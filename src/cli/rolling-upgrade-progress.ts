@@ -4,8 +4,9 @@
  */
 import type { BrokerApi } from '../api/broker-api.ts';
 import { listBrokers, listLoads } from '../broker/admin-operation-registry.ts';
-import { successesIn } from '../cluster/query-result.ts';
+import { failuresIn, successesIn } from '../cluster/query-result.ts';
 import { CliError } from './cli-error.ts';
+import { isBrokerError } from './connect/cluster-client.ts';
 
 export interface UpgradeState {
   readonly sentence: string;
@@ -13,6 +14,8 @@ export interface UpgradeState {
   readonly older: readonly number[];
   /** True if all brokers are upgraded, so the only remaining step is `--finalize`. */
   readonly canFinish: boolean;
+  /** The brokers that did not report their version. */
+  readonly unasked?: readonly number[];
 }
 
 export const FINISH = 'npx flotilla cluster upgrade --finalize';
@@ -38,15 +41,46 @@ export function upgradeStateOf(
   return waitingFor(members.filter((broker) => broker.level === reached));
 }
 
-/** Releases can share a metadata level. Undefined unless the running brokers report several versions. */
+/** A busy broker can miss the short deadline of one query. */
+const QUERIES_MAX = 5;
+
+/** Releases can share a metadata level. Undefined if every broker reports the same version. */
 export async function readVersionState(
   broker: Pick<BrokerApi, 'ask'>,
 ): Promise<UpgradeState | undefined> {
-  // The earliest releases do not know this request.
-  const loads = successesIn(await broker.ask(listLoads, {}).catch(() => []));
-  return versionStateOf(
-    loads.flatMap(({ nodeId, own: { version } }) => (version ? { nodeId, version } : [])),
+  const versions = new Map<number, string | undefined>();
+  let unasked: number[] = [];
+  try {
+    for (let query = 0; query < QUERIES_MAX; query += 1) {
+      const loads = await broker.ask(listLoads, {});
+      for (const { nodeId, own } of successesIn(loads)) versions.set(nodeId, own.version);
+      unasked = failuresIn(loads)
+        .map(({ nodeId }) => nodeId)
+        .filter((id) => !versions.has(id));
+      if (unasked.length === 0) break;
+    }
+  } catch (error) {
+    // The earliest releases do not know this request.
+    if (!isBrokerError(error) || error.retriable) throw error;
+    return {
+      sentence: `The brokers' versions are unknown: ${error.message}`,
+      older: [],
+      canFinish: false,
+    };
+  }
+  const state = versionStateOf(
+    [...versions].flatMap(([nodeId, version]) => (version ? { nodeId, version } : [])),
   );
+  if (unasked.length === 0) return state;
+  const who = `${unasked.length === 1 ? 'Broker' : 'Brokers'} ${unasked.join(', ')}`;
+  const unknown = `${who} did not report a version, and may run an older one. See why with: npx flotilla cluster health`;
+  return {
+    older: [],
+    canFinish: false,
+    ...state,
+    sentence: state ? `${state.sentence} ${unknown}` : unknown,
+    unasked,
+  };
 }
 
 export function versionStateOf(

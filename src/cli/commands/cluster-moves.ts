@@ -83,7 +83,11 @@ export function registerClusterMoves(cluster: Command): void {
         sentence,
         'restart every broker with the new version, then run this command again.',
       );
-    await printResult(options, { olderBrokers: older, canFinalize: byLevel.canFinish }, sentence);
+    await printResult(
+      options,
+      { olderBrokers: older, unaskedBrokers: byVersion?.unasked, canFinalize: byLevel.canFinish },
+      sentence,
+    );
   });
 }
 

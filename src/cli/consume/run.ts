@@ -16,7 +16,12 @@ import { decodesRecords } from './decode-record.ts';
 import type { RangeReader, RangeReaderOptions } from './range-reader.ts';
 import type { RecordWriter } from './output-formats.ts';
 import { RecordOutput } from './record-output.ts';
-import { openTransactionNotice, watchOutages, watchTransactions } from './stall-notices.ts';
+import {
+  awaitOffsets,
+  openTransactionNotice,
+  watchOutages,
+  watchTransactions,
+} from './stall-notices.ts';
 import { TableOutput } from './table-output.ts';
 import type { StartAt } from './parse-offset-option.ts';
 import { resolveRange, type ReadRange } from './resolve-offset-range.ts';
@@ -53,14 +58,20 @@ export async function runConsume(run: ConsumeRun): Promise<void> {
   const { client, topic, options } = run;
   await installNatives();
   const startedMs = Date.now();
-  const resolving = readAvailable(
-    client,
-    (broker) => resolveRanges(broker, topic, options),
-    (found) => unavailableNotice(found.unavailable),
+  const { isTable = false, exitAtEnd = isTable, readUncommitted = false } = options;
+  const lookUp = () =>
+    readAvailable(
+      client,
+      (broker) => resolveRanges(broker, topic, options),
+      (found) => unavailableNotice(found.unavailable),
+    );
+  const resolving = awaitOffsets(
+    lookUp,
+    { topic, exitAtEnd },
+    { clock: systemClock, printNotice, signal: run.interrupted },
   );
   const { ranges, unavailable } = await unlessInterrupted(resolving, run.interrupted);
   const missing = unavailableNotice(unavailable);
-  const { isTable = false, exitAtEnd = isTable, readUncommitted = false } = options;
   const output = new (isTable ? TableOutput : RecordOutput)({
     recordsMax: options.count ?? Number.POSITIVE_INFINITY,
     format: options.format,

@@ -6,7 +6,7 @@ import { BrokerError } from '../../model/errors.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import { sleep } from '../../platform/timers.ts';
 import type { Clock } from '../../platform/clock.ts';
-import { NoBrokerReachable } from '../connect/cluster-client.ts';
+import { isBrokerError, NoBrokerReachable } from '../connect/cluster-client.ts';
 import { splitStep } from '../error-hint.ts';
 import { NOTICE_AGAIN_MS, NOTICE_MS } from '../stall-timeouts.ts';
 import type { Outage } from './range-reader.ts';
@@ -55,6 +55,33 @@ export async function watchOutages(
     printNotice(
       `${tp.topic}/${tp.partition} has been unreadable for ${Math.round((nowMs - sinceMs) / 1000)} s: ${splitStep(error.message).sentence}${advice}`,
     );
+  }
+}
+
+/**
+ * Repeats the first lookup of offsets, which backs off by itself, as long as a read would wait. A
+ * command that ends by itself reports a partition without any leader instead.
+ */
+export async function awaitOffsets<T>(
+  lookUp: () => Promise<T>,
+  { topic, exitAtEnd }: { readonly topic: string; readonly exitAtEnd: boolean },
+  { clock, printNotice, signal }: NoticeContext,
+): Promise<T> {
+  const final = ['UNKNOWN_TOPIC_OR_PARTITION', ...(exitAtEnd ? ['LEADER_NOT_AVAILABLE'] : [])];
+  const sinceMs = clock.monotonic();
+  for (let nextNoticeMs = sinceMs; ;) {
+    try {
+      return await lookUp();
+    } catch (error) {
+      const nowMs = clock.monotonic();
+      if (!isBrokerError(error) || !error.retriable || final.includes(error.errorName)) throw error;
+      if (signal.aborted || nowMs - sinceMs > OUTAGE_MS_MAX) throw error;
+      if (nowMs < nextNoticeMs) continue;
+      nextNoticeMs = nowMs + NOTICE_AGAIN_MS;
+      printNotice(
+        `Waiting for the offsets of ${topic}: ${splitStep(error.message).sentence} See which brokers are running: npx flotilla cluster health`,
+      );
+    }
   }
 }
 

@@ -337,8 +337,6 @@ class Clients {
     ]);
     if (/try another broker|out of date|no leader|No broker is responding/.test(stderr))
       tryAgain(stderr);
-    // A command retries NOT_LEADER_OR_FOLLOWER for five seconds, and leaders may move for longer.
-    if (stderr.includes('see the leaders with')) tryAgain(stderr);
     if (code !== 0) throw new Error(stderr);
     return stdout.toString();
   }
