@@ -27,8 +27,15 @@ const UNKNOWN = 'may delete records, which could not be counted';
 
 /** Such as `up to 1,000 records`. Markers and compacted records take up offsets too. */
 export async function describeRecords(broker: BrokerApi, topic: string): Promise<string> {
+  const count = await countRecords(broker, topic);
+  return count === undefined ? 'all records' : `up to ${countOf(count, 'record')}`;
+}
+
+/** Undefined if a partition is down, or the user may not see its size. */
+export async function countRecords(broker: BrokerApi, topic: string): Promise<number | undefined> {
+  await findTopic(broker, topic);
   const sizes = await sizesOf(broker, topic).catch(unknownIfRefused);
-  return sizes === undefined ? 'all records' : `up to ${countOf(recordsIn(sizes), 'record')}`;
+  return sizes && recordsIn(sizes);
 }
 
 /** Such as `deletes up to 5 of 9 records`. Undefined if the changes would delete nothing now. */

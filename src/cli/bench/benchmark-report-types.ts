@@ -24,6 +24,7 @@ export interface BenchReport {
   readonly waitedFor: readonly ProduceReceipt['waitedFor'][];
   readonly shape: {
     readonly recordBytes: number;
+    /** Of a full batch. At a fixed rate, a batch has only the records that are due. */
     readonly recordsPerBatch: number;
     readonly batchBytes: number;
     readonly inFlight: number;
@@ -34,6 +35,8 @@ export interface BenchReport {
     readonly recordsPerSecond: number | undefined;
   };
   readonly records: number;
+  /** Written before the measurement, and not included in `records`. */
+  readonly warmupRecords: number;
   readonly batches: number;
   /** The total size of the record values, in bytes. */
   readonly bytes: number;
@@ -55,6 +58,12 @@ export interface BenchReport {
    * `latencyMs` includes this delay.
    */
   readonly clientLatenessMs: LatencySummary | undefined;
+  /** True if less than 90 % of the fixed rate was reached. */
+  readonly isRateMissed: boolean;
+  /** The longest wait of a partition for its next response. */
+  readonly longestGapMs: number;
+  /** True if a leader changed or a connection was lost. */
+  readonly hasFailedOver: boolean;
   readonly failedBatches: number;
   readonly firstFailure: string | undefined;
   readonly client: ClientReport;

@@ -14,10 +14,12 @@ import {
   recordsCountAt,
 } from '../../record/batch-header.ts';
 import { CliError } from '../cli-error.ts';
-import { runLoad } from './load-generator.ts';
+import { INTERIM_MS, runLoad } from './load-generator.ts';
 import type { MachineReport } from './machine-info.ts';
 import { openProduceSender } from './produce-benchmark.ts';
 import {
+  gapRows,
+  interimLine,
   renderRows,
   throughputRow,
   warningRows,
@@ -25,14 +27,14 @@ import {
   describeMachine,
 } from './format-report.ts';
 import { megabytesPerSecond, round } from './throughput-latency-summary.ts';
-import { CLIENT_IS_LIMIT_PERCENT, defaultInFlight, type BenchModules } from './run-benchmark.ts';
 import {
-  openTarget,
-  type ConnectTo,
-  type Route,
-  type Target,
-  type TargetOptions,
-} from './target.ts';
+  CLIENT_IS_LIMIT_PERCENT,
+  defaultInFlight,
+  describeFailure,
+  type BenchModules,
+} from './run-benchmark.ts';
+import { OUTAGE_MS_MAX, type ConnectTo, type Route, Target, type TargetOptions } from './target.ts';
+import { mayReadAgain } from '../connect/cluster-client.ts';
 
 type Connected = FlotillaConnection;
 
@@ -64,6 +66,10 @@ export interface ConsumeReport {
   readonly elapsedMs: number;
   readonly recordsPerSecond: number;
   readonly megabytesPerSecond: number;
+  readonly longestGapMs: number;
+  readonly hasFailedOver: boolean;
+  /** Why the run ended early. */
+  readonly firstFailure: string | undefined;
   readonly client: { readonly cpuPercent: number; readonly isLimit: boolean };
   readonly brokers: { readonly cpuPercent: number } | undefined;
   readonly machine: MachineReport;
@@ -87,7 +93,7 @@ export async function benchConsume(
   modules: ConsumeModules,
 ): Promise<ConsumeReport> {
   const { clock, progress } = modules;
-  const target = await openTarget(options, modules.connect);
+  const target = await Target.open({ ...options, keepsRecords: true }, modules.connect);
   try {
     if (options.topic === undefined) await fill(target, options, modules);
     progress('measuring the machine');
@@ -98,15 +104,11 @@ export async function benchConsume(
     const brokersAtStart = await target.cpuMicros();
     const cpuAtStart = process.cpuUsage();
     const startedAt = clock.monotonic();
-    let rounds = 0;
-    do {
-      rounds += 1;
-      await Promise.all(
-        target.routes.map((route, at) =>
-          readAll(target.topic, route, ends[at]!, { tally, options }),
-        ),
-      );
-    } while (clock.monotonic() - startedAt < options.durationMs && !options.signal.aborted);
+    const { rounds, longestGapMs, failure } = await readRounds(target, ends, {
+      tally,
+      options,
+      modules,
+    });
     const elapsedMs = clock.monotonic() - startedAt;
     const cpu = process.cpuUsage(cpuAtStart);
     const brokersAtEnd = await target.cpuMicros();
@@ -121,9 +123,12 @@ export async function benchConsume(
       elapsedMs: round(elapsedMs),
       recordsPerSecond: Math.round((tally.records * 1000) / elapsedMs),
       megabytesPerSecond: megabytesPerSecond(tally.bytes, elapsedMs),
+      longestGapMs: round(longestGapMs),
+      hasFailedOver: target.hasFailedOver,
+      firstFailure: describeFailure(failure),
       client: { cpuPercent, isLimit: cpuPercent > CLIENT_IS_LIMIT_PERCENT },
       brokers:
-        brokersAtStart === undefined || brokersAtEnd === undefined
+        brokersAtStart === undefined || brokersAtEnd === undefined || brokersAtEnd < brokersAtStart
           ? undefined
           : { cpuPercent: Math.round((brokersAtEnd - brokersAtStart) / elapsedMs / 10) },
       machine,
@@ -138,6 +143,7 @@ export function renderConsumeReport(report: ConsumeReport, { isVerbose = false }
   const summary = renderRows([
     throughputRow(report),
     ['workload', `${countOf(records, 'record')}, ${countOf(report.partitions, 'partition')}`],
+    ...gapRows(report, isVerbose),
     ...warningRows(report),
   ]);
   if (!isVerbose) return summary;
@@ -173,7 +179,7 @@ async function fill(
   const { failures, firstFailure } = await runLoad(
     {
       inFlight: defaultInFlight(sender.batchBytes),
-      batches: Math.ceil(records / sender.recordsPerBatch),
+      records: { perBatchMax: sender.recordsPerBatch, count: records },
       signal,
     },
     modules.clock,
@@ -185,11 +191,14 @@ async function fill(
   }
 }
 
-async function endsOf({ topic, routes }: Target<Connected>): Promise<number[]> {
+async function endsOf(target: Target<Connected>): Promise<number[]> {
+  const { topic, routes } = target;
   const ends = await Promise.all(
-    routes.map(async ({ connection, partition }) => {
+    routes.map(async ({ partition }) => {
       const at = { kind: 'latest' } as const;
-      const listed = await connection.listOffsets({ topic, partition, at, readCommitted: true });
+      const listed = await target.ask((broker) =>
+        broker.listOffsets({ topic, partition, at, readCommitted: true }),
+      );
       return listed.offset ?? 0;
     }),
   );
@@ -200,37 +209,97 @@ async function endsOf({ topic, routes }: Target<Connected>): Promise<number[]> {
   );
 }
 
-interface Round {
+interface Reading {
   readonly tally: Tally;
   readonly options: ConsumeOptions;
+  readonly modules: ConsumeModules;
 }
 
-/** Reads from the earliest record up to `end`. */
-function readAll(
+async function readRounds(target: Target<Connected>, ends: readonly number[], reading: Reading) {
+  const { tally, options, modules } = reading;
+  const startedAt = modules.clock.monotonic();
+  const elapsedMs = (): number => modules.clock.monotonic() - startedAt;
+  let shown = { records: 0, elapsedMs: 0 };
+  const interims = setInterval(() => {
+    const recordsPerSecond =
+      ((tally.records - shown.records) * 1000) / (elapsedMs() - shown.elapsedMs);
+    shown = { records: tally.records, elapsedMs: elapsedMs() };
+    if (Math.abs(shown.elapsedMs - options.durationMs) >= INTERIM_MS / 2)
+      modules.progress(interimLine({ ...shown, recordsPerSecond }));
+  }, INTERIM_MS);
+  let [rounds, longestGapMs] = [0, 0];
+  let failure: unknown;
+  do {
+    rounds += 1;
+    const reads = target.routes.map((route, at) => readAll(target, route, ends[at]!, reading));
+    for (const read of await Promise.all(reads)) {
+      longestGapMs = Math.max(longestGapMs, read.longestGapMs);
+      failure ??= read.failure;
+    }
+  } while (elapsedMs() < options.durationMs && !options.signal.aborted && failure === undefined);
+  clearInterval(interims);
+  return { rounds, longestGapMs, failure };
+}
+
+/** The progress of one partition in one round. */
+interface Read {
+  readonly end: number;
+  next?: number;
+  lastAtMs: number;
+  longestGapMs: number;
+  failure?: unknown;
+}
+
+/** Reads from the earliest record up to `end`, and continues after a failover. */
+async function readAll(
+  target: Target<Connected>,
+  route: Route<Connected>,
+  end: number,
+  reading: Reading,
+): Promise<Read> {
+  const { clock } = reading.modules;
+  const read: Read = { end, lastAtMs: clock.monotonic(), longestGapMs: 0 };
+  while ((read.next ?? 0) < end && !reading.options.signal.aborted) {
+    try {
+      await subscribe(target.topic, route, read, reading);
+    } catch (failure) {
+      const gapMs = clock.monotonic() - read.lastAtMs;
+      read.longestGapMs = Math.max(read.longestGapMs, gapMs);
+      if (!mayReadAgain(failure) || gapMs > OUTAGE_MS_MAX) return { ...read, failure };
+      await target.refresh();
+    }
+  }
+  return read;
+}
+
+function subscribe(
   topic: string,
   { connection, partition }: Route<Connected>,
-  end: number,
-  { tally, options: { signal } }: Round,
+  read: Read,
+  { tally, options: { signal }, modules: { clock } }: Reading,
 ): Promise<void> {
-  if (end === 0) return Promise.resolve();
   return new Promise((resolve, reject) => {
     const subscription: Subscription = connection.subscribe({
       topic,
       partition,
-      start: 'earliest',
+      start: read.next === undefined ? 'earliest' : { offset: read.next },
       creditBytes: CREDIT_BYTES,
       creditRecords: CREDIT_RECORDS,
       onRecords: (batches) => {
-        let [bytes, records, next] = [0, 0, 0];
+        let [bytes, records] = [0, 0];
         for (const batch of batches) {
           bytes += batch.length;
           records += recordsCountAt(batch);
-          next = baseOffsetAt(batch) + lastOffsetDeltaAt(batch) + 1;
+          read.next = baseOffsetAt(batch) + lastOffsetDeltaAt(batch) + 1;
         }
         tally.bytes += bytes - batches.length * BATCH_HEADER_BYTES;
         tally.records += records;
         tally.batches += batches.length;
-        if (next < end && !signal.aborted) return subscription.addCredit(bytes, records);
+        const nowMs = clock.monotonic();
+        read.longestGapMs = Math.max(read.longestGapMs, nowMs - read.lastAtMs);
+        read.lastAtMs = nowMs;
+        if ((read.next ?? 0) < read.end && !signal.aborted)
+          return subscription.addCredit(bytes, records);
         subscription.close().then(resolve, reject);
       },
       onEnded: reject,

@@ -5,25 +5,23 @@
  * Each batch has one record, whose value carries a sequence number. The consumer uses that number
  * to look up the record's send time, even if the partition also contains unrelated records.
  */
-import { retryIfThrottled } from '../../client/quota-retry.ts';
 import type { Histogram } from 'hdr-histogram-js';
 import { SeededRandom } from '../../base/seeded-random.ts';
 import type { ProduceReceipt } from '../../api/broker-api.ts';
-import type { TopicPartition } from '../../model/topic-partition.ts';
 import { BatchBuilder } from '../../record/batch-builder.ts';
 import { E2E_RECORD_BYTES_MIN } from './option-value-parsers.ts';
 import { randomBytes } from './prebuilt-batches.ts';
 import { makeHistogram } from './load-generator.ts';
 import { summarize, type LatencySummary } from './throughput-latency-summary.ts';
 import {
-  REQUEST_TIMEOUT_MS,
   type BenchModules,
   type BenchOptions,
   type OpenSender,
   type Sender,
 } from './run-benchmark.ts';
 import { TailReader } from './tail-reader.ts';
-import type { Route, Target } from './target.ts';
+import { RouteProducer } from './route-producer.ts';
+import { OUTAGE_MS_MAX, type Target } from './target.ts';
 
 /** One connection produces and one consumes, so that neither queues behind the other's traffic. */
 export const E2E_CONNECTIONS = 2;
@@ -33,10 +31,8 @@ type Done = (error?: unknown) => void;
 class E2eSender implements Sender {
   readonly recordsPerBatch = 1;
   readonly batchBytes: number;
-  readonly waitedFor = new Set<ProduceReceipt['waitedFor']>();
-  private readonly route: Route;
-  private readonly tp: TopicPartition;
-  private readonly options: BenchOptions;
+  readonly waitedFor: Sender['waitedFor'];
+  private readonly producer: RouteProducer;
   private readonly modules: BenchModules;
   private readonly reader: TailReader;
   private readonly value: Uint8Array;
@@ -47,22 +43,22 @@ class E2eSender implements Sender {
   private sent = 0;
   private readerFault: unknown;
 
-  constructor(target: Target, options: BenchOptions, modules: BenchModules) {
-    this.route = target.routes[0]!;
-    this.tp = { topic: target.topic, partition: this.route.partition };
-    this.options = options;
+  constructor(
+    target: Target,
+    producer: RouteProducer,
+    options: BenchOptions & Pick<Sender, 'waitedFor'>,
+    modules: BenchModules,
+  ) {
+    this.producer = producer;
+    this.waitedFor = options.waitedFor;
     this.modules = modules;
     this.value = randomBytes(new SeededRandom(20), options.recordBytes);
     this.view = new DataView(this.value.buffer);
     this.batchBytes = this.buildBatch().length;
-    const consumer = (target.routes[1] ?? this.route).connection;
-    this.reader = new TailReader(consumer, this.tp, {
+    this.reader = new TailReader(target.routes.at(-1)!, target.topic, {
       arrived: (value) => this.arrived(value),
       idle: () => this.checkOverdue(),
       failed: (error) => this.failAll(error),
-    });
-    void consumer.closed.then((reason) => {
-      this.failAll(new Error(`the consumer's connection ended: ${reason}`));
     });
   }
 
@@ -79,20 +75,10 @@ class E2eSender implements Sender {
     const sentAt = clock.monotonic();
     this.buildMs += sentAt - builtFrom;
     this.waiting.set(number, { done, sentAt });
-    retryIfThrottled(() =>
-      this.route.connection.produce({
-        ...this.tp,
-        acks: this.options.acks,
-        records,
-        timeoutMs: REQUEST_TIMEOUT_MS,
-      }),
-    ).then(
-      (receipt) => {
-        this.waitedFor.add(receipt.waitedFor);
-        this.receiptMicros.recordValue(Math.round((clock.monotonic() - sentAt) * 1000));
-      },
-      (error: unknown) => this.settle(number, error),
-    );
+    this.producer.send(records, (error) => {
+      if (error !== undefined) return this.settle(number, error);
+      this.receiptMicros.recordValue(Math.round((clock.monotonic() - sentAt) * 1000));
+    });
   };
 
   batchBuildMicros(): number {
@@ -140,7 +126,7 @@ class E2eSender implements Sender {
   private checkOverdue(): void {
     const now = this.modules.clock.monotonic();
     for (const [number, { sentAt }] of this.waiting) {
-      if (now - sentAt < REQUEST_TIMEOUT_MS) break;
+      if (now - sentAt < OUTAGE_MS_MAX) break;
       this.settle(number, new Error('a record did not reach the consumer in time'));
     }
   }
@@ -152,7 +138,9 @@ class E2eSender implements Sender {
 }
 
 export const openE2eSender: OpenSender = async (target, options, modules) => {
-  const sender = new E2eSender(target, options, modules);
+  const shared = { ...options, waitedFor: new Set<ProduceReceipt['waitedFor']>() };
+  const [producer] = await RouteProducer.forRoutes(target, shared);
+  const sender = new E2eSender(target, producer!, shared, modules);
   await sender.start();
   return sender;
 };

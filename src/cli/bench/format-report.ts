@@ -1,7 +1,8 @@
 /** Renders the result of a benchmark as text. */
 import { countOf, showCount } from '../../base/format-units.ts';
 import type { BenchReport, CeilComparison } from './benchmark-report-types.ts';
-import { finalLine, type LatencySummary } from './throughput-latency-summary.ts';
+import { finalLine, summarize, type LatencySummary } from './throughput-latency-summary.ts';
+import type { Interim } from './load-generator.ts';
 
 /** A label and its text. */
 export type Row = readonly [label: string, text: string];
@@ -20,8 +21,15 @@ export function renderReport(report: BenchReport, { isVerbose = false } = {}): s
       'workload',
       `${countOf(report.records, 'record')} of ${shape.recordBytes} B, ${count(target.partitions, 'partition')}, ${count(target.replicas, 'replica')}, acks=${report.acks === -1 ? 'all' : report.acks}`,
     ],
+    ...gapRows(report, isVerbose),
     ...warningRows(report),
   ];
+  if (report.isRateMissed) {
+    summary.push([
+      'warning',
+      `the rate of ${showCount(shape.recordsPerSecond!)} records/s was missed, so the latency is mostly backlog; find the highest with: npx flotilla bench sustain`,
+    ]);
+  }
   if (failedBatches > 0) {
     summary.push([
       'FAILED',
@@ -30,6 +38,24 @@ export function renderReport(report: BenchReport, { isVerbose = false } = {}): s
   }
   if (!isVerbose) return renderRows(summary);
   return `${renderRows(summary)}\n${renderRows(detailRows(report))}${finalLine(report, latencyMs)}\n`;
+}
+
+export function gapRows(
+  { hasFailedOver, longestGapMs }: Pick<BenchReport, 'hasFailedOver' | 'longestGapMs'>,
+  isVerbose: boolean,
+): Row[] {
+  const gap = `${showCount(Math.round(longestGapMs))} ms without a response`;
+  if (hasFailedOver) return [['longest gap', `${gap}; a leader changed or a connection was lost`]];
+  return isVerbose ? [['longest gap', gap]] : [];
+}
+
+export function interimLine({
+  elapsedMs,
+  recordsPerSecond,
+  latency,
+}: Omit<Interim, 'latency'> & Partial<Interim>): string {
+  const rate = `${Math.round(elapsedMs / 1000)} s: ${showCount(Math.round(recordsPerSecond))} records/s`;
+  return latency?.totalCount ? `${rate}, ${percentiles(summarize(latency))}` : rate;
 }
 
 export function renderRows(rows: readonly Row[]): string {
@@ -103,7 +129,7 @@ function describeLoad({ shape, batches, elapsedMs }: BenchReport): string {
       ? `always ${count(inFlight, 'batch', 'es')} in flight`
       : `${recordsPerSecond} records/s, at most ${count(inFlight, 'batch', 'es')} in flight`;
   return (
-    `${count(recordsPerBatch, 'record')} of ${recordBytes} B in a batch of ${batchBytes} B; ${loop}; ` +
+    `${recordsPerSecond === undefined ? '' : 'up to '}${count(recordsPerBatch, 'record')} of ${recordBytes} B in a batch of ${batchBytes} B; ${loop}; ` +
     `${batches} batches in ${(elapsedMs / 1000).toFixed(2)} s`
   );
 }

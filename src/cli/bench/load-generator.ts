@@ -7,15 +7,16 @@
  * Open loop (`batchesPerSecond`): batch i is due at start + i / rate, regardless of earlier
  * batches, and its latency is measured from that time. A stall therefore counts against every batch
  * that was due during it, which avoids coordinated omission. `inFlight` still applies as a limit.
+ * With `records`, the same holds for each record, and those that are due together share a batch.
  */
 import { build, type Histogram } from 'hdr-histogram-js';
-import type { Clock } from '../../platform/clock.ts';
+import type { Clock, Timer } from '../../platform/clock.ts';
 
 /**
  * Sends one batch. It must call `done` exactly once, and is allowed to do so synchronously. If the
  * batch was not acknowledged, it passes the error to `done`.
  */
-export type Send = (sequence: number, done: (error?: unknown) => void) => void;
+export type Send = (sequence: number, done: (error?: unknown) => void, records: number) => void;
 
 export interface LoadOptions {
   readonly inFlight: number;
@@ -23,12 +24,35 @@ export interface LoadOptions {
   readonly batches?: number;
   readonly durationMs?: number;
   readonly batchesPerSecond?: number;
+  /** Takes the place of `batches` and `batchesPerSecond`. */
+  readonly records?: {
+    readonly perBatchMax: number;
+    readonly count?: number | undefined;
+    readonly perSecond?: number | undefined;
+  };
+  /** The number of routes that take turns. A gap is measured on each. */
+  readonly routes?: number;
+  /** Ends the load once a batch has taken this long. */
+  readonly latencyMsMax?: number;
+  /** Receives the figures of every five seconds. */
+  readonly interim?: (figures: Interim) => void;
   /** Stops the load early, but still waits for the batches in flight. */
   readonly signal?: AbortSignal;
 }
 
+export interface Interim {
+  readonly elapsedMs: number;
+  readonly recordsPerSecond: number;
+  readonly latency: Histogram;
+}
+
 export interface LoadResult {
   readonly batches: number;
+  readonly records: number;
+  /** The longest time that a route had batches in flight and got no response. */
+  readonly longestGapMs: number;
+  /** True if `latencyMsMax` has ended the load. */
+  readonly isCutShort: boolean;
   /** From the first send to the last response. */
   readonly elapsedMs: number;
   /** The latencies, in microseconds. */
@@ -45,6 +69,9 @@ export interface LoadResult {
  * The load stops after this many failures, because there is no point in measuring a broken cluster.
  */
 const FAILURES_MAX = 100;
+/** The resolution of Node's timers. */
+const TICK_MS = 1;
+export const INTERIM_MS = 5000;
 
 export function makeHistogram(): Histogram {
   return build({ highestTrackableValue: 600_000_000, numberOfSignificantValueDigits: 3 });
@@ -52,6 +79,13 @@ export function makeHistogram(): Histogram {
 
 export function runLoad(options: LoadOptions, clock: Clock, send: Send): Promise<LoadResult> {
   return new Promise((resolve) => new Load(options, clock, send, resolve).sendMore());
+}
+
+/** The rate that an open loop has reached. The last batch's trip is no sign of a backlog. */
+export function reachedRate({ records, elapsedMs, latency }: LoadResult, offered: number): number {
+  if (records === 0) return 0;
+  const sendingMs = elapsedMs - latency.getValueAtPercentile(0) / 1000;
+  return Math.min(offered, (records * 1000) / Math.max(sendingMs, 0));
 }
 
 class Load {
@@ -63,6 +97,15 @@ class Load {
   private readonly intervalMs: number | undefined;
   private readonly latency = makeHistogram();
   private readonly lateness: Histogram | undefined;
+  private readonly perBatchMax: number;
+  private readonly recordsMax: number;
+  /** When each route last got a response. */
+  private readonly answeredAt: Float64Array;
+  private interim: { readonly latency: Histogram; readonly timer: Timer } | undefined;
+  private issuedRecords = 0;
+  private records = 0;
+  private longestGapMs = 0;
+  private isCutShort = false;
   private issued = 0;
   private answered = 0;
   private failures = 0;
@@ -81,7 +124,11 @@ class Load {
     this.send = send;
     this.finished = finished;
     this.startedAt = clock.monotonic();
-    const rate = options.batchesPerSecond;
+    this.perBatchMax = options.records?.perBatchMax ?? 1;
+    this.recordsMax = options.records?.count ?? options.batches ?? Infinity;
+    this.answeredAt = new Float64Array(options.routes ?? 1);
+    if (options.interim !== undefined) this.startInterim(options.interim);
+    const rate = options.records?.perSecond ?? options.batchesPerSecond;
     this.intervalMs = rate === undefined ? undefined : 1000 / rate;
     this.lateness = rate === undefined ? undefined : makeHistogram();
   }
@@ -95,42 +142,91 @@ class Load {
     this.isSending = true;
     while (this.issued - this.answered < this.options.inFlight && this.hasMore()) {
       const now = this.clock.monotonic();
-      const dueAt = this.dueAt(this.issued) ?? now;
-      if (dueAt > now) {
+      const dueAt = this.dueAt(this.issuedRecords) ?? now;
+      const count = this.countDue(now);
+      // Only the timer sends a batch that is not full, or every response would send a tiny one.
+      if (count === 0 || (count < this.perBatchMax && this.isWaiting)) {
         this.wakeAt(dueAt - now);
         break;
       }
       this.lateness?.recordValue(micros(now - dueAt));
-      this.issue(dueAt);
+      this.issue(dueAt, now, count);
+      if (count < this.perBatchMax && this.intervalMs !== undefined) this.wakeAt(TICK_MS);
     }
     this.isSending = false;
     if (this.answered === this.issued && !this.hasMore()) this.finish();
   }
 
-  private issue(dueAt: number): void {
+  private countDue(now: number): number {
+    const { issuedRecords, startedAt } = this;
+    const countMax = Math.min(this.perBatchMax, this.recordsMax - issuedRecords);
+    if (this.intervalMs === undefined) return countMax;
+    const { durationMs = Infinity } = this.options;
+    const isDue = (at: number): boolean => at <= now && at - startedAt < durationMs;
+    let count = 0;
+    while (count < countMax && isDue(this.dueAt(issuedRecords + count)!)) count += 1;
+    return count;
+  }
+
+  private issue(dueAt: number, sentAt: number, count: number): void {
     const sequence = this.issued;
     this.issued += 1;
-    this.send(sequence, (error) => {
+    this.issuedRecords += count;
+    const done = (error?: unknown): void => {
+      const [now, route] = [this.clock.monotonic(), sequence % this.answeredAt.length];
       this.answered += 1;
+      this.longestGapMs = Math.max(
+        this.longestGapMs,
+        now - Math.max(sentAt, this.answeredAt[route]!),
+      );
+      this.answeredAt[route] = now;
+      this.isCutShort ||= now - dueAt > (this.options.latencyMsMax ?? Infinity);
       if (error === undefined) {
-        this.latency.recordValue(micros(this.clock.monotonic() - dueAt));
+        this.acknowledged(now - dueAt, count);
       } else {
         this.failures += 1;
         this.firstFailure ??= error;
       }
       this.sendMore();
+    };
+    this.send(sequence, done, count);
+  }
+
+  private acknowledged(firstMs: number, count: number): void {
+    const { intervalMs = 0 } = this;
+    // In a closed loop, all records of a batch have the same latency.
+    const step = intervalMs === 0 ? count : 1;
+    this.records += count;
+    for (let at = 0; at < count; at += step) {
+      const value = micros(firstMs - at * intervalMs);
+      this.latency.recordValueWithCount(value, step);
+      this.interim?.latency.recordValueWithCount(value, step);
+    }
+  }
+
+  private startInterim(report: (figures: Interim) => void): void {
+    const [latency, sinceMs] = [makeHistogram(), this.clock.monotonic()];
+    const timer = this.clock.setTimer(INTERIM_MS, () => {
+      const now = this.clock.monotonic();
+      const recordsPerSecond = (latency.totalCount * 1000) / (now - sinceMs);
+      const elapsedMs = now - this.startedAt;
+      // A run that is ending just now prints its result instead.
+      const isEnding = Math.abs(elapsedMs - (this.options.durationMs ?? Infinity)) < INTERIM_MS / 2;
+      if (!isEnding) report({ elapsedMs, recordsPerSecond, latency });
+      this.startInterim(report);
     });
+    this.interim = { latency, timer };
   }
 
   private hasMore(): boolean {
-    const { batches, durationMs, signal } = this.options;
+    const { durationMs, signal } = this.options;
     if (this.failures >= FAILURES_MAX || signal?.aborted === true) return false;
-    if (batches !== undefined && this.issued >= batches) return false;
+    if (this.isCutShort || this.issuedRecords >= this.recordsMax) return false;
     if (durationMs === undefined) return true;
     // At a fixed rate (open loop), send every batch that was due before the end of the run, even if
     // it is sent late. Otherwise, a stall near the end of the run would be missing from the
     // measured latencies.
-    const at = this.dueAt(this.issued) ?? this.clock.monotonic();
+    const at = this.dueAt(this.issuedRecords) ?? this.clock.monotonic();
     return at - this.startedAt < durationMs;
   }
 
@@ -148,7 +244,11 @@ class Load {
   }
 
   private finish(): void {
+    this.interim?.timer.cancel();
     this.finished({
+      records: this.records,
+      longestGapMs: this.longestGapMs,
+      isCutShort: this.isCutShort,
       batches: this.answered - this.failures,
       elapsedMs: this.clock.monotonic() - this.startedAt,
       latency: this.latency,

@@ -3,8 +3,9 @@ import type { BrokerOption } from '../connect/broker-urls.ts';
 import type { Durability } from './minimal-replicated-log/append-file.ts';
 import type { ClientTransport } from './minimal-replicated-log/replica.ts';
 import type { OutputFormat } from '../output/table.ts';
+import type { ConfirmOptions } from '../confirm.ts';
 
-export interface BenchFlags extends BrokerOption {
+export interface BenchFlags extends BrokerOption, ConfirmOptions {
   readonly records?: number;
   readonly duration?: number;
   readonly recordSize: number;
@@ -26,6 +27,12 @@ export interface BenchFlags extends BrokerOption {
   readonly directory?: string;
   readonly verbose?: true;
   readonly format?: OutputFormat;
+}
+
+export interface SustainFlags extends Omit<BenchFlags, 'durability' | 'ceil' | 'ceilSeconds'> {
+  /** In milliseconds. */
+  readonly p99: number;
+  readonly step: number;
 }
 
 export interface ConsumeFlags extends BrokerOption {

@@ -1,4 +1,5 @@
 import { InvalidArgumentError } from 'commander';
+import { toMs, type Duration } from '../../model/duration.ts';
 
 /**
  * The minimum record size for the end-to-end latency benchmark, in which each record carries its
@@ -39,4 +40,11 @@ export function parseAmount(low: number, high: number): (text: string) => number
     }
     return amount;
   };
+}
+
+/** Returns milliseconds, which is also the unit of a plain number. */
+export function parseLatency(text: string): number {
+  const ms = toMs(text as Duration);
+  if (ms > 0 && ms <= 10_000) return ms;
+  throw new InvalidArgumentError('It must be a duration of up to 10s, such as 50ms.');
 }

@@ -55,7 +55,7 @@ function countFitting({ recordBytes, batchBytes }: BatchShape, timestampMs: numb
   return Math.max(1, builder.count - 1);
 }
 
-function buildBatch(value: Uint8Array, records: number, timestampMs: number): Uint8Array {
+export function buildBatch(value: Uint8Array, records: number, timestampMs: number): Uint8Array {
   const builder = new BatchBuilder();
   for (let i = 0; i < records; i += 1) builder.append({ key: null, value, timestampMs });
   return builder.finish();

@@ -1,10 +1,16 @@
 /** Defines the options of `flotilla bench`. The implementation (run-bench-subcommands.ts) is loaded lazily. */
 import { Command, Option } from 'commander';
 import { parseCount, parseInteger, parsePartition } from '../option-value-parsers.ts';
-import { E2E_RECORD_BYTES_MIN, parseAmount, parseBytes } from './option-value-parsers.ts';
-import type { BenchFlags } from './option-types.ts';
+import {
+  E2E_RECORD_BYTES_MIN,
+  parseAmount,
+  parseBytes,
+  parseLatency,
+} from './option-value-parsers.ts';
+import type { BenchFlags, SustainFlags } from './option-types.ts';
 import type { CeilFlags, ConsumeFlags } from './option-types.ts';
 import { addFormatOption, addReadingOptions, ALWAYS_JSON } from '../output-options.ts';
+import { addYesOption } from '../confirm.ts';
 
 const RECORD_BYTES_MAX = 1024 * 1024;
 const SECONDS_MAX = 86_400;
@@ -12,6 +18,7 @@ const SECONDS_MAX = 86_400;
 export function registerBench(program: Command): void {
   const bench = program.command('bench').description('measure throughput and latency');
   bench.addCommand(produceCommand().copyInheritedSettings(bench));
+  bench.addCommand(sustainCommand().copyInheritedSettings(bench));
   bench.addCommand(consumeCommand().copyInheritedSettings(bench));
   bench.addCommand(e2eCommand().copyInheritedSettings(bench));
   bench.addCommand(ceilCommand().copyInheritedSettings(bench));
@@ -25,18 +32,41 @@ function produceCommand(): Command {
       rateOption(
         'records per second, sent without waiting for responses (open loop); default: as fast as possible',
       ),
-    )
-    .option(
-      '--batch-bytes <size>',
-      'maximum batch size; default: 16KiB, or one record per batch with --rate',
-      parseBytes(1, RECORD_BYTES_MAX),
-    )
-    .option('--partitions <n>', 'partitions of the new topic', parseInteger(1, 10_000), 1)
-    .option('--connections <n>', 'connections to each leader', parseInteger(1, 1000), 1);
+    );
+  addBatchOptions(command);
   return addLoadOptions(command, 1).action(async (topic: string | undefined, flags: BenchFlags) => {
     const { runProduceBench } = await import('./run-bench-subcommands.ts');
     await runProduceBench(topic, flags);
   });
+}
+
+function sustainCommand(): Command {
+  const command = new Command('sustain')
+    .description('find the highest produce rate within a latency; takes about two minutes')
+    .argument('[topic]', 'default: a new topic, deleted at the end')
+    .addOption(
+      new Option('--p99 <duration>', 'latency that 99 % of the records must meet')
+        .argParser(parseLatency)
+        .default(50, '50ms'),
+    )
+    .option(
+      '--step <s>',
+      'seconds for each rate; the confirmation takes four times as long',
+      parseAmount(0.1, SECONDS_MAX),
+      6,
+    )
+    .option(
+      '--warmup <s>',
+      'seconds of rising load before the search',
+      parseAmount(0, SECONDS_MAX),
+      25,
+    );
+  return addWriteOptions(addBatchOptions(command), 1)
+    .addOption(directoryOption())
+    .action(async (topic: string | undefined, flags: SustainFlags) => {
+      const { runSustainBench } = await import('./run-bench-subcommands.ts');
+      await runSustainBench(topic, flags);
+    });
 }
 
 function consumeCommand(): Command {
@@ -107,14 +137,19 @@ function ceilCommand(): Command {
     });
 }
 
-function addLoadOptions(command: Command, recordBytesMin: number): Command {
-  return addReadingOptions(command)
-    .option('--records <n>', 'stop after this many records', parseCount)
+function addBatchOptions(command: Command): Command {
+  return command
     .option(
-      '--duration <s>',
-      'seconds; default: 5, unless --records is given',
-      parseAmount(0.01, SECONDS_MAX),
+      '--batch-bytes <size>',
+      'maximum batch size; default: 16KiB. At a fixed rate, a batch has the records that are due',
+      parseBytes(1, RECORD_BYTES_MAX),
     )
+    .option('--partitions <n>', 'partitions of the new topic', parseInteger(1, 10_000), 1)
+    .option('--connections <n>', 'connections to each leader', parseInteger(1, 1000), 1);
+}
+
+function addWriteOptions(command: Command, recordBytesMin: number): Command {
+  return addYesOption(addReadingOptions(command))
     .option(
       '--record-size <size>',
       'size of each value (random bytes)',
@@ -127,7 +162,17 @@ function addLoadOptions(command: Command, recordBytesMin: number): Command {
         .choices(['all', '1', '0'])
         .default('all'),
     )
-    .option('--partition <n>', 'use only this partition', parsePartition)
+    .option('--partition <n>', 'use only this partition', parsePartition);
+}
+
+function addLoadOptions(command: Command, recordBytesMin: number): Command {
+  return addWriteOptions(command, recordBytesMin)
+    .option('--records <n>', 'stop after this many records', parseCount)
+    .option(
+      '--duration <s>',
+      'seconds; default: 5, unless --records is given',
+      parseAmount(0.01, SECONDS_MAX),
+    )
     .option(
       '--warmup <s>',
       'seconds of the same load before measuring',

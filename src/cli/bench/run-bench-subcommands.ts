@@ -1,17 +1,15 @@
 import type { Acks } from '../../api/broker-api.ts';
-import type { FlotillaConnection } from '../../client/connection/open-connection.ts';
 import { NodeClock } from '../../nodejs/node-clock.ts';
 import { resolveBrokerUrls } from '../connect/broker-urls.ts';
 import { CliError } from '../cli-error.ts';
-import { NoBrokerReachable } from '../connect/cluster-client.ts';
-import { ConnectionFactory, isLoginRejected } from '../connect/connection-factory.ts';
-import { interruption } from '../shutdown-signals.ts';
+import { ConnectionFactory } from '../connect/connection-factory.ts';
+import { Interrupted, interruption } from '../shutdown-signals.ts';
 import type { LoginFlags } from '../connect/read-credentials.ts';
-import { printNotice, writeOutput } from '../output/stdout.ts';
+import { printLines, printNotice, writeOutput } from '../output/stdout.ts';
 import { renderJson } from '../output/table.ts';
 import { installNatives } from '../native-modules.ts';
 import { measureCeil } from './minimal-replicated-log/measure-throughput.ts';
-import type { BenchFlags, CeilFlags, ConsumeFlags } from './option-types.ts';
+import type { BenchFlags, CeilFlags, ConsumeFlags, SustainFlags } from './option-types.ts';
 import { benchConsume, renderConsumeReport, type ConsumeModules } from './consume-benchmark.ts';
 import { E2E_CONNECTIONS, openE2eSender } from './end-to-end-latency.ts';
 import { describeMachine } from './machine-info.ts';
@@ -24,15 +22,51 @@ import {
   type BenchOptions,
 } from './run-benchmark.ts';
 import type { BenchReport } from './benchmark-report-types.ts';
+import { confirm } from '../confirm.ts';
+import { readFromCluster } from '../output-options.ts';
+import { renderError } from '../output/render-error.ts';
+import { benchSustain, renderSustainReport } from './sustain-benchmark.ts';
 
 const DURATION_S_DEFAULT = 5;
 const ACKS: Readonly<Record<BenchFlags['acks'], Acks>> = { all: -1, '1': 1, '0': 0 };
 
 export async function runProduceBench(topic: string | undefined, flags: BenchFlags): Promise<void> {
+  await confirmWrites(topic, flags);
   const options = benchOptions(topic, flags, interruption());
   await print(
     await runBench('produce', openProduceSender, options, await nodeModules(flags)),
     flags,
+  );
+}
+
+export async function runSustainBench(
+  topic: string | undefined,
+  flags: SustainFlags,
+): Promise<void> {
+  if (flags.acks === '0') {
+    throw new CliError(
+      'Without acknowledgements, there is no latency to measure.',
+      'use --acks 1 or --acks all.',
+    );
+  }
+  await confirmWrites(topic, flags);
+  const signal = interruption();
+  const options = benchOptions(
+    topic,
+    { ...flags, durability: 'fsync', ceil: false, ceilSeconds: 0 },
+    signal,
+  );
+  const report = await benchSustain(
+    { ...options, p99MsMax: flags.p99, stepMs: flags.step * 1000 },
+    await nodeModules(flags),
+  );
+  await writeOutput(flags.format === 'json' ? renderJson(report) : renderSustainReport(report));
+  if (signal.aborted) throw new Interrupted('interrupted');
+  throwIfFailed(report);
+  if (report.recordsPerSecond !== null) return;
+  throw new CliError(
+    `No rate qualifies for a p99 of ${flags.p99} ms.`,
+    'raise --p99, or look for a slow disk with: npx flotilla doctor',
   );
 }
 
@@ -51,6 +85,7 @@ export async function runConsumeBench(
       durationMs: flags.duration * 1000,
       partitionCount: flags.partitions,
       connections: 1,
+      onLeftBehind,
       signal: interruption(),
       ...(topic !== undefined && { topic }),
       ...(partition !== undefined && { partition }),
@@ -61,6 +96,7 @@ export async function runConsumeBench(
   await writeOutput(
     flags.format === 'json' ? renderJson(report) : renderConsumeReport(report, { isVerbose }),
   );
+  throwIfFailed(report);
 }
 
 export async function runE2eBench(topic: string | undefined, flags: BenchFlags): Promise<void> {
@@ -70,6 +106,7 @@ export async function runE2eBench(topic: string | undefined, flags: BenchFlags):
       'use --acks 1 or --acks all.',
     );
   }
+  await confirmWrites(topic, flags);
   const options: BenchOptions = {
     ...benchOptions(topic, flags, interruption()),
     partition: flags.partition ?? 0,
@@ -114,6 +151,7 @@ export function benchOptions(
     partitionCount: flags.partitions ?? 1,
     connections: flags.connections ?? 1,
     signal,
+    onLeftBehind,
     ...(topic !== undefined && { topic }),
     ...(records !== undefined && { records }),
     ...(durationS !== undefined && { durationMs: durationS * 1000 }),
@@ -132,21 +170,40 @@ export function benchOptions(
  */
 export async function nodeModules(flags: LoginFlags = {}): Promise<ConsumeModules & BenchModules> {
   await installNatives();
-  const connector = new ConnectionFactory(flags);
-  const connect = (urls: readonly string[]) => connectWith(connector, urls);
+  const { connect } = new ConnectionFactory(flags);
   return { connect, clock: new NodeClock(), describeMachine, progress: printNotice };
 }
 
-async function connectWith(
-  connector: ConnectionFactory,
-  urls: readonly string[],
-): Promise<FlotillaConnection> {
-  try {
-    return await connector.connect(urls);
-  } catch (error) {
-    if (error instanceof CliError || isLoginRejected(error)) throw error;
-    throw new NoBrokerReachable(urls, error);
-  }
+async function confirmWrites(
+  topic: string | undefined,
+  flags: BenchFlags | SustainFlags,
+): Promise<void> {
+  if (topic === undefined) return;
+  const question = async (): Promise<string | undefined> => {
+    const { countRecords } = await import('../record-loss.ts');
+    if ((await readFromCluster(flags, (broker) => countRecords(broker, topic))) === 0)
+      return undefined;
+    return `Topic ${topic} already has records. The benchmark adds random bytes, which can stop its consumers and push out older records. Write them?`;
+  };
+  await confirm(question, {
+    ...flags,
+    refused: 'Nothing was written. Without a topic, the benchmark uses one of its own.',
+  });
+}
+
+/** Reports the error without throwing it, which would lose the figures. */
+function onLeftBehind(error: CliError): void {
+  const { text, exitCode } = renderError(error, { isDebug: false, helpCommand: '' });
+  printLines(text);
+  process.exitCode = exitCode;
+}
+
+function throwIfFailed({ firstFailure }: Pick<BenchReport, 'firstFailure'>): void {
+  if (firstFailure === undefined) return;
+  throw new CliError(
+    `The benchmark failed: ${firstFailure}`,
+    'check the cluster with: npx flotilla cluster health',
+  );
 }
 
 async function print(report: BenchReport, flags: BenchFlags): Promise<void> {
@@ -154,7 +211,7 @@ async function print(report: BenchReport, flags: BenchFlags): Promise<void> {
   await writeOutput(
     flags.format === 'json' ? renderJson(report) : renderReport(report, { isVerbose }),
   );
-  if (report.batches > 0) return;
+  if (report.batches > 0) return throwIfFailed(report);
   throw new CliError(
     `No batch was acknowledged: ${report.firstFailure ?? 'it was interrupted'}`,
     'check the cluster with: npx flotilla cluster health',

@@ -8,7 +8,14 @@ import { CliError } from '../cli-error.ts';
 import { isBrokerError, type Connect } from '../connect/cluster-client.ts';
 import type { Durability } from './minimal-replicated-log/append-file.ts';
 import { measureCeil, type CeilReport } from './minimal-replicated-log/measure-throughput.ts';
-import { runLoad, type LoadOptions, type LoadResult, type Send } from './load-generator.ts';
+import {
+  reachedRate,
+  runLoad,
+  type Interim,
+  type LoadOptions,
+  type LoadResult,
+  type Send,
+} from './load-generator.ts';
 import type { MachineReport } from './machine-info.ts';
 import type { BenchReport, CeilComparison, ClientReport } from './benchmark-report-types.ts';
 import {
@@ -17,15 +24,15 @@ import {
   summarize,
   type LatencySummary,
 } from './throughput-latency-summary.ts';
-import { openTarget, type Target, type TargetOptions } from './target.ts';
+import { Target, type TargetOptions } from './target.ts';
+import { interimLine } from './format-report.ts';
+import { BATCH_HEADER_BYTES } from '../../record/batch-header.ts';
+import { countOf } from '../../base/format-units.ts';
 
 export interface BenchOptions extends TargetOptions {
   readonly acks: Acks;
   readonly recordBytes: number;
-  /**
-   * The batch size in bytes. The default is 16 KiB, or one record per batch if `recordsPerSecond`
-   * sets a fixed send rate.
-   */
+  /** The maximum batch size. The default is 16 KiB. */
   readonly batchBytes?: number;
   /**
    * The maximum number of batches in flight. The default is 8 MiB worth of batches, but at least 4
@@ -92,7 +99,10 @@ export type OpenSender = (
 const IN_FLIGHT_BYTES = 8 * 1024 * 1024;
 /** Above this CPU usage, the client is the bottleneck. */
 export const CLIENT_IS_LIMIT_PERCENT = 90;
-export const REQUEST_TIMEOUT_MS = 30_000;
+/** With `--records`, a user's own topic gets at most this much more from the warm-up. */
+const WARMUP_SHARE_MAX = 0.1;
+/** A lower share of `--rate` is reported as missed. */
+const RATE_SHARE_MIN = 0.9;
 
 export function defaultInFlight(batchBytes: number): number {
   return Math.min(256, Math.max(4, Math.floor(IN_FLIGHT_BYTES / batchBytes)));
@@ -104,14 +114,14 @@ export async function runBench(
   options: BenchOptions,
   modules: BenchModules,
 ): Promise<BenchReport> {
-  const target = await openTarget(options, modules.connect);
+  const target = await Target.open(options, modules.connect);
   try {
     modules.progress('measuring the machine');
     const machine = await modules.describeMachine(options.directory);
     throwIfInterrupted(options);
     const sender = await openSender(target, options, modules);
     try {
-      const load = loadOf(options, sender);
+      const load = loadOf(options, sender, target);
       const measured = await measure(target, sender, { options, load }, modules);
       const report = { kind, target: describeTarget(target, options), ...measured, machine };
       return { ...report, ceil: await compareWithCeil(report, { options, load }, modules) };
@@ -129,20 +139,36 @@ function throwIfInterrupted({ signal }: BenchOptions): void {
   throw new CliError('The benchmark was interrupted before it had any results.', undefined, 130);
 }
 
-function loadOf(options: BenchOptions, sender: Sender): LoadOptions {
-  const { records, durationMs, recordsPerSecond, signal } = options;
+export function loadOf(options: BenchOptions, sender: Sender, target: Target): LoadOptions {
+  const { records: count, durationMs, recordsPerSecond: perSecond, signal } = options;
   return {
     inFlight: options.inFlight ?? defaultInFlight(sender.batchBytes),
-    ...(records !== undefined && { batches: Math.ceil(records / sender.recordsPerBatch) }),
+    records: { perBatchMax: sender.recordsPerBatch, count, perSecond },
+    routes: target.routes.length,
     ...(durationMs !== undefined && { durationMs }),
-    ...(recordsPerSecond !== undefined && {
-      batchesPerSecond: recordsPerSecond / sender.recordsPerBatch,
-    }),
     ...(signal !== undefined && { signal }),
   };
 }
 
-function describeTarget(target: Target, options: BenchOptions): BenchReport['target'] {
+/** Returns the number of records that it has written. */
+async function warmUp(
+  target: Target,
+  sender: Sender,
+  options: BenchOptions,
+  { clock, progress }: BenchModules,
+): Promise<number> {
+  const { warmupMs, topic, records: asked = Infinity } = options;
+  const records = Math.floor(topic === undefined ? asked : asked * WARMUP_SHARE_MAX);
+  if (warmupMs === 0 || records === 0) return 0;
+  progress(`warming up for ${asked === Infinity ? '' : 'up to '}${warmupMs / 1000} s`);
+  const load = loadOf({ ...options, records, durationMs: warmupMs }, sender, target);
+  const result = await runLoad({ ...load, latencyMsMax: warmupMs }, clock, sender.send);
+  throwIfInterrupted(options);
+  if (topic !== undefined) progress(`the warm-up wrote ${countOf(result.records, 'record')}`);
+  return result.records;
+}
+
+export function describeTarget(target: Target, options: BenchOptions): BenchReport['target'] {
   return {
     topic: target.topic,
     partitions: target.partitions.length,
@@ -163,22 +189,20 @@ async function measure(
   target: Target,
   sender: Sender,
   { options, load }: Plan,
-  { clock, progress }: BenchModules,
+  modules: BenchModules,
 ): Promise<Measured> {
-  if (options.warmupMs > 0) {
-    progress(`warming up for ${options.warmupMs / 1000} s`);
-    const { batches: _, ...endless } = load;
-    await runLoad({ ...endless, durationMs: options.warmupMs }, clock, sender.send);
-    throwIfInterrupted(options);
-  }
+  const { clock, progress } = modules;
+  const warmupRecords = await warmUp(target, sender, options, modules);
   progress('measuring');
   sender.measurementStarts();
   const brokersAtStart = await target.cpuMicros();
   const cpuAtStart = process.cpuUsage();
-  const result = await runLoad(load, clock, sender.send);
+  const interim = (figures: Interim): void => progress(interimLine(figures));
+  const result = await runLoad({ ...load, interim }, clock, sender.send);
   const cpu = process.cpuUsage(cpuAtStart);
   const brokersAtEnd = await target.cpuMicros();
-  const records = result.batches * sender.recordsPerBatch;
+  const { records } = result;
+  const { recordsPerSecond: rate } = options;
   const bytes = records * options.recordBytes;
   return {
     acks: options.acks,
@@ -192,6 +216,7 @@ async function measure(
       recordsPerSecond: options.recordsPerSecond,
     },
     records,
+    warmupRecords,
     batches: result.batches,
     bytes,
     elapsedMs: round(result.elapsedMs),
@@ -200,6 +225,9 @@ async function measure(
     latencyMs: summarize(result.latency),
     receiptMs: sender.receipts(),
     clientLatenessMs: result.lateness && summarize(result.lateness),
+    isRateMissed: rate !== undefined && reachedRate(result, rate) < RATE_SHARE_MIN * rate,
+    longestGapMs: round(result.longestGapMs),
+    hasFailedOver: target.hasFailedOver,
     failedBatches: result.failures,
     firstFailure: describeFailure(result.firstFailure),
     client: describeClient(cpu, result, sender.batchBuildMicros()),
@@ -207,13 +235,13 @@ async function measure(
   };
 }
 
-function describeFailure(failure: unknown): string | undefined {
+export function describeFailure(failure: unknown): string | undefined {
   if (failure === undefined) return undefined;
   if (isBrokerError(failure)) return `${failure.errorName}: ${failure.message}`;
   return failure instanceof Error ? failure.message : JSON.stringify(failure);
 }
 
-function describeClient(
+export function describeClient(
   cpu: NodeJS.CpuUsage,
   result: LoadResult,
   batchBuildMicros: number,
@@ -233,7 +261,7 @@ function describeBrokers(
   end: number | undefined,
   result: LoadResult,
 ): BenchReport['brokers'] {
-  if (start === undefined || end === undefined) return undefined;
+  if (start === undefined || end === undefined || end < start) return undefined;
   return {
     cpuPercent: Math.round((end - start) / result.elapsedMs / 10),
     cpuMicrosPerBatch: round((end - start) / Math.max(1, result.batches)),
@@ -242,7 +270,7 @@ function describeBrokers(
 
 type Compared = Pick<
   BenchReport,
-  'target' | 'shape' | 'batches' | 'elapsedMs' | 'latencyMs' | 'durability' | 'brokers'
+  'target' | 'shape' | 'records' | 'batches' | 'elapsedMs' | 'latencyMs' | 'durability' | 'brokers'
 >;
 
 /**
@@ -254,28 +282,40 @@ async function compareWithCeil(
   { options, load }: Plan,
   { clock, progress }: BenchModules,
 ): Promise<CeilComparison[]> {
-  if (options.ceilMs === 0) return [];
+  if (options.ceilMs === 0 || ours.batches === 0) return [];
+  const { recordsPerSecond: rate, signal } = options;
+  const same = {
+    inFlight: load.inFlight,
+    durationMs: options.ceilMs,
+    ...(rate !== undefined && { batchesPerSecond: (rate * ours.batches) / ours.records }),
+    ...(signal !== undefined && { signal }),
+  };
   const comparisons: CeilComparison[] = [];
   for (const leg of ['tcp', 'ws'] as const) {
     if (options.signal?.aborted === true) break;
     progress(`measuring the baseline over ${leg} for ${options.ceilMs / 1000} s`);
     const shape = {
-      batchBytes: ours.shape.batchBytes,
+      batchBytes: Math.round(batchBytesOf(ours) / ours.batches),
       replicas: ours.target.replicas,
       durability: ours.durability,
       leg,
       ...(options.directory !== undefined && { directory: options.directory }),
     };
-    const { batches: _, ...endless } = load;
-    const ceil = await measureCeil(shape, { ...endless, durationMs: options.ceilMs }, clock);
+    const ceil = await measureCeil(shape, same, clock);
     comparisons.push(compare(ours, ceil));
   }
   return comparisons;
 }
 
+/** At a fixed rate, batches need not be full. */
+function batchBytesOf({ shape, records, batches }: Compared): number {
+  const recordBytes = (shape.batchBytes - BATCH_HEADER_BYTES) / shape.recordsPerBatch;
+  return batches * BATCH_HEADER_BYTES + records * recordBytes;
+}
+
 export function compare(ours: Compared, ceil: CeilReport): CeilComparison {
   const ratio = (ourFigure: number, its: number): number => (its > 0 ? round(ourFigure / its) : 0);
-  const batchBytes = ours.batches * ours.shape.batchBytes;
+  const batchBytes = batchBytesOf(ours);
   return {
     ...ceil,
     throughputRatio: ratio(megabytesPerSecond(batchBytes, ours.elapsedMs), ceil.megabytesPerSecond),

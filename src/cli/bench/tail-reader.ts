@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { BrokerApi } from '../../api/broker-api.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import { baseOffsetAt, lastOffsetDeltaAt } from '../../record/batch-header.ts';
 import { iterateRecords } from '../../record/iterate-records.ts';
 import { mayReadAgain } from '../connect/cluster-client.ts';
+import type { Route } from './target.ts';
 
 export interface TailHandlers {
   arrived(value: Uint8Array): void;
@@ -26,16 +26,16 @@ const RETRY_MS = 20;
 
 /** Reads one partition from its current end with consecutive long polls. */
 export class TailReader {
-  private readonly broker: BrokerApi;
+  private readonly route: Route;
   private readonly tp: TopicPartition;
   private readonly handlers: TailHandlers;
   private offset = 0;
   private isStopped = false;
   private reading: Promise<void> = Promise.resolve();
 
-  constructor(broker: BrokerApi, tp: TopicPartition, handlers: TailHandlers) {
-    this.broker = broker;
-    this.tp = tp;
+  constructor(route: Route, topic: string, handlers: TailHandlers) {
+    this.route = route;
+    this.tp = { topic, partition: route.partition };
     this.handlers = handlers;
   }
 
@@ -43,7 +43,7 @@ export class TailReader {
    * Resolves once the start offset is known. Every record produced after that will be delivered.
    */
   async start(): Promise<void> {
-    const end = await this.broker.listOffsets({ ...this.tp, at: { kind: 'latest' } });
+    const end = await this.route.connection.listOffsets({ ...this.tp, at: { kind: 'latest' } });
     this.offset = end.offset ?? 0;
     this.reading = this.read();
   }
@@ -69,7 +69,7 @@ export class TailReader {
   }
 
   private async poll(): Promise<void> {
-    const { batches } = await this.broker.fetch({
+    const { batches } = await this.route.connection.fetch({
       ...this.tp,
       offset: this.offset,
       bytesMin: 1,

@@ -1,14 +1,22 @@
-/** The target of a benchmark: a topic's partitions, each with connections to its leader. */
+/** The target of a benchmark: a topic's partitions, each with connections that follow its leader. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { BrokerApi, TopicDescription } from '../../api/broker-api.ts';
+import type { PartitionLeadership } from '../../api/broker-api.ts';
+import { reachesController } from '../../api/broker-choice.ts';
+import { messageOf } from '../../base/error-message.ts';
 import { brokerUrl, schemeOf } from '../../client/connection/broker-url.ts';
 import { CliError } from '../cli-error.ts';
-import type { Connection } from '../connect/cluster-client.ts';
+import {
+  ClusterClient,
+  isBrokerError,
+  mayReadAgain,
+  mayWriteAgain,
+  outcomeOf,
+  retrying,
+  retryingAtStart,
+  type Connection,
+} from '../connect/cluster-client.ts';
 import { findTopic, suggestTopic, UnknownTopic } from '../find-topic.ts';
-import { get as getPlain } from 'node:http';
-import { get as getOverTls, type RequestOptions } from 'node:https';
-import { text } from 'node:stream/consumers';
-import { tlsOptions } from '../connect/tls.ts';
+import { brokerCpuMicros } from './broker-cpu.ts';
 
 export interface TargetOptions {
   readonly urls: readonly string[];
@@ -20,171 +28,221 @@ export interface TargetOptions {
   readonly partitionCount: number;
   /** Connections per leader. */
   readonly connections: number;
-}
-
-export interface Target<C extends Connection = Connection> {
-  readonly topic: string;
-  readonly partitions: readonly number[];
-  readonly replicas: number;
-  /**
-   * The partitions and connections to send to, in round-robin order: batch i uses `routes[i %
-   * routes.length]`.
-   */
-  readonly routes: readonly Route<C>[];
-  /** Total CPU time of all brokers so far. Undefined if they do not report it. */
-  cpuMicros(): Promise<number | undefined>;
-  close(): Promise<void>;
+  /** True if a new topic must keep all records, because the benchmark reads them again. */
+  readonly keepsRecords?: boolean;
+  /** Receives the error if the new topic cannot be deleted. Default: `close` throws it. */
+  readonly onLeftBehind?: (error: CliError) => void;
 }
 
 export interface Route<C extends Connection = Connection> {
   readonly partition: number;
-  readonly connection: C;
-  /**
-   * False if the batch is sent to a broker other than the partition leader, which forwards it to
-   * the leader.
-   */
-  readonly isToLeader: boolean;
+  /** Replaced when the leader changes. */
+  connection: C;
+  /** False if the connection goes to another broker, which forwards to the leader. */
+  isToLeader: boolean;
 }
 
 export type ConnectTo<C extends Connection> = (urls: readonly string[]) => Promise<C>;
 
+/** A benchmark fails if a partition is unavailable for longer. */
+export const OUTAGE_MS_MAX = 30_000;
 const LEADER_MS_MAX = 10_000;
+/** A frozen leader returns no error, so the leaders are also looked up at this interval. */
+const REFRESH_MS = 1000;
+const RETRY_MS = 50;
+/** How long the routes do without a leader that does not accept their connections. */
+const REDIAL_MS = 5000;
+/** Per replica, for all partitions together. */
+const RETAINED_BYTES = 1024 ** 3;
 
-export async function openTarget<C extends Connection>(
-  options: TargetOptions,
-  connect: ConnectTo<C>,
-): Promise<Target<C>> {
-  const entry = await connect(options.urls);
-  const connections: C[] = [entry];
-  const topic = options.topic ?? (await createOwnTopic(entry, options.partitionCount));
-  const close = async (): Promise<void> => {
+export class Target<C extends Connection = Connection> {
+  readonly topic: string;
+  /** Batch i uses `routes[i % routes.length]`. */
+  readonly routes: Route<C>[] = [];
+  partitions: readonly number[] = [];
+  replicas = 0;
+  /** True once a route has had to change its connection. */
+  hasFailedOver = false;
+  private readonly options: TargetOptions;
+  private readonly connect: ConnectTo<C>;
+  private readonly client: ClusterClient<C>;
+  private readonly pools = new Map<number, C[]>();
+  private readonly dials = new Map<
+    number,
+    { readonly done: Promise<unknown>; retryAtMs: number }
+  >();
+  private urls = new Map<number, string>();
+  private mayExist = false;
+  private isClosed = false;
+  private refreshing: Promise<unknown> | undefined;
+  private timer: NodeJS.Timeout | undefined;
+
+  private constructor(options: TargetOptions, connect: ConnectTo<C>) {
+    this.options = options;
+    this.connect = connect;
+    this.client = new ClusterClient(options.urls, connect);
+    this.topic = options.topic ?? `bench-${Date.now().toString(36)}-${process.pid}`;
+  }
+
+  static async open<C extends Connection>(
+    options: TargetOptions,
+    connect: ConnectTo<C>,
+  ): Promise<Target<C>> {
+    const target = new Target(options, connect);
     try {
-      if (options.topic === undefined) await entry.deleteTopic(topic);
-    } finally {
-      await Promise.all(connections.map((connection) => connection.close()));
+      if (options.topic === undefined) await target.createTopic();
+      await target.findLeaders();
+      return target;
+    } catch (error) {
+      const misspelt =
+        error instanceof UnknownTopic
+          ? await target.client.use((broker) => suggestTopic(broker, error)).catch(() => undefined)
+          : undefined;
+      await target.close().catch(() => undefined);
+      throw misspelt ?? error;
     }
-  };
-  try {
-    const described = await waitForLeaders(entry, topic, options.partition);
-    const chosen = described.partitions.filter(
-      ({ partition }) => options.partition === undefined || options.partition === partition,
-    );
-    const urls = await brokerUrls(entry, schemeOf(options.urls[0]!));
-    const pools = new Map<number, C[]>();
-    for (const leader of new Set(chosen.map((partition) => partition.leader!))) {
-      const pool = await connectTimes(urls.get(leader), options.connections, connect);
-      connections.push(...pool);
-      pools.set(leader, pool);
-    }
-    const routes = Array.from({ length: chosen.length * options.connections }, (_, i): Route<C> => {
-      const { partition, leader } = chosen[i % chosen.length]!;
-      const connection = pools.get(leader!)?.[Math.floor(i / chosen.length)];
-      return { partition, connection: connection ?? entry, isToLeader: connection !== undefined };
-    });
-    return {
-      topic,
-      partitions: chosen.map(({ partition }) => partition),
-      replicas: chosen[0]!.replicas.length,
-      routes,
-      cpuMicros: () => brokerCpuMicros(urls.values()),
-      close,
-    };
-  } catch (error) {
-    const misspelt =
-      error instanceof UnknownTopic
-        ? await suggestTopic(entry, error).catch(() => undefined)
-        : undefined;
-    await close().catch(() => undefined);
-    throw misspelt ?? error;
   }
-}
 
-async function createOwnTopic(broker: BrokerApi, partitionCount: number): Promise<string> {
-  const name = `bench-${Date.now().toString(36)}-${process.pid}`;
-  await broker.createTopic({ name, partitionCount });
-  return name;
-}
+  /** Total CPU time of all brokers so far. Undefined if they do not report it. */
+  cpuMicros(): Promise<number | undefined> {
+    return brokerCpuMicros(this.urls.values());
+  }
 
-async function waitForLeaders(
-  broker: BrokerApi,
-  name: string,
-  partition: number | undefined,
-): Promise<TopicDescription> {
-  const giveUpAt = performance.now() + LEADER_MS_MAX;
-  for (;;) {
-    const topic = await findTopic(broker, name, partition);
-    const isLed = topic.partitions.every(({ leader }) => leader !== undefined);
-    if (isLed && topic.partitions.length > 0) return topic;
-    if (performance.now() > giveUpAt) {
-      throw new CliError(
-        `The topic "${name}" has a partition without a leader.`,
-        'see which brokers are running: npx flotilla cluster health',
+  /** For requests that any broker serves, and that are safe to repeat. */
+  ask<T>(request: (broker: C) => Promise<T>): Promise<T> {
+    const mayRepeat = (error: unknown): boolean => mayReadAgain(error) && !isUnknownTopic(error);
+    return retrying(() => this.client.poll(request), { giveUpAfterMs: LEADER_MS_MAX, mayRepeat });
+  }
+
+  /** Pauses briefly, and points the routes at the current leaders. Never rejects. */
+  async refresh(): Promise<void> {
+    await (this.refreshing ??= sleep(RETRY_MS)
+      .then(() => (this.isClosed ? undefined : this.route()))
+      .catch(() => undefined)
+      .finally(() => (this.refreshing = undefined)));
+  }
+
+  async close(): Promise<void> {
+    this.isClosed = true;
+    clearInterval(this.timer);
+    for (const connection of [...this.pools.values()].flat()) void connection.close();
+    try {
+      if (this.mayExist) await this.ask((broker) => broker.deleteTopic(this.topic));
+    } catch (cause) {
+      if (isUnknownTopic(cause)) return;
+      const error = new CliError(
+        `The benchmark's topic was not deleted: ${messageOf(cause)}`,
+        `delete it with: npx flotilla topic delete ${this.topic}`,
       );
+      if (this.options.onLeftBehind === undefined) throw error;
+      this.options.onLeftBehind(error);
+    } finally {
+      await this.refreshing;
+      await this.client.close();
     }
-    await sleep(20);
+  }
+
+  private async createTopic(): Promise<void> {
+    const { partitionCount, keepsRecords = false } = this.options;
+    const configs = {
+      'cleanup.policy': 'delete',
+      'retention.bytes': String(keepsRecords ? -1 : Math.ceil(RETAINED_BYTES / partitionCount)),
+      // Random bytes have no place in the backup, where they would outlive the topic.
+      'remote.log.copy.disable': 'true',
+    };
+    const create = async (broker: C): Promise<void> => {
+      this.mayExist = true;
+      await broker
+        .createTopic({ name: this.topic, partitionCount, configs })
+        .catch((error: unknown) => {
+          this.mayExist = outcomeOf(error) === 'unknown';
+          throw error;
+        });
+    };
+    await retrying(() => this.client.use(create), retryingAtStart(mayWriteAgain));
+  }
+
+  private async findLeaders(): Promise<void> {
+    const giveUpAt = performance.now() + LEADER_MS_MAX;
+    const route = () => retrying(() => this.route(), retryingAtStart(mayReadAgain));
+    while (!(await route())) {
+      if (performance.now() > giveUpAt) {
+        throw new CliError(
+          `The topic "${this.topic}" has a partition without a leader.`,
+          'see which brokers are running: npx flotilla cluster health',
+        );
+      }
+      await sleep(RETRY_MS);
+    }
+    await Promise.all(Array.from(this.dials.values(), ({ done }) => done));
+    await route();
+    this.hasFailedOver = false;
+    this.client.addFallbacks(this.urls.values());
+    this.timer = setInterval(() => void this.refresh(), REFRESH_MS + this.partitions.length);
+  }
+
+  /** Returns true if every partition has a leader. */
+  private async route(): Promise<boolean> {
+    const { urls, partition: only, connections } = this.options;
+    const [entry, cluster, topic] = await this.client.poll(async (broker) => {
+      return [
+        broker,
+        await broker.describeCluster(),
+        await findTopic(broker, this.topic, only),
+      ] as const;
+    });
+    this.urls = new Map(
+      cluster.brokers.map((one) => [one.nodeId, brokerUrl(one, cluster, schemeOf(urls[0]!))]),
+    );
+    const all = topic.partitions.filter(({ partition }) => partition === (only ?? partition));
+    if (this.partitions.length === 0) this.partitions = all.map(({ partition }) => partition);
+    const chosen = all.slice(0, this.partitions.length);
+    this.replicas ||= chosen[0]?.replicas.length ?? 0;
+    for (const leader of new Set(chosen.flatMap((one) => one.leader ?? []))) this.dial(leader);
+    for (let at = 0; at < chosen.length * connections; at += 1)
+      this.point(at, chosen[at % chosen.length]!, entry);
+    for (const { nodeId, isConnected } of cluster.brokers) {
+      const isLost = !isConnected && !chosen.some(({ leader }) => leader === nodeId);
+      // This fails the requests that a frozen or cut-off broker would hold.
+      if (isLost && reachesController(cluster)) this.dropPool(nodeId);
+    }
+    return chosen.length > 0 && chosen.every(({ leader }) => leader !== undefined);
+  }
+
+  private point(at: number, { partition, leader }: PartitionLeadership, entry: C): void {
+    const direct = this.pools.get(leader ?? -1)?.[Math.floor(at / this.partitions.length)];
+    const connection = direct ?? entry;
+    const route = (this.routes[at] ??= { partition, connection, isToLeader: false });
+    this.hasFailedOver ||= route.connection !== connection;
+    route.connection = connection;
+    route.isToLeader = direct !== undefined;
+  }
+
+  /** Connects in the background, because the leader's address may be unreachable from here. */
+  private dial(leader: number): void {
+    const url = this.urls.get(leader);
+    const isDue = performance.now() >= (this.dials.get(leader)?.retryAtMs ?? 0);
+    if (url === undefined || this.pools.has(leader) || !isDue) return;
+    const attempts = Array.from({ length: this.options.connections }, () =>
+      this.connect([url]).catch(() => undefined),
+    );
+    const adopt = async (): Promise<void> => {
+      const pool = (await Promise.all(attempts)).filter((one) => one !== undefined);
+      this.dials.get(leader)!.retryAtMs = performance.now() + (pool.length === 0 ? REDIAL_MS : 0);
+      if (pool.length > 0) this.pools.set(leader, pool);
+      if (this.isClosed) this.dropPool(leader);
+      for (const { closed } of pool)
+        void closed.then(() => this.pools.get(leader) === pool && this.dropPool(leader));
+    };
+    this.dials.set(leader, { done: adopt(), retryAtMs: Infinity });
+  }
+
+  private dropPool(broker: number): void {
+    for (const connection of this.pools.get(broker) ?? []) void connection.close();
+    this.pools.delete(broker);
   }
 }
 
-async function brokerUrls(
-  broker: BrokerApi,
-  scheme: 'ws' | 'wss',
-): Promise<ReadonlyMap<number, string>> {
-  const cluster = await broker.describeCluster();
-  return new Map(cluster.brokers.map((one) => [one.nodeId, brokerUrl(one, cluster, scheme)]));
-}
-
-/**
- * Opens `times` connections to a partition leader, and returns those that succeeded. If the leader
- * is unreachable, the benchmark sends its requests to another broker, which forwards them to the
- * leader.
- */
-async function connectTimes<C extends Connection>(
-  url: string | undefined,
-  times: number,
-  connect: ConnectTo<C>,
-): Promise<C[]> {
-  if (url === undefined) return [];
-  const attempts = Array.from({ length: times }, () => connect([url]).catch(() => undefined));
-  const connections = await Promise.all(attempts);
-  return connections.filter((connection) => connection !== undefined);
-}
-
-const TIMEOUT_MS = 2000;
-
-/**
- * Total CPU time of all brokers in microseconds, read from /metrics. Undefined if any broker does
- * not report it. CPU time per batch is the figure least affected by a busy disk or machine.
- */
-async function brokerCpuMicros(webSocketUrls: Iterable<string>): Promise<number | undefined> {
-  const readings = await Promise.all(Array.from(webSocketUrls, readCpuSeconds));
-  let seconds = 0;
-  for (const reading of readings) {
-    if (reading === undefined) return undefined;
-    seconds += reading;
-  }
-  return seconds * 1e6;
-}
-
-async function readCpuSeconds(webSocketUrl: string): Promise<number | undefined> {
-  try {
-    const metrics = await read(new URL(`${webSocketUrl.replace(/^ws/, 'http')}/metrics`));
-    const found = /^process_cpu_seconds_total (\S+)/m.exec(metrics);
-    return found === null ? undefined : Number(found[1]);
-  } catch {
-    return undefined;
-  }
-}
-
-/**
- * Sends a GET request and returns the response body. It does not use `fetch`, because `fetch` has
- * no option for TLS certificates.
- */
-function read(url: URL): Promise<string> {
-  const get = url.protocol === 'https:' ? getOverTls : getPlain;
-  return new Promise((resolve, reject) => {
-    const signal = AbortSignal.timeout(TIMEOUT_MS);
-    get(url, { ...tlsOptions([url.href]), signal } as RequestOptions, (response) => {
-      text(response).then(resolve, reject);
-    }).once('error', reject);
-  });
+function isUnknownTopic(error: unknown): boolean {
+  return isBrokerError(error) && error.errorName === 'UNKNOWN_TOPIC_OR_PARTITION';
 }

@@ -56,6 +56,7 @@ describe.runIf(spawnSync('script', ['-qec', 'true', '/dev/null']).status === 0)(
       ['topic set-replication-factor orders 1', 'Delete 2 replicas'],
       ['topic reassign orders --to 0:1', 'Delete 2 replicas'],
       ['scheduled cancel orders --all', '1 scheduled record'],
+      ['bench produce orders --records 10', 'already has records'],
       ['user remove ann', 'password of ann'],
     ])('%s names the cluster and the loss, and takes no for an answer', async (line, loss) => {
       const { code, screen } = await type(line, 'n');

@@ -57,6 +57,7 @@ const { signal } = new AbortController();
 test('by default, the benchmark produces 1 KiB records with acks=all for five seconds', async () => {
   const { topic, flags } = await parse('produce', '--broker', 'localhost:1');
   expect(benchOptions(topic, flags, signal)).toEqual({
+    onLeftBehind: expect.any(Function),
     urls: ['ws://localhost:1'],
     acks: -1,
     recordBytes: 1024,

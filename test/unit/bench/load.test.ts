@@ -131,3 +131,32 @@ function fractionAbove(result: LoadResult, ms: number): number {
   }
   return 0;
 }
+
+test('records that are due together share a batch, and each has its own latency', async () => {
+  const options = {
+    inFlight: 100,
+    durationMs: 1000,
+    records: { perBatchMax: 50, perSecond: 10_000 },
+  };
+  const result = await run(options, (after) => (_, done) => after(2.5, done));
+  expect(result.records).toBe(10_000);
+  expect(result.batches).toBeLessThan(1100);
+  expect(median(result)).toBeCloseTo(3, 0);
+});
+
+test('a long run has interim figures, and the gap of one route shows although the other works', async () => {
+  const rates: number[] = [];
+  const result = await run(
+    {
+      inFlight: 1000,
+      durationMs: 15_000,
+      batchesPerSecond: 10,
+      routes: 2,
+      interim: ({ recordsPerSecond }) => rates.push(recordsPerSecond),
+    },
+    (after, now) => (sequence, done) =>
+      after(sequence % 2 === 0 && now() >= 3000 ? Math.max(1, 7000 - now()) : 1, done),
+  );
+  expect(rates).toEqual([8, 12]);
+  expect(result.longestGapMs).toBe(4000);
+});

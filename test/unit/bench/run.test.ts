@@ -75,7 +75,7 @@ test('the produce benchmark sends batches of the requested size to the leader, r
   expect(report.shape).toMatchObject({ recordsPerBatch: 37, inFlight: 3 });
   expect(report.shape.batchBytes).toBeLessThanOrEqual(4096);
   expect(report.shape.batchBytes).toBeGreaterThan(4096 - 120);
-  expect(report).toMatchObject({ batches: 28, records: 28 * 37, bytes: 28 * 37 * 100 });
+  expect(report).toMatchObject({ batches: 28, records: 1000, bytes: 1000 * 100 });
   expect(report.waitedFor).toEqual(['synced-on-majority']);
   expect(report.target).toMatchObject({ partitions: 2, isToLeader: true });
   // The fake broker has no /metrics endpoint, so the report omits the brokers' CPU usage.
@@ -84,13 +84,16 @@ test('the produce benchmark sends batches of the requested size to the leader, r
   expect(broker.requests.map(({ partition }) => partition)).toEqual(
     Array.from({ length: 28 }, (_, i) => i % 2),
   );
-  expect(broker.requests.every(({ records }) => recordsCountAt(records) === 37)).toBe(true);
+  expect(broker.requests.map(({ records }) => recordsCountAt(records))).toEqual([
+    ...Array.from({ length: 27 }, () => 37),
+    1,
+  ]);
   expect(broker.topics.size).toBe(0);
 });
 
-test('the open-loop produce benchmark sends one record per batch, and reports how far the client fell behind schedule', async () => {
+test('the open-loop produce benchmark sends one record per batch if no more fit, and reports how far the client fell behind schedule', async () => {
   const broker = new BenchBroker();
-  const options = { ...OPTIONS, records: 20, recordsPerSecond: 1000 };
+  const options = { ...OPTIONS, records: 20, batchBytes: 1, recordsPerSecond: 1000 };
   const report = await runBench('produce', openProduceSender, options, broker.modules());
   expect(report.shape).toMatchObject({ recordsPerBatch: 1, recordsPerSecond: 1000 });
   expect(report.clientLatenessMs).toBeDefined();
@@ -108,12 +111,12 @@ test('the benchmark does not delete a topic that the user specified', async () =
 
 test('the benchmark counts and reports failed batches, and still deletes its temporary topic', async () => {
   const broker = new BenchBroker({
-    steps: steps(2, { kind: 'refuse', error: 'NOT_ENOUGH_REPLICAS' }),
+    steps: steps(2, { kind: 'refuse', error: 'INVALID_RECORD' }),
   });
   const options = { ...OPTIONS, batchBytes: 1, records: 10, inFlight: 1 };
   const report = await runBench('produce', openProduceSender, options, broker.modules());
   expect(report).toMatchObject({ batches: 8, failedBatches: 2 });
-  expect(renderReport(report)).toMatch(/FAILED +2 batches; first error: NOT_ENOUGH_REPLICAS: /);
+  expect(renderReport(report)).toMatch(/FAILED +2 batches; first error: INVALID_RECORD: /);
   expect(broker.topics.size).toBe(0);
 });
 
@@ -185,6 +188,7 @@ test("the benchmark compares throughput, latency and CPU time per batch with the
       inFlight: 8,
       recordsPerSecond: undefined,
     },
+    records: 45_000,
     batches: 5000,
     elapsedMs: 1000,
     latencyMs,
@@ -211,4 +215,23 @@ test("the benchmark compares throughput, latency and CPU time per batch with the
     cpuRatio: 1.5,
   });
   expect(compare({ ...ours, brokers: undefined }, ceil).cpuRatio).toBeUndefined();
+});
+
+test("the warm-up adds at most a tenth to the records for a user's topic, and a resend adds none", async () => {
+  const lost: Step[] = [
+    { kind: 'write' },
+    { kind: 'write-and-lose-answer' },
+    { kind: 'lose-request' },
+  ];
+  const broker = new BenchBroker({ steps: lost });
+  const options = { ...OPTIONS, topic: 'orders', records: 10, batchBytes: 1, warmupMs: 60_000 };
+  const report = await runBench('produce', openProduceSender, options, broker.modules());
+  expect(report).toMatchObject({ records: 10, warmupRecords: 1, failedBatches: 0 });
+  expect(broker.values()).toHaveLength(11);
+});
+
+test('a missed rate is named', async () => {
+  const options = { ...OPTIONS, records: 500, batchBytes: 1, inFlight: 1, recordsPerSecond: 1e9 };
+  const report = await runBench('produce', openProduceSender, options, new BenchBroker().modules());
+  expect(renderReport(report)).toContain('1,000,000,000 records/s was missed');
 });
