@@ -63,7 +63,7 @@ export interface ConsumerConfig {
    */
   maxBytes?: number;
   /**
-   * How many bytes the consumer prefetches per partition.
+   * How many bytes the consumer prefetches per partition. It also limits a handler's batch.
    * @default 1048576
    */
   maxBytesPerPartition?: number;
@@ -91,7 +91,7 @@ export interface ConsumerConfig {
   readUncommitted?: boolean;
   /** Has no effect, because the broker pushes records to the consumer. */
   minBytes?: number;
-  /** Has no effect, because the broker pushes records to the consumer. */
+  /** Has no effect on records, which the broker pushes. An idle consumer emits fetch events this often. */
   maxWaitTimeInMs?: Duration;
   /** Has no effect, because the broker pushes records to the consumer. */
   maxInFlightRequests?: number | null;
@@ -275,7 +275,8 @@ export interface ConsumerRunConfig {
   partitionsConsumedConcurrently?: number;
   /**
    * Commit after each batch, and within a batch according to `autoCommitInterval` and
-   * `autoCommitThreshold`. If neither is set, commits are at least 100 ms apart.
+   * `autoCommitThreshold`. If neither is set, commits are at least 100 ms apart. Within
+   * `eachBatch`, that needs a call of `commitOffsetsIfNecessary`.
    * @default true
    */
   autoCommit?: boolean;

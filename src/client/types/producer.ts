@@ -77,7 +77,8 @@ export interface ProducerConfig {
    */
   allowAutoTopicCreation?: boolean;
   /**
-   * Write each record once, even if the client sends it again.
+   * Write each record once, even if the client sends it again. Off by default if the producer's
+   * `retry.retries` is 0.
    * @default true
    */
   idempotent?: boolean;
