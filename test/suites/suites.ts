@@ -142,6 +142,13 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     command: script('test/suites/archive/main.ts'),
     release: IN_FULL,
   },
+  slips: {
+    finds: "records that an operator's mistake on a host destroys (--quick); needs Linux",
+    takes: '6 min',
+    command: script('test/suites/slips/main.ts'),
+    ci: [['--quick']],
+    release: IN_FULL,
+  },
   integrity: {
     finds: 'records that real brokers corrupt, lose or repeat in 10 GB of traffic (INTEGRITY_GB)',
     takes: '25 min',

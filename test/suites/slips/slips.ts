@@ -1,6 +1,6 @@
 /** An operator's mistakes, each with the advice that the broker must give and what following it means. */
 import { renameSync, rmSync, symlinkSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import type { Host } from './host.ts';
 
 /** With `each`, the cluster is healthy again before the next host's turn. */
@@ -107,6 +107,12 @@ export const SLIPS: readonly Slip[] = [
     make: startUnmounted,
     advice: [MOUNT, MOUNT_OR_CORRECT],
   },
+  {
+    name: 'not-mounted-in-service',
+    scopes: ONE,
+    make: startAsService,
+    advice: [{ ...MOUNT, follow: remount }],
+  },
   { name: 'mounted-late', scopes: EVERYWHERE, make: mountLate, advice: [START_AGAIN] },
   {
     name: 'unmounted-in-use',
@@ -174,6 +180,16 @@ export const SLIPS: readonly Slip[] = [
 function startUnmounted(host: Host): void {
   host.unmount();
   host.start();
+}
+
+/** As systemd does, this mounts the directory on itself. */
+function startAsService(host: Host): void {
+  startOnVolume(host, basename(host.mountPoint));
+}
+
+async function remount(host: Host): Promise<void> {
+  await host.stop();
+  startOnVolume(host, 'volume');
 }
 
 async function mountLate(host: Host): Promise<void> {
