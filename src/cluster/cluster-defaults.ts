@@ -14,6 +14,7 @@ import type { BrokerRegistration } from '../metadata/entities.ts';
 import type { NodeId } from '../model/ids.ts';
 import type { Logger } from '../platform/logger.ts';
 import type { Meter } from '../platform/metrics.ts';
+import { BrokerError } from '../model/errors.ts';
 
 const DELETING: readonly SettingName[] = [
   'log.cleanup.policy',
@@ -33,6 +34,16 @@ const COMPARED: readonly SettingName[] = [
   'offsets.topic.replication.factor',
   'transaction.state.log.replication.factor',
 ];
+
+/** The vote of a peer that may disagree, and has not responded. */
+const KEEP_ALL = {
+  logCleanupPolicy: [],
+  logRetentionMs: -1,
+  logRetentionBytes: -1,
+  offsetsRetentionMinutes: 2 ** 31,
+  producerIdExpirationMs: Number.MAX_SAFE_INTEGER,
+  transactionalIdExpirationMs: Number.MAX_SAFE_INTEGER,
+} satisfies Partial<BrokerConfig>;
 
 type Defaults = Readonly<Record<string, string>>;
 
@@ -64,6 +75,8 @@ export class ClusterDefaults {
   /** By setting, the peers' differing values as they were logged. */
   private differences = new Map<SettingName, string>();
   private readonly responses = new Map<NodeId, Defaults>();
+  /** The peers for which a query has failed. */
+  private readonly silent = new Set<NodeId>();
   private readonly queries = new Map<NodeId, Promise<void>>();
 
   constructor(own: BrokerConfig, modules: ClusterDefaultsModules) {
@@ -116,19 +129,31 @@ export class ClusterDefaults {
       this.responses.clear();
       this.queries.clear();
     }
+    this.count();
+  }
+
+  private count(): void {
+    const peers = this.modules.peers();
     const known = peers.flatMap(({ nodeId, defaults: registered }) => {
       const defaults = this.responses.get(nodeId) ?? registered;
       return defaults === undefined ? [] : [{ nodeId, defaults }];
     });
-    const source = JSON.stringify([peers.length, known]);
+    this.majority = ((peers.length + 1) >> 1) + 1;
+    const awaited =
+      known.length + 1 >= this.majority
+        ? undefined
+        : peers.find(
+            ({ nodeId }) => this.silent.has(nodeId) && !known.some((one) => one.nodeId === nodeId),
+          )?.nodeId;
+    const source = JSON.stringify([peers.length, known, awaited]);
     if (source === this.source) return;
     this.source = source;
-    const hadDifferences = this.differences.size > 0;
-    this.majority = ((peers.length + 1) >> 1) + 1;
+    const hadVotes = this.votes.size > 0;
     this.votes = new Map(known.map((one) => [one.nodeId, withDefaults(this.own, one.defaults)]));
     this.findDifferences();
     if (this.differences.size === 0) this.votes.clear();
-    if (this.differences.size === 0 && !hadDifferences) return;
+    if (awaited !== undefined) this.votes.set(awaited, { ...this.own, ...KEEP_ALL });
+    if (this.votes.size === 0 && !hadVotes) return;
     this.config = {
       ...this.own,
       offsetsRetentionMinutes: this.agreed((one) => one.offsetsRetentionMinutes),
@@ -145,10 +170,15 @@ export class ClusterDefaults {
       (settings) => {
         const compared = settings.filter(({ name }) => COMPARED.includes(name as SettingName));
         this.responses.set(peer, Object.fromEntries(compared.map((one) => [one.name, one.value])));
-        return this.update();
+        return this.count();
       },
-      // The next update asks again.
-      () => void this.queries.delete(peer),
+      (error: unknown) => {
+        if (error instanceof BrokerError && error.errorName === 'UNSUPPORTED_VERSION') return;
+        this.silent.add(peer);
+        this.count();
+        // The next update asks again.
+        this.queries.delete(peer);
+      },
     );
     this.queries.set(peer, query);
   }

@@ -14,6 +14,7 @@ interface Peer {
   limit: number;
   isOlder: boolean;
   isDown?: boolean;
+  isSlow?: boolean;
 }
 
 function brokerWith(limit: number, peers: readonly Peer[]) {
@@ -28,7 +29,10 @@ function brokerWith(limit: number, peers: readonly Peer[]) {
           defaults: peer.isOlder ? undefined : { [name]: String(peer.limit) },
         })),
       isConnected: (id) => peers[id]!.isDown !== true,
-      settingsOf: async (id) => [{ name, value: String(peers[id]!.limit) }],
+      settingsOf: async (id) =>
+        peers[id]!.isSlow
+          ? Promise.reject(new Error('timed out'))
+          : [{ name, value: String(peers[id]!.limit) }],
       changed: () => undefined,
     },
   );
@@ -67,4 +71,12 @@ test('an older broker is asked again when it reconnects', async () => {
   peer.limit = 3;
   defaults.peerOpened(nodeId(0));
   expect(await agreed()).toBe(3);
+});
+
+test('nothing is deleted until a slow older broker has responded', async () => {
+  const peer = { limit: 7, isOlder: true, isSlow: true };
+  const { agreed } = brokerWith(7, [peer, peer]);
+  expect(await agreed()).toBe(-1);
+  peer.isSlow = false;
+  expect(await agreed()).toBe(7);
 });
