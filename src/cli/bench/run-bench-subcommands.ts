@@ -181,9 +181,9 @@ async function confirmWrites(
   if (topic === undefined) return;
   const question = async (): Promise<string | undefined> => {
     const { countRecords } = await import('../record-loss.ts');
-    if ((await readFromCluster(flags, (broker) => countRecords(broker, topic))) === 0)
-      return undefined;
-    return `Topic ${topic} already has records. The benchmark adds random bytes, which can stop its consumers and push out older records. Write them?`;
+    const count = await readFromCluster(flags, (broker) => countRecords(broker, topic));
+    if (count === 0) return undefined;
+    return `Topic ${topic} ${count === undefined ? 'may have' : 'already has'} records. The benchmark adds random bytes, which can stop its consumers and push out older records. Write them?`;
   };
   await confirm(question, {
     ...flags,
