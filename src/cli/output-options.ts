@@ -3,6 +3,7 @@ import { Option, type Command } from 'commander';
 import type { BrokerApi } from '../api/broker-api.ts';
 import { addBrokerOption, withCluster, type BrokerOption } from './connect/broker-urls.ts';
 import {
+  isBrokerError,
   mayReadAgain,
   mayWriteAgain,
   retrying,
@@ -93,14 +94,18 @@ export async function inspectCluster<T>(
   option: BrokerOption,
   read: (broker: BrokerApi) => Promise<T>,
 ): Promise<T> {
-  let startedMs: number | undefined;
-  return await readFromCluster(option, async (broker) => {
-    startedMs ??= performance.now();
-    if (performance.now() - startedMs < CURRENT_WAIT_MS) return await read(broker);
+  const readStale = async (broker: BrokerApi): Promise<T> => {
     let isStale = false;
     const result = await read(allowingStale(broker, () => (isStale = true)));
     if (isStale) printNotice(STALE_NOTICE);
     return result;
+  };
+  return await withCluster(option, async (client) => {
+    const briefly = { ...retryingAtStart(mayReadAgain), giveUpAfterMs: CURRENT_WAIT_MS };
+    return await retrying(() => client.use(read), briefly).catch((error: unknown) => {
+      if (!isBrokerError(error) || !error.retriable) throw error;
+      return retrying(() => client.use(readStale), retryingAtStart(mayReadAgain));
+    });
   });
 }
 

@@ -8,6 +8,7 @@ import { isThrottled } from '../../model/quota-error.ts';
 import { recordsCountAt, SEQUENCE_COUNT, stampProducer } from '../../record/batch-header.ts';
 import { isBrokerError, mayReadAgain } from '../connect/cluster-client.ts';
 import { OUTAGE_MS_MAX, type Route, type Target } from './target.ts';
+import { onAbort } from '../../base/abort-signal-listeners.ts';
 
 interface Batch {
   readonly records: Uint8Array;
@@ -22,8 +23,8 @@ interface RouteProducerOptions {
   readonly waitedFor: Set<ProduceReceipt['waitedFor']>;
 }
 
-/** After Ctrl-C, the batches in flight still get the time of an election. */
-const INTERRUPTED_MS_MAX = 3000;
+/** After Ctrl-C, the batches in flight get this long. Under a quota they could take minutes. */
+const INTERRUPTED_MS_MAX = 5000;
 
 export class RouteProducer {
   private readonly target: Target;
@@ -61,6 +62,12 @@ export class RouteProducer {
         identity = await target.ask((broker) => broker.initProducerId());
       producers.push(new RouteProducer(target, route, identity, options));
     }
+    const abandon = (): void => {
+      for (const one of producers)
+        one.fail(new Error('it was interrupted before all batches were acknowledged'));
+    };
+    if (options.signal)
+      onAbort(options.signal, () => setTimeout(abandon, INTERRUPTED_MS_MAX).unref());
     return producers;
   }
 
@@ -99,6 +106,7 @@ export class RouteProducer {
 
   private answered(batch: Batch, error: unknown): void {
     this.inFlight -= 1;
+    if (!this.unacknowledged.has(batch)) return;
     if (error === undefined) {
       this.failingSinceMs = undefined;
       this.unacknowledged.delete(batch);
@@ -114,17 +122,12 @@ export class RouteProducer {
     // The later batches may have failed only because this one is missing.
     const [first] = this.unacknowledged;
     const { error } = first!;
-    const isInterrupted = this.options.signal?.aborted === true;
     // The connection itself waits for a quota.
     if (!isThrottled(error)) {
       this.failingSinceMs ??= performance.now();
       // A batch on a new connection can overtake its predecessor on the old one.
       const isPassing = mayReadAgain(error) || nameOf(error) === 'OUT_OF_ORDER_SEQUENCE_NUMBER';
-      if (
-        !isPassing ||
-        performance.now() - this.failingSinceMs >
-          (isInterrupted ? INTERRUPTED_MS_MAX : OUTAGE_MS_MAX)
-      )
+      if (!isPassing || performance.now() - this.failingSinceMs > OUTAGE_MS_MAX)
         return this.fail(error);
       await this.target.refresh();
     }

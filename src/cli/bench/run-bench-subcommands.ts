@@ -26,13 +26,14 @@ import { confirm } from '../confirm.ts';
 import { readFromCluster } from '../output-options.ts';
 import { renderError } from '../output/render-error.ts';
 import { benchSustain, renderSustainReport } from './sustain-benchmark.ts';
+import { onAbort } from '../../base/abort-signal-listeners.ts';
 
 const DURATION_S_DEFAULT = 5;
 const ACKS: Readonly<Record<BenchFlags['acks'], Acks>> = { all: -1, '1': 1, '0': 0 };
 
 export async function runProduceBench(topic: string | undefined, flags: BenchFlags): Promise<void> {
   await confirmWrites(topic, flags);
-  const options = benchOptions(topic, flags, interruption());
+  const options = benchOptions(topic, flags, interruptionWithNotice());
   await print(
     await runBench('produce', openProduceSender, options, await nodeModules(flags)),
     flags,
@@ -50,7 +51,7 @@ export async function runSustainBench(
     );
   }
   await confirmWrites(topic, flags);
-  const signal = interruption();
+  const signal = interruptionWithNotice();
   const options = benchOptions(
     topic,
     { ...flags, durability: 'fsync', ceil: false, ceilSeconds: 0 },
@@ -86,7 +87,7 @@ export async function runConsumeBench(
       partitionCount: flags.partitions,
       connections: 1,
       onLeftBehind,
-      signal: interruption(),
+      signal: interruptionWithNotice(),
       ...(topic !== undefined && { topic }),
       ...(partition !== undefined && { partition }),
       ...(directory !== undefined && { directory }),
@@ -108,7 +109,7 @@ export async function runE2eBench(topic: string | undefined, flags: BenchFlags):
   }
   await confirmWrites(topic, flags);
   const options: BenchOptions = {
-    ...benchOptions(topic, flags, interruption()),
+    ...benchOptions(topic, flags, interruptionWithNotice()),
     partition: flags.partition ?? 0,
     partitionCount: 1,
     connections: E2E_CONNECTIONS,
@@ -172,6 +173,14 @@ export async function nodeModules(flags: LoginFlags = {}): Promise<ConsumeModule
   await installNatives();
   const { connect } = new ConnectionFactory(flags);
   return { connect, clock: new NodeClock(), describeMachine, progress: printNotice };
+}
+
+function interruptionWithNotice(): AbortSignal {
+  const signal = interruption();
+  onAbort(signal, () =>
+    printNotice('stopping and cleaning up; a second Ctrl-C may leave a bench-* topic behind'),
+  );
+  return signal;
 }
 
 async function confirmWrites(

@@ -62,8 +62,9 @@ interface Link<C extends Connection = Connection> {
 }
 
 const SILENCE_MS_MAX = 5000;
-/** The other brokers have this long to respond, or several times what the first one took. */
+/** The other brokers get several times what the first one took to respond, within these bounds. */
 const SEARCH_MS_MIN = 1000;
+const SEARCH_MS_MAX = 2000;
 const SEARCH_FACTOR = 4;
 /** If no broker reaches a controller, a search for each retry would only slow the command down. */
 const SEARCH_PAUSE_MS = 3000;
@@ -154,7 +155,8 @@ export class ClusterClient<C extends Connection = Connection> {
       throw new NoBrokerReachable(this.urls, error);
     });
     if (this.order.length < 2 || startedMs < this.searchAtMs) return first;
-    const waitMs = Math.max(SEARCH_MS_MIN, SEARCH_FACTOR * (performance.now() - startedMs));
+    const scaledMs = SEARCH_FACTOR * (performance.now() - startedMs);
+    const waitMs = Math.min(Math.max(SEARCH_MS_MIN, scaledMs), SEARCH_MS_MAX);
     if (await firstInCluster([Promise.resolve(first)], waitMs)) return first;
     const others = this.order.filter((url) => url !== first.url).map((url) => this.connect([url]));
     const best = (await firstInCluster(others, waitMs)) ?? first;

@@ -95,3 +95,25 @@ it('sustain plots its steps, and fails if no rate qualifies', async () => {
   expect([code, stderr]).toEqual([1, expect.stringContaining('No rate qualifies')]);
   await expect.poll(ownTopics).toEqual([]);
 });
+
+it('Ctrl-C ends a run whose batches would wait an hour for the quota, and deletes its topic', async () => {
+  const target = ['--broker', cluster.urls.join()];
+  const quota = await flotilla([
+    ...'quota set producer_byte_rate=1000 --for-client *'.split(' '),
+    ...target,
+  ]);
+  expect(quota.code, quota.stderr).toBe(0);
+  using bench = await startCommand([
+    'bench',
+    'produce',
+    '--warmup',
+    '0',
+    '--duration',
+    '600',
+    ...target,
+  ]);
+  await eventually(() => expect(bench.stderr).toContain('records/s'));
+  bench.interrupt();
+  expect(await bench.code).toBe(1);
+  await expect.poll(ownTopics).toEqual([]);
+});

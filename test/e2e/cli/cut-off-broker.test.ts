@@ -8,6 +8,7 @@ import { commitOf } from '../../support/group-member.ts';
 import { flotilla } from '../../support/run-command.ts';
 import { startCommand } from '../../support/running-command.ts';
 import { produceText } from '../../support/text-records.ts';
+import { ClusterProcesses } from '../../support/cluster-processes.ts';
 
 let cluster: TestCluster;
 beforeAll(async () => {
@@ -82,4 +83,24 @@ it.each([1, 2, 3])('broker %i is cut off', async (cut) => {
   cluster.heal();
   await expect.poll(() => consumer.stdout).toBe('a\nb\n');
   await cluster.ready();
+});
+
+it('a lone survivor shows what it knows, also if silent brokers are named before it', async () => {
+  await using real = await ClusterProcesses.start();
+  await real.createTopic('orders');
+  await real.waitHealthy();
+  for (const id of [1, 2]) real.signal(id, 'SIGSTOP');
+  await expect
+    .poll(() =>
+      real
+        .ask((broker) => broker.describeTopics(), 3)
+        .then(
+          () => true,
+          () => false,
+        ),
+    )
+    .toBe(false);
+  const { code, stdout, stderr } = await flotilla(['leaders', '--broker', real.urls.join()]);
+  await real.kill9All();
+  expect([code, stdout.toString()], stderr).toEqual([0, expect.stringContaining('orders')]);
 });
