@@ -45,6 +45,8 @@ export interface TopicRun {
 
 interface BatchCall {
   isRunning: boolean;
+  /** Tasks that outlive a failed call must not resolve past the record that failed. */
+  hasThrown: boolean;
   sawStopSignal: boolean;
 }
 
@@ -131,7 +133,7 @@ export class EachBatchInvoker {
     batch: KafkaBatch,
     worker: PartitionWorker,
   ): Promise<Setback | undefined> {
-    const state: BatchCall = { isRunning: true, sawStopSignal: false };
+    const state: BatchCall = { isRunning: true, hasThrown: false, sawStopSignal: false };
     const end = (): void => {
       state.isRunning = false;
       worker.confirm();
@@ -140,6 +142,7 @@ export class EachBatchInvoker {
       await this.config.eachBatch!(this.batchPayload(batch, worker, state), worker);
       end();
     } catch (error) {
+      state.hasThrown = true;
       end();
       const call = new HandlerCall(worker.tp, batch.firstOffset()!);
       const failure = { worker, call, error, failures: worker.failuresHere, record: undefined };
@@ -173,7 +176,7 @@ export class EachBatchInvoker {
         // offsets that have no record, and the handler has no way to resolve those.
         const next = offset === last ? batch.endOffset : offset + 1;
         if (state.isRunning) worker.resolveTentatively(next);
-        else if (worker.seekCount === seekCount)
+        else if (!state.hasThrown && worker.seekCount === seekCount)
           worker.resolveLate(batch, Math.min(next, batch.endOffset));
       },
       heartbeat: heartbeatOf(host, worker),

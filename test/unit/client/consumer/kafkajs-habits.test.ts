@@ -39,6 +39,24 @@ describeInBoth('a consumer', () => {
     expect(found).toEqual([5, 5, 10]);
   });
 
+  it('ignores a late resolveOffset from a call that has thrown', async () => {
+    const handled = new Set<string>();
+    let calls = 0;
+    await world.running({
+      eachBatch: async (p) => {
+        const work = p.batch.messages.map(async ({ offset }) => {
+          if ((calls += 1) <= 3) throw new Error('busy');
+          await wait(1);
+          handled.add(offset);
+          p.resolveOffset(offset);
+        });
+        await Promise.all(work);
+      },
+    });
+    await world.until(() => committed() === 10);
+    expect(handled.size).toBe(10);
+  });
+
   it('ignores a late resolveOffset after a seek', async () => {
     const { consumer, first } = await pausedAtFirstBatch();
     consumer.seek({ topic: 't', partition: 0, offset: '2' });
