@@ -6,6 +6,7 @@ import { type ClientContext, contextOf } from './client-context.ts';
 import { CLOSE } from './options/client.ts';
 import { optionalDuration } from './parse-numbers.ts';
 import type { ClientPlatform } from './platform-interface.ts';
+import { tokenOf } from './login/authenticator.ts';
 import { createProducer } from './producer/producer.ts';
 import { readRecords } from './topic-reader/record-async-iterator.ts';
 import { TopicTable } from './topic-reader/topic-table.ts';
@@ -55,8 +56,10 @@ export class KafkaCore {
    * and sends report a login that fails.
    */
   reauthenticate(): Promise<void> {
-    const { logins, lifecycle } = this.context;
-    return logins.reauthenticate(lifecycle.flush());
+    const { logins, login, lifecycle, platform } = this.context;
+    return logins.reauthenticate(lifecycle.flush(), () =>
+      tokenOf({ ...login, clock: platform.clock }),
+    );
   }
 
   logger(): Logger {

@@ -10,7 +10,7 @@ import type { flotilla } from '../../protocol/generated/flotilla.js';
 import type { BrokerClient } from '../connection/broker-client.ts';
 import type { LoginOptions } from '../types/authentication-options.ts';
 import { refused, type Messages, SessionEnded } from './sasl-exchange.ts';
-import { toMs } from '../../model/duration.ts';
+import { type Duration, toMs } from '../../model/duration.ts';
 import { scram } from './scram.ts';
 
 type HelloResponse = flotilla.v1.HelloResponse.$Properties;
@@ -124,7 +124,7 @@ class ConnectionLogin {
   private renewInTime({ login }: HelloResponse): void {
     const lifetimeMs = login?.lifetimeMs;
     if (!lifetimeMs) return this.timer?.cancel();
-    const thresholdMs = toMs(this.settings.reauthenticationThreshold ?? THRESHOLD_MS);
+    const thresholdMs = msOf(this.settings.reauthenticationThreshold, THRESHOLD_MS);
     const marginMs = Math.min(Math.max(thresholdMs, lifetimeMs / 10), lifetimeMs / 2);
     this.renewAfter(lifetimeMs - marginMs, marginMs / 4);
   }
@@ -142,6 +142,14 @@ class ConnectionLogin {
   }
 }
 
+export async function tokenOf(settings: LoginSettings): Promise<string | undefined> {
+  return (await mechanismOf(settings)).token;
+}
+
+function msOf(given: Duration | undefined, usualMs: number): number {
+  return Number.isNaN(given) ? usualMs : toMs(given ?? usualMs);
+}
+
 /**
  * Chooses the SASL mechanism, and gets a token from the application if one is needed.
  *
@@ -151,7 +159,7 @@ class ConnectionLogin {
  */
 async function mechanismOf(settings: LoginSettings): Promise<Mechanism> {
   const { clock, authenticationTimeout } = settings;
-  const timeoutMs = toMs(authenticationTimeout ?? TIMEOUT_MS);
+  const timeoutMs = msOf(authenticationTimeout, TIMEOUT_MS);
   let timer: Timer | undefined;
   const timeout = new Promise<never>((_, reject) => {
     const error = new Error(`no response for ${timeoutMs} ms`);

@@ -20,9 +20,16 @@ export class Logins {
   /** Set while `reauthenticate` waits for earlier sends. */
   flushing: Promise<unknown> | undefined;
   /** From the last token that the application has returned. */
-  latest: Writer | undefined;
+  private latest: Writer | undefined;
+  /** `latest` when `flushing` was set. */
+  private earlier: Writer | undefined;
   private readonly connections = new Map<FlotillaConnection, ProducerLogin | undefined>();
   private readonly backoffs = new Set<() => void>();
+
+  /** Who the sends that are waiting were made as. */
+  get sender(): Writer | undefined {
+    return this.flushing ? this.earlier : this.latest;
+  }
 
   add(connection: FlotillaConnection, producer: ProducerLogin | undefined): void {
     this.connections.set(connection, producer);
@@ -35,8 +42,13 @@ export class Logins {
   }
 
   /** `flushed` resolves when the sends so far have succeeded or failed. Only producers wait for it. */
-  async reauthenticate(flushed: Promise<unknown>): Promise<void> {
-    this.version += 1;
+  async reauthenticate(
+    flushed: Promise<unknown>,
+    getToken: () => Promise<string | undefined>,
+  ): Promise<void> {
+    this.earlier = this.sender;
+    const version = (this.version += 1);
+    const isUnused = this.connections.size + this.backoffs.size === 0;
     const flushing: Promise<void> = Promise.all([this.flushing, flushed]).then(() => {
       if (this.flushing === flushing) this.flushing = undefined;
     });
@@ -45,6 +57,10 @@ export class Logins {
     const others = this.renew(false);
     while (this.flushing !== undefined) await this.flushing;
     await Promise.all([others, this.renew(true)]);
+    if (!isUnused || this.latest === undefined || this.latest.version >= version) return;
+    // No connection has asked for a token, so the next sends would count as the previous user's.
+    const token = await getToken().catch(() => undefined);
+    if (version === this.version) this.received(token);
   }
 
   /** Returns a clock whose timers also fire when `reauthenticate` is called. */
@@ -99,12 +115,11 @@ export class ProducerLogin {
 
   /** Throws if this login would take over earlier sends. The rejection makes them fail. */
   check(token?: string, user?: string): void {
+    const { flushing, sender } = this.logins;
+    // A producer that has not been able to log in sends for the user that the others have.
+    if (sender && sender.version > (this.writer?.version ?? -1)) this.writer = sender;
     const { writer } = this;
-    const { flushing, latest } = this.logins;
-    if (!flushing) {
-      // A producer that has not been able to log in sends for the user that the others have.
-      if (latest && latest.version > (writer?.version ?? -1)) this.writer = latest;
-    } else if (differ(writer?.claims, writeClaimsOf(token)) || differ(writer?.user, user)) {
+    if (flushing && (differ(writer?.claims, writeClaimsOf(token)) || differ(writer?.user, user))) {
       throw new SessionEnded('The login changed before the records were acknowledged.');
     }
   }

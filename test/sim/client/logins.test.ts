@@ -190,6 +190,24 @@ it('a reload outlasts an outage, even with few retries', () =>
     expect(await keysOf(table)).toBe('b1');
   }));
 
+it.each([1, Infinity])('a reload fails if the topic has been deleted (%d retries)', (retries) =>
+  withPage(async ({ world }) => {
+    const page = new Page(world, { retry: { retries } });
+    const table = await page.table();
+    page.token = new Error('Offline.');
+    page.cut();
+    await world
+      .kafka()
+      .admin()
+      .deleteTopics({ topics: [TOPIC] });
+    await page.logIn('ab');
+    await world.pause(120_000);
+    expect(() => table.size).toThrow(
+      expect.objectContaining({ type: 'UNKNOWN_TOPIC_OR_PARTITION' }),
+    );
+  }),
+);
+
 it('a new token with the same keys for a reader causes no reload, reconnect or error', () =>
   withPage(async ({ world, page }) => {
     page.grant('ab');
@@ -353,6 +371,31 @@ it.each(
     expect(await stored()).toBe(outcome === 'sent' ? 'a1 a2 a3 a4 b1 c1' : 'a1 a4 b1 c1');
   }),
 );
+
+it.each([
+  ['other', 'sent'],
+  ['shop', REJECTED],
+])("a second user's first send goes out only as that user (next login: %s)", (user, outcome) =>
+  withPage(async ({ world, page }) => {
+    await page.send('a1');
+    page.token = LOGGED_OUT;
+    await page.kafka.reauthenticate();
+    await world.pause(1000);
+    await page.logIn('a', 'other');
+    const sent = page.send('a2');
+    await page.logIn('a', user);
+    expect(await sent).toBe(outcome);
+  }),
+);
+
+it("a page's first send does not go out as a user who logs in before it connects", () =>
+  withPage(async ({ page, stored }) => {
+    await page.table();
+    const sent = page.send('a2');
+    await page.logIn('a', 'other');
+    expect([await sent, await page.send('a3')]).toEqual([REJECTED, 'sent']);
+    expect(await stored()).toBe('a1 a3 b1 c1');
+  }));
 
 it('a send in flight is not retried as the new user', () =>
   withPage(async ({ world, page }) => {
