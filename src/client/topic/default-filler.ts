@@ -28,7 +28,8 @@ export interface Encoded {
 export interface FillerRuns {
   /** Encodes, decodes and validates. It does not change `input`. */
   readonly readBack: (input: unknown) => MaybePromise<Encoded>;
-  readonly decode: (bytes: BytesLike) => MaybePromise<unknown>;
+  /** Returns undefined if encoding the result would store something else than `given`. */
+  readonly decode: (bytes: BytesLike, given: unknown) => MaybePromise<unknown>;
   /** Called for a default that is left out, and so differs between readers. */
   readonly unstable: (field: string) => void;
 }
@@ -51,7 +52,7 @@ export class DefaultFiller {
     this.runs = runs;
   }
 
-  fill(plain: Encoded, found: readonly Field[]): MaybePromise<BytesLike> {
+  fill(given: unknown, plain: Encoded, found: readonly Field[]): MaybePromise<BytesLike> {
     const { constants } = this;
     const fields =
       constants.size === 0
@@ -59,7 +60,7 @@ export class DefaultFiller {
         : found.filter(({ path, value }) => !isSame(constants.get(kindOf(path)), value));
     if (fields.length === 0) return plain.bytes;
     // The schema may have changed `plain.input` in place, so only the bytes show what was given.
-    return andThen(this.runs.decode(plain.bytes), (input) =>
+    return andThen(this.runs.decode(plain.bytes, given), (input) =>
       this.fillAbsent(
         { ...plain, input },
         fields.filter(({ path }) => isAbsent(input, path)),

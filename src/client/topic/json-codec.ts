@@ -28,6 +28,16 @@ export function decodeJson(bytes: Bytes): unknown {
   return hasManyDigits(bytes) ? (LargeIntegers.in(text, parsed) ?? parsed) : parsed;
 }
 
+/** Returns a value that is encoded as `text` again, even if `JSON.rawJSON` wrote a part of that. */
+export function decodeJsonExactly(text: string): unknown {
+  const parsed = JSON.parse(text) as unknown;
+  const { rawJSON } = JSON as { rawJSON?: (source: string) => unknown };
+  if (rawJSON === undefined || JSON.stringify(parsed) === text) return parsed;
+  return JSON.parse(text, (_, value: unknown, { source }: { source?: string } = {}) =>
+    source === undefined || source === JSON.stringify(value) ? value : rawJSON(source),
+  );
+}
+
 /** Looks at one byte in 16, which is several times faster than a regular expression. */
 function hasManyDigits(bytes: Uint8Array): boolean {
   for (let end = LARGE_DIGITS; end <= bytes.length;) {

@@ -1,4 +1,5 @@
 /** Applies a topic's codec and schema. */
+import { areSameBytes } from '../../base/bytes.ts';
 import type { ClientContext } from '../client-context.ts';
 import { isFinal, reasonOf } from '../consumer/handler-failure-policy.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
@@ -9,8 +10,8 @@ import type { Bytes, BytesLike } from '../types/bytes.ts';
 import type { KafkaMessage } from '../types/consumer.ts';
 import { DefaultFiller, type Encoded } from './default-filler.ts';
 import { FlotillaInvalidRecord, InvalidValue, temporaryError } from './errors.ts';
-import { type Field, tagOf, valueAt } from './fields.ts';
-import { decodeJson, encodeJson } from './json-codec.ts';
+import { differences, type Field, tagOf, valueAt } from './fields.ts';
+import { decodeJson, decodeJsonExactly, encodeJson } from './json-codec.ts';
 import { LargeIntegers } from './large-integers.ts';
 import { andThen, isPromise, type MaybePromise, orElse } from './maybe-promise.ts';
 import { SchemaDefaults } from './schema-defaults.ts';
@@ -60,8 +61,8 @@ export class ValueFormat<Value> {
     });
     this.filler = new DefaultFiller({
       readBack: (input) => this.readBack(input),
-      decode: (bytes) =>
-        afterCall(this.inputOf(context.platform.toBytes(encodeText(bytes))), roundedInput),
+      decode: (bytes, given) =>
+        this.losslessInput(context.platform.toBytes(encodeText(bytes)), given),
       unstable,
     });
   }
@@ -84,7 +85,7 @@ export class ValueFormat<Value> {
       if (this.validator === undefined) return this.bytesOf(value);
       return andThen(this.readBack(value), (plain) =>
         andThen(this.defaults.find(plain.input, plain.output), (fields) =>
-          this.filler.fill(plain, fields),
+          this.filler.fill(value, plain, fields),
         ),
       );
     }, this.fail);
@@ -131,6 +132,25 @@ export class ValueFormat<Value> {
     // The value may be a view of these bytes, which the handler could then change for its retry.
     const { toBytes } = this.context.platform;
     return this.codec.decode(mayBeRetried ? toBytes(new Uint8Array(bytes)) : bytes);
+  }
+
+  private losslessInput(bytes: Bytes, given: unknown): MaybePromise<unknown> {
+    if (this.codec === undefined) return decodeJsonExactly(bytes.toString());
+    return afterCall(this.inputOf(bytes), (input) => {
+      if (differences(given, input).length === 0) return input;
+      const encode = () => andThen(this.bytesOf(input), (encoded) => encodeText(encoded));
+      return andThen(encode(), (first) => {
+        if (areSameBytes(first, bytes)) return input;
+        return andThen(encode(), (second) => {
+          // Bytes that differ each time, as with encryption, show no loss.
+          if (!areSameBytes(first, second)) return input;
+          this.warnOnce(
+            `A value of ${this.topic} is stored without its defaults, because its codec does not decode all that it encodes; set those fields in the message.`,
+          );
+          return undefined;
+        });
+      });
+    });
   }
 
   /**

@@ -5,17 +5,17 @@ import * as v from 'valibot';
 import { expect, it } from 'vitest';
 import { z } from 'zod';
 import type { ClientContext } from '../../../../src/client/client-context.ts';
-import type { StandardSchema } from '../../../../src/client/topic/types.ts';
+import type { StandardSchema, TopicCodec } from '../../../../src/client/topic/types.ts';
 import { ValueFormat } from '../../../../src/client/topic/value-format.ts';
 import type { KafkaMessage } from '../../../../src/client/types/consumer.ts';
 
 type Row = Record<string, number | undefined>;
 
-function topicWith(schema: StandardSchema) {
+function topicWith(schema: StandardSchema, codec?: TopicCodec) {
   const warnings: string[] = [];
   const checker = { warnOnce: (_: unknown, text: string) => warnings.push(text) };
   const platform = { toBytes: (bytes: Uint8Array) => Buffer.from(bytes) };
-  const format = new ValueFormat('t', { schema }, {
+  const format = new ValueFormat('t', { schema, codec }, {
     checker,
     platform,
   } as unknown as ClientContext);
@@ -351,3 +351,33 @@ it('a field that differs on each run does not hide an upgrade, nor cost a defaul
     '{"amount":5,"at":1735689600000}',
   );
 });
+
+it('a default is left out if the codec decodes less than it encodes', async () => {
+  const { send, warnings } = topicWith(z.object({ id, amount: z.number() }), {
+    encode: (value) => JSON.stringify(value),
+    decode: (bytes) =>
+      JSON.parse(String(bytes), (_, one) => (typeof one === 'number' ? Math.round(one) : one)),
+  });
+  expect(String(await send({ amount: 5 }))).toMatch(/^\{"amount":5,"id":"id-\d+"\}$/);
+  expect(String(await send({ amount: 5.25 }))).toBe('{"amount":5.25}');
+  expect(warnings).toEqual([expect.stringContaining('without its defaults')]);
+});
+
+it.each([0, 1])('a codec that converts a date stores defaults (nonce step: %i)', async (by) => {
+  let nonce = 0;
+  const { send } = topicWith(z.object({ id, at: z.string() }), {
+    encode: (value) => JSON.stringify([(nonce += by), value]),
+    decode: (bytes) => JSON.parse(String(bytes))[1],
+  });
+  expect(String(await send({ at: new Date(0) }))).toContain('.000Z","id":"id-');
+});
+
+const { rawJSON } = JSON as { rawJSON?: (text: string) => unknown };
+
+it.runIf(rawJSON).each(['1.10', '0.12345678901234567890123', '12345678901234567891'])(
+  'the raw JSON %s keeps its digits beside a default',
+  async (text) => {
+    const { send } = topicWith(z.object({ id }));
+    expect(String(await send({ raw: [rawJSON!(text)] }))).toContain(`{"raw":[${text}],"id":"id-`);
+  },
+);
