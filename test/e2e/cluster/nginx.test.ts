@@ -102,6 +102,38 @@ describe.skipIf(!canRun)('behind nginx', () => {
     ]);
   });
 
+  it("under a path prefix, the manual's location works, and one with a slash redirects", async () => {
+    const page = 'docs/operate/listeners.md';
+    const [, location] = /write `(location .*?)`/.exec(readFileSync(ROOT + page, 'utf8'))!;
+    const [port, slashPort] = (await freePorts(2)) as [number, number];
+    await using own = await ClusterProcesses.start({
+      brokers: 1,
+      settings: {
+        'http.path.prefix': '/flotilla',
+        'advertised.http.listeners': `HTTP://${HOST}:${port}`,
+      },
+    });
+    const proxy = (line: string, at: number) =>
+      startNginx(
+        blockOf(page, 'nginx')
+          .replaceAll(/10\.0\.0\.\d:8080/g, `${HOST}:${own.place(1).httpPort}`)
+          .replace('listen 80', `listen ${HOST}:${at}`)
+          .replace('location / {', line),
+        at,
+      );
+    await using _documented = await proxy(location!, port);
+    await using _withSlash = await proxy('location /flotilla/ {', slashPort);
+    await using kafka = new Kafka({
+      brokers: [`ws://${HOST}:${port}/flotilla`],
+      logLevel: logLevel.NOTHING,
+    });
+    await kafka.admin().createTopics({ topics: [{ topic: 'news' }], timeout: WAIT_MS_MAX });
+    await kafka.topic('news').send({ value: 1 });
+    expect((await kafka.topic('news').read().next()).value).toMatchObject({ value: 1 });
+    const { status } = await fetch(`http://${HOST}:${slashPort}/flotilla`, { redirect: 'manual' });
+    expect(status).toBe(301);
+  });
+
   it('clients continue after all brokers are killed, and no truncated export looks complete', async () => {
     const page = await openConsole(manual);
     const live = page.getByRole('banner').getByText('Live');

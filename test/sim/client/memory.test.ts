@@ -68,6 +68,12 @@ async function cyclesOf(kafka: Kafka): Promise<Record<string, Cycle>> {
       for await (const batch of standalone.stream()) return batch;
       throw new Error('The stream has ended.');
     },
+    consume: async () => {
+      await topic.send({ key: 'a', value: 1 });
+      const loop = topic.consume({ groupId: 'loops', fromBeginning: true, signal });
+      for await (const _ of loop) return loop;
+      throw new Error('The loop has ended.');
+    },
     read: async () => {
       const key = Buffer.from('a');
       await using loop = topic.read({ key, signal });

@@ -84,6 +84,40 @@ it.each([6, 40 * 24])(
   },
 );
 
+it.each([6, 40 * 24])(
+  'the calls of the NestJS and React guides work after 40 quiet days, in steps of %i hours',
+  (stepHours) =>
+    simulate({ brokers: 1, seed: 1, topics: { orders: 1, replies: 1 } }, async (cluster) => {
+      // NestJS's transport has one consumer, and one producer for its replies.
+      const service = cluster.kafka();
+      const [consumer, producer] = [service.consumer({ groupId: 'billing' }), service.producer()];
+      await Promise.all([consumer.connect(), producer.connect()]);
+      await consumer.subscribe({ topics: ['orders'] });
+      await consumer.run({
+        eachMessage: async ({ message: { key, value } }) =>
+          void (await producer.send({ topic: 'replies', messages: [{ key, value }] })),
+      });
+      const page = cluster.kafka({ retry: { retries: Infinity } });
+      const table = page.table('replies');
+      const shown = { keys: '', status: '' };
+      void (async () => {
+        for await (const _ of table.changes()) shown.keys = [...table.keys()].join(' ');
+      })().catch((error: Error) => (shown.keys = error.message));
+      void (async () => {
+        for await (const { kind } of page.status()) shown.status = kind;
+      })();
+      const order = async (key: string) => {
+        await cluster.kafka().topic('orders').send({ key, value: 1 });
+        await cluster.sleep('20s');
+        return shown;
+      };
+      await cluster.sleep('20s');
+      expect(await order('a')).toEqual({ keys: 'a', status: 'connected' });
+      await passDays(cluster, 40, stepHours);
+      expect(await order('b')).toEqual({ keys: 'a b', status: 'connected' });
+    }),
+);
+
 async function producerIn(cluster: SimulatedCluster) {
   const producer = cluster.kafka().producer({ transactionalId: 'billing' });
   await producer.connect();

@@ -1,7 +1,10 @@
 // Goal: the idempotency keys that the guides recommend never change for a record, and differ between
 // records. Method: simulated brokers. The CLI and the console retry through the same `putBack`.
 import { expect, it } from 'vitest';
+import { type ArchiveWorld, withArchive } from '../../support/archive-world.ts';
+import { MemoryBucket } from '../../support/memory-bucket.ts';
 import { QUEUE, withQueue, type QueueWorld } from '../../support/queue-world.ts';
+import { clientIn } from '../../support/sim-clients.ts';
 
 const { groupId, topic } = QUEUE;
 
@@ -44,6 +47,35 @@ it('a job that gets the offset of an earlier one has another idempotency key', (
     }
     expect([ids.size, keys.size]).toEqual([1, 2]);
   }));
+
+it('a restored job keeps its idempotency key, and a new job does not get that of a lost one', async () => {
+  // Clients cannot load modules in virtual time.
+  await import('../../../src/client/share/index.ts');
+  const sendAndWork = async (world: ArchiveWorld, value: string) => {
+    await using kafka = clientIn(world);
+    const jobs: { id: string; key: string }[] = [];
+    await kafka.topic(topic).send({ value });
+    const worker = kafka.topic(topic).worker({ groupId });
+    await worker.run(({ id, idempotencyKey: key }) => jobs.push({ id, key }));
+    await world.until('both jobs have run', async () => jobs.length === 2);
+    return jobs;
+  };
+  const bucket = new MemoryBucket();
+  const { before, endMs } = await withArchive({}, async (world) => {
+    await world.create(topic);
+    await clientIn(world, { host: 'first' }).topic(topic).send({ value: 'archived' });
+    await world.caughtUp(topic);
+    for (const [name, object] of world.bucket.objects) bucket.objects.set(name, object);
+    return { before: await sendAndWork(world, 'lost'), endMs: world.nowMs };
+  });
+  const after = await withArchive({ bucket, seed: 2 }, async (world) => {
+    await world.sleep(endMs - world.nowMs);
+    await world.restore();
+    return sendAndWork(world, 'new');
+  });
+  expect(after).toEqual([before[0], { id: before[1]!.id, key: expect.any(String) }]);
+  expect(after[1]!.key).not.toBe(before[1]!.key);
+});
 
 it('a new job that is sent with the headers of a retried one has its own id', () =>
   withQueue(async (world) => {
