@@ -14,7 +14,7 @@ import { clientEvents, EventEmitter } from './instrumentation-events.ts';
 import { Lifecycle } from './lifecycle.ts';
 import type { LocalMembers } from './local-members.ts';
 import { createLogger } from './logger.ts';
-import { optionalDuration } from './parse-numbers.ts';
+import { optionalDuration, warnOfNaN } from './parse-numbers.ts';
 import { REQUEST_TIMEOUT_MS } from './connection/open-connection.ts';
 import type { ClientPlatform } from './platform-interface.ts';
 import { retryOptions, type RetrySettings } from './retry.ts';
@@ -84,6 +84,7 @@ export function createParts<Namespace extends string, Payloads extends object = 
     namespace === 'producer' || namespace === 'admin' || namespace === 'shareConsumer';
   const platform = mayWait ? withAwakeClock(context.platform) : context.platform;
   const logger = context.logger.namespace(namespace[0]!.toUpperCase() + namespace.slice(1));
+  warnOfNaN(logger, config, config.retry);
   const names = clientEvents<string>(namespace);
   const types = [...Object.values(names), ...eventTypes];
   const emitter = new EventEmitter<Record<string, unknown>>({
@@ -137,6 +138,7 @@ export function contextOf(config: KafkaConfig, defaults: ClientPlatform): Client
   const logger = createLogger({ level: config.logLevel ?? logLevel.WARN, logCreator, clock });
   const checker = new OptionChecker(KafkaJSNonRetriableError, (message) => logger.warn(message));
   checker.check(KAFKA, config);
+  warnOfNaN(logger, config, config.retry);
   // Otherwise only the first login would find an invalid value.
   optionalDuration(config, 'authenticationTimeout', undefined);
   optionalDuration(config, 'reauthenticationThreshold', undefined);

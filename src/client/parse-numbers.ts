@@ -7,6 +7,20 @@
 import { durationMsOf, type Duration } from '../model/duration.ts';
 import { KafkaJSNonRetriableError } from './errors.ts';
 
+/** kafkajs runs with NaN in these options, which comes from an unset environment variable. */
+const TOLERATES_NAN =
+  /^(?:(?:connection|request|authentication|session|rebalance|transaction)Timeout|timeout|reauthenticationThreshold|heartbeatInterval|metadataMaxAge|maxBytes(?:PerPartition)?|maxInFlightRequests|autoCommit(?:Interval|Threshold)|(?:initial|max)RetryTime|factor|multiplier|retries)$/;
+
+function isIgnoredNaN(name: string, value: unknown): boolean {
+  return Number.isNaN(value) && TOLERATES_NAN.test(name);
+}
+
+export function warnOfNaN(logger: { warn(message: string): void }, ...all: unknown[]): void {
+  for (const [name, value] of all.flatMap((options) => Object.entries(options ?? {}))) {
+    if (isIgnoredNaN(name, value)) logger.warn(`${name} is NaN, and is ignored`);
+  }
+}
+
 /** Returns NaN if the value is not a number. */
 export function toNumber(value: unknown): number {
   if (typeof value === 'number') return value;
@@ -32,7 +46,7 @@ export function optionalNumber<Name extends string, Default extends number | und
   min = 0,
 ): number | Default {
   const value = options[name];
-  if (value === undefined || value === null) return otherwise;
+  if (value === undefined || value === null || isIgnoredNaN(name, value)) return otherwise;
   return clamped(name, value, toNumber(value), min, 'a number');
 }
 
@@ -44,7 +58,7 @@ export function optionalDuration<Name extends string, Default extends number | u
   min = 0,
 ): number | Default {
   const value = options[name];
-  if (value === undefined || value === null) return otherwise;
+  if (value === undefined || value === null || isIgnoredNaN(name, value)) return otherwise;
   const ms = durationMsOf(value) ?? toNumber(value);
   return clamped(name, value, ms, min, "a number of ms, or a duration such as '30s'");
 }

@@ -23,8 +23,8 @@ interface Extras {
   readonly ignored?: readonly string[];
   /** Options that the call cannot honor. They are rejected unless their value is `usual` or false. */
   readonly unsupported?: readonly (readonly [names: RegExp, instead: string, usual?: RegExp])[];
-  /** Keys whose mistakes get only a warning, because kafkajs runs with them and loses no record. */
-  readonly tolerated?: readonly string[];
+  /** Mistakes with these keys only warn, because kafkajs runs with them and loses no record. */
+  readonly tolerated?: RegExp;
   /** Rejects every unknown key that has a value. */
   readonly isStrict?: boolean;
 }
@@ -125,7 +125,7 @@ export class OptionChecker {
     // A string from an environment variable would count as true.
     if (isFlag && typeof value === 'string' && OFF.test(value)) {
       const problem = `Invalid ${key} '${value}': it must be true or false.`;
-      if (!known.tolerated?.includes(key)) throw new this.Invalid(problem);
+      if (!known.tolerated?.test(key)) throw new this.Invalid(problem);
       this.warnOnce(known, key, () => `${problem} A string counts as true.`);
     }
     if (fields === undefined || value === undefined) return;
@@ -151,7 +151,7 @@ export class OptionChecker {
     if (isHarmless && !Object.hasOwn(given, key)) return;
     const value = given[key];
     if (value === undefined || value === null) return;
-    const isTolerated = known.tolerated?.includes(key);
+    const isTolerated = known.tolerated?.test(key);
     if (!isTolerated && instead !== undefined && !matches(usual, value)) {
       throw this.noOption(known, key, `${instead}.`);
     }

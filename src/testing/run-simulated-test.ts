@@ -50,6 +50,9 @@ export async function simulate(
   rejectUnknownOptions(SIMULATE_OPTIONS, options);
   await installNatives(traceLogger(() => undefined, {}));
   // Preload the lazily imported modules, because clients cannot load them in virtual time.
+  await import('../client/admin/acls.ts');
+  await import('../client/admin/delete-records.ts');
+  await import('../client/admin/reassignments.ts');
   await import('../client/consumer/lazy-features.ts');
   await import('../client/share/index.ts');
   await import('../client/producer/scheduled-records.ts');

@@ -23,7 +23,7 @@ const SOURCE = fileURLToPath(new URL('../../../src/protocol', import.meta.url));
 const TARGET = path.join(SOURCE, 'generated');
 const STAMP = 'sources.sha256';
 /** The .proto files that also get a compact table (compact.mjs) for the browser builds. */
-const COMPACT = ['flotilla', 'group', 'cluster', 'transaction', 'share'];
+const COMPACT = ['flotilla', 'group', 'cluster', 'metadata', 'transaction', 'share'];
 const PBJS = createRequire(import.meta.url).resolve('protobufjs-cli/bin/pbjs');
 
 const OPTIONS = [

@@ -6,9 +6,8 @@ import {
   ACL_RESOURCES,
   type Acl,
 } from '../../model/acl.ts';
-import { flotilla } from '../../protocol/generated/cluster.js';
+import type { flotilla } from '../../protocol/generated/cluster.js';
 import type { Cluster } from '../cluster/cluster.ts';
-import type { ApiName } from '../cluster/request-observer.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 import type {
   AclEntry,
@@ -16,11 +15,11 @@ import type {
   DeleteAclResponse,
   DescribeAclResponse,
 } from '../types/admin.ts';
+import { send } from './cluster-request.ts';
 import { checkName } from './validate-arguments.ts';
 
 type WireAcl = flotilla.cluster.v1.Acl.$Properties;
 
-const { ClusterRequest, ClusterResponse } = flotilla.cluster.v1;
 const ANY = 1;
 const FILTER_PATTERNS = { ...ACL_PATTERNS, match: 2 };
 /** kafkajs returns null, although its types say otherwise. */
@@ -59,15 +58,6 @@ export async function deleteAcls(
     matchingAcls: (deleted.acls ?? []).map((wire) => ({ ...NO_ERROR, ...toEntry(wire) })),
   }));
   return { throttleTime: 0, filterResponses };
-}
-
-async function send(
-  cluster: Cluster,
-  api: ApiName,
-  request: flotilla.cluster.v1.ClusterRequest.$Properties,
-) {
-  const bytes = ClusterRequest.encode(request).finish();
-  return ClusterResponse.decode(await cluster.request(api, (broker) => broker.administer(bytes)));
 }
 
 function nonEmpty<Entry>(name: string, list: Entry[]): Entry[] {

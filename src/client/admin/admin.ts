@@ -1,6 +1,5 @@
 /** The kafkajs-compatible admin client. */
 import { type ClientContext, createParts } from '../client-context.ts';
-import { KafkaJSNotImplemented } from '../errors.ts';
 import { clientEvents } from '../instrumentation-events.ts';
 import type { Admin, AdminConfig, AdminEvents } from '../types/admin.ts';
 import * as configs from './configs.ts';
@@ -12,6 +11,7 @@ import { warnIfSeconds } from '../options/producer.ts';
 
 const ADMIN_EVENTS: AdminEvents = clientEvents('admin');
 const acls = () => import('./acls.ts');
+const reassignments = () => import('./reassignments.ts');
 const share = () => import('../share/index.ts');
 
 export function createAdmin(context: ClientContext, config: AdminConfig): Admin {
@@ -70,6 +70,10 @@ export function createAdmin(context: ClientContext, config: AdminConfig): Admin 
     createAcls: async (request) => (await acls()).createAcls(cluster, request.acl),
     describeAcls: async (filter) => (await acls()).describeAcls(cluster, filter),
     deleteAcls: async (request) => (await acls()).deleteAcls(cluster, request.filters),
+    alterPartitionReassignments: async (request) =>
+      (await reassignments()).alterReassignments(cluster, request.topics),
+    listPartitionReassignments: async (request) =>
+      (await reassignments()).listReassignments(cluster, request?.topics),
   } satisfies Partial<Admin>;
   let connecting: Promise<void> | undefined;
   const untyped = requests as Record<string, (...all: never[]) => Promise<unknown>>;
@@ -89,10 +93,6 @@ export function createAdmin(context: ClientContext, config: AdminConfig): Admin 
       emitter.emit(ADMIN_EVENTS.CONNECT, null);
     },
     disconnect,
-    alterPartitionReassignments: () =>
-      missing('move replicas between brokers', 'use npx flotilla topic reassign'),
-    listPartitionReassignments: () =>
-      missing('move replicas between brokers', 'use npx flotilla topic reassign'),
     on: (type, listener) => emitter.on(type, listener),
     events: ADMIN_EVENTS,
     logger: () => logger,
@@ -113,10 +113,4 @@ export function createAdmin(context: ClientContext, config: AdminConfig): Admin 
 /** kafkajs does not retry an unknown topic in these calls, so programs look at the error's `type`. */
 function unwrap(error: Error): never {
   throw topics.isStillUnknown(error) ? error.cause : error;
-}
-
-function missing(what: string, instead: string): Promise<never> {
-  return Promise.reject(
-    new KafkaJSNotImplemented(`flotilla/client cannot yet ${what}; ${instead}.`),
-  );
 }

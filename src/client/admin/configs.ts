@@ -1,6 +1,7 @@
 import type { ConfigEntry } from '../../api/broker-api.ts';
 import type { GroupConfigEntry } from '../../model/group-configs.ts';
 import type { Cluster } from '../cluster/cluster.ts';
+import { protocolError } from '../error-mapping.ts';
 import { ConfigResourceTypes, ConfigSource } from '../kafkajs-enums.ts';
 import { KafkaJSNonRetriableError, KafkaJSNotImplemented } from '../errors.ts';
 import type {
@@ -9,8 +10,9 @@ import type {
   DescribeConfigResponse,
   ResourceConfigQuery,
 } from '../types/admin.ts';
-import { checkName, configsOf } from './validate-arguments.ts';
+import { checkName, configsOf, idOf } from './validate-arguments.ts';
 
+const { TOPIC, GROUP, BROKER } = ConfigResourceTypes;
 const SOURCES = {
   topic: ConfigSource.TOPIC_CONFIG,
   // Kafka's DYNAMIC_GROUP_CONFIG, which the types of kafkajs lack.
@@ -23,7 +25,7 @@ export async function describeConfigs(
   cluster: Cluster,
   resources: ResourceConfigQuery[],
 ): Promise<DescribeConfigResponse> {
-  checkResources(resources);
+  checkResources(resources, [TOPIC, GROUP, BROKER]);
   for (const { configNames } of resources) {
     if (!configNames || Array.isArray(configNames)) continue;
     throw new KafkaJSNonRetriableError('configNames must be an array.');
@@ -31,9 +33,9 @@ export async function describeConfigs(
   const described = await Promise.all(
     resources.map(async ({ type, name, configNames }) => {
       const entries: (ConfigEntry | GroupConfigEntry)[] =
-        type === ConfigResourceTypes.GROUP
+        type === GROUP
           ? await (await import('./group-configs.ts')).groupEntries(cluster, name)
-          : await topicEntries(cluster, name);
+          : await (type === BROKER ? brokerEntries : topicEntries)(cluster, name);
       const wanted = configNames && configNames.length > 0 ? configNames : undefined;
       return {
         resourceType: type as ConfigResourceTypes,
@@ -42,7 +44,7 @@ export async function describeConfigs(
         errorMessage: '',
         configEntries: entries
           .filter((entry) => wanted === undefined || wanted.includes(entry.name))
-          .map(toConfigEntry),
+          .map(type === BROKER ? toBrokerEntry : toConfigEntry),
       };
     }),
   );
@@ -54,12 +56,12 @@ export async function alterConfigs(
   cluster: Cluster,
   { resources, validateOnly = false }: Parameters<Admin['alterConfigs']>[0],
 ): ReturnType<Admin['alterConfigs']> {
-  checkResources(resources);
+  checkResources(resources, [TOPIC, GROUP]);
   if (validateOnly)
     throw new KafkaJSNotImplemented('validateOnly is not supported yet for configurations.');
   for (const { type, name, configEntries } of resources) {
     const wanted = configsOf(name, configEntries);
-    if (type === ConfigResourceTypes.GROUP) {
+    if (type === GROUP) {
       const { replaceGroupConfigs } = await import('./group-configs.ts');
       await replaceGroupConfigs(cluster, name, wanted);
       continue;
@@ -84,6 +86,18 @@ function topicEntries(cluster: Cluster, name: string): Promise<ConfigEntry[]> {
   return cluster.request('DescribeConfigs', (broker) => broker.describeTopicConfig(name));
 }
 
+async function brokerEntries(cluster: Cluster, name: string): Promise<ConfigEntry[]> {
+  const request = { brokerSettings: { nodeId: idOf('broker id', name) } };
+  const { send } = await import('./cluster-request.ts');
+  const [found] = (await send(cluster, 'DescribeConfigs', request)).brokerSettings?.brokers ?? [];
+  if (found?.settings) return JSON.parse(found.settings) as ConfigEntry[];
+  throw protocolError('REQUEST_TIMED_OUT', found?.problem ?? `Broker ${name} did not respond.`);
+}
+
+function toBrokerEntry(entry: ConfigEntry | GroupConfigEntry): ConfigEntries {
+  return { ...toConfigEntry(entry), isDefault: entry.source === 'default', readOnly: true };
+}
+
 function toConfigEntry({ name, value, source }: ConfigEntry | GroupConfigEntry): ConfigEntries {
   return {
     configName: name,
@@ -96,15 +110,18 @@ function toConfigEntry({ name, value, source }: ConfigEntry | GroupConfigEntry):
   };
 }
 
-function checkResources(resources: readonly { type: number; name: string }[]): void {
+function checkResources(
+  resources: readonly { type: number; name: string }[],
+  types: readonly number[],
+): void {
   if (!Array.isArray(resources) || resources.length === 0) {
     throw new KafkaJSNonRetriableError('The resources must be a non-empty array.');
   }
   for (const { type, name } of resources) {
     checkName('resource name', name);
-    if (type === ConfigResourceTypes.TOPIC || type === ConfigResourceTypes.GROUP) continue;
+    if (types.includes(type)) continue;
     throw new KafkaJSNotImplemented(
-      'Only the configuration of topics and groups is available; the configuration of a broker is in its file.',
+      'Only topics, groups and brokers have configs, and those of a broker are changed in its file.',
     );
   }
 }

@@ -3,6 +3,7 @@
  * one-sentence error.
  */
 import { KafkaJSNonRetriableError } from '../errors.ts';
+import { wholeNumber } from '../parse-numbers.ts';
 
 export function checkName(what: string, name: unknown): asserts name is string {
   if (typeof name === 'string' && name !== '') return;
@@ -43,4 +44,11 @@ export function configsOf(topic: string, entries: unknown): Record<string, strin
     configs[name] = value;
   }
   return configs;
+}
+
+/** Parses the id of a broker or partition. The encoding would turn a larger one into another id. */
+export function idOf(what: string, value: unknown): number {
+  const id = wholeNumber(what, value, 0);
+  if (id < 2 ** 31) return id;
+  throw new KafkaJSNonRetriableError(`${id} is not a valid ${what}.`);
 }

@@ -39,6 +39,8 @@ const APIS = {
   AlterConfigs: 33,
   CreatePartitions: 37,
   DeleteGroups: 42,
+  AlterPartitionReassignments: 45,
+  ListPartitionReassignments: 46,
   ConsumerGroupHeartbeat: 68,
   ShareGroupHeartbeat: 76,
   ShareGroupDescribe: 77,

@@ -8,7 +8,7 @@ import { sleep, withTimeout } from '../../platform/timers.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { FlotillaConnection } from '../connection/open-connection.ts';
 import { KafkaJSError } from '../errors.ts';
-import { optionalDuration, optionalNumber } from '../parse-numbers.ts';
+import { optionalDuration, optionalNumber, warnOfNaN } from '../parse-numbers.ts';
 import type { Offsets } from '../types/producer.ts';
 import { OffsetCommitter, type OffsetCommitterOptions } from './offset-committer.ts';
 import type { ConsumerSettings } from './consumer-context.ts';
@@ -47,19 +47,10 @@ export class GroupOffsets {
   constructor(options: OwnershipOptions) {
     this.options = options;
     const { run, context } = options;
-    const given = {
-      autoCommitInterval: run.autoCommitInterval,
-      autoCommitThreshold: run.autoCommitThreshold,
-    };
-    for (const name of ['autoCommitInterval', 'autoCommitThreshold'] as const) {
-      // This comes from an unset environment variable, and kafkajs runs with it.
-      if (!Number.isNaN(given[name])) continue;
-      context.logger.warn(`${name} is NaN, and is ignored`);
-      given[name] = undefined;
-    }
-    this.threshold = optionalNumber(given, 'autoCommitThreshold', undefined);
+    warnOfNaN(context.logger, run);
+    this.threshold = optionalNumber(run, 'autoCommitThreshold', undefined);
     const usualMs = this.threshold === undefined ? COMMIT_INTERVAL_MS : undefined;
-    this.intervalMs = optionalDuration(given, 'autoCommitInterval', usualMs);
+    this.intervalMs = optionalDuration(run, 'autoCommitInterval', usualMs);
   }
 
   /**

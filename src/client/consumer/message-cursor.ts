@@ -72,7 +72,9 @@ export class MessageCursor {
       this.timestampMs = timestampMs;
       this.timestamp = `${timestampMs}`;
     }
-    return {
+    const message = {
+      // The types of kafkajs do not declare this either.
+      magicByte: 2,
       key: keyLength < 0 ? null : new View(buffer, byteOffset + record.keyStart, keyLength),
       value: valueLength < 0 ? null : new View(buffer, byteOffset + record.valueStart, valueLength),
       timestamp: this.timestamp,
@@ -82,6 +84,7 @@ export class MessageCursor {
       offset: `${offset}`,
       headers: record.headersCount === 0 ? {} : headersOf(record.headers()),
     };
+    return message;
   }
 }
 

@@ -14,11 +14,10 @@ import { POSITION } from './consumer.ts';
 
 export const ADMIN = knownOptions<AdminConfig>('admin()', { retry: RETRY });
 
-/** The methods that take an object of options, except those that are not implemented. */
-export type AdminCall = Exclude<
-  { [Name in keyof Admin]: [Options<Name>] extends [never] ? never : Name }[keyof Admin],
-  `${string}PartitionReassignments`
->;
+/** The methods that take an object of options. */
+export type AdminCall = {
+  [Name in keyof Admin]: [Options<Name>] extends [never] ? never : Name;
+}[keyof Admin];
 type Options<Name extends keyof Admin> = Admin[Name] extends (...all: infer All) => unknown
   ? Exclude<Extract<All[0], object>, unknown[]>
   : never;
@@ -86,6 +85,8 @@ const RULES: { readonly [Name in AdminCall]: Rules<Name> } = {
   setOffsets: SET_OFFSETS,
   resetOffsets: RESET_OFFSETS,
   deleteTopicRecords: { topic: PLAIN, partitions: PLAIN },
+  alterPartitionReassignments: { topics: PLAIN, timeout: PLAIN },
+  listPartitionReassignments: { topics: PLAIN, timeout: PLAIN },
   createAcls: { acl: ACLS },
   describeAcls: ACL_FIELDS,
   deleteAcls: { filters: ACLS },

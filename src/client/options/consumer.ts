@@ -55,7 +55,7 @@ export const CONSUMER = knownOptions<ConsumerConfig>(
   },
   {
     unsupported: [NO_POSITION],
-    tolerated: ['readUncommitted', 'isolationLevel', 'isolation.level'],
+    tolerated: /^(?:readUncommitted|isolationLevel|isolation\.level)$/,
   },
 );
 
@@ -78,7 +78,7 @@ export const SUBSCRIBE = knownOptions<ConsumerSubscribeTopic | ConsumerSubscribe
       // A number is the partition count, from an object that also describes the topic.
       [/^partitions$/, USE_ASSIGN, /^(?:false|[1-9]\d*)$/],
     ],
-    tolerated: ['partition', 'partitions', 'fromBeginning'],
+    tolerated: /^(?:partitions?|fromBeginning)$/,
   },
 );
 
@@ -107,7 +107,7 @@ export const RUN = knownOptions<ConsumerRunConfig>(
   },
   {
     unsupported: [NO_POSITION, [/^signal$/, 'call stop(), or use stream()']],
-    tolerated: ['signal'],
+    tolerated: /^signal$/,
   },
 );
 

@@ -55,9 +55,7 @@ export function producerSettings(config: ProducerConfig, retry: RetrySettings): 
     );
   }
   if (config.transactionalId) checkName('transactionalId', config.transactionalId);
-  const maxInFlight = Number.isNaN(config.maxInFlightRequests)
-    ? IN_FLIGHT_MAX
-    : optionalNumber(config, 'maxInFlightRequests', IN_FLIGHT_MAX, 1);
+  const maxInFlight = optionalNumber(config, 'maxInFlightRequests', IN_FLIGHT_MAX, 1);
   const lingerMs = optionalDuration(config, 'lingerMs', 0);
   const deliveryTimeoutMs = optionalDuration(config, 'deliveryTimeoutMs', 120_000);
   const deadlineMs = deliveryTimeoutMs > lingerMs ? deliveryTimeoutMs : Infinity;

@@ -59,7 +59,8 @@ export function readRecords(
         for (const message of batch.iterate()) {
           if (Number(message.offset) >= end) break;
           if (wanted.keys && !isWanted(wanted.keys, message.key)) continue;
-          yield { topic, partition, ...message };
+          const { key, value, timestamp, attributes, offset, headers } = message;
+          yield { topic, partition, key, value, timestamp, attributes, offset, headers };
           throwIfAborted(lifetime.signal);
         }
       }

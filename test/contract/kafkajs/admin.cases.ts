@@ -4,7 +4,7 @@ import { program } from './compare.ts';
 import { describeError, outcome, range, RETRY, shape, status, untyped } from './trial.ts';
 
 const MISSING = ['ok', 'KafkaJSNotImplemented'] as const;
-const PLACEMENT = 'Reassignments, `replicaAssignment` and `assignments`';
+const PLACEMENT = '`replicaAssignment` and `assignments`';
 const DRY_RUN = '`validateOnly` in `createPartitions` and `alterConfigs`';
 const RESULTS = 'Results without information';
 
@@ -177,18 +177,18 @@ export const ADMIN = [
         synonyms: (await describe(true)).resources[0]!.configEntries.some(
           (one) => one.configSynonyms.length > 0,
         ),
-        broker: await status(() =>
-          admin.describeConfigs({
+        broker: (
+          await admin.describeConfigs({
             includeSynonyms: false,
-            resources: [{ type: BROKER, name: '1' }],
-          }),
-        ),
+            resources: [{ type: BROKER, name: '1', configNames: ['node.id', 'message.max.bytes'] }],
+          })
+        ).resources[0]!.configEntries,
       };
     },
     {
       [DRY_RUN]: { validated: MISSING },
       [RESULTS]: { throttleTime: [undefined, 0], errorMessage: [null, ''] },
-      'Broker configs, and `includeSynonyms`': { broker: MISSING, synonyms: [true, false] },
+      '`includeSynonyms`': { synonyms: [true, false] },
     },
   ),
 
@@ -289,24 +289,27 @@ export const ADMIN = [
     };
   }),
 
-  program(
-    'reassigns a partition',
-    async (t) => {
-      await t.fill(0);
-      const [admin, { topic }] = [await t.admin(), t];
-      return {
-        altered: await status(() =>
-          admin.alterPartitionReassignments({
-            topics: [{ topic, partitionAssignment: [{ partition: 0, replicas: [1] }] }],
-          }),
+  program('reassigns a partition', async (t) => {
+    await t.fill(0);
+    const [admin, { topic }] = [await t.admin(), t];
+    return {
+      altered: await status(() =>
+        admin.alterPartitionReassignments({
+          topics: [{ topic, partitionAssignment: [{ partition: 0, replicas: [1] }] }],
+        }),
+      ),
+      rejected: await admin
+        .alterPartitionReassignments({
+          topics: [{ topic, partitionAssignment: [{ partition: 0, replicas: [9] }] }],
+        })
+        .catch((error: AggregateError) =>
+          [error, ...(error.errors ?? [])].map((one) => describeError(one)),
         ),
-        listed: await status(() =>
-          admin.listPartitionReassignments({ topics: [{ topic, partitions: [0] }] }),
-        ),
-      };
-    },
-    { [PLACEMENT]: { altered: MISSING, listed: MISSING } },
-  ),
+      listed: await outcome(() =>
+        admin.listPartitionReassignments({ topics: [{ topic, partitions: [0] }] }),
+      ),
+    };
+  }),
 
   program('passes invalid arguments to an admin client', async (t) => {
     const admin = await t.admin();

@@ -38,7 +38,15 @@ export const HANDLERS = [
       const c = await t.consumer();
       const starts = payloads<{ batchSize: number }>(c, 'START_BATCH_PROCESS');
       await Promise.all([t.send(6, 0), t.send(6, 1)]);
-      await c.run({ eachMessage: async () => void t.seen.push(await sleep(110, 'x')) });
+      const fetches = payloads<{ numberOfBatches: number }>(c, 'FETCH');
+      await c.run({
+        eachMessage: async () => {
+          // A turn ends only if the other partition's records have arrived.
+          if (t.name === 'flotilla')
+            await until(() => fetches.reduce((sum, one) => sum + one.numberOfBatches, 0) >= 2);
+          t.seen.push(await sleep(110, 'x'));
+        },
+      });
       await t.handled(12);
       return { isExact: starts.reduce((sum, one) => sum + one.batchSize, 0) === 12 };
     },
@@ -155,13 +163,17 @@ export const HANDLERS = [
           one.messages.length,
         ]),
         batch: rest(batch, 'topic partition highWatermark messages'),
-        message: rest(batch.messages[0]!, 'key value timestamp attributes offset headers'),
+        message: rest(
+          batch.messages[0]!,
+          'key value timestamp attributes offset headers magicByte',
+        ),
+        magicByte: Object(batch.messages[0]).magicByte,
       };
     },
     {
       "Fields that kafkajs's types do not declare": {
         batch: ['fetchedOffset messagesWithinOffset rawMessages', ''],
-        message: ['batchContext isControlRecord magicByte', ''],
+        message: ['batchContext isControlRecord', ''],
       },
     },
   ),

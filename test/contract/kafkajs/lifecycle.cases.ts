@@ -77,6 +77,7 @@ export const LIFECYCLE = [
       const c = await t.consumer({ metadataMaxAge: 100 }, { topics: [new RegExp(`^${t.topic}`)] });
       await t.fill(1, 1, `${t.topic}.failed`);
       await c.run({ eachMessage: t.note });
+      await t.handled(t.name === 'flotilla' ? 2 : 1);
       await idle(c);
     },
     { 'A pattern in `subscribe`': { seen: ['0', '0 0'] } },
@@ -109,6 +110,7 @@ export const LIFECYCLE = [
         ),
         concurrency: await start({}, {}, { concurrency: 2, autoCommit: false }),
         maxAge: await start({ metadataMaxAge: Number.NaN }),
+        retries: await start({ retry: { retries: 8, maxRetryTime: Number.NaN } }),
         harmless: [
           await start({
             maxPollInterval: 1000,
@@ -133,10 +135,8 @@ export const LIFECYCLE = [
         fromBeginning: REJECTED,
         autoCommit: REJECTED,
         autoOffsetReset: REJECTED,
-        delay: REJECTED,
       },
       '`concurrency` in `run`': { concurrency: REJECTED },
-      'A timeout or size that is `NaN`': { maxAge: REJECTED },
     },
   ),
 

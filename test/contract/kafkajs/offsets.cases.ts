@@ -1,6 +1,6 @@
 /** Programs that commit, seek and set offsets. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Consumer } from 'kafkajs';
+import type { Consumer, EachBatchPayload } from 'kafkajs';
 import { program } from './compare.ts';
 import { after, gate, idle, payloads, status, type Trial, until, untyped } from './trial.ts';
 
@@ -210,6 +210,26 @@ export const OFFSETS = [
     });
     await t.handled(10);
   }),
+
+  program(
+    'resolves an offset after its eachBatch has thrown',
+    async (t) => {
+      await t.fill(3);
+      const [c, given] = [await t.consumer(), gate<EachBatchPayload>()];
+      await c.run({
+        eachBatch: async (p) => {
+          p.pause();
+          given.open(p);
+          throw new Error('busy');
+        },
+      });
+      const p = await given;
+      await idle(c);
+      p.resolveOffset('2');
+      await p.commitOffsetsIfNecessary(p.uncommittedOffsets());
+    },
+    { '`resolveOffset` after its `eachBatch` has thrown': { committed: ['3', '0'] } },
+  ),
 
   program('seeks back to a failed record while it stops', async (t) => {
     await t.fill(4);

@@ -3,14 +3,17 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import type { EachBatchPayload } from 'kafkajs';
+import type { Producer } from '../../../src/client/index.ts';
 import { WAIT_MS_MAX } from '../../support/time-limits.ts';
 import { begin } from './producers.cases.ts';
 import type { CollectorArguments } from './collector.ts';
 import { program } from './compare.ts';
-import { gate, idle, payloads, RETRY, status, type Trial, until } from './trial.ts';
+import { gate, idle, payloads, RETRY, status, type Trial, until, untyped } from './trial.ts';
 
-/** A wait that only one of the clients has. The other needs a few milliseconds instead. */
-const LONG_MS = 8000;
+const WAIT_MS = 1000;
+
+/** For a wait that only kafkajs has. If the other client had it too, the program would stall. */
+const waitOf = (t: Trial): number => (t.name === 'kafkajs' ? WAIT_MS : 2 * WAIT_MS_MAX);
 
 async function whileDown<Result>({ setup }: Trial, work: () => Promise<Result>): Promise<Result> {
   await setup.cluster.kill(1);
@@ -19,6 +22,11 @@ async function whileDown<Result>({ setup }: Trial, work: () => Promise<Result>):
   } finally {
     await setup.cluster.restart(1);
   }
+}
+
+async function failedToReconnect(producer: Producer): Promise<void> {
+  for await (const now of producer.status())
+    if (now.kind === 'reconnecting' && now.attempt > 3) return;
 }
 
 export const OUTAGES = [
@@ -102,9 +110,10 @@ export const OUTAGES = [
       ];
       await c.run({ autoCommit: false, eachBatch: (p) => (given.open(p), free) });
       const p = await given;
-      return whileDown(t, () => sleep(3200).then(() => ({ isStale: p.isStale() }))).finally(
-        free.open,
-      );
+      return whileDown(t, async () => {
+        await (t.name === 'kafkajs' ? sleep(3200) : until(p.isStale));
+        return { isStale: p.isStale() };
+      }).finally(free.open);
     },
     { 'No heartbeat succeeds for `sessionTimeout`': { isStale: [false, true] } },
   ),
@@ -112,10 +121,10 @@ export const OUTAGES = [
   program(
     'commits a transaction while its broker restarts',
     async (t) => {
-      const { transaction } = await begin(t);
+      const { producer, transaction } = await begin(t);
       const { commit } = await whileDown(t, async () => {
         const ended = status(() => transaction.commit());
-        await Promise.race([ended, sleep(LONG_MS)]);
+        await (t.name === 'kafkajs' ? ended : failedToReconnect(untyped(producer)));
         return { commit: ended };
       });
       return { isCommitted: (await commit) === 'ok' };
@@ -141,14 +150,14 @@ export const OUTAGES = [
       await t.fill(1);
       const c = await t.consumer({
         minBytes: 500,
-        maxWaitTimeInMs: LONG_MS,
+        maxWaitTimeInMs: waitOf(t),
         rackId: 'a',
         maxInFlightRequests: 2,
       });
       const fetches = payloads<{ duration: number }>(c, 'FETCH');
       await c.run({ eachMessage: t.note });
       await t.handled(1);
-      return { hasWaited: fetches[0]!.duration > 0.9 * LONG_MS };
+      return { hasWaited: fetches[0]!.duration > 0.9 * waitOf(t) };
     },
     { '`minBytes`, `maxWaitTimeInMs` and `rackId`': { hasWaited: [true, false] } },
   ),
@@ -158,7 +167,11 @@ export const OUTAGES = [
     async (t) => {
       await t.fill(0, 2);
       await t.send(1);
-      const c = await t.consumer({ retry: { initialRetryTime: LONG_MS, maxRetryTime: LONG_MS } });
+      // The backoff also applies to a join, so the coordinator has to be ready.
+      await t.committed();
+      const c = await t.consumer({
+        retry: { initialRetryTime: waitOf(t), maxRetryTime: waitOf(t) },
+      });
       const timesMs: number[] = [];
       await c.run({
         eachMessage: async () => {
@@ -167,10 +180,10 @@ export const OUTAGES = [
           throw new Error('busy');
         },
       });
-      await until(() => timesMs.length === 3);
-      return { hasWaited: timesMs[1]! - timesMs[0]! > 0.75 * LONG_MS };
+      await until(() => timesMs.length >= (t.name === 'kafkajs' ? 3 : 2));
+      return { hasWaited: timesMs[1]! - timesMs[0]! > 0.75 * waitOf(t) };
     },
-    { 'Handler retries': { hasWaited: [true, false] } },
+    { 'Handler retries': { hasWaited: [true, false], committed: ['1 1', '0 1'] } },
   ),
 
   program(

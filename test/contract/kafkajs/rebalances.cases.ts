@@ -47,7 +47,10 @@ export const REBALANCES = [
     const rebalances = payloads(c, 'REBALANCING');
     const joined = joinOther(t, 'third');
     await until(() => rebalances.length > 0);
-    await sleep(100);
+    await until(
+      async () =>
+        (await t.setup.admin.describeGroups([t.groupId])).groups[0]!.state === 'PreparingRebalance',
+    );
     const paused = c.paused();
     c.resume(paused);
     free.open();

@@ -17,8 +17,8 @@ const KIB = 1024;
  */
 const BYTES_MAX: Record<BrowserEntry, number> = {
   core: 25 * KIB,
-  light: 93 * KIB,
-  browser: 132 * KIB,
+  light: 94 * KIB,
+  browser: 133 * KIB,
 };
 
 describe.each(Object.entries(BYTES_MAX))('the %s build', (entry, bytesMax) => {

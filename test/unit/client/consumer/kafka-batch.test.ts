@@ -56,6 +56,7 @@ describe('a batch', () => {
       key: null,
       value: null,
       timestamp: '7',
+      magicByte: 2,
       attributes: 0,
       offset: '11',
       headers: {},
