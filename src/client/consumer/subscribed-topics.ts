@@ -20,6 +20,8 @@ interface Topic {
 export interface RetryTopics {
   /** The names for these source topics. Each is read once it exists. */
   readonly namesFor: (sources: readonly string[]) => readonly string[];
+  /** Repeats the permission checks that got no answer. A later `namesFor` has the results. */
+  readonly checkAccess: () => void;
   /** True for the group's retry topics and its dead-letter topic, which no pattern may match. */
   readonly isReserved: (topic: string) => boolean;
 }
@@ -145,6 +147,7 @@ export class SubscribedTopics {
       else others.set(name, count);
       if (change === 'none') change = 'partitions';
     }
+    this.retryTopics?.checkAccess();
     // A failure here must not hide `change`, which is reported only once.
     return (await this.findRetryTopics(isPoll).catch(() => false)) ? 'topics' : change;
   }

@@ -279,6 +279,28 @@ it('a consumer does not take the error of a broker with stale metadata as permis
     expect(done).toEqual([0]);
   }));
 
+it('a consumer reads the retries of an earlier delay once the broker can check its ACLs', () =>
+  ClientWorld.run({}, async (world) => {
+    await send(world, range(10));
+    const { consumer } = await failOnce(world.kafka(), { retryLater: { delays: [20_000] } });
+    await world.pause(10_000);
+    await consumer.stop();
+    let isStale = true;
+    for (const id of world.cluster.ids) {
+      const broker = world.cluster.broker(id);
+      const fetch = broker.fetch.bind(broker);
+      broker.fetch = (request, ...rest) =>
+        isStale && request.topic === 'g.retry.20s'
+          ? Promise.reject(new BrokerError('LEADER_NOT_AVAILABLE'))
+          : fetch(request, ...rest);
+    }
+    const { done } = await failOnce(world.kafka(), { retryLater: { delays: [1000] } });
+    await world.pause(10_000);
+    isStale = false;
+    await world.pause(30_000);
+    expect(sorted(done)).toEqual(range(10));
+  }));
+
 it("deleting a group keeps the records of a topic that only has a retry topic's name", () =>
   ClientWorld.run({}, async (world) => {
     const admin = await adminOf(world);

@@ -113,13 +113,15 @@ export class RetryTopicRouter {
         `This consumer cannot subscribe to ${parkIn}: its own parked records would come back to it.`,
       );
     }
-    const delaysMs = await openRetryTopics(this.context.cluster, this.options, topics.sources);
+    const readable = await openRetryTopics(this.context.cluster, this.options, topics.sources);
+    const { delaysMs } = readable;
     this.knownDelaysMs = delaysMs;
     return {
       namesFor: (sources) =>
         [undefined, ...sources].flatMap((source) =>
           delaysMs.map((ms) => retryTopicOf(groupId, ms, source)),
         ),
+      checkAccess: () => void readable.check(),
       isReserved: (topic) => topic === parkIn || retryDelayOf(groupId, topic) !== undefined,
     };
   }

@@ -1,11 +1,11 @@
 /** Creates and repairs a group's retry topics and its dead-letter topic. */
 import { sizeConfigFor } from '../../../model/dead-letter-topic.ts';
-import { BrokerError } from '../../../model/errors.ts';
 import { retryDelayOf, retryTopicOf } from '../../../model/retry-topic.ts';
 import { largestBatchOf } from '../../admin/largest-batch.ts';
 import { createTopics, listTopics } from '../../admin/topics.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { KafkaJSNonRetriableError } from '../../errors.ts';
+import { ReadableDelays } from './readable-delays.ts';
 import { parkedTopicOf } from './retry-headers.ts';
 
 /**
@@ -30,7 +30,7 @@ export async function openRetryTopics(
   cluster: Cluster,
   wanted: WantedTopics,
   sources: readonly string[],
-): Promise<number[]> {
+): Promise<ReadableDelays> {
   const { groupId, delaysMs, parkIn } = wanted;
   const existing = await listTopics(cluster);
   const isMissing = (name: string): boolean => !existing.includes(name);
@@ -52,39 +52,9 @@ export async function openRetryTopics(
     );
   }
   const optional = [...new Set(found)].filter((ms) => !delaysMs.includes(ms));
-  const isReadable = await Promise.all(
-    optional.map((ms) => mayRead(cluster, retryTopicOf(groupId, ms))),
-  );
-  return [...new Set(delaysMs), ...optional.filter((_, at) => isReadable[at])];
-}
-
-/**
- * Permission to create or describe a topic does not imply this one. The question is a fetch from a
- * partition that does not exist, so it waits for no leader. A broker with stale metadata gives
- * LEADER_NOT_AVAILABLE for that, and for a denial too. Only a real partition then shows permission.
- */
-async function mayRead(cluster: Cluster, topic: string): Promise<boolean> {
-  const beyondEnd = { offset: Number.MAX_SAFE_INTEGER, bytesMin: 0, bytesMax: 1, waitMsMax: 0 };
-  for (const partition of [2 ** 31 - 1, 0]) {
-    const errorName = await cluster.request('Fetch', (broker) =>
-      broker.fetch({ topic, partition, ...beyondEnd }).then(
-        () => undefined,
-        (error: unknown) => {
-          if (!(error instanceof BrokerError) || error.errorName === 'NETWORK_EXCEPTION')
-            throw error;
-          return error.errorName;
-        },
-      ),
-    );
-    if (errorName === 'LEADER_NOT_AVAILABLE') continue;
-    if (errorName !== 'TOPIC_AUTHORIZATION_FAILED') return true;
-    cluster.options.logger.info(`This consumer may not read ${topic}, and leaves it out`);
-    return false;
-  }
-  cluster.options.logger.warn(
-    `This consumer leaves out ${topic}: the broker cannot check its ACLs`,
-  );
-  return false;
+  const delays = new ReadableDelays(cluster, groupId, delaysMs, optional);
+  await delays.check();
+  return delays;
 }
 
 /**
