@@ -87,6 +87,12 @@ export interface Workarounds {
    */
   readonly failsOnLeaderHints?: true;
   /**
+   * The client retries a Produce or Fetch request as a whole, even if its partitions now have
+   * different leaders. So writes are forwarded, and a retried fetch omits the moved partitions.
+   * It also sends every FindCoordinator request of a group to its first bootstrap broker.
+   */
+  readonly retriesAtOneBroker?: true;
+  /**
    * If set, Metadata responses keep listing a dead broker for a while (librdkafka-workaround.ts).
    */
   readonly seesLostBrokers?: true;
@@ -131,6 +137,7 @@ const PLATFORMATIC: Workarounds = {
   needsCoordinatorForwarding: true,
   reusesSequences: true,
   failsOnLeaderHints: true,
+  retriesAtOneBroker: true,
 };
 const KAFKA_PYTHON_2_0: Workarounds = { emptyBatchAs: 'earlier-record', exposesMarkers: true };
 const LIBRDKAFKA: Workarounds = {
@@ -205,6 +212,7 @@ const RULES_OUT_SARAMA: ReadonlySet<ApiName> = new Set<ApiName>([
 export const PLATFORMATIC_VERSIONS: Versions = {
   Produce: 11,
   Fetch: 17,
+  FindCoordinator: 6,
   InitProducerId: 5,
   AddPartitionsToTxn: 5,
   AddOffsetsToTxn: 4,

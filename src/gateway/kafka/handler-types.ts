@@ -32,6 +32,8 @@ export interface ClientFacts {
    * each fetch reads first.
    */
   fetches: number;
+  /** With `retriesAtOneBroker`: the next full fetch is the retry of one with a moved partition. */
+  willRetryFetch?: boolean;
 }
 
 export interface CallContext {

@@ -127,14 +127,33 @@ test('transactional requests are forwarded to the coordinator only for clients t
     await start('platformatic');
   }));
 
-test("a NOT_LEADER_OR_FOLLOWER response to @platformatic/kafka omits the current leader's endpoint, even on a connection where the client sent no ApiVersions request", () =>
-  withSpreadTopic(async (world) => {
-    const { raw } = await ProfiledClient.connect(world, 'platformatic on a later connection');
-    const topicData = [{ name: 'spread', partitionData: [{ index: 1, records: batchOf('a') }] }];
-    const response = await raw.ask('Produce', 11, { acks: -1, timeoutMs: 1000, topicData });
-    expect(nameOf(response.responses[0]!.partitionResponses[0]!)).toBe('NOT_LEADER_OR_FOLLOWER');
-    expect(response.nodeEndpoints).toEqual([]);
-  }));
+describe('@platformatic/kafka, which retries a request with the same partitions at one broker,', () => {
+  test('has its writes forwarded', () =>
+    withSpreadTopic(async (world) => {
+      const { raw } = await ProfiledClient.connect(world, 'platformatic on a later connection');
+      const partitionData = [0, 1].map((index) => ({ index, records: batchOf('a') }));
+      const topicData = [{ name: 'spread', partitionData }];
+      const { responses } = await raw.ask('Produce', 11, { acks: -1, timeoutMs: 1000, topicData });
+      const written = { errorCode: 0, baseOffset: RECORDS };
+      expect(responses[0]!.partitionResponses).toMatchObject([written, written]);
+    }));
+
+  test('is told of a moved partition in every other fetch, without a leader hint', () =>
+    withSpreadTopic(async (world) => {
+      const { raw } = await ProfiledClient.connect(world, 'platformatic on a later connection');
+      const metadata = await raw.ask('Metadata', 12, { topics: [{ name: 'spread' }] });
+      const from = { fetchOffset: 0, partitionMaxBytes: 1000 };
+      const partitions = [0, 1].map((partition) => ({ partition, ...from }));
+      const topics = [{ topicId: metadata.topics[0]!.topicId, partitions }];
+      const request = { maxWaitMs: 100, minBytes: 1, isolationLevel: 0, sessionEpoch: 0, topics };
+      for (const isRetry of [false, true, false, true]) {
+        const { responses, nodeEndpoints, sessionId } = await raw.ask('Fetch', 17, request);
+        const names = responses[0]!.partitions.map((one) => nameOf(one)).toSorted();
+        expect(names).toEqual(isRetry ? ['ok'] : ['NOT_LEADER_OR_FOLLOWER', 'ok']);
+        expect([nodeEndpoints, sessionId === 0]).toEqual([[], isRetry]);
+      }
+    }));
+});
 
 test.each([
   ['kafkajs', 0],

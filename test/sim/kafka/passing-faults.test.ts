@@ -127,3 +127,14 @@ describe('librdkafka', () => {
       expect(raw.isClosed).toBe(true);
     }));
 });
+
+test('@platformatic/kafka is sent to a coordinator that its first broker has no link to', () =>
+  withOrders(async ({ cluster, simulation, wait, connect }) => {
+    let key = 'g';
+    while ((await cluster.broker(1).findCoordinator(key)).nodeId !== 3) key += 'g';
+    simulation.network.partition(hostOf(2), hostOf(3));
+    await wait(5000);
+    const { raw } = await connect('platformatic on a later connection', 2);
+    const { coordinators } = await raw.ask('FindCoordinator', 6, { coordinatorKeys: [key] });
+    expect(coordinators).toMatchObject([{ errorCode: 0, nodeId: 3 }]);
+  }));

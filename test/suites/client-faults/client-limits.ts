@@ -24,4 +24,11 @@ export const CLIENT_LIMITS: readonly ClientLimit[] = [
   failedEnd(/^(isolated|cannot)/, 'Response EndTxn'),
   failedEnd(/^rolling-restart/, 'Closed connection|Connection error|Not connected'),
   failedEnd(/./, 'Connection timeout|KafkaJSLockTimeout'),
+  // It asks only its first bootstrap broker for the coordinator, even if that one is cut off.
+  {
+    library: /^platformatic/,
+    role: 'consume',
+    fault: /^(isolated|cannot)/,
+    text: /^(had a gap|stalled during the fault)/,
+  },
 ];

@@ -36,8 +36,13 @@ const consume: Run = async (command, report) => {
   consumer.on('error', (error: unknown) => report('stopped', error));
   // Autocommit also covers the records that a failed stream has not delivered.
   const from = { mode: 'committed', fallbackMode: 'earliest', autocommit: false } as const;
-  const open = () => consumer.consume({ topics: [command.topic], ...from });
-  // A stream retries at the old leader, so it ends whenever a leader moves. The consumer stays.
+  const open = async () => {
+    // After a failed join, `consume` takes the member id as proof of membership.
+    if (consumer.memberId !== null && consumer.topics.current.length > 0)
+      await consumer.joinGroup({});
+    return consumer.consume({ topics: [command.topic], ...from });
+  };
+  // A stream ends once a request has used up its retries. The consumer stays.
   await untilDone(async () => {
     for await (const message of await open()) {
       report('read', message.partition, message.value);

@@ -9,7 +9,7 @@
  * From v13 topics are identified by id.
  */
 import type { PartitionRead, ReadLimits, ReadOutcome } from '../../../cluster/local-broker.ts';
-import { BrokerError } from '../../../model/errors.ts';
+import { BrokerError, ERRORS } from '../../../model/errors.ts';
 import type { TopicPartition } from '../../../model/topic-partition.ts';
 import type { Isolation } from '../../../model/isolation-level.ts';
 import type { KafkaRequest } from '../../../protocol/kafka/frames.ts';
@@ -21,6 +21,7 @@ import { withSkippableEnd } from '../empty-batches.ts';
 import { LeaderHints } from '../leader-hints.ts';
 import { isForwarded } from '../kafkajs-workaround.ts';
 import { NoLeaderResponse } from '../read-ahead.ts';
+import { allowedCode } from '../retriable-codes.ts';
 import { unknownTopicId } from '../topic-ids.ts';
 
 type Body = RequestBody<'Fetch'>;
@@ -42,9 +43,14 @@ const IDS_FROM = 13;
 export const fetch: Handler<'Fetch'> = async (request, at) => {
   // As on Kafka, a throttled fetch continues a session, but does not start one.
   if (at.isThrottled && request.body.sessionEpoch <= FIRST_EPOCH) return { responses: [] };
+  const isRetry = at.client.willRetryFetch === true && request.body.sessionEpoch <= FIRST_EPOCH;
+  if (isRetry) {
+    at.client.willRetryFetch = false;
+    at.fetchSession.end();
+  }
   let session: FetchSession | undefined;
   try {
-    session = sessionOf(request, at);
+    session = isRetry ? undefined : sessionOf(request, at);
   } catch (error) {
     if (!(error instanceof BrokerError)) throw error;
     return { errorCode: error.code, responses: [] };
@@ -62,6 +68,11 @@ export const fetch: Handler<'Fetch'> = async (request, at) => {
   }));
   if (!responses.some(({ partitions }) => partitions.some(hasError)))
     return { sessionId, responses };
+  if (isRetry) return { responses: responses.map((topic) => withoutMoved(topic, at)) };
+  if (at.workarounds.retriesAtOneBroker)
+    at.client.willRetryFetch = responses.some(({ partitions }) =>
+      partitions.some((one) => isMoved(one, at)),
+    );
   const hints = new LeaderHints(at, version >= HINTS_FROM);
   const hinted = responses.map((draft, index) => withLeaders(draft, topics[index]!.name, hints));
   return { sessionId, responses: await Promise.all(hinted), nodeEndpoints: hints.endpoints };
@@ -188,6 +199,20 @@ async function readAll(request: Request, at: CallContext): Promise<readonly Resp
 
 function hasError({ errorCode }: PartitionDraft): boolean {
   return errorCode !== NO_ERROR;
+}
+
+function isMoved({ errorCode }: PartitionDraft, { api }: CallContext): boolean {
+  if (errorCode === NO_ERROR) return false;
+  const code = allowedCode(api, errorCode);
+  return code === ERRORS.NOT_LEADER_OR_FOLLOWER.code || code === ERRORS.FENCED_LEADER_EPOCH.code;
+}
+
+/**
+ * Lets the retry succeed, after which the client groups its partitions by leader again. If it comes
+ * back here, it gets the error again, which makes it back off and refresh its metadata.
+ */
+function withoutMoved(topic: TopicDraft, at: CallContext): TopicDraft {
+  return { ...topic, partitions: topic.partitions.filter((one) => !isMoved(one, at)) };
 }
 
 async function withLeaders(

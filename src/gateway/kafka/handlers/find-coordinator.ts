@@ -64,7 +64,9 @@ async function find(
     return { ...node, errorCode: NO_ERROR, errorMessage: null };
   } catch (error) {
     if (isRetriable(error)) {
-      const node = workarounds.needsAnyCoordinator && (await substituteFor(clientId, at));
+      const node = workarounds.needsAnyCoordinator
+        ? await substituteFor(clientId, at)
+        : workarounds.retriesAtOneBroker && (await unlinkedBroker(at));
       if (node) return { ...node, errorCode: NO_ERROR, errorMessage: null };
       if (workarounds.stallsWithoutMetadata) redirect.respondedWithoutLeader();
       else if (broker.connectivity().isPartial())
@@ -86,6 +88,25 @@ async function substituteFor(
   const nodes = kafkaNodes(cluster, nodeOf);
   const chosen = oneLeaderFor(clientId, { cluster, nodes }, broker) ?? cluster.nodeId;
   return nodes.find(({ nodeId }) => nodeId === chosen) ?? nodes[0];
+}
+
+/**
+ * A broker that only this one's peers reach, and so the likely coordinator. If there are several,
+ * the choice varies with time, because a wrong one makes the client ask here again.
+ */
+async function unlinkedBroker({
+  broker,
+  nodeOf,
+  now,
+}: CallContext): Promise<KafkaNode | undefined> {
+  const connectivity = broker.connectivity();
+  if (!connectivity.isPartial()) return undefined;
+  const cluster = await broker.describeCluster();
+  const linked = new Set(kafkaNodes(cluster, nodeOf).map(({ nodeId }) => nodeId));
+  const nodes = kafkaNodes(connectivity.completeCluster(cluster), nodeOf).filter(
+    ({ nodeId }) => !linked.has(nodeId) && connectivity.isReached(nodeId),
+  );
+  return nodes.length === 0 ? undefined : nodes[Math.floor(now()) % nodes.length];
 }
 
 /**

@@ -148,7 +148,8 @@ function startWrite(
       isEarliest,
       origin: at.writeOrder.origin,
     };
-    return version < HINTS_FROM ? at.retried.write(request) : at.broker.own.produce(request);
+    const forwards = version < HINTS_FROM || at.workarounds.retriesAtOneBroker;
+    return forwards ? at.retried.write(request) : at.broker.own.produce(request);
   };
   const hasSequence = records.length >= BATCH_HEADER_BYTES && producerIdAt(records) !== NONE;
   if (!hasSequence || at.workarounds.writesToTwoLeaders) return send(false);

@@ -38,7 +38,9 @@ test('the API versions used to recognize kafkajs match the newest versions that 
 
 test('the API versions used to recognize @platformatic/kafka match the newest versions that its installed package supports', () => {
   const apis = join(dirname(require.resolve('@platformatic/kafka')), 'apis');
-  const files = ['producer', 'consumer'].flatMap((folder) => readdirSync(join(apis, folder)));
+  const files = ['producer', 'consumer', 'metadata'].flatMap((folder) =>
+    readdirSync(join(apis, folder)),
+  );
   for (const [name, version] of Object.entries(PLATFORMATIC_VERSIONS)) {
     const file = new RegExp(`^${name.replaceAll(/\B[A-Z]/g, '-$&')}-v(\\d+)\\.js$`, 'i');
     expect(Math.max(...files.map((one) => Number(file.exec(one)?.[1] ?? 0)))).toBe(version);
@@ -120,7 +122,12 @@ test.each([
   [
     'platformatic-kafka',
     12,
-    { needsCoordinatorForwarding: true, reusesSequences: true, failsOnLeaderHints: true },
+    {
+      needsCoordinatorForwarding: true,
+      reusesSequences: true,
+      failsOnLeaderHints: true,
+      retriesAtOneBroker: true,
+    },
   ],
   ['apache-kafka-java', 13, { writesToTwoLeaders: true, asksForBrokersFirst: true }],
   ['apache-kafka-java', 6, { writesToTwoLeaders: true, asksForBrokersFirst: true }],
