@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { InvalidArgumentError, type Command } from 'commander';
 import { CliError } from '../cli-error.ts';
 import { ClusterClient, NoBrokerReachable } from './cluster-client.ts';
-import { ConnectionFactory } from './connection-factory.ts';
+import { ConnectionFactory, staleLoginIn } from './connection-factory.ts';
 import { DATA_DIRECTORY_DEFAULT } from '../dev/broker-list-file.ts';
 import { readRunningDev } from '../dev/discovery-file.ts';
 import { findKafkaPort } from '../detect-kafka-listener.ts';
@@ -102,6 +102,9 @@ export async function withCluster<T>(
       throw await client.use((broker) => suggestGroup(broker, error)).catch(() => error);
     }
     if (!(error instanceof NoBrokerReachable)) throw error;
+    const refusal = staleLoginIn(error.cause);
+    if (refusal !== undefined)
+      throw new CliError(`${refusal}.`, 'check the password. If it is new, try another broker.');
     if (areOfDev) {
       throw new CliError(error.message, 'restart its brokers with: npx flotilla dev restart 1');
     }

@@ -29,16 +29,30 @@ export class ConnectionFactory {
 
   readonly connect = async (urls: readonly string[]): Promise<FlotillaConnection> => {
     const { connectAny } = await import('../../client/connection/node-connection.ts');
-    const login = await this.login();
-    try {
-      return await connectAny(urls, { ...login, ssl: tlsOptions(urls) });
-    } catch (error) {
-      const others = this.logins!.slice(1);
-      if (!isLoginRejected(error) || others.length === 0) throw error;
-      this.logins = others;
-      return this.connect(urls);
+    const logins = (this.logins ??= await loginsOf(this.flags));
+    let failure: unknown;
+    for (const [at, login] of logins.entries()) {
+      try {
+        const connection = await connectAny(urls, { ...login, ssl: tlsOptions(urls) });
+        this.logins = logins.slice(at);
+        return connection;
+      } catch (error) {
+        if (!isLoginRejected(error) && staleLoginIn(error) === undefined) throw error;
+        // A login that a stale broker refused may still be the right one.
+        if (staleLoginIn(failure) === undefined) failure = error;
+      }
     }
+    throw failure;
   };
+}
+
+/**
+ * Finds the refusal of a password by a broker with stale metadata. That is not final, so it arrives
+ * as one of the reasons why no broker is reachable.
+ */
+export function staleLoginIn(error: unknown): string | undefined {
+  if (!(error instanceof Error)) return undefined;
+  return /(?<=: )[^:]+(?=; if the password is new)/.exec(error.message)?.[0];
 }
 
 /**

@@ -6,10 +6,13 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { ClusterClient } from '../../../../src/cli/connect/cluster-client.ts';
-import { ConnectionFactory } from '../../../../src/cli/connect/connection-factory.ts';
+import { ConnectionFactory, staleLoginIn } from '../../../../src/cli/connect/connection-factory.ts';
 import { loginsOf } from '../../../../src/cli/connect/read-credentials.ts';
 import { systemClock } from '../../../../src/client/system-clock.ts';
 import { startHttpGateway } from '../../../../src/gateway/http/server.ts';
+import type { Users } from '../../../../src/model/scram-user-credentials.ts';
+import { createAuthentication } from '../../../../src/security/sasl-authenticator.ts';
+import { credentialOf } from '../../../../src/security/scram-password-hashing.ts';
 import { authenticationOf } from '../../../support/known-clients.ts';
 import { brokerWith, recordingLogger, silentMeter } from '../../gateway/broker.ts';
 
@@ -100,6 +103,43 @@ it("the CLI connects with a valid token, and reports the broker's error message 
   );
   await gateway.close();
 });
+
+it.each(['SCRAM-SHA-256', 'SCRAM-SHA-512'] as const)(
+  'the CLI logs in with %s at a broker with stale metadata, once that has the password',
+  async (known) => {
+    const credential = await credentialOf(known, 'secret');
+    let hasPassword = false;
+    const users: Users = {
+      find: ({ mechanism }) => (hasPassword && mechanism === known ? credential : undefined),
+      sample: () => undefined,
+      secret: new Uint8Array(32),
+      onRemoved: () => () => undefined,
+      caughtUp: () => Promise.resolve(),
+      staleReason: () => 'Broker 1 is cut off',
+    };
+    const settings = { mechanisms: ['SCRAM-SHA-512', 'SCRAM-SHA-256'], loginMsMax: 0 } as const;
+    const gateway = await startHttpGateway({
+      listeners: [{ host: '127.0.0.1', port: 0, protocol: 'SASL_PLAINTEXT' }],
+      broker: brokerWith({}),
+      authentication: createAuthentication(settings, { users, clock: systemClock }),
+      readiness: () => [],
+      metricsText: () => Promise.resolve(''),
+      clock: systemClock,
+      logger: recordingLogger(),
+      meter: silentMeter,
+    });
+    const urls = [`ws://127.0.0.1:${gateway.address.port}`];
+    const factory = new ConnectionFactory({ user: 'ann', passwordFile: fileWith('secret') });
+    const refusal = await factory.connect(urls).catch((error: unknown) => error);
+    hasPassword = true;
+    await (await factory.connect(urls)).close();
+    expect(await factory.login()).toMatchObject({ sasl: { mechanism: known.toLowerCase() } });
+    expect(staleLoginIn(refusal)).toBe(
+      'The user name or the password is wrong. Broker 1 is cut off',
+    );
+    await gateway.close();
+  },
+);
 
 it('whitespace around a token is ignored', async () => {
   const [login] = await loginsOf({ tokenFile: fileWith('token \r\n\r\n') });
