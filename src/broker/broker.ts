@@ -71,6 +71,7 @@ import { WriteForwarder } from '../cluster/replicas/write-forwarder.ts';
 import type { Handovers } from '../cluster/leaders/handovers.ts';
 import { TopicDescriptions } from '../cluster/leaders/topic-descriptions.ts';
 import type { MetadataStatus } from '../cluster/metadata/metadata-gate.ts';
+import { isLoopback } from '../config/classify-listener-addresses.ts';
 
 export interface BrokerOptions {
   readonly self: NodeId;
@@ -411,7 +412,8 @@ export class Broker implements LocalBroker {
   private startCommandOf(nodeId: NodeId): string {
     const { self, restartCommand } = this.options;
     const { image } = this.modules.metadata;
-    const isNeighbor = nodeId !== self && image.broker(nodeId)?.host === image.broker(self)?.host;
+    const hosts = [nodeId, self].map((id) => image.broker(id)?.host ?? '');
+    const isNeighbor = nodeId !== self && (hosts[0] === hosts[1] || hosts.every(isLoopback));
     const startsOne = /^npx flotilla broker start(?!.*(?:--brokers|\{id\}))/.test(restartCommand);
     return isNeighbor && startsOne
       ? 'npx flotilla broker start --config FILE --data DIRECTORY'

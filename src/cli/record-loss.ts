@@ -1,6 +1,6 @@
 /** What deleting a topic, or changing its configs, would delete. The results are for confirmations. */
 import type { BrokerApi } from '../api/broker-api.ts';
-import { countOf, showBytes, showDuration } from '../base/format-units.ts';
+import { countOf, showBytes, showCompactDuration } from '../base/format-units.ts';
 import { brokerSettings } from '../broker/admin-operations/describe-broker-settings.ts';
 import {
   partitionSizes,
@@ -76,7 +76,7 @@ async function lossOf(
     const count = await countOlder(broker, topic, sizes, Math.max(0, Date.now() - ageMs));
     if (count > 0)
       losses.push(
-        `deletes up to ${countOf(count, 'record')} older than ${showDuration(ageMs)}, out of ${all}`,
+        `deletes up to ${countOf(count, 'record')} older than ${showCompactDuration(ageMs)}, out of ${all}`,
       );
   }
   const bytesMax = limitOf(after, 'retention.bytes');
@@ -93,7 +93,7 @@ async function lossOf(
     );
   else if (isLowered('delete.retention.ms'))
     losses.push(
-      `deletes tombstones older than ${showDuration(limitOf(after, 'delete.retention.ms'))}`,
+      `deletes tombstones older than ${showCompactDuration(limitOf(after, 'delete.retention.ms'))}`,
     );
   return losses.join(', and ') || undefined;
 }

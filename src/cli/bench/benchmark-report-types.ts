@@ -12,6 +12,8 @@ export interface BenchReport {
     readonly partitions: number;
     readonly replicas: number;
     readonly connectionsPerLeader: number;
+    /** This client's `producer_byte_rate`, if a broker has announced one. */
+    readonly quotaBytesPerSecond?: number | undefined;
     /**
      * False if the batches are sent to a broker other than the partition leader, which forwards
      * them to the leader.

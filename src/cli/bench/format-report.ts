@@ -72,8 +72,15 @@ export function throughputRow(
 export function warningRows({
   client,
   machine,
-}: Pick<BenchReport, 'machine'> & { readonly client: { readonly isLimit: boolean } }): Row[] {
+  target,
+}: Pick<BenchReport, 'machine'> &
+  Partial<Pick<BenchReport, 'target'>> & {
+    readonly client: { readonly isLimit: boolean };
+  }): Row[] {
   const rows: Row[] = [];
+  const quota = target?.quotaBytesPerSecond;
+  if (quota !== undefined)
+    rows.push(['warning', `a quota limits this client to ${showCount(quota)} bytes/s per broker`]);
   if (client.isLimit) rows.push(['warning', 'the client was the bottleneck, not the brokers']);
   if (machine.isDisturbed) rows.push(['warning', 'other processes were using the CPU']);
   return rows;

@@ -159,7 +159,7 @@ async function warmUp(
 ): Promise<number> {
   const { warmupMs, topic, records: asked = Infinity } = options;
   const records = Math.floor(topic === undefined ? asked : asked * WARMUP_SHARE_MAX);
-  if (warmupMs === 0 || records === 0) return 0;
+  if (warmupMs === 0 || records < sender.recordsPerBatch) return 0;
   progress(`warming up for ${asked === Infinity ? '' : 'up to '}${warmupMs / 1000} s`);
   const load = loadOf({ ...options, records, durationMs: warmupMs }, sender, target);
   const result = await runLoad({ ...load, latencyMsMax: warmupMs }, clock, sender.send);
@@ -174,6 +174,9 @@ export function describeTarget(target: Target, options: BenchOptions): BenchRepo
     partitions: target.partitions.length,
     replicas: target.replicas,
     connectionsPerLeader: options.connections,
+    quotaBytesPerSecond: target.routes
+      .map(({ connection }) => connection.writes?.windowBytes)
+      .find(Number.isFinite),
     isToLeader: target.routes.every((route) => route.isToLeader),
   };
 }

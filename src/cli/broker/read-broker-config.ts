@@ -36,7 +36,8 @@ export async function readBrokerConfig(options: LocalOptions): Promise<BrokerCon
     : parseBrokerConfig(textOf(readFileSync(file)), file, layers, defaults);
 }
 
-function startCommand(options: LocalOptions): string {
+function startCommand(options: LocalOptions & { readonly clusterId?: string }): string {
   const words = startArguments(options).map((word) => shellOf().path(word));
+  if (options.clusterId !== undefined) words.push('--cluster-id', options.clusterId);
   return ['npx flotilla broker start', ...words].join(' ');
 }

@@ -16,6 +16,8 @@ import { ISOLATION_ERRORS, reachesController } from '../../api/broker-choice.ts'
 /** The part of a connection that this file needs. */
 export interface Connection extends BrokerApi {
   readonly url: string;
+  /** One second of the producer quota, or Infinity. */
+  readonly writes?: { readonly windowBytes: number };
   readonly closed: Promise<string>;
   close(): Promise<void>;
 }

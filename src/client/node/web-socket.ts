@@ -136,7 +136,7 @@ function describeFailure(url: string, error: Error & TlsError): string {
   }
   if (message === 'socket hang up') {
     const hint = isSecure
-      ? 'if it does not accept the certificate of this client, its log says why'
+      ? 'check that the port is not one for Kafka clients; if it does not accept the certificate of this client, its log says why'
       : 'check that the port is http.port of the broker, and use wss:// if it requires TLS';
     return `the connection was closed without a response; ${hint} (${message})`;
   }

@@ -115,5 +115,6 @@ it('Ctrl-C ends a run whose batches would wait an hour for the quota, and delete
   await eventually(() => expect(bench.stderr).toContain('records/s'));
   bench.interrupt();
   expect(await bench.code).toBe(1);
+  expect(bench.stdout).toContain('a quota limits this client to 1,000 bytes/s');
   await expect.poll(ownTopics).toEqual([]);
 });

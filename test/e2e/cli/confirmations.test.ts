@@ -49,7 +49,7 @@ describe.runIf(spawnSync('script', ['-qec', 'true', '/dev/null']).status === 0)(
 
     it.each([
       ['topic delete orders', 'up to 3 records'],
-      ['topic config orders --set retention.ms=1', 'up to 3 records older than'],
+      ['topic config orders --set retention.ms=1', 'up to 3 records older than 1 ms'],
       ['topic config orders --unset retention.ms', 'up to 3 records older than'],
       ['topic config orders --set retention.bytes=10', 'the oldest of 3 records'],
       ['topic config orders --set cleanup.policy=compact', 'every record without a key'],
