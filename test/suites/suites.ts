@@ -146,7 +146,7 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     finds: "records that an operator's mistake on a host destroys (--quick); needs Linux",
     takes: '6 min',
     command: script('test/suites/slips/main.ts'),
-    ci: [['--quick']],
+    ci: [['--quick', 'wrong-path', 'not-mounted-in-service', 'second-cluster', 'other-volume']],
     release: IN_FULL,
   },
   integrity: {

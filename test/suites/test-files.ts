@@ -82,6 +82,7 @@ const EXTENDED_TESTS: ReadonlySet<string> = new Set([
   'test/e2e/kafka/first-request.test.ts',
   'test/e2e/kafka/kafkajs-admin.test.ts',
   'test/e2e/cluster/local-brokers.test.ts',
+  'test/e2e/cli/cut-off-broker.test.ts',
   'test/e2e/cli/operators.test.ts',
   'test/e2e/cli/queue.test.ts',
   'test/e2e/docs/browsers.test.ts',
