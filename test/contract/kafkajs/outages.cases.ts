@@ -111,7 +111,7 @@ export const OUTAGES = [
       await c.run({ autoCommit: false, eachBatch: (p) => (given.open(p), free) });
       const p = await given;
       return whileDown(t, async () => {
-        await (t.name === 'kafkajs' ? sleep(3200) : until(p.isStale));
+        await (t.name === 'kafkajs' ? sleep(3200) : until(() => p.isStale()));
         return { isStale: p.isStale() };
       }).finally(free.open);
     },
