@@ -30,10 +30,9 @@ export const PRODUCER = knownOptions<ProducerConfig>('producer()', {
 });
 
 const DELAY = /^(?:delay(?:ms|seconds)?|at|(?:deliver|run|send)(?:at|after))$/;
-const NO_DELAY = {
-  unsupported: [[DELAY, 'to delay a message, call schedule() with delay or at']],
-  tolerated: /^(?:delay|at$|deliver|run|send)/i,
-} as const;
+const NO_DELAY = [
+  [DELAY, 'to delay a message, call schedule() with delay or at', /^(?:0|false|)$/],
+] as const;
 /** Programs forward the messages that they consume, from this client or from kafkajs. */
 const CONSUMED = [
   ...['topic', 'offset', 'attributes', 'size', 'crc', 'magicByte', 'batchContext'],
@@ -45,25 +44,25 @@ const SENDING = { acks: PLAIN, timeout: PLAIN, compression: PLAIN, trace: PLAIN,
 export const MESSAGE = knownOptions<Message>(
   'A message',
   { ...CONTENT, timestamp: PLAIN },
-  { ignored: CONSUMED, ...NO_DELAY },
+  { ignored: CONSUMED, unsupported: NO_DELAY },
 );
 
 export const SEND = knownOptions<ProducerRecord>(
   'send()',
   { topic: PLAIN, messages: PLAIN, ...SENDING },
-  NO_DELAY,
+  { unsupported: NO_DELAY },
 );
 
 const TOPIC_MESSAGES = knownOptions<TopicMessages>(
   'An entry of topicMessages',
   { topic: PLAIN, messages: PLAIN },
-  NO_DELAY,
+  { unsupported: NO_DELAY },
 );
 
 export const SEND_BATCH = knownOptions<ProducerBatch>(
   'sendBatch()',
   { topicMessages: { ...decisive(/^topics$/), fields: TOPIC_MESSAGES }, ...SENDING },
-  NO_DELAY,
+  { unsupported: NO_DELAY },
 );
 
 const SCHEDULED_MESSAGE = knownOptions<ScheduledMessage>(

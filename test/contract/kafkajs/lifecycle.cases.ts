@@ -135,6 +135,7 @@ export const LIFECYCLE = [
         fromBeginning: REJECTED,
         autoCommit: REJECTED,
         autoOffsetReset: REJECTED,
+        delay: REJECTED,
       },
       '`concurrency` in `run`': { concurrency: REJECTED },
     },

@@ -71,12 +71,15 @@ describe('an option that would change which records are handled, or when', () =>
     run: (options: object) => member().run({ eachMessage, ...options }),
     stream: (options: never) => member().stream(options),
     seek: (options: object) => member().seek({ topic, partition: 0, offset: 0, ...options }),
+    send: (options: object) => producer.send({ topic, messages, ...options }),
+    message: (options: object) => producer.send({ topic, messages: [{ value: '', ...options }] }),
     sendBatch: (options: never) => producer.sendBatch(options),
     schedule: (options: object) => producer.schedule({ topic, messages, delay: 1, ...options }),
     table: (options: never) => kafka.table(topic, options),
     worker,
     'worker, then subscribe': (config: never) => worker(config).subscribe({ topics: [topic] }),
     'run of a worker': (options: never) => (worker().run as Untyped)(eachMessage, options),
+    'send of an instance': (record: never) => producer.send(record),
     commitOffsets: (options: object) =>
       member().commitOffsets([{ topic, partition: 0, offset: 0, ...options }]),
     resetOffsets: (options: object) => admin.resetOffsets({ groupId, topic, ...options }),
@@ -103,7 +106,11 @@ describe('an option that would change which records are handled, or when', () =>
     ['run', { retryLater: { delays: [1], dlq: 'a' } }, '"parkIn"'],
     ['stream', { eachMessage }, 'run()'],
     ['seek', { offset: new Date(0) }, 'fetchTopicOffsetsByTimestamp'],
+    ['send', { delay: '1h' }, 'schedule()'],
+    ['send', { delayMs: 5000 }, 'schedule()'],
+    ['message', { at: new Date(0) }, 'schedule()'],
     ['sendBatch', { topicMessage: [{ topic, messages }] }, '"topicMessages"'],
+    ['sendBatch', { topicMessages: [{ topic, messages, delay: 5 }] }, 'schedule()'],
     ['schedule', { id: 'a' }, 'each message'],
     ['schedule', { messages: [{ value: '', jobId: 'a' }] }, '"id"'],
     ['table', { prefix: 'a' }, '"keyPrefix"'],
@@ -112,6 +119,7 @@ describe('an option that would change which records are handled, or when', () =>
     ['worker', { handlerTimeout: 0 }, 'Infinity'],
     ['worker, then subscribe', { fromBeginning: false }, 'in subscribe()'],
     ['run of a worker', { concurrency: 1 }, '"concurrency" in shareConsumer()'],
+    ['send of an instance', new Reminder(), 'schedule()'],
     ['commitOffsets', { offset: new Date(1e12) }, 'cannot be a date'],
     ['resetOffsets', { fromBeginning: true }, '"earliest"'],
     ['resetOffsets', { partitions: [0] }, 'setOffsets()'],
@@ -150,17 +158,6 @@ describe('an option that would change which records are handled, or when', () =>
       expect(warnings).toEqual(advice.map((text) => expect.stringContaining(text)));
     }));
 
-  it('gets only a warning if it is a delay, which kafkajs ignores', () =>
-    withKafka(async (kafka, warnings) => {
-      await using producer = kafka.producer();
-      await producer.connect();
-      await producer.send(new Reminder());
-      await producer.send(untyped({ topic, messages, delayMs: 5000 }));
-      await producer.send(untyped({ topic, messages: [{ value: '', at: new Date(0) }] }));
-      await producer.sendBatch(untyped({ topicMessages: [{ topic, messages, delay: 5 }] }));
-      expect(warnings).toEqual(Array(4).fill(expect.stringContaining('schedule()')));
-    }));
-
   it('is rejected by the retry() of a job', () =>
     withKafka(async (kafka) => {
       await using producer = kafka.producer();
@@ -180,10 +177,11 @@ describe('an option that would change which records are handled, or when', () =>
       await consumer.connect();
       await consumer.subscribe(shared);
       await consumer.run({ ...shared, eachMessage });
-      await using other = kafka.consumer({ groupId });
-      await other.subscribe(untyped({ topic, fromBegining: false }));
-      const later = other.subscribe(untyped({ topic, fromBegining: true }));
-      await expect(later).rejects.toThrow('"fromBeginning"');
+      await using producer = kafka.producer();
+      await producer.connect();
+      await producer.send(untyped({ topic, messages, delay: 0 }));
+      const later = producer.send(untyped({ topic, messages, delay: 1 }));
+      await expect(later).rejects.toThrow('schedule()');
     }));
 
   it('is accepted if it is unset, or is the partition count of a topic', () =>
