@@ -109,6 +109,7 @@ describe.skipIf(!canRun)('behind nginx', () => {
     await using own = await ClusterProcesses.start({
       brokers: 1,
       settings: {
+        'default.replication.factor': 1,
         'http.path.prefix': '/flotilla',
         'advertised.http.listeners': `HTTP://${HOST}:${port}`,
       },
