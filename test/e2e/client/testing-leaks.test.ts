@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { expect, it, onTestFinished } from 'vitest';
 import { builtCommand } from '../../support/built-command.ts';
-import { WAIT_MS_MAX } from '../../support/time-limits.ts';
+import { TEST_MS_MAX, WAIT_MS_MAX } from '../../support/time-limits.ts';
 
 const SCRIPT = fileURLToPath(new URL('testing-hundred-clusters.mjs', import.meta.url));
 const CLUSTERS = 100;
@@ -35,7 +35,7 @@ it('starting and stopping a hundred test clusters leaks no handles, timers, list
   const { stdout } = await promisify(execFile)(
     process.execPath,
     ['--expose-gc', SCRIPT, module, String(CLUSTERS)],
-    { timeout: 120_000, env: { ...process.env, TMPDIR: temporary } },
+    { timeout: TEST_MS_MAX, env: { ...process.env, TMPDIR: temporary } },
   );
   const { before, looks } = JSON.parse(stdout) as { before: Look; looks: Look[] };
   expect(looks).toHaveLength(CLUSTERS / 10);

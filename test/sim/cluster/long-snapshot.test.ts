@@ -22,8 +22,10 @@ test('a snapshot that is larger than a frame is sent in chunks, even after a los
     let longest = 0;
     const { network } = simulation;
     network.isMessage = (frame) => {
-      // Only the snapshot has the names. Responses to queries are not split.
-      if (Buffer.from(frame).includes('long-name-')) longest = Math.max(longest, frame.length);
+      // Only the snapshot has topics 10 to 19. Later ones may arrive as log entries, which are
+      // not split, and neither are responses to queries.
+      const text = Buffer.from(frame).toString('latin1');
+      if (/long-name-1\d/.test(text)) longest = Math.max(longest, frame.length);
       return false;
     };
     for (const id of [1, 2, 3]) {
