@@ -13,6 +13,8 @@ import { flotilla as generatedFlotilla } from '../../../src/protocol/generated/f
 import { flotilla as compactFlotilla } from '../../../src/protocol/generated/flotilla-table.ts';
 import { flotilla as compactGroup } from '../../../src/protocol/generated/group-table.ts';
 import { flotilla as generatedGroup } from '../../../src/protocol/generated/group.js';
+import { flotilla as compactMetadata } from '../../../src/protocol/generated/metadata-table.ts';
+import { flotilla as generatedMetadata } from '../../../src/protocol/generated/metadata.js';
 import { flotilla as compactShare } from '../../../src/protocol/generated/share-table.ts';
 import { flotilla as generatedShare } from '../../../src/protocol/generated/share.js';
 import { flotilla as compactTransaction } from '../../../src/protocol/generated/transaction-table.ts';
@@ -27,6 +29,7 @@ const FILES = [
   ['flotilla', 'flotilla.v1', compactFlotilla.v1, generatedFlotilla.v1],
   ['group', 'flotilla.group.v1', compactGroup.group.v1, generatedGroup.group.v1],
   ['cluster', 'flotilla.cluster.v1', compactCluster.cluster.v1, generatedCluster.cluster.v1],
+  ['metadata', 'flotilla.metadata.v1', compactMetadata.metadata.v1, generatedMetadata.metadata.v1],
   ['share', 'flotilla.share.v1', compactShare.share.v1, generatedShare.share.v1],
   [
     'transaction',
