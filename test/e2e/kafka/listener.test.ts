@@ -108,19 +108,29 @@ describe('a broker that is not the leader', () => {
     expect([errorCode, currentLeader.leaderId]).toEqual([NOT_LEADER, leader]);
   });
 
-  it('omits the current leader from a Produce response for a client version that is known to mishandle it', async () => {
+  it('forwards the writes of a client that mishandles leader hints, and gives it none', async () => {
     const other = await otherThanLeader(0);
     await using client = await KafkaClient.connect(cluster.brokers[other - 1]!.kafkaAddress);
     await client.ask('ApiVersions', 3, {
       clientSoftwareName: 'platformatic-kafka',
       clientSoftwareVersion: '1.35.0',
     });
-    const { responses, nodeEndpoints } = await client.ask('Produce', 10, {
-      acks: 1,
-      timeoutMs: 1000,
+    const written = await client.ask('Produce', 10, {
+      acks: -1,
+      timeoutMs: LONGER_THAN_TEST_MS,
       topicData: [{ name: TOPIC, partitionData: [{ index: 0, records: batch(1) }] }],
     });
-    const { errorCode, currentLeader } = responses[0]!.partitionResponses[0]!;
+    expect(written.responses[0]!.partitionResponses[0]!.errorCode).toBe(0);
+    const { responses, nodeEndpoints } = await client.ask('Fetch', 12, {
+      maxWaitMs: 0,
+      minBytes: 1,
+      maxBytes: 1e6,
+      isolationLevel: 0,
+      topics: [
+        { topic: TOPIC, partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1e6 }] },
+      ],
+    });
+    const { errorCode, currentLeader } = responses[0]!.partitions[0]!;
     expect([errorCode, currentLeader.leaderId, nodeEndpoints]).toEqual([NOT_LEADER, -1, []]);
   });
 
