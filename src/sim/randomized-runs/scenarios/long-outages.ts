@@ -47,6 +47,8 @@ export async function createLongOutages(world: SwarmWorld): Promise<Scenario> {
     partitionCount: 1,
     replicationFactor: world.plan.brokers,
     configs: {
+      // A broker whose default is `compact` would rightly keep every record.
+      'cleanup.policy': 'delete',
       'retention.ms': String(retentionMs),
       'message.timestamp.type': stamp === 'broker' ? 'LogAppendTime' : 'CreateTime',
     },
