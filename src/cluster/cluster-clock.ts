@@ -33,6 +33,10 @@ export class ClusterClock implements Clock {
     return this.machineClock.monotonic();
   }
 
+  acceptedConnections(): number {
+    return this.machineClock.acceptedConnections?.() ?? 0;
+  }
+
   setTimer(delayMs: number, fire: () => void): Timer {
     return this.machineClock.setTimer(delayMs, fire);
   }

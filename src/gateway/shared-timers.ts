@@ -3,7 +3,7 @@
  * work, so the timers that are due at about the same time fire together.
  */
 import type { Clock, Timer } from '../platform/clock.ts';
-import type { DeliveryQueue } from './delivery-queue.ts';
+import type { DeliveryQueue } from '../platform/delivery-queue.ts';
 
 const SLOT_MS = 100;
 

@@ -4,16 +4,20 @@
  * thousands of them would otherwise run without a Raft heartbeat in between.
  */
 import type { Clock } from '../platform/clock.ts';
-import type { DeliveryQueue } from './delivery-queue.ts';
+import type { DeliveryQueue } from '../platform/delivery-queue.ts';
+import { Turns } from '../platform/turns.ts';
 
 /** Most of a step's work follows in promises, which the time limit alone would miss. */
 export const TURN_STEPS_MAX = 32;
 const TURN_MS_MAX = 4;
-/** With more results waiting to be filtered, a turn has one step, so that they cannot pile up. */
+/** With more results waiting to be delivered, a turn has one step, so that they cannot pile up. */
 export const BACKLOG_BYTES_MAX = 8 * 1024 * 1024;
+/** How many turns a queue of steps leaves to new connections. Few, because clients wait for it. */
+const SKIPPED_TURNS_MAX = 8;
 
 export class StartPacer {
   private readonly clock: Clock;
+  private readonly turns: Turns;
   private readonly deliveries: Pick<DeliveryQueue, 'bytes'>;
   /** In arrival order. The limits on connections and subscriptions bound it. */
   private readonly waiting = new Set<() => void>();
@@ -25,6 +29,7 @@ export class StartPacer {
   constructor(clock: Clock, deliveries: Pick<DeliveryQueue, 'bytes'> = { bytes: 0 }) {
     this.deliveries = deliveries;
     this.clock = clock;
+    this.turns = new Turns(clock);
   }
 
   /** Counts a step and returns true if it may run now. Otherwise, call `wait`. */
@@ -56,7 +61,7 @@ export class StartPacer {
     this.steps += 1;
     if (this.startedMs !== undefined) return;
     this.startedMs = this.clock.monotonic();
-    void this.clock.nextTurn!().then(() => this.resume());
+    void this.turns.next(this.waiting.size > 0 ? SKIPPED_TURNS_MAX : 0).then(() => this.resume());
   }
 
   private async resume(): Promise<void> {

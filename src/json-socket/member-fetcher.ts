@@ -38,6 +38,7 @@ export class MemberFetcher implements Fetcher {
   readonly filters: Fetcher['filters'];
   readonly timers: Fetcher['timers'];
   readonly starts: Fetcher['starts'];
+  readonly searches: Fetcher['searches'];
   private readonly host: RoleHost;
   private readonly cursors = new Map<string, Cursor>();
 
@@ -48,6 +49,7 @@ export class MemberFetcher implements Fetcher {
     this.filters = fanOut.filters;
     this.timers = fanOut.timers;
     this.starts = fanOut.starts;
+    this.searches = fanOut.searches;
   }
 
   fetch(request: FetchRequest, receiver: FetchReceiver, filtered?: FetchSource): void {

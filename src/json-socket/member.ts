@@ -120,7 +120,8 @@ export class Member implements Role {
     if (record === undefined) return;
     if (ack === this.oldestAck) this.oldestSinceMs = this.host.call.clock.monotonic();
     unacknowledged.delete(ack);
-    if (rejection === undefined) this.host.modules.turns.run(record.resolve);
+    if (rejection === undefined)
+      this.host.modules.acks.add('acks', [record], (one) => one.resolve());
     else record.reject(deadLetterError(rejection));
   }
 

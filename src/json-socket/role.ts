@@ -2,10 +2,10 @@
 import type { ClientCall } from '../gateway/http/request-handling/client-call.ts';
 import type { JsonSocketModules } from '../gateway/ws/json-upgrade.ts';
 import type { ConnectionGuard } from '../platform/connection-guard.ts';
+import type { DeliveryQueue } from '../platform/delivery-queue.ts';
 import type { Address } from '../platform/network.ts';
 import type { SharedMemory } from './shared-memory.ts';
 import type { SliceCache } from './slice-cache.ts';
-import type { TurnQueue } from './turn-queue.ts';
 
 export interface Role {
   /** The memory of the records that the role holds. */
@@ -26,7 +26,8 @@ export interface RoleHost {
   readonly modules: JsonSocketModules & {
     readonly memory: SharedMemory;
     readonly cache: SliceCache;
-    readonly turns: TurnQueue;
+    /** Thousands of members can acknowledge at once, and each is then sent its next record. */
+    readonly acks: DeliveryQueue;
   };
   readonly call: ClientCall;
   readonly guard: ConnectionGuard;

@@ -1,3 +1,4 @@
+import { channel } from 'node:diagnostics_channel';
 import type { Clock, Timer } from '../platform/clock.ts';
 import { startLongTimer } from '../platform/long-timer.ts';
 
@@ -7,6 +8,10 @@ import { startLongTimer } from '../platform/long-timer.ts';
  */
 const { setTimeout, clearTimeout, setImmediate, Date, performance } = globalThis;
 const monotonic = performance.now.bind(performance);
+
+/** Node publishes every accepted socket here, before any TLS handshake. */
+const accepts = channel('net.server.socket');
+let accepted: number | undefined;
 
 export class NodeClock implements Clock {
   private readonly late: ((ms: number) => void) | undefined;
@@ -33,6 +38,11 @@ export class NodeClock implements Clock {
 
   nextTurn(): Promise<void> {
     return new Promise((resolve) => setImmediate(resolve));
+  }
+
+  acceptedConnections(): number {
+    if (accepted === undefined) accepts.subscribe(() => (accepted = accepted! + 1));
+    return (accepted ??= 0);
   }
 
   private timed(delayMs: number, fire: () => void): () => void {

@@ -14,6 +14,8 @@ export interface Clock {
    * simulated clock lacks it, because work takes no time there.
    */
   nextTurn?(): Promise<void>;
+  /** Grows with each connection that any listener on this event loop accepts. See turns.ts. */
+  acceptedConnections?(): number;
   /**
    * Returns a promise while `now` may be behind, because the machine's clock has jumped forward and
    * the other brokers are being asked. Wait for it before stamping a record.

@@ -9,6 +9,7 @@ import type { FetchResult } from '../../api/broker-api.ts';
 import { endFor, sizeOf } from '../../partition/reader.ts';
 import type { Replica } from '../../partition/replica.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
+import { DeliveryQueue } from '../../platform/delivery-queue.ts';
 import type { PartitionRead, ReadLimits, ReadOutcome, ReadRequest } from '../local-broker.ts';
 import { abortCallbacksOf } from './abort-callbacks.ts';
 
@@ -141,14 +142,12 @@ export class SharedPolls {
   private readonly read: Read;
   /** The polls in progress, by their first partition. */
   private readonly polls = new WeakMap<Replica, SharedPoll[]>();
-  /** The polls that have ended and still have members to answer. */
-  private readonly ended: SharedPoll[] = [];
-  /** The number of members that were answered in this turn of the event loop. */
-  private answered = 0;
+  private readonly deliveries: DeliveryQueue;
 
   constructor(clock: Clock, read: Read) {
     this.clock = clock;
     this.read = read;
+    this.deliveries = new DeliveryQueue(clock, { pushesMax: MEMBERS_PER_TURN });
   }
 
   /** Returns undefined if the poll must run alone. */
@@ -171,8 +170,7 @@ export class SharedPolls {
     const end = (outcomes: readonly ReadOutcome[]): void => {
       polls.splice(polls.indexOf(poll), 1);
       poll.close(outcomes);
-      this.ended.push(poll);
-      this.answer();
+      this.deliveries.add('polls', [...poll.members], (member) => member.deliver());
     };
     const request: ReadRequest = {
       partitions: reads,
@@ -185,24 +183,6 @@ export class SharedPolls {
     // If the read throws, each member repeats it alone, and reports the error to its own client.
     this.read(request, replicaOf).then(end, () => end([]));
     return poll.add(limits);
-  }
-
-  /** Answers the members of the polls that have ended, as far as this turn's limit allows. */
-  private answer(): void {
-    for (let poll = this.ended[0]; poll !== undefined; poll = this.ended[0]) {
-      for (const member of poll.members) {
-        if (this.answered === MEMBERS_PER_TURN) return;
-        if (this.answered === 0) this.clock.setTimer(0, () => this.beginTurn());
-        this.answered += 1;
-        member.deliver();
-      }
-      this.ended.shift();
-    }
-  }
-
-  private beginTurn(): void {
-    this.answered = 0;
-    this.answer();
   }
 }
 

@@ -13,7 +13,7 @@ import { leaderEpochAt } from '../../record/batch-header.ts';
 import { emptyBatchBefore } from '../../record/empty-batches.ts';
 import { keysIn, PLAIN_BYTES_MAX, type KeyPattern } from '../../record/key-filter.ts';
 import { endOffsetOf } from '../../storage/reading/find-timestamp.ts';
-import type { DeliveryQueue } from '../delivery-queue.ts';
+import type { DeliveryQueue } from '../../platform/delivery-queue.ts';
 import type { ListedOffsets } from '../listed-offsets.ts';
 import type { FetchReceiver, FetchSource } from '../shared-fetches.ts';
 import { logName, type KeyCache, type KeySearch } from './key-cache.ts';

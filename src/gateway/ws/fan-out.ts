@@ -5,10 +5,11 @@
 import type { BrokerApi, FetchRequest } from '../../api/broker-api.ts';
 import { SETTINGS } from '../../config/settings.ts';
 import type { Clock } from '../../platform/clock.ts';
-import { DeliveryQueue } from '../delivery-queue.ts';
+import { DeliveryQueue } from '../../platform/delivery-queue.ts';
 import { KeyCache } from '../key-filters/key-cache.ts';
 import type { FilterModules } from '../key-filters/partition-tail.ts';
 import { ListedOffsets } from '../listed-offsets.ts';
+import { SearchQueue } from '../search-queue.ts';
 import { fetchInTime, fetchKey, type FetchReceiver, type FetchSource } from '../shared-fetches.ts';
 import { SharedTimers } from '../shared-timers.ts';
 import { StartPacer } from '../start-pacer.ts';
@@ -16,13 +17,17 @@ import { PushFrames } from './push-frames.ts';
 import { sizeOf } from './execute-request.ts';
 
 /** What a session needs to read for its subscriptions. */
-export type Fetcher = Pick<FanOut, 'fetch' | 'frames' | 'filters' | 'timers' | 'starts'>;
+export type Fetcher = Pick<
+  FanOut,
+  'fetch' | 'frames' | 'filters' | 'timers' | 'starts' | 'searches'
+>;
 
 export class FanOut {
   readonly frames = new PushFrames();
   readonly filters: FilterModules;
   readonly timers: SharedTimers;
   readonly starts: StartPacer;
+  readonly searches: SearchQueue;
   private readonly broker: Pick<BrokerApi, 'fetch'>;
   private readonly clock: Clock;
   private readonly inFlight = new Map<string, FetchReceiver[]>();
@@ -43,6 +48,7 @@ export class FanOut {
     this.deliveries = new DeliveryQueue(clock);
     this.timers = new SharedTimers(clock, this.deliveries);
     this.starts = new StartPacer(clock, this.deliveries);
+    this.searches = new SearchQueue(clock, this.deliveries);
     const cache = new KeyCache(broker, clock, keyCacheBytes);
     this.filters = {
       source: this,
@@ -63,25 +69,36 @@ export class FanOut {
     if (filtered) return filtered.fetch(request, receiver);
     if (this.latest === undefined || !isSameFetch(this.latest.request, request)) {
       const key = fetchKey(request);
-      this.latest = { request, receivers: this.inFlight.get(key) ?? this.start(key, request) };
+      this.latest = {
+        request,
+        receivers: this.inFlight.get(key) ?? this.start(key, request, receiver),
+      };
     }
     this.latest.receivers.push(receiver);
   }
 
-  private start(key: string, request: FetchRequest): FetchReceiver[] {
+  private start(key: string, request: FetchRequest, first: FetchReceiver): FetchReceiver[] {
     const receivers: FetchReceiver[] = [];
     this.inFlight.set(key, receivers);
     const endRead = request.waitMsMax === 0 ? this.filters.listed.startRead(request) : undefined;
+    const isSearch = request.waitMsMax === 0 && first.decodesBatches;
+    const deliverSearch = isSearch ? this.searches.track(request) : undefined;
     let listedOffset: number | undefined;
     const complete = (deliver: (receiver: FetchReceiver) => void, bytes: number): void => {
       listedOffset = endRead?.();
       this.inFlight.delete(key);
       if (this.latest?.receivers === receivers) this.latest = undefined;
+      deliverSearch?.(
+        receivers.filter((one) => one.decodesBatches),
+        deliver,
+        bytes,
+      );
+      const rest = isSearch ? receivers.filter((one) => !one.decodesBatches) : receivers;
       // If only one subscriber is waiting for this fetch, deliver the result immediately. The queue
       // exists to keep many deliveries from blocking the event loop. One delivery costs less than
       // the fetch did, so queuing it would only slow down that subscriber.
-      if (receivers.length === 1 && !receivers[0]!.decodesBatches) return deliver(receivers[0]!);
-      this.deliveries.add(`${request.partition} ${request.topic}`, receivers, deliver, bytes);
+      if (rest.length === 1 && !rest[0]!.decodesBatches) return deliver(rest[0]!);
+      this.deliveries.add(`${request.partition} ${request.topic}`, rest, deliver, bytes);
     };
     fetchInTime(this.broker, this.clock, request).then(
       (result) =>

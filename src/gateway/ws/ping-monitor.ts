@@ -4,7 +4,7 @@ import type { Clock, Timer } from '../../platform/clock.ts';
 import type { ConnectionGuard } from '../../platform/connection-guard.ts';
 import { CLOSE } from '../websocket-close-codes.ts';
 import type { ClientSession } from './client-session.ts';
-import { SLICE_PUSHES } from '../delivery-queue.ts';
+import { SLICE_PUSHES } from '../../platform/delivery-queue.ts';
 import type { WsConnection } from './ws-connection.ts';
 
 export interface PingLimits {

@@ -18,6 +18,7 @@ import { BrokerError, ERRORS, type ErrorName, type LogRange } from '../../model/
 import { offset, term, type Offset, type Term, type Uuid } from '../../model/ids.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import { baseOffsetAt, lastOffsetDeltaAt, leaderEpochAt } from '../../record/batch-header.ts';
+import { FIRST_READ_BYTES } from '../search-queue.ts';
 import type { FetchReceiver } from '../shared-fetches.ts';
 import type { SubscriptionReads } from './subscription-reads.ts';
 
@@ -55,6 +56,7 @@ export class ReadPosition {
    * position only if it gets the same error again.
    */
   private isLeaderConfirmed = false;
+  private lastFetch: 'none' | 'read' | 'poll' = 'none';
 
   constructor(
     tp: TopicPartition,
@@ -72,6 +74,15 @@ export class ReadPosition {
   get topicId(): Uuid {
     invariant(this.topic !== undefined, 'a position has started before its topic is read');
     return this.topic;
+  }
+
+  get isFiltered(): boolean {
+    return this.reads.isFiltered;
+  }
+
+  /** True if a filtered reader needs more than one read to reach the log end. See search-queue.ts. */
+  get isSearching(): boolean {
+    return this.lastFetch === 'read' && this.isFiltered;
   }
 
   /**
@@ -100,9 +111,11 @@ export class ReadPosition {
 
   /** Reads the available records without waiting for more. */
   async fetch(bytesMax: number): Promise<FetchResult> {
+    const isFirst = this.lastFetch === 'none' && this.isFiltered;
     const result = await new Promise<FetchResult>((fetched, failed) =>
-      this.poll(bytesMax, 0, { fetched, failed }),
+      this.poll(isFirst ? FIRST_READ_BYTES : bytesMax, 0, { fetched, failed }),
     );
+    this.lastFetch = 'read';
     this.answered();
     return result;
   }
@@ -128,6 +141,7 @@ export class ReadPosition {
     };
     if (this.readUncommitted) request.readUncommitted = true;
     if (this.lastEpoch !== undefined) request.lastFetchedEpoch = this.lastEpoch;
+    if (waitMsMax > 0) this.lastFetch = 'poll';
     this.reads.fetch(request, receiver);
   }
 

@@ -34,6 +34,11 @@ export class SubscriptionReads implements FetchReceiver {
     this.options = options;
   }
 
+  get isFiltered(): boolean {
+    const { filter, tp } = this.options;
+    return (filter ?? this.readers.access.allowedKeys('read', tp.topic)) !== undefined;
+  }
+
   fetch(request: FetchRequest, receiver: FetchReceiver): void {
     const { readers, options } = this;
     if (this.isClosed) return receiver.failed(CLOSED);
@@ -43,9 +48,8 @@ export class SubscriptionReads implements FetchReceiver {
       return receiver.failed(error);
     }
     this.receiver = receiver;
-    if (options.filter ?? readers.access.allowedKeys('read', request.topic)) {
-      this.filtered ??= readers.open(options);
-    } else this.closeFiltered();
+    if (this.isFiltered) this.filtered ??= readers.open(options);
+    else this.closeFiltered();
     this.fanOut.fetch(request, this, this.filtered);
   }
 

@@ -118,6 +118,7 @@ type Read = 'reading' | 'asking';
 
 export class Subscription implements FetchReceiver {
   readonly id: number;
+  readonly position: ReadPosition;
   /**
    * Resolves when the subscription has started. Rejects with a BrokerError if the start fails, and
    * a failed start is not retried.
@@ -133,7 +134,6 @@ export class Subscription implements FetchReceiver {
    */
   turnMs = TURN_MS_MIN;
   private readonly from: SubscriptionFrom;
-  private readonly position: ReadPosition;
   private readonly clock: Clock;
   private readonly output: SubscriptionOutput;
   private state: State = 'starting';

@@ -66,6 +66,8 @@ export interface SubscriptionSession extends NotifiedSession {
  * treated as errors.
  */
 const ENDED_IDS_MAX = 1024;
+/** How many searches a connection has in the `SearchQueue` or in progress. */
+const SEARCHES_MAX = 2;
 
 export class Subscriptions implements SubscriptionOutput {
   readonly filtered: ConnectionReaders;
@@ -74,10 +76,15 @@ export class Subscriptions implements SubscriptionOutput {
   private readonly active = new Map<number, Subscription>();
   /** The ids of subscriptions that ended because of an error, newest last. */
   private readonly endedIds = new Set<number>();
-  /** The subscriptions that are waiting to do their next read, in round-robin order. */
-  private readonly waiting = new Set<Subscription>();
+  /** The subscriptions that wait to read, in round-robin order, and whether that is a search. */
+  private readonly waiting = new Map<Subscription, boolean>();
   /** Those in `waiting` whose subscribe request has no response yet. */
   private readonly starting = new Set<Subscription>();
+  /**
+   * Searches wait here, and then in the `SearchQueue`. They join `waiting` only after that, so that
+   * they do not hold up the connection's other subscriptions. Most connections never have any.
+   */
+  private searches: { readonly queued: Set<Subscription>; running: number } | undefined;
   /** The send buffer space that is reserved for the results of the log reads in flight. */
   private reservedBytes = 0;
   private notices: IdleNotices | undefined;
@@ -178,6 +185,7 @@ export class Subscriptions implements SubscriptionOutput {
   }
 
   stop(): void {
+    this.searches?.queued.clear();
     for (const subscription of this.active.values()) {
       subscription.end();
       this.forget(subscription);
@@ -211,8 +219,10 @@ export class Subscriptions implements SubscriptionOutput {
   }
 
   wantTurn(subscription: Subscription): void {
-    this.waiting.add(subscription);
-    this.takeTurns();
+    if (!subscription.position.isSearching) return this.enqueue(subscription, false);
+    this.searches ??= { queued: new Set(), running: 0 };
+    this.searches.queued.add(subscription);
+    this.startSearches();
   }
 
   stalled({ id }: Subscription, cause: unknown, stalledMs: number): void {
@@ -248,29 +258,64 @@ export class Subscriptions implements SubscriptionOutput {
   private forget(subscription: Subscription): void {
     if (this.active.get(subscription.id) !== subscription) return;
     this.active.delete(subscription.id);
+    this.searches?.queued.delete(subscription);
+    const isSearch = this.waiting.get(subscription);
     this.waiting.delete(subscription);
     this.starting.delete(subscription);
     this.notices?.delete(subscription.id, subscription.topic);
     this.modules.allowance.giveBack();
+    if (isSearch) this.endSearch();
+  }
+
+  private startSearches(): void {
+    const searches = this.searches!;
+    for (const next of searches.queued) {
+      if (searches.running === SEARCHES_MAX) return;
+      searches.queued.delete(next);
+      searches.running += 1;
+      const read = (): void => {
+        if (this.active.get(next.id) === next) this.enqueue(next, true);
+        else this.endSearch();
+      };
+      this.modules.fanOut.searches.add(next.position.tp, this.guard.wrap(read));
+    }
+  }
+
+  private endSearch(): void {
+    this.searches!.running -= 1;
+    this.startSearches();
+  }
+
+  private enqueue(subscription: Subscription, isSearch: boolean): void {
+    this.waiting.set(subscription, isSearch);
+    this.takeTurns();
   }
 
   private takeTurns(): void {
     while (this.session.hasBufferSpace(this.reservedBytes)) {
       // A quota delays only the records. A delayed response would make the request time out.
-      const [next] = this.session.hasCapacityWith(0) ? this.waiting : this.starting;
+      const [next] = this.session.hasCapacityWith(0) ? this.waiting.keys() : this.starting;
       if (next === undefined) break;
+      const isSearch = this.waiting.get(next)!;
       this.waiting.delete(next);
       this.reservedBytes += READ_BYTES_MAX;
-      const { starts } = this.modules.fanOut;
-      // A filtered read sends little, so the send buffer does not slow it down.
-      const isPaced = this.starting.delete(next) || !this.filtered.isEmpty;
-      if (!isPaced || starts.admit()) this.giveTurn(next);
-      else starts.wait(this.guard.wrap(() => this.giveTurn(next)));
+      const isPaced = this.starting.delete(next) || (!isSearch && next.position.isFiltered);
+      if (isPaced) this.givePacedTurn(next);
+      else this.giveTurn(next, isSearch);
     }
     if (this.waiting.size > 0 && !this.session.hasCapacityWith(0)) this.session.awaitCapacity();
   }
 
-  private giveTurn(subscription: Subscription): void {
+  private givePacedTurn(subscription: Subscription): void {
+    const { starts, searches } = this.modules.fanOut;
+    const { isFiltered, tp } = subscription.position;
+    const read = this.guard.wrap(() => this.giveTurn(subscription, false));
+    const step = isFiltered ? () => searches.addUrgent(tp, read) : read;
+    if (starts.admit()) step();
+    else starts.wait(step);
+  }
+
+  private giveTurn(subscription: Subscription, isSearch: boolean): void {
     const turn = { isOver: false };
     const end = (): void => {
       if (turn.isOver) return;
@@ -278,6 +323,7 @@ export class Subscriptions implements SubscriptionOutput {
       timer.cancel();
       this.reservedBytes -= READ_BYTES_MAX;
       this.takeTurns();
+      if (isSearch) this.endSearch();
     };
     const timer = this.modules.clock.setTimer(subscription.turnMs, end);
     subscription.turn(turn).then(end).catch(this.guard.fail);

@@ -1,7 +1,7 @@
 // Goal: an idle filtered client leaves a failing broker promptly, and with a current position.
 // Method: simulated brokers, of which the client's does not lead the partition.
 import { afterEach, expect, it, vi } from 'vitest';
-import { SLICE_PUSHES } from '../../../src/gateway/delivery-queue.ts';
+import { SLICE_PUSHES } from '../../../src/platform/delivery-queue.ts';
 import { Session } from '../../../src/gateway/ws/session.ts';
 import { nodeId } from '../../../src/model/ids.ts';
 import { hostOf } from '../../../src/sim/sim-cluster.ts';

@@ -173,7 +173,7 @@ it('`until` waits for no timer after sharing a read that began before the last w
       await world.pause(400);
       return result;
     });
-    const bystander = world.follow({ kind: 'client' });
+    const bystander = world.follow({ kind: 'client', grants: [filter, { key: 'bob' }] });
     await world.pause(100);
     await write(world, ['bob']);
     const startedMs = world.simulation.now;

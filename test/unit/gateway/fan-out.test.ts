@@ -9,7 +9,7 @@ import type {
   QuotaClient,
 } from '../../../src/broker/access-control/quotas/client-quotas.ts';
 import { splitBatches } from '../../../src/client/connection/split-batches.ts';
-import { SLICE_PUSHES } from '../../../src/gateway/delivery-queue.ts';
+import { SLICE_PUSHES } from '../../../src/platform/delivery-queue.ts';
 import { SESSION_LIMITS } from '../../../src/gateway/ws/limits.ts';
 import { Session } from '../../../src/gateway/ws/session.ts';
 import { BrokerError, ERRORS } from '../../../src/model/errors.ts';

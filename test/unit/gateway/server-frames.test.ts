@@ -11,7 +11,7 @@ import {
   type GatewayModules,
 } from '../../../src/gateway/ws/web-socket-gateway.ts';
 import type { ListenerContext } from '../../../src/gateway/ws/client-session.ts';
-import { SLICE_PUSHES } from '../../../src/gateway/delivery-queue.ts';
+import { SLICE_PUSHES } from '../../../src/platform/delivery-queue.ts';
 import { ServerConnection } from '../../../src/gateway/ws/server-connection.ts';
 import { WsConnection } from '../../../src/gateway/ws/ws-connection.ts';
 import { SUBPROTOCOL } from '../../../src/protocol/client-frame.ts';

@@ -345,8 +345,18 @@ export class TopicReader {
   private catchUp(cursor: PartitionCursor): Promise<boolean> {
     return this.exclusively(async () => {
       this.call.signal.throwIfAborted();
-      const result = await cursor.position.fetch(CHUNK_BYTES);
+      const result = await this.fetchChunk(cursor.position);
       return this.modules.fanOut.starts.run(() => this.write(cursor, result));
+    });
+  }
+
+  private fetchChunk(position: ReadPosition): Promise<FetchResult> {
+    const { searches } = this.modules.fanOut;
+    return new Promise((resolve) => {
+      const read = (): void => resolve(position.fetch(CHUNK_BYTES));
+      if (position.isSearching) searches.add(position.tp, read);
+      else if (position.isFiltered) searches.addUrgent(position.tp, read);
+      else read();
     });
   }
 

@@ -3,7 +3,8 @@
  * work between slices. Otherwise, pushing one record to thousands of subscribers could delay the
  * producer's response, or block Raft messages long enough to cause an election.
  */
-import type { Clock } from '../platform/clock.ts';
+import type { Clock } from './clock.ts';
+import { Turns } from './turns.ts';
 
 /**
  * How many small messages are pushed to subscribers before yielding to the event loop. Writing that
@@ -32,6 +33,9 @@ export class DeliveryQueue {
   /** The size of the fetch results that wait here. */
   bytes = 0;
   private readonly clock: Clock;
+  private readonly turns: Turns;
+  private readonly pushesMax: number;
+  private readonly skippedTurnsMax: number;
   /**
    * The queues are served round-robin. Within a queue, one delivery reaches all of its receivers
    * before the next is started. A reader waits for one delivery of each kind at a time, so the
@@ -44,7 +48,11 @@ export class DeliveryQueue {
   /** True during a slice, and while the next one is scheduled. */
   private isBusy = false;
 
-  constructor(clock: Clock) {
+  /** With `skippedTurnsMax`, slices yield to new connections. Live deliveries must not. */
+  constructor(clock: Clock, { pushesMax = SLICE_PUSHES, skippedTurnsMax = 0 } = {}) {
+    this.turns = new Turns(clock);
+    this.pushesMax = pushesMax;
+    this.skippedTurnsMax = skippedTurnsMax;
     this.clock = clock;
   }
 
@@ -95,11 +103,11 @@ export class DeliveryQueue {
     }
     this.isBusy = queues.size > 0;
     if (!this.isBusy) return;
-    if (clock.nextTurn) void clock.nextTurn().then(this.startSlice);
+    if (clock.nextTurn) void this.turns.next(this.skippedTurnsMax).then(this.startSlice);
     else clock.setTimer(0, this.startSlice);
   }
 
   private get isSliceOver(): boolean {
-    return this.slicePushes >= SLICE_PUSHES || this.sliceMs >= SLICE_MS;
+    return this.slicePushes >= this.pushesMax || this.sliceMs >= SLICE_MS;
   }
 }

@@ -1,0 +1,27 @@
+/**
+ * Node accepts one connection per listener in each turn of the event loop. If every turn has 10 ms
+ * of work, that is 100 connections a second, and the rest time out in the kernel's queue.
+ */
+import type { Clock } from './clock.ts';
+
+/** Decides when work that has used up its part of a turn continues. */
+export class Turns {
+  private readonly clock: Clock;
+  private accepted: number | undefined;
+
+  constructor(clock: Clock) {
+    this.clock = clock;
+  }
+
+  /** Waits for the next turn, and for up to `skipsMax` more while each accepts a connection. */
+  async next(skipsMax: number): Promise<void> {
+    const { clock } = this;
+    this.accepted ??= clock.acceptedConnections?.();
+    for (let skips = 0; skips <= skipsMax; skips += 1) {
+      await clock.nextTurn?.();
+      const before = this.accepted;
+      this.accepted = clock.acceptedConnections?.();
+      if (this.accepted === before) return;
+    }
+  }
+}
