@@ -1,6 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { configDefaults, defineConfig } from 'vitest/config';
 import { parseCLI } from 'vitest/node';
+import { skipReporter } from '../../test/suites/skips.ts';
 import { testFiles } from '../../test/suites/test-files.ts';
 import { TEST_MS_MAX, WAIT_MS_MAX } from '../../test/support/time-limits.ts';
 import { generateProtocol } from './protocol/generate.mjs';
@@ -23,6 +24,7 @@ export default defineConfig({
     testTimeout: TEST_MS_MAX,
     hookTimeout: TEST_MS_MAX,
     expect: { poll: { timeout: WAIT_MS_MAX } },
+    reporters: ['default', skipReporter],
     pool: 'forks',
     maxWorkers: 2,
     // Cache compiled sources between runs. This halves the time that it takes to run one test file.

@@ -6,6 +6,7 @@ import { spawn } from 'node:child_process';
 import { stripVTControlCharacters } from 'node:util';
 import { ROOT } from '../tidy/sources.ts';
 import { runRelease } from './release.ts';
+import { skipsIn } from './skips.ts';
 import { SUITES, type Suite } from './suites.ts';
 
 /**
@@ -60,8 +61,8 @@ function run(name: string, args: readonly string[], output?: Buffer[]): Promise<
 }
 
 /**
- * Prints one line for a suite that passes, and all output of one that fails. Returns a summary of the
- * failure, or undefined if the suite passed.
+ * Prints the last line and the skips of a suite that passes, and all output of one that fails.
+ * Returns a summary of the failure, or undefined if the suite passed.
  */
 async function runInCi(name: string): Promise<string | undefined> {
   const startedMs = performance.now();
@@ -78,6 +79,7 @@ async function runInCi(name: string): Promise<string | undefined> {
   const lines = text.trimEnd().split('\n');
   if (failedArgs === undefined) {
     console.log(`ok     ${name}, ${seconds} s; ${lines.at(-1)!.trim()}`);
+    for (const line of skipsIn(text)) console.log(line);
     return undefined;
   }
   console.log(lines.join('\n'));

@@ -8,6 +8,7 @@ import { closeSync, existsSync, mkdirSync, openSync, readFileSync, writeFileSync
 import { join, resolve } from 'node:path';
 import { ROOT } from '../tidy/sources.ts';
 import { commandOf, RECENT_RELEASES, releaseAt, type Release } from './scale/released.ts';
+import { skipsIn } from './skips.ts';
 import { SUITES } from './suites.ts';
 
 export interface Step {
@@ -16,8 +17,6 @@ export interface Step {
   command(): readonly [program: string, ...args: string[]];
 }
 
-/** How suites say that the machine lacks something. They still exit with code 0. */
-const SKIP_LINE = /^\s*skipped\b.*(?:needs|installed|not on this machine)/i;
 const SPEED_LOADS = 'node-single,node-batched-new,node-consume,large';
 /** Losses that are within the noise from one release to the next add up against this one. */
 const SPEED_BASELINE = releaseAt('0.7.0');
@@ -62,11 +61,10 @@ export async function runSteps(
       continue;
     }
     const isOk = await runLogged(step, `${path}.log`);
-    const lines = readFileSync(`${path}.log`, 'utf8').split('\n');
-    const skips = lines.filter((line) => SKIP_LINE.test(line));
+    const skips = skipsIn(readFileSync(`${path}.log`, 'utf8'));
     const outcome = !isOk ? 'FAILED' : skips.length > 0 ? 'could not run' : 'passed';
     tell(`${outcome.padEnd(16)}${step.name}: ${path}.log`);
-    for (const line of skips) tell(`${''.padEnd(16)}${line.trim()}`);
+    for (const line of skips) tell(`${''.padEnd(16)}${line}`);
     if (outcome === 'passed') writeFileSync(`${path}.passed`, '');
     else left += 1;
   }

@@ -150,9 +150,10 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     release: IN_FULL,
   },
   integrity: {
-    finds: 'records that real brokers corrupt, lose or repeat in 10 GB of traffic (INTEGRITY_GB)',
+    finds: 'records that real brokers corrupt, lose or repeat in 10 GB of traffic (--gb)',
     takes: '25 min',
     command: script('test/suites/integrity/main.ts'),
+    release: [['--gb', '1']],
   },
   extended: {
     finds: 'faults that only the slowest test files show',
@@ -209,6 +210,7 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     finds: 'failures in the Durable Streams conformance suite and clients; downloads them',
     takes: '5 min',
     command: script('test/suites/streams/main.ts'),
+    release: IN_FULL,
   },
   kubernetes: {
     finds: 'faults in the image, the compose file and the Helm chart; needs root and podman',
@@ -244,5 +246,6 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     finds: 'faults that stop Kafka Connect or Kafka Streams; downloads them',
     takes: '10 min',
     command: script('test/suites/kafka-apps/main.ts'),
+    release: IN_FULL,
   },
 };

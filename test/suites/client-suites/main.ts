@@ -64,7 +64,7 @@ async function runSuite(
   const settings = { ...KEEPS_LEADERS, ...suite.settings };
   await using cluster = await ClusterProcesses.start({ settings, waitMsMax: 90_000 });
   const tests = suite.tests(cluster).filter((test) => wanted?.includes(test.name) ?? true);
-  if (tests.length === 0) results.skip(`${name}: it has none of these tests`);
+  if (tests.length === 0) results.exclude(`${name}: it has none of these tests`);
   const waiting = tests.values();
   const work = async (): Promise<void> => {
     for (const test of waiting) {

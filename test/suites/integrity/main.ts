@@ -1,4 +1,4 @@
-/** `npm run suite -- integrity` passes 10 GB, or `INTEGRITY_GB`, through real brokers under faults. */
+/** `npm run suite -- integrity` passes 10 GB, or `--gb`, through real brokers under faults. */
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -11,17 +11,17 @@ import { showMegabytes } from '../scale/figures.ts';
 import { commandLine } from '../../support/command-line.ts';
 import { diskBytesFor, Run } from './run.ts';
 
-commandLine({
-  usage: '[INTEGRITY_GB=10] npm run suite -- integrity',
+const { values } = commandLine({
+  usage: 'npm run suite -- integrity [--gb 10]',
   takesNames: false,
-  options: {},
+  options: { gb: { type: 'string' } },
 });
-const bytes = 1e9 * Number(process.env['INTEGRITY_GB'] ?? 10);
-assert.ok(bytes >= 1e9, 'INTEGRITY_GB must be a number of gigabytes, at least 1.');
+const bytes = 1e9 * Number(values.gb ?? 10);
+assert.ok(bytes >= 1e9, '--gb must be a number of gigabytes, at least 1.');
 const neededBytes = diskBytesFor(bytes);
 assert.ok(
   ((await freeBytes(tmpdir())) ?? Infinity) >= neededBytes,
-  `${tmpdir()} needs ${showMegabytes(neededBytes)} of free space. Set TMPDIR, or lower INTEGRITY_GB.`,
+  `${tmpdir()} needs ${showMegabytes(neededBytes)} of free space. Set TMPDIR, or lower --gb.`,
 );
 
 await installNatives();

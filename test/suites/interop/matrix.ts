@@ -55,7 +55,7 @@ export async function runMatrix(options: MatrixOptions): Promise<void> {
   );
   tellTable(options, written, found);
   for (const { name, exceptions } of clients)
-    for (const exception of exceptions) results.skip(`${name}: ${exception}`);
+    for (const exception of exceptions) results.exclude(`${name}: ${exception}`);
 }
 
 async function writeAll(writer: InteropClient, options: MatrixOptions): Promise<Written[]> {
@@ -79,7 +79,7 @@ async function writeAll(writer: InteropClient, options: MatrixOptions): Promise<
   const expected = await write({ ...request, ...raised, ...options });
   if (expected !== undefined) written.push({ writer, what: NEEDS_RAISED, topic, expected });
   for (const codec of CODECS.filter((one) => !writer.writes.includes(one)))
-    results.skip(`${writer.name} cannot produce with ${codec}`);
+    results.exclude(`${writer.name} cannot produce with ${codec}`);
   return written;
 }
 

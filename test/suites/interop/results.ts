@@ -11,6 +11,7 @@ export class Results {
   private readonly failed: string[] = [];
   private readonly skipped: string[] = [];
   private passed = 0;
+  private excluded = 0;
 
   constructor(tell: (line: string) => void) {
     this.tell = tell;
@@ -28,7 +29,7 @@ export class Results {
       this.pass(`${name} (${tookMs} ms)${detail ? `: ${detail}` : ''}`);
       return true;
     } catch (error) {
-      if (error instanceof Unsupported) this.skip(`${name}: ${error.message}`);
+      if (error instanceof Unsupported) this.exclude(`${name}: ${error.message}`);
       else this.fail(`${name}: ${said(error)}`);
       return false;
     }
@@ -51,6 +52,13 @@ export class Results {
     this.tell(`  FAIL  ${line}`);
   }
 
+  /** For a case that cannot run on any machine, because the client lacks the feature. */
+  exclude(line: string): void {
+    this.excluded += 1;
+    this.tell(`  n/a   ${line}`);
+  }
+
+  /** For a case that needs something that this machine lacks. */
   skip(line: string): void {
     this.skipped.push(line);
     this.tell(`  skip  ${line}`);
@@ -64,7 +72,7 @@ export class Results {
     return [
       ...this.skipped.map((line) => `skipped: ${line}`),
       ...this.failed.map((line) => `FAILED: ${line}`),
-      `${this.passed} passed, ${this.failed.length} failed, ${this.skipped.length} skipped`,
+      `${this.passed} passed, ${this.failed.length} failed, ${this.skipped.length} skipped, ${this.excluded} not applicable`,
     ];
   }
 }

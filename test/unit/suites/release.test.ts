@@ -3,7 +3,10 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { Unsupported } from '../../suites/interop/client.ts';
+import { Results } from '../../suites/interop/results.ts';
 import { runSteps, type Step } from '../../suites/release.ts';
+import { skipsIn } from '../../suites/skips.ts';
 
 const step = (name: string, script: string): Step => ({
   name,
@@ -35,5 +38,16 @@ test('a second run repeats only the steps that failed or could not run', async (
     'passed          b',
     'passed          c',
     '3 of 3 steps have passed.',
+  ]);
+});
+
+test('a skip counts whatever its reason says, but a feature that a client lacks does not', async () => {
+  const lines = ['skipped: partition (not root)', 'SKIPPED: the slips, which need Linux'];
+  const results = new Results((line) => lines.push(line));
+  results.skip('java: no JDK');
+  await results.try('kcat', () => Promise.reject(new Unsupported('it needs a password')));
+  expect(skipsIn([...lines, ...results.summary()].join('\n'))).toEqual([
+    ...lines.slice(0, 2),
+    'skipped: java: no JDK',
   ]);
 });
