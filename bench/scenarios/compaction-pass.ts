@@ -66,7 +66,7 @@ async function startKafka(): Promise<System> {
     server: node!.listener,
     data: node!.data,
     async [Symbol.asyncDispose]() {
-      await broker.kill9();
+      await broker.kill();
       rmSync(directory, { recursive: true });
     },
   };

@@ -176,7 +176,7 @@ async function startReferenceServer(url: string, isDurable: boolean) {
   }
   return {
     port,
-    [Symbol.asyncDispose]: () => server.kill9().then(() => rmSync(directory, { recursive: true })),
+    [Symbol.asyncDispose]: () => server.kill().then(() => rmSync(directory, { recursive: true })),
   };
 }
 

@@ -110,7 +110,7 @@ export async function startKafka({ directory, wrapper }: ClusterOptions): Promis
     assertRunning: () => brokers.forEach((broker) => broker.assertRuns()),
     async [Symbol.asyncDispose]() {
       // A controlled shutdown would wait for the other controllers, which are stopping too.
-      await Promise.all(brokers.map((broker) => broker.kill9()));
+      await Promise.all(brokers.map((broker) => broker.kill()));
     },
   };
 }

@@ -39,7 +39,7 @@ export async function startNats(
     webSockets: webSockets.map((address) => `ws://${address}`),
     pids: () => processes.flatMap((server) => server.pids()),
     async [Symbol.asyncDispose]() {
-      await Promise.all(processes.map((server) => server.kill9()));
+      await Promise.all(processes.map((server) => server.kill()));
     },
   };
 }

@@ -3,8 +3,7 @@
  * The test process kills it on exit, and the broker also stops by itself when its standard input
  * closes.
  */
-import { spawn, type ChildProcess } from 'node:child_process';
-import { closeSync, openSync } from 'node:fs';
+import { Program } from './program.ts';
 
 export interface BrokerChildOptions {
   /** The path of the built CLI's entry point, main.js. */
@@ -26,43 +25,13 @@ export interface BrokerChildOptions {
   readonly args?: readonly string[];
 }
 
-const alive = new Set<ChildProcess>();
-process.on('exit', () => {
-  for (const child of alive) child.kill('SIGKILL');
-});
-
-export class BrokerChild {
-  /** Resolves with the cause of the exit, such as `SIGKILL` or `exit code 1`. */
-  readonly ended: Promise<string>;
-  private readonly child: ChildProcess;
-
+export class BrokerChild extends Program {
   constructor(options: BrokerChildOptions) {
-    const { command, configPath, logPath, env = {}, wrapper = [] } = options;
-    const { args: given = ['broker', 'start', '--stop-with-stdin'] } = options;
-    const log = openSync(logPath, 'a');
-    const broker = [command, ...given, '--config', configPath];
-    const [program, ...args] = [...wrapper, process.execPath, ...broker];
-    const stdio = ['pipe', log, log] as ('pipe' | number)[];
-    this.child = spawn(program!, args, {
-      stdio,
-      env: { ...process.env, AWS_EC2_METADATA_DISABLED: 'true', ...env },
+    const { command, configPath, logPath, env, wrapper = [] } = options;
+    const { args = ['broker', 'start', '--stop-with-stdin'] } = options;
+    super([...wrapper, process.execPath, command, ...args, '--config', configPath], logPath, {
+      env: { AWS_EC2_METADATA_DISABLED: 'true', ...env },
+      logsStdout: true,
     });
-    closeSync(log);
-    alive.add(this.child);
-    // The pipe breaks when the child dies, which is not an error here.
-    this.child.stdin?.on('error', () => undefined);
-    this.ended = new Promise<string>((resolve) => {
-      this.child.once('error', (error) => resolve(error.message));
-      this.child.once('exit', (code, signal) => resolve(signal ?? `exit code ${code}`));
-    });
-    void this.ended.then(() => alive.delete(this.child));
-  }
-
-  get pid(): number | undefined {
-    return this.child.pid;
-  }
-
-  signal(signal: NodeJS.Signals): void {
-    this.child.kill(signal);
   }
 }

@@ -81,11 +81,11 @@ export async function startKafkaBrokers(directory: string, network: Network): Pr
       running.get(nodeId)!.assertRuns();
       return running.get(nodeId)!.pids()[0]!;
     },
-    kill: (nodeId) => running.get(nodeId)!.kill9(),
+    kill: (nodeId) => running.get(nodeId)!.kill(),
     stop: (nodeId) => running.get(nodeId)!.stop(),
     start,
     async [Symbol.asyncDispose]() {
-      await Promise.all([...running.values()].map((broker) => broker.kill9()));
+      await Promise.all([...running.values()].map((broker) => broker.kill()));
     },
   };
 }

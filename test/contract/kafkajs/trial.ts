@@ -1,6 +1,5 @@
 /** One run of a program with one client. It has its own topic and group, and notes what happens. */
 import { connect } from 'node:net';
-import { setTimeout as sleep } from 'node:timers/promises';
 import kafkajs, {
   type Admin,
   type Consumer,
@@ -15,6 +14,7 @@ import kafkajs, {
 import * as flotilla from '../../../src/client/index.ts';
 import type { startCluster } from '../../../src/testing/index.ts';
 import { WAIT_MS_MAX } from '../../support/time-limits.ts';
+import { until } from '../../support/eventually.ts';
 
 export type ClientName = 'kafkajs' | 'flotilla';
 
@@ -200,13 +200,7 @@ export const ignore = async (): Promise<void> => undefined;
 /** Passes a value as a program without types does. */
 export const untyped = (value: unknown) => value as never;
 
-export async function until(isDone: () => unknown): Promise<void> {
-  const endMs = performance.now() + WAIT_MS_MAX;
-  while (!(await isDone())) {
-    if (performance.now() > endMs) throw new Error(`The program stalls: ${String(isDone)}`);
-    await sleep(10);
-  }
-}
+export { until };
 
 export function gate<Value = void>(): Promise<Value> & {
   open: (value: Value | Promise<Value>) => void;

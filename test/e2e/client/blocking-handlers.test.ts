@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { startCluster, type TestCluster } from '../../../src/testing/index.ts';
-import { Program } from '../../suites/kafka-apps/program.ts';
+import { Program } from '../../support/program.ts';
 import { builtCommand, ROOT } from '../../support/built-command.ts';
 import { eventually } from '../../support/eventually.ts';
 

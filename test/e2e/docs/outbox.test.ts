@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import pg from 'pg';
 import { expect, it, onTestFinished } from 'vitest';
 import { Kafka } from '../../../src/client/index.ts';
-import { Program } from '../../suites/kafka-apps/program.ts';
+import { Program } from '../../support/program.ts';
 import { ROOT } from '../../support/built-command.ts';
 import { ClusterProcesses } from '../../support/cluster-processes.ts';
 import { HAS_POSTGRES, Postgres } from '../../support/postgres.ts';
@@ -64,7 +64,7 @@ it.skipIf(!HAS_POSTGRES)(
     const supervise = (name: string): Supervisor =>
       new Supervisor(() => {
         const command = [process.execPath, join(directory, name)] as const;
-        return new Program(command, join(directory, 'log'), postgres.env);
+        return new Program(command, join(directory, 'log'), { env: postgres.env });
       });
     await using relayA = supervise('relay.mjs');
     await using relayB = supervise('relay.mjs');

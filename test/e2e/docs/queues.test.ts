@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { startCluster } from '../../../src/testing/index.ts';
-import { Program } from '../../suites/kafka-apps/program.ts';
+import { Program } from '../../support/program.ts';
 import { ROOT } from '../../support/built-command.ts';
 import { projectDirectory } from '../../support/project-directory.ts';
 import { eventually } from '../../support/eventually.ts';

@@ -7,7 +7,7 @@ import pg from 'pg';
 import { chromium } from 'playwright-core';
 import { expect, it, onTestFinished } from 'vitest';
 import { startCluster, type TestCluster } from '../../../src/testing/index.ts';
-import { Program } from '../../suites/kafka-apps/program.ts';
+import { Program } from '../../support/program.ts';
 import { ROOT } from '../../support/built-command.ts';
 import { chromiumPath } from '../../support/chromium.ts';
 import { codeBlocks } from '../../support/code-blocks.ts';
@@ -67,7 +67,9 @@ it.skipIf(!HAS_POSTGRES)(
     await db.connect();
     await using _db = { [Symbol.asyncDispose]: () => db.end() };
     const start = (name: string) =>
-      new Program([process.execPath, join(directory, name)], join(directory, 'log'), postgres.env);
+      new Program([process.execPath, join(directory, name)], join(directory, 'log'), {
+        env: postgres.env,
+      });
     await using _relay = start('relay.mjs');
     await using _model = start('balances.mjs');
     const pay = async (cents: string): Promise<void> => {

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { ConfigResourceTypes } from '../../../src/client/index.ts';
 import { startCluster } from '../../../src/testing/index.ts';
-import { Program } from '../../suites/kafka-apps/program.ts';
+import { Program } from '../../support/program.ts';
 import { ROOT } from '../../support/built-command.ts';
 import { projectDirectory } from '../../support/project-directory.ts';
 

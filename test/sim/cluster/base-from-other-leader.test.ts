@@ -9,6 +9,7 @@ import type { Replica } from '../../../src/partition/replica.ts';
 import { hostOf } from '../../../src/sim/sim-cluster.ts';
 import { begin, HOUR_MS, SETTINGS, TOPIC, write } from '../../support/compacted-topic.ts';
 import { inWorld, pause, type World } from '../../support/sim-broker.ts';
+import { until } from '../../support/transaction-clients.ts';
 import { ScriptedProducer, valuesIn } from '../../support/transaction-world.ts';
 
 const PARTITION = { topic: TOPIC, partition: 0 };
@@ -32,10 +33,6 @@ const NEVER = { 'log.cleaner.backoff.ms': 1e9 };
  */
 async function fill(world: World, prefix: string, count: number): Promise<void> {
   for (let n = 0; n < count; n += 1) await write(world, { [prefix + n]: 'x'.repeat(3000) });
-}
-
-async function until({ simulation }: World, isDone: () => boolean | Promise<boolean>) {
-  while (!(await isDone())) await pause(simulation, 20);
 }
 
 async function lead(world: World, replica: (id: number) => Replica, id: number): Promise<void> {

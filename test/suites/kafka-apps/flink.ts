@@ -13,7 +13,8 @@ import { baseOffsetAt, lastOffsetDeltaAt } from '../../../src/record/batch-heade
 import { iterateRecords } from '../../../src/record/iterate-records.ts';
 import type { ClusterProcesses } from '../../support/cluster-processes.ts';
 import { FLINK_CLASS_PATH } from './install.ts';
-import { javaOptions, Program } from './program.ts';
+import { Program } from '../../support/program.ts';
+import { javaOptions } from './program.ts';
 
 const JOB = fileURLToPath(new URL('flink/Copy.java', import.meta.url));
 const PARTITIONS = [0, 1, 2];

@@ -3,8 +3,8 @@
  * less than 512 MB, and is killed when the test process exits.
  */
 import { removeSync } from 'fs-extra/esm';
-import { execFile, spawn, type ChildProcess } from 'node:child_process';
-import { closeSync, existsSync, mkdtempSync, openSync, readFileSync, writeFileSync } from 'node:fs';
+import { execFile } from 'node:child_process';
+import { existsSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -12,6 +12,7 @@ import { promisify } from 'node:util';
 import { newId } from '../../../src/cli/generate-kafka-uuid.ts';
 import { freePorts, HOST } from '../../support/free-ports.ts';
 import { KafkaClient } from '../../support/kafka-client.ts';
+import { Program } from '../../support/program.ts';
 import { KAFKA_CLASS_PATH } from './install.ts';
 
 const JVM = [
@@ -29,17 +30,14 @@ const POLL_MS = 100;
 
 type Settings = Readonly<Record<string, string | number | boolean>>;
 
-export class KafkaProcess implements AsyncDisposable {
+export class KafkaProcess extends Program {
   readonly address: string;
   readonly directory: string;
-  private readonly child: ChildProcess;
-  private readonly ended: Promise<void>;
 
-  private constructor(address: string, directory: string, child: ChildProcess) {
+  private constructor(address: string, directory: string, args: readonly string[]) {
+    super(['java', ...args], join(directory, 'log'), { logsStdout: true });
     this.address = address;
     this.directory = directory;
-    this.child = child;
-    this.ended = new Promise((resolve) => child.once('exit', () => resolve()));
   }
 
   /**
@@ -65,17 +63,12 @@ export class KafkaProcess implements AsyncDisposable {
     const java = [...JVM, '-cp', readFileSync(KAFKA_CLASS_PATH, 'utf8')];
     const format = ['kafka.tools.StorageTool', 'format', '--standalone', '-t', newId()];
     await promisify(execFile)('java', [...java, ...format, ...FEATURES, '-c', configPath]);
-    const log = openSync(join(directory, 'log'), 'a');
-    const child = spawn('java', [...java, 'kafka.Kafka', configPath], {
-      stdio: ['ignore', log, log],
-    });
-    closeSync(log);
-    process.on('exit', () => child.kill('SIGKILL'));
-    const kafka = new KafkaProcess(`${HOST}:${port}`, directory, child);
+    const args = [...java, 'kafka.Kafka', configPath];
+    const kafka = new KafkaProcess(`${HOST}:${port}`, directory, args);
     const deadlineMs = performance.now() + START_MS_MAX;
     while (!(await answers(kafka.address))) {
-      if (child.exitCode !== null || performance.now() > deadlineMs) {
-        const said = readFileSync(join(directory, 'log'), 'utf8').slice(-2000);
+      if (!kafka.isRunning || performance.now() > deadlineMs) {
+        const said = kafka.lastWords;
         await kafka[Symbol.asyncDispose]();
         throw new Error(`Kafka did not start:\n${said}`);
       }
@@ -84,11 +77,8 @@ export class KafkaProcess implements AsyncDisposable {
     return kafka;
   }
 
-  async [Symbol.asyncDispose](): Promise<void> {
-    this.child.kill('SIGTERM');
-    const force = setTimeout(() => this.child.kill('SIGKILL'), STOP_MS_MAX);
-    if (this.child.exitCode === null && this.child.signalCode === null) await this.ended;
-    clearTimeout(force);
+  override async [Symbol.asyncDispose](): Promise<void> {
+    await this.stop(STOP_MS_MAX);
     removeSync(this.directory);
   }
 }

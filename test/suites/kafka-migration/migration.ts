@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import kafkajs, { type EachMessagePayload } from 'kafkajs';
-import type { Program } from '../kafka-apps/program.ts';
+import type { Program } from '../../support/program.ts';
 import type { ClusterProcesses } from '../../support/cluster-processes.ts';
 import type { Clients } from './clients.ts';
 

@@ -2,7 +2,8 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { classPathOf } from '../interop/install.ts';
-import { javaOptions, Program } from '../kafka-apps/program.ts';
+import { Program } from '../../support/program.ts';
+import { javaOptions } from '../kafka-apps/program.ts';
 import { ROOT } from '../../support/built-command.ts';
 import { codeBlocks } from '../../support/code-blocks.ts';
 

@@ -2,8 +2,8 @@
 import { spawn } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { ROOT } from '../../tidy/sources.ts';
+import { eventually as retry } from '../../support/eventually.ts';
 
 const COMMAND_TIMEOUT_MS = 30 * 60_000;
 const WAIT_TIMEOUT_MS = 5 * 60_000;
@@ -33,16 +33,8 @@ export function run(program: string, ...args: readonly string[]): Promise<string
 }
 
 /** Repeats `attempt` until it no longer throws. */
-export async function eventually<T>(attempt: () => T | Promise<T>): Promise<T> {
-  const deadlineMs = performance.now() + WAIT_TIMEOUT_MS;
-  for (;;) {
-    try {
-      return await attempt();
-    } catch (error) {
-      if (performance.now() > deadlineMs) throw error;
-    }
-    await sleep(1000);
-  }
+export function eventually<T>(attempt: () => T | Promise<T>): Promise<T> {
+  return retry(attempt, 1000, WAIT_TIMEOUT_MS);
 }
 
 /** Prints the name and duration of a step, followed by the text that it returns. */

@@ -18,6 +18,7 @@ import {
 } from '../../support/observed-kafkajs.ts';
 import { showCount, showTimes } from './figures.ts';
 import { CommitWatch, QueueProducer } from './group-load.ts';
+import { until } from '../../support/eventually.ts';
 
 const TOPIC = 'orders';
 const GROUP = 'shown';
@@ -28,6 +29,7 @@ const DOWN_MS = 500;
 const QUIET_MS = 4000;
 const AWAY_MS = 20_000;
 const WAIT_MS_MAX = 60_000;
+const POLL = { intervalMs: 5, msMax: WAIT_MS_MAX };
 
 export async function showKafkaGroup(tell: (line: string) => void): Promise<string> {
   await using cluster = await ClusterProcesses.start();
@@ -199,12 +201,15 @@ class KafkajsGroup implements AsyncDisposable {
   }
 
   async waitOwned(what: string): Promise<void> {
-    await until(() => this.isOwned, `every partition has an owner after: ${what}`);
+    await until(() => this.isOwned, {
+      what: `every partition has an owner after: ${what}`,
+      ...POLL,
+    });
   }
 
   async waitConsumed(values: ReadonlySet<string>): Promise<void> {
     const isAll = (): boolean => [...values].every((value) => this.seen.has(value));
-    await until(isAll, `all ${values.size} records are consumed`);
+    await until(isAll, { what: `all ${values.size} records are consumed`, ...POLL });
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -219,14 +224,5 @@ class KafkajsGroup implements AsyncDisposable {
       owned.length === PARTITIONS &&
       new Set(owned).size === PARTITIONS
     );
-  }
-}
-
-async function until(done: () => boolean, what: string): Promise<void> {
-  const deadlineMs = performance.now() + WAIT_MS_MAX;
-  while (!done()) {
-    if (performance.now() > deadlineMs)
-      throw new Error(`Timed out after ${WAIT_MS_MAX} ms waiting until ${what}`);
-    await sleep(5);
   }
 }

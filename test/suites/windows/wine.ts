@@ -9,6 +9,7 @@ import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { builtCommand, ROOT } from '../../support/built-command.ts';
+import { until } from '../../support/eventually.ts';
 
 export const NODE_DIRECTORY = join(homedir(), '.cache/flotilla-windows/node');
 export const NODE_EXE = join(NODE_DIRECTORY, 'node.exe');
@@ -108,14 +109,6 @@ export class Wine {
   }
 }
 
-export async function eventually(
-  what: string,
-  check: () => boolean | Promise<boolean>,
-  pauseMs = 200,
-): Promise<void> {
-  const deadlineMs = performance.now() + TIMEOUT_MS;
-  while (!(await check())) {
-    if (performance.now() > deadlineMs) throw new Error(`Timed out waiting until ${what}.`);
-    await sleep(pauseMs);
-  }
+export function eventually(what: string, check: () => unknown, intervalMs = 200): Promise<void> {
+  return until(check, { what, intervalMs, msMax: TIMEOUT_MS });
 }

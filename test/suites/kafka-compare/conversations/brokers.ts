@@ -6,7 +6,7 @@ import { NO_ID } from '../../../../src/gateway/kafka/topic-ids.ts';
 import { METADATA_TOPIC } from '../../../../src/model/topic-partition.ts';
 import type { Side } from '../side.ts';
 import { inVersions } from './in-versions.ts';
-import { until } from './until.ts';
+import { until } from '../../../support/eventually.ts';
 
 export async function brokers(side: Side): Promise<void> {
   const cluster = await side.askQuietly('DescribeCluster', 0, {

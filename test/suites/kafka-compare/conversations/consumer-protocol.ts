@@ -5,7 +5,7 @@
 import type { Uuid } from '../../../../src/model/ids.ts';
 import type { RequestDraft } from '../../../../src/protocol/kafka/api-registry.ts';
 import type { Side } from '../side.ts';
-import { until } from './until.ts';
+import { until } from '../../../support/eventually.ts';
 
 const TOPIC = 'assigned';
 const MEMBER = { groupId: 'modern', memberId: 'member-1' };

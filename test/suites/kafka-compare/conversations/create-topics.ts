@@ -1,6 +1,6 @@
 import type { Uuid } from '../../../../src/model/ids.ts';
 import type { Side } from '../side.ts';
-import { until } from './until.ts';
+import { until } from '../../../support/eventually.ts';
 
 /**
  * Creates topics and returns their ids. `partitions` maps each topic name to its partition count.

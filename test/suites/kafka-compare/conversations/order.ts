@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { KafkaClient } from '../../../support/kafka-client.ts';
 import { REQUEST_PAIRS, runPair } from '../../../support/kafka-request-pairs.ts';
 import type { Side } from '../side.ts';
-import { until } from './until.ts';
+import { until } from '../../../support/eventually.ts';
 
 const SETTLE_MS = 1000;
 

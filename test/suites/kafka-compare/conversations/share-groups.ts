@@ -6,7 +6,7 @@ import type { Uuid } from '../../../../src/model/ids.ts';
 import { batchOf } from '../../../support/sim-broker.ts';
 import type { Side } from '../side.ts';
 import { newTopic } from './consumer-protocol.ts';
-import { until } from './until.ts';
+import { until } from '../../../support/eventually.ts';
 
 const TOPIC = 'shared';
 const groupId = 'queue';

@@ -3,7 +3,7 @@
  * requests that the coordinator must reject. Uses the topic `a`.
  */
 import type { Side } from '../side.ts';
-import { until } from './until.ts';
+import { until } from '../../../support/eventually.ts';
 
 const ID = 'pay';
 const GROUP = 'payers';

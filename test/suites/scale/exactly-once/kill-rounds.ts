@@ -4,7 +4,7 @@
  */
 import { partitionForKey } from '../../../../src/cluster/coordinator/state-topic.ts';
 import { GROUPS_TOPIC, TRANSACTIONS_TOPIC } from '../../../../src/model/topic-partition.ts';
-import type { Program } from '../../kafka-apps/program.ts';
+import type { Program } from '../../../support/program.ts';
 import type { ClusterProcesses } from '../../../support/cluster-processes.ts';
 
 export interface Application {

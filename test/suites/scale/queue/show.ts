@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { type Admin, Kafka } from '../../../../src/client/index.ts';
-import { Program } from '../../kafka-apps/program.ts';
+import { Program } from '../../../support/program.ts';
 import { ROOT } from '../../../support/built-command.ts';
 import { ClusterProcesses } from '../../../support/cluster-processes.ts';
 import { assertNone, showCount, showSeconds } from '../figures.ts';
