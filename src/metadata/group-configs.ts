@@ -83,7 +83,7 @@ export const GROUP_SETTINGS: Readonly<Record<string, GroupSetting>> = {
   ),
   'share.partition.max.record.locks': bounded(
     'group.share.partition.max.record.locks',
-    'The maximum number of unfinished records per partition. This includes records that are acquired, waiting for a retry, or waiting to be written as dead letters.',
+    'The maximum number of unfinished records per partition. This includes records that are acquired or waiting to be written as dead letters. Up to 10,000 records whose retry is not due yet do not count.',
   ),
   'share.auto.offset.reset': {
     schema: z

@@ -275,8 +275,8 @@ export interface ConsumerRunConfig {
   partitionsConsumedConcurrently?: number;
   /**
    * Commit after each batch, and within a batch according to `autoCommitInterval` and
-   * `autoCommitThreshold`. If neither is set, commits are at least 100 ms apart. Within
-   * `eachBatch`, that needs a call of `commitOffsetsIfNecessary`.
+   * `autoCommitThreshold`. If neither is set, commits are at least 100 ms apart. To commit
+   * within a batch, `eachBatch` must call `commitOffsetsIfNecessary`.
    * @default true
    */
   autoCommit?: boolean;
