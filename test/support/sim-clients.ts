@@ -3,6 +3,7 @@ import type { BrokerApi } from '../../src/api/broker-api.ts';
 import { LeaderRoutes } from '../../src/client/cluster/leader-routes.ts';
 import { Kafka } from '../../src/client/kafka.ts';
 import type { KafkaConfig } from '../../src/client/types/config.ts';
+import type { Clock } from '../../src/platform/clock.ts';
 import type { Connection } from '../../src/platform/network.ts';
 import { hostOf } from '../../src/sim/sim-cluster.ts';
 import { recordingLogger } from '../unit/gateway/broker.ts';
@@ -28,7 +29,9 @@ interface ClientOptions {
   /** The client's simulated node, which `simulation.killNode` can kill. */
   readonly host?: string;
   /** Collects the client's connections. */
-  readonly sockets?: Set<Connection>;
+  readonly sockets?: { add(socket: Connection): unknown };
+  /** Replaces the node's clock. Unlike `config.clock`, it turns nothing off. */
+  readonly clock?: Clock;
   /** As in a browser, the client does not connect to leaders, and its sockets hide partial frames. */
   readonly isBrowser?: boolean;
   /** As on a real machine, the client allows for pauses of its process. */
@@ -44,7 +47,14 @@ function hidePartialFrames(socket: Connection): Connection {
 
 export function clientIn(
   { simulation, cluster }: World,
-  { host = 'client', sockets, isBrowser = false, canSleep = false, config }: ClientOptions = {},
+  {
+    host = 'client',
+    clock = simulation.clock(host),
+    sockets,
+    isBrowser = false,
+    canSleep = false,
+    config,
+  }: ClientOptions = {},
 ): Kafka {
   const network = simulation.network.node(host);
   const createSocket = async (url: string): Promise<Connection> => {
@@ -59,12 +69,12 @@ export function clientIn(
       ...config,
     },
     {
-      clock: simulation.clock(host),
+      clock,
       canSleep,
       random: simulation.random(host),
       createSocket,
       LeaderRoutes: isBrowser ? undefined : LeaderRoutes,
-      atEndOfTurn: isBrowser ? undefined : (work) => simulation.clock(host).setTimer(0, work),
+      atEndOfTurn: isBrowser ? undefined : (work) => clock.setTimer(0, work),
       logCreator: () => () => undefined,
       toBytes: (bytes) => Buffer.from(bytes),
     },

@@ -1,6 +1,7 @@
 /** A process that resolves a whole batch, and tells its parent two seconds into a write that never ends. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type kafkajs from 'kafkajs';
+import { WAIT_MS_MAX } from '../../support/time-limits.ts';
 
 export type CollectorArguments = [client: string, topic: string, ...brokers: string[]];
 
@@ -9,7 +10,7 @@ const { Kafka } = (await (name === 'kafkajs'
   ? import('kafkajs')
   : import('../../../src/client/index.ts'))) as typeof kafkajs;
 process.on('disconnect', () => process.exit());
-const consumer = new Kafka({ brokers, logLevel: 0 }).consumer({
+const consumer = new Kafka({ brokers, logLevel: 0, connectionTimeout: WAIT_MS_MAX }).consumer({
   groupId: topic,
   sessionTimeout: 4000,
   heartbeatInterval: 200,

@@ -4,6 +4,7 @@ import { fork } from 'node:child_process';
 import { once } from 'node:events';
 import type { EachBatchPayload } from 'kafkajs';
 import type { Producer } from '../../../src/client/index.ts';
+import { eventually } from '../../support/eventually.ts';
 import { WAIT_MS_MAX } from '../../support/time-limits.ts';
 import { begin } from './producers.cases.ts';
 import type { CollectorArguments } from './collector.ts';
@@ -85,7 +86,7 @@ export const OUTAGES = [
         t.own(kafka.producer({ retry: { retries: 1 } })),
         t.own(kafka.admin()),
       ];
-      await Promise.all([producer.connect(), admin.connect()]);
+      await eventually(() => Promise.all([producer.connect(), admin.connect()]));
       return whileDown(t, async () => ({
         connect: await status(() => t.own(kafka.admin()).connect()),
         send: await status(() => producer.send({ topic: t.topic, messages: [{ value: 'v' }] })),
@@ -205,12 +206,13 @@ export const OUTAGES = [
       const producer = t.own(
         t.client({ requestTimeout: 2000 }).producer({ retry: { retries: 0 } }),
       );
+      const send = () =>
+        producer.send({ topic: t.topic, messages: [{ value: 'v' }], timeout: 60_000 });
+      // On a slow machine, the requests before the first write can time out too.
+      await eventually(() => producer.connect().then(send));
       const timeouts = payloads(producer, 'REQUEST_TIMEOUT');
-      await producer.connect();
       t.setup.cluster.slowDisk(1, 5000);
-      const sent = await status(() =>
-        producer.send({ topic: t.topic, messages: [{ value: 'v' }], timeout: 60_000 }),
-      );
+      const sent = await status(send);
       t.setup.cluster.slowDisk(1, 0);
       return { sent, timeouts: timeouts.length };
     },

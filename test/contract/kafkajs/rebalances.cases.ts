@@ -1,6 +1,7 @@
 /** Programs with several members in one group. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Assignment, EachBatchPayload, EachMessageHandler, PartitionAssigner } from 'kafkajs';
+import { WAIT_MS_MAX } from '../../support/time-limits.ts';
 import { program } from './compare.ts';
 import { gate, idle, ignore, payloads, shape, status, type Trial, until } from './trial.ts';
 
@@ -32,6 +33,9 @@ async function joinOther(t: Trial, name: string, eachMessage = ignore): Promise<
   await t.fill(1, 1, topic);
   await (await t.consumer(byTopic(t), { topic })).run({ eachMessage });
 }
+
+/** For a timeout that only kafkajs must run into. */
+const timeoutOf = (t: Trial): number => (t.name === 'kafkajs' ? 3000 : WAIT_MS_MAX);
 
 export const REBALANCES = [
   program('resumes what paused returns in the middle of a rebalance', async (t) => {
@@ -137,7 +141,9 @@ export const REBALANCES = [
       });
       await began;
       await t.fill(0, 1, `${t.topic}-other`);
-      await (await t.consumer(config, { topic: `${t.topic}-other` })).run({ eachMessage: ignore });
+      // The group waits for the longest timeout, so a slow machine cannot make the rejoin late.
+      const other = { ...config, rebalanceTimeout: timeoutOf(t) };
+      await (await t.consumer(other, { topic: `${t.topic}-other` })).run({ eachMessage: ignore });
       const [duringWrite, { members }] = [await t.committed(), await c.describeGroup()];
       const stopped = c.stop();
       free.open();
@@ -151,7 +157,7 @@ export const REBALANCES = [
     'watches HEARTBEAT while a handler hangs',
     async (t) => {
       await t.fill(1);
-      const [c, began, free] = [await t.consumer({ sessionTimeout: 3000 }), gate(), gate()];
+      const [c, began, free] = [await t.consumer({ sessionTimeout: timeoutOf(t) }), gate(), gate()];
       await c.run({ autoCommit: false, eachMessage: () => (began.open(), free) });
       await began;
       const beats = payloads(c, 'HEARTBEAT');

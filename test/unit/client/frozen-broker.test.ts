@@ -1,7 +1,7 @@
 // A frozen broker must not block a client that disconnects. Method: a listener that completes the
 // handshake and then stops reading.
 import type { AddressInfo } from 'node:net';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { WebSocketServer } from 'ws';
 import { connect } from '../../../src/client/connection/node-connection.ts';
 import { encodeResponse, SUBPROTOCOL } from '../../../src/protocol/client-frame.ts';
@@ -24,9 +24,12 @@ it('a client closes its connection to a frozen broker within seconds', async () 
   await new Promise<void>((resolve) => server.once('listening', () => resolve()));
   const { port } = server.address() as AddressInfo;
   const client = await connect(`ws://127.0.0.1:${port}`);
-  const startedAt = performance.now();
-  await client.close();
-  expect(performance.now() - startedAt).toBeLessThan(10_000);
+  vi.useFakeTimers({ toFake: ['setTimeout'] });
+  onTestFinished(() => void vi.useRealTimers());
+  const closed = client.close();
+  // No timer fires after this, so a client that waits any longer never closes.
+  await vi.advanceTimersByTimeAsync(10_000);
+  await expect(closed).resolves.toBeUndefined();
   for (const socket of server.clients) socket.terminate();
   server.close();
 });
