@@ -93,6 +93,7 @@ const EXTENDED_TESTS: ReadonlySet<string> = new Set([
   'test/e2e/client/testing-cli-groups.test.ts',
   'test/e2e/docs/three-hosts.test.ts',
   'test/sim/client/exactly-once.test.ts',
+  'test/sim/client/rare-leaks.test.ts',
   'test/sim/share/prefetch.test.ts',
   'test/sim/transactions/eviction.test.ts',
   'test/sim/share/rolling-restart.test.ts',

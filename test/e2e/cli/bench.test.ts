@@ -1,7 +1,8 @@
 // Goal: a benchmark runs through the loss of a broker, counts what is in the log, and cleans up.
-// Method: the real command against three processes. It knows only the broker that fails.
+// Method: the real command against three processes.
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import type { BenchReport } from '../../../src/cli/bench/benchmark-report-types.ts';
+import { nodeId } from '../../../src/model/ids.ts';
 import { ClusterProcesses } from '../../support/cluster-processes.ts';
 import { eventually } from '../../support/eventually.ts';
 import { flotilla } from '../../support/run-command.ts';
@@ -14,8 +15,8 @@ beforeAll(async () => {
 });
 afterAll(() => cluster.stop());
 
-const ownTopics = async (): Promise<string[]> =>
-  (await cluster.waitLed()).map(({ name }) => name).filter((name) => name.startsWith('bench-'));
+const ownTopics = async (of = cluster): Promise<string[]> =>
+  (await of.waitLed()).map(({ name }) => name).filter((name) => name.startsWith('bench-'));
 
 async function grows(topic: string, via: number): Promise<void> {
   const end = async () =>
@@ -30,62 +31,68 @@ async function grows(topic: string, via: number): Promise<void> {
   await eventually(async () => expect(await end()).toBeGreaterThan(before + 1000));
 }
 
-it.each(['SIGKILL', 'SIGSTOP'] as const)(
-  'produce counts the records in the log after its leader gets %s',
-  async (signal) => {
-    const topic = signal;
-    await cluster.createTopic(topic);
-    const leader = await cluster.leaderOf({ topic, partition: 0 });
-    const other = (leader % 3) + 1;
-    using bench = await startCommand(
-      `bench produce ${topic} --duration 600 --warmup 0 --batch-bytes 300 --record-size 100 --json --no-ceil --broker ${cluster.place(leader).url}`.split(
-        ' ',
-      ),
-    );
-    await grows(topic, other);
-    cluster.signal(leader, signal);
-    await grows(topic, other);
-    await eventually(() => expect(bench.stderr).toMatch(/\d s: [1-9][\d,]* records\/s, p50/));
-    bench.interrupt();
-    expect(await bench.code, bench.stderr).toBe(0);
-    const report = JSON.parse(bench.stdout) as BenchReport;
-    expect(report).toMatchObject({ hasFailedOver: true, failedBatches: 0 });
-    expect((await cluster.ask((broker) => readAll(broker, topic), other)).length).toBe(
-      report.records,
-    );
-    cluster.signal(leader, 'SIGCONT');
-    await cluster.restart(leader);
-    await cluster.waitHealthy();
-  },
-);
+const startBench = (args: string, broker = cluster.urls.join()) =>
+  startCommand(`bench ${args} --duration 600 --broker ${broker}`.split(' '));
 
-it.each(['e2e', 'consume --records 1000 --partitions 3'])(
-  '%s keeps its figures and deletes its topic after a lost broker and Ctrl-C',
-  async (kind) => {
-    using bench = await startCommand(
-      `bench ${kind} --duration 600 --broker ${cluster.urls.join()}`.split(' '),
-    );
+/** `bench produce` knows only `leader`, which `fail` makes unavailable. */
+async function produceThrough(topic: string, leader: number, fail: () => unknown): Promise<void> {
+  await cluster.createTopic(topic);
+  await lead(topic, leader);
+  const other = (leader % 3) + 1;
+  using bench = await startBench(
+    `produce ${topic} --warmup 0 --batch-bytes 300 --record-size 100 --json --no-ceil`,
+    cluster.place(leader).url,
+  );
+  await grows(topic, other);
+  await fail();
+  await grows(topic, other);
+  await eventually(() => expect(bench.stderr).toMatch(/\d s: [1-9][\d,]* records\/s, p50/));
+  bench.interrupt();
+  expect(await bench.code, bench.stderr).toBe(0);
+  const report = JSON.parse(bench.stdout) as BenchReport;
+  expect(report).toMatchObject({ hasFailedOver: true, failedBatches: 0 });
+  expect((await cluster.ask((broker) => readAll(broker, topic), other)).length).toBe(
+    report.records,
+  );
+}
+
+function lead(topic: string, leader: number): Promise<void> {
+  const partition = { topic, partition: 0 };
+  return eventually(async () => {
+    await cluster.ask((broker) => broker.transferLeadership(partition, nodeId(leader)));
+    expect(await cluster.leaderOf(partition)).toBe(leader);
+  });
+}
+
+// They share the fault, because each has to wait ten seconds for two lines of figures.
+it('produce, e2e and consume keep their figures and clean up after a killed leader and Ctrl-C', async () => {
+  using e2e = await startBench('e2e');
+  using consume = await startBench('consume --records 1000 --partitions 3');
+  for (const bench of [e2e, consume])
     await eventually(() => expect(bench.stderr).toContain('measuring\n'));
-    const [topic] = await ownTopics();
-    const configs = await cluster.ask((broker) => broker.describeTopicConfig(topic!));
-    expect(configs).toContainEqual(
-      expect.objectContaining({
-        name: 'retention.bytes',
-        value: kind === 'e2e' ? '1073741824' : '-1',
-      }),
+  const topics = await cluster.ask(async (broker) => broker.describeTopics(await ownTopics()));
+  expect(topics).toHaveLength(2);
+  for (const { name, partitions } of topics) {
+    const value = partitions.length === 1 ? '1073741824' : '-1';
+    expect(await cluster.ask((broker) => broker.describeTopicConfig(name))).toContainEqual(
+      expect.objectContaining({ name: 'retention.bytes', value }),
     );
-    const leader = await cluster.leaderOf({ topic: topic!, partition: 0 });
-    await cluster.kill9(leader);
-    bench.stderr = '';
+    await lead(name, 1);
+  }
+  await produceThrough('killed', 1, async () => {
+    await cluster.kill9(1);
+    e2e.stderr = consume.stderr = '';
+  });
+  for (const bench of [e2e, consume]) {
     await eventually(() => expect(bench.stderr).toMatch(/records\/s[^]* s: [1-9]/));
     bench.interrupt();
     expect(await bench.code, bench.stderr).toBe(0);
     expect(bench.stdout).toMatch(/^throughput[^]*\nlongest gap /);
-    await expect.poll(ownTopics).toEqual([]);
-    await cluster.restart(leader);
-    await cluster.waitHealthy();
-  },
-);
+  }
+  await expect.poll(ownTopics).toEqual([]);
+  await cluster.restart(1);
+  await cluster.waitHealthy();
+});
 
 it('sustain plots its steps, and fails if no rate qualifies', async () => {
   const { code, stdout, stderr } = await flotilla(
@@ -96,25 +103,24 @@ it('sustain plots its steps, and fails if no rate qualifies', async () => {
   await expect.poll(ownTopics).toEqual([]);
 });
 
-it('Ctrl-C ends a run whose batches would wait an hour for the quota, and deletes its topic', async () => {
-  const target = ['--broker', cluster.urls.join()];
-  const quota = await flotilla([
-    ...'quota set producer_byte_rate=1000 --for-client *'.split(' '),
-    ...target,
-  ]);
+// The last two tests mostly wait for timeouts.
+it.concurrent('produce counts the records in the log after its leader freezes', () =>
+  produceThrough('frozen', 2, () => cluster.signal(2, 'SIGSTOP')).then(() => cluster.kill9(2)));
+
+it.concurrent('Ctrl-C ends a run whose batches would wait an hour for the quota, and deletes its topic', async () => {
+  await using single = await ClusterProcesses.start({
+    brokers: 1,
+    settings: { 'default.replication.factor': 1 },
+  });
+  const { url } = single.place(1);
+  const quota = await flotilla(
+    `quota set producer_byte_rate=1000 --for-client * --broker ${url}`.split(' '),
+  );
   expect(quota.code, quota.stderr).toBe(0);
-  using bench = await startCommand([
-    'bench',
-    'produce',
-    '--warmup',
-    '0',
-    '--duration',
-    '600',
-    ...target,
-  ]);
+  using bench = await startBench('produce --warmup 0', url);
   await eventually(() => expect(bench.stderr).toContain('records/s'));
   bench.interrupt();
   expect(await bench.code).toBe(1);
   expect(bench.stdout).toContain('a quota limits this client to 1,000 bytes/s');
-  await expect.poll(ownTopics).toEqual([]);
+  await eventually(async () => expect(await ownTopics(single)).toEqual([]));
 });

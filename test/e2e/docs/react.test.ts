@@ -39,7 +39,8 @@ async function bundleGuide(): Promise<string> {
 it.skipIf(chromiumPath === undefined)(
   "the guide's page shows the right rows through changed grants and users, a 502 and a killed broker",
   async () => {
-    const { cluster, sign } = await startWithTokens(3);
+    // Short logins make the page ask for tokens. A short token could expire before it is checked.
+    const { cluster, sign } = await startWithTokens(3, { 'connections.max.reauth.ms': 5000 });
     await using kafka = new Kafka({ brokers: cluster.urls, logLevel: 0 });
     const producer = kafka.producer();
     await producer.connect();
@@ -66,7 +67,7 @@ it.skipIf(chromiumPath === undefined)(
       const { status, user, prefixes } = backend;
       await route.fulfill({
         status,
-        body: status === 200 ? await sign(prefixes, user, '12s') : 'No.',
+        body: status === 200 ? await sign(prefixes, user) : 'No.',
       });
     });
     await page.goto(`${urlForUsers(cluster.place(1)).replace('ws:', 'http:')}/livez`);

@@ -10,7 +10,7 @@ import { bothProtocols } from '../cluster/both-protocols.ts';
 
 const ISSUER = 'https://login.example.org';
 
-export async function startWithTokens(partitions: number) {
+export async function startWithTokens(partitions: number, settings: Record<string, number> = {}) {
   const directory = mkdtempSync(join(tmpdir(), 'flotilla-browsers-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const { publicKey, privateKey } = await generateKeyPair('ES256');
@@ -24,12 +24,13 @@ export async function startWithTokens(partitions: number) {
       'sasl.oauthbearer.jwks.endpoint.url': pathToFileURL(keys).href,
       'sasl.oauthbearer.expected.issuer': ISSUER,
       'sasl.oauthbearer.expected.audience': 'flotilla',
+      ...settings,
     },
     settingsOf: bothProtocols,
   });
   onTestFinished(() => cluster[Symbol.asyncDispose]());
   await cluster.createTopic('orders', partitions);
-  const sign = (prefixes: string[], sub = 'shop', lifetime = '1 hour'): Promise<string> => {
+  const sign = (prefixes: string[], sub = 'shop'): Promise<string> => {
     const flotilla_grants = prefixes.map((keyPrefix) => ({
       operations: ['read'],
       topic: 'orders',
@@ -37,7 +38,7 @@ export async function startWithTokens(partitions: number) {
     }));
     return new SignJWT({ flotilla_grants, iss: ISSUER, aud: 'flotilla', sub })
       .setProtectedHeader({ alg: 'ES256', kid: 'a' })
-      .setExpirationTime(lifetime)
+      .setExpirationTime('1 hour')
       .sign(privateKey);
   };
   return { cluster, sign };
