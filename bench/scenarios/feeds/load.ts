@@ -5,7 +5,7 @@
 import { monitorEventLoopDelay } from 'node:perf_hooks';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { quantile } from '../../support/statistics.ts';
-import type { Clients, Send } from './clients.ts';
+import type { Clients, PageRequest, Send } from './clients.ts';
 
 export const PAGE_RECORDS = 20;
 const BACKLOG_USERS = 10_000;
@@ -39,9 +39,7 @@ export class Load {
     const spacing = Math.floor(records / (visitors * PAGE_RECORDS));
     await inParallel(records, IN_FLIGHT_MAX, (n) => {
       const isVisited = n % spacing === 0 && n / spacing < visitors * PAGE_RECORDS;
-      const user = isVisited
-        ? `visitor-${(n / spacing) % visitors}`
-        : `absent-${(n * STRIDE) % BACKLOG_USERS}`;
+      const user = isVisited ? `visitor-${(n / spacing) % visitors}` : absentUser(n);
       return this.send(user, this.valueFor(user, nowMs()), true);
     });
   }
@@ -63,6 +61,33 @@ export class Load {
     const close = await this.open(`visitor-${visitor}`, visitor, '1h');
     if ((await this.receive(PAGE_RECORDS)) === Infinity) throw new Error('A page is incomplete.');
     await close();
+  }
+
+  /** Starts all pages at once. A page that connects again has failed or given up a connection. */
+  async loadPages(requests: readonly PageRequest[], msMax: number) {
+    const counts = { finished: 0, records: 0, failedConnections: 0 };
+    const load = async (request: PageRequest): Promise<void> => {
+      let [attempts, records] = [0, 0];
+      await this.clients.loadPage(request, {
+        connecting: () => {
+          if ((attempts += 1) > 1) counts.failedConnections += 1;
+        },
+        received: (user) => {
+          if (user !== (request.user ?? user))
+            throw new Error(`${request.user} got a record of ${user}.`);
+          records += 1;
+          counts.records += 1;
+        },
+      });
+      if (records !== request.records)
+        throw new Error(`A page got ${records} of ${request.records} records.`);
+      counts.finished += 1;
+    };
+    const loads = requests.map((request) =>
+      load(request).catch((error) => console.error(String(error))),
+    );
+    await Promise.race([Promise.all(loads), sleep(msMax)]);
+    return counts;
   }
 
   async growTo(pages: number): Promise<void> {
@@ -105,7 +130,15 @@ export class Load {
   }
 }
 
-async function inParallel(count: number, width: number, act: (n: number) => Promise<unknown>) {
+export function absentUser(record: number): string {
+  return `absent-${(record * STRIDE) % BACKLOG_USERS}`;
+}
+
+export async function inParallel(
+  count: number,
+  width: number,
+  act: (n: number) => Promise<unknown>,
+) {
   let next = 0;
   const work = async (): Promise<void> => {
     while (next < count) await act(next++);

@@ -8,8 +8,6 @@ import type { Load } from './load.ts';
 
 export const RATE = 300;
 export const FEW_PAGES = 20;
-export const P99_MS_MAX = 100;
-const RATES = [1000, 2000, 4000, 8000, 16_000, 32_000];
 const PAGE_LOADS = 24;
 /** With many pages, a step covers one period of progress reports, pings and pull requests. */
 const SECONDS = { warmUp: 10, short: 6, period: 30, rate: 4 };
@@ -76,14 +74,6 @@ export async function measure(servers: Servers, sizes: Sizes, log: (line: string
   const idleCores = (await idle(SECONDS.period)) - emptyCores;
   const all = await run(sizes.pages, SECONDS.period);
   const pageKb = (residentKbOf(servers) - beforeKb) / (sizes.pages - FEW_PAGES);
-  let highestRate = all.p99Ms < P99_MS_MAX ? RATE : undefined;
-  // One pause can spoil a short step, so a single miss does not end the search.
-  let misses = 0;
-  for (const rate of RATES) {
-    const { p99Ms } = await run(sizes.pages, SECONDS.rate, rate);
-    if (p99Ms < P99_MS_MAX) highestRate = rate;
-    else if ((misses += 1) === 2 || p99Ms > 10 * P99_MS_MAX) break;
-  }
   return {
     none,
     few,
@@ -91,14 +81,13 @@ export async function measure(servers: Servers, sizes: Sizes, log: (line: string
     all,
     idleCores,
     pageKb,
-    highestRate,
     startMs: start.cpuMs / (sizes.pages - somePages(sizes)),
     firstLoadMs: median(loadsMs.slice(0, servers.urls.length)),
     repeatedLoadMs: median(loadsMs.slice(servers.urls.length)),
   };
 }
 
-async function startLoad({ system, urls }: Servers) {
+export async function startLoad({ system, urls }: Servers) {
   const child = fork(new URL('load-process.ts', import.meta.url), [system, ...urls], {
     serialization: 'advanced',
   });
@@ -106,19 +95,19 @@ async function startLoad({ system, urls }: Servers) {
     Promise.reject(new Error('A load process failed.')),
   );
   const response = async () =>
-    ((await Promise.race([once(child, 'message'), exited]))[0] as { result: number }).result;
+    ((await Promise.race([once(child, 'message'), exited]))[0] as { result: unknown }).result;
   await response();
   return {
     call<Method extends keyof Load>(method: Method, ...args: Parameters<Load[Method]>) {
       child.send([method, ...args]);
-      return response();
+      return response() as ReturnType<Load[Method]>;
     },
     [Symbol.dispose]: () => void child.kill('SIGKILL'),
   };
 }
 
 /** Reads the scheduler's nanoseconds, because a page load takes only a few ticks of `stat`. */
-function cpuMsOf({ pids }: Servers): number {
+export function cpuMsOf({ pids }: Servers): number {
   return pids
     .flatMap((pid) =>
       readdirSync(`/proc/${pid}/task`).map((id) => `/proc/${pid}/task/${id}/schedstat`),
