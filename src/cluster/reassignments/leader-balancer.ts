@@ -213,6 +213,7 @@ export class LeaderBalancer {
     const { replica, to } = move;
     if (this.pauses.has(replica, nowMs) || this.brokerPauses.has(to, nowMs)) return false;
     // Verify the transfer again, because the situation may have changed since it was planned.
+    if (this.modules.preferredLeader(replica.options.id) !== to) return false;
     return this.possible.get(replica) === to && this.isPossible(move);
   }
 

@@ -67,7 +67,6 @@ interface Given {
 
 function rig(given: Given = {}): Rig {
   const { partitions = 1, isDraining = false, fails = () => false } = given;
-  const preferred = 'preferred' in given ? given.preferred : PREFERRED;
   const { simulation, clock } = simulatedWorld();
   const startedMs = clock.monotonic();
   const begunMs: number[] = [];
@@ -93,7 +92,7 @@ function rig(given: Given = {}): Rig {
       isConnected: given.isConnected ?? (() => true),
       canLead: () => Promise.resolve(true),
       isDraining: () => isDraining,
-      preferredLeader: () => preferred,
+      preferredLeader: () => ('preferred' in given ? given.preferred : PREFERRED),
     },
   );
   balance.start();
@@ -222,6 +221,15 @@ it('no leadership is transferred after the leader balancer is stopped', async ()
   const { run, begunMs, balance } = rig({ partitions: 12 });
   await run(2 * CHECK_MS + TRANSFER_MS / 2);
   balance.stop();
+  await run(60_000);
+  expect(begunMs).toHaveLength(5);
+});
+
+it('the planned transfers are dropped once this broker is the preferred leader again', async () => {
+  const given = { partitions: 20, preferred: PREFERRED };
+  const { run, begunMs } = rig(given);
+  await run(2 * CHECK_MS + TRANSFER_MS);
+  given.preferred = SELF;
   await run(60_000);
   expect(begunMs).toHaveLength(5);
 });
