@@ -92,6 +92,8 @@ export interface Workarounds {
    * It also sends every FindCoordinator request of a group to its first bootstrap broker.
    */
   readonly retriesAtOneBroker?: true;
+  /** The client stops trying to join its group after three seconds (held-join.ts). */
+  readonly givesUpJoining?: true;
   /**
    * If set, Metadata responses keep listing a dead broker for a while (librdkafka-workaround.ts).
    */
@@ -138,6 +140,7 @@ const PLATFORMATIC: Workarounds = {
   reusesSequences: true,
   failsOnLeaderHints: true,
   retriesAtOneBroker: true,
+  givesUpJoining: true,
 };
 const KAFKA_PYTHON_2_0: Workarounds = { emptyBatchAs: 'earlier-record', exposesMarkers: true };
 const LIBRDKAFKA: Workarounds = {
@@ -213,6 +216,8 @@ export const PLATFORMATIC_VERSIONS: Versions = {
   Produce: 11,
   Fetch: 17,
   FindCoordinator: 6,
+  JoinGroup: 9,
+  SyncGroup: 5,
   InitProducerId: 5,
   AddPartitionsToTxn: 5,
   AddOffsetsToTxn: 4,

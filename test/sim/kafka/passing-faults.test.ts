@@ -2,7 +2,12 @@
 // Method: three simulated brokers, and the requests of each client. `npm run suite -- client-faults`
 // runs the real clients.
 import { describe, expect, test } from 'vitest';
+import { nodeId } from '../../../src/model/ids.ts';
+import { METADATA_TOPIC } from '../../../src/model/topic-partition.ts';
+import { openGateways } from '../../../src/sim/simulated-client-listeners.ts';
+import { traceLogger } from '../../../src/sim/observers.ts';
 import { hostOf } from '../../../src/sim/sim-cluster.ts';
+import { userWith } from '../../support/guarded-users.ts';
 import { ProfiledClient, type ProfileName } from '../../support/kafka-client-profiles.ts';
 import { nameOf } from '../../support/kafka-gateway-world.ts';
 import { batchOf, inWorld, pause, readAll, type World } from '../../support/sim-broker.ts';
@@ -137,4 +142,45 @@ test('@platformatic/kafka is sent to a coordinator that its first broker has no 
     const { raw } = await connect('platformatic on a later connection', 2);
     const { coordinators } = await raw.ask('FindCoordinator', 6, { coordinatorKeys: [key] });
     expect(coordinators).toMatchObject([{ errorCode: 0, nodeId: 3 }]);
+  }));
+
+test('a coordinator that has missed changes holds the join of @platformatic/kafka', () =>
+  withOrders(async (world) => {
+    const { cluster, simulation, wait, connect } = world;
+    let groupId = 'g';
+    while ((await cluster.broker(1).findCoordinator(groupId)).nodeId !== 1) groupId += 'g';
+    // This host serves broker 1 to a user who needs an ACL.
+    const host = hostOf(9);
+    await openGateways(host, {
+      broker: (await userWith(world, 'ann', ['read group g*'])).broker,
+      quotas: cluster.node(1).quotas,
+      clock: simulation.clock(host),
+      logger: traceLogger(() => undefined, {}),
+      network: simulation.network.node(host),
+    });
+    await cluster.broker(1).transferLeadership({ topic: METADATA_TOPIC, partition: 0 }, nodeId(2));
+    await wait(500);
+    simulation.network.partition(hostOf(1), hostOf(2));
+    await cluster.broker(3).alterTopicConfig('orders', { 'retention.ms': '-1' });
+    while (cluster.broker(1).metadataStatus() !== 'behind') await wait(100);
+    await wait(2000);
+    const join = async (name: ProfileName) =>
+      (await connect(name, 9)).raw.ask('JoinGroup', 9, {
+        groupId,
+        memberId: '',
+        sessionTimeoutMs: 30_000,
+        protocolType: 'consumer',
+        protocols: [{ name: 'range', metadata: new Uint8Array() }],
+      });
+    const { raw } = await connect('platformatic on a later connection', 9);
+    const responses = await Promise.all([
+      join('librdkafka'),
+      join('platformatic on a later connection'),
+      raw.ask('SyncGroup', 5, { groupId, memberId: 'm', generationId: 1, assignments: [] }),
+    ]);
+    expect(responses.map(nameOf)).toEqual([
+      'NOT_COORDINATOR',
+      'MEMBER_ID_REQUIRED',
+      'UNKNOWN_MEMBER_ID',
+    ]);
   }));

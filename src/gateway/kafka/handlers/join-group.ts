@@ -7,32 +7,30 @@ import type { RequestBody, ResponseDraft } from '../../../protocol/kafka/api-reg
 import type { Handler } from '../handler-types.ts';
 import { kafkaError, NO_ERROR } from '../error-codes.ts';
 import { instanceIdOf } from '../group-request-conversion.ts';
+import { joinOrSync } from '../held-join.ts';
 
 export const joinGroup: Handler<'JoinGroup'> = async ({ version, clientId, body }, at) => {
   // The response's `protocolName` cannot be null before v7.
   const noProtocol = version >= 7 ? null : '';
   const nothing = { leader: '', protocolName: noProtocol, memberId: body.memberId, members: [] };
   try {
-    const joined = await at.broker.own.group(
-      {
-        kind: 'join',
-        groupId: body.groupId,
-        memberId: body.memberId,
-        ...instanceIdOf(body),
-        clientId: clientId ?? '',
-        clientHost: `/${at.client.host}`,
-        sessionTimeoutMs: body.sessionTimeoutMs,
-        rebalanceTimeoutMs: rebalanceTimeoutOf(body),
-        protocolType: body.protocolType,
-        protocols: body.protocols.map(({ name, metadata }) => ({
-          name,
-          metadata: metadata.slice(),
-        })),
-        requiresKnownMemberId: version >= 4 && body.groupInstanceId === null,
-        ...(body.reason === null ? {} : { reason: body.reason }),
-      },
-      { signal: at.gone },
-    );
+    const joined = await joinOrSync(at, {
+      kind: 'join',
+      groupId: body.groupId,
+      memberId: body.memberId,
+      ...instanceIdOf(body),
+      clientId: clientId ?? '',
+      clientHost: `/${at.client.host}`,
+      sessionTimeoutMs: body.sessionTimeoutMs,
+      rebalanceTimeoutMs: rebalanceTimeoutOf(body),
+      protocolType: body.protocolType,
+      protocols: body.protocols.map(({ name, metadata }) => ({
+        name,
+        metadata: metadata.slice(),
+      })),
+      requiresKnownMemberId: version >= 4 && body.groupInstanceId === null,
+      ...(body.reason === null ? {} : { reason: body.reason }),
+    });
     if (joined.isMemberIdRequired) {
       const { memberId } = joined;
       return { ...nothing, errorCode: ERRORS.MEMBER_ID_REQUIRED.code, memberId };

@@ -127,6 +127,7 @@ test.each([
       reusesSequences: true,
       failsOnLeaderHints: true,
       retriesAtOneBroker: true,
+      givesUpJoining: true,
     },
   ],
   ['apache-kafka-java', 13, { writesToTwoLeaders: true, asksForBrokersFirst: true }],
