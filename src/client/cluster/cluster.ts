@@ -480,7 +480,11 @@ export class Cluster {
         broker: connection.url,
       },
     );
-    this.closeInTime(connection);
+    // A Produce request blocks later writes to its partition, so it must be retried elsewhere soon.
+    // If no other broker has responded yet, this connection might never become idle.
+    const mayWait = () => connection !== this.current && !this.inFlight.hasProduces(connection);
+    this.retire(connection, LEAVE_GRACE_MS, mayWait);
+    this.retire(connection, this.options.requestTimeoutMs);
     if (connection.url === this.preferred) this.preferred = undefined;
     this.isolated = connection.url;
     this.brokers.left(connection.url, clock.monotonic());
@@ -488,27 +492,17 @@ export class Cluster {
   }
 
   /**
-   * Closes the old connection after a grace period. If requests such as JoinGroup are still in
-   * flight at that point, it waits for them, up to the request timeout.
-   *
-   * If a Produce request is in flight, it does not wait. That request blocks later writes to its
-   * partition, so it must be retried on the next broker soon.
+   * Closes a connection that the client is leaving after `graceMs`, or at `disconnect`. If `mayWait`
+   * is true after that time, the requests in flight get their responses first.
    */
-  private closeInTime(connection: FlotillaConnection): void {
-    const { platform, requestTimeoutMs } = this.options;
+  private retire(connection: FlotillaConnection, graceMs: number, mayWait?: () => boolean): void {
     const close = (): void => void connection.close();
-    const lifetime = this.lifetime?.signal;
-    const unlisten = listenForAbort(lifetime, close);
-    const latest = platform.clock.setTimer(requestTimeoutMs, close);
-    const grace = platform.clock.setTimer(LEAVE_GRACE_MS, () => {
-      // If no other broker has responded yet, new requests still go to the old connection, so it
-      // might never become idle. Close it without waiting in that case.
-      if (connection === this.current || this.inFlight.hasProduces(connection)) close();
-      else this.inFlight.whenIdle(connection, close);
-    });
+    const unlisten = listenForAbort(this.lifetime?.signal, close);
+    const grace = this.options.platform.clock.setTimer(graceMs, () =>
+      mayWait?.() ? this.inFlight.whenIdle(connection, close) : close(),
+    );
     void connection.closed.then(() => {
       unlisten();
-      latest.cancel();
       grace.cancel();
     });
   }
@@ -671,14 +665,14 @@ export class Cluster {
         silent: () => void this.leaveSilentBroker(connection, signal),
       });
     }
-    if (connection.url !== this.preferred) this.returnToPreferred(connection, signal);
+    if (connection.url !== this.preferred) this.returnToPreferred(connection);
     this.brokers.follow(connection, this.options.platform.clock);
     this.report({ kind: 'connected', broker: connection.url });
     this.settleRound((round) => round.resolve(connection));
     for (const { connected } of [...this.listeners]) connected(connection);
   }
 
-  private returnToPreferred(connection: FlotillaConnection, lifetime: AbortSignal): void {
+  private returnToPreferred(connection: FlotillaConnection): void {
     const { platform } = this.options;
     void returnToPreferred(platform, connection, {
       open: async (signal) => {
@@ -690,18 +684,11 @@ export class Cluster {
       },
       adopt: (preferred) => {
         if (!this.isSettledOn(connection)) return void preferred.close();
-        this.adopt(preferred);
         // The old broker is healthy, so let it answer every request in flight.
-        const close = (): void => void connection.close();
-        const unlisten = listenForAbort(lifetime, close);
-        const grace = platform.clock.setTimer(LEAVE_GRACE_MS, () =>
-          this.inFlight.whenIdle(connection, close),
-        );
-        connection.onSilence({ probeMs: this.options.probeIntervalMs, silent: close });
-        void connection.closed.then(() => {
-          unlisten();
-          grace.cancel();
-        });
+        this.retire(connection, LEAVE_GRACE_MS, () => true);
+        this.adopt(preferred);
+        const silent = (): void => void connection.close();
+        connection.onSilence({ probeMs: this.options.probeIntervalMs, silent });
       },
     });
   }
@@ -748,8 +735,7 @@ export class Cluster {
     this.brokerHealth.leaving();
     this.report({ kind: 'draining', broker: connection.url, withinMs });
     const { clock } = this.options.platform;
-    const timer = clock.setTimer(withinMs + DRAIN_GRACE_MS, () => void connection.close());
-    void connection.closed.then(() => timer.cancel());
+    this.retire(connection, withinMs + DRAIN_GRACE_MS);
     // Avoid the broker only until it has stopped. Otherwise a rolling restart would collect all
     // clients on the broker that restarts last.
     this.brokers.left(connection.url, clock.monotonic(), withinMs + DRAIN_GRACE_MS);

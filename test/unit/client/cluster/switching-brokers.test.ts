@@ -8,6 +8,7 @@ import type { ApiName } from '../../../../src/client/cluster/request-observer.ts
 import { createLogger } from '../../../../src/client/logger.ts';
 import { BrokerError } from '../../../../src/model/errors.ts';
 import { logLevel } from '../../../../src/client/kafkajs-enums.ts';
+import { batchOf } from '../../../support/sim-broker.ts';
 import { ProducerWorld, URLS } from '../producer/producer-world.ts';
 
 const REQUEST_TIMEOUT_MS = 30_000;
@@ -122,4 +123,25 @@ describe('after the client switches brokers, the old connection', () => {
     await pause(10);
     expect(isClosed).toBe(true);
   });
+});
+
+it('disconnect closes the connection to a broker that is shutting down', async () => {
+  const left = cluster.currentConnection()!;
+  // The broker keeps the connection open for this request.
+  world.latencyMs = 5000;
+  const write = {
+    topic: 't',
+    partition: 0,
+    records: batchOf('a'),
+    acks: -1,
+    timeoutMs: 9000,
+  } as const;
+  left.produce(write).catch(() => undefined);
+  await pause(20);
+  world.sessions.at(-1)!.drain(10_000);
+  await pause(50);
+  expect(cluster.currentConnection()).not.toBe(left);
+  expect(left.isClosed).toBe(false);
+  await world.sim.run(cluster.disconnect());
+  expect(left.isClosed).toBe(true);
 });
