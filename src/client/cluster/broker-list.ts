@@ -75,6 +75,10 @@ export class BrokerList {
     this.avoidedUntilMs.set(url, nowMs + forMs);
   }
 
+  isAvoided(url: string): boolean {
+    return this.avoidedUntilMs.has(url);
+  }
+
   /**
    * Moves an address whose connection has failed behind the other configured ones. It stays ahead
    * of the discovered ones, because it may be a load balancer and the only way to the brokers.

@@ -9,7 +9,7 @@
  * A broker that is shutting down (draining) notifies the client. The client then connects to
  * another broker, but keeps the old connection open for the outstanding responses.
  */
-import type { TopicDescription } from '../../api/broker-api.ts';
+import type { BrokerDescription, TopicDescription } from '../../api/broker-api.ts';
 import { listenForAbort } from '../../base/abort-signal-listeners.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { isThrottled } from '../../model/quota-error.ts';
@@ -119,8 +119,8 @@ const ROUND_MS_MAX = 8000;
  */
 const SAME_BROKER_MS = 1000;
 /**
- * How long the other brokers have to respond before the client falls back on the one that it is
- * leaving. A broker that is cut off is idle, so it would otherwise respond first.
+ * How long the other brokers have to respond before the client falls back on those that it has
+ * left. A broker that is cut off is idle, so it would otherwise respond first.
  */
 const ISOLATED_BROKER_MS = 3000;
 /**
@@ -530,6 +530,29 @@ export class Cluster {
     }
   }
 
+  /**
+   * If the broker that the client is leaving reaches a majority, a running broker that it does not
+   * reach is at the other end of a dead link, and lacks leaders too. The client then tries the rest
+   * first. Only the handshake tells which broker an address leads to.
+   */
+  private async openNext(signal: AbortSignal): Promise<FlotillaConnection> {
+    const { current, isolated } = this;
+    if (!isolated) return this.open(signal);
+    let brokers: readonly BrokerDescription[] = [];
+    current?.describeCluster().then(
+      (cluster) => (brokers = cluster.brokers),
+      () => undefined,
+    );
+    const connection = await this.open(signal);
+    const unlinked = brokers.filter((one) => !one.isConnected).map((one) => one.nodeId);
+    if (2 * unlinked.length >= brokers.length || !unlinked.includes(connection.hello.nodeId))
+      return connection;
+    void connection.close();
+    for (const url of [connection.url, isolated])
+      this.brokers.left(url, this.options.platform.clock.monotonic());
+    return this.open(signal);
+  }
+
   /** Connects to any broker, or to one of `only`. */
   private async open(signal: AbortSignal, only?: string[]): Promise<FlotillaConnection> {
     const { logins, producerLogin } = this.options;
@@ -575,11 +598,13 @@ export class Cluster {
     const { roundMs } = this;
     const timeOut = (reason: string): void =>
       round.abort(new BrokerError('NETWORK_EXCEPTION', reason));
-    // Brokers are tried `NEXT_BROKER_MS` apart, so extend the timeout to give the last one its full
-    // time.
-    const isLastIsolated = urls.length > 1 && urls.at(-1) === this.isolated;
-    const lastBrokerMs = isLastIsolated ? ISOLATED_BROKER_MS : NEXT_BROKER_MS;
-    const startsMs = NEXT_BROKER_MS * (urls.length - 2) + lastBrokerMs;
+    const firstAvoided = urls.findIndex((url) => this.brokers.isAvoided(url));
+    const delaysMs = urls.map((url, at): number => {
+      const isFallback = url === this.isolated || (this.isolated && at === firstAvoided);
+      return at === 0 ? 0 : isFallback ? ISOLATED_BROKER_MS : NEXT_BROKER_MS;
+    });
+    // Extend the timeout to give the last broker its full time.
+    const startsMs = delaysMs.reduce((sum, ms) => sum + ms, 0);
     let timer = startPauseTolerantTimer(clock, roundMs + startsMs, () => {
       if (!only) this.roundMs = Math.max(this.roundMs, Math.min(roundMs * 2, ROUND_MS_MAX));
       timeOut(`no response within ${roundMs} ms (connectionTimeout).`);
@@ -600,7 +625,7 @@ export class Cluster {
         signal: round.signal,
         login,
         loginStarted,
-        lastBrokerMs: isRepeated ? SAME_BROKER_MS : lastBrokerMs,
+        delaysMs: isRepeated ? [0, SAME_BROKER_MS] : delaysMs,
         transactionCodec,
       });
       connection.useBacklogDetector(new BacklogDetector(clock, connection));
@@ -765,7 +790,7 @@ export class Cluster {
       waitMsMax = Math.max(waitMsMax * 2, initialRetryTime);
       this.report({ kind: 'reconnecting', attempt });
       try {
-        const connection = await this.open(lifetime.signal);
+        const connection = await this.openNext(lifetime.signal);
         if (lifetime.signal.aborted) return void connection.close();
         this.connectingFor = undefined;
         return this.adopt(connection);

@@ -64,8 +64,8 @@ export type TimedConnectOptions = ConnectOptions & {
   readonly login?: Authenticator | undefined;
   /** Called when a broker has responded to the hello request, and the login is still to come. */
   readonly loginStarted?: () => void;
-  /** How long to wait for the other brokers before trying the last one in parallel. */
-  readonly lastBrokerMs?: number;
+  /** For each address, how long the earlier ones have before it is tried in parallel. */
+  readonly delaysMs?: readonly number[];
 };
 
 export interface FlotillaConnection extends BrokerApi, ShareApi {
@@ -191,13 +191,13 @@ export async function openAnyConnection(
   urls: readonly string[],
   options: TimedConnectOptions,
 ): Promise<FlotillaConnection> {
-  const { clock, signal, lastBrokerMs = NEXT_BROKER_MS } = options;
+  const { clock, signal, delaysMs } = options;
   const login = options.login ?? (hasLogin(options) ? await prepareLogin(options) : undefined);
   let untried = [...urls];
   const failures = new Set<string>();
   const attempts = new Map<AbortController, string>();
   let next: Timer | undefined;
-  const waitMs = (): number => (untried.length === 1 ? lastBrokerMs : NEXT_BROKER_MS);
+  const waitMs = (): number => delaysMs?.[urls.length - untried.length] ?? NEXT_BROKER_MS;
   const abortOthers = (kept?: AbortController): void => {
     next?.cancel();
     for (const [attempt, url] of attempts) {

@@ -2,7 +2,7 @@
 // no reconnect loop.
 // Method: simulated brokers and clients with default settings. The tests measure gaps in virtual
 // time, and count the sockets that a client opens.
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import type { Connection } from '../../../src/platform/network.ts';
 import type { TransactionRequest } from '../../../src/api/transaction/requests.ts';
 import { hostOf } from '../../../src/sim/sim-cluster.ts';
@@ -359,6 +359,49 @@ it('a client leaves a broker that is cut off, although the others are slower to 
     }
     expect(await world.time(producer.send(RECORD))).toBeLessThan(15_000);
   }));
+
+describe('while brokers 1 and 2 have no link, and broker 3 is slow to respond', () => {
+  /** Starts a consumer at broker 1, and returns the brokers that it uses. */
+  async function brokersUsed(world: ClientWorld): Promise<number[]> {
+    const { network } = world.simulation;
+    network.link('client', hostOf(3)).latencyUs = [200_000, 200_000];
+    network.partition(hostOf(1), hostOf(2));
+    await world.pause(3000);
+    const consumer = world.kafkaOn(1).consumer();
+    const used: number[] = [];
+    void (async () => {
+      for await (const status of consumer.status()) {
+        if (status.kind === 'connected')
+          used.push(world.cluster.ids.find((id) => status.broker.includes(hostOf(id)))!);
+      }
+    })();
+    await consumer.connect();
+    await consumer.subscribe({ topic: TOPIC, fromBeginning: true });
+    await consumer.run({ eachMessage: async () => undefined });
+    await world.pause(20_000);
+    return used;
+  }
+
+  it('a client goes from broker 1 straight to broker 3', () =>
+    ClientWorld.run({ partitions: 3 }, async (world) => {
+      expect(await brokersUsed(world)).toEqual([1, 3]);
+    }));
+
+  it('a client that has left both does not go back', () =>
+    ClientWorld.run({ partitions: 3 }, async (world) => {
+      // As if broker 1 had not noticed the dead link yet.
+      const broker = world.cluster.broker(1);
+      const before = await broker.describeCluster();
+      vi.spyOn(broker, 'describeCluster').mockResolvedValue(before);
+      expect(await brokersUsed(world)).toEqual([1, 2, 3]);
+    }));
+
+  it('a client that cannot reach broker 3 still tries broker 2', () =>
+    ClientWorld.run({ partitions: 3 }, async (world) => {
+      world.simulation.network.partition('client', hostOf(3));
+      expect((await brokersUsed(world)).slice(0, 2)).toEqual([1, 2]);
+    }));
+});
 
 it('a client does not return to a broker that is cut off from the others', () =>
   ClientWorld.run({}, async (world) => {
