@@ -5,6 +5,7 @@ import {
   type ConnectOptions,
   type CreateSocket,
   type FlotillaConnection,
+  NO_WEB_SOCKET,
   openAnyConnection,
   openConnection,
 } from '../connection/open-connection.ts';
@@ -13,9 +14,7 @@ import { systemClock } from '../system-clock.ts';
 export const openGlobalWebSocket: CreateSocket = (url, signal) => {
   const { WebSocket } = globalThis as { WebSocket?: StandardWebSocketClass };
   if (WebSocket === undefined) {
-    const sentence =
-      'There is no global WebSocket (Node has one from version 22 on); pass createSocket.';
-    return Promise.reject(new BrokerError('NETWORK_EXCEPTION', sentence));
+    return Promise.reject(new BrokerError('NETWORK_EXCEPTION', NO_WEB_SOCKET));
   }
   return openStandardWebSocket(WebSocket, url, signal);
 };

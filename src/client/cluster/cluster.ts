@@ -19,12 +19,18 @@ import { startPauseTolerantTimer } from '../../platform/pause-tolerant-timer.ts'
 import type { Clock } from '../../platform/clock.ts';
 import type { ClientPlatform } from '../platform-interface.ts';
 import { type Deferred, deferred } from '../deferred.ts';
-import { KafkaJSConnectionError, KafkaJSError, KafkaJSSASLAuthenticationError } from '../errors.ts';
+import {
+  KafkaJSConnectionError,
+  KafkaJSError,
+  KafkaJSNonRetriableError,
+  KafkaJSSASLAuthenticationError,
+} from '../errors.ts';
 import { toKafkaJSError } from '../error-mapping.ts';
 import {
   type FlotillaConnection,
   hasLogin,
   NEXT_BROKER_MS,
+  NO_WEB_SOCKET,
   openAnyConnection,
 } from '../connection/open-connection.ts';
 import {
@@ -633,6 +639,7 @@ export class Cluster {
     } catch (error) {
       if (isLoginRejected(error)) throw toKafkaJSError(error);
       const { message } = error as Error;
+      if (message.includes(NO_WEB_SOCKET)) throw new KafkaJSNonRetriableError(NO_WEB_SOCKET);
       const isKafkaPort = urls.some((url) => url.endsWith(':9092'));
       const hint = isKafkaPort && !message.includes('http.port') ? KAFKA_PORT_HINT : '';
       throw new KafkaJSConnectionError(message + hint, { broker: urls.join(','), cause: error });
