@@ -3,6 +3,7 @@
  * in docs/reference/kafka-errors.md, with what helps.
  */
 import type { Role } from './commands.ts';
+import type { Problem } from './workload.ts';
 
 interface ClientLimit {
   readonly library: RegExp;
@@ -20,7 +21,7 @@ const failedEnd = (fault: RegExp, cause: string): ClientLimit => ({
   text: new RegExp(`^(stopped|reported transaction \\d+ as aborted).*(${cause})`, 's'),
 });
 
-export const CLIENT_LIMITS: readonly ClientLimit[] = [
+const CLIENT_LIMITS: readonly ClientLimit[] = [
   failedEnd(/^(isolated|cannot)/, 'Response EndTxn'),
   failedEnd(/^rolling-restart/, 'Closed connection|Connection error|Not connected'),
   failedEnd(/./, 'Connection timeout|KafkaJSLockTimeout'),
@@ -31,4 +32,22 @@ export const CLIENT_LIMITS: readonly ClientLimit[] = [
     fault: /^(isolated|cannot)/,
     text: /^(had a gap|stalled during the fault)/,
   },
+  // Its default transaction timeout is shorter than the faults.
+  { library: /^platformatic$/, role: 'transact', fault: /./, text: /^stopped.*newer producer/ },
+  // The default of acks=1 loses records with their leader, and autocommit skips some with a stream.
+  { library: /^platformatic$/, role: 'consume', fault: /./, text: /^did not read/ },
 ];
+
+export function detailsOf({ client, text }: Problem): string {
+  return [text, ...client.history.log].join('\n    ');
+}
+
+export function isClientLimit(fault: string, problem: Problem): boolean {
+  return CLIENT_LIMITS.some(
+    (limit) =>
+      limit.library.test(problem.client.library) &&
+      limit.fault.test(fault) &&
+      limit.role === problem.client.role &&
+      limit.text.test(detailsOf(problem)),
+  );
+}

@@ -18,6 +18,13 @@ const likeKafkajs = (name: string): Library => ({
   name,
   command: async () => [...node('kafkajs-probe.ts'), name],
 });
+const platformatic = (name: string, ...flags: string[]): Library => ({
+  name,
+  command: async () => {
+    const paths = platformaticPaths();
+    return [paths.node, inFolder('platformatic-probe.ts'), paths.entry, ...flags];
+  },
+});
 
 export const LIBRARIES: readonly Library[] = [
   { ...likeKafkajs('flotilla'), usesWebSocket: true },
@@ -45,11 +52,6 @@ export const LIBRARIES: readonly Library[] = [
     ],
   },
   { name: 'franz-go', command: async () => [await builtGoProgram('franz-probe')] },
-  {
-    name: 'platformatic',
-    command: async () => {
-      const paths = platformaticPaths();
-      return [paths.node, inFolder('platformatic-probe.ts'), paths.entry];
-    },
-  },
+  platformatic('platformatic'),
+  platformatic('platformatic-tuned', '--tuned'),
 ];

@@ -6,7 +6,7 @@ import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { NETWORK_PROGRAMS } from '../../support/broker-network.ts';
 import { inNamespaces, missingPrograms } from '../../support/namespaces.ts';
-import { CLIENT_LIMITS } from './client-limits.ts';
+import { detailsOf, isClientLimit } from './client-limits.ts';
 import { FAULTS, SHORT_FAULTS } from './faults.ts';
 import { LIBRARIES, type Library } from './libraries.ts';
 import { startTestBed } from './test-bed.ts';
@@ -36,16 +36,8 @@ interface Options {
 }
 
 /** Prints the problems of one library, and returns its cell of the table. */
-function report(fault: string, { library, clients }: Workload, trial: Trial): string {
-  const detailsOf = ({ client, text }: Problem) => [text, ...client.history.log].join('\n    ');
-  const isLimit = (problem: Problem): boolean =>
-    CLIENT_LIMITS.some(
-      (limit) =>
-        limit.library.test(library.name) &&
-        limit.fault.test(fault) &&
-        limit.role === problem.client.role &&
-        limit.text.test(detailsOf(problem)),
-    );
+function report(fault: string, { clients }: Workload, trial: Trial): string {
+  const isLimit = (problem: Problem): boolean => isClientLimit(fault, problem);
   const problems = trial.problems.filter(({ client }) => clients.includes(client));
   for (const problem of problems) {
     const where = problem.client.clientId;

@@ -1,4 +1,7 @@
-/** The probe (see probe.ts) for @platformatic/kafka. Its argument is the path of the library. */
+/**
+ * The probe (see probe.ts) for @platformatic/kafka. Its first argument is the path of the library.
+ * With `--tuned`, it has the settings that the manual recommends against the limits of the defaults.
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
   PARTITIONS,
@@ -14,6 +17,8 @@ const { Consumer, Producer } = (await import(
   process.argv[2]!
 )) as typeof import('@platformatic/kafka');
 
+const IS_TUNED = process.argv.includes('--tuned');
+
 function optionsOf({ clientId, brokers, username, password }: Command) {
   const sasl = { mechanism: 'SCRAM-SHA-256', username, password } as const;
   return { clientId, bootstrapBrokers: brokers, sasl };
@@ -23,8 +28,9 @@ const produce: Run = async (command, report) => {
   const { clientId, topic } = command;
   const producer = new Producer(optionsOf(command));
   // With the default of acks=1, a change of leader may lose an acknowledged record.
+  const options = IS_TUNED ? { acks: -1 } : {};
   const send = (partition: number, value: string): Promise<void> =>
-    producer.send({ acks: -1, messages: [{ topic, partition, value: Buffer.from(value) }] }).then(
+    producer.send({ ...options, messages: [{ topic, partition, value: Buffer.from(value) }] }).then(
       () => report('acked', partition, value),
       (error: unknown) => report(/failed \d+ times/.test(String(error)) ? 'log' : 'failed', error),
     );
@@ -35,7 +41,8 @@ const consume: Run = async (command, report) => {
   const consumer = new Consumer({ ...optionsOf(command), groupId: command.clientId });
   consumer.on('error', (error: unknown) => report('stopped', error));
   // Autocommit also covers the records that a failed stream has not delivered.
-  const from = { mode: 'committed', fallbackMode: 'earliest', autocommit: false } as const;
+  const options = IS_TUNED ? { autocommit: false } : {};
+  const from = { mode: 'committed', fallbackMode: 'earliest', ...options } as const;
   const open = async () => {
     // After a failed join, `consume` takes the member id as proof of membership.
     if (consumer.memberId !== null && consumer.topics.current.length > 0)
@@ -46,7 +53,7 @@ const consume: Run = async (command, report) => {
   await untilDone(async () => {
     for await (const message of await open()) {
       report('read', message.partition, message.value);
-      if (message.offset % 20n === 0n) await message.commit();
+      if (IS_TUNED && message.offset % 20n === 0n) await message.commit();
     }
   }, report);
 };
@@ -54,7 +61,7 @@ const consume: Run = async (command, report) => {
 const transact: Run = async (command, report) => {
   const { clientId: transactionalId, topic } = command;
   // By default, a transaction times out after five seconds, which fences the producer for good.
-  const options = { idempotent: true, transactionalId, timeout: 60_000 };
+  const options = { idempotent: true, transactionalId, ...(IS_TUNED && { timeout: 60_000 }) };
   const producer = new Producer({ ...optionsOf(command), ...options });
   await repeat(async (count) => {
     const value = Buffer.from(String(count));

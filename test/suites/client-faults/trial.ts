@@ -1,5 +1,6 @@
 /** Runs one fault against the clients of several libraries. */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { isClientLimit } from './client-limits.ts';
 import { ROLES } from './commands.ts';
 import { FAULTS, type Brokers } from './faults.ts';
 import { NODE_IDS, type TestBed } from './test-bed.ts';
@@ -10,6 +11,8 @@ export const GAP_MS_MAX = 15_000;
 export const CUT_MS = 25_000;
 /** Only ends a wait for a client that hangs. */
 const WAIT_MS_MAX = 120_000;
+/** Records that a client's own settings have lost never arrive, so the wait for them is shorter. */
+const LOST_MS = 10_000;
 const EARLY_MS = 700;
 const LATE_MS = 4000;
 
@@ -44,8 +47,11 @@ export class Trial {
     await this.waitForProgress(this.clients, 'after the repair', limitMs);
     for (const workload of workloads) workload.startOnNewTopic('consume', brokers[2]);
     const checks = workloads.map((workload) => workload.checker());
-    await this.waitUntilNone(limitMs, async () =>
-      (await Promise.all(checks.map((check) => check()))).flat(),
+    const lostMs = Date.now() + LOST_MS;
+    await this.waitUntilNone(
+      limitMs,
+      async () => (await Promise.all(checks.map((check) => check()))).flat(),
+      (problem) => Date.now() > lostMs && isClientLimit(fault, problem),
     );
     for (const client of this.clients) {
       const { stoppedBecause, failures } = client.history;
@@ -106,11 +112,17 @@ export class Trial {
   }
 
   /** Does not wait for a client that has stopped or stalled. */
-  private async waitUntilNone(limitMs: number, find: () => Promise<Problem[]>): Promise<void> {
+  private async waitUntilNone(
+    limitMs: number,
+    find: () => Promise<Problem[]>,
+    isFinal?: (problem: Problem) => boolean,
+  ): Promise<void> {
     const endMs = Date.now() + limitMs;
     const stalled = this.problems.filter(({ text }) => text === 'stalled after the repair');
-    const mayPass = ({ client }: Problem): boolean =>
-      isAlive(client) && !stalled.some((one) => one.client === client);
+    const mayPass = (problem: Problem): boolean =>
+      isAlive(problem.client) &&
+      !isFinal?.(problem) &&
+      !stalled.some((one) => one.client === problem.client);
     while ((await find()).some(mayPass) && Date.now() < endMs) await sleep(300);
     this.problems.push(...(await find()));
   }

@@ -10,6 +10,7 @@ import { Probe } from './probe.ts';
 import { NODE_IDS, PASSWORD, PREFIX, type TestBed, type User } from './test-bed.ts';
 
 export interface Client {
+  readonly library: string;
   readonly clientId: string;
   readonly role: Role;
   readonly topic: string;
@@ -107,11 +108,11 @@ export class Workload implements Disposable {
     };
   }
 
-  private add(client: Omit<Client, 'history'>, first: number, username: User): void {
+  private add(client: Omit<Client, 'library' | 'history'>, first: number, username: User): void {
     const all = this.library.usesWebSocket ? this.bed.loginUrls : this.bed.cluster.kafkaAddresses;
     const brokers = [...all.slice(first - 1), ...all.slice(0, first - 1)];
     const history = this.probe.start({ ...client, brokers, username, password: PASSWORD });
-    this.clients.push({ ...client, history });
+    this.clients.push({ ...client, library: this.library.name, history });
   }
 
   /**
