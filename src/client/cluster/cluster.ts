@@ -125,7 +125,7 @@ const ROUND_MS_MAX = 8000;
  */
 const SAME_BROKER_MS = 1000;
 /**
- * How long the other brokers have to respond before the client falls back on those that it has
+ * How long the other brokers have to respond before the client falls back on one that it has
  * left. A broker that is cut off is idle, so it would otherwise respond first.
  */
 const ISOLATED_BROKER_MS = 3000;
@@ -604,9 +604,8 @@ export class Cluster {
     const { roundMs } = this;
     const timeOut = (reason: string): void =>
       round.abort(new BrokerError('NETWORK_EXCEPTION', reason));
-    const firstAvoided = urls.findIndex((url) => this.brokers.isAvoided(url));
     const delaysMs = urls.map((url, at): number => {
-      const isFallback = url === this.isolated || (this.isolated && at === firstAvoided);
+      const isFallback = this.isolated !== undefined && this.brokers.isAvoided(url);
       return at === 0 ? 0 : isFallback ? ISOLATED_BROKER_MS : NEXT_BROKER_MS;
     });
     // Extend the timeout to give the last broker its full time.

@@ -396,6 +396,26 @@ describe('while brokers 1 and 2 have no link, and broker 3 is slow to respond', 
       expect(await brokersUsed(world)).toEqual([1, 2, 3]);
     }));
 
+  it('a client goes to broker 3 although it has recently left that one too', () =>
+    ClientWorld.run({ partitions: 3 }, async (world) => {
+      const { network } = world.simulation;
+      const consumer = world.kafkaOn(3).consumer();
+      const usesThird = async () =>
+        JSON.stringify((await consumer.status().next()).value).includes(hostOf(3));
+      await consumer.connect();
+      await consumer.subscribe({ topic: TOPIC });
+      await consumer.run({ eachMessage: async () => undefined });
+      for (const id of [1, 2]) network.partition(hostOf(3), hostOf(id));
+      await world.pause(10_000);
+      network.heal();
+      await world.pause(5000);
+      expect(await usesThird()).toBe(false);
+      network.link('client', hostOf(3)).latencyUs = [200_000, 200_000];
+      network.partition(hostOf(1), hostOf(2));
+      await world.pause(15_000);
+      expect(await usesThird()).toBe(true);
+    }));
+
   it('a client that cannot reach broker 3 still tries broker 2', () =>
     ClientWorld.run({ partitions: 3 }, async (world) => {
       world.simulation.network.partition('client', hostOf(3));
