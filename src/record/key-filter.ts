@@ -3,7 +3,13 @@
  * the batch keeps its offset range.
  */
 import { MalformedBytes } from '../base/byte-reader.ts';
-import { BATCH_HEADER_BYTES, recordsCountAt, replaceRecords } from './batch-header.ts';
+import {
+  attributesAt,
+  BATCH_HEADER_BYTES,
+  COMPRESSION_MASK,
+  recordsCountAt,
+  replaceRecords,
+} from './batch-header.ts';
 import { TooManyBytes } from './compression.ts';
 import { DECOMPRESSED_BYTES_MAX, openRecords } from './batch-cursor.ts';
 import { BrokerError } from '../model/errors.ts';
@@ -32,6 +38,9 @@ export type BatchKeys = Pick<RecordPositions, 'bytes' | 'keyStarts' | 'keyLength
  * any remaining batches are left for the next fetch.
  */
 export const PLAIN_BYTES_MAX = 16 * 1024 * 1024;
+
+/** Parsing a batch of this size again costs less than allocating its positions. */
+const SMALL_BATCH_BYTES = 4096;
 
 /**
  * Caches where each record lies within a batch. Thousands of readers may filter the same batch by
@@ -96,6 +105,47 @@ export function keysIn(batchBytes: Uint8Array): BatchKeys | undefined {
   } catch {
     return undefined;
   }
+}
+
+export interface KeyVisitor {
+  /** Returns false to stop. */
+  visitKey(bytes: Uint8Array, start: number, length: number): boolean;
+}
+
+/**
+ * Visits the keys that are not null, and returns the batch's uncompressed size. Undefined if the
+ * visitor stopped, or if the batch cannot be decoded.
+ */
+export function visitKeys(batchBytes: Uint8Array, visitor: KeyVisitor): number | undefined {
+  if (isCompressed(batchBytes)) {
+    const keys = keysIn(batchBytes);
+    const isComplete = keys?.keyLengths.every(
+      (length, at) => length < 0 || visitor.visitKey(keys.bytes, keys.keyStarts[at]!, length),
+    );
+    return isComplete ? keys!.bytes.length : undefined;
+  }
+  try {
+    for (const cursor = openRecords(batchBytes, 0); cursor.next();) {
+      const { keyStart, keyLength } = cursor;
+      if (keyLength >= 0 && !visitor.visitKey(batchBytes, keyStart, keyLength)) return undefined;
+    }
+    return batchBytes.length;
+  } catch (error) {
+    if (error instanceof MalformedBytes) return undefined;
+    throw error;
+  }
+}
+
+/** True if a batch has no match, and is small enough to tell without remembering its positions. */
+export function isSmallMiss(batchBytes: Uint8Array, patterns: readonly KeyPattern[]): boolean {
+  if (batchBytes.length > SMALL_BATCH_BYTES || isCompressed(batchBytes)) return false;
+  const visitKey = (bytes: Uint8Array, start: number, length: number): boolean =>
+    !patterns.some((pattern) => matchesKey(bytes, start, length, pattern));
+  return visitKeys(batchBytes, { visitKey }) !== undefined;
+}
+
+function isCompressed(batchBytes: Uint8Array): boolean {
+  return (attributesAt(batchBytes) & COMPRESSION_MASK) !== 0;
 }
 
 function positionsIn(batchBytes: Uint8Array): RecordPositions {

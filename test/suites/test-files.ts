@@ -38,6 +38,7 @@ const SLOW_TESTS: ReadonlySet<string> = new Set([
   'test/unit/client/consumer/random-work.test.ts',
   'test/unit/console/messages/prefill-produce-form.test.ts',
   'test/unit/suites/fuzz/regressions.test.ts',
+  'test/unit/gateway/key-cache.test.ts',
   'test/unit/gateway/watches.test.ts',
   'test/unit/features/groups/state/model.test.ts',
   'test/unit/host/peers/address-discovery.test.ts',

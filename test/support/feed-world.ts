@@ -10,6 +10,7 @@ import { ClientCall } from '../../src/gateway/http/request-handling/client-call.
 import { parseReadOptions } from '../../src/gateway/http/topics/parse-request.ts';
 import { TopicReader } from '../../src/gateway/http/topics/read-records.ts';
 import type { ListenerContext } from '../../src/gateway/ws/client-session.ts';
+import type { KeyCacheOptions } from '../../src/gateway/key-filters/key-cache.ts';
 import { FanOut } from '../../src/gateway/ws/fan-out.ts';
 import { Allowance } from '../../src/gateway/ws/limits.ts';
 import type { SessionModules } from '../../src/gateway/ws/session.ts';
@@ -75,7 +76,7 @@ interface WorldOptions {
   readonly partitions?: number;
   readonly configs?: Record<string, string>;
   readonly settings?: Record<string, number>;
-  readonly keyCacheBytes?: number | undefined;
+  readonly keyCache?: KeyCacheOptions;
   readonly subscriptionsMax?: number;
 }
 
@@ -213,7 +214,7 @@ export class FeedWorld implements World {
     const modules: SessionModules = {
       ...usual,
       metadataCaughtUp: () => broker.own.metadataCaughtUp(),
-      fanOut: new FanOut(broker, clock, options.keyCacheBytes),
+      fanOut: new FanOut(broker, clock, options.keyCache),
       allowance: new Allowance(options.subscriptionsMax ?? 100_000),
       authentication: acceptTokens(clock),
       authorizer: refuseWhileSet(this),

@@ -5,6 +5,7 @@ import { baseOffsetAt, lastOffsetDeltaAt, recordsCountAt } from '../../record/ba
 import { TooManyBytes } from '../../record/compression.ts';
 import {
   everyKey,
+  isSmallMiss,
   keepRecords,
   PLAIN_BYTES_MAX,
   plainBytesOf,
@@ -53,6 +54,7 @@ export function keepKeys(
   let plainBytes = 0;
   for (const batch of batches) {
     if (plainBytes >= PLAIN_BYTES_MAX) break;
+    if (batch !== batches.at(-1) && isSmallMiss(batch, patterns)) continue;
     try {
       if (kept.length > 0 && recordsCountAt(kept.at(-1)!) === 0) kept.pop();
       kept.push(keepRecords(batch, patterns));

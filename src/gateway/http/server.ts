@@ -372,6 +372,10 @@ function createGateway(
     clock,
     logger,
     meter: createSessionMeter(meter),
+    searchedRecords: meter.counter(
+      'flotilla_key_search_records_total',
+      'Records that readers with a key filter had to search, because the key cache lacked them. If it grows with every page load, raise `key.cache.max.bytes`.',
+    ),
     limits,
     ...shared,
     serverVersion,

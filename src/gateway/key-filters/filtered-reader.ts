@@ -1,19 +1,21 @@
 /**
  * Fetches for one subscription that wants only some keys, and avoids the batches that have none of
  * them. At the log end, its long poll waits in the partition's tail, without a time limit. Behind
- * the log end, it skips what the key cache rules out. Its results still have to be filtered.
+ * the log end, it skips what the key cache rules out, and shares the scan of the rest. Its results
+ * still have to be filtered.
  */
 import type { FetchRequest, FetchResult } from '../../api/broker-api.ts';
 import { refusalOf, topicOf, type Access } from '../../broker/access-control/authorizer-types.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { Term } from '../../model/ids.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
+import { isCutShort, sizeOf } from '../../partition/reader.ts';
 import { baseOffsetAt, leaderEpochAt } from '../../record/batch-header.ts';
 import { emptyBatchBefore } from '../../record/empty-batches.ts';
 import type { KeyPattern } from '../../record/key-filter.ts';
 import { endOffsetOf } from '../../storage/reading/find-timestamp.ts';
 import type { FetchReceiver, FetchSource } from '../shared-fetches.ts';
-import type { KeySearch } from './key-cache.ts';
+import type { KeySearch } from './cached-log.ts';
 import {
   PartitionTail,
   tailName,
@@ -21,6 +23,7 @@ import {
   type WaitingReader,
 } from './partition-tail.ts';
 import { areSamePatterns, wantedPatterns } from './patterns.ts';
+import type { Scan, ScanningReader } from './shared-scans.ts';
 
 export interface ReaderOptions {
   readonly tp: TopicPartition;
@@ -30,7 +33,7 @@ export interface ReaderOptions {
   readonly mayCommit: boolean;
 }
 
-export class FilteredReader implements FetchSource, WaitingReader {
+export class FilteredReader implements FetchSource, ScanningReader, WaitingReader {
   readonly options: ReaderOptions;
   request!: FetchRequest;
   patterns: readonly KeyPattern[] = [];
@@ -47,6 +50,8 @@ export class FilteredReader implements FetchSource, WaitingReader {
   private scanned: FetchRequest | undefined;
   /** The client may be waiting to reach this offset. */
   private awaitedOffset = 0;
+  /** Of the last fetch that returned batches. */
+  private offsetsPerByte = 0;
   /** The error for the next fetch, if the last one reported progress in its place. */
   private failure: { readonly error: unknown; readonly dueMs: number } | undefined;
 
@@ -117,7 +122,7 @@ export class FilteredReader implements FetchSource, WaitingReader {
   }
 
   tailFailed(error: unknown, dueMs: number, progress: FetchResult | undefined): void {
-    if (isAboutPosition(error)) return this.read();
+    if (isAboutPosition(error)) return void this.read();
     if (!progress || refusalOf(this.access, 'read', topicOf(this.options.tp))) {
       return this.fail(error, dueMs);
     }
@@ -126,15 +131,25 @@ export class FilteredReader implements FetchSource, WaitingReader {
     this.complete(progress);
   }
 
-  read(): void {
-    if (this.receiver === undefined) return;
+  read(mayWait = true): Scan | undefined {
+    if (this.receiver === undefined) return undefined;
     const { request, scanned } = this;
+    const { cache, scans } = this.modules;
     const from = scanned ? skipTo(request, scanned.offset, scanned.lastFetchedEpoch!) : request;
-    const search = this.isFiltered ? this.modules.cache.search(from, this.patterns) : undefined;
-    if (search === undefined || !continues(from, search)) return this.send(from, from, search);
-    const start = search.matches[0]?.start ?? search.end;
-    const next = start > from.offset ? skipTo(from, start, search.epoch) : from;
-    this.send(from, { ...next, bytesMax: search.bytesMax }, search);
+    const search = this.isFiltered ? cache.search(from, this.patterns) : undefined;
+    const next = search && continues(from, search) ? nextFetch(from, search) : from;
+    const cachedEnd = search?.isExhausted === false ? Infinity : (search?.end ?? from.offset);
+    // The response to a subscribe request waits for the first read, so that read takes no turn.
+    const isSearch = this.isFiltered && request.waitMsMax === 0 && this.leaderEpoch !== undefined;
+    if (next.offset < cachedEnd || !isSearch || !mayWait || !cache.isEnabled) {
+      this.send(from, next, cachedEnd);
+      return undefined;
+    }
+    const running = scans.find(next);
+    const scan = running ?? scans.start(next, next.bytesMax * this.offsetsPerByte);
+    if (running) running.waiting.add(this);
+    else this.send(from, next, cachedEnd, scan);
+    return scan;
   }
 
   private findTail(): PartitionTail | undefined {
@@ -148,8 +163,8 @@ export class FilteredReader implements FetchSource, WaitingReader {
   }
 
   /** Fetches `sent`, which starts after `from` if the cache has ruled out the offsets between. */
-  private send(from: FetchRequest, sent: FetchRequest, search?: KeySearch): void {
-    const { source, cache, clock } = this.modules;
+  private send(from: FetchRequest, sent: FetchRequest, cachedEnd = 0, scan?: Scan): void {
+    const { source, cache, clock, scans } = this.modules;
     const { request } = this;
     const dueMs = clock.monotonic() + sent.waitMsMax;
     const usesCache = sent.offset > from.offset;
@@ -157,11 +172,12 @@ export class FilteredReader implements FetchSource, WaitingReader {
     source.fetch(sent, {
       decodesBatches: true,
       fetched: (result, listedOffset = 0) => {
+        const search = this.isFiltered ? this.remember(sent, result, cachedEnd) : undefined;
+        if (scan) scans.end(scan, result.batches.length > 0 && isCutShort(result, sent));
         if (this.receiver === undefined) return;
         if (this.leaderEpoch === undefined) this.awaitOffset(listedOffset);
         // The reader must learn of deleted records, as it would without the cache.
         if (usesCache && from.offset < result.logStartOffset) return this.send(from, from);
-        cache.add(sent, result.batches);
         let batches = search ? withoutMisses(result.batches, search) : result.batches;
         if (skips && batches.length === 0) {
           batches = [emptyBatchBefore(sent.offset, sent.lastFetchedEpoch!)];
@@ -169,6 +185,7 @@ export class FilteredReader implements FetchSource, WaitingReader {
         this.complete({ ...result, batches });
       },
       failed: (error) => {
+        if (scan) scans.end(scan, false);
         if (!skips || !isAboutPosition(error)) return this.fail(error, dueMs);
         if (!usesCache) this.scanned = undefined;
         else if (sent.offset >= (error.logRange?.startOffset ?? 0)) cache.forget(sent);
@@ -176,6 +193,14 @@ export class FilteredReader implements FetchSource, WaitingReader {
         this.send(earlier, earlier);
       },
     });
+  }
+
+  private remember(sent: FetchRequest, { batches }: FetchResult, cachedEnd: number) {
+    const { modules, patterns } = this;
+    const last = batches.at(-1);
+    if (last) this.offsetsPerByte = (endOffsetOf(last) - sent.offset) / sizeOf(batches);
+    modules.cache.countSearched(batches, cachedEnd);
+    return modules.cache.add(sent, batches, { patterns, isNew: this.leaderEpoch === undefined });
   }
 
   private fail(error: unknown, dueMs: number): void {
@@ -189,6 +214,11 @@ export class FilteredReader implements FetchSource, WaitingReader {
     this.tail?.remove(this);
     return receiver;
   }
+}
+
+function nextFetch(from: FetchRequest, { matches, end, epoch, bytesMax }: KeySearch): FetchRequest {
+  const start = matches[0]?.start ?? end;
+  return { ...(start > from.offset ? skipTo(from, start, epoch) : from), bytesMax };
 }
 
 /** The fetch does not wait, because the skipped offsets are already progress to report. */

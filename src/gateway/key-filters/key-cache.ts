@@ -1,110 +1,115 @@
 /**
- * Remembers the keys of the batches that filtered readers have read, so that the next reader
- * fetches and decodes only the batches that it wants. The oldest blocks are evicted first.
- *
- * Committed records change in two ways. Compaction removes some, which only causes a needless read.
- * A recovery may truncate the log. A search therefore stays within one leader epoch, and the reader
- * sends that epoch with its next fetch, which the leader rejects if its log differs.
+ * Remembers where the keys are in the batches that filtered readers have read, so that the next
+ * reader fetches and decodes only what it wants. This class decides what stays in memory.
  */
 import type { BrokerApi, FetchRequest } from '../../api/broker-api.ts';
-import { term, type Term, type Uuid } from '../../model/ids.ts';
+import { SETTINGS } from '../../config/settings.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
-import { leaderEpochAt } from '../../record/batch-header.ts';
-import { keysIn, PLAIN_BYTES_MAX, type KeyPattern } from '../../record/key-filter.ts';
+import type { Counter } from '../../platform/metrics.ts';
+import { recordsCountAt } from '../../record/batch-header.ts';
+import type { KeyPattern } from '../../record/key-filter.ts';
 import { endOffsetOf } from '../../storage/reading/find-timestamp.ts';
-import { KeyBlock } from './key-block.ts';
+import { CachedLog, type CacheMemory, type KeySearch } from './cached-log.ts';
+import { BLOCK_LIMITS, type BlockLimits } from './key-block.ts';
 
-/** What the cache knows about the offsets from that of a fetch up to `end`. */
-export interface KeySearch {
-  readonly epoch: Term;
-  readonly end: number;
-  /** The offset ranges that may hold a wanted key, in order. */
-  readonly matches: readonly { readonly start: number; readonly end: number }[];
-  /** How much to read at the first match, or at `end` if there is none. */
-  readonly bytesMax: number;
-}
-
-/** One partition, as readers of one isolation level see it. */
-interface CachedLog {
-  readonly name: string;
-  readonly topic: string;
-  readonly topicId: Uuid | undefined;
-  /** Sorted by start offset. They may have gaps between them, and may overlap by a batch. */
-  readonly blocks: KeyBlock[];
-  usedAtMs: number;
-}
-
-/** One search compares at most about this many bytes of keys, so that it cannot block the broker. */
-const SEARCH_BYTES_MAX = 1024 * 1024;
+/** Reading more than this between two matches costs more than another fetch. */
+const GAP_BYTES_MAX = 128 * 1024;
 const EXPIRY_CHECK_MS = 60_000;
 const UNUSED_MS_MAX = 3_600_000;
 
+export interface KeyCacheOptions {
+  readonly bytesMax?: number | undefined;
+  readonly limits?: BlockLimits | undefined;
+  /** Counts the records that readers had to fetch and search, because the cache lacked them. */
+  readonly searched?: Counter | undefined;
+}
+
 export class KeyCache {
-  bytes = 0;
   private readonly broker: Pick<BrokerApi, 'describeTopics'>;
   private readonly clock: Clock;
   private bytesMax: number;
+  private readonly memory: CacheMemory;
+  /** By `logName`. */
   private readonly logs = new Map<string, CachedLog>();
-  /** Oldest first. */
-  private readonly blocks = new Map<KeyBlock, CachedLog>();
+  private readonly searched: Counter | undefined;
+  private readonly counted = new WeakSet<readonly Uint8Array[]>();
   private timer: Timer | undefined;
 
-  constructor(broker: Pick<BrokerApi, 'describeTopics'>, clock: Clock, bytesMax: number) {
+  constructor(
+    broker: Pick<BrokerApi, 'describeTopics'>,
+    clock: Clock,
+    {
+      bytesMax = SETTINGS['key.cache.max.bytes'].default,
+      limits = BLOCK_LIMITS,
+      searched,
+    }: KeyCacheOptions,
+  ) {
+    this.searched = searched;
     this.broker = broker;
     this.clock = clock;
     this.bytesMax = bytesMax;
+    this.memory = { bytes: 0, limits, reducible: new Map() };
   }
 
-  /** `batches` must be the unfiltered result of `request`, or its beginning. */
-  add(request: FetchRequest, batches: readonly Uint8Array[]): void {
-    if (this.bytesMax === 0 || batches.length === 0) return;
+  get bytes(): number {
+    return this.memory.bytes;
+  }
+
+  get isEnabled(): boolean {
+    return this.bytesMax > 0;
+  }
+
+  /** Adds the unfiltered result of a reader's `request`, and searches it. */
+  add(
+    request: FetchRequest,
+    batches: readonly Uint8Array[],
+    { patterns, isNew }: { readonly patterns: readonly KeyPattern[]; readonly isNew: boolean },
+  ): KeySearch | undefined {
+    if (!this.isEnabled) return undefined;
     const log = this.use(request) ?? this.open(request);
-    let start = request.offset;
-    let plainBytes = 0;
-    for (const batch of batches) {
-      if (plainBytes >= PLAIN_BYTES_MAX) break;
-      plainBytes += this.append(log, start, batch);
-      start = endOffsetOf(batch);
-    }
-    if (this.bytes > this.bytesMax) this.evict();
+    log.countReader(patterns, isNew);
+    log.append(request.offset, batches, patterns);
+    const search = batches.length > 1 ? log.search(request, patterns, Infinity) : undefined;
+    this.evict();
+    return search;
   }
 
-  /** Looks for as many matches as one fetch can return. Undefined if the offset is not cached. */
+  /** Adds the unfiltered result of a tail's `request`, or its beginning. */
+  extend(request: FetchRequest, batches: readonly Uint8Array[]): void {
+    if (!this.isEnabled || batches.length === 0) return;
+    (this.use(request) ?? this.open(request)).append(request.offset, batches, []);
+    this.evict();
+  }
+
+  /** Looks for as many matches as one fetch should return. Undefined if the offset is not cached. */
   search(request: FetchRequest, patterns: readonly KeyPattern[]): KeySearch | undefined {
-    const blocks = this.use(request)?.blocks ?? [];
-    let end = request.offset;
-    let block = blockWith(blocks, end);
-    if (block === undefined) return undefined;
-    const { epoch } = block;
-    const matches: { start: number; end: number }[] = [];
-    let [searchedBytes, readBytes, usefulBytes] = [0, 0, 1];
-    for (; block?.epoch === epoch; block = blockWith(blocks, end)) {
-      for (let entry = 0; entry < block.size; entry = block.entryAfter(entry)) {
-        if (block.endOffsetAt(entry) <= end) continue;
-        if (readBytes >= request.bytesMax || searchedBytes >= SEARCH_BYTES_MAX) {
-          return { epoch, end, matches, bytesMax: Math.min(usefulBytes, request.bytesMax) };
-        }
-        const start = end;
-        end = block.endOffsetAt(entry);
-        searchedBytes += (block.entryAfter(entry) - entry) * Math.max(patterns.length, 1);
-        const isMatch = block.matchesAt(entry, patterns);
-        if (isMatch) matches.push({ start, end });
-        if (matches.length > 0) readBytes += block.batchBytesAt(entry);
-        if (isMatch) usefulBytes = readBytes;
-      }
-    }
-    return { epoch, end, matches, bytesMax: request.bytesMax };
+    const log = this.use(request);
+    if (log === undefined) return undefined;
+    log.searchedAtMs = log.usedAtMs;
+    const search = log.search(request, patterns, GAP_BYTES_MAX);
+    this.evict();
+    return search;
+  }
+
+  /** Counts the records from the offset `cachedEnd` on, once for all readers that shared the fetch. */
+  countSearched(batches: readonly Uint8Array[], cachedEnd: number): void {
+    if (this.counted.has(batches)) return;
+    let records = 0;
+    for (const batch of batches)
+      if (endOffsetOf(batch) > cachedEnd) records += recordsCountAt(batch);
+    if (records === 0) return;
+    this.counted.add(batches);
+    this.searched?.add(records);
   }
 
   forget(request: FetchRequest): void {
-    const log = this.use(request);
-    if (log) this.drop(log);
+    this.drop(logName(request));
   }
 
   stop(): void {
     this.bytesMax = 0;
     this.timer?.cancel();
-    this.evict();
+    for (const name of this.logs.keys()) this.drop(name);
   }
 
   private use(request: FetchRequest): CachedLog | undefined {
@@ -114,49 +119,36 @@ export class KeyCache {
   }
 
   private open(request: FetchRequest): CachedLog {
-    const { topic, topicId } = request;
-    const name = logName(request);
-    const log = { name, topic, topicId, blocks: [], usedAtMs: this.clock.monotonic() };
-    this.logs.set(name, log);
+    const log = new CachedLog(request, this.memory);
+    log.usedAtMs = log.searchedAtMs = this.clock.monotonic();
+    this.logs.set(logName(request), log);
     this.scheduleExpiry();
     return log;
   }
 
-  /** Adds the first batch from offset `start` on. Returns the number of bytes that it decoded. */
-  private append(log: CachedLog, start: number, batch: Uint8Array): number {
-    const [end, epoch] = [endOffsetOf(batch), term(leaderEpochAt(batch))];
-    const index = lastStartingBy(log.blocks, start);
-    let block = log.blocks[index];
-    if (block !== undefined && block.end >= end) return 0;
-    if (block === undefined || block.end < start || block.epoch !== epoch || block.isFull) {
-      block = new KeyBlock(start, epoch);
-      log.blocks.splice(index + 1, 0, block);
-      this.blocks.set(block, log);
-    }
-    const keys = keysIn(batch);
-    this.bytes -= block.memoryBytes;
-    block.append(end, batch.length, keys);
-    this.bytes += block.memoryBytes;
-    return keys?.bytes.length ?? PLAIN_BYTES_MAX;
-  }
-
+  /** First frees what no recent reader would miss. */
   private evict(): void {
-    for (const [block, log] of this.blocks) {
-      if (this.bytes <= this.bytesMax) return;
-      this.release(block);
-      log.blocks.splice(log.blocks.indexOf(block), 1);
-      if (log.blocks.length === 0) this.logs.delete(log.name);
+    while (this.bytes > this.bytesMax) {
+      const [reducible] = this.memory.reducible;
+      if (reducible) reducible[1].reduce(reducible[0]);
+      else this.shrinkLeastUseful();
     }
   }
 
-  private drop(log: CachedLog): void {
-    for (const block of log.blocks) this.release(block);
-    this.logs.delete(log.name);
+  /** That is the largest log, weighted by how long nobody has searched it. */
+  private shrinkLeastUseful(): void {
+    const soonMs = this.clock.monotonic() + EXPIRY_CHECK_MS;
+    let [victim, highest] = ['', -1];
+    for (const [name, { bytes, searchedAtMs }] of this.logs) {
+      const weight = bytes * (soonMs - searchedAtMs);
+      if (weight > highest) [victim, highest] = [name, weight];
+    }
+    if (!this.logs.get(victim)!.shrink()) this.drop(victim);
   }
 
-  private release(block: KeyBlock): void {
-    this.blocks.delete(block);
-    this.bytes -= block.memoryBytes;
+  private drop(name: string): void {
+    this.logs.get(name)?.close();
+    this.logs.delete(name);
   }
 
   private scheduleExpiry(): void {
@@ -168,9 +160,9 @@ export class KeyCache {
     const names = new Set(Array.from(this.logs.values(), ({ topic }) => topic));
     const topics = await this.broker.describeTopics([...names], { only: [] }).catch(() => []);
     const ids = new Map(topics.map(({ name, topicId }) => [name, topicId]));
-    for (const log of this.logs.values()) {
+    for (const [name, log] of this.logs) {
       const isDeleted = ids.has(log.topic) && ids.get(log.topic) !== log.topicId;
-      if (isDeleted || this.clock.monotonic() - log.usedAtMs >= UNUSED_MS_MAX) this.drop(log);
+      if (isDeleted || this.clock.monotonic() - log.usedAtMs >= UNUSED_MS_MAX) this.drop(name);
     }
     this.timer = undefined;
     if (this.logs.size > 0) this.scheduleExpiry();
@@ -180,20 +172,4 @@ export class KeyCache {
 /** Fetches with the same name see the same records. */
 export function logName({ topicId, partition, readUncommitted }: FetchRequest): string {
   return `${topicId} ${partition} ${readUncommitted === true}`;
-}
-
-function blockWith(blocks: readonly KeyBlock[], offset: number): KeyBlock | undefined {
-  const block = blocks[lastStartingBy(blocks, offset)];
-  return block !== undefined && offset < block.end ? block : undefined;
-}
-
-/** The index of the last block that starts at or before `offset`, or -1. */
-function lastStartingBy(blocks: readonly KeyBlock[], offset: number): number {
-  let [low, high] = [0, blocks.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (blocks[middle]!.start > offset) high = middle;
-    else low = middle + 1;
-  }
-  return low - 1;
 }

@@ -4,7 +4,7 @@
  */
 import type { BatchKeys, KeyPattern } from '../../record/key-filter.ts';
 
-const FNV_BASIS = 0x811c_9dc5 | 0;
+export const FNV_BASIS = 0x811c_9dc5 | 0;
 const FNV_PRIME = 0x0100_0193;
 /** Hashed after the bytes of an exact key. No byte has this value. */
 const END_OF_KEY = 256;
@@ -61,7 +61,7 @@ function slotOfPattern({ bytes, isExact }: KeyPattern): number {
   return slotOf(isExact ? extend(hash, END_OF_KEY) : hash);
 }
 
-function extend(hash: number, byte: number): number {
+export function extend(hash: number, byte: number): number {
   return Math.imul(hash ^ byte, FNV_PRIME);
 }
 

@@ -16,8 +16,10 @@ import { endOffsetOf } from '../../storage/reading/find-timestamp.ts';
 import type { DeliveryQueue } from '../../platform/delivery-queue.ts';
 import type { ListedOffsets } from '../listed-offsets.ts';
 import type { FetchReceiver, FetchSource } from '../shared-fetches.ts';
-import { logName, type KeyCache, type KeySearch } from './key-cache.ts';
+import type { KeySearch } from './cached-log.ts';
+import { logName, type KeyCache } from './key-cache.ts';
 import { KeyIndex } from './key-index.ts';
+import type { SharedScans } from './shared-scans.ts';
 
 /** What all filtered readers of a gateway share. */
 export interface FilterModules {
@@ -25,6 +27,7 @@ export interface FilterModules {
   readonly clock: Clock;
   readonly deliveries: DeliveryQueue;
   readonly cache: KeyCache;
+  readonly scans: SharedScans;
   readonly listed: ListedOffsets;
   /** By `tailName`. A tail adds and removes itself. */
   readonly tails: Map<string, PartitionTail>;
@@ -122,7 +125,7 @@ export class PartitionTail implements FetchReceiver {
       return this.close((reader) => reader.read());
     }
     const { batches, woken } = this.match(result.batches);
-    cache.add(this.request, batches);
+    cache.extend(this.request, batches);
     // Remove them before the tail advances past their records.
     for (const reader of woken.keys()) this.remove(reader);
     const state = this.advance(result, batches.at(-1));

@@ -3,11 +3,11 @@
  * fetch. It also holds what else the listener's readers share.
  */
 import type { BrokerApi, FetchRequest } from '../../api/broker-api.ts';
-import { SETTINGS } from '../../config/settings.ts';
 import type { Clock } from '../../platform/clock.ts';
 import { DeliveryQueue } from '../../platform/delivery-queue.ts';
-import { KeyCache } from '../key-filters/key-cache.ts';
+import { KeyCache, type KeyCacheOptions } from '../key-filters/key-cache.ts';
 import type { FilterModules } from '../key-filters/partition-tail.ts';
+import { SharedScans } from '../key-filters/shared-scans.ts';
 import { ListedOffsets } from '../listed-offsets.ts';
 import { SearchQueue } from '../search-queue.ts';
 import { fetchInTime, fetchKey, type FetchReceiver, type FetchSource } from '../shared-fetches.ts';
@@ -41,7 +41,7 @@ export class FanOut {
   constructor(
     broker: Pick<BrokerApi, 'fetch' | 'describeTopics'>,
     clock: Clock,
-    keyCacheBytes: number = SETTINGS['key.cache.max.bytes'].default,
+    keyCache: KeyCacheOptions = {},
   ) {
     this.broker = broker;
     this.clock = clock;
@@ -49,12 +49,13 @@ export class FanOut {
     this.timers = new SharedTimers(clock, this.deliveries);
     this.starts = new StartPacer(clock, this.deliveries);
     this.searches = new SearchQueue(clock, this.deliveries);
-    const cache = new KeyCache(broker, clock, keyCacheBytes);
+    const cache = new KeyCache(broker, clock, keyCache);
     this.filters = {
       source: this,
       clock,
       deliveries: this.deliveries,
       cache,
+      scans: new SharedScans(this.searches),
       tails: new Map(),
       listed: new ListedOffsets(),
     };

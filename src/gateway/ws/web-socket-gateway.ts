@@ -9,6 +9,7 @@ import { SETTINGS } from '../../config/settings.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { Principal } from '../../model/principal.ts';
 import { socketGuard, type ConnectionGuard } from '../../platform/connection-guard.ts';
+import type { Counter } from '../../platform/metrics.ts';
 import { SUBPROTOCOL } from '../../protocol/client-frame.ts';
 import { BROKER_PARAMETER, KAFKA_SUBPROTOCOL } from '../../protocol/kafka/web-socket-constants.ts';
 import { AddressLimits, type AddressLimitsOptions } from '../address-limits.ts';
@@ -116,6 +117,7 @@ export type GatewayModules = Omit<
   /** Provides the JSON responses of the HTTP API, so that clients can watch them for changes. */
   readonly viewSource: ViewSource;
   readonly rejections: RejectionLog;
+  readonly searchedRecords?: Counter;
   readonly kafka?: KafkaOverWebSocket;
   readonly loadJsonSockets?: LoadJsonSockets | undefined;
   /** The topic of durable streams, which a JSON socket never creates. */
@@ -159,7 +161,10 @@ export class WebSocketGateway {
       ...(modules.loadJsonSockets ? [JSON_SUBPROTOCOL] : []),
     ];
     this.allowance = new Allowance(limits.subscriptionsOfAllMax);
-    this.fanOut = new FanOut(modules.broker, modules.clock, limits.keyCacheBytesMax);
+    this.fanOut = new FanOut(modules.broker, modules.clock, {
+      bytesMax: limits.keyCacheBytesMax,
+      searched: modules.searchedRecords,
+    });
     this.httpReaders = modules.httpReaders ?? (() => 0);
     this.modules = {
       ...modules,

@@ -17,17 +17,20 @@ function write(world: FeedWorld, topic: string, key: string, partition = 0, byte
 }
 
 function withBacklog(script: (world: FeedWorld) => Promise<void>): Promise<void> {
-  return FeedWorld.run({ brokers: 1, partitions: PARTITIONS, keyCacheBytes: 0 }, async (world) => {
-    await world.cluster
-      .broker(1)
-      .createTopic({ name: 'other', partitionCount: 1, replicationFactor: 1 });
-    await write(world, 'other', 'ann');
-    for (let n = 0; n < 50 * PARTITIONS; n += 1)
-      await write(world, TOPIC, 'bob', n % PARTITIONS, 50_000);
-    await write(world, TOPIC, 'ann');
-    world.gateways.get(1)!.clock.nextTurn = () => world.pause(TURN_MS);
-    await script(world);
-  });
+  return FeedWorld.run(
+    { brokers: 1, partitions: PARTITIONS, keyCache: { bytesMax: 0 } },
+    async (world) => {
+      await world.cluster
+        .broker(1)
+        .createTopic({ name: 'other', partitionCount: 1, replicationFactor: 1 });
+      await write(world, 'other', 'ann');
+      for (let n = 0; n < 50 * PARTITIONS; n += 1)
+        await write(world, TOPIC, 'bob', n % PARTITIONS, 50_000);
+      await write(world, TOPIC, 'ann');
+      world.gateways.get(1)!.clock.nextTurn = () => world.pause(TURN_MS);
+      await script(world);
+    },
+  );
 }
 
 function search(world: FeedWorld, kind: 'client' | 'sse') {

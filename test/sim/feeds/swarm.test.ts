@@ -16,7 +16,7 @@ import {
 } from '../../support/feed-world.ts';
 import { seeded } from '../../support/seeded.ts';
 
-const [FIRST_SEED = 1, LAST_SEED = 3] = process.env['FEED_SEEDS']?.split('..').map(Number) ?? [];
+const [FIRST_SEED = 1, LAST_SEED = 4] = process.env['FEED_SEEDS']?.split('..').map(Number) ?? [];
 const SEEDS = Array.from({ length: LAST_SEED - FIRST_SEED + 1 }, (_, at) => FIRST_SEED + at);
 const ROUNDS = 3;
 const TOKEN_MS = 4000;
@@ -26,6 +26,14 @@ const COMPACTED = {
   'segment.bytes': '4000',
   'min.cleanable.dirty.ratio': '0',
 };
+/** Blocks are sealed after a few batches, and one in eight fingerprints collides. */
+const TINY = { keys: 12, spans: 3, fingerprintBits: 3 };
+const CACHES = [
+  { bytesMax: 0 },
+  { bytesMax: 16_000, limits: TINY },
+  { bytesMax: 40_000, limits: TINY },
+  {},
+];
 
 function matches({ key, keyPrefix }: Keys, record: FeedRecord): boolean {
   if (key !== undefined) return record.key === key;
@@ -230,7 +238,7 @@ test.each(SEEDS)('filtered readers get exactly their records under faults (seed 
     seed,
     brokers: seed % 5 === 0 ? 5 : 3,
     configs: isCompacted ? COMPACTED : {},
-    keyCacheBytes: [0, undefined, 30_000][seed % 3],
+    keyCache: CACHES[(seed + (seed >> 3)) % CACHES.length]!,
   };
   return seeded(seed, `FEED_SEEDS=${seed}..${seed} npm test -- test/sim/feeds/swarm`, () =>
     FeedWorld.run(options, (world) => new Run(world, isCompacted).play()),

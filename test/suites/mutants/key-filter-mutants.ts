@@ -4,6 +4,11 @@ import type { Finder, Mutant, Mutants } from './mutant.ts';
 
 const SWARM: Finder = { kind: 'tests', file: 'sim/feeds/swarm.test.ts' };
 const UNIT: Finder = { kind: 'tests', file: 'unit/gateway/key-filters.test.ts' };
+const cache = (title: string): Finder => ({
+  kind: 'tests',
+  file: 'unit/gateway/key-cache.test.ts',
+  title,
+});
 const readers = (title: string): Finder => ({
   kind: 'tests',
   file: 'sim/feeds/readers.test.ts',
@@ -54,17 +59,48 @@ export const KEY_FILTER_MUTANTS: Mutants = {
   ),
   'key-cache-spans-gap': mutant(
     'the key cache claims offsets between two reads that it has not seen',
-    ['key-cache.ts', ' || block.end < start', ''],
+    ['cached-log.ts', ' && last.end >= start', ''],
     UNIT,
   ),
   'key-cache-spans-epochs': mutant(
     'a reader skips ahead by the key cache although its own position was truncated',
-    ['filtered-reader.ts', ' || !continues(from, search)', ''],
+    ['filtered-reader.ts', ' && continues(from, search)', ''],
     UNIT,
   ),
   'key-cache-hides-trim': mutant(
     'a reader skips deleted offsets by the key cache, and reports no gap',
     ['filtered-reader.ts', 'usesCache && from.offset < result.logStartOffset', 'false'],
     UNIT,
+  ),
+  'fingerprint-first-span': mutant(
+    'a lookup returns only the first span with a fingerprint, which may be a collision',
+    ['key-block.ts', 'at < sorted.length && ', 'at < sorted.length && spans.length === 0 && '],
+    SWARM,
+  ),
+  'fingerprint-cut-missing': mutant(
+    'a block that has given up its keys reports no match for a cut that it lacks',
+    ['key-block.ts', 'if (spans === undefined) return undefined;', 'if (!spans) continue;'],
+    cache('small blocks'),
+  ),
+  'fingerprint-beyond-prefix': mutant(
+    'a prefix is looked up among the fingerprints of a longer part of the keys',
+    ['fingerprints.ts', 'return reachesCut ?', 'return reachesCut || true ?'],
+    cache('small blocks'),
+  ),
+  'seal-drops-last-span': mutant(
+    'sealing a block of the key cache loses its last batches',
+    ['key-block.ts', 'isShort && row < spans', 'isShort'],
+    SWARM,
+  ),
+  'uncached-batch-skipped': mutant(
+    'a batch with too many keys for the cache matches no reader',
+    ['key-block.ts', 'this.endsUnknown ? [this.spans - 1] : []', '[] as number[]'],
+    cache('too many keys'),
+  ),
+  'scan-survives-error': mutant(
+    'readers keep waiting for a shared scan whose fetch has failed',
+    ['filtered-reader.ts', 'if (scan) scans.end(scan, false);', ''],
+    cache('learns of its error'),
+    'stuck-consumer',
   ),
 };

@@ -2,67 +2,18 @@
 // Method: random keys and patterns; filtered reads of an in-memory log with and without the cache.
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import type { FetchRequest, FetchResult } from '../../../src/api/broker-api.ts';
-import { accessOf, ALLOW_ALL } from '../../../src/broker/access-control/authorizer-types.ts';
-import { ConnectionReaders } from '../../../src/gateway/key-filters/connection-readers.ts';
+import type { FetchRequest } from '../../../src/api/broker-api.ts';
 import { KeyIndex } from '../../../src/gateway/key-filters/key-index.ts';
 import { FanOut } from '../../../src/gateway/ws/fan-out.ts';
-import { SubscriptionReads } from '../../../src/gateway/ws/subscription-reads.ts';
-import type { BrokerError } from '../../../src/model/errors.ts';
 import { term } from '../../../src/model/ids.ts';
-import { anonymous } from '../../../src/model/principal.ts';
-import { leaderEpochAt } from '../../../src/record/batch-header.ts';
 import { keysIn } from '../../../src/record/key-filter.ts';
 import { keyedBatchOf } from '../../support/sim-broker.ts';
-import { DEMO, endOf, LogBroker, offsetsOf } from './log-broker.ts';
-import { ManualClock, settle } from './recording-connection.ts';
+import { open, read, setUp } from './filtered-reads.ts';
+import { endOf } from './log-broker.ts';
+import { settle } from './recording-connection.ts';
 
 const KEY = fc.string({ unit: fc.constantFrom('a', 'b'), maxLength: 3 });
 const PATTERN = fc.record({ text: KEY, isExact: fc.boolean() });
-const PRINCIPAL = anonymous({ host: 'client', door: 'http', listener: 'HTTP' });
-
-function open(fanOut: FanOut, key: string) {
-  const readers = new ConnectionReaders(
-    fanOut,
-    accessOf(ALLOW_ALL, () => PRINCIPAL),
-  );
-  const filter = { bytes: Buffer.from(key), isExact: true };
-  const reads = new SubscriptionReads(fanOut, readers, { tp: DEMO, filter, mayCommit: false });
-  const fetch = (request: Partial<FetchRequest>) =>
-    new Promise<FetchResult>((fetched, failed) =>
-      reads.fetch(
-        { ...DEMO, offset: 0, bytesMin: 0, bytesMax: 300, waitMsMax: 0, ...request },
-        { fetched, failed },
-      ),
-    );
-  return { fetch, close: () => reads.close() };
-}
-
-/** Returns the offsets of the key up to the log end, or the error. */
-async function read(fanOut: FanOut, log: LogBroker, key: string, from: Partial<FetchRequest>) {
-  const reader = open(fanOut, key);
-  const offsets: number[] = [];
-  try {
-    for (let at = from; ;) {
-      const { batches } = await reader.fetch({ ...at, topicId: log.topicId });
-      const last = batches.at(-1);
-      if (last === undefined) return offsets;
-      offsets.push(...offsetsOf(batches, at.offset));
-      at = { offset: endOf(last), lastFetchedEpoch: term(leaderEpochAt(last)) };
-    }
-  } catch (error) {
-    const { errorName, logRange } = error as BrokerError;
-    return { errorName, logRange, offsets };
-  } finally {
-    reader.close();
-  }
-}
-
-function setUp(cacheBytes?: number) {
-  const clock = Object.assign(new ManualClock(), { nextTurn: settle });
-  const log = new LogBroker(clock);
-  return { clock, log, fanOut: new FanOut(log.api, clock, cacheBytes) };
-}
 
 it('the index finds the readers with a matching pattern, and none that were deleted', () => {
   const reader = fc.record({ wanted: fc.array(PATTERN, { maxLength: 3 }), stays: fc.boolean() });
@@ -97,18 +48,19 @@ it('a read gives the same with and without the cache, through elections, trims a
       'trim',
       'truncate',
     ),
-    written: KEY,
-    key: KEY,
+    written: KEY.map((key) => `long-key/${key}`),
+    key: PATTERN.map(({ text, isExact }) => `long-key/${text}${isExact ? '' : '*'}`),
     at: fc.nat(),
     resumes: fc.boolean(),
   });
   await fc.assert(
     fc.asyncProperty(
       fc.array(step, { maxLength: 60, size: 'max' }),
-      fc.constantFrom(2000, 1e6),
-      async (steps, bytesMax) => {
-        const { clock, log, fanOut } = setUp(bytesMax);
-        const plain = new FanOut(log.api, clock, 0);
+      fc.constantFrom(4000, 8000, 1e6),
+      fc.constantFrom(undefined, { keys: 6, spans: 2, fingerprintBits: 2 }),
+      async (steps, bytesMax, limits) => {
+        const { clock, log, fanOut } = setUp({ bytesMax, limits });
+        const plain = new FanOut(log.api, clock, { bytesMax: 0 });
         const positions: Partial<FetchRequest>[] = [{}];
         for (const { kind, written, key, at, resumes } of steps) {
           const offset = at % (log.end + 1);
@@ -149,4 +101,13 @@ it('a poll whose matches exceed its size does not move past the rest', async () 
   const poll = reader.fetch({ waitMsMax: 5000 });
   for (const key of ['a', 'a', 'b']) log.append(1, 200, key);
   expect((await poll).batches.map(endOf)).toEqual([1]);
+});
+
+it('the cache claims nothing about the offsets between two reads', async () => {
+  const { log, fanOut } = setUp();
+  log.append(1, 10, 'a');
+  await read(fanOut, log, 'a', {});
+  for (const key of ['b', 'a']) log.append(1, 10, key);
+  await read(fanOut, log, 'a', { offset: 2 });
+  expect(await read(fanOut, log, 'b', {})).toEqual([1]);
 });

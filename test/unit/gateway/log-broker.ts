@@ -68,12 +68,12 @@ export class LogBroker {
   }
 
   /** Appends one batch. */
-  append(records = 1, valueBytes = 10, key?: string): void {
+  append(records = 1, valueBytes = 10, key?: string | ((offset: number) => string)): void {
     const builder = new BatchBuilder();
     const base = this.end;
     for (let i = 0; i < records; i += 1) {
       builder.append({
-        key: key === undefined ? null : Buffer.from(key),
+        key: key === undefined ? null : Buffer.from(typeof key === 'string' ? key : key(base + i)),
         value: new Uint8Array(valueBytes),
         timestampMs: 1000,
       });
