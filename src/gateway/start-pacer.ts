@@ -18,6 +18,7 @@ const SKIPPED_TURNS_MAX = 8;
 export class StartPacer {
   private readonly clock: Clock;
   private readonly turns: Turns;
+  private readonly skippedTurnsMax: number;
   private readonly deliveries: Pick<DeliveryQueue, 'bytes'>;
   /** In arrival order. The limits on connections and subscriptions bound it. */
   private readonly waiting = new Set<() => void>();
@@ -26,7 +27,12 @@ export class StartPacer {
   private startedMs: number | undefined;
   private isResuming = false;
 
-  constructor(clock: Clock, deliveries: Pick<DeliveryQueue, 'bytes'> = { bytes: 0 }) {
+  constructor(
+    clock: Clock,
+    deliveries: Pick<DeliveryQueue, 'bytes'> = { bytes: 0 },
+    skippedTurnsMax = SKIPPED_TURNS_MAX,
+  ) {
+    this.skippedTurnsMax = skippedTurnsMax;
     this.deliveries = deliveries;
     this.clock = clock;
     this.turns = new Turns(clock);
@@ -61,7 +67,9 @@ export class StartPacer {
     this.steps += 1;
     if (this.startedMs !== undefined) return;
     this.startedMs = this.clock.monotonic();
-    void this.turns.next(this.waiting.size > 0 ? SKIPPED_TURNS_MAX : 0).then(() => this.resume());
+    void this.turns
+      .next(this.waiting.size > 0 ? this.skippedTurnsMax : 0)
+      .then(() => this.resume());
   }
 
   private async resume(): Promise<void> {

@@ -4,6 +4,14 @@
  */
 import type { Clock } from './clock.ts';
 
+/**
+ * If turns take this long without the waiting work, other load limits the accept rate. Skipping more
+ * of them would only starve that work, and make its clients connect again. One such turn may be a
+ * garbage collection.
+ */
+const LONG_TURN_MS = 20;
+const LONG_TURNS_MAX = 2;
+
 /** Decides when work that has used up its part of a turn continues. */
 export class Turns {
   private readonly clock: Clock;
@@ -17,11 +25,13 @@ export class Turns {
   async next(skipsMax: number): Promise<void> {
     const { clock } = this;
     this.accepted ??= clock.acceptedConnections?.();
-    for (let skips = 0; skips <= skipsMax; skips += 1) {
+    for (let skips = 0, long = 0; skips <= skipsMax && long < LONG_TURNS_MAX; skips += 1) {
+      const startedMs = clock.monotonic();
       await clock.nextTurn?.();
       const before = this.accepted;
       this.accepted = clock.acceptedConnections?.();
       if (this.accepted === before) return;
+      long = clock.monotonic() - startedMs > LONG_TURN_MS ? long + 1 : 0;
     }
   }
 }

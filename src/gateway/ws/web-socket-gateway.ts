@@ -178,7 +178,8 @@ export class WebSocketGateway {
       pendingLogins: new PendingLogins(limits.pendingLoginsMax),
     };
     this.limits = limits;
-    this.upgrades = new StartPacer(modules.clock);
+    // Upgrades skip no turns, or connections could be accepted faster than they are served.
+    this.upgrades = new StartPacer(modules.clock, { bytes: 0 }, 0);
     this.addresses = new AddressLimits(limits, modules.clock);
     const options = {
       noServer: true,

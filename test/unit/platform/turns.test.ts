@@ -43,3 +43,13 @@ it.each([
   await new Turns(clock).next(row.skipsMax);
   expect(turns).toBe(row.expected);
 });
+
+it('work stops skipping turns that are long without it', async () => {
+  let turns = 0;
+  const clock = Object.assign(new ManualClock(), {
+    nextTurn: async (): Promise<void> => clock.pass((turns += 1) < 4 ? 1 : 100),
+    acceptedConnections: () => turns,
+  });
+  await new Turns(clock).next(64);
+  expect(turns).toBe(5);
+});
