@@ -53,7 +53,7 @@ export const SUITES: Readonly<Record<string, Suite>> = {
   },
   'client-faults': {
     finds: 'real clients that do not carry on after a passing fault (--short); needs root',
-    takes: '12 min',
+    takes: '30 min',
     command: script('test/suites/client-faults/main.ts'),
     ci: [['--short']],
     release: IN_FULL,

@@ -14,6 +14,8 @@ import { CUT_MS, GAP_MS_MAX, RECOVERY_MS_MAX, Trial } from './trial.ts';
 import { Workload, type Problem } from './workload.ts';
 
 const SHORT_LIBRARIES = ['kafkajs', 'kcat'];
+/** Each has about 20 clients. More would saturate two cores, and the gaps would measure that. */
+const LIBRARIES_AT_ONCE = 3;
 
 const USAGE = `npm run suite -- client-faults [--short] [--faults NAMES] [--only NAMES] [--command FILE]
 
@@ -63,11 +65,17 @@ async function run(directory: string, options: Options): Promise<number> {
   const head = ['Fault', ...Array.from(commands.keys(), ({ name }) => name)];
   const rows = [head, head.map(() => '---')];
   for (const fault of options.faults) {
-    const workloads = Array.from(commands, (entry) => new Workload(...entry, bed, fault));
-    const trial = new Trial(bed, workloads, !options.isShort);
-    await trial.run(fault).finally(() => workloads.forEach((one) => one[Symbol.dispose]()));
-    rows.push([fault, ...workloads.map((workload) => report(fault, workload, trial))]);
-    await Promise.all(workloads.map((workload) => workload.deleteTopics()));
+    const cells = [fault];
+    for (const left = [...commands]; left.length > 0;) {
+      const workloads = left
+        .splice(0, LIBRARIES_AT_ONCE)
+        .map((one) => new Workload(...one, bed, fault));
+      const trial = new Trial(bed, workloads, !options.isShort);
+      await trial.run(fault).finally(() => workloads.forEach((one) => one[Symbol.dispose]()));
+      cells.push(...workloads.map((workload) => report(fault, workload, trial)));
+      await Promise.all(workloads.map((workload) => workload.deleteTopics()));
+    }
+    rows.push(cells);
   }
   console.log(`\n${rows.map((cells) => `| ${cells.join(' | ')} |`).join('\n')}\n`);
   const failed = rows.flat().filter((cell) => cell.startsWith('FAILED')).length;
