@@ -44,8 +44,12 @@ const SEARCH_WORK_MAX = 100_000;
 /** Each new reader multiplies the weights by this. A cut is forgotten after about 460 readers. */
 const WEIGHT_DECAY = 0.99;
 const WEIGHT_MIN = 0.01;
+/** A log remembers where this many readers have started. */
+const STARTS_MAX = 16;
+/** A full cache seals an open block early if it has this size, and this share of its log. */
+const EARLY_SEAL = { bytes: 8192, share: 1 / 4 };
 /** What V8 needs for a log without blocks, and for its place in the cache. */
-const OVERHEAD_BYTES = 1024;
+const OVERHEAD_BYTES = 1280;
 
 export class CachedLog {
   readonly topic: string;
@@ -60,6 +64,7 @@ export class CachedLog {
   /** The cuts of recent readers, the most common first. */
   private cuts: readonly Cut[] = [];
   private weights: readonly number[] = [];
+  private starts: readonly number[] = [];
 
   constructor({ topic, topicId }: FetchRequest, memory: CacheMemory) {
     this.topic = topic;
@@ -69,7 +74,8 @@ export class CachedLog {
   }
 
   /** A reader counts once, or a single long search would outweigh all other readers. */
-  countReader(patterns: readonly KeyPattern[], isNew: boolean): void {
+  countReader(offset: number, patterns: readonly KeyPattern[], isNew: boolean): void {
+    if (isNew) this.starts = [offset, ...this.starts].slice(0, STARTS_MAX);
     const own = new Set(patterns.map(cutOf).filter((cut) => isNew || !this.cuts.includes(cut)));
     if (own.size === 0) return;
     const decay = isNew ? WEIGHT_DECAY : 1;
@@ -156,20 +162,33 @@ export class CachedLog {
   }
 
   /**
-   * Frees some memory at the expense of rare cuts, or else of the lowest offsets. Evicting in the
-   * order of arrival would make a long read evict what it needs next. False if nothing is left.
+   * Frees some memory at the expense of rare cuts or of the lowest offsets. Evicting in the order
+   * of arrival would make a long read evict what it needs next. False if nothing is left.
    */
   shrink(): boolean {
     const { blocks, cuts } = this;
-    const block = cuts.length > 0 && blocks.find((one) => one.servesManyCuts);
-    if (block) this.reduce(block, cuts.slice(0, 1));
-    else if (blocks.length > 0) this.remove(0);
+    if (blocks.length === 0) return false;
+    const bytesMin = Math.max(EARLY_SEAL.bytes, EARLY_SEAL.share * this.bytes);
+    const open =
+      cuts.length > 0 && blocks.find((one) => !one.isSealed && one.memoryBytes > bytesMin);
+    const reducible = this.prefersOffsets && blocks.find((one) => one.servesManyCuts);
+    if (open) this.seal(open);
+    else if (reducible) this.reduce(reducible, cuts.slice(0, 1));
+    else this.remove(0);
     return blocks.length > 0;
   }
 
   close(): void {
     for (const block of this.blocks) this.memory.reducible.delete(block);
     this.account(-this.bytes);
+  }
+
+  /** True if recent readers have needed the first block at least as often as the rarer cuts. */
+  private get prefersOffsets(): boolean {
+    const { blocks, starts, weights } = this;
+    if (weights.length === 0) return false;
+    const rareShare = 1 - weights[0]! / weights.reduce((sum, weight) => sum + weight);
+    return starts.filter((start) => start < blocks[0]!.end).length >= rareShare * starts.length;
   }
 
   /** The index of the block that has or takes the batch, which is the first from `start` on. */

@@ -67,7 +67,7 @@ export class KeyCache {
   ): KeySearch | undefined {
     if (!this.isEnabled) return undefined;
     const log = this.use(request) ?? this.open(request);
-    log.countReader(patterns, isNew);
+    log.countReader(request.offset, patterns, isNew);
     log.append(request.offset, batches, patterns);
     const search = batches.length > 1 ? log.search(request, patterns, Infinity) : undefined;
     this.evict();

@@ -96,6 +96,31 @@ it('rare patterns do not take the memory of the common one', async () => {
   expect(await load(customer(3))).toBeLessThan(0.01);
 });
 
+it('offsets that nobody reads do not take the memory of patterns in use', async () => {
+  const { log, fanOut, counts, load } = shop(7 * RECORDS);
+  await load(keyAt(0));
+  const loadRecent = async (): Promise<number> => {
+    const before = counts.searched;
+    for (let length = 26; length > 16; length -= 1) {
+      for (const pattern of [keyAt(length), `${keyAt(1).slice(0, length)}*`])
+        await read(fanOut, log, pattern, { ...READ, offset: 0.83 * RECORDS });
+    }
+    return counts.searched - before;
+  };
+  for (let round = 0; round < 2; round += 1) await loadRecent();
+  expect(await loadRecent()).toBe(0);
+});
+
+it('partitions that are shorter than a block get fingerprints too', async () => {
+  const { log, fanOut, counts } = shop(1_000_000);
+  log.truncate(7000);
+  for (const n of [0, 1]) {
+    for (let partition = 0; partition < 10; partition += 1)
+      await read(fanOut, log, customer(n), { ...READ, partition });
+  }
+  expect(counts.searched).toBe(70_000);
+});
+
 it('readers that start together share one pass, whatever their patterns', async () => {
   const patterns = Array.from({ length: 60 }, (_, n) => (n % 3 ? customer(n) : keyAt(n * 1000)));
   expect(await shop().load(...patterns)).toBeLessThan(1.3);
