@@ -26,7 +26,8 @@ const NEXT_STEPS: Partial<Record<ErrorName, string>> = {
   REQUEST_TIMED_OUT: 'see whether a majority is running: npx flotilla cluster health',
   NETWORK_EXCEPTION: 'see which brokers are running: npx flotilla cluster health',
   NOT_ENOUGH_REPLICAS: 'see which brokers are running: npx flotilla cluster health',
-  INVALID_REPLICATION_FACTOR: 'choose a --replication-factor no higher than the number of brokers.',
+  INVALID_REPLICATION_FACTOR:
+    'add brokers, or use a topic with fewer replicas: npx flotilla topic create NAME --replication-factor N',
   INVALID_PARTITIONS: 'see the current numbers with: npx flotilla topic list',
   INVALID_CONFIG:
     'docs/reference/settings.md lists the settings of topics and groups, and their values.',
