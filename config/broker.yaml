@@ -614,7 +614,8 @@
 
 # The most memory for the keys of records that were read with a key filter or a key-limited token.
 # Later readers use them to skip batches. When it is full, it replaces the keys with fingerprints,
-# which take about 4.5 bytes per small record and kind of filter. 0 turns the cache off.
+# which take about 4.5 bytes per small record if all readers use prefixes of one form, such as
+# user-7/. 0 turns the cache off.
 # key.cache.max.bytes: 67108864
 
 # The maximum number of connections from one IP address. Kafka, WebSocket and plain HTTP

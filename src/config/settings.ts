@@ -446,7 +446,7 @@ export const SETTINGS = {
     schema: z.int().min(0),
     default: 64 * 1024 * 1024,
     unit: 'bytes',
-    doc: 'The most memory for the keys of records that were read with a key filter or a key-limited token. Later readers use them to skip batches. When it is full, it replaces the keys with fingerprints, which take about 4.5 bytes per small record and kind of filter. 0 turns the cache off.',
+    doc: 'The most memory for the keys of records that were read with a key filter or a key-limited token. Later readers use them to skip batches. When it is full, it replaces the keys with fingerprints, which take about 4.5 bytes per small record if all readers use prefixes of one form, such as `user-7/`. 0 turns the cache off.',
   },
   'max.connections.per.ip': {
     schema: z.int().min(1).max(NO_LIMIT),
