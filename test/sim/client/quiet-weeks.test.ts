@@ -129,14 +129,18 @@ async function producerIn(cluster: SimulatedCluster) {
 const BILL = { topic: 'bills', messages: [{ value: '1' }] };
 const BILLING = { brokers: 1, seed: 1, topics: { bills: 1 } };
 
-it('an idle producer keeps its transactional id, and the one that it replaced stays fenced', () =>
-  simulate(BILLING, async (cluster) => {
-    const [replaced, owner] = [await producerIn(cluster), await producerIn(cluster)];
-    await passDays(cluster, 8);
-    await expect(replaced.bill()).rejects.toMatchObject({ type: 'PRODUCER_FENCED' });
-    await expect(replaced.bill()).rejects.toMatchObject({ type: 'PRODUCER_FENCED' });
-    await owner.bill();
-  }));
+// `advance` jumps twice, so the renewal that the first jump starts times out at the second.
+it.each([1, 2, 3])(
+  'an idle producer keeps its transactional id, and the one that it replaced stays fenced (seed %i)',
+  (seed) =>
+    simulate({ ...BILLING, seed }, async (cluster) => {
+      const [replaced, owner] = [await producerIn(cluster), await producerIn(cluster)];
+      await passDays(cluster, 8);
+      await expect(replaced.bill()).rejects.toMatchObject({ type: 'PRODUCER_FENCED' });
+      await expect(replaced.bill()).rejects.toMatchObject({ type: 'PRODUCER_FENCED' });
+      await owner.bill();
+    }),
+);
 
 it('a renewal disturbs neither an open transaction nor one that begins during it', () =>
   simulate(BILLING, async (cluster) => {

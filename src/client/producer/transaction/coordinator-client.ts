@@ -83,13 +83,17 @@ export class CoordinatorClient {
   /**
    * Keeps the id from expiring, after which the coordinator would give it to any producer, even a
    * replaced one. That one learns here that it is fenced. This bumps the epoch, so no transaction
-   * may be open.
+   * may be open. Resolves with true if it has failed, and another attempt may succeed.
    */
-  renew(): void {
-    if (this.identity === undefined || this.fenced || this.renewal) return;
+  async renew(): Promise<boolean> {
+    if (this.identity === undefined || this.fenced || this.renewal) return false;
     this.isFresh = false;
-    const done = (): void => (this.renewal = undefined);
-    this.renewal = this.next().then(done, done);
+    let hasFailed = false;
+    this.renewal = this.next()
+      .catch(() => (hasFailed = true))
+      .then(() => (this.renewal = undefined));
+    await this.renewal;
+    return hasFailed && !this.fenced && !this.lifetime.signal.aborted;
   }
 
   /**

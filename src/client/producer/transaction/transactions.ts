@@ -1,6 +1,6 @@
 /** Runs the transactions of one producer, one at a time. */
 import type { Timer } from '../../../platform/clock.ts';
-import { withTimeout } from '../../../platform/timers.ts';
+import { backoffMs, withTimeout } from '../../../platform/timers.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { deferred } from '../../deferred.ts';
 import { KafkaJSNonRetriableError } from '../../errors.ts';
@@ -15,6 +15,8 @@ export interface TransactionsOptions extends TransactionOptions {
 
 /** A renewal makes the outcome of a commit in doubt unknowable, so it waits this long. */
 const IN_DOUBT_MS_MAX = 24 * RENEW_MS;
+/** A failed renewal is repeated with backoff, because the process may not be awake an hour later. */
+const RENEWAL_BACKOFF = { initialMs: 1000, maxMs: RENEW_MS };
 
 export class Transactions {
   private readonly options: TransactionsOptions;
@@ -128,21 +130,23 @@ export class Transactions {
     this.renewTimer?.cancel();
   }
 
-  private renewLater(): void {
+  private renewLater(failures = 0): void {
+    const delayMs = failures > 0 ? backoffMs(failures - 1, RENEWAL_BACKOFF) : RENEW_MS;
     const { backgroundClock, realClock, clock } = this.options.cluster.options.platform;
     this.renewTimer?.cancel();
-    this.renewTimer = (backgroundClock ?? realClock ?? clock).setTimer(RENEW_MS, () => {
+    this.renewTimer = (backgroundClock ?? realClock ?? clock).setTimer(delayMs, () => {
       this.renewLater();
-      void this.renewIfIdle();
+      void this.renewIfIdle(failures);
     });
   }
 
-  private async renewIfIdle(): Promise<void> {
+  private async renewIfIdle(failures: number): Promise<void> {
     const { last, link } = this;
     if (last?.state === 'in-doubt' && link.idleMs > IN_DOUBT_MS_MAX) last.state = 'ended';
     if (last?.state !== 'ended') return;
     // An abort may still be in flight.
     await last.settled;
-    if (last === this.last && !this.isBeginning) link.renew();
+    if (last === this.last && !this.isBeginning && (await link.renew()))
+      this.renewLater(failures + 1);
   }
 }
