@@ -1,6 +1,8 @@
 /** Calls the application's `startAt` for each partition that the member gets. */
+import type { Uuid } from '../../model/ids.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import { Condition } from '../../platform/timers.ts';
+import { requireTopicMetadata } from '../cluster/cluster.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 import { wholeNumber } from '../parse-numbers.ts';
 import type { ConsumerContext } from './consumer-context.ts';
@@ -39,18 +41,13 @@ export class StartOffsets {
     waits: () => void,
   ): Promise<number | undefined> {
     const { tp } = worker;
-    const earlierId = this.earlier.get(tp)?.topicIdOf(tp);
-    // Once the group has moved on in the new topic, a stored offset may well be from there.
-    const isRecreated =
-      earlierId !== undefined &&
-      earlierId !== positions.topicIdOf(tp) &&
-      !positions.committedOf(tp);
+    // Once the group has moved on in a new topic, a stored offset may well be from there.
+    const earlierId = positions.committedOf(tp) ? undefined : this.earlier.get(tp)?.topicIdOf(tp);
     for (let failures = 0; !worker.isStopped;) {
       // `startAt` may claim the partition in a database, so only its owner may call it.
-      const result = worker.isRevoked ? undefined : await this.attempt(worker, failures);
+      const result = worker.isRevoked ? undefined : await this.attempt(worker, failures, earlierId);
       if (result?.kind === 'stop') throw result.error;
       if (result?.kind === 'offset' && !worker.isRevoked) {
-        if (isRecreated && result.offset) throw staleOffset(tp, result.offset);
         this.earlier.set(tp, positions);
         return result.offset;
       }
@@ -72,13 +69,21 @@ export class StartOffsets {
   private async attempt(
     worker: PartitionWorker,
     failures: number,
+    earlierId: Uuid | undefined,
   ): Promise<Setback | { readonly kind: 'offset'; readonly offset: number | undefined }> {
     const { tp } = worker;
     const call = (worker.call = new HandlerCall(tp, undefined));
     try {
       const given = await this.startAt({ topic: tp.topic, partition: tp.partition });
       if (given == null || worker.isStopped) return { kind: 'offset', offset: undefined };
-      return await this.check(tp, given);
+      const result = await this.check(tp, given);
+      if (result.kind !== 'offset' || !result.offset || earlierId === undefined) return result;
+      // A group whose offsets have expired does not know its topic's id, so ask a broker.
+      const [topic] = await this.context.cluster.request('Metadata', async (broker) =>
+        requireTopicMetadata(await broker.describeTopics([tp.topic])),
+      );
+      if (topic?.topicId === earlierId) return result;
+      return { kind: 'stop', error: staleOffset(tp, result.offset) };
     } catch (error) {
       // Nothing is moved or split, because a consumer with `startAt` has no retry topics.
       return (await this.invoker.failed({

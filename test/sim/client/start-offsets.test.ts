@@ -167,6 +167,22 @@ describe.each(['classic', 'consumer'] as const)('with the %s protocol', (groupPr
       expect(seen[0]).toEqual(range(10));
     }));
 
+  it("a member that has lost its session and the group's offsets continues at its own", () =>
+    ClientWorld.run({}, async (world) => {
+      await fill(world, 10);
+      const { run, seen } = member(world, { startAt: () => seen[0]!.length });
+      await run();
+      await world.pause(2000);
+      for (let days = 0; days < 40; days += 4) {
+        world.simulation.skip(4 * 86_400_000);
+        await world.pause(0);
+      }
+      await world.pause(30_000);
+      await fill(world, 5);
+      await world.pause(30_000);
+      expect(seen[0]).toEqual([...range(10), ...range(5)]);
+    }));
+
   it("a gap at the group's offset does not matter while startAt fails", () =>
     ClientWorld.run({}, async (world) => {
       await fill(world, 1);
