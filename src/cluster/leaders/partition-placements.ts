@@ -86,11 +86,14 @@ export class PartitionPlacements {
     const { gate, lookup, config } = this.modules;
     const stale = gate.error();
     if (stale !== undefined) return stale;
-    if (lookup.known(METADATA_PARTITION) !== undefined)
-      return unknownTopic(name, config?.streamsTopic);
+    const hasController = lookup.known(METADATA_PARTITION) !== undefined;
+    if (hasController && !gate.isLate) return unknownTopic(name, config?.streamsTopic);
+    const reason = hasController
+      ? 'has not stored the latest changes to'
+      : 'receives no updates of';
     return new BrokerError(
       'LEADER_NOT_AVAILABLE',
-      `This broker receives no updates of the cluster metadata, so it does not know whether topic "${name}" exists; try another broker, or check the cluster with: npx flotilla cluster health`,
+      `This broker ${reason} the cluster metadata, so it does not know whether topic "${name}" exists; try another broker, or check the cluster with: npx flotilla cluster health`,
     );
   }
 }

@@ -116,6 +116,55 @@ describe('librdkafka', () => {
       expect(nameOf(topics[0]!)).toBe('LEADER_NOT_AVAILABLE');
     }));
 
+  // It drops its queued records if one broker has described their topic, and another does not know it.
+  describe('at a broker that has not applied the creation of a topic', () => {
+    async function withSlowBroker({ simulation, connect }: FaultWorld, syncMs = 6000) {
+      const { raw } = await connect('librdkafka', 3);
+      simulation.disk(hostOf(3)).syncDelayMs = syncMs;
+      return async (name: string, allowAutoTopicCreation: boolean) => {
+        const request = { topics: [{ name }], allowAutoTopicCreation };
+        return nameOf((await raw.ask('Metadata', 4, request)).topics[0]!);
+      };
+    }
+
+    test.each([
+      [100, false, 'ok'],
+      [100, true, 'ok'],
+      [6000, false, 'LEADER_NOT_AVAILABLE'],
+      [6000, true, 'LEADER_NOT_AVAILABLE'],
+    ])('with syncs of %i ms and auto-creation %s gets %s', (syncMs, mayCreate, expected) =>
+      withOrders(async (world) => {
+        const describeTopic = await withSlowBroker(world, syncMs);
+        await world.cluster.broker(1).createTopic({ name: 'new', placed: [[1, 2]] });
+        expect(await describeTopic('new', mayCreate)).toBe(expected);
+        expect(await describeTopic('orders', mayCreate)).toBe('ok');
+        await world.wait(2 * syncMs);
+        expect(await describeTopic('new', mayCreate)).toBe('ok');
+        expect(await describeTopic('other', false)).toBe('UNKNOWN_TOPIC_OR_PARTITION');
+      }),
+    );
+
+    test('may ask again if another request is creating the same topic', () =>
+      withOrders(async (world) => {
+        const describeTopic = await withSlowBroker(world);
+        for (const id of [1, 2]) world.simulation.disk(hostOf(id)).syncDelayMs = 200;
+        const created = world.cluster.broker(1).createTopic({ name: 'new', placed: [[1, 2]] });
+        expect(await describeTopic('new', true)).toBe('LEADER_NOT_AVAILABLE');
+        await created;
+      }));
+
+    test('waits only briefly for a silent controller', () =>
+      withOrders(async (world) => {
+        const describeTopic = await withSlowBroker(world);
+        world.isolate(1);
+        const startMs = world.simulation.now;
+        expect(await describeTopic('orders', false)).toBe('ok');
+        expect(world.simulation.now - startMs).toBeLessThan(50);
+        await describeTopic('other', false);
+        expect(world.simulation.now - startMs).toBeLessThan(600);
+      }));
+  });
+
   test('gets the Metadata response behind FindCoordinator before an isolated broker closes', () =>
     withOrders(async ({ isolate, wait, connect, simulation }) => {
       isolate(2);

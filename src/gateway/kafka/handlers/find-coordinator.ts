@@ -97,7 +97,7 @@ async function substituteFor(
 async function unlinkedBroker({
   broker,
   nodeOf,
-  now,
+  clock,
 }: CallContext): Promise<KafkaNode | undefined> {
   const connectivity = broker.connectivity();
   if (!connectivity.isPartial()) return undefined;
@@ -106,7 +106,7 @@ async function unlinkedBroker({
   const nodes = kafkaNodes(connectivity.completeCluster(cluster), nodeOf).filter(
     ({ nodeId }) => !linked.has(nodeId) && connectivity.isReached(nodeId),
   );
-  return nodes.length === 0 ? undefined : nodes[Math.floor(now()) % nodes.length];
+  return nodes.length === 0 ? undefined : nodes[Math.floor(clock.now()) % nodes.length];
 }
 
 /**
