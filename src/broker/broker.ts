@@ -510,7 +510,9 @@ export class Broker implements LocalBroker {
   }
 
   async findCoordinator(groupId: string): Promise<api.BrokerDescription> {
-    return this.describeCoordinator(await this.modules.groups.findCoordinator(groupId));
+    return this.describeCoordinator(
+      await this.modules.groups.findCoordinator(groupId, this.connectivity()),
+    );
   }
 
   transaction<Kind extends TransactionRequestKind>(
@@ -524,7 +526,7 @@ export class Broker implements LocalBroker {
 
   async findTransactionCoordinator(transactionalId: string): Promise<api.BrokerDescription> {
     return this.describeCoordinator(
-      await this.modules.transactions.findCoordinator(transactionalId),
+      await this.modules.transactions.findCoordinator(transactionalId, this.connectivity()),
     );
   }
 

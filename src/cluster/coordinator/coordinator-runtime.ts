@@ -16,6 +16,7 @@ import {
 } from '../../model/topic-partition.ts';
 import type { StateMachine } from '../../partition/state-machine-driver.ts';
 import { RemoteBroker } from '../remote-broker.ts';
+import type { Connectivity } from '../leaders/connectivity.ts';
 import type { LeaderLookup } from '../leaders/leader-lookup.ts';
 import { asCoordinatorError } from './errors.ts';
 import type { StateTopic } from './state-topic.ts';
@@ -98,10 +99,21 @@ export class CoordinatorRuntime<Shard extends CoordinatorShard> {
   }
 
   /**
-   * Returns the broker that is the coordinator for this partition. Waits briefly if an election is
-   * in progress.
+   * Returns the coordinator for this partition, even if only this broker's peers reach it. A client
+   * that is told of none backs off for longer after each attempt, and may ask the same broker again.
    */
-  async findCoordinator(partition: PartitionId): Promise<NodeId> {
+  async findCoordinator(partition: PartitionId, connectivity: Connectivity): Promise<NodeId> {
+    try {
+      return connectivity.unlinkedLeader(partition) ?? (await this.awaitLeader(partition));
+    } catch (error) {
+      const reported = connectivity.unlinkedLeader(partition);
+      if (reported === undefined) throw error;
+      return reported;
+    }
+  }
+
+  /** Waits briefly if an election is in progress. */
+  private async awaitLeader(partition: PartitionId): Promise<NodeId> {
     const { lookup, topic } = this.modules;
     const name = showTopicPartition({ topic: topic.name, partition: partition.partition });
     try {
@@ -117,7 +129,7 @@ export class CoordinatorRuntime<Shard extends CoordinatorShard> {
    */
   async route<Response>(partition: PartitionId, route: Route<Response>): Promise<Response> {
     const { lookup, host } = this.modules;
-    const coordinator = lookup.known(partition) ?? (await this.findCoordinator(partition));
+    const coordinator = lookup.known(partition) ?? (await this.awaitLeader(partition));
     if (coordinator === this.options.self) return route.local();
     try {
       return await route.forward(new RemoteBroker(host.peers, coordinator, route.timeoutMs));

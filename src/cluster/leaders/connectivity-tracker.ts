@@ -149,6 +149,10 @@ export class ConnectivityTracker implements Connectivity {
     );
   }
 
+  unlinkedLeader(id: PartitionId): NodeId | undefined {
+    return this.reachesLeader(id) ? undefined : this.reportedLeadership(id)?.leader;
+  }
+
   lacksController(): boolean {
     return !this.reachesLeader(METADATA_PARTITION);
   }

@@ -10,7 +10,7 @@
  */
 import type { ClusterDescription, TopicDescription } from '../../api/broker-api.ts';
 import type { NodeId } from '../../model/ids.ts';
-import type { TopicPartition } from '../../model/topic-partition.ts';
+import type { PartitionId, TopicPartition } from '../../model/topic-partition.ts';
 
 export interface Connectivity {
   /** True if neither this broker nor its peers reach a majority of the metadata voters. */
@@ -36,6 +36,8 @@ export interface Connectivity {
   lacksLeader(tp: TopicPartition): boolean;
   /** The leader to which this broker would send a write now, if it knows one. */
   leaderOf(tp: TopicPartition): NodeId | undefined;
+  /** The leader that a peer has reported, if this broker has no link to a leader itself. */
+  unlinkedLeader(id: PartitionId): NodeId | undefined;
   lacksController(): boolean;
   /** Returns the description with `isConnected` set for every broker that may serve clients. */
   completeCluster(cluster: ClusterDescription): ClusterDescription;

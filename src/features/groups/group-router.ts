@@ -27,6 +27,7 @@ import {
   type CoordinatorRuntimeOptions,
 } from '../../cluster/coordinator/coordinator-runtime.ts';
 import { partitionIdForKey } from '../../cluster/coordinator/state-topic.ts';
+import type { Connectivity } from '../../cluster/leaders/connectivity.ts';
 import type { RemoteBroker } from '../../cluster/remote-broker.ts';
 import { DisconnectWatcher } from './disconnect-watcher.ts';
 import { ForwardedCalls } from './forwarded-calls.ts';
@@ -121,8 +122,8 @@ export class GroupRouter {
     return partition && this.modules.lookup.known(partition);
   }
 
-  async findCoordinator(groupId: string): Promise<NodeId> {
-    return this.runtime.findCoordinator(await this.partitionOf(groupId));
+  async findCoordinator(groupId: string, connectivity: Connectivity): Promise<NodeId> {
+    return this.runtime.findCoordinator(await this.partitionOf(groupId), connectivity);
   }
 
   /**

@@ -30,6 +30,7 @@ import {
   type CoordinatorRuntimeOptions,
 } from '../../cluster/coordinator/coordinator-runtime.ts';
 import { partitionIdForKey } from '../../cluster/coordinator/state-topic.ts';
+import type { Connectivity } from '../../cluster/leaders/connectivity.ts';
 import {
   handleRequest,
   type CoordinatorRequest,
@@ -80,10 +81,11 @@ export class TransactionRouter {
    * Returns the coordinator of a transactional id. Creates `__transaction_state` if it does not
    * exist yet.
    */
-  async findCoordinator(transactionalId: string): Promise<NodeId> {
+  async findCoordinator(transactionalId: string, connectivity: Connectivity): Promise<NodeId> {
     checkTransactionalId(transactionalId);
     return this.runtime.findCoordinator(
       partitionIdForKey(await this.ensureTopic(), transactionalId),
+      connectivity,
     );
   }
 

@@ -89,7 +89,6 @@ export interface Workarounds {
   /**
    * The client retries a Produce or Fetch request as a whole, even if its partitions now have
    * different leaders. So writes are forwarded, and a retried fetch omits the moved partitions.
-   * It also sends every FindCoordinator request of a group to its first bootstrap broker.
    */
   readonly retriesAtOneBroker?: true;
   /** The client stops trying to join its group after three seconds (held-join.ts). */

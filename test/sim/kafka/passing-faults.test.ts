@@ -182,16 +182,39 @@ describe('librdkafka', () => {
     }));
 });
 
-test('@platformatic/kafka is sent to a coordinator that its first broker has no link to', () =>
-  withOrders(async ({ cluster, simulation, wait, connect }) => {
-    let key = 'g';
-    while ((await cluster.broker(1).findCoordinator(key)).nodeId !== 3) key += 'g';
-    simulation.network.partition(hostOf(2), hostOf(3));
-    await wait(5000);
-    const { raw } = await connect('platformatic on a later connection', 2);
-    const { coordinators } = await raw.ask('FindCoordinator', 6, { coordinatorKeys: [key] });
-    expect(coordinators).toMatchObject([{ errorCode: 0, nodeId: 3 }]);
-  }));
+describe.each([
+  ['platformatic on a later connection', 6],
+  ['kafkajs', 2],
+  ['librdkafka', 2],
+  ['java', 6],
+] as const)('%s', (name, version) => {
+  test.each([0, 1])(
+    'is sent to a coordinator of type %i that its broker has no link to',
+    (keyType) =>
+      withOrders(async ({ cluster, simulation, wait, connect }) => {
+        const find = (key: string) =>
+          cluster.broker(1)[keyType === 0 ? 'findCoordinator' : 'findTransactionCoordinator'](key);
+        let key = 'g';
+        while ((await find(key)).nodeId !== 3) key += 'g';
+        simulation.network.partition(hostOf(2), hostOf(3));
+        await wait(5000);
+        const { raw } = await connect(name, 2);
+        const startMs = simulation.now;
+        const found = await raw.ask('FindCoordinator', version, {
+          key,
+          coordinatorKeys: [key],
+          keyType,
+        });
+        expect(version < 4 ? found : found.coordinators[0]).toMatchObject({
+          errorCode: 0,
+          nodeId: 3,
+        });
+        expect(simulation.now - startMs).toBeLessThan(100);
+        await wait(2000);
+        expect(raw.isClosed).toBe(false);
+      }),
+  );
+});
 
 test('a coordinator that has missed changes holds the join of @platformatic/kafka', () =>
   withOrders(async (world) => {

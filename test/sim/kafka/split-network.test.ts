@@ -210,17 +210,13 @@ describe('with one broken link', () => {
       }
     }));
 
-  test('a broker stops naming a coordinator whose successor it cannot reach', () =>
+  test('a broker names the successor of a coordinator, although it cannot reach it', () =>
     split(async ({ cut, wait, connect, cluster }) => {
-      const coordinatorAt = async (broker: number): Promise<unknown> => {
+      const coordinatorAt = async (broker: number): Promise<number> => {
         const { raw } = await connect('java', broker);
-        const response = raw.ask('FindCoordinator', 2, { key: 'any' });
-        return response.then(
-          ({ nodeId: id }) => id,
-          () => 'disconnected',
-        );
+        return (await raw.ask('FindCoordinator', 2, { key: 'any' })).nodeId;
       };
-      const old = (await coordinatorAt(1)) as number;
+      const old = await coordinatorAt(1);
       const [next, asked] = cluster.ids.filter((id) => id !== old) as [number, number];
       cut(next, asked);
       await wait(5000);
@@ -230,7 +226,7 @@ describe('with one broken link', () => {
         await cluster.broker(old).transferLeadership(tp, nodeId(next));
       }
       await wait(2000);
-      expect(await coordinatorAt(asked)).toBe('disconnected');
+      expect(await coordinatorAt(asked)).toBe(next);
       expect(await coordinatorAt(old)).toBe(next);
       const { raw } = await connect('kafkajs', asked);
       const fetched = await raw.ask('OffsetFetch', 4, { groupId: 'any', topics: null });

@@ -59,14 +59,13 @@ async function find(
     const coordinator = await (workarounds.stallsWithoutMetadata
       ? redirect.unlessCutOff(lookup)
       : lookup);
-    const node = coordinator?.isConnected ? nodeOf(coordinator) : undefined;
+    const isReached = coordinator && broker.connectivity().isReached(coordinator.nodeId);
+    const node = isReached ? nodeOf(coordinator) : undefined;
     if (node === undefined) throw new BrokerError('COORDINATOR_NOT_AVAILABLE');
     return { ...node, errorCode: NO_ERROR, errorMessage: null };
   } catch (error) {
     if (isRetriable(error)) {
-      const node = workarounds.needsAnyCoordinator
-        ? await substituteFor(clientId, at)
-        : workarounds.retriesAtOneBroker && (await unlinkedBroker(at));
+      const node = workarounds.needsAnyCoordinator && (await substituteFor(clientId, at));
       if (node) return { ...node, errorCode: NO_ERROR, errorMessage: null };
       if (workarounds.stallsWithoutMetadata) redirect.respondedWithoutLeader();
       else if (broker.connectivity().isPartial())
@@ -88,25 +87,6 @@ async function substituteFor(
   const nodes = kafkaNodes(cluster, nodeOf);
   const chosen = oneLeaderFor(clientId, { cluster, nodes }, broker) ?? cluster.nodeId;
   return nodes.find(({ nodeId }) => nodeId === chosen) ?? nodes[0];
-}
-
-/**
- * A broker that only this one's peers reach, and so the likely coordinator. If there are several,
- * the choice varies with time, because a wrong one makes the client ask here again.
- */
-async function unlinkedBroker({
-  broker,
-  nodeOf,
-  clock,
-}: CallContext): Promise<KafkaNode | undefined> {
-  const connectivity = broker.connectivity();
-  if (!connectivity.isPartial()) return undefined;
-  const cluster = await broker.describeCluster();
-  const linked = new Set(kafkaNodes(cluster, nodeOf).map(({ nodeId }) => nodeId));
-  const nodes = kafkaNodes(connectivity.completeCluster(cluster), nodeOf).filter(
-    ({ nodeId }) => !linked.has(nodeId) && connectivity.isReached(nodeId),
-  );
-  return nodes.length === 0 ? undefined : nodes[Math.floor(clock.now()) % nodes.length];
 }
 
 /**

@@ -38,6 +38,7 @@ export const FULL_CONNECTIVITY: Connectivity = {
   servesNothing: () => false,
   lacksLeader: () => false,
   leaderOf: () => undefined,
+  unlinkedLeader: () => undefined,
   lacksController: () => false,
   completeCluster: (cluster) => cluster,
   completeTopic: (topic) => topic,
