@@ -5,6 +5,7 @@
 import type { BrokerApi, ShareApi } from '../../api/broker-api.ts';
 import type { BrokerConfig } from '../../config/resolved-config.ts';
 import type { ClusterTime } from '../../cluster/cluster-time.ts';
+import type { ClusterContext } from '../../cluster/context.ts';
 import type { ConnectivityTracker } from '../../cluster/leaders/connectivity-tracker.ts';
 import type { MultiRaftHost } from '../../host/multi-raft-host.ts';
 import type { EntriesChange, EntryBefore } from '../../metadata/entries.ts';
@@ -46,6 +47,7 @@ export interface OperationContext extends StreamWriteContext {
   readonly lastRanAtMs: number;
   readonly randomBytes: (length: number) => Uint8Array;
   readonly host: MultiRaftHost;
+  readonly broker: ClusterContext['broker'];
   readonly connectivity: ConnectivityTracker;
   readonly authorizer: Pick<AclAuthorizer, 'acls' | 'explain'>;
   readonly history: Pick<HistoryReader, 'read'>;

@@ -10,6 +10,7 @@ import { linksQuery } from '../../cluster/leaders/connectivity-tracker.ts';
 import { UNREADABLE, type BrokerResult } from '../../cluster/query-result.ts';
 import * as operations from '../admin-operation-registry.ts';
 import { cutQuery } from '../../features/archive/cut-query.ts';
+import { logStartQuery } from '../../features/groups/log-start-query.ts';
 import { appendOnce } from '../../features/scheduling/append-once.ts';
 import { schedulerCall } from '../../features/scheduling/scheduler-call.ts';
 import { streamWrite } from '../../features/streams/write-forwarding.ts';
@@ -29,6 +30,7 @@ const QUERIES: readonly AdminQuery[] = [
   cutQuery,
   linksQuery,
   logEndsQuery,
+  logStartQuery,
   ...Object.values<Operation>(operations).flatMap(({ question }) => question ?? []),
 ];
 const RESPONSE_MS_MAX = 1000;

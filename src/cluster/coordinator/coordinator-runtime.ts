@@ -104,11 +104,11 @@ export class CoordinatorRuntime<Shard extends CoordinatorShard> {
    */
   async findCoordinator(partition: PartitionId, connectivity: Connectivity): Promise<NodeId> {
     try {
-      return connectivity.unlinkedLeader(partition) ?? (await this.awaitLeader(partition));
+      return connectivity.unlinkedLeader(partition)?.leader ?? (await this.awaitLeader(partition));
     } catch (error) {
       const reported = connectivity.unlinkedLeader(partition);
       if (reported === undefined) throw error;
-      return reported;
+      return reported.leader;
     }
   }
 

@@ -15,7 +15,7 @@ import type { Timer } from '../../platform/clock.ts';
 import { readJson, textIn, type BrokerQuery } from '../broker-query.ts';
 import type { ClusterContext } from '../context.ts';
 import { METADATA_PARTITION } from '../metadata/metadata-partition.ts';
-import type { Connectivity } from './connectivity.ts';
+import type { Connectivity, UnlinkedLeader } from './connectivity.ts';
 
 interface Links {
   readonly from: NodeId;
@@ -149,8 +149,11 @@ export class ConnectivityTracker implements Connectivity {
     );
   }
 
-  unlinkedLeader(id: PartitionId): NodeId | undefined {
-    return this.reachesLeader(id) ? undefined : this.reportedLeadership(id)?.leader;
+  unlinkedLeader(id: PartitionId): UnlinkedLeader | undefined {
+    const leader = this.reachesLeader(id) ? undefined : this.reportedLeadership(id)?.leader;
+    if (leader === undefined) return undefined;
+    const report = this.recentReports().find(({ reached }) => reached.includes(leader));
+    return report && { leader, via: report.from };
   }
 
   lacksController(): boolean {

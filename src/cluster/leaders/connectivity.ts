@@ -12,6 +12,12 @@ import type { ClusterDescription, TopicDescription } from '../../api/broker-api.
 import type { NodeId } from '../../model/ids.ts';
 import type { PartitionId, TopicPartition } from '../../model/topic-partition.ts';
 
+export interface UnlinkedLeader {
+  readonly leader: NodeId;
+  /** A peer that has a link to the leader. */
+  readonly via: NodeId;
+}
+
 export interface Connectivity {
   /** True if neither this broker nor its peers reach a majority of the metadata voters. */
   isCutOff(): boolean;
@@ -37,7 +43,7 @@ export interface Connectivity {
   /** The leader to which this broker would send a write now, if it knows one. */
   leaderOf(tp: TopicPartition): NodeId | undefined;
   /** The leader that a peer has reported, if this broker has no link to a leader itself. */
-  unlinkedLeader(id: PartitionId): NodeId | undefined;
+  unlinkedLeader(id: PartitionId): UnlinkedLeader | undefined;
   lacksController(): boolean;
   /** Returns the description with `isConnected` set for every broker that may serve clients. */
   completeCluster(cluster: ClusterDescription): ClusterDescription;

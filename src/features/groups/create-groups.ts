@@ -6,10 +6,11 @@ import type { GroupSettings } from './state/coordinator-settings.ts';
 import type { ShareGroupContext } from './state/share/share-step.ts';
 import { isRestoring } from '../../metadata/archive-entries.ts';
 import { groupConfigOf } from '../../metadata/group-configs.ts';
-import { GROUPS_TOPIC, isOwnTopic } from '../../model/topic-partition.ts';
+import { GROUPS_TOPIC, isOwnTopic, type TopicPartition } from '../../model/topic-partition.ts';
 import { EmptyTails } from './empty-tails.ts';
 import { RetryTopics, type RetryTopicsModules } from './retry-topics.ts';
 import { GroupLagView } from './group-lag-view.ts';
+import { logStartQuery } from './log-start-query.ts';
 import { LogStarts } from './log-starts.ts';
 import { observeGroups, registerGroupGauges } from './metrics.ts';
 import { GroupShard } from './group-shard.ts';
@@ -65,14 +66,7 @@ export function createGroups(modules: GroupModules): GroupRouter {
       lookup,
       metadata,
       metadataCaughtUp,
-      logStarts: new LogStarts({
-        clock,
-        hasLeader: ({ topic, partition }) => {
-          const topicId = metadata.image.topic(topic)?.topicId;
-          return topicId !== undefined && lookup.known({ topicId, partition }) !== undefined;
-        },
-        logStart: (tp) => modules.offsetAt(tp, 'earliest'),
-      }),
+      logStarts: createLogStarts(modules),
       logs,
       lagHistory: new LagHistory({ logs, tails, retries, partitionCountOf, date }),
       retries,
@@ -161,6 +155,32 @@ function shareGroupContext({ config, metadata, clusterTime }: ClusterContext): S
     },
     timesOf: (groupId) => groupConfigOf(metadata.image, groupId, config).share,
   };
+}
+
+function createLogStarts(modules: GroupModules): LogStarts {
+  const { clock, metadata, lookup, broker, askBroker, offsetAt } = modules;
+  const routeTo = ({ topic, partition }: TopicPartition) => {
+    const topicId = metadata.image.topic(topic)?.topicId;
+    const id = topicId && { topicId, partition };
+    return {
+      leader: id && lookup.known(id),
+      via: id && broker().connectivity().unlinkedLeader(id)?.via,
+    };
+  };
+  return new LogStarts({
+    clock,
+    hasLeader: (tp) => {
+      const { leader, via } = routeTo(tp);
+      return (leader ?? via) !== undefined;
+    },
+    logStart: async (tp) => {
+      const { via } = routeTo(tp);
+      if (via === undefined) return offsetAt(tp, 'earliest');
+      // An older peer rejects the query for good, which must not count as the leader's answer.
+      const relayed = await askBroker(via, logStartQuery, tp).catch(() => undefined);
+      return relayed === undefined ? offsetAt(tp, 'earliest') : relayed.offset;
+    },
+  });
 }
 
 function groupSettingsOf({ config, defaults }: ClusterContext): GroupSettings {
