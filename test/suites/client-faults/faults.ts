@@ -22,8 +22,11 @@ interface Scene extends TestBed {
   readonly topics: readonly string[];
   /** Starts the new clients, over four seconds. Call it once, when the fault has begun. */
   readonly startClients: () => Promise<void>;
-  /** Requires that producers and consumers work again before the repair. */
-  readonly expectProgress: () => Promise<void>;
+  /**
+   * Requires that producers and consumers work again before the repair. Their gaps count from
+   * `sinceMs`, or else from the start of the fault.
+   */
+  readonly expectProgress: (sinceMs?: number) => Promise<void>;
 }
 
 /** Resolves when the fault is repaired. */
@@ -33,15 +36,28 @@ const SPLIT_MS = 12_000;
 const FREEZE_MS = 8000;
 const DISK_MS = 6000;
 
-/** Leaves a majority, which creates a topic. A broker without a link to the controller misses that. */
-function cut(routesOf: (network: BrokerNetwork, brokers: Brokers) => Route[]): Fault {
+/**
+ * Leaves a majority, which creates a topic. A broker without a link to the controller misses that.
+ * `recovered` resolves with the time from which every broker can serve its clients.
+ */
+function cut(
+  routesOf: (network: BrokerNetwork, brokers: Brokers) => Route[],
+  recovered?: (scene: Scene) => Promise<number>,
+): Fault {
   return async (scene) => {
     const { network, brokers } = scene;
     network.drop(routesOf(network, brokers));
     await Promise.all([createUnrelatedTopic(scene), scene.startClients()]);
-    await scene.expectProgress();
+    await scene.expectProgress(await recovered?.(scene));
     network.drop([]);
   };
+}
+
+async function controllerMoved({ cluster, brokers: [, , third] }: Scene): Promise<number> {
+  await cluster.until('the broker with all links is the controller', () =>
+    cluster.ask(async (client) => (await client.describeCluster()).controller === third, third),
+  );
+  return Date.now();
 }
 
 function createUnrelatedTopic({ cluster, brokers: [, , third] }: Scene): Promise<unknown> {
@@ -58,7 +74,10 @@ async function freeze({ cluster, startClients }: Scene, broker: number): Promise
 }
 
 export const SHORT_FAULTS: Readonly<Record<string, Fault>> = {
-  'controller-link': cut((_, [controller, second]) => bothWays([[controller, second]])),
+  'controller-link': cut(
+    (_, [controller, second]) => bothWays([[controller, second]]),
+    controllerMoved,
+  ),
   isolated: cut((network, [, second]) => bothWays(network.routesFrom(second))),
   'all-split': async ({ network, startClients }) => {
     network.drop(NODE_IDS.flatMap((id) => network.routesFrom(id)));

@@ -41,7 +41,7 @@ export class Trial {
       brokers,
       topics: workloads.map(({ topic }) => topic),
       startClients: () => this.startClients(brokers),
-      expectProgress: () => this.checkGaps(faultMs),
+      expectProgress: (sinceMs = faultMs) => this.checkGaps(sinceMs),
     });
     const limitMs = this.isTimed ? RECOVERY_MS_MAX : WAIT_MS_MAX;
     await this.waitForProgress(this.clients, 'after the repair', limitMs);
@@ -89,14 +89,14 @@ export class Trial {
   }
 
   /** A transaction or a new topic may need the link that is cut, so their clients are left out. */
-  private async checkGaps(faultMs: number): Promise<void> {
+  private async checkGaps(sinceMs: number): Promise<void> {
     const clients = this.workloads.flatMap((workload) =>
       workload.clients.filter(({ topic }) => topic === workload.topic),
     );
-    if (this.isTimed) await sleep(Math.max(0, faultMs + CUT_MS - Date.now()));
+    if (this.isTimed) await sleep(Math.max(0, sinceMs + CUT_MS - Date.now()));
     else return this.waitForProgress(clients, 'during the fault');
     for (const client of clients.filter(isAlive)) {
-      const gapMs = client.history.longestGapMs(faultMs, Date.now());
+      const gapMs = client.history.longestGapMs(sinceMs, Date.now());
       this.gapsMs.set(client, gapMs);
       if (gapMs > GAP_MS_MAX) this.problems.push({ client, text: `had a gap of ${gapMs} ms` });
     }
