@@ -2,6 +2,7 @@
  * Warms up the brokers by running the benchmark's workloads until JIT compilation takes only a
  * small share of their CPU time.
  */
+import { median } from '../support/statistics.ts';
 import type { CpuUse, WarmUp } from './results.ts';
 import type { Load } from './rows.ts';
 
@@ -18,6 +19,17 @@ export function compilerShare(samples: readonly CpuUse[]): number {
   // If the brokers used no CPU time, there is no evidence that they have warmed up. Return 1, which
   // counts as not warmed up.
   return brokersMs === 0 ? 1 : compilersMs / brokersMs;
+}
+
+/** Single runs differ by a fifth, so the trend is taken from the medians of this many. */
+const RATE_WINDOW = 4;
+const RATE_GAIN_MIN = 1.05;
+
+/** True while the latest runs are faster than those before them, or there are too few to tell. */
+export function isRising(rates: readonly number[]): boolean {
+  if (rates.length < 2 * RATE_WINDOW) return true;
+  const before = median(rates.slice(-2 * RATE_WINDOW, -RATE_WINDOW));
+  return median(rates.slice(-RATE_WINDOW)) > before * RATE_GAIN_MIN;
 }
 
 export interface WarmUpOptions {

@@ -46,6 +46,7 @@ interface Flags {
   readonly rounds: number;
   readonly seconds: number;
   readonly warm: number;
+  readonly pause: number;
   readonly loads: string;
   readonly partitions: number;
   readonly syncMs?: number;
@@ -99,6 +100,7 @@ const program = benchCommand('builds')
     parseAmount(0, 7200),
     0,
   )
+  .option('--pause <s>', 'leave all clusters idle before each round', parseAmount(0, 600), 0)
   .option(
     '--sync-ms <ms>',
     'make every sync take this long; needs a C compiler',
@@ -171,7 +173,7 @@ async function measureAll(
   const measured: Sample[][][] = [];
   for (const { name, measure } of loads) {
     console.error(name);
-    const rounds = { ...flags, warmUps: 1 };
+    const rounds = { ...flags, warmUps: 1, beforeRound: () => sleep(flags.pause * 1000) };
     measured.push(await takeTurns(clusters, rounds, (cluster) => measure(cluster, flags)));
   }
   return measured;

@@ -1,9 +1,10 @@
 /**
  * Runs the Node comparison. For each load, the servers take turns in alternating order. Round 0
- * warms up the clients and is not recorded.
+ * warms up the clients and the servers, and is not recorded.
  */
 import { formatFigures } from '../format.ts';
 import type { Figures } from '../rows.ts';
+import { isRising } from '../warm-up.ts';
 import {
   measurementsOf,
   stacksOf,
@@ -15,8 +16,7 @@ import {
 
 /** A step that has failed this often is not tried again, because each failure may be a timeout. */
 const FAILURES_MAX = 2;
-/** The Java client warms up Kafka's only protocol, but not Flotilla's WebSocket listener. */
-const FLOTILLA_WARM_UPS = 5;
+const WARM_UPS_MAX = 32;
 
 export interface NodeTestbed {
   start(stacks: readonly Stack[]): Promise<void>;
@@ -54,8 +54,8 @@ export class Comparison {
     try {
       await testbed.start(this.results.stacks);
       for (const load of this.results.loads) {
-        for (let round = isWarmedUp ? 0 : 1; round <= rounds; round += 1)
-          await this.runRound(load, round);
+        if (isWarmedUp) await this.warmUp(load);
+        for (let round = 1; round <= rounds; round += 1) await this.runRound(load, round);
         await this.deleteTopics();
       }
     } finally {
@@ -63,30 +63,50 @@ export class Comparison {
     }
   }
 
+  /** Repeats the load on each system until its rate stops rising. A load without a rate runs once. */
+  private async warmUp(load: NodeLoad): Promise<void> {
+    // A synced peer runs the same client as its unsynced one, and Go has no JIT compiler.
+    const stacks = this.unfinished(load).filter(({ server }) => !server.endsWith('-synced'));
+    for (const stack of stacks) {
+      const rates: number[] = [];
+      while (isRising(rates) && rates.length < WARM_UPS_MAX && !this.options.isOver()) {
+        const rate = (await this.runOnce(stack, load, 0))?.recordsPerSecond;
+        if (writesMuch(load)) await this.deleteTopics();
+        if (rate === undefined) break;
+        rates.push(rate);
+      }
+    }
+  }
+
   private async runRound(load: NodeLoad, round: number): Promise<void> {
-    const stacks = stacksOf(this.results, load).filter((stack) => {
-      // A synced peer runs the same client as its unsynced one, and Go has no JIT compiler.
-      if (round === 0 && stack.server.endsWith('-synced')) return false;
-      const done = measurementsOf(this.results, stack, load);
-      return done.length < this.options.rounds && !done.some((one) => one.round === round);
-    });
-    if (round % 2 === 0 && round > 0) stacks.reverse();
-    const cold = stacks.filter(({ library }) => round === 0 && library === 'flotilla');
-    for (let more = 1; more < FLOTILLA_WARM_UPS; more += 1) stacks.push(...cold);
+    const stacks = this.unfinished(load).filter(
+      (stack) => !measurementsOf(this.results, stack, load).some((one) => one.round === round),
+    );
+    if (round % 2 === 0) stacks.reverse();
     for (const [at, stack] of stacks.entries()) {
       if (this.options.isOver()) return;
-      const what = `node-${load}, ${stack.library} on ${stack.server}`;
-      await this.attempt(what, async () => {
-        const figures = await this.measure(stack, load, round);
-        this.options.log(
-          `${round === 0 ? 'warm-up' : `round ${round}`}, ${what}: ${formatFigures(figures)}`,
-        );
-      });
-      // Otherwise the kernel would write one server's records back while the next one is measured.
-      const hasWrittenMuch = load === 'single' || load === 'batched';
-      if (hasWrittenMuch && stacks[at + 1]?.server !== stack.server) await this.deleteTopics();
+      await this.runOnce(stack, load, round);
+      if (writesMuch(load) && stacks[at + 1]?.server !== stack.server) await this.deleteTopics();
     }
     if (load === 'latency' && round > (this.results.diskRounds?.length ?? 0)) await this.timeDisk();
+  }
+
+  private unfinished(load: NodeLoad): Stack[] {
+    return stacksOf(this.results, load).filter(
+      (stack) => measurementsOf(this.results, stack, load).length < this.options.rounds,
+    );
+  }
+
+  /** Resolves with undefined if the load has failed too often. */
+  private runOnce(stack: Stack, load: NodeLoad, round: number): Promise<Figures | undefined> {
+    const what = `node-${load}, ${stack.library} on ${stack.server}`;
+    return this.attempt(what, async () => {
+      const figures = await this.measure(stack, load, round);
+      this.options.log(
+        `${round === 0 ? 'warm-up' : `round ${round}`}, ${what}: ${formatFigures(figures)}`,
+      );
+      return figures;
+    });
   }
 
   private async timeDisk(): Promise<void> {
@@ -119,7 +139,7 @@ export class Comparison {
     this.topics.clear();
   }
 
-  private async attempt(what: string, work: () => Promise<void>): Promise<void> {
+  private async attempt<T>(what: string, work: () => Promise<T>): Promise<T | undefined> {
     for (let count = this.failures.get(what) ?? 0; count < FAILURES_MAX; count += 1) {
       try {
         return await work();
@@ -128,5 +148,11 @@ export class Comparison {
         this.options.failed(what, error);
       }
     }
+    return undefined;
   }
+}
+
+/** Such a load's topic is deleted at once, or the kernel would write it back during the next run. */
+function writesMuch(load: NodeLoad): boolean {
+  return load === 'single' || load === 'batched';
 }

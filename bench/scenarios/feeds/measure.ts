@@ -10,7 +10,7 @@ export const RATE = 300;
 export const FEW_PAGES = 20;
 const PAGE_LOADS = 24;
 /** With many pages, a step covers one period of progress reports, pings and pull requests. */
-const SECONDS = { warmUp: 10, short: 6, period: 30, rate: 4 };
+const SECONDS = { warmUp: 30, short: 6, period: 30, rate: 4 };
 
 export interface Sizes {
   readonly pages: number;

@@ -9,7 +9,7 @@ import { renderNodeMarkdown, renderSummary } from '../../../bench/compare/node-t
 import { ROOT } from '../../support/built-command.ts';
 import { publishableResults } from './results.ts';
 
-async function compare(start: NodeResults, failing?: string) {
+async function compare(start: NodeResults, failing?: string, rates: number[] = []) {
   let results = start;
   const calls: string[] = [];
   const nothing = (): Promise<void> => Promise.resolve();
@@ -22,7 +22,9 @@ async function compare(start: NodeResults, failing?: string) {
       createTopic: () => Promise.resolve('topic'),
       run({ server }) {
         calls.push(server);
-        return server === failing ? Promise.reject(new Error('timeout')) : Promise.resolve({});
+        if (server === failing) return Promise.reject(new Error('timeout'));
+        const recordsPerSecond = server === 'ours' ? rates.shift() : undefined;
+        return Promise.resolve(recordsPerSecond === undefined ? {} : { recordsPerSecond });
       },
     },
     rounds: 2,
@@ -44,13 +46,23 @@ const PLAN: NodeResults = {
 
 it('discards the warm-up, and alternates the order', async () => {
   const { results, calls } = await compare(PLAN);
-  expect(calls).toBe('ours theirs ours ours ours ours ours theirs theirs ours');
+  expect(calls).toBe('ours theirs ours theirs theirs ours');
   expect(results.measurements).toHaveLength(4);
+});
+
+it.each([
+  ['is level from the start', () => 100, 8],
+  ['rises for ten runs', (run: number) => 100 * Math.min(run + 1, 10), 16],
+  ['never stops rising', (run: number) => 2 ** run, 32],
+])('warms up a system whose rate %s', async (_, rateOf, runs) => {
+  const rates = Array.from({ length: 40 }, (__, run) => rateOf(run));
+  const { calls } = await compare(PLAN, undefined, rates);
+  expect(calls.split(' ').indexOf('theirs')).toBe(runs);
 });
 
 it('gives up on a peer after two failures, and measures only that peer when it continues', async () => {
   const { results, calls } = await compare(PLAN, 'theirs');
-  expect(calls).toBe('ours theirs theirs ours ours ours ours ours ours');
+  expect(calls).toBe('ours theirs theirs ours ours');
   expect((await compare(results)).calls).toBe('theirs theirs theirs');
 });
 
