@@ -159,25 +159,22 @@ function shareGroupContext({ config, metadata, clusterTime }: ClusterContext): S
 
 function createLogStarts(modules: GroupModules): LogStarts {
   const { clock, metadata, lookup, broker, askBroker, offsetAt } = modules;
-  const routeTo = ({ topic, partition }: TopicPartition) => {
+  const idOf = ({ topic, partition }: TopicPartition) => {
     const topicId = metadata.image.topic(topic)?.topicId;
-    const id = topicId && { topicId, partition };
-    return {
-      leader: id && lookup.known(id),
-      via: id && broker().connectivity().unlinkedLeader(id)?.via,
-    };
+    return topicId && { topicId, partition };
   };
   return new LogStarts({
     clock,
     hasLeader: (tp) => {
-      const { leader, via } = routeTo(tp);
-      return (leader ?? via) !== undefined;
+      const id = idOf(tp);
+      return id !== undefined && lookup.known(id) !== undefined;
     },
     logStart: async (tp) => {
-      const { via } = routeTo(tp);
-      if (via === undefined) return offsetAt(tp, 'earliest');
+      const id = idOf(tp);
+      const via = id && broker().connectivity().unlinkedLeader(id)?.via;
+      if (id === undefined || via === undefined) return offsetAt(tp, 'earliest');
       // An older peer rejects the query for good, which must not count as the leader's answer.
-      const relayed = await askBroker(via, logStartQuery, tp).catch(() => undefined);
+      const relayed = await askBroker(via, logStartQuery, { ...tp, ...id }).catch(() => undefined);
       return relayed === undefined ? offsetAt(tp, 'earliest') : relayed.offset;
     },
   });

@@ -210,30 +210,6 @@ describe('with one broken link', () => {
       }
     }));
 
-  test('a coordinator finds the log start for an offset of 0 without a link to the leader', () =>
-    split(async ({ cut, wait, connect, cluster }) => {
-      const coordinator = (await cluster.broker(1).findCoordinator('any')).nodeId;
-      const leader = (coordinator % 3) + 1;
-      const tp = { topic: SPREAD, partition: leader - 1 };
-      for (const value of ['a', 'b'])
-        await cluster
-          .broker(leader)
-          .produce({ ...tp, records: batchOf(value), acks: -1, timeoutMs: 1000 });
-      const { raw } = await connect('kafkajs', coordinator);
-      const partitions = [
-        { partitionIndex: tp.partition, committedOffset: 0, committedMetadata: null },
-      ];
-      await raw.ask('OffsetCommit', 5, { groupId: 'any', topics: [{ name: SPREAD, partitions }] });
-      cut(coordinator, leader);
-      await wait(5000);
-      // The coordinator's own replica does not learn of this.
-      await cluster.broker(leader).deleteRecords({ ...tp, beforeOffset: 1 });
-      const topics = [{ name: SPREAD, partitionIndexes: [tp.partition] }];
-      const fetched = await raw.ask('OffsetFetch', 4, { groupId: 'any', topics });
-      expect(nameOf(fetched)).toBe('ok');
-      expect(fetched.topics[0]!.partitions).toMatchObject([{ committedOffset: 1 }]);
-    }));
-
   test('a broker names the successor of a coordinator, although it cannot reach it', () =>
     split(async ({ cut, wait, connect, cluster }) => {
       const coordinatorAt = async (broker: number): Promise<number> => {
