@@ -544,6 +544,7 @@ export class Replica {
     for (const entry of entries) {
       if (entry.kind !== 'batch') continue;
       this.producers?.appended(entry.bytes);
+      this.modules.stateMachine?.appended?.(entry.bytes);
       if (!this.isLeader) this.modules.backlog?.add(entry.bytes);
     }
     this.log.append(entries);

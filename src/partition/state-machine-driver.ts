@@ -15,6 +15,8 @@ export interface StateMachine {
    * state machine cannot understand.
    */
   apply(batch: Uint8Array): void;
+  /** Called when a batch enters the log, which may still truncate it. Must not throw. */
+  appended?(batch: Uint8Array): void;
   snapshot(): Uint8Array;
   restore(state: Uint8Array): void;
   /**

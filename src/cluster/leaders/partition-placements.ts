@@ -86,14 +86,11 @@ export class PartitionPlacements {
     const { gate, lookup, config } = this.modules;
     const stale = gate.error();
     if (stale !== undefined) return stale;
-    const hasController = lookup.known(METADATA_PARTITION) !== undefined;
-    if (hasController && !gate.isLate) return unknownTopic(name, config?.streamsTopic);
-    const reason = hasController
-      ? 'has not stored the latest changes to'
-      : 'receives no updates of';
+    if (lookup.known(METADATA_PARTITION) !== undefined)
+      return unknownTopic(name, config?.streamsTopic);
     return new BrokerError(
       'LEADER_NOT_AVAILABLE',
-      `This broker ${reason} the cluster metadata, so it does not know whether topic "${name}" exists; try another broker, or check the cluster with: npx flotilla cluster health`,
+      `This broker receives no updates of the cluster metadata, so it does not know whether topic "${name}" exists; try another broker, or check the cluster with: npx flotilla cluster health`,
     );
   }
 }

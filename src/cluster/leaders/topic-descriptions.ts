@@ -9,7 +9,7 @@ import type {
 import type { Topic } from '../../metadata/entities.ts';
 import type { MetadataImage } from '../../metadata/metadata-image.ts';
 import { describeTopicConfig } from '../../metadata/topic-configs.ts';
-import type { BrokerError } from '../../model/errors.ts';
+import { BrokerError } from '../../model/errors.ts';
 import { term } from '../../model/ids.ts';
 import { partitionKey } from '../../model/topic-partition.ts';
 import type { ClusterContext } from '../context.ts';
@@ -34,6 +34,9 @@ export class TopicDescriptions {
     names?: readonly string[],
     options?: DescribeTopicsOptions,
   ): Promise<TopicDescription[]> {
+    const { gate, metadata } = this.modules;
+    const creating = names && gate.status === 'current' && metadata.pendingTopics.wait(names);
+    if (creating) await creating;
     for (let waits = 0; ; waits += 1) {
       // Describe everything again, because other leaders may have moved during the wait.
       const described = this.describeAll(names, options);
@@ -48,7 +51,7 @@ export class TopicDescriptions {
     names?: readonly string[],
     options?: DescribeTopicsOptions,
   ): TopicDescription[] {
-    const { gate, placements } = this.modules;
+    const { gate } = this.modules;
     const image = this.imageFor(names, options);
     if (image === undefined) {
       const error = gate.error()!;
@@ -58,10 +61,23 @@ export class TopicDescriptions {
     const wanted = names ?? image.topics.map(({ name }) => name).toSorted();
     return wanted.map((name) => {
       const topic = image.topic(name);
-      return topic
-        ? this.describe(topic, options?.only)
-        : failed(name, placements.noSuchTopic(name));
+      return topic ? this.describe(topic, options?.only) : failed(name, this.noSuchTopic(name));
     });
+  }
+
+  /**
+   * A topic that another broker may have described is not unknown. librdkafka would take it as
+   * deleted, and drop the records in its queue.
+   */
+  private noSuchTopic(name: string): BrokerError {
+    const { metadata, placements } = this.modules;
+    const error = placements.noSuchTopic(name);
+    if (error.errorName === 'LEADER_NOT_AVAILABLE' || !metadata.pendingTopics.has(name))
+      return error;
+    return new BrokerError(
+      'LEADER_NOT_AVAILABLE',
+      `The topic ${name} is being created; try again in a second.`,
+    );
   }
 
   async configs(name: string, options?: DescribeOptions): Promise<ConfigEntry[]> {

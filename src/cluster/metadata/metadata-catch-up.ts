@@ -27,15 +27,11 @@ const REQUEST_MS_MAX = 1000;
  * batches to apply, but after a restart the whole metadata log is replayed.
  */
 const APPLY_MS_MAX = 5000;
-/** A follower normally applies a commit within a tick. This is below the wait of `briefCatchUp`. */
-const LATE_MS = 250;
 
 export class MetadataCatchUp {
   private readonly self: NodeId;
   private readonly modules: MetadataCatchUpModules;
   private readonly leaderWaitMs: number;
-  /** The calls that wait for committed metadata to be applied, oldest first. */
-  private readonly waits = new Set<{ readonly sinceMs: number }>();
 
   constructor(self: NodeId, leaderWaitMs: number, modules: MetadataCatchUpModules) {
     this.self = self;
@@ -43,32 +39,16 @@ export class MetadataCatchUp {
     this.modules = modules;
   }
 
-  /**
-   * True while a call is kept waiting for changes that are known to be committed. A follower learns
-   * of a commit only once it has synced the entry, so this lasts as long as its disk stalls.
-   */
-  get isLate(): boolean {
-    const [oldest] = this.waits;
-    return oldest !== undefined && this.modules.clock.monotonic() - oldest.sinceMs >= LATE_MS;
-  }
-
   async run(): Promise<void> {
-    const { clock } = this.modules;
     const committed = await this.committedOffset();
     const replica = this.replicaHere();
     const applied = replica.appliedUpTo(position(committed, 0));
-    const wait = { sinceMs: clock.monotonic() };
-    this.waits.add(wait);
-    try {
-      await withTimeout(clock, APPLY_MS_MAX, applied, () => {
-        throw new BrokerError(
-          'LEADER_NOT_AVAILABLE',
-          'This broker receives no updates of the cluster metadata.',
-        );
-      });
-    } finally {
-      this.waits.delete(wait);
-    }
+    await withTimeout(this.modules.clock, APPLY_MS_MAX, applied, () => {
+      throw new BrokerError(
+        'LEADER_NOT_AVAILABLE',
+        'This broker receives no updates of the cluster metadata.',
+      );
+    });
   }
 
   private async committedOffset(): Promise<Offset> {

@@ -80,11 +80,6 @@ export class MetadataGate {
     return this.status === 'starting' || this.status === 'behind';
   }
 
-  /** True if the broker hears from the controller, but a catch-up shows that it lacks a change. */
-  get isLate(): boolean {
-    return this.metadataCatchUp.isLate;
-  }
-
   onClosedChange(listener: () => void): void {
     this.listeners.add(listener);
   }

@@ -21,8 +21,10 @@ import type { StateMachine } from '../../partition/state-machine-driver.ts';
 import { highWatermark } from '../../partition/kafka-offsets.ts';
 import type { Clock } from '../../platform/clock.ts';
 import { BatchBuilder } from '../../record/batch-builder.ts';
+import { baseOffsetAt } from '../../record/batch-header.ts';
 import { iterateRecords } from '../../record/iterate-records.ts';
 import type { LogSettings } from '../../storage/log.ts';
+import { PendingTopics } from './pending-topics.ts';
 
 /** Uses the same topic id as Kafka's metadata topic. */
 export const METADATA_PARTITION: PartitionId = {
@@ -47,6 +49,7 @@ const QUEUED_MAX = 1000;
 const COMMIT_MS_MAX = 15_000;
 
 export class MetadataPartition implements StateMachine {
+  readonly pendingTopics: PendingTopics;
   private readonly clock: Clock;
   private readonly context: () => MetadataContext;
   private readonly listeners = new Set<() => void>();
@@ -63,6 +66,7 @@ export class MetadataPartition implements StateMachine {
   constructor(clock: Clock, context: () => MetadataContext) {
     this.clock = clock;
     this.context = context;
+    this.pendingTopics = new PendingTopics(clock, () => this.replica?.logEndOffset ?? 0);
   }
 
   /**
@@ -125,11 +129,16 @@ export class MetadataPartition implements StateMachine {
     this.replica = replica;
   }
 
+  appended(batch: Uint8Array): void {
+    this.pendingTopics.appended(batch);
+  }
+
   apply(batch: Uint8Array): void {
     for (const { value, timestampMs } of iterateRecords(batch)) {
       const change = this.current.replay(value!, timestampMs);
       if (change.kind === 'topic-deleted') this.deleted(change.topic);
     }
+    this.pendingTopics.applied(baseOffsetAt(batch));
     this.changed();
   }
 
@@ -143,6 +152,7 @@ export class MetadataPartition implements StateMachine {
     for (const topic of before.topics) {
       if (this.current.topicById(topic.topicId) === undefined) this.deleted(topic);
     }
+    this.pendingTopics.applied(Infinity);
     this.changed();
   }
 

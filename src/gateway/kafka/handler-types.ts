@@ -1,7 +1,6 @@
 /** The argument and result types of the Kafka API request handlers. */
 import type { Access } from '../../broker/access-control/authorizer-types.ts';
 import type { LocalBroker, ReadBudget } from '../../cluster/local-broker.ts';
-import type { Clock } from '../../platform/clock.ts';
 import type { KafkaRequest } from '../../protocol/kafka/frames.ts';
 import type { ApiName, ResponseDraft } from '../../protocol/kafka/api-registry.ts';
 import type { Naming } from './advertised-brokers.ts';
@@ -69,7 +68,8 @@ export interface CallContext {
   readonly fetchSession: ClientFetchSession;
   /** The share sessions of all connections. */
   readonly shareSessions: ShareSessions;
-  readonly clock: Clock;
+  /** Wall clock, ms since 1970. */
+  readonly now: () => number;
   /** Aborted when the client disconnects. */
   readonly gone: AbortSignal;
   /**

@@ -497,7 +497,7 @@ export class KafkaSession implements ConnectionHandlers {
       fetchSession: this.fetchSession,
       shareSessions: this.modules.shareSessions,
       transactions: this.transactions,
-      clock: this.modules.clock,
+      now: () => this.modules.clock.now(),
       gone: this.disconnected.signal,
       leaving: this.leaving.signal,
       isThrottled,

@@ -32,7 +32,7 @@ import type { Clock, Timer } from '../../platform/clock.ts';
 import { ConnectionGuard, INTERNAL_ERROR } from '../../platform/connection-guard.ts';
 import type { Logger } from '../../platform/logger.ts';
 import type { ConnectionHandlers } from '../../platform/network.ts';
-import { briefCatchUp } from '../brief-catch-up.ts';
+import { withTimeout } from '../../platform/timers.ts';
 import {
   encodeResponse,
   type ClientFrame,
@@ -130,6 +130,8 @@ const PROGRESS_NOTICE_BYTES_MIN = 32 * 1024;
  * length in which it sent nothing else. Otherwise the client would switch to another broker.
  */
 const BUSY_NOTICE_MS = 500;
+/** A broker that cannot reach the controller answers from its own metadata after this long. */
+const CATCH_UP_MS_MAX = 500;
 /** The requests that readers send in bulk when they start or stop. See start-pacer.ts. */
 const PACED: ReadonlySet<RequestKind> = new Set([
   'describeTopics',
@@ -170,8 +172,8 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
   private endPendingLogin: () => void = () => undefined;
   private readonly proceed = (): void => this.guard.run(() => this.resumeReading());
   private readonly catchUp = async (): Promise<void> => {
-    const caughtUp = this.modules.metadataCaughtUp?.();
-    if (caughtUp) await briefCatchUp(this.modules.clock, caughtUp);
+    const caughtUp = this.modules.metadataCaughtUp?.().catch(() => undefined);
+    if (caughtUp) await withTimeout(this.modules.clock, CATCH_UP_MS_MAX, caughtUp, () => undefined);
   };
 
   constructor(modules: SessionModules, connection: SessionConnection) {

@@ -1,7 +1,8 @@
 // Goal: during a passing fault, a Kafka client gets no response that it takes as final.
 // Method: three simulated brokers, and the requests of each client. `npm run suite -- client-faults`
 // runs the real clients.
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
+import { BrokerError } from '../../../src/model/errors.ts';
 import { nodeId } from '../../../src/model/ids.ts';
 import { METADATA_TOPIC } from '../../../src/model/topic-partition.ts';
 import { openGateways } from '../../../src/sim/simulated-client-listeners.ts';
@@ -153,15 +154,23 @@ describe('librdkafka', () => {
         await created;
       }));
 
-    test('waits only briefly for a silent controller', () =>
+    test('may ask again if the creation has not even reached that broker', () =>
+      withOrders(async (world) => {
+        const describeTopic = await withSlowBroker(world, 1);
+        const exists = new BrokerError('TOPIC_ALREADY_EXISTS');
+        vi.spyOn(world.cluster.broker(3), 'createTopic').mockRejectedValue(exists);
+        expect(await describeTopic('new', true)).toBe('LEADER_NOT_AVAILABLE');
+      }));
+
+    test('does not wait for other topics, which would hold up its acknowledgements', () =>
       withOrders(async (world) => {
         const describeTopic = await withSlowBroker(world);
+        await world.cluster.broker(1).createTopic({ name: 'new', placed: [[1, 2]] });
         world.isolate(1);
         const startMs = world.simulation.now;
         expect(await describeTopic('orders', false)).toBe('ok');
-        expect(world.simulation.now - startMs).toBeLessThan(50);
-        await describeTopic('other', false);
-        expect(world.simulation.now - startMs).toBeLessThan(600);
+        expect(await describeTopic('other', false)).toBe('UNKNOWN_TOPIC_OR_PARTITION');
+        expect(world.simulation.now - startMs).toBeLessThan(20);
       }));
   });
 

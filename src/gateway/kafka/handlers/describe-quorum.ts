@@ -47,7 +47,7 @@ export const describeQuorum: Handler<'DescribeQuorum'> = async ({ body }, at) =>
   };
 };
 
-async function describe(tp: TopicPartition, { broker, clock }: CallContext): Promise<Described> {
+async function describe(tp: TopicPartition, { broker, now }: CallContext): Promise<Described> {
   try {
     if (tp.topic !== METADATA_TOPIC) {
       throw new BrokerError(
@@ -61,7 +61,7 @@ async function describe(tp: TopicPartition, { broker, clock }: CallContext): Pro
     return {
       errorCode: NO_ERROR,
       errorMessage: null,
-      ...quorumOf(partition, { nowMs: clock.now(), directories }),
+      ...quorumOf(partition, { nowMs: now(), directories }),
     };
   } catch (error) {
     const nobody = { leaderId: UNKNOWN, leaderEpoch: UNKNOWN, highWatermark: UNKNOWN };

@@ -2,16 +2,12 @@
  * Metadata v0-13: the brokers, and the partition leaders as far as this broker knows. A requested
  * topic that does not exist is created if auto.create.topics.enable is set and the client allows it
  * (v4+). The response then waits for the topic's leaders.
- *
- * A topic that exists must not be reported as unknown. If another broker has already described it,
- * librdkafka takes it as deleted and drops the records in its queue.
  */
 import type { TopicDescription } from '../../../api/broker-api.ts';
 import { BrokerError, ERRORS } from '../../../model/errors.ts';
 import { type NodeId, type Uuid } from '../../../model/ids.ts';
 import { isOwnTopic } from '../../../model/topic-partition.ts';
 import type { RequestBody, ResponseDraft } from '../../../protocol/kafka/api-registry.ts';
-import { briefCatchUp } from '../../brief-catch-up.ts';
 import { CLOSE } from '../../websocket-close-codes.ts';
 import { operationsOn } from '../authorized-operations.ts';
 import {
@@ -118,12 +114,9 @@ async function requestedTopics(
     isById[index] ? at.broker.own.topicName(topicId) : name!,
   );
   const known = names.filter((name) => name !== undefined);
-  let topics = await topicsOf(at.broker, known, { allowStale });
-  if (topics.some(isUnknown)) {
-    await briefCatchUp(at.clock, at.broker.own.metadataCaughtUp());
-    topics = await topicsOf(at.broker, known, { allowStale });
-  }
-  const described = new Map(topics.map((one) => [one.name, one]));
+  const described = new Map(
+    (await topicsOf(at.broker, known, { allowStale })).map((one) => [one.name, one]),
+  );
   if (mayCreate) await createMissing(described, at);
   return requested.map(({ topicId }, index) => {
     const name = names[index];
@@ -201,6 +194,7 @@ async function create(
     }
   }
   const [created] = await topicsOf(broker, [name]);
+  // The topic exists, even if its creation has not reached this broker.
   const error = { name: 'LEADER_NOT_AVAILABLE', message: 'The topic is being created.' };
   topics.set(name, isUnknown(created!) ? { ...created!, error } : created!);
 }
