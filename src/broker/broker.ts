@@ -424,8 +424,9 @@ export class Broker implements LocalBroker {
     const { metadata, host, gate, handovers, connectivity } = this.modules;
     if (!handovers.isEmpty) await handovers.ended();
     return clusterHealthOf(metadata.storedImage, host, {
+      self: this.options.self,
       gate,
-      isBehind: (nodeId) => connectivity.isBehind(nodeId),
+      connectivity,
       startOf: (nodeId) => this.startCommandOf(nodeId),
       faultOf: async (nodeId, tp) => {
         const described = await this.describeReplicaOf(nodeId, tp);

@@ -150,10 +150,11 @@ export class ConnectivityTracker implements Connectivity {
   }
 
   unlinkedLeader(id: PartitionId): UnlinkedLeader | undefined {
-    const leader = this.reachesLeader(id) ? undefined : this.reportedLeadership(id)?.leader;
-    if (leader === undefined) return undefined;
+    const row = this.reachesLeader(id) ? undefined : this.reportedLeadership(id);
+    if (row?.leader === undefined) return undefined;
+    const { leader, inSync } = row;
     const report = this.recentReports().find(({ reached }) => reached.includes(leader));
-    return report && { leader, via: report.from };
+    return report && { leader, inSync, via: report.from };
   }
 
   lacksController(): boolean {

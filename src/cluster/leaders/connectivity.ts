@@ -14,6 +14,7 @@ import type { PartitionId, TopicPartition } from '../../model/topic-partition.ts
 
 export interface UnlinkedLeader {
   readonly leader: NodeId;
+  readonly inSync: readonly NodeId[];
   /** A peer that has a link to the leader. */
   readonly via: NodeId;
 }

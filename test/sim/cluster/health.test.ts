@@ -88,3 +88,29 @@ test('a broker that is too old to report its state does not make the cluster unh
       expect.stringContaining('Broker 3 did not respond'),
     ]);
   }));
+
+test.each([
+  [1, 2],
+  [2, 3],
+])(
+  'with a dead link from broker %i to %i, health names the link and no failing writes',
+  (from, to) =>
+    inWorld({ brokers: 3 }, async ({ cluster, simulation }) => {
+      await cluster.broker(1).createTopic({ name: 'orders', partitionCount: 3 });
+      await pause(simulation, 1000);
+      simulation.network.partition(hostOf(from), hostOf(to));
+      await pause(simulation, 5000);
+      for (const [self, other] of [
+        [from, to],
+        [to, from],
+      ] as const) {
+        const health = await cluster.broker(self).clusterHealth();
+        expect(health).toMatchObject({ isHealthy: false, partitionsWithoutLeader: 0 });
+        expect(health.reasons[0]).toContain(
+          `Broker ${other} on ${hostOf(other)} is running, but broker ${self} has no link to it`,
+        );
+        expect(health.reasons.join()).not.toMatch(/no leader/);
+        expect(health.commands!.join()).not.toMatch(/start/);
+      }
+    }),
+);

@@ -16,6 +16,7 @@ import type { MultiRaftHost } from '../../../host/multi-raft-host.ts';
 import type { MetadataImage } from '../../../metadata/metadata-image.ts';
 import type { Growth } from '../../../metadata/internal-topic-growth.ts';
 import type { ClusterHealth } from '../../../api/broker-api.ts';
+import type { Connectivity } from '../../../cluster/leaders/connectivity.ts';
 import { METADATA_PARTITION } from '../../../cluster/metadata/metadata-partition.ts';
 import type { Overdue } from '../../../features/scheduling/requests.ts';
 import {
@@ -53,8 +54,9 @@ interface Asked {
  * brokers.
  */
 export interface HealthQueries extends ReplicaQueries {
+  readonly self: NodeId;
   readonly gate: Pick<MetadataGate, 'status' | 'isCutOff'>;
-  readonly isBehind: (nodeId: NodeId) => boolean;
+  readonly connectivity: Pick<Connectivity, 'isBehind' | 'isReached' | 'unlinkedLeader'>;
   /** The command that restarts the given broker, to show in messages. */
   readonly startOf: (nodeId: NodeId) => string;
   /** Why a replica is not taking part in replication. */
@@ -98,10 +100,11 @@ export async function clusterHealthOf(
   questions: HealthQueries,
 ): Promise<ClusterHealth> {
   const { brokers } = image;
+  const { connectivity } = questions;
   const away = brokers
     .filter((broker) => !host.peers.isConnected(broker.nodeId))
     .toSorted((a, b) => a.nodeId - b.nodeId);
-  const unhealthy = unhealthyPartitions(image, host);
+  const unhealthy = unhealthyPartitions(image, host, connectivity);
   // If brokers are down, their absence explains the leaderless partitions. In that case, only
   // suggest starting those brokers, and suggest no command for the partitions.
   const isExplained = away.length > 0;
@@ -110,7 +113,10 @@ export async function clusterHealthOf(
   reasons.push(...withoutLeader(unhealthy, { isExplained }));
   reasons.push(...absenceReasons(away, host.peers, questions));
   const outOfSync = new OutOfSync(away.map(({ nodeId }) => nodeId));
-  if (host.leadership.get(partitionKey(METADATA_PARTITION))?.leader === undefined) {
+  const controller =
+    connectivity.unlinkedLeader(METADATA_PARTITION) ??
+    host.leadership.get(partitionKey(METADATA_PARTITION));
+  if (controller?.leader === undefined) {
     // A broker that has never found its cluster says why.
     const [why = NO_METADATA] = questions.gate.status === 'starting' ? questions.notReady() : [];
     if (why !== NO_METADATA) reasons.unshift({ text: why });
@@ -126,7 +132,7 @@ export async function clusterHealthOf(
     reasons.push(...(await metadataFaults(present, questions)));
   }
   if (!questions.gate.isCutOff) {
-    for (const { nodeId } of brokers.filter((broker) => questions.isBehind(broker.nodeId))) {
+    for (const { nodeId } of brokers.filter((broker) => connectivity.isBehind(broker.nodeId))) {
       // A failed replica was reported above, with its cause.
       if ((await questions.metadataFaultOf(nodeId)) !== undefined) continue;
       const text = `Broker ${nodeId} lacks the latest metadata, so it sends its clients to other brokers.`;
@@ -415,7 +421,7 @@ export function absenceReasons(
     MultiRaftHost['peers'],
     'absences' | 'insecurityOf' | 'isRemoved' | 'rivals' | 'unanswered'
   >,
-  { startOf }: { readonly startOf: (nodeId: NodeId) => string },
+  { self, startOf, connectivity }: Pick<HealthQueries, 'self' | 'startOf' | 'connectivity'>,
 ): Reason[] {
   const reasons: Reason[] = [];
   const { absences } = peers;
@@ -438,6 +444,12 @@ export function absenceReasons(
     // Include the host in the message, because the suggested command for starting the broker has to
     // be run on that machine.
     const place = isLoopback(host) ? '' : ` on ${host}`;
+    if (insecurity === undefined && connectivity.isReached(nodeId)) {
+      reasons.push({
+        text: `Broker ${nodeId}${place} is running, but broker ${self} has no link to it, so transactions may wait; check the network between their peer ports.`,
+      });
+      continue;
+    }
     const text = `Broker ${nodeId}${place} cannot be reached`;
     reasons.push(
       insecurity === undefined

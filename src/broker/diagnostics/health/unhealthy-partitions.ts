@@ -11,6 +11,7 @@ import {
 import { MISSING_REPLICA, MISSING_REPLICAS } from '../../../model/parsed-messages.ts';
 import type { ReplicaDescription } from '../../../api/broker-api.ts';
 import { showPartitions } from '../../../api/views/group-diagnostic-finding.ts';
+import type { Connectivity } from '../../../cluster/leaders/connectivity.ts';
 import { progressOfMove } from '../../../cluster/reassignments/reassignment-progress.ts';
 
 export interface Reason {
@@ -133,15 +134,20 @@ export interface UnhealthyPartition {
   readonly replicaCount: number;
 }
 
-/** Returns the partitions that have no leader, or fewer replicas in sync than they should. */
+/**
+ * Returns the partitions that have no leader, or fewer replicas in sync than they should. With
+ * `links`, a leader counts even if only this broker's peers reach it.
+ */
 export function unhealthyPartitions(
   image: MetadataImage,
   host: MultiRaftHost,
+  links?: Pick<Connectivity, 'unlinkedLeader'>,
 ): UnhealthyPartition[] {
   const found: UnhealthyPartition[] = [];
   for (const topic of image.topics) {
     for (const [partition, replicas] of topic.partitions.entries()) {
-      const row = host.leadership.get(partitionKey({ topicId: topic.topicId, partition }));
+      const id = { topicId: topic.topicId, partition };
+      const row = links?.unlinkedLeader(id) ?? host.leadership.get(partitionKey(id));
       const hasLeader = row?.leader !== undefined;
       const inSync = hasLeader ? row.inSync : [];
       if (inSync.length >= replicas.length) continue;

@@ -76,7 +76,8 @@ const noFault: HealthQueries = {
   stateOf: async () => ({}),
   notReady: () => [],
   gate: { status: 'current', isCutOff: false } as const,
-  isBehind: () => false,
+  self: nodeId(1),
+  connectivity: { isBehind: () => false, isReached: () => false, unlinkedLeader: () => undefined },
   replicasOf: () => Promise.resolve([]),
 };
 

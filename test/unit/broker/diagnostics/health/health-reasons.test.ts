@@ -21,7 +21,13 @@ it('the health report lists each unavailable broker, with either the cause or a 
     { nodeId: nodeId(1), host: 'localhost' },
     ...[2, 3, 4, 5].map((id) => ({ nodeId: nodeId(id), host: `10.0.0.${id}` })),
   ];
-  expect(absenceReasons(away, peers, { startOf: (id) => `start ${id}` })).toEqual([
+  const connectivity = {
+    isBehind: () => false,
+    isReached: () => false,
+    unlinkedLeader: () => undefined,
+  };
+  const startOf = (id: NodeId): string => `start ${id}`;
+  expect(absenceReasons(away, peers, { self: nodeId(6), startOf, connectivity })).toEqual([
     { text: 'Broker 4 has an older copy.' },
     { text: 'Broker 1 cannot be reached.', command: 'start 1' },
     { text: 'Broker 2 on 10.0.0.2 cannot be reached.', command: 'start 2' },
