@@ -20,8 +20,9 @@ const SERVERS = ['dev', 'broker start'];
 /** These need a state that is costly to set up, or are benchmarks. Only their flags are checked. */
 const NOT_RUN = [
   ...['produce', 'dev kill', 'dev restart', 'txn describe', 'txn abort', 'cluster recover'],
-  ...['bench consume', 'bench e2e', 'bench ceil', 'broker replace', 'broker from-backup'],
+  ...['bench consume', 'bench e2e', 'bench ceil', 'bench sustain', 'broker replace'],
   ...['broker join', 'sim open', 'log dump', 'log export', 'group dead-letters show'],
+  'broker from-backup',
 ];
 
 const ID = 'AAAAAAAAAAAAAAAAAAAAAw';
