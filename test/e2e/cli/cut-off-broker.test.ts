@@ -72,8 +72,10 @@ it.each([1, 2, 3])('broker %i is cut off', async (cut) => {
       ...target,
     ]);
     expect.soft(stdout.toString(), line).toMatch(new RegExp(answer.replace('CUT', `${cut}`)));
+    // If the other brokers are slow to respond, a command tries the first one and says so.
+    const notices = stderr.replaceAll(/^.* has been unreadable for .*$/gm, '');
     expect
-      .soft(`${stdout.toString()}${stderr}`, line)
+      .soft(`${stdout.toString()}${notices}`, line)
       .not.toMatch(/^Error|out of date|cluster recover|Writes are failing/m);
   }
   const single = await flotilla(['cluster', 'health', '--broker', urls[0]!]);
