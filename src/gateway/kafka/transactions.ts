@@ -48,11 +48,29 @@ export async function addToTransaction(
   if (refused.length > 0) return refused;
   at.transactions.added(request, transactionNumber);
   if (at.workarounds.neverRepeatsEndTxn) {
-    const { transactionalId } = request;
-    const { broker } = at;
-    at.transactions.closeIfCoordinatorMoves(() => isCoordinator(broker, transactionalId));
+    at.transactions.closeIfCoordinatorMoves(mayEndHere(at.broker, request.transactionalId));
   }
   return refused;
+}
+
+/**
+ * Returns a check of whether the transaction that was just added to may still be ended at this
+ * broker. If FindCoordinator has named it in place of the coordinator, that holds for as long as the
+ * transaction is open. Closing the connection before then could cut off the EndTxn.
+ */
+function mayEndHere(broker: LocalBroker, transactionalId: string): () => Promise<boolean> {
+  const openSince = async (): Promise<number | undefined> => {
+    const { phase, startedMs } = await broker.transaction({ kind: 'describe', transactionalId });
+    return phase === 'Ongoing' ? startedMs : undefined;
+  };
+  const forwarded = isCoordinator(broker, transactionalId)
+    .then((isHere) => (isHere ? undefined : openSince()))
+    .catch(() => undefined);
+  return async () => {
+    if (await isCoordinator(broker, transactionalId)) return true;
+    const sinceMs = await forwarded;
+    return sinceMs !== undefined && (await openSince().catch(() => sinceMs)) === sinceMs;
+  };
 }
 
 /**

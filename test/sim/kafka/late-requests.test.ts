@@ -80,6 +80,34 @@ test('kafkajs can commit a transaction over an old connection after the coordina
     expect(await stage.values(A)).toEqual(['a']);
   }));
 
+describe('a kafkajs connection to a broker that forwards its transaction', () => {
+  test('stays open, because closing it could cut off the EndTxn', () =>
+    onStage(CLUSTER, async (stage) => {
+      const client = await ProfiledClient.connect(stage, 'kafkajs', { broker: 2 });
+      const producer = await client.start();
+      await client.add(producer, A);
+      await client.write(producer, A, 'a');
+      await stage.pause(7000);
+      expect(await client.end(producer, 'commit')).toBe('ok');
+      expect(await stage.values(A)).toEqual(['a']);
+    }));
+
+  test.each([false, true])(
+    'closes once the transaction has ended elsewhere (next begun: %s)',
+    (hasNext) =>
+      onStage(CLUSTER, async (stage) => {
+        const first = await ProfiledClient.connect(stage, 'kafkajs', { broker: 2 });
+        const second = await ProfiledClient.connect(stage, 'kafkajs');
+        const producer = await first.start();
+        await first.add(producer, A);
+        await second.end(producer, 'commit');
+        if (hasNext) await second.add(producer, A);
+        await stage.pause(3000);
+        expect(first.raw.isClosed).toBe(true);
+      }),
+  );
+});
+
 test('a kafkajs client stays connected while the transaction coordinator is unavailable', () =>
   onStage(CLUSTER, async (stage) => {
     const client = await ProfiledClient.connect(stage, 'kafkajs');
