@@ -10,7 +10,10 @@ export class ClientHistory {
   readonly outcomes = new Map<string, 'committed' | 'aborted'>();
   readonly failures: string[] = [];
   stoppedBecause: string | undefined;
+  /** The end of the log. */
   log: readonly string[] = [];
+  /** Each distinct message of the whole log. */
+  readonly messages = new Set<string>();
   private readonly progressMs = PARTITIONS.map((): number[] => []);
 
   add(event: string, words: readonly string[]): void {
@@ -25,6 +28,7 @@ export class ClientHistory {
       if (event === 'aborted') this.outcomes.set(text, event);
       if (event === 'failed') this.failures.push(text);
       if (event === 'stopped') this.stoppedBecause = text;
+      this.messages.add(text);
       const line = `${new Date().toISOString().slice(11)} ${event} ${text}`;
       this.log = [...this.log, line].slice(-LOG_LINES_MAX);
     }

@@ -7,10 +7,13 @@ import type { Problem } from './workload.ts';
 
 interface ClientLimit {
   readonly library: RegExp;
-  readonly role: Role;
+  /** Undefined for all roles. */
+  readonly role?: Role;
   readonly fault: RegExp;
   /** Matches the problem, followed by the end of the client's log. */
   readonly text: RegExp;
+  /** Must also match a message anywhere in the client's log. */
+  readonly logged?: RegExp;
 }
 
 /** kafkajs tries to end a transaction only once. */
@@ -25,6 +28,14 @@ const CLIENT_LIMITS: readonly ClientLimit[] = [
   failedEnd(/^(isolated|cannot)/, 'Response EndTxn'),
   failedEnd(/^rolling-restart/, 'Closed connection|Connection error|Not connected'),
   failedEnd(/./, 'Connection timeout|KafkaJSLockTimeout'),
+  // It reuses a connection's object, so the end of a socket that it has closed fails the login on the
+  // next one. That login's response still arrives, which shows that the broker did not close it.
+  {
+    library: /^kafkajs/,
+    fault: /./,
+    text: /^(stopped|gave up a send).*authentication failed: Closed connection/,
+    logged: /^Response without match/,
+  },
   // It asks only its first bootstrap broker for the coordinator, even if that one is cut off.
   {
     library: /^platformatic/,
@@ -43,11 +54,13 @@ export function detailsOf({ client, text }: Problem): string {
 }
 
 export function isClientLimit(fault: string, problem: Problem): boolean {
+  const { role, history } = problem.client;
   return CLIENT_LIMITS.some(
-    (limit) =>
+    ({ logged, ...limit }) =>
       limit.library.test(problem.client.library) &&
       limit.fault.test(fault) &&
-      limit.role === problem.client.role &&
+      (limit.role ?? role) === role &&
+      (logged === undefined || [...history.messages].some((one) => logged.test(one))) &&
       limit.text.test(detailsOf(problem)),
   );
 }
