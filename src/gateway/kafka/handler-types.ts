@@ -27,6 +27,8 @@ export interface ClientFacts {
   softwareName: string;
   /** True once the connection has sent an ApiVersions request. */
   hasHandshake?: true;
+  /** True once the connection has asked for offsets, which shows that the client has metadata. */
+  hasMetadata?: true;
   /**
    * The number of Fetch requests on this connection so far. It is used to rotate the partition that
    * each fetch reads first.

@@ -72,7 +72,8 @@ export async function referral(
       return { ...response(others), topics: [] };
     return at.redirect.disconnect(STALE);
   }
-  const isNew = isFirst && correlationId <= BOOTSTRAP_REQUESTS_MAX;
+  // franz-go counts its requests per connection, and waits five seconds after a topic error.
+  const isNew = isFirst && correlationId <= BOOTSTRAP_REQUESTS_MAX && !at.client.hasMetadata;
   const isConsumer = !body.allowAutoTopicCreation;
   const named = body.topics?.length ? body.topics : undefined;
   const wouldMislead = named ? stallsWithoutMetadata && isConsumer : asksForBrokersFirst;

@@ -191,6 +191,26 @@ describe('librdkafka', () => {
     }));
 });
 
+// franz-go asks the next broker at once after a close, but five seconds after a topic error. It numbers
+// its requests per connection, so their correlation ids do not show whether it is new.
+test.each([
+  ['ListOffsets', 7],
+  ['OffsetForLeaderEpoch', 4],
+] as const)(
+  'an isolated broker does not take a client that sent %s for a new one',
+  (api, version) =>
+    withOrders(async ({ isolate, wait, connect }) => {
+      isolate(2);
+      await wait(5000);
+      const request = { topics: [{ name: 'orders' }], allowAutoTopicCreation: false };
+      const [fresh, running] = [await connect('java', 2), await connect('java', 2)];
+      await running.raw.ask(api, version, { replicaId: -1, topics: [] });
+      await expect(running.raw.ask('Metadata', 13, request)).rejects.toThrow('closed');
+      const { topics } = await fresh.raw.ask('Metadata', 13, request);
+      expect(nameOf(topics[0]!)).toBe('LEADER_NOT_AVAILABLE');
+    }),
+);
+
 describe.each([
   ['platformatic on a later connection', 6],
   ['kafkajs', 2],

@@ -31,6 +31,7 @@ const TIERED: ReadonlyMap<number, { readonly offset: TierOffset; readonly since:
   ]);
 
 export const listOffsets: Handler<'ListOffsets'> = async ({ version, body, clientId }, at) => {
+  at.client.hasMetadata = true;
   const isForAny = at.workarounds.forwardsReads !== undefined && (await isForwarded(clientId, at));
   const asking = { at, isForAny, version, readCommitted: body.isolationLevel === READ_COMMITTED };
   const topics = body.topics.map(async ({ name, partitions }) => ({

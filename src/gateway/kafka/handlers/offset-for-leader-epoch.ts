@@ -12,6 +12,7 @@ type RequestedPartition =
 type Ended = ResponseDraft<'OffsetForLeaderEpoch'>['topics'][number]['partitions'][number];
 
 export const offsetForLeaderEpoch: Handler<'OffsetForLeaderEpoch'> = async ({ body }, at) => {
+  at.client.hasMetadata = true;
   const topics = body.topics.map(async ({ topic, partitions }) => ({
     topic,
     partitions: await Promise.all(
