@@ -67,9 +67,9 @@ function mayEndHere(broker: LocalBroker, transactionalId: string): () => Promise
     .then((isHere) => (isHere ? undefined : openSince()))
     .catch(() => undefined);
   return async () => {
-    if (await isCoordinator(broker, transactionalId)) return true;
     const sinceMs = await forwarded;
-    return sinceMs !== undefined && (await openSince().catch(() => sinceMs)) === sinceMs;
+    if (sinceMs === undefined) return isCoordinator(broker, transactionalId);
+    return (await openSince().catch(() => sinceMs)) === sinceMs;
   };
 }
 

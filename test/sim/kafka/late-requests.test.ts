@@ -106,6 +106,24 @@ describe('a kafkajs connection to a broker that forwards its transaction', () =>
         expect(first.raw.isClosed).toBe(true);
       }),
   );
+
+  // It would reject the EndTxn of the next transaction as a late one.
+  test.each([1000, 2500])(
+    'closes if its broker becomes the coordinator after a transaction of %i ms',
+    (openMs) =>
+      onStage(CLUSTER, async (stage) => {
+        const first = await ProfiledClient.connect(stage, 'kafkajs', { broker: 2 });
+        const second = await ProfiledClient.connect(stage, 'kafkajs');
+        const producer = await first.start();
+        await first.add(producer, A);
+        await stage.pause(openMs);
+        await second.end(producer, 'commit');
+        await second.add(producer, A);
+        await stage.lead(STATES, 2);
+        await stage.pause(3000);
+        expect(first.raw.isClosed).toBe(true);
+      }),
+  );
 });
 
 test('a kafkajs client stays connected while the transaction coordinator is unavailable', () =>
