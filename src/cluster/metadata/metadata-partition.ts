@@ -130,6 +130,8 @@ export class MetadataPartition implements StateMachine {
   }
 
   appended(batch: Uint8Array): void {
+    // A replica that has reopened after a disk error can get a batch again that it has applied.
+    if (baseOffsetAt(batch) < (this.replica?.applied?.nextOffset ?? 0)) return;
     this.pendingTopics.appended(batch);
   }
 

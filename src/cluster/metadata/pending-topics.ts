@@ -8,8 +8,8 @@ import { Condition } from '../../platform/timers.ts';
 import { baseOffsetAt } from '../../record/batch-header.ts';
 import { iterateRecords } from '../../record/iterate-records.ts';
 
-/** A follower normally applies a commit within a tick. */
-const WAIT_MS_MAX = 250;
+/** As long as a WebSocket session waits for the metadata before it reports a topic as unknown. */
+const WAIT_MS_MAX = 500;
 
 export class PendingTopics {
   /** The base offset of the batch that creates each topic. */

@@ -131,6 +131,7 @@ describe('librdkafka', () => {
     test.each([
       [100, false, 'ok'],
       [100, true, 'ok'],
+      [400, false, 'ok'],
       [6000, false, 'LEADER_NOT_AVAILABLE'],
       [6000, true, 'LEADER_NOT_AVAILABLE'],
     ])('with syncs of %i ms and auto-creation %s gets %s', (syncMs, mayCreate, expected) =>
@@ -145,10 +146,25 @@ describe('librdkafka', () => {
       }),
     );
 
+    test('does not wait for a topic that was applied before a disk error lost its entry', () =>
+      inWorld({ brokers: 3, settings: { 'journal.bytes': 0 } }, async ({ cluster, simulation }) => {
+        await cluster.broker(1).createTopic({ name: 'orders' });
+        await pause(simulation, 3000);
+        const disk = simulation.disk(hostOf(1));
+        disk.stall(200);
+        disk.failNext('write', `/data/${METADATA_TOPIC}-0`, 'io');
+        await cluster.broker(2).createTopic({ name: 'new', placed: [[1, 2, 3]] });
+        await pause(simulation, 20_000);
+        const startMs = simulation.now;
+        const [topic] = await cluster.broker(1).describeTopics(['new']);
+        expect(topic!.error).toBeUndefined();
+        expect(simulation.now - startMs).toBeLessThan(10);
+      }));
+
     test('may ask again if another request is creating the same topic', () =>
       withOrders(async (world) => {
         const describeTopic = await withSlowBroker(world);
-        for (const id of [1, 2]) world.simulation.disk(hostOf(id)).syncDelayMs = 200;
+        for (const id of [1, 2]) world.simulation.disk(hostOf(id)).syncDelayMs = 600;
         const created = world.cluster.broker(1).createTopic({ name: 'new', placed: [[1, 2]] });
         expect(await describeTopic('new', true)).toBe('LEADER_NOT_AVAILABLE');
         await created;
