@@ -27,5 +27,10 @@ async def count(stream):
         print('%s %d' % (key, counts[key]), file=sys.__stdout__, flush=True)
 
 
+@app.task
+async def report_ready():
+    print('ready', file=sys.__stdout__, flush=True)
+
+
 if __name__ == '__main__':
     sys.exit(app.main())
