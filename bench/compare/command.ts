@@ -79,7 +79,10 @@ export const compareCommand = benchCommand()
   .action(act);
 
 async function act(flags: Flags): Promise<void> {
-  if (flags.install) return await installPeers(log);
+  if (flags.install) {
+    process.exitCode = await installPeers(log);
+    return;
+  }
   if (flags.list) return list();
   const results =
     flags.report === undefined ? await measure(flags) : readResults(pathOf(flags.report));

@@ -73,9 +73,9 @@ export function installedVersion(library: PeerLibrary): string | undefined {
   return `${library === 'nats' ? `NATS ${NATS_VERSION} with ` : ''}\`${name}\` ${version}`;
 }
 
-export async function installPeers(tell: (line: string) => void): Promise<void> {
+export function installPeers(tell: (line: string) => void): Promise<number> {
   mkdirSync(CACHE, { recursive: true });
-  await runSteps(STEPS, tell);
+  return runSteps(STEPS, tell);
 }
 
 /** Returns the class path of Apache Kafka, for use with `java -cp`. */

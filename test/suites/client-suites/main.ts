@@ -40,11 +40,10 @@ async function main(): Promise<number> {
     return 2;
   }
   if (values.install === true) {
-    await runSteps(
+    return runSteps(
       only.flatMap((name) => SUITES[name]!.steps),
       tell,
     );
-    return 0;
   }
   const results = new Results(tell);
   for (const name of only) {

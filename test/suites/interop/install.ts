@@ -92,19 +92,20 @@ const STEPS: readonly Step[] = [
 
 const STEP_MS_MAX = 600_000;
 
-export async function installClients(tell: (line: string) => void): Promise<void> {
-  await runSteps(STEPS, tell);
+export function installClients(tell: (line: string) => void): Promise<number> {
+  return runSteps(STEPS, tell);
 }
 
 /**
  * Runs the install steps in order. If a step fails, reports the failure and continues with the next
- * step.
+ * step. Resolves with the exit code, which is 1 if any step has failed.
  */
 export async function runSteps(
   steps: readonly Step[],
   tell: (line: string) => void,
-): Promise<void> {
+): Promise<number> {
   ensureDirSync(INSTALLED);
+  let exitCode = 0;
   for (const { what, command, args, cwd, env } of steps) {
     try {
       const options = { cwd, timeout: STEP_MS_MAX, env: { ...process.env, ...env } };
@@ -112,6 +113,8 @@ export async function runSteps(
       tell(`installed: ${what}`);
     } catch (error) {
       tell(`not installed: ${what}: ${said(error)}`);
+      exitCode = 1;
     }
   }
+  return exitCode;
 }

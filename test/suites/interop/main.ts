@@ -43,10 +43,7 @@ async function main(): Promise<number> {
     takesNames: false,
     options: { only: { type: 'string' }, install: { type: 'boolean' } },
   });
-  if (values.install === true) {
-    await installClients(tell);
-    return 0;
-  }
+  if (values.install === true) return installClients(tell);
   const only = values.only?.split(',') ?? Object.keys(CLIENTS);
   const unknown = only.find((name) => CLIENTS[name] === undefined);
   if (unknown !== undefined) {

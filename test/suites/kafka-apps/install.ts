@@ -23,7 +23,7 @@ export const APPS_PYTHON = join(ENVIRONMENT, 'bin/python');
 /** aiokafka is pinned because this version of Faust does not start with a newer one. */
 const PIP = ['faust-streaming==0.15.3', 'aiokafka==0.14.0', 'quixstreams==3.28.1'];
 
-export async function installApps(tell: (line: string) => void): Promise<void> {
+export function installApps(tell: (line: string) => void): Promise<number> {
   const steps = [
     fromMaven('Kafka Connect, Kafka Streams, the tools and Debezium', POM, APPS_CLASS_PATH),
     fromMaven('Flink', FLINK_POM, FLINK_CLASS_PATH),
@@ -34,5 +34,5 @@ export async function installApps(tell: (line: string) => void): Promise<void> {
       args: ['-m', 'pip', 'install', '--quiet', ...PIP],
     },
   ];
-  await runSteps(steps, tell);
+  return runSteps(steps, tell);
 }

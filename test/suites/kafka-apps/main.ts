@@ -81,10 +81,7 @@ async function main(): Promise<number> {
     takesNames: false,
     options: { only: { type: 'string' }, install: { type: 'boolean' } },
   });
-  if (values.install === true) {
-    await installApps(tell);
-    return 0;
-  }
+  if (values.install === true) return installApps(tell);
   const only = values.only?.split(',') ?? names;
   const unknown = only.find((name) => !Object.hasOwn(APPS, name));
   if (unknown !== undefined) {

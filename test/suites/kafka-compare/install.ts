@@ -9,6 +9,6 @@ export const KAFKA_CLASS_PATH = classPathOf('kafka');
 
 const POM = fileURLToPath(new URL('pom.xml', import.meta.url));
 
-export async function installKafka(tell: (line: string) => void): Promise<void> {
-  await runSteps([fromMaven('Apache Kafka', POM, KAFKA_CLASS_PATH)], tell);
+export function installKafka(tell: (line: string) => void): Promise<number> {
+  return runSteps([fromMaven('Apache Kafka', POM, KAFKA_CLASS_PATH)], tell);
 }

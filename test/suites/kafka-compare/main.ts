@@ -53,10 +53,7 @@ async function main(): Promise<number> {
     takesNames: false,
     options: { only: { type: 'string' }, install: { type: 'boolean' } },
   });
-  if (values.install === true) {
-    await installKafka(tell);
-    return 0;
-  }
+  if (values.install === true) return installKafka(tell);
   const only = values.only?.split(',') ?? names;
   const unknown = only.find((name) => !names.includes(name));
   if (unknown !== undefined) {

@@ -71,9 +71,8 @@ function showWarnings(path: string): void {
 async function main(): Promise<number> {
   const options = { install: { type: 'boolean' } } as const;
   if (commandLine({ usage: USAGE, takesNames: false, options }).values.install === true) {
-    await installKafka(console.log);
-    await runSteps([fromMaven('MirrorMaker 2', POM, MIRROR_CLASS_PATH)], console.log);
-    return 0;
+    const mirrorMaker = fromMaven('MirrorMaker 2', POM, MIRROR_CLASS_PATH);
+    return Math.max(await installKafka(console.log), await runSteps([mirrorMaker], console.log));
   }
   const missing = missingPrograms('java');
   if (![KAFKA_CLASS_PATH, MIRROR_CLASS_PATH].every(existsSync)) {

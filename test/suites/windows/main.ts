@@ -32,8 +32,7 @@ async function run(directory: string): Promise<number> {
 async function main(): Promise<number> {
   const options = { install: { type: 'boolean' } } as const;
   if (commandLine({ usage: USAGE, takesNames: false, options }).values.install === true) {
-    await runSteps([INSTALL], console.log);
-    return 0;
+    return runSteps([INSTALL], console.log);
   }
   const missing = missingPrograms('wine');
   if (!existsSync(NODE_EXE)) missing.push('npm run suite -- windows --install');
