@@ -37,8 +37,11 @@ it(
     const startMachine = (id: number) =>
       cluster.startBroker(id, { FLOTILLA_CONFIG_BROKER_RACK: `machine-${id}` }, args);
     const secondPath = (id: number) => join(cluster.place(id).dataPath, 'brokers/2');
+    // Brokers are listed in the order in which they registered, and the first three start together.
     const brokers = async () =>
-      (await cluster.ask((client) => client.ask(listBrokers, {}))).brokers;
+      (await cluster.ask((client) => client.ask(listBrokers, {}))).brokers.toSorted(
+        (a, b) => a.nodeId - b.nodeId,
+      );
     const replicaCounts = (expected: readonly number[]) =>
       cluster.until(`the brokers have ${expected.join(', ')} replicas`, async () => {
         const counts = (await brokers()).map(({ replicas }) => replicas);

@@ -119,7 +119,8 @@ it('a Yjs document keeps every edit of 10,000 short-lived editors and an idle on
     await close(idle);
     await server.stop();
   }
-}, 900_000);
+  // The editors need minutes of CPU time, and the limit must only end a hang.
+}, 3_600_000);
 
 it.each(['sse', 'long-poll'])('two Yjs documents converge with %s', async (liveMode) => {
   // The provider talks to the package's own server, which stores documents in durable streams. The
