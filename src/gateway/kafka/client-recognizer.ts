@@ -62,12 +62,7 @@ export interface Workarounds {
   readonly needsCoordinatorForwarding?: true;
   /**
    * The client never retries an EndTxn, so the broker must never reject a valid one as stale. That
-   * rejection closes the connection, and the client then fails permanently.
-   *
-   * Suppose that the transaction coordinator moves to another broker and back. The client's old
-   * connection still remembers an earlier transaction, so its next EndTxn would look stale. To
-   * prevent this, the broker closes that connection when the coordinator moves away
-   * (late-requests.ts).
+   * rejection closes the connection, and the client then fails permanently (handlers/end-txn.ts).
    */
   readonly neverRepeatsEndTxn?: true;
   /** The client takes any failure of SaslAuthenticate as final, even a closed connection. */

@@ -13,7 +13,8 @@
  * older connection. It also catches a late EndTxn on an older connection that never added anything.
  */
 import type { ProducerIdentity } from '../../model/transaction-types.ts';
-import type { Clock, Timer } from '../../platform/clock.ts';
+import type { Clock } from '../../platform/clock.ts';
+import { sleep } from '../../platform/timers.ts';
 
 /**
  * The maximum number of producers to remember across all connections. A delayed request is at most
@@ -21,14 +22,13 @@ import type { Clock, Timer } from '../../platform/clock.ts';
  */
 const PRODUCERS_MAX = 20_000;
 const PRODUCERS_OF_CONNECTION_MAX = 1000;
-const COORDINATOR_CHECK_MS = 2000;
+/** How long a close may lag behind the request before it. This allows for several retransmissions. */
+const CLOSE_LAG_MS = 2000;
 
 interface ConnectionModules {
   readonly clock: Clock;
-  /** Ends the connection after an unexpected error. */
-  readonly fail: (error: unknown) => void;
-  /** Closes the connection after the responses to its pending requests have been sent. */
-  readonly drain: (reason: string) => void;
+  /** Aborted when the connection closes, or the session stops reading from it for good. */
+  readonly leaving: AbortSignal;
   /** The name of the user who is logged in. */
   readonly user: () => string;
 }
@@ -71,8 +71,6 @@ export class ConnectionTransactions {
   private readonly newest: Newest;
   private readonly modules: ConnectionModules;
   private readonly numbers = new Map<string, number>();
-  private check: Timer | undefined;
-  private isClosed = false;
 
   constructor(connection: number, newest: Newest, modules: ConnectionModules) {
     this.connection = connection;
@@ -117,32 +115,13 @@ export class ConnectionTransactions {
     return this.newest.writing.hasNewer(key, this.connection);
   }
 
-  /**
-   * Closes the connection if this broker stops being the producer's transaction coordinator. This
-   * is a workaround for clients that never retry an EndTxn.
-   *
-   * Suppose that the coordinator moves to another broker during transaction 5, and moves back
-   * during transaction 6. This connection still remembers transaction 5, so a valid EndTxn for
-   * transaction 6 would be rejected as stale. Closing the connection makes the client open a new
-   * one, which remembers no transaction. It also discards any requests that are still in flight.
-   */
-  closeIfCoordinatorMoves(isCoordinator: () => Promise<boolean>): void {
-    const { clock, drain, fail } = this.modules;
-    this.check?.cancel();
-    if (this.isClosed) return;
-    const schedule = (): void => {
-      const check = clock.setTimer(COORDINATOR_CHECK_MS, () => {
-        isCoordinator()
-          .then((isHere) => {
-            if (this.check !== check) return;
-            if (isHere) schedule();
-            else drain('the coordinator of its transaction has moved');
-          })
-          .catch(fail);
-      });
-      this.check = check;
-    };
-    schedule();
+  /** Waits for a close that the client may have sent after its last request. */
+  isAbandoned(): Promise<boolean> {
+    const { clock, leaving } = this.modules;
+    return sleep(clock, CLOSE_LAG_MS, leaving).then(
+      () => false,
+      () => true,
+    );
   }
 
   /**
@@ -152,17 +131,6 @@ export class ConnectionTransactions {
    */
   forget(producer: ProducerIdentity): void {
     this.numbers.delete(keyOf(producer));
-    this.stopChecking();
-  }
-
-  close(): void {
-    this.isClosed = true;
-    this.stopChecking();
-  }
-
-  private stopChecking(): void {
-    this.check?.cancel();
-    this.check = undefined;
   }
 }
 

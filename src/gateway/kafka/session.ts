@@ -238,8 +238,7 @@ export class KafkaSession implements ConnectionHandlers {
     this.fetchSession = new ClientFetchSession(modules.fetchSessions);
     this.transactions = modules.lateRequests.open({
       clock,
-      fail: guard.fail,
-      drain: (reason) => this.drain(reason),
+      leaving: this.leaving.signal,
       user: () => this.access.principal.name,
     });
     const outboxLimits = { ...limits, pushBytesMax: 0 };
@@ -580,7 +579,6 @@ export class KafkaSession implements ConnectionHandlers {
     this.login.stop();
     this.reads.stop();
     this.fetchSession.end();
-    this.transactions.close();
     this.outbox.stop();
     this.responses.stop();
     this.throttle.stop();

@@ -45,45 +45,8 @@ export async function addToTransaction(
   const { refused, transactionNumber } = await atCoordinator(at, hold, (coordinator) =>
     coordinator.transaction<'add'>(request),
   );
-  if (refused.length > 0) return refused;
-  at.transactions.added(request, transactionNumber);
-  if (at.workarounds.neverRepeatsEndTxn) {
-    at.transactions.closeIfCoordinatorMoves(mayEndHere(at.broker, request.transactionalId));
-  }
+  if (refused.length === 0) at.transactions.added(request, transactionNumber);
   return refused;
-}
-
-/**
- * Returns a check of whether the transaction that was just added to may still be ended at this
- * broker. If FindCoordinator has named it in place of the coordinator, that holds for as long as the
- * transaction is open. Closing the connection before then could cut off the EndTxn.
- */
-function mayEndHere(broker: LocalBroker, transactionalId: string): () => Promise<boolean> {
-  const openSince = async (): Promise<number | undefined> => {
-    const { phase, startedMs } = await broker.transaction({ kind: 'describe', transactionalId });
-    return phase === 'Ongoing' ? startedMs : undefined;
-  };
-  const forwarded = isCoordinator(broker, transactionalId)
-    .then((isHere) => (isHere ? undefined : openSince()))
-    .catch(() => undefined);
-  return async () => {
-    const sinceMs = await forwarded;
-    if (sinceMs === undefined) return isCoordinator(broker, transactionalId);
-    return (await openSince().catch(() => sinceMs)) === sinceMs;
-  };
-}
-
-/**
- * Whether this broker is the coordinator for the transactional id. It also returns true while the
- * coordinator is unknown, because this broker may still be the coordinator after the election.
- */
-async function isCoordinator(broker: LocalBroker, transactionalId: string): Promise<boolean> {
-  try {
-    const coordinator = await broker.findTransactionCoordinator(transactionalId);
-    return coordinator.nodeId === (await broker.describeCluster()).nodeId;
-  } catch {
-    return true;
-  }
 }
 
 /** Which of the newer errors a request version supports. */

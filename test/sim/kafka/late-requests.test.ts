@@ -29,12 +29,15 @@ describe('a delayed EndTxn that arrives after the client has already retried it 
         await first.raw.ask('AddOffsetsToTxn', 1, { ...producer, groupId: 'readers' });
         stage.simulation.network.stall('slow', 'broker-1', 1500);
         const delayed = first.end(producer, late);
+        // sarama closes the connection before it retries. The others are safe even if they do not.
+        if (name.startsWith('sarama')) first.raw.close();
         await stage.lead(STATES, 2);
         expect(await second.end(producer, late)).toBe('ok');
         await second.add(producer, A);
         expect(await second.write(producer, A, 'debit')).toBe('ok');
         if (at === 1) await stage.lead(STATES, 1);
         expect(await delayed).not.toBe('ok');
+        await stage.pause(5000);
         await stage.lead(STATES, 2);
         await second.add(producer, A);
         expect(await second.write(producer, A, 'credit', 1)).toBe('ok');
@@ -46,7 +49,7 @@ describe('a delayed EndTxn that arrives after the client has already retried it 
 
 test('kafkajs, which never retries an EndTxn, can commit after the coordinator has moved to another broker and back', () =>
   onStage(CLUSTER, async (stage) => {
-    let first = await ProfiledClient.connect(stage, 'kafkajs');
+    const first = await ProfiledClient.connect(stage, 'kafkajs');
     const second = await ProfiledClient.connect(stage, 'kafkajs', { broker: 2 });
     const producer = await first.start();
     await first.add(producer, A);
@@ -58,9 +61,6 @@ test('kafkajs, which never retries an EndTxn, can commit after the coordinator h
     await second.write(producer, A, 'a');
     await stage.pause(3000);
     await stage.lead(STATES, 1);
-    if (first.raw.isClosed) {
-      first = await ProfiledClient.connect(stage, 'kafkajs on a later connection');
-    }
     expect(await first.end(producer, 'commit')).toBe('ok');
     expect(await stage.values(A)).toEqual(['a']);
   }));
@@ -80,48 +80,52 @@ test('kafkajs can commit a transaction over an old connection after the coordina
     expect(await stage.values(A)).toEqual(['a']);
   }));
 
-describe('a kafkajs connection to a broker that forwards its transaction', () => {
-  test('stays open, because closing it could cut off the EndTxn', () =>
+// kafkajs asks a random broker for the coordinator before each request, and a broker that is cut off
+// names a substitute.
+describe('kafkajs, with its requests spread over the coordinator and a broker that forwards them', () => {
+  test.each([0, 2500])('ends transactions of %i ms on any route', (openMs) =>
     onStage(CLUSTER, async (stage) => {
-      const client = await ProfiledClient.connect(stage, 'kafkajs', { broker: 2 });
-      const producer = await client.start();
-      await client.add(producer, A);
-      await client.write(producer, A, 'a');
-      await stage.pause(7000);
-      expect(await client.end(producer, 'commit')).toBe('ok');
-      expect(await stage.values(A)).toEqual(['a']);
-    }));
-
-  test.each([false, true])(
-    'closes once the transaction has ended elsewhere (next begun: %s)',
-    (hasNext) =>
-      onStage(CLUSTER, async (stage) => {
-        const first = await ProfiledClient.connect(stage, 'kafkajs', { broker: 2 });
-        const second = await ProfiledClient.connect(stage, 'kafkajs');
-        const producer = await first.start();
-        await first.add(producer, A);
-        await second.end(producer, 'commit');
-        if (hasNext) await second.add(producer, A);
-        await stage.pause(3000);
-        expect(first.raw.isClosed).toBe(true);
-      }),
+      const connect = (broker: number) =>
+        ProfiledClient.connect(stage, 'kafkajs on a later connection', { broker });
+      const clients = [await connect(1), await connect(2)];
+      const producer = await clients[1]!.start();
+      const routes = clients.flatMap((adder) => clients.map((ender) => ({ adder, ender })));
+      const pairs = routes.flatMap((first) => routes.flatMap((second) => [first, second]));
+      const committed: string[] = [];
+      for (const [at, { adder, ender }] of pairs.entries()) {
+        const outcome = at % 3 === 1 ? 'abort' : 'commit';
+        expect(await adder.add(producer, A)).toBe('ok');
+        expect(await clients[0]!.write(producer, A, `${at}`, at)).toBe('ok');
+        await stage.pause(openMs);
+        expect(await ender.end(producer, outcome)).toBe('ok');
+        if (outcome === 'commit') committed.push(`${at}`);
+      }
+      expect(await stage.values(A)).toEqual(committed);
+    }),
   );
 
-  // It would reject the EndTxn of the next transaction as a late one.
-  test.each([1000, 2500])(
-    'closes if its broker becomes the coordinator after a transaction of %i ms',
-    (openMs) =>
+  test.each(['closes the connection', 'begins another transaction'])(
+    'is told apart from a client that %s after its EndTxn has arrived',
+    (next) =>
       onStage(CLUSTER, async (stage) => {
-        const first = await ProfiledClient.connect(stage, 'kafkajs', { broker: 2 });
-        const second = await ProfiledClient.connect(stage, 'kafkajs');
+        const first = await ProfiledClient.connect(stage, 'sarama for Kafka 2.0', { broker: 2 });
+        const second = await ProfiledClient.connect(stage, 'sarama for Kafka 2.0');
         const producer = await first.start();
+        const beginNext = async (): Promise<void> => {
+          await second.end(producer, 'commit');
+          await second.add(producer, A);
+        };
         await first.add(producer, A);
-        await stage.pause(openMs);
-        await second.end(producer, 'commit');
-        await second.add(producer, A);
-        await stage.lead(STATES, 2);
-        await stage.pause(3000);
-        expect(first.raw.isClosed).toBe(true);
+        await beginNext();
+        const delayed = first.end(producer, 'commit');
+        await stage.pause(1000);
+        if (next === 'closes the connection') first.raw.close();
+        else await beginNext();
+        expect(await second.write(producer, A, 'debit')).toBe('ok');
+        await stage.pause(10_000);
+        expect(await delayed).toBe('disconnected');
+        expect(await second.end(producer, 'abort')).toBe('ok');
+        expect(await stage.values(A)).toEqual([]);
       }),
   );
 });

@@ -1,8 +1,8 @@
 // Tests that a transactional request is treated as stale only if the same producer has already
 // moved on to a newer connection. The tests call `LateRequests` directly, with a manual clock.
-import { describe, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import { LateRequests } from '../../../../src/gateway/kafka/late-requests.ts';
-import { ManualClock, settle } from '../recording-connection.ts';
+import { ManualClock } from '../recording-connection.ts';
 
 const PRODUCER = { producerId: 7, producerEpoch: 1 };
 const OTHERS = [
@@ -13,19 +13,9 @@ const OTHERS = [
 function listener() {
   const requests = new LateRequests();
   const clock = new ManualClock();
-  const drained: string[] = [];
-  const open = () =>
-    requests.open({
-      clock,
-      fail: (error) => expect.fail(String(error)),
-      drain: (reason) => void drained.push(reason),
-      user: () => 'ann',
-    });
-  const nextCheck = async (): Promise<void> => {
-    clock.pass(2000);
-    await settle();
-  };
-  return { clock, drained, open, nextCheck };
+  const leaving = new AbortController();
+  const open = () => requests.open({ clock, leaving: leaving.signal, user: () => 'ann' });
+  return { clock, leaving, open };
 }
 
 test('an EndTxn request on an older connection is stale once the producer has sent AddPartitionsToTxn on a newer connection', () => {
@@ -85,39 +75,13 @@ test('a connection evicts the state of its least recently used producer when it 
   ]);
 });
 
-describe("the periodic check of whether a connection's transaction coordinator has moved", () => {
-  test('gracefully closes the connection once it detects the move', async () => {
-    const { clock, drained, open, nextCheck } = listener();
-    const connection = open();
-    let isHere = true;
-    connection.closeIfCoordinatorMoves(async () => isHere);
-    connection.closeIfCoordinatorMoves(async () => isHere);
-    expect(clock.pendingTimers).toBe(1);
-    await nextCheck();
-    await nextCheck();
-    expect(drained).toEqual([]);
-    isHere = false;
-    await nextCheck();
-    expect([drained.length, clock.pendingTimers]).toEqual([1, 0]);
-  });
-
-  test('ignores a result that arrives after the transaction has ended', async () => {
-    const { clock, drained, open } = listener();
-    const connection = open();
-    connection.closeIfCoordinatorMoves(async () => false);
-    clock.pass(2000);
-    connection.forget(PRODUCER);
-    await settle();
-    expect(drained).toEqual([]);
-  });
-
-  test('stops when the connection closes', () => {
-    const { clock, open } = listener();
-    const connection = open();
-    connection.closeIfCoordinatorMoves(async () => true);
-    connection.close();
-    expect(clock.pendingTimers).toBe(0);
-    connection.closeIfCoordinatorMoves(async () => true);
-    expect(clock.pendingTimers).toBe(0);
-  });
+test.each([
+  [1999, true],
+  [2000, false],
+])('a connection that closes %i ms after a request was abandoned: %s', async (ms, expected) => {
+  const { clock, leaving, open } = listener();
+  const isAbandoned = open().isAbandoned();
+  clock.pass(ms);
+  leaving.abort();
+  expect([await isAbandoned, clock.pendingTimers]).toEqual([expected, 0]);
 });
