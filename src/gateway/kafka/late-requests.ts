@@ -24,11 +24,15 @@ const PRODUCERS_MAX = 20_000;
 const PRODUCERS_OF_CONNECTION_MAX = 1000;
 /** How long a close may lag behind the request before it. This allows for several retransmissions. */
 const CLOSE_LAG_MS = 2000;
+const CLOSE_CHECK_MS = 100;
+const CLOSE_WAIT_MS_MAX = 20_000;
 
 interface ConnectionModules {
   readonly clock: Clock;
   /** Aborted when the connection closes, or the session stops reading from it for good. */
   readonly leaving: AbortSignal;
+  /** True while the session does not read, and so would not notice a close. */
+  readonly isPaused: () => boolean;
   /** The name of the user who is logged in. */
   readonly user: () => string;
 }
@@ -115,13 +119,24 @@ export class ConnectionTransactions {
     return this.newest.writing.hasNewer(key, this.connection);
   }
 
-  /** Waits for a close that the client may have sent after its last request. */
-  isAbandoned(): Promise<boolean> {
-    const { clock, leaving } = this.modules;
-    return sleep(clock, CLOSE_LAG_MS, leaving).then(
-      () => false,
-      () => true,
-    );
+  /** Waits for a close that the client may have sent after its last request. True if in doubt. */
+  async isAbandoned(): Promise<boolean> {
+    const { clock, leaving, isPaused } = this.modules;
+    let readMs = 0;
+    for (let ms = 0; ms < CLOSE_WAIT_MS_MAX; ms += CLOSE_CHECK_MS) {
+      await sleep(clock, CLOSE_CHECK_MS, leaving).catch(() => undefined);
+      if (leaving.aborted) break;
+      if (!isPaused()) readMs += CLOSE_CHECK_MS;
+      if (readMs >= CLOSE_LAG_MS) return false;
+    }
+    return true;
+  }
+
+  /** Returns a function that tells the milliseconds since this call. */
+  stopwatch(): () => number {
+    const { clock } = this.modules;
+    const startMs = clock.monotonic();
+    return () => clock.monotonic() - startMs;
   }
 
   /**

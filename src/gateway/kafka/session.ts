@@ -239,6 +239,7 @@ export class KafkaSession implements ConnectionHandlers {
     this.transactions = modules.lateRequests.open({
       clock,
       leaving: this.leaving.signal,
+      isPaused: () => this.isPaused,
       user: () => this.access.principal.name,
     });
     const outboxLimits = { ...limits, pushBytesMax: 0 };

@@ -15,7 +15,7 @@ export const REPEATED: Hold = { isPassing: isRetriable };
  * For a request that kafkajs never repeats. Its timeout is 30 seconds, and the last attempt can take
  * an election and a commit timeout.
  */
-export const UNREPEATED: Hold = { isPassing: isRetriable, msMax: 20_000 };
+export const UNREPEATED = { isPassing: isRetriable, msMax: 20_000 } satisfies Hold;
 
 /**
  * Runs a coordinator request. Some clients, such as kafkajs, do not look up the coordinator again

@@ -130,6 +130,25 @@ describe('kafkajs, with its requests spread over the coordinator and a broker th
   );
 });
 
+test('an EndTxn that was held since before the next transaction does not end it, even if its close is lost', () =>
+  onStage(CLUSTER, async (stage) => {
+    const { network } = stage.simulation;
+    const first = await ProfiledClient.connect(stage, 'sarama for Kafka 2.0', { broker: 3 });
+    const second = await ProfiledClient.connect(stage, 'sarama for Kafka 2.0');
+    const producer = await first.start();
+    await first.add(producer, A);
+    for (const peer of ['broker-1', 'broker-2']) network.partition('broker-3', peer);
+    const held = first.end(producer, 'commit');
+    await stage.pause(5000);
+    expect(await second.end(producer, 'commit')).toBe('ok');
+    await second.add(producer, A);
+    expect(await second.write(producer, A, 'debit')).toBe('ok');
+    network.heal();
+    expect(await held).toBe('disconnected');
+    expect(await second.end(producer, 'abort')).toBe('ok');
+    expect(await stage.values(A)).toEqual([]);
+  }));
+
 test('a kafkajs client stays connected while the transaction coordinator is unavailable', () =>
   onStage(CLUSTER, async (stage) => {
     const client = await ProfiledClient.connect(stage, 'kafkajs');

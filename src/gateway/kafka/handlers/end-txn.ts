@@ -7,17 +7,21 @@ import { BrokerError } from '../../../model/errors.ts';
 import { CLOSE } from '../../websocket-close-codes.ts';
 import { Disconnect, type CallContext, type Handler } from '../handler-types.ts';
 import { NO_ERROR } from '../error-codes.ts';
+import type { Hold } from '../retried-requests.ts';
 import { atCoordinator, transactionError, UNREPEATED } from '../transactions.ts';
 
 const FENCED_FROM = 2;
 const OWN_EPOCH_FROM = 5;
+/** After a failover, the age of a transaction includes the skew between two brokers' clocks. */
+const CLOCK_SKEW_MS = 250;
 
 export const endTxn: Handler<'EndTxn'> = async ({ version, body }, at) => {
   const { committed, ...producer } = body;
   const raisesEpoch = version >= OWN_EPOCH_FROM;
   const outcome = committed ? 'commit' : 'abort';
+  const heldMs = at.transactions.stopwatch();
   const end = (transactionNumber: number | undefined) =>
-    atCoordinator(at, UNREPEATED, (coordinator) => {
+    atCoordinator(at, holdAfter(heldMs()), (coordinator) => {
       if (!raisesEpoch && at.transactions.isLateEnd(producer)) throw late();
       const request = { kind: 'end', ...producer, outcome, raisesEpoch } as const;
       return coordinator.transaction({ ...request, transactionNumber });
@@ -26,7 +30,7 @@ export const endTxn: Handler<'EndTxn'> = async ({ version, body }, at) => {
   try {
     const { producerId, producerEpoch } = await end(remembered).catch(async (error: unknown) => {
       if (!hasEnded(error) || !at.workarounds.neverRepeatsEndTxn) throw error;
-      return end(await awaitedTransaction(producer, at));
+      return end(await awaitedTransaction(producer, heldMs, at));
     });
     if (at.workarounds.neverRepeatsEndTxn) at.transactions.forget(producer);
     return { errorCode: NO_ERROR, producerId, producerEpoch };
@@ -35,6 +39,10 @@ export const endTxn: Handler<'EndTxn'> = async ({ version, body }, at) => {
     return transactionError(error, { fenced: version >= FENCED_FROM });
   }
 };
+
+function holdAfter(heldMs: number): Hold {
+  return { ...UNREPEATED, msMax: UNREPEATED.msMax - heldMs };
+}
 
 function hasEnded(error: unknown): boolean {
   return error instanceof BrokerError && error.errorName === 'TRANSACTION_ABORTABLE';
@@ -49,14 +57,24 @@ function hasEnded(error: unknown): boolean {
  */
 async function awaitedTransaction(
   producer: TransactionalProducer,
+  heldMs: () => number,
   at: CallContext,
 ): Promise<number> {
-  // Adding no partitions only returns the number.
-  const { transactionNumber } = await atCoordinator(at, UNREPEATED, (coordinator) =>
-    coordinator.transaction<'add'>({ kind: 'add', ...producer, partitions: [] }),
-  );
-  if (transactionNumber === undefined || (await at.transactions.isAbandoned())) throw late();
-  return transactionNumber;
+  const { transactionalId } = producer;
+  const current = await atCoordinator(at, holdAfter(heldMs()), async (coordinator) => {
+    // Adding no partitions only returns the number.
+    const added = await coordinator.transaction<'add'>({
+      kind: 'add',
+      ...producer,
+      partitions: [],
+    });
+    // An outage can delay the close, but a request cannot mean a transaction that began after it.
+    const openMsMin = heldMs() - CLOCK_SKEW_MS;
+    const { openMs } = await coordinator.transaction({ kind: 'describe', transactionalId });
+    return openMs !== undefined && openMs >= openMsMin ? added.transactionNumber : undefined;
+  });
+  if (current === undefined || (await at.transactions.isAbandoned())) throw late();
+  return current;
 }
 
 /**

@@ -2,7 +2,7 @@
 // moved on to a newer connection. The tests call `LateRequests` directly, with a manual clock.
 import { expect, test } from 'vitest';
 import { LateRequests } from '../../../../src/gateway/kafka/late-requests.ts';
-import { ManualClock } from '../recording-connection.ts';
+import { ManualClock, settle } from '../recording-connection.ts';
 
 const PRODUCER = { producerId: 7, producerEpoch: 1 };
 const OTHERS = [
@@ -10,11 +10,13 @@ const OTHERS = [
   { ...PRODUCER, producerEpoch: 2 },
 ];
 
-function listener() {
+function listener(pausedMs = 0) {
   const requests = new LateRequests();
   const clock = new ManualClock();
   const leaving = new AbortController();
-  const open = () => requests.open({ clock, leaving: leaving.signal, user: () => 'ann' });
+  const resumesMs = clock.monotonic() + pausedMs;
+  const isPaused = () => clock.monotonic() <= resumesMs;
+  const open = () => requests.open({ clock, isPaused, leaving: leaving.signal, user: () => 'ann' });
   return { clock, leaving, open };
 }
 
@@ -76,12 +78,21 @@ test('a connection evicts the state of its least recently used producer when it 
 });
 
 test.each([
-  [1999, true],
-  [2000, false],
-])('a connection that closes %i ms after a request was abandoned: %s', async (ms, expected) => {
-  const { clock, leaving, open } = listener();
-  const isAbandoned = open().isAbandoned();
-  clock.pass(ms);
-  leaving.abort();
-  expect([await isAbandoned, clock.pendingTimers]).toEqual([expected, 0]);
-});
+  [0, 1900, true],
+  [0, 2000, false],
+  [5000, 6900, true],
+  [5000, 7000, false],
+  [30_000, 40_000, true],
+])(
+  'a connection that is paused for %i ms and closes after %i ms was abandoned: %s',
+  async (pausedMs, closeMs, expected) => {
+    const { clock, leaving, open } = listener(pausedMs);
+    const isAbandoned = open().isAbandoned();
+    for (let ms = 0; ms < closeMs; ms += 100) {
+      clock.pass(100);
+      await settle();
+    }
+    leaving.abort();
+    expect([await isAbandoned, clock.pendingTimers]).toEqual([expected, 0]);
+  },
+);
