@@ -28,6 +28,12 @@ const CLIENT_LIMITS: readonly ClientLimit[] = [
   failedEnd(/^(isolated|cannot)/, 'Response EndTxn'),
   failedEnd(/^rolling-restart/, 'Closed connection|Connection error|Not connected'),
   failedEnd(/./, 'Connection timeout|KafkaJSLockTimeout'),
+  // A relayed connection ends with the link between its two brokers. A session that closes on purpose
+  // gives another reason.
+  {
+    ...failedEnd(/^(isolated|cannot)/, 'the peer closed the connection|can no longer be reached'),
+    library: /^kafkajs-websocket$/,
+  },
   // It reuses a connection's object, so the end of a socket that it has closed fails the login on the
   // next one. That login's response still arrives, which shows that the broker did not close it.
   {
