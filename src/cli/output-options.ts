@@ -8,6 +8,7 @@ import {
   mayWriteAgain,
   retrying,
   retryingAtStart,
+  type Connection,
 } from './connect/cluster-client.ts';
 import { printLines, printNotice, writeOutput } from './output/stdout.ts';
 import { renderJson, renderTable, type Column, type OutputFormat } from './output/table.ts';
@@ -76,7 +77,7 @@ export async function printJson({ format }: FormatOption, value: object): Promis
 /** Retries transient errors for a few seconds. */
 export async function readFromCluster<T>(
   option: BrokerOption,
-  read: (broker: BrokerApi) => Promise<T>,
+  read: (broker: Connection) => Promise<T>,
 ): Promise<T> {
   return await withCluster(option, (client) =>
     retrying(() => client.use(read), retryingAtStart(mayReadAgain)),

@@ -54,8 +54,13 @@ export function registerRecover(cluster: Command): void {
 
 async function recover(options: RecoverOptions): Promise<void> {
   const isJson = options.format === 'json';
-  const [plan, cluster] = await readFromCluster(options, (broker) =>
-    Promise.all([broker.ask(recoverCluster, {}), broker.describeCluster()]),
+  const [survivorUrl, [plan, cluster]] = await readFromCluster(
+    options,
+    async (broker) =>
+      [
+        broker.url,
+        await Promise.all([broker.ask(recoverCluster, {}), broker.describeCluster()]),
+      ] as const,
   );
   const isNeeded = plan.partitionCount > 0 || plan.isUnfinished;
   const check = () =>
@@ -80,7 +85,8 @@ async function recover(options: RecoverOptions): Promise<void> {
   );
   // The question may have been open for a long time.
   if (options.yes !== true) await check();
-  const result = await runToEnd(lost, options);
+  // Replacements join during the recovery at the other URLs, and have no metadata at first.
+  const result = await runToEnd(lost, { ...options, broker: [survivorUrl] });
   await writeOutput(isJson ? renderJson(result) : withCommandName(showResult(result)));
   if (result.partitionCount === 0) return;
   throw new CliError(
