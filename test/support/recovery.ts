@@ -2,6 +2,7 @@ import type { BrokerApi } from '../../src/api/broker-api.ts';
 import type { LostPartition } from '../../src/api/recovery-plan.ts';
 import { recoverCluster } from '../../src/broker/admin-operation-registry.ts';
 import { BrokerError } from '../../src/model/errors.ts';
+import type { NodeId } from '../../src/model/ids.ts';
 import type { Simulation } from '../../src/sim/simulation.ts';
 import { pause } from './sim-broker.ts';
 
@@ -11,8 +12,9 @@ const STEPS_MAX = 300;
 export async function recover(
   broker: Pick<BrokerApi, 'ask'>,
   simulation: Simulation,
+  named?: readonly NodeId[],
 ): Promise<LostPartition[]> {
-  const { lost } = await broker.ask(recoverCluster, {});
+  const lost = named ?? (await broker.ask(recoverCluster, {})).lost;
   const recovered: LostPartition[] = [];
   let last: unknown;
   for (let step = 0; step < STEPS_MAX; step += 1) {

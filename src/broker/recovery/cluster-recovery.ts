@@ -87,6 +87,8 @@ export class ClusterRecovery {
   private readonly broker: OperationContext;
   private readonly survivors: readonly NodeId[];
   private readonly lost: readonly NodeId[];
+  /** From the survivors' responses. A broker that joined before step 3 has fenced nobody itself. */
+  private readonly fencedAnywhere = new Set<NodeId>();
 
   constructor(broker: OperationContext) {
     this.broker = broker;
@@ -169,17 +171,17 @@ export class ClusterRecovery {
   /** Takes the next step, and returns the state from before it. */
   async advance(confirmed: readonly NodeId[]): Promise<RecoveryPlan> {
     const { lost, survivors, broker } = this;
+    // This also checks with every survivor that none of the confirmed brokers is running.
+    await Promise.all(survivors.map((id) => this.ask(id, { lost: confirmed })));
     const unconfirmed = lost.filter((id) => !confirmed.includes(id) && !this.isFencedHere(id));
     if (unconfirmed.length > 0) {
       // Once the metadata has a leader, replacements join. Each needs a moment to connect.
-      const hasBegun = confirmed.some((id) => this.isFencedHere(id));
+      const hasBegun = confirmed.some((id) => this.fencedAnywhere.has(id));
       throw new BrokerError(
         hasBegun ? 'REQUEST_TIMED_OUT' : 'POLICY_VIOLATION',
         `Broker ${unconfirmed.join(', ')} cannot be reached either; start it, or confirm that it is lost.`,
       );
     }
-    // This also checks with every survivor that none of the confirmed brokers is running.
-    await Promise.all(survivors.map((id) => this.ask(id, { lost: confirmed })));
     const examined = await this.examineAll();
     const plan = this.planOf(examined, []);
     const metadata = examined[0]!;
@@ -209,7 +211,7 @@ export class ClusterRecovery {
   private planOf(examined: readonly Examined[], recovered: LostPartition[]): RecoveryPlan {
     const { survivors, lost } = this;
     const rows = examined.flatMap((one) => rowOf(one) ?? []);
-    const fenced = lost.filter((id) => this.isFencedHere(id));
+    const fenced = lost.filter((id) => this.fencedAnywhere.has(id));
     const isWaiting =
       examined.some(({ kind }) => kind !== 'serving' && kind !== 'blocked') ||
       fenced.some((id) => !this.isFencedInMetadata(id));
@@ -351,8 +353,18 @@ export class ClusterRecovery {
         examined.push({ ...placement, ...findingOf(placement, found) });
       }
     }
+    if (examined[0]!.kind !== 'blocked') this.requireMetadata();
     if (examined[0]!.kind === 'minority') this.requireKnownSurvivors();
     return examined;
+  }
+
+  /** A broker that has just joined would take itself for the only survivor. */
+  private requireMetadata(): void {
+    if (this.image.brokers.length > 0) return;
+    throw new BrokerError(
+      'LEADER_NOT_AVAILABLE',
+      `Broker ${this.broker.self} has not received the cluster metadata yet; run the recovery against a broker that still has its disk.`,
+    );
   }
 
   /** A broker that joined while this one was down has newer metadata, and perhaps newer records. */
@@ -374,7 +386,8 @@ export class ClusterRecovery {
         `Broker ${to} did not respond: ${result?.problem}`,
       );
     }
-    const { connected } = result.own;
+    const { connected, fenced = [] } = result.own;
+    for (const id of fenced) this.fencedAnywhere.add(id);
     if (connected === undefined) return result.own;
     // A broker that this one was about to give up has just joined or started.
     throw new BrokerError(

@@ -42,6 +42,8 @@ export interface RecoveryAnswer {
   /** Where each of those logs ended at its election. Older brokers do not send this. */
   readonly ends?: readonly (number | null)[];
   readonly described: readonly LocalReplica[];
+  /** Those of `lost` that this broker has fenced. Older brokers do not send this. */
+  readonly fenced?: readonly NodeId[];
 }
 
 export const recoveryQuery: AdminQuery<RecoveryQuery, RecoveryAnswer> = {
@@ -65,6 +67,7 @@ export const recoveryQuery: AdminQuery<RecoveryQuery, RecoveryAnswer> = {
       forced: ends.map((end) => end !== null),
       ends,
       described: describes.map((id) => describe(host, id)),
+      fenced: lost.filter((id) => host.peers.isRemoved(id)),
     };
   },
 };

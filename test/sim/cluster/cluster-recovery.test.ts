@@ -127,6 +127,37 @@ describe('cluster recover', () => {
       }),
   );
 
+  describe.each([1, 2, 3])('after an interruption, a replacement (seed %i)', (seed) => {
+    const lost = [nodeId(1), nodeId(2)];
+    const withReplacement = (script: (world: SeededPods, pod: Pod) => Promise<void>) =>
+      withCluster(
+        async (world, a, b, c) => {
+          world.wipe(a, b);
+          world.start(a, b);
+          await pause(world.simulation, 10_000);
+          await brokerOf(c).ask(recoverCluster, { lost });
+          while (a.node === undefined) await pause(world.simulation, 1);
+          await script(world, a);
+        },
+        { seed },
+      );
+
+    it('knows that the recovery is unfinished', () =>
+      withReplacement(async (world, pod) => {
+        await pause(world.simulation, 10_000);
+        expect(await brokerOf(pod).ask(recoverCluster, {})).toMatchObject({ isUnfinished: true });
+      }));
+
+    it('makes no plan until it has the metadata, and then finishes the recovery', () =>
+      withReplacement(async (world, pod) => {
+        const broker = brokerOf(pod);
+        await expect(broker.ask(recoverCluster, {})).rejects.toMatchObject({ retriable: true });
+        await recover(broker, world.simulation, lost);
+        await heal(world);
+        expect(await readAll(broker, 'orders')).toEqual(valuesUpTo(5));
+      }));
+  });
+
   it('lets a single survivor accept and deliver scheduled records', () =>
     withCluster(async (world, a, b, c) => {
       const schedule = (id: string) => {
