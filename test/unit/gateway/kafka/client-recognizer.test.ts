@@ -128,6 +128,7 @@ test.each([
       failsOnLeaderHints: true,
       retriesAtOneBroker: true,
       givesUpJoining: true,
+      keepsOldBrokerList: true,
     },
   ],
   ['apache-kafka-java', 13, { writesToTwoLeaders: true, asksForBrokersFirst: true }],
