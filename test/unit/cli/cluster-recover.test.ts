@@ -3,14 +3,9 @@
 import { Command } from 'commander';
 import { expect, it, vi } from 'vitest';
 import { registerRecover } from '../../../src/cli/commands/cluster-recover.ts';
-import { writeOutput } from '../../../src/cli/output/stdout.ts';
+import * as stdout from '../../../src/cli/output/stdout.ts';
+import * as connections from '../../../src/client/connection/node-connection.ts';
 import { BrokerError } from '../../../src/model/errors.ts';
-
-const { connectAny } = vi.hoisted(() => ({
-  connectAny: vi.fn<(urls: readonly string[]) => Promise<unknown>>(),
-}));
-vi.mock('../../../src/client/connection/node-connection.ts', () => ({ connectAny }));
-vi.mock('../../../src/cli/output/stdout.ts');
 
 const REPLACEMENT = 'ws://replacement.invalid';
 const SURVIVOR = 'ws://survivor.invalid';
@@ -26,7 +21,8 @@ it('repeats a step on the survivor, although a replacement responds by then', as
     hasJoined = true;
     throw new BrokerError('REQUEST_TIMED_OUT', 'Broker 4 cannot be reached either.');
   };
-  connectAny.mockImplementation(async (urls) => {
+  using writeOutput = vi.spyOn(stdout, 'writeOutput').mockResolvedValue();
+  using _ = vi.spyOn(connections, 'connectAny').mockImplementation(async (urls) => {
     const url = urls.find((one) => hasJoined || one === SURVIVOR);
     if (url === undefined) throw new Error('connect ECONNREFUSED');
     return {
@@ -35,7 +31,7 @@ it('repeats a step on the survivor, although a replacement responds by then', as
       describeCluster: async () => ({ nodeId: url === SURVIVOR ? 3 : 4, brokers: [] }),
       closed: new Promise(() => undefined),
       close: async () => undefined,
-    };
+    } as never;
   });
   const cluster = new Command();
   registerRecover(cluster);
