@@ -70,11 +70,6 @@ export interface Workarounds {
   /** The client fails for good once FindCoordinator has failed at every broker. */
   readonly needsAnyCoordinator?: true;
   /**
-   * If its transaction coordinator was down at its last Metadata request, the client repeats
-   * FindCoordinator forever, and does not refresh its list of brokers (handlers/find-coordinator.ts).
-   */
-  readonly keepsOldBrokerList?: true;
-  /**
    * After a failed send, the client reuses the same sequence numbers for new records. So if a batch
    * has the sequence numbers of an aborted batch, the broker must not discard it as a duplicate.
    */
@@ -140,7 +135,6 @@ const PLATFORMATIC: Workarounds = {
   failsOnLeaderHints: true,
   retriesAtOneBroker: true,
   givesUpJoining: true,
-  keepsOldBrokerList: true,
 };
 const KAFKA_PYTHON_2_0: Workarounds = { emptyBatchAs: 'earlier-record', exposesMarkers: true };
 const LIBRDKAFKA: Workarounds = {

@@ -22,8 +22,6 @@ export interface ClientRedirectModules {
 const WAIT_MS_MAX = 2000;
 const HOLD_MS_MAX = 15_000;
 const DISCONNECT_MS = 100;
-/** Longer than a client's pause between retries. */
-const REPEAT_MS_MAX = 30_000;
 export const UNREACHABLE_BROKERS = 'this broker cannot reach all other brokers; try another one';
 /** Over a WebSocket, kafkajs refreshes its metadata only after a close that is not an error. */
 export const REDIRECT_CLOSE_CODE = CLOSE.goingAway;
@@ -35,7 +33,6 @@ export class ClientRedirect {
   private waitingSinceMs: number | undefined;
   private shouldDrain = false;
   private hasSeenMetadata = false;
-  private lastLookup: { key: string; nodeId: number; atMs: number; repeats: number } | undefined;
 
   constructor(modules: ClientRedirectModules) {
     this.modules = modules;
@@ -54,16 +51,6 @@ export class ClientRedirect {
     const isFirst = !this.hasSeenMetadata;
     this.hasSeenMetadata = true;
     return isFirst;
-  }
-
-  /** Records a coordinator lookup. Returns how many just before it had the same key and result. */
-  countRepeats(key: string, nodeId: number): number {
-    const last = this.lastLookup;
-    const atMs = this.modules.clock.monotonic();
-    const isSame = last?.key === key && last.nodeId === nodeId;
-    const repeats = isSame && atMs - last.atMs <= REPEAT_MS_MAX ? last.repeats + 1 : 0;
-    this.lastLookup = { key, nodeId, atMs, repeats };
-    return repeats;
   }
 
   /**

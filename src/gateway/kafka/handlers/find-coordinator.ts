@@ -62,9 +62,7 @@ async function find(
     const isReached = coordinator && broker.connectivity().isReached(coordinator.nodeId);
     const node = isReached ? nodeOf(coordinator) : undefined;
     if (node === undefined) throw new BrokerError('COORDINATOR_NOT_AVAILABLE');
-    const mayRotate = keyType === TRANSACTION && workarounds.keepsOldBrokerList;
-    const named = mayRotate ? await nextInTurn(key, node, at) : node;
-    return { ...named, errorCode: NO_ERROR, errorMessage: null };
+    return { ...node, errorCode: NO_ERROR, errorMessage: null };
   } catch (error) {
     if (isRetriable(error)) {
       const node = workarounds.needsAnyCoordinator && (await substituteFor(clientId, at));
@@ -75,22 +73,6 @@ async function find(
     }
     return { nodeId: -1, host: '', port: -1, ...asFinal(kafkaError(error), at) };
   }
-}
-
-/**
- * A producer that asks again could not use the previous answer. Every broker forwards its
- * transactional requests, so it gets the coordinator first, and then each of the others.
- */
-async function nextInTurn(
-  key: string,
-  coordinator: KafkaNode,
-  { broker, nodeOf, redirect }: CallContext,
-): Promise<KafkaNode> {
-  const repeats = redirect.countRepeats(key, coordinator.nodeId);
-  if (repeats === 0) return coordinator;
-  const connected = kafkaNodes(await broker.describeCluster(), nodeOf);
-  const nodes = [coordinator, ...connected.filter(({ nodeId }) => nodeId !== coordinator.nodeId)];
-  return nodes[repeats % nodes.length]!;
 }
 
 /**

@@ -128,7 +128,6 @@ test.each([
       failsOnLeaderHints: true,
       retriesAtOneBroker: true,
       givesUpJoining: true,
-      keepsOldBrokerList: true,
     },
   ],
   ['apache-kafka-java', 13, { writesToTwoLeaders: true, asksForBrokersFirst: true }],
