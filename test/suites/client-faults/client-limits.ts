@@ -51,6 +51,13 @@ const CLIENT_LIMITS: readonly ClientLimit[] = [
   },
   // Its default transaction timeout is shorter than the faults.
   { library: /^platformatic$/, role: 'transact', fault: /./, text: /^stopped.*newer producer/ },
+  // It keeps retrying with a list of brokers from the time when its new coordinator was down.
+  {
+    library: /^platformatic$/,
+    role: 'transact',
+    fault: /^rolling-restart/,
+    text: /^stalled after the repair.*retries with 2 listed brokers$/s,
+  },
   // The default of acks=1 loses records with their leader, and autocommit skips some with a stream.
   { library: /^platformatic$/, role: 'consume', fault: /./, text: /^did not read/ },
 ];

@@ -63,6 +63,11 @@ const transact: Run = async (command, report) => {
   // By default, a transaction times out after five seconds, which fences the producer for good.
   const options = { idempotent: true, transactionalId, ...(IS_TUNED && { timeout: 60_000 }) };
   const producer = new Producer({ ...optionsOf(command), ...options });
+  // It does not refresh its list of brokers if that lacks its coordinator.
+  if (IS_TUNED) setInterval(() => producer.clearMetadata(), 5000);
+  producer.on('client:performWithRetry:retry', () =>
+    report('log', `retries with ${producer.currentMetadata?.brokers.size ?? 0} listed brokers`),
+  );
   await repeat(async (count) => {
     const value = Buffer.from(String(count));
     const transaction = await untilDone(() => producer.beginTransaction(), report);
