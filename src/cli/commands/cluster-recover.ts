@@ -12,7 +12,7 @@ import { withCluster, resolveBrokerUrls } from '../connect/broker-urls.ts';
 import { mayReadAgain, retrying } from '../connect/cluster-client.ts';
 import { parseInteger } from '../option-value-parsers.ts';
 import { addReadingOptions, readFromCluster, type ReadingOptions } from '../output-options.ts';
-import { writeOutput } from '../output/stdout.ts';
+import { printNotice, writeOutput } from '../output/stdout.ts';
 import { withCommandName } from '../output/command-name.ts';
 import { renderJson, renderTable, type Column, oneLine } from '../output/table.ts';
 import { ConnectionFactory, isLoginRejected } from '../connect/connection-factory.ts';
@@ -25,6 +25,8 @@ interface RecoverOptions extends ReadingOptions {
 }
 
 const POLL_MS = 200;
+const JOIN_POLL_MS = 1000;
+const JOIN_MS_MAX = 30_000;
 const CONTACT_MS_MAX = 10_000;
 /** How long the recovery may go on without giving any partition a leader or archived records. */
 const STALL_MS_MAX = 120_000;
@@ -54,14 +56,7 @@ export function registerRecover(cluster: Command): void {
 
 async function recover(options: RecoverOptions): Promise<void> {
   const isJson = options.format === 'json';
-  const [survivorUrl, [plan, cluster]] = await readFromCluster(
-    options,
-    async (broker) =>
-      [
-        broker.url,
-        await Promise.all([broker.ask(recoverCluster, {}), broker.describeCluster()]),
-      ] as const,
-  );
+  const { survivorUrl, plan, cluster } = await readPlan(options);
   const isNeeded = plan.partitionCount > 0 || plan.isUnfinished;
   const check = () =>
     requireLost(plan, cluster, resolveBrokerUrls(options).urls, (url) => identify(url, options));
@@ -93,6 +88,31 @@ async function recover(options: RecoverOptions): Promise<void> {
     `${countOf(result.partitionCount, 'partition')} could not be recovered.`,
     'repair or stop the broker that is named above, then run the same command again.',
   );
+}
+
+/** After an interruption, a replacement that has registered but not yet connected looks lost. */
+async function readPlan(options: RecoverOptions) {
+  let deadlineMs: number | undefined;
+  for (;;) {
+    const result = await readFromCluster(options, async (broker) => {
+      const [plan, cluster] = await Promise.all([
+        broker.ask(recoverCluster, {}),
+        broker.describeCluster(),
+      ]);
+      return { survivorUrl: broker.url, plan, cluster };
+    });
+    const { isUnfinished, contacts = [] } = result.plan;
+    const absent = contacts.map((one) => one.nodeId).filter((id) => !options.lost?.includes(id));
+    if (!isUnfinished || absent.length === 0) return result;
+    if (deadlineMs === undefined) {
+      deadlineMs = performance.now() + JOIN_MS_MAX;
+      printNotice(
+        `Waiting up to ${showDuration(JOIN_MS_MAX)} for ${brokersOf(absent)}, which may still be joining.`,
+      );
+    }
+    if (performance.now() >= deadlineMs) return result;
+    await sleep(JOIN_POLL_MS);
+  }
 }
 
 /** The broker would keep waiting for the others if `named` has a broker of an earlier recovery. */
@@ -227,7 +247,7 @@ function showResult({ lost, recovered, partitions }: RecoveryPlan): string {
     `\nRecovered ${countOf(recovered.length, 'partition')}.`,
     lost.length === 0
       ? '\n'
-      : ` They have too few replicas until you replace ${brokersOf(lost)}.\nIf a disk still exists, first save its records with "npx flotilla log export".\nThen start each with an empty directory. Without seeds, join it and run: npx flotilla broker replace ${lost[0]} NEW-ID\n`,
+      : ` They have too few replicas until you replace ${brokersOf(lost)}.\nIf a disk still exists, first save its records with "npx flotilla log export".\nThen start each with an empty directory, unless its replacement is already running. Without seeds, join it and run: npx flotilla broker replace ${lost[0]} NEW-ID\n`,
   ].join('');
 }
 
