@@ -478,6 +478,7 @@ export class Broker implements LocalBroker {
       uncompacted,
       archive,
       pendingGrowths,
+      fenced: load.fenced,
       setAside,
       overdue,
       clockAheadMs: ahead,

@@ -16,10 +16,9 @@ interface Removal {
 
 export function describeSuccessor(image: MetadataImage, removed: NodeId): string | undefined {
   const old = image.broker(removed);
-  const next = image.brokers.findLast(
-    ({ nodeId, host, peerPort }) =>
-      nodeId !== removed && host === old?.host && peerPort === old.peerPort,
-  );
+  const next = image
+    .brokersAfter(removed)
+    .findLast(({ host, peerPort }) => host === old?.host && peerPort === old.peerPort);
   if (next === undefined) return undefined;
   const where = next.place
     ? `${next.place.path}, on the file system that was mounted at ${next.place.mountPoint} when it ran`

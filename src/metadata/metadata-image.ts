@@ -139,6 +139,13 @@ export class MetadataImage {
     return [...this.brokersById.values()].filter(({ nodeId }) => !this.isRemoved(nodeId));
   }
 
+  /** Those of `brokers` that first registered after this one, which may have been removed. */
+  brokersAfter(id: NodeId): readonly BrokerRegistration[] {
+    const ids = [...this.brokersById.keys()];
+    const later = new Set(ids.slice(ids.indexOf(id) + 1));
+    return this.brokers.filter(({ nodeId }) => later.has(nodeId));
+  }
+
   get removedBrokers(): readonly BrokerRegistration[] {
     return [...this.brokersById.values()].filter(({ nodeId }) => this.isRemoved(nodeId));
   }

@@ -8,6 +8,7 @@ import {
   scheduleRecords,
   setBrokerState,
 } from '../../../src/broker/admin-operation-registry.ts';
+import { describeSuccessor } from '../../../src/broker/removal.ts';
 import { LogExport } from '../../../src/host/files/log-export.ts';
 import { acceptBackup } from '../../../src/host/files/from-backup.ts';
 import { nodeId, offset } from '../../../src/model/ids.ts';
@@ -146,6 +147,17 @@ describe('cluster recover', () => {
       withReplacement(async (world, pod) => {
         await pause(world.simulation, 10_000);
         expect(await brokerOf(pod).ask(recoverCluster, {})).toMatchObject({ isUnfinished: true });
+        const { commands } = await brokerOf(pod).clusterHealth();
+        expect(commands?.[0]).toBe('npx flotilla cluster recover');
+      }));
+
+    it('is the successor of the lost broker, and not the other way round', () =>
+      withReplacement(async (world, pod) => {
+        await pause(world.simulation, 10_000);
+        const { image } = pod.node!['metadata'];
+        const { nodeId: own } = await brokerOf(pod).describeCluster();
+        expect(describeSuccessor(image, nodeId(1))).toContain(`Broker ${own} has replaced it`);
+        expect(describeSuccessor(image, own)).toBeUndefined();
       }));
 
     it('makes no plan until it has the metadata, and then finishes the recovery', () =>

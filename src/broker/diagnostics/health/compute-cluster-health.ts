@@ -85,6 +85,8 @@ export interface BrokerState {
   readonly archive?: ArchiveStatus | undefined;
   readonly overdue?: Overdue | undefined;
   readonly clockAheadMs?: number | undefined;
+  /** The registered brokers that this one has fenced. */
+  readonly fenced?: readonly NodeId[] | undefined;
   /** The directory with the records that a recovery has removed from this broker's logs. */
   readonly setAside?: string | undefined;
   /**
@@ -108,7 +110,7 @@ export async function clusterHealthOf(
   // If brokers are down, their absence explains the leaderless partitions. In that case, only
   // suggest starting those brokers, and suggest no command for the partitions.
   const isExplained = away.length > 0;
-  const reasons = recoveryReasons(unhealthy, host);
+  const reasons = recoveryReasons(unhealthy, host, (id) => host.peers.isRemoved(id));
   const isRecovering = reasons.length > 0;
   reasons.push(...withoutLeader(unhealthy, { isExplained }));
   reasons.push(...absenceReasons(away, host.peers, questions));
@@ -142,7 +144,11 @@ export async function clusterHealthOf(
   for (const { tp, missing } of unhealthy) outOfSync.add(missing, tp);
   reasons.push(...(await outOfSync.faults(questions.faultOf)));
   const others = brokers.filter(({ nodeId }) => !outOfSync.isExplained(nodeId));
-  reasons.push(...(await stateReasons(others, outOfSync.withFullDisk, image, questions)));
+  const states = await stateReasons(others, outOfSync.withFullDisk, image, questions);
+  reasons.push(...states.reasons);
+  // A replacement that joined before the metadata had the fence has fenced nobody itself.
+  if (!isRecovering)
+    reasons.unshift(...recoveryReasons(unhealthy, host, (id) => states.fenced.has(id)));
   reasons.push(...rackReasons(image));
   const copies = await underReplicated(
     unhealthy,
@@ -167,15 +173,17 @@ export async function clusterHealthOf(
 }
 
 /** Replacing the lost brokers does not help a partition that the recovery has not reached. */
-function recoveryReasons(unhealthy: readonly UnhealthyPartition[], host: MultiRaftHost): Reason[] {
+function recoveryReasons(
+  unhealthy: readonly UnhealthyPartition[],
+  host: MultiRaftHost,
+  isFenced: (id: NodeId) => boolean,
+): Reason[] {
   const isMostlyFenced = (ids: readonly NodeId[]): boolean =>
-    ids.length > 0 && 2 * ids.filter((id) => host.peers.isRemoved(id)).length >= ids.length;
+    ids.length > 0 && 2 * ids.filter(isFenced).length >= ids.length;
   const voters = host.replica(partitionKey(METADATA_PARTITION))?.raft.configuration.voters ?? [];
   const isUnfinished =
     isMostlyFenced(voters.map(({ nodeId }) => nodeId)) ||
-    unhealthy.some(
-      ({ hasLeader, missing }) => !hasLeader && missing.some((id) => host.peers.isRemoved(id)),
-    );
+    unhealthy.some(({ hasLeader, missing }) => !hasLeader && missing.some(isFenced));
   if (!isUnfinished) return [];
   return [
     {
@@ -208,7 +216,8 @@ async function stateReasons(
   outOfSyncAndFull: readonly NodeId[],
   image: MetadataImage,
   { stateOf }: HealthQueries,
-): Promise<Reason[]> {
+): Promise<{ reasons: Reason[]; fenced: ReadonlySet<NodeId> }> {
+  const fenced = new Set<NodeId>();
   const ahead = new Map<NodeId, number>();
   const archives = new Map<NodeId, ArchiveStatus | undefined>();
   const growths: Reason[] = [];
@@ -226,6 +235,7 @@ async function stateReasons(
       };
     }
     archives.set(nodeId, state.archive);
+    for (const id of state.fenced ?? []) fenced.add(id);
     const { obstacle, uncompacted, clockAheadMs, pendingGrowths = [] } = state;
     growths.push(...pendingGrowths.map(growthReason));
     if (state.setAside !== undefined) copies.push(setAsideReason(nodeId, state.setAside));
@@ -237,7 +247,7 @@ async function stateReasons(
     if (obstacle !== undefined) return faultReason(nodeId, obstacle);
     return uncompacted && compactionReason(nodeId, uncompacted);
   });
-  return [
+  const reasons = [
     ...obstacles,
     ...fullDiskReasons(disks),
     ...copies,
@@ -246,6 +256,7 @@ async function stateReasons(
     ...clockReasons(ahead),
     ...archiveReasons(archives, image),
   ];
+  return { reasons, fenced };
 }
 
 async function reasonsOf(
