@@ -43,6 +43,8 @@ export interface RecoveryPlan {
   readonly recovered: readonly LostPartition[];
   /** True if a recovery has begun, and has steps left or is waiting for a commit. */
   readonly isUnfinished: boolean;
+  /** The lost brokers that any survivor has fenced. Absent if there are none, or before 0.11.0. */
+  readonly fenced?: readonly NodeId[];
   // Only a plan has the following fields, and older brokers send none of them.
   /** The client addresses of the lost brokers that are not fenced yet. */
   readonly contacts?: readonly (BrokerAddresses & { readonly nodeId: NodeId })[];

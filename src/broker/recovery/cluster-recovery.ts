@@ -222,6 +222,7 @@ export class ClusterRecovery {
       partitionCount: rows.length,
       recovered,
       isUnfinished: fenced.length > 0 && isWaiting,
+      ...(fenced.length > 0 && { fenced }),
     };
   }
 

@@ -101,8 +101,9 @@ async function readPlan(options: RecoverOptions) {
       ]);
       return { survivorUrl: broker.url, plan, cluster };
     });
-    const { isUnfinished, contacts = [] } = result.plan;
-    const absent = contacts.map((one) => one.nodeId).filter((id) => !options.lost?.includes(id));
+    const { isUnfinished, contacts = [], fenced = [] } = result.plan;
+    const lost = [...fenced, ...(options.lost ?? [])];
+    const absent = contacts.map((one) => one.nodeId).filter((id) => !lost.includes(id));
     if (!isUnfinished || absent.length === 0) return result;
     if (deadlineMs === undefined) {
       deadlineMs = performance.now() + JOIN_MS_MAX;

@@ -146,7 +146,10 @@ describe('cluster recover', () => {
     it('knows that the recovery is unfinished', () =>
       withReplacement(async (world, pod) => {
         await pause(world.simulation, 10_000);
-        expect(await brokerOf(pod).ask(recoverCluster, {})).toMatchObject({ isUnfinished: true });
+        expect(await brokerOf(pod).ask(recoverCluster, {})).toMatchObject({
+          isUnfinished: true,
+          fenced: lost,
+        });
         const { commands } = await brokerOf(pod).clusterHealth();
         expect(commands?.[0]).toBe('npx flotilla cluster recover');
       }));

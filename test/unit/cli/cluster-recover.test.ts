@@ -81,3 +81,14 @@ it.each([
     expect(notice).toHaveBeenCalledTimes(isUnfinished ? 1 : 0);
   },
 );
+
+it('does not wait at a replacement for the brokers that a survivor has fenced', async () => {
+  using notice = vi.spyOn(stdout, 'printNotice').mockReturnValue();
+  const contacts = PLAN.lost.map((nodeId) => ({ nodeId, host: 'lost.invalid', httpPort: 80 }));
+  const plan = { ...PLAN, isUnfinished: true, contacts, fenced: PLAN.lost };
+  await recover(
+    (url) => url === REPLACEMENT,
+    (_, lost) => (lost === undefined ? plan : DONE),
+  );
+  expect(notice).not.toHaveBeenCalled();
+});
