@@ -275,7 +275,7 @@ export class ClusterProcesses implements AsyncDisposable {
     await Promise.all([...this.running.keys()].map((nodeId) => this.end(nodeId, 'SIGKILL')));
   }
 
-  /** Suspends all brokers, in preparation for killing them. */
+  /** Suspends all brokers until they get SIGCONT or are killed. */
   pauseAll(): void {
     for (const nodeId of this.running.keys()) this.signal(nodeId, 'SIGSTOP');
   }

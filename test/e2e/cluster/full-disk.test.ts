@@ -26,6 +26,19 @@ function fill(path: string): void {
   }
 }
 
+/**
+ * Suspends the brokers meanwhile. One that ran out of space before the ballast was complete would
+ * release its reserve, and the ballast would take that space too.
+ */
+function fillDisks(cluster: ClusterProcesses, ballasts: readonly string[]): void {
+  cluster.pauseAll();
+  try {
+    for (const ballast of ballasts) fill(ballast);
+  } finally {
+    for (const { nodeId } of cluster.places) cluster.signal(nodeId, 'SIGCONT');
+  }
+}
+
 describe.skipIf(process.getuid?.() !== 0)('a broker on a full disk', () => {
   test('reports that the disk is full, and recovers without a restart once there is space', async () => {
     using disk = new LoopDisk({ bytes: DISK_BYTES });
@@ -35,7 +48,7 @@ describe.skipIf(process.getuid?.() !== 0)('a broker on a full disk', () => {
     await cluster.createTopic('kept');
     expect((await produce('before\n')).code).toBe(0);
     const ballast = join(disk.mountPoint, 'ballast');
-    fill(ballast);
+    fillDisks(cluster, [ballast]);
 
     const waiting = produce(`${'x'.repeat(500_000)}\n`);
     await cluster.until('it names the disk', async () => {
@@ -60,6 +73,7 @@ describe.skipIf(process.getuid?.() !== 0)('a broker on a full disk', () => {
     using second = new LoopDisk({ bytes: DISK_BYTES });
     using third = new LoopDisk({ bytes: DISK_BYTES });
     const mounts = [first, second, third].map(({ mountPoint }) => mountPoint);
+    const ballasts = mounts.map((mount) => join(mount, 'ballast'));
     await using cluster = await ClusterProcesses.start({
       settings: {
         'disk.reserve.bytes': RESERVE_BYTES,
@@ -86,7 +100,7 @@ describe.skipIf(process.getuid?.() !== 0)('a broker on a full disk', () => {
           ({ dataPath }) => statSync(join(dataPath, 'reserve')).size === RESERVE_BYTES,
         ),
       );
-      for (const mount of mounts) fill(join(mount, 'ballast'));
+      fillDisks(cluster, ballasts);
       await cluster.until('nothing is written any more', () => isRefused('kept'));
     };
 
