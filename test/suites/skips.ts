@@ -9,7 +9,16 @@ export function skipsIn(output: string): string[] {
   return [...new Set(stripVTControlCharacters(output).match(/^(?:skipped|SKIPPED)[: ].*/gm))];
 }
 
-/** Prints such a line for each test file that has skipped tests. */
+/** The line for an exception that has excused nothing. The release command shows it too. */
+export function unusedException(name: string): string {
+  return `unused exception: ${name}`;
+}
+
+export function unusedExceptionsIn(output: string): string[] {
+  return output.split('\n').filter((line) => line.startsWith(unusedException('')));
+}
+
+/** Prints a line that begins with "SKIPPED" for each test file that has skipped tests. */
 export const skipReporter: Reporter = {
   onTestModuleEnd(file) {
     // Vitest also skips the tests that `-t` leaves out, and those after a failed hook.

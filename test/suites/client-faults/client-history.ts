@@ -3,17 +3,24 @@ import { PARTITIONS } from './commands.ts';
 
 const LOG_LINES_MAX = 12;
 
+interface Outcome {
+  readonly kind: 'committed' | 'aborted';
+  readonly error?: string;
+}
+
 export class ClientHistory {
   readonly startMs = Date.now();
   /** The records that were acknowledged to a producer, or read by a consumer. */
   readonly records = new Set<string>();
-  readonly outcomes = new Map<string, 'committed' | 'aborted'>();
-  readonly failures: string[] = [];
-  stoppedBecause: string | undefined;
-  /** The end of the log. */
+  readonly outcomes = new Map<number, Outcome>();
+  /** How many sends have failed with each error. */
+  readonly failures = new Map<string, number>();
+  /** `idleMs` is the time between the client's last progress and its stop. */
+  stopped: { readonly error: string; readonly idleMs: number } | undefined;
+  /** The end of the log, with times. */
   log: readonly string[] = [];
-  /** Each distinct message of the whole log. */
-  readonly messages = new Set<string>();
+  /** The messages of the whole log. */
+  readonly messages: string[] = [];
   private readonly progressMs = PARTITIONS.map((): number[] => []);
 
   add(event: string, words: readonly string[]): void {
@@ -22,16 +29,24 @@ export class ClientHistory {
       this.records.add(text);
       this.progressMs[Number(words[0])]!.push(Date.now());
     } else if (event === 'committed') {
-      this.outcomes.set(text, event);
+      this.outcomes.set(Number(text), { kind: event });
       for (const times of this.progressMs) times.push(Date.now());
     } else {
-      if (event === 'aborted') this.outcomes.set(text, event);
-      if (event === 'failed') this.failures.push(text);
-      if (event === 'stopped') this.stoppedBecause = text;
-      this.messages.add(text);
+      if (event === 'aborted')
+        this.outcomes.set(Number(words[0]), { kind: event, error: words.slice(1).join(' ') });
+      if (event === 'failed') this.failures.set(text, (this.failures.get(text) ?? 0) + 1);
+      if (event === 'stopped') {
+        const lastMs = Math.max(...this.progressMs.map((times) => times.at(-1) ?? this.startMs));
+        this.stopped = { error: text, idleMs: Date.now() - lastMs };
+      }
+      this.messages.push(text);
       const line = `${new Date().toISOString().slice(11)} ${event} ${text}`;
       this.log = [...this.log, line].slice(-LOG_LINES_MAX);
     }
+  }
+
+  countLogged(message: RegExp): number {
+    return this.messages.filter((one) => message.test(one)).length;
   }
 
   /** Whether the client has made progress in every partition since that time. */

@@ -1,79 +1,148 @@
 /**
- * The failures that no broker can prevent. The matrix reports them, and does not fail. Each is listed
- * in docs/reference/kafka-errors.md, with what helps.
+ * The failures that no broker can prevent. The matrix reports them, and does not fail. An entry
+ * excuses one outcome, up to a bound, and only if the client's own error or history shows the cause.
  */
-import type { Role } from './commands.ts';
-import type { Problem } from './workload.ts';
+import { PARTITIONS } from './commands.ts';
+import type { Problem } from './problems.ts';
 
-interface ClientLimit {
+export interface ClientLimit {
+  readonly name: string;
+  /** Words of the row in docs/reference/kafka-errors.md that explains it, and says what helps. */
+  readonly manual: string;
   readonly library: RegExp;
-  /** Undefined for all roles. */
-  readonly role?: Role;
   readonly fault: RegExp;
-  /** Matches the problem, followed by the end of the client's log. */
-  readonly text: RegExp;
-  /** Must also match a message anywhere in the client's log. */
-  readonly logged?: RegExp;
+  readonly excuses: (problem: Problem) => boolean;
 }
 
-/** kafkajs tries to end a transaction only once. */
-const failedEnd = (fault: RegExp, cause: string): ClientLimit => ({
-  library: /^kafkajs/,
-  role: 'transact',
-  fault,
-  text: new RegExp(`^(stopped|reported transaction \\d+ as aborted).*(${cause})`, 's'),
-});
+const CUT_OFF = /^(isolated|cannot)/;
+const ANY_FAULT = /./;
+/** Platformatic's default. */
+const TRANSACTION_TIMEOUT_MS = 5000;
+/** A producer writes once a second, and a leader without a majority steps down within two. */
+export const LOST_PER_PARTITION_MAX = 3;
+/** What the six producers write to a partition in five seconds. */
+export const SKIPPED_PER_STREAM_MAX = 30;
 
-const CLIENT_LIMITS: readonly ClientLimit[] = [
-  failedEnd(/^(isolated|cannot)/, 'Response EndTxn'),
-  failedEnd(/^rolling-restart/, 'Closed connection|Connection error|Not connected'),
-  failedEnd(/./, 'Connection timeout|KafkaJSLockTimeout'),
-  // A relayed connection ends with the link between its two brokers. A session that closes on purpose
-  // gives another reason.
+/**
+ * kafkajs tries to end a transaction only once, and cannot be used afterwards. If that was a commit,
+ * it may have taken effect, but only as a whole.
+ */
+function failedEnd(cause: RegExp): ClientLimit['excuses'] {
+  return (problem) => {
+    const { stopped, outcomes } = problem.client.history;
+    const [, call, error = ''] =
+      /^Error: (commit|abort) failed: (.*)/.exec(stopped?.error ?? '') ?? [];
+    if (!cause.test(error)) return false;
+    if (problem.kind !== 'transaction') return problem.kind === 'stopped';
+    const outcome = outcomes.get(problem.number);
+    const isThatCommit = call === 'commit' && outcome?.error === stopped?.error;
+    return isThatCommit && problem.counts.every((count) => count === 1);
+  };
+}
+
+export const CLIENT_LIMITS: readonly ClientLimit[] = [
   {
-    ...failedEnd(/^(isolated|cannot)/, 'the peer closed the connection|can no longer be reached'),
+    name: 'kafkajs ends a transaction at a broker that stays cut off',
+    manual: 'stays cut off for more than 20 seconds',
+    library: /^kafkajs/,
+    fault: CUT_OFF,
+    excuses: failedEnd(
+      /: (The group coordinator is not available|This is not the correct coordinator|The coordinator is loading)/,
+    ),
+  },
+  {
+    name: 'kafkajs ends a transaction at a broker that stops',
+    manual: 'if their broker stops at that moment',
+    library: /^kafkajs/,
+    fault: /^rolling-restart/,
+    excuses: failedEnd(/: (Closed connection|Connection error|Not connected)/),
+  },
+  {
+    name: 'kafkajs cannot connect in time to end a transaction',
+    manual: 'does not accept a connection in time',
+    library: /^kafkajs/,
+    fault: ANY_FAULT,
+    excuses: failedEnd(/: Connection timeout|^KafkaJSLockTimeout/),
+  },
+  // A session that closes on purpose gives another reason.
+  {
+    name: 'kafkajs ends a transaction over a relay that breaks',
+    manual: 'if the link that relays their connection breaks',
     library: /^kafkajs-websocket$/,
+    fault: CUT_OFF,
+    excuses: failedEnd(/the peer closed the connection|can no longer be reached/),
   },
   // It reuses a connection's object, so the end of a socket that it has closed fails the login on the
   // next one. That login's response still arrives, which shows that the broker did not close it.
   {
+    name: 'kafkajs fails a login after closing its previous connection',
+    manual: 'A login can also fail with `Closed connection`',
     library: /^kafkajs/,
-    fault: /./,
-    text: /^(stopped|gave up a send).*authentication failed: Closed connection/,
-    logged: /^Response without match/,
+    fault: ANY_FAULT,
+    excuses: (problem) => {
+      if (problem.kind !== 'stopped' && problem.kind !== 'failed-send') return false;
+      const calls = problem.kind === 'stopped' ? 1 : problem.count;
+      const logins = problem.client.history.countLogged(/^Response without match/);
+      const isLogin = problem.error.includes('authentication failed: Closed connection');
+      return isLogin && calls <= logins * PARTITIONS.length;
+    },
   },
-  // It asks only its first bootstrap broker for the coordinator, even if that one is cut off.
+  // The consumer must still recover after the repair, and read every record.
   {
+    name: 'Platformatic asks only a cut-off broker for its coordinator',
+    manual: 'asks only the first bootstrap broker',
     library: /^platformatic/,
-    role: 'consume',
-    fault: /^(isolated|cannot)/,
-    text: /^(had a gap|stalled during the fault)/,
+    fault: CUT_OFF,
+    excuses: (problem) =>
+      problem.kind === 'gap' && problem.client.role === 'consume' && problem.isAtCutOffBroker,
   },
-  // Its default transaction timeout is shorter than the faults.
-  { library: /^platformatic$/, role: 'transact', fault: /./, text: /^stopped.*newer producer/ },
-  // It keeps retrying with a list of brokers from the time when its new coordinator was down.
   {
+    name: "Platformatic's transaction times out",
+    manual: 'Its transactions time out after 5 seconds',
     library: /^platformatic$/,
-    role: 'transact',
-    fault: /^rolling-restart/,
-    text: /^stalled after the repair.*retries with 2 listed brokers$/s,
+    fault: ANY_FAULT,
+    excuses: ({ kind, client: { role, history } }) =>
+      kind === 'stopped' &&
+      role === 'transact' &&
+      history.stopped!.error.includes('newer producer') &&
+      history.stopped!.idleMs >= TRANSACTION_TIMEOUT_MS,
   },
-  // The default of acks=1 loses records with their leader, and autocommit skips some with a stream.
-  { library: /^platformatic$/, role: 'consume', fault: /./, text: /^did not read/ },
+  {
+    name: 'Platformatic retries with a list of brokers that lacks its coordinator',
+    manual: 'was down at its last metadata request',
+    library: /^platformatic$/,
+    fault: /^rolling-restart/,
+    excuses: (problem) =>
+      problem.kind === 'stalled' &&
+      problem.when === 'after the repair' &&
+      problem.client.role === 'transact' &&
+      problem.client.history.messages.at(-1) === 'retries with 2 listed brokers',
+  },
+  {
+    name: 'Platformatic loses records with their leader at acks=1',
+    manual: 'With its default of `acks=1`',
+    library: /^platformatic$/,
+    // One dead link leaves every leader its majority.
+    fault: /^(?!.*link$)/,
+    excuses: (problem) =>
+      problem.kind === 'lost' && problem.records.length <= LOST_PER_PARTITION_MAX,
+  },
+  {
+    name: "Platformatic's autocommit skips the last fetch of a failed stream",
+    manual: 'With autocommit, the next stream can skip records',
+    library: /^platformatic$/,
+    fault: ANY_FAULT,
+    excuses: (problem) =>
+      problem.kind === 'unread' &&
+      problem.runs <= problem.client.history.countLogged(/^stream failed/) &&
+      problem.records.length <= problem.runs * SKIPPED_PER_STREAM_MAX,
+  },
 ];
 
-export function detailsOf({ client, text }: Problem): string {
-  return [text, ...client.history.log].join('\n    ');
+export function limitsOf(fault: string, library: string): ClientLimit[] {
+  return CLIENT_LIMITS.filter((limit) => limit.library.test(library) && limit.fault.test(fault));
 }
 
-export function isClientLimit(fault: string, problem: Problem): boolean {
-  const { role, history } = problem.client;
-  return CLIENT_LIMITS.some(
-    ({ logged, ...limit }) =>
-      limit.library.test(problem.client.library) &&
-      limit.fault.test(fault) &&
-      (limit.role ?? role) === role &&
-      (logged === undefined || [...history.messages].some((one) => logged.test(one))) &&
-      limit.text.test(detailsOf(problem)),
-  );
+export function findLimit(fault: string, problem: Problem): ClientLimit | undefined {
+  return limitsOf(fault, problem.client.library).find((limit) => limit.excuses(problem));
 }

@@ -24,9 +24,13 @@ interface Scene extends TestBed {
   readonly startClients: () => Promise<void>;
   /**
    * Requires that producers and consumers work again before the repair. Their gaps count from
-   * `sinceMs`, or else from the start of the fault.
+   * the controller's move, or else from the start of the fault. `cutOff` is the broker that has no
+   * working link left.
    */
-  readonly expectProgress: (sinceMs?: number) => Promise<void>;
+  readonly expectProgress: (cut: {
+    readonly movedMs: number | undefined;
+    readonly cutOff: number | undefined;
+  }) => Promise<void>;
 }
 
 /** Resolves when the fault is repaired. */
@@ -46,9 +50,13 @@ function cut(
 ): Fault {
   return async (scene) => {
     const { network, brokers } = scene;
-    network.drop(routesOf(network, brokers));
+    const routes = routesOf(network, brokers);
+    const isCut = (a: number, b: number) =>
+      routes.some((one) => one.includes(a) && one.includes(b));
+    const cutOff = NODE_IDS.find((id) => NODE_IDS.every((other) => isCut(id, other)));
+    network.drop(routes);
     await Promise.all([createUnrelatedTopic(scene), scene.startClients()]);
-    await scene.expectProgress(await recovered?.(scene));
+    await scene.expectProgress({ movedMs: await recovered?.(scene), cutOff });
     network.drop([]);
   };
 }

@@ -66,6 +66,10 @@ const transact: Run = async (command, report) => {
   await repeat(async (count) => {
     const value = String(count);
     const transaction = await untilDone(() => producer.transaction(), report);
+    const end = (call: 'commit' | 'abort'): Promise<void> =>
+      transaction[call]().catch((error: unknown) => {
+        throw new Error(`${call} failed: ${String(error)}`);
+      });
     try {
       const messages = PARTITIONS.map((partition) => ({ partition, value }));
       await transaction.send({ topic, messages });
@@ -73,12 +77,14 @@ const transact: Run = async (command, report) => {
       await transaction.sendOffsets({ consumerGroupId: clientId, topics });
       // Most faults should begin inside a transaction.
       await sleep(2 * PAUSE_MS);
-      await transaction.commit();
+      await end('commit');
       report('committed', count);
     } catch (error) {
-      report('log', error);
-      report('aborted', count);
-      await transaction.abort();
+      report('aborted', count, error);
+      // kafkajs refuses to abort after a failed commit, whose error is then the cause of the stop.
+      await end('abort').catch((next: unknown) => {
+        throw String(next).includes('transaction once ended') ? error : next;
+      });
     }
   });
 };

@@ -8,6 +8,8 @@ export interface Library {
   readonly usesWebSocket?: true;
   /** By default, its producers ask the broker to create a missing topic. */
   readonly createsTopics?: true;
+  /** Its probe names a record by its offset, and not by its value. */
+  readonly reportsOffsets?: true;
   /** Rejects if the library is not installed. */
   readonly command: () => Promise<string[]>;
 }
@@ -32,6 +34,7 @@ export const LIBRARIES: readonly Library[] = [
   { ...likeKafkajs('kafkajs-websocket'), usesWebSocket: true },
   {
     name: 'kcat',
+    reportsOffsets: true,
     createsTopics: true,
     command: async () => [...node('kcat-probe.ts'), installed('/usr/bin/kcat')],
   },

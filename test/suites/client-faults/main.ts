@@ -6,12 +6,12 @@ import { resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { NETWORK_PROGRAMS } from '../../support/broker-network.ts';
 import { inNamespaces, missingPrograms } from '../../support/namespaces.ts';
-import { detailsOf, isClientLimit } from './client-limits.ts';
 import { FAULTS, SHORT_FAULTS } from './faults.ts';
 import { LIBRARIES, type Library } from './libraries.ts';
+import { Matrix } from './matrix.ts';
 import { startTestBed } from './test-bed.ts';
-import { CUT_MS, GAP_MS_MAX, RECOVERY_MS_MAX, Trial } from './trial.ts';
-import { Workload, type Problem } from './workload.ts';
+import { CONTROLLER_MOVE_MS_MAX, CUT_MS, GAP_MS_MAX, RECOVERY_MS_MAX, Trial } from './trial.ts';
+import { Workload } from './workload.ts';
 
 const SHORT_LIBRARIES = ['kafkajs', 'kcat'];
 /** Each has about 20 clients. More would saturate two cores, and the gaps would measure that. */
@@ -22,7 +22,7 @@ const USAGE = `npm run suite -- client-faults [--short] [--faults NAMES] [--only
 Fails unless every client object works again within ${RECOVERY_MS_MAX / 1000} s of the repair, every acknowledged record
 is read, and every transaction has the reported outcome. During a cut of ${CUT_MS / 1000} s that leaves a
 majority, no producer or consumer may have a gap of more than ${GAP_MS_MAX / 1000} s. If the controller must move,
-both times count from that move.
+both times count from that move, which may take ${CONTROLLER_MOVE_MS_MAX / 1000} s.
 
   --short    runs fewer faults with ${SHORT_LIBRARIES.join(', ')}, and checks no times
   --faults   some of ${Object.keys(FAULTS).join(',')}
@@ -38,20 +38,6 @@ interface Options {
   readonly command: string | undefined;
 }
 
-/** Prints the problems of one library, and returns its cell of the table. */
-function report(fault: string, { clients }: Workload, trial: Trial): string {
-  const isLimit = (problem: Problem): boolean => isClientLimit(fault, problem);
-  const problems = trial.problems.filter(({ client }) => clients.includes(client));
-  for (const problem of problems) {
-    const where = problem.client.clientId;
-    if (isLimit(problem)) console.log(`limit ${where} ${problem.text}`);
-    else console.log(`FAIL ${where} ${detailsOf(problem)}`);
-  }
-  const verdict = problems.length === 0 ? 'ok' : problems.every(isLimit) ? 'limit' : 'FAILED';
-  const gapMs = Math.max(...clients.map((client) => trial.gapsMs.get(client) ?? 0));
-  return gapMs === 0 ? verdict : `${verdict}, gap ${(gapMs / 1000).toFixed(1)} s`;
-}
-
 async function run(directory: string, options: Options): Promise<number> {
   const commands = new Map<Library, string[]>();
   for (const library of options.libraries) {
@@ -63,25 +49,28 @@ async function run(directory: string, options: Options): Promise<number> {
   }
   if (commands.size === 0) return 0;
   await using bed = await startTestBed(directory, options.command);
-  const head = ['Fault', ...Array.from(commands.keys(), ({ name }) => name)];
-  const rows = [head, head.map(() => '---')];
+  const matrix = new Matrix(
+    Array.from(commands.keys(), ({ name }) => name),
+    console.log,
+  );
   for (const fault of options.faults) {
-    const cells = [fault];
     for (const left = [...commands]; left.length > 0;) {
       const workloads = left
         .splice(0, LIBRARIES_AT_ONCE)
         .map((one) => new Workload(...one, bed, fault));
       const trial = new Trial(bed, workloads, !options.isShort);
       await trial.run(fault).finally(() => workloads.forEach((one) => one[Symbol.dispose]()));
-      cells.push(...workloads.map((workload) => report(fault, workload, trial)));
+      for (const { library, clients } of workloads) {
+        const problems = trial.problems.filter(({ client }) => clients.includes(client));
+        const gapMs = Math.max(...clients.map((client) => trial.gapsMs.get(client) ?? 0));
+        matrix.add(fault, library.name, problems, gapMs);
+      }
       await Promise.all(workloads.map((workload) => workload.deleteTopics()));
     }
-    rows.push(cells);
   }
-  console.log(`\n${rows.map((cells) => `| ${cells.join(' | ')} |`).join('\n')}\n`);
-  const failed = rows.flat().filter((cell) => cell.startsWith('FAILED')).length;
-  console.log(`${failed} of ${options.faults.length * commands.size} cells failed`);
-  return failed > 0 ? 1 : 0;
+  const hasAllFaults = Object.keys(FAULTS).every((fault) => options.faults.includes(fault));
+  for (const line of matrix.summary(hasAllFaults)) console.log(line);
+  return matrix.failedCells > 0 ? 1 : 0;
 }
 
 async function main(): Promise<number> {

@@ -51,9 +51,15 @@ const consume: Run = async (command, report) => {
   };
   // A stream ends once a request has used up its retries. The consumer stays.
   await untilDone(async () => {
-    for await (const message of await open()) {
-      report('read', message.partition, message.value);
-      if (IS_TUNED && message.offset % 20n === 0n) await message.commit();
+    const stream = await open();
+    try {
+      for await (const message of stream) {
+        report('read', message.partition, message.value);
+        if (IS_TUNED && message.offset % 20n === 0n) await message.commit();
+      }
+    } catch (error) {
+      report('log', 'stream failed');
+      throw error;
     }
   }, report);
 };
@@ -80,8 +86,7 @@ const transact: Run = async (command, report) => {
       await transaction.commit();
       report('committed', count);
     } catch (error) {
-      report('log', error);
-      report('aborted', count);
+      report('aborted', count, error);
       await transaction.abort();
     }
   });

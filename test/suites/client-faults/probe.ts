@@ -10,7 +10,8 @@
  * client object. It prints `ready` once, and then a line for each event:
  *
  *   CLIENT_ID acked|read PARTITION RECORD
- *   CLIENT_ID committed|aborted NUMBER      the outcome that the application was told
+ *   CLIENT_ID committed NUMBER              the outcome that the application was told
+ *   CLIENT_ID aborted NUMBER [ERROR]
  *   CLIENT_ID failed TEXT                   a send failed although the client had retries left
  *   CLIENT_ID stopped TEXT                  the client object cannot be used any more
  *   CLIENT_ID log TEXT

@@ -1,14 +1,17 @@
 /** Runs one fault against the clients of several libraries. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { isClientLimit } from './client-limits.ts';
+import { findLimit } from './client-limits.ts';
 import { ROLES } from './commands.ts';
 import { FAULTS, type Brokers } from './faults.ts';
+import type { Client, Problem } from './problems.ts';
 import { NODE_IDS, type TestBed } from './test-bed.ts';
-import type { Client, Problem, Workload } from './workload.ts';
+import type { Workload } from './workload.ts';
 
 export const RECOVERY_MS_MAX = 60_000;
 export const GAP_MS_MAX = 15_000;
 export const CUT_MS = 25_000;
+/** The manual says that the controller moves after about 7 seconds. */
+export const CONTROLLER_MOVE_MS_MAX = 15_000;
 /** Only ends a wait for a client that hangs. */
 const WAIT_MS_MAX = 120_000;
 /** Records that a client's own settings have lost never arrive, so the wait for them is shorter. */
@@ -41,24 +44,24 @@ export class Trial {
       brokers,
       topics: workloads.map(({ topic }) => topic),
       startClients: () => this.startClients(brokers),
-      expectProgress: (sinceMs = faultMs) => this.checkGaps(sinceMs),
+      expectProgress: ({ movedMs = faultMs, cutOff }) =>
+        this.checkGaps(Math.min(movedMs, faultMs + CONTROLLER_MOVE_MS_MAX), cutOff),
     });
     const limitMs = this.isTimed ? RECOVERY_MS_MAX : WAIT_MS_MAX;
-    await this.waitForProgress(this.clients, 'after the repair', limitMs);
+    await this.waitForProgress(this.clients, stalled('after the repair'), limitMs);
     for (const workload of workloads) workload.startOnNewTopic('consume', brokers[2]);
     const checks = workloads.map((workload) => workload.checker());
     const lostMs = Date.now() + LOST_MS;
     await this.waitUntilNone(
       limitMs,
       async () => (await Promise.all(checks.map((check) => check()))).flat(),
-      (problem) => Date.now() > lostMs && isClientLimit(fault, problem),
+      (problem) => Date.now() > lostMs && findLimit(fault, problem) !== undefined,
     );
     for (const client of this.clients) {
-      const { stoppedBecause, failures } = client.history;
-      if (stoppedBecause !== undefined)
-        this.problems.push({ client, text: `stopped: ${stoppedBecause}` });
-      for (const failure of new Set(failures))
-        this.problems.push({ client, text: `gave up a send: ${failure}` });
+      const { stopped, failures } = client.history;
+      if (stopped) this.problems.push({ client, kind: 'stopped', error: stopped.error });
+      for (const [error, count] of failures)
+        this.problems.push({ client, kind: 'failed-send', error, count });
     }
   }
 
@@ -72,7 +75,7 @@ export class Trial {
     await cluster.waitHealthy();
     for (const workload of this.workloads)
       for (const role of ROLES) workload.start('running', role);
-    await this.waitForProgress(this.clients, 'before the fault');
+    await this.waitForProgress(this.clients, stalled('before the fault'));
     const controller = await cluster.until('there is a controller', () =>
       cluster.ask(async (client) => (await client.describeCluster()).controller),
     );
@@ -89,45 +92,64 @@ export class Trial {
   }
 
   /** A transaction or a new topic may need the link that is cut, so their clients are left out. */
-  private async checkGaps(sinceMs: number): Promise<void> {
+  private async checkGaps(sinceMs: number, cutOff: number | undefined): Promise<void> {
     const clients = this.workloads.flatMap((workload) =>
       workload.clients.filter(({ topic }) => topic === workload.topic),
     );
+    const gap = (client: Client, gapMs?: number): Problem => ({
+      client,
+      kind: 'gap',
+      gapMs,
+      isAtCutOffBroker: client.firstBroker === cutOff,
+    });
     if (this.isTimed) await sleep(Math.max(0, sinceMs + CUT_MS - Date.now()));
-    else return this.waitForProgress(clients, 'during the fault');
+    else return this.waitForProgress(clients, (client) => gap(client));
     for (const client of clients.filter(isAlive)) {
       const gapMs = client.history.longestGapMs(sinceMs, Date.now());
       this.gapsMs.set(client, gapMs);
-      if (gapMs > GAP_MS_MAX) this.problems.push({ client, text: `had a gap of ${gapMs} ms` });
+      if (gapMs > GAP_MS_MAX) this.problems.push(gap(client, gapMs));
     }
   }
 
-  private waitForProgress(clients: Client[], when: string, limitMs = WAIT_MS_MAX): Promise<void> {
+  private waitForProgress(
+    clients: Client[],
+    problemOf: (client: Client) => Problem,
+    limitMs = WAIT_MS_MAX,
+  ): Promise<void> {
     const sinceMs = Date.now();
     return this.waitUntilNone(limitMs, async () =>
       clients
         .filter((client) => isAlive(client) && !client.history.hasProgressed(sinceMs))
-        .map((client) => ({ client, text: `stalled ${when}` })),
+        .map(problemOf),
     );
   }
 
-  /** Does not wait for a client that has stopped or stalled. */
+  /** Does not wait for a consumer that has stalled to read its records. */
   private async waitUntilNone(
     limitMs: number,
     find: () => Promise<Problem[]>,
     isFinal?: (problem: Problem) => boolean,
   ): Promise<void> {
     const endMs = Date.now() + limitMs;
-    const stalled = this.problems.filter(({ text }) => text === 'stalled after the repair');
+    const hasStalled = (client: Client): boolean =>
+      this.problems.some(
+        (one) => one.client === client && one.kind === 'stalled' && one.when === 'after the repair',
+      );
     const mayPass = (problem: Problem): boolean =>
-      isAlive(problem.client) &&
-      !isFinal?.(problem) &&
-      !stalled.some((one) => one.client === problem.client);
-    while ((await find()).some(mayPass) && Date.now() < endMs) await sleep(300);
-    this.problems.push(...(await find()));
+      !isFinal?.(problem) && !(problem.kind === 'unread' && hasStalled(problem.client));
+    for (; ; await sleep(300)) {
+      const found = await find();
+      if (found.some(mayPass) && Date.now() < endMs) continue;
+      this.problems.push(...found);
+      return;
+    }
   }
 }
 
+function stalled(when: 'before the fault' | 'after the repair'): (client: Client) => Problem {
+  return (client) => ({ client, kind: 'stalled', when });
+}
+
 function isAlive({ history }: Client): boolean {
-  return history.stoppedBecause === undefined;
+  return history.stopped === undefined;
 }

@@ -1,26 +1,19 @@
-/** The clients of one library during one fault, and the checks of their results. */
+/** The clients of one library during one fault, and their topics. */
 import { partitionForKey } from '../../../src/cluster/coordinator/state-topic.ts';
 import { weightOf } from '../../../src/gateway/kafka/kafkajs-workaround.ts';
 import { nodeId } from '../../../src/model/ids.ts';
 import { contentsOf, valuesOf } from '../../support/partition-contents.ts';
-import type { ClientHistory } from './client-history.ts';
 import { PARTITIONS, type Role } from './commands.ts';
 import type { Library } from './libraries.ts';
 import { Probe } from './probe.ts';
+import {
+  lostRecords,
+  unreadRecords,
+  wrongTransactions,
+  type Client,
+  type Problem,
+} from './problems.ts';
 import { NODE_IDS, PASSWORD, PREFIX, type TestBed, type User } from './test-bed.ts';
-
-export interface Client {
-  readonly library: string;
-  readonly clientId: string;
-  readonly role: Role;
-  readonly topic: string;
-  readonly history: ClientHistory;
-}
-
-export interface Problem {
-  readonly client: Client;
-  readonly text: string;
-}
 
 /** Whether a client starts before the fault, before the brokers have noticed it, or after that. */
 type Wave = 'running' | 'early' | 'late';
@@ -74,9 +67,13 @@ export class Workload implements Disposable {
 
   /** Returns a function that checks the records and outcomes that have been reported up to now. */
   checker(): () => Promise<Problem[]> {
-    const checks = this.clients.map((client) => {
-      const check = client.role === 'transact' ? this.outcomeCheck(client) : this.readCheck(client);
-      return async () => (await check()).map((text) => ({ client, text }));
+    const topics = new Set(this.clients.map(({ topic }) => topic));
+    const checks = Array.from(topics, (topic) => {
+      const clients = this.clients.filter((one) => one.topic === topic);
+      const first = clients[0]!;
+      return first.role === 'transact'
+        ? this.outcomeCheck(first)
+        : this.recordCheck(topic, clients);
     });
     return async () => (await Promise.all(checks.map((check) => check()))).flat();
   }
@@ -85,34 +82,48 @@ export class Workload implements Disposable {
     this.probe[Symbol.dispose]();
   }
 
-  private readCheck({ role, topic, history }: Client): () => Promise<string[]> {
-    const acknowledged = this.clients
-      .filter((one) => role === 'consume' && one.role === 'produce' && one.topic === topic)
-      .flatMap((one) => [...one.history.records]);
+  private recordCheck(topic: string, clients: readonly Client[]): () => Promise<Problem[]> {
+    const producers = clients.filter(({ role }) => role === 'produce');
+    const acknowledged = producers.map(({ history }) => [...history.records]);
+    const all = new Set(acknowledged.flat());
     return async () => {
-      const unread = acknowledged.filter((record) => !history.records.has(record));
-      if (unread.length === 0 || history.stoppedBecause !== undefined) return [];
-      return [`did not read ${unread.length} acknowledged records, such as ${unread[0]}`];
+      // Without a record, a new topic may not exist.
+      if (all.size === 0) return [];
+      // No transaction writes to these topics, so a record's index is its offset.
+      const stored = (await this.valuesOf(topic)).map((values, partition) =>
+        values.map(
+          (value, offset) => `${partition} ${this.library.reportsOffsets ? offset : value}`,
+        ),
+      );
+      const consumers = clients.filter(
+        ({ role, history }) => role === 'consume' && !history.stopped,
+      );
+      return [
+        ...producers.flatMap((client, at) => lostRecords(client, acknowledged[at]!, stored)),
+        ...consumers.flatMap((client) => unreadRecords(client, all, stored)),
+      ];
     };
   }
 
-  private outcomeCheck({ topic, history }: Client): () => Promise<string[]> {
-    const outcomes = [...history.outcomes];
-    return async () => {
-      const partitions = (await contentsOf(this.bed.cluster, topic)).map(valuesOf);
-      return outcomes.flatMap(([number, outcome]) => {
-        const counts = partitions.map((values) => values.filter((one) => one === number).length);
-        if (counts.every((count) => count === (outcome === 'committed' ? 1 : 0))) return [];
-        return `reported transaction ${number} as ${outcome}, but readers get ${counts.join('+')} records`;
-      });
-    };
+  /** Includes the transaction that is open now, or was when its producer stopped. */
+  private outcomeCheck(client: Client): () => Promise<Problem[]> {
+    const last = Math.max(-1, ...client.history.outcomes.keys()) + 1;
+    return async () => wrongTransactions(client, last, await this.valuesOf(client.topic));
   }
 
-  private add(client: Omit<Client, 'library' | 'history'>, first: number, username: User): void {
+  private async valuesOf(topic: string): Promise<string[][]> {
+    return (await contentsOf(this.bed.cluster, topic)).map(valuesOf);
+  }
+
+  private add(
+    client: Pick<Client, 'clientId' | 'role' | 'topic'>,
+    first: number,
+    username: User,
+  ): void {
     const all = this.library.usesWebSocket ? this.bed.loginUrls : this.bed.cluster.kafkaAddresses;
     const brokers = [...all.slice(first - 1), ...all.slice(0, first - 1)];
     const history = this.probe.start({ ...client, brokers, username, password: PASSWORD });
-    this.clients.push({ ...client, library: this.library.name, history });
+    this.clients.push({ ...client, library: this.library.name, firstBroker: first, history });
   }
 
   /**
