@@ -9,8 +9,9 @@ import { join } from 'node:path';
 import { CliError } from '../../src/cli/cli-error.ts';
 import { ROOT } from '../../test/support/built-command.ts';
 import { commandOf, releaseAt } from '../../test/suites/scale/released.ts';
+import { unusedException } from '../../test/suites/skips.ts';
 import { benchCommand, parseCount } from '../support/arguments.ts';
-import { findAccepted } from './conditions/accepted.ts';
+import { ACCEPTED, findAccepted } from './conditions/accepted.ts';
 import { measure } from './conditions/build.ts';
 import { type Cell, CELLS } from './conditions/cells.ts';
 import { FIGURES, type Figures, judge, type Result } from './conditions/figures.ts';
@@ -56,7 +57,10 @@ const after = await measureBuild(flags.of ?? ROOT);
 const release = flags.against && versionOf(flags.against);
 
 const counts = { violated: 0, worse: 0, accepted: 0, better: 0, same: 0, moot: 0 };
+const unused = new Set(ACCEPTED.filter(({ against }) => against === release));
 for (const cell of cells) compare(cell, before.get(cell.name), after.get(cell.name)!);
+for (const { cell, figure } of flags.only === undefined ? unused : [])
+  console.log(unusedException(`${figure} of "${cell}" in accepted.ts`));
 if (counts.violated > 0) process.exitCode = 1;
 else if (flags.against !== undefined) process.exitCode = counts.worse > 0 ? 1 : 0;
 else if (flags.write && (counts.worse === 0 || flags.why !== undefined)) writeTable(table);
@@ -105,6 +109,7 @@ function compare(cell: Cell, old: Result | undefined, now: Result): void {
   for (const figure of FIGURES) {
     const verdict = judge(cell, figure, baseline, now);
     const cost = verdict === 'worse' && findAccepted(release, name, figure, now[figure]);
+    if (cost) unused.delete(cost);
     counts[cost ? 'accepted' : verdict] += 1;
     const change = `${figure} ${baseline[figure] === now[figure] ? '' : `${baseline[figure]} -> `}${now[figure]}`;
     if (verdict === 'moot') figures[figure] = now[figure];

@@ -72,8 +72,8 @@ it.each([1, 2, 3])('broker %i is cut off', async (cut) => {
       ...target,
     ]);
     expect.soft(stdout.toString(), line).toMatch(new RegExp(answer.replace('CUT', `${cut}`)));
-    // If the other brokers are slow to respond, a command tries the first one and says so.
-    const notices = stderr.replaceAll(/^.* has been unreadable for .*$/gm, '');
+    // If the other brokers are slow to respond, `consume` tries the first one and says so, once.
+    const notices = stderr.replace(/^.*orders\/0 has been unreadable for .*$/m, '');
     expect
       .soft(`${stdout.toString()}${notices}`, line)
       .not.toMatch(/^Error|out of date|cluster recover|Writes are failing/m);

@@ -66,6 +66,8 @@ export const librdkafka: Suite = {
     };
     return `${OF_SHARE_GROUPS} ${OF_CONSUMERS}`.split(' ').map((name) => ({
       name,
+      // It can take more than an hour.
+      isOnRequest: name === '0174',
       cwd: TESTS,
       env: { ...common, TESTS: name },
       // Only the tests that need brokers.

@@ -62,7 +62,9 @@ async function runSuite(
   const suite = SUITES[name]!;
   const settings = { ...KEEPS_LEADERS, ...suite.settings };
   await using cluster = await ClusterProcesses.start({ settings, waitMsMax: 90_000 });
-  const tests = suite.tests(cluster).filter((test) => wanted?.includes(test.name) ?? true);
+  const tests = suite
+    .tests(cluster)
+    .filter((test) => wanted?.includes(test.name) ?? !test.isOnRequest);
   if (tests.length === 0) results.exclude(`${name}: it has none of these tests`);
   const waiting = tests.values();
   const work = async (): Promise<void> => {

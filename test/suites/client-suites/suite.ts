@@ -4,6 +4,7 @@ import { closeSync, openSync, readFileSync } from 'node:fs';
 import { stripVTControlCharacters } from 'node:util';
 import { Unsupported } from '../interop/client.ts';
 import type { Step } from '../interop/install.ts';
+import { unusedException } from '../skips.ts';
 import type { ClusterOptions, ClusterProcesses } from '../../support/cluster-processes.ts';
 
 export interface SuiteTest {
@@ -14,8 +15,11 @@ export interface SuiteTest {
   /**
    * Set if the test is expected to fail because Flotilla deliberately behaves differently. The test
    * then counts as skipped, provided that its first failure message contains the text in `line`.
+   * If it passes, the exception is out of date, which fails the run.
    */
   readonly known?: { readonly line: string; readonly why: string } | undefined;
+  /** It runs only if `--tests` names it. */
+  readonly isOnRequest?: boolean;
 }
 
 export interface Suite {
@@ -59,6 +63,7 @@ export async function runTest(suite: Suite, test: SuiteTest, logPath: string): P
   );
   process.off('exit', kill);
   const output = stripVTControlCharacters(readFileSync(logPath, 'utf8'));
+  if (code === 0 && test.known !== undefined) throw new Error(unusedException(test.known.why));
   if (code === 0) return suite.judge(output);
   const reasons = output.split('\n').filter((line) => suite.failure.test(line));
   if (test.known !== undefined && reasons[0]?.includes(test.known.line)) {
