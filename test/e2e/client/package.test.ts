@@ -11,7 +11,8 @@ import { writeClientPackage } from '../../../config/tooling/build/client-package
 import { CLIENT_VERSION } from '../../../src/client/version.ts';
 import { startCluster } from '../../../src/testing/index.ts';
 import { readmeProgram } from '../../suites/packages/examples.ts';
-import { bytesBelow, CLIENT_BYTES_MAX } from '../../suites/packages/sizes.ts';
+import { bytesBelow } from '../../suites/packages/sizes.ts';
+import { bytesMaxOf } from '../../support/size-limits.ts';
 import { builtCommand, ROOT } from '../../support/built-command.ts';
 import { ClusterProcesses } from '../../support/cluster-processes.ts';
 import { projectDirectory } from '../../support/project-directory.ts';
@@ -121,7 +122,8 @@ it('the client package and its dependencies stay within their size limit', () =>
     bytesBelow(join(modules, 'ws')) +
     bytesBelow(join(scope, 'crc32')) +
     Math.max(0, ...binaries.map((name) => bytesBelow(join(scope, name))));
-  expect(bytes).toBeLessThan(CLIENT_BYTES_MAX);
+  console.log(`The size of clientPackage is ${bytes} bytes.`);
+  expect(bytes).toBeLessThan(bytesMaxOf('clientPackage'));
 });
 
 it('the client, the startup log and /v1/brokers all report the version in package.json', async () => {

@@ -20,7 +20,8 @@ import { checkFrozenFunction, checkHotReload, checkWorker } from './frameworks.t
 import { checkNest } from './nest.ts';
 import { checkNextPage, checkStaticPage } from './pages.ts';
 import { Project, type Timing } from './project.ts';
-import { bytesBelow, CLIENT_BYTES_MAX } from './sizes.ts';
+import { bytesMaxOf } from '../../support/size-limits.ts';
+import { bytesBelow } from './sizes.ts';
 import { checkTypes } from './types.ts';
 
 interface Check {
@@ -46,7 +47,7 @@ const CHECKS: Readonly<Record<string, Check>> = {
   client: {
     installs: [CLIENT],
     async run(project) {
-      checkSize(join(project.directory, 'node_modules'), CLIENT_BYTES_MAX);
+      checkSize(join(project.directory, 'node_modules'), bytesMaxOf('clientPackage'));
       await checkReadme(project, 'flotilla-client');
     },
   },

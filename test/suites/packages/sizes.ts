@@ -1,9 +1,6 @@
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** The limit for `flotilla-client` together with its dependencies. */
-export const CLIENT_BYTES_MAX = 4_200_000;
-
 export function bytesBelow(directory: string): number {
   return readdirSync(directory, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())

@@ -4,6 +4,7 @@
 // minification and gzip.
 import { describe, expect, it } from 'vitest';
 import { type BrowserEntry, modulesForBrowser } from '../../support/browser-bundle.ts';
+import { bytesMaxOf } from '../../support/size-limits.ts';
 
 const KIB = 1024;
 
@@ -17,13 +18,14 @@ const KIB = 1024;
  */
 const BYTES_MAX: Record<BrowserEntry, number> = {
   core: 25 * KIB,
-  light: 94 * KIB,
-  browser: 133 * KIB,
+  light: bytesMaxOf('light'),
+  browser: bytesMaxOf('browser'),
 };
 
 describe.each(Object.entries(BYTES_MAX))('the %s build', (entry, bytesMax) => {
   it(`is at most ${bytesMax} bytes in size, and contains no code from Node, protobufjs or Long`, async () => {
     const { gzippedBytes, inputs } = await modulesForBrowser(entry as BrowserEntry);
+    console.log(`The size of ${entry} is ${gzippedBytes} bytes.`);
     expect(gzippedBytes).toBeLessThanOrEqual(bytesMax);
     expect(
       inputs.filter((file) => /node_modules|protocol\/generated\/\w+\.js|\/node\//.test(file)),
