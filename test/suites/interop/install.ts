@@ -8,10 +8,10 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { ROOT } from '../../support/built-command.ts';
+import { keptPath } from '../../support/git.ts';
 import { said } from './results.ts';
 
-export const INSTALLED = join(ROOT, 'node_modules/.cache/flotilla-interop');
+export const INSTALLED = keptPath('flotilla-interop');
 
 /**
  * The directory into which pip installs packages, so that the system's Python packages are not

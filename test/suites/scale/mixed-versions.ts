@@ -11,7 +11,7 @@ import { BrokerError } from '../../../src/model/errors.ts';
 import { nodeId, uuid } from '../../../src/model/ids.ts';
 import { builtCommand } from '../../support/built-command.ts';
 import { ClusterProcesses } from '../../support/cluster-processes.ts';
-import { commandOf, RECENT_RELEASES, releaseAt, type Release } from './released.ts';
+import { commandOf, RECENT_RELEASES, releaseAt, startingPoints, type Release } from './released.ts';
 
 const RELEASES = [releaseAt('3c4b02e'), ...RECENT_RELEASES];
 const OLD_BROKER = 2;
@@ -78,7 +78,7 @@ const ALL = new Map<string, Operation>(Object.entries(operations));
 
 export async function showMixedVersions(tell: (line: string) => void): Promise<string> {
   const results: string[] = [];
-  for (const release of RELEASES) results.push(await mixWith(release, tell));
+  for (const release of startingPoints(RELEASES)) results.push(await mixWith(release, tell));
   return results.join('; ');
 }
 

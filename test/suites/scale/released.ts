@@ -5,6 +5,7 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ROOT } from '../../support/built-command.ts';
+import { keptPath } from '../../support/git.ts';
 
 export interface Release {
   readonly version: string;
@@ -34,6 +35,7 @@ const RELEASES: readonly Release[] = [
 
 /** The upgrade suites run these with the clients of both versions. */
 export const RECENT_RELEASES = RELEASES.slice(-2);
+export const LAST_RELEASE = RELEASES.at(-1)!;
 
 /** Finds a release by its commit, or the last one with that version. */
 export function releaseAt(name: string): Release {
@@ -43,6 +45,12 @@ export function releaseAt(name: string): Release {
   throw new Error(`${name} is not a release; choose one of ${known.join(', ')}`);
 }
 
+/** The releases that an upgrade suite starts from: `all`, or the one that `UPGRADE_FROM` names. */
+export function startingPoints(all: readonly Release[]): readonly Release[] {
+  const { UPGRADE_FROM: only } = process.env;
+  return only === undefined ? all : [releaseAt(only)];
+}
+
 /**
  * Returns the path of the release's CLI entry point. Builds the release first if it is not cached.
  */
@@ -50,11 +58,11 @@ export function commandOf(
   { commit, main: file = MAIN }: Release,
   tell: (line: string) => void,
 ): string {
-  const directory = join(ROOT, 'node_modules/.cache', `flotilla-${commit}`);
+  const directory = keptPath(`flotilla-releases/${commit}`);
   const main = join(directory, file);
   if (existsSync(main)) return main;
   tell(`builds ${commit}`);
-  // Some releases do not build below `node_modules`, where tsc writes other paths into declarations.
+  // Build elsewhere, so that an interrupted build is not taken for a finished one.
   const cwd = mkdtempSync(join(tmpdir(), 'flotilla-release-'));
   try {
     const archive = execFileSync('git', ['archive', commit], { cwd: ROOT, maxBuffer: 1 << 30 });

@@ -35,7 +35,14 @@ import { compactTable, refuseCompaction } from './compaction.ts';
 import { ConvertedGroup } from './converted-group.ts';
 import { assertNone, showCount } from './figures.ts';
 import { MixedClients } from './mixed-clients.ts';
-import { commandOf, RECENT_RELEASES, releaseAt, type Release } from './released.ts';
+import {
+  commandOf,
+  LAST_RELEASE,
+  RECENT_RELEASES,
+  releaseAt,
+  startingPoints,
+  type Release,
+} from './released.ts';
 import { refuseTransactions, runTransactions } from './transactions.ts';
 
 const WITH_THREADS = releaseAt('548e66a8');
@@ -50,12 +57,11 @@ const WAIT_MS_MAX = 180_000;
 
 export async function showUpgrade(tell: (line: string) => void): Promise<string> {
   const results: string[] = [];
-  const { UPGRADE_FROM: only } = process.env;
-  for (const release of only === undefined ? RELEASES : [releaseAt(only)]) {
+  for (const release of startingPoints(RELEASES)) {
     results.push(
       await (release === WITH_THREADS ? upgradeFromThreads(tell) : upgradeFrom(release, 3, tell)),
     );
-    if (release === RECENT_RELEASES.at(-1)) results.push(await upgradeFrom(release, 5, tell));
+    if (release === LAST_RELEASE) results.push(await upgradeFrom(release, 5, tell));
   }
   return results.join('; ');
 }
