@@ -1,3 +1,4 @@
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { configDefaults, defineConfig } from 'vitest/config';
 import { parseCLI } from 'vitest/node';
@@ -15,11 +16,12 @@ process.env['AWS_EC2_METADATA_DISABLED'] = 'true';
 // run only the quick suite.
 const { filter, options } = parseCLI(['vitest', ...process.argv.slice(2)]);
 const isNamed = [filter[0], options.testNamePattern, options.project].some(Boolean);
+const root = fileURLToPath(new URL('../..', import.meta.url));
 const quick = testFiles('quick');
 const isEndToEnd = (path: string): boolean => path.startsWith('test/e2e/');
 
 export default defineConfig({
-  root: fileURLToPath(new URL('../..', import.meta.url)),
+  root,
   test: {
     testTimeout: TEST_MS_MAX,
     hookTimeout: TEST_MS_MAX,
@@ -27,6 +29,9 @@ export default defineConfig({
     reporters: ['default', skipReporter],
     pool: 'forks',
     maxWorkers: 2,
+    // Loading src/ once per worker instead of once per file saves a third of the time. Each test
+    // file must therefore restore whatever it stubs, and stop whatever it starts.
+    isolate: false,
     // Cache compiled sources between runs. This halves the time that it takes to run one test file.
     experimental: { fsModuleCache: true },
     projects: [
@@ -36,9 +41,6 @@ export default defineConfig({
           name: 'in-process',
           include: isNamed ? ['test/**/*.test.ts'] : quick.filter((path) => !isEndToEnd(path)),
           exclude: [...configDefaults.exclude, 'test/e2e/**'],
-          // Loading src/ once per worker instead of once per file saves a third of the time. Each
-          // test file must therefore restore whatever it stubs.
-          isolate: false,
           setupFiles: ['test/support/property-seed.ts'],
         },
       },
@@ -47,7 +49,8 @@ export default defineConfig({
         test: {
           name: 'processes',
           include: isNamed ? ['test/e2e/**/*.test.ts'] : quick.filter(isEndToEnd),
-          isolate: true,
+          // From Node 22 on, this saves a third of the time that a command or a broker takes to start.
+          env: { NODE_COMPILE_CACHE: join(root, 'node_modules/.cache/node-compile') },
           globalSetup: ['test/support/build-first.ts'],
         },
       },

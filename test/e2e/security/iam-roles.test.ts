@@ -116,6 +116,7 @@ test('an outage of STS is transient, but a denied role is a misconfiguration', a
 test('keys that could not be refreshed fail with the reason once they have expired', async () => {
   const { mock, open } = await startMock('web identity');
   const warn = vi.spyOn(console, 'warn');
+  onTestFinished(() => warn.mockRestore());
   const store = open();
   await store.get('a');
   mock.status = 503;
