@@ -4,25 +4,26 @@
  * `--seed 7 [--trace]` replays the cluster simulation for one seed.
  *
  * `--seeds 1..100 [--jobs 2] [--minutes 5]` runs a range of seeds and prints a line for each
- * failure. Add `--journal FILE` to save the results, and use `--figures FILE` to summarize them
- * later.
+ * failure. `--each 10` runs ten seeds of every range instead. Add `--journal FILE` to save the
+ * results, and use `--figures FILE` to summarize them later.
  *
  * The exit code is 1 if a guarantee was violated. docs/internals/testing/simulation.md explains the
  * output.
  */
-import { Command, InvalidArgumentError } from 'commander';
+import { Command, InvalidArgumentError, Option } from 'commander';
 import { codeIdentity } from './seed-runner/code-identity.ts';
 import { SeedSummary, showJournal } from './seed-runner/seed-summary.ts';
 import { ResultsFile, readJournal, type SeedResult } from './seed-runner/results-file.ts';
 import { useNativeChecksum } from './seed-runner/install-native-crc32c.ts';
 import { runSeed } from './seed-runner/run-one-seed.ts';
 import { isWorker, runSeeds, serveSeeds } from './seed-runner/seed-worker-pool.ts';
-import { showPlan } from './randomized-runs/plan.ts';
+import { SAMPLE_SEEDS_MAX, sampleSeeds, showPlan } from './randomized-runs/plan.ts';
 import { showSummary } from './randomized-runs/run-statistics.ts';
 
 interface Options {
   readonly seed?: number;
-  readonly seeds?: SeedBounds;
+  readonly seeds?: Seeds;
+  readonly each?: Seeds;
   readonly trace?: true;
   readonly jobs: number;
   readonly minutes?: number;
@@ -30,20 +31,34 @@ interface Options {
   readonly figures?: string;
 }
 
-interface SeedBounds {
-  readonly first: number;
-  readonly last: number;
+/** A range can be far too long for an array. */
+interface Seeds {
+  readonly length: number;
+  at(index: number): number | undefined;
+  includes(seed: number): boolean;
 }
 
 const PROGRESS_MS = 15_000;
 const program = process.argv[1]!;
 
-function parseSeeds(text: string): SeedBounds {
+function parseSeeds(text: string): Seeds {
   const [, first, last = first] = /^(\d{1,9})(?:\.\.(\d{1,9}))?$/.exec(text) ?? [];
   if (!(Number(last) >= Number(first))) {
     throw new InvalidArgumentError('It must look like 7 or 1..100.');
   }
-  return { first: Number(first), last: Number(last) };
+  return {
+    length: Number(last) - Number(first) + 1,
+    at: (index) => Number(first) + index,
+    includes: (seed) => seed >= Number(first) && seed <= Number(last),
+  };
+}
+
+function parseSample(text: string): Seeds {
+  const count = Number(text);
+  if (!Number.isInteger(count) || count < 1 || count > SAMPLE_SEEDS_MAX) {
+    throw new InvalidArgumentError(`It must be a whole number from 1 to ${SAMPLE_SEEDS_MAX}.`);
+  }
+  return sampleSeeds(count);
 }
 
 function parsePositive(text: string): number {
@@ -77,7 +92,7 @@ function showFailure(seed: number, commit: string, failure: string): string {
   return `seed=${seed} commit=${commit} ${failure}; npm run sim -- --seed ${seed} --trace`;
 }
 
-async function runRange({ first, last }: SeedBounds, options: Options): Promise<boolean> {
+async function runRange(wanted: Seeds, options: Options): Promise<boolean> {
   const identity = codeIdentity(program);
   const journal = new ResultsFile(options.journal, identity);
   const known = journal.known();
@@ -89,17 +104,18 @@ async function runRange({ first, last }: SeedBounds, options: Options): Promise<
       process.stdout.write(`${showFailure(seed, identity.commit, outcome.failure)}\n`);
     }
   };
-  for (const [seed, result] of known) if (seed >= first && seed <= last) note(result);
+  for (const [seed, result] of known) if (wanted.includes(seed)) note(result);
   const endsAt = Date.now() + (options.minutes ?? Infinity) * 60_000;
   const seeds = function* (): Generator<number, undefined> {
-    for (let seed = first; seed <= last && Date.now() < endsAt; seed += 1) {
+    for (let at = 0; at < wanted.length && Date.now() < endsAt; at += 1) {
+      const seed = wanted.at(at)!;
       if (!known.has(seed)) yield seed;
     }
   };
   const progress = setInterval(() => {
     const { seeds: done, failures } = figures;
     process.stderr.write(
-      `${done} of ${last - first + 1} seeds, ${failures} failed; ${figures.speed()}\n`,
+      `${done} of ${wanted.length} seeds, ${failures} failed; ${figures.speed()}\n`,
     );
   }, PROGRESS_MS);
   await runSeeds(program, {
@@ -120,10 +136,11 @@ async function main(options: Options): Promise<void> {
     process.stdout.write(showJournal(readJournal(options.figures)));
     return;
   }
+  const seeds = options.seeds ?? options.each;
   const isGood =
-    options.seeds === undefined
+    seeds === undefined
       ? await replay(options.seed ?? 1, options.trace === true)
-      : await runRange(options.seeds, options);
+      : await runRange(seeds, options);
   process.exitCode = isGood ? 0 : 1;
 }
 
@@ -136,6 +153,11 @@ else {
     .option('--seed <n>', 'replay this one', parsePositive)
     .option('--trace', 'print what happened, too')
     .option('--seeds <a..b>', 'run all of these', parseSeeds)
+    .addOption(
+      new Option('--each <n>', 'run so many seeds of every range')
+        .argParser(parseSample)
+        .conflicts(['seed', 'seeds']),
+    )
     .option('--jobs <n>', 'in so many processes', parsePositive, 1)
     .option('--minutes <n>', 'begin no seed after that', parsePositive)
     .option('--journal <file>', 'record the results, and skip seeds that are already recorded')

@@ -192,8 +192,35 @@ const FIRST_WITH_BUSY_BROKERS = 2_000_000;
 const FIRST_WITH_LONG_OUTAGES = 3_000_000;
 /** Seeds from this number up check the brokers' answers beside a dead link or a dead partition. */
 const FIRST_WITH_PARTIAL_FAILURE = 5_000_000;
+const FIRST_OF_EACH_RANGE = [
+  0,
+  FIRST_WITH_CHANGES,
+  FIRST_SHORT,
+  FIRST_WITH_TABLE,
+  FIRST_WITH_TRANSACTIONS,
+  FIRST_WITH_GROUPS,
+  FIRST_WITH_SCENARIO,
+  FIRST_WITH_GRAY_FAILURE,
+  FIRST_WITH_BUSY_BROKERS,
+  FIRST_WITH_LONG_OUTAGES,
+  FIRST_WITH_PARTIAL_FAILURE,
+];
+/**
+ * Neighboring seeds often share their scenario or their features. At this distance, four seeds of
+ * each range include all of them.
+ */
+const SAMPLE_STRIDE = 7;
+/** Keeps a sample within the smallest range. */
+export const SAMPLE_SEEDS_MAX = 1000;
 const CRASHES = ['kill', 'power-cut', 'kill-leader', 'slow-leader-lost', 'lost-votes', 'blackout'];
 const RANDOM_DAMAGE = ['bit-flip', 'misdirected-write', 'lost-write'];
+
+/** Returns `count` seeds of each range. The ranges take turns, so a run that ends early has all. */
+export function sampleSeeds(count: number): number[] {
+  return Array.from({ length: count }, (_, at) =>
+    FIRST_OF_EACH_RANGE.map((first) => first + 1 + at * SAMPLE_STRIDE),
+  ).flat();
+}
 
 /**
  * Chooses the configuration of a simulation run from its seed. `kinds` lists all fault types, and
