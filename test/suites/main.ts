@@ -5,41 +5,44 @@
 import { spawn } from 'node:child_process';
 import { stripVTControlCharacters } from 'node:util';
 import { ROOT } from '../tidy/sources.ts';
+import { GATE_SECONDS } from './durations.ts';
 import { runRelease } from './release.ts';
 import { skipsIn } from './skips.ts';
+import { sideBySide } from './steps.ts';
 import { SUITES, type Suite } from './suites.ts';
+import { LISTED_FILES } from './test-files.ts';
 
-/**
- * The number of suites that run at a time. Each keeps one or two cores busy, and with more of them the
- * tests that use real time are starved.
- */
-const CI_JOBS = 2;
 /** The lines that name a failed test, state its error, or point to the failing line of a test. */
 const FAILURE_LINE = /^\s*(?:FAIL |\w*Error: |❯ .*test\/.*:\d+:\d+|http:.*#\/)/;
 const SUMMARY_LINES_MAX = 10;
 /** The line in which Vitest reports how long a file took. */
 const FILE_LINE = / (test\/\S+) \(\d+ tests?\b.*\) (\d+)ms/g;
-const SLOWEST_FILES = 20;
 
 const fileTimes: { path: string; ms: number }[] = [];
 
-/** `.ci/run` runs the `runtime` suite itself, on another version of Node. */
-function groupOf(name: string, { ci, release }: Suite): string {
-  if (ci !== undefined || name === 'runtime') return 'Every change';
-  return release === undefined ? 'Occasional' : 'Before a release';
+/** `.ci/run` runs `check` and `runtime` itself: one comes first, and one needs another Node. */
+function groupOf(name: string, { ci, gate, release }: Suite): string {
+  if (ci !== undefined || name === 'check' || name === 'runtime') return 'Every change';
+  if (gate !== undefined) return "In a release's gate";
+  return release === undefined ? 'Occasional' : 'Once for each release';
 }
 
 function usage(): string {
   const width = Math.max(...Object.keys(SUITES).map((name) => name.length));
-  const groups = ['Every change', 'Before a release', 'Occasional'].map((group) => {
-    const rows = Object.entries(SUITES)
-      .filter(([name, suite]) => groupOf(name, suite) === group)
-      .map(([name, { finds, takes }]) => `  ${name.padEnd(width)}  ${takes.padStart(6)}  ${finds}`);
-    return `${group}:\n${rows.join('\n')}`;
-  });
+  const groups = ['Every change', "In a release's gate", 'Once for each release', 'Occasional'].map(
+    (group) => {
+      const rows = Object.entries(SUITES)
+        .filter(([name, suite]) => groupOf(name, suite) === group)
+        .map(
+          ([name, { finds, takes }]) => `  ${name.padEnd(width)}  ${takes.padStart(6)}  ${finds}`,
+        );
+      return `${group}:\n${rows.join('\n')}`;
+    },
+  );
   return `npm run suite -- NAME [ARGUMENTS]      runs one suite; most explain their arguments with --help
 npm run suite -- --ci                  runs the suites for every change, some at a reduced size
-npm run suite -- --release [STEP...]   runs or resumes everything that a release needs
+npm run suite -- --release [STEP...]   runs or resumes everything that a release needs (--list)
+npm run suite -- --release gate        runs only the steps that every change outside docs/ resets
 
 The suites, their duration on two cores, and the faults that they find.
 
@@ -92,15 +95,16 @@ async function runInCi(name: string): Promise<string | undefined> {
 async function runCi(): Promise<number> {
   const queue = Object.keys(SUITES).filter((name) => SUITES[name]!.ci !== undefined);
   const summaries: string[] = [];
-  const work = async (): Promise<void> => {
-    for (let name = queue.shift(); name !== undefined; name = queue.shift()) {
-      const summary = await runInCi(name);
-      if (summary !== undefined) summaries.push(summary);
-    }
-  };
-  await Promise.all(Array.from({ length: CI_JOBS }, work));
-  console.log('\nThe slowest test files:');
-  for (const { path, ms } of fileTimes.toSorted((a, b) => b.ms - a.ms).slice(0, SLOWEST_FILES))
+  await sideBySide(queue, async (name) => {
+    const summary = await runInCi(name);
+    if (summary !== undefined) summaries.push(summary);
+  });
+  const slow = fileTimes.filter(
+    ({ path, ms }) => ms >= GATE_SECONDS * 1000 && !LISTED_FILES.includes(path),
+  );
+  if (slow.length > 0)
+    console.log('\nSlow test files that test/suites/durations.ts does not list:');
+  for (const { path, ms } of slow.toSorted((a, b) => b.ms - a.ms))
     console.log(`${(ms / 1000).toFixed(0).padStart(5)} s  ${path}`);
   // The summaries come last, because a long log is often shown only in part.
   for (const summary of summaries) console.log(`\n${summary}`);

@@ -1,112 +1,132 @@
 /**
- * `npm run suite -- --release` runs what a release needs, one step at a time. It remembers the steps
- * that have passed for as long as `src/` stays the same, so it resumes after a failure or Ctrl-C.
+ * `npm run suite -- --release` runs what a release needs. A pass of the gate holds until anything
+ * outside `docs/` changes. A pass of another step holds until a folder that it watches changes, or
+ * the release is made.
  */
-import { execFileSync, spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { closeSync, existsSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { createHash } from 'node:crypto';
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { git, keptPath } from '../support/git.ts';
 import { ROOT } from '../tidy/sources.ts';
-import { commandOf, RECENT_RELEASES, releaseAt, type Release } from './scale/released.ts';
+import { commandOf, LAST_RELEASE, releaseAt, type Release } from './scale/released.ts';
 import { skipsIn } from './skips.ts';
+import { runSteps, type Step } from './steps.ts';
 import { SUITES } from './suites.ts';
 
-export interface Step {
-  readonly name: string;
-  /** Called when the step starts, because it may have to build something. */
-  command(): readonly [program: string, ...args: string[]];
+export interface ReleaseStep extends Omit<Step, 'inputs'> {
+  /** Undefined for a step of the gate. */
+  readonly watches?: readonly string[];
 }
 
+const RESULTS = keptPath('release-results');
 const SPEED_LOADS = 'node-single,node-batched-new,node-consume,large';
 /** Losses that are within the noise from one release to the next add up against this one. */
 const SPEED_BASELINE = releaseAt('0.7.0');
 
-function releaseSteps(): Step[] {
-  const previous = RECENT_RELEASES.at(-1)!;
-  const npm = (script: string, ...args: string[]) =>
-    ['npm', 'run', '--silent', script, '--', ...args] as const;
-  const suites = Object.entries(SUITES).flatMap(([name, { release = [] }]) =>
-    release.map((args) => ({
-      name: [name, ...args].join(' '),
-      command: () => npm('suite', name, ...args),
-    })),
+const npm = (script: string, ...args: string[]) =>
+  ['npm', 'run', '--silent', script, '--', ...args] as const;
+
+function suiteStep(name: string, args: readonly string[]): ReleaseStep {
+  return { name: [name, ...args].join(' '), command: () => npm('suite', name, ...args) };
+}
+
+/** `.ci/run` keeps the log of a pass, under the hash of the tree that it tested. */
+function ciCommand(): ReturnType<Step['command']> {
+  const log = join(RESULTS, `ci-${git(['rev-parse', 'HEAD^{tree}'])}.log`);
+  const hasPassed = existsSync(log) && skipsIn(readFileSync(log, 'utf8')).length === 0;
+  return hasPassed ? ['cat', log] : [join(ROOT, '.ci/run')];
+}
+
+function gateSteps(): ReleaseStep[] {
+  const suites = Object.entries(SUITES).flatMap(([name, { gate = [], checksTimes }]) =>
+    gate.map((args) => ({ ...suiteStep(name, args), sharesMachine: !checksTimes })),
+  );
+  const upgrade: ReleaseStep = {
+    name: `upgrade from ${LAST_RELEASE.version}`,
+    command: () => [
+      'env',
+      `UPGRADE_FROM=${LAST_RELEASE.commit}`,
+      ...npm('suite', 'scale', 'upgrade', 'mixed-versions'),
+    ],
+    sharesMachine: true,
+  };
+  return [
+    { name: 'ci', command: ciCommand },
+    ...suites.filter(({ sharesMachine }) => sharesMachine),
+    upgrade,
+    ...suites.filter(({ sharesMachine }) => !sharesMachine),
+  ];
+}
+
+/** A change to a suite's own checks repeats it too. */
+function ownFolder(name: string): string[] {
+  return [`test/suites/${name}`].filter((path) => existsSync(ROOT + path));
+}
+
+function otherSteps(): ReleaseStep[] {
+  const suites = Object.entries(SUITES).flatMap(([name, { release }]) =>
+    release === undefined
+      ? []
+      : {
+          ...suiteStep(name, release.args ?? []),
+          watches: [...release.watches, ...ownFolder(name)],
+        },
   );
   const builds = (old: Release) => [commandOf(old, console.log), 'dist/command/main.js'];
   return [
-    { name: 'ci', command: () => [join(ROOT, '.ci/run')] },
     ...suites,
     {
-      name: `conditions against ${previous.version}`,
-      command: () => npm('bench', 'conditions', '--against', previous.version),
+      name: `conditions against ${LAST_RELEASE.version}`,
+      command: () => npm('bench', 'conditions', '--against', LAST_RELEASE.version),
+      watches: ['bench/scenarios/conditions', 'src/client', 'src/host'],
     },
-    ...[previous, SPEED_BASELINE].map((old) => ({
-      name: `speed against ${old.version} (read its table)`,
+    ...[LAST_RELEASE, SPEED_BASELINE].map((old) => ({
+      name: `speed against ${old.version}`,
       command: () => npm('bench', 'builds', ...builds(old), '--loads', SPEED_LOADS),
+      watches: ['src/client/producer', 'src/host', 'src/partition', 'src/storage'],
+      isTable: true,
     })),
   ];
 }
 
-/** Keeps each step's log in `directory`. Resolves with true if every step has passed. */
-export async function runSteps(
-  steps: readonly Step[],
-  directory: string,
-  tell: (line: string) => void,
-): Promise<boolean> {
-  mkdirSync(directory, { recursive: true });
-  let left = 0;
-  for (const step of steps) {
-    const path = join(directory, step.name.replaceAll(/[^\w.]+/g, '-'));
-    if (existsSync(`${path}.passed`)) {
-      tell(`passed earlier  ${step.name}`);
-      continue;
-    }
-    const isOk = await runLogged(step, `${path}.log`);
-    const skips = skipsIn(readFileSync(`${path}.log`, 'utf8'));
-    const outcome = !isOk ? 'FAILED' : skips.length > 0 ? 'could not run' : 'passed';
-    tell(`${outcome.padEnd(16)}${step.name}: ${path}.log`);
-    for (const line of skips) tell(`${''.padEnd(16)}${line}`);
-    if (outcome === 'passed') writeFileSync(`${path}.passed`, '');
-    else left += 1;
-  }
-  tell(`${steps.length - left} of ${steps.length} steps have passed.`);
-  return left === 0;
+export function releaseSteps(): ReleaseStep[] {
+  return [...gateSteps(), ...otherSteps()];
 }
 
-async function runLogged(step: Step, logPath: string): Promise<boolean> {
-  const log = openSync(logPath, 'w');
-  try {
-    const [program, ...args] = step.command();
-    const child = spawn(program, args, { cwd: ROOT, stdio: ['ignore', log, log] });
-    return (await once(child, 'exit'))[0] === 0;
-  } catch (error) {
-    writeFileSync(log, `${String(error)}\n`);
-    return false;
-  } finally {
-    closeSync(log);
-  }
+/** A hash of the committed files that a step depends on. */
+export function inputsOf({ watches }: Pick<ReleaseStep, 'watches'>, root = ROOT): string {
+  const entries = git(['ls-tree', 'HEAD', ...(watches ?? [])], root).split('\n');
+  const watched = entries.filter((entry) => !entry.endsWith('\tdocs'));
+  return createHash('sha256').update(watched.join('\n')).digest('hex');
 }
 
-/** `only` selects the steps whose names begin with one of its words. Returns the exit code. */
+/** `only` selects the gate, or the steps whose names begin with a word. Returns the exit code. */
 export async function runRelease(only: readonly string[]): Promise<number> {
-  const git = (...args: string[]): string =>
-    execFileSync('git', args, { cwd: ROOT, encoding: 'utf8' }).trim();
-  if (git('status', '--porcelain', 'src') !== '') {
-    console.error(
-      'src/ has uncommitted changes. Commit them, so that the results describe a commit.',
-    );
-    return 2;
-  }
   const all = releaseSteps();
-  const unknown = only.find((word) => !all.some(({ name }) => name.startsWith(word)));
+  const isNamed = ({ name, watches }: ReleaseStep, word: string): boolean =>
+    word === 'gate' ? watches === undefined : name.startsWith(word);
+  const lines = all.map(
+    ({ name, watches }) => `  ${name}: ${watches?.join(', ') ?? 'in the gate'}`,
+  );
+  const list = `The steps, and the folders that they watch:\n${lines.join('\n')}`;
+  if (only.some((word) => ['--list', '--help', '-h'].includes(word))) {
+    console.log(list);
+    return 0;
+  }
+  const unknown = only.find((word) => !all.some((step) => isNamed(step, word)));
   if (unknown !== undefined) {
-    const names = all.map(({ name }) => `  ${name}`).join('\n');
-    console.error(`No step begins with "${unknown}". The steps are:\n${names}`);
+    console.error(`No step begins with "${unknown}". ${list}`);
     return 2;
   }
-  const steps = all.filter(({ name }) => only.length === 0 || only.some((w) => name.startsWith(w)));
-  // `.ci/run` replaces node_modules, so the results are kept in git's directory.
-  const home = resolve(ROOT, git('rev-parse', '--git-path', 'release-results'));
-  const directory = join(home, git('rev-parse', '--short', 'HEAD:src'));
+  const changes = git(['status', '--porcelain', '--', '.', ':!docs']);
+  if (changes !== '') {
+    console.error(`${changes}\nCommit these changes, so that the results describe a commit.`);
+    return 2;
+  }
+  const steps = all
+    .filter((step) => only.length === 0 || only.some((word) => isNamed(step, word)))
+    .map((step) => ({ ...step, inputs: inputsOf(step) }));
+  const directory = join(RESULTS, `after-${LAST_RELEASE.version}`);
   console.log(
     `Running ${steps.length} steps. Delete ${directory} to repeat those that have passed.`,
   );

@@ -1,5 +1,6 @@
 /** The suites of `npm run suite`. */
 import { Tools } from './chaos/tools.ts';
+import { LAST_RELEASE } from './scale/released.ts';
 import { testFiles, type TestGroup } from './test-files.ts';
 
 type Command = readonly [program: string, ...args: string[]];
@@ -15,8 +16,15 @@ export interface Suite {
    * the suite.
    */
   readonly ci?: readonly (readonly string[])[];
-  /** The same for `npm run suite -- --release`. */
-  readonly release?: readonly (readonly string[])[];
+  /** The same for a release's gate, which must run whatever CI leaves out of its own suites. */
+  readonly gate?: readonly (readonly string[])[];
+  /** It fails if clients take too long, so the gate runs nothing beside it. */
+  readonly checksTimes?: true;
+  /**
+   * The suite runs once for each release, and again if one of the folders in `watches`, or its own
+   * in `test/suites`, changes.
+   */
+  readonly release?: { readonly args?: readonly string[]; readonly watches: readonly string[] };
 }
 
 const script = (path: string): Command => ['node', '--import', 'tsx', path];
@@ -30,50 +38,26 @@ const inOwnNetwork = (path: string): Command =>
     ? ['unshare', '--net', process.execPath, '--import', 'tsx', path]
     : script(path);
 const IN_FULL = [[]];
+const KAFKA = ['src/gateway/kafka', 'src/protocol/kafka'];
 /** The other quick tests check logic that calls little of Node's API. */
 const CALLS_NODE =
   /^test\/(?:contract|e2e|unit\/(?:base|cli|gateway|nodejs|platform|record|security|testing|transport))\//;
 
 /**
- * The slowest CI suites are listed first, because CI starts the suites in this order and runs
+ * The slowest suites are listed first, because CI and the gate start them in this order and run
  * several at a time.
  */
 export const SUITES: Readonly<Record<string, Suite>> = {
-  processes: {
-    finds: 'faults between real brokers, clients, commands and disks',
-    takes: '8 min',
-    command: tests('processes'),
-    ci: IN_FULL,
+  extended: {
+    finds: 'faults that only the slowest test files show',
+    takes: '30 min',
+    command: tests('extended'),
+    gate: IN_FULL,
   },
   scenarios: {
     finds: 'faults in scripted scenarios on simulated clusters, and in the slow unit tests',
     takes: '5 min',
     command: tests('scenarios'),
-    ci: IN_FULL,
-  },
-  'client-faults': {
-    finds: 'real clients that do not carry on after a passing fault (--short); needs root',
-    takes: '30 min',
-    command: script('test/suites/client-faults/main.ts'),
-    ci: [['--short']],
-    release: IN_FULL,
-  },
-  check: {
-    finds: 'type errors, lint findings, dead code and wrong formatting',
-    takes: '2 min',
-    command: ['npm', 'run', '--silent', 'check'],
-    ci: IN_FULL,
-  },
-  console: {
-    finds: 'console pages that do not work in a browser',
-    takes: '3 min',
-    command: tests('console'),
-    ci: IN_FULL,
-  },
-  conditions: {
-    finds: 'loads and bystanders that are worse off under a quota, a slow disk or a thin link',
-    takes: '2 min',
-    command: ['npm', 'run', '--silent', 'bench', '--', 'conditions'],
     ci: IN_FULL,
   },
   // In CI, the randomized suites use fixed seeds. A CI failure is therefore caused by the code
@@ -82,36 +66,65 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     finds: 'violated guarantees in random runs of a simulated cluster (--seeds 1..100)',
     takes: '5 min',
     command: ['node', 'config/tooling/run-sim.mjs'],
-    ci: [
-      ['--seeds', '1..8'],
-      ['--seeds', '5000000..5000007'],
-      ['--seeds', '40008..40011'],
-      ['--seeds', '50000..50003'],
-      ['--seeds', '1000000..1000008'],
-      ['--seeds', '2000000..2000005'],
-      ['--seeds', '3000005..3000006'],
+    ci: [['--each', '4']],
+    gate: [['--each', '10']],
+    release: { args: ['--each', '100', '--jobs', '2'], watches: ['src/raft', 'src/sim'] },
+  },
+  processes: {
+    finds: 'faults between real brokers, clients, commands and disks',
+    takes: '8 min',
+    command: tests('processes'),
+    ci: IN_FULL,
+  },
+  'client-faults': {
+    finds: 'real clients that do not carry on after a passing fault (--short); needs root',
+    takes: '30 min',
+    command: script('test/suites/client-faults/main.ts'),
+    ci: [['--short', '--faults', 'isolated,frozen-leader,rolling-restart']],
+    gate: [
+      ['--short', '--only', 'kcat'],
+      ['--only', 'flotilla,kafkajs,java'],
     ],
-    release: [['--seeds', '1..300']],
+    checksTimes: true,
+    release: { watches: KAFKA },
+  },
+  check: {
+    finds: 'type errors, lint findings, dead code and wrong formatting',
+    takes: '2 min',
+    command: ['npm', 'run', '--silent', 'check'],
+  },
+  console: {
+    finds: 'console pages that do not work in a browser',
+    takes: '3 min',
+    command: tests('console'),
+    ci: [['-t', 'every-page|overview']],
+    gate: IN_FULL,
+  },
+  conditions: {
+    finds: 'loads and bystanders that are worse off under a quota, a slow disk or a thin link',
+    takes: '2 min',
+    command: ['npm', 'run', '--silent', 'bench', '--', 'conditions'],
+    ci: IN_FULL,
   },
   interop: {
     finds: 'third-party Kafka clients that fail or get wrong results',
     takes: '4 min',
     command: script('test/suites/interop/main.ts'),
     ci: [['--only', 'flotilla,kafkajs,confluent']],
-    release: IN_FULL,
+    release: { watches: KAFKA },
   },
   chaos: {
     finds: 'records that real brokers lose or duplicate under real faults (--smoke)',
-    takes: '1 min',
+    takes: '6 min',
     command: inOwnNetwork('test/suites/chaos/main.ts'),
     ci: [['--smoke', '--seed', '1792698757']],
-    release: IN_FULL,
+    gate: IN_FULL,
   },
   macos: {
     finds: 'steps of the README that fail under an emulation of macOS',
     takes: '1 min',
     command: script('test/suites/macos/main.ts'),
-    ci: IN_FULL,
+    gate: IN_FULL,
   },
   'storage-crashes': {
     finds: 'records lost to a crash, or to a failing or damaged disk',
@@ -121,7 +134,7 @@ export const SUITES: Readonly<Record<string, Suite>> = {
       ['--images', '4000'],
       ['faults', '--seed', '70030', '--images', '1'],
     ],
-    release: IN_FULL,
+    gate: IN_FULL,
   },
   fuzz: {
     finds: 'input that makes a decoder crash or hang',
@@ -140,26 +153,20 @@ export const SUITES: Readonly<Record<string, Suite>> = {
       'records that a backup or restore loses, on real brokers and MinIO (or --drill, --seeds, --recovery, --wrong-guesses)',
     takes: '3 min',
     command: script('test/suites/archive/main.ts'),
-    release: IN_FULL,
+    gate: IN_FULL,
   },
   slips: {
     finds: "records that an operator's mistake on a host destroys (--quick); needs Linux",
     takes: '6 min',
     command: script('test/suites/slips/main.ts'),
     ci: [['--quick', 'wrong-path', 'not-mounted-in-service', 'second-cluster', 'other-volume']],
-    release: IN_FULL,
+    gate: IN_FULL,
   },
   integrity: {
     finds: 'records that real brokers corrupt, lose or repeat in 10 GB of traffic (--gb)',
     takes: '25 min',
     command: script('test/suites/integrity/main.ts'),
-    release: [['--gb', '1']],
-  },
-  extended: {
-    finds: 'faults that only the slowest test files show',
-    takes: '12 min',
-    command: tests('extended'),
-    release: IN_FULL,
+    gate: [['--gb', '1']],
   },
   runtime: {
     finds: 'differences between versions of Node, with the quick tests that call its API',
@@ -176,23 +183,28 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     finds: 'an order of events that violates Raft in a small group',
     takes: '15 min',
     command: script('test/suites/model-check/main.ts'),
+    release: { watches: ['src/raft'] },
   },
   properties: {
     finds: 'inputs that break a property test, using new seeds',
     takes: '5 min',
     command: script('test/suites/properties/main.ts'),
+    release: { watches: [] },
   },
   mutants: {
     finds: 'known bugs of replicated logs that the tests would miss',
     takes: '1 h',
     command: script('test/suites/mutants/main.ts'),
-    release: IN_FULL,
+    release: { args: ['--since', LAST_RELEASE.commit], watches: [] },
   },
   scale: {
     finds: 'claims of the manual that do not hold at full size',
     takes: 'hours',
     command: script('test/suites/scale/main.ts'),
-    release: [['upgrade'], ['mixed-versions']],
+    release: {
+      args: ['upgrade', 'mixed-versions'],
+      watches: ['src/metadata', 'src/protocol', 'src/storage'],
+    },
   },
   'chat-example': {
     finds: 'text that the chat example loses or repeats in Chromium when its processes are killed',
@@ -204,48 +216,48 @@ export const SUITES: Readonly<Record<string, Suite>> = {
       'packed files that fail with pnpm, Jest, Next.js, NestJS and other tools; downloads them',
     takes: '5 min',
     command: script('test/suites/packages/main.ts'),
-    release: IN_FULL,
+    gate: IN_FULL,
   },
   streams: {
     finds: 'failures in the Durable Streams conformance suite and clients; downloads them',
     takes: '5 min',
     command: script('test/suites/streams/main.ts'),
-    release: IN_FULL,
+    release: { watches: ['src/features/streams', 'src/gateway/http', 'src/resumable-stream'] },
   },
   kubernetes: {
     finds: 'faults in the image, the compose file and the Helm chart; needs root and podman',
     takes: '15 min',
     command: script('test/suites/kubernetes/main.ts'),
-    release: IN_FULL,
+    release: { watches: ['config/docker', 'config/helm', 'src/broker/cluster-formation'] },
   },
   'client-suites': {
     finds: 'failures in the group tests of franz-go and librdkafka; downloads them',
     takes: 'varies',
     command: script('test/suites/client-suites/main.ts'),
-    release: IN_FULL,
+    release: { watches: [...KAFKA, 'src/features/groups', 'src/features/share'] },
   },
   'kafka-compare': {
     finds: 'responses that differ from those of Apache Kafka; downloads it',
     takes: '5 min',
     command: script('test/suites/kafka-compare/main.ts'),
-    release: IN_FULL,
+    release: { watches: KAFKA },
   },
   windows: {
     finds: 'commands and storage code that fail with Node for Windows, under Wine',
     takes: '2 min',
     command: script('test/suites/windows/main.ts'),
-    release: IN_FULL,
+    release: { watches: ['src/nodejs'] },
   },
   'kafka-migration': {
     finds: 'steps of the MirrorMaker 2 guide that fail with a real Apache Kafka; downloads it',
     takes: '2 min',
     command: script('test/suites/kafka-migration/main.ts'),
-    release: IN_FULL,
+    release: { watches: KAFKA },
   },
   'kafka-apps': {
     finds: 'faults that stop Kafka Connect or Kafka Streams; downloads them',
     takes: '10 min',
     command: script('test/suites/kafka-apps/main.ts'),
-    release: IN_FULL,
+    release: { watches: KAFKA },
   },
 };

@@ -6,6 +6,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { commandLine } from '../../support/command-line.ts';
+import { git } from '../../support/git.ts';
+import { isAffected } from './changed.ts';
 import { find } from './finders.ts';
 import { MUTANTS } from './mutants.ts';
 import { PlantedTree, PROJECT } from './planted-tree.ts';
@@ -13,8 +15,9 @@ import { mutantsPage } from './page.ts';
 import { resultText, writeResults, type Result } from './results.ts';
 
 const { values, positionals } = commandLine({
-  usage: `npm run suite -- mutants [NAME...] [--write] [--sound] [--without KIND] | --page
+  usage: `npm run suite -- mutants [NAME... | --since COMMIT] [--write] [--sound] [--without KIND] | --page
 
+  --since COMMIT  runs the mutants whose source file or finder has changed since then
   --write         keeps the results in test/suites/mutants/found.txt
   --sound         runs the finders on the sources as they are: then none may find anything
   --without KIND  leaves out finders: model-check, swarm, storage-crashes or tests
@@ -26,6 +29,7 @@ Mutants: ${Object.keys(MUTANTS).join(', ')}`,
     write: { type: 'boolean', default: false },
     page: { type: 'boolean', default: false },
     sound: { type: 'boolean', default: false },
+    since: { type: 'string' },
     without: { type: 'string' },
   },
 });
@@ -47,12 +51,19 @@ async function tryOne(tree: PlantedTree, name: string): Promise<Result[]> {
   return results;
 }
 
+function namesSince(commit: string | undefined): string[] {
+  const all = Object.keys(MUTANTS);
+  if (commit === undefined) return all;
+  const changed = git(['diff', '--name-only', commit, '--']).split('\n');
+  return all.filter((name) => isAffected(MUTANTS[name]!, changed));
+}
+
 async function main(): Promise<number> {
   if (values.page) {
     writeFileSync(join(PROJECT, 'docs/internals/testing/mutants.md'), mutantsPage(MUTANTS));
     return 0;
   }
-  const names = positionals.length > 0 ? positionals : Object.keys(MUTANTS);
+  const names = positionals.length > 0 ? positionals : namesSince(values.since);
   const unknown = names.find((name) => MUTANTS[name] === undefined);
   if (unknown !== undefined) {
     console.error(`There is no "${unknown}". Choose from: ${Object.keys(MUTANTS).join(', ')}.`);

@@ -5,6 +5,7 @@
 // them.
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import { isAffected } from '../../suites/mutants/changed.ts';
 import { MUTANTS } from '../../suites/mutants/mutants.ts';
 import { applyEdits } from '../../suites/mutants/planted-tree.ts';
 import { mutantsPage } from '../../suites/mutants/page.ts';
@@ -42,6 +43,25 @@ describe('the mutants (deliberate bugs for mutation testing)', () => {
       finders.some((finder) => finder.kind === 'tests' && !hasTitle(finder.file, finder.title)),
     );
     expect(stale.map(([name]) => name)).toEqual([]);
+  });
+
+  it('run again in a release if their source file or a finder has changed', () => {
+    const mutant = {
+      what: 'a made-up bug',
+      faults: [],
+      edits: [{ file: 'raft/raft-node.ts', search: '', replace: '' }],
+      finders: [
+        { kind: 'tests', file: 'unit/raft/votes.test.ts' },
+        { kind: 'swarm', seedsMax: 1 },
+      ],
+    } as const;
+    const own = ['src/raft/raft-node.ts', 'test/unit/raft/votes.test.ts', 'src/sim/link.ts'];
+    const others = [
+      'src/raft/log.ts',
+      'test/unit/raft/log.test.ts',
+      'test/suites/model-check/a.ts',
+    ];
+    expect([...own, ...others].filter((path) => isAffected(mutant, [path]))).toEqual(own);
   });
 
   it('include a mutant for every known bug', () => {

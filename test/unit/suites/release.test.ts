@@ -1,29 +1,43 @@
-// Goal: the release command tells apart what passed, failed or could not run, and resumes.
-import { mkdtempSync, rmSync } from 'node:fs';
+// Goal: the release command tells apart what passed, failed or could not run, and repeats a step
+// exactly when something that it depends on has changed.
+import { outputFileSync } from 'fs-extra/esm';
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { Unsupported } from '../../suites/interop/client.ts';
 import { Results } from '../../suites/interop/results.ts';
-import { runSteps, type Step } from '../../suites/release.ts';
+import { inputsOf, releaseSteps } from '../../suites/release.ts';
 import { skipsIn } from '../../suites/skips.ts';
+import { runSteps, type Step } from '../../suites/steps.ts';
+import { git } from '../../support/git.ts';
+import { ROOT } from '../../tidy/sources.ts';
 
-const step = (name: string, script: string): Step => ({
+const step = (name: string, script: string, more: Partial<Step> = {}): Step => ({
   name,
   command: () => [process.execPath, '-e', script],
+  inputs: 'first',
+  ...more,
 });
 
-test('a second run repeats only the steps that failed or could not run', async () => {
+function newDirectory(): string {
   const directory = mkdtempSync(join(tmpdir(), 'flotilla-release-test-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
-  const run = async (...steps: Step[]) => {
-    const lines: string[] = [];
-    const isComplete = await runSteps(steps, directory, (line) => lines.push(line));
-    return [isComplete, ...lines.map((line) => line.replace(/: \S+\.log$/, ''))];
-  };
+  return directory;
+}
+
+async function run(directory: string, ...steps: Step[]): Promise<(boolean | string)[]> {
+  const lines: string[] = [];
+  const isComplete = await runSteps(steps, directory, (line) => lines.push(line));
+  return [isComplete, ...lines.map((line) => line.replace(/(, \d+ s)?: .*\.log$/, ''))];
+}
+
+test('a second run repeats only the steps that failed or could not run', async () => {
+  const directory = newDirectory();
   const skip = 'console.log("skipped windows: it needs wine")';
-  const missing: Step = { name: 'd', command: () => [join(directory, 'no-such-program')] };
-  expect(await run(step('a', ''), step('b', 'process.exit(1)'), step('c', skip), missing)).toEqual([
+  const missing = step('d', '', { command: () => [join(directory, 'no-such-program')] });
+  const first = [step('a', ''), step('b', 'process.exit(1)'), step('c', skip), missing];
+  expect(await run(directory, ...first)).toEqual([
     false,
     'passed          a',
     'FAILED          b',
@@ -32,13 +46,90 @@ test('a second run repeats only the steps that failed or could not run', async (
     'FAILED          d',
     '1 of 4 steps have passed.',
   ]);
-  expect(await run(step('a', 'process.exit(1)'), step('b', ''), step('c', ''))).toEqual([
+  expect(await run(directory, step('a', 'process.exit(1)'), step('b', ''), step('c', ''))).toEqual([
     true,
     'passed earlier  a',
     'passed          b',
     'passed          c',
     '3 of 3 steps have passed.',
   ]);
+});
+
+test('a step runs again when its inputs change, and a failure then cancels its pass', async () => {
+  const directory = newDirectory();
+  await run(directory, step('a', ''));
+  const changed = step('a', 'process.exit(1)', { inputs: 'second' });
+  expect(await run(directory, changed)).toContain('FAILED          a');
+  expect(await run(directory, step('a', ''))).toContain('passed          a');
+});
+
+test('a table is shown on every run and is no pass, and so is an unused exception', async () => {
+  const directory = newDirectory();
+  const steps = [
+    step('a', 'console.log("| ok |\\nunused exception: old")'),
+    step('speed', 'console.log("warms up\\n| 0.5 |")', { isTable: true }),
+  ];
+  const lines = (when: string) => [
+    true,
+    `${`passed${when}`.padEnd(16)}a`,
+    '                unused exception: old',
+    `${`table${when}`.padEnd(16)}speed`,
+    '                | 0.5 |',
+    '1 of 1 steps have passed.',
+    '1 of 1 tables are measured. No figure fails, so read them.',
+  ];
+  expect(await run(directory, ...steps)).toEqual(lines(''));
+  expect(await run(directory, ...steps)).toEqual(lines(' earlier'));
+});
+
+test('steps that share the machine run at the same time, and the next one waits for both', async () => {
+  const directory = newDirectory();
+  const path = (name: string): string => JSON.stringify(join(directory, name));
+  const meet = (own: string, other: string): Step =>
+    step(
+      own,
+      `fs.writeFileSync(${path(own)}, ''); setInterval(() => fs.existsSync(${path(other)}) && process.exit(), 10)`,
+      { sharesMachine: true },
+    );
+  const alone = step('c', `fs.statSync(${path('a.done')}); fs.statSync(${path('b.done')})`);
+  expect(await run(directory, meet('a', 'b'), meet('b', 'a'), alone)).toContain(true);
+});
+
+test('any change outside docs/ resets the gate, and only a watched one resets another step', () => {
+  const root = newDirectory();
+  const commit = (...paths: string[]): string[] => {
+    for (const path of paths) outputFileSync(join(root, path), String(Math.random()));
+    git(['add', '.'], root);
+    const author = ['user.name=test', 'user.email=test@example.com', 'commit.gpgsign=false'];
+    git([...author.flatMap((one) => ['-c', one]), 'commit', '--no-verify', '-m', 'Change'], root);
+    return [inputsOf({}, root), inputsOf({ watches: ['src/gateway/kafka', 'src/raft'] }, root)];
+  };
+  git(['init'], root);
+  let before = commit('docs/README.md', 'src/gateway/kafka/a', 'src/gateway/ws/a');
+  const resets = (path: string): boolean[] => {
+    const after = commit(path);
+    const isChanged = after.map((inputs, at) => inputs !== before[at]);
+    before = after;
+    return isChanged;
+  };
+  expect(resets('docs/README.md')).toEqual([false, false]);
+  for (const path of [
+    'test/a',
+    'package-lock.json',
+    '.ci/run',
+    'src/gateway/ws/a',
+    'test/e2e/docs/a',
+  ])
+    expect(resets(path), path).toEqual([true, false]);
+  for (const path of ['src/gateway/kafka/deep/b', 'src/raft/a'])
+    expect(resets(path), path).toEqual([true, true]);
+});
+
+test('every step has its own name, and watches only folders that exist', () => {
+  const steps = releaseSteps();
+  expect(new Set(steps.map(({ name }) => name)).size).toBe(steps.length);
+  const watched = steps.flatMap(({ watches = [] }) => watches);
+  expect(watched.filter((path) => !existsSync(ROOT + path))).toEqual([]);
 });
 
 test('a skip counts whatever its reason says, but a feature that a client lacks does not', async () => {

@@ -1,0 +1,109 @@
+/** Runs the steps of a release, and remembers those that are done, so that it can be resumed. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import {
+  closeSync,
+  existsSync,
+  mkdirSync,
+  openSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
+import { join } from 'node:path';
+import { ROOT } from '../tidy/sources.ts';
+import { skipsIn, unusedExceptionsIn } from './skips.ts';
+
+export interface Step {
+  readonly name: string;
+  /** Called when the step starts, because it may have to build something. */
+  readonly command: () => readonly [program: string, ...args: string[]];
+  /** The step runs again once this differs. */
+  readonly inputs: string;
+  /** It may run beside another such step that is next to it in the list. */
+  readonly sharesMachine?: boolean;
+  /** It only measures, so its figures are shown and it never counts as passed. */
+  readonly isTable?: boolean;
+}
+
+/**
+ * The number of suites that run at a time. Each keeps one or two cores busy, and with more of them the
+ * tests that use real time are starved.
+ */
+const JOBS = 2;
+const OUTCOME_WIDTH = 16;
+
+/** Starts the items in their order. */
+export async function sideBySide<T>(items: readonly T[], run: (item: T) => Promise<void>) {
+  const waiting = items.values();
+  const work = async (): Promise<void> => {
+    for (const item of waiting) await run(item);
+  };
+  await Promise.all(Array.from({ length: JOBS }, work));
+}
+
+/** Keeps each step's log in `directory`. Resolves with true if every step is done. */
+export async function runSteps(
+  steps: readonly Step[],
+  directory: string,
+  tell: (line: string) => void,
+): Promise<boolean> {
+  mkdirSync(directory, { recursive: true });
+  const turns: Step[][] = [];
+  for (const [at, step] of steps.entries()) {
+    if (step.sharesMachine && steps[at - 1]?.sharesMachine) turns.at(-1)!.push(step);
+    else turns.push([step]);
+  }
+  const done: Step[] = [];
+  for (const turn of turns) {
+    await sideBySide(turn, async (step) => {
+      if (await runStep(step, directory, tell)) done.push(step);
+    });
+  }
+  const tables = (some: readonly Step[]): number => some.filter(({ isTable }) => isTable).length;
+  const checks = (some: readonly Step[]): number => some.length - tables(some);
+  if (checks(steps) > 0) tell(`${checks(done)} of ${checks(steps)} steps have passed.`);
+  if (tables(steps) > 0)
+    tell(`${tables(done)} of ${tables(steps)} tables are measured. No figure fails, so read them.`);
+  return done.length === steps.length;
+}
+
+async function runStep(
+  step: Step,
+  directory: string,
+  tell: (line: string) => void,
+): Promise<boolean> {
+  const path = join(directory, step.name.replaceAll(/[^\w.]+/g, '-'));
+  const [logPath, donePath] = [`${path}.log`, `${path}.done`];
+  const wasDone =
+    [logPath, donePath].every(existsSync) && readFileSync(donePath, 'utf8') === step.inputs;
+  const startedMs = performance.now();
+  if (!wasDone) rmSync(donePath, { force: true });
+  const isOk = wasDone || (await runLogged(step, logPath));
+  const log = readFileSync(logPath, 'utf8');
+  const skips = skipsIn(log);
+  const isDone = isOk && skips.length === 0;
+  if (isDone) writeFileSync(donePath, step.inputs);
+  const success = `${step.isTable ? 'table' : 'passed'}${wasDone ? ' earlier' : ''}`;
+  const outcome = isDone ? success : isOk ? 'could not run' : 'FAILED';
+  const time = wasDone ? '' : `, ${Math.round((performance.now() - startedMs) / 1000)} s`;
+  tell(`${outcome.padEnd(OUTCOME_WIDTH)}${step.name}${time}: ${logPath}`);
+  const table = (step.isTable && log.match(/^\|.*/gm)) || [];
+  for (const line of [...skips, ...unusedExceptionsIn(log), ...table])
+    tell(`${''.padEnd(OUTCOME_WIDTH)}${line}`);
+  return isDone;
+}
+
+async function runLogged(step: Step, logPath: string): Promise<boolean> {
+  const log = openSync(logPath, 'w');
+  try {
+    const [program, ...args] = step.command();
+    const child = spawn(program, args, { cwd: ROOT, stdio: ['ignore', log, log] });
+    return (await once(child, 'exit'))[0] === 0;
+  } catch (error) {
+    writeFileSync(log, `${String(error)}\n`);
+    return false;
+  } finally {
+    closeSync(log);
+  }
+}
