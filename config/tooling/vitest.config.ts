@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { configDefaults, defineConfig } from 'vitest/config';
 import { parseCLI } from 'vitest/node';
 import { skipReporter } from '../../test/suites/skips.ts';
-import { testFiles } from '../../test/suites/test-files.ts';
+import { allTestFiles, helpersOf, testFiles } from '../../test/suites/test-files.ts';
 import { TEST_MS_MAX, WAIT_MS_MAX } from '../../test/support/time-limits.ts';
 import { generateProtocol } from './protocol/generate.mjs';
 
@@ -19,6 +19,15 @@ const isNamed = [filter[0], options.testNamePattern, options.project].some(Boole
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const quick = testFiles('quick');
 const isEndToEnd = (path: string): boolean => path.startsWith('test/e2e/');
+const endToEnd = (isNamed ? allTestFiles() : quick).filter(isEndToEnd);
+/** Such a file must be the first in its process to load kafkajs, and changes it for later ones. */
+const observesKafkajs = (path: string): boolean =>
+  helpersOf(path).has('test/support/observed-kafkajs.ts');
+const withProcesses = {
+  // From Node 22 on, this saves a third of the time that a command or a broker takes to start.
+  env: { NODE_COMPILE_CACHE: join(root, 'node_modules/.cache/node-compile') },
+  globalSetup: ['test/support/build-first.ts'],
+};
 
 export default defineConfig({
   root,
@@ -47,11 +56,18 @@ export default defineConfig({
       {
         extends: true,
         test: {
+          ...withProcesses,
           name: 'processes',
-          include: isNamed ? ['test/e2e/**/*.test.ts'] : quick.filter(isEndToEnd),
-          // From Node 22 on, this saves a third of the time that a command or a broker takes to start.
-          env: { NODE_COMPILE_CACHE: join(root, 'node_modules/.cache/node-compile') },
-          globalSetup: ['test/support/build-first.ts'],
+          include: endToEnd.filter((path) => !observesKafkajs(path)),
+        },
+      },
+      {
+        extends: true,
+        test: {
+          ...withProcesses,
+          name: 'isolated',
+          include: endToEnd.filter(observesKafkajs),
+          isolate: true,
         },
       },
     ],

@@ -2,7 +2,8 @@
  * Assigns each test file either to `npm test` or to exactly one suite. `npm test -- FILE` runs the
  * given file even if it belongs to a suite.
  */
-import { readdirSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { posix } from 'node:path';
 import { ROOT } from '../tidy/sources.ts';
 import { DURATIONS, GATE_SECONDS } from './durations.ts';
 
@@ -42,9 +43,23 @@ function groupOf(path: string): TestGroup {
   return SLOW_TESTS.has(path) || path.startsWith('test/sim/') ? 'scenarios' : 'quick';
 }
 
-export function testFiles(group: TestGroup): string[] {
+export function allTestFiles(): string[] {
   return readdirSync(`${ROOT}test`, { recursive: true, encoding: 'utf8' })
     .map((path) => `test/${path.replaceAll('\\', '/')}`)
-    .filter((path) => path.endsWith('.test.ts') && groupOf(path) === group)
+    .filter((path) => path.endsWith('.test.ts'))
     .sort();
+}
+
+export function testFiles(group: TestGroup): string[] {
+  return allTestFiles().filter((path) => groupOf(path) === group);
+}
+
+/** The files in `test/` that this one imports, directly or through others. */
+export function helpersOf(path: string, found = new Set<string>()): Set<string> {
+  for (const [, name] of readFileSync(ROOT + path, 'utf8').matchAll(/ from '(\.[^']+)';$/gm)) {
+    const helper = posix.join(path, '..', name!);
+    if (helper.startsWith('test/') && !found.has(helper) && existsSync(ROOT + helper))
+      helpersOf(helper, found.add(helper));
+  }
+  return found;
 }
