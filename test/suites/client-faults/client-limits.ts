@@ -16,6 +16,8 @@ export interface ClientLimit {
 
 const CUT_OFF = /^(isolated|cannot)/;
 const ANY_FAULT = /./;
+/** A broker retries the EndTxn of kafkajs for this long. */
+const HELD_MS = 20_000;
 /** Platformatic's default. */
 const TRANSACTION_TIMEOUT_MS = 5000;
 /** A producer writes once a second, and a leader without a majority steps down within two. */
@@ -27,12 +29,12 @@ export const SKIPPED_PER_STREAM_MAX = 30;
  * kafkajs tries to end a transaction only once, and cannot be used afterwards. If that was a commit,
  * it may have taken effect, but only as a whole.
  */
-function failedEnd(cause: RegExp): ClientLimit['excuses'] {
+function failedEnd(cause: RegExp, idleMsMin = 0): ClientLimit['excuses'] {
   return (problem) => {
     const { stopped, outcomes } = problem.client.history;
     const [, call, error = ''] =
       /^Error: (commit|abort) failed: (.*)/.exec(stopped?.error ?? '') ?? [];
-    if (!cause.test(error)) return false;
+    if (!cause.test(error) || stopped!.idleMs < idleMsMin) return false;
     if (problem.kind !== 'transaction') return problem.kind === 'stopped';
     const outcome = outcomes.get(problem.number);
     const isThatCommit = call === 'commit' && outcome?.error === stopped?.error;
@@ -47,7 +49,8 @@ export const CLIENT_LIMITS: readonly ClientLimit[] = [
     library: /^kafkajs/,
     fault: CUT_OFF,
     excuses: failedEnd(
-      /: (The group coordinator is not available|This is not the correct coordinator|The coordinator is loading)/,
+      /: (The group coordinator is not available|This is not the correct coordinator|The coordinator is loading|The producer attempted to update a transaction while another)/,
+      HELD_MS,
     ),
   },
   {
@@ -122,8 +125,8 @@ export const CLIENT_LIMITS: readonly ClientLimit[] = [
     name: 'Platformatic loses records with their leader at acks=1',
     manual: 'With its default of `acks=1`',
     library: /^platformatic$/,
-    // One dead link leaves every leader its majority.
-    fault: /^(?!.*link$)/,
+    // The other faults leave a leader the time and the links to hand over its records.
+    fault: /^(isolated|cannot|all-split|frozen|silent)/,
     excuses: (problem) =>
       problem.kind === 'lost' && problem.records.length <= LOST_PER_PARTITION_MAX,
   },
@@ -134,8 +137,8 @@ export const CLIENT_LIMITS: readonly ClientLimit[] = [
     fault: ANY_FAULT,
     excuses: (problem) =>
       problem.kind === 'unread' &&
-      problem.runs <= problem.client.history.countLogged(/^stream failed/) &&
-      problem.records.length <= problem.runs * SKIPPED_PER_STREAM_MAX,
+      problem.runs.length <= problem.client.history.countLogged(/^stream failed/) &&
+      problem.runs.every((length) => length <= SKIPPED_PER_STREAM_MAX),
   },
 ];
 

@@ -22,7 +22,7 @@ const USAGE = `npm run suite -- client-faults [--short] [--faults NAMES] [--only
 Fails unless every client object works again within ${RECOVERY_MS_MAX / 1000} s of the repair, every acknowledged record
 is read, and every transaction has the reported outcome. During a cut of ${CUT_MS / 1000} s that leaves a
 majority, no producer or consumer may have a gap of more than ${GAP_MS_MAX / 1000} s. If the controller must move,
-both times count from that move, which may take ${CONTROLLER_MOVE_MS_MAX / 1000} s.
+both times count from that move, but at the latest from ${CONTROLLER_MOVE_MS_MAX / 1000} s after the cut.
 
   --short    runs fewer faults with ${SHORT_LIBRARIES.join(', ')}, and checks no times
   --faults   some of ${Object.keys(FAULTS).join(',')}

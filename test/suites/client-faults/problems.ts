@@ -20,8 +20,12 @@ export type Problem = { readonly client: Client } & (
   | { readonly kind: 'stalled'; readonly when: 'before the fault' | 'after the repair' }
   /** Records that were acknowledged to this producer, and are not in the partition. */
   | { readonly kind: 'lost'; readonly records: readonly string[] }
-  /** Records of a partition that this consumer has not read, in `runs` of consecutive ones. */
-  | { readonly kind: 'unread'; readonly records: readonly string[]; readonly runs: number }
+  /** Records of a partition that this consumer has not read. `runs` counts the consecutive ones. */
+  | {
+      readonly kind: 'unread';
+      readonly records: readonly string[];
+      readonly runs: readonly number[];
+    }
   /** `counts` says how often readers get the transaction's record in each partition. */
   | { readonly kind: 'transaction'; readonly number: number; readonly counts: readonly number[] }
 );
@@ -52,7 +56,12 @@ export function unreadRecords(
     const expected = all.filter((one) => acknowledged.has(one));
     const isUnread = expected.map((one) => !client.history.records.has(one));
     const records = expected.filter((_, at) => isUnread[at]);
-    const runs = isUnread.filter((one, at) => one && !isUnread[at - 1]).length;
+    const runs =
+      isUnread
+        .map(Number)
+        .join('')
+        .match(/1+/g)
+        ?.map(({ length }) => length) ?? [];
     return records.length === 0 ? [] : [{ client, kind: 'unread', records, runs }];
   });
 }
@@ -86,7 +95,7 @@ export function textOf(problem: Problem): string {
     case 'lost':
       return `lost ${problem.records.length} acknowledged records, such as ${problem.records[0]}`;
     case 'unread':
-      return `did not read ${problem.records.length} acknowledged records in ${problem.runs} runs, such as ${problem.records[0]}`;
+      return `did not read ${problem.records.length} acknowledged records in runs of ${problem.runs.join(', ')}, such as ${problem.records[0]}`;
     case 'transaction': {
       const { client, number, counts } = problem;
       const outcome = client.history.outcomes.get(number)?.kind ?? 'open';

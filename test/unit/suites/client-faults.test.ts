@@ -103,7 +103,6 @@ describe('a transaction of kafkajs', () => {
   it.each([
     ['rolling-restart', CLOSED, 'limit'],
     ['link', CLOSED, 'FAILED'],
-    ['isolated', 'KafkaJSProtocolError: The group coordinator is not available', 'limit'],
     [
       'isolated',
       'KafkaJSProtocolError: Producer attempted an operation with an old epoch',
@@ -117,6 +116,18 @@ describe('a transaction of kafkajs', () => {
   ])('that ends its producer during %s with "%s" is %s', (fault, error, verdict) => {
     expect(verdictOf(fault, stopOf(failed('commit', error)))).toBe(verdict);
     expect(verdictOf(fault, stopOf(failed('commit', error, 'flotilla')))).toBe('FAILED');
+  });
+
+  it.each([
+    [20_000, 'The group coordinator is not available', 'limit'],
+    [19_999, 'The group coordinator is not available', 'FAILED'],
+    [20_000, 'Producer attempted an operation with an old epoch', 'FAILED'],
+  ])('that a cut-off broker ends after %i ms with "%s" is %s', (idleMs, error, verdict) => {
+    vi.useFakeTimers();
+    const client = clientOf('kafkajs', 'transact');
+    vi.advanceTimersByTime(idleMs);
+    report(client, `stopped Error: commit failed: KafkaJSProtocolError: ${error}`);
+    expect(verdictOf('isolated', stopOf(client))).toBe(verdict);
   });
 
   it('is judged by the error that stopped its producer, and not by others in the log', () => {
@@ -148,7 +159,7 @@ describe('Platformatic', () => {
     ['platformatic', 'isolated', 0, 'ok'],
     ['platformatic', 'isolated', LOST_PER_PARTITION_MAX, 'limit'],
     ['platformatic', 'isolated', LOST_PER_PARTITION_MAX + 1, 'FAILED'],
-    ['platformatic', 'controller-link', 1, 'FAILED'],
+    ['platformatic', 'rolling-restart', 1, 'FAILED'],
     ['platformatic-tuned', 'isolated', 1, 'FAILED'],
   ])('as %s during %s, with %i lost records, is %s', (library, fault, lost, verdict) => {
     const all = recordsOf(100);
@@ -164,6 +175,7 @@ describe('Platformatic', () => {
     [1, [1, 1], 'FAILED'],
     [1, [SKIPPED_PER_STREAM_MAX + 1], 'FAILED'],
     [9, [5000], 'FAILED'],
+    [2, [SKIPPED_PER_STREAM_MAX + 1, 1], 'FAILED'],
   ])('with %i failed streams, and runs of %j unread records, is %s', (streams, runs, verdict) => {
     const all = recordsOf(6000);
     const isRead = runs.flatMap((length) => [...Array<boolean>(length).fill(false), true]);
