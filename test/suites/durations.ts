@@ -8,9 +8,9 @@ export const GATE_SECONDS = 15;
 
 /**
  * Why a slow file stays in CI. No other file there finds one of the mutants, or tests one of the
- * guarantees in docs/internals/testing.md.
+ * guarantees in docs/internals/testing.md. Or it needs a tool that only `.ci/run` installs.
  */
-type Reason = 'mutant' | 'guarantee';
+type Reason = 'mutant' | 'guarantee' | 'tool';
 
 export const DURATIONS: readonly (readonly [file: string, seconds: number, staysInCi?: Reason])[] =
   [
@@ -127,7 +127,7 @@ export const DURATIONS: readonly (readonly [file: string, seconds: number, stays
     ['sim/client/topic-backlogs', 64],
     ['sim/client/typed-consumer', 58, 'mutant'],
     ['sim/client/typed-loop', 85],
-    ['sim/cluster/alerts', 24],
+    ['sim/cluster/alerts', 24, 'tool'],
     ['sim/cluster/base-from-other-leader', 16],
     ['sim/cluster/catch-up', 216],
     ['sim/cluster/cluster-recovery', 37],

@@ -24,7 +24,7 @@ const fileTimes: { path: string; ms: number }[] = [];
 function groupOf(name: string, { ci, gate, release }: Suite): string {
   if (ci !== undefined || name === 'check' || name === 'runtime') return 'Every change';
   if (gate !== undefined) return "In a release's gate";
-  return release === undefined ? 'Occasional' : 'Once for each release';
+  return release === undefined && name !== 'mutants' ? 'Occasional' : 'Once for each release';
 }
 
 function usage(): string {

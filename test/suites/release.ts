@@ -3,6 +3,7 @@
  * outside `docs/` changes. A pass of another step holds until a folder that it watches changes, or
  * the release is made.
  */
+import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -12,10 +13,13 @@ import { commandOf, LAST_RELEASE, releaseAt, type Release } from './scale/releas
 import { skipsIn } from './skips.ts';
 import { runSteps, type Step } from './steps.ts';
 import { SUITES } from './suites.ts';
+import { testFiles } from './test-files.ts';
 
 export interface ReleaseStep extends Omit<Step, 'inputs'> {
   /** Undefined for a step of the gate. */
   readonly watches?: readonly string[];
+  /** Replaces the hash of the watched folders. */
+  readonly inputs?: () => string;
 }
 
 const RESULTS = keptPath('release-results');
@@ -26,20 +30,23 @@ const SPEED_BASELINE = releaseAt('0.7.0');
 const npm = (script: string, ...args: string[]) =>
   ['npm', 'run', '--silent', script, '--', ...args] as const;
 
+const committedTree = (): string => git(['rev-parse', 'HEAD^{tree}']);
+const uncommittedChanges = (): string => git(['status', '--porcelain', '--', '.', ':!docs']);
+
 function suiteStep(name: string, args: readonly string[]): ReleaseStep {
   return { name: [name, ...args].join(' '), command: () => npm('suite', name, ...args) };
 }
 
 /** `.ci/run` keeps the log of a pass, under the hash of the tree that it tested. */
 function ciCommand(): ReturnType<Step['command']> {
-  const log = join(RESULTS, `ci-${git(['rev-parse', 'HEAD^{tree}'])}.log`);
+  const log = join(RESULTS, `ci-${committedTree()}.log`);
   const hasPassed = existsSync(log) && skipsIn(readFileSync(log, 'utf8')).length === 0;
   return hasPassed ? ['cat', log] : [join(ROOT, '.ci/run')];
 }
 
 function gateSteps(): ReleaseStep[] {
-  const suites = Object.entries(SUITES).flatMap(([name, { gate = [], checksTimes }]) =>
-    gate.map((args) => ({ ...suiteStep(name, args), sharesMachine: !checksTimes })),
+  const suites = Object.entries(SUITES).flatMap(([name, { gate = [], runsAlone }]) =>
+    gate.map((args) => ({ ...suiteStep(name, args), sharesMachine: !runsAlone })),
   );
   const upgrade: ReleaseStep = {
     name: `upgrade from ${LAST_RELEASE.version}`,
@@ -72,9 +79,22 @@ function otherSteps(): ReleaseStep[] {
           watches: [...release.watches, ...ownFolder(name)],
         },
   );
-  const builds = (old: Release) => [commandOf(old, console.log), 'dist/command/main.js'];
+  const builds = (old: Release): string[] => {
+    execFileSync('npm', ['run', 'build'], { cwd: ROOT });
+    return [commandOf(old, console.log), 'dist/command/main.js'];
+  };
+  // These files run the manual's examples, and a change to the manual does not reset the gate.
+  const examples = testFiles('extended').filter((path) => path.startsWith('test/e2e/docs/'));
   return [
     ...suites,
+    { name: 'examples', command: () => npm('test', ...examples), watches: ['docs'] },
+    {
+      // Each run covers only what has changed since the last one, so it can afford to watch all.
+      name: 'mutants',
+      command: (doneTree) => npm('suite', 'mutants', '--since', doneTree ?? LAST_RELEASE.commit),
+      watches: ['src', 'test'],
+      inputs: committedTree,
+    },
     {
       name: `conditions against ${LAST_RELEASE.version}`,
       command: () => npm('bench', 'conditions', '--against', LAST_RELEASE.version),
@@ -96,7 +116,7 @@ export function releaseSteps(): ReleaseStep[] {
 /** A hash of the committed files that a step depends on. */
 export function inputsOf({ watches }: Pick<ReleaseStep, 'watches'>, root = ROOT): string {
   const entries = git(['ls-tree', 'HEAD', ...(watches ?? [])], root).split('\n');
-  const watched = entries.filter((entry) => !entry.endsWith('\tdocs'));
+  const watched = entries.filter((entry) => watches !== undefined || !entry.endsWith('\tdocs'));
   return createHash('sha256').update(watched.join('\n')).digest('hex');
 }
 
@@ -118,17 +138,18 @@ export async function runRelease(only: readonly string[]): Promise<number> {
     console.error(`No step begins with "${unknown}". ${list}`);
     return 2;
   }
-  const changes = git(['status', '--porcelain', '--', '.', ':!docs']);
+  const changes = uncommittedChanges();
   if (changes !== '') {
     console.error(`${changes}\nCommit these changes, so that the results describe a commit.`);
     return 2;
   }
   const steps = all
     .filter((step) => only.length === 0 || only.some((word) => isNamed(step, word)))
-    .map((step) => ({ ...step, inputs: inputsOf(step) }));
+    .map((step) => ({
+      ...step,
+      inputs: () => (uncommittedChanges() === '' ? (step.inputs?.() ?? inputsOf(step)) : undefined),
+    }));
   const directory = join(RESULTS, `after-${LAST_RELEASE.version}`);
-  console.log(
-    `Running ${steps.length} steps. Delete ${directory} to repeat those that have passed.`,
-  );
+  console.log(`Running ${steps.length} steps. Delete ${RESULTS} to repeat those that have passed.`);
   return (await runSteps(steps, directory, console.log)) ? 0 : 1;
 }

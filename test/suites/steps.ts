@@ -16,10 +16,15 @@ import { skipsIn, unusedExceptionsIn } from './skips.ts';
 
 export interface Step {
   readonly name: string;
-  /** Called when the step starts, because it may have to build something. */
-  readonly command: () => readonly [program: string, ...args: string[]];
-  /** The step runs again once this differs. */
-  readonly inputs: string;
+  /**
+   * Called when the step starts, because it may have to build something. `doneInputs` are those of
+   * the step's last run, if that passed.
+   */
+  readonly command: (
+    doneInputs: string | undefined,
+  ) => readonly [program: string, ...args: string[]];
+  /** The step runs again once this differs. Undefined while there are uncommitted changes. */
+  readonly inputs: () => string | undefined;
   /** It may run beside another such step that is next to it in the list. */
   readonly sharesMachine?: boolean;
   /** It only measures, so its figures are shown and it never counts as passed. */
@@ -75,15 +80,23 @@ async function runStep(
 ): Promise<boolean> {
   const path = join(directory, step.name.replaceAll(/[^\w.]+/g, '-'));
   const [logPath, donePath] = [`${path}.log`, `${path}.done`];
-  const wasDone =
-    [logPath, donePath].every(existsSync) && readFileSync(donePath, 'utf8') === step.inputs;
+  const inputs = step.inputs();
+  const doneInputs = [logPath, donePath].every(existsSync)
+    ? readFileSync(donePath, 'utf8')
+    : undefined;
+  const wasDone = inputs !== undefined && inputs === doneInputs;
   const startedMs = performance.now();
+  if (inputs === undefined) {
+    tell(`${'not run'.padEnd(OUTCOME_WIDTH)}${step.name}: there are uncommitted changes`);
+    return false;
+  }
   if (!wasDone) rmSync(donePath, { force: true });
-  const isOk = wasDone || (await runLogged(step, logPath));
+  const isOk = wasDone || (await runLogged(() => step.command(doneInputs), logPath));
   const log = readFileSync(logPath, 'utf8');
   const skips = skipsIn(log);
+  if (step.inputs() !== inputs) skips.push('its files were changed while it ran');
   const isDone = isOk && skips.length === 0;
-  if (isDone) writeFileSync(donePath, step.inputs);
+  if (isDone) writeFileSync(donePath, inputs);
   const success = `${step.isTable ? 'table' : 'passed'}${wasDone ? ' earlier' : ''}`;
   const outcome = isDone ? success : isOk ? 'could not run' : 'FAILED';
   const time = wasDone ? '' : `, ${Math.round((performance.now() - startedMs) / 1000)} s`;
@@ -94,10 +107,13 @@ async function runStep(
   return isDone;
 }
 
-async function runLogged(step: Step, logPath: string): Promise<boolean> {
+async function runLogged(
+  command: () => ReturnType<Step['command']>,
+  logPath: string,
+): Promise<boolean> {
   const log = openSync(logPath, 'w');
   try {
-    const [program, ...args] = step.command();
+    const [program, ...args] = command();
     const child = spawn(program, args, { cwd: ROOT, stdio: ['ignore', log, log] });
     return (await once(child, 'exit'))[0] === 0;
   } catch (error) {

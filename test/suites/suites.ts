@@ -1,6 +1,5 @@
 /** The suites of `npm run suite`. */
 import { Tools } from './chaos/tools.ts';
-import { LAST_RELEASE } from './scale/released.ts';
 import { testFiles, type TestGroup } from './test-files.ts';
 
 type Command = readonly [program: string, ...args: string[]];
@@ -18,8 +17,8 @@ export interface Suite {
   readonly ci?: readonly (readonly string[])[];
   /** The same for a release's gate, which must run whatever CI leaves out of its own suites. */
   readonly gate?: readonly (readonly string[])[];
-  /** It fails if clients take too long, so the gate runs nothing beside it. */
-  readonly checksTimes?: true;
+  /** The gate runs nothing beside it. */
+  readonly runsAlone?: true;
   /**
    * The suite runs once for each release, and again if one of the folders in `watches`, or its own
    * in `test/suites`, changes.
@@ -85,7 +84,8 @@ export const SUITES: Readonly<Record<string, Suite>> = {
       ['--short', '--only', 'kcat'],
       ['--only', 'flotilla,kafkajs,java'],
     ],
-    checksTimes: true,
+    // It fails if clients take too long.
+    runsAlone: true,
     release: { watches: KAFKA },
   },
   check: {
@@ -195,7 +195,6 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     finds: 'known bugs of replicated logs that the tests would miss',
     takes: '1 h',
     command: script('test/suites/mutants/main.ts'),
-    release: { args: ['--since', LAST_RELEASE.commit], watches: [] },
   },
   scale: {
     finds: 'claims of the manual that do not hold at full size',
@@ -216,6 +215,8 @@ export const SUITES: Readonly<Record<string, Suite>> = {
       'packed files that fail with pnpm, Jest, Next.js, NestJS and other tools; downloads them',
     takes: '5 min',
     command: script('test/suites/packages/main.ts'),
+    // It rebuilds dist/, from which some tests serve the console.
+    runsAlone: true,
     gate: IN_FULL,
   },
   streams: {

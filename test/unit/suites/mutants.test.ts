@@ -51,11 +51,16 @@ describe('the mutants (deliberate bugs for mutation testing)', () => {
       faults: [],
       edits: [{ file: 'raft/raft-node.ts', search: '', replace: '' }],
       finders: [
-        { kind: 'tests', file: 'unit/raft/votes.test.ts' },
+        { kind: 'tests', file: 'sim/groups/swarm.test.ts' },
         { kind: 'swarm', seedsMax: 1 },
       ],
     } as const;
-    const own = ['src/raft/raft-node.ts', 'test/unit/raft/votes.test.ts', 'src/sim/link.ts'];
+    const own = [
+      'src/raft/raft-node.ts',
+      'test/sim/groups/swarm.test.ts',
+      'test/support/group-swarm.ts',
+      'src/sim/link.ts',
+    ];
     const others = [
       'src/raft/log.ts',
       'test/unit/raft/log.test.ts',

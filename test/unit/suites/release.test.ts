@@ -16,7 +16,7 @@ import { ROOT } from '../../tidy/sources.ts';
 const step = (name: string, script: string, more: Partial<Step> = {}): Step => ({
   name,
   command: () => [process.execPath, '-e', script],
-  inputs: 'first',
+  inputs: () => 'first',
   ...more,
 });
 
@@ -58,9 +58,35 @@ test('a second run repeats only the steps that failed or could not run', async (
 test('a step runs again when its inputs change, and a failure then cancels its pass', async () => {
   const directory = newDirectory();
   await run(directory, step('a', ''));
-  const changed = step('a', 'process.exit(1)', { inputs: 'second' });
+  const changed = step('a', 'process.exit(1)', { inputs: () => 'second' });
   expect(await run(directory, changed)).toContain('FAILED          a');
   expect(await run(directory, step('a', ''))).toContain('passed          a');
+});
+
+test('a step learns the inputs of its last pass', async () => {
+  const directory = newDirectory();
+  const seen: unknown[] = [];
+  const command: Step['command'] = (doneInputs) => {
+    seen.push(doneInputs);
+    return [process.execPath, '-e', ''];
+  };
+  for (const inputs of ['first', 'second'])
+    await run(directory, { name: 'a', command, inputs: () => inputs });
+  expect(seen).toEqual([undefined, 'first']);
+});
+
+test('no step passes on files that were edited during the run', async () => {
+  const directory = newDirectory();
+  const edited = join(directory, 'edited');
+  const inputs = () => (existsSync(edited) ? undefined : 'first');
+  const edits = step('a', `fs.writeFileSync(${JSON.stringify(edited)}, '')`, { inputs });
+  expect(await run(directory, edits, step('b', '', { inputs }))).toEqual([
+    false,
+    'could not run   a',
+    '                its files were changed while it ran',
+    'not run         b: there are uncommitted changes',
+    '0 of 2 steps have passed.',
+  ]);
 });
 
 test('a table is shown on every run and is no pass, and so is an unused exception', async () => {
@@ -112,7 +138,9 @@ test('any change outside docs/ resets the gate, and only a watched one resets an
     before = after;
     return isChanged;
   };
+  const ofDocs = inputsOf({ watches: ['docs'] }, root);
   expect(resets('docs/README.md')).toEqual([false, false]);
+  expect(inputsOf({ watches: ['docs'] }, root)).not.toBe(ofDocs);
   for (const path of [
     'test/a',
     'package-lock.json',
