@@ -36,6 +36,27 @@ test('the health report shows why a partition is moving, and which broker the mo
   });
 });
 
+test('a broker that has had no metadata since its restart reports a moving partition', async () => {
+  await inWorld({ brokers: 5 }, async (world) => {
+    const { cluster, simulation } = world;
+    const { controller } = await cluster.broker(1).describeCluster();
+    const [leader, follower, away, restarted] = cluster.ids.filter((id) => id !== controller);
+    const admin = cluster.broker(leader!);
+    await admin.createTopic({ name: TOPIC, placed: [[leader!, follower!]] });
+    await cluster.stopBroker(away!);
+    const move = { topic: TOPIC, partition: 0, replicas: [leader!, away!] };
+    await admin.ask(movePartitions, { moves: [move], reason: 'by hand' });
+    await pause(simulation, 1000);
+    cluster.kill(restarted!);
+    simulation.network.partition(hostOf(restarted!), hostOf(controller!));
+    await cluster.startBroker(restarted!);
+    await pause(simulation, 1000);
+    expect(await reasonsAt(world, restarted!)).toContain(
+      'orders/0 has 2 of 3 replicas in sync, because it is moving (by hand).',
+    );
+  });
+});
+
 test('a damaged metadata replica is reported with the command that fixes it, and another broker becomes a voter', async () => {
   const settings = { 'metadata.voters': 3, 'journal.bytes': 0 };
   await inWorld({ brokers: 3, settings }, async (world) => {

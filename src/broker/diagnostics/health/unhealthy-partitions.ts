@@ -2,6 +2,7 @@
 import { shellOperand } from '../../../base/shell-quoting.ts';
 import type { MultiRaftHost } from '../../../host/multi-raft-host.ts';
 import type { MetadataImage } from '../../../metadata/metadata-image.ts';
+import { BrokerError } from '../../../model/errors.ts';
 import type { NodeId } from '../../../model/ids.ts';
 import {
   partitionKey,
@@ -113,16 +114,20 @@ export class Moves {
     const [target, before] = [move.target, move.before].map((list) =>
       list.map(({ nodeId }) => nodeId),
     );
+    const text = `${plain.text.slice(0, -1)}, because it is moving (${move.reason})`;
+    const command = 'npx flotilla cluster moves';
+    // A restarted broker reports from its stored metadata, but describes only what it has applied.
+    const replicas = await this.questions.replicasOf(tp).catch((error: unknown) => {
+      if (!(error instanceof BrokerError)) throw error;
+    });
+    if (replicas === undefined) return { text: `${text}.`, command };
     const { state, percent } = progressOfMove(
       { target: target!, before: before! },
-      await this.questions.replicasOf(tp),
+      replicas,
       (id) => this.host.peers.isConnected(id),
     );
     const done = percent === undefined ? '' : `, ${percent} % copied`;
-    return {
-      text: `${plain.text.slice(0, -1)}, because it is moving (${move.reason}): ${state}${done}.`,
-      command: 'npx flotilla cluster moves',
-    };
+    return { text: `${text}: ${state}${done}.`, command };
   }
 }
 
