@@ -212,6 +212,7 @@ const FIRST_OF_EACH_RANGE = [
 const SAMPLE_STRIDE = 7;
 /** Keeps a sample within the smallest range. */
 export const SAMPLE_SEEDS_MAX = 1000;
+const SETTINGS_RESPONSE_BYTES = 64_000;
 const CRASHES = ['kill', 'power-cut', 'kill-leader', 'slow-leader-lost', 'lost-votes', 'blackout'];
 const RANDOM_DAMAGE = ['bit-flip', 'misdirected-write', 'lost-write'];
 
@@ -261,7 +262,13 @@ export function drawPlan(seed: number, random: SimRandom, kinds: readonly string
     damagedBroker: undefined,
     clients: 'raw',
   } as const;
-  return { ...plan, ...others, changesMembers: true };
+  // Until a new broker has registered, the brokers send each other all their settings in one response.
+  // A real buffer holds two of the largest frames, so a narrow one must hold that response too.
+  const narrowLimits = plan.narrowLimits && {
+    ...plan.narrowLimits,
+    peerBufferedBytesMax: plan.narrowLimits.peerBufferedBytesMax! + SETTINGS_RESPONSE_BYTES,
+  };
+  return { ...plan, ...others, narrowLimits, changesMembers: true };
 }
 
 /**
