@@ -19,6 +19,15 @@ const isNamed = [filter[0], options.testNamePattern, options.project].some(Boole
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const quick = testFiles('quick');
 const isEndToEnd = (path: string): boolean => path.startsWith('test/e2e/');
+// Vitest ignores a misspelled word if another one matches, so the tests that it meant would not run.
+const unknown = filter.find(
+  (word) => /^[\w-]+$/.test(word) && !allTestFiles().some((path) => path.toLowerCase().includes(word.toLowerCase())),
+);
+if (unknown !== undefined) {
+  console.error(`No test file has "${unknown}" in its path.`);
+  process.exit(1);
+}
+
 const endToEnd = (isNamed ? allTestFiles() : quick).filter(isEndToEnd);
 /** Such a file must be the first in its process to load kafkajs, and changes it for later ones. */
 const observesKafkajs = (path: string): boolean =>
