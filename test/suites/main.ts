@@ -44,7 +44,8 @@ npm run suite -- --ci                  runs the suites for every change, some at
 npm run suite -- --release [STEP...]   runs or resumes everything that a release needs (--list)
 npm run suite -- --release gate        runs only the steps that every change outside docs/ resets
 
-The suites, their duration on two cores, and the faults that they find.
+The suites, their duration at full size on two cores, and the faults that they find. A suite is
+listed where it first runs. If that is at a reduced size, a release runs more of it.
 
 ${groups.join('\n\n')}`;
 }

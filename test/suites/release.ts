@@ -11,7 +11,7 @@ import { git, keptPath } from '../support/git.ts';
 import { ROOT } from '../tidy/sources.ts';
 import { commandOf, LAST_RELEASE, releaseAt, type Release } from './scale/released.ts';
 import { skipsIn } from './skips.ts';
-import { runSteps, type Step } from './steps.ts';
+import { doneInputsOf, runSteps, type Step } from './steps.ts';
 import { SUITES } from './suites.ts';
 import { testFiles } from './test-files.ts';
 
@@ -122,34 +122,37 @@ export function inputsOf({ watches }: Pick<ReleaseStep, 'watches'>, root = ROOT)
 
 /** `only` selects the gate, or the steps whose names begin with a word. Returns the exit code. */
 export async function runRelease(only: readonly string[]): Promise<number> {
-  const all = releaseSteps();
-  const isNamed = ({ name, watches }: ReleaseStep, word: string): boolean =>
+  const all = releaseSteps().map((step) => ({
+    ...step,
+    inputs: () => (uncommittedChanges() === '' ? (step.inputs?.() ?? inputsOf(step)) : undefined),
+  }));
+  const directory = join(RESULTS, `after-${LAST_RELEASE.version}`);
+  const isNamed = ({ name, watches }: (typeof all)[number], word: string): boolean =>
     word === 'gate' ? watches === undefined : name.startsWith(word);
-  const lines = all.map(
-    ({ name, watches }) => `  ${name}: ${watches?.join(', ') ?? 'in the gate'}`,
-  );
-  const list = `The steps, and the folders that they watch:\n${lines.join('\n')}`;
+  const list = (): string[] =>
+    all.map((step) => {
+      const done = doneInputsOf(step, directory);
+      const state = done !== undefined && done === step.inputs() ? 'done' : 'to do';
+      const when = step.watches ? `watches ${step.watches.join(', ')}` : 'in the gate';
+      return `${state.padEnd(7)}${step.name}: ${when}`;
+    });
   if (only.some((word) => ['--list', '--help', '-h'].includes(word))) {
-    console.log(list);
+    console.log(list().join('\n'));
     return 0;
   }
   const unknown = only.find((word) => !all.some((step) => isNamed(step, word)));
   if (unknown !== undefined) {
-    console.error(`No step begins with "${unknown}". ${list}`);
+    console.error(`No step begins with "${unknown}". The steps are:\n${list().join('\n')}`);
     return 2;
   }
   const changes = uncommittedChanges();
   if (changes !== '') {
-    console.error(`${changes}\nCommit these changes, so that the results describe a commit.`);
+    console.error(
+      `${changes}\nCommit these changes outside docs/, so that the results describe a commit.`,
+    );
     return 2;
   }
-  const steps = all
-    .filter((step) => only.length === 0 || only.some((word) => isNamed(step, word)))
-    .map((step) => ({
-      ...step,
-      inputs: () => (uncommittedChanges() === '' ? (step.inputs?.() ?? inputsOf(step)) : undefined),
-    }));
-  const directory = join(RESULTS, `after-${LAST_RELEASE.version}`);
-  console.log(`Running ${steps.length} steps. Delete ${RESULTS} to repeat those that have passed.`);
+  const steps = all.filter((step) => only.length === 0 || only.some((word) => isNamed(step, word)));
+  console.log('To repeat a step that has passed, delete its log.');
   return (await runSteps(steps, directory, console.log)) ? 0 : 1;
 }

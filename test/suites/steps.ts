@@ -73,24 +73,36 @@ export async function runSteps(
   return done.length === steps.length;
 }
 
+function pathsOf({ name }: Step, directory: string): { logPath: string; donePath: string } {
+  const path = join(directory, name.replaceAll(/[^\w.]+/g, '-'));
+  return { logPath: `${path}.log`, donePath: `${path}.done` };
+}
+
+/** The inputs of the step's last run, if that passed and its log is still there. */
+export function doneInputsOf(step: Step, directory: string): string | undefined {
+  const { logPath, donePath } = pathsOf(step, directory);
+  return [logPath, donePath].every(existsSync) ? readFileSync(donePath, 'utf8') : undefined;
+}
+
 async function runStep(
   step: Step,
   directory: string,
   tell: (line: string) => void,
 ): Promise<boolean> {
-  const path = join(directory, step.name.replaceAll(/[^\w.]+/g, '-'));
-  const [logPath, donePath] = [`${path}.log`, `${path}.done`];
+  const { logPath, donePath } = pathsOf(step, directory);
   const inputs = step.inputs();
-  const doneInputs = [logPath, donePath].every(existsSync)
-    ? readFileSync(donePath, 'utf8')
-    : undefined;
+  const doneInputs = doneInputsOf(step, directory);
   const wasDone = inputs !== undefined && inputs === doneInputs;
   const startedMs = performance.now();
   if (inputs === undefined) {
     tell(`${'not run'.padEnd(OUTCOME_WIDTH)}${step.name}: there are uncommitted changes`);
     return false;
   }
-  if (!wasDone) rmSync(donePath, { force: true });
+  if (!wasDone) {
+    rmSync(donePath, { force: true });
+    const why = doneInputs === undefined ? '' : ', whose files have changed since it passed';
+    tell(`${'running'.padEnd(OUTCOME_WIDTH)}${step.name}${why}: ${logPath}`);
+  }
   const isOk = wasDone || (await runLogged(() => step.command(doneInputs), logPath));
   const log = readFileSync(logPath, 'utf8');
   const skips = skipsIn(log);

@@ -67,11 +67,14 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     command: ['node', 'config/tooling/run-sim.mjs'],
     ci: [['--each', '4']],
     gate: [['--each', '10']],
-    release: { args: ['--each', '100', '--jobs', '2'], watches: ['src/raft', 'src/sim'] },
+    release: {
+      args: ['--each', '100', '--jobs', '2'],
+      watches: ['src/raft', 'src/sim', 'src/storage'],
+    },
   },
   processes: {
     finds: 'faults between real brokers, clients, commands and disks',
-    takes: '8 min',
+    takes: '2 min',
     command: tests('processes'),
     ci: IN_FULL,
   },

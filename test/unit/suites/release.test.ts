@@ -29,7 +29,8 @@ function newDirectory(): string {
 async function run(directory: string, ...steps: Step[]): Promise<(boolean | string)[]> {
   const lines: string[] = [];
   const isComplete = await runSteps(steps, directory, (line) => lines.push(line));
-  return [isComplete, ...lines.map((line) => line.replace(/(, \d+ s)?: .*\.log$/, ''))];
+  const results = lines.filter((line) => !line.startsWith('running'));
+  return [isComplete, ...results.map((line) => line.replace(/(, \d+ s)?: .*\.log$/, ''))];
 }
 
 test('a second run repeats only the steps that failed or could not run', async () => {
@@ -61,6 +62,15 @@ test('a step runs again when its inputs change, and a failure then cancels its p
   const changed = step('a', 'process.exit(1)', { inputs: () => 'second' });
   expect(await run(directory, changed)).toContain('FAILED          a');
   expect(await run(directory, step('a', ''))).toContain('passed          a');
+});
+
+test('a step names its log when it starts, and runs again once that is deleted', async () => {
+  const directory = newDirectory();
+  await run(directory, step('a', ''));
+  rmSync(join(directory, 'a.log'));
+  const lines: string[] = [];
+  await runSteps([step('a', '')], directory, (line) => lines.push(line));
+  expect(lines[0]).toBe(`running         a: ${join(directory, 'a.log')}`);
 });
 
 test('a step learns the inputs of its last pass', async () => {
