@@ -5,6 +5,7 @@
 import { SETTINGS } from '../../config/settings.ts';
 import type { HostLimits } from '../../host/multi-raft-host.ts';
 import type { SimRandom } from '../sim-random.ts';
+import { BROKERS_MAX } from './membership-change-counts.ts';
 import {
   GRAY_FAILURES,
   SCENARIOS,
@@ -267,6 +268,8 @@ export function drawPlan(seed: number, random: SimRandom, kinds: readonly string
   const narrowLimits = plan.narrowLimits && {
     ...plan.narrowLimits,
     peerBufferedBytesMax: plan.narrowLimits.peerBufferedBytesMax! + SETTINGS_RESPONSE_BYTES,
+    // A health report asks all brokers at once.
+    forwardedMax: plan.narrowLimits.forwardedMax! + BROKERS_MAX,
   };
   return { ...plan, ...others, narrowLimits, changesMembers: true };
 }
