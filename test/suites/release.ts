@@ -120,15 +120,17 @@ export function inputsOf({ watches }: Pick<ReleaseStep, 'watches'>, root = ROOT)
   return createHash('sha256').update(watched.join('\n')).digest('hex');
 }
 
-/** `only` selects the gate, or the steps whose names begin with a word. Returns the exit code. */
+/** A word of `only` is `gate`, a step's name, or the start of several. Returns the exit code. */
 export async function runRelease(only: readonly string[]): Promise<number> {
   const all = releaseSteps().map((step) => ({
     ...step,
     inputs: () => (uncommittedChanges() === '' ? (step.inputs?.() ?? inputsOf(step)) : undefined),
   }));
   const directory = join(RESULTS, `after-${LAST_RELEASE.version}`);
-  const isNamed = ({ name, watches }: (typeof all)[number], word: string): boolean =>
-    word === 'gate' ? watches === undefined : name.startsWith(word);
+  const isNamed = ({ name, watches }: (typeof all)[number], word: string): boolean => {
+    if (word === 'gate') return watches === undefined;
+    return all.some((step) => step.name === word) ? name === word : name.startsWith(word);
+  };
   const list = (): string[] =>
     all.map((step) => {
       const done = doneInputsOf(step, directory);
@@ -153,6 +155,6 @@ export async function runRelease(only: readonly string[]): Promise<number> {
     return 2;
   }
   const steps = all.filter((step) => only.length === 0 || only.some((word) => isNamed(step, word)));
-  console.log('To repeat a step that has passed, delete its log.');
+  console.log('To repeat a step that has passed, delete its log. To repeat ci, run .ci/run.');
   return (await runSteps(steps, directory, console.log)) ? 0 : 1;
 }
