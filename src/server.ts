@@ -50,7 +50,11 @@ import { DiskFault, type DiskLock } from './platform/disk.ts';
 import type { Logger } from './platform/logger.ts';
 import type { Address, Network } from './platform/network.ts';
 import { PEER_HEADER_BYTES_MAX } from './protocol/peer-frame.ts';
-import { readMetaProperties, type MetaProperties } from './storage/meta-properties.ts';
+import {
+  META_PROPERTIES,
+  readMetaProperties,
+  type MetaProperties,
+} from './storage/meta-properties.ts';
 import type { CheckToken } from './security/bearer-exchange.ts';
 import { createAuthentication } from './security/sasl-authenticator.ts';
 import type { StorageRefused } from './storage/unusable-directory-error.ts';
@@ -104,10 +108,11 @@ export async function startBroker(
   await installNatives(root);
   installBackgroundCodecs();
   const disk = new NodeDisk();
-  const lock = await lockData(disk, config.dataDir, (reason) => {
+  const lost = (reason: string): void => {
     root.error('data-directory-taken', { reason });
     end(reason);
-  });
+  };
+  const lock = await lockData(disk, config.dataDir, lost, `${config.dataDir}/${META_PROPERTIES}`);
   try {
     const meta = await readMetaProperties(disk, config.dataDir);
     if (config.nodeId !== undefined && config.nodeId !== meta.nodeId) {
@@ -527,11 +532,12 @@ export async function lockData(
   disk: NodeDisk,
   directory: string,
   lost: (reason: string) => void = () => undefined,
+  marker?: string,
 ): Promise<DiskLock> {
   const foreign = foreignFileIn(directory);
   if (foreign !== undefined) throw new StartRefused(foreign);
   try {
-    const lock = await disk.lock(`${directory}/lock`, lost);
+    const lock = await disk.lock(`${directory}/lock`, lost, marker);
     const refusal = refusalForRoot(directory);
     if (refusal === undefined) return lock;
     await lock.release();

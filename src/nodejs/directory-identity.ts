@@ -10,6 +10,11 @@ export function watchIdentity(path: string): () => boolean {
   return () => first !== undefined && (identityOf(path) ?? first) !== first;
 }
 
+/** False after an I/O error, which says nothing about the file. */
+export function isMissing(path: string): boolean {
+  return identityOf(path) === 'none';
+}
+
 /** Undefined after an I/O error, which the caller's own operation will report. */
 function identityOf(path: string): string | undefined {
   try {
@@ -25,4 +30,9 @@ function identityOf(path: string): string | undefined {
 /** A sentence without the final period. */
 export function replacedReason(path: string): string {
   return `${path} is no longer the directory that this process locked: a volume was mounted or unmounted there, or it was moved or deleted. What this process wrote is in the earlier directory, which a mount may now hide. Check that ${path} has the right data, and start the broker again`;
+}
+
+/** A sentence without the final period. */
+export function emptiedReason(marker: string): string {
+  return `${marker} is gone: files were taken out of the data directory while this broker ran. If they were only moved, put them back, and start the broker again. Otherwise, treat this as a lost disk`;
 }

@@ -26,7 +26,7 @@ import { asDiskFault } from './disk-fault.ts';
 import { lockDirectory, type LockLost } from './directory-lock.ts';
 import { freeBytes } from './disk-space.ts';
 import { NodeFile } from './node-file.ts';
-import { replacedReason, watchIdentity } from './directory-identity.ts';
+import { emptiedReason, isMissing, replacedReason, watchIdentity } from './directory-identity.ts';
 
 /**
  * The owner can read and write the files. Users in a file's Unix group, such as a backup job, can
@@ -41,6 +41,7 @@ const DIRECTORY_MODE = 0o750;
  */
 const IN_USE = new Set(['EPERM', 'EACCES', 'EBUSY']);
 const CLOCK = new NodeClock();
+const MARKER_CHECK_MS = 1000;
 
 /**
  * The real disk. File data, the hot path, uses plain descriptors. Directory operations use
@@ -50,6 +51,8 @@ export class NodeDisk implements Disk {
   private readonly platform: NodeJS.Platform;
   private confirmLock: (() => void) | undefined;
   private confirmDirectory: (() => void) | undefined;
+  /** The targets of the renames in progress. On Windows, a target can be absent for a moment. */
+  private readonly renameTargets: string[] = [];
   private readonly beforeChange = (): void => this.confirmLock?.();
 
   constructor(platform = process.platform) {
@@ -102,7 +105,12 @@ export class NodeDisk implements Disk {
 
   async rename(from: string, to: string): Promise<void> {
     this.beforeChangeByPath();
-    await this.call(from, () => rename(from, to));
+    this.renameTargets.push(to);
+    try {
+      await this.call(from, () => rename(from, to));
+    } finally {
+      this.renameTargets.splice(this.renameTargets.indexOf(to), 1);
+    }
     if (this.platform === 'win32') await this.syncRenamed(to);
   }
 
@@ -141,19 +149,43 @@ export class NodeDisk implements Disk {
   /**
    * Locks the directory. If the `lost` callback is given and the lock is later lost, this `Disk`
    * refuses to start any further writes or other modifications.
+   *
+   * An emptied directory keeps its inode, and writes to its deleted files still succeed. So the lock
+   * also counts as lost once the file `marker` is missing.
    */
-  async lock(path: string, lost?: LockLost): Promise<DiskLock> {
+  async lock(path: string, lost?: LockLost, marker?: string): Promise<DiskLock> {
     if (lost === undefined) return lockDirectory(path, this.platform);
     const directory = dirname(path);
     const isReplaced = watchIdentity(directory);
     const lock = await lockDirectory(path, this.platform, lost);
     this.confirmLock = lock.confirm;
-    this.confirmDirectory = () => {
-      if (!isReplaced()) return;
-      lost(replacedReason(directory));
-      throw new DiskFault('locked', path, replacedReason(directory));
+    // A directory that never had the file is not formatted, which the caller reports.
+    const watched = marker === undefined || isMissing(marker) ? undefined : marker;
+    const lossReason = (): string | undefined => {
+      if (isReplaced()) return replacedReason(directory);
+      if (watched === undefined || this.renameTargets.includes(watched)) return undefined;
+      return isMissing(watched) ? emptiedReason(watched) : undefined;
     };
-    return lock;
+    this.confirmDirectory = () => {
+      const reason = lossReason();
+      if (reason === undefined) return;
+      lost(reason);
+      throw new DiskFault('locked', path, reason);
+    };
+    if (watched === undefined) return lock;
+    // A broker can write to its open files for a long time without using a path.
+    const timer = setInterval(() => {
+      const reason = lossReason();
+      if (reason === undefined) return;
+      clearInterval(timer);
+      lost(reason);
+    }, MARKER_CHECK_MS).unref();
+    return {
+      release: () => {
+        clearInterval(timer);
+        return lock.release();
+      },
+    };
   }
 
   /** A write to an open file needs no check of the path, because it cannot reach another directory. */
