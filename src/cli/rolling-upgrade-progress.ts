@@ -5,6 +5,7 @@
 import type { BrokerApi } from '../api/broker-api.ts';
 import { listBrokers, listLoads } from '../broker/admin-operation-registry.ts';
 import { failuresIn, successesIn } from '../cluster/query-result.ts';
+import { showForming } from '../metadata/forming.ts';
 import { CliError } from './cli-error.ts';
 import { isBrokerError } from './connect/cluster-client.ts';
 
@@ -21,9 +22,10 @@ export interface UpgradeState {
 export const FINISH = 'npx flotilla cluster upgrade --finalize';
 
 export async function readUpgradeState(broker: Pick<BrokerApi, 'ask'>): Promise<UpgradeState> {
-  const { level, brokers } = await broker.ask(listBrokers, {});
+  const { level, brokers, forming } = await broker.ask(listBrokers, {});
   const members = brokers.filter(({ state }) => state !== 'removed');
   if (members.length === 0) throw new CliError('No broker has registered yet.', 'try again soon.');
+  if (forming) return { sentence: `${showForming(forming)}.`, older: [], canFinish: false };
   return upgradeStateOf(level, members);
 }
 

@@ -7,6 +7,7 @@ import type { MetadataImage } from './metadata-image.ts';
 import { METADATA_LEVEL } from './metadata-feature-level.ts';
 import { DONE, type MetadataRequestOf } from './controller-requests.ts';
 import { unfencedBrokers } from './fenced-brokers.ts';
+import { requireFormed } from './forming.ts';
 
 /**
  * Handles a request to finalize an upgrade, which raises the cluster's metadata level (feature
@@ -23,6 +24,7 @@ export function finalizeUpgrade(
   if (image.level >= METADATA_LEVEL) return NOTHING;
   const behind = brokersBehind(image, context, METADATA_LEVEL);
   if (behind.length > 0) {
+    requireFormed(image, 'The metadata level can be raised');
     const brokers = behind.length === 1 ? 'Broker' : 'Brokers';
     throw new BrokerError(
       'UNSUPPORTED_VERSION',

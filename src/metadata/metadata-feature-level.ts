@@ -20,6 +20,7 @@
  * Level 11: share groups store delayed records in pages. Older brokers would halt on those records.
  */
 import { BrokerError, type ErrorName } from '../model/errors.ts';
+import { requireFormed, type FormingImage } from './forming.ts';
 
 /** The highest metadata level (the cluster's feature version) that this release writes. */
 export const METADATA_LEVEL = 11;
@@ -94,15 +95,16 @@ export function formatOfLevel(level: number): number {
 
 /**
  * Throws if the cluster is below the `needed` level. `what` is the start of the error message, and
- * names the feature.
+ * names the feature. The error is final, unless the cluster is still forming.
  */
 export function requireLevel(
-  image: { readonly level: number },
+  image: FormingImage,
   needed: number,
   what: string,
   errorName: ErrorName = 'UNSUPPORTED_VERSION',
 ): void {
   if (image.level >= needed) return;
+  requireFormed(image, what);
   throw new BrokerError(
     errorName,
     `${what} only after the whole cluster is upgraded: upgrade all brokers, then run: npx flotilla cluster upgrade --finalize`,

@@ -19,6 +19,7 @@ import {
 } from './apply-reassignment-records.ts';
 import { replicaOfGeneration } from '../model/replica-generation.ts';
 import { CollidingNames } from './colliding-names.ts';
+import type { Founding } from './forming.ts';
 import type { PartitionReplicas } from './replica-placement.ts';
 import { decodeRecord, type MetadataRecord } from './records.ts';
 import { decodeSnapshot, encodeSnapshot } from './metadata-snapshot-codec.ts';
@@ -64,6 +65,8 @@ export interface ReplicasChange extends PartitionId {
 }
 
 export class MetadataImage {
+  /** Comes from this broker's data directory. It is in no record and no snapshot. */
+  founding: Founding | undefined;
   private readonly brokersById = new Map<NodeId, BrokerRegistration>();
   private readonly topicsByName = new Map<string, Topic>();
   private readonly topicsById = new Map<Uuid, Topic>();

@@ -1,6 +1,7 @@
 /** Lists the brokers of the cluster, including removed ones. */
 import type { BrokerEntry } from '../../api/views/brokers.ts';
 import { uuidToBytes } from '../../base/kafka-uuid-base64url.ts';
+import { formingOf, type Forming } from '../../metadata/forming.ts';
 import type { MetadataImage } from '../../metadata/metadata-image.ts';
 import { idFromWire } from '../../metadata/protobuf-field-conversions.ts';
 import type { BrokerState } from '../../model/broker-decommission-status.ts';
@@ -16,6 +17,8 @@ export interface BrokerList {
    */
   readonly level: number;
   readonly brokers: readonly BrokerEntry[];
+  /** Set while a new cluster waits for its founders. Older brokers never set it. */
+  readonly forming?: Forming;
 }
 
 const NO_ID = new Uint8Array(16);
@@ -26,8 +29,9 @@ export const listBrokers = operation({
   request: emptyIn('listBrokers'),
   answer: responseIn(
     'brokers',
-    ({ level, brokers }): BrokerList => ({
+    ({ level, brokers, forming }): BrokerList => ({
       level: level ?? 0,
+      ...(forming && { forming: { missing: (forming.missing ?? []).map((id) => nodeId(id)) } }),
       brokers: (brokers ?? []).map((wire) => ({
         nodeId: nodeId(wire.nodeId ?? 0),
         state: (wire.state ?? 'active') as BrokerState,
@@ -39,8 +43,9 @@ export const listBrokers = operation({
         ...(wire.rack ? { rack: wire.rack } : {}),
       })),
     }),
-    ({ level, brokers }) => ({
+    ({ level, brokers, forming }) => ({
       level,
+      ...(forming && { forming: { missing: [...forming.missing] } }),
       brokers: brokers.map((one) => ({ ...one, directoryId: uuidToBytes(one.directoryId) })),
     }),
   ),
@@ -64,5 +69,6 @@ function brokersOf(image: MetadataImage): BrokerList {
     peerPort: broker.peerPort,
     ...(broker.rack === undefined ? {} : { rack: broker.rack }),
   }));
-  return { level: image.level, brokers };
+  const forming = formingOf(image);
+  return { level: image.level, brokers, ...(forming && { forming }) };
 }

@@ -115,11 +115,7 @@ async function begin(
   const isInternal = configs[STREAMS_CONFIG] === STREAMS_LOG && !isOwnTopic(name);
   const topic = { ...requested, isInternal };
   await caughtUp();
-  // A restore requires a minimum metadata level (like Kafka's `metadata.version`). A new cluster
-  // stays at level 0 until all of its brokers have registered, so use a retriable error for that
-  // level.
-  const errorName = image().level === 0 ? 'LEADER_NOT_AVAILABLE' : 'UNSUPPORTED_VERSION';
-  requireLevel(image(), ARCHIVE_LEVEL, 'A restore works', errorName);
+  requireLevel(image(), ARCHIVE_LEVEL, 'A restore works');
   const existing = image().topic(name);
   const started = restoreMarkOf(image(), RESTORING, name);
   if (existing !== undefined) {

@@ -12,6 +12,7 @@ import type { BrokerList } from '../../broker/admin-operations/list-brokers.ts';
 import { addressesOf } from '../../cluster/advertised-addresses.ts';
 import type { BrokerConfig } from '../../config/resolved-config.ts';
 import type { BrokerRegistration } from '../../metadata/entities.ts';
+import { showForming } from '../../metadata/forming.ts';
 import { formatOfLevel, METADATA_LEVEL } from '../../metadata/metadata-feature-level.ts';
 import { nodeId, uuid, type NodeId, type Uuid } from '../../model/ids.ts';
 import { makeDataDirectory } from '../../nodejs/data-directory-permissions.ts';
@@ -75,6 +76,12 @@ export async function joinCluster(config: BrokerConfig, options: JoinOptions): P
   const target = { broker: options.urls };
   const read = () => readFromCluster(target, readCluster);
   const cluster = await read();
+  if (cluster.list.forming !== undefined) {
+    throw new CliError(
+      `${showForming(cluster.list.forming)}.`,
+      'start all of its first brokers, then run this command again.',
+    );
+  }
   if (cluster.list.level === 0) {
     throw new CliError(
       'This cluster takes no new brokers before its upgrade is finished.',

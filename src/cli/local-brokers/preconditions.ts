@@ -8,6 +8,7 @@ import type { BrokerEntry } from '../../api/views/brokers.ts';
 import type { BrokerList } from '../../broker/admin-operations/list-brokers.ts';
 import type { BrokerConfig } from '../../config/resolved-config.ts';
 import { racksBy } from '../../metadata/rack-aware-placement.ts';
+import { showForming } from '../../metadata/forming.ts';
 import type { NodeId, Uuid } from '../../model/ids.ts';
 
 /**
@@ -21,10 +22,11 @@ const MACHINE_AWARE_LEVEL = 7;
  * can. `self` is the machine's first broker.
  */
 export function joinBlocker(
-  { level, brokers }: BrokerList,
+  { level, brokers, forming }: BrokerList,
   self: NodeId,
   config: Pick<BrokerConfig, 'brokerRack' | 'defaultReplicationFactor'>,
 ): string | undefined {
+  if (forming !== undefined) return `${showForming(forming)}.`;
   if (level === 0) {
     return 'The cluster does not accept new brokers yet. Start all of its first voters, or finish its upgrade with: npx flotilla cluster upgrade --finalize';
   }

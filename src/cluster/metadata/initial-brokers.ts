@@ -5,6 +5,7 @@
 import type { PeerAddress } from '../../host/peers/peer-connections.ts';
 import { checkIdentity, type IdentityCheckModules } from '../../host/peers/identity-check.ts';
 import type { BrokerRegistration } from '../../metadata/entities.ts';
+import type { Founding } from '../../metadata/forming.ts';
 import type { Configuration } from '../../model/log-entry.ts';
 import type { MetaProperties } from '../../storage/meta-properties.ts';
 
@@ -48,6 +49,10 @@ export function bootstrapConfiguration(meta: MetaProperties): Configuration {
     voters: isFounder ? voters : [],
     learners: [],
   };
+}
+
+export function foundingOf({ metadataLevel = 0, voters }: MetaProperties): Founding {
+  return { level: metadataLevel, founders: voters.map(({ nodeId }) => nodeId) };
 }
 
 export function voterAddress(voter: MetaProperties['voters'][number]): PeerAddress {

@@ -10,6 +10,7 @@ import type { PartitionId } from '../../model/topic-partition.ts';
 import { MetadataController } from '../../metadata/metadata-controller.ts';
 import type { MetadataContext } from '../../metadata/controller-handler-types.ts';
 import type { Topic } from '../../metadata/entities.ts';
+import type { Founding } from '../../metadata/forming.ts';
 import { MetadataImage } from '../../metadata/metadata-image.ts';
 import {
   DONE,
@@ -63,9 +64,10 @@ export class MetadataPartition implements StateMachine {
   /** True if the image has changed since the listeners were last notified. */
   private isChanged = false;
 
-  constructor(clock: Clock, context: () => MetadataContext) {
+  constructor(clock: Clock, context: () => MetadataContext, founding?: Founding) {
     this.clock = clock;
     this.context = context;
+    this.current.founding = founding;
     this.pendingTopics = new PendingTopics(clock, () => this.replica?.logEndOffset ?? 0);
   }
 
@@ -89,6 +91,7 @@ export class MetadataPartition implements StateMachine {
 
   /** `undefined` drops the image, because this broker has caught up. */
   setStoredImage(image: MetadataImage | undefined): void {
+    if (image !== undefined) image.founding = this.current.founding;
     this.stored = image && { image, end: this.replica?.logEndOffset ?? 0 };
   }
 
@@ -151,6 +154,7 @@ export class MetadataPartition implements StateMachine {
   restore(state: Uint8Array): void {
     const before = this.current;
     this.current = MetadataImage.fromSnapshot(state);
+    this.current.founding = before.founding;
     for (const topic of before.topics) {
       if (this.current.topicById(topic.topicId) === undefined) this.deleted(topic);
     }

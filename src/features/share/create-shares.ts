@@ -71,7 +71,6 @@ export function createShares(
           (groupId) => activeCoordinator !== undefined && shares.all('member', groupId).size === 0,
         ),
       ),
-    level: () => metadata.image.level,
     leaderAt: (broker) =>
       broker === self
         ? led

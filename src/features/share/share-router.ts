@@ -5,6 +5,7 @@
  */
 import { checkGroupId } from '../groups/state/validate-requests.ts';
 import type { GroupConfig } from '../../metadata/group-configs.ts';
+import type { MetadataPartition } from '../../cluster/metadata/metadata-partition.ts';
 import { GROUPS_LEVEL, requireLevel } from '../../metadata/metadata-feature-level.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { NodeId } from '../../model/ids.ts';
@@ -36,7 +37,7 @@ import { ShareFetchSession, type ShareFetchSessionModules } from './share-fetch-
 export interface ShareRouterModules extends ShareFetchSessionModules {
   readonly self: NodeId;
   readonly led: LeaderPartitions;
-  readonly level: () => number;
+  readonly metadata: Pick<MetadataPartition, 'image'>;
   readonly metadataCaughtUp: () => Promise<void>;
   readonly configOf: (groupId: string) => GroupConfig['share'];
   /** Returns the partition's leader, or throws a BrokerError. */
@@ -110,9 +111,9 @@ export class ShareRouter {
   ): Promise<ShareResponse> {
     const { groupId } = request;
     checkGroupId(groupId, true);
-    if (this.modules.level() < GROUPS_LEVEL) {
+    if (this.modules.metadata.image.level < GROUPS_LEVEL) {
       await this.modules.metadataCaughtUp();
-      requireLevel({ level: this.modules.level() }, GROUPS_LEVEL, 'Share groups work');
+      requireLevel(this.modules.metadata.image, GROUPS_LEVEL, 'Share groups work');
     }
     if (request.kind === 'fetch') return this.fetch(request, signal, mayForward);
     if (request.kind === 'acknowledge') return this.acknowledge(request, signal, mayForward);

@@ -5,9 +5,9 @@
  */
 import { isRestoring } from '../../metadata/archive-entries.ts';
 import type { Topic } from '../../metadata/entities.ts';
+import { requireFormed } from '../../metadata/forming.ts';
 import { CONDITIONAL_APPEND_LEVEL } from '../../metadata/metadata-feature-level.ts';
 import { STREAMS_CONFIG, STREAMS_LOG } from '../../metadata/durable-stream-topics.ts';
-import { BrokerError } from '../../model/errors.ts';
 import type { Uuid } from '../../model/ids.ts';
 import { STREAM_TABLE_TOPIC } from '../../model/topic-partition.ts';
 import { StateTopic } from '../../cluster/coordinator/state-topic.ts';
@@ -67,10 +67,9 @@ export class StreamsTopics {
     if (found !== undefined) return found;
     if (this.modules.config.streamsMax === 0)
       throw disabled('Streams are disabled, because streams.max is 0.');
-    const { level } = this.modules.metadata.image;
-    // A new cluster has feature level 0 until all of its brokers have registered.
-    if (level === 0) throw new BrokerError('LEADER_NOT_AVAILABLE', NOT_FINALIZED);
-    if (level < CONDITIONAL_APPEND_LEVEL) throw disabled(NOT_FINALIZED);
+    const { image } = this.modules.metadata;
+    requireFormed(image, 'Streams work');
+    if (image.level < CONDITIONAL_APPEND_LEVEL) throw disabled(NOT_FINALIZED);
     const topic = await this.log.ensure();
     if (topic.configs.get(STREAMS_CONFIG) === STREAMS_LOG) return topic;
     // An ordinary topic already has the name of the streams topic. Do not take it over even if it

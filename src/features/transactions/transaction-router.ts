@@ -62,9 +62,10 @@ export class TransactionRouter {
     this.runtime = new CoordinatorRuntime(options, modules);
   }
 
-  /** True if the whole cluster supports transactions. */
+  /** True if the whole cluster supports transactions, or will once it has formed. */
   get isEnabled(): boolean {
-    return this.modules.metadata.image.level >= TRANSACTIONS_LEVEL;
+    const { level, founding } = this.modules.metadata.image;
+    return Math.max(level, founding?.level ?? 0) >= TRANSACTIONS_LEVEL;
   }
 
   /**
