@@ -4,6 +4,7 @@ import type { BrokerConfig } from '../config/resolved-config.ts';
 import type { MetadataImage } from '../metadata/metadata-image.ts';
 import type { NodeId } from '../model/ids.ts';
 import { StorageRefused } from '../storage/unusable-directory-error.ts';
+import { discardAdvice } from '../model/discard-advice.ts';
 
 interface Removal {
   readonly nodeId: NodeId;
@@ -31,10 +32,11 @@ export function removalError(
   { dataDir, seeds }: BrokerConfig,
   { nodeId, image, successor, yieldedTo }: Removal,
 ): StorageRefused {
+  const discard = discardAdvice(nodeId, dataDir);
   const rejoin =
     seeds.length > 0
-      ? `empty ${dataDir} (in Kubernetes, delete this pod's claim and then the pod)`
-      : 'let it join with an empty directory: npx flotilla broker join';
+      ? `${discard} and start it again (for a pod, see docs/operate/kubernetes.md)`
+      : `${discard} and then run "npx flotilla broker join"`;
   if (image.brokerState(nodeId) === 'removed' && successor === undefined) {
     return new StorageRefused(
       `Broker ${nodeId} was removed from the cluster, which no longer uses its data; to add it again as a new broker, ${rejoin}.`,
@@ -45,7 +47,7 @@ export function removalError(
     'If another broker has run on this host since, its directory has the newer records.';
   const why =
     yieldedTo === undefined
-      ? `${newer} Start the broker with that directory, which a mount may now hide, and empty nothing while a partition has no leader.`
+      ? `${newer} Start the broker with that directory, which a mount may now hide, and discard nothing while a partition has no leader.`
       : `It and broker ${yieldedTo} were recovered separately, and only that broker's cluster continues.`;
   return new StorageRefused(
     `Broker ${nodeId} was removed from the cluster. ${why} If a recovery has fenced broker ${nodeId}, ${dataDir} may hold the last copy of acknowledged records; save each topic with "npx flotilla log export --data ${shellOperand(dataDir)} --topic TOPIC", and only then, to add it again as a new broker, ${rejoin}.`,

@@ -4,6 +4,7 @@ import type { MetadataDecision } from './controller-handler-types.ts';
 import type { MetadataImage } from './metadata-image.ts';
 import type { BrokerRegistration } from './entities.ts';
 import { DONE, type MetadataRequestOf } from './controller-requests.ts';
+import { discardAdvice } from '../model/discard-advice.ts';
 
 const RACK_LENGTH_MAX = 255;
 /** The limit on HTTP and Kafka listeners combined. */
@@ -36,7 +37,7 @@ export function registerBroker(
   if (before !== undefined && before.directoryId !== broker.directoryId) {
     throw new BrokerError(
       'DUPLICATE_BROKER_REGISTRATION',
-      `Broker ${broker.nodeId} is registered with the data directory ${before.directoryId}, but now has ${broker.directoryId}: a wiped disk must not vote again, so restore the old directory, or let this machine join with an empty one, which gets a new node id. Only if no broker ${broker.nodeId} is still running, run: npx flotilla broker replace ${broker.nodeId} NEW_ID`,
+      `Broker ${broker.nodeId} is registered with the data directory ${before.directoryId}, but now has ${broker.directoryId}: a wiped disk must not vote again, so restore the old directory, or ${discardAdvice(broker.nodeId)} and let this machine join under a new node id. Only if no broker ${broker.nodeId} is still running, run: npx flotilla broker replace ${broker.nodeId} NEW_ID`,
     );
   }
   const { level = 0 } = broker;

@@ -19,7 +19,7 @@ export function placeDifference(
   if (before === undefined || now === undefined) return undefined;
   const owner = `broker ${nodeId} has this address and keeps its data in ${before.path}`;
   if (before.path !== now.path) {
-    return `${owner}, not in ${now.path}; stop this broker, and start it with that directory in --data or data.dir`;
+    return `${owner}, not in ${now.path}; stop this broker, and start it with that directory in --data or data.dir, or as the target of its symbolic link`;
   }
   // Both mount points lie on the same path. A longer one is a new volume for the data.
   if (now.mountPoint.length >= before.mountPoint.length) return undefined;

@@ -16,7 +16,7 @@ import { uuidToBytes, uuidToText } from '../base/kafka-uuid-base64url.ts';
 import { nodeId, NODE_ID_MAX, term, TERM_MAX, uuid } from '../model/ids.ts';
 import type { HardState } from '../model/log-entry.ts';
 import { partitionKey, type PartitionKey } from '../model/topic-partition.ts';
-import { StorageRefused } from './unusable-directory-error.ts';
+import { StorageDamaged, StorageRefused } from './unusable-directory-error.ts';
 
 const FILE_MAGIC = 0x464c4853; // "FLHS"
 const BLOCK_MAGIC = 0x464c4842; // "FLHB"
@@ -220,8 +220,8 @@ function hasBlockAfter(bytes: Uint8Array, from: number): boolean {
 }
 
 function damaged(path: string, what: string): StorageRefused {
-  return new StorageRefused(
-    `${path} is damaged (${what}), so this broker no longer knows its votes and must not take part: ` +
-      'restore the disk, or save its records with "npx flotilla log export" and format the broker again with a new directory id.',
+  return new StorageDamaged(
+    `${path} is damaged (${what}), so this broker no longer knows its votes and must not take part`,
+    path.slice(0, path.lastIndexOf('/')),
   );
 }

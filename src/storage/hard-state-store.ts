@@ -24,7 +24,7 @@ import {
 } from './hard-state-file.ts';
 import type { HardStateStore } from './hard-state.ts';
 import { SpaceWaiter } from './disk/space-waiter.ts';
-import { StorageRefused } from './unusable-directory-error.ts';
+import { StorageDamaged } from './unusable-directory-error.ts';
 
 export interface HardStateOptions {
   readonly disk: Disk;
@@ -55,9 +55,9 @@ export async function openHardStateStore(options: HardStateOptions): Promise<Har
   const { disk, path, logger } = options;
   const bytes = await readWholeFile(disk, path);
   if (bytes === undefined && options.create !== true) {
-    throw new StorageRefused(
-      `${path} is missing, so this broker no longer knows its votes and must not take part: ` +
-        'restore it, or save its records with "npx flotilla log export" and format the broker again with a new directory id.',
+    throw new StorageDamaged(
+      `${path} is missing, so this broker no longer knows its votes and must not take part`,
+      path.slice(0, path.lastIndexOf('/')),
     );
   }
   const decoded = bytes && decodeHardStateFile(bytes, path);

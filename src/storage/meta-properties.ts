@@ -10,7 +10,8 @@ import { decodeCheckedText, encodeCheckedText } from './disk/checksummed-text-fi
 import { readWholeFile, replaceFile, TEMPORARY_SUFFIX } from './disk/checksummed-binary-file.ts';
 import { decodeHardStateFile, encodeHardStateFile } from './hard-state-file.ts';
 import { encodeBounds, JOURNAL_FILES, NO_WRITES } from './journal/bounds-file.ts';
-import { StorageRefused } from './unusable-directory-error.ts';
+import { StorageDamaged, StorageRefused } from './unusable-directory-error.ts';
+import { discardAdvice } from '../model/discard-advice.ts';
 
 export const META_PROPERTIES = 'meta.properties';
 export const HARD_STATE = 'hard-state';
@@ -20,6 +21,10 @@ export const HARD_STATE = 'hard-state';
  */
 export const PENDING_DIRECTORY_ID = 'pending-directory-id';
 export const FORMAT_REJECTED = 'format-rejected';
+/** What `broker discard` renames `meta.properties` to before it deletes anything. */
+export const DISCARDED = 'meta.properties.discarded';
+/** With `--brokers N`, this subdirectory holds the other brokers of the machine. */
+export const LOCAL_BROKERS = 'brokers';
 /**
  * The newest data directory format that this release supports. It also reads all earlier formats.
  * An existing directory keeps its earlier format for as long as the cluster can still be downgraded
@@ -121,21 +126,39 @@ export async function requireUnformatted(
 ): Promise<void> {
   const names = (await disk.list(directory)).map((entry) => entry.name);
   if (names.includes(META_PROPERTIES)) {
+    const id = await claimedNodeId(disk, `${directory}/${META_PROPERTIES}`);
     throw new StorageRefused(
-      `${directory} is already formatted; start the broker with it, or name another directory.`,
+      `${directory} is already formatted; start the broker with it. If that broker is damaged or was removed, keep the path, and ${discardAdvice(id, directory)}.`,
     );
   }
+  await rejectRemains(disk, directory);
   const foreign = foreignAmong(names.filter((name) => !allowed.includes(name)));
   if (foreign !== undefined) {
     throw new StorageRefused(
-      `${directory} is not empty (it has ${foreign}); name an empty or a new directory.`,
+      `${directory} is not empty (it has ${foreign}); move that elsewhere, or name a new directory.`,
     );
   }
-  if (names.includes(HARD_STATE) && (await hasVotes(disk, directory))) {
+}
+
+/** Rejects if a directory without `meta.properties` still has the files of a broker. */
+async function rejectRemains(disk: Disk, directory: string): Promise<void> {
+  if ((await readWholeFile(disk, `${directory}/${DISCARDED}`)) !== undefined) {
+    const id = await claimedNodeId(disk, `${directory}/${DISCARDED}`);
     throw new StorageRefused(
-      `${directory} has votes of a broker but no ${META_PROPERTIES}; restore that file, or name an empty directory.`,
+      `${directory} holds a partly discarded broker; to finish, ${discardAdvice(id, directory)}.`,
     );
   }
+  if (await hasVotes(disk, directory)) {
+    const problem = `${directory} has votes of a broker but no ${META_PROPERTIES}`;
+    throw new StorageDamaged(problem, directory);
+  }
+}
+
+/** Reads `node.id` without verifying the checksum, so it also works for most damaged files. */
+export async function claimedNodeId(disk: Disk, path: string): Promise<NodeId | undefined> {
+  const bytes = await readWholeFile(disk, path).catch(() => undefined);
+  const [, id] = /^node\.id=(\d{1,10})$/m.exec(new TextDecoder().decode(bytes)) ?? [];
+  return id === undefined || Number(id) > NODE_ID_MAX ? undefined : nodeId(Number(id));
 }
 
 /**
@@ -157,12 +180,17 @@ export async function formatUnused(
 /** True if the directory has only been formatted, and no broker has ever run with it. */
 export async function isUnused(disk: Disk, directory: string): Promise<boolean> {
   const names = (await disk.list(directory)).map((entry) => entry.name);
-  const others = names.filter((name) => name !== META_PROPERTIES);
-  return foreignAmong(others) === undefined && !(await hasVotes(disk, directory));
+  const others = names.filter((name) => name !== META_PROPERTIES && name !== LOCAL_BROKERS);
+  if (foreignAmong(others) !== undefined) return false;
+  return names.includes(HARD_STATE) && !(await hasVotes(disk, directory));
 }
 
 function foreignAmong(names: readonly string[]): string | undefined {
-  return names.find((name) => !HARMLESS.has(name) && !name.endsWith(TEMPORARY_SUFFIX));
+  return names.find(blocksFormatting);
+}
+
+export function blocksFormatting(name: string): boolean {
+  return !HARMLESS.has(name) && !name.endsWith(TEMPORARY_SUFFIX);
 }
 
 /** Rejects with StorageRefused if the directory is not formatted, is damaged or has a newer format. */
@@ -175,6 +203,7 @@ export async function readMetaProperties(disk: Disk, directory: string): Promise
     throw error;
   });
   if (bytes === undefined) {
+    await rejectRemains(disk, directory);
     throw new StorageRefused(
       `${directory} is not formatted; format it with: npx flotilla broker format --data ${directory} ...`,
     );
@@ -308,12 +337,10 @@ export function checkVoter(voter: MetaContact): void {
  */
 async function hasVotes(disk: Disk, directory: string): Promise<boolean> {
   const path = `${directory}/${HARD_STATE}`;
-  const bytes = (await readWholeFile(disk, path)) ?? new Uint8Array(0);
-  return decodeHardStateFile(bytes, path).states.size > 0;
+  const bytes = await readWholeFile(disk, path);
+  return bytes !== undefined && decodeHardStateFile(bytes, path).states.size > 0;
 }
 
-function damaged(path: string): StorageRefused {
-  return new StorageRefused(
-    `${path} is damaged; restore it from a copy, or format the broker again with a new directory id.`,
-  );
+function damaged(path: string): StorageDamaged {
+  return new StorageDamaged(`${path} is damaged`, path.slice(0, path.lastIndexOf('/')));
 }

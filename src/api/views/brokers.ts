@@ -27,7 +27,16 @@ export interface BrokerEntry {
   readonly peerPort: number;
   /** The value of the `broker.rack` setting. */
   readonly rack?: string;
+  /** Absent for a member. Older brokers always omit it. */
+  readonly departure?: Departure;
 }
+
+/**
+ * - `fenced`: a recovery gave the broker up with its replicas, whether or not it was replaced since.
+ * - `leaving`: its replicas have moved, but the metadata quorum may still need it.
+ * - `left`: its replicas have moved, and it has left the metadata quorum.
+ */
+export type Departure = 'fenced' | 'leaving' | 'left';
 
 export interface Traffic {
   readonly bytesIn: number;

@@ -1,5 +1,5 @@
 /** Lists the brokers of the cluster, including removed ones. */
-import type { BrokerEntry } from '../../api/views/brokers.ts';
+import type { BrokerEntry, Departure } from '../../api/views/brokers.ts';
 import { uuidToBytes } from '../../base/kafka-uuid-base64url.ts';
 import { formingOf, type Forming } from '../../metadata/forming.ts';
 import type { MetadataImage } from '../../metadata/metadata-image.ts';
@@ -9,6 +9,11 @@ import { nodeId, type NodeId } from '../../model/ids.ts';
 import { latestImage } from './latest-image.ts';
 import { operation } from './define-admin-operation.ts';
 import { responseIn, emptyIn } from './codecs.ts';
+import type { OperationContext } from './operation-context.ts';
+import { METADATA_PARTITION } from '../../cluster/metadata/metadata-partition.ts';
+import { hasLeft } from '../../cluster/metadata/quorum-reconciler.ts';
+import { isFenced } from '../../metadata/fenced-brokers.ts';
+import { partitionKey } from '../../model/topic-partition.ts';
 
 export interface BrokerList {
   /**
@@ -41,6 +46,7 @@ export const listBrokers = operation({
         host: wire.host ?? '',
         peerPort: wire.peerPort ?? 0,
         ...(wire.rack ? { rack: wire.rack } : {}),
+        ...(wire.departure ? { departure: wire.departure as Departure } : {}),
       })),
     }),
     ({ level, brokers, forming }) => ({
@@ -49,10 +55,10 @@ export const listBrokers = operation({
       brokers: brokers.map((one) => ({ ...one, directoryId: uuidToBytes(one.directoryId) })),
     }),
   ),
-  execute: async (broker) => brokersOf(await latestImage(broker)),
+  execute: async (broker) => brokersOf(await latestImage(broker), broker),
 });
 
-function brokersOf(image: MetadataImage): BrokerList {
+function brokersOf(image: MetadataImage, context: OperationContext): BrokerList {
   const counts = new Map<NodeId, number>();
   for (const replicas of image.allReplicas()) {
     for (const replica of replicas) {
@@ -68,7 +74,22 @@ function brokersOf(image: MetadataImage): BrokerList {
     host: broker.host,
     peerPort: broker.peerPort,
     ...(broker.rack === undefined ? {} : { rack: broker.rack }),
+    ...departureOf(broker.nodeId, image, context),
   }));
   const forming = formingOf(image);
   return { level: image.level, brokers, ...(forming && { forming }) };
+}
+
+function departureOf(
+  id: NodeId,
+  image: MetadataImage,
+  { host }: OperationContext,
+): Pick<BrokerEntry, 'departure'> {
+  if (isFenced(image, id)) return { departure: 'fenced' };
+  // A recovery rejects a broker before the metadata records the fence.
+  if (image.brokerState(id) !== 'removed') {
+    return host.peers.isRemoved(id) ? { departure: 'fenced' } : {};
+  }
+  const replica = host.replica(partitionKey(METADATA_PARTITION));
+  return { departure: replica !== undefined && hasLeft(replica, id) ? 'left' : 'leaving' };
 }

@@ -19,6 +19,7 @@ import {
 } from '../../storage/disk/checksummed-binary-file.ts';
 import {
   formatDirectory,
+  LOCAL_BROKERS,
   PENDING_DIRECTORY_ID,
   requireUnformatted,
   type MetaProperties,
@@ -46,11 +47,8 @@ const MEMBER_MEMORY_MS = 15_000;
  */
 type Attempt = { readonly meta: MetaProperties } | { readonly reasons: readonly string[] };
 
-/**
- * With `--brokers N`, this subdirectory holds the other brokers of the machine. They may have kept
- * their data although the first broker has lost its own.
- */
-const ALLOWED = ['brokers'];
+/** The other local brokers may have kept their data although the first one has lost its own. */
+const ALLOWED = [LOCAL_BROKERS];
 
 /**
  * Creates or joins a cluster through the seed brokers, and formats the data directory, which must

@@ -7,6 +7,7 @@ import { unfencedBrokers } from '../../metadata/fenced-brokers.ts';
 import { placeDifference } from '../../model/data-place.ts';
 import { sendRequest } from './formation-rpc.ts';
 import type { MemberParts } from './required-broker-components.ts';
+import { discardAdvice } from '../../model/discard-advice.ts';
 
 /** Throws an error that names both places and the ways out. */
 export async function requireSamePlace(
@@ -40,5 +41,5 @@ async function objectionOf(
     return `${old.host}:${old.peerPort} is the address of broker ${old.nodeId}, and does not reach this process; if this is another host, give it its own advertised.host, and otherwise check DNS and the firewall`;
   }
   if (difference === undefined) return undefined;
-  return `${difference}. Only if that data is lost for good, provide an empty directory in the same place, or use "npx flotilla broker join --join URL" in place of "broker start" and then run: npx flotilla broker replace ${old.nodeId} NEW_ID`;
+  return `${difference}. If broker ${old.nodeId} is damaged and cannot start there, first ${discardAdvice(old.nodeId, old.place?.path)}. Only if that place is lost for good, stop this broker, use "npx flotilla broker join --join URL" in place of "broker start" and then run: npx flotilla broker replace ${old.nodeId} NEW_ID`;
 }

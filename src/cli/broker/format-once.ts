@@ -13,6 +13,7 @@ import { CliError } from '../cli-error.ts';
 import { formatBroker, inDataDirectory } from './format-data-directory.ts';
 import { newId } from '../generate-kafka-uuid.ts';
 import { printNotice } from '../output/stdout.ts';
+import type { LocalOptions } from '../local-brokers/options.ts';
 
 export interface FormatOnceOptions {
   /**
@@ -44,13 +45,14 @@ export function withEnvironment({ voters, clusterId }: FormatOnceOptions): Forma
  */
 export async function formatOnce(
   config: BrokerConfig,
-  { voters, clusterId }: FormatOnceOptions,
+  options: FormatOnceOptions & LocalOptions,
   stop: AbortSignal,
 ): Promise<boolean> {
+  const { voters, clusterId } = options;
   const directory = resolve(config.dataDir);
   const { META_PROPERTIES, readMetaProperties } = await import('../../storage/meta-properties.ts');
   if (!existsSync(join(directory, META_PROPERTIES))) {
-    const absolute = { ...config, dataDir: directory };
+    const absolute = await withLocalSeeds({ ...config, dataDir: directory }, options);
     if (config.seeds.length > 0)
       return report(directory, await withSeeds(absolute, clusterId, stop));
     if (voters === undefined) return true;
@@ -64,6 +66,21 @@ export async function formatOnce(
     `${directory} belongs to cluster ${meta.clusterId}, not to ${clusterId}.`,
     'correct the cluster id (--cluster-id or FLOTILLA_CLUSTER_ID), or give this broker its own directory.',
   );
+}
+
+/** The other local brokers can admit the first one, even if its only seed is itself. */
+async function withLocalSeeds(config: BrokerConfig, options: LocalOptions): Promise<BrokerConfig> {
+  const { lacksFirstBroker } = await import('../local-brokers/data-directories.ts');
+  if (!(await lacksFirstBroker(config.dataDir))) return config;
+  if (config.seeds.length === 0) {
+    throw new CliError(
+      `${config.dataDir} is not formatted, but the other local brokers belong to a cluster.`,
+      'use "npx flotilla broker join --join URL" in place of "broker start". The URL may be that of another local broker.',
+    );
+  }
+  const { localSeeds } = await import('../local-brokers/supervisor.ts');
+  const seeds = new Set([...config.seeds, ...(await localSeeds(config, options))]);
+  return { ...config, seeds: [...seeds] };
 }
 
 function report(directory: string, meta: MetaProperties | undefined): boolean {

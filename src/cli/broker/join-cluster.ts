@@ -21,6 +21,7 @@ import { lockData } from '../../server.ts';
 import {
   formatDirectory,
   formatUnused,
+  LOCAL_BROKERS,
   META_PROPERTIES,
   readMetaProperties,
   type MetaProperties,
@@ -29,7 +30,7 @@ import { CliError } from '../cli-error.ts';
 import { isBrokerError } from '../connect/cluster-client.ts';
 import { ConnectionFactory } from '../connect/connection-factory.ts';
 import { tlsOptions } from '../connect/tls.ts';
-import { hasJoined, storedRack } from '../local-brokers/data-directories.ts';
+import { hasJoined, localClusterId, storedRack } from '../local-brokers/data-directories.ts';
 import { newId } from '../generate-kafka-uuid.ts';
 import { changeCluster, readFromCluster } from '../output-options.ts';
 import { printNotice } from '../output/stdout.ts';
@@ -156,11 +157,15 @@ function isDuplicate(error: unknown): boolean {
   return isBrokerError(error) && error.errorName === 'DUPLICATE_BROKER_REGISTRATION';
 }
 
-function requireCluster(directory: string, meta: MetaProperties, clusterId: string): void {
+function requireCluster(
+  directory: string,
+  meta: Pick<MetaProperties, 'clusterId'>,
+  clusterId: string,
+): void {
   if (meta.clusterId === clusterId) return;
   throw new CliError(
     `${directory} belongs to cluster ${meta.clusterId}, not to ${clusterId}.`,
-    'give this broker an empty directory with --data.',
+    'give this broker its own directory with --data.',
   );
 }
 
@@ -219,7 +224,10 @@ async function formatted(
     return meta;
   }
   const meta = newMeta(admission, config, cluster);
-  await formatDirectory(disk, directory, meta);
+  const local = await localClusterId(directory);
+  if (local !== undefined)
+    requireCluster(join(directory, LOCAL_BROKERS), { clusterId: local }, clusterId);
+  await formatDirectory(disk, directory, meta, [LOCAL_BROKERS]);
   return meta;
 }
 

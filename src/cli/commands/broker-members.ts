@@ -6,7 +6,6 @@
 import type { Command } from 'commander';
 import { setBrokerState } from '../../broker/admin-operation-registry.ts';
 import { leaveReason } from '../../metadata/reassignment-reasons.ts';
-import { machineOf } from '../../metadata/rack-aware-placement.ts';
 import type { BrokerState } from '../../model/broker-decommission-status.ts';
 import { NODE_ID_MAX, nodeId, type NodeId } from '../../model/ids.ts';
 import { parseInteger } from '../option-value-parsers.ts';
@@ -30,8 +29,9 @@ import {
   readFromCluster,
   type ReadingOptions,
 } from '../output-options.ts';
+import { discardAdvice } from '../../model/discard-advice.ts';
 
-const parseNode = (text: string): NodeId => nodeId(parseInteger(0, NODE_ID_MAX)(text));
+export const parseNode = (text: string): NodeId => nodeId(parseInteger(0, NODE_ID_MAX)(text));
 
 export function registerMembers(broker: Command): void {
   registerDrain(broker);
@@ -117,17 +117,10 @@ async function retire(id: NodeId, options: MoveOptions, next?: NodeId): Promise<
   } else if (options.dryRun === true) await printStep(options, 'Nothing needs to move.');
   if (options.dryRun === true) return printJson(options, { nodeId: id, state, moves });
   await remove(id, options);
-  const machine = machineOf(brokers.find((broker) => broker.nodeId === id)!);
-  const sharesMachine = brokers.some(
-    (other) => other.nodeId !== id && other.state !== 'removed' && machineOf(other) === machine,
-  );
-  const caveat = sharesMachine
-    ? ', unless it contains the directories of other brokers (see its "brokers" subdirectory)'
-    : '';
   await printResult(
     options,
     { nodeId: id, state: 'removed', moves },
-    `Broker ${id} is removed. Its data directory can be deleted${caveat}.`,
+    `Broker ${id} is removed. To free its disk space, ${discardAdvice(id)}.`,
   );
 }
 
@@ -147,7 +140,7 @@ async function remove(id: NodeId, options: MoveOptions): Promise<void> {
       if (!isBrokerError(error) || error.errorName !== 'REQUEST_TIMED_OUT') throw error;
       if (performance.now() < deadlineMs) continue;
       throw new CliError(
-        `Broker ${id} has not left the metadata quorum yet, so do not delete its data.`,
+        `Broker ${id} has not left the metadata quorum yet, so keep its data.`,
         'start any brokers that are down, then run the same command again.',
         MOVING_EXIT_CODE,
       );

@@ -24,6 +24,7 @@ import { newId } from '../generate-kafka-uuid.ts';
 import { relocate } from '../broker/relocate.ts';
 import { readBrokerConfig } from '../broker/read-broker-config.ts';
 import { withStopFile } from '../broker/stop-file.ts';
+import { registerDiscard } from './broker-discard.ts';
 import { registerMembers } from './broker-members.ts';
 import { addFormatOption, printResult, type FormatOption } from '../output-options.ts';
 import { endAtOnce } from '../broker/end-at-once.ts';
@@ -47,6 +48,7 @@ export function registerBroker(program: Command): void {
   registerStop(broker);
   registerJoin(broker);
   registerMembers(broker);
+  registerDiscard(broker);
 }
 
 interface FormatCommandOptions extends FormatOption {
@@ -182,11 +184,9 @@ function registerStart(broker: Command): void {
     // directory. Formatting can wait indefinitely for the seed brokers, and the operator must be
     // able to stop the broker during that wait.
     const stop = withStopFile(interrupted, config.dataDir);
-    // `config` describes the first broker, which formats the directories of the additional ones.
-    const isAdditional = (options.localBroker ?? 1) > 1;
-    if (isAdditional || (await formatOnce(config, withEnvironment(options), stop))) {
-      await run(config, options, stop);
-    }
+    const format = (signal: AbortSignal) =>
+      formatOnce(config, { ...options, ...withEnvironment(options) }, signal);
+    await run(config, options, { stop, format });
   });
 }
 
@@ -259,26 +259,42 @@ function registerJoin(broker: Command): void {
     const stop = stopOf(options);
     const config = await readBrokerConfig(options);
     const { joinCluster } = await import('../broker/join-cluster.ts');
-    await joinCluster(config, { urls: options.join, nodeId: options.nodeId });
-    await run(config, options, withStopFile(stop, config.dataDir));
+    const format = async (): Promise<boolean> => {
+      await joinCluster(config, { urls: options.join, nodeId: options.nodeId });
+      return true;
+    };
+    await run(config, options, { stop: withStopFile(stop, config.dataDir), format });
   });
+}
+
+interface Launch {
+  readonly stop: AbortSignal;
+  /** Formats the first broker's directory if necessary. Resolves with false if `stop` aborts first. */
+  readonly format: (stop: AbortSignal) => Promise<boolean>;
 }
 
 /** Runs a single broker, the supervisor of several, or one of the supervisor's children. */
 async function run(
   config: BrokerConfig,
   options: LocalOptions,
-  signal: AbortSignal,
+  { stop: signal, format }: Launch,
 ): Promise<void> {
   const { brokers = 1, localBroker } = options;
   if (localBroker === undefined) {
-    const { rejectStrandedBrokers } = await import('../local-brokers/data-directories.ts');
+    const { rejectStrandedBrokers, lacksFirstBroker } =
+      await import('../local-brokers/data-directories.ts');
     await rejectStrandedBrokers(config.dataDir, brokers);
+    // The other local brokers may be all that is left of the cluster, so they must start first.
+    const joinsLater = await lacksFirstBroker(config.dataDir);
+    if (!joinsLater && !(await format(signal))) return;
+    if (brokers === 1) return serve(config, signal);
+    const { supervise } = await import('../local-brokers/supervisor.ts');
+    const stop = withStopFile(signal, localDirectory(config.dataDir));
+    return supervise(config, options, stop, joinsLater ? format : undefined);
   }
-  if (brokers === 1) return serve(config, signal);
-  const { readLocalConfigs, supervise } = await import('../local-brokers/supervisor.ts');
-  if (localBroker === undefined)
-    return supervise(config, options, withStopFile(signal, localDirectory(config.dataDir)));
+  // `config` describes the first broker, which formats the directories of the additional ones.
+  if (localBroker === 1 && !(await format(signal))) return;
+  const { readLocalConfigs } = await import('../local-brokers/supervisor.ts');
   const configs = await readLocalConfigs(config, options);
   const own = configs[localBroker - 1];
   if (own === undefined) throw new CliError(`There is no local broker ${localBroker}.`);

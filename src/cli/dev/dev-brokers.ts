@@ -147,7 +147,7 @@ export class DevBrokers {
     if (isWiped(node)) {
       throw new CliError(
         missingDataMessage(node),
-        `to start over with an empty cluster, stop "flotilla dev", delete ${this.options.layout.directory}, and start it again.`,
+        'to start over with an empty cluster, stop "flotilla dev", and start it with a new directory in --data.',
       );
     }
     const startedAt = performance.now();

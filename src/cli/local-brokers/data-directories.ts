@@ -8,9 +8,15 @@ import { join } from 'node:path';
 import type { Uuid } from '../../model/ids.ts';
 import { NodeDisk } from '../../nodejs/node-disk.ts';
 import { readWholeFile, replaceFile } from '../../storage/disk/checksummed-binary-file.ts';
-import { isUnused, META_PROPERTIES, readMetaProperties } from '../../storage/meta-properties.ts';
+import {
+  claimedNodeId,
+  isUnused,
+  META_PROPERTIES,
+  readMetaProperties,
+} from '../../storage/meta-properties.ts';
 import { CliError } from '../cli-error.ts';
 import { localDirectory } from './options.ts';
+import { discardAdvice } from '../../model/discard-advice.ts';
 
 const RACK = 'rack';
 const BALANCE_PENDING = 'balance-pending';
@@ -63,10 +69,14 @@ export async function rejectStrandedBrokers(dataDir: string, brokers: number): P
   const path = join(directory, String(last));
   // Put the stored node id in the suggested command only if this broker finished joining the
   // cluster. If the join was interrupted, the id might belong to a broker on another machine.
-  const id = (await hasJoined(path)) ? (await readMetaProperties(disk, path)).nodeId : 'NODE_ID';
+  const id = (await hasJoined(path)) ? (await readMetaProperties(disk, path)).nodeId : undefined;
+  const discard = discardAdvice(
+    id ?? (await claimedNodeId(disk, join(path, META_PROPERTIES))),
+    path,
+  );
   throw new CliError(
     `${path} belongs to local broker ${last}, which may hold replicas and would not be started.`,
-    `start with --brokers ${last}. To run fewer brokers, then run "npx flotilla broker remove ${id}" and delete that directory once the broker is removed.`,
+    `start with --brokers ${last}. To run fewer brokers, then run "npx flotilla broker remove ${id ?? 'NODE_ID'}" and ${discard}.`,
   );
 }
 
@@ -76,6 +86,14 @@ export async function localClusterId(dataDir: string): Promise<Uuid | undefined>
   const [position] = formattedPositions(directory);
   if (position === undefined) return undefined;
   return (await readMetaProperties(disk, join(directory, String(position)))).clusterId;
+}
+
+/** True if other local brokers have run here, but the first one has no data yet or any more. */
+export async function lacksFirstBroker(dataDir: string): Promise<boolean> {
+  if (await hasJoined(dataDir)) return false;
+  const directory = localDirectory(dataDir);
+  const paths = formattedPositions(directory).map((position) => join(directory, String(position)));
+  return (await Promise.all(paths.map(hasJoined))).includes(true);
 }
 
 export function isFormatted(directory: string): boolean {

@@ -5,6 +5,9 @@
  */
 import { once } from 'node:events';
 import { resolve } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { addressesOf, voterHostOf } from '../../cluster/advertised-addresses.ts';
+import { showSeed } from '../../config/parse-seed-addresses.ts';
 import type { BrokerConfig } from '../../config/resolved-config.ts';
 import { NodeDisk } from '../../nodejs/node-disk.ts';
 import { createLogger } from '../../nodejs/logger.ts';
@@ -17,6 +20,8 @@ import { defaultRack, hasJoined, isFormatted } from './data-directories.ts';
 import { localDirectory, PORT_STEP, startArguments, type LocalOptions } from './options.ts';
 import { SupervisedBroker } from './supervised-broker.ts';
 
+const START_POLL_MS = 100;
+
 export async function readLocalConfigs(
   first: BrokerConfig,
   { brokers = 1, portStep = PORT_STEP }: LocalOptions,
@@ -25,19 +30,41 @@ export async function readLocalConfigs(
   return localConfigs(first, { brokers, portStep, rack });
 }
 
-/** Resolves when `stop` has aborted and all brokers have exited. Rejects if none of them can run. */
+/** The peer addresses of the additional brokers that belong to a cluster, in the form of seeds. */
+export async function localSeeds(first: BrokerConfig, options: LocalOptions): Promise<string[]> {
+  const seeds: string[] = [];
+  for (const config of (await readLocalConfigs(first, options)).slice(1)) {
+    if (!(await hasJoined(config.dataDir))) continue;
+    const meta = await readMetaProperties(new NodeDisk(), config.dataDir);
+    const { host, peerPort } = addressesOf(config, voterHostOf(config, meta));
+    seeds.push(showSeed({ host, port: peerPort }));
+  }
+  return seeds;
+}
+
+/** Resolves with false if its signal aborts first. */
+type FormatFirst = (stop: AbortSignal) => Promise<boolean>;
+
+/**
+ * Resolves when `stop` has aborted and all brokers have exited. Rejects if none of them can run.
+ * With `formatFirst`, the first broker has no data, and joins once the others are running.
+ */
 export async function supervise(
   first: BrokerConfig,
   options: LocalOptions,
   stop: AbortSignal,
+  formatFirst?: FormatFirst,
 ): Promise<void> {
+  // Check that the data directory is formatted before creating the `brokers` subdirectory, with
+  // which it could no longer found a cluster.
+  if (formatFirst === undefined) await readMetaProperties(new NodeDisk(), resolve(first.dataDir));
   const lock = await lockLocalDirectory(first.dataDir);
   try {
     const configs = await readLocalConfigs(first, options);
     for (const { host, port, use } of boundAddresses(configs)) {
       await assertPortsFree(host, [{ port, use, remedy: 'change the ports or --port-step.' }]);
     }
-    if (!stop.aborted) await runBrokers(configs, options, stop);
+    if (!stop.aborted) await runBrokers(configs, options, stop, formatFirst);
   } finally {
     await lock.release();
   }
@@ -49,9 +76,6 @@ export async function supervise(
  */
 async function lockLocalDirectory(dataDir: string): Promise<DiskLock> {
   const disk = new NodeDisk();
-  // Check that the data directory is formatted before creating the `brokers` subdirectory. A
-  // directory that already contains this subdirectory can be formatted only from seeds.
-  await readMetaProperties(disk, resolve(dataDir));
   const directory = localDirectory(dataDir);
   await disk.makeDirectory(directory);
   await disk.syncDirectory(resolve(dataDir));
@@ -70,10 +94,13 @@ async function runBrokers(
   configs: readonly BrokerConfig[],
   options: LocalOptions,
   stop: AbortSignal,
+  formatFirst: FormatFirst | undefined,
 ): Promise<void> {
   const logger = createLogger({ level: configs[0]!.logLevel, pretty: process.stdout.isTTY });
   const mayStart = await Promise.all(
-    configs.map(async ({ dataDir }, at) => at === 0 || (await hasJoined(dataDir))),
+    configs.map(async ({ dataDir }, at) =>
+      at === 0 ? formatFirst === undefined : await hasJoined(dataDir),
+    ),
   );
   const args = [...startArguments(options), ...(options.format === 'json' ? ['--json'] : [])];
   const failed = new AbortController();
@@ -87,15 +114,30 @@ async function runBrokers(
           if (typeof message === 'object') brokers[message.joined - 1]?.start();
         },
         onDied: () => {
-          if (cannotRun(brokers)) failed.abort(brokers[0]!.lastError ?? 'See the log above.');
+          if (cannotRun(brokers))
+            failed.abort(
+              brokers.find((one) => one.lastError !== undefined)?.lastError ?? 'See the log above.',
+            );
         },
       }),
   );
   for (const [at, broker] of brokers.entries()) if (mayStart[at]) broker.start();
   const ended = AbortSignal.any([stop, failed.signal]);
-  if (!ended.aborted) await once(ended, 'abort');
-  await Promise.all(brokers.map((broker) => broker.stop()));
+  try {
+    if (formatFirst !== undefined) {
+      // `broker join` gives up on a broker that does not listen yet.
+      while (!ended.aborted && brokers.some(isStarting)) await sleep(START_POLL_MS);
+      if (!ended.aborted && (await formatFirst(ended))) brokers[0]!.start();
+    }
+    if (!ended.aborted) await once(ended, 'abort');
+  } finally {
+    await Promise.all(brokers.map((broker) => broker.stop()));
+  }
   if (!stop.aborted) throw new CliError(`No local broker can run: ${failed.signal.reason}`);
+}
+
+function isStarting({ state, hasServed, hasFailed }: SupervisedBroker): boolean {
+  return state === 'running' && !hasServed && !hasFailed;
 }
 
 /**

@@ -1,23 +1,13 @@
 /**
- * Reads a topic's records from the data directory of a stopped broker (`flotilla log export`). The
- * logs are recovered as at a broker's start, but on an overlay, so the directory never changes.
+ * Reads a topic's records from the data directory of a stopped broker (`flotilla log export`).
  *
  * This is a last resort, so damage is reported and the export continues with what can be read. A
  * replica does not store its commit index, so the end of a log may never have been acknowledged.
  */
-import { MalformedBytes } from '../../base/byte-reader.ts';
 import { countOf } from '../../base/format-units.ts';
 import { offset } from '../../model/ids.ts';
 import { position } from '../../model/log-position.ts';
-import {
-  showTopicPartition,
-  type PartitionId,
-  type TopicPartition,
-} from '../../model/topic-partition.ts';
-import type { Clock } from '../../platform/clock.ts';
-import { DiskFault, type Disk } from '../../platform/disk.ts';
-import { SILENT_LOGGER } from '../../platform/logger.ts';
-import type { Random } from '../../platform/random.ts';
+import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import { baseOffsetAt, producerIdAt } from '../../record/batch-header.ts';
 import { iterateRecords, type RecordView } from '../../record/iterate-records.ts';
 import {
@@ -25,34 +15,16 @@ import {
   isInTransaction,
   isTransactionMarker,
 } from '../../record/transaction-marker.ts';
-import { DirectoryFormat } from '../../storage/directory-format.ts';
-import { FlushScheduler } from '../../storage/disk/flush-scheduler.ts';
-import { OverlayDisk } from '../../storage/disk/overlay-disk.ts';
-import { JOURNAL, Journal } from '../../storage/journal/journal.ts';
-import { LogDamage, type Log, type LogSettings } from '../../storage/log.ts';
+import type { Log } from '../../storage/log.ts';
 import { endOffsetOf } from '../../storage/reading/find-timestamp.ts';
-import { SegmentedLog } from '../../storage/segmented-log.ts';
-import { encodePartitionIdentity } from '../../storage/segments/segment-block-header.ts';
 import { StorageRefused } from '../../storage/unusable-directory-error.ts';
-import { journalDirectory } from './thread-journals.ts';
-import { readOwner, requireLog } from './partition-directories.ts';
-import { SET_ASIDE } from './set-aside-logs.ts';
+import { readOwner } from './partition-directories.ts';
+import { isDamage, StoredLogs, type StoredLogsModules, type StoredReplica } from './stored-logs.ts';
 
-export interface LogExportModules {
-  readonly disk: Disk;
-  readonly clock: Clock;
-  readonly random: Random;
+export interface LogExportModules extends StoredLogsModules {
   /** Receives the records of one batch. The export waits for it. */
   readonly write: (from: TopicPartition, records: readonly RecordView[]) => Promise<void>;
   readonly notice: (text: string) => void;
-  /** Reports records that are, or may be, missing because of damage. */
-  readonly fault: (text: string) => void;
-}
-
-interface StoredReplica {
-  readonly directory: string;
-  readonly id: PartitionId;
-  readonly generation: number;
 }
 
 /** The offsets from `first` up to `end`. */
@@ -62,35 +34,31 @@ interface Range {
 }
 
 const READ_BYTES = 1024 * 1024;
-const JOURNAL_FILE_BYTES = 64 * 1024 * 1024;
-const SETTINGS: LogSettings = {
-  segmentBytes: 1024 * 1024 * 1024,
-  segmentMs: Number.MAX_SAFE_INTEGER,
-  retentionMs: -1,
-  retentionBytes: -1,
-};
 
 export class LogExport {
   private readonly data: string;
   private readonly topic: string;
   private readonly modules: LogExportModules;
-  private readonly flush = new FlushScheduler(1);
-  private readonly journals: Journal[] = [];
+  private readonly logs: StoredLogs;
 
   constructor(data: string, topic: string, modules: LogExportModules) {
     this.data = data;
     this.topic = topic;
     this.modules = modules;
+    this.logs = new StoredLogs(data, modules);
   }
 
   /** Rejects with StorageRefused if the directory has no replica of the topic. */
   async run(): Promise<void> {
     const replicas = await this.findReplicas();
     try {
-      const isExact = await this.openJournals();
-      for (const replica of replicas) await this.exportReplica(replica, isExact);
+      await this.logs.openJournals();
+      for (const replica of replicas) {
+        const tp = { topic: this.topic, partition: replica.id.partition };
+        await this.logs.read(replica, showTopicPartition(tp), (log) => this.exportLog(log, tp));
+      }
     } finally {
-      for (const journal of this.journals) await journal.close();
+      await this.logs.close();
     }
   }
 
@@ -123,70 +91,6 @@ export class LogExport {
     return replicas.sort((a, b) => a.id.partition - b.id.partition);
   }
 
-  /** Returns whether the directory's format lets recovery detect missing files. */
-  private async openJournals(): Promise<boolean> {
-    const { data, flush } = this;
-    // The copies that a recovery has set aside have no journal.
-    if (data.split(/[/\\]/).at(-2) === SET_ASIDE) return false;
-    const disk = new OverlayDisk(this.modules.disk);
-    const modules = { ...this.modules, disk, flush, logger: SILENT_LOGGER };
-    const { isExact, journals } = await DirectoryFormat.open(data, modules);
-    const homes = journals.map((name) => journalDirectory(data, name));
-    for (const home of [{ directory: data, hasBounds: isExact }, ...homes]) {
-      const directory = `${home.directory}/${JOURNAL}`;
-      try {
-        const options = { ...modules, ...home, directory, fileBytes: JOURNAL_FILE_BYTES };
-        this.journals.push(await Journal.open(options));
-      } catch (error) {
-        this.report(`The newest records may be missing, because ${directory} is unreadable`, error);
-      }
-    }
-    return isExact;
-  }
-
-  private async exportReplica(replica: StoredReplica, isExact: boolean): Promise<void> {
-    const tp = { topic: this.topic, partition: replica.id.partition };
-    const name = showTopicPartition(tp);
-    const identity = encodePartitionIdentity(replica.id);
-    const journal = this.journals.find((one) => one.has(identity));
-    let log: Log;
-    try {
-      log = await this.openLog(replica, isExact, journal).catch(async (error: unknown) => {
-        if (journal === undefined || !isDamage(error)) throw error;
-        const withoutJournal = await this.openLog(replica, isExact, undefined);
-        this.report(`The newest records of ${name} are left out`, error);
-        return withoutJournal;
-      });
-    } catch (error) {
-      return this.report(`${name} is left out`, error);
-    }
-    try {
-      await this.exportLog(log, tp);
-    } finally {
-      await log.close({ willBeDeleted: true });
-    }
-  }
-
-  private async openLog(
-    replica: StoredReplica,
-    isClosedToOlder: boolean,
-    journal: Journal | undefined,
-  ): Promise<Log> {
-    const disk = new OverlayDisk(this.modules.disk);
-    await requireLog(disk, replica.directory);
-    return SegmentedLog.open({
-      ...replica,
-      ...(journal && { journal }),
-      disk,
-      clock: this.modules.clock,
-      flush: this.flush,
-      logger: SILENT_LOGGER,
-      bootstrap: { voters: [], learners: [] },
-      settings: SETTINGS,
-      isClosedToOlder,
-    });
-  }
-
   private async exportLog(log: Log, tp: TopicPartition): Promise<void> {
     const { write, notice, fault } = this.modules;
     const name = showTopicPartition(tp);
@@ -202,7 +106,7 @@ export class LogExport {
       try {
         records = [...iterateRecords(batch)].filter((one) => one.offset >= log.logStartOffset);
       } catch (error) {
-        this.report(`${name}: the batch at offset ${baseOffsetAt(batch)} is left out`, error);
+        this.logs.report(`${name}: the batch at offset ${baseOffsetAt(batch)} is left out`, error);
         continue;
       }
       count += records.length;
@@ -215,16 +119,6 @@ export class LogExport {
       undecided === 0 ? '' : `, without ${countOf(undecided, 'transaction')} of unknown outcome`;
     notice(`${name}: ${countOf(count, 'record')}${range}${open}.`);
   }
-
-  /** Rethrows anything that is not caused by the stored data. */
-  private report(consequence: string, error: unknown): void {
-    if (!isDamage(error)) throw error;
-    this.modules.fault(`${consequence}: ${error.message.replace(/\.$/, '')}.`);
-  }
-}
-
-function isDamage(error: unknown): error is Error {
-  return [LogDamage, DiskFault, StorageRefused, MalformedBytes].some((one) => error instanceof one);
 }
 
 /** Yields the batches in order, and a range in place of those that cannot be read. */

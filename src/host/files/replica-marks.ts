@@ -107,6 +107,10 @@ export class ReplicaMarks {
   }
 }
 
+export function isReplicaMark(name: string): boolean {
+  return parse(name) !== undefined;
+}
+
 function isAfter(a: ReplicaMark, b: ReplicaMark): boolean {
   return a.generation === b.generation ? !a.isHere : a.generation > b.generation;
 }

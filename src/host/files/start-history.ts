@@ -18,7 +18,7 @@ import { decodeCheckedText, encodeCheckedText } from '../../storage/disk/checksu
 import { readWholeFile, replaceFile } from '../../storage/disk/checksummed-binary-file.ts';
 import { CoalescingStateWriter } from '../../storage/coalescing-state-writer.ts';
 import { isOutOfSpace } from '../../storage/disk/space-waiter.ts';
-import { StorageRefused } from '../../storage/unusable-directory-error.ts';
+import { StorageDamaged } from '../../storage/unusable-directory-error.ts';
 
 /**
  * Identifies a version of a data directory. `start` and `startId` identify the broker run that
@@ -285,10 +285,10 @@ function readCount(text: string | undefined): number | undefined {
     : undefined;
 }
 
-function damaged(path: string): StorageRefused {
-  return new StorageRefused(
-    `${path} is damaged, so this broker cannot show that its data directory is the newest and must not take part: ` +
-      'restore the disk, or save its records with "npx flotilla log export" and format the broker again with a new directory id.',
+function damaged(path: string): StorageDamaged {
+  return new StorageDamaged(
+    `${path} is damaged, so this broker cannot show that its data directory is the newest and must not take part`,
+    path.slice(0, path.lastIndexOf('/')),
   );
 }
 

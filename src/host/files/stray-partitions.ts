@@ -201,7 +201,10 @@ export async function forgetUnclaimed(disk: Disk, data: string): Promise<void> {
  * undefined if the file is missing or damaged. In that case, the next check for stray partitions
  * recreates the file.
  */
-async function readUnclaimed(disk: Disk, data: string): Promise<ReadonlySet<string> | undefined> {
+export async function readUnclaimed(
+  disk: Disk,
+  data: string,
+): Promise<ReadonlySet<string> | undefined> {
   const bytes = await readWholeFile(disk, `${data}/${UNCLAIMED}`);
   const [header, ...names] = (bytes && decodeCheckedText(bytes)) ?? [];
   return header === HEADER ? new Set(names) : undefined;

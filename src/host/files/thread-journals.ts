@@ -24,7 +24,7 @@ import {
   type ReplicaLogFactoryModules,
 } from '../replica-log-factory.ts';
 
-const THREADS = 'threads';
+export const THREADS = 'threads';
 const NAME = /^\d+of\d+$/;
 
 export function journalDirectory(data: string, name: string): JournalLocation {

@@ -29,6 +29,7 @@ import {
 } from './handshake-frame-codec.ts';
 import { rejoinAdvice, type PeerIdentities } from './peer-identities.ts';
 import type { SeenStart, StartHistory } from '../files/start-history.ts';
+import { discardAdvice } from '../../model/discard-advice.ts';
 
 /** The nonces that bind the two bulk connections to a main connection (`Hello.nonce`). */
 export interface Nonces {
@@ -412,7 +413,7 @@ async function refusalFor(
 export function removedFrom(clusterId: Uuid, peer: NodeId, successor?: string): Refusal {
   const reason =
     `broker ${peer} was removed from cluster ${clusterId}, and its id cannot be reused; ` +
-    'save any records that only it has with "npx flotilla log export", then let it join with an empty directory: npx flotilla broker join';
+    `to add it again as a new broker, ${discardAdvice(peer)}, and then run: npx flotilla broker join`;
   return { reason, cause: 'removed', ...(successor && { successor }) };
 }
 

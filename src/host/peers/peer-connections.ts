@@ -692,7 +692,7 @@ function duplicateBrokerRefusal({ nodeId, sinceMs }: Hello, { host, port }: Addr
   const since = sinceMs === undefined ? '' : ` since ${new Date(sinceMs).toISOString()}`;
   const reason =
     `broker ${nodeId} is already running ${place}${since}, and only one process may run with its identity: ` +
-    'a copy of a data directory is not a new broker; stop one of the two. To add a broker, start it with an empty directory: npx flotilla broker join';
+    'a copy of a data directory is not a new broker; stop one of the two. To add a broker, give it a new directory: npx flotilla broker join';
   return { reason, cause: 'runs-already' };
 }
 

@@ -12,7 +12,8 @@ import type { Disk } from '../../platform/disk.ts';
 import { decodeCheckedText, encodeCheckedText } from '../../storage/disk/checksummed-text-file.ts';
 import { readWholeFile, replaceFile } from '../../storage/disk/checksummed-binary-file.ts';
 import { CoalescingStateWriter } from '../../storage/coalescing-state-writer.ts';
-import { StorageRefused } from '../../storage/unusable-directory-error.ts';
+import { StorageDamaged } from '../../storage/unusable-directory-error.ts';
+import { discardAdvice } from '../../model/discard-advice.ts';
 
 export interface PeerIdentity {
   readonly nodeId: NodeId;
@@ -20,6 +21,7 @@ export interface PeerIdentity {
   readonly formatId: Uuid;
 }
 
+export const PEERS = 'peers';
 const HEADER = 'flotilla-peers 2';
 /** The old format without a checksum. It is still read, and replaced by the new one. */
 const OLD_HEADER = 'flotilla-peers 1';
@@ -31,7 +33,7 @@ const CHECKSUM = 'crc32c=';
  * identity.
  */
 export function rejoinAdvice(id: NodeId): string {
-  return `Save any records that it still has with "npx flotilla log export". Empty its data directory, start it with "npx flotilla broker join", then replace the old broker with it: npx flotilla broker replace ${id} NEW-ID`;
+  return `Stop it, ${discardAdvice(id)}, start it with "npx flotilla broker join", then replace the old broker with it: npx flotilla broker replace ${id} NEW-ID`;
 }
 
 export class PeerIdentities {
@@ -46,7 +48,7 @@ export class PeerIdentities {
   }
 
   static async open(disk: Disk, directory: string): Promise<PeerIdentities> {
-    const identities = new PeerIdentities(disk, `${directory}/peers`);
+    const identities = new PeerIdentities(disk, `${directory}/${PEERS}`);
     const { known, isOld } = await readIdentities(disk, identities.path);
     for (const identity of known) identities.known.set(identity.nodeId, identity);
     if (isOld) await identities.write();
@@ -98,9 +100,9 @@ async function readIdentities(
   const [header, ...rows] = old ?? decodeCheckedText(bytes) ?? [];
   const fields = rows.map((line) => line.split(' '));
   if (header !== (old === undefined ? HEADER : OLD_HEADER) || !fields.every(isRow)) {
-    throw new StorageRefused(
-      `${path} is damaged, so this broker no longer knows which brokers to trust and must not take part: ` +
-        'restore it from a copy, or save its records with "npx flotilla log export" and format the broker again with a new directory id.',
+    throw new StorageDamaged(
+      `${path} is damaged, so this broker no longer knows which brokers to trust and must not take part`,
+      path.slice(0, path.lastIndexOf('/')),
     );
   }
   const known = fields.map(([node, directory, format]) => ({

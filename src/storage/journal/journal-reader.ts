@@ -12,7 +12,7 @@ import { isSamePosition, type Position } from '../../model/log-position.ts';
 import type { Disk } from '../../platform/disk.ts';
 import { readWholeFile } from '../disk/checksummed-binary-file.ts';
 import { LogDamage } from '../log.ts';
-import { StorageRefused } from '../unusable-directory-error.ts';
+import { StorageDamaged } from '../unusable-directory-error.ts';
 import { NO_WRITES, type JournalBounds } from './bounds-file.ts';
 import {
   decodeFrameHeader,
@@ -155,7 +155,7 @@ export async function readJournal(
     const end = reading.read(path, bytes, { ...file, until: files[i + 1]?.first });
     if (isLast && (end < bytes.length || end === 0)) rest = { path, from: end };
   }
-  reading.check();
+  reading.check(directory);
   const { parts, nextSequence, lastFrame, gap } = reading;
   return {
     parts,
@@ -217,12 +217,13 @@ class Reading {
   }
 
   /** Throws if any unreadable frame may still be needed. */
-  check(): void {
+  check(directory: string): void {
     const { from, to } = this.bounds;
     if (from <= to && this.nextSequence <= to)
-      throw damaged(`its file with write ${to} is missing`);
+      throw damaged(directory, `its file with write ${to} is missing`);
     this.nextSequence = Math.max(this.nextSequence, from);
-    if (this.gap !== undefined && this.needed < this.gap.until) throw damaged(this.gap.place);
+    if (this.gap !== undefined && this.needed < this.gap.until)
+      throw damaged(directory, this.gap.place);
   }
 
   /**
@@ -316,9 +317,14 @@ export function frameAfter(
   return undefined;
 }
 
-function damaged(place: string): StorageRefused {
-  return new StorageRefused(
-    `The journal is damaged (${place}), so this broker no longer knows all that it acknowledged and must not take part: ` +
-      'restore the disk, or save its records with "npx flotilla log export" and format the broker again with a new directory id.',
+/** The broker's data directory, also for a thread journal of an earlier release. */
+export function dataDirectoryOf(journalDirectory: string): string {
+  return journalDirectory.replace(/(\/threads\/\d+of\d+)?\/[^/]+$/, '');
+}
+
+function damaged(directory: string, place: string): StorageDamaged {
+  return new StorageDamaged(
+    `The journal is damaged (${place}), so this broker no longer knows all that it acknowledged and must not take part`,
+    dataDirectoryOf(directory),
   );
 }

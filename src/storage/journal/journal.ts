@@ -17,12 +17,13 @@ import {
   SEAL_BYTES,
   sealedReplica,
 } from '../segments/segment-block-header.ts';
-import { StorageRefused } from '../unusable-directory-error.ts';
+import { StorageDamaged } from '../unusable-directory-error.ts';
 import { FrameBuilder } from './frame-builder.ts';
 import { JOURNAL_FILES, readBounds, type JournalBounds } from './bounds-file.ts';
 import { JournalFiles, SPARE, type WriteObserver } from './journal-files.ts';
 import { JournalMember, type JournalLink, type JournalWrite } from './journal-member.ts';
 import {
+  dataDirectoryOf,
   keyOf,
   readJournal,
   type FoundFrame,
@@ -446,9 +447,9 @@ async function requireBounds({
   const data = directory.slice(0, directory.lastIndexOf('/'));
   const bounds = await readBounds(disk, data);
   if (bounds === 'missing') {
-    throw new StorageRefused(
-      `${data}/${JOURNAL_FILES} is missing, so this broker cannot tell whether it has all that it acknowledged: ` +
-        'restore the disk, or save its records with "npx flotilla log export" and format the broker again with a new directory id.',
+    throw new StorageDamaged(
+      `${data}/${JOURNAL_FILES} is missing, so this broker cannot tell whether it has all that it acknowledged`,
+      dataDirectoryOf(directory),
     );
   }
   if (bounds !== 'damaged') return bounds;

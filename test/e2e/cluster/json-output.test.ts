@@ -91,6 +91,7 @@ const RUN = `
   broker format --cluster-id ${ID} --node-id 1 --voters 1@127.0.0.1:9081 --data $DIR/data
   broker relocate --brokers 1@127.0.0.1:9082 --data $DIR/data
   broker stop --data $DIR/data
+  broker discard 1 --data $DIR/data --yes
   broker check-config
   cert dev --directory $DIR/certificates
   generate grafana-dashboard

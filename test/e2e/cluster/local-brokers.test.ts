@@ -7,6 +7,8 @@ import { dirname, join } from 'node:path';
 import { expect, it } from 'vitest';
 import { listBrokers, listMoves } from '../../../src/broker/admin-operation-registry.ts';
 import { lockHolder } from '../../../src/nodejs/lock-holder.ts';
+import { BrokerChild } from '../../support/broker-child.ts';
+import { builtCommand } from '../../support/built-command.ts';
 import { TestAuthority } from '../../support/certificates.ts';
 import { ClusterProcesses } from '../../support/cluster-processes.ts';
 import { freePortStep } from '../../support/free-ports.ts';
@@ -81,7 +83,7 @@ it(
     });
 
     // Starting this machine with fewer brokers than before must fail. The operator first has to
-    // remove the extra broker from the cluster and delete its data directory.
+    // remove the extra broker from the cluster and discard its data.
     const config = ['--config', cluster.place(1).configPath];
     const fewer = await flotilla(['broker', 'start', ...config]);
     expect(fewer.code).toBe(1);
@@ -89,14 +91,15 @@ it(
     startMachine(1);
     await cluster.waitHealthy();
     const removal = await removeLocalBroker(cluster, 4);
-    expect(removal).toContain('unless it contains the directories of other brokers');
+    expect(removal).toContain('npx flotilla broker discard 4 --data DIR');
 
     // `broker stop` stops the supervisor, which stops its children.
     const ended = cluster.endOf(1);
     expect((await flotilla(['broker', 'stop', ...config])).code).toBe(0);
     expect(await ended).toBe('exit code 0');
     expect(await pidIn(paths[0]!)).toBeUndefined();
-    rmSync(secondPath(1), { recursive: true });
+    const discard = ['broker', 'discard', '4', '--data', secondPath(1), '--yes'];
+    expect((await flotilla([...discard, '--broker', cluster.urls.join()])).code).toBe(0);
     await cluster.restart(1);
 
     // Stop the remaining supervisors gracefully. The test's cleanup would kill a supervisor that is
@@ -175,6 +178,49 @@ it(
     start(1);
     await waitForMembers('2,3,5,6');
     await cluster.stopBroker(1);
+  },
+);
+
+it(
+  'without seeds, a discarded first broker rejoins through another local broker',
+  { timeout: 400_000 },
+  async () => {
+    await using cluster = await ClusterProcesses.format({
+      brokers: 1,
+      waitMsMax: WAIT_MS,
+      settings: { 'broker.rack': 'machine-1' },
+    });
+    const step = await freePortStep(cluster.ports, 2);
+    const args = ['--brokers', '2', '--port-step', String(step)];
+    const { configPath, logPath, host, httpPort } = cluster.place(1);
+    const second = `ws://${host}:${httpPort + step}`;
+    const run = (...words: string[]) => flotilla(words, { env: { FLOTILLA_BROKERS: second } });
+    const succeeds = (...words: string[]) =>
+      cluster.until(words.join(' '), async () => (await run(...words)).code === 0);
+    cluster.startBroker(1, {}, args);
+    await succeeds('topic', 'create', TOPIC, '--replication-factor', '1');
+    await succeeds('broker', 'remove', '1');
+    await succeeds('broker', 'discard', '1', '--config', configPath);
+    await cluster.stopBroker(1);
+    const start = await run('broker', 'start', '--config', configPath, ...args);
+    expect(start.stderr).toContain('npx flotilla broker join');
+
+    const joining = new BrokerChild({
+      command: await builtCommand(),
+      configPath,
+      logPath,
+      args: ['broker', 'join', '--join', second, '--stop-with-stdin', ...args],
+    });
+    try {
+      await cluster.until('the new first broker knows the topic', async () => {
+        const topics = await cluster.ask((client) => client.describeTopics(), 1);
+        return topics.some(({ name }) => name === TOPIC);
+      });
+      expect((await cluster.ask((client) => client.describeCluster(), 1)).nodeId).toBe(3);
+    } finally {
+      joining.signal('SIGTERM');
+      await joining.ended;
+    }
   },
 );
 

@@ -205,7 +205,7 @@ describe('a running cluster', () => {
       expect(new Set(idsOf(world))).toEqual(new Set([1, 2, 3, 4, 5]));
     }));
 
-  it("does not let a removed broker start, and the error advises the operator to delete the broker's volume", () =>
+  it('does not let a removed broker start, and the error advises the operator to discard its data', () =>
     withCluster(async (world, a) => {
       const fourth = world.add(4);
       await startAll(world);
@@ -218,7 +218,7 @@ describe('a running cluster', () => {
       for (let start = 0; start < 2; start += 1) {
         world.start(fourth);
         expect(await world.until(() => !fourth.isRunning)).toBe(true);
-        expect(fourth.reasons.join()).toMatch(/Broker 4 was removed .* delete this pod's claim/);
+        expect(fourth.reasons.join()).toMatch(/Broker 4 was removed .* broker discard 4 --data/);
       }
     }));
 

@@ -283,7 +283,7 @@ class Release {
     for (const pod of [this.pod(4), this.pod(3)]) {
       await this.flotilla('broker', 'remove', this.identityOf(pod)!);
       await eventually(() =>
-        assert.match(readFileSync(pod.logFile, 'utf8'), /delete this pod's claim/),
+        assert.match(readFileSync(pod.logFile, 'utf8'), /broker discard \d+ --data/),
       );
     }
     await eventually(() => this.flotilla('cluster', 'health'));

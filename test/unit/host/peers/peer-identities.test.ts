@@ -56,7 +56,7 @@ describe('the file that stores the identities of the other brokers', () => {
     expect(identities.faultOf(FORMATTED_AGAIN)).toBe(
       'broker 2 has a different data directory than the cluster knows (the disk was wiped or replaced), ' +
         'so it may not vote; the others keep working as a majority. ' +
-        'Save any records that it still has with "npx flotilla log export". Empty its data directory, start it with "npx flotilla broker join", then replace the old broker with it: npx flotilla broker replace 2 NEW-ID',
+        'Stop it, discard its data on its host with "npx flotilla broker discard 2 --data DIR", start it with "npx flotilla broker join", then replace the old broker with it: npx flotilla broker replace 2 NEW-ID',
     );
   });
 
