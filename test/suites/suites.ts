@@ -160,7 +160,7 @@ export const SUITES: Readonly<Record<string, Suite>> = {
   },
   slips: {
     finds: "records that an operator's mistake on a host destroys (--quick); needs Linux",
-    takes: '6 min',
+    takes: '8 min',
     command: script('test/suites/slips/main.ts'),
     ci: [['--quick', 'wrong-path', 'not-mounted-in-service', 'second-cluster', 'other-volume']],
     gate: IN_FULL,

@@ -20,6 +20,8 @@ export class Host {
   readonly mountPoint: string;
   readonly settings: Record<string, string | number | boolean>;
   readonly env: Record<string, string> = {};
+  /** Arguments for every start. */
+  readonly words: string[] = [];
   private readonly command: string;
   private child: BrokerChild | undefined;
   private volume = 'volume';
@@ -75,7 +77,7 @@ export class Host {
     );
     writeFileSync(configPath, lines.join(''));
     writeFileSync(logPath, '');
-    const args = ['broker', ...words, '--stop-with-stdin'];
+    const args = ['broker', ...words, ...this.words, '--stop-with-stdin'];
     this.child = new BrokerChild({
       command: this.command,
       configPath,

@@ -14,7 +14,7 @@ import { BatchBuilder } from '../../../src/record/batch-builder.ts';
 import { builtCommand } from '../../support/built-command.ts';
 import { commandLine } from '../../support/command-line.ts';
 import { eventually } from '../../support/eventually.ts';
-import { freePorts } from '../../support/free-ports.ts';
+import { freePorts, freePortStep } from '../../support/free-ports.ts';
 import { flotilla } from '../../support/run-command.ts';
 import { readAll } from '../../support/sim-broker.ts';
 import { Host } from './host.ts';
@@ -24,6 +24,9 @@ const TOPIC = 'orders';
 const PARTITIONS = [0, 1, 2];
 /** Several checks of retention and compaction. A slower machine only makes the test more lenient. */
 const HARM_MS = 2000;
+/** 100 MB for each replica of the topic. */
+const LARGE = { topic: 'large', batches: 200, records: 50, bytes: 10_000 };
+const LOCAL_BROKERS = 4;
 
 const { values, positionals } = commandLine({
   usage: `npm run suite -- slips [--quick] [--command MAIN_JS] [NAME...]\n\n--quick runs only the first scope of each slip. Names: ${SLIPS.map(({ name }) => name).join(', ')}`,
@@ -39,15 +42,21 @@ class Trial implements Operator {
   readonly urls: string;
   private readonly hosts: readonly Host[];
   private readonly acknowledged: string[] = [];
+  private readonly brokerCount: number;
+  private isLarge = false;
   private isOver = false;
 
-  constructor(hosts: readonly Host[]) {
+  /** `urls` has one for each broker. */
+  constructor(hosts: readonly Host[], urls = hosts.map(({ url }) => url)) {
     this.hosts = hosts;
-    this.urls = hosts.map(({ url }) => url).join();
+    this.urls = urls.join();
+    this.brokerCount = urls.length;
   }
 
+  readonly attempt = (...words: string[]) => flotilla([...words, '--broker', this.urls]);
+
   readonly run = async (...words: string[]): Promise<string> => {
-    const { code, stdout, stderr } = await flotilla([...words, '--broker', this.urls]);
+    const { code, stdout, stderr } = await this.attempt(...words);
     assert.equal(code, 0, stderr);
     return stdout.toString();
   };
@@ -65,7 +74,8 @@ class Trial implements Operator {
   async stop(): Promise<void> {
     this.isOver = true;
     for (const host of this.hosts) {
-      await host.stop('SIGKILL');
+      // The children of a killed supervisor would still write while their files are deleted.
+      await host.stop(host.words.length > 0 ? 'SIGTERM' : 'SIGKILL');
       host.unmount();
     }
   }
@@ -79,11 +89,13 @@ class Trial implements Operator {
       two: [hosts.slice(1)],
       all: [hosts],
     };
+    if (slip.needsLargeLogs) await this.enlarge();
     for (const some of turns[scope]) {
       const before = await this.healthyBrokers();
       // After a crash, the newest records are only in the journal.
-      await Promise.all(some.map((host) => host.stop(scope === 'all' ? 'SIGKILL' : 'SIGTERM')));
-      await Promise.all(some.map(async (host) => await slip.make(host)));
+      const isCrash = scope === 'all' && !slip.isOnOneMachine;
+      await Promise.all(some.map((host) => host.stop(isCrash ? 'SIGKILL' : 'SIGTERM')));
+      await Promise.all(some.map(async (host) => await slip.make(host, this)));
       for (const host of some) slip.finish?.(host);
       const anyAdvice = new RegExp(slip.advice.map(({ says }) => says.source).join('|'));
       await Promise.all(some.map((host) => host.says(anyAdvice)));
@@ -113,21 +125,46 @@ class Trial implements Operator {
       );
     }
     assert.equal(expected.filter((value) => !read.has(value)).length, 0, 'records are missing');
-    return expected.length;
+    if (!this.isLarge) return expected.length;
+    const large = new Set((await readAll(broker, LARGE.topic, 0)).map((value) => parseInt(value)));
+    assert.equal(large.size, LARGE.batches * LARGE.records, 'large records are missing');
+    return expected.length + large.size;
   }
 
-  private healthyBrokers(): Promise<number[]> {
+  private async enlarge(): Promise<void> {
+    if (this.isLarge) return;
+    this.isLarge = true;
+    await this.run('topic', 'create', LARGE.topic, '--partitions', '1');
+    for (let batch = 0; batch < LARGE.batches; batch += 1) {
+      const builder = new BatchBuilder();
+      for (let at = 0; at < LARGE.records; at += 1) {
+        const value = Buffer.from(String(batch * LARGE.records + at).padEnd(LARGE.bytes));
+        builder.append({ key: null, value, timestampMs: Date.now() });
+      }
+      const records = builder.finish();
+      const request = {
+        topic: LARGE.topic,
+        partition: 0,
+        acks: -1,
+        timeoutMs: 5000,
+        records,
+      } as const;
+      await eventually(() => this.ask((broker) => broker.produce(request)));
+    }
+  }
+
+  readonly healthyBrokers = (): Promise<number[]> => {
     return eventually(async () => {
       for (const host of this.hosts) assert.match(host.log, /broker-ready/);
       return await this.ask(async (broker) => {
         const { isHealthy, reasons } = await broker.clusterHealth();
         assert.ok(isHealthy, reasons.join(' '));
         const { brokers } = await broker.describeCluster();
-        assert.equal(brokers.length, 3);
+        assert.equal(brokers.length, this.brokerCount);
         return brokers.map(({ nodeId }) => nodeId);
       });
     });
-  }
+  };
 
   private async progress(count: number): Promise<void> {
     const wanted = this.acknowledged.length + count;
@@ -170,15 +207,45 @@ async function runSlips(): Promise<void> {
   assert.ok(slips.length >= positionals.length, 'Unknown slip; see --help.');
   const root = mkdtempSync(join(tmpdir(), 'flotilla-slips-'));
   const command = values.command ?? (await builtCommand());
+  try {
+    const apart = slips.filter((slip) => !slip.isOnOneMachine);
+    if (apart.length > 0) await runOn(await threeHosts(root, command), apart);
+    const together = slips.filter((slip) => slip.isOnOneMachine);
+    if (together.length > 0) await runOn(await oneMachine(root, command), together);
+  } finally {
+    rmSync(root, { recursive: true });
+  }
+}
+
+async function threeHosts(root: string, command: string): Promise<Trial> {
   const [httpPort, peerPort] = (await freePorts(2)) as [number, number];
   const addresses = ['127.0.0.1', '127.0.0.2', '127.0.0.3'];
   const seeds = addresses.map((address) => `${address}:${peerPort}`).join();
-  const trial = new Trial(
+  return new Trial(
     addresses.map(
       (address) =>
         new Host({ directory: join(root, address), command, address, httpPort, peerPort, seeds }),
     ),
   );
+}
+
+async function oneMachine(root: string, command: string): Promise<Trial> {
+  const [httpPort, peerPort] = (await freePorts(2)) as [number, number];
+  const step = await freePortStep([httpPort, peerPort], LOCAL_BROKERS);
+  const address = '127.0.0.1';
+  const seeds = `${address}:${peerPort}`;
+  const directory = join(root, 'machine');
+  const host = new Host({ directory, command, address, httpPort, peerPort, seeds });
+  host.settings['broker.rack'] = 'machine';
+  host.words.push('--brokers', String(LOCAL_BROKERS), '--port-step', String(step));
+  const ports = Array.from({ length: LOCAL_BROKERS }, (_, at) => httpPort + at * step);
+  return new Trial(
+    [host],
+    ports.map((port) => `ws://${address}:${port}`),
+  );
+}
+
+async function runOn(trial: Trial, slips: readonly Slip[]): Promise<void> {
   try {
     await trial.start();
     for (const slip of slips) {
@@ -189,7 +256,6 @@ async function runSlips(): Promise<void> {
     }
   } finally {
     await trial.stop();
-    rmSync(root, { recursive: true });
   }
 }
 

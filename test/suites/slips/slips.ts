@@ -1,6 +1,8 @@
 /** An operator's mistakes, each with the advice that the broker must give and what following it means. */
-import { renameSync, rmSync, symlinkSync } from 'node:fs';
+import assert from 'node:assert/strict';
+import { mkdirSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import type { CommandResult } from '../../support/run-command.ts';
 import type { Host } from './host.ts';
 
 /** With `each`, the cluster is healthy again before the next host's turn. */
@@ -10,13 +12,17 @@ export interface Slip {
   readonly name: string;
   readonly scopes: readonly Scope[];
   /** Receives a stopped host, and starts it wrongly. */
-  readonly make: (host: Host) => unknown;
+  readonly make: (host: Host, operator: Operator) => unknown;
   /** Runs once all hosts of the scope have made the slip. */
   readonly finish?: (host: Host) => void;
   /** The first one whose text the broker prints is followed. */
   readonly advice: readonly Advice[];
   /** True if the host must end up with a new broker. */
   readonly replaces?: true;
+  /** True if the logs must be so large that copying them takes a while. */
+  readonly needsLargeLogs?: true;
+  /** True if the cluster is one host with `--brokers`, which is its own only seed. */
+  readonly isOnOneMachine?: true;
 }
 
 export interface Advice {
@@ -29,6 +35,9 @@ export interface Advice {
 export interface Operator {
   readonly urls: string;
   readonly run: (...words: string[]) => Promise<string>;
+  /** Like `run`, for a command that may fail. */
+  readonly attempt: (...words: string[]) => Promise<CommandResult>;
+  readonly healthyBrokers: () => Promise<number[]>;
 }
 
 const EVERYWHERE: readonly Scope[] = ['one', 'each', 'two', 'all'];
@@ -77,11 +86,9 @@ const HEALS: Advice = { says: /"warn".*replacement-finished/, follow: async () =
 const STARTS: Advice = { says: /broker-ready/, follow: async () => {} };
 const JOIN_AND_REPLACE: Advice = {
   says: /"npx flotilla broker join --join URL.*npx flotilla broker replace (\d+) NEW_ID/,
-  follow: async (host, [, old], { urls, run }) => {
+  follow: async (host, [, old], operator) => {
     await host.stop();
-    host.start({}, ['join', '--join', urls]);
-    const [, id] = await host.says(/Broker (\d+) is ready/);
-    await run('broker', 'replace', old!, id!);
+    await joinAndReplace(host, old!, operator);
   },
 };
 const USE_SUCCESSOR: Advice = {
@@ -89,6 +96,26 @@ const USE_SUCCESSOR: Advice = {
   follow: async (host) => {
     await host.stop();
     startOnVolume(host, 'other');
+  },
+};
+
+const DISCARD = /npx flotilla broker discard (\d+ )?--data (?:'([^']+)'|([^\s"\\]+))/;
+const DISCARD_REMOVED: Advice = {
+  says: new RegExp(`was removed from the cluster.*${DISCARD.source}`),
+  follow: async (host, match, { run }) => {
+    await run(...discardWords(match));
+    await restart(host);
+  },
+};
+const DISCARD_DAMAGED: Advice = {
+  says: new RegExp(`is damaged.*${DISCARD.source}`),
+  follow: async (host, match, { run, attempt }) => {
+    await host.stop();
+    const asked = await attempt(...discardWords(match));
+    assert.equal(asked.code, 1);
+    assert.match(asked.stdout.toString(), /orders\/0 +0 to \d+ [^]*log export/);
+    await run(...discardWords(match), '--yes');
+    host.start();
   },
 };
 
@@ -175,7 +202,102 @@ export const SLIPS: readonly Slip[] = [
     advice: [JOIN_AND_REPLACE],
     replaces: true,
   },
+  {
+    name: 'replaced-at-same-path',
+    scopes: ONE,
+    make: replaceByHand,
+    advice: [STARTS],
+    replaces: true,
+    needsLargeLogs: true,
+  },
+  {
+    name: 'damaged',
+    scopes: ONE,
+    make: (host) => startDamaged(host),
+    advice: [DISCARD_DAMAGED],
+    replaces: true,
+    needsLargeLogs: true,
+  },
+  {
+    name: 'damaged-and-new-path',
+    scopes: ONE,
+    make: (host) => startDamaged(host, elsewhere(host)),
+    advice: [DISCARD_DAMAGED],
+    replaces: true,
+    needsLargeLogs: true,
+  },
+  {
+    name: 'linked-to-new-disk',
+    scopes: ONE,
+    make: linkToNewDisk,
+    advice: [JOIN_AND_REPLACE],
+    replaces: true,
+    needsLargeLogs: true,
+  },
+  {
+    name: 'first-local-broker-removed',
+    scopes: ['all'],
+    make: removeFirstLocalBroker,
+    advice: [DISCARD_REMOVED],
+    replaces: true,
+    needsLargeLogs: true,
+    isOnOneMachine: true,
+  },
 ];
+
+function discardWords([, id, quoted, plain]: RegExpExecArray): string[] {
+  return ['broker', 'discard', ...(id ? [id.trim()] : []), '--data', (quoted ?? plain)!];
+}
+
+function brokerIdOf(host: Host): string {
+  return /^node\.id=(\d+)$/m.exec(readFileSync(join(dataOf(host), 'meta.properties'), 'utf8'))![1]!;
+}
+
+/** Also follows the advice of `broker replace`, although the path now holds the replacement. */
+async function joinAndReplace(host: Host, old: string, operator: Operator): Promise<void> {
+  // Without seeds, the replacement is left to the command.
+  host.start({ seeds: [] }, ['join', '--join', operator.urls]);
+  const [, id] = await host.says(/Broker (\d+) is ready/);
+  const output = await operator.run('broker', 'replace', old, id!);
+  const words = /"npx flotilla (broker discard \d+ --data) DIR"/.exec(output)![1]!.split(' ');
+  for (const step of [async () => {}, () => host.stop()]) {
+    await step();
+    const { code, stderr } = await operator.attempt(...words, dataOf(host), '--yes');
+    assert.equal(code, 1);
+    assert.match(stderr, new RegExp(`belongs to broker ${id}, not to broker ${old}`));
+  }
+  host.start();
+}
+
+async function replaceByHand(host: Host, operator: Operator): Promise<void> {
+  const old = brokerIdOf(host);
+  rmSync(dataOf(host), { recursive: true });
+  await joinAndReplace(host, old, operator);
+}
+
+function startDamaged(host: Host, settings = {}): void {
+  writeFileSync(join(dataOf(host), 'hard-state'), 'damaged');
+  host.start(settings);
+}
+
+function linkToNewDisk(host: Host): void {
+  const disk = join(host.directory, 'new disk');
+  mkdirSync(disk);
+  rmSync(dataOf(host), { recursive: true });
+  symlinkSync(disk, dataOf(host));
+  host.start();
+}
+
+async function removeFirstLocalBroker(
+  host: Host,
+  { run, healthyBrokers }: Operator,
+): Promise<void> {
+  // Only the other local brokers may keep the first one from founding a second cluster.
+  host.env['FLOTILLA_CLUSTER_ID'] = '';
+  host.start();
+  await healthyBrokers();
+  await run('broker', 'remove', brokerIdOf(host));
+}
 
 function startUnmounted(host: Host): void {
   host.unmount();
