@@ -24,14 +24,14 @@ import { confirm } from '../confirm.ts';
 import { installNatives } from '../native-modules.ts';
 import { printResult, printStep, readFromCluster, type ReadingOptions } from '../output-options.ts';
 import { oneLine, renderTable, type Column } from '../output/table.ts';
-import { judge, type ClusterView } from './discard-rules.ts';
+import { judge, otherHolders, type ClusterView } from './discard-rules.ts';
 
 export interface DiscardOptions extends ReadingOptions {
   readonly yes?: boolean;
 }
 
 interface Row extends HeldReplica {
-  /** The other brokers that the partition is assigned to. Undefined if the cluster does not say. */
+  /** The other brokers that have a replica. Undefined if the cluster does not say. */
   readonly others: readonly NodeId[] | undefined;
 }
 
@@ -123,7 +123,10 @@ async function requireConsent(
     throw new CliError(`${verdict.reason} ${NOTHING_DELETED}`, verdict.next);
   }
   const id = found ?? named;
-  const rows = contents.replicas.map((one) => ({ ...one, others: othersOf(one, id, topics) }));
+  const rows = contents.replicas.map((one) => ({
+    ...one,
+    others: otherHolders(replicasOf(one, topics), id, view),
+  }));
   await printStep(options, `${verdict.reason}\n${showContents(rows, directory)}`);
   if (options.yes !== true && !process.stdin.isTTY) {
     throw new CliError(NOTHING_DELETED, 'save what you need, then confirm with --yes.');
@@ -146,16 +149,13 @@ async function readCluster(
   return { view, topics: topics ?? [] };
 }
 
-function othersOf(
+function replicasOf(
   { topicId, partition }: HeldReplica,
-  self: NodeId | undefined,
   topics: readonly TopicDescription[],
-): NodeId[] | undefined {
-  if (topicId === undefined || self === undefined) return undefined;
+): readonly NodeId[] | undefined {
+  if (topicId === undefined) return undefined;
   const { partitions = [] } = topics.find((topic) => topic.topicId === topicId) ?? {};
-  return partitions
-    .find((one) => one.partition === partition)
-    ?.replicas.filter((id) => id !== self);
+  return partitions.find((one) => one.partition === partition)?.replicas;
 }
 
 function showContents(rows: readonly Row[], directory: string): string {
@@ -164,7 +164,7 @@ function showContents(rows: readonly Row[], directory: string): string {
   const warning =
     alone.length === 0
       ? ''
-      : `No other broker has a replica of ${alone.join(', ')}. Without this data, each stays offline until "npx flotilla cluster recover" restarts it, with only what the archive has.\n`;
+      : `No other broker has a replica of ${alone.join(', ')}. Without this data, only what the archive has remains, and an offline partition needs "npx flotilla cluster recover".\n`;
   return [
     `${directory} may hold the last copy of acknowledged records:\n\n`,
     renderTable(COLUMNS, rows),

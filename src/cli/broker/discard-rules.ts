@@ -82,6 +82,17 @@ export function judge(
   );
 }
 
+/** A fenced broker stays among a partition's replicas until it is replaced, but its copy is lost. */
+export function otherHolders(
+  replicas: readonly NodeId[] | undefined,
+  self: NodeId | undefined,
+  cluster: ClusterView,
+): NodeId[] | undefined {
+  if (self === undefined || cluster.kind === 'unknown') return undefined;
+  const gone = cluster.brokers.filter(({ departure }) => departure !== undefined);
+  return replicas?.filter((id) => id !== self && !gone.some(({ nodeId }) => nodeId === id));
+}
+
 function ownCluster(cluster: ClusterView, clusterId: Uuid): ClusterView {
   if (cluster.kind === 'unknown' || cluster.clusterId === clusterId) return cluster;
   const reason = `The brokers that responded belong to cluster ${cluster.clusterId}, not to ${clusterId}.`;

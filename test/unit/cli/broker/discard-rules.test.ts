@@ -3,7 +3,7 @@
 // Method: a table of what the directory and the cluster say.
 import { expect, it } from 'vitest';
 import type { BrokerEntry } from '../../../../src/api/views/brokers.ts';
-import { judge, type ClusterView } from '../../../../src/cli/broker/discard-rules.ts';
+import { judge, otherHolders, type ClusterView } from '../../../../src/cli/broker/discard-rules.ts';
 import type { DirectoryContents } from '../../../../src/host/files/inspect-directory.ts';
 import { nodeId, uuid } from '../../../../src/model/ids.ts';
 
@@ -58,4 +58,10 @@ it.each<[string, string, Partial<DirectoryContents>, ClusterView]>([
 it('accepts only a damaged broker without its id', () => {
   expect(judge(undefined, INTACT, cluster(LEFT)).kind).toBe('refuse');
   expect(judge(undefined, { ...INTACT, ...DAMAGED }, cluster({})).kind).toBe('ask');
+});
+
+it('does not count the replica of a fenced broker as another copy', () => {
+  const replicas = [1, 2, 3].map(nodeId);
+  expect(otherHolders(replicas, nodeId(1), cluster({}))).toEqual([2, 3]);
+  expect(otherHolders(replicas, nodeId(1), cluster({ departure: 'fenced' }))).toEqual([2]);
 });
