@@ -6,7 +6,8 @@ import type { BrokerAddresses } from '../model/advertised-listeners.ts';
 export interface RecoveryRequest {
   /**
    * The brokers that the operator has confirmed as lost. Without them, the broker changes nothing.
-   * With them, it takes the next step of the recovery.
+   * With them, it stores the decision, and a repeated request reports the progress. Up to 0.11.0,
+   * only such requests advance the recovery.
    */
   readonly lost?: readonly NodeId[] | undefined;
 }
@@ -22,6 +23,8 @@ export interface LostPartition extends TopicPartition {
   readonly broker?: NodeId;
   /** Where that replica ends. Absent until the broker has applied its metadata and opened it. */
   readonly endOffset?: number;
+  /** Set if that replica is a learner, which may have copied only a part of the log. */
+  readonly isPartial?: true;
   /** Set if a group had committed a later offset. New records continue there. */
   readonly nextOffset?: number;
   /** Where the archive ends, if that is beyond the replica. The recovery takes those records. */
@@ -39,16 +42,18 @@ export interface RecoveryPlan {
   /** The first of the partitions that have lost their majority, starting with the metadata. */
   readonly partitions: readonly LostPartition[];
   readonly partitionCount: number;
-  /** The partitions that this request has given a new leader. */
+  /** The partitions that have got a new leader since the last request. */
   readonly recovered: readonly LostPartition[];
   /** True if a recovery has begun, and has steps left or is waiting for a commit. */
   readonly isUnfinished: boolean;
-  /** The lost brokers that any survivor has fenced. Absent if there are none, or before 0.11.0. */
+  /** Set if this request has stored the decision. The brokers finish the recovery by themselves. */
+  readonly isStored?: true;
+  /** The lost brokers that are fenced already. Absent if there are none, or before 0.11.0. */
   readonly fenced?: readonly NodeId[];
   // Only a plan has the following fields, and older brokers send none of them.
   /** The client addresses of the lost brokers that are not fenced yet. */
   readonly contacts?: readonly (BrokerAddresses & { readonly nodeId: NodeId })[];
-  /** How long ago the responding broker last heard from a lost one, or last ran. */
+  /** How long ago the responding broker last heard from one of those, or last ran. */
   readonly ageMs?: number;
   /** Set if the cluster uses transactions, whose last ones may then be partial. */
   readonly hasTransactions?: true;

@@ -99,6 +99,7 @@ export interface BrokerModules extends ClusterContext {
   readonly balance: LeaderBalancer;
   readonly connectivity: OperationContext['connectivity'];
   readonly pendingGrowths: OperationContext['pendingGrowths'];
+  readonly recovery: OperationContext['recovery'];
   readonly authorizer: AclAuthorizer;
   readonly history: BrokerHistory;
   readonly traffic: RecentTraffic;
@@ -435,6 +436,8 @@ export class Broker implements LocalBroker {
       metadataFaultOf: (nodeId) => this.metadataFaultOf(nodeId),
       stateOf: (nodeId) => this.stateOf(nodeId),
       notReady: this.modules.readiness,
+      isRecovering: this.modules.recovery.isUnfinished,
+      votersMax: this.modules.config.metadataVoters,
       replicasOf: async (tp) => (await this.describePartition(tp)).replicas,
     });
   }
@@ -478,7 +481,6 @@ export class Broker implements LocalBroker {
       uncompacted,
       archive,
       pendingGrowths,
-      fenced: load.fenced,
       setAside,
       overdue,
       clockAheadMs: ahead,

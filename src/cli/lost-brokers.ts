@@ -1,6 +1,7 @@
 /**
  * A survivor knows only which brokers it cannot reach. Before `cluster recover` gives them up, it
- * tries their client addresses itself, because they may be running as a healthy majority.
+ * tries their client addresses itself, because they may be running as a healthy majority. Where a
+ * wrong guess would cost the last whole copy, the operator has to name them.
  */
 import type { ClusterDescription } from '../api/broker-api.ts';
 import type { RecoveryPlan } from '../api/recovery-plan.ts';
@@ -8,6 +9,7 @@ import { brokerUrl } from '../client/connection/broker-url.ts';
 import type { NodeId } from '../model/ids.ts';
 import { CliError } from './cli-error.ts';
 import { listenersOf } from '../model/advertised-listeners.ts';
+import { showTopicPartition } from '../model/topic-partition.ts';
 
 type Identity = Pick<ClusterDescription, 'clusterId' | 'nodeId'>;
 
@@ -46,5 +48,39 @@ export async function requireLost(
   throw new CliError(
     `Broker ${first.id} is not lost: it responds at ${first.url}, although broker ${cluster.nodeId} cannot reach it. It may have newer records, so nothing was changed.`,
     `repair the network between the brokers; see the other side with: npx flotilla cluster health --broker ${first.url}`,
+  );
+}
+
+/** The unreachable brokers that a recovery would fence now. */
+export function unfencedOf({ lost, fenced = [], contacts }: RecoveryPlan): NodeId[] {
+  const ids = contacts?.map(({ nodeId }) => nodeId) ?? lost;
+  return ids.filter((id) => !fenced.includes(id));
+}
+
+/** Says why the recovery must not go ahead with these brokers in `--lost`, or without that option. */
+export function objectionTo(
+  plan: RecoveryPlan,
+  named: readonly NodeId[] | undefined,
+): CliError | undefined {
+  const { fenced = [], partitions } = plan;
+  const unnamed = unfencedOf(plan).filter((id) => !named?.includes(id));
+  if (unnamed.length === 0) return undefined;
+  const who = `Broker ${unnamed.join(', ')} cannot be reached`;
+  const next =
+    'start it, with the directory that it used last. Only if its data is lost for good, add it to --lost.';
+  if (named !== undefined) return new CliError(`${who} either, so nothing was changed.`, next);
+  if (fenced.length > 0) {
+    return new CliError(
+      `${who}, and may have the only whole copy until broker ${fenced.join(', ')} of the last recovery is replaced, so nothing was changed.`,
+      next,
+    );
+  }
+  const partial = partitions.find(({ isPartial }) => isPartial);
+  return (
+    partial &&
+    new CliError(
+      `${who}, and broker ${partial.broker} may have copied only a part of ${showTopicPartition(partial)}, so nothing was changed.`,
+      next,
+    )
   );
 }

@@ -8,9 +8,30 @@ import type { Entry } from './entries.ts';
 import type { MetadataImage } from './metadata-image.ts';
 
 const KIND = 'fenced-broker';
+const FENCED = 1;
+/** Every partition has a leader again. Releases up to 0.11.0 read no value, and never write this. */
+const RECOVERED = 2;
 
 export function fenceEntry(id: NodeId): Entry {
-  return { kind: KIND, key: String(id), value: Uint8Array.of(1) };
+  return { kind: KIND, key: String(id), value: Uint8Array.of(FENCED) };
+}
+
+export function recoveredEntry(id: NodeId): Entry {
+  return { ...fenceEntry(id), value: Uint8Array.of(RECOVERED) };
+}
+
+/** The lost brokers of an unfinished recovery. Brokers store a fence before the metadata has it. */
+export function unrecoveredBrokers(
+  image: Pick<MetadataImage, 'entries' | 'brokers'>,
+  isFencedHere: (id: NodeId) => boolean = () => false,
+): NodeId[] {
+  const entries = image.entries(KIND);
+  return image.brokers
+    .map((broker) => broker.nodeId)
+    .filter((id) => {
+      const value = entries.get(String(id));
+      return value === undefined ? isFencedHere(id) : value[0] === FENCED;
+    });
 }
 
 export function isFenced(image: Pick<MetadataImage, 'entries'>, id: NodeId): boolean {

@@ -48,7 +48,7 @@ export class MetadataController {
   private decide(request: MetadataRequest, context: MetadataContext): MetadataDecision {
     switch (request.kind) {
       case 'register-broker':
-        return registerBroker(this.image, request);
+        return registerBroker(this.image, request, context);
       case 'create-topic':
         return createTopic(this.image, request, context);
       case 'delete-topic':

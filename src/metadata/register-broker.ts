@@ -1,6 +1,7 @@
 import { BrokerError } from '../model/errors.ts';
 import { HOST_LENGTH_MAX } from '../model/advertised-listeners.ts';
-import type { MetadataDecision } from './controller-handler-types.ts';
+import type { MetadataContext, MetadataDecision } from './controller-handler-types.ts';
+import { unrecoveredBrokers } from './fenced-brokers.ts';
 import type { MetadataImage } from './metadata-image.ts';
 import type { BrokerRegistration } from './entities.ts';
 import { DONE, type MetadataRequestOf } from './controller-requests.ts';
@@ -19,6 +20,7 @@ const SETUP_LENGTH_MAX = 16_000;
 export function registerBroker(
   image: MetadataImage,
   { broker }: MetadataRequestOf<'register-broker'>,
+  { isRecovering = false }: MetadataContext,
 ): MetadataDecision {
   checkAddress(broker);
   if (setupOf(broker).length > SETUP_LENGTH_MAX) {
@@ -38,6 +40,13 @@ export function registerBroker(
     throw new BrokerError(
       'DUPLICATE_BROKER_REGISTRATION',
       `Broker ${broker.nodeId} is registered with the data directory ${before.directoryId}, but now has ${broker.directoryId}: a wiped disk must not vote again, so restore the old directory, or ${discardAdvice(broker.nodeId)} and let this machine join under a new node id. Only if no broker ${broker.nodeId} is still running, run: npx flotilla broker replace ${broker.nodeId} NEW_ID`,
+    );
+  }
+  // A new broker that has copied a part of a log would look like a survivor.
+  if (before === undefined && (isRecovering || unrecoveredBrokers(image).length > 0)) {
+    throw new BrokerError(
+      'COORDINATOR_LOAD_IN_PROGRESS',
+      'A recovery is under way, and new brokers can join when it has finished; see: npx flotilla cluster health',
     );
   }
   const { level = 0 } = broker;

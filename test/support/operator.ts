@@ -10,7 +10,7 @@ import {
 } from '../../src/broker/admin-operation-registry.ts';
 import { describeRepair } from '../../src/cli/archive-repair-text.ts';
 import { CliError } from '../../src/cli/cli-error.ts';
-import { requireLost } from '../../src/cli/lost-brokers.ts';
+import { objectionTo, requireLost } from '../../src/cli/lost-brokers.ts';
 import { ArchiveReader } from '../../src/cli/restore/archive-reader.ts';
 import { restore } from '../../src/cli/restore/restore.ts';
 import { LogExport } from '../../src/host/files/log-export.ts';
@@ -140,6 +140,8 @@ export class Operator {
       if (error instanceof CliError) return error.message;
       throw error;
     }
+    const objection = plan.partitionCount > 0 ? objectionTo(plan, undefined) : undefined;
+    if (objection !== undefined) return objection.message;
     if (steps === Infinity) await recover(cluster.broker(id), simulation);
     for (let left = steps === Infinity ? 0 : steps; left > 0; left -= 1) {
       await client.use((broker) => broker.ask(recoverCluster, { lost: plan.lost }));

@@ -13,6 +13,7 @@ import { refuseCopies } from '../../src/cluster/metadata/initial-brokers.ts';
 import { BrokerNode } from '../../src/broker/broker-node.ts';
 import { resolveBrokerConfig } from '../../src/config/broker-config.ts';
 import type { BrokerConfig } from '../../src/config/resolved-config.ts';
+import type { CreateArchive } from '../../src/features/archive/archiver-interface.ts';
 import type { Uuid } from '../../src/model/ids.ts';
 import { sleep } from '../../src/platform/timers.ts';
 import type { Clock } from '../../src/platform/clock.ts';
@@ -52,6 +53,7 @@ export class SeededPods {
   readonly simulation: Simulation;
   readonly pods: Pod[] = [];
   resolve: (from: Pod, host: string) => Lookup = (_from, host) => ({ host });
+  createArchive: CreateArchive | undefined;
   private readonly formatIds = new Map<string, Uuid>();
   private fail!: (error: unknown) => void;
   private readonly failed = new Promise<never>((_, reject) => (this.fail = reject));
@@ -152,7 +154,7 @@ export class SeededPods {
 
   private async runBroker(pod: Pod): Promise<void> {
     const config = this.configOf(pod);
-    const modules = { ...this.modulesOf(pod), meter: noMeter };
+    const modules = { ...this.modulesOf(pod), meter: noMeter, createArchive: this.createArchive };
     const { disk } = modules;
     await disk.makeDirectory(DATA);
     if (!(await disk.list(DATA)).some(({ name }) => name === 'meta.properties')) {

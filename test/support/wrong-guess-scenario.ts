@@ -99,9 +99,8 @@ class Run {
         world.cluster.kill(id, 'power');
         await operator.start(id);
       }
-      await world.sleep(3000);
-      const { commands = [] } = await world.cluster.broker(id).clusterHealth();
-      if (!commands.includes('npx flotilla cluster recover')) return;
+      const { recovery } = world.cluster.node(id).broker.context;
+      return world.until('the recovery has finished', () => !recovery.isUnfinished);
     }
     for (let runs = random.integer(1, 2); runs > 0; runs -= 1)
       assert.equal(await operator.recover(id), undefined);

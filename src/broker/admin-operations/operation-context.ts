@@ -3,6 +3,7 @@
  * queries to other brokers.
  */
 import type { BrokerApi, ShareApi } from '../../api/broker-api.ts';
+import type { RecoveryPlan } from '../../api/recovery-plan.ts';
 import type { BrokerConfig } from '../../config/resolved-config.ts';
 import type { ClusterTime } from '../../cluster/cluster-time.ts';
 import type { ClusterContext } from '../../cluster/context.ts';
@@ -54,6 +55,7 @@ export interface OperationContext extends StreamWriteContext {
   readonly leaderTerms: Pick<LeaderChangeTracker, 'of'>;
   readonly traffic: Pick<RecentTraffic, 'latest'>;
   readonly program: ProgramView | undefined;
+  readonly recovery: Recovery;
   readonly scheduling: SchedulerHost;
   readonly transactions: Pick<TransactionRouter, 'runtime'>;
   readonly settings: Pick<TopicSettings, 'archive'>;
@@ -139,6 +141,15 @@ export interface ProgramView {
    * `diskSpace`, it returns immediately even if the disk hangs.
    */
   readonly recentDiskSpace?: () => { size: number; available: number } | undefined;
+}
+
+/** This broker's part in `flotilla cluster recover`. */
+export interface Recovery {
+  readonly isUnfinished: boolean;
+  /** Stores the decision to give up these brokers. Once that is stored, it reports the progress. */
+  confirm(lost: readonly NodeId[]): Promise<RecoveryPlan>;
+  /** Call this when another broker is taking the steps. */
+  standBy(): void;
 }
 
 interface PartitionPlacement {

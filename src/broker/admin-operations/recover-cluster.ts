@@ -2,7 +2,7 @@
 import type { RecoveryPlan, RecoveryRequest } from '../../api/recovery-plan.ts';
 import { MalformedBytes } from '../../base/byte-reader.ts';
 import { NODE_ID_MAX, nodeId } from '../../model/ids.ts';
-import { ClusterRecovery } from '../recovery/cluster-recovery.ts';
+import { planRecovery } from '../recovery/plan-recovery.ts';
 import { recoveryQuery } from '../recovery/recovery-query.ts';
 import { operation } from './define-admin-operation.ts';
 import { requestIn, responseIn } from './codecs.ts';
@@ -28,14 +28,12 @@ export const recoverCluster = operation({
     },
     (plan) => JSON.stringify(plan),
   ),
-  changesIn: ({ lost }, { recovered }) => {
-    if (recovered.length === 0) return [];
+  changesIn: ({ lost }, { recovered, isStored }) => {
+    if (recovered.length === 0 && !isStored) return [];
     const details = { lost: lost?.join(',') ?? '', partitions: recovered.length };
     return [['cluster-changed', { operation: 'recover-cluster', ...details }]];
   },
   question: recoveryQuery,
-  execute: (broker, { lost }) => {
-    const recovery = new ClusterRecovery(broker);
-    return lost === undefined ? recovery.plan() : recovery.advance(lost);
-  },
+  execute: (broker, { lost }) =>
+    lost === undefined ? planRecovery(broker) : broker.recovery.confirm(lost),
 });

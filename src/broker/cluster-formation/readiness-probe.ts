@@ -18,6 +18,7 @@ import {
 } from '../../model/topic-partition.ts';
 import { withTimeout } from '../../platform/timers.ts';
 import { METADATA_PARTITION } from '../../cluster/metadata/metadata-partition.ts';
+import { pendingVoterChanges } from '../../cluster/metadata/pending-voter-changes.ts';
 import type { MemberParts } from './required-broker-components.ts';
 import { predecessorsOf } from './replace-wiped-broker.ts';
 
@@ -92,11 +93,8 @@ export class ReadinessProbe {
       return ['This broker has not caught up with the cluster metadata yet.'];
     }
     const predecessors = predecessorsOf(parts);
-    const { voters = [], oldVoters = [] } =
-      parts.host.replica(partitionKey(METADATA_PARTITION))?.raft.configuration ?? {};
-    const reasons = [...voters, ...oldVoters]
-      .filter(({ nodeId }) => predecessors.includes(nodeId) || this.isRemoved(nodeId))
-      .map(({ nodeId }) => `Broker ${nodeId} has not been replaced as a metadata voter yet.`);
+    const { host, metadata, config } = parts;
+    const reasons = pendingVoterChanges(host, metadata.image, config.metadataVoters, predecessors);
     const pending = this.withoutLeaderless(this.partitions(predecessors));
     for (let at = 0; at < pending.length; at += CONCURRENT_REQUESTS_MAX) {
       const batch = pending.slice(at, at + CONCURRENT_REQUESTS_MAX);
@@ -107,10 +105,6 @@ export class ReadinessProbe {
     this.hasCaughtUp = true;
     this.targets.clear();
     return [];
-  }
-
-  private isRemoved(id: NodeId): boolean {
-    return this.parts.metadata.image.brokerState(id) === 'removed';
   }
 
   /**

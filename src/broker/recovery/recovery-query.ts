@@ -42,7 +42,9 @@ export interface RecoveryAnswer {
   /** Where each of those logs ended at its election. Older brokers do not send this. */
   readonly ends?: readonly (number | null)[];
   readonly described: readonly LocalReplica[];
-  /** Those of `lost` that this broker has fenced. Older brokers do not send this. */
+  /** For each of `describes`, the term of the last leader that was announced. Older brokers do not send this. */
+  readonly terms?: readonly number[];
+  /** Those of `lost` that this broker has fenced. Only 0.11.0 reads this. */
   readonly fenced?: readonly NodeId[];
 }
 
@@ -59,7 +61,7 @@ export const recoveryQuery: AdminQuery<RecoveryQuery, RecoveryAnswer> = {
     const { host, clock } = broker;
     const connected = lost.find((id) => host.peers.isConnected(id));
     if (connected !== undefined) return { connected, forced: [], described: [] };
-    if (fences) await host.fence(lost);
+    if (fences) await host.fence(lost).finally(() => broker.recovery.standBy());
     const ends = await Promise.all(
       forces.map((one) => withTimeout(clock, IMPORT_WAIT_MS, force(broker, one), () => null)),
     );
@@ -67,6 +69,7 @@ export const recoveryQuery: AdminQuery<RecoveryQuery, RecoveryAnswer> = {
       forced: ends.map((end) => end !== null),
       ends,
       described: describes.map((id) => describe(host, id)),
+      terms: describes.map((id) => host.leadership.get(partitionKey(id))?.term ?? 0),
       fenced: lost.filter((id) => host.peers.isRemoved(id)),
     };
   },

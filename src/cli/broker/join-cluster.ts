@@ -27,6 +27,7 @@ import {
   type MetaProperties,
 } from '../../storage/meta-properties.ts';
 import { CliError } from '../cli-error.ts';
+import type { BrokerOption } from '../connect/broker-urls.ts';
 import { isBrokerError } from '../connect/cluster-client.ts';
 import { ConnectionFactory } from '../connect/connection-factory.ts';
 import { tlsOptions } from '../connect/tls.ts';
@@ -98,9 +99,23 @@ export async function joinCluster(config: BrokerConfig, options: JoinOptions): P
   const id = await formatAndRegister({ ...config, brokerRack }, cluster, {
     nodeId: options.nodeId,
     read,
-    register: (broker) => changeCluster(target, (client) => client.ask(registerBroker, { broker })),
+    register: (broker) => registerAfterRecovery(broker, target),
   });
   printNotice(`Broker ${id} joins cluster ${cluster.clusterId}.`);
+}
+
+async function registerAfterRecovery(
+  broker: BrokerRegistration,
+  target: BrokerOption,
+): Promise<void> {
+  for (let isFirst = true; ; isFirst = false) {
+    try {
+      return await changeCluster(target, (client) => client.ask(registerBroker, { broker }));
+    } catch (error) {
+      if (!isBrokerError(error) || error.errorName !== 'COORDINATOR_LOAD_IN_PROGRESS') throw error;
+      if (isFirst) printNotice(`Waiting: ${error.message}`);
+    }
+  }
 }
 
 /**

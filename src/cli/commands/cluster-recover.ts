@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { LostPartition, RecoveryPlan } from '../../api/recovery-plan.ts';
 import { countOf, showDuration } from '../../base/format-units.ts';
 import { recoverCluster } from '../../broker/admin-operation-registry.ts';
+import { discardAdvice } from '../../model/discard-advice.ts';
 import { NODE_ID_MAX, nodeId, type NodeId } from '../../model/ids.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
 import { CliError } from '../cli-error.ts';
@@ -16,7 +17,9 @@ import { printNotice, writeOutput } from '../output/stdout.ts';
 import { withCommandName } from '../output/command-name.ts';
 import { renderJson, renderTable, type Column, oneLine } from '../output/table.ts';
 import { ConnectionFactory, isLoginRejected } from '../connect/connection-factory.ts';
-import { requireLost, type Identify } from '../lost-brokers.ts';
+import { objectionTo, requireLost, unfencedOf, type Identify } from '../lost-brokers.ts';
+import { endBySignal } from '../../nodejs/exit-by-signal.ts';
+import { messageOf } from '../../base/error-message.ts';
 
 interface RecoverOptions extends ReadingOptions {
   readonly yes?: boolean;
@@ -25,11 +28,11 @@ interface RecoverOptions extends ReadingOptions {
 }
 
 const POLL_MS = 200;
-const JOIN_POLL_MS = 1000;
-const JOIN_MS_MAX = 30_000;
 const CONTACT_MS_MAX = 10_000;
 /** How long the recovery may go on without giving any partition a leader or archived records. */
 const STALL_MS_MAX = 120_000;
+
+const CONTINUES = 'The brokers finish a recovery that they have stored.';
 
 const COLUMNS: readonly Column<LostPartition>[] = [
   { head: 'PARTITION', cell: showTopicPartition },
@@ -46,7 +49,7 @@ export function registerRecover(cluster: Command): void {
       )
       .option(
         '--lost <ids>',
-        'the lost brokers, such as 1,2; fails if others are down too',
+        'the lost brokers, such as 1,2; fails if others are down too. Required to give up a survivor of the last recovery, or to continue from a partial copy',
         (text) => text.split(',').map((id) => nodeId(parseInteger(0, NODE_ID_MAX)(id))),
       )
       .option('--dry-run', 'show what may be lost, and change nothing')
@@ -61,27 +64,30 @@ async function recover(options: RecoverOptions): Promise<void> {
   const check = () =>
     requireLost(plan, cluster, resolveBrokerUrls(options).urls, (url) => identify(url, options));
   if (isNeeded) await check();
-  if (isNeeded && options.lost) requireNamed(plan, options.lost);
+  const objection = isNeeded ? objectionTo(plan, options.lost) : undefined;
+  if (objection && options.lost) throw objection;
   if (!isJson) await writeOutput(withCommandName(isNeeded ? showPlan(plan) : showNothing(plan)));
   if (!isNeeded || options.dryRun === true) {
     if (isJson) await writeOutput(renderJson(plan));
+    if (objection) printNotice(`${objection.message} Next: ${objection.next}`);
     return;
   }
-  if (options.yes !== true && !process.stdin.isTTY) {
-    throw new CliError('Nothing was changed.', 'confirm the recovery with --yes.');
-  }
+  if (objection) throw objection;
   const lost = options.lost ?? plan.lost;
-  await confirm(
-    `Give up ${lost.length === 0 ? 'the damaged replicas' : brokersOf(lost)}, with every record that no survivor has?`,
-    {
+  if (!isUnderWay(plan) && options.yes !== true) {
+    const refused = 'Nothing was changed.';
+    if (!process.stdin.isTTY) throw new CliError(refused, 'confirm the recovery with --yes.');
+    const what =
+      unfencedOf(plan).length === 0 ? 'the damaged replicas' : brokersOf(unfencedOf(plan));
+    await confirm(`Give up ${what}, with every record that no survivor has?`, {
       ...options,
-      refused: 'Nothing was changed.',
-    },
-  );
-  // The question may have been open for a long time.
-  if (options.yes !== true) await check();
-  // Replacements join during the recovery at the other URLs, and have no metadata at first.
-  const result = await runToEnd(lost, { ...options, broker: [survivorUrl] });
+      refused,
+    });
+    // The question may have been open for a long time.
+    await check();
+  }
+  // Only the broker that stores the decision reports each recovered partition.
+  const result = await watch(lost, { ...options, broker: [survivorUrl] });
   await writeOutput(isJson ? renderJson(result) : withCommandName(showResult(result)));
   if (result.partitionCount === 0) return;
   throw new CliError(
@@ -90,40 +96,19 @@ async function recover(options: RecoverOptions): Promise<void> {
   );
 }
 
-/** After an interruption, a replacement that has registered but not yet connected looks lost. */
-async function readPlan(options: RecoverOptions) {
-  let deadlineMs: number | undefined;
-  for (;;) {
-    const result = await readFromCluster(options, async (broker) => {
-      const [plan, cluster] = await Promise.all([
-        broker.ask(recoverCluster, {}),
-        broker.describeCluster(),
-      ]);
-      return { survivorUrl: broker.url, plan, cluster };
-    });
-    const { isUnfinished, contacts = [], fenced = [] } = result.plan;
-    const lost = [...fenced, ...(options.lost ?? [])];
-    const absent = contacts.map((one) => one.nodeId).filter((id) => !lost.includes(id));
-    if (!isUnfinished || absent.length === 0) return result;
-    if (deadlineMs === undefined) {
-      deadlineMs = performance.now() + JOIN_MS_MAX;
-      printNotice(
-        `Waiting up to ${showDuration(JOIN_MS_MAX)} for ${brokersOf(absent)}, which may still be joining.`,
-      );
-    }
-    if (performance.now() >= deadlineMs) return result;
-    await sleep(JOIN_POLL_MS);
-  }
+function readPlan(options: RecoverOptions) {
+  return readFromCluster(options, async (broker) => {
+    const [plan, cluster] = await Promise.all([
+      broker.ask(recoverCluster, {}),
+      broker.describeCluster(),
+    ]);
+    return { survivorUrl: broker.url, plan, cluster };
+  });
 }
 
-/** The broker would keep waiting for the others if `named` has a broker of an earlier recovery. */
-function requireNamed({ contacts = [] }: RecoveryPlan, named: readonly NodeId[]): void {
-  const others = contacts.map((one) => one.nodeId).filter((id) => !named.includes(id));
-  if (others.length === 0) return;
-  throw new CliError(
-    `Broker ${others.join(', ')} cannot be reached either, so nothing was changed.`,
-    'start it, or add it to --lost.',
-  );
+/** True if the decision is stored already, so that the command only watches. */
+function isUnderWay(plan: RecoveryPlan): boolean {
+  return plan.isUnfinished && unfencedOf(plan).length === 0;
 }
 
 async function identify(url: string, options: RecoverOptions): ReturnType<Identify> {
@@ -142,41 +127,56 @@ async function identify(url: string, options: RecoverOptions): ReturnType<Identi
   return found;
 }
 
-function runToEnd(lost: readonly NodeId[], options: RecoverOptions): Promise<RecoveryPlan> {
+/** The first request stores the decision, and repeating it reports the progress. */
+function watch(lost: readonly NodeId[], options: RecoverOptions): Promise<RecoveryPlan> {
+  process.once('SIGINT', () => {
+    printNotice(`Stopped watching. ${CONTINUES} See: npx flotilla cluster health`);
+    endBySignal();
+  });
+  const shown = new Set<string>();
+  const mayRepeat = (error: unknown): boolean => {
+    if (!mayReadAgain(error)) return false;
+    const reason = oneLine(messageOf(error));
+    if (!shown.has(reason)) printNotice(`Waiting: ${reason}`);
+    shown.add(reason);
+    return true;
+  };
   return withCluster(options, async (client) => {
     const recovered = new Map<string, LostPartition>();
     let endsBefore = '';
     for (let progressMs = performance.now(); performance.now() - progressMs < STALL_MS_MAX;) {
-      // Each step is safe to repeat.
       const plan = await retrying(
         () => client.use((broker) => broker.ask(recoverCluster, { lost })),
-        {
-          giveUpAfterMs: STALL_MS_MAX,
-          mayRepeat: mayReadAgain,
-        },
+        { giveUpAfterMs: STALL_MS_MAX, mayRepeat },
       );
-      if (!plan.isUnfinished) return { ...plan, recovered: [...recovered.values()] };
+      if (plan.isStored)
+        printNotice('The recovery is stored, and the brokers finish it by themselves.');
       const before = recovered.size;
       for (const row of plan.recovered) recovered.set(showTopicPartition(row), row);
+      if (!plan.isUnfinished) return { ...plan, recovered: [...recovered.values()] };
       const ends = plan.partitions.map(({ endOffset }) => endOffset).join();
       if (recovered.size > before || ends !== endsBefore) progressMs = performance.now();
       endsBefore = ends;
       await sleep(POLL_MS);
     }
     throw new CliError(
-      'The recovery has not finished: some partitions still have no leader.',
-      'find out why with "npx flotilla cluster health", then run the same command again.',
+      `Some partitions still have no leader. ${CONTINUES}`,
+      'find out why with: npx flotilla cluster health',
     );
   });
 }
 
-function lossOf({ broker, endOffset, nextOffset, archiveEnd, obstacle }: LostPartition): string {
+function lossOf(row: LostPartition): string {
+  const { broker, endOffset, nextOffset, archiveEnd, obstacle, isPartial } = row;
   if (obstacle !== undefined) return `not recovered: ${obstacle}`;
   if (archiveEnd !== undefined) return `offsets from ${archiveEnd}, where the archive ends`;
-  if (broker === undefined || (endOffset === 0 && nextOffset === undefined)) return 'all records';
-  if (endOffset === undefined) return 'its newest records';
+  if (broker === undefined || (endOffset === 0 && nextOffset === undefined))
+    return 'all records; it restarts empty';
+  const partial = isPartial ? '; only a partial copy is left' : '';
+  if (endOffset === undefined)
+    return `${isPartial ? 'any records' : 'its newest records'}${partial}`;
   const read = nextOffset === undefined ? '' : `; a group had read up to ${nextOffset - 1}`;
-  return `offsets from ${endOffset}${read}`;
+  return `offsets from ${endOffset}${partial}${read}`;
 }
 
 function showNothing({ lost }: RecoveryPlan): string {
@@ -186,13 +186,15 @@ function showNothing({ lost }: RecoveryPlan): string {
 }
 
 function showPlan(plan: RecoveryPlan): string {
-  const { survivors, lost, partitions, partitionCount, ageMs, archiveProblem } = plan;
+  const { survivors, fenced = [], partitions, partitionCount, ageMs, archiveProblem } = plan;
   const { forgottenTopics = [], forgottenConfigs = [] } = plan;
   const more = partitionCount - partitions.length;
+  const lost = plan.lost.filter((id) => !fenced.includes(id));
+  const earlier = fenced.length === 0 ? '' : ` Given up earlier: ${brokersOf(fenced)}.`;
   const lines = [
-    `Surviving: ${brokersOf(survivors)}. Unreachable: ${lost.length === 0 ? 'none' : brokersOf(lost)}.\n`,
+    `Surviving: ${brokersOf(survivors)}. Unreachable: ${lost.length === 0 ? 'none' : brokersOf(lost)}.${earlier}\n`,
     ageMs === undefined ? '' : `The last contact with them was about ${showDuration(ageMs)} ago.\n`,
-    partitionCount === 0 ? 'An earlier recovery has not finished.\n' : '',
+    plan.isUnfinished ? 'A recovery is under way.\n' : '',
     partitionCount === 0 ? '' : `\n${renderTable(COLUMNS, partitions)}`,
     more === 0 ? '' : `And ${more} more.\n`,
     forgottenTopics.length === 0
@@ -248,7 +250,7 @@ function showResult({ lost, recovered, partitions }: RecoveryPlan): string {
     `\nRecovered ${countOf(recovered.length, 'partition')}.`,
     lost.length === 0
       ? '\n'
-      : ` They have too few replicas until you replace ${brokersOf(lost)}.\nIf a disk still exists, first save its records with "npx flotilla log export".\nThen start each with an empty directory, unless its replacement is already running. Without seeds, join it and run: npx flotilla broker replace ${lost[0]} NEW-ID\n`,
+      : ` They have too few replicas until you replace ${brokersOf(lost)}.\nIf a disk still exists, ${discardAdvice(lost[0])}, which first shows what it holds.\nThen start a broker in the place of each. Without seeds, join it and run: npx flotilla broker replace ${lost[0]} NEW-ID\n`,
   ].join('');
 }
 

@@ -29,6 +29,7 @@ export class NoBrokerReachable extends CliError {
   /** `cause` is the connection error. */
   constructor(urls: readonly string[], cause?: unknown) {
     const { sentence, next } = tlsFaultIn(cause) ??
+      waitingIn(cause) ??
       rejectionIn(cause) ?? {
         sentence: `No broker is responding at ${urls.join(', ')}`,
         next: 'start a cluster with: npx flotilla dev, or name its brokers with --broker ws://HOST:PORT,...',
@@ -36,6 +37,17 @@ export class NoBrokerReachable extends CliError {
     super(sentence, next);
     this.cause = cause;
   }
+}
+
+/** Finds a broker that has no data yet. It serves only its probes (gateway/http/waiting-server.ts). */
+function waitingIn(cause: unknown): { sentence: string; next: string } | undefined {
+  const pattern = /Cannot connect to (\S+): answered 503: \{"ready":false/;
+  const url = cause instanceof Error ? pattern.exec(cause.message)?.[1] : undefined;
+  if (url === undefined) return undefined;
+  return {
+    sentence: `The broker at ${url} has no data yet, and is waiting to join its cluster`,
+    next: 'name a broker that has its data with --broker; the log of this one says what it waits for',
+  };
 }
 
 /**

@@ -274,9 +274,10 @@ test('an import continues after the survivor has crashed in the middle of it', (
     world.cluster.kill(3, 'power');
     world.bucket.faultOf = () => undefined;
     await operator.start(3);
-    await world.sleep(3000);
-    expect((await world.broker.clusterHealth()).commands).toContain('npx flotilla cluster recover');
-    await operator.recover(3);
+    await world.until(
+      'the recovery has finished',
+      () => !world.cluster.node(3).broker.context.recovery.isUnfinished,
+    );
     await expectWhole(world, 200);
   }));
 

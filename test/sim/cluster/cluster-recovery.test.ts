@@ -9,6 +9,7 @@ import {
   setBrokerState,
 } from '../../../src/broker/admin-operation-registry.ts';
 import { describeSuccessor } from '../../../src/broker/removal.ts';
+import { objectionTo } from '../../../src/cli/lost-brokers.ts';
 import { LogExport } from '../../../src/host/files/log-export.ts';
 import { acceptBackup } from '../../../src/host/files/from-backup.ts';
 import { nodeId, offset } from '../../../src/model/ids.ts';
@@ -128,50 +129,141 @@ describe('cluster recover', () => {
       }),
   );
 
-  describe.each([1, 2, 3])('after an interruption, a replacement (seed %i)', (seed) => {
-    const lost = [nodeId(1), nodeId(2)];
-    const withReplacement = (script: (world: SeededPods, pod: Pod) => Promise<void>) =>
-      withCluster(
-        async (world, a, b, c) => {
-          world.wipe(a, b);
-          world.start(a, b);
-          await pause(world.simulation, 10_000);
-          await brokerOf(c).ask(recoverCluster, { lost });
-          while (a.node === undefined) await pause(world.simulation, 1);
-          await script(world, a);
-        },
-        { seed },
-      );
-
-    it('knows that the recovery is unfinished', () =>
-      withReplacement(async (world, pod) => {
+  it.each([
+    ['keeps running', false],
+    ['restarts', true],
+  ])(
+    'finishes without the command if the survivor %s, and only then admits brokers',
+    (_, restarts) =>
+      withCluster(async (world, a, b, c) => {
+        world.wipe(a, b);
+        world.start(a, b);
         await pause(world.simulation, 10_000);
-        expect(await brokerOf(pod).ask(recoverCluster, {})).toMatchObject({
-          isUnfinished: true,
-          fenced: lost,
-        });
-        const { commands } = await brokerOf(pod).clusterHealth();
-        expect(commands?.[0]).toBe('npx flotilla cluster recover');
-      }));
-
-    it('is the successor of the lost broker, and not the other way round', () =>
-      withReplacement(async (world, pod) => {
-        await pause(world.simulation, 10_000);
-        const { image } = pod.node!['metadata'];
-        const { nodeId: own } = await brokerOf(pod).describeCluster();
-        expect(describeSuccessor(image, nodeId(1))).toContain(`Broker ${own} has replaced it`);
-        expect(describeSuccessor(image, own)).toBeUndefined();
-      }));
-
-    it('makes no plan until it has the metadata, and then finishes the recovery', () =>
-      withReplacement(async (world, pod) => {
-        const broker = brokerOf(pod);
-        await expect(broker.ask(recoverCluster, {})).rejects.toMatchObject({ retriable: true });
-        await recover(broker, world.simulation, lost);
+        const lost = [nodeId(1), nodeId(2)];
+        expect(await brokerOf(c).ask(recoverCluster, { lost })).toMatchObject({ isStored: true });
+        if (restarts) await restart(world, c);
+        expect((await brokerOf(c).clusterHealth()).reasons).toContainEqual(
+          expect.stringContaining('A recovery is under way'),
+        );
+        world.simulation.disk(c.name).syncDelayMs = 300;
+        while (a.meta === undefined && b.meta === undefined) await pause(world.simulation, 1);
+        expect(await readAll(brokerOf(c), 'orders')).toEqual(valuesUpTo(5));
+        world.simulation.disk(c.name).syncDelayMs = 0;
         await heal(world);
-        expect(await readAll(broker, 'orders')).toEqual(valuesUpTo(5));
+      }),
+  );
+
+  it('waits for a survivor that is down, and another survivor then finishes', () =>
+    withCluster(
+      async (world, a, b, ...others) => {
+        await lose(world, ...others);
+        const lost = others.map(({ meta }) => meta!.nodeId);
+        await brokerOf(a).ask(recoverCluster, { lost });
+        await lose(world, a);
+        await expect(brokerOf(b).ask(recoverCluster, { lost })).rejects.toThrow(
+          'The recovery waits for broker 1',
+        );
+        const plan = await brokerOf(b).ask(recoverCluster, {});
+        expect(objectionTo(plan, undefined)?.message).toMatch(/^Broker 1 cannot be reached/);
+        world.wipe(a);
+        await brokerOf(b).ask(recoverCluster, { lost: [nodeId(1)] });
+        await pause(world.simulation, 10_000);
+        expect(await readAll(brokerOf(b), 'orders')).toEqual(valuesUpTo(5));
+      },
+      { count: 5 },
+    ));
+
+  describe('while a replacement copies from the only survivor, which is down,', () => {
+    const withCopying: typeof withCluster = (script) =>
+      withCluster(async (world, a, b, c) => {
+        for (let batch = 0; batch < 20; batch += 1) {
+          const records = batchOf('.'.repeat(1000));
+          await brokerOf(c).produce({ ...ORDERS, records, acks: -1, timeoutMs: 5000 });
+        }
+        await pause(world.simulation, 500);
+        world.wipe(a, b);
+        c.settings['leader.replication.throttled.rate'] = 1000;
+        await restart(world, c);
+        await pause(world.simulation, 5000);
+        await recover(brokerOf(c), world.simulation);
+        world.start(a);
+        await pause(world.simulation, 10_000);
+        await lose(world, c);
+        await script(world, a, b, c);
+      });
+
+    it('gives up the survivor only if it is named, and says what that costs', () =>
+      withCopying(async (_world, a) => {
+        const { reasons, commands } = await brokerOf(a).clusterHealth();
+        expect(reasons.join()).not.toContain('recovery is under way');
+        expect(commands).not.toContain('npx flotilla cluster recover');
+        const plan = await brokerOf(a).ask(recoverCluster, {});
+        expect(plan).toMatchObject({ isUnfinished: false, fenced: [1, 2] });
+        expect(plan.ageMs).toBeLessThanOrEqual(6000);
+        expect(plan.partitions[1]).toMatchObject({ ...ORDERS, broker: 4, isPartial: true });
+        expect(objectionTo(plan, undefined)?.message).toContain('the only whole copy');
+        expect(objectionTo(plan, [nodeId(1), nodeId(2)])?.message).toContain('Broker 3 cannot');
+        expect(objectionTo(plan, [nodeId(3)])).toBeUndefined();
+        const { image } = a.node!.memberParts.metadata;
+        expect(describeSuccessor(image, nodeId(1))).toContain('Broker 4 has replaced it');
+        expect(describeSuccessor(image, nodeId(4))).toBeUndefined();
+      }));
+
+    it('lets the operator take a wrong fence back, as the manual says', () =>
+      withCopying(async (world, a, b, c) => {
+        await recover(brokerOf(a), world.simulation, [nodeId(3)]);
+        expect((await readAll(brokerOf(a), 'orders')).length).toBeLessThan(25);
+        world.start(c);
+        expect(await world.until(() => !c.isRunning)).toBe(true);
+        world.kill(a);
+        await world.simulation.disk(c.name).remove(`${DATA}/removed`);
+        world.start(c);
+        await pause(world.simulation, 5000);
+        expect(await readAll(brokerOf(c), 'orders')).toHaveLength(25);
+        world.wipe(a, b);
+        await heal(world);
+        expect(await readAll(brokerOf(a), 'orders')).toHaveLength(25);
       }));
   });
+
+  it.each([false, true])(
+    'needs --lost to continue from a partial copy in a first recovery (restarted: %s)',
+    (restarts) =>
+      withCluster(async (world, a, b, c) => {
+        const broker = brokerOf(a);
+        await broker.createTopic({ name: 'single', placed: [[1]] });
+        const single = { topic: 'single', partition: 0 };
+        for (let batch = 0; batch < 20; batch += 1) {
+          const records = batchOf('.'.repeat(1000));
+          await broker.produce({ ...single, records, acks: -1, timeoutMs: 5000 });
+        }
+        const moves = [{ ...single, replicas: [3] }];
+        await broker.ask(movePartitions, { moves, reason: 'test', rate: 1000 });
+        await pause(world.simulation, 5000);
+        await lose(world, a, b);
+        if (restarts) await restart(world, c);
+        const plan = await brokerOf(c).ask(recoverCluster, {});
+        expect(objectionTo(plan, undefined)?.message).toContain('only a part of single/0');
+        expect(objectionTo(plan, plan.lost)).toBeUndefined();
+      }),
+  );
+
+  it.each([
+    ['a lost disk', 1],
+    ['a recovery', 2],
+  ])('is not needed if the next disk is lost as soon as health passes after %s', (_, lostCount) =>
+    withCluster(async (world, a, b, c) => {
+      const lost = [a, b].slice(0, lostCount);
+      world.wipe(...lost);
+      await pause(world.simulation, 5000);
+      await recover(brokerOf(c), world.simulation);
+      world.start(...lost);
+      while (!(await brokerOf(c).clusterHealth()).isHealthy) await pause(world.simulation, 5);
+      world.wipe(c);
+      await heal(world);
+      expect(await readAll(brokerOf(a), 'orders')).toEqual(valuesUpTo(5));
+    }),
+  );
 
   it('lets a single survivor accept and deliver scheduled records', () =>
     withCluster(async (world, a, b, c) => {

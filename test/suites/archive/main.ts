@@ -24,6 +24,7 @@ import {
   INSTALL_SEAWEEDFS,
   startSeaweedFs,
 } from '../../support/s3-servers.ts';
+import { runInterruptedRecovery } from '../../support/interrupted-recovery-scenario.ts';
 import { runRecoveryScenario } from '../../support/recovery-scenario.ts';
 import { runDrill, type Bucket } from './drill.ts';
 import { runRecoveryDrill } from './recovery-drill.ts';
@@ -32,7 +33,7 @@ import { probeStore } from '../../../src/features/archive/format/store-check.ts'
 
 const { values } = commandLine({
   usage:
-    'npm run suite -- archive [--only CLIENT,...] [--store minio|seaweedfs] | --drill MEGABYTES | --seeds FIRST..LAST | --recovery FIRST..LAST | --wrong-guesses FIRST..LAST',
+    'npm run suite -- archive [--only CLIENT,...] [--store minio|seaweedfs] | --drill MEGABYTES | --seeds FIRST..LAST | --recovery FIRST..LAST | --wrong-guesses FIRST..LAST | --interruptions FIRST..LAST',
   takesNames: false,
   options: {
     drill: { type: 'string' },
@@ -41,6 +42,7 @@ const { values } = commandLine({
     seeds: { type: 'string' },
     recovery: { type: 'string' },
     'wrong-guesses': { type: 'string' },
+    interruptions: { type: 'string' },
   },
 });
 const drillBytes = 1e6 * Number(values.drill ?? 40);
@@ -131,6 +133,8 @@ if (values.seeds !== undefined) await simulate(values.seeds, runArchiveScenario)
 if (values.recovery !== undefined) await simulate(values.recovery, runRecoveryScenario);
 const guesses = values['wrong-guesses'];
 if (guesses !== undefined) await simulate(guesses, runWrongGuessScenario);
-if ((values.seeds ?? values.recovery ?? guesses) === undefined) await drill();
+const { interruptions } = values;
+if (interruptions !== undefined) await simulate(interruptions, runInterruptedRecovery);
+if ((values.seeds ?? values.recovery ?? guesses ?? interruptions) === undefined) await drill();
 for (const line of results.summary()) console.log(line);
 process.exit(results.hasFailed ? 1 : 0);

@@ -1,9 +1,10 @@
-// Goal: the broker whose plan the user has confirmed runs the whole recovery, and gives up no
-// replacement.
-// Method: scripted brokers. A replacement joins after the first step, and has no metadata yet.
+// Goal: the command watches the broker whose plan the user has confirmed, and gives up no last copy
+// unless the user names its broker.
+// Method: scripted brokers.
 import { Command } from 'commander';
 import { expect, it, vi } from 'vitest';
 import { registerRecover } from '../../../src/cli/commands/cluster-recover.ts';
+import { NoBrokerReachable } from '../../../src/cli/connect/cluster-client.ts';
 import * as stdout from '../../../src/cli/output/stdout.ts';
 import * as connections from '../../../src/client/connection/node-connection.ts';
 import { BrokerError } from '../../../src/model/errors.ts';
@@ -11,12 +12,17 @@ import { BrokerError } from '../../../src/model/errors.ts';
 const REPLACEMENT = 'ws://replacement.invalid';
 const SURVIVOR = 'ws://survivor.invalid';
 const ORDERS = { topic: 'orders', partition: 0, broker: 3, endOffset: 5 };
+const PARTIAL = { ...ORDERS, broker: 4, isPartial: true };
 const PLAN = { survivors: [3], lost: [1, 2], partitions: [ORDERS], partitionCount: 1 };
-const DONE = { ...PLAN, partitions: [], partitionCount: 0, isUnfinished: false };
+const DONE = { ...PLAN, partitions: [], partitionCount: 0, recovered: [], isUnfinished: false };
 
 type Respond = (url: string, lost: readonly number[] | undefined) => object;
 
-async function recover(isUp: (url: string) => boolean, respond: Respond): Promise<void> {
+async function recover(
+  isUp: (url: string) => boolean,
+  respond: Respond,
+  ...options: string[]
+): Promise<void> {
   using writeOutput = vi.spyOn(stdout, 'writeOutput').mockResolvedValue();
   using _ = vi.spyOn(connections, 'connectAny').mockImplementation(async (urls) => {
     const url = urls.find(isUp);
@@ -31,7 +37,7 @@ async function recover(isUp: (url: string) => boolean, respond: Respond): Promis
   });
   const cluster = new Command();
   registerRecover(cluster);
-  const words = ['recover', '--yes', '--broker', `${REPLACEMENT},${SURVIVOR}`];
+  const words = ['recover', '--yes', '--broker', `${REPLACEMENT},${SURVIVOR}`, ...options];
   await cluster.parseAsync(words, { from: 'user' });
   expect(writeOutput).toHaveBeenLastCalledWith(expect.stringContaining('Recovered'));
 }
@@ -50,45 +56,29 @@ it('repeats a step on the survivor, although a replacement responds by then', as
   );
 });
 
-it.each([
-  { connectsAtMs: 20_000, isUnfinished: true, expected: [1, 2] },
-  { connectsAtMs: Infinity, isUnfinished: true, expected: [1, 2, 4] },
-  { connectsAtMs: 20_000, isUnfinished: false, expected: [1, 2, 4] },
-])(
-  'gives up $expected if broker 4 connects after $connectsAtMs ms (repeated: $isUnfinished)',
-  async ({ connectsAtMs, isUnfinished, expected }) => {
-    let nowMs = 0;
-    using _clock = vi.spyOn(performance, 'now').mockImplementation(() => nowMs);
-    using notice = vi.spyOn(stdout, 'printNotice').mockReturnValue();
-    const contacts = [{ nodeId: 4, host: 'replacement.invalid', httpPort: 80 }];
-    const confirmed: unknown[] = [];
-    await recover(
-      (url) => url === SURVIVOR,
-      (_, lost) => {
-        if (lost !== undefined) {
-          confirmed.push(lost);
-          return DONE;
-        }
-        nowMs += 10_000;
-        return {
-          ...PLAN,
-          isUnfinished,
-          ...(nowMs < connectsAtMs && { lost: [1, 2, 4], contacts }),
-        };
-      },
-    );
-    expect(confirmed).toEqual([expected]);
-    expect(notice).toHaveBeenCalledTimes(isUnfinished ? 1 : 0);
-  },
-);
+const contactsOf = (...ids: number[]) =>
+  ids.map((nodeId) => ({ nodeId, host: 'lost.invalid', httpPort: 80 }));
 
-it('does not wait at a replacement for the brokers that a survivor has fenced', async () => {
-  using notice = vi.spyOn(stdout, 'printNotice').mockReturnValue();
-  const contacts = PLAN.lost.map((nodeId) => ({ nodeId, host: 'lost.invalid', httpPort: 80 }));
-  const plan = { ...PLAN, isUnfinished: true, contacts, fenced: PLAN.lost };
-  await recover(
-    (url) => url === REPLACEMENT,
-    (_, lost) => (lost === undefined ? plan : DONE),
+it.each([
+  ['a survivor of the last recovery', { lost: [1, 2, 3], fenced: [1, 2], contacts: contactsOf(3) }],
+  ['the source of a copy', { contacts: contactsOf(1, 2, 3), partitions: [PARTIAL] }],
+])('gives up %s only if --lost names it', async (_, differences) => {
+  const confirmed: unknown[] = [];
+  const respond: Respond = (_url, lost) => {
+    if (lost !== undefined) confirmed.push(lost);
+    return lost === undefined ? { ...PLAN, ...differences } : DONE;
+  };
+  const isUp = (url: string): boolean => url === REPLACEMENT;
+  await expect(recover(isUp, respond)).rejects.toThrow('nothing was changed');
+  await expect(recover(isUp, respond, '--lost', '1,2')).rejects.toThrow('Broker 3 cannot');
+  expect(confirmed).toEqual([]);
+  await recover(isUp, respond, '--lost', '1,2,3');
+  expect(confirmed).toEqual([[1, 2, 3]]);
+});
+
+it('says that a broker without data is waiting, and not that it is down', () => {
+  const cause = new Error(
+    `No broker is reachable. Cannot connect to ${REPLACEMENT}: answered 503: {"ready":false,"reasons":[]}.`,
   );
-  expect(notice).not.toHaveBeenCalled();
+  expect(new NoBrokerReachable([REPLACEMENT], cause).message).toContain('is waiting to join');
 });

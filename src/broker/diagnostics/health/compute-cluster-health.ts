@@ -4,6 +4,7 @@
  */
 import type { LeaderBlocker, UncompactedPartition } from '../../../api/views/brokers.ts';
 import { shellOperand } from '../../../base/shell-quoting.ts';
+import { discardAdvice } from '../../../model/discard-advice.ts';
 import type { NodeId } from '../../../model/ids.ts';
 import {
   partitionKey,
@@ -18,6 +19,8 @@ import type { Growth } from '../../../metadata/internal-topic-growth.ts';
 import type { ClusterHealth } from '../../../api/broker-api.ts';
 import type { Connectivity } from '../../../cluster/leaders/connectivity.ts';
 import { METADATA_PARTITION } from '../../../cluster/metadata/metadata-partition.ts';
+import { pendingVoterChanges } from '../../../cluster/metadata/pending-voter-changes.ts';
+import { findSuccessor } from '../../../metadata/find-successor.ts';
 import type { Overdue } from '../../../features/scheduling/requests.ts';
 import {
   Moves,
@@ -26,7 +29,6 @@ import {
   withoutLeader,
   type Reason,
   type ReplicaQueries,
-  type UnhealthyPartition,
 } from './unhealthy-partitions.ts';
 import { fullDiskReasons, type LargeTopic } from './full-disk.ts';
 import type { ArchiveStatus } from '../../../api/archive-status.ts';
@@ -43,6 +45,8 @@ const OVERDUE_MS_MAX = 5 * 60_000;
 const NO_METADATA = 'The metadata partition has no leader.';
 const IF_LOST =
   'If all brokers have new addresses, see `broker relocate --help`. If a majority is lost for good, `cluster recover --dry-run` shows what a recovery would keep.';
+const RECOVERING =
+  'A recovery is under way. The brokers finish it by themselves while all survivors run, and new brokers wait for it.';
 const SHOW_METADATA = `npx flotilla raft describe ${METADATA_TOPIC}/0`;
 
 interface Asked {
@@ -70,6 +74,9 @@ export interface HealthQueries extends ReplicaQueries {
   readonly stateOf: (nodeId: NodeId) => Promise<BrokerState | undefined>;
   /** Why this broker is not ready, root cause first. */
   readonly notReady: () => readonly string[];
+  readonly isRecovering: boolean;
+  /** The `metadata.voters` setting. */
+  readonly votersMax: number;
 }
 
 export interface BrokerState {
@@ -85,8 +92,6 @@ export interface BrokerState {
   readonly archive?: ArchiveStatus | undefined;
   readonly overdue?: Overdue | undefined;
   readonly clockAheadMs?: number | undefined;
-  /** The registered brokers that this one has fenced. */
-  readonly fenced?: readonly NodeId[] | undefined;
   /** The directory with the records that a recovery has removed from this broker's logs. */
   readonly setAside?: string | undefined;
   /**
@@ -102,18 +107,19 @@ export async function clusterHealthOf(
   questions: HealthQueries,
 ): Promise<ClusterHealth> {
   const { brokers } = image;
-  const { connectivity } = questions;
+  const { connectivity, isRecovering } = questions;
   const away = brokers
     .filter((broker) => !host.peers.isConnected(broker.nodeId))
     .toSorted((a, b) => a.nodeId - b.nodeId);
+  const successorOf = (id: NodeId) =>
+    image.brokerState(id) === 'draining' ? findSuccessor(image, id)?.nodeId : undefined;
   const unhealthy = unhealthyPartitions(image, host, connectivity);
   // If brokers are down, their absence explains the leaderless partitions. In that case, only
   // suggest starting those brokers, and suggest no command for the partitions.
   const isExplained = away.length > 0;
-  const reasons = recoveryReasons(unhealthy, host, (id) => host.peers.isRemoved(id));
-  const isRecovering = reasons.length > 0;
+  const reasons: Reason[] = isRecovering ? [{ text: RECOVERING }] : [];
   reasons.push(...withoutLeader(unhealthy, { isExplained }));
-  reasons.push(...absenceReasons(away, host.peers, questions));
+  reasons.push(...absenceReasons(away, host.peers, { ...questions, successorOf }));
   const outOfSync = new OutOfSync(away.map(({ nodeId }) => nodeId));
   const controller =
     connectivity.unlinkedLeader(METADATA_PARTITION) ??
@@ -132,6 +138,8 @@ export async function clusterHealthOf(
   } else {
     const present = brokers.filter((broker) => host.peers.isConnected(broker.nodeId));
     reasons.push(...(await metadataFaults(present, questions)));
+    for (const text of pendingVoterChanges(host, image, questions.votersMax))
+      reasons.push({ text, command: SHOW_METADATA });
   }
   if (!questions.gate.isCutOff) {
     for (const { nodeId } of brokers.filter((broker) => connectivity.isBehind(broker.nodeId))) {
@@ -144,11 +152,7 @@ export async function clusterHealthOf(
   for (const { tp, missing } of unhealthy) outOfSync.add(missing, tp);
   reasons.push(...(await outOfSync.faults(questions.faultOf)));
   const others = brokers.filter(({ nodeId }) => !outOfSync.isExplained(nodeId));
-  const states = await stateReasons(others, outOfSync.withFullDisk, image, questions);
-  reasons.push(...states.reasons);
-  // A replacement that joined before the metadata had the fence has fenced nobody itself.
-  if (!isRecovering)
-    reasons.unshift(...recoveryReasons(unhealthy, host, (id) => states.fenced.has(id)));
+  reasons.push(...(await stateReasons(others, outOfSync.withFullDisk, image, questions)));
   reasons.push(...rackReasons(image));
   const copies = await underReplicated(
     unhealthy,
@@ -170,27 +174,6 @@ export async function clusterHealthOf(
     partitionsWithoutLeader: unhealthy.filter(({ hasLeader }) => !hasLeader).length,
     partitionsUnderReplicated: unhealthy.filter(({ hasLeader }) => hasLeader).length,
   };
-}
-
-/** Replacing the lost brokers does not help a partition that the recovery has not reached. */
-function recoveryReasons(
-  unhealthy: readonly UnhealthyPartition[],
-  host: MultiRaftHost,
-  isFenced: (id: NodeId) => boolean,
-): Reason[] {
-  const isMostlyFenced = (ids: readonly NodeId[]): boolean =>
-    ids.length > 0 && 2 * ids.filter(isFenced).length >= ids.length;
-  const voters = host.replica(partitionKey(METADATA_PARTITION))?.raft.configuration.voters ?? [];
-  const isUnfinished =
-    isMostlyFenced(voters.map(({ nodeId }) => nodeId)) ||
-    unhealthy.some(({ hasLeader, missing }) => !hasLeader && missing.some(isFenced));
-  if (!isUnfinished) return [];
-  return [
-    {
-      text: 'A recovery has not finished, so some partitions cannot elect a leader.',
-      command: 'npx flotilla cluster recover',
-    },
-  ];
 }
 
 /**
@@ -216,8 +199,7 @@ async function stateReasons(
   outOfSyncAndFull: readonly NodeId[],
   image: MetadataImage,
   { stateOf }: HealthQueries,
-): Promise<{ reasons: Reason[]; fenced: ReadonlySet<NodeId> }> {
-  const fenced = new Set<NodeId>();
+): Promise<Reason[]> {
   const ahead = new Map<NodeId, number>();
   const archives = new Map<NodeId, ArchiveStatus | undefined>();
   const growths: Reason[] = [];
@@ -235,7 +217,6 @@ async function stateReasons(
       };
     }
     archives.set(nodeId, state.archive);
-    for (const id of state.fenced ?? []) fenced.add(id);
     const { obstacle, uncompacted, clockAheadMs, pendingGrowths = [] } = state;
     growths.push(...pendingGrowths.map(growthReason));
     if (state.setAside !== undefined) copies.push(setAsideReason(nodeId, state.setAside));
@@ -247,7 +228,7 @@ async function stateReasons(
     if (obstacle !== undefined) return faultReason(nodeId, obstacle);
     return uncompacted && compactionReason(nodeId, uncompacted);
   });
-  const reasons = [
+  return [
     ...obstacles,
     ...fullDiskReasons(disks),
     ...copies,
@@ -256,7 +237,6 @@ async function stateReasons(
     ...clockReasons(ahead),
     ...archiveReasons(archives, image),
   ];
-  return { reasons, fenced };
 }
 
 async function reasonsOf(
@@ -432,8 +412,12 @@ export function absenceReasons(
     MultiRaftHost['peers'],
     'absences' | 'insecurityOf' | 'isRemoved' | 'rivals' | 'unanswered'
   >,
-  { self, startOf, connectivity }: Pick<HealthQueries, 'self' | 'startOf' | 'connectivity'>,
+  questions: Pick<HealthQueries, 'self' | 'startOf' | 'connectivity' | 'isRecovering'> & {
+    /** The broker that is replacing this one at its address. */
+    readonly successorOf: (nodeId: NodeId) => NodeId | undefined;
+  },
 ): Reason[] {
+  const { self, startOf, connectivity, isRecovering, successorOf } = questions;
   const reasons: Reason[] = [];
   const { absences } = peers;
   for (const reason of absences.values()) {
@@ -441,14 +425,27 @@ export function absenceReasons(
   }
   for (const { nodeId, host } of away) {
     if (absences.has(nodeId)) continue;
-    if (peers.isRemoved(nodeId)) {
-      const conflict = peers.rivals.has(nodeId)
-        ? ' It was recovered separately, and may have acknowledged other records at the same offsets.'
-        : '';
+    const successor = successorOf(nodeId);
+    const conflict = peers.rivals.has(nodeId)
+      ? ' It was recovered separately, and may have acknowledged other records at the same offsets.'
+      : '';
+    if (successor !== undefined) {
       reasons.push({
-        text: `Broker ${nodeId} was declared lost, and has not been replaced.${conflict} If its disk still exists, first save its records with \`log export\`. Then start it with an empty directory; without seeds, join it and then replace it.`,
-        command: `npx flotilla broker replace ${nodeId} NEW-ID`,
+        text: `Broker ${successor} has the address of broker ${nodeId}, and has not taken over all its replicas yet.${conflict}`,
+        ...(!isRecovering && { command: `npx flotilla broker replace ${nodeId} ${successor}` }),
       });
+      continue;
+    }
+    if (peers.isRemoved(nodeId)) {
+      const lost = `Broker ${nodeId} was declared lost, and has not been replaced.${conflict}`;
+      reasons.push(
+        isRecovering
+          ? { text: lost }
+          : {
+              text: `${lost} If its disk still exists, ${discardAdvice(nodeId)}, which first shows what to save with \`log export\`. Then start a broker in its place; without seeds, join it and then replace the old one.`,
+              command: `npx flotilla broker replace ${nodeId} NEW-ID`,
+            },
+      );
       continue;
     }
     const insecurity = peers.insecurityOf(nodeId);

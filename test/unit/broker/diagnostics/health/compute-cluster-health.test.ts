@@ -75,6 +75,8 @@ const noFault: HealthQueries = {
   metadataFaultOf: nothing,
   stateOf: async () => ({}),
   notReady: () => [],
+  isRecovering: false,
+  votersMax: 3,
   gate: { status: 'current', isCutOff: false } as const,
   self: nodeId(1),
   connectivity: { isBehind: () => false, isReached: () => false, unlinkedLeader: () => undefined },

@@ -19,7 +19,7 @@ it('the health report lists each unavailable broker, with either the cause or a 
   };
   const away = [
     { nodeId: nodeId(1), host: 'localhost' },
-    ...[2, 3, 4, 5].map((id) => ({ nodeId: nodeId(id), host: `10.0.0.${id}` })),
+    ...[2, 3, 4, 5, 7].map((id) => ({ nodeId: nodeId(id), host: `10.0.0.${id}` })),
   ];
   const connectivity = {
     isBehind: () => false,
@@ -27,7 +27,9 @@ it('the health report lists each unavailable broker, with either the cause or a 
     unlinkedLeader: () => undefined,
   };
   const startOf = (id: NodeId): string => `start ${id}`;
-  expect(absenceReasons(away, peers, { self: nodeId(6), startOf, connectivity })).toEqual([
+  const successorOf = (id: NodeId) => (id === 7 ? nodeId(8) : undefined);
+  const questions = { self: nodeId(6), startOf, connectivity, isRecovering: false, successorOf };
+  expect(absenceReasons(away, peers, questions)).toEqual([
     { text: 'Broker 4 has an older copy.' },
     { text: 'Broker 1 cannot be reached.', command: 'start 1' },
     { text: 'Broker 2 on 10.0.0.2 cannot be reached.', command: 'start 2' },
@@ -35,6 +37,10 @@ it('the health report lists each unavailable broker, with either the cause or a 
     {
       text: expect.stringContaining('declared lost'),
       command: 'npx flotilla broker replace 5 NEW-ID',
+    },
+    {
+      text: expect.stringContaining('Broker 8 has the address of broker 7'),
+      command: 'npx flotilla broker replace 7 8',
     },
   ]);
 });
