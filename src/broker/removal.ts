@@ -1,6 +1,7 @@
 /** What a removed broker tells its operator before it exits. */
 import { shellOperand } from '../base/shell-quoting.ts';
 import type { BrokerConfig } from '../config/resolved-config.ts';
+import { findSuccessor } from '../metadata/find-successor.ts';
 import type { MetadataImage } from '../metadata/metadata-image.ts';
 import type { NodeId } from '../model/ids.ts';
 import { StorageRefused } from '../storage/unusable-directory-error.ts';
@@ -16,10 +17,7 @@ interface Removal {
 }
 
 export function describeSuccessor(image: MetadataImage, removed: NodeId): string | undefined {
-  const old = image.broker(removed);
-  const next = image
-    .brokersAfter(removed)
-    .findLast(({ host, peerPort }) => host === old?.host && peerPort === old.peerPort);
+  const next = findSuccessor(image, removed);
   if (next === undefined) return undefined;
   const where = next.place
     ? `${next.place.path}, on the file system that was mounted at ${next.place.mountPoint} when it ran`

@@ -153,7 +153,7 @@ export const SUITES: Readonly<Record<string, Suite>> = {
   },
   archive: {
     finds:
-      'records that a backup or restore loses, on real brokers and MinIO (or --drill, --seeds, --recovery, --wrong-guesses)',
+      'records that a backup or restore loses, on real brokers and MinIO (or --drill, --seeds, --recovery, --wrong-guesses, --interruptions)',
     takes: '3 min',
     command: script('test/suites/archive/main.ts'),
     gate: IN_FULL,

@@ -40,7 +40,7 @@ const { values, positionals } = commandLine({
 
 class Trial implements Operator {
   readonly urls: string;
-  private readonly hosts: readonly Host[];
+  readonly hosts: readonly Host[];
   private readonly acknowledged: string[] = [];
   private readonly brokerCount: number;
   private isLarge = false;
@@ -107,7 +107,7 @@ class Trial implements Operator {
         await follow(host, says.exec(host.log)!, this);
       }
       const added = (await this.healthyBrokers()).filter((id) => !before.includes(id));
-      assert.equal(added.length, slip.replaces ? 1 : 0, `new brokers: ${added.join()}`);
+      assert.equal(added.length, Number(slip.replaces ?? 0), `new brokers: ${added.join()}`);
     }
     await this.progress(20);
     return await eventually(() => this.ask((broker) => this.check(broker)));
@@ -166,10 +166,10 @@ class Trial implements Operator {
     });
   };
 
-  private async progress(count: number): Promise<void> {
+  readonly progress = async (count: number): Promise<void> => {
     const wanted = this.acknowledged.length + count;
     await eventually(() => assert.ok(this.acknowledged.length >= wanted, 'writes have stopped'));
-  }
+  };
 
   private async produce(): Promise<void> {
     let next = 0;

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { mkdirSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { eventually } from '../../support/eventually.ts';
 import type { CommandResult } from '../../support/run-command.ts';
 import type { Host } from './host.ts';
 
@@ -17,8 +18,8 @@ export interface Slip {
   readonly finish?: (host: Host) => void;
   /** The first one whose text the broker prints is followed. */
   readonly advice: readonly Advice[];
-  /** True if the host must end up with a new broker. */
-  readonly replaces?: true;
+  /** True if the host must end up with a new broker, and 2 if another host must too. */
+  readonly replaces?: true | 2;
   /** True if the logs must be so large that copying them takes a while. */
   readonly needsLargeLogs?: true;
   /** True if the cluster is one host with `--brokers`, which is its own only seed. */
@@ -38,6 +39,9 @@ export interface Operator {
   /** Like `run`, for a command that may fail. */
   readonly attempt: (...words: string[]) => Promise<CommandResult>;
   readonly healthyBrokers: () => Promise<number[]>;
+  readonly hosts: readonly Host[];
+  /** Waits until this many more records are acknowledged. */
+  readonly progress: (count: number) => Promise<void>;
 }
 
 const EVERYWHERE: readonly Scope[] = ['one', 'each', 'two', 'all'];
@@ -203,6 +207,14 @@ export const SLIPS: readonly Slip[] = [
     replaces: true,
   },
   {
+    name: 'survivor-restarted',
+    scopes: ONE,
+    make: restartSurvivor,
+    advice: [HEALS],
+    replaces: 2,
+    needsLargeLogs: true,
+  },
+  {
     name: 'replaced-at-same-path',
     scopes: ONE,
     make: replaceByHand,
@@ -273,6 +285,33 @@ async function replaceByHand(host: Host, operator: Operator): Promise<void> {
   const old = brokerIdOf(host);
   rmSync(dataOf(host), { recursive: true });
   await joinAndReplace(host, old, operator);
+}
+
+/** Two disks are lost. The survivor is stopped while the first replacement copies from it. */
+async function restartSurvivor(host: Host, operator: Operator): Promise<void> {
+  const { hosts, run, attempt, progress } = operator;
+  const [survivor, other] = hosts as [Host, Host];
+  await survivor.stop();
+  survivor.start({ 'leader.replication.throttled.rate': 1_000_000 });
+  await progress(10);
+  await other.stop();
+  for (const lost of [host, other]) rmSync(dataOf(lost), { recursive: true });
+  await eventually(async () => assert.match(await run('cluster', 'recover', '--yes'), /Recovered/));
+  host.start();
+  const health = async () => (await attempt('cluster', 'health')).stdout.toString();
+  await eventually(async () => assert.match(await health(), /has not taken over all its replicas/));
+  await eventually(async () => {
+    const described = await run('raft', 'describe', 'large/0');
+    assert.match(described, /learner/i);
+  });
+  await survivor.stop();
+  await eventually(async () => assert.match(await health(), /cannot be reached/));
+  assert.doesNotMatch(await health(), /Next: npx flotilla cluster recover|empty/);
+  const { code, stderr } = await attempt('cluster', 'recover', '--yes');
+  assert.equal(code, 1);
+  assert.match(stderr, /only whole copy[^]*start it/);
+  survivor.start();
+  other.start();
 }
 
 function startDamaged(host: Host, settings = {}): void {
