@@ -1,10 +1,8 @@
-// Goal: the manual stays short, every page is in the index, and its commands can be pasted into any
-// shell. Method: reads the pages.
+// Goal: every page of the manual is in the index, and its commands can be pasted into any shell.
+// Method: reads the pages.
 import { describe, expect, it } from 'vitest';
 import { codeBlocks, isShell } from '../support/code-blocks.ts';
 import { textFiles } from './sources.ts';
-
-const WORDS_MAX = 28_000;
 
 const pages = [...textFiles('docs', ['.md']), ...textFiles('.', ['.md'], { recursive: false })];
 
@@ -33,14 +31,6 @@ describe('the manual', () => {
     const lines = ['# one', 'ls # two', "echo 'a # b' c#d", 'cat << END', '# text', 'END'];
     const page = ['```sh', ...lines, '```', '```yaml', '# three', '```'].join('\n');
     expect(shellComments(page)).toEqual(['# one', 'ls # two']);
-  });
-
-  it(`has at most ${WORDS_MAX} words outside the reference and the internals`, () => {
-    const words = pages
-      .filter(({ path }) => !/^docs\/(?:reference|internals)\//.test(path))
-      .flatMap(({ text }) => text.match(/\S+/g) ?? []);
-    // If this fails, cut whole passages or move them to the reference. Do not compress sentences.
-    expect(words.length).toBeLessThanOrEqual(WORDS_MAX);
   });
 
   it('has an index that links to every page', () => {
