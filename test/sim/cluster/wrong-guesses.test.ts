@@ -107,15 +107,16 @@ test('a cluster that has replaced its lost brokers does not give way to an old s
     await operator.followAdvice(3);
   }));
 
-test('an interrupted recovery is reported, with the command that finishes it', () =>
+test('an interrupted recovery is reported until it has finished by itself', () =>
   withOperator(async (world, operator) => {
     for (const id of [1, 2]) world.cluster.kill(id, 'power');
     await world.sleep(5000);
-    const firstCommand = async () => (await world.broker.clusterHealth()).commands![0];
-    await operator.recover(3, 2);
-    expect(await firstCommand()).toBe('npx flotilla cluster recover');
-    await operator.recover(3);
-    expect(await firstCommand()).toContain('broker replace');
+    await operator.recover(3, 1);
+    const { reasons, commands } = await world.broker.clusterHealth();
+    expect(reasons[0]).toContain('A recovery is under way');
+    expect(commands!.join('')).toBe('');
+    await world.sleep(5000);
+    expect((await world.broker.clusterHealth()).commands![0]).toContain('broker replace');
   }));
 
 test('a recovery during an upgrade locks out the releases that would ignore its fence', () =>
