@@ -267,11 +267,11 @@ export class MultiRaftHost {
   }
 
   /** Durably rejects these brokers, also if an older release is started on this directory. */
-  async fence(lost: readonly NodeId[]): Promise<void> {
+  async fence(lost: readonly NodeId[], survivors: readonly NodeId[]): Promise<void> {
     if (!(await this.files.lockFence())) {
       throw new BrokerError('KAFKA_STORAGE_ERROR', 'The fence cannot be stored; check the disk.');
     }
-    await this.peers.fence(lost);
+    await this.peers.fence(lost, survivors);
   }
 
   /**

@@ -20,6 +20,13 @@ export function recoveredEntry(id: NodeId): Entry {
   return { ...fenceEntry(id), value: Uint8Array.of(RECOVERED) };
 }
 
+/** Stands for an unfinished recovery that has fenced nobody, such as one of damaged replicas. */
+export const RECOVERY_ID = { kind: 'recovery', key: 'unfinished' } as const;
+
+export function hasRecoveryEntry(image: Pick<MetadataImage, 'entries'>): boolean {
+  return image.entries(RECOVERY_ID.kind).has(RECOVERY_ID.key);
+}
+
 /** The lost brokers of an unfinished recovery. Brokers store a fence before the metadata has it. */
 export function unrecoveredBrokers(
   image: Pick<MetadataImage, 'entries' | 'brokers'>,

@@ -25,6 +25,8 @@ export interface RecoveryQuery {
   readonly lost: readonly NodeId[];
   /** If true, the lost brokers are durably fenced before anything else happens. */
   readonly fences?: boolean;
+  /** Stored with the fence. Older brokers neither send nor read this. */
+  readonly survivors?: readonly NodeId[];
   readonly forces?: readonly ForcedLeader[];
   readonly describes?: readonly PartitionId[];
 }
@@ -57,11 +59,11 @@ export const recoveryQuery: AdminQuery<RecoveryQuery, RecoveryAnswer> = {
       readJson(recovery, ({ lost }: RecoveryQuery) => Array.isArray(lost)),
   },
   own: textIn('recovery'),
-  answer: async (broker, { lost, fences = false, forces = [], describes = [] }) => {
+  answer: async (broker, { lost, fences = false, survivors = [], forces = [], describes = [] }) => {
     const { host, clock } = broker;
     const connected = lost.find((id) => host.peers.isConnected(id));
     if (connected !== undefined) return { connected, forced: [], described: [] };
-    if (fences) await host.fence(lost).finally(() => broker.recovery.standBy());
+    if (fences) await host.fence(lost, survivors).finally(() => broker.recovery.standBy());
     const ends = await Promise.all(
       forces.map((one) => withTimeout(clock, IMPORT_WAIT_MS, force(broker, one), () => null)),
     );

@@ -2,10 +2,15 @@
  * Stores an operator's decision to recover, and takes the steps (recovery-steps.ts) until it has
  * finished. The decision is the fence: a recovery is unfinished while this broker has fenced a
  * registered broker that the metadata does not mark as recovered. So it continues after a restart.
+ * A decision that fences nobody is stored in the metadata instead.
  */
 import type { LostPartition, RecoveryPlan } from '../../api/recovery-plan.ts';
 import { messageOf } from '../../base/error-message.ts';
-import { unrecoveredBrokers } from '../../metadata/fenced-brokers.ts';
+import {
+  hasRecoveryEntry,
+  RECOVERY_ID,
+  unrecoveredBrokers,
+} from '../../metadata/fenced-brokers.ts';
 import { requireLevel } from '../../metadata/metadata-feature-level.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { NodeId } from '../../model/ids.ts';
@@ -23,7 +28,7 @@ export class RecoveryRunner implements Recovery {
   private readonly context: () => OperationContext;
   private timer: Timer | undefined;
   private step: Promise<RecoveryPlan> | undefined;
-  /** A recovery of damaged replicas fences nobody, so only this says that it is unfinished. */
+  /** Whether an operator has asked this broker. Damaged metadata cannot store a decision. */
   private isConfirmed = false;
   private unreported: LostPartition[] = [];
   private lastFailure: string | undefined;
@@ -36,7 +41,7 @@ export class RecoveryRunner implements Recovery {
   get isUnfinished(): boolean {
     const { storedImage, host } = this.context();
     const lost = unrecoveredBrokers(storedImage(), (id) => host.peers.isRemoved(id));
-    return this.isConfirmed || lost.length > 0;
+    return this.isConfirmed || lost.length > 0 || hasRecoveryEntry(storedImage());
   }
 
   /** Call this when the metadata has changed. */
@@ -70,7 +75,7 @@ export class RecoveryRunner implements Recovery {
   }
 
   private async decide(survey: Survey, lost: readonly NodeId[]): Promise<RecoveryPlan> {
-    const { storedImage, logger } = this.context();
+    const { storedImage, changeEntries, logger } = this.context();
     const unnamed = survey.unfenced.filter((id) => !lost.includes(id));
     if (unnamed.length > 0) {
       // Replacements join as soon as a recovery has finished, and each needs a moment to connect.
@@ -86,12 +91,15 @@ export class RecoveryRunner implements Recovery {
       examined.some(({ kind }) => ['minority', 'unopened', 'empty'].includes(kind));
     if (!isNeeded || examined[0]!.kind === 'blocked') return survey.planOf(examined, false);
     requireLevel(storedImage(), 1, 'Partitions can be recovered');
-    await survey.askAll({ lost: survey.lost, fences: true });
+    await survey.fence(survey.lost);
+    if (survey.unfenced.length === 0 && examined[0]!.kind === 'serving')
+      await changeEntries({ set: [{ ...RECOVERY_ID, value: Uint8Array.of(1) }], removed: [] });
+    const isStored = survey.unfenced.length > 0 || examined[0]!.kind === 'serving';
     logger.warn('recovery-started', { lost: survey.lost.join(',') });
     this.unreported = [];
     this.isConfirmed = true;
     this.reschedule(STEP_MS);
-    return { ...survey.planOf(examined, true), isStored: true };
+    return { ...survey.planOf(examined, true), ...(isStored && { isStored }) };
   }
 
   private nextStep(): Promise<RecoveryPlan> {

@@ -22,8 +22,10 @@ import {
 } from '../../metadata/durable-stream-topics.ts';
 import {
   fenceEntry,
+  hasRecoveryEntry,
   isFenced,
   recoveredEntry,
+  RECOVERY_ID,
   unrecoveredBrokers,
 } from '../../metadata/fenced-brokers.ts';
 import { eligibleBrokersOf, placementsOf } from '../../metadata/plan-automatic-reassignments.ts';
@@ -71,21 +73,23 @@ export async function takeStep(
   await broker.caughtUp();
   survey = await fenceEverywhere(broker);
   const lost = unrecoveredBrokers(broker.image(), (id) => survey.fenced.includes(id));
-  if (lost.length === 0 && !isConfirmed) return survey.planOf([], false);
+  const removed = hasRecoveryEntry(broker.image()) ? [RECOVERY_ID] : [];
+  const isStored = lost.length + removed.length > 0;
+  if (!isStored && !isConfirmed) return survey.planOf([], false);
   await recordFence(broker, lost);
   const examined = await survey.examineAll();
   if (!examined.every(isSettled)) {
     const recovered = await recoverPartitions(broker, survey, examined.slice(1));
     return { ...survey.planOf(examined, true), recovered };
   }
-  if (lost.length > 0) await broker.changeEntries({ set: lost.map(recoveredEntry), removed: [] });
+  if (isStored) await broker.changeEntries({ set: lost.map(recoveredEntry), removed });
   return survey.planOf(examined, false);
 }
 
 /** A broker that is only down may have the most complete replicas, so every step waits for it. */
 async function fenceEverywhere(broker: OperationContext): Promise<Survey> {
   const survey = new Survey(broker);
-  await survey.askAll({ lost: survey.fenced, fences: true });
+  await survey.fence(survey.fenced);
   if (survey.unfenced.length === 0) return survey;
   throw new BrokerError(
     'REQUEST_TIMED_OUT',

@@ -2,6 +2,7 @@
 import type { LostPartition, RecoveryPlan } from '../../api/recovery-plan.ts';
 import { METADATA_PARTITION } from '../../cluster/metadata/metadata-partition.ts';
 import { isFenced } from '../../metadata/fenced-brokers.ts';
+import { findSuccessor } from '../../metadata/find-successor.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { NodeId } from '../../model/ids.ts';
 import { isSamePosition, ORIGIN } from '../../model/log-position.ts';
@@ -29,6 +30,8 @@ interface Placement extends TopicPartition {
   readonly brokers: readonly NodeId[];
   /** Those of `brokers` whose replica a move is still adding. */
   readonly added?: readonly NodeId[];
+  /** True if a new broker has the address of each of the others, whose disks are therefore gone. */
+  readonly isWiped?: boolean;
 }
 
 type Finding =
@@ -56,7 +59,9 @@ export class Survey {
     const { raft } = host.replica(partitionKey(METADATA_PARTITION)) ?? {};
     const members = raft === undefined ? [] : membersOf(raft.configuration);
     const known = [...image.brokers, ...members].map(({ nodeId }) => nodeId);
-    const ids = [...new Set([broker.self, ...known])].toSorted((a, b) => a - b);
+    const stored = broker.recovery.isUnfinished ? host.peers.survivors : [];
+    const awaited = stored.filter((id) => image.brokerState(id) !== 'removed');
+    const ids = [...new Set([broker.self, ...known, ...awaited])].toSorted((a, b) => a - b);
     this.survivors = ids.filter((id) => host.peers.isConnected(id));
     this.lost = ids.filter((id) => !host.peers.isConnected(id));
     this.fenced = this.lost.filter((id) => host.peers.isRemoved(id) || isFenced(image, id));
@@ -67,6 +72,7 @@ export class Survey {
   async examineAll(): Promise<Examined[]> {
     const suspects: Placement[] = [];
     const image = this.broker.storedImage();
+    const replaced = this.lost.filter((id) => findSuccessor(image, id) !== undefined);
     for (const { name: topic, topicId, partitions } of image.topics) {
       for (const [partition, replicas] of partitions.entries()) {
         const id = { topicId, partition };
@@ -77,7 +83,15 @@ export class Survey {
         if (hasLeader && brokers.every((one) => this.survivors.includes(one))) continue;
         const before = image.move(topicId, partition)?.before ?? replicas;
         const added = replicas.filter((one) => !before.some((old) => isSameReplica(old, one)));
-        suspects.push({ topic, partition, id, brokers, added: added.map(({ nodeId }) => nodeId) });
+        const isWiped = before.every(({ nodeId }) => replaced.includes(nodeId));
+        suspects.push({
+          topic,
+          partition,
+          id,
+          brokers,
+          isWiped,
+          added: added.map(({ nodeId }) => nodeId),
+        });
       }
     }
     const examined = [await this.examineMetadata()];
@@ -140,6 +154,12 @@ export class Survey {
     };
   }
 
+  /** Has every survivor store the fence, and which brokers remain. */
+  async fence(lost: readonly NodeId[]): Promise<void> {
+    const survivors = [...this.survivors, ...this.lost].filter((id) => !lost.includes(id));
+    await this.askAll({ lost, fences: true, survivors });
+  }
+
   askAll(query: RecoveryQuery): Promise<RecoveryAnswer[]> {
     return Promise.all(this.survivors.map((id) => this.ask(id, query)));
   }
@@ -174,9 +194,10 @@ function findingOf(
   // A replica that has failed or is not open may be the most complete one, unless its log is lost.
   for (const [broker, one] of found) {
     if (one.kind === 'not-open') {
-      return 2 * found.length > brokers.length
+      const voters = found.filter(([id]) => !added.includes(id)).length;
+      return 2 * found.length > brokers.length && 2 * voters > brokers.length - added.length
         ? { kind: 'electing' }
-        : { kind: 'unopened', broker, isPartial: found.every(([id]) => added.includes(id)) };
+        : { kind: 'unopened', broker, isPartial: voters === 0 };
     }
     if (one.kind === 'failed' && (!one.isLost || replicas.length === 0)) {
       return {
@@ -196,11 +217,12 @@ export function rowOf(examined: Examined): LostPartition | undefined {
   if (examined.kind === 'blocked') return { ...tp, obstacle: examined.obstacle };
   if (examined.kind !== 'minority') return undefined;
   const { id, last, mayCampaign, openTransactions } = mostComplete(examined.replicas);
+  const isNothingLeft = examined.isWiped === true && isSamePosition(last.position, ORIGIN);
   return {
     ...tp,
     broker: id.nodeId,
     endOffset: last.position.nextOffset,
-    ...(!mayCampaign && !isSamePosition(last.position, ORIGIN) && { isPartial: true }),
+    ...(!mayCampaign && !isNothingLeft && { isPartial: true }),
     ...(openTransactions && { openTransactions }),
   };
 }

@@ -80,7 +80,8 @@ export async function isPartitionDirectory(
 ): Promise<boolean> {
   if (kind !== 'directory') return false;
   if (MOVED_ASIDE.test(name)) return true;
-  const [, stem] = /^(.+)-\d+$/.exec(name) ?? [];
+  // A longer number is a date, and no partition has a leading zero.
+  const [, stem] = /^(.+)-(?:0|[1-9]\d{0,5})$/.exec(name) ?? [];
   if (stem === undefined) return false;
   const path = `${data}/${name}`;
   const topic = (await readOwner(disk, path).catch(() => undefined))?.topic;

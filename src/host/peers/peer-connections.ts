@@ -290,7 +290,8 @@ export class PeerConnections {
   }
 
   /** Like `remove`, but resolves when the removal is durable. */
-  fence(peers: readonly NodeId[]): Promise<void> {
+  fence(peers: readonly NodeId[], survivors: readonly NodeId[] = []): Promise<void> {
+    for (const survivor of survivors) this.removed.addSurvivor(survivor);
     for (const peer of peers) {
       if (this.removed.has(peer)) continue;
       this.removed.add(peer);
@@ -303,6 +304,11 @@ export class PeerConnections {
       this.unknownPeers.end(peer);
     }
     return this.removed.store();
+  }
+
+  /** The brokers that were stored with a fence, and have not been removed since. */
+  get survivors(): readonly NodeId[] {
+    return this.removed.survivors;
   }
 
   /** Returns true, and stops taking part, if this broker learned of its removal before it started. */

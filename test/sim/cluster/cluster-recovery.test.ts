@@ -88,6 +88,19 @@ async function restart(world: SeededPods, pod: Pod): Promise<void> {
   expect(await world.until(() => pod.node !== undefined)).toBe(true);
 }
 
+async function moveWhileStopped(
+  world: SeededPods,
+  pod: Pod,
+  from: string,
+  to: string,
+): Promise<void> {
+  const disk = world.simulation.disk(pod.name);
+  world.kill(pod);
+  await disk.rename(`${DATA}/${from}`, `${DATA}/${to}`);
+  await disk.syncDirectory(DATA);
+  world.start(pod);
+}
+
 describe('cluster recover', () => {
   it.each([
     ['has kept running', false],
@@ -332,6 +345,8 @@ describe('cluster recover', () => {
       world.start(c);
       await pause(world.simulation, 20_000);
       expect(await world.isHealthy()).toBe(false);
+      // The new broker at its address shows that the disk is gone.
+      expect(objectionTo(await broker.ask(recoverCluster, {}), undefined)).toBeUndefined();
       const recovered = await recover(broker, world.simulation);
       expect(recovered).toHaveLength(2);
       expect(recovered).toContainEqual(expect.objectContaining({ ...single, endOffset: 0 }));
@@ -440,6 +455,86 @@ describe('cluster recover', () => {
       await recover(brokerOf(joined), world.simulation);
       await pause(world.simulation, 5000);
       expect(await readAll(brokerOf(c), 'orders')).toEqual(valuesUpTo(10));
+    }));
+
+  it('waits for a survivor that joined while this one was down, although it knows only its id', () =>
+    withCluster(async (world, a, b, c) => {
+      await lose(world, c);
+      const joined = world.add(3);
+      joined.settings['advertised.host'] = joined.name;
+      world.start(joined);
+      expect(await world.until(() => joined.node?.readiness().length === 0)).toBe(true);
+      const moves = [{ ...ORDERS, replicas: [1, 2, 4] }];
+      await brokerOf(a).ask(movePartitions, { moves, reason: 'test' });
+      await pause(world.simulation, 10_000);
+      await write(world, a, 5, 10);
+      await lose(world, a, b);
+      await restart(world, c);
+      await pause(world.simulation, 20_000);
+      const lost = [nodeId(1), nodeId(2)];
+      const isStored = () =>
+        brokerOf(joined)
+          .ask(recoverCluster, { lost })
+          .then(
+            (plan) => plan.isStored === true,
+            () => false,
+          );
+      expect(await world.until(isStored)).toBe(true);
+      world.kill(joined, 'power');
+      await restart(world, c);
+      await pause(world.simulation, 60_000);
+      const plan = await brokerOf(c).ask(recoverCluster, {});
+      expect(objectionTo(plan, undefined)?.message).toMatch(/^Broker 4 cannot be reached/);
+      world.start(joined);
+      await pause(world.simulation, 30_000);
+      expect(await readAll(brokerOf(c), 'orders')).toEqual(valuesUpTo(10));
+    }));
+
+  it('lists a partition whose only surviving replicas are learners that are not open yet', () =>
+    withCluster(
+      async (world, a, b, c, d, e) => {
+        const single = { topic: 'single', partition: 0 };
+        await brokerOf(a).createTopic({ name: 'single', placed: [[1]] });
+        await lose(world, a);
+        const moves = [{ ...single, replicas: [4, 5] }];
+        await brokerOf(b).ask(movePartitions, { moves, reason: 'test' });
+        await pause(world.simulation, 2000);
+        await lose(world, b, c);
+        const partial = expect.objectContaining({ ...single, isPartial: true });
+        expect((await brokerOf(d!).ask(recoverCluster, {})).partitions).toContainEqual(partial);
+        for (const pod of [d!, e!]) await restart(world, pod);
+        await pause(world.simulation, 5000);
+        expect((await brokerOf(d!).ask(recoverCluster, {})).partitions).toContainEqual(partial);
+      },
+      { count: 5 },
+    ));
+
+  it('gives up damaged replicas also if the broker restarts after it has stored that', () =>
+    withCluster(async (world, a, b, c) => {
+      for (const pod of [a, b]) await moveWhileStopped(world, pod, 'orders-0', 'away');
+      await pause(world.simulation, 20_000);
+      expect(await brokerOf(c).ask(recoverCluster, { lost: [] })).toMatchObject({ isStored: true });
+      await restart(world, c);
+      await pause(world.simulation, 20_000);
+      expect(await readAll(brokerOf(c), 'orders')).toEqual(valuesUpTo(5));
+      expect((await brokerOf(c).ask(recoverCluster, {})).isUnfinished).toBe(false);
+    }));
+
+  it('is advised again for a partition whose replica was repaired after the recovery', () =>
+    withCluster(async (world, a, b, c) => {
+      world.wipe(a, b);
+      await moveWhileStopped(world, c, 'orders-0', 'away');
+      await pause(world.simulation, 5000);
+      await recover(brokerOf(c), world.simulation);
+      world.kill(c);
+      await world.simulation.disk(c.name).rename(`${DATA}/orders-0`, `${DATA}/junk`);
+      await moveWhileStopped(world, c, 'away', 'orders-0');
+      await pause(world.simulation, 10_000);
+      expect((await brokerOf(c).clusterHealth()).commands).toContain(
+        'npx flotilla cluster recover',
+      );
+      await recover(brokerOf(c), world.simulation);
+      expect(await readAll(brokerOf(c), 'orders')).toEqual(valuesUpTo(5));
     }));
 
   it.each([0, 2])('keeps out lost brokers that return, if broker %i + 1 survived', (at) =>

@@ -47,6 +47,8 @@ const IF_LOST =
   'If all brokers have new addresses, see `broker relocate --help`. If a majority is lost for good, `cluster recover --dry-run` shows what a recovery would keep.';
 const RECOVERING =
   'A recovery is under way. The brokers finish it by themselves while all survivors run, and new brokers wait for it.';
+const LEFT_OUT =
+  'If a replica had failed during the last recovery, its partition stays without a leader until you repair the replica and recover again.';
 const SHOW_METADATA = `npx flotilla raft describe ${METADATA_TOPIC}/0`;
 
 interface Asked {
@@ -119,6 +121,12 @@ export async function clusterHealthOf(
   const isExplained = away.length > 0;
   const reasons: Reason[] = isRecovering ? [{ text: RECOVERING }] : [];
   reasons.push(...withoutLeader(unhealthy, { isExplained }));
+  const isFenced = (id: NodeId): boolean => host.peers.isRemoved(id);
+  // With no other broker away, the command cannot fence anybody.
+  if (!isRecovering && away.every(({ nodeId }) => isFenced(nodeId))) {
+    if (unhealthy.some(({ hasLeader, missing }) => !hasLeader && missing.some(isFenced)))
+      reasons.push({ text: LEFT_OUT, command: 'npx flotilla cluster recover' });
+  }
   reasons.push(...absenceReasons(away, host.peers, { ...questions, successorOf }));
   const outOfSync = new OutOfSync(away.map(({ nodeId }) => nodeId));
   const controller =
