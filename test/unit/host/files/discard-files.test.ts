@@ -50,11 +50,21 @@ it("spares the other local brokers and the operator's files", async () => {
     '/data/ledger.jsonl': '',
     '/data/notes-2024': null,
     '/data/notes-2024/plan.txt': '',
+    '/data/ledger-20270103': null,
+    '/data/ledger-20270103/partition.metadata': base64(
+      'topic_id: AAAAAAAAAAAAAAAAAAAABA\ntopic: ledger\n',
+    ),
     '/data/copy-0': null,
     '/data/copy-0/partition.metadata': base64('topic_id: AAAAAAAAAAAAAAAAAAAABA\ntopic: ledger\n'),
   });
   await discardFiles(disk, '/data');
-  expect(await namesIn(disk, '/data')).toEqual(['brokers', 'copy-0', 'ledger.jsonl', 'notes-2024']);
+  expect(await namesIn(disk, '/data')).toEqual([
+    'brokers',
+    'copy-0',
+    'ledger-20270103',
+    'ledger.jsonl',
+    'notes-2024',
+  ]);
   expect(await namesIn(disk, '/data/brokers/2')).toEqual(['hard-state']);
 });
 
