@@ -66,13 +66,12 @@ export function objectionTo(
   const { fenced = [], partitions } = plan;
   const unnamed = unfencedOf(plan).filter((id) => !named?.includes(id));
   if (unnamed.length === 0) return undefined;
-  const who = `Broker ${unnamed.join(', ')} cannot be reached`;
-  const next =
-    'start it, with the directory that it used last. Only if its data is lost for good, add it to --lost.';
+  const who = `Broker${unnamed.length === 1 ? '' : 's'} ${unnamed.join(', ')} cannot be reached`;
+  const next = `start ${unnamed.length === 1 ? 'it' : 'each'}, with the directory that it used last. Only if its data is lost for good, add it to --lost.`;
   if (named !== undefined) return new CliError(`${who} either, so nothing was changed.`, next);
   if (fenced.length > 0) {
     return new CliError(
-      `${who}, and may have the only whole copy until broker ${fenced.join(', ')} of the last recovery is replaced, so nothing was changed.`,
+      `${who}, and may have the only whole copy until the last recovery's lost brokers are replaced, so nothing was changed.`,
       next,
     );
   }

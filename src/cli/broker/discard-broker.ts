@@ -114,7 +114,10 @@ async function requireConsent(
   const modules = { disk, clock: new NodeClock(), random: new NodeRandom() };
   const contents = await inspectDirectory(directory, modules);
   const { view, topics } = await readFromCluster(options, readCluster).catch((error: Error) => ({
-    view: { kind: 'unknown', reason: oneLine(error.message) } satisfies ClusterView,
+    view: {
+      kind: 'unknown',
+      reason: oneLine(error.message).replace(/\.?$/, '.'),
+    } satisfies ClusterView,
     topics: [],
   }));
   const verdict = judge(named, contents, view);

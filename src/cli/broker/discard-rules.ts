@@ -39,7 +39,9 @@ export function judge(
     view.kind === 'known' ? view.brokers.find((one) => one.nodeId === meta.nodeId) : undefined;
   const isSame = entry?.directoryId === meta.directoryId;
   if (isSame && entry.departure === 'fenced') {
-    return ask(`${name} was fenced by a recovery, which continued without its replicas.`);
+    return ask(
+      `${name} was fenced by a recovery, which continued without its replicas, so the other replicas may lack these records. If that was a mistake, keep the data, and see "Take back a wrong fence" in docs/operate/recovery.md.`,
+    );
   }
   if (damage !== undefined) return ask(`${damage}.`);
   if (isSame && entry.departure === 'leaving' && !contents.knowsRemoval) {

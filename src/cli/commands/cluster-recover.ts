@@ -88,7 +88,9 @@ async function recover(options: RecoverOptions): Promise<void> {
   }
   // Only the broker that stores the decision reports each recovered partition.
   const result = await watch(lost, { ...options, broker: [survivorUrl] });
-  await writeOutput(isJson ? renderJson(result) : withCommandName(showResult(result)));
+  await writeOutput(
+    isJson ? renderJson(result) : withCommandName(showResult(result, unfencedOf(plan))),
+  );
   if (result.partitionCount === 0) return;
   throw new CliError(
     `${countOf(result.partitionCount, 'partition')} could not be recovered.`,
@@ -242,7 +244,11 @@ function showTransactions(partitions: readonly LostPartition[]): string {
   return lines.length === 0 ? '' : `\nThese transactions may be partial:\n${lines.join('')}`;
 }
 
-function showResult({ lost, recovered, partitions }: RecoveryPlan): string {
+function showResult(
+  { lost, recovered, partitions }: RecoveryPlan,
+  givenUp: readonly NodeId[],
+): string {
+  const example = givenUp[0] ?? lost[0];
   const rows = [...recovered, ...partitions];
   return [
     rows.length === 0 ? '' : `\n${renderTable(COLUMNS, rows)}`,
@@ -250,7 +256,7 @@ function showResult({ lost, recovered, partitions }: RecoveryPlan): string {
     `\nRecovered ${countOf(recovered.length, 'partition')}.`,
     lost.length === 0
       ? '\n'
-      : ` They have too few replicas until you replace ${brokersOf(lost)}.\nIf a disk still exists, ${discardAdvice(lost[0])}, which first shows what it holds.\nThen start a broker in the place of each. Without seeds, join it and run: npx flotilla broker replace ${lost[0]} NEW-ID\n`,
+      : ` They have too few replicas until you replace ${brokersOf(lost)}.\nIf a disk still exists, ${discardAdvice(example)}, which first shows what it holds.\nThen start a broker in the place of each. Without seeds, join it and run: npx flotilla broker replace ${example} NEW-ID\n`,
   ].join('');
 }
 

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { InvalidArgumentError, type Command } from 'commander';
 import { CliError } from '../cli-error.ts';
-import { ClusterClient, NoBrokerReachable } from './cluster-client.ts';
+import { ClusterClient, NoBrokerReachable, waitingIn } from './cluster-client.ts';
 import { ConnectionFactory, staleLoginIn } from './connection-factory.ts';
 import { DATA_DIRECTORY_DEFAULT } from '../dev/broker-list-file.ts';
 import { readRunningDev } from '../dev/discovery-file.ts';
@@ -110,7 +110,7 @@ export async function withCluster<T>(
     }
     const kafkaUrl = await findKafkaPort(urls);
     if (kafkaUrl !== undefined) throw isForKafka(kafkaUrl);
-    if (urls === DEFAULT_URLS || tlsFaultIn(error.cause) !== undefined) throw error;
+    if (urls === DEFAULT_URLS || (tlsFaultIn(error.cause) ?? waitingIn(error.cause))) throw error;
     throw new CliError(
       error.message,
       'check that the broker is running, and use its HTTP port (8081 with "flotilla dev").',

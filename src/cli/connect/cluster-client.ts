@@ -40,7 +40,7 @@ export class NoBrokerReachable extends CliError {
 }
 
 /** Finds a broker that has no data yet. It serves only its probes (gateway/http/waiting-server.ts). */
-function waitingIn(cause: unknown): { sentence: string; next: string } | undefined {
+export function waitingIn(cause: unknown): { sentence: string; next: string } | undefined {
   const pattern = /Cannot connect to (\S+): answered 503: \{"ready":false/;
   const url = cause instanceof Error ? pattern.exec(cause.message)?.[1] : undefined;
   if (url === undefined) return undefined;

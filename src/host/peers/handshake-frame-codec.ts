@@ -6,7 +6,7 @@ import { ByteReader, MalformedBytes } from '../../base/byte-reader.ts';
 import { ByteWriter } from '../../base/byte-writer.ts';
 import { uuidToBytes, uuidToText } from '../../base/kafka-uuid-base64url.ts';
 import type { Address } from '../../platform/network.ts';
-import { nodeId, NODE_ID_MAX, uuid, type Uuid } from '../../model/ids.ts';
+import { nodeId, NODE_ID_MAX, uuid, type NodeId, type Uuid } from '../../model/ids.ts';
 import type { PeerIdentity } from './peer-identities.ts';
 import type { SeenStart, StartMark } from '../files/start-history.ts';
 
@@ -79,6 +79,8 @@ export type Opening =
       readonly isComplete?: true;
       /** With `removed`: a sentence that says which broker has the address now, and where its data is. */
       readonly successor?: string;
+      /** With `removed`: who says so. It need not be the broker that was dialed at this address. */
+      readonly sender?: NodeId;
     };
 
 /** "FLPR" in ASCII. */
@@ -118,6 +120,7 @@ const TAG_PIECES = 7;
 const TAG_COMPLETE = 8;
 const TAG_NONCE = 9;
 const TAG_SUCCESSOR = 10;
+const TAG_SENDER = 11;
 /** The latest time that a Date can represent. */
 const DATE_MS_MAX = 8.64e15;
 const ID_BYTES = 16;
@@ -133,6 +136,7 @@ export function encodeHello(opening: Opening): Uint8Array {
       writer.uint8(TAG_CAUSE).uint16(1).uint8(CAUSES.indexOf(opening.cause));
     }
     if (opening.isComplete) writer.uint8(TAG_COMPLETE).uint16(0);
+    if (opening.sender !== undefined) writer.uint8(TAG_SENDER).uint16(4).uint32(opening.sender);
     if (opening.successor !== undefined) {
       const text = new ByteWriter(128).string(opening.successor).finish();
       writer.uint8(TAG_SUCCESSOR).uint16(text.length).bytes(text);
@@ -251,11 +255,14 @@ function readCause(reader: ByteReader): {
   cause?: RefusalCause;
   isComplete?: true;
   successor?: string;
+  sender?: NodeId;
 } {
   const fields = readTagged(reader);
   const cause = CAUSES[fields.get(TAG_CAUSE)?.uint8() ?? CAUSES.length];
   const successor = fields.get(TAG_SUCCESSOR)?.string();
+  const sender = fields.get(TAG_SENDER)?.uint32();
   return {
+    ...(sender !== undefined && sender <= NODE_ID_MAX && { sender: nodeId(sender) }),
     ...(cause && { cause }),
     ...(successor && { successor }),
     ...(fields.has(TAG_COMPLETE) && { isComplete: true }),

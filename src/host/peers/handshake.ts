@@ -116,6 +116,7 @@ export interface Refusal {
   readonly reason: string;
   readonly cause?: RefusalCause;
   readonly isComplete?: true;
+  readonly sender?: NodeId;
   readonly successor?: string;
 }
 
@@ -358,10 +359,10 @@ function refusalOf(opening: Opening, from: NodeId | undefined): HandshakeRejecte
       `unexpected handshake message from the other broker: received ${opening.kind}`,
     );
   }
-  const { reason, cause, successor } = opening;
+  const { reason, cause, successor, sender } = opening;
   return new HandshakeRejected(`rejected by the other broker: ${reason}`, {
     reason,
-    from,
+    from: sender ?? from,
     ...(successor && { successor }),
     ...(cause === undefined ? {} : { cause }),
   });
@@ -391,7 +392,11 @@ async function refusalFor(
   }
   if (modules.isRemoved(hello.nodeId)) {
     const refusal = removedFrom(clusterId, hello.nodeId, modules.successorOf?.(hello.nodeId));
-    return modules.isComplete() ? { ...refusal, isComplete: true } : refusal;
+    return {
+      ...refusal,
+      sender: modules.self.nodeId,
+      ...(modules.isComplete() && { isComplete: true }),
+    };
   }
   const uncertified = certificateFault(modules, hello, connection);
   if (uncertified !== undefined) return { reason: uncertified };

@@ -74,9 +74,14 @@ export async function checkIdentity(
   }
   if (outdated !== undefined) throw exclusion(outdated, directory);
   // The broker exits once it has opened its files, as if it had learned this in an earlier run.
-  if (answers.some(({ opening }) => opening?.kind === 'refusal' && opening.cause === 'removed')) {
+  const removals = answers.flatMap(({ opening }) =>
+    opening?.kind === 'refusal' && opening.cause === 'removed' ? opening : [],
+  );
+  if (removals.length > 0) {
     const removed = await RemovedPeers.open(modules.disk, directory);
-    removed.add(self.nodeId);
+    // A broker that was removed itself may have returned at the address of a member.
+    if (removals.some(({ sender }) => sender === undefined || !removed.has(sender)))
+      removed.add(self.nodeId);
     await removed.store();
   }
   for (const { opening } of answers) {

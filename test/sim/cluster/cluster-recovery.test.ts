@@ -229,6 +229,7 @@ describe('cluster recover', () => {
         world.start(c);
         expect(await world.until(() => !c.isRunning)).toBe(true);
         world.kill(a);
+        await copy(world, a);
         await world.simulation.disk(c.name).remove(`${DATA}/removed`);
         world.start(c);
         await pause(world.simulation, 5000);
@@ -236,6 +237,19 @@ describe('cluster recover', () => {
         world.wipe(a, b);
         await heal(world);
         expect(await readAll(brokerOf(a), 'orders')).toHaveLength(25);
+        // The broker that had fenced the survivor returns, at the address of a member.
+        await pause(world.simulation, 5000);
+        await putBack(world, a);
+        for (const pod of [b, c]) world.kill(pod);
+        world.start(a);
+        await pause(world.simulation, 3000);
+        world.start(c);
+        await pause(world.simulation, 10_000);
+        expect(c.reasons).toEqual([]);
+        world.start(b);
+        expect(await world.until(() => !a.isRunning)).toBe(true);
+        await pause(world.simulation, 10_000);
+        expect(await readAll(brokerOf(c), 'orders')).toHaveLength(25);
       }));
   });
 
@@ -501,10 +515,10 @@ describe('cluster recover', () => {
         await pause(world.simulation, 2000);
         await lose(world, b, c);
         const partial = expect.objectContaining({ ...single, isPartial: true });
-        expect((await brokerOf(d!).ask(recoverCluster, {})).partitions).toContainEqual(partial);
-        for (const pod of [d!, e!]) await restart(world, pod);
+        expect((await brokerOf(d).ask(recoverCluster, {})).partitions).toContainEqual(partial);
+        for (const pod of [d, e]) await restart(world, pod);
         await pause(world.simulation, 5000);
-        expect((await brokerOf(d!).ask(recoverCluster, {})).partitions).toContainEqual(partial);
+        expect((await brokerOf(d).ask(recoverCluster, {})).partitions).toContainEqual(partial);
       },
       { count: 5 },
     ));

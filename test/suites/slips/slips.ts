@@ -299,7 +299,7 @@ async function restartSurvivor(host: Host, operator: Operator): Promise<void> {
   await eventually(async () => assert.match(await run('cluster', 'recover', '--yes'), /Recovered/));
   host.start();
   const health = async () => (await attempt('cluster', 'health')).stdout.toString();
-  await eventually(async () => assert.match(await health(), /has not taken over all its replicas/));
+  await eventually(async () => assert.match(await health(), /has not finished replacing it/));
   await eventually(async () => {
     const described = await run('raft', 'describe', 'large/0');
     assert.match(described, /learner/i);

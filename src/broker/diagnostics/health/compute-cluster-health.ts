@@ -113,8 +113,10 @@ export async function clusterHealthOf(
   const away = brokers
     .filter((broker) => !host.peers.isConnected(broker.nodeId))
     .toSorted((a, b) => a.nodeId - b.nodeId);
-  const successorOf = (id: NodeId) =>
-    image.brokerState(id) === 'draining' ? findSuccessor(image, id)?.nodeId : undefined;
+  const successorOf = (id: NodeId): NodeId | undefined => {
+    const next = image.brokerState(id) === 'draining' ? findSuccessor(image, id) : undefined;
+    return next && !host.peers.isRemoved(next.nodeId) ? next.nodeId : undefined;
+  };
   const unhealthy = unhealthyPartitions(image, host, connectivity);
   // If brokers are down, their absence explains the leaderless partitions. In that case, only
   // suggest starting those brokers, and suggest no command for the partitions.
@@ -431,7 +433,10 @@ export function absenceReasons(
   for (const reason of absences.values()) {
     reasons.push({ text: `${reason.charAt(0).toUpperCase()}${reason.slice(1)}.` });
   }
-  for (const { nodeId, host } of away) {
+  // A replacement copies from the others, so it has to wait for any of them that is only down.
+  const isGone = ({ nodeId }: Asked): boolean =>
+    peers.isRemoved(nodeId) || successorOf(nodeId) !== undefined;
+  for (const { nodeId, host } of away.toSorted((a, b) => Number(isGone(a)) - Number(isGone(b)))) {
     if (absences.has(nodeId)) continue;
     const successor = successorOf(nodeId);
     const conflict = peers.rivals.has(nodeId)
@@ -439,7 +444,7 @@ export function absenceReasons(
       : '';
     if (successor !== undefined) {
       reasons.push({
-        text: `Broker ${successor} has the address of broker ${nodeId}, and has not taken over all its replicas yet.${conflict}`,
+        text: `Broker ${successor} has the address of broker ${nodeId}, and has not finished replacing it.${conflict}`,
         ...(!isRecovering && { command: `npx flotilla broker replace ${nodeId} ${successor}` }),
       });
       continue;
