@@ -125,6 +125,11 @@ async function loseAllBut(run: Run, survivor: number): Promise<void> {
   assert.notEqual((await client.use((one) => recover(one, simulation))).length, 0);
   await client.create(`new-${(run.model.copies += 1)}`);
   for (const id of lost) await replaceBroker(world, id);
+  // Topics that were created on the survivor alone get their other replicas only now.
+  await world.until('the next disk may be lost', async () => {
+    const { reasons } = await world.broker.clusterHealth();
+    return reasons.length === 0;
+  });
 }
 
 export async function replaceBroker(world: ArchiveWorld, lost: number): Promise<void> {
