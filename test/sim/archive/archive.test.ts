@@ -5,6 +5,7 @@ import type { Broker } from '../../../src/broker/broker.ts';
 import type { BrokerApi } from '../../../src/api/broker-api.ts';
 import { listCatalogs } from '../../../src/features/archive/format/catalog.ts';
 import { encodeHead } from '../../../src/features/archive/format/partition-manifest.ts';
+import { hasArchive } from '../../../src/metadata/archive-entries.ts';
 import { METADATA_PARTITION } from '../../../src/cluster/metadata/metadata-partition.ts';
 import * as operations from '../../../src/broker/admin-operation-registry.ts';
 import { viewGroup } from '../../../src/broker/diagnostics/groups/group-view.ts';
@@ -789,6 +790,9 @@ describe('a tiered topic', () => {
       await broker.createTopic({ name: 'orders', replicationFactor: 1, configs: SMALL_SEGMENTS });
       const id = (await world.use((one) => leaderOf(one, 'orders')))!;
       const metadata = cluster.replica(id, partitionKey(METADATA_PARTITION))!;
+      // A broker whose snapshot lacks the claim cannot verify the bucket, and rightly waits.
+      const { metadata: own } = cluster.node(id).memberParts;
+      await world.until('the bucket is claimed', () => hasArchive(own.image));
       const createdAt = metadata.logEndOffset;
       for (let n = 0; metadata.log.base.position.nextOffset < createdAt; n += 1)
         await broker.alterTopicConfig('orders', { 'max.message.bytes': `${5000 + n}` });
