@@ -48,6 +48,6 @@ export function removalError(
       ? `${newer} Start the broker with that directory, which a mount may now hide, and discard nothing while a partition has no leader.`
       : `It and broker ${yieldedTo} were recovered separately, and only that broker's cluster continues.`;
   return new StorageRefused(
-    `Broker ${nodeId} was removed from the cluster. ${why} If a recovery has fenced broker ${nodeId}, ${dataDir} may hold the last copy of acknowledged records. To return to them, see "Take back a wrong fence" in docs/operate/recovery.md. Otherwise, save each topic with "npx flotilla log export --data ${shellOperand(dataDir)} --topic TOPIC", and only then, to add it again as a new broker, ${rejoin}.`,
+    `Broker ${nodeId} was removed from the cluster. ${why} If a recovery has fenced broker ${nodeId}, ${dataDir} may hold the last copy of acknowledged records; if that fence was a mistake, see "Take back a wrong fence" in docs/operate/recovery.md. Otherwise, save each topic with "npx flotilla log export --data ${shellOperand(dataDir)} --topic TOPIC", and only then, to add it again as a new broker, ${rejoin}.`,
   );
 }
