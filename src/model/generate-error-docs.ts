@@ -34,7 +34,6 @@ Kafka clients retry only the codes that they know, so two codes cover many cases
 - Fewer replicas are in sync than \`min.insync.replicas\`.
 - A producer that is new to the partition sent a later batch before its first. All replicas may be in sync.
 - The coordinator has not confirmed the batch's transaction yet.
-- On the Kafka listener, it replaces THROTTLING_QUOTA_EXCEEDED in the response to a read. A write gets REQUEST_TIMED_OUT instead.
 
 **THROTTLING_QUOTA_EXCEEDED**
 
@@ -44,6 +43,8 @@ Kafka clients retry only the codes that they know, so two codes cover many cases
 - A coordinator or the controller has too many requests waiting, or an earlier metadata change is still being committed.
 - Other requests keep changing the same thing, such as the IDs of scheduled records.
 - The topic is being restored, or a batch's transaction has to be confirmed again.
+
+The Kafka listener returns this code only for admin requests, and [replaces it](../internals/kafka-clients.md#retriable-error-codes) in others. A write gets REQUEST_TIMED_OUT.
 `;
 
 export function errorDoc(): string {
