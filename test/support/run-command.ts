@@ -4,6 +4,8 @@ import { builtCommand } from './built-command.ts';
 import { WAIT_MS_MAX } from './time-limits.ts';
 
 export interface CommandOptions {
+  /** The main.js of another release, to run instead of this one. */
+  readonly command?: string;
   readonly input?: Uint8Array | string;
   readonly cwd?: string;
   readonly env?: Readonly<Record<string, string>>;
@@ -24,7 +26,7 @@ export async function flotilla(
   args: readonly string[],
   options: CommandOptions = {},
 ): Promise<CommandResult> {
-  const command = await builtCommand();
+  const command = options.command ?? (await builtCommand());
   const startedAt = performance.now();
   const child = spawn(process.execPath, [command, ...args], {
     stdio: ['pipe', 'pipe', 'pipe'],

@@ -8,11 +8,13 @@
  *
  * The upgrades from recent releases also have an archive, clients of both releases, and retries
  * that wait in their topics from before the first restart until after the upgrade is finalized.
- * The upgrade from the last release runs on three brokers and on five.
+ * The upgrade from the last release runs on three brokers, on five, and on three machines with
+ * `--brokers 2`, where `cluster balance` follows it.
  *
  * A separate, shorter test upgrades from the earlier multithreaded release. Set `UPGRADE_FROM` to a
  * commit to test only that release.
  */
+import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -43,6 +45,7 @@ import {
   startingPoints,
   type Release,
 } from './released.ts';
+import { ownMachine, Supervisors } from './supervisors.ts';
 import { refuseTransactions, runTransactions } from './transactions.ts';
 
 const WITH_THREADS = releaseAt('548e66a8');
@@ -55,13 +58,26 @@ const REFUSAL_MS_MAX = 30_000;
  */
 const WAIT_MS_MAX = 180_000;
 
+interface Layout {
+  readonly machines: number;
+  readonly brokersEach: number;
+}
+
+const THREE_BROKERS: Layout = { machines: 3, brokersEach: 1 };
+const LAST_RELEASE_LAYOUTS: readonly Layout[] = [
+  THREE_BROKERS,
+  { machines: 5, brokersEach: 1 },
+  { machines: 3, brokersEach: 2 },
+];
+
 export async function showUpgrade(tell: (line: string) => void): Promise<string> {
   const results: string[] = [];
   for (const release of startingPoints(RELEASES)) {
-    results.push(
-      await (release === WITH_THREADS ? upgradeFromThreads(tell) : upgradeFrom(release, 3, tell)),
-    );
-    if (release === LAST_RELEASE) results.push(await upgradeFrom(release, 5, tell));
+    if (release === WITH_THREADS) results.push(await upgradeFromThreads(tell));
+    else {
+      const layouts = release === LAST_RELEASE ? LAST_RELEASE_LAYOUTS : [THREE_BROKERS];
+      for (const layout of layouts) results.push(await upgradeFrom(release, layout, tell));
+    }
   }
   return results.join('; ');
 }
@@ -110,10 +126,12 @@ async function upgradeFromThreads(tell: (line: string) => void): Promise<string>
 
 async function upgradeFrom(
   release: Release,
-  brokers: number,
+  { machines, brokersEach }: Layout,
   tell: (line: string) => void,
 ): Promise<string> {
   const { commit, level } = release;
+  const brokers = machines * brokersEach;
+  const isSupervised = brokersEach > 1;
   const [released, current] = [commandOf(release, tell), await builtCommand()];
   const commands = new Map<number, string>();
   const root = mkdtempSync(join(tmpdir(), 'flotilla-upgrade-'));
@@ -121,24 +139,34 @@ async function upgradeFrom(
   const archiveUrl = pathToFileURL(join(root, 'archive')).href;
   const isRecent = RECENT_RELEASES.includes(release);
   await using cluster = await ClusterProcesses.start({
-    brokers,
+    brokers: machines,
+    ...(isSupervised && { environmentOf: ownMachine }),
     commandOf: (id) => commands.get(id) ?? released,
     waitMsMax: WAIT_MS_MAX,
     settings: isRecent
       ? { 'remote.storage.url': archiveUrl, 'remote.upload.interval.ms': 2000 }
       : {},
   });
+  await using supervisors = isSupervised ? await Supervisors.of(cluster, brokersEach) : undefined;
   await using clients = isRecent ? await MixedClients.start(cluster, released) : undefined;
+  // The clients' topics are older than the additional brokers, so `cluster balance` has to move
+  // them. `numbers` is newer, so that every broker has checked records during the restarts.
+  await supervisors?.grow(released);
   await cluster.createTopic('numbers', brokers);
+  const [numbers] = await cluster.waitLed('numbers');
+  assert.equal(new Set(numbers!.partitions.flatMap(({ replicas }) => replicas)).size, brokers);
   const history = new History(cluster, 'numbers', brokers);
   await using group = await ConvertedGroup.start(cluster, 'numbers');
   const env = { FLOTILLA_BROKERS: cluster.urls.join(',') };
   for (const command of [current, released, current]) {
     for (const nodeId of cluster.nodeIds) {
       await history.progress(300);
+      const previous = commands.get(nodeId) ?? released;
       commands.set(nodeId, command);
-      await cluster.restart(nodeId);
-      await cluster.waitHealthy();
+      if (supervisors === undefined) {
+        await cluster.restart(nodeId);
+        await cluster.waitHealthy();
+      } else await supervisors.replace(nodeId, previous, command);
       if (isRecent && release.version !== packageVersion() && nodeId === 1) {
         await cluster.until('`cluster upgrade` reports the older brokers', async () =>
           (await flotilla(['cluster', 'upgrade'], { env })).stdout.includes('an older version'),
@@ -163,6 +191,7 @@ async function upgradeFrom(
   if (level < GROUPS_LEVEL) await group.refuseConversion();
   const finalized = await flotilla(['cluster', 'upgrade', '--finalize'], { env });
   if (finalized.code !== 0) throw new Error(finalized.stderr);
+  const balanced = supervisors === undefined ? '' : `${await supervisors.balance(current)}, `;
   await (await cluster.client()).ask(movePartitions, { moves: move, reason: 'shown' });
   await cluster.until('the partition has moved', async () => {
     return (await (await cluster.client()).ask(listMoves, {})).length === 0;
@@ -176,10 +205,12 @@ async function upgradeFrom(
   await history.stopReaders();
   const { violations, figures } = await history.check();
   assertNone(violations);
+  for (const nodeId of cluster.nodeIds) supervisors?.assertNoCrash(nodeId);
   if (formatOfLevel(level) < formatOfLevel(METADATA_LEVEL)) {
     await cluster.stopBroker(1);
     const { configPath } = cluster.place(1);
-    const old = spawnSync(process.execPath, [released, 'broker', 'start', '--config', configPath], {
+    const start = ['broker', 'start', '--config', configPath, ...(supervisors?.args ?? [])];
+    const old = spawnSync(process.execPath, [released, ...start], {
       encoding: 'utf8',
       timeout: REFUSAL_MS_MAX,
     });
@@ -188,8 +219,9 @@ async function upgradeFrom(
       throw new Error(`${commit} did not reject the data of a finalized upgrade: ${said}`);
     }
   }
+  const where = isSupervised ? ` on ${machines} machines` : '';
   return (
-    `${brokers} brokers upgraded from ${commit} to this release, rolled back, and upgraded again under load: ` +
-    `${showCount(figures.acknowledged)} records acknowledged, 0 lost, ${figures.refused} rejected, ${figures.unknown} with an unknown outcome; once the upgrade was finalized, a partition moved, ${transacted}, ${converted}, and ${compacted}${mixed}`
+    `${brokers} brokers${where} upgraded from ${commit} to this release, rolled back, and upgraded again under load: ` +
+    `${showCount(figures.acknowledged)} records acknowledged, 0 lost, ${figures.refused} rejected, ${figures.unknown} with an unknown outcome; once the upgrade was finalized, ${balanced}a partition moved, ${transacted}, ${converted}, and ${compacted}${mixed}`
   );
 }
