@@ -62,11 +62,15 @@ export class FrameWatch implements BudgetHolder {
       return true;
     }
     const { room } = this.options;
-    const isLarge = room !== undefined && assembler.memoryBytes > SMALL_FRAME_BYTES;
-    const hasRoom = !isLarge || room.hold(this, assembler.memoryBytes);
+    const hasRoom = room === undefined || !this.isLarge || room.hold(this, assembler.memoryBytes);
     if (!isReading || !hasRoom) this.stopTimer();
     else if (this.cancelTimer === undefined) this.startTimer();
     return hasRoom;
+  }
+
+  /** True once the partial frame counts against the budget, so that it may have to wait. */
+  get isLarge(): boolean {
+    return this.modules.assembler.memoryBytes > SMALL_FRAME_BYTES;
   }
 
   get declaredBytes(): number | undefined {

@@ -78,6 +78,11 @@ export interface Connection {
    */
   readonly showsOnlyFrames?: boolean;
   /**
+   * True while a large frame is arriving or waits for memory. The transport closes the connection if
+   * the sender stops.
+   */
+  readonly isReceivingLargeFrame?: boolean;
+  /**
    * Sets the handlers. New handlers replace the old ones and receive all events not delivered yet.
    */
   handle(handlers: ConnectionHandlers): void;

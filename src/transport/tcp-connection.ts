@@ -122,6 +122,10 @@ export class TcpConnection implements Connection {
     return takenBytesOf(this.socket as WritingSocket);
   }
 
+  get isReceivingLargeFrame(): boolean {
+    return this.watch?.isLarge === true;
+  }
+
   handle(handlers: ConnectionHandlers): void {
     const isTakenOver = this.handlers !== undefined;
     this.handlers = handlers;

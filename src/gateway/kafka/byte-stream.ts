@@ -87,6 +87,10 @@ export class ByteStream implements SessionConnection {
     return this.messages.takenBytes;
   }
 
+  get isReceivingLargeFrame(): boolean {
+    return this.watch.isLarge;
+  }
+
   handle(handlers: ConnectionHandlers): void {
     this.handlers = handlers;
     this.messages.handle(

@@ -14,7 +14,7 @@ export interface SilenceModules {
 export interface SilentClient {
   /** Whether the client still has to log in. */
   readonly isUnauthenticated: boolean;
-  /** True while the client is waiting for a response, in which case it does not count as idle. */
+  /** True while the client is waiting for a response or sending a large request. It is not idle then. */
   readonly isWaiting: () => boolean;
   readonly end: (reason: string, code?: number) => void;
 }
@@ -33,9 +33,10 @@ export class IdleTimeout {
     const [missing, afterMs] = client.isUnauthenticated
       ? ['login', loginMsMax]
       : ['request', firstRequestMsMax];
-    this.timer = modules.clock.setTimer(afterMs, () =>
-      client.end(`no ${missing} within ${afterMs} ms`, CLOSE.policy),
-    );
+    this.timer = modules.clock.setTimer(afterMs, () => {
+      if (!client.isUnauthenticated && client.isWaiting()) this.begun();
+      else client.end(`no ${missing} within ${afterMs} ms`, CLOSE.policy);
+    });
   }
 
   markActive(): void {

@@ -259,7 +259,7 @@ export class KafkaSession implements ConnectionHandlers {
       { ...modules, clock },
       {
         isUnauthenticated,
-        isWaiting: () => this.requests > 0,
+        isWaiting: () => this.requests > 0 || connection.isReceivingLargeFrame === true,
         end: (reason, code) => this.end(reason, code),
       },
     );

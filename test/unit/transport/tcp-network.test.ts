@@ -216,6 +216,23 @@ describe('TcpNetwork', () => {
     expect(recorders.every(({ frames }) => body.equals(frames[0]!))).toBe(true);
   });
 
+  it('tells that a large frame is incomplete, but not a small one', async () => {
+    const MIB = 1 << 20;
+    const options = { frameMsMax: 60_000, frameBudget: new FrameBudget(4 * MIB) };
+    const { recorders, connect } = await listening(options);
+    const socket = await connect();
+    socket.write(Buffer.concat([frame('small'), frame('cut short').subarray(0, 7)]));
+    await until(clock, () => recorders[0]?.frames.length === 1);
+    const { connection, frames } = recorders[0]!;
+    expect(connection.isReceivingLargeFrame).toBe(false);
+    socket.write(frame('cut short').subarray(7));
+    socket.write(Buffer.concat([frameHeader(8 * MIB), Buffer.alloc(6 * MIB)]));
+    await until(clock, () => connection.isReceivingLargeFrame === true);
+    socket.write(Buffer.alloc(2 * MIB));
+    await until(clock, () => frames.length === 3);
+    expect(connection.isReceivingLargeFrame).toBe(false);
+  });
+
   it('reports that the peer closed in the middle of a frame, and drops the partial frame', async () => {
     const { recorders, connect } = await listening();
     const socket = await connect();

@@ -225,6 +225,17 @@ describe('a client', () => {
     expect(world.isEnded).toBe(true);
   });
 
+  it('whose first request is large may wait for memory, and is disconnected if it gives up', () => {
+    const world = new SessionWorld(localBroker());
+    const connection = Object.assign(world.connection, { isReceivingLargeFrame: true });
+    world.clock.pass(10_000);
+    world.clock.pass(600_000);
+    expect(world.closeReason).toBeUndefined();
+    connection.isReceivingLargeFrame = false;
+    world.clock.pass(600_000);
+    expect(world.closeReason).toMatch(/idle for 600000 ms/);
+  });
+
   it('that stays idle is disconnected, but not while it waits for a response', async () => {
     const outcome = deferred<ReadOutcome[]>();
     const world = new SessionWorld(localBroker({ read: () => outcome.promise }));
