@@ -65,8 +65,8 @@ export class Comparison {
 
   /** Repeats the load on each system until its rate stops rising. A load without a rate runs once. */
   private async warmUp(load: NodeLoad): Promise<void> {
-    // A synced peer runs the same client as its unsynced one, and Go has no JIT compiler.
-    const stacks = this.unfinished(load).filter(({ server }) => !server.endsWith('-synced'));
+    // The synced NATS has the same client as the unsynced one, and Go has no JIT compiler.
+    const stacks = this.unfinished(load).filter(({ server }) => server !== 'nats-synced');
     for (const stack of stacks) {
       const rates: number[] = [];
       while (isRising(rates) && rates.length < WARM_UPS_MAX && !this.options.isOver()) {

@@ -60,6 +60,12 @@ it.each([
   expect(calls.split(' ').indexOf('theirs')).toBe(runs);
 });
 
+it('warms up the synced Kafka too, whose brokers run other code for a flush', async () => {
+  const stacks = PEERS.filter(({ library }) => library === 'platformatic');
+  const { calls } = await compare({ ...PLAN, stacks });
+  expect(calls).toBe('theirs kafka-synced theirs kafka-synced kafka-synced theirs');
+});
+
 it('gives up on a peer after two failures, and measures only that peer when it continues', async () => {
   const { results, calls } = await compare(PLAN, 'theirs');
   expect(calls).toBe('ours theirs theirs ours ours');
