@@ -249,6 +249,11 @@ export function isMemoryRefusal(error: unknown): boolean {
   return error instanceof BrokerError && error.message.includes('has no memory for more');
 }
 
+/** With more memory, a limit on the count comes first. Its error can be retriable too. */
+function isFull(error: BrokerError): boolean {
+  return isMemoryRefusal(error) || error.message.includes('the maximum;');
+}
+
 export interface Fill {
   /** The steps that succeeded. */
   readonly steps: number[];
@@ -278,7 +283,7 @@ export async function fillState(
       steps.push(step);
     } catch (error) {
       if (!(error instanceof BrokerError)) throw error;
-      if (isMemoryRefusal(error) || !error.retriable) refusal ??= error;
+      if (isFull(error) || !error.retriable) refusal ??= error;
       else await pause(50).then(() => add(step));
     }
   };
