@@ -29,6 +29,8 @@ import type { MemoryCase } from './limited-cluster.ts';
 
 const BYSTANDER = { topic: 'orders', partition: 0, acks: -1, timeoutMs: 30_000 } as const;
 const SCRAPE_MS = 15_000;
+/** If the memory holds `broker.producers.max` producers, more are evicted and none is refused. */
+const PRODUCERS_MAX = 250_000;
 
 export const STATE_CASES: Readonly<Record<string, MemoryCase>> = {
   'state-offsets': filling('offsets'),
@@ -111,7 +113,8 @@ function filling(...names: readonly FillerName[]): MemoryCase {
     await bystander.step(client);
     const fills: Fill[] = [];
     for (const filler of fillers) {
-      const options = { atOnce: atOnceFor(filler), pause: sleep };
+      const end = filler.kind === 'producers' ? PRODUCERS_MAX / filler.entriesPerStep : Infinity;
+      const options = { atOnce: atOnceFor(filler), end, pause: sleep };
       fills.push(
         await bystander.during(client, fillState(filler, await targetOf(cluster), options)),
       );
@@ -179,6 +182,7 @@ async function leadAllCoordinators(
 }
 
 function showFill({ entry, entriesPerStep }: StateFiller, { steps, refusal }: Fill): string {
-  const limit = isMemoryRefusal(refusal) ? 'the memory' : `"${refusal!.message}"`;
-  return `${showCount(steps.length * entriesPerStep)} × ${entry}, refused for ${limit}`;
+  const added = `${showCount(steps.length * entriesPerStep)} × ${entry}`;
+  if (refusal === undefined) return `${added}, of which the oldest were evicted`;
+  return `${added}, refused for ${isMemoryRefusal(refusal) ? 'the memory' : `"${refusal.message}"`}`;
 }
