@@ -231,7 +231,7 @@ function isSame(step: CoordinatorStep, before: RecordedOffset, committed: Offset
 
 /**
  * Builds the record for an offset commit. A negative offset becomes a tombstone, which deletes the
- * committed offset. kafkajs commits negative offsets to mean "earliest" or "latest".
+ * committed offset. kafkajs commits -1 to mean "latest".
  */
 function recordOf(step: CoordinatorStep, group: Group, committed: OffsetToCommit): GroupRecord {
   const { topic, partition, offset, leaderEpoch, metadata } = committed;
