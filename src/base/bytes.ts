@@ -19,6 +19,25 @@ export function plainBytes(bytes: Uint8Array): Uint8Array {
   return new Uint8Array(bytes.buffer, bytes.byteOffset, bytes.length);
 }
 
+/** Big-endian, like `DataView`, which costs more to create than a few numbers cost to write. */
+export function setUint32(target: Uint8Array, at: number, value: number): void {
+  target[at] = value >>> 24;
+  target[at + 1] = value >>> 16;
+  target[at + 2] = value >>> 8;
+  target[at + 3] = value;
+}
+
+export function setInt64(target: Uint8Array, at: number, value: number): void {
+  setUint32(target, at, Math.floor(value / 0x1_0000_0000));
+  setUint32(target, at + 4, value >>> 0);
+}
+
+export function uint32At(bytes: Uint8Array, at: number): number {
+  return (
+    ((bytes[at]! << 24) | (bytes[at + 1]! << 16) | (bytes[at + 2]! << 8) | bytes[at + 3]!) >>> 0
+  );
+}
+
 const KEPT_SHARE_MIN = 1 / 4;
 
 /**

@@ -8,6 +8,8 @@
  * To avoid joining chunks, a caller can read the rest of a large frame directly into that frame's
  * buffer (see `room`).
  */
+import { setUint32, uint32At } from './bytes.ts';
+
 export const FRAME_HEADER_BYTES = 4;
 /**
  * Chunks smaller than this are copied into a pooled buffer, because a list of one-byte chunks would
@@ -35,12 +37,8 @@ const TRUSTED_BYTES_MAX = 4 * 1024 * 1024;
 const HUGE_GROWTH = 32;
 
 export function frameHeader(bodyBytes: number): Uint8Array {
-  // Set the four bytes one by one, because that is faster than creating a DataView.
   const header = new Uint8Array(FRAME_HEADER_BYTES);
-  header[0] = bodyBytes >>> 24;
-  header[1] = bodyBytes >>> 16;
-  header[2] = bodyBytes >>> 8;
-  header[3] = bodyBytes;
+  setUint32(header, 0, bodyBytes);
   return header;
 }
 
@@ -162,8 +160,7 @@ export class FrameAssembler {
   next(): Uint8Array | undefined {
     if (this.declared === undefined) {
       if (this.heldBytes < FRAME_HEADER_BYTES) return undefined;
-      const [a, b, c, d] = this.take(FRAME_HEADER_BYTES);
-      this.declared = ((a! << 24) | (b! << 16) | (c! << 8) | d!) >>> 0;
+      this.declared = uint32At(this.take(FRAME_HEADER_BYTES), 0);
       if (this.declared > this.frameBytesMax) {
         throw new FrameTooLong(this.declared, this.frameBytesMax);
       }

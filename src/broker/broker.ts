@@ -232,10 +232,18 @@ export class Broker implements LocalBroker {
     return this.descriptions.topics(names, options);
   }
 
-  async produce(request: api.ProduceRequest): Promise<api.ProduceReceipt> {
+  /** Not async: a suspended function would keep the batch in memory until the response arrives. */
+  produce(request: api.ProduceRequest): Promise<api.ProduceReceipt> {
+    try {
+      return this.route(request);
+    } catch (error) {
+      return Promise.reject(error);
+    }
+  }
+
+  private route(request: api.ProduceRequest): Promise<api.ProduceReceipt> {
     rejectWriteToInternalTopic(request.topic);
     const { clock, lookup, metadata } = this.modules;
-    const { self } = this.options;
     // Check that the cluster supports conditional appends before forwarding the request, because a
     // leader on an older release would ignore the condition.
     if (request.ifEndOffset !== undefined) {
@@ -243,11 +251,12 @@ export class Broker implements LocalBroker {
     }
     const { id } = this.placements.locate(request);
     const receivedMs = request.trace === true ? clock.monotonic() : undefined;
-    const leader = lookup.known(id) ?? (await this.findLeader(id, request));
-    // Do not await after this point: the suspended function would keep the batch in memory until
-    // the response arrives.
-    if (leader === self) return this.own.produce(request, receivedMs);
-    return this.forwarder.forward(request, id, leader);
+    const sendTo = (leader: NodeId): Promise<api.ProduceReceipt> =>
+      leader === this.options.self
+        ? this.own.produce(request, receivedMs)
+        : this.forwarder.forward(request, id, leader);
+    const known = lookup.known(id);
+    return known === undefined ? this.findLeader(id, request).then(sendTo) : sendTo(known);
   }
 
   private async importRecords(request: ImportRequest): Promise<void> {

@@ -1,4 +1,4 @@
-import { close, fdatasync, fstat, ftruncate, read, writev, type Stats } from 'node:fs';
+import { close, fdatasync, fstat, ftruncate, read, write, writev, type Stats } from 'node:fs';
 import { DiskFault, type DiskFile } from '../platform/disk.ts';
 import { diskFaultOf } from './disk-fault.ts';
 import { plainBytes } from '../base/bytes.ts';
@@ -55,14 +55,25 @@ export class NodeFile implements DiskFile {
     return this.use(() => this.readAll(position, length));
   }
 
-  write(position: number, chunks: readonly Uint8Array[]): Promise<void> {
-    return this.use(async () => {
+  /** Continues after short writes until everything is written or an error occurs. */
+  async write(position: number, chunks: readonly Uint8Array[]): Promise<void> {
+    this.enter();
+    try {
       // Concatenate the chunks if there are too many for one writev call, because with O_DSYNC each
       // call would be synced separately.
       const isLong = this.syncs === 'by-system' && chunks.length > WRITE_CHUNKS_MAX;
-      await this.writeAll(position, isLong ? [Buffer.concat(chunks)] : chunks);
+      let rest = dropBytes(isLong ? [Buffer.concat(chunks)] : chunks, 0);
+      let at = position;
+      while (rest.length > 0) {
+        const taken = await this.writeSome(at, rest);
+        if (taken === 0) throw new DiskFault('io', this.path, 'a write made no progress');
+        at += taken;
+        rest = dropBytes(rest, taken);
+      }
       if (this.syncs === 'after-write') await this.syncNow();
-    });
+    } finally {
+      this.leave();
+    }
   }
 
   sync(): Promise<void> {
@@ -101,18 +112,12 @@ export class NodeFile implements DiskFile {
       : buffer.subarray(0, filled);
   }
 
-  /** Continues after short writes until everything is written or an error occurs. */
-  private async writeAll(position: number, chunks: readonly Uint8Array[]): Promise<void> {
-    let rest = chunks.filter((chunk) => chunk.length > 0);
-    let at = position;
-    while (rest.length > 0) {
-      const some = rest.length > WRITE_CHUNKS_MAX ? rest.slice(0, WRITE_CHUNKS_MAX) : rest;
-      this.beforeChange?.();
-      const taken = await this.call<number>((done) => writev(this.descriptor, some, at, done));
-      if (taken === 0) throw new DiskFault('io', this.path, 'a write made no progress');
-      at += taken;
-      rest = dropBytes(rest, taken);
-    }
+  private writeSome(at: number, chunks: readonly Uint8Array[]): Promise<number> {
+    this.beforeChange?.();
+    return this.call((done) => {
+      if (chunks.length === 1) write(this.descriptor, chunks[0]!, 0, chunks[0]!.length, at, done);
+      else writev(this.descriptor, chunks.slice(0, WRITE_CHUNKS_MAX), at, done);
+    });
   }
 
   private call<T>(start: (done: Done<T>) => void): Promise<T> {
@@ -125,14 +130,22 @@ export class NodeFile implements DiskFile {
   }
 
   private async use<T>(operation: () => Promise<T>): Promise<T> {
-    if (this.closing !== undefined) throw new DiskFault('io', this.path, 'the file is closed');
-    this.inFlight += 1;
+    this.enter();
     try {
       return await operation();
     } finally {
-      this.inFlight -= 1;
-      if (this.inFlight === 0) this.onIdle?.();
+      this.leave();
     }
+  }
+
+  private enter(): void {
+    if (this.closing !== undefined) throw new DiskFault('io', this.path, 'the file is closed');
+    this.inFlight += 1;
+  }
+
+  private leave(): void {
+    this.inFlight -= 1;
+    if (this.inFlight === 0) this.onIdle?.();
   }
 
   private async closeWhenIdle(): Promise<void> {
@@ -141,8 +154,8 @@ export class NodeFile implements DiskFile {
   }
 }
 
-/** Removes the first `count` bytes from `chunks` and returns the rest. */
-export function dropBytes(chunks: Uint8Array[], count: number): Uint8Array[] {
+/** Returns the chunks without their first `count` bytes. The first one that is left is not empty. */
+export function dropBytes(chunks: readonly Uint8Array[], count: number): Uint8Array[] {
   let left = count;
   let first = 0;
   while (first < chunks.length && left >= chunks[first]!.length) {

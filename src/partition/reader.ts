@@ -78,7 +78,7 @@ export async function readCommitted(
 ): Promise<ReadBatches> {
   const epoch = replica.raft.currentTerm;
   replica.refuseUnlessReadable();
-  await untilServing(replica);
+  if (!replica.isServing) await untilServing(replica);
   const start = readableStart(replica);
   for (;;) {
     const result = await readNow(replica, read);
@@ -171,9 +171,10 @@ export async function readNow(
     return { ...state, batches: replica.remoteLog!.read(from, request.bytesMax) };
   }
   const before = endFor(state, request);
-  let batches: readonly Uint8Array[] = [];
+  if (from >= before) return state;
+  let batches: readonly Uint8Array[];
   try {
-    if (from < before) batches = await recordsBetween(replica, request, before);
+    batches = await recordsBetween(replica, request, before);
   } catch (error) {
     // Retention may have deleted the segment during the read.
     const isFault = error instanceof LogDamage || error instanceof DiskFault;

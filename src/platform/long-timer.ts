@@ -17,6 +17,8 @@ export function startLongTimer(
   start: (delayMs: number, fire: () => void) => () => void,
 ): Timer {
   invariant(Number.isFinite(delayMs), 'a delay is a finite number of milliseconds');
+  const wholeMs = Math.max(0, Math.ceil(delayMs));
+  if (wholeMs <= DELAY_MS_MAX) return { cancel: start(wholeMs, fire) };
   let cancel: () => void;
   const wait = (leftMs: number): void => {
     cancel =
@@ -24,6 +26,6 @@ export function startLongTimer(
         ? start(leftMs, fire)
         : start(DELAY_MS_MAX, () => wait(leftMs - DELAY_MS_MAX));
   };
-  wait(Math.max(0, Math.ceil(delayMs)));
+  wait(wholeMs);
   return { cancel: () => cancel() };
 }

@@ -66,9 +66,16 @@ export function withTimeout<T, Fallback = never>(
         reject(error);
       }
     });
-    const cancel = (): void => timer.cancel();
-    work.then(cancel, cancel);
-    work.then(resolve, reject);
+    work.then(
+      (value) => {
+        timer.cancel();
+        resolve(value);
+      },
+      (error: unknown) => {
+        timer.cancel();
+        reject(error);
+      },
+    );
   });
 }
 

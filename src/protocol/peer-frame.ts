@@ -8,6 +8,7 @@
  * these, so the header has its own checksum. All numbers are big-endian.
  */
 import { ByteReader, MalformedBytes } from '../base/byte-reader.ts';
+import { setUint32 } from '../base/bytes.ts';
 import { crc32c } from '../base/crc32c.ts';
 import { BackwardWriter } from './backward-writer.ts';
 import { flotilla } from './generated/peer.js';
@@ -48,9 +49,8 @@ export function joinFrame(
   if (header !== undefined) writer.raw(PeerFrame.encode(header).finish());
   writeMessages?.(writer);
   const start = writer.finish(PREFIX_BYTES);
-  const view = new DataView(start.buffer, start.byteOffset, PREFIX_BYTES);
-  view.setUint32(0, start.length - PREFIX_BYTES);
-  view.setUint32(4, crc32c(start.subarray(PREFIX_BYTES)));
+  setUint32(start, 0, start.length - PREFIX_BYTES);
+  setUint32(start, 4, crc32c(start.subarray(PREFIX_BYTES)));
   return [start, ...payloads];
 }
 

@@ -13,6 +13,10 @@ export class CoalescingStateWriter {
     this.write = write;
   }
 
+  get isStored(): boolean {
+    return this.changesStored === this.changes;
+  }
+
   changed(): void {
     this.changes += 1;
   }

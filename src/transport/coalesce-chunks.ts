@@ -6,8 +6,14 @@ import { joinAdjacentChunks } from '../base/bytes.ts';
  */
 const SMALL_CHUNK_BYTES = 4 * 1024;
 
-/** Reduces the number of chunks by concatenating small ones. Large ones are not copied. */
-export function coalesce(given: readonly Uint8Array[]): Uint8Array[] {
+/**
+ * Reduces the number of chunks by concatenating small ones. Large ones are not copied. `mayPool`
+ * allows Node's buffer pool, in which a slice that waits would keep its whole block alive.
+ */
+export function coalesce(given: readonly Uint8Array[], mayPool = false): Uint8Array[] {
+  let bytes = 0;
+  for (const chunk of given) bytes += chunk.length;
+  if (mayPool && bytes <= SMALL_CHUNK_BYTES) return [join(given, Buffer.allocUnsafe(bytes))];
   const chunks = joinAdjacentChunks(given);
   const result: Uint8Array[] = [];
   let start = 0;
@@ -18,7 +24,9 @@ export function coalesce(given: readonly Uint8Array[]): Uint8Array[] {
       smallBytes += chunk.length;
       continue;
     }
-    if (i > start) result.push(joinSmall(chunks, start, i, smallBytes));
+    if (i === start + 1) result.push(chunks[start]!);
+    else if (i > start)
+      result.push(join(chunks.slice(start, i), Buffer.allocUnsafeSlow(smallBytes)));
     if (chunk !== undefined) result.push(chunk);
     start = i + 1;
     smallBytes = 0;
@@ -26,18 +34,11 @@ export function coalesce(given: readonly Uint8Array[]): Uint8Array[] {
   return result;
 }
 
-function joinSmall(
-  chunks: readonly Uint8Array[],
-  start: number,
-  end: number,
-  bytes: number,
-): Uint8Array {
-  if (end - start === 1) return chunks[start]!;
-  const joined: Uint8Array = Buffer.allocUnsafeSlow(bytes);
+function join(chunks: readonly Uint8Array[], joined: Uint8Array): Uint8Array {
   let at = 0;
-  for (let i = start; i < end; i += 1) {
-    joined.set(chunks[i]!, at);
-    at += chunks[i]!.length;
+  for (const chunk of chunks) {
+    joined.set(chunk, at);
+    at += chunk.length;
   }
   return joined;
 }

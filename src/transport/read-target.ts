@@ -26,7 +26,7 @@ export interface Reader {
  * All sockets can share this buffer, because the bytes of each read are copied out of it before the
  * next read.
  */
-const SHARED_BUFFER = Buffer.allocUnsafeSlow(64 * 1024);
+const SHARED_BUFFER = new Uint8Array(64 * 1024);
 
 export class ReadTarget {
   /**
@@ -48,7 +48,7 @@ export class ReadTarget {
     if (buffer !== SHARED_BUFFER) this.reader?.filled(count);
     else {
       const piece = plainBytes(Buffer.allocUnsafeSlow(count));
-      SHARED_BUFFER.copy(piece, 0, 0, count);
+      piece.set(SHARED_BUFFER.subarray(0, count));
       this.reader?.received(piece);
     }
     return true;

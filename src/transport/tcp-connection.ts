@@ -293,24 +293,26 @@ export class TcpConnection implements Connection {
   private flush(): void {
     this.isFlushDue = false;
     if (this.unsent.length === 0 || this.closeReason !== undefined) return;
-    const chunks = coalesce(this.unsent);
+    const { socket } = this;
+    const chunks = coalesce(this.unsent, socket.writableLength === 0);
     this.unsent = [];
     this.unsentBytes = 0;
-    this.socket.cork();
     const last = chunks.pop()!;
-    for (const chunk of chunks) this.socket.write(chunk);
-    this.socket.write(last, () => this.written());
-    this.socket.uncork();
+    if (chunks.length === 0) return void socket.write(last, this.written);
+    socket.cork();
+    for (const chunk of chunks) socket.write(chunk);
+    socket.write(last, this.written);
+    socket.uncork();
   }
 
-  private written(): void {
+  private readonly written = (): void => {
     if (this.closeReason !== undefined) return;
     this.handlers?.written?.();
     if (!this.wantsDrained) return;
     if (this.bufferedBytes > this.options.lowMarkBytes) return;
     this.wantsDrained = false;
     this.handlers?.drained?.();
-  }
+  };
 
   private refuse(why: Error): void {
     this.handlers?.refused?.(why);

@@ -28,7 +28,7 @@ import type { SessionLimits } from './limits.ts';
 /**
  * The request kinds that this file executes. The WebSocket session handles the other kinds itself.
  */
-export type Operation = Exclude<RequestKind, SessionKind | 'share'>;
+export type Operation = Exclude<RequestKind, SessionKind | 'share' | 'produce'>;
 type SessionKind =
   | ('hello' | 'authenticate')
   | ('subscribe' | 'addCredit' | 'unsubscribe')
@@ -36,7 +36,6 @@ type SessionKind =
 export interface OperationContext {
   readonly limits: SessionLimits;
   readonly clock: Clock;
-  readonly origin?: WriteOrigin;
   /** Aborted when the client disconnects. */
   readonly signal: AbortSignal;
   /** The client's actual address, regardless of what its request claims. */
@@ -63,8 +62,7 @@ export type ResponseChunks = readonly Uint8Array[];
 
 /**
  * Executes one request. It calls the BrokerApi synchronously, before its first `await`, so that the
- * requests of a connection reach the broker in order. This matters because the broker appends a
- * partition's batches in call order. Rejects with the error that the broker throws.
+ * requests of a connection reach the broker in order. Rejects with the error that the broker throws.
  */
 export async function handleOperation(
   broker: BrokerApi,
@@ -73,8 +71,6 @@ export async function handleOperation(
   context: OperationContext,
 ): Promise<ResponseChunks> {
   switch (operation) {
-    case 'produce':
-      return write(broker, frame, context);
     case 'fetch': {
       const result = await context.fetches.fetch(
         broker,
@@ -155,13 +151,15 @@ export async function handleOperation(
 }
 
 /**
- * Handles a produce request. The `then` callback must not reference `frame`, so that the frame can
- * be garbage-collected as soon as the log has the batch.
+ * Handles a produce request, and throws if it is malformed. The broker appends a partition's batches
+ * in call order. The `then` callback must not reference `frame`, so that the frame can be
+ * garbage-collected as soon as the log has the batch.
  */
-function write(
+export function handleProduce(
   broker: BrokerApi,
   frame: ClientFrame,
-  { limits, origin }: OperationContext,
+  limits: SessionLimits,
+  origin?: WriteOrigin,
 ): Promise<ResponseChunks> {
   const { correlationId } = frame;
   const produce = frame.produce!;

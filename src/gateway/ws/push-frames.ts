@@ -45,11 +45,10 @@ export class PushFrames {
   }
 }
 
-export function readStateOf(
-  { batches: _batches, ...state }: FetchResult,
-  continuity: Continuity,
-): ReadState {
-  return { continuity, ...state };
+export function readStateOf(result: FetchResult, continuity: Continuity): ReadState {
+  const { highWatermark, lastStableOffset, logStartOffset, leaderEpoch } = result;
+  const state = { continuity, highWatermark, logStartOffset, leaderEpoch };
+  return lastStableOffset === undefined ? state : { ...state, lastStableOffset };
 }
 
 function encoderOf(result: FetchResult, continuity: Continuity, batches: FetchResult['batches']) {

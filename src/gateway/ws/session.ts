@@ -55,7 +55,13 @@ import { STRAIGHT, type ClientRoute } from '../advertised-broker-addresses.ts';
 import { CLOSE } from '../websocket-close-codes.ts';
 import { brokerFor } from '../console-access.ts';
 import { Login } from './login.ts';
-import { errorFrame, handleOperation, sizeOf, type ResponseChunks } from './execute-request.ts';
+import {
+  errorFrame,
+  handleOperation,
+  handleProduce,
+  sizeOf,
+  type ResponseChunks,
+} from './execute-request.ts';
 import { asBrokerError, isOfLogin, NO_LOGIN, REFUSALS } from './session-errors.ts';
 import { ReaderMemory } from '../reader-memory.ts';
 import { SendQueue } from '../send-queue.ts';
@@ -435,7 +441,12 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
       return this.end(CLOSE.protocolError, error.message);
     }
     const { correlationId, kind } = envelope;
-    if ([this.inFlight, this.subscriptions, this.watches].some((ids) => ids.has(correlationId))) {
+    const { inFlight, subscriptions, watches } = this;
+    if (
+      inFlight.has(correlationId) ||
+      subscriptions.has(correlationId) ||
+      watches.has(correlationId)
+    ) {
       return this.end(CLOSE.protocolError, `correlation id ${correlationId} is already in use`);
     }
     if ((kind === 'hello') !== (this.state === 'greeting')) {
@@ -535,6 +546,8 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
   ): Promise<ResponseChunks> {
     const { limits, clientRoute } = this.modules;
     switch (kind) {
+      case 'produce':
+        return handleProduce(this.broker(), frame, limits, this.inFlight.origin);
       case 'hello':
         return this.handleHello(frame);
       case 'authenticate':
@@ -556,7 +569,6 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
         return handleOperation(this.broker(), kind, frame, {
           limits,
           clock: this.modules.clock,
-          origin: this.inFlight.origin,
           signal: this.lifetime,
           host,
           clientRoute,

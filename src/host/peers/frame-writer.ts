@@ -45,6 +45,7 @@ export class FrameWriter {
     if (this.queue.bytes === 0) return;
     const outbox = this.queue.take(spaceBytes);
     if (outbox.length === 0) return;
+    if (outbox.length === 1) return this.sink.sendFrame(outbox);
     let first = 0;
     let [headers, payloads] = [0, 0];
     for (const [at, item] of outbox.entries()) {

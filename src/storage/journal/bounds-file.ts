@@ -77,6 +77,11 @@ export class BoundsFile {
     this.state.changed();
   }
 
+  /** True if the file on disk names this write as the first of the newest journal file. */
+  covers(first: number): boolean {
+    return this.bounds.to === first && this.state.isStored;
+  }
+
   /**
    * Stores the bounds, and resolves when they are durable. After a failure, the next call tries
    * again.

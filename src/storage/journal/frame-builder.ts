@@ -113,7 +113,8 @@ export class FrameBuilder {
    */
   finish({ sequence, salt, needed }: Omit<FrameHeader, 'bytes' | 'itemsCrc'>): Uint8Array[] {
     const { bytes, itemsCrc } = this;
-    this.buffer.set(encodeFrameHeader({ sequence, salt, needed, bytes, itemsCrc }));
+    encodeFrameHeader({ sequence, salt, needed, bytes, itemsCrc }, this.buffer);
+    if (this.uncopied.length === 0) return [this.buffer.subarray(0, this.end)];
     const chunks: Uint8Array[] = [];
     let from = 0;
     for (const { at, bytes: batch } of this.uncopied.splice(0)) {

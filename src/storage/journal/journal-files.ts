@@ -164,7 +164,8 @@ export class JournalFiles {
     const chunks = frame.finish({ sequence, salt, needed });
     const end = open.bytes + FRAME_HEADER_BYTES + frame.bytes;
     let zeros = end > open.size ? ZEROS.subarray(0, fileBytes * ZEROS_SHARE) : NO_ZEROS;
-    const write = (): Promise<void> => open.file.write(open.bytes, [...chunks, zeros]);
+    const write = (): Promise<void> =>
+      open.file.write(open.bytes, zeros.length === 0 ? chunks : [...chunks, zeros]);
     const writeAlone = async (error: unknown): Promise<void> => {
       if (!isOutOfSpace(error) || zeros.length === 0) throw error;
       zeros = NO_ZEROS;
@@ -183,7 +184,7 @@ export class JournalFiles {
     open.size = Math.max(open.size, end + zeros.length);
     this.nextSequence += 1;
     this.lastNeeded = needed;
-    await this.bounds?.set({ to: first });
+    if (this.bounds?.covers(first) === false) await this.bounds.set({ to: first });
     taken(sequence);
     // The write is synced, so an error on close loses nothing and must not fail the write.
     if (open.bytes >= fileBytes) await this.closeFile().catch(() => undefined);

@@ -4,7 +4,8 @@
  * same format as in segments, and truncation records (cuts). A cut invalidates the partition's
  * journal entries after its position.
  */
-import { crc32c } from '../../base/crc32c.ts';
+import { setInt64, setUint32 } from '../../base/bytes.ts';
+import { crc32c, crc32cOfFew } from '../../base/crc32c.ts';
 import type { Term } from '../../model/ids.ts';
 import type { LogEntry } from '../../model/log-entry.ts';
 import { position, type Position } from '../../model/log-position.ts';
@@ -60,21 +61,21 @@ export interface FrameHeader {
   readonly itemsCrc: number;
 }
 
-export function encodeFrameHeader(frame: FrameHeader): Uint8Array {
+/** Writes the header to the start of `target`, and returns `target`. */
+export function encodeFrameHeader(
+  frame: FrameHeader,
+  target: Uint8Array = new Uint8Array(FRAME_HEADER_BYTES),
+): Uint8Array {
   const { sequence, salt, needed, bytes, itemsCrc } = frame;
-  const header = new Uint8Array(FRAME_HEADER_BYTES);
-  const view = new DataView(header.buffer);
-  view.setUint32(0, FRAME_MAGIC);
-  view.setUint16(4, VERSION);
   const neededCount = needed === undefined ? 0 : sequence - needed + 1;
-  view.setUint16(6, neededCount > NEEDED_MAX ? 0 : neededCount);
-  view.setUint32(8, Math.floor(sequence / 0x1_0000_0000));
-  view.setUint32(12, sequence >>> 0);
-  view.setUint32(16, salt);
-  view.setUint32(20, bytes);
-  view.setUint32(24, itemsCrc);
-  view.setUint32(28, crc32c(header.subarray(0, 28)));
-  return header;
+  setUint32(target, 0, FRAME_MAGIC);
+  setUint32(target, 4, (VERSION << 16) | (neededCount > NEEDED_MAX ? 0 : neededCount));
+  setInt64(target, 8, sequence);
+  setUint32(target, 16, salt);
+  setUint32(target, 20, bytes);
+  setUint32(target, 24, itemsCrc);
+  setUint32(target, 28, crc32cOfFew(target, 0, 28));
+  return target;
 }
 
 /**

@@ -17,7 +17,13 @@ import { PooledEntry } from '../memory/pooled-entry.ts';
 import { copyAll, type PooledBytes, type SlabPool } from '../memory/slab-pool.ts';
 import { partOf } from '../../model/compaction-gap-entry.ts';
 import type { LogEntry } from '../../model/log-entry.ts';
-import { isAtOrBefore, isBefore, isSamePosition, type Position } from '../../model/log-position.ts';
+import {
+  isAtOrBefore,
+  isBefore,
+  isSamePosition,
+  position,
+  type Position,
+} from '../../model/log-position.ts';
 
 /**
  * Used to decide whether a log still has readers. If the bytes appended since the last read exceed
@@ -30,6 +36,8 @@ const MISSED_CACHES_MAX = 16;
  * That is several times the size of a batch with one small record.
  */
 const ENTRY_OVERHEAD_BYTES = 512;
+/** Comes after all of Raft's own entries at an offset. */
+const ORDINAL_MAX = 2 ** 30 - 1;
 
 type TailEntry = Exclude<LogEntry, { kind: 'batch' }> | PooledEntry;
 
@@ -227,7 +235,8 @@ export class LogTailCache {
     let room = wanted.bytesMax;
     for (const batch of batches) room -= batch.length;
     const found: PooledBytes[] = [];
-    for (let i = this.indexOfOffset(wanted.from); i < this.entries.length; i += 1) {
+    const first = this.indexAfter(position(wanted.from, ORDINAL_MAX));
+    for (let i = first; i < this.entries.length; i += 1) {
       const entry = this.entries[i]!;
       if (entry.prev.nextOffset >= wanted.before) break;
       if (entry.kind !== 'batch' || entry.end.nextOffset <= wanted.from) continue;
@@ -275,18 +284,6 @@ export class LogTailCache {
     while (low < high) {
       const middle = (low + high) >>> 1;
       if (isAtOrBefore(this.entries[middle]!.end, position)) low = middle + 1;
-      else high = middle;
-    }
-    return low;
-  }
-
-  /** The index of the first entry that ends after `offset`. */
-  private indexOfOffset(offset: Offset): number {
-    let low = this.head;
-    let high = this.entries.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (this.entries[middle]!.end.nextOffset <= offset) low = middle + 1;
       else high = middle;
     }
     return low;

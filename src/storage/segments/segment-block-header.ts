@@ -14,6 +14,7 @@
  * the broker's write-ahead log, `synced` can include them. It never includes the header's own
  * group.
  */
+import { setInt64, setUint32 } from '../../base/bytes.ts';
 import { crc32c, crc32cOfFew } from '../../base/crc32c.ts';
 import { uuidToBytes, uuidToText } from '../../base/kafka-uuid-base64url.ts';
 import { term, TERM_MAX, uuid, type Term } from '../../model/ids.ts';
@@ -195,18 +196,6 @@ function termAt(view: DataView, at: number): Term {
   const value = view.getUint32(at);
   if (value > TERM_MAX) throw new LogDamage('has a seal with an impossible term');
   return term(value);
-}
-
-function setUint32(target: Uint8Array, at: number, value: number): void {
-  target[at] = value >>> 24;
-  target[at + 1] = value >>> 16;
-  target[at + 2] = value >>> 8;
-  target[at + 3] = value;
-}
-
-function setInt64(target: Uint8Array, at: number, value: number): void {
-  setUint32(target, at, Math.floor(value / 0x1_0000_0000));
-  setUint32(target, at + 4, value >>> 0);
 }
 
 function getInt64(view: DataView, at: number): number {

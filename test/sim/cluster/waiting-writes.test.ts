@@ -6,7 +6,7 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
 import { SESSION_LIMITS } from '../../../src/gateway/ws/limits.ts';
-import { handleOperation } from '../../../src/gateway/ws/execute-request.ts';
+import { handleProduce } from '../../../src/gateway/ws/execute-request.ts';
 import type { BrokerError } from '../../../src/model/errors.ts';
 import { nodeId, type NodeId } from '../../../src/model/ids.ts';
 import type { ClientFrame } from '../../../src/protocol/client-frame.ts';
@@ -82,16 +82,8 @@ test.each(['leader', 'other'] as const)(
         const records = largeBatch();
         batches.push(new WeakRef(records.buffer));
         const frame = { correlationId: 1, produce: { ...TP, timeoutMs: 30_000, records } };
-        const { signal } = new AbortController();
-        const context = {
-          limits: SESSION_LIMITS,
-          clock: world.simulation.clock('test'),
-          signal,
-          host: '',
-          fetches: { fetch: () => expect.fail('no fetch was sent') },
-        };
         const done = (): void => void (answered += 1);
-        handleOperation(broker, 'produce', frame as ClientFrame, context).then(done, done);
+        handleProduce(broker, frame as ClientFrame, SESSION_LIMITS).then(done, done);
       }
       await pause(world.simulation, 3000);
       await settle();

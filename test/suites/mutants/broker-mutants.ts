@@ -85,9 +85,8 @@ export const BROKER_MUTANTS: Mutants = {
     edits: [
       {
         file: 'partition/reader.ts',
-        search: 'if (from < before) batches = await recordsBetween(replica, request, before);',
-        replace:
-          'if (from < replica.logEndOffset) batches = await recordsBetween(replica, request, replica.logEndOffset);',
+        search: 'const before = endFor(state, request);\n  if (from >= before) return state;',
+        replace: 'const before = replica.logEndOffset;\n  if (from >= before) return state;',
       },
     ],
     finders: [swarm(20)],
