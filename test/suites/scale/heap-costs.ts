@@ -23,7 +23,7 @@ const STEPS: Readonly<Record<FillerName, number>> = {
   groups: 4000,
   offsets: 800,
   members: 2000,
-  consumers: 1500,
+  consumers: 800,
   'share-groups': 800,
   'transactional-ids': 12_000,
   producers: 2000,
