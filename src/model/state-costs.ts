@@ -25,7 +25,7 @@ export const STATE_COSTS = {
   shareRecord: 800,
   transactionalId: 460,
   /** An idempotent producer in one partition, besides the last five batches that it remembers. */
-  producer: 120,
+  producer: 150,
   producerBatch: 200,
   /** The last marker of a producer in one partition, or an aborted transaction. */
   marker: 170,
