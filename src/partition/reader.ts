@@ -78,7 +78,7 @@ export async function readCommitted(
 ): Promise<ReadBatches> {
   const epoch = replica.raft.currentTerm;
   replica.refuseUnlessReadable();
-  if (!replica.isServing) await untilServing(replica);
+  await untilServing(replica);
   const start = readableStart(replica);
   for (;;) {
     const result = await readNow(replica, read);
