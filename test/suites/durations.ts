@@ -23,6 +23,7 @@ export const DURATIONS: readonly (readonly [file: string, seconds: number, stays
     ['contract/log', 44, 'mutant'],
     ['e2e/cli/archive', 77],
     ['e2e/cli/bench', 95],
+    ['e2e/cli/broker-discard', 51],
     ['e2e/cli/cluster-recover', 36],
     ['e2e/cli/confirmations', 46],
     ['e2e/cli/cut-off-broker', 250],
