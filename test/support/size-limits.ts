@@ -4,12 +4,12 @@
  */
 const RELEASED_BYTES = {
   /** Minified and gzipped. */
-  light: 95_465,
-  browser: 136_118,
+  light: 96_551,
+  browser: 137_166,
   /** All assets, gzipped. */
-  console: 195_454,
+  console: 196_513,
   /** `flotilla-client` together with its dependencies. */
-  clientPackage: 4_074_555,
+  clientPackage: 4_101_436,
 };
 const GROWTH_MAX = 1.03;
 
