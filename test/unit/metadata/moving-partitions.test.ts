@@ -62,7 +62,7 @@ const anyRequest: fc.Arbitrary<MetadataRequest> = fc.oneof(
   }),
   fc.record({
     kind: fc.constant('create-topic' as const),
-    topicId: fc.nat(1_000_000).map(idOf),
+    topicId: fc.constant(idOf(0)),
     name: anyTopic,
     partitionCount: fc.integer({ min: 1, max: 3 }),
     replicationFactor: fc.integer({ min: 1, max: 3 }),
@@ -91,14 +91,21 @@ class World {
    */
   private readonly wanted = new Map<string, { target: number[]; before: number[] }>();
   private readonly reports: ReachedTarget[] = [];
+  private nextTopicId = 1_000_000;
 
   take(step: Step): void {
-    if (step.kind === 'ask') this.ask(step.request);
+    if (step.kind === 'ask') this.ask(this.withNewId(step.request));
     else if (step.kind === 'arrive') this.arrive(step.which);
     else if (this.reports.length > 0) {
       const report = this.reports[step.which % this.reports.length]!;
       this.ask({ kind: 'complete-moves', reached: [report] });
     }
+  }
+
+  /** Real topic ids are random UUIDs, so a new topic never has that of a deleted one. */
+  private withNewId(request: MetadataRequest): MetadataRequest {
+    if (request.kind !== 'create-topic') return request;
+    return { ...request, topicId: idOf(this.nextTopicId++) };
   }
 
   private ask(request: MetadataRequest): void {
