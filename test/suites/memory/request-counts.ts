@@ -49,7 +49,8 @@ export const subscriptions = beyondLimit(async (cluster) => {
   await cluster.createTopic('quiet', 3);
   const read = {
     topic: 'quiet',
-    start: 'latest',
+    // The topic is empty. With `latest`, each start would wait a tick for its leader's confirmation.
+    start: 'earliest',
     creditBytes: 65_536,
     creditRecords: 100,
   } as const;
