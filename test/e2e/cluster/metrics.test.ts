@@ -146,15 +146,15 @@ test('the generated dashboard and alerts use only metrics that brokers export', 
   );
   for (const [expr, text] of [...rules, ...queries]) {
     const { metrics, labels } = askedBy(expr!);
-    const named = [...text!.matchAll(/\{\{ ?(?:\$labels\.)?([a-z]\w*) ?\}\}/g)].map(
-      ([, name]) => name!,
-    );
+    const named = text!.match(/(?<=\$labels\.)\w+|(?<=\{\{ ?)(?!end )[a-z]\w*(?= ?\}\})/g) ?? [];
     expect(metrics, expr).not.toEqual([]);
-    for (const metric of metrics) {
-      expect([...labelsOf.keys()], expr).toContain(metric);
-      for (const label of [...labels, ...named]) {
-        expect([...labelsOf.get(metric)!], `${metric} in ${expr}`).toContain(label);
-      }
+    for (const metric of metrics) expect([...labelsOf.keys()], expr).toContain(metric);
+    // The result of a join has labels from both sides. test/sim/cluster/alerts evaluates it.
+    const sources = expr!.includes('group_right') ? [metrics] : metrics.map((metric) => [metric]);
+    for (const source of sources) {
+      const known = source.flatMap((metric) => [...labelsOf.get(metric)!]);
+      for (const label of [...labels, ...named])
+        expect(known, `${source.join()} in ${expr}`).toContain(label);
     }
   }
 });
