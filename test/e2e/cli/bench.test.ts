@@ -170,6 +170,6 @@ it.concurrent('Ctrl-C or the duration ends a run whose batches would wait an hou
   for (const one of [bench, sustain]) expect(one.stdout).toContain('the run was interrupted');
   expect(filling.stderr).toContain('interrupted before it had any results');
   await timed.code;
-  expect(timed.stdout).toMatch(/^throughput[^]*still in flight at the end/);
+  expect(timed.stdout).toMatch(/^throughput[^]*the run ended with [\d,]+ records in flight/);
   await eventually(async () => expect(await ownTopics(single)).toEqual([]));
 });
