@@ -1,18 +1,14 @@
 /** Runs Kafka's tools for reassignments, the metadata quorum, features and brokers. */
 import assert from 'node:assert/strict';
-import { execFile } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import type { ClusterProcesses } from '../../support/cluster-processes.ts';
-import { javaOptions } from './program.ts';
+import { runJavaTool } from './program.ts';
 
 export async function showClusterTools(cluster: ClusterProcesses): Promise<string> {
   const servers = ['--bootstrap-server', cluster.kafkaAddresses.join(',')];
-  const tool = async (main: string, ...args: string[]): Promise<string> => {
-    const command = [...javaOptions(), `org.apache.kafka.tools.${main}`, ...args];
-    return (await promisify(execFile)('java', command)).stdout;
-  };
+  const tool = (main: string, ...args: string[]): Promise<string> =>
+    runJavaTool(`org.apache.kafka.tools.${main}`, args);
   await cluster.createTopic('moved', 1);
   const plan = join(cluster.directory, 'plan.json');
   const partitions = [{ topic: 'moved', partition: 0, replicas: [2] }];
@@ -36,7 +32,7 @@ export async function showClusterTools(cluster: ClusterProcesses): Promise<strin
   );
   assert.match(await tool('FeatureCommand', ...servers, 'describe'), /transaction\.version/);
   await assert.rejects(tool('ClusterTool', 'unregister', ...servers, '--id', '2'), {
-    stderr: /replica/,
+    message: /replica/,
   });
   return 'moved a partition, described the quorum and the features, and kept a broker with replicas';
 }

@@ -3,13 +3,11 @@
  * consumer protocol (KIP-848) and share groups.
  */
 import assert from 'node:assert/strict';
-import { execFile } from 'node:child_process';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { changeGroupConfigs } from '../../../src/broker/admin-operation-registry.ts';
 import type { ClusterProcesses } from '../../support/cluster-processes.ts';
 import { batchOf } from '../../support/sim-broker.ts';
-import { javaOptions, JavaProcess } from './program.ts';
+import { JavaProcess, runJavaTool } from './program.ts';
 
 const TOOLS = 'org.apache.kafka.tools';
 const TOPIC = 'jobs';
@@ -32,8 +30,7 @@ class Stage {
    * columns.
    */
   async tool(main: string, args: string): Promise<string> {
-    const command = [...javaOptions(), `${TOOLS}.${main}`, ...this.servers, ...args.split(' ')];
-    const { stdout } = await promisify(execFile)('java', command);
+    const stdout = await runJavaTool(`${TOOLS}.${main}`, [...this.servers, ...args.split(' ')]);
     return stdout.replaceAll(/[ \t]+/g, ' ');
   }
 

@@ -3,12 +3,10 @@
  * transactions, and end them with both `forceTerminateTransaction` and `abort`.
  */
 import assert from 'node:assert/strict';
-import { execFile } from 'node:child_process';
-import { promisify } from 'node:util';
 import { kafkajsClient } from '../interop/kafkajs-shaped.ts';
 import type { ClusterProcesses } from '../../support/cluster-processes.ts';
 import { contentsOf, settledContentsOf, valuesOf } from '../../support/partition-contents.ts';
-import { javaOptions } from './program.ts';
+import { runJavaTool } from './program.ts';
 
 const MAIN = 'org.apache.kafka.tools.TransactionsCommand';
 const TOPIC = 'payments';
@@ -58,8 +56,8 @@ export async function showTransactionsTool(cluster: ClusterProcesses): Promise<s
  * name.
  */
 async function runTool(cluster: ClusterProcesses, args: readonly string[]): Promise<Row[]> {
-  const command = [MAIN, '--bootstrap-server', cluster.kafkaAddresses.join(','), ...args];
-  const { stdout } = await promisify(execFile)('java', [...javaOptions(), ...command]);
+  const servers = ['--bootstrap-server', cluster.kafkaAddresses.join(',')];
+  const stdout = await runJavaTool(MAIN, [...servers, ...args]);
   const lines = stdout.split('\n').filter((line) => line.includes('\t'));
   const [names = [], ...rows] = lines.map((line) => line.split('\t').map((cell) => cell.trim()));
   return rows.map((cells) => Object.fromEntries(names.map((name, at) => [name, cells[at] ?? ''])));
