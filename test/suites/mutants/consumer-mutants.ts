@@ -36,7 +36,7 @@ export const CONSUMER_MUTANTS: Mutants = {
     ),
     finders: [
       unit('heartbeat', 'the response to a full heartbeat always includes'),
-      { kind: 'swarm', firstSeed: 50_068, seedsMax: 150 },
+      { kind: 'swarm', firstSeed: 50_222, seedsMax: 150 },
     ],
   },
   'epoch-rises-in-revocation': {
