@@ -129,9 +129,11 @@ it('under any mix of outcomes, a due job waits only for those ahead of it, and a
         const member = await queue.join('ann');
         const unsent = numbered(jobs.length);
         /** For each unfinished job, when it is due, and the starts and idle steps since then. */
-        const waiting = new Map<number, { dueMs: number; passedBy: number }>();
-        const wait = (offset: number, ms: number) =>
-          waiting.set(offset, { dueMs: stage.simulation.now + ms, passedBy: 0 });
+        const waiting = new Map<number, { dueMs: number; passedBy: number; isSuspect: boolean }>();
+        const wait = (offset: number, ms: number, isSuspect = false) =>
+          waiting.set(offset, { dueMs: stage.simulation.now + ms, passedBy: 0, isSuspect });
+        /** A worker holds few suspects at once, so the others may wait until their locks expire. */
+        let heldUntilMs = 0;
         const run = async (job: Job): Promise<void> => {
           const { outcome, afterMs } = jobs[job.offset]!;
           const isPostponed = outcome === 'postponed';
@@ -140,7 +142,10 @@ it('under any mix of outcomes, a due job waits only for those ahead of it, and a
             await member.tell('release', [job], { afterMs, isPostponed });
           }
           if (outcome === 'done' || job.attempt === ATTEMPTS) waiting.delete(job.offset);
-          else wait(job.offset, outcome === 'abandoned' ? LOCK_MS : afterMs);
+          else if (outcome === 'abandoned') wait(job.offset, LOCK_MS, true);
+          else wait(job.offset, afterMs);
+          if (outcome === 'abandoned' && job.attempt > 1)
+            heldUntilMs = stage.simulation.now + LOCK_MS;
         };
         // Abandoned jobs go first, until their attempts are used up.
         const abandoned = jobs.filter(({ outcome }) => outcome === 'abandoned').length;
@@ -156,7 +161,8 @@ it('under any mix of outcomes, a due job waits only for those ahead of it, and a
           const passed = allowed === 0 ? 0 : Math.max(1, fetched.length);
           total += passed;
           for (const one of waiting.values()) {
-            if (one.dueMs <= stage.simulation.now) one.passedBy += passed;
+            const dueMs = one.isSuspect ? Math.max(one.dueMs, heldUntilMs) : one.dueMs;
+            if (dueMs <= stage.simulation.now) one.passedBy += passed;
           }
           await Promise.all(fetched.map(run));
           expect([...waiting].filter(([, one]) => one.passedBy > bound)).toEqual([]);
