@@ -7,8 +7,8 @@
  *
  * - A connection has a standing, which falls if a response takes long to send and rises with each
  *   batch that does not. The last part of the memory is only for connections in good standing.
- * - Small results never wait. A connection without room still gets a trial, and waits only if the
- *   result turns out to be large.
+ * - Small results never wait for other clients. A connection without room still gets a trial, and
+ *   waits only if the result and its own unsent bytes together turn out to be large.
  */
 import { sizeOf } from '../partition/reader.ts';
 import { abortable } from '../platform/timers.ts';
@@ -60,8 +60,8 @@ export class ReaderMemory implements WaitingReader {
   private asking: ((reservation: Reservation) => void)[] | undefined;
   private unsentBytes = 0;
   private reservedBytes = 0;
-  /** True from a result that was dropped until a small one. */
-  private hasLargeResults = false;
+  /** The size of the last result that was dropped, until a small one is kept. */
+  private droppedBytes = 0;
   /** The bytes that must be sent by `dueMs`, or else the connection is slow. */
   private dueBytes = 0;
   private dueMs = 0;
@@ -71,8 +71,9 @@ export class ReaderMemory implements WaitingReader {
     this.memory = memory;
   }
 
+  /** False while the last result would be dropped again. Callers retry at once if it is true. */
   get mayTry(): boolean {
-    return !this.hasLargeResults && this.unsentBytes <= OWN_BYTES;
+    return this.unsentBytes + this.droppedBytes <= OWN_BYTES;
   }
 
   get hasRoom(): boolean {
@@ -87,7 +88,11 @@ export class ReaderMemory implements WaitingReader {
   hold(bytes: number): void {
     const before = this.unsentBytes;
     if (this.isClosed || bytes === before) return;
-    if (bytes <= OWN_BYTES && before <= OWN_BYTES) return void (this.unsentBytes = bytes);
+    if (bytes <= OWN_BYTES && before <= OWN_BYTES) {
+      this.unsentBytes = bytes;
+      if (this.isAsking && this.mayTry) this.memory.admitSoon();
+      return;
+    }
     const nowMs = this.memory.clock.monotonic();
     const isSlow = this.dueBytes > 0 && nowMs > this.dueMs;
     this.dueBytes -= Math.max(before - bytes, 0);
@@ -198,10 +203,10 @@ export class ReaderMemory implements WaitingReader {
 
   private decide(bytes: number, hasRoom: boolean): boolean {
     if (!hasRoom && bytes > 0 && this.unsentBytes + bytes > OWN_BYTES) {
-      this.hasLargeResults = bytes > OWN_BYTES;
+      this.droppedBytes = bytes;
       return false;
     }
-    if (bytes > 0 && bytes <= OWN_BYTES) this.hasLargeResults = false;
+    if (bytes > 0 && bytes <= OWN_BYTES) this.droppedBytes = 0;
     const standing = Math.min(this.standing + bytes * STANDING_PER_BYTE, STANDING.good);
     if (standing !== this.standing) this.update({ standing });
     return true;

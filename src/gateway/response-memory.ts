@@ -147,17 +147,17 @@ export class ResponseMemory {
     this.queue.delete(reader);
   }
 
-  private decide(reader: WaitingReader): Admission | undefined {
-    if (this.hasRoomFor(reader)) return 'full';
-    return reader.mayTry && this.trials < TRIALS_MAX ? 'trial' : undefined;
-  }
-
   /** Waits a turn, because a finished read frees its reservation before its response counts. */
-  private admitSoon(): void {
+  admitSoon(): void {
     if (this.isAdmitting || this.queue.size === 0) return;
     this.isAdmitting = true;
     if (this.clock.nextTurn) void this.clock.nextTurn().then(() => this.admit());
     else this.clock.setTimer(0, () => this.admit());
+  }
+
+  private decide(reader: WaitingReader): Admission | undefined {
+    if (this.hasRoomFor(reader)) return 'full';
+    return reader.mayTry && this.trials < TRIALS_MAX ? 'trial' : undefined;
   }
 
   private admit(): void {

@@ -10,6 +10,7 @@ import { ManualClock, settle } from './recording-connection.ts';
 const MIB = 2 ** 20;
 const LIMITS = { bytesMax: 4 * MIB, overflowBytes: 16 * MIB };
 const BATCH = new Uint8Array(16 * MIB);
+const READS_MAX = 1000;
 
 class World {
   readonly clock = new ManualClock();
@@ -22,7 +23,12 @@ class World {
 
   /** Reads one batch, and holds it. */
   ask(reader: ReaderMemory, bytes = MIB): void {
-    const read = async () => [BATCH.subarray(0, bytes)];
+    let reads = 0;
+    const read = async () => {
+      // No timeout could end a loop of promises.
+      if ((reads += 1) > READS_MAX) throw new Error('The reader repeats its read without waiting.');
+      return [BATCH.subarray(0, bytes)];
+    };
     void reader.read({ wantedBytes: MIB, read, chunksOf: (chunks) => chunks }).then(() => {
       reader.hold(bytes);
       this.served.push(reader);
@@ -88,6 +94,24 @@ test('a crowd that does not read stops neither a fast reader nor small results',
     expect(await world.gets(small, OWN_BYTES)).toBe(true);
   }
   expect(await world.gets(small, OWN_BYTES + 1)).toBe(false);
+});
+
+test.each([
+  [1, OWN_BYTES],
+  [OWN_BYTES / 2, OWN_BYTES / 2 + 1],
+  [OWN_BYTES, 1],
+  [OWN_BYTES + 1, 1],
+])('behind %i unsent bytes, a result of %i waits only until they are sent', async (held, bytes) => {
+  const world = new World();
+  const [reader, slow] = world.readers(2) as [ReaderMemory, ReaderMemory];
+  slow.hold(LIMITS.bytesMax + LIMITS.overflowBytes);
+  reader.hold(held);
+  world.ask(reader, bytes);
+  await world.run();
+  expect(world.served.includes(reader)).toBe(false);
+  reader.hold(0);
+  await world.run();
+  expect(world.served.includes(reader)).toBe(true);
 });
 
 test('readers that were slow leave room for a new one', async () => {
