@@ -34,8 +34,14 @@ async function runAll(files: readonly string[], seed: number, output: string): P
     stdio: ['ignore', 'ignore', 'inherit'],
     env: { ...process.env, PROPERTY_SEED: String(seed) },
   });
-  await new Promise((resolve) => child.once('close', resolve));
-  return readJsonSync(output) as JsonReport;
+  const code = await new Promise((resolve) => child.once('close', resolve));
+  const results = readJsonSync(output) as JsonReport;
+  // The report lists neither a worker that died nor an unhandled rejection.
+  if (code !== 0 && failuresIn(results).length === 0) {
+    const replay = `PROPERTY_SEED=${seed} npm test -- ${files.join(' ')}`;
+    throw new Error(`Vitest failed outside of any test. To see why, run: ${replay}`);
+  }
+  return results;
 }
 
 async function search(files: readonly string[], minutes: number, output: string): Promise<number> {
