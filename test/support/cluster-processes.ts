@@ -296,6 +296,10 @@ export class ClusterProcesses implements AsyncDisposable {
   async restart(nodeId: number): Promise<void> {
     if (this.isRunning(nodeId)) await this.stopBroker(nodeId);
     this.startBroker(nodeId);
+    await this.waitResponding(nodeId);
+  }
+
+  private async waitResponding(nodeId: number): Promise<void> {
     await this.until(`broker ${nodeId} responds`, async () => {
       this.assertRuns(nodeId);
       await (await this.client(nodeId)).close();
@@ -338,6 +342,8 @@ export class ClusterProcesses implements AsyncDisposable {
         return controller !== undefined && connected === this.places.length;
       },
     );
+    // A broker connects to its peers before it listens for clients.
+    for (const nodeId of this.nodeIds) await this.waitResponding(nodeId);
   }
 
   /**
