@@ -172,13 +172,16 @@ async function leadAllCoordinators(
   cluster: ClusterProcesses,
   client: FlotillaConnection,
 ): Promise<void> {
-  const topics = await client.describeTopics([GROUPS_TOPIC, TRANSACTIONS_TOPIC, SCHEDULE_TOPIC]);
-  for (const { name: topic, partitions } of topics) {
-    for (const { partition } of partitions) {
-      await persistently(() => client.transferLeadership({ topic, partition }, nodeId(1)), sleep);
+  // On a busy machine, broker 1 can lose an election while it takes over the later partitions.
+  await cluster.until('broker 1 leads all coordinators', async () => {
+    const topics = await client.describeTopics([GROUPS_TOPIC, TRANSACTIONS_TOPIC, SCHEDULE_TOPIC]);
+    assert.notEqual(topics[0]!.partitions.length, 0);
+    for (const { name: topic, partitions } of topics) {
+      for (const { partition } of partitions)
+        await client.transferLeadership({ topic, partition }, nodeId(1));
     }
-  }
-  assert.equal(await cluster.leaderOf({ topic: GROUPS_TOPIC, partition: 0 }), 1);
+    return topics.every(({ partitions }) => partitions.every(({ leader }) => leader === 1));
+  });
 }
 
 function showFill({ entry, entriesPerStep }: StateFiller, { steps, refusal }: Fill): string {
