@@ -60,8 +60,11 @@ export class ReaderMemory implements WaitingReader {
   private asking: ((reservation: Reservation) => void)[] | undefined;
   private unsentBytes = 0;
   private reservedBytes = 0;
-  /** The size of the last result that was dropped, until a small one is kept. */
-  private droppedBytes = 0;
+  /**
+   * Defined from a result that was dropped until a small one is kept. Only a trial sets a size,
+   * because a larger read may consist of small batches.
+   */
+  private droppedBytes: number | undefined;
   /** The bytes that must be sent by `dueMs`, or else the connection is slow. */
   private dueBytes = 0;
   private dueMs = 0;
@@ -71,9 +74,14 @@ export class ReaderMemory implements WaitingReader {
     this.memory = memory;
   }
 
-  /** False while the last result would be dropped again. Callers retry at once if it is true. */
+  /** False while the last trial would be dropped again. Callers retry at once if it is true. */
   get mayTry(): boolean {
-    return this.unsentBytes + this.droppedBytes <= OWN_BYTES;
+    return this.unsentBytes + (this.droppedBytes ?? 0) <= OWN_BYTES;
+  }
+
+  /** True if a filtered read needs no reservation. */
+  get expectsSmallResults(): boolean {
+    return this.droppedBytes === undefined && this.mayTry;
   }
 
   get hasRoom(): boolean {
@@ -138,7 +146,7 @@ export class ReaderMemory implements WaitingReader {
     const { wantedBytes, read, chunksOf, signal } = request;
     const { clock } = this.memory;
     let { reservedMs = READ_MS_MAX } = request;
-    if (request.isFiltered === true && this.mayTry) {
+    if (request.isFiltered === true && this.expectsSmallResults) {
       const result = await read(wantedBytes);
       if (this.accepts(sizeOf(chunksOf(result)))) return result;
     }
@@ -188,10 +196,10 @@ export class ReaderMemory implements WaitingReader {
       },
       keep: (bytes, firstBatchBytes = 0) => {
         memory.sawBatch(firstBatchBytes);
-        if (!isOpen) return this.accepts(bytes);
-        if (isTrial) return this.decide(bytes, false);
-        resize(bytes);
-        return this.decide(bytes, true);
+        if (isOpen && !isTrial) resize(bytes);
+        const isKept = this.decide(bytes, isOpen ? !isTrial : this.hasRoom);
+        if (isTrial && !isKept) this.droppedBytes = bytes;
+        return isKept;
       },
       close: () => {
         if (isOpen && isTrial) memory.trials -= 1;
@@ -203,10 +211,10 @@ export class ReaderMemory implements WaitingReader {
 
   private decide(bytes: number, hasRoom: boolean): boolean {
     if (!hasRoom && bytes > 0 && this.unsentBytes + bytes > OWN_BYTES) {
-      this.droppedBytes = bytes;
+      this.droppedBytes ??= 0;
       return false;
     }
-    if (bytes > 0 && bytes <= OWN_BYTES) this.droppedBytes = 0;
+    if (bytes > 0 && bytes <= OWN_BYTES) this.droppedBytes = undefined;
     const standing = Math.min(this.standing + bytes * STANDING_PER_BYTE, STANDING.good);
     if (standing !== this.standing) this.update({ standing });
     return true;

@@ -318,7 +318,7 @@ export class Subscriptions implements SubscriptionOutput {
       const isStarting = this.starting.has(next);
       const { isFiltered } = next.position;
       let reservation: Reservation | undefined;
-      if (!isStarting && !(isFiltered && this.memory.mayTry)) {
+      if (!isStarting && !(isFiltered && this.memory.expectsSmallResults)) {
         reservation = admitted ?? this.reserve();
         admitted = undefined;
         if (reservation === undefined) continue;

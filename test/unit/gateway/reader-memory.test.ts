@@ -114,6 +114,37 @@ test.each([
   expect(world.served.includes(reader)).toBe(true);
 });
 
+test('after a large long poll is dropped, its small batches still arrive', async () => {
+  const world = new World();
+  const reader = world.readers(1)[0]!;
+  await world.crowd();
+  expect(reader.accepts(2 * OWN_BYTES)).toBe(false);
+  expect(await world.gets(reader, OWN_BYTES)).toBe(true);
+});
+
+test.each([
+  { batchBytes: 1, expected: { asked: [MIB, OWN_BYTES], isServed: true } },
+  { batchBytes: MIB, expected: { asked: [MIB, OWN_BYTES], isServed: false } },
+])('a dropped search gets one trial, with batches of $batchBytes bytes', async (one) => {
+  const world = new World();
+  await world.crowd();
+  const seen = { asked: [] as number[], isServed: false };
+  const read = async (bytesMax: number) => {
+    seen.asked.push(bytesMax);
+    // Longer than the trial's reservation.
+    await sleep(world.clock, 1500);
+    return [BATCH.subarray(0, Math.max(bytesMax, one.batchBytes))];
+  };
+  void new ReaderMemory(world.memory)
+    .read({ wantedBytes: MIB, read, chunksOf: (all) => all, isFiltered: true })
+    .then(() => (seen.isServed = true));
+  for (let step = 0; step < 100; step += 1) {
+    world.clock.pass(100);
+    await settle();
+  }
+  expect(seen).toEqual(one.expected);
+});
+
 test('readers that were slow leave room for a new one', async () => {
   const world = new World();
   const slow = world.readers(100);
