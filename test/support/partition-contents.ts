@@ -1,6 +1,7 @@
 /** Reads the contents of a topic's partitions, for transaction checks. */
 import type { BrokerApi } from '../../src/api/broker-api.ts';
 import type { TopicPartition } from '../../src/model/topic-partition.ts';
+import { installRecordCodecs } from '../../src/nodejs/compression-codecs.ts';
 import { iterateRecords } from '../../src/record/iterate-records.ts';
 import { endOffsetOf } from '../../src/storage/reading/find-timestamp.ts';
 import type { ClusterProcesses } from './cluster-processes.ts';
@@ -20,12 +21,13 @@ export interface Contents {
 
 const LIMITS = { bytesMin: 0, bytesMax: 1 << 20, waitMsMax: 0 };
 
-/** Reads the contents of each partition of the topic. Compressed batches are not supported. */
+/** Reads the contents of each partition of the topic. */
 export function contentsOf(
   cluster: ClusterProcesses,
   topic: string,
   { readUncommitted = false } = {},
 ): Promise<Contents[]> {
+  installRecordCodecs();
   return cluster.until(`${topic} is read`, () =>
     cluster.ask(async (broker) => {
       const [described] = await broker.describeTopics([topic]);
