@@ -1,5 +1,6 @@
 /** Consumers with default sizes read a backlog of many partitions at once. */
 import { Kafka, logLevel } from 'kafkajs';
+import { WAIT_MS_MAX } from '../../support/time-limits.ts';
 import { BACKLOG, fill, ReadCheck, recordsOf } from './fill.ts';
 import type { MemoryCase } from './limited-cluster.ts';
 
@@ -9,7 +10,11 @@ export const kafkajsBacklog: MemoryCase = {
   run: async (cluster) => {
     await fill(cluster, BACKLOG);
     // Clients with the same client ID use the same broker.
-    const kafka = new Kafka({ brokers: cluster.kafkaAddresses, logLevel: logLevel.NOTHING });
+    const kafka = new Kafka({
+      brokers: cluster.kafkaAddresses,
+      logLevel: logLevel.NOTHING,
+      connectionTimeout: WAIT_MS_MAX,
+    });
     const read = async (_: unknown, at: number): Promise<void> => {
       const consumer = kafka.consumer({ groupId: `group-${at}` });
       await consumer.subscribe({ topic: BACKLOG.topic, fromBeginning: true });

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { Kafka, logLevel } from 'kafkajs';
 import { SlowDisk } from '../../../bench/systems/slow-disk.ts';
 import { Kafka as Flotilla } from '../../../src/client/index.ts';
+import { WAIT_MS_MAX } from '../../support/time-limits.ts';
 import { countRecords, fill, recordsOf, VALUE_BYTES } from './fill.ts';
 import type { MemoryCase } from './limited-cluster.ts';
 
@@ -41,6 +42,7 @@ export const bulkImport: MemoryCase = {
               clientId,
               brokers: cluster.kafkaAddresses,
               logLevel: logLevel.NOTHING,
+              connectionTimeout: WAIT_MS_MAX,
             }).producer({ idempotent: true })
           : new Flotilla({ clientId, brokers: cluster.urls, logLevel: 0 }).producer();
       await producer.connect();
