@@ -36,7 +36,7 @@ const anyRequest: fc.Arbitrary<MetadataRequest> = fc.oneof(
   }),
   fc.record({
     kind: fc.constant('create-topic' as const),
-    topicId: fc.nat(1_000_000).map(idOf),
+    topicId: fc.constant(idOf(0)),
     name: anyName,
     partitionCount: fc.integer({ min: 1, max: 5 }),
     replicationFactor: fc.integer({ min: 1, max: 3 }),
@@ -62,6 +62,13 @@ const anyRequest: fc.Arbitrary<MetadataRequest> = fc.oneof(
     brokerId: fc.integer({ min: 1, max: 5 }).map(nodeId),
   }),
 );
+
+/** Real topic ids are random UUIDs, so no two requests have the same one. */
+function withOwnIds(requests: readonly MetadataRequest[]): MetadataRequest[] {
+  return requests.map((one, at) =>
+    one.kind === 'create-topic' ? { ...one, topicId: idOf(at + 1) } : one,
+  );
+}
 
 function afterRequests(requests: readonly MetadataRequest[]): Metadata {
   const metadata = new Metadata(3);
@@ -108,7 +115,7 @@ describe('the metadata image', () => {
   it('is the same whether built from the whole log or from any snapshot plus the rest of the log', () => {
     fc.assert(
       fc.property(fc.array(anyRequest, { maxLength: 30 }), (requests) => {
-        const { image, log } = afterRequests(requests);
+        const { image, log } = afterRequests(withOwnIds(requests));
         const expected = image.snapshot();
         const replayed = new MetadataImage();
         for (let at = 0; at <= log.length; at += 1) {
@@ -128,7 +135,7 @@ describe('the metadata image', () => {
   it('returns the same topic by name and by id', () => {
     fc.assert(
       fc.property(fc.array(anyRequest, { maxLength: 30 }), (requests) => {
-        const { image } = afterRequests(requests);
+        const { image } = afterRequests(withOwnIds(requests));
         for (const topic of image.topics) {
           expect(image.topic(topic.name)).toBe(topic);
           expect(image.topicById(topic.topicId)).toBe(topic);
