@@ -75,7 +75,10 @@ export class AclEvaluator {
   allowsSomewhere(operation: AclOperation, resource: AclResource): boolean {
     const { literal, prefixed } = this.of(resource);
     if (this.deniesAll(operation, resource)) return false;
-    for (const name of literal.keys()) if (this.allows(operation, resource, name)) return true;
+    for (const name of literal.keys()) {
+      // The wildcard stands for a name that no other ACL matches, not even the prefix "*".
+      if (this.allows(operation, resource, name === WILDCARD ? '' : name)) return true;
+    }
     return prefixed.some(
       (acl) =>
         acl.permission === 'allow' &&

@@ -264,6 +264,17 @@ describe('random ACLs', () => {
   });
 
   it('pass the check for write access to some topic exactly when Kafka would allow a write to at least one topic', () => {
+    const star = {
+      principal: 'User:alice',
+      operation: 'write',
+      resource: 'topic',
+      name: '*',
+      host: '*',
+    } as const;
+    const starAsPrefix: Acl[] = [
+      { ...star, permission: 'allow', pattern: 'literal' },
+      { ...star, permission: 'deny', pattern: 'prefixed' },
+    ];
     fc.assert(
       fc.property(fc.array(anAcl, { maxLength: 6 }), (acls) => {
         const source = entriesOf(acls);
@@ -277,7 +288,7 @@ describe('random ACLs', () => {
         const isPossible = possible.some((name) => allowedByKafka(acls, 'write', name));
         expect(rules.allows(alice, 'write', { kind: 'any-topic' })).toBe(isPossible);
       }),
-      { numRuns: 1000 },
+      { numRuns: 1000, examples: [[starAsPrefix]] },
     );
   });
 });
