@@ -207,15 +207,14 @@ async function loadAndDestroy(started: ClusterProcesses, bucket: Bucket) {
     const { partitions } = await client.share({ kind: 'offsets', groupId: 'mailer' });
     return Math.min(offsets[0]?.offset ?? 0, partitions[0]?.startOffset ?? 0) >= OFFSET_MIN;
   });
-  // Wait until the archive has everything that the restore needs. First wait for a catalog (a
-  // snapshot of the metadata and group offsets) that includes the offsets above. Then wait for the
-  // records to be uploaded.
+  const archived = await read(client, 'orders');
+  // A restore leaves out the transactions that are later than its catalog. So first wait for a
+  // catalog that includes the offsets and orders above, and then for the records to be uploaded.
   const loadedAtMs = Date.now();
   await cluster.until(
     'there is a new catalog',
     async () => (await check(bucket)).timeMs > loadedAtMs + 1000,
   );
-  const archived = await read(client, 'orders');
   const endOf = async (topic: string) =>
     [
       topic,
