@@ -1,10 +1,11 @@
 /** Reads a durable stream within the broker's memory for responses. */
 import { onAbort } from '../../../base/abort-signal-listeners.ts';
 import type {
+  PageSize,
   StreamPage,
   StreamReader,
 } from '../../../features/streams/durable-streams-interface.ts';
-import type { ReaderMemory } from '../../reader-memory.ts';
+import { OWN_BYTES, type ReaderMemory } from '../../reader-memory.ts';
 
 export interface BudgetedReaderModules {
   readonly memory: ReaderMemory;
@@ -14,23 +15,37 @@ export interface BudgetedReaderModules {
   readonly open: (from: string | undefined) => Promise<StreamReader>;
 }
 
+export function readBudgeted(
+  read: (size: PageSize) => Promise<StreamPage>,
+  { memory, signal, bytesMax }: Omit<BudgetedReaderModules, 'open'>,
+): Promise<StreamPage> {
+  return memory.read({
+    wantedBytes: bytesMax,
+    // A trial is dropped if it exceeds its size, however small the appends are.
+    read: (granted) => read({ bytesMax: granted, isStrict: granted <= OWN_BYTES }),
+    chunksOf: ({ body }) => [body],
+    signal,
+  });
+}
+
 export async function openBudgeted(
   from: string | undefined,
-  { memory, signal, bytesMax, open }: BudgetedReaderModules,
+  modules: BudgetedReaderModules,
 ): Promise<Omit<StreamReader, 'close'>> {
+  const { memory, signal, open } = modules;
   let reader = await open(from);
   let unlisten = onAbort(signal, () => reader.close());
   let isBehind = false;
   /** The start of a page that was read but not accepted. */
   let droppedStart: string | undefined;
-  const read = async (waitMs: number): Promise<StreamPage> => {
+  const read = async (waitMs: number, size?: PageSize): Promise<StreamPage> => {
     if (droppedStart !== undefined) {
       unlisten();
       reader.close();
       reader = await open(droppedStart);
       unlisten = onAbort(signal, () => reader.close());
     }
-    const page = await reader.next(waitMs);
+    const page = await reader.next(waitMs, size);
     droppedStart = page.start;
     return page;
   };
@@ -40,9 +55,7 @@ export async function openBudgeted(
     return page;
   };
   const readReserved = (): Promise<StreamPage> =>
-    memory
-      .read({ wantedBytes: bytesMax, read: () => read(0), chunksOf: ({ body }) => [body], signal })
-      .then(accept);
+    readBudgeted((size) => read(0, size), modules).then(accept);
   return {
     contentType: reader.contentType,
     // A read at the end may wait for long, so it reserves nothing.

@@ -2,6 +2,7 @@
 import type { IncomingMessage } from 'node:http';
 import {
   StreamError,
+  type PageSize,
   type StreamPage,
   type StreamReader,
   type StreamService,
@@ -17,7 +18,7 @@ import {
   type HttpHeaders,
   type HttpResponse,
 } from '../response-builders.ts';
-import { openBudgeted } from './budgeted-reader.ts';
+import { openBudgeted, readBudgeted } from './budgeted-reader.ts';
 import { parseReadQuery } from './stream-headers.ts';
 
 const PAGE_BYTES = 1024 * 1024;
@@ -57,12 +58,8 @@ export async function readStream(
   const memory = call.openMemory();
   const { signal } = call;
   if (live === undefined) {
-    const page = await memory.read({
-      wantedBytes: bytesMax,
-      read: (granted) => streams.read({ name, from, bytesMax: granted }),
-      chunksOf: ({ body }) => [body],
-      signal,
-    });
+    const read = (size: PageSize) => streams.read({ name, from, ...size });
+    const page = await readBudgeted(read, { memory, signal, bytesMax });
     memory.hold(page.body.length);
     return pageResponse(call, page, headersOf(page), from !== 'now');
   }
