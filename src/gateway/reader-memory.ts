@@ -8,7 +8,8 @@
  * - A connection has a standing, which falls if a response takes long to send and rises with each
  *   batch that does not. The last part of the memory is only for connections in good standing.
  * - Small results never wait for other clients. A connection without room still gets a trial, and
- *   waits only if the result and its own unsent bytes together turn out to be large.
+ *   waits only if the result and its own unsent bytes together turn out to be large. It then gets
+ *   further trials at a slow pace, because its other partitions may have small results.
  */
 import { sizeOf } from '../partition/reader.ts';
 import { abortable } from '../platform/timers.ts';
@@ -141,6 +142,10 @@ export class ReaderMemory implements WaitingReader {
     if (this.isAsking) this.memory.wait(this);
   }
 
+  allowTrial(): void {
+    this.droppedBytes &&= 0;
+  }
+
   /** Reads with a reservation, and again if the result has to be dropped. */
   async read<T>(request: Read<T>): Promise<T> {
     const { wantedBytes, read, chunksOf, signal } = request;
@@ -172,6 +177,7 @@ export class ReaderMemory implements WaitingReader {
     this.isClosed = true;
     this.asking = undefined;
     this.memory.leave(this);
+    this.memory.cancelRetrial(this);
   }
 
   private open(admission: Admission): Reservation {
@@ -198,7 +204,10 @@ export class ReaderMemory implements WaitingReader {
         memory.sawBatch(firstBatchBytes);
         if (isOpen && !isTrial) resize(bytes);
         const isKept = this.decide(bytes, isOpen ? !isTrial : this.hasRoom);
-        if (isTrial && !isKept) this.droppedBytes = bytes;
+        if (isTrial && !isKept && !this.isClosed) {
+          this.droppedBytes = bytes;
+          memory.scheduleRetrial(this);
+        }
         return isKept;
       },
       close: () => {

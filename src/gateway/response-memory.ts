@@ -6,7 +6,7 @@
  * take `overflowBytes` more. Beyond that, readers wait in order (reader-memory.ts).
  */
 import { divideMemory, MEMORY_BYTES_AMPLE } from '../config/memory-shares.ts';
-import type { Clock } from '../platform/clock.ts';
+import type { Clock, Timer } from '../platform/clock.ts';
 
 export interface ResponseLimits {
   readonly bytesMax: number;
@@ -27,6 +27,8 @@ export interface WaitingReader {
   /** False between two Kafka fetches, during which the connection keeps its place. */
   readonly isAsking: boolean;
   admit(admission: Admission): void;
+  /** Forgets the size of the last trial that was dropped. */
+  allowTrial(): void;
 }
 
 /** Trials run beyond the limit, so only a few may be in progress. */
@@ -35,6 +37,8 @@ const TRIALS_MAX = 4;
 const BATCH_BYTES = 1024 * 1024;
 /** After a larger batch, the expected size falls by this factor with each read. */
 const BATCH_DECAY = 0.99;
+/** A repeated trial usually reads a large batch in vain, so all of them together get this rate. */
+const RETRIAL_BYTES_PER_MS = BATCH_BYTES / 100;
 const LONG_WAIT_MS = 5000;
 const REPORT_MS = 60_000;
 
@@ -57,6 +61,9 @@ export class ResponseMemory {
   /** In arrival order. The limit on connections bounds it. */
   private readonly queue = new Set<WaitingReader>();
   private isAdmitting = false;
+  /** The readers whose last trial was dropped, oldest first. */
+  private readonly retrials = new Set<WaitingReader>();
+  private retrialTimer: Timer | undefined;
 
   constructor(clock: Clock, limits: Partial<ResponseLimits> = {}) {
     this.clock = clock;
@@ -147,12 +154,36 @@ export class ResponseMemory {
     this.queue.delete(reader);
   }
 
+  scheduleRetrial(reader: WaitingReader): void {
+    this.retrials.add(reader);
+    this.paceRetrials();
+  }
+
+  cancelRetrial(reader: WaitingReader): void {
+    this.retrials.delete(reader);
+  }
+
   /** Waits a turn, because a finished read frees its reservation before its response counts. */
   admitSoon(): void {
     if (this.isAdmitting || this.queue.size === 0) return;
     this.isAdmitting = true;
     if (this.clock.nextTurn) void this.clock.nextTurn().then(() => this.admit());
     else this.clock.setTimer(0, () => this.admit());
+  }
+
+  private paceRetrials(): void {
+    if (this.retrials.size === 0) return;
+    this.retrialTimer ??= this.clock.setTimer(this.batchBytes / RETRIAL_BYTES_PER_MS, () => {
+      this.retrialTimer = undefined;
+      const [oldest] = this.retrials;
+      // Trials reserve memory too, so slow ones that overlap could keep out all full reads.
+      if (oldest !== undefined && this.trials === 0) {
+        this.retrials.delete(oldest);
+        oldest.allowTrial();
+        this.admitSoon();
+      }
+      this.paceRetrials();
+    });
   }
 
   private decide(reader: WaitingReader): Admission | undefined {

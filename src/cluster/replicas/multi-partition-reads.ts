@@ -343,6 +343,8 @@ export class MultiPartitionReads implements PersistentReader {
     for (const [at, outcome] of outcomes.entries()) {
       this.found(cursors[at]!, isKept ? outcome : emptied(outcome), poll);
     }
+    // Another partition goes first next time, because its batches may be small enough.
+    if (!isKept) poll.visited.push(...poll.visited.splice(poll.visited.indexOf(cursors[0]!), 1));
   }
 
   private found(cursor: Cursor, outcome: ReadOutcome, poll: Poll): void {

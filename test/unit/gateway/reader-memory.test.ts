@@ -16,6 +16,7 @@ class World {
   readonly clock = new ManualClock();
   readonly memory = new ResponseMemory(this.clock, LIMITS);
   readonly served: ReaderMemory[] = [];
+  reads = 0;
 
   readers(count: number): ReaderMemory[] {
     return Array.from({ length: count }, () => new ReaderMemory(this.memory));
@@ -25,6 +26,7 @@ class World {
   ask(reader: ReaderMemory, bytes = MIB): void {
     let reads = 0;
     const read = async () => {
+      this.reads += 1;
       // No timeout could end a loop of promises.
       if ((reads += 1) > READS_MAX) throw new Error('The reader repeats its read without waiting.');
       return [BATCH.subarray(0, bytes)];
@@ -39,6 +41,13 @@ class World {
     for (let turn = 0; turn < 50; turn += 1) {
       await settle();
       this.clock.pass(0);
+    }
+  }
+
+  async pass(ms: number): Promise<void> {
+    for (let passed = 0; passed < ms; passed += 100) {
+      this.clock.pass(100);
+      await this.run();
     }
   }
 
@@ -120,6 +129,43 @@ test('after a large long poll is dropped, its small batches still arrive', async
   await world.crowd();
   expect(reader.accepts(2 * OWN_BYTES)).toBe(false);
   expect(await world.gets(reader, OWN_BYTES)).toBe(true);
+});
+
+test('a large batch that waits does not stop the small ones of its connection', async () => {
+  const world = new World();
+  const [reader, slow] = world.readers(2) as [ReaderMemory, ReaderMemory];
+  slow.hold(LIMITS.bytesMax + LIMITS.overflowBytes);
+  world.ask(reader, MIB);
+  await world.run();
+  for (let batch = 1; batch <= 3; batch += 1) {
+    world.ask(reader, 1000);
+    await world.pass(1000);
+    expect([world.served.length, world.memory.waitingReaders]).toEqual([batch, 1]);
+  }
+});
+
+test.each([1, 1000])('%i waiting readers read about 10 MiB a second in all', async (count) => {
+  const world = new World();
+  const [slow, ...readers] = world.readers(1 + count);
+  slow!.hold(LIMITS.bytesMax + LIMITS.overflowBytes);
+  for (const reader of readers) world.ask(reader);
+  while (world.reads < count) await world.run();
+  await world.pass(5000);
+  expect(world.reads - count).toBeGreaterThan(40);
+  expect(world.reads - count).toBeLessThanOrEqual(50);
+});
+
+test('readers that have closed take no turn from one that waits', async () => {
+  const world = new World();
+  const closed = await world.crowd();
+  const [reader, slow] = world.readers(2) as [ReaderMemory, ReaderMemory];
+  slow.hold(LIMITS.bytesMax + LIMITS.overflowBytes);
+  world.ask(reader);
+  await world.run();
+  for (const one of closed) one.close();
+  const before = world.reads;
+  await world.pass(200);
+  expect(world.reads).toBeGreaterThan(before);
 });
 
 test.each([

@@ -5,6 +5,7 @@
 import { describe, expect, test } from 'vitest';
 import type {
   PartitionRead,
+  ReadBudget,
   ReaderRights,
   ReadOutcome,
 } from '../../../../src/cluster/local-broker.ts';
@@ -219,6 +220,30 @@ test('a reader that follows several partitions rechecks only those that have cha
   expect(followed.filter(({ outcome }) => isResult(outcome))).toEqual([]);
   reader.stop();
   expect(rigs.map(({ replica }) => replica.waiters.queueLength.length)).toEqual([0, 0]);
+});
+
+test('after a batch is dropped for lack of memory, the next read starts with another partition', async () => {
+  const rigs = [await singleReplica(), await singleReplica()] as const;
+  const replicaOf = ({ partition }: PartitionRead) => rigs[partition]!.replica;
+  const reader = new MultiPartitionReads({ replicaOf, clock: rigs[0].clock });
+  for (const [partition, rig] of rigs.entries()) {
+    void rig.append(partition === 0 ? 50 : 1);
+    await rig.sync();
+    reader.follow({ topic: 'orders', partition, offset: 0, bytesMax: 1000 });
+  }
+  const room: ReadBudget = {
+    admit: () => true,
+    take: () => BATCH_BYTES,
+    keep: (bytes) => bytes <= BATCH_BYTES,
+  };
+  const { signal } = new AbortController();
+  const served = async (): Promise<number[]> => {
+    const found = await reader.read({ bytesMin: 1, bytesMax: 1000, waitMsMax: 0, room, signal });
+    return found.flatMap(({ read, outcome }) =>
+      isResult(outcome) && outcome.batches.length > 0 ? read.partition : [],
+    );
+  };
+  expect([await served(), await served()]).toEqual([[], [1]]);
 });
 
 describe('polls at the same offset', () => {
