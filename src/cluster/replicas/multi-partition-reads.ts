@@ -22,6 +22,7 @@ import type { Replica } from '../../partition/replica.ts';
 import { readShared } from '../../partition/shared-read.ts';
 import type { Waiter } from '../../partition/delayed-fetches.ts';
 import type { Clock } from '../../platform/clock.ts';
+import type { Random } from '../../platform/random.ts';
 import type { FetchResult } from '../../api/broker-api.ts';
 import type {
   Divergence,
@@ -48,6 +49,8 @@ export interface MultiPartitionReadsModules {
   readonly rights?: ReaderRights | undefined;
   /** If undefined, the reader always waits alone. */
   readonly polls?: SharedPolls | undefined;
+  /** Needed only by reads that can wait for memory. */
+  readonly random?: Random | undefined;
 }
 
 /** The state of one long poll, that is, one call of `read`. */
@@ -319,10 +322,15 @@ export class MultiPartitionReads implements PersistentReader {
     }
   }
 
-  private async readRecords(cursors: readonly Cursor[], poll: Poll): Promise<void> {
+  private async readRecords(behind: readonly Cursor[], poll: Poll): Promise<void> {
     const { bytesMax, room, signal } = poll.limits;
     const admission = room?.admit(poll.deadlineMs - this.modules.clock.monotonic(), signal) ?? true;
     let isFull = admission !== true && !(await admission);
+    // After a wait for memory, only a small first batch may be kept, so each partition must get to
+    // go first. A rotation would not ensure that, because librdkafka's own cancels it.
+    const first =
+      admission === true ? 0 : (this.modules.random?.integer(0, behind.length - 1) ?? 0);
+    const cursors = first === 0 ? behind : [...behind.slice(first), ...behind.slice(0, first)];
     const wanted = cursors.reduce((sum, { read }) => sum + Math.max(read.bytesMax, 0), poll.bytes);
     const granted = room?.take(Math.min(bytesMax, wanted)) ?? bytesMax;
     const outcomes: ReadOutcome[] = [];
@@ -343,8 +351,6 @@ export class MultiPartitionReads implements PersistentReader {
     for (const [at, outcome] of outcomes.entries()) {
       this.found(cursors[at]!, isKept ? outcome : emptied(outcome), poll);
     }
-    // Another partition goes first next time, because its batches may be small enough.
-    if (!isKept) poll.visited.push(...poll.visited.splice(poll.visited.indexOf(cursors[0]!), 1));
   }
 
   private found(cursor: Cursor, outcome: ReadOutcome, poll: Poll): void {

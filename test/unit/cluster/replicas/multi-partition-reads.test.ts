@@ -16,6 +16,7 @@ import {
 } from '../../../../src/cluster/replicas/multi-partition-reads.ts';
 import { BrokerError } from '../../../../src/model/errors.ts';
 import { baseOffsetAt } from '../../../../src/record/batch-header.ts';
+import { SimRandom } from '../../../../src/sim/sim-random.ts';
 import type { Log } from '../../../../src/storage/log.ts';
 import { singleReplica, type SingleReplica } from '../../../support/single-replica.ts';
 import { batchOf } from '../../../support/sim-broker.ts';
@@ -222,28 +223,38 @@ test('a reader that follows several partitions rechecks only those that have cha
   expect(rigs.map(({ replica }) => replica.waiters.queueLength.length)).toEqual([0, 0]);
 });
 
-test('after a batch is dropped for lack of memory, the next read starts with another partition', async () => {
+test('a fetch that waits for memory gets its small partition, though it always lists a large one first', async () => {
   const rigs = [await singleReplica(), await singleReplica()] as const;
-  const replicaOf = ({ partition }: PartitionRead) => rigs[partition]!.replica;
-  const reader = new MultiPartitionReads({ replicaOf, clock: rigs[0].clock });
   for (const [partition, rig] of rigs.entries()) {
     void rig.append(partition === 0 ? 50 : 1);
     await rig.sync();
-    reader.follow({ topic: 'orders', partition, offset: 0, bytesMax: 1000 });
   }
+  const replicaOf = ({ partition }: PartitionRead) => rigs[partition]!.replica;
+  const modules = { replicaOf, clock: rigs[0].clock, random: new SimRandom(1, 'reads') };
   const room: ReadBudget = {
-    admit: () => true,
+    admit: async () => true,
     take: () => BATCH_BYTES,
     keep: (bytes) => bytes <= BATCH_BYTES,
   };
   const { signal } = new AbortController();
-  const served = async (): Promise<number[]> => {
-    const found = await reader.read({ bytesMin: 1, bytesMax: 1000, waitMsMax: 0, room, signal });
-    return found.flatMap(({ read, outcome }) =>
-      isResult(outcome) && outcome.batches.length > 0 ? read.partition : [],
+  const limits = { bytesMin: 1, bytesMax: 1000, waitMsMax: 0, first: 0, room, signal };
+  const partitions = [0, 1].map((partition) => ({
+    topic: 'orders',
+    partition,
+    offset: 0,
+    bytesMax: 1000,
+  }));
+  const results = new Set<string>();
+  for (let fetch = 0; fetch < 20; fetch += 1) {
+    const outcomes = await readPartitions({ ...limits, partitions }, modules);
+    results.add(
+      outcomes
+        .filter(isResult)
+        .map(({ batches }) => batches.length)
+        .join(),
     );
-  };
-  expect([await served(), await served()]).toEqual([[], [1]]);
+  }
+  expect(results).toEqual(new Set(['0,0', '0,1']));
 });
 
 describe('polls at the same offset', () => {
