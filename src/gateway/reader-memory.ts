@@ -66,6 +66,7 @@ export class ReaderMemory implements WaitingReader {
    * because a larger read may consist of small batches.
    */
   private droppedBytes: number | undefined;
+  private isRetrialNext = false;
   /** The bytes that must be sent by `dueMs`, or else the connection is slow. */
   private dueBytes = 0;
   private dueMs = 0;
@@ -144,6 +145,7 @@ export class ReaderMemory implements WaitingReader {
 
   allowTrial(): void {
     this.droppedBytes &&= 0;
+    this.isRetrialNext = true;
   }
 
   /** Reads with a reservation, and again if the result has to be dropped. */
@@ -183,6 +185,8 @@ export class ReaderMemory implements WaitingReader {
   private open(admission: Admission): Reservation {
     const { memory } = this;
     const isTrial = admission === 'trial';
+    const isRetrial = isTrial && this.isRetrialNext;
+    this.isRetrialNext = false;
     let reserved = 0;
     let isOpen = true;
     const resize = (bytes: number): void => {
@@ -190,6 +194,7 @@ export class ReaderMemory implements WaitingReader {
       reserved = bytes;
     };
     if (isTrial) memory.trials += 1;
+    if (isRetrial) memory.retrials += 1;
     resize(memory.batchBytes);
     return {
       isTrial,
@@ -212,6 +217,7 @@ export class ReaderMemory implements WaitingReader {
       },
       close: () => {
         if (isOpen && isTrial) memory.trials -= 1;
+        if (isOpen && isRetrial) memory.retrials -= 1;
         isOpen = false;
         resize(0);
       },

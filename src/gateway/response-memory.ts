@@ -47,6 +47,8 @@ export class ResponseMemory {
   /** The reserved and unsent bytes of connections whose standing is below 1. */
   doubtfulBytes = 0;
   trials = 0;
+  /** How many of `trials` were scheduled by `scheduleRetrial`. */
+  retrials = 0;
   /** Called at most once a minute, while readers have to wait. */
   onLongWait = (): void => undefined;
   private reportMs = 0;
@@ -62,7 +64,7 @@ export class ResponseMemory {
   private readonly queue = new Set<WaitingReader>();
   private isAdmitting = false;
   /** The readers whose last trial was dropped, oldest first. */
-  private readonly retrials = new Set<WaitingReader>();
+  private readonly awaitingRetrial = new Set<WaitingReader>();
   private retrialTimer: Timer | undefined;
 
   constructor(clock: Clock, limits: Partial<ResponseLimits> = {}) {
@@ -155,12 +157,12 @@ export class ResponseMemory {
   }
 
   scheduleRetrial(reader: WaitingReader): void {
-    this.retrials.add(reader);
+    this.awaitingRetrial.add(reader);
     this.paceRetrials();
   }
 
   cancelRetrial(reader: WaitingReader): void {
-    this.retrials.delete(reader);
+    this.awaitingRetrial.delete(reader);
   }
 
   /** Waits a turn, because a finished read frees its reservation before its response counts. */
@@ -172,13 +174,13 @@ export class ResponseMemory {
   }
 
   private paceRetrials(): void {
-    if (this.retrials.size === 0) return;
+    if (this.awaitingRetrial.size === 0) return;
     this.retrialTimer ??= this.clock.setTimer(this.batchBytes / RETRIAL_BYTES_PER_MS, () => {
       this.retrialTimer = undefined;
-      const [oldest] = this.retrials;
+      const [oldest] = this.awaitingRetrial;
       // Trials reserve memory too, so slow ones that overlap could keep out all full reads.
-      if (oldest !== undefined && this.trials === 0) {
-        this.retrials.delete(oldest);
+      if (oldest !== undefined && this.retrials === 0) {
+        this.awaitingRetrial.delete(oldest);
         oldest.allowTrial();
         this.admitSoon();
       }

@@ -144,6 +144,18 @@ test('a large batch that waits does not stop the small ones of its connection', 
   }
 });
 
+test("other clients' trials do not keep a waiting reader from its next one", async () => {
+  const world = new World();
+  const [reader, slow, busy] = world.readers(3) as [ReaderMemory, ReaderMemory, ReaderMemory];
+  slow.hold(LIMITS.bytesMax + LIMITS.overflowBytes);
+  expect(busy.tryReserve()?.isTrial).toBe(true);
+  world.ask(reader, MIB);
+  await world.run();
+  world.ask(reader, 1000);
+  await world.pass(1000);
+  expect(world.served).toHaveLength(1);
+});
+
 test.each([1, 1000])('%i waiting readers read about 10 MiB a second in all', async (count) => {
   const world = new World();
   const [slow, ...readers] = world.readers(1 + count);
@@ -265,8 +277,8 @@ test('in any order of events, every reader is served and all memory is freed', a
         for (const reader of readers) reader.hold(0);
         world.clock.pass(0);
       }
-      const { usedBytes, doubtfulBytes, trials, waitingReaders } = world.memory;
-      expect([usedBytes, doubtfulBytes, trials, waitingReaders]).toEqual([0, 0, 0, 0]);
+      const { usedBytes, doubtfulBytes, trials, retrials, waitingReaders } = world.memory;
+      expect([usedBytes, doubtfulBytes, trials, retrials, waitingReaders]).toEqual([0, 0, 0, 0, 0]);
     }),
     { numRuns: 50 },
   );
