@@ -41,7 +41,11 @@ test.each(BACKLOGS.flatMap((one) => [false, true].map((isLive) => ({ ...one, isL
       new ReaderMemory(budget).hold(3 * MIB);
       const { signal } = new AbortController();
       const modules = { memory: new ReaderMemory(budget), signal, bytesMax: MIB };
-      const open = (from: string | undefined) => streams.openReader({ name, from });
+      let opened = 0;
+      const open = (from: string | undefined) => {
+        opened += 1;
+        return streams.openReader({ name, from });
+      };
       const reader = await openBudgeted('-1', { ...modules, open });
       let received = '';
       for (let page: StreamPage | undefined; !page?.isUpToDate;) {
@@ -52,6 +56,8 @@ test.each(BACKLOGS.flatMap((one) => [false, true].map((isLive) => ({ ...one, isL
         received += textOf(page.body);
       }
       expect(received).toBe(text);
+      // A page that is dropped opens the reader again.
+      expect(opened).toBe(1);
     }),
 );
 

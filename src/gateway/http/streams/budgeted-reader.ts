@@ -15,14 +15,18 @@ export interface BudgetedReaderModules {
   readonly open: (from: string | undefined) => Promise<StreamReader>;
 }
 
+/** Without room in the budget, a page above `OWN_BYTES` is dropped, however small its appends are. */
+function pageSizeOf(bytesMax: number): PageSize {
+  return { bytesMax, isStrict: bytesMax <= OWN_BYTES };
+}
+
 export function readBudgeted(
   read: (size: PageSize) => Promise<StreamPage>,
   { memory, signal, bytesMax }: Omit<BudgetedReaderModules, 'open'>,
 ): Promise<StreamPage> {
   return memory.read({
     wantedBytes: bytesMax,
-    // A trial is dropped if it exceeds its size, however small the appends are.
-    read: (granted) => read({ bytesMax: granted, isStrict: granted <= OWN_BYTES }),
+    read: (granted) => read(pageSizeOf(granted)),
     chunksOf: ({ body }) => [body],
     signal,
   });
@@ -32,7 +36,8 @@ export async function openBudgeted(
   from: string | undefined,
   modules: BudgetedReaderModules,
 ): Promise<Omit<StreamReader, 'close'>> {
-  const { memory, signal, open } = modules;
+  const { memory, signal, bytesMax, open } = modules;
+  const small = pageSizeOf(Math.min(bytesMax, OWN_BYTES));
   let reader = await open(from);
   let unlisten = onAbort(signal, () => reader.close());
   let isBehind = false;
@@ -62,7 +67,7 @@ export async function openBudgeted(
     next: (waitMs) =>
       isBehind
         ? readReserved()
-        : read(waitMs).then((page) =>
+        : read(waitMs, memory.hasRoom ? undefined : small).then((page) =>
             memory.accepts(page.body.length) ? accept(page) : readReserved(),
           ),
   };
