@@ -39,7 +39,7 @@ export interface Reservation {
   /** Resizes the reservation for a read of `wantedBytes`, and returns how many it may ask for. */
   grant(wantedBytes: number): number;
   /** Resizes the reservation to a result. Returns false if the result must be dropped. */
-  keep(bytes: number, firstBatchBytes?: number): boolean;
+  readonly keep: (bytes: number, firstBatchBytes?: number) => boolean;
   close(): void;
 }
 
@@ -153,9 +153,15 @@ export class ReaderMemory implements WaitingReader {
     const { wantedBytes, read, chunksOf, signal } = request;
     const { clock } = this.memory;
     let { reservedMs = READ_MS_MAX } = request;
+    // This function must never see a dropped result, or it would keep it in memory while it waits.
+    const attempt = async (bytesMax: number, keep: Reservation['keep']) => {
+      const result = await read(bytesMax);
+      const chunks = chunksOf(result);
+      return keep(sizeOf(chunks), chunks[0]?.length) ? { result } : undefined;
+    };
     if (request.isFiltered === true && this.expectsSmallResults) {
-      const result = await read(wantedBytes);
-      if (this.accepts(sizeOf(chunksOf(result)))) return result;
+      const kept = await attempt(wantedBytes, (bytes) => this.accepts(bytes));
+      if (kept) return kept.result;
     }
     for (;;) {
       const reservation =
@@ -163,9 +169,8 @@ export class ReaderMemory implements WaitingReader {
       const startedMs = clock.monotonic();
       const timer = clock.setTimer(reservedMs, () => reservation.close());
       try {
-        const result = await read(reservation.grant(wantedBytes));
-        const chunks = chunksOf(result);
-        if (reservation.keep(sizeOf(chunks), chunks[0]?.length)) return result;
+        const kept = await attempt(reservation.grant(wantedBytes), reservation.keep);
+        if (kept) return kept.result;
         reservedMs = reservedMsAfter(clock.monotonic() - startedMs);
       } finally {
         timer.cancel();

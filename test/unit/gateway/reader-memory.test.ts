@@ -1,6 +1,8 @@
 // Goal: readers of every listener stay within one budget, wait in order, and are not held up by
 // slow ones. Method: connections that hold their batches until the test lets them go.
 import fc from 'fast-check';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
 import { OWN_BYTES, ReaderMemory } from '../../../src/gateway/reader-memory.ts';
 import { ResponseMemory } from '../../../src/gateway/response-memory.ts';
@@ -166,6 +168,30 @@ test.each([1, 1000])('%i waiting readers read about 10 MiB a second in all', asy
   expect(world.reads - count).toBeGreaterThan(40);
   expect(world.reads - count).toBeLessThanOrEqual(50);
 });
+
+test.each([false, true])(
+  'a waiting reader keeps no dropped result (filtered: %s)',
+  async (isFiltered) => {
+    setFlagsFromString('--expose-gc');
+    const collectGarbage = runInNewContext('gc') as () => void;
+    const world = new World();
+    const [reader, slow] = world.readers(2) as [ReaderMemory, ReaderMemory];
+    slow.hold(LIMITS.bytesMax + LIMITS.overflowBytes);
+    const dropped: WeakRef<Uint8Array>[] = [];
+    const read = async () => {
+      const batch = new Uint8Array(MIB);
+      dropped.push(new WeakRef(batch));
+      return [batch];
+    };
+    void reader.read({ wantedBytes: MIB, read, chunksOf: (all) => all, isFiltered });
+    await world.run();
+    collectGarbage();
+    expect(dropped.map((one) => one.deref()?.length)).toEqual(
+      Array(isFiltered ? 2 : 1).fill(undefined),
+    );
+    expect(reader.isAsking).toBe(true);
+  },
+);
 
 test('readers that have closed take no turn from one that waits', async () => {
   const world = new World();
