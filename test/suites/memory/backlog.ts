@@ -19,9 +19,14 @@ export const kafkajsBacklog: MemoryCase = {
       const consumer = kafka.consumer({ groupId: `group-${at}` });
       await consumer.subscribe({ topic: BACKLOG.topic, fromBeginning: true });
       const check = new ReadCheck();
+      // A busy machine can elect another coordinator. kafkajs then joins again, and repeats what it
+      // could not commit.
+      let joins = 0;
+      consumer.on('consumer.group_join', () => void (joins += 1));
       await new Promise<void>((resolve, reject) => {
         consumer.on('consumer.crash', ({ payload }) => reject(payload.error));
         const eachMessage = async (partition: number, offset: string): Promise<void> => {
+          if (joins > 1 && check.has(partition, Number(offset))) return;
           check.record(partition, Number(offset));
           if (check.count === recordsOf(BACKLOG)) resolve();
         };

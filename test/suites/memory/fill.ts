@@ -63,6 +63,10 @@ export class ReadCheck {
   private readonly next = new Map<number, number>();
   count = 0;
 
+  has(partition: number, offset: number): boolean {
+    return offset < (this.next.get(partition) ?? 0);
+  }
+
   record(partition: number, offset: number): void {
     assert.equal(offset, this.next.get(partition) ?? 0, `the offset in partition ${partition}`);
     this.next.set(partition, offset + 1);
