@@ -327,7 +327,7 @@ export class MultiPartitionReads implements PersistentReader {
     const admission = room?.admit(poll.deadlineMs - this.modules.clock.monotonic(), signal) ?? true;
     let isFull = admission !== true && !(await admission);
     // After a wait for memory, only a small first batch may be kept, so each partition must get to
-    // go first. A rotation would not ensure that, because librdkafka's own cancels it.
+    // go first. A rotation alone would not ensure that, because librdkafka's own cancels it.
     const first =
       admission === true ? 0 : (this.modules.random?.integer(0, behind.length - 1) ?? 0);
     const cursors = first === 0 ? behind : [...behind.slice(first), ...behind.slice(0, first)];
@@ -351,6 +351,8 @@ export class MultiPartitionReads implements PersistentReader {
     for (const [at, outcome] of outcomes.entries()) {
       this.found(cursors[at]!, isKept ? outcome : emptied(outcome), poll);
     }
+    // A session that pauses between fetches is admitted without a wait, so it gets no random start.
+    if (!isKept) poll.visited.push(...poll.visited.splice(poll.visited.indexOf(cursors[0]!), 1));
   }
 
   private found(cursor: Cursor, outcome: ReadOutcome, poll: Poll): void {
