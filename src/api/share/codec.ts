@@ -126,6 +126,7 @@ function requestFromWire(wire: WireRequest): ShareRequest {
     const partitions = listOf(setOffsets.partitions, (one) => ({
       ...topicPartitionOf(one),
       offset: one.offset ?? 0,
+      ...(one.topicId && { topicId: idOf(one.topicId) }),
     }));
     return { kind: 'set-offsets', groupId, partitions };
   }

@@ -218,9 +218,12 @@ export interface SetOffsetsRequest {
   readonly groupId: string;
   /**
    * The new start offset of each partition. An offset outside the log is clamped to the log's start
-   * or end at the next fetch.
+   * or end at the next fetch. With `topicId`, it is set only if the topic has that id.
    */
-  readonly partitions: readonly (TopicPartition & { readonly offset: number })[];
+  readonly partitions: readonly (TopicPartition & {
+    readonly offset: number;
+    readonly topicId?: Uuid;
+  })[];
 }
 
 export interface SetOffsetsResponse {

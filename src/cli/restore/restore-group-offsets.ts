@@ -3,10 +3,11 @@ import type { GroupPlan, Offset } from '../../features/archive/format/safe-offse
 import { mapConcurrently } from '../../base/map-concurrently.ts';
 import { countOf } from '../../base/format-units.ts';
 import { BrokerError } from '../../model/errors.ts';
+import type { Uuid } from '../../model/ids.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
 import { isBrokerError } from '../connect/cluster-client.ts';
 import { CliError } from '../cli-error.ts';
-import type { RestoreJob } from './restore-context.ts';
+import type { RestoredTopic, RestoreJob } from './restore-context.ts';
 
 const REWINDS_SHOWN_MAX = 20;
 const GROUPS_AT_ONCE = 8;
@@ -39,8 +40,12 @@ export function warnOfRewinds({ warn }: RestoreJob, groups: readonly GroupPlan[]
 export async function restoreGroups(
   job: RestoreJob,
   groups: readonly GroupPlan[],
+  topics: readonly RestoredTopic[],
 ): Promise<number> {
-  const results = await mapConcurrently(groups, GROUPS_AT_ONCE, (group) => setOffsets(job, group));
+  const ids = new Map(topics.map(({ name, topicId }) => [name, topicId]));
+  const results = await mapConcurrently(groups, GROUPS_AT_ONCE, (group) =>
+    setOffsets(job, group, ids),
+  );
   const running = groups.filter((_, at) => results[at] === 'has-members');
   if (running.length === 0) return results.filter((result) => result === 'set').length;
   throw new CliError(
@@ -52,10 +57,15 @@ export async function restoreGroups(
 async function setOffsets(
   { use, warn }: RestoreJob,
   { groupId, isShareGroup, offsets: all }: GroupPlan,
+  ids: ReadonlyMap<string, Uuid>,
 ): Promise<'set' | 'has-members' | 'other-type'> {
   try {
     for (let first = 0; first < all.length; first += OFFSETS_PER_REQUEST) {
-      const offsets = all.slice(first, first + OFFSETS_PER_REQUEST);
+      // Without the id, a coordinator whose metadata lags would take the offsets for those of the
+      // deleted topic, and delete them with it.
+      const offsets = all
+        .slice(first, first + OFFSETS_PER_REQUEST)
+        .map((one) => ({ ...one, topicId: ids.get(one.topic)! }));
       await use(async (broker) => {
         const { partitions } = await (isShareGroup
           ? broker.share({ kind: 'set-offsets', groupId, partitions: offsets })

@@ -112,7 +112,7 @@ async function attempt(
 
   // The offsets come first, because running consumers wait for them, also with their other topics.
   if (request.topic === undefined) await restoreGroupConfigs(job, newest.image);
-  const groups = await restoreGroups(job, planGroups(topics, newest, point.catalog));
+  const groups = await restoreGroups(job, planGroups(topics, newest, point.catalog), topics);
   const unfinished = requests.filter((_, at) => !states[at]!.isComplete);
   await mapConcurrently(unfinished, 1, (one) =>
     job.use((broker) =>

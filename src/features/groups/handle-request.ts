@@ -94,7 +94,10 @@ export async function handleRequest(
       if (!areAssignmentsKnown(request, image)) await metadataCaughtUp(modules);
       return shard.leadership.requireActive().handle(request, options.signal);
     case 'share': {
-      if (onlyReads(decodeCall(request.call))) await shard.leadership.confirmActive();
+      const call = decodeCall(request.call);
+      if (call.kind === 'set-offsets' && call.partitions.some((one) => isOfOtherTopic(one, image)))
+        await metadataCaughtUp(modules);
+      if (onlyReads(call)) await shard.leadership.confirmActive();
       const activeCoordinator = shard.leadership.requireActive();
       const response = await activeCoordinator.handle(request);
       modules.lagHistory.committed(request.groupId, shard, activeCoordinator);
@@ -237,7 +240,7 @@ function areAssignmentsKnown(
   );
 }
 
-async function metadataCaughtUp(modules: HandlerModules): Promise<void> {
+export async function metadataCaughtUp(modules: HandlerModules): Promise<void> {
   try {
     await modules.metadataCaughtUp();
   } catch (error) {
@@ -251,7 +254,10 @@ function withTopicId(committed: CommittedOffset, image: MetadataImage): Committe
   return topicId === undefined ? committed : { ...committed, topicId };
 }
 
-function isOfOtherTopic({ topic, topicId }: OffsetToCommit, image: MetadataImage): boolean {
+export function isOfOtherTopic(
+  { topic, topicId }: Pick<OffsetToCommit, 'topic' | 'topicId'>,
+  image: MetadataImage,
+): boolean {
   return topicId !== undefined && topicId !== image.topic(topic)?.topicId;
 }
 

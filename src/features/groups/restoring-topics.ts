@@ -5,7 +5,7 @@
 import { isRestoring, restoreMarkOf, RESTORING } from '../../metadata/archive-entries.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
-import { handleRequest } from './handle-request.ts';
+import { handleRequest, isOfOtherTopic, metadataCaughtUp } from './handle-request.ts';
 
 export const handleWithRestores: typeof handleRequest = async (
   shard,
@@ -13,12 +13,15 @@ export const handleWithRestores: typeof handleRequest = async (
   modules,
   options,
 ) => {
-  const { image } = modules.metadata;
   const isInRestore = ({ topic: name }: TopicPartition): boolean => {
+    const { image } = modules.metadata;
     const topic = image.topic(name);
     return topic !== undefined && isRestoring(image, topic);
   };
   if (request.kind === 'commit-offsets' && request.memberId === '') {
+    // A restore names the topic that it has just created, which this broker may not know yet.
+    if (request.offsets.some((one) => isOfOtherTopic(one, modules.metadata.image)))
+      await metadataCaughtUp(modules);
     const commit = {
       ...request,
       isRestore: request.offsets.length > 0 && request.offsets.every(isInRestore),
@@ -32,7 +35,7 @@ export const handleWithRestores: typeof handleRequest = async (
     const missing = request.partitions?.find(
       (tp) =>
         isInRestore(tp) &&
-        !restoreMarkOf(image, RESTORING, tp.topic)!.hasOffsets &&
+        !restoreMarkOf(modules.metadata.image, RESTORING, tp.topic)!.hasOffsets &&
         !shard.image.offset(request.groupId, tp.topic, tp.partition)?.offset,
     );
     if (missing !== undefined) {

@@ -11,6 +11,7 @@ import {
   listUsers,
   recoverCluster,
 } from '../../../src/broker/admin-operation-registry.ts';
+import type { Broker } from '../../../src/broker/broker.ts';
 import { ArchiveReader } from '../../../src/cli/restore/archive-reader.ts';
 import { restore } from '../../../src/cli/restore/restore.ts';
 import { previewRestore } from '../../../src/cli/restore/restore-preview.ts';
@@ -20,6 +21,9 @@ import { divideMemory, MEMORY_BYTES_AMPLE } from '../../../src/config/memory-sha
 import { archiveLimits } from '../../../src/features/archive/context.ts';
 import { ownerKey } from '../../../src/features/archive/format/object-key-layout.ts';
 import type { Acl } from '../../../src/model/acl.ts';
+import { nodeId } from '../../../src/model/ids.ts';
+import { GROUPS_TOPIC, METADATA_TOPIC } from '../../../src/model/topic-partition.ts';
+import { hostOf } from '../../../src/sim/sim-cluster.ts';
 import { withArchive, type ArchiveWorld } from '../../support/archive-world.ts';
 import { commitOf, committedOffset } from '../../support/group-member.ts';
 import { BrokerClient, Operator } from '../../support/operator.ts';
@@ -30,6 +34,7 @@ await import('../../../src/client/consumer/lazy-features.ts');
 await import('../../../src/client/share/index.ts');
 
 const JOBS = { topic: 'jobs', partition: 0 };
+const METADATA = { topic: METADATA_TOPIC, partition: 0 };
 const RARE_UPLOADS = {
   brokers: 3,
   archiveLimits: archiveLimits(divideMemory(MEMORY_BYTES_AMPLE)),
@@ -139,27 +144,94 @@ test('the undo of a deletion finds its archive among those of other clusters', (
     });
   }));
 
-test.each(['queue', 'classic', 'consumer'] as const)(
+const WORKER_KINDS = ['queue', 'classic', 'consumer'] as const;
+
+type WorkerKind = (typeof WORKER_KINDS)[number];
+
+async function startWorker(world: ArchiveWorld, kind: WorkerKind, done: unknown[]) {
+  const kafka = clientIn(world);
+  const eachMessage = async (job: unknown) => void done.push(job);
+  const subscription = { topics: ['jobs'], fromBeginning: true };
+  if (kind === 'queue') {
+    const worker = kafka.shareConsumer({ groupId: 'workers' });
+    await worker.subscribe(subscription);
+    await worker.run(eachMessage);
+    return worker;
+  }
+  const worker = kafka.consumer({ groupId: 'workers', groupProtocol: kind });
+  await worker.connect();
+  await worker.subscribe(subscription);
+  await worker.run({ eachMessage });
+  return worker;
+}
+
+/** The worker has finished all 50 jobs, and keeps running. */
+async function withWorker(world: ArchiveWorld, kind: WorkerKind) {
+  await withUnarchived(world);
+  const done: unknown[] = [];
+  const worker = await startWorker(world, kind, done);
+  await world.until('the jobs are done', () => done.length === 50);
+  await world.sleep(10_000);
+  return { worker, done };
+}
+
+// A running classic worker that has not noticed the deletion starts over, whatever its group's offset.
+test.each([
+  ['queue', 'running'],
+  ['queue', 'stopped'],
+  ['consumer', 'running'],
+  ['consumer', 'stopped'],
+  ['classic', 'stopped'],
+] as const)(
+  'a coordinator that still has the deleted topic keeps the restored offsets of a %s worker that is %s',
+  (kind, state) =>
+    withArchive(THREE, async (world) => {
+      const { worker, done } = await withWorker(world, kind);
+      if (state === 'stopped') await worker.disconnect();
+      const lead = (topic: string, id: number) =>
+        world.use((one) => one.transferLeadership({ topic, partition: 0 }, nodeId(id)));
+      await lead(METADATA_TOPIC, 1);
+      await lead('jobs', 1);
+      await lead(GROUPS_TOPIC, 3);
+      await world.caughtUp('jobs');
+      await world.broker.deleteTopic('jobs');
+      world.simulation.network.stall(hostOf(1), hostOf(3), 1500);
+      expect((world.cluster.broker(3) as Broker).context.image().topic('jobs')).toBeDefined();
+      await world.restore({ topic: 'jobs' }, (call) =>
+        world.use(() => call(world.cluster.broker(2))),
+      );
+      await world.sleep(10_000);
+      if (state === 'stopped') await startWorker(world, kind, done);
+      await world.use(() => world.fill('jobs', 1));
+      await world.until('the new job is done', () => done.length > 50);
+      await world.sleep(10_000);
+      expect([done.length, world.warnings]).toEqual([51, []]);
+    }),
+);
+
+test.each(WORKER_KINDS)(
+  'a running %s worker does not stop a restore whose topic is still unknown to its coordinator',
+  (kind) =>
+    withArchive(THREE, async (world) => {
+      const { done } = await withWorker(world, kind);
+      // In turn, each broker is the controller, which learns of a new topic before the others.
+      for (const id of world.cluster.ids) {
+        await world.use((one) => one.transferLeadership(METADATA, nodeId(id)));
+        const as = `copy-${id}`;
+        expect(await world.restore({ topic: 'jobs', as }, (call) => world.use(call))).toMatchObject(
+          { groups: 1 },
+        );
+        expect(await world.read(as)).toHaveLength(50);
+      }
+      expect([done.length, world.warnings]).toEqual([50, []]);
+    }),
+);
+
+test.each(WORKER_KINDS)(
   'restoring a deleted topic repeats no finished job while a %s worker is running',
   (kind) =>
     withArchive(RARE_UPLOADS, async (world) => {
-      await withUnarchived(world);
-      const kafka = clientIn(world);
-      const done: unknown[] = [];
-      const eachMessage = async (job: unknown) => void done.push(job);
-      const subscription = { topics: ['jobs'], fromBeginning: true };
-      if (kind === 'queue') {
-        const worker = kafka.shareConsumer({ groupId: 'workers' });
-        await worker.subscribe(subscription);
-        await worker.run(eachMessage);
-      } else {
-        const worker = kafka.consumer({ groupId: 'workers', groupProtocol: kind });
-        await worker.connect();
-        await worker.subscribe(subscription);
-        await worker.run({ eachMessage });
-      }
-      await world.until('the jobs are done', () => done.length === 50);
-      await world.sleep(10_000);
+      const { done } = await withWorker(world, kind);
       await world.broker.deleteTopic('jobs');
       await world.sleep(20_000);
       // The pauses let the worker act on every state that the restore passes through.
@@ -213,6 +285,20 @@ test.each(['classic', 'consumer'] as const)(
       expect([seenDuring, crashes]).toEqual([['mails', 'mails', 'mails'], []]);
     }),
 );
+
+test("a queue takes no offset that names a deleted topic's id", () =>
+  withArchive({}, async (world) => {
+    await world.create('jobs');
+    const { topicId } = world.image.topic('jobs')!;
+    await world.broker.deleteTopic('jobs');
+    await world.create('jobs');
+    const partitions = [{ ...JOBS, topicId, offset: 50 }];
+    expect(
+      await world.useGateway((one) =>
+        one.share({ kind: 'set-offsets', groupId: 'workers', partitions }),
+      ),
+    ).toMatchObject({ partitions: [{ error: { name: 'UNKNOWN_TOPIC_OR_PARTITION' } }] });
+  }));
 
 test('members wait for the offset of a partition that a resumed restore adds', () =>
   withArchive({}, async (world) => {

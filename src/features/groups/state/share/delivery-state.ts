@@ -177,7 +177,8 @@ export function setOffsets(
   const partitions = request.partitions.map((wanted, at): PartitionOutcome => {
     const { topic, partition, offset } = wanted;
     const { topicId, partitionCount = 0 } = share.clusterContext.topic(topic) ?? {};
-    if (topicId === undefined || partition < 0 || partition >= partitionCount) {
+    const isOtherTopic = wanted.topicId !== undefined && wanted.topicId !== topicId;
+    if (topicId === undefined || isOtherTopic || partition < 0 || partition >= partitionCount) {
       return {
         topic,
         partition,
