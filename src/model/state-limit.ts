@@ -85,7 +85,10 @@ export function hasRoom(usage: StateUsage, kind: StateKind, addition: Addition =
   const reserves =
     kind === 'partitions' ? RESERVES_MAX + 1 : Math.min(isGrowth ? Infinity : larger, RESERVES_MAX);
   const reserveBytes = Math.min(bytesMax * RESERVE_RATIO, RESERVE_BYTES_MAX);
-  return totalOf(usage) + added < bytesMax + reserves * reserveBytes;
+  const others = totalOf(usage) + added - own;
+  // Stored state can be far above the limit, after an upgrade or with less memory.
+  const counted = kind === 'partitions' ? Math.min(others, bytesMax) : others;
+  return counted + own < bytesMax + reserves * reserveBytes;
 }
 
 export function adviceOn(kind: StateKind): string {

@@ -192,6 +192,24 @@ test('state above the limit loads, counts the same, and its groups still commit'
   );
 });
 
+test('stored groups above the limit do not stop a new topic', () => {
+  let settings = {};
+  return limited(
+    { brokers: 1, settingsOf: () => settings },
+    async ({ cluster, fill, wait, usage }) => {
+      await fill('offsets', 3200);
+      await cluster.stopBroker(1);
+      settings = { 'memory.bytes': 256 * MIB };
+      await cluster.startBroker(1);
+      const broker = cluster.broker(1);
+      await persistently(() => broker.group({ kind: 'list' }), wait);
+      const { bytes, bytesMax } = await usage(1);
+      expect(bytes.groups).toBeGreaterThan(1.2 * bytesMax);
+      await broker.createTopic({ name: 'dead-letters', partitionCount: 3 });
+    },
+  );
+});
+
 test('leaders refuse on behalf of a follower with less memory, until it has more', () => {
   let small = SMALL;
   const settingsOf = (id: number) => (id === 3 ? small : {});
@@ -222,6 +240,21 @@ test('leaders refuse on behalf of a follower with less memory, until it has more
     expect(await errorOf(joinAndSync(broker, 'new'))).toBe('no error');
   });
 });
+
+test('a full broker that is lost stops new groups only until its report expires', () =>
+  limited(
+    { brokers: 3, settingsOf: (id) => (id === 3 ? SMALL : {}) },
+    async ({ cluster, fill, wait }) => {
+      await fill('offsets');
+      await wait(2000);
+      await cluster.stopBroker(3);
+      await wait(20_000);
+      const join = () => joinAndSync(cluster.broker(1), 'new');
+      await expect(join()).rejects.toThrow(/^Broker 3 has no memory/);
+      await wait(60_000);
+      expect(await errorOf(join())).toBe('no error');
+    },
+  ));
 
 test('idle producers are evicted to make room, without a warning', () =>
   limited({ brokers: 1, settings: SMALL }, async ({ cluster, wait, usage, fill, lines }) => {

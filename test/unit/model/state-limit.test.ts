@@ -37,6 +37,13 @@ test('far above the limit, a kind with few entries and new producers are still a
   expect(refusedIn(usage)).toEqual(['groups', 'users']);
 });
 
+test('partitions keep their reserves, however far the groups are above the limit', () => {
+  for (const groups of [1000, 1500, 5000]) {
+    expect(hasRoom(usageOf({ groups, partitions: 100 }), 'partitions', { bytes: 74 })).toBe(true);
+    expect(hasRoom(usageOf({ groups, partitions: 100 }), 'partitions', { bytes: 75 })).toBe(false);
+  }
+});
+
 test('the reserves together add less than a third, whichever kind is filled first', () => {
   const kinds = STATE_KIND_NAMES.filter((kind) => !kind.endsWith('producers'));
   for (const at of kinds.keys()) {
