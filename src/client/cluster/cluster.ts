@@ -445,22 +445,20 @@ export class Cluster {
     if (embedded) {
       const about = this.brokerHealth.takeLost(nowMs, embedded.isolatedMs);
       if (about !== undefined) embedded.isolated(about);
-    } else if (this.brokerHealth.isLost(nowMs)) this.leaveIsolatedBroker(connection);
+    } else if (this.brokerHealth.isLost(nowMs)) this.leaveIsolatedBroker(connection, error);
   }
 
   /**
    * Switches away from a broker that seems to be cut off from the others. Requests in flight may
    * still get their responses.
    */
-  private leaveIsolatedBroker(connection: FlotillaConnection): void {
+  private leaveIsolatedBroker(connection: FlotillaConnection, error: Error): void {
     const { clock } = this.options.platform;
     this.brokerHealth.left(clock.monotonic());
-    this.options.logger.warn(
-      'The broker has not reached a leader for a long time; trying another broker',
-      {
-        broker: connection.url,
-      },
-    );
+    this.options.logger.warn('Requests to the broker keep failing; trying another broker', {
+      broker: connection.url,
+      error: error.message,
+    });
     // A Produce request blocks later writes to its partition, so it must be retried elsewhere soon.
     // If no other broker has responded yet, this connection might never become idle.
     const mayWait = () => connection !== this.current && !this.inFlight.hasProduces(connection);

@@ -12,7 +12,7 @@ import { batchOf } from '../../../support/sim-broker.ts';
 import { ProducerWorld, URLS } from '../producer/producer-world.ts';
 
 const REQUEST_TIMEOUT_MS = 30_000;
-const LEAVES = 'has not reached a leader';
+const LEAVES = 'trying another broker';
 
 let world: ProducerWorld;
 let cluster: Cluster;
@@ -68,6 +68,18 @@ function beCutOff(): void {
     about: 't/0',
   });
 }
+
+it('the log of a switch gives the error of the broker', async () => {
+  const full = async (): Promise<never> => {
+    await world.pause(3000);
+    throw new BrokerError('COORDINATOR_NOT_AVAILABLE', 'Broker 1 has no memory for more groups.');
+  };
+  cluster.send('JoinGroup', cluster.currentConnection()!, full).catch(() => undefined);
+  await pause(3500);
+  const lines = world.lines.filter((line) => line.includes(LEAVES));
+  expect(lines).toEqual([expect.stringContaining('no memory for more groups')]);
+  expect(lines[0]).not.toContain('leader');
+});
 
 it('the client switches brokers only once when several requests time out together', async () => {
   for (let partition = 0; partition < 5; partition += 1) void timesOut(partition, 10_000);

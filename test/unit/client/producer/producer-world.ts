@@ -109,7 +109,7 @@ export class ProducerWorld {
       return socket;
     };
     const logCreator = () => (entry: { log: { message: string } }) =>
-      void this.lines.push(entry.log.message);
+      void this.lines.push([entry.log.message, entry.log['error'] ?? []].flat().join(': '));
     const toBytes = (bytes: Uint8Array): Buffer => Buffer.from(bytes);
     const clock = this.watched(this.sim.clock(name));
     const source = this.sim.random(name);
