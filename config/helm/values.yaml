@@ -48,7 +48,7 @@ storage:
   # Empty means the default storage class.
   className: ''
 
-# If you add limits.memory, the brokers stay within it. See docs/operate/sizing.md.
+# A broker sizes itself from limits.memory, or else from requests.memory. See docs/operate/sizing.md.
 resources:
   requests:
     cpu: 500m

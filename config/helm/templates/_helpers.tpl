@@ -111,6 +111,9 @@ envFrom:
 {{- if dig "limits" "memory" "" (.Values.resources | default dict) }}
 - name: MEMORY_LIMIT_MIB
   valueFrom: { resourceFieldRef: { resource: limits.memory, divisor: 1Mi } }
+{{- else if dig "requests" "memory" "" (.Values.resources | default dict) }}
+- name: MEMORY_REQUEST_MIB
+  valueFrom: { resourceFieldRef: { resource: requests.memory, divisor: 1Mi } }
 {{- end }}
 {{- with .Values.clusterId }}
 - name: FLOTILLA_CLUSTER_ID
@@ -232,6 +235,13 @@ export FLOTILLA_CONFIG_ADVERTISED_HTTP_LISTENERS="EXTERNAL://$host:$http_port"
 {{- if dig "limits" "memory" "" (.Values.resources | default dict) }}
 # The other half is for record buffers, which are outside the heap.
 export NODE_OPTIONS="--max-old-space-size=$((MEMORY_LIMIT_MIB / 2)) ${NODE_OPTIONS:-}"
+{{- else if not (hasKey (.Values.config | default dict) "memory.bytes") }}
+# Without a limit, the broker would size itself from the node. It needs at least 512 MiB.
+# The heap is not limited, so that stored state above the request still loads.
+if [ -n "${MEMORY_REQUEST_MIB:-}" ]; then
+  mib=$((MEMORY_REQUEST_MIB > 512 ? MEMORY_REQUEST_MIB : 512))
+  export FLOTILLA_CONFIG_MEMORY_BYTES="${FLOTILLA_CONFIG_MEMORY_BYTES:-$((mib * 1048576))}"
+fi
 {{- end }}
 exec flotilla broker "${1:-start}" --config /etc/flotilla/broker.yaml
 {{- end }}

@@ -46,8 +46,9 @@ interface Container {
   readonly env: readonly {
     readonly name: string;
     readonly value?: string;
-    readonly valueFrom?: { readonly fieldRef: { readonly fieldPath: string } };
+    readonly valueFrom?: { readonly fieldRef?: { readonly fieldPath: string } };
   }[];
+  readonly resources: { readonly requests: { readonly memory: string } };
   readonly envFrom?: readonly { readonly secretRef: { readonly name: string } }[];
   readonly volumeMounts: readonly { name: string; mountPath: string; readOnly?: boolean }[];
   readonly readinessProbe?: { readonly httpGet: { readonly path: string } };
@@ -303,14 +304,23 @@ function fieldOf({ name, labels, annotations }: Metadata, path: string): string 
   return (kind === 'labels' ? labels : annotations)?.[key!] ?? '';
 }
 
+/** The only resource that the tested pods read is their memory request, in MiB. */
+function mibOf(quantity: string): number {
+  return parseInt(quantity, 10) * (quantity.endsWith('Gi') ? 1024 : 1);
+}
+
 function environmentOf({ metadata, spec }: Pod): Map<string, string> {
   const variables = new Map<string, string>();
-  for (const { name, value = '', valueFrom } of spec.containers[0].env) {
+  const { env, resources } = spec.containers[0];
+  for (const { name, value = '', valueFrom } of env) {
     const expanded = value.replaceAll(
       /\$\((\w+)\)/g,
       (all, key: string) => variables.get(key) ?? all,
     );
-    variables.set(name, valueFrom ? fieldOf(metadata, valueFrom.fieldRef.fieldPath) : expanded);
+    if (valueFrom === undefined) variables.set(name, expanded);
+    else if (valueFrom.fieldRef)
+      variables.set(name, fieldOf(metadata, valueFrom.fieldRef.fieldPath));
+    else variables.set(name, String(mibOf(resources.requests.memory)));
   }
   return variables;
 }

@@ -7,7 +7,10 @@ interface Manifest {
   readonly kind: string;
   readonly metadata: { readonly name: string; readonly annotations?: object };
   readonly spec: {
-    readonly template: { readonly metadata: { readonly labels: object }; readonly spec: Pod };
+    readonly template: {
+      readonly metadata: { readonly labels: object; readonly annotations: Record<string, string> };
+      readonly spec: Pod;
+    };
   };
 }
 
@@ -19,7 +22,7 @@ interface Pod {
 
 interface Container {
   readonly command: readonly string[];
-  readonly env: readonly object[];
+  readonly env: readonly { readonly name: string }[];
   readonly envFrom?: readonly object[];
   readonly volumeMounts: readonly object[];
 }
@@ -35,7 +38,7 @@ function render(values: object) {
     .template;
   const account = manifests.find(({ kind }) => kind === 'ServiceAccount')?.metadata;
   const kinds = manifests.map(({ kind }) => kind);
-  return { account, kinds, pod, labels: metadata.labels, broker: pod.containers[0] };
+  return { account, kinds, pod, ...metadata, broker: pod.containers[0] };
 }
 
 export function checkTemplates(): void {
@@ -71,6 +74,27 @@ export function checkTemplates(): void {
   const { labels } = render({ podLabels: null });
   assert.deepEqual(render({ enabled: true, podLabels }).labels, { ...labels, team: 'shop' });
   checkServiceAccount();
+  checkMemory();
+}
+
+/** Runs the start script up to the broker's command, with the variables that Kubernetes would set. */
+function checkMemory(): void {
+  const memoryOf = (values: object, mib: number, extraEnv = {}): string => {
+    const { broker, annotations } = render(values);
+    const env: NodeJS.ProcessEnv = { PATH: process.env.PATH, ...extraEnv };
+    for (const { name } of broker.env) if (name.endsWith('_MIB')) env[name] = String(mib);
+    const script = annotations['flotilla/start.sh']!.replace(
+      'cat /etc/flotilla/seeds',
+      'true',
+    ).replace(/^exec .*/m, 'printf %s "${FLOTILLA_CONFIG_MEMORY_BYTES:-}"');
+    return execFileSync('sh', ['-c', script], { env, encoding: 'utf8' });
+  };
+  assert.equal(memoryOf({}, 1024), String(2 ** 30));
+  assert.equal(memoryOf({}, 128), String(2 ** 29));
+  assert.equal(memoryOf({}, 1024, { FLOTILLA_CONFIG_MEMORY_BYTES: '5' }), '5');
+  assert.equal(memoryOf({ config: { 'memory.bytes': 2 ** 31 } }, 1024), '');
+  assert.equal(memoryOf({ resources: { limits: { memory: '2Gi' } } }, 2048), '');
+  assert.equal(memoryOf({ resources: null }, 0), '');
 }
 
 function checkServiceAccount(): void {
