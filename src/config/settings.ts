@@ -417,7 +417,7 @@ export const SETTINGS = {
   'auto.balance': {
     schema: z.boolean(),
     default: false,
-    doc: "Whether replicas are moved to a new broker automatically, as with `cluster balance`. This happens once per broker, a few seconds after it joins, when no other move is running and all brokers are connected. The controller's value applies. It is off by default so that you can choose when to put the extra load on the network and disks. Brokers added by `broker start --brokers N` are balanced unless this is explicitly set to false.",
+    doc: "Whether replicas are moved to a new broker automatically, as with `cluster balance`. A broker on the machine of another gets only that machine's replicas. This happens once per broker, a few seconds after it joins, when no other move is running and all brokers are connected. The controller's value applies. It is off by default so that you can choose when to put the extra load on the network and disks. Brokers added by `broker start --brokers N` are balanced unless this is explicitly set to false.",
   },
   'leader.imbalance.check.interval.seconds': {
     schema: z.int().min(1).max(2_000_000),

@@ -9,7 +9,7 @@ import type { Scope, Spread, TopicLoads } from './broker-loads.ts';
 
 /** The replicas of a partition, preferred leader first. */
 type Partition = NodeId[];
-type MayMove = (partition: Partition, from: NodeId, to: NodeId) => boolean;
+export type MayMove = (partition: Partition, from: NodeId, to: NodeId) => boolean;
 
 /** Changes `partitions`, but never puts one into fewer racks or machines. True if a replica moved. */
 export function evenOutReplicas(
@@ -164,12 +164,12 @@ class Search {
   }
 
   /**
-   * A chain may enter a machine at one broker and leave it at a busier one. The topic stays as even
-   * as it was, but the totals may not.
+   * A chain may enter a machine at one broker and leave it at a busier one. Each machine must keep
+   * its share of a topic, so often nothing else can even out the brokers of a machine.
    */
   private siblingsOf(to: NodeId): NodeId[] {
     const { spread, scope } = this.options;
-    return scope === 'topic' ? this.sources.filter((id) => spread.isBusierSibling(id, to)) : [];
+    return this.sources.filter((id) => spread.isBusierSibling(id, to, scope));
   }
 
   private improves(from: NodeId, to: NodeId): boolean {

@@ -101,11 +101,11 @@ export class Spread {
     return this.compare(from, 0, to, 1, scope) < 0;
   }
 
-  /** True if `other` is on the machine of `id`, and has more of the topic. */
-  isBusierSibling(other: NodeId, id: NodeId): boolean {
-    const { topic } = this;
-    const isSibling = topic.slots.get(other)!.machine === topic.slots.get(id)!.machine;
-    return isSibling && topic.of(other) > topic.of(id);
+  /** True if `other` is on the machine of `id`, and giving it one would not worsen the spread. */
+  isBusierSibling(other: NodeId, id: NodeId, scope: Scope): boolean {
+    const { slots } = this.topic;
+    const isSibling = slots.get(other)!.machine === slots.get(id)!.machine;
+    return isSibling && !this.worsens(other, id, scope);
   }
 
   /** Compares the cost of the last one on each broker, after it has got `extra` more. */

@@ -12,20 +12,24 @@ import { isPlanned, joinReason, lostReason } from './reassignment-reasons.ts';
 import { targetsOf } from './apply-reassignment-records.ts';
 import type { PartitionReplicas } from './replica-placement.ts';
 import { planBalance, wantedOf } from './plan-replica-balancing.ts';
-import { locationsOf, neighboursOf } from './rack-aware-placement.ts';
+import { brokersByMachine, locationsOf, neighboursOf } from './rack-aware-placement.ts';
 import type { MetadataRequestOf } from './controller-requests.ts';
 
 type Moves = MetadataRequestOf<'move-partitions'>;
 
 /**
  * Plans partition moves that put replicas on newly joined brokers. It uses the same algorithm as
- * the `cluster balance` command.
+ * the `cluster balance` command. Unless one of them is on a new machine, no replica changes its machine.
  */
 export function planForNewBrokers(
   image: MetadataImage,
   newcomers: ReadonlySet<NodeId>,
 ): Moves | undefined {
-  const moves = planBalance(placementsOf(image), eligibleBrokersOf(image, new Set()));
+  const hasNewMachine = brokersByMachine(image.brokers).some((ids) =>
+    ids.every((id) => newcomers.has(id)),
+  );
+  const range = hasNewMachine ? 'cluster' : 'machines';
+  const moves = planBalance(placementsOf(image), eligibleBrokersOf(image, new Set()), range);
   if (moves.length === 0) return undefined;
   const reason = joinReason(newcomers);
   return { kind: 'move-partitions', moves: wantedOf(moves).slice(0, MOVES_MAX), reason };

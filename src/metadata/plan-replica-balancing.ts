@@ -10,7 +10,7 @@ import {
   type EligibleBrokers,
   type TopicLoads,
 } from './broker-loads.ts';
-import { evenOutLeaders, evenOutReplicas } from './balance-replicas.ts';
+import { evenOutLeaders, evenOutReplicas, type MayMove } from './balance-replicas.ts';
 import type { WantedMove } from './membership-requests.ts';
 import { neighboursOf } from './rack-aware-placement.ts';
 
@@ -43,6 +43,10 @@ class Draft {
     return this.before.get(partition)!.replicas;
   }
 
+  isCopy(partition: NodeId[], id: NodeId): boolean {
+    return !this.originalOf(partition).includes(id);
+  }
+
   /** Repeats `step` for all topics until it changes none, because they share the totals. */
   repeat(step: (partitions: NodeId[][], loads: TopicLoads) => boolean): void {
     for (let hasChanged = true; hasChanged;) {
@@ -60,25 +64,39 @@ class Draft {
 }
 
 /**
+ * How far a balance may move replicas. Brokers that are added to a machine bring no disk, so their
+ * balance stays within `machines`. Leaders are always spread over the whole cluster.
+ */
+export type BalanceRange = 'cluster' | 'machines';
+
+/**
  * Plans a rebalance by the rule of broker-loads.ts. The moves that a topic needs come first, because
- * they also even out the totals. Nothing is copied for the totals of machines.
+ * they also even out the totals. Nothing is copied for leaders, or for the totals of machines.
  */
 export function planBalance(
   places: readonly ReplicaPlacement[],
   eligibleBrokers: EligibleBrokers,
+  range: BalanceRange = 'cluster',
 ): PlannedMove[] {
   const draft = new Draft(places, eligibleBrokers);
+  const { machineOf } = eligibleBrokers;
+  const mayMove = (_: unknown, from: NodeId, to: NodeId): boolean =>
+    range === 'cluster' || machineOf(from) === machineOf(to);
   for (const { partitions, loads } of draft.topics) {
-    for (const partition of partitions) while (separateReplica(partition, loads));
-    evenOutReplicas(partitions, loads, 'topic');
+    if (range === 'cluster') for (const one of partitions) while (separateReplica(one, loads));
+    evenOutReplicas(partitions, loads, 'topic', mayMove);
   }
-  draft.repeat((partitions, loads) => {
-    const hasMoved = evenOutReplicas(partitions, loads, 'broker-totals');
-    const undone = partitions.filter((one) => undoCopy(one, draft.originalOf(one), loads));
-    return hasMoved || undone.length > 0;
-  });
-  for (const { partitions, loads } of draft.topics) evenOutLeaders(partitions, loads, 'topic');
-  draft.repeat((partitions, loads) => evenOutLeaders(partitions, loads, 'machine-totals'));
+  do {
+    draft.repeat((partitions, loads) => {
+      const hasMoved = evenOutReplicas(partitions, loads, 'broker-totals', mayMove);
+      const undone = partitions.filter((one) =>
+        undoCopy(one, draft.originalOf(one), loads, mayMove),
+      );
+      return hasMoved || undone.length > 0;
+    });
+    for (const { partitions, loads } of draft.topics) evenOutLeaders(partitions, loads, 'topic');
+    draft.repeat((partitions, loads) => evenOutLeaders(partitions, loads, 'machine-totals'));
+  } while (swapCopies(draft, eligibleBrokers));
   return draft.moves();
 }
 
@@ -94,7 +112,6 @@ export function planEvacuation(
   const ids = without(eligibleBrokers.ids, leaving);
   const hosted = places.filter(({ replicas }) => replicas.includes(leaving));
   const draft = new Draft(places, { ...eligibleBrokers, ids }, hosted);
-  const isCopy = (partition: NodeId[], id: NodeId) => !draft.originalOf(partition).includes(id);
   // An operator may have chosen that a distant broker leads nothing.
   const leaders = new Set(places.map(({ replicas }) => replicas[0]));
   for (const { partitions, loads } of draft.topics) {
@@ -102,7 +119,7 @@ export function planEvacuation(
       const next = loads.nextFor(without(partition, leaving));
       if (next !== undefined) loads.replace(partition, leaving, next);
     }
-    evenOutReplicas(partitions, loads, 'broker-totals', isCopy);
+    evenOutReplicas(partitions, loads, 'broker-totals', (one, from) => draft.isCopy(one, from));
     const led = partitions.filter((partition) => draft.originalOf(partition)[0] === leaving);
     for (const [first] of led) leaders.add(first);
     evenOutLeaders(led, loads, 'broker-totals', (id) => leaders.has(id));
@@ -144,16 +161,67 @@ function separateReplica(partition: NodeId[], loads: TopicLoads): boolean {
 }
 
 /** Returns a moved replica to a broker that had one, if later moves have made that just as even. */
-function undoCopy(partition: NodeId[], original: readonly NodeId[], loads: TopicLoads): boolean {
+function undoCopy(
+  partition: NodeId[],
+  original: readonly NodeId[],
+  loads: TopicLoads,
+  mayMove: MayMove,
+): boolean {
   for (const to of original.filter((id) => !partition.includes(id))) {
     for (const from of partition.filter((id) => !original.includes(id))) {
-      if (loads.replicas.worsens(from, to, 'broker-totals')) continue;
+      if (!mayMove(partition, from, to) || loads.replicas.worsens(from, to, 'broker-totals'))
+        continue;
       if (loads.compareCrowding(to, from, without(partition, from)) > 0) continue;
       loads.replace(partition, from, to);
       return true;
     }
   }
   return false;
+}
+
+/**
+ * A broker with too few leaders may hold no partition that it could take over. If replicas are
+ * being copied anyway, it then swaps one of its followers for such a partition, with another broker
+ * of its machine. True if a leader changed.
+ */
+function swapCopies(draft: Draft, { ids, machineOf }: EligibleBrokers): boolean {
+  const all = draft.topics.flatMap(({ loads, partitions }) =>
+    partitions.map((partition) => ({ loads, partition })),
+  );
+  const held = new Map(ids.map((id) => [id, [] as typeof all]));
+  for (const one of all) for (const id of one.partition) held.get(id)?.push(one);
+  const copying = new Set(
+    all.flatMap(({ partition }) => partition.filter((id) => draft.isCopy(partition, id))),
+  );
+  const addedCopies = (partition: NodeId[], from: NodeId, to: NodeId): number =>
+    Number(draft.isCopy(partition, to)) - Number(draft.isCopy(partition, from));
+  let hasSwapped = false;
+  for (const { loads, partition } of all) {
+    for (const idle of held.has(partition[0]!) && copying.size > 0 ? ids : []) {
+      if (!loads.leaders.improves(partition[0]!, idle, 'machine-totals')) continue;
+      const sibling = partition.find((id) => held.has(id) && machineOf(id) === machineOf(idle));
+      if (sibling === undefined || partition.includes(idle)) continue;
+      if (!copying.has(idle) && !copying.has(sibling)) continue;
+      const added = addedCopies(partition, sibling, idle);
+      const staysEven = !loads.replicas.worsens(sibling, idle, 'topic');
+      const other = held
+        .get(idle)!
+        .find(
+          (one) =>
+            (one.loads === loads ||
+              (staysEven && !one.loads.replicas.worsens(idle, sibling, 'topic'))) &&
+            one.partition.indexOf(idle) > 0 &&
+            !one.partition.includes(sibling) &&
+            added + addedCopies(one.partition, idle, sibling) <= 0,
+        );
+      if (other === undefined) continue;
+      other.loads.replace(other.partition, idle, sibling);
+      loads.replace(partition, sibling, idle);
+      loads.setLeader(partition, idle);
+      hasSwapped = true;
+    }
+  }
+  return hasSwapped;
 }
 
 export function wantedOf(moves: readonly PlannedMove[]): WantedMove[] {

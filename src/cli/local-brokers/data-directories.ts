@@ -5,6 +5,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
+import type { BalanceRange } from '../../metadata/plan-replica-balancing.ts';
 import type { Uuid } from '../../model/ids.ts';
 import { NodeDisk } from '../../nodejs/node-disk.ts';
 import { readWholeFile, replaceFile } from '../../storage/disk/checksummed-binary-file.ts';
@@ -110,10 +111,22 @@ function formattedPositions(directory: string): number[] {
 /**
  * Creates the marker file that says that replicas still have to be balanced. Call this before a
  * broker joins, so that the broker gets its replicas even if the process crashes between the join
- * and the balancing.
+ * and the balancing. A marker that exists keeps its range.
  */
-export async function markBalancePending(dataDir: string): Promise<void> {
-  await replaceFile(disk, localDirectory(dataDir), BALANCE_PENDING, new Uint8Array());
+export async function markBalancePending(dataDir: string, range: BalanceRange): Promise<void> {
+  if (isBalancePending(dataDir)) return;
+  await replaceFile(
+    disk,
+    localDirectory(dataDir),
+    BALANCE_PENDING,
+    new TextEncoder().encode(range),
+  );
+}
+
+/** The marker of version 0.12.0 and earlier is empty. */
+export async function pendingBalanceRange(dataDir: string): Promise<BalanceRange> {
+  const bytes = await readWholeFile(disk, join(localDirectory(dataDir), BALANCE_PENDING));
+  return new TextDecoder().decode(bytes) === 'machines' ? 'machines' : 'cluster';
 }
 
 export function isBalancePending(dataDir: string): boolean {

@@ -28,6 +28,7 @@ import {
   isBalancePending,
   isFormatted,
   markBalancePending,
+  pendingBalanceRange,
 } from './data-directories.ts';
 import { addressBlocker, balancingBlocker, joinBlocker } from './preconditions.ts';
 import type { BrokerRegistration } from '../../metadata/entities.ts';
@@ -169,7 +170,7 @@ async function joinOne(
   // The path follows from that of the first broker, which has been admitted. Only a mount can differ.
   const difference = old?.place?.path === place.path ? placeDifference(old, place) : undefined;
   if (difference !== undefined) return difference;
-  await markBalancePending(first.dataDir);
+  await markBalancePending(first.dataDir, 'machines');
   const nodeId = await formatAndRegister(config, cluster, {
     nodeId: undefined,
     voterHost,
@@ -181,8 +182,8 @@ async function joinOne(
 }
 
 /**
- * Returns a function that starts the same replica moves as `cluster balance`, once the cluster has
- * been stable for SETTLE_MS.
+ * Returns a function that starts the pending balance, once the cluster has been stable for
+ * SETTLE_MS.
  */
 function balancer(
   first: BrokerConfig,
@@ -204,7 +205,8 @@ function balancer(
       return blocker ?? 'Waiting for more brokers to join.';
     }
     const { placements, eligibleBrokers } = await placementsIn(broker);
-    const moves = wantedOf(planBalance(placements, eligibleBrokers));
+    const range = await pendingBalanceRange(first.dataDir);
+    const moves = wantedOf(planBalance(placements, eligibleBrokers, range));
     if (moves.length === 0) return undefined;
     await broker.ask(movePartitions, { moves: moves.slice(0, MOVES_MAX), reason: BALANCE_REASON });
     logger.info('local-brokers-balancing', { partitions: moves.length });

@@ -16,7 +16,7 @@ import { readMetaProperties } from '../../storage/meta-properties.ts';
 import { CliError } from '../cli-error.ts';
 import { assertPortsFree } from '../assert-ports-free.ts';
 import { boundAddresses, localConfigs } from './derive-broker-configs.ts';
-import { defaultRack, hasJoined, isFormatted } from './data-directories.ts';
+import { defaultRack, hasJoined, isFormatted, markBalancePending } from './data-directories.ts';
 import { localDirectory, PORT_STEP, startArguments, type LocalOptions } from './options.ts';
 import { SupervisedBroker } from './supervised-broker.ts';
 
@@ -64,6 +64,9 @@ export async function supervise(
     for (const { host, port, use } of boundAddresses(configs)) {
       await assertPortsFree(host, [{ port, use, remedy: 'change the ports or --port-step.' }]);
     }
+    // Only a machine that is new to the cluster brings a disk for the replicas of other machines.
+    if (formatFirst === undefined && !(await hasJoined(first.dataDir)))
+      await markBalancePending(first.dataDir, 'cluster');
     if (!stop.aborted) await runBrokers(configs, options, stop, formatFirst);
   } finally {
     await lock.release();

@@ -224,6 +224,49 @@ it(
   },
 );
 
+it(
+  'a converted machine keeps its amount of data, and a new machine gets its share',
+  { timeout: 400_000 },
+  async () => {
+    await using cluster = await ClusterProcesses.start({ brokers: 2, waitMsMax: WAIT_MS });
+    await cluster.ask((client) =>
+      client.createTopic({ name: TOPIC, partitionCount: 20, replicationFactor: 1 }),
+    );
+    const replicaCounts = (expected: string) =>
+      cluster.until(`the brokers have ${expected} replicas`, async () => {
+        const { brokers } = await cluster.ask((client) => client.ask(listBrokers, {}));
+        const counts = brokers.toSorted((a, b) => a.nodeId - b.nodeId).map((one) => one.replicas);
+        if (counts.join() === expected) return true;
+        throw new Error(`They have ${counts.join()}.`);
+      });
+    // This cluster never starts. It provides the new machine's ports and configuration file.
+    await using spare = await ClusterProcesses.format({
+      brokers: 1,
+      settings: { 'broker.rack': 'machine-3' },
+    });
+    const step = await freePortStep([...cluster.ports, ...spare.ports], 2);
+    const args = ['--brokers', '2', '--port-step', String(step)];
+    await cluster.stopBroker(1);
+    cluster.startBroker(1, { FLOTILLA_CONFIG_BROKER_RACK: 'machine-1' }, args);
+    await replicaCounts('5,10,5');
+
+    const { configPath, logPath, dataPath } = spare.place(1);
+    rmSync(dataPath, { recursive: true });
+    const joining = new BrokerChild({
+      command: await builtCommand(),
+      configPath,
+      logPath,
+      args: ['broker', 'join', '--join', cluster.urls.join(), '--stop-with-stdin', ...args],
+    });
+    try {
+      await replicaCounts('4,4,4,4,4');
+    } finally {
+      joining.signal('SIGTERM');
+      await Promise.all([joining.ended, cluster.stopBroker(1)]);
+    }
+  },
+);
+
 /**
  * Removes a broker that was started with `--brokers`, and waits until its supervisor process
  * reports that it has exited. Returns the output of `broker remove`.

@@ -90,3 +90,17 @@ it('newly joined brokers get their share of the replicas', () => {
   expect(counts).toEqual([6, 6, 6, 6, 6]);
   expect(planForNewBrokers(metadata.image, ids(4, 5))).toBeUndefined();
 });
+
+it("a broker that joins on the machine of another gets only that machine's replicas", () => {
+  const metadata = placedOn(
+    ...[1, 2, 3, 4].flatMap((id) => Array.from({ length: 10 }, () => [id])),
+  );
+  for (const id of [1, 5]) {
+    const broker = { ...brokerOf(id), level: METADATA_LEVEL, host: 'a', rack: 'a' };
+    metadata.handle({ kind: 'register-broker', broker });
+  }
+  metadata.handle(planForNewBrokers(metadata.image, ids(5))!);
+  const targets = [...metadata.image.allTargets()].flat();
+  const counts = [1, 2, 3, 4, 5].map((id) => targets.filter((one) => one.nodeId === id).length);
+  expect(counts).toEqual([5, 10, 10, 10, 5]);
+});

@@ -1,5 +1,6 @@
 // Goal: every topic is spread over brokers and machines, in replicas and in leaders, when it is
-// created, after growth and after a removal. A balance copies little, and a second one nothing.
+// created, after growth and after a removal. A balance evens out the totals too. It copies little,
+// and a second one nothing.
 // Method: random clusters of racks, machines and topics, with counts taken from the plans' results.
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
@@ -139,6 +140,74 @@ test('a balance makes every topic even after machines have grown or joined', () 
   );
 });
 
+const repeated = <T>(count: number, value: T): T[] => Array.from({ length: count }, () => value);
+const RANGES = ['cluster', 'machines'] as const;
+
+test.each([
+  { size: 2, topics: 10, partitions: 3 },
+  { size: 3, topics: 10, partitions: 3 },
+  { size: 4, topics: 40, partitions: 6 },
+  { size: 8, topics: 20, partitions: 12 },
+  { size: 16, topics: 40, partitions: 6 },
+])(
+  'with $size brokers on each of three machines, $topics topics of $partitions partitions have even totals',
+  ({ size, topics, partitions }) => {
+    const places = create(uniform(3, 1, 1), repeated(topics, { partitions, replicas: 3 }));
+    const brokers = uniform(3, 1, size);
+    for (const within of RANGES) {
+      const moves = planBalance(places, brokers, within);
+      const balanced = apply(places, moves);
+      expectEven(balanced, brokers);
+      for (const held of [replicasOf(balanced), leadersOf(balanced)])
+        expect(range(countsOf(held, brokers.ids))).toBeLessThanOrEqual(1);
+      expect(copiesIn(moves)).toBe((3 * places.length * (size - 1)) / size);
+    }
+  },
+);
+
+/** Many topics of one size are the hardest case, because each has the same remainder. */
+const anySmallTopics = fc
+  .oneof(
+    fc.array(upTo(12), { minLength: 1, maxLength: 40 }),
+    fc.tuple(upTo(40), upTo(12)).map(([count, partitions]) => repeated(count, partitions)),
+  )
+  .map((counts) => counts.map((partitions) => ({ partitions, replicas: 3 })));
+const anyMachines = fc.integer({ min: 3, max: 9 });
+
+test('a balance evens out the totals of replicas and leaders after machines have grown', () => {
+  fc.assert(
+    fc.property(anyMachines, upTo(7), anySmallTopics, (machines, more, topics) => {
+      const places = create(uniform(machines, 1, 1), topics);
+      const brokers = uniform(machines, 1, 1 + more);
+      for (const within of RANGES) {
+        const balanced = apply(places, planBalance(places, brokers, within));
+        // Even topics come first, which can cost the totals one more.
+        for (const held of [replicasOf(balanced), leadersOf(balanced)])
+          expect(range(countsOf(held, brokers.ids))).toBeLessThanOrEqual(2);
+        expect(planBalance(balanced, brokers, within)).toEqual([]);
+      }
+    }),
+  );
+});
+
+test('converting one machine after another leaves each partition on its machines', () => {
+  fc.assert(
+    fc.property(anyMachines, upTo(7), anySmallTopics, (machines, more, topics) => {
+      let places = create(uniform(machines, 1, 1), topics);
+      const sizes = repeated(machines, 1);
+      for (const at of sizes.keys()) {
+        sizes[at]! += more;
+        const brokers = clusterOf(sizes);
+        const moves = planBalance(places, brokers, 'machines');
+        const machinesOf = (ids: readonly NodeId[]) => new Set(ids.map(brokers.machineOf));
+        for (const { from, to } of moves) expect(machinesOf(to)).toEqual(machinesOf(from));
+        places = apply(places, moves);
+      }
+      expectEven(places, clusterOf(sizes));
+    }),
+  );
+});
+
 test('in any cluster, racks and machines come first, and a second balance moves nothing', () => {
   const anySizes = fc.array(fc.tuple(upTo(4), fc.nat(3)), { minLength: 1, maxLength: 6 });
   fc.assert(
@@ -198,6 +267,14 @@ test('a removal copies only the replicas of that broker, and its machine stays e
       }
     }),
   );
+});
+
+test('a removal keeps a topic even if the first choice of brokers would not', () => {
+  const brokers = uniform(5, 1, 1);
+  const places = create(brokers, [{ partitions: 8, replicas: 3 }]);
+  const [leaving, ...staying] = brokers.ids as [NodeId, ...NodeId[]];
+  const after = apply(places, planToLeave(places, leaving, brokers));
+  expect(countsOf(replicasOf(after), staying)).toEqual([6, 6, 6, 6]);
 });
 
 test('the leaders of many small topics are even over the machines', () => {
