@@ -585,11 +585,12 @@
 # chosen with partition transfer-leadership stays until its broker stops or loses the partition.
 # auto.leader.rebalance.enable: true
 
-# Whether replicas are moved to a new broker automatically, as with cluster balance. This happens
-# once per broker, a few seconds after it joins, when no other move is running and all brokers are
-# connected. The controller's value applies. It is off by default so that you can choose when to
-# put the extra load on the network and disks. Brokers added by broker start --brokers N are
-# balanced unless this is explicitly set to false.
+# Whether replicas are moved to a new broker automatically, as with cluster balance. A broker on
+# the machine of another gets only that machine's replicas. This happens once per broker, a few
+# seconds after it joins, when no other move is running and all brokers are connected. The
+# controller's value applies. It is off by default so that you can choose when to put the extra
+# load on the network and disks. Brokers added by broker start --brokers N are balanced unless
+# this is explicitly set to false.
 # auto.balance: false
 
 # How often a broker checks whether to return leaderships to their preferred replicas. A preferred

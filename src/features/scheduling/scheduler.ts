@@ -45,8 +45,11 @@ export interface SchedulerModules extends DispatcherModules {
  */
 const BATCH_BYTES = 16 * 1024;
 const LOAD_RETRY_MS = 1000;
-/** A delay is rejected if the clocks are this far apart and no majority decides between them. */
-const CLOCKS_APART_MS_MAX = 60_000;
+/**
+ * A delay is rejected if a wrong clock could add more than this to it, because a correction of the
+ * clock does not change the stored time. A wrong time zone adds less.
+ */
+const LATE_MS_MAX = 24 * 3_600_000;
 /** The room beyond `recordsMax`, as a part of it, that is kept for topics with few records. */
 const RESERVE = 0.1;
 const KEY_CHECKS_MAX = 5;
@@ -192,11 +195,13 @@ export class Scheduler {
   }
 
   private async startOfDelay(): Promise<number> {
-    const { earliestMs, latestMs } = await this.modules.clusterTime.read();
-    if (latestMs - earliestMs <= CLOCKS_APART_MS_MAX) return Math.ceil(latestMs);
+    const { clusterTime } = this.modules;
+    await clusterTime.read();
+    const startMs = clusterTime.startOfDelay();
+    if (startMs - clusterTime.date() <= LATE_MS_MAX) return startMs;
     throw new BrokerError(
       'INVALID_TIMESTAMP',
-      "The brokers' clocks disagree, so they cannot measure a delay; synchronize them with NTP.",
+      "The brokers' clocks are over a day apart, so they cannot measure a delay; synchronize them with NTP.",
     );
   }
 

@@ -109,7 +109,7 @@ async function problemsOf({ fleet }: SwarmWorld, id: number): Promise<string[]> 
   // Ignore complaints about clock skew and shared racks, because the simulation never corrects the
   // clocks or rebalances the racks.
   const reasons = health.reasons.filter(
-    (reason) => !reason.startsWith('The clock of broker ') && !isSharedRackReason(reason),
+    (reason) => !/^The clocks? of broker/.test(reason) && !isSharedRackReason(reason),
   );
   return [...fleet.readiness(id), ...reasons];
 }

@@ -1,12 +1,13 @@
 // Goal: a machine has one vote on the defaults and on the date, however many brokers it runs, and
 // the health report names it once.
-// Method: simulated brokers. Five of the seven share a machine.
-import { expect, test } from 'vitest';
+// Method: simulated brokers. Five of seven share a machine, or two of three.
+import { describe, expect, test } from 'vitest';
 import { hostOf } from '../../../src/sim/sim-cluster.ts';
-import { message, schedule, TOPIC, valuesIn } from '../../support/schedule-world.ts';
+import { message, schedule, TOPIC, valuesIn, withMails } from '../../support/schedule-world.ts';
 import { batchOf, inWorld, pause, readAll, type World } from '../../support/sim-broker.ts';
 
-const DAY_MS = 86_400_000;
+const HOUR_MS = 3_600_000;
+const DAY_MS = 24 * HOUR_MS;
 const LARGE = [1, 4, 5, 6, 7];
 const machineOf = (id: number): string => (LARGE.includes(id) ? 'large' : `small-${id}`);
 const settings = {
@@ -79,3 +80,70 @@ test('the health report names a lost machine once, and its missing replicas once
       expect.stringMatching(/^jobs.* are missing their replicas on broker 1, 4, 5, 6 or 7\.$/),
     ]);
   }));
+
+describe('on two machines', () => {
+  const options = { brokers: 3, machineOf: (id: number) => (id === 3 ? 'small' : 'large') };
+  const ids = Array.from({ length: 12 }, (_, at) => message(`id${at}`));
+
+  test.each([HOUR_MS, 30 * DAY_MS])('a clock that jumps %i ms ahead changes no delay', (aheadMs) =>
+    withMails(options, async ({ broker, simulation, sleep }) => {
+      await sleep(5000);
+      simulation.skewOf(hostOf(3)).wallMs = aheadMs;
+      await sleep(6000);
+      await schedule(broker, 20_000, ids);
+      await sleep(17_000);
+      expect(await valuesIn(broker)).toEqual([]);
+      await sleep(5000);
+      expect(await valuesIn(broker)).toHaveLength(ids.length);
+    }),
+  );
+
+  test.each([-HOUR_MS, -30 * DAY_MS])(
+    'a clock that is off by %i ms shortens no delay, and health blames neither',
+    (wallMs) =>
+      withMails(options, async ({ broker, cluster, simulation, sleep }) => {
+        await cluster.stopBroker(3);
+        simulation.skewOf(hostOf(3)).wallMs = wallMs;
+        await cluster.startBroker(3);
+        await sleep(10_000);
+        expect((await broker.clusterHealth()).reasons).toEqual([
+          expect.stringContaining(
+            `The clocks of brokers 1 and 3 are ${-wallMs / 60_000} min apart`,
+          ),
+        ]);
+        await schedule(broker, 20_000, ids);
+        simulation.skewOf(hostOf(3)).wallMs = 0;
+        await sleep(17_000);
+        expect(await valuesIn(broker)).toEqual([]);
+        await sleep(10_000);
+        expect(await valuesIn(broker)).toHaveLength(ids.length);
+      }),
+  );
+
+  test('a machine that ran alone with a clock that is behind shortens no delay', () =>
+    withMails(options, async ({ cluster, simulation, sleep }) => {
+      for (const id of cluster.ids) cluster.kill(id);
+      for (const id of [1, 2]) simulation.skewOf(hostOf(id)).wallMs = -HOUR_MS;
+      await Promise.all([1, 2].map((id) => cluster.startBroker(id)));
+      await sleep(10_000);
+      await cluster.startBroker(3);
+      await sleep(10_000);
+      await schedule(cluster.broker(1), 20_000, ids);
+      for (const id of [1, 2]) simulation.skewOf(hostOf(id)).wallMs = 0;
+      await sleep(17_000);
+      expect(await valuesIn(cluster.broker(1))).toEqual([]);
+      await sleep(10_000);
+      expect(await valuesIn(cluster.broker(1))).toHaveLength(ids.length);
+    }));
+
+  test('a delay is rejected if a machine that starts could make it over a day late', () =>
+    withMails(options, async ({ broker, cluster, simulation, sleep }) => {
+      await cluster.stopBroker(3);
+      simulation.skewOf(hostOf(3)).wallMs = 30 * DAY_MS;
+      await cluster.startBroker(3);
+      await sleep(10_000);
+      await expect(schedule(broker, 1000, ids)).rejects.toMatchObject({
+        errorName: 'INVALID_TIMESTAMP',
+      });
+    }));
+});

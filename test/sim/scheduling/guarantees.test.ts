@@ -65,10 +65,14 @@ test('if two clocks disagree and the third broker is down, the earlier clock app
     simulation.skewOf(hostOf(2)).wallMs += 30 * DAY_MS;
     await sleep(15_000);
     expect(await valuesIn(broker)).toEqual([]);
-    await expect(schedule(broker, 1000, messagesOf(1))).rejects.toThrow(/clocks/);
+    await schedule(broker, 5000, [message('soon')]);
+    await sleep(3000);
+    expect(await valuesIn(broker)).toEqual([]);
+    await sleep(4000);
+    expect(await valuesIn(broker)).toEqual(['soon']);
     simulation.skewOf(hostOf(1)).wallMs += 30 * DAY_MS;
     await sleep(25_000);
-    expect(await valuesIn(broker)).toHaveLength(60);
+    expect(await valuesIn(broker)).toHaveLength(61);
   }));
 
 test('records are accepted and delivered if a round trip between brokers takes 500 ms', () =>

@@ -365,3 +365,15 @@ test('brokers whose clocks agree ask each other twice a minute, and make nobody 
   expect(await cluster.simulation.runUntil(waits, MINUTE)).toBe(false);
   expect(cluster.queries).toBe(2 * 3 * 2);
 });
+
+test('a paused machine whose date the only other one has taken shortens no delay', async () => {
+  const cluster = await started(2);
+  const [paused, other] = cluster.machines as [Machine, Machine];
+  cluster.stop(other);
+  await cluster.freeze([paused], 2 * HOUR, 'pause');
+  await cluster.start(other);
+  await cluster.pass(MINUTE);
+  expect(cluster.hoursAhead()).toEqual([-2, -2]);
+  for (const { time } of cluster.running)
+    expect(Math.abs(time!.startOfDelay() - cluster.nowMs)).toBeLessThan(1000);
+});

@@ -57,6 +57,10 @@ it('the clock skew check names the broker whose clock differs from the others, w
   expect(reasonsOf(0, -HOURS_MS, 5 - HOURS_MS)).toEqual(
     named(/^The clock of broker 1 is 120 min ahead of that of broker 3/),
   );
+  expect(reasonsOf(0, -HOURS_MS)).toEqual(
+    named(/^The clocks of brokers 1 and 2 are 120 min apart/),
+  );
+  expect(reasonsOf(0, 50_000)).toEqual([]);
   expect(reasonsOf(0, 50_000, -50_000)).toEqual([]);
   expect(reasonsOf()).toEqual([]);
 });
