@@ -108,8 +108,8 @@ export class ProducerWorld {
       this.sockets.add(socket);
       return socket;
     };
-    const logCreator = () => (entry: { log: { message: string } }) =>
-      void this.lines.push([entry.log.message, entry.log['error'] ?? []].flat().join(': '));
+    const logCreator = () => (entry: { log: { message: string; error?: string } }) =>
+      void this.lines.push([entry.log.message, entry.log.error ?? []].flat().join(': '));
     const toBytes = (bytes: Uint8Array): Buffer => Buffer.from(bytes);
     const clock = this.watched(this.sim.clock(name));
     const source = this.sim.random(name);
