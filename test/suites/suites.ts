@@ -172,8 +172,9 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     gate: [['--gb', '1']],
   },
   memory: {
-    finds: 'loads that kill a broker in a container of 512 MiB or 1 GiB; needs root',
-    takes: '40 min',
+    finds:
+      'loads that kill a broker of 512 MiB or 1 GiB, or make its clients wait for slow ones; needs root',
+    takes: '70 min',
     command: script('test/suites/memory/main.ts'),
     gate: [['kafkajs-backlog', '--mib', '512']],
     release: { watches: ['src/config', 'src/features', 'src/gateway'] },

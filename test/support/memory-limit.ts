@@ -1,5 +1,5 @@
 /** A control group that limits the memory of one broker, as a container does. Needs root. */
-import { existsSync, mkdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 const ROOT = '/sys/fs/cgroup';
@@ -9,8 +9,7 @@ export class MemoryLimit implements Disposable {
   private readonly group: string;
 
   constructor(name: string, bytes: number) {
-    this.group = join(parentGroup(), `flotilla-memory-${process.pid}-${name}`);
-    mkdirSync(this.group);
+    this.group = mkdtempSync(join(parentGroup(), `flotilla-memory-${name}-`));
     const [limit, swap] = IS_FIRST_VERSION
       ? ['memory.limit_in_bytes', 'memory.swappiness']
       : ['memory.max', 'memory.swap.max'];

@@ -2,6 +2,7 @@ import { kafkajsBacklog } from './backlog.ts';
 import { bulkImport } from './bulk-import.ts';
 import type { MemoryCase } from './limited-cluster.ts';
 import { flotillaReaders, javaReaders, librdkafkaReaders } from './many-readers.ts';
+import { neighbors } from './neighbors/table.ts';
 import { pages } from './pages.ts';
 import { connections, subscriptions, waitingJoins } from './request-counts.ts';
 import { requestSizes } from './request-sizes.ts';
@@ -12,6 +13,7 @@ import { archive, compaction, manyPartitions } from './stored-data.ts';
 export const CASES: Readonly<Record<string, MemoryCase>> = {
   'kafkajs-backlog': kafkajsBacklog,
   'slow-streams': slowStreams,
+  neighbors,
   'java-readers': javaReaders,
   'librdkafka-readers': librdkafkaReaders,
   'flotilla-readers': flotillaReaders,

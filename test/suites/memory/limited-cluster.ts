@@ -2,23 +2,37 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ClusterProcesses, type ClusterOptions } from '../../support/cluster-processes.ts';
 import { MemoryLimit } from '../../support/memory-limit.ts';
+import { Elections } from './elections.ts';
+import type { CellSelection } from './neighbors/cells.ts';
 
-const MIB = 2 ** 20;
+export const MIB = 2 ** 20;
 const EXIT_MS_MAX = 2000;
 const SAMPLE_MS = 50;
 const WAIT_MS_MAX = 300_000;
 
+interface CaseContext {
+  /** In the order of the brokers. */
+  readonly limits: readonly MemoryLimit[];
+  readonly selection: CellSelection;
+}
+
 export interface MemoryCase {
+  /** The case runs in a network namespace, whose settings it may change. */
+  readonly hasOwnNetwork?: true;
   /** Settings that the case cannot do without, and a wrapper that runs inside the limit. */
   readonly options?: () => Pick<ClusterOptions, 'settings' | 'settingsOf'> & {
     wrapper?: readonly string[];
   };
   /** Resolves with a line of figures. Rejects if a record is lost. */
-  readonly run: (cluster: ClusterProcesses, mib: number) => Promise<string>;
+  readonly run: (cluster: ClusterProcesses, context: CaseContext) => Promise<string>;
 }
 
 /** Rejects as soon as a broker runs out of memory. `FLOTILLA_MAIN` selects another build. */
-export async function runLimited({ options, run }: MemoryCase, mib: number): Promise<string> {
+export async function runLimited(
+  { options, run }: MemoryCase,
+  mib: number,
+  selection: CellSelection,
+): Promise<string> {
   const limits = [1, 2, 3].map((nodeId) => new MemoryLimit(String(nodeId), mib * MIB));
   const peaks = limits.map(() => 0);
   const sampling = setInterval(() => {
@@ -42,12 +56,17 @@ export async function runLimited({ options, run }: MemoryCase, mib: number): Pro
       },
       ...(main !== undefined && { commandOf: () => main }),
     });
+    using elections = new Elections(cluster);
     // The clients of a dead broker may fail before its exit is noticed.
-    const running = run(cluster, mib).catch((error: Error) =>
-      sleep(EXIT_MS_MAX).then(() => Promise.reject(error)),
+    const running = run(cluster, { limits, selection }).catch((error: Error) =>
+      sleep(EXIT_MS_MAX, error),
     );
-    const figures = await Promise.race([running, failed]);
-    return `${figures}; the brokers used at most ${peaks.map((peak) => Math.round(peak / MIB)).join(', ')} MiB`;
+    const result = await Promise.race([running, failed]);
+    await elections.sample();
+    const figures = `${elections.show()}; the brokers used at most ${peaks.map((peak) => Math.round(peak / MIB)).join(', ')} MiB`;
+    if (typeof result !== 'string') throw new Error(`${result.message}; ${figures}`);
+    if (elections.areTooMany) throw new Error(`Too many elections: ${result}; ${figures}`);
+    return `${result}; ${figures}`;
   } finally {
     clearInterval(sampling);
     for (const limit of limits) limit[Symbol.dispose]();
