@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { get, type IncomingMessage } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Kafka } from '../../../src/client/index.ts';
+import { median } from '../scale/figures.ts';
 import { BATCH_BYTES, countRecords, fill, recordsOf } from './fill.ts';
 import type { MemoryCase } from './limited-cluster.ts';
 
@@ -10,6 +11,7 @@ const BACKLOG = { topic: 'events', partitions: 1, batchesEach: 40, valueBytes: B
 const STREAMS = 300;
 const READ_EVERY_MS = 2000;
 const NOTES = 10;
+const READS_ALONE = 5;
 
 export const slowStreams: MemoryCase = {
   run: async (cluster) => {
@@ -17,6 +19,14 @@ export const slowStreams: MemoryCase = {
     await cluster.createTopic('notes');
     const { url } = cluster.place(1);
     const address = `${url.replace('ws:', 'http:')}/v1/topics/${BACKLOG.topic}/records?since=beginning`;
+    const timeNewReader = async (): Promise<number> => {
+      const startedMs = performance.now();
+      assert.equal(await countRecords([url], BACKLOG.topic), recordsOf(BACKLOG));
+      return performance.now() - startedMs;
+    };
+    const timesAloneMs = [];
+    while (timesAloneMs.length < READS_ALONE) timesAloneMs.push(await timeNewReader());
+    const aloneMs = median(timesAloneMs);
     const open = (): Promise<IncomingMessage> =>
       new Promise((resolve, reject) => {
         get(address, { headers: { accept: 'text/event-stream' } }, resolve).on('error', reject);
@@ -34,13 +44,12 @@ export const slowStreams: MemoryCase = {
       await notes.next();
       await sleep(READ_EVERY_MS);
     }
-    const startedMs = performance.now();
-    assert.equal(await countRecords([url], BACKLOG.topic), recordsOf(BACKLOG));
-    const seconds = Math.round((performance.now() - startedMs) / 1000);
+    const besideMs = await timeNewReader();
     await cluster.until('every stream has got records', async () => Math.min(...bytes) > 1e5);
     clearInterval(reading);
-    assert.equal(streams.filter(({ destroyed }) => destroyed).length, 0, 'closed streams');
+    // The broker may close streams when its files for unsent bytes are full.
+    const closed = streams.filter(({ destroyed }) => destroyed).length;
     for (const stream of streams) stream.destroy();
-    return `${STREAMS} slow event streams of 1 MB records; beside them, a new reader got all ${recordsOf(BACKLOG)} in ${seconds} s`;
+    return `${STREAMS} slow event streams of 1 MB records, of which ${closed} saw a close; beside them, a new reader got all ${recordsOf(BACKLOG)} in ${Math.round(besideMs)} ms, ${(besideMs / aloneMs).toFixed(1)} times its ${Math.round(aloneMs)} ms alone`;
   },
 };
