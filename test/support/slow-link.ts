@@ -19,6 +19,8 @@ export interface Slowdown {
 export class SlowLink implements Disposable {
   /** True once the link has held back a byte. */
   hasSlowed = false;
+  /** In the slow direction. */
+  passedBytes = 0;
   /** The connections that the server ended before the client did. */
   closes = 0;
   private readonly server = createServer({ noDelay: true });
@@ -98,6 +100,7 @@ export class SlowLink implements Disposable {
     from.on('data', (chunk: Buffer) => {
       const bytes = Math.min(chunk.length, this.allowedBytes);
       this.allowedBytes -= bytes;
+      this.passedBytes += bytes;
       const hasRoom = to.write(chunk.subarray(0, bytes));
       if (bytes < chunk.length) {
         this.hasSlowed = true;

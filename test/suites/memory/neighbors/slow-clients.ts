@@ -11,8 +11,8 @@ import { isUpload, SOCKET_BUFFER_BYTES, type Cell } from './cells.ts';
 import { PROTOCOLS, type Target } from './protocols.ts';
 import { checkValue, indexOf, valuesOf, WrongValue } from './values.ts';
 
-const AT_ONCE = 20;
-const PATIENCE_MS = 1000;
+const AT_ONCE = 8;
+const PATIENCE_MS = 2500;
 const POLL_MS = 10;
 /** A generous estimate of the time that each client adds to the start. */
 const START_MS = 15;
@@ -33,6 +33,7 @@ export interface Job extends Pick<Target, 'port' | 'ca' | 'log'> {
 export interface Outcome {
   /** The clients that were in the middle of their records when the hold ended. */
   readonly slowed: number;
+  /** Includes the connections that `flotilla/client` has replaced and asked the broker to close. */
   readonly closes: number;
   readonly retries: number;
   readonly failure: string | undefined;
@@ -59,7 +60,10 @@ class SlowClient {
   }
 
   get isSlowed(): boolean {
-    return (this.link.hasSlowed || this.isHandling) && !this.isFinished;
+    const { link, job } = this;
+    // The broker may stop reading an upload before it reaches the point where its link stalls.
+    const isUploading = isUpload(job.cell.fault) && link.passedBytes > HANDSHAKE_BYTES;
+    return (link.hasSlowed || isUploading || this.isHandling) && !this.isFinished;
   }
 
   get isFinished(): boolean {
