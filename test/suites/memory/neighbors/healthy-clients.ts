@@ -68,6 +68,13 @@ export class HealthyClients implements Disposable {
     }
   }
 
+  /** Since the last `observe`, including the waits in progress. */
+  get largestGap(): Gap {
+    const gaps = [...this.gaps, ...[...this.waits].map(gapOf)];
+    const none = { who: 'nobody', ms: 0, startedMs: 0 };
+    return gaps.reduce((most, gap) => (gap.ms > most.ms ? gap : most), none);
+  }
+
   /** Waits for the sends and reads in progress, and returns what happened since the last call. */
   async observe(): Promise<Observations> {
     const pending = [...this.waits];
@@ -75,9 +82,8 @@ export class HealthyClients implements Disposable {
     const left = (): Wait[] => pending.filter((wait) => this.waits.has(wait));
     while (left().length > 0 && performance.now() < endMs) await sleep(10);
     for (const wait of left()) this.errors.push(`the ${wait.who} still waits`);
-    const gaps = [...this.gaps.splice(0), ...left().map(gapOf)];
-    const none = { who: 'nobody', ms: 0, startedMs: 0 };
-    const largest = gaps.reduce((most, gap) => (gap.ms > most.ms ? gap : most), none);
+    const largest = this.largestGap;
+    this.gaps.length = 0;
     return { largest, errors: this.errors.splice(0) };
   }
 

@@ -108,7 +108,8 @@ class SlowClient {
   }
 
   private async read(target: Target): Promise<void> {
-    const { fault, protocol, valueBytes, partitions } = this.job.cell;
+    const { fault, protocol, valueBytes, partitions, records, holdMs } = this.job.cell;
+    const handlerMs = Math.max(HANDLER_MS, (2 * holdMs) / records);
     const { signal } = this.restored;
     const isOrdered = partitions === 1;
     for await (const value of PROTOCOLS[protocol].read(target, isOrdered ? this.done : 0)) {
@@ -118,7 +119,7 @@ class SlowClient {
       this.seen.add(index);
       if (fault === 'slow-handler') {
         this.isHandling = true;
-        await sleep(HANDLER_MS, undefined, { signal }).catch(() => undefined);
+        await sleep(handlerMs, undefined, { signal }).catch(() => undefined);
       }
       this.advance(1);
       if (this.isFinished) return;

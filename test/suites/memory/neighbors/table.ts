@@ -115,7 +115,13 @@ async function runCell(
   await healthy.addNewConsumers();
   await sleep(cell.holdMs - NEW_CONSUMERS_AFTER_MS);
   const restoredMs = performance.now();
-  const { slowed, closes, retries, failure } = JSON.parse(await slow.ask('')) as Outcome;
+  const outcome = await catchUp(cell, healthy, slow);
+  if (outcome === undefined) {
+    const { ms, who } = healthy.largestGap;
+    const failures = [`a gap above ${GAP_MS_MAX} ms, so the cell ended early`];
+    return { figures: `gap ${Math.round(ms)} ms (${who})`, failures, canGoOn: false };
+  }
+  const { slowed, closes, retries, failure } = outcome;
   const { largest, errors } = await healthy.observe();
 
   const failures = [...before.errors, ...errors].slice(0, 2);
@@ -132,6 +138,20 @@ async function runCell(
   const gap = `gap ${Math.round(largest.ms)} ms (${largest.who}, from the ${phase})`;
   const figures = `${gap}; ${slowed} slowed, ${closes} closed, ${retries} retries`;
   return { figures, failures, canGoOn };
+}
+
+/** Resolves with undefined if the cell has already failed, and the slow clients take long. */
+async function catchUp(
+  { holdMs }: Cell,
+  healthy: HealthyClients,
+  slow: Program,
+): Promise<Outcome | undefined> {
+  const answer = slow.ask('');
+  for (;;) {
+    const line = await Promise.race([answer, sleep(holdMs, undefined)]);
+    if (line !== undefined) return JSON.parse(line) as Outcome;
+    if (healthy.largestGap.ms > GAP_MS_MAX) return undefined;
+  }
 }
 
 /** A retry may store a record twice. Deletes the topic afterward. */
