@@ -55,8 +55,8 @@ const ROWS: Readonly<Record<Fault, Row>> = {
   'stalled-upload': UPLOADS,
   'thin-upload': UPLOADS,
 };
-/** Only a Kafka request has batches for several partitions, and so can be much larger. */
-const KAFKA_UPLOADS: Row['loads'] = { ...UPLOADS.loads, 1: [10, 1_000_000], 20: [2, 1_000_000] };
+/** Only a Kafka request has batches for several partitions. It counts as large above 2 MiB. */
+const KAFKA_UPLOADS: Row['loads'] = { ...UPLOADS.loads, 1: [10, 1_000_000], 20: [3, 1_000_000] };
 
 /** The faults of 0.12.0 at 512 MiB. */
 const REGRESSIONS: readonly Cell[] = [
