@@ -57,9 +57,11 @@ export class KafkaCore {
    */
   reauthenticate(): Promise<void> {
     const { logins, login, lifecycle, platform } = this.context;
-    return logins.reauthenticate(lifecycle.flush(), () =>
-      mechanismOf({ ...login, logins, clock: platform.clock }),
-    );
+    return logins.reauthenticate(lifecycle.flush(), async () => {
+      // Once `close` is called, only a connection that needs a token asks for one.
+      lifecycle.checkOpen('handlers');
+      await mechanismOf({ ...login, logins, clock: platform.clock });
+    });
   }
 
   logger(): Logger {
@@ -72,9 +74,10 @@ export class KafkaCore {
    * flush. Do not await this in a handler or in the body of a loop, because it waits for them.
    */
   async close(options: CloseOptions = {}): Promise<void> {
-    const { checker, lifecycle } = this.context;
+    const { checker, lifecycle, logins } = this.context;
     checker.check(CLOSE, options);
     await lifecycle.close(optionalDuration(options, 'graceMs', GRACE_MS));
+    logins.close();
     this.context.readersStatus.show({ kind: 'closed' });
   }
 

@@ -9,7 +9,7 @@ import { BrokerError } from '../../model/errors.ts';
 import type { flotilla } from '../../protocol/generated/flotilla.js';
 import type { BrokerClient } from '../connection/broker-client.ts';
 import type { LoginOptions } from '../types/authentication-options.ts';
-import { refused, type Messages, type Session, SessionEnded } from './sasl-exchange.ts';
+import { refused, type Mechanism, type Messages, SessionEnded } from './sasl-exchange.ts';
 import { type Duration, toMs } from '../../model/duration.ts';
 import { scram } from './scram.ts';
 
@@ -24,8 +24,8 @@ export interface LoginListener {
 
 export interface LoginSettings extends LoginOptions {
   readonly listener?: LoginListener;
-  /** See `Logins.asking`. */
-  readonly logins?: { asking(): (answer: Session) => void } | undefined;
+  /** See `Logins.ask`. */
+  readonly logins?: { ask(request: () => Promise<Mechanism>): Promise<Mechanism> } | undefined;
   readonly clock: Clock;
   /**
    * Called when re-authentication fails. The client keeps retrying for as long as the old login is
@@ -155,7 +155,12 @@ function msOf(given: Duration | undefined, usualMs: number): number {
  * out, the error is retriable, because the failure might be temporary. The application ends
  * its session with an error that has `retriable: false`.
  */
-export async function mechanismOf(settings: LoginSettings): Promise<Mechanism> {
+export function mechanismOf(settings: LoginSettings): Promise<Mechanism> {
+  const request = (): Promise<Mechanism> => chooseInTime(settings);
+  return settings.logins?.ask(request) ?? request();
+}
+
+async function chooseInTime(settings: LoginSettings): Promise<Mechanism> {
   const { clock, authenticationTimeout } = settings;
   const timeoutMs = msOf(authenticationTimeout, TIMEOUT_MS);
   let timer: Timer | undefined;
@@ -163,19 +168,12 @@ export async function mechanismOf(settings: LoginSettings): Promise<Mechanism> {
     const error = new Error(`no response for ${timeoutMs} ms`);
     timer = clock.setTimer(timeoutMs, () => reject(error));
   });
-  const answered = settings.logins?.asking();
   try {
-    const mechanism = await Promise.race([chooseMechanism(settings), timeout]);
-    answered?.(mechanism.token);
-    return mechanism;
+    return await Promise.race([chooseMechanism(settings), timeout]);
   } catch (error) {
     if (error instanceof BrokerError) throw error;
     const { message, retriable } = error as Error & { retriable?: unknown };
-    if (retriable === false) {
-      const ended = new SessionEnded(`The session has ended: ${message}`);
-      answered?.(ended);
-      throw ended;
-    }
+    if (retriable === false) throw new SessionEnded(`The session has ended: ${message}`);
     throw new BrokerError(
       'NETWORK_EXCEPTION',
       `The application could not get a token: ${message}.`,
@@ -209,13 +207,6 @@ async function exchange(
 }
 
 // Chooses the SASL mechanism that matches the credentials that the application provides.
-
-interface Mechanism {
-  readonly name: string;
-  /** Set for token-based mechanisms, whose token can be sent in the handshake request. */
-  readonly token?: string;
-  begin(): Messages;
-}
 
 const encoder = new TextEncoder();
 

@@ -2,7 +2,8 @@
 import { isGranted } from '../../model/token-permission-restrictions.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { FlotillaConnection } from '../connection/open-connection.ts';
-import { type Session, SessionEnded } from './sasl-exchange.ts';
+import { deferred } from '../deferred.ts';
+import { type Mechanism, type Session, SessionEnded } from './sasl-exchange.ts';
 import { claimsOf } from './token-claims.ts';
 
 /** Who records are written as. A part that is unknown is undefined. */
@@ -28,6 +29,9 @@ export class Logins {
   private change: Promise<unknown> | undefined;
   /** The last `version` whose session was unknown when the readers were told. */
   private unknownVersion: number | undefined;
+  /** The request to the application that is in flight, and the `version` in which it began. */
+  private asking: { readonly version: number; readonly answer: Promise<Mechanism> } | undefined;
+  private isClosed = false;
   private readonly connections = new Map<FlotillaConnection, ProducerLogin | undefined>();
   private readonly readers = new Set<(session: Session) => void>();
   private readonly backoffs = new Set<() => void>();
@@ -46,19 +50,36 @@ export class Logins {
     return () => void this.readers.delete(reader);
   }
 
-  /** Call this before asking the application for a token, and pass its answer to the result. */
-  asking(): (answer: Session) => void {
+  /**
+   * Makes one request to the application at a time, because it may exchange a refresh token that is
+   * valid once. Callers share the request in flight, unless it began before the last
+   * `reauthenticate` and may return the previous user's token. They then wait for it to end.
+   */
+  async ask(request: () => Promise<Mechanism>): Promise<Mechanism> {
+    while (this.asking) {
+      if (this.asking.version === this.version) return this.asking.answer;
+      await this.asking.answer.catch(() => undefined);
+    }
+    if (this.isClosed) throw new SessionEnded('The Kafka object is closed.');
     const { version } = this;
-    return (answer) => {
-      const writer = writerOf(answer, version);
-      if (!writer && !(answer instanceof SessionEnded)) return;
-      this.sender ??= writer;
-      // An answer to an earlier request may be the previous user's.
-      if (version !== this.version) return;
-      this.session = answer;
-      if (writer && !this.flushing) this.sender = writer;
-      if (this.unknownVersion === version) this.tellReaders();
-    };
+    const { promise: answer, resolve, reject } = deferred<Mechanism>();
+    // Set this first, because the application may call the client from `getToken`.
+    this.asking = { version, answer };
+    try {
+      const mechanism = await request();
+      this.answered(mechanism.token, version);
+      resolve(mechanism);
+    } catch (error) {
+      if (error instanceof SessionEnded) this.answered(error, version);
+      reject(error);
+    }
+    this.asking = undefined;
+    return answer;
+  }
+
+  /** The application gets no further request. */
+  close(): void {
+    this.isClosed = true;
   }
 
   /**
@@ -90,6 +111,17 @@ export class Logins {
         return { cancel };
       },
     };
+  }
+
+  private answered(answer: Session, version: number): void {
+    const writer = writerOf(answer, version);
+    if (!writer && !(answer instanceof SessionEnded)) return;
+    this.sender ??= writer;
+    // An answer to an earlier request may be the previous user's.
+    if (version !== this.version) return;
+    this.session = answer;
+    if (writer && !this.flushing) this.sender = writer;
+    if (this.unknownVersion === version) this.tellReaders();
   }
 
   private async renewReaders(asked: Promise<unknown>): Promise<void> {

@@ -6,6 +6,13 @@ import { BrokerError } from '../../model/errors.ts';
  */
 export type Messages = AsyncGenerator<Uint8Array, void, Uint8Array>;
 
+export interface Mechanism {
+  readonly name: string;
+  /** Set for token-based mechanisms, whose token can be sent in the handshake request. */
+  readonly token?: string;
+  begin(): Messages;
+}
+
 export function refused(sentence: string): BrokerError {
   return new BrokerError('SASL_AUTHENTICATION_FAILED', sentence);
 }

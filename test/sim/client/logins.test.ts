@@ -272,6 +272,55 @@ it.each(['token', 'logout'])('a login that reauthenticate() interrupts discards 
   }),
 );
 
+it('reauthenticate() asks for one token, however many connections there are', () =>
+  withPage(async ({ page }) => {
+    page.tokenDelayMs = 100;
+    const [table] = await Promise.all([page.table(), page.table(), page.read(), page.send('a1')]);
+    const before = page.tokenCalls;
+    await page.logIn('b');
+    expect([page.tokenCalls - before, page.tokenCallsAtOnceMax]).toEqual([1, 1]);
+    expect([await keysOf(table), await page.send('b2')]).toEqual(['b1', 'sent']);
+  }));
+
+it('reauthenticate() waits for the getToken call in flight, and then makes one of its own', () =>
+  withPage(async ({ world, page }) => {
+    page.tokenDelayMs = 1000;
+    const table = page.table();
+    await world.pause(100);
+    await Promise.all([page.logIn('c'), page.logIn('b')]);
+    expect([page.tokenCalls, page.tokenCallsAtOnceMax]).toEqual([2, 1]);
+    expect(await keysOf(await table)).toBe('b1');
+  }));
+
+it('a getToken call that hangs holds up the next one only until its timeout', () =>
+  withPage(async ({ world, page }) => {
+    page.tokenDelayMs = 600_000;
+    const seen = await page.read();
+    page.tokenDelayMs = 0;
+    await world.pause(11_000);
+    expect(seen).toEqual(['a1']);
+  }));
+
+it('getToken is not called after close(), not even by those who were waiting for their turn', () =>
+  withPage(async ({ world, page }) => {
+    await page.table();
+    page.tokenDelayMs = 1000;
+    void page.kafka.reauthenticate();
+    await world.pause(100);
+    void page.kafka.reauthenticate();
+    await page.kafka.close();
+    const before = page.tokenCalls;
+    await page.kafka.reauthenticate();
+    await world.pause(60_000);
+    expect(page.tokenCalls).toBe(before);
+  }));
+
+it('reauthenticate() asks for no token that a closing client does not need', () =>
+  withPage(async ({ page }) => {
+    await Promise.all([page.kafka.close(), page.kafka.reauthenticate()]);
+    expect(page.tokenCalls).toBe(0);
+  }));
+
 it.each(['shop', 'other'])(
   'earlier sends finish with their login, and later ones have that of %s',
   (user) =>

@@ -15,15 +15,21 @@ export class Page {
   readonly statuses: string[] = [];
   token: string | Error = '';
   tokenDelayMs = 0;
+  tokenCalls = 0;
+  tokenCallsAtOnceMax = 0;
   /** Called when `getToken` returns. */
   onToken: ((token: string) => unknown) | undefined;
   private readonly world: FeedWorld;
 
   constructor(world: FeedWorld, config?: Partial<KafkaConfig>) {
     this.world = world;
+    let inFlight = 0;
     const getToken = async (): Promise<string> => {
       const { token } = this;
+      this.tokenCalls += 1;
+      this.tokenCallsAtOnceMax = Math.max(this.tokenCallsAtOnceMax, (inFlight += 1));
       await world.pause(this.tokenDelayMs);
+      inFlight -= 1;
       if (token instanceof Error) throw token;
       this.onToken?.(token);
       return token;

@@ -206,5 +206,6 @@ it.each(SEEDS)('no user gets the records of the previous one (seed %i)', (seed) 
     for (let step = 0; step < STEPS; step += 1) await run.step();
     await run.finish();
     expect([...new Set(run.violations)]).toEqual([]);
+    expect(rig.page.tokenCallsAtOnceMax).toBe(1);
   }, seed),
 );
