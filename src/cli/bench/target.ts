@@ -66,7 +66,6 @@ export class Target<C extends Connection = Connection> {
   /** True once a route has had to change its connection. */
   hasFailedOver = false;
   private readonly options: TargetOptions;
-  private readonly connect: ConnectTo<C>;
   private readonly client: ClusterClient<C>;
   private readonly pools = new Map<number, C[]>();
   private readonly dials = new Map<
@@ -81,7 +80,6 @@ export class Target<C extends Connection = Connection> {
 
   private constructor(options: TargetOptions, connect: ConnectTo<C>) {
     this.options = options;
-    this.connect = connect;
     this.client = new ClusterClient(options.urls, connect);
     this.topic = options.topic ?? `bench-${Date.now().toString(36)}-${process.pid}`;
   }
@@ -248,7 +246,7 @@ export class Target<C extends Connection = Connection> {
     const isDue = performance.now() >= (this.dials.get(leader)?.retryAtMs ?? 0);
     if (url === undefined || this.pools.has(leader) || !isDue) return;
     const attempts = Array.from({ length: this.options.connections }, () =>
-      this.connect([url]).catch(() => undefined),
+      this.client.connect([url]).catch(() => undefined),
     );
     const adopt = async (): Promise<void> => {
       const pool = (await Promise.all(attempts)).filter((one) => one !== undefined);

@@ -16,6 +16,7 @@ import { ISOLATION_ERRORS, reachesController } from '../../api/broker-choice.ts'
 /** The part of a connection that this file needs. */
 export interface Connection extends BrokerApi {
   readonly url: string;
+  readonly hello?: { readonly clusterId: string };
   /** One second of the producer quota, or Infinity. */
   readonly writes?: { readonly windowBytes: number };
   readonly closed: Promise<string>;
@@ -85,21 +86,38 @@ const SEARCH_PAUSE_MS = 3000;
 
 export class ClusterClient<C extends Connection = Connection> {
   readonly urls: readonly string[];
-  private readonly connect: (urls: readonly string[]) => Promise<C>;
+  private readonly connectAny: (urls: readonly string[]) => Promise<C>;
   private link: Link<C> | undefined;
   /** The URLs in the order in which they are tried. */
   private order: readonly string[];
   private searchAtMs = 0;
+  /** The cluster that an address of the user led to last. */
+  private clusterId: string | undefined;
 
   constructor(urls: readonly string[], connect: (urls: readonly string[]) => Promise<C>) {
     this.urls = urls;
     this.order = urls;
-    this.connect = connect;
+    this.connectAny = connect;
   }
 
   /** Adds brokers for when those that the user named fail. */
   addFallbacks(urls: Iterable<string>): void {
     this.order = [...new Set([...this.order, ...urls])];
+  }
+
+  /**
+   * Opens a connection to the first of `urls` that responds. It skips an advertised address that
+   * leads to another cluster, as `localhost` may at the near end of a tunnel.
+   */
+  async connect(urls: readonly string[]): Promise<C> {
+    const connection = await this.connectAny(urls);
+    const { url, hello } = connection;
+    if (this.urls.includes(url)) this.clusterId = hello?.clusterId;
+    if (hello?.clusterId === this.clusterId) return connection;
+    void connection.close();
+    const others = urls.filter((other) => other !== url);
+    if (others.length === 0) throw new Error(`${url} leads to another cluster.`);
+    return await this.connect(others);
   }
 
   /**
