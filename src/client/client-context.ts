@@ -32,6 +32,7 @@ export interface ClientContext {
   readonly clientId: string;
   readonly brokers: readonly string[] | BrokersFunction;
   readonly learned: LearnedBrokers;
+  readonly keepsToListed: boolean;
   /** When an admin client last deleted topics or added partitions, on the monotonic clock. */
   readonly topicsChanged: { atMs: number };
   readonly isSecure: boolean;
@@ -123,8 +124,10 @@ export function createParts<Namespace extends string, Payloads extends object = 
 /** Throws if the config is invalid. */
 export function contextOf(config: KafkaConfig, defaults: ClientPlatform): ClientContext {
   checkConfig(config);
+  const keepsToListed = config.connectToLeaders === false;
   const platform = {
     ...defaults,
+    ...(keepsToListed && { LeaderRoutes: undefined, BrokerSpread: undefined }),
     clock: config.clock ?? defaults.clock,
     // Another clock may be a simulation's, whose turns are not those of the event loop.
     atEndOfTurn: config.clock ? undefined : defaults.atEndOfTurn,
@@ -148,7 +151,8 @@ export function contextOf(config: KafkaConfig, defaults: ClientPlatform): Client
     checker,
     clientId: config.clientId ?? 'flotilla-client',
     brokers: config.brokers,
-    learned: { urls: [] },
+    learned: {},
+    keepsToListed,
     topicsChanged: { atMs: -Infinity },
     isSecure: config.ssl === true,
     login: config,

@@ -47,6 +47,7 @@ export const KNOWN_FAULTS = {
   'written-twice': 'A retry is written a second time.',
   'skipped-record': 'A reader misses a record.',
   'unwanted-call': 'A consumer that is paused or stopping still handles or parks a record.',
+  'other-cluster': 'A client writes to or reads from a cluster that it was not given.',
   'client-leak': 'A client keeps what the application has closed.',
   'stuck-consumer': 'A consumer stalls in a healthy cluster.',
   'old-values': 'Compaction stops early, and old values or tombstones are never removed.',

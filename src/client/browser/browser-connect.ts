@@ -30,8 +30,5 @@ export function connectAny(
   urls: readonly string[],
   options: ConnectOptions = {},
 ): Promise<FlotillaConnection> {
-  return openAnyConnection(options.createSocket ?? openGlobalWebSocket, urls, {
-    clock: systemClock,
-    ...options,
-  });
+  return openAnyConnection(connect, urls, { clock: systemClock, ...options });
 }

@@ -1,11 +1,18 @@
-/** The broker addresses: the configured ones first, then those discovered from the cluster. */
+/**
+ * The broker addresses: the configured (listed) ones first, then those discovered from the cluster.
+ *
+ * Behind a proxy, or with `connectToLeaders: false`, every unlisted address is a fallback. The client
+ * uses it only while no listed one can be reached.
+ */
 import type { ClusterDescription } from '../../api/broker-api.ts';
+import type { Uuid } from '../../model/ids.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
 import type { Random } from '../../platform/random.ts';
 import { absoluteUrl, type FlotillaConnection } from '../connection/open-connection.ts';
 import { brokerUrl, schemeOf } from '../connection/broker-url.ts';
 import { KafkaJSConnectionError, KafkaJSNonRetriableError } from '../errors.ts';
 import type { BrokersFunction } from '../types/config.ts';
+import { isBehindProxy } from './direct-address.ts';
 
 /** How many discovered brokers are remembered. A client needs only one that responds. */
 const LEARNED_MAX = 32;
@@ -24,19 +31,28 @@ type MetadataSource = Pick<FlotillaConnection, 'describeCluster' | 'url' | 'clos
 
 const SCHEMES = new Set(['ws', 'wss', 'http', 'https']);
 
-/** The addresses that any client of a `Kafka` object has discovered last. */
+/** What a client has learned from a cluster. The addresses are valid for that cluster only. */
+export interface Discovery {
+  readonly clusterId: Uuid;
+  readonly urls: readonly string[];
+  readonly isBehindProxy: boolean;
+}
+
+/** What any client of a `Kafka` object has discovered last. */
 export interface LearnedBrokers {
-  urls: readonly string[];
+  last?: Discovery;
 }
 
 export class BrokerList {
-  /** The number of configured addresses, as of the last call of `urls`. */
-  listedCount = 0;
+  /** The configured addresses, as of the last call of `urls`. */
+  listed: readonly string[] = [];
+  /** Undefined until the client knows its cluster. */
+  discovery: Discovery | undefined;
   private readonly configured: readonly string[] | BrokersFunction;
   private readonly isSecure: boolean;
   private readonly random: Pick<Random, 'integer'>;
   private readonly shared: LearnedBrokers;
-  private learned: readonly string[] = [];
+  private readonly keepsToListed: boolean;
   /**
    * Maps a broker's URL to the time until which that broker is tried last. The broker that the
    * client left first comes first.
@@ -51,14 +67,40 @@ export class BrokerList {
       isSecure: boolean;
       random: Pick<Random, 'integer'>;
       shared?: LearnedBrokers | undefined;
-      firstUrl?: string | undefined;
+      keepsToListed?: boolean | undefined;
+      /** The first attempt tries these addresses before the configured ones. */
+      first?: Discovery | undefined;
     },
   ) {
     this.configured = configured;
     this.isSecure = options.isSecure;
     this.random = options.random;
-    this.shared = options.shared ?? { urls: [] };
-    this.firstUrls = options.firstUrl ? [options.firstUrl] : [];
+    this.shared = options.shared ?? {};
+    this.keepsToListed = options.keepsToListed ?? false;
+    this.discovery = options.first;
+    this.firstUrls = this.learned;
+  }
+
+  private get learned(): readonly string[] {
+    return this.discovery?.urls ?? [];
+  }
+
+  isListed(url: string): boolean {
+    return this.listed.includes(url);
+  }
+
+  isFallback(url: string): boolean {
+    return (this.keepsToListed || this.discovery?.isBehindProxy === true) && !this.isListed(url);
+  }
+
+  hasFallbacks(): boolean {
+    return this.learned.some((url) => this.isFallback(url));
+  }
+
+  /** Called for each new main connection. Forgets the addresses of any other cluster. */
+  connected(clusterId: Uuid): void {
+    if (clusterId === this.discovery?.clusterId) return;
+    this.discovery = { isBehindProxy: false, ...this.discovery, clusterId, urls: [] };
   }
 
   /**
@@ -68,7 +110,8 @@ export class BrokerList {
    */
   widen(): void {
     if (typeof this.configured === 'function' || this.learned.length > 0) return;
-    this.learned = this.shared.urls;
+    const { last } = this.shared;
+    if (!this.discovery || this.discovery.clusterId === last?.clusterId) this.discovery = last;
   }
 
   /** Moves a broker to the end of the list of addresses to try, for a limited time. */
@@ -92,7 +135,7 @@ export class BrokerList {
   /**
    * Returns the addresses in the order to try them. The order is random, so that clients spread
    * over the brokers. Brokers that the client has switched away from come last, with the most
-   * recent one at the very end.
+   * recent one at the very end. Fallbacks come after all the others, in the same order.
    */
   async urls(nowMs: number): Promise<string[]> {
     const given = await this.given();
@@ -102,7 +145,7 @@ export class BrokerList {
       );
     }
     const configured = given.map((url: string) => this.secured(absoluteUrl(url)));
-    this.listedCount = new Set(configured).size;
+    this.listed = configured;
     const all = [
       ...new Set([...this.firstUrls, ...this.shuffled(configured), ...this.shuffled(this.learned)]),
     ];
@@ -111,7 +154,9 @@ export class BrokerList {
       if (nowMs >= untilMs) this.avoidedUntilMs.delete(url);
     }
     const left = [...this.avoidedUntilMs.keys()].filter((url) => all.includes(url));
-    return [...all.filter((url) => !left.includes(url)), ...left];
+    return [...all.filter((url) => !left.includes(url)), ...left].sort(
+      (a, b) => Number(this.isFallback(a)) - Number(this.isFallback(b)),
+    );
   }
 
   /**
@@ -142,7 +187,7 @@ export class BrokerList {
   follow(
     connection: MetadataSource,
     clock: Clock,
-    foundUnlisted?: (cluster: ClusterDescription) => unknown,
+    described?: (cluster: ClusterDescription) => unknown,
   ): void {
     let timer: Timer | undefined;
     const learn = async (): Promise<void> => {
@@ -150,7 +195,7 @@ export class BrokerList {
       // A broker that has just started may not know the other brokers yet. In that case, ask again
       // sooner.
       const hasLearned = cluster === undefined || this.learn(cluster, connection.url);
-      if (cluster && cluster.brokers.length > this.listedCount) foundUnlisted?.(cluster);
+      if (cluster) described?.(cluster);
       timer = clock.setTimer(hasLearned ? LEARN_MS : LEARN_AGAIN_MS, () => void learn());
       if (isClosed) timer.cancel();
     };
@@ -165,18 +210,25 @@ export class BrokerList {
   /**
    * Stores the URLs of the brokers in a cluster description. They get the same URL scheme as
    * `from`, the URL that the description came from. If the description has no broker that this
-   * client can connect to, keeps the old list and returns false.
+   * client can connect to, or is that of a cluster that the client has left, keeps the old list.
+   * Returns false unless the description was complete enough to tell whether `from` is a proxy.
    */
-  learn(cluster: Pick<ClusterDescription, 'brokers' | 'pathPrefix'>, from: string): boolean {
+  learn(cluster: ClusterDescription, from: string): boolean {
+    const { discovery } = this;
     const scheme = schemeOf(from);
     // Port 0 means that the broker has no listener of the kind that this client uses.
     const reachable = cluster.brokers.filter(({ httpPort }) => httpPort > 0);
-    if (reachable.length === 0) return false;
-    this.learned = reachable
-      .slice(0, LEARNED_MAX)
-      .map((broker) => brokerUrl(broker, cluster, scheme));
-    this.shared.urls = this.learned;
-    return true;
+    if (reachable.length === 0 || cluster.clusterId !== discovery?.clusterId) return false;
+    const hasOwnAddress = reachable.some(({ nodeId }) => nodeId === cluster.nodeId);
+    this.shared.last = this.discovery = {
+      clusterId: cluster.clusterId,
+      urls: reachable.slice(0, LEARNED_MAX).map((broker) => brokerUrl(broker, cluster, scheme)),
+      isBehindProxy:
+        hasOwnAddress && this.isListed(from)
+          ? isBehindProxy(cluster, from)
+          : discovery.isBehindProxy,
+    };
+    return hasOwnAddress;
   }
 
   private shuffled(urls: readonly string[]): string[] {

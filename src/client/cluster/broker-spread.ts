@@ -1,7 +1,10 @@
 /**
- * Spreads clients over all brokers, although they list only a few. Each client ranks the brokers at
- * random, and moves its main connection to the first one that is up. So it returns to a broker after
- * a restart, and a new broker takes only its share of the clients.
+ * Spreads clients over the brokers of the machines that they list, as `--brokers` needs. Each client
+ * ranks those brokers at random, and moves its main connection to the first one that is up. So it
+ * returns to a broker after a restart, and a new broker takes only its share of the clients.
+ *
+ * A client never moves to a host that it does not list. The operator may have chosen a load balancer,
+ * or the brokers of one zone.
  *
  * The move happens in the background, and the old connection is used until the new one works.
  */
@@ -9,23 +12,21 @@ import type { ClusterDescription } from '../../api/broker-api.ts';
 import type { NodeId } from '../../model/ids.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { Random } from '../../platform/random.ts';
+import { brokerUrl } from '../connection/broker-url.ts';
 import type { FlotillaConnection } from '../connection/open-connection.ts';
 import { unlessAborted } from '../retry.ts';
-import { directUrl, isBehindProxy, isExpectedBroker } from './direct-address.ts';
+import type { BrokerList } from './broker-list.ts';
+import { directUrl, isBehindProxy, isExpectedBroker, partsOf } from './direct-address.ts';
 import { returnToPreferred } from './preferred-broker.ts';
 
 /** After this many unusable brokers in a row, the client assumes a firewall and stops trying. */
 const FAILURES_MAX = 3;
-/** A client stays away from a broker whose round trip is this much longer, as in another region. */
-const FARTHER_MS_MAX = 10;
-const ROUND_TRIPS = 3;
 const RANK_MAX = 2 ** 30;
 const NEVER = Infinity;
 
 export interface SpreadHost {
   readonly platform: { readonly clock: Clock; readonly random: Random };
-  /** The number of addresses that the application has listed. */
-  readonly listedCount: () => Promise<number>;
+  readonly brokers: Pick<BrokerList, 'listed' | 'urls' | 'isFallback'>;
   readonly open: (url: string, signal: AbortSignal) => Promise<FlotillaConnection>;
   /** Replaces the main connection. */
   readonly switchTo: (main: FlotillaConnection, next: FlotillaConnection) => void;
@@ -42,7 +43,7 @@ export class BrokerSpread {
     this.host = host;
   }
 
-  /** Called with each description of the cluster, if it has more brokers than the client lists. */
+  /** Called with each description of the cluster. */
   async described(main: FlotillaConnection, cluster: ClusterDescription): Promise<void> {
     if (this.leaving === main || this.targetIn(cluster, main) === undefined) return;
     this.leaving = main;
@@ -60,12 +61,20 @@ export class BrokerSpread {
 
   /** Undefined if the client should stay where it is. */
   private targetIn(cluster: ClusterDescription, main: FlotillaConnection): NodeId | undefined {
-    if (this.failures >= FAILURES_MAX || isBehindProxy(cluster, main.url)) return undefined;
-    // Brokers that advertise the same address are behind a load balancer, which spreads the clients.
-    const direct = cluster.brokers.filter(({ httpPort }) => httpPort > 0);
-    if (new Set(direct.map(({ host, httpPort }) => `${host} ${httpPort}`)).size < direct.length)
+    const { brokers } = this.host;
+    if (this.failures >= FAILURES_MAX) return undefined;
+    if (isBehindProxy(cluster, main.url) || brokers.isFallback(main.url)) return undefined;
+    const listed = brokers.listed.map(partsOf);
+    const candidates = cluster.brokers
+      .filter(({ httpPort }) => httpPort > 0)
+      .map((broker) => ({ ...broker, ...partsOf(brokerUrl(broker, cluster)) }))
+      .filter(({ host }) => listed.some((one) => one.host === host));
+    // A client that lists them all has already picked one at random.
+    if (
+      candidates.every((at) => listed.some((one) => one.host === at.host && one.port === at.port))
+    )
       return undefined;
-    const [first] = direct
+    const [first] = candidates
       .filter(({ isConnected, isDraining }) => isConnected && !isDraining)
       .map(({ nodeId }) => ({ nodeId, rank: this.rankOf(nodeId) }))
       .filter(({ rank }) => rank !== NEVER)
@@ -83,16 +92,15 @@ export class BrokerSpread {
     main: FlotillaConnection,
     signal: AbortSignal,
   ): Promise<FlotillaConnection | undefined> {
-    const { cluster, ms } = await this.describe(main, signal);
-    if ((await this.host.listedCount()) >= cluster.brokers.length) return undefined;
+    const cluster = await unlessAborted(main.describeCluster(), signal);
+    // A `brokers` function may list other addresses by now.
+    await this.host.brokers.urls(this.host.platform.clock.monotonic());
     const target = this.targetIn(cluster, main);
     if (target === undefined) return undefined;
     let next: FlotillaConnection | undefined;
     try {
       next = await this.host.open(directUrl(cluster, main.url, target), signal);
-      const msMax = Math.min(ms, main.handshakeMs) + FARTHER_MS_MAX;
-      if (!isExpectedBroker(next, main, target) || !(await this.isWithin(msMax, next, signal)))
-        throw new Error(`${next.url} is another broker, or too far away.`);
+      if (!isExpectedBroker(next, main, target)) throw new Error(`${next.url} is another broker.`);
       this.failures = 0;
       return next;
     } catch (error) {
@@ -102,18 +110,5 @@ export class BrokerSpread {
       this.exclude(target);
       throw error;
     }
-  }
-
-  private async isWithin(msMax: number, connection: FlotillaConnection, signal: AbortSignal) {
-    for (let trip = 0; trip < ROUND_TRIPS; trip += 1)
-      if ((await this.describe(connection, signal)).ms <= msMax) return true;
-    return false;
-  }
-
-  private async describe(connection: FlotillaConnection, signal: AbortSignal) {
-    const { clock } = this.host.platform;
-    const startedMs = clock.monotonic();
-    const cluster = await unlessAborted(connection.describeCluster(), signal);
-    return { cluster, ms: clock.monotonic() - startedMs };
   }
 }

@@ -10,9 +10,10 @@
  * A broker that is shutting down (draining) notifies the client. The client then connects to
  * another broker, but keeps the old connection open for the outstanding responses.
  */
-import type { BrokerDescription, TopicDescription } from '../../api/broker-api.ts';
+import type { TopicDescription } from '../../api/broker-api.ts';
 import { listenForAbort } from '../../base/abort-signal-listeners.ts';
 import { BrokerError } from '../../model/errors.ts';
+import type { Uuid } from '../../model/ids.ts';
 import { isThrottled } from '../../model/quota-error.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import { sleep, withTimeout } from '../../platform/timers.ts';
@@ -35,23 +36,26 @@ import type { ClientStatus } from '../types/instrumentation-events.ts';
 import type { LoginListener } from '../login/authenticator.ts';
 import { SessionEnded } from '../login/sasl-exchange.ts';
 import type { CombinedStatus } from './combined-status.ts';
-import { BrokerList, type LearnedBrokers } from './broker-list.ts';
+import { BrokerList, type Discovery, type LearnedBrokers } from './broker-list.ts';
 import type { BrokerSpread } from './broker-spread.ts';
 import { Dialer, resolveBrokersWithTimeout, type DialOptions } from './dialer.ts';
 import { InFlightCounter } from './in-flight-counter.ts';
 import { type ApiName, RequestObserver, type RequestListeners } from './request-observer.ts';
 import type { LeaderRoutes } from './leader-routes.ts';
-import { returnToPreferred } from './preferred-broker.ts';
+import { FROM_FALLBACK, returnToPreferred } from './preferred-broker.ts';
 import { SilentBrokerFailover } from './silent-broker-failover.ts';
 import { StatusFeed } from './status-feed.ts';
 import { TopicCache } from './topic-cache.ts';
+import { openSuccessor } from './isolated-broker-failover.ts';
 import { IsolatedBrokerDetector, METADATA } from './isolated-broker-detector.ts';
 
 export interface ClusterOptions extends DialOptions {
   readonly brokers: readonly string[] | BrokersFunction;
   readonly learned?: LearnedBrokers;
-  /** The address that the first connection attempt tries before the others. */
-  readonly firstUrl?: string;
+  /** Set for a second connection, which starts at the broker of the first. */
+  readonly first?: Discovery | undefined;
+  /** True if the client uses an unlisted address only while no listed one can be reached. */
+  readonly keepsToListed?: boolean;
   readonly isSecure: boolean;
   /** Set if the connection counts in `kafka.status()`. */
   readonly combinedStatus?: CombinedStatus | undefined;
@@ -142,7 +146,7 @@ export class Cluster {
    * request.
    */
   private isRejected = false;
-  /** The URL that the client tried first. See preferred-broker.ts. */
+  /** The listed URL that the client tried first. See preferred-broker.ts. */
   private preferred: string | undefined;
   /** The URL of the broker that the client is leaving because it seems to be cut off. */
   private isolated: string | undefined;
@@ -166,25 +170,29 @@ export class Cluster {
       platform.clock,
       () => this.lifetime?.signal,
     );
-    const { isSecure, learned: shared, firstUrl } = options;
-    this.brokers = new BrokerList(brokers, { isSecure, random: platform.random, shared, firstUrl });
+    const { isSecure, learned: shared, keepsToListed, first } = options;
+    const { random } = platform;
+    this.brokers = new BrokerList(brokers, { isSecure, random, shared, keepsToListed, first });
     this.dialer = new Dialer(options, {
+      brokers: this.brokers,
       urls: async () => {
         const urls = await this.brokers.urls(platform.clock.monotonic());
-        this.preferred ??= urls[0];
+        if (this.preferred === undefined) this.prefer(urls[0]);
         return urls;
       },
       isLastResort: (url) => this.isolated !== undefined && this.brokers.isAvoided(url),
       listeners: this.listeners,
     });
     // A second connection stays with the broker of the first.
-    if (platform.BrokerSpread && firstUrl === undefined) {
+    if (platform.BrokerSpread && first === undefined) {
       this.spread = new platform.BrokerSpread({
         platform,
-        listedCount: () =>
-          this.brokers.urls(platform.clock.monotonic()).then(() => this.brokers.listedCount),
-        open: (url, signal) => this.dialer.open(signal, [url]),
-        switchTo: (main, next) => this.switchTo(main, next),
+        brokers: this.brokers,
+        open: (url, signal) => this.dialer.open(signal, { urls: [url] }),
+        switchTo: (main, next) => {
+          this.prefer(next.url);
+          this.switchTo(main, next);
+        },
       });
     }
     this.failover = new SilentBrokerFailover(platform.clock);
@@ -225,15 +233,7 @@ export class Cluster {
       // `this.lifetime` for this check, because it might already belong to a later `connect` call.
       if (lifetime.signal.aborted) void connection.close();
       throwIfAborted(lifetime.signal);
-      this.routes =
-        platform.LeaderRoutes &&
-        new platform.LeaderRoutes({
-          clock: platform.clock,
-          logger: this.options.logger,
-          main: () => this.current,
-          open: (url) => this.dialer.open(lifetime.signal, [url]),
-          rerouted: (tp) => this.listeners.forEach(({ rerouted }) => rerouted?.(tp)),
-        });
+      this.routes = this.createRoutes(lifetime.signal);
       this.adopt(connection);
     } catch (error) {
       if (this.lifetime === lifetime) {
@@ -266,6 +266,18 @@ export class Cluster {
     const closed = Promise.all([current?.close(), this.routes?.close()]);
     if (current) await withTimeout(clock, CLOSE_MS_MAX, closed, () => undefined);
     this.report({ kind: 'closed' });
+  }
+
+  /** Returns another client for the broker of `connection`. Its `connect` makes a single attempt. */
+  second({ url }: FlotillaConnection): Cluster {
+    const { options } = this;
+    const first = this.brokers.discovery && { ...this.brokers.discovery, urls: [url] };
+    return new Cluster({ ...options, first, retry: { ...options.retry, retries: 0 } });
+  }
+
+  /** The cluster of the current or last connection. */
+  get clusterId(): Uuid | undefined {
+    return this.brokers.discovery?.clusterId;
   }
 
   isConnected(): boolean {
@@ -510,31 +522,58 @@ export class Cluster {
     }
   }
 
-  /**
-   * If the broker that the client is leaving reaches a majority, a running broker that it does not
-   * reach is at the other end of a dead link, and lacks leaders too. The client then tries the rest
-   * first. Only the handshake tells which broker an address leads to.
-   */
-  private async openNext(signal: AbortSignal): Promise<FlotillaConnection> {
-    const { current, isolated } = this;
-    if (!isolated) return this.dialer.open(signal);
-    let brokers: readonly BrokerDescription[] = [];
-    current?.describeCluster().then(
-      (cluster) => (brokers = cluster.brokers),
-      () => undefined,
+  private openNext(signal: AbortSignal): Promise<FlotillaConnection> {
+    const { current, isolated, dialer, brokers, options } = this;
+    if (!isolated) return dialer.open(signal);
+    return openSuccessor(
+      { dialer, brokers, clock: options.platform.clock, signal },
+      isolated,
+      current,
     );
-    const connection = await this.dialer.open(signal);
-    const unlinked = brokers.filter((one) => !one.isConnected).map((one) => one.nodeId);
-    if (2 * unlinked.length >= brokers.length || !unlinked.includes(connection.hello.nodeId))
-      return connection;
-    void connection.close();
-    for (const url of [connection.url, isolated])
-      this.brokers.left(url, this.options.platform.clock.monotonic());
-    return this.dialer.open(signal);
+  }
+
+  private createRoutes(signal: AbortSignal): LeaderRoutes | undefined {
+    const { platform, logger } = this.options;
+    return (
+      platform.LeaderRoutes &&
+      new platform.LeaderRoutes({
+        clock: platform.clock,
+        logger,
+        // A client on a fallback cannot see from its address that it is behind a proxy.
+        main: () =>
+          this.current && this.brokers.isFallback(this.current.url) ? undefined : this.current,
+        open: (url) => this.dialer.open(signal, { urls: [url] }),
+        rerouted: (tp) => this.listeners.forEach(({ rerouted }) => rerouted?.(tp)),
+      })
+    );
+  }
+
+  /** Only a listed address can lead to a new cluster. Nothing may go to the old one afterward. */
+  private enterCluster(
+    { url, hello: { clusterId } }: FlotillaConnection,
+    signal: AbortSignal,
+  ): void {
+    const previousClusterId = this.clusterId;
+    this.brokers.connected(clusterId);
+    if (previousClusterId === undefined || previousClusterId === clusterId) return;
+    // A second connection is used only while it is in the cluster of the first.
+    if (!this.options.first)
+      this.options.logger.warn(
+        'The address leads to another cluster now; continuing with that one',
+        {
+          broker: url,
+          clusterId,
+          previousClusterId,
+        },
+      );
+    void this.routes?.close();
+    this.routes = this.createRoutes(signal);
   }
 
   private adopt(connection: FlotillaConnection): void {
     if (!this.lifetime) return void connection.close();
+    const { signal } = this.lifetime;
+    this.enterCluster(connection, signal);
     this.current = connection;
     this.isolated = undefined;
     this.connectedMs = this.options.platform.clock.monotonic();
@@ -545,14 +584,15 @@ export class Cluster {
       .then((why) => this.lost(connection, why))
       .catch(this.options.platform.onBug);
     connection.onDraining((withinMs) => this.leave(connection, withinMs));
-    const { signal } = this.lifetime;
     if (!this.options.platform.embedded) {
       connection.onSilence({
         probeMs: this.options.probeIntervalMs,
         silent: () => void this.leaveSilentBroker(connection, signal),
       });
     }
-    if (connection.url !== this.preferred) this.returnToPreferred(connection);
+    if (this.brokers.isFallback(connection.url)) this.returnToListed(connection);
+    else if (this.preferred && connection.url !== this.preferred)
+      this.returnToPreferred(connection);
     this.brokers.follow(connection, this.options.platform.clock, (cluster) =>
       this.spread?.described(connection, cluster),
     );
@@ -561,13 +601,32 @@ export class Cluster {
     for (const { connected } of [...this.listeners]) connected(connection);
   }
 
+  /**
+   * Only the cluster knows whether an unlisted broker is up and still has its address, so returning
+   * to one is left to broker-spread.ts.
+   */
+  private prefer(url: string | undefined): void {
+    this.preferred = url !== undefined && this.brokers.isListed(url) ? url : undefined;
+  }
+
+  private returnToListed(connection: FlotillaConnection): void {
+    const { platform } = this.options;
+    const open = async (signal: AbortSignal): Promise<FlotillaConnection> => {
+      const all = await this.brokers.urls(platform.clock.monotonic());
+      const urls = all.filter((url) => this.brokers.isListed(url));
+      return this.dialer.open(signal, { urls, mayChangeCluster: true });
+    };
+    const adopt = (listed: FlotillaConnection): void => this.switchTo(connection, listed);
+    void returnToPreferred(platform, connection, { open, adopt }, FROM_FALLBACK);
+  }
+
   private returnToPreferred(connection: FlotillaConnection): void {
     const { platform } = this.options;
     void returnToPreferred(platform, connection, {
       open: async (signal) => {
         const urls = await this.brokers.urls(platform.clock.monotonic());
         const only = urls.filter((url) => url === this.preferred);
-        if (only.length > 0) return this.dialer.open(signal, only);
+        if (only.length > 0) return this.dialer.open(signal, { urls: only });
         this.preferred = undefined;
         return undefined;
       },
@@ -579,7 +638,6 @@ export class Cluster {
   private switchTo(connection: FlotillaConnection, preferred: FlotillaConnection): void {
     if (!this.isSettledOn(connection)) return void preferred.close();
     this.retire(connection, LEAVE_GRACE_MS, () => true);
-    this.preferred = preferred.url;
     this.adopt(preferred);
     const silent = (): void => void connection.close();
     connection.onSilence({ probeMs: this.options.probeIntervalMs, silent });

@@ -7,7 +7,7 @@
  * first one.
  */
 import type { Timer } from '../../platform/clock.ts';
-import { Cluster } from './cluster.ts';
+import type { Cluster } from './cluster.ts';
 
 export interface ControlRequest<T> {
   readonly send: (via: Cluster) => Promise<T>;
@@ -37,7 +37,8 @@ export class ControlConnection {
 
   /** The cluster that takes the next request. */
   get cluster(): Cluster {
-    return this.own?.isConnected() ? this.own : this.main;
+    const { own, main } = this;
+    return own?.isConnected() && own.clusterId === main.clusterId ? own : main;
   }
 
   run<T>({ send, repeat = send, waitMs = 0 }: ControlRequest<T>): Promise<T> {
@@ -74,17 +75,17 @@ export class ControlConnection {
     const { main } = this;
     const connection = main.currentConnection();
     if (!(await connection?.backlog?.isBacklogged())) return;
-    const { options } = main;
-    const nowMs = options.platform.clock.monotonic();
+    const nowMs = main.options.platform.clock.monotonic();
     if (connection !== main.currentConnection() || this.cluster !== main) return;
     if (nowMs < this.backoffUntilMs) return;
     this.backoffUntilMs = nowMs + BACKOFF_MS;
     // An earlier one has failed to connect, or is waiting for its next attempt.
     void this.close();
-    const retry = { ...options.retry, retries: 0 };
-    const own = (this.own = new Cluster({ ...options, firstUrl: connection!.url, retry }));
+    const own = (this.own = main.second(connection!));
     own.onConnection({
-      connected: () => [...this.waiting].forEach((move) => move(own)),
+      connected: () => {
+        if (this.cluster === own) for (const move of [...this.waiting]) move(own);
+      },
       refused: () => undefined,
     });
     own.connect().catch(() => undefined);

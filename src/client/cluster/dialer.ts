@@ -1,5 +1,9 @@
-/** Makes one round of connection attempts for a `Cluster`, including the login. */
+/**
+ * Makes one round of connection attempts for a `Cluster`, including the login. Every connection is
+ * opened here, and only a listed address may lead to another cluster than the client's.
+ */
 import { listenForAbort } from '../../base/abort-signal-listeners.ts';
+import { messageOf } from '../../base/error-message.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { Clock } from '../../platform/clock.ts';
 import { startPauseTolerantTimer } from '../../platform/pause-tolerant-timer.ts';
@@ -11,6 +15,8 @@ import {
   NEXT_BROKER_MS,
   NO_WEB_SOCKET,
   openAnyConnection,
+  type OpenConnection,
+  openConnection,
 } from '../connection/open-connection.ts';
 import { toKafkaJSError } from '../error-mapping.ts';
 import { KafkaJSConnectionError, KafkaJSNonRetriableError } from '../errors.ts';
@@ -22,6 +28,8 @@ import { unlessAborted } from '../retry.ts';
 import { transactionCodec } from '../transaction-protocol-codec.ts';
 import type { LoginOptions } from '../types/authentication-options.ts';
 import type { BrokersFunction, Logger } from '../types/config.ts';
+import type { BrokerList } from './broker-list.ts';
+import { openInCluster } from './open-in-cluster.ts';
 
 export interface DialOptions {
   readonly platform: ClientPlatform;
@@ -35,7 +43,15 @@ export interface DialOptions {
   readonly requestTimeoutMs: number;
 }
 
+/** Addresses that a client tries beside a connection that works. */
+interface Targets {
+  readonly urls: string[];
+  /** Without this, even a listed address must lead to the client's cluster. */
+  readonly mayChangeCluster?: boolean;
+}
+
 interface DialHost {
+  readonly brokers: Pick<BrokerList, 'discovery' | 'isListed' | 'isFallback'>;
   /** The addresses in the order to try them. */
   readonly urls: () => Promise<string[]>;
   /** True for a broker that the client has left, while it is leaving one that is cut off. */
@@ -77,7 +93,7 @@ export class Dialer {
   }
 
   /** Connects to any broker, or to one of `only`. */
-  async open(signal: AbortSignal, only?: string[]): Promise<FlotillaConnection> {
+  async open(signal: AbortSignal, only?: Targets): Promise<FlotillaConnection> {
     const { logins, producerLogin } = this.options;
     for (;;) {
       const version = logins?.version;
@@ -102,11 +118,11 @@ export class Dialer {
     }
   }
 
-  private async openOnce(signal: AbortSignal, only?: string[]): Promise<FlotillaConnection> {
+  private async openOnce(signal: AbortSignal, only?: Targets): Promise<FlotillaConnection> {
     const { platform, clientId, requestTimeoutMs } = this.options;
     // Getting the broker list and getting the credentials can both call application code, which may
     // be slow. Stop waiting for that code as soon as the signal aborts.
-    const urls = only ?? (await unlessAborted(this.host.urls(), signal));
+    const urls = only?.urls ?? (await unlessAborted(this.host.urls(), signal));
     const login = hasLogin(this.options.login)
       ? await unlessAborted(this.prepareLogin(), signal)
       : undefined;
@@ -118,12 +134,9 @@ export class Dialer {
     const { roundMs } = this;
     const timeOut = (reason: string): void =>
       round.abort(new BrokerError('NETWORK_EXCEPTION', reason));
-    const delaysMs = urls.map((url, at): number => {
-      return at === 0 ? 0 : this.host.isLastResort(url) ? ISOLATED_BROKER_MS : NEXT_BROKER_MS;
-    });
+    const { attempts, delaysMs, lastStartMs } = this.schedule(urls, only === undefined);
     // Extend the timeout to give the last broker its full time.
-    const startsMs = delaysMs.reduce((sum, ms) => sum + ms, 0);
-    let timer = startPauseTolerantTimer(clock, roundMs + startsMs, () => {
+    let timer = startPauseTolerantTimer(clock, roundMs + lastStartMs, () => {
       if (!only) this.roundMs = Math.max(this.roundMs, Math.min(roundMs * 2, ROUND_MS_MAX));
       timeOut(`no response within ${roundMs} ms (connectionTimeout).`);
     });
@@ -133,23 +146,44 @@ export class Dialer {
       const reason = `the login did not finish within ${loginMs} ms.`;
       timer = startPauseTolerantTimer(clock, loginMs, () => timeOut(reason));
     };
+    let rejection: unknown;
+    const open: OpenConnection = async (url, options) => {
+      const { brokers } = this.host;
+      const isListed = brokers.isListed(url);
+      const mayChangeCluster = isListed && (!only || only.mayChangeCluster);
+      if (mayChangeCluster || !brokers.discovery)
+        return openConnection(platform.createSocket, url, options);
+      try {
+        return await openInCluster(
+          brokers.discovery.clusterId,
+          platform.createSocket,
+          url,
+          options,
+        );
+      } catch (error) {
+        if (isListed || !isLoginRejected(error)) throw error;
+        // Another cluster may have rejected the login, so the round goes on. At a fallback, that is
+        // too likely for the rejection to fail the client's requests.
+        if (!brokers.isFallback(url)) rejection = error;
+        throw new BrokerError('NETWORK_EXCEPTION', messageOf(error));
+      }
+    };
     try {
-      const isRepeated = urls.length === 1 && !only && roundMs > SAME_BROKER_MS;
-      const attempts = isRepeated ? [...urls, ...urls] : urls;
-      const connection = await openAnyConnection(platform.createSocket, attempts, {
+      const connection = await openAnyConnection(open, attempts, {
         clientName: clientId,
         requestTimeoutMs,
         clock,
         signal: round.signal,
         login,
         loginStarted,
-        delaysMs: isRepeated ? [0, SAME_BROKER_MS] : delaysMs,
+        delaysMs,
         transactionCodec,
       });
       connection.useBacklogDetector(new BacklogDetector(clock, connection));
       return connection;
     } catch (error) {
-      if (isLoginRejected(error)) throw toKafkaJSError(error);
+      if (isLoginRejected(error)) rejection = error;
+      if (rejection) throw toKafkaJSError(rejection);
       const { message } = error as Error;
       if (message.includes(NO_WEB_SOCKET)) throw new KafkaJSNonRetriableError(NO_WEB_SOCKET);
       const isKafkaPort = urls.some((url) => url.endsWith(':9092'));
@@ -159,6 +193,25 @@ export class Dialer {
       timer.cancel();
       unlisten();
     }
+  }
+
+  /** Each delay is how long the earlier attempts have before this one starts in parallel. */
+  private schedule(urls: readonly string[], mayRepeat: boolean) {
+    const { brokers, isLastResort } = this.host;
+    const { roundMs } = this;
+    const usualCount = urls.filter((url) => !brokers.isFallback(url)).length;
+    const delaysMs = urls.map((url, at): number => {
+      if (at === 0) return 0;
+      // The listed addresses get their full time before the first fallback.
+      if (at === usualCount) return Math.min(roundMs, ROUND_MS_MAX);
+      return isLastResort(url) ? ISOLATED_BROKER_MS : NEXT_BROKER_MS;
+    });
+    const lastStartMs = delaysMs.reduce((sum, ms) => sum + ms, 0);
+    if (!mayRepeat || usualCount !== 1 || roundMs <= SAME_BROKER_MS)
+      return { attempts: urls, delaysMs, lastStartMs };
+    delaysMs.splice(1, 0, SAME_BROKER_MS);
+    if (delaysMs.length > 2) delaysMs[2]! -= SAME_BROKER_MS;
+    return { attempts: [urls[0]!, ...urls], delaysMs, lastStartMs };
   }
 
   private async prepareLogin(): Promise<Authenticator> {

@@ -22,13 +22,13 @@ export function directUrl(cluster: ClusterDescription, mainUrl: string, nodeId: 
   return url;
 }
 
-/** An advertised address may lead elsewhere from the client's network. */
+/** An advertised address may lead to another broker. The dialer has checked the cluster. */
 export function isExpectedBroker(
   { hello }: FlotillaConnection,
   { hello: main }: FlotillaConnection,
   nodeId: NodeId,
 ): boolean {
-  return hello.nodeId === nodeId && hello.clusterId === main.clusterId && hello.user === main.user;
+  return hello.nodeId === nodeId && hello.user === main.user;
 }
 
 function advertisedUrl(cluster: ClusterDescription, mainUrl: string, id: NodeId) {
@@ -37,8 +37,13 @@ function advertisedUrl(cluster: ClusterDescription, mainUrl: string, id: NodeId)
 }
 
 function shapeOf(url: string): string {
-  const [, host = '', port, path] =
+  const { host, port, path } = partsOf(url);
+  return [/^127\.[\d.]+$/.test(host), port, path].join(' ');
+}
+
+/** The usual spellings of one address have the same parts. */
+export function partsOf(url: string): { host: string; port: string; path: string } {
+  const [, host = '', port = schemeOf(url) === 'wss' ? '443' : '80', path = ''] =
     /^(?:\w+:\/\/)?(\[.*?\]|[^:/?]*)(?::(\d+))?(.*?)\/?$/.exec(url) ?? [];
-  const isLoopback = /^(?:localhost|127\.[\d.]+|\[::1\])$/i.test(host);
-  return [isLoopback, port ?? (schemeOf(url) === 'wss' ? 443 : 80), path].join(' ');
+  return { host: host.toLowerCase().replace(/^(?:localhost|\[::1\])$/, '127.0.0.1'), port, path };
 }

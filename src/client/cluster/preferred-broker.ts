@@ -9,9 +9,18 @@ import type { FlotillaConnection } from '../connection/open-connection.ts';
 import { unlessAborted } from '../retry.ts';
 import { reachesController } from '../../api/broker-choice.ts';
 
-/** The first attempt comes after one to two times this delay, so that clients return one by one. */
-const DELAY_MS_MIN = 30_000;
-const DELAY_MS_MAX = 300_000;
+/**
+ * Each attempt comes after one to two times a delay, so that clients return one by one. The delay
+ * doubles from `msMin` to `msMax`.
+ */
+interface Delays {
+  readonly msMin: number;
+  readonly msMax: number;
+}
+
+const FOR_BALANCE: Delays = { msMin: 30_000, msMax: 300_000 };
+/** For a client on an address that it may use only while no listed one can be reached. */
+export const FROM_FALLBACK: Delays = { msMin: 250, msMax: 5000 };
 
 export interface ReturnAttempt {
   /** Resolves with undefined if there is no longer a broker to move to. */
@@ -24,20 +33,30 @@ export async function returnToPreferred(
   { clock, random }: { readonly clock: Clock; readonly random: Random },
   current: FlotillaConnection,
   { open, adopt }: ReturnAttempt,
+  { msMin, msMax } = FOR_BALANCE,
 ): Promise<void> {
   const closed = new AbortController();
   const { signal } = closed;
   void current.closed.then(() => closed.abort());
-  for (let delayMs = DELAY_MS_MIN; !signal.aborted; delayMs = Math.min(2 * delayMs, DELAY_MS_MAX)) {
+  for (let delayMs = msMin; !signal.aborted; delayMs = Math.min(2 * delayMs, msMax)) {
     try {
       await sleep(clock, random.integer(delayMs, 2 * delayMs), signal);
       const preferred = await open(signal);
       if (preferred === undefined) return;
-      const described = unlessAborted(preferred.describeCluster(), signal);
-      if (await described.then(reachesController, () => false)) return adopt(preferred);
-      void preferred.close();
+      if (await keepUnlessCutOff(preferred, signal)) return adopt(preferred);
     } catch {
       // The broker is still down, or `current` has closed.
     }
   }
+}
+
+/** Closes the connection and returns false if its broker does not reach the controller. */
+export async function keepUnlessCutOff(
+  connection: FlotillaConnection,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const described = unlessAborted(connection.describeCluster(), signal);
+  if (await described.then(reachesController, () => false)) return true;
+  void connection.close();
+  return false;
 }

@@ -46,7 +46,10 @@ export function connectAny(
   connectionChecker.check(CONNECT, options);
   const { createSocket = socketsWith(options.ssl) } = options;
   const all = urls.map((url) => secured(url, options));
-  return openAnyConnection(createSocket, all, { ...USUAL, ...options });
+  return openAnyConnection((url, own) => openConnection(createSocket, url, own), all, {
+    ...USUAL,
+    ...options,
+  });
 }
 
 function secured(url: string, { ssl = false }: ConnectOptions): string {

@@ -68,6 +68,11 @@ export type TimedConnectOptions = ConnectOptions & {
   readonly delaysMs?: readonly number[];
 };
 
+export type OpenConnection = (
+  url: string,
+  options: TimedConnectOptions,
+) => Promise<FlotillaConnection>;
+
 export interface FlotillaConnection extends BrokerApi, ShareApi {
   readonly hello: ServerHello;
   /** The URL of the broker, as given to `connect`. */
@@ -189,7 +194,7 @@ async function prepareLogin(options: LoginSettings): Promise<Authenticator> {
  * If `signal` is aborted with a BrokerError, that is reported as the cause.
  */
 export async function openAnyConnection(
-  createSocket: CreateSocket,
+  open: OpenConnection,
   urls: readonly string[],
   options: TimedConnectOptions,
 ): Promise<FlotillaConnection> {
@@ -236,7 +241,7 @@ export async function openAnyConnection(
         options.loginStarted?.();
       };
       const own = { ...options, login, loginStarted, signal: attempt.signal };
-      openConnection(createSocket, url, own).then(
+      open(url, own).then(
         (connection) => {
           if (!attempts.delete(attempt)) return void connection.close();
           abortOthers();

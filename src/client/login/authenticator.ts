@@ -15,6 +15,9 @@ import { scram } from './scram.ts';
 
 type HelloResponse = flotilla.v1.HelloResponse.$Properties;
 
+/** Throws if this is the wrong cluster. */
+type ClusterCheck = (clusterId: string) => void;
+
 export interface LoginListener {
   /** Called before a token is sent. `client` is set for a renewal. A throw fails the attempt. */
   readonly received: (token: string | undefined, client?: BrokerClient) => void;
@@ -42,16 +45,27 @@ const NO_BYTES = new Uint8Array();
 export class Authenticator {
   private readonly settings: LoginSettings;
   private readonly first: Mechanism;
+  private readonly check: ClusterCheck | undefined;
 
-  private constructor(settings: LoginSettings, first: Mechanism) {
+  private constructor(settings: LoginSettings, first: Mechanism, check?: ClusterCheck) {
     this.settings = settings;
     this.first = first;
+    this.check = check;
   }
 
   static async prepare(settings: LoginSettings): Promise<Authenticator> {
     const first = await mechanismOf(settings);
     settings.listener?.received(first.token);
     return new Authenticator(settings, first);
+  }
+
+  /**
+   * Returns a login that keeps the token out of the hello request, which costs a round trip. It then
+   * reaches neither a server that is no broker, nor a cluster that fails `check`. However, a listener
+   * that requires a login names its cluster only afterward.
+   */
+  afterCheck(check: ClusterCheck): Authenticator {
+    return new Authenticator(this.settings, this.first, check);
   }
 
   /**
@@ -65,11 +79,14 @@ export class Authenticator {
     loginStarted?: () => void,
   ): Promise<HelloResponse> {
     const { token } = this.first;
+    const isInHello = token && !this.check;
     let hello = await client.sendHello(
       clientVersion,
-      token ? { token } : { willAuthenticate: true },
+      isInHello ? { token } : { willAuthenticate: true },
     );
-    if (!token) {
+    if (hello.clusterId) this.check?.(hello.clusterId);
+    // A listener without logins ignores a token, but other credentials are an error there.
+    if (!token || !hello.clusterId) {
       loginStarted?.();
       hello = await exchange(client, this.first, hello);
     }

@@ -22,12 +22,7 @@ export class Kafka extends IsomorphicKafka {
   private readonly spans: Spans | undefined;
 
   constructor(config: KafkaConfig) {
-    super(
-      withCertificates(config),
-      config.connectToLeaders === false
-        ? { ...nodePlatform, LeaderRoutes: undefined, BrokerSpread: undefined }
-        : nodePlatform,
-    );
+    super(withCertificates(config), nodePlatform);
     this.context.checker.check(SSL, config.ssl);
     wantNativeChecksum();
     this.spans =

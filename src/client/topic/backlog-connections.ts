@@ -10,7 +10,8 @@
  * may exceed what the link carries, and then nothing makes them take turns.
  */
 import type { Clock, Timer } from '../../platform/clock.ts';
-import { Cluster } from '../cluster/cluster.ts';
+import type { Cluster } from '../cluster/cluster.ts';
+import type { FlotillaConnection } from '../connection/open-connection.ts';
 import type { TopicConnections } from '../producer/topic-connections.ts';
 
 /** More than one full batch is a backlog. */
@@ -49,11 +50,12 @@ export class BacklogConnections implements TopicConnections {
     if (!wantsSecond) return shared;
     if (main) {
       this.user = main.hello.user;
-      if (!this.second && this.clock.monotonic() >= this.backoffUntilMs) this.connect(main.url);
+      if (!this.second && this.clock.monotonic() >= this.backoffUntilMs) this.connect(main);
     }
     const hello = this.second?.currentConnection()?.hello;
     if (!hello) return shared;
     if (hello.user !== this.user) this.failed('It logged in as another user.');
+    else if (hello.clusterId !== shared.clusterId) this.failed('It leads to another cluster.');
     this.isUsed = true;
     return this.second ?? shared;
   }
@@ -76,9 +78,8 @@ export class BacklogConnections implements TopicConnections {
     await second?.disconnect();
   }
 
-  private connect(firstUrl: string): void {
-    const { options } = this.shared;
-    const second = new Cluster({ ...options, firstUrl, retry: { ...options.retry, retries: 0 } });
+  private connect(main: FlotillaConnection): void {
+    const second = this.shared.second(main);
     const failed = (error: unknown): void => {
       if (this.second === second) this.failed(String(error));
     };

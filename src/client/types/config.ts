@@ -63,7 +63,8 @@ export interface KafkaConfig extends LoginOptions {
   probeIntervalMs?: Duration;
   /**
    * In Node, a busy producer or consumer also connects to the leaders of its partitions, and a
-   * client may move to a broker that is not listed. `false` turns both off.
+   * client may move to another broker on a listed host. With `false`, the client uses an address
+   * that is not listed only while no listed one can be reached.
    * @default true
    */
   connectToLeaders?: boolean;

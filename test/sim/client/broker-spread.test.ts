@@ -1,4 +1,4 @@
-// Goal: clients that list a few brokers end up on all of them, and a client that cannot or should
+// Goal: clients end up on all brokers of the machines that they list, and a client that cannot or should
 // not use the others keeps working as before.
 // Method: three simulated machines with two brokers each. Clients list brokers 1 to 3.
 import { expect, test } from 'vitest';
@@ -10,10 +10,10 @@ const LISTED = [1, 2, 3];
 const UNLISTED = [4, 5, 6];
 const MINUTE_MS = 60_000;
 
-function withMachines(script: (world: World) => Promise<void>): Promise<void> {
+function withMachines(script: (world: World) => Promise<void>, machines = 3): Promise<void> {
   const options = {
     brokers: 6,
-    machineOf: (id: number) => `machine-${id % 3}`,
+    machineOf: (id: number) => `machine-${id % machines}`,
     hasGateways: true,
     // Fewer heartbeats make the minutes cheap.
     settings: {
@@ -115,15 +115,20 @@ test('behind a firewall, a client keeps its connection and soon stops trying oth
     await pause(simulation, 16 * MINUTE_MS);
     expect(brokersOf(clients)).toEqual([1, 1, 1, 1, 1]);
     expect(Math.max(...clients.map((one) => one.attempts()))).toBe(1 + 3);
+  }, 1));
+
+test('a client stays on the machines that it lists, however near the others are', () =>
+  withMachines(async (world) => {
+    const clients = await connect(world, 24, [1, 2]);
+    await pause(world.simulation, 70_000);
+    expect(usedBy(clients)).toEqual([1, 2, 4, 5]);
   }));
 
-test('a client stays away from brokers that are much farther than the ones it lists', () =>
+test('a client stays with a load balancer that has the same port as the brokers', () =>
   withMachines(async (world) => {
-    const { simulation } = world;
-    const clients = await connect(world, 12, [1, 2]);
-    for (const { host } of clients)
-      for (const id of [3, 6])
-        simulation.network.link(host, hostOf(id)).latencyUs = [30_000, 30_000];
-    await pause(simulation, 8 * MINUTE_MS);
-    expect(usedBy(clients).filter((id) => id > 2)).toEqual([4, 5]);
+    const port = world.cluster.endpointOf(1).httpPort;
+    world.simulation.network.forward({ host: 'balancer', port }, { host: hostOf(1), port: 8080 });
+    const clients = await connect(world, 5, [], { config: { brokers: [`ws://balancer:${port}`] } });
+    await pause(world.simulation, 70_000);
+    expect(clients.map((one) => one.attempts())).toEqual([1, 1, 1, 1, 1]);
   }));

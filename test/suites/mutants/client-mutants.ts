@@ -1,4 +1,4 @@
-/** Mutants of the client's consumers. */
+/** Mutants of the client. */
 import type { Finder, Mutants } from './mutant.ts';
 
 const sim = (file: string, title: string): Finder => ({
@@ -63,5 +63,53 @@ export const CLIENT_MUTANTS: Mutants = {
     finders: [
       { kind: 'tests', file: 'unit/client/consumer/kafka-batch.test.ts', title: "its own batch's" },
     ],
+  },
+  'unlisted-address-trusted': {
+    what: 'a client accepts any cluster at an address that it discovered',
+    faults: ['other-cluster'],
+    edits: [
+      {
+        file: 'client/cluster/dialer.ts',
+        search: 'isListed && (!only || only.mayChangeCluster);',
+        replace: '!only || only.mayChangeCluster;',
+      },
+    ],
+    finders: [sim('other-cluster', 'neither writes, reads nor deletes there')],
+  },
+  'leaders-of-old-cluster': {
+    what: 'a client keeps its connections to the leaders of a cluster that it has left',
+    faults: ['other-cluster'],
+    edits: [
+      {
+        file: 'client/cluster/cluster.ts',
+        search: '    void this.routes?.close();\n    this.routes = this.createRoutes(signal);\n',
+        replace: '',
+      },
+    ],
+    finders: [sim('other-cluster', 'leaves the old leaders')],
+  },
+  'backlog-in-other-cluster': {
+    what: 'a backlog uses a second connection that leads to another cluster',
+    faults: ['other-cluster'],
+    edits: [
+      {
+        file: 'client/topic/backlog-connections.ts',
+        search: 'hello.clusterId !== shared.clusterId',
+        replace: 'false',
+      },
+    ],
+    finders: [sim('other-cluster', 'for the backlog of a topic')],
+  },
+  'heartbeats-in-other-cluster': {
+    what: 'heartbeats and commits use a second connection that leads to another cluster',
+    faults: ['other-cluster'],
+    edits: [
+      {
+        file: 'client/cluster/control-connection.ts',
+        search: ' && own.clusterId === main.clusterId',
+        replace: '',
+      },
+    ],
+    finders: [sim('other-cluster', 'for the heartbeats of a consumer')],
   },
 };

@@ -2,10 +2,16 @@
 import { expect, it } from 'vitest';
 import { BrokerList } from '../../../../src/client/cluster/broker-list.ts';
 import { SimRandom } from '../../../../src/sim/sim-random.ts';
-import { nodeId } from '../../../../src/model/ids.ts';
+import { nodeId, uuid } from '../../../../src/model/ids.ts';
 
 /** Keeps the order of the addresses. */
 const OPTIONS = { isSecure: false, random: { integer: (_low: number, high: number) => high } };
+const CLUSTER = {
+  clusterId: uuid('AAAAAAAAAAAAAAAAAAAAAQ'),
+  nodeId: nodeId(0),
+  controller: undefined,
+};
+const OTHER_ID = uuid('AAAAAAAAAAAAAAAAAAAAAg');
 const list = (): BrokerList => new BrokerList(['ws://a', 'ws://b', 'ws://c'], OPTIONS);
 
 it('the configured brokers are tried in every order', async () => {
@@ -33,10 +39,14 @@ it('discovered brokers are tried after the configured ones, using the URL scheme
     const place = { host: at === 0 ? '::1' : 'b', httpPort, peerPort: 9090 };
     return { ...place, nodeId: nodeId(at), isConnected: true };
   });
-  brokers.learn({ brokers: [one!, two!, three!], pathPrefix: '/kafka' }, 'wss://a/kafka');
+  brokers.connected(CLUSTER.clusterId);
+  brokers.learn(
+    { ...CLUSTER, brokers: [one!, two!, three!], pathPrefix: '/kafka' },
+    'wss://a/kafka',
+  );
   const learned = ['wss://[::1]:8081/kafka', 'wss://b:443/kafka'];
   expect(await brokers.urls(0)).toEqual(['wss://a/kafka', ...learned]);
-  brokers.learn({ brokers: [two!] }, 'ws://a');
+  brokers.learn({ ...CLUSTER, brokers: [two!] }, 'ws://a');
   expect(await brokers.urls(0)).toEqual(['wss://a/kafka', 'ws://b:443']);
 });
 
@@ -62,12 +72,29 @@ it('the client uses previously discovered brokers if the function given as its `
     message: expect.stringContaining('fetch failed') as string,
   });
   const place = { host: 'b', httpPort: 8081, peerPort: 9090 };
-  brokers.learn({ brokers: [{ ...place, nodeId: nodeId(1), isConnected: true }] }, 'ws://a');
+  brokers.connected(CLUSTER.clusterId);
+  brokers.learn(
+    { ...CLUSTER, brokers: [{ ...place, nodeId: nodeId(1), isConnected: true }] },
+    'ws://a',
+  );
   expect(await brokers.urls(0)).toEqual(['ws://b:8081']);
 });
 
+it('forgets the addresses of a cluster that it has left, and ignores a late description of it', async () => {
+  const brokers = new BrokerList(['ws://a'], OPTIONS);
+  const place = { host: 'b', httpPort: 8081, peerPort: 9090, nodeId: nodeId(0), isConnected: true };
+  const learn = () => brokers.learn({ ...CLUSTER, brokers: [place] }, 'ws://a');
+  brokers.connected(CLUSTER.clusterId);
+  learn();
+  expect(await brokers.urls(0)).toEqual(['ws://a', 'ws://b:8081']);
+  brokers.connected(OTHER_ID);
+  learn();
+  expect(await brokers.urls(0)).toEqual(['ws://a']);
+});
+
 it('offers what another client discovered only after a failure, and never beside a function', async () => {
-  const options = { ...OPTIONS, shared: { urls: ['ws://discovered'] } };
+  const last = { ...CLUSTER, urls: ['ws://discovered'], isBehindProxy: false };
+  const options = { ...OPTIONS, shared: { last } };
   const listed = new BrokerList(['ws://a'], options);
   const computed = new BrokerList(() => ['ws://a'], options);
   expect(await listed.urls(0)).toEqual(['ws://a']);
