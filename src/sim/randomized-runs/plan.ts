@@ -216,6 +216,8 @@ const SAMPLE_STRIDE = 7;
 /** Keeps a sample within the smallest range. */
 export const SAMPLE_SEEDS_MAX = 1000;
 const SETTINGS_RESPONSE_BYTES = 64_000;
+/** A broker with 512 MiB has a buffer of 12 MiB for frames of up to 64 MiB. */
+const BUFFER_TO_FRAME_RATIO = 12 / 64;
 const CRASHES = ['kill', 'power-cut', 'kill-leader', 'slow-leader-lost', 'lost-votes', 'blackout'];
 const RANDOM_DAMAGE = ['bit-flip', 'misdirected-write', 'lost-write'];
 
@@ -266,10 +268,14 @@ export function drawPlan(seed: number, random: SimRandom, kinds: readonly string
     clients: 'raw',
   } as const;
   // Until a new broker has registered, the brokers send each other all their settings in one response.
-  // A real buffer holds two of the largest frames, so a narrow one must hold that response too.
+  // A narrow buffer is at least as large, compared with that response, as the smallest real one is
+  // compared with the largest frame.
   const narrowLimits = plan.narrowLimits && {
     ...plan.narrowLimits,
-    peerBufferedBytesMax: plan.narrowLimits.peerBufferedBytesMax! + SETTINGS_RESPONSE_BYTES,
+    peerBufferedBytesMax: Math.max(
+      plan.narrowLimits.peerBufferedBytesMax!,
+      BUFFER_TO_FRAME_RATIO * SETTINGS_RESPONSE_BYTES,
+    ),
     // A health report asks all brokers at once.
     forwardedMax: plan.narrowLimits.forwardedMax! + BROKERS_MAX,
   };
