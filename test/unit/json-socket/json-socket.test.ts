@@ -370,7 +370,7 @@ describe('a member', () => {
     const [large, small] = [await newTopic(), await newTopic(1, 100)];
     await using topic = cluster.kafka().topic(large);
     await topic.send({ value: 'x'.repeat(3_000_000) }, { compression: CompressionTypes.GZIP });
-    const memory = listenerMemory(new NodeClock(), { requests: 20_000_000 });
+    const memory = listenerMemory(new NodeClock(), { requests: 2_500_000 });
     await using listener = await startListener(cluster, { memory });
     const open = (name: string, group: string, acks = false) =>
       jsonClient(urlOf(name, `?group=${group}&ackTimeout=30m`, listener.url), { acks });
@@ -386,6 +386,20 @@ describe('a member', () => {
     });
     expect(silent.flatMap(({ frames }) => frames).filter(({ error }) => error)).toEqual([]);
     for (const one of silent) one.socket.terminate();
+  });
+
+  it('that keeps its large records does not set the pace of another group', async () => {
+    const name = await newTopic();
+    await using topic = cluster.kafka().topic(name);
+    for (const _ of range(20)) await topic.send({ value: 'x'.repeat(200_000) });
+    const memory = listenerMemory(new NodeClock(), { requests: 4_000_000 });
+    await using listener = await startListener(cluster, { memory });
+    const open = (group: string, acks: boolean) =>
+      jsonClient(urlOf(name, `?group=${group}&ackTimeout=30m`, listener.url), { acks });
+    using slow = await open(`${name}-slow`, false);
+    await eventually(() => expect(slow.frames.length).toBeGreaterThan(5));
+    using fast = await open(`${name}-fast`, true);
+    await eventually(() => expect(fast.frames).toHaveLength(20));
   });
 
   it('among many on a backlog is never closed, and does not fetch a batch for each window', async () => {
