@@ -64,6 +64,7 @@ import {
 } from './storage/meta-properties.ts';
 import type { CheckToken } from './security/bearer-exchange.ts';
 import { createAuthentication } from './security/sasl-authenticator.ts';
+import { SpillFile } from './storage/disk/spill-file.ts';
 import type { StorageRefused } from './storage/unusable-directory-error.ts';
 import { BrokerTls } from './transport/broker-tls.ts';
 import type { ServerTls } from './transport/server-tls.ts';
@@ -159,7 +160,8 @@ async function open(
   const frameBytesMax = config.peerFrameMaxBytes + PEER_HEADER_BYTES_MAX;
   const loopLag = new EventLoopLag();
   const clock = new NodeClock((ms) => loopLag.noteLate(ms));
-  const memory = listenerMemory(clock, config.shares);
+  const file = new SpillFile({ disk, clock, directory: config.dataDir });
+  const memory = listenerMemory(clock, config.shares, { file, logger });
   const meter = new PrometheusMeter({ loopLag });
   observeDiskSpace(meter, config.dataDir);
   const tls = await openTls(config, { clock, logger, meter });

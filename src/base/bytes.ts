@@ -82,3 +82,35 @@ function isBehind(first: Uint8Array, bytes: number, next: Uint8Array): boolean {
     next.buffer === first.buffer
   );
 }
+
+/** Cuts the chunks into parts of `partBytes`, without copying. Only the last part may be shorter. */
+export function splitChunks(chunks: readonly Uint8Array[], partBytes: number): Uint8Array[][] {
+  const parts: Uint8Array[][] = [];
+  let part: Uint8Array[] = [];
+  let bytesLeft = partBytes;
+  for (let chunk of chunks) {
+    while (chunk.length > bytesLeft) {
+      parts.push([...part, chunk.subarray(0, bytesLeft)]);
+      chunk = chunk.subarray(bytesLeft);
+      part = [];
+      bytesLeft = partBytes;
+    }
+    part.push(chunk);
+    bytesLeft -= chunk.length;
+  }
+  parts.push(part);
+  return parts;
+}
+
+/** Returns a copy that shares no memory with the chunks. */
+export function joinChunks(chunks: readonly Uint8Array[]): Uint8Array {
+  let length = 0;
+  for (const chunk of chunks) length += chunk.length;
+  const bytes = new Uint8Array(length);
+  let at = 0;
+  for (const chunk of chunks) {
+    bytes.set(chunk, at);
+    at += chunk.length;
+  }
+  return bytes;
+}

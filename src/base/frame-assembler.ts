@@ -172,6 +172,19 @@ export class FrameAssembler {
     return frame;
   }
 
+  /**
+   * Removes what has arrived of an incomplete frame. `next` will return only the rest of it. A buffer
+   * that `room` has returned must not be filled afterward.
+   */
+  takePartial(): Uint8Array[] {
+    const { frameBuffer, frameBufferUsed } = this;
+    const chunks = frameBuffer ? [frameBuffer.subarray(0, frameBufferUsed)] : this.pieces.splice(0);
+    this.declared! -= this.heldBytes;
+    this.frameBuffer = undefined;
+    this.heldBytes = this.frameBufferUsed = this.trustedBytes = 0;
+    return chunks;
+  }
+
   private takeFrameBuffer(): Uint8Array {
     const frame = this.frameBuffer!;
     this.heldBytes -= frame.length;

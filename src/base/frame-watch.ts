@@ -1,3 +1,4 @@
+import { messageOf } from './error-message.ts';
 import type { FrameAssembler } from './frame-assembler.ts';
 import type { FrameBudget, BudgetHolder } from './frame-budget.ts';
 
@@ -27,9 +28,9 @@ export interface FrameWatchModules {
   readonly assembler: FrameAssembler;
   /** Returns a function that cancels the timer. */
   readonly setTimer: (afterMs: number, fire: () => void) => () => void;
-  /** Called when the frame makes too little progress. */
+  /** Called when the frame makes too little progress, or cannot be read back from the file. */
   readonly stuck: (reason: string) => void;
-  /** Called when memory is available again and reading may resume. */
+  /** Called when `next` may have a frame, and reading may resume. */
   readonly goOn: () => void;
 }
 
@@ -38,31 +39,55 @@ export interface FrameWatchModules {
  * pauses the reading of a large frame while the shared memory budget is used up.
  */
 export class FrameWatch implements BudgetHolder {
+  isPaused = false;
   private readonly options: FrameWatchOptions;
   private readonly modules: FrameWatchModules;
   private cancelTimer: (() => void) | undefined;
   private bytesBefore = 0;
+  /** Set once part of the frame has moved to the budget's file. */
+  private moved: 'partly' | 'restoring' | Uint8Array | undefined;
 
   constructor(options: FrameWatchOptions, modules: FrameWatchModules) {
     this.options = options;
     this.modules = modules;
   }
 
+  /** Returns the next complete frame, or undefined if there is none yet. Throws FrameTooLong. */
+  next(): Uint8Array | undefined {
+    const { moved } = this;
+    if (moved === 'restoring') return undefined;
+    const frame = moved instanceof Uint8Array ? moved : this.modules.assembler.next();
+    if (frame === undefined) return undefined;
+    if (moved === 'partly') this.restore(frame);
+    else this.ended();
+    return moved === 'partly' ? undefined : frame;
+  }
+
+  /** True while a frame is complete, but `next` cannot return it yet. */
+  get isRestoring(): boolean {
+    return this.moved === 'restoring';
+  }
+
   /**
    * Updates the receive timeout and the reserved memory for a frame that has only partly arrived.
-   * Call this after every received chunk, and when reading pauses or resumes.
+   * Call this after every received chunk, with `hasRead`, and when reading pauses or resumes.
    *
    * Returns false if there is not enough memory for the frame. The caller must then stop reading
    * until the `goOn` callback is called.
    */
-  update(isReading: boolean): boolean {
+  update(isReading: boolean, hasRead = false): boolean {
     const { assembler } = this.modules;
+    this.isPaused = !isReading;
+    if (this.moved !== undefined && this.moved !== 'partly') return false;
     if (!assembler.hasPartialFrame) {
       this.ended();
       return true;
     }
     const { room } = this.options;
-    const hasRoom = room === undefined || !this.isLarge || room.hold(this, assembler.memoryBytes);
+    const hasRoom =
+      room === undefined ||
+      !this.isLarge ||
+      room.hold(this, assembler.memoryBytes, hasRead && isReading);
     if (!isReading || !hasRoom) this.stopTimer();
     else if (this.cancelTimer === undefined) this.startTimer();
     return hasRoom;
@@ -70,7 +95,7 @@ export class FrameWatch implements BudgetHolder {
 
   /** True once the partial frame counts against the budget, so that it may have to wait. */
   get isLarge(): boolean {
-    return this.modules.assembler.memoryBytes > SMALL_FRAME_BYTES;
+    return this.moved !== undefined || this.modules.assembler.memoryBytes > SMALL_FRAME_BYTES;
   }
 
   get declaredBytes(): number | undefined {
@@ -81,10 +106,35 @@ export class FrameWatch implements BudgetHolder {
     this.modules.goOn();
   }
 
+  takeArrived(): Uint8Array[] {
+    this.moved = 'partly';
+    return this.modules.assembler.takePartial();
+  }
+
+  stalled(stalledMs: number): void {
+    this.modules.stuck(
+      `a frame got no bytes for ${stalledMs} ms while others waited for its memory`,
+    );
+  }
+
   /** Called when the frame is complete or the connection is closed. */
   ended(): void {
+    this.moved = undefined;
     this.stopTimer();
     this.options.room?.release(this);
+  }
+
+  private restore(rest: Uint8Array): void {
+    this.moved = 'restoring';
+    this.stopTimer();
+    void this.options.room!.restore(this, [rest])!.then(
+      (frame) => {
+        if (!this.isRestoring) return;
+        this.moved = frame;
+        this.goOn();
+      },
+      (error: unknown) => this.isRestoring && this.modules.stuck(messageOf(error)),
+    );
   }
 
   private startTimer(): void {

@@ -203,10 +203,10 @@ export interface ReadLimits {
 /** A memory budget that many reads share. A read uses none of it while it waits for records. */
 export interface ReadBudget {
   /**
-   * Must be called before `take` by a read that can wait. Resolves with false if the read's turn
-   * has not come within `waitMs`. It must then read no records.
+   * Must be called before `take` by a read that can wait. A read that gets false must read no
+   * records, and respond.
    */
-  admit(waitMs: number, signal: AbortSignal): true | Promise<boolean>;
+  admit(signal: AbortSignal): boolean | Promise<boolean>;
   /**
    * Reserves memory for a read, and must be called before reading records. Returns the number of
    * bytes granted, including those that were already reserved for this read.
@@ -214,10 +214,14 @@ export interface ReadBudget {
   take(bytes: number): number;
   /**
    * Call this after reading, with the number of bytes that were actually read. The reservation made
-   * by `take` is resized to that number. Returns false if the records do not fit, and must be
-   * dropped.
+   * by `take` is resized to that number.
    */
-  keep(bytes: number, firstBatchBytes?: number): boolean;
+  keep(bytes: number, firstBatchBytes?: number): void;
+  /**
+   * Call this before waiting for more records. `respond` is called if other reads need the memory
+   * of those that were found, because the client decides how long the wait lasts.
+   */
+  offer(respond: () => void): void;
 }
 
 /**

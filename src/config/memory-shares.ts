@@ -27,7 +27,7 @@ const SHARES = {
   /** Frames that are still arriving take half as much again, and so do JSON sockets. */
   requests: { mib: [16, 256], setting: 'inflight.max.bytes', times: 2 },
   responses: { mib: [16, 256], setting: 'fetch.buffered.max.bytes' },
-  /** The single batches that readers get once `responses` is used up. */
+  /** The reserve for the single batches that readers get once `responses` is used up. */
   responseOverflow: { mib: [24, 256], ofRest: 1 / 8 },
   /** Batches that wait for the disk. Above half of this, only requests in flight add to them. */
   unsynced: { mib: [48, 256], times: 1 / 2 },

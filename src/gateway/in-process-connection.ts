@@ -1,3 +1,4 @@
+import { joinChunks } from '../base/bytes.ts';
 import type { Address, Connection, ConnectionHandlers } from '../platform/network.ts';
 
 export interface InProcessConnectionOptions {
@@ -70,7 +71,7 @@ export class InProcessConnection implements Connection {
 
   send(chunks: readonly Uint8Array[]): boolean {
     if (this.closeReason !== undefined) return false;
-    this.peer?.arrive({ kind: 'frame', bytes: joined(chunks) });
+    this.peer?.arrive({ kind: 'frame', bytes: joinChunks(chunks) });
     if (this.bufferedBytes < HIGH_MARK_BYTES) return true;
     this.wantsDrained = true;
     if (this.bufferedBytes > BUFFERED_BYTES_MAX) {
@@ -144,7 +145,9 @@ export class InProcessConnection implements Connection {
       if (this.closeReason !== undefined) return;
     }
     this.arrivals.splice(0, taken);
-    if (taken > 0) this.peer?.flowed();
+    if (taken === 0) return;
+    if (this.peer?.closeReason === undefined) this.peer?.handlers?.written?.();
+    this.peer?.flowed();
   }
 
   private flowed(): void {
@@ -172,17 +175,4 @@ export class InProcessConnection implements Connection {
   private notifyClosed(reason: string): void {
     this.later(() => this.handlers?.closed(reason));
   }
-}
-
-/** Returns a copy, because a broker may overwrite its bytes after sending them. */
-function joined(chunks: readonly Uint8Array[]): Uint8Array {
-  let length = 0;
-  for (const chunk of chunks) length += chunk.length;
-  const bytes = new Uint8Array(length);
-  let at = 0;
-  for (const chunk of chunks) {
-    bytes.set(chunk, at);
-    at += chunk.length;
-  }
-  return bytes;
 }

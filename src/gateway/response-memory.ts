@@ -1,75 +1,92 @@
 /**
  * Limits the memory that fetched records use, across all listeners of a broker. Records count while
- * they are being read, while they wait to be sent, and while they are buffered as read-ahead.
+ * they are being read, while they wait in memory to be sent, and while they are read ahead.
  *
  * At `bytesMax`, read-ahead is dropped and each read gets only about one batch. Those batches may
- * take `overflowBytes` more. Beyond that, readers wait in order (reader-memory.ts).
+ * take `reserveBytes` more. Beyond that, readers wait in order of arrival.
+ *
+ * That wait depends only on the broker's own speed. Sockets, from which nothing can be taken back,
+ * get at most half of the memory (send-queue.ts), and the rest can move to a file (unsent-frames.ts).
  */
 import { divideMemory, MEMORY_BYTES_AMPLE } from '../config/memory-shares.ts';
-import type { Clock, Timer } from '../platform/clock.ts';
+import { sizeOf } from '../partition/reader.ts';
+import type { Clock } from '../platform/clock.ts';
+import { abortable } from '../platform/timers.ts';
+import { type Spill, UnsentFrames } from './unsent-frames.ts';
 
 export interface ResponseLimits {
   readonly bytesMax: number;
-  readonly overflowBytes: number;
+  readonly reserveBytes: number;
+  /** Every socket may hold this much outside the limit, and gets larger frames in such slices. */
+  readonly sliceBytes: number;
 }
 
 const AMPLE = divideMemory(MEMORY_BYTES_AMPLE);
-const DEFAULT_LIMITS = { bytesMax: AMPLE.responses, overflowBytes: AMPLE.responseOverflow };
-
-/** A trial is a small read, whose result is dropped if it is large. See reader-memory.ts. */
-export type Admission = 'full' | 'trial';
-
-/** How the queue sees a connection. */
-export interface WaitingReader {
-  /** The part of the overflow that connections below 1 may fill before this one has to wait. */
-  readonly standing: number;
-  readonly mayTry: boolean;
-  /** False between two Kafka fetches, during which the connection keeps its place. */
-  readonly isAsking: boolean;
-  admit(admission: Admission): void;
-  /** Forgets the size of the last trial that was dropped. */
-  allowTrial(): void;
-}
-
-/** Trials run beyond the limit, so only a few may be in progress. */
-const TRIALS_MAX = 4;
+/** What a read may ask for when the memory is used up. */
+const READ_BYTES_LEAST = 256 * 1024;
 /** The default size limit of a batch. A read returns a whole batch, however little it asks for. */
 const BATCH_BYTES = 1024 * 1024;
 /** After a larger batch, the expected size falls by this factor with each read. */
 const BATCH_DECAY = 0.99;
-/** A repeated trial usually reads a large batch in vain, so all of them together get this rate. */
-const RETRIAL_BYTES_PER_MS = BATCH_BYTES / 100;
 const LONG_WAIT_MS = 5000;
 const REPORT_MS = 60_000;
+/** A read that takes longer is waiting for a leader, and gives up its reservation. */
+export const READ_MS_MAX = 1000;
+
+/**
+ * How long to reserve after a read that took `readMs`. Waiting readers take the memory of an expired
+ * reservation, so with a fixed limit no slow read would ever get through.
+ */
+export function reservedMsAfter(readMs: number): number {
+  return Math.max(2 * readMs, READ_MS_MAX);
+}
+
+export interface Reservation {
+  /** Resizes the reservation for a read of `wantedBytes`, and returns how many it may ask for. */
+  grant(wantedBytes: number): number;
+  /** Resizes the reservation to a result. Once it is closed, this is the same as `accepts`. */
+  readonly keep: (bytes: number, firstBatchBytes?: number) => boolean;
+  close(): void;
+}
+
+export interface Read<T> {
+  readonly wantedBytes: number;
+  readonly read: (bytesMax: number) => Promise<T>;
+  readonly chunksOf: (result: T) => readonly Uint8Array[];
+  /** Ends the wait for a reservation. */
+  readonly signal?: AbortSignal;
+  /** True for a long poll or a search, which reserves nothing unless its result has no room. */
+  readonly mayTakeLong?: boolean;
+  /** Replaces the usual limit on how long the reservation lasts. */
+  readonly reservedMs?: number;
+}
 
 export class ResponseMemory {
   readonly clock: Clock;
-  /** The reserved and unsent bytes of connections whose standing is below 1. */
-  doubtfulBytes = 0;
-  trials = 0;
-  /** How many of `trials` were scheduled by `scheduleRetrial`. */
-  retrials = 0;
+  readonly sliceBytes: number;
+  readonly unsent: UnsentFrames;
   /** Called at most once a minute, while readers have to wait. */
   onLongWait = (): void => undefined;
   private reportMs = 0;
-  private readonly limits: ResponseLimits;
+  private readonly bytesMax: number;
+  private readonly totalBytes: number;
   private used = 0;
+  private socketBytes = 0;
   private largestBytes = BATCH_BYTES;
-  /**
-   * The callbacks that evict read-ahead data when memory runs short, oldest first. They cover only
-   * data that no fetch is waiting for.
-   */
+  /** The callbacks that free memory when it is needed elsewhere, oldest first. */
   private readonly spare = new Set<() => void>();
-  /** In arrival order. The limit on connections bounds it. */
-  private readonly queue = new Set<WaitingReader>();
+  /** The callbacks that end a fetch's wait for more records, which its client has asked for. */
+  private readonly lingering = new Set<() => void>();
+  /** In arrival order. The limits on connections and their requests bound it. */
+  private readonly queue = new Set<(reservation: Reservation) => void>();
   private isAdmitting = false;
-  /** The readers whose last trial was dropped, oldest first. */
-  private readonly awaitingRetrial = new Set<WaitingReader>();
-  private retrialTimer: Timer | undefined;
 
-  constructor(clock: Clock, limits: Partial<ResponseLimits> = {}) {
+  constructor(clock: Clock, limits: Partial<ResponseLimits> = {}, spill?: Spill) {
     this.clock = clock;
-    this.limits = { ...DEFAULT_LIMITS, ...limits };
+    this.bytesMax = limits.bytesMax ?? AMPLE.responses;
+    this.totalBytes = this.bytesMax + (limits.reserveBytes ?? AMPLE.responseOverflow);
+    this.sliceBytes = limits.sliceBytes ?? 32 * 1024;
+    this.unsent = new UnsentFrames(this, spill);
   }
 
   get usedBytes(): number {
@@ -77,11 +94,22 @@ export class ResponseMemory {
   }
 
   get isUsedUp(): boolean {
-    return this.used >= this.limits.bytesMax;
+    return this.used >= this.bytesMax;
+  }
+
+  /** True while unsent frames should move to the file, so that readers seldom have to wait. */
+  get isShort(): boolean {
+    return this.used > 0.75 * this.totalBytes;
+  }
+
+  /** True if a new reader has to wait. */
+  get isFull(): boolean {
+    if (this.isUsedUp) this.roomFor(0);
+    return this.queue.size > 0 || this.used >= this.totalBytes;
   }
 
   get waitingReaders(): number {
-    return [...this.queue].filter(({ isAsking }) => isAsking).length;
+    return this.queue.size;
   }
 
   /** What to reserve for a read whose batch size is unknown. */
@@ -94,114 +122,154 @@ export class ResponseMemory {
     this.largestBytes = Math.max(bytes, BATCH_BYTES, this.largestBytes * BATCH_DECAY);
   }
 
-  /**
-   * Drops read-ahead data until `wanted` bytes are free or there is nothing left to drop. Returns
-   * the number of free bytes.
-   */
+  /** Reclaims memory until `wanted` bytes are free, if it can. Returns the number of free bytes. */
   roomFor(wanted: number): number {
-    const { bytesMax } = this.limits;
-    for (const drop of this.spare) {
-      if (this.used + wanted <= bytesMax) break;
-      this.spare.delete(drop);
-      drop();
+    for (const reclaim of this.spare) {
+      if (this.used + wanted <= this.bytesMax) break;
+      this.spare.delete(reclaim);
+      reclaim();
     }
-    return bytesMax - this.used;
+    return this.bytesMax - this.used;
   }
 
   /** Adds `bytes` to the amount of memory in use. A negative number frees memory. */
   change(bytes: number): void {
     this.used += bytes;
     if (bytes < 0) this.admitSoon();
+    else if (this.isShort) this.unsent.relieve();
   }
 
-  /**
-   * Registers memory that can be reclaimed. `drop` is called at most once, to free that memory when
-   * it is needed elsewhere.
-   */
-  offer(drop: () => void): void {
-    this.spare.add(drop);
+  hasRoomInSockets(bytes: number): boolean {
+    return this.socketBytes + bytes <= this.totalBytes / 2;
   }
 
-  withdraw(drop: () => void): void {
-    this.spare.delete(drop);
+  changeInSockets(bytes: number): void {
+    this.socketBytes += bytes;
+    this.change(bytes);
   }
 
-  /** True if the reader may hold another batch. */
-  hasRoomFor({ standing }: WaitingReader): boolean {
-    const { bytesMax, overflowBytes } = this.limits;
-    if (this.used < bytesMax) return true;
-    if (this.roomFor(0) + overflowBytes <= 0) return false;
-    return this.doubtfulBytes < bytesMax + standing * overflowBytes;
+  /** Registers memory that no read needs at the moment. `reclaim` is called at most once. */
+  offer(reclaim: () => void): void {
+    this.spare.add(reclaim);
+    this.admitSoon();
   }
 
-  /** Returns undefined if the reader has to `wait`. */
-  admissionOf(reader: WaitingReader): Admission | undefined {
-    // Memory that was just freed belongs to those who have waited for it.
-    return this.isAdmitting && this.isUsedUp ? undefined : this.decide(reader);
+  /** Like `offer`, but `respond` is called only if readers have to wait. */
+  offerIfFull(respond: () => void): void {
+    this.lingering.add(respond);
+    this.admitSoon();
   }
 
-  wait(reader: WaitingReader): void {
-    this.queue.add(reader);
+  withdraw(offered: () => void): void {
+    this.spare.delete(offered);
+    this.lingering.delete(offered);
+  }
+
+  /** How much a read that has no reservation may ask for. */
+  shareOf(wantedBytes: number): number {
+    return Math.min(wantedBytes, Math.max(this.roomFor(wantedBytes), READ_BYTES_LEAST));
+  }
+
+  /** False if a result that was read without a reservation must be read again with one. */
+  accepts(bytes: number): boolean {
+    return bytes <= this.sliceBytes || !this.isFull;
+  }
+
+  /** Returns undefined if the reader has to wait. */
+  tryReserve(): Reservation | undefined {
+    return this.isFull ? undefined : this.open();
+  }
+
+  /** Calls `admitted` in the reader's turn, unless the returned function is called first. */
+  wait(admitted: (reservation: Reservation) => void): () => void {
+    this.queue.add(admitted);
+    if (this.lingering.size > 0) this.admitSoon();
     const nowMs = this.clock.monotonic();
-    if (nowMs < this.reportMs) return;
-    this.reportMs = nowMs + REPORT_MS;
-    // A short wait is ordinary under load.
-    this.clock.setTimer(LONG_WAIT_MS, () => {
-      if (this.queue.has(reader) && reader.isAsking) this.onLongWait();
-      else this.reportMs = 0;
-    });
+    if (nowMs >= this.reportMs) {
+      this.reportMs = nowMs + REPORT_MS;
+      // A short wait is ordinary under load.
+      this.clock.setTimer(LONG_WAIT_MS, () => {
+        if (this.queue.has(admitted)) this.onLongWait();
+        else this.reportMs = 0;
+      });
+    }
+    return () => void this.queue.delete(admitted);
   }
 
-  leave(reader: WaitingReader): void {
-    this.queue.delete(reader);
+  async read<T>(request: Read<T>): Promise<T> {
+    const { wantedBytes, read, chunksOf, signal } = request;
+    const { clock } = this;
+    let { reservedMs = READ_MS_MAX } = request;
+    // This function must never see a result without room, or it would keep it while it waits.
+    const attempt = async (bytesMax: number, keep: Reservation['keep']) => {
+      const result = await read(bytesMax);
+      const chunks = chunksOf(result);
+      return keep(sizeOf(chunks), chunks[0]?.length) ? { result } : undefined;
+    };
+    if (request.mayTakeLong === true) {
+      const kept = await attempt(this.shareOf(wantedBytes), (bytes) => this.accepts(bytes));
+      if (kept) return kept.result;
+    }
+    for (;;) {
+      const reservation =
+        this.tryReserve() ?? (await abortable<Reservation>((done) => this.wait(done), signal));
+      const startedMs = clock.monotonic();
+      const timer = clock.setTimer(reservedMs, () => reservation.close());
+      try {
+        const kept = await attempt(reservation.grant(wantedBytes), reservation.keep);
+        if (kept) return kept.result;
+        reservedMs = reservedMsAfter(clock.monotonic() - startedMs);
+      } finally {
+        timer.cancel();
+        reservation.close();
+      }
+    }
   }
 
-  scheduleRetrial(reader: WaitingReader): void {
-    this.awaitingRetrial.add(reader);
-    this.paceRetrials();
-  }
-
-  cancelRetrial(reader: WaitingReader): void {
-    this.awaitingRetrial.delete(reader);
+  private open(): Reservation {
+    let reserved = 0;
+    let isOpen = true;
+    const resize = (bytes: number): void => {
+      if (isOpen) this.change(bytes - reserved);
+      reserved = bytes;
+    };
+    resize(this.batchBytes);
+    return {
+      grant: (wantedBytes) => {
+        const freeBytes = this.roomFor(wantedBytes - reserved) + reserved;
+        const bytes = Math.min(wantedBytes, Math.max(freeBytes, READ_BYTES_LEAST));
+        resize(Math.max(bytes, this.batchBytes));
+        return bytes;
+      },
+      keep: (bytes, firstBatchBytes = 0) => {
+        this.sawBatch(firstBatchBytes);
+        resize(bytes);
+        return isOpen || this.accepts(bytes);
+      },
+      close: () => {
+        resize(0);
+        isOpen = false;
+      },
+    };
   }
 
   /** Waits a turn, because a finished read frees its reservation before its response counts. */
-  admitSoon(): void {
+  private admitSoon(): void {
     if (this.isAdmitting || this.queue.size === 0) return;
     this.isAdmitting = true;
     if (this.clock.nextTurn) void this.clock.nextTurn().then(() => this.admit());
     else this.clock.setTimer(0, () => this.admit());
   }
 
-  private paceRetrials(): void {
-    if (this.awaitingRetrial.size === 0) return;
-    this.retrialTimer ??= this.clock.setTimer(this.batchBytes / RETRIAL_BYTES_PER_MS, () => {
-      this.retrialTimer = undefined;
-      const [oldest] = this.awaitingRetrial;
-      // Trials reserve memory too, so slow ones that overlap could keep out all full reads.
-      if (oldest !== undefined && this.retrials === 0) {
-        this.awaitingRetrial.delete(oldest);
-        oldest.allowTrial();
-        this.admitSoon();
-      }
-      this.paceRetrials();
-    });
-  }
-
-  private decide(reader: WaitingReader): Admission | undefined {
-    if (this.hasRoomFor(reader)) return 'full';
-    return reader.mayTry && this.trials < TRIALS_MAX ? 'trial' : undefined;
-  }
-
   private admit(): void {
     this.isAdmitting = false;
-    for (const reader of this.queue) {
-      if (!reader.isAsking && !this.isUsedUp) this.queue.delete(reader);
-      const admission = reader.isAsking ? this.decide(reader) : undefined;
-      if (admission === undefined) continue;
-      // A trial may come to nothing, so only a full read costs the reader its place.
-      if (admission === 'full') this.queue.delete(reader);
-      reader.admit(admission);
+    this.roomFor(0);
+    for (const admitted of this.queue) {
+      if (this.used >= this.totalBytes) break;
+      this.queue.delete(admitted);
+      admitted(this.open());
     }
+    if (this.queue.size === 0) return;
+    for (const respond of this.lingering) if (this.lingering.delete(respond)) respond();
   }
 }

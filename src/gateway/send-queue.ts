@@ -1,34 +1,35 @@
 /**
- * The outgoing frames of one client. While the connection is congested, responses are held here
- * instead of being added to its buffer. A client that reads nothing for too long, or leaves too
- * much unread, is disconnected. A client that reads slowly but steadily is not.
+ * The outgoing frames of one client, on any protocol.
+ *
+ * A frame goes to the socket whole while the sockets' part of the memory for responses has room.
+ * Otherwise it waits here, where it can move to a file, and the socket gets one slice at a time.
+ *
+ * A client that reads nothing for too long, or leaves too much unread, is disconnected. A client
+ * that reads slowly but steadily is not.
  */
-import type { Clock } from '../platform/clock.ts';
+import { joinChunks } from '../base/bytes.ts';
+import { sizeOf } from '../partition/reader.ts';
+import type { Clock, Timer } from '../platform/clock.ts';
 import type { Connection } from '../platform/network.ts';
-import { SlowReaderDetector } from './slow-reader-detector.ts';
+import type { ResponseMemory } from './response-memory.ts';
+import type { FrameOwner, UnsentFrame } from './unsent-frames.ts';
 
 export interface OutboxLimits {
-  /**
-   * The limit for unsent responses, both in the socket buffer and queued behind it. A client that
-   * leaves more unread is disconnected.
-   */
+  /** A client that leaves more than this unread, in its socket and here, is disconnected. */
   readonly unsentBytesMax: number;
-  /**
-   * The stall timeout: a client that reads almost nothing for this long while its connection is
-   * congested is disconnected.
-   */
+  /** A client that reads almost nothing for this long while it is congested is disconnected. */
   readonly stallMsMax: number;
   /** While more bytes than this are unsent, subscriptions push no more records. */
   readonly pushBytesMax: number;
 }
 
 interface OutboxOwner {
-  giveUp(reason: string): void;
-  /**
-   * Called when all pending frames have been written to the network. `seconds` is how long the
-   * oldest of them waited.
-   */
-  tookToSend(seconds: number): void;
+  /** The queue has stopped if `isFinal` is set, so the connection must close. */
+  giveUp(reason: string, isFinal: boolean): void;
+  /** Called when a slice from the file was sent, which may have made room. */
+  flowed(): void;
+  /** Called when everything was written to the network, with the wait of the oldest frame. */
+  tookToSend?(seconds: number): void;
 }
 
 /**
@@ -37,134 +38,251 @@ interface OutboxOwner {
  * Once those buffers are full, they accept nothing until the client has read a large part of the
  * data. So a client can look stalled for a long time even though it is reading.
  */
-export const PUSH_TIMEOUT_FACTOR = 4;
+const PUSH_TIMEOUT_FACTOR = 4;
+/** What a client must read within that timeout. Even a very slow link carries this in ten seconds. */
+const PROGRESS_BYTES_MIN = 64 * 1024;
+/** With this much waiting here, the client counts as congested, as it does with a full socket. */
+const CONGESTED = { bytes: 8 * 1024 * 1024, frames: 256 };
+/** How long a closed connection may keep sending its buffered data. */
+const LINGER_MS = 1000;
 
-type OutgoingConnection = Pick<Connection, 'send' | 'bufferedBytes' | 'takenBytes'> & {
-  /**
-   * True if too many frames are waiting to be sent, regardless of their size. Subscriptions push no
-   * more records while this is true.
-   */
+export type OutgoingConnection = Pick<
+  Connection,
+  'send' | 'sendPart' | 'uncork' | 'bufferedBytes' | 'takenBytes'
+> & {
+  readonly remote: { readonly host: string | undefined };
+  /** True if too many frames are waiting to be sent, regardless of their size. */
   readonly isBackedUp?: boolean;
 };
 
-export class SendQueue {
+export class SendQueue implements FrameOwner {
   private readonly connection: OutgoingConnection;
   private readonly clock: Clock;
+  private readonly memory: ResponseMemory;
   private readonly limits: OutboxLimits;
   private readonly owner: OutboxOwner;
-  /** The queued frames. If they exceed `unsentBytesMax`, the session is closed. */
-  private frames: (readonly Uint8Array[])[] = [];
-  private heldBytes = 0;
+  private stallTimer: Timer | undefined;
+  private frames: UnsentFrame[] = [];
+  /** The frames from `park` that were not passed to `send` yet. */
+  private parked: Set<UnsentFrame> | undefined;
+  private queuedBytes = 0;
   private passedBytes = 0;
-  private congested = false;
-  private readonly stall: SlowReaderDetector;
-  /**
-   * The time at which the current backlog of unsent data began. Undefined once everything has been
-   * written to the network.
-   */
+  /** What the socket's buffer counts toward the memory. */
+  private socketBytes = 0;
+  private isSocketFull = false;
+  private isReading = false;
+  private isStopped = false;
+  /** Undefined once everything has been written to the network. */
   private sendingSinceMs: number | undefined;
 
   constructor(
     connection: OutgoingConnection,
-    clock: Clock,
+    { clock, memory }: { readonly clock: Clock; readonly memory: ResponseMemory },
     limits: OutboxLimits,
     owner: OutboxOwner,
   ) {
     this.connection = connection;
     this.clock = clock;
+    this.memory = memory;
     this.limits = limits;
     this.owner = owner;
-    this.stall = new SlowReaderDetector(clock, {
-      takenBytes: () => connection.takenBytes ?? this.passedBytes - connection.bufferedBytes,
-      giveUp: (reason) => owner.giveUp(reason),
-    });
+  }
+
+  get host(): string | undefined {
+    return this.connection.remote.host;
   }
 
   get isCongested(): boolean {
-    return this.congested;
+    const { isSocketFull, queuedBytes, frames } = this;
+    return isSocketFull || queuedBytes > CONGESTED.bytes || frames.length > CONGESTED.frames;
+  }
+
+  /** True if the socket has been given all frames. */
+  get isEmpty(): boolean {
+    return this.frames.length === 0;
   }
 
   get unsentBytes(): number {
-    return this.heldBytes + this.connection.bufferedBytes;
+    return this.queuedBytes + this.connection.bufferedBytes;
   }
 
-  /**
-   * True if more records can be pushed to the client. `bytes` is the amount already reserved for
-   * reads that are still in progress.
-   */
+  /** True if more records can be pushed, besides the `bytes` of reads that are in progress. */
   hasCapacityWith(bytes: number): boolean {
-    if (this.congested || this.connection.isBackedUp === true) return false;
-    return this.unsentBytes + bytes < this.limits.pushBytesMax;
+    if (this.isSocketFull || !this.isEmpty || this.connection.isBackedUp === true) return false;
+    return this.connection.bufferedBytes + bytes < this.limits.pushBytesMax;
   }
 
-  /**
-   * Called when a subscription has records to push but the queue is full. Starts the timeout that
-   * disconnects the client if it reads nothing.
-   */
+  /** Starts the timeout that disconnects the client if it reads nothing while records wait. */
   awaitCapacity(): void {
-    this.watchStall();
+    if (this.isStopped || this.stallTimer) return;
+    const stallMs = this.limits.stallMsMax * (this.isCongested ? 1 : PUSH_TIMEOUT_FACTOR);
+    const before = this.takenBytes;
+    this.stallTimer = this.clock.setTimer(stallMs, () => {
+      this.stallTimer = undefined;
+      if (this.takenBytes - before >= PROGRESS_BYTES_MIN) this.awaitCapacity();
+      else this.owner.giveUp(`slow reader: too little data read for ${stallMs} ms`, false);
+    });
   }
 
-  /** Called when data has left the connection's buffer. */
-  written(): void {
-    if (this.sendingSinceMs !== undefined && this.unsentBytes === 0) {
-      this.owner.tookToSend((this.clock.monotonic() - this.sendingSinceMs) / 1000);
-      this.sendingSinceMs = undefined;
-    }
-    if (this.stall.isRunning && this.hasCapacityWith(0)) this.stall.stop();
+  /** Keeps a frame that must not be sent yet. Like a queued one, it can move to the file. */
+  park(chunks: readonly Uint8Array[]): UnsentFrame {
+    const frame = this.memory.unsent.add(chunks, sizeOf(chunks), this);
+    if (this.isStopped) this.memory.unsent.discard(frame);
+    else (this.parked ??= new Set()).add(frame);
+    return frame;
   }
 
   /** Sends or queues a frame, and returns its size in bytes. */
-  send(chunks: readonly Uint8Array[]): number {
-    const bytes = bytesOf(chunks);
-    if (this.congested) {
-      this.frames.push(chunks);
-      this.heldBytes += bytes;
-    } else {
-      this.pass(chunks);
+  send(frame: readonly Uint8Array[] | UnsentFrame): number {
+    const isParked = 'owner' in frame;
+    const bytes = isParked ? frame.bytes : sizeOf(frame);
+    if (isParked) this.parked?.delete(frame);
+    if (this.isStopped || bytes === 0) return bytes;
+    const wasCongested = this.isCongested;
+    this.sendingSinceMs ??= this.clock.monotonic();
+    if (!isParked && this.isEmpty && this.mayPass(bytes)) this.pass(frame, bytes);
+    else {
+      this.frames.push(isParked ? frame : this.memory.unsent.add(frame, bytes, this));
+      this.queuedBytes += bytes;
     }
+    this.pump(wasCongested);
     if (this.unsentBytes > this.limits.unsentBytesMax) {
-      this.owner.giveUp(`slow reader: more than ${this.limits.unsentBytesMax} bytes unread`);
+      this.evict(`slow reader: more than ${this.limits.unsentBytesMax} bytes unread`);
     }
     return bytes;
   }
 
-  drained(): void {
-    this.congested = false;
-    this.stall.stop();
-    const frames = this.frames;
-    let sent = 0;
-    while (sent < frames.length && !this.congested) {
-      const chunks = frames[sent]!;
-      sent += 1;
-      this.heldBytes -= bytesOf(chunks);
-      this.pass(chunks);
+  /** Called when data has left the connection's buffer. */
+  written(): void {
+    if (this.isStopped) return;
+    const wasEmpty = this.isEmpty;
+    this.pump(this.isCongested);
+    // The next frames should follow in this turn of the event loop, if the kernel takes these.
+    if (!wasEmpty) this.connection.uncork?.();
+    if (this.sendingSinceMs !== undefined && this.unsentBytes === 0) {
+      this.owner.tookToSend?.((this.clock.monotonic() - this.sendingSinceMs) / 1000);
+      this.sendingSinceMs = undefined;
     }
-    this.frames = frames.slice(sent);
+    if (this.stallTimer && this.hasCapacityWith(0)) this.endStall();
+  }
+
+  drained(): void {
+    this.isSocketFull = false;
+    this.endStall();
+    if (!this.isStopped) this.pump(false);
+  }
+
+  evict(reason: string): void {
+    this.stop();
+    this.owner.giveUp(reason, true);
+  }
+
+  /**
+   * Gives the socket what is in memory, which it has a moment to send while it closes. Returns false
+   * if the socket is left in the middle of a frame, so that no other may follow.
+   */
+  flush(): boolean {
+    while (!this.isEmpty && !this.isStopped && !this.isSocketFull && !this.frames[0]!.extent) {
+      const frame = this.frames[0]!;
+      const rest = this.memory.unsent.restOf(frame);
+      if (frame.sentBytes === 0) this.passFirst();
+      else this.passSlice(joinChunks(rest));
+    }
+    this.countSocket();
+    return (this.frames[0]?.sentBytes ?? 0) === 0;
   }
 
   stop(): void {
-    this.stall.stop();
-    this.frames = [];
-    this.heldBytes = 0;
+    if (this.isStopped) return;
+    this.isStopped = true;
+    this.endStall();
+    for (const frame of [...this.frames, ...(this.parked ?? [])]) this.memory.unsent.discard(frame);
+    // `flush` needs the first frame.
+    this.frames.splice(1);
+    this.queuedBytes = 0;
+    const { socketBytes } = this;
+    if (socketBytes > 0)
+      this.clock.setTimer(LINGER_MS, () => this.memory.changeInSockets(-socketBytes));
   }
 
-  private pass(chunks: readonly Uint8Array[]): void {
-    this.sendingSinceMs ??= this.clock.monotonic();
-    this.passedBytes += bytesOf(chunks);
-    if (this.connection.send(chunks)) return;
-    this.congested = true;
-    this.stall.stop();
-    this.watchStall();
+  private get takenBytes(): number {
+    return this.connection.takenBytes ?? this.passedBytes - this.connection.bufferedBytes;
   }
 
-  private watchStall(): void {
-    this.stall.start(this.limits.stallMsMax * (this.congested ? 1 : PUSH_TIMEOUT_FACTOR));
+  private endStall(): void {
+    this.stallTimer?.cancel();
+    this.stallTimer = undefined;
   }
-}
 
-function bytesOf(chunks: readonly Uint8Array[]): number {
-  let bytes = 0;
-  for (const chunk of chunks) bytes += chunk.length;
-  return bytes;
+  private mayPass(bytes: number): boolean {
+    const { connection, memory } = this;
+    if (this.isSocketFull) return false;
+    const excessBytes = connection.bufferedBytes + bytes - memory.sliceBytes - this.socketBytes;
+    return excessBytes <= 0 || !connection.sendPart || memory.hasRoomInSockets(excessBytes);
+  }
+
+  private pump(wasCongested: boolean): void {
+    while (!this.isEmpty && !this.isSocketFull && !this.isReading && !this.isStopped) {
+      const frame = this.frames[0]!;
+      if (frame.sentBytes === 0 && !frame.extent && this.mayPass(frame.bytes)) this.passFirst();
+      else if (this.connection.bufferedBytes > 0) break;
+      else {
+        const slice = this.memory.unsent.nextSlice(frame);
+        if (slice instanceof Uint8Array) this.passSlice(slice);
+        else this.awaitSlice(slice);
+      }
+    }
+    this.countSocket();
+    if (this.isCongested === wasCongested) return;
+    this.endStall();
+    if (!wasCongested) this.awaitCapacity();
+  }
+
+  private awaitSlice(reading: Promise<Uint8Array>): void {
+    this.isReading = true;
+    reading
+      .then((slice) => {
+        if (this.isStopped) return;
+        const wasCongested = this.isCongested;
+        this.isReading = false;
+        this.passSlice(slice);
+        this.pump(wasCongested);
+        this.owner.flowed();
+      })
+      .catch((error: unknown) => this.isStopped || this.memory.unsent.evict(this, error));
+  }
+
+  private passFirst(): void {
+    const { chunks, bytes } = this.frames[0]!;
+    this.advance(bytes);
+    this.pass(chunks, bytes);
+  }
+
+  private passSlice(slice: Uint8Array): void {
+    const { sentBytes, bytes } = this.frames[0]!;
+    this.advance(slice.length);
+    if (slice.length === bytes) return this.pass([slice], bytes);
+    this.passedBytes += slice.length;
+    this.connection.sendPart!(slice, sentBytes, bytes);
+  }
+
+  private advance(bytes: number): void {
+    const frame = this.frames[0]!;
+    frame.sentBytes += bytes;
+    this.queuedBytes -= bytes;
+    if (frame.sentBytes === frame.bytes) this.memory.unsent.discard(this.frames.shift()!);
+  }
+
+  private pass(chunks: readonly Uint8Array[], bytes: number): void {
+    this.passedBytes += bytes;
+    if (!this.connection.send(chunks)) this.isSocketFull = true;
+    this.countSocket();
+  }
+
+  private countSocket(): void {
+    const bytes = Math.max(this.connection.bufferedBytes - this.memory.sliceBytes, 0);
+    if (bytes === this.socketBytes || this.isStopped) return;
+    this.memory.changeInSockets(bytes - this.socketBytes);
+    this.socketBytes = bytes;
+  }
 }

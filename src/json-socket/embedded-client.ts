@@ -81,7 +81,6 @@ export class EmbeddedClient {
           frame: (frame) => {
             handlers.frame(frame);
             host.update();
-            session.written();
           },
           drained: () => handlers.drained?.(),
           closed: (reason) => {
@@ -98,7 +97,7 @@ export class EmbeddedClient {
     };
     const { listener, pathPrefix } = call.listener;
     // The socket has logged in, and ends with its login. The last commit may come just after that.
-    const session = new Session(
+    new Session(
       {
         ...modules,
         fanOut: new MemberFetcher(host),

@@ -64,8 +64,10 @@ export class JsonSocket implements ClientSession, RoleHost {
     );
     const clock = this.guard.clock(modules.clock);
     this.room = new Condition(clock);
-    this.outbox = new SendQueue(connection, clock, modules.limits, {
-      giveUp: (reason) => this.giveUp(reason),
+    const { memory } = modules.fanOut;
+    this.outbox = new SendQueue(connection, { clock, memory }, modules.limits, {
+      giveUp: (reason, isFinal) => this.giveUp(reason, isFinal),
+      flowed: () => this.flowed(() => this.outbox.written()),
       tookToSend: (seconds) => modules.meter.tookToSend(seconds),
     });
     this.openTimer = clock.setTimer(OPEN_MS_MAX, () =>
@@ -94,9 +96,7 @@ export class JsonSocket implements ClientSession, RoleHost {
   }
 
   get hasRoom(): boolean {
-    const { outbox, modules } = this;
-    if (this.isGone || outbox.unsentBytes === 0) return true;
-    return outbox.hasCapacityWith(0) && !modules.memory.isFull(this);
+    return this.isGone || this.outbox.hasCapacityWith(0);
   }
 
   roomChanged(): Promise<unknown> {
@@ -106,15 +106,22 @@ export class JsonSocket implements ClientSession, RoleHost {
 
   send(frames: readonly string[]): void {
     if (!this.isGone && this.state !== 'ended') {
-      this.modules.meter.sent(this.outbox.send(frames.map((frame) => Buffer.from(frame))));
+      const bytes = this.outbox.send([Buffer.from(`${frames.join('\n')}\n`)]);
+      this.modules.meter.sent(bytes - frames.length);
     }
     this.update();
+  }
+
+  sendRecords(lines: string, authorize: () => void): Promise<void> {
+    const bytes = Buffer.byteLength(lines) - (lines.split('\n').length - 1);
+    const sent = this.call.sendTo(this.outbox, lines, authorize);
+    return sent.then(() => this.modules.meter.sent(bytes));
   }
 
   update(): void {
     const { state, role, outbox } = this;
     if (state === 'ended') return;
-    this.modules.memory.hold(this, (role?.heldBytes ?? 0) + outbox.unsentBytes);
+    this.modules.memory.hold(this, role?.heldBytes ?? 0);
     const shouldPause = state === 'opening' || (state === 'open' && role!.isFull === true);
     if (shouldPause && !this.hasRoom) outbox.awaitCapacity();
     if (shouldPause === this.isPaused) return;
@@ -247,9 +254,8 @@ export class JsonSocket implements ClientSession, RoleHost {
   }
 
   /** A member that works on its records does not read, and needs no second timeout. */
-  private giveUp(reason: string): void {
-    const isOverflowing = this.outbox.unsentBytes > this.modules.limits.unsentBytesMax;
-    if (this.hasOwnDeadline && !isOverflowing) return;
+  private giveUp(reason: string, isFinal: boolean): void {
+    if (this.hasOwnDeadline && !isFinal) return;
     this.close(new HttpError(503, 'SLOW_READER', `${reason}.`));
   }
 
@@ -266,7 +272,9 @@ export class JsonSocket implements ClientSession, RoleHost {
     }
     this.upgrade.respond();
     if (!this.isGone) {
-      if (!isSent && error !== ENDED) connection.send([Buffer.from(errorFrame(error))]);
+      if (outbox.flush() && !isSent && error !== ENDED) {
+        connection.send([Buffer.from(`${errorFrame(error)}\n`)]);
+      }
       modules.meter.ended(code);
       connection.close(message, code);
     }

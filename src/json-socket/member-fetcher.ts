@@ -7,7 +7,6 @@
  */
 import type { FetchRequest, FetchResult } from '../api/broker-api.ts';
 import { MalformedBytes } from '../base/byte-reader.ts';
-import { ReaderMemory } from '../gateway/reader-memory.ts';
 import { ResponseMemory } from '../gateway/response-memory.ts';
 import type { FetchReceiver, FetchSource } from '../gateway/shared-fetches.ts';
 import type { Fetcher } from '../gateway/ws/fan-out.ts';
@@ -43,7 +42,6 @@ export class MemberFetcher implements Fetcher {
   readonly searches: Fetcher['searches'];
   /** Members wait for `SharedMemory` instead, so they do not use the broker's budget too. */
   readonly memory: Fetcher['memory'];
-  readonly firstReads: Fetcher['firstReads'];
   private readonly host: RoleHost;
   private readonly cursors = new Map<string, Cursor>();
 
@@ -56,7 +54,6 @@ export class MemberFetcher implements Fetcher {
     this.starts = fanOut.starts;
     this.searches = fanOut.searches;
     this.memory = new ResponseMemory(fanOut.memory.clock);
-    this.firstReads = new ReaderMemory(this.memory);
   }
 
   fetch(request: FetchRequest, receiver: FetchReceiver, filtered?: FetchSource): void {

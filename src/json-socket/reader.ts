@@ -13,7 +13,7 @@ export class Reader implements Role {
     this.reader = new TopicReader(host.call, topic, options, host.modules, {
       format: sendsPositions ? 'positions' : 'lines',
       isResumed: false,
-      send: (text, authorize) => this.send(text, authorize),
+      send: (text, authorize) => host.sendRecords(text, authorize).then(() => this.untilRoom()),
     });
   }
 
@@ -34,12 +34,8 @@ export class Reader implements Role {
     );
   }
 
-  private async send(text: string, authorize: () => void): Promise<void> {
+  private async untilRoom(): Promise<void> {
     const { host } = this;
-    const { quota, signal } = host.call;
-    await quota.throttleChunk(Buffer.byteLength(text), authorize);
-    signal.throwIfAborted();
-    if (text !== '') host.send(text.slice(0, -1).split('\n'));
-    while (!host.hasRoom && !signal.aborted) await host.roomChanged();
+    while (!host.hasRoom && !host.call.signal.aborted) await host.roomChanged();
   }
 }

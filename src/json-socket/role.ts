@@ -37,6 +37,8 @@ export interface RoleHost {
   /** Resolves when there may be room again, or the socket is ending. */
   roomChanged(): Promise<unknown>;
   send(frames: readonly string[]): void;
+  /** Sends each line as a frame, once the client's quota allows it. */
+  sendRecords(lines: string, authorize: () => void): Promise<void>;
   /** Called when `heldBytes` or `isFull` may have changed. */
   update(): void;
   /** Ends the socket, after the role has finished. `isSent` means that it has the error frame. */

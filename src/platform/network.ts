@@ -61,6 +61,7 @@ export interface Connection {
    * if the certificate does not need to be checked against a host name.
    */
   readonly isFor?: ((host: string) => boolean) | undefined;
+  /** While this is above 0, a call of `written` is still to come. */
   readonly bufferedBytes: number;
   /**
    * The total number of bytes sent so far, including partly sent frames. It is used to detect a
@@ -91,6 +92,11 @@ export interface Connection {
    * wait for `drained`. The chunks must not change afterward.
    */
   send(chunks: readonly Uint8Array[]): boolean;
+  /**
+   * Sends the next part of a frame at once. `at` is its position among the `frameBytes`. No other
+   * frame may be sent before the last part.
+   */
+  sendPart?(part: Uint8Array, at: number, frameBytes: number): void;
   /** Writes the sent frames at once, if the transport would hold them until the end of the turn. */
   uncork?(): void;
   /** Limits the size of subsequent frames. Cannot exceed the transport's own limit. */

@@ -68,6 +68,8 @@ interface Item {
   readonly checksum: number;
   readonly reason: string;
   readonly isMessage: boolean;
+  /** True if the frame continues in the next item. */
+  readonly isPart?: boolean;
   readonly sentAtUs: number;
   /** The bottleneck that the frame passes, if any. Such a frame arrives in parts. */
   readonly bandwidth: Bandwidth | undefined;
@@ -85,6 +87,8 @@ export class Pipe {
   /** Holds up this connection alone, as when a firewall drops its packets. */
   stalledUntilUs = 0;
   private queue: Item[] = [];
+  /** What has arrived of a frame that is sent in parts. */
+  private readonly parts: Uint8Array[] = [];
   private isWaking = false;
   private isPartDue = false;
   private reader: 'reads' | 'discards' | 'is gone' = 'reads';
@@ -118,6 +122,13 @@ export class Pipe {
     this.queuedBytes += bytes;
     const checksum = checksumOf(chunks);
     this.push({ chunks: [...chunks], bytes, checksum, reason: '', isMessage });
+  }
+
+  sendPart(part: Uint8Array, isLast: boolean): void {
+    const [chunks, bytes] = [[part], part.length];
+    this.queuedBytes += bytes;
+    const checksum = checksumOf(chunks);
+    this.push({ chunks, bytes, checksum, reason: '', isMessage: false, isPart: !isLast });
   }
 
   private isMessage(chunks: readonly Uint8Array[]): boolean {
@@ -256,10 +267,12 @@ export class Pipe {
     timeline.schedule(link.drawDelayUs(0), () => sender.lost('the peer reset the connection'));
   }
 
-  private deliver({ chunks, checksum, reason }: Item, receiver: PipeReceiver): void {
+  private deliver({ chunks, checksum, reason, isPart }: Item, receiver: PipeReceiver): void {
     if (chunks === undefined) return receiver.ended(reason);
     invariant(checksumOf(chunks) === checksum, 'bytes handed to a connection do not change');
-    receiver.received(concatenate(chunks));
+    this.parts.push(...chunks);
+    if (isPart) receiver.receivedPart();
+    else receiver.received(concatenate(this.parts.splice(0)));
   }
 
   private tryAgain(head: Item, sender: PipeSender): void {

@@ -81,6 +81,12 @@ export class SimConnection implements Connection, PipeSender, PipeReceiver {
     return false;
   }
 
+  sendPart(part: Uint8Array, at: number, frameBytes: number): void {
+    if (this.closeReason !== undefined || this.options.lifetime.isOver) return;
+    this.activeAtUs = this.options.timeline.nowUs;
+    this.options.outgoing.sendPart(part, at + part.length === frameBytes);
+  }
+
   pause(): void {
     this.isPaused = true;
   }

@@ -11,6 +11,7 @@ import type { Random } from '../platform/random.ts';
 import type { PowerCut } from '../sim/disk-tree.ts';
 import { listenerMemory } from '../gateway/listener-memory.ts';
 import { closeGateways, kafkaConnectionOptions, openBroker, type Gateways } from '../server.ts';
+import { SpillFile } from '../storage/disk/spill-file.ts';
 import { formatDirectory, type MetaProperties } from '../storage/meta-properties.ts';
 import { TcpNetwork } from '../transport/tcp-network.ts';
 import type { Slot } from './fault-injection-interfaces.ts';
@@ -196,7 +197,8 @@ export class RestartableBroker implements TestBroker, Slot {
     if (!this.isFormatted) await formatDirectory(disk, config.dataDir, meta);
     this.isFormatted = true;
     const meter = new PrometheusMeter({ processMetrics: false });
-    const memory = listenerMemory(incarnation.clock, config.shares);
+    const file = new SpillFile({ disk, clock: incarnation.clock, directory: config.dataDir });
+    const memory = listenerMemory(incarnation.clock, config.shares, { file, logger });
     const kafkaOptions = kafkaConnectionOptions(config, memory.frames);
     const opened = await openBroker(config, meta, {
       disk,

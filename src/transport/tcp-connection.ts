@@ -154,6 +154,13 @@ export class TcpConnection implements Connection {
     return false;
   }
 
+  sendPart(part: Uint8Array, at: number, frameBytes: number): void {
+    if (this.closeReason !== undefined) return;
+    if (at === 0) this.unsent.push(frameHeader(frameBytes));
+    this.unsent.push(part);
+    this.flush();
+  }
+
   limitFrames(bytesMax: number): void {
     this.assembler.frameBytesMax = Math.min(bytesMax, this.options.frameBytesMax);
   }
@@ -167,7 +174,11 @@ export class TcpConnection implements Connection {
   resume(): void {
     if (!this.isPaused) return;
     this.isPaused = false;
-    // Deliver asynchronously, because the caller does not expect a frame to arrive inside `resume`.
+    this.goOn();
+  }
+
+  /** Delivers asynchronously, because no caller expects a frame to arrive inside its call. */
+  private goOn(): void {
     queueMicrotask(() => {
       this.deliver();
       this.resumeReading();
@@ -225,7 +236,7 @@ export class TcpConnection implements Connection {
     }
     this.handlers?.alive?.();
     this.deliver();
-    this.updateFrameWatch();
+    this.updateFrameWatch(true);
   }
 
   private watchFrames({ frameMsMax, frameBudget }: TcpConnectionOptions): FrameWatch | undefined {
@@ -239,14 +250,14 @@ export class TcpConnection implements Connection {
           return () => clearTimeout(timer);
         },
         stuck: (reason) => this.refuse(new Error(reason)),
-        goOn: () => this.resumeReading(),
+        goOn: () => this.goOn(),
       },
     );
   }
 
-  private updateFrameWatch(): void {
+  private updateFrameWatch(hasRead = false): void {
     if (this.watch === undefined || this.closeReason !== undefined) return;
-    this.hasFrameBudget = this.watch.update(!this.isPaused);
+    this.hasFrameBudget = this.watch.update(!this.isPaused, hasRead);
     if (!this.hasFrameBudget) this.socket.pause();
   }
 
@@ -263,13 +274,13 @@ export class TcpConnection implements Connection {
       while (!this.isPaused && this.closeReason === undefined) {
         const frame = this.nextFrame();
         if (frame === undefined) break;
-        this.watch?.ended();
         this.handlers!.frame(frame);
       }
     } finally {
       this.isDelivering = false;
     }
-    if (this.hasPeerClosed && !this.isPaused) this.ended('the peer closed the connection');
+    if (this.hasPeerClosed && !this.isPaused && !this.watch?.isRestoring)
+      this.ended('the peer closed the connection');
   }
 
   /**
@@ -283,7 +294,7 @@ export class TcpConnection implements Connection {
 
   private nextFrame(): Uint8Array | undefined {
     try {
-      return this.assembler.next();
+      return (this.watch ?? this.assembler).next();
     } catch (error) {
       this.refuse(error as Error);
       return undefined;

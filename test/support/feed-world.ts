@@ -9,6 +9,7 @@ import { installCodecs } from '../../src/client/node/load-compression-codecs.ts'
 import { ClientCall } from '../../src/gateway/http/request-handling/client-call.ts';
 import { parseReadOptions } from '../../src/gateway/http/topics/parse-request.ts';
 import { TopicReader } from '../../src/gateway/http/topics/read-records.ts';
+import { SendQueue } from '../../src/gateway/send-queue.ts';
 import type { ListenerContext } from '../../src/gateway/ws/client-session.ts';
 import type { KeyCacheOptions } from '../../src/gateway/key-filters/key-cache.ts';
 import { FanOut } from '../../src/gateway/ws/fan-out.ts';
@@ -22,7 +23,7 @@ import type { Clock } from '../../src/platform/clock.ts';
 import { ConnectionGuard } from '../../src/platform/connection-guard.ts';
 import { SILENT_LOGGER } from '../../src/platform/logger.ts';
 import type { Connection } from '../../src/platform/network.ts';
-import { sleep } from '../../src/platform/timers.ts';
+import { Condition, sleep } from '../../src/platform/timers.ts';
 import { CompressionCodecs } from '../../src/client/codecs/compression-codecs.ts';
 import { removeBackgroundCodecs } from '../../src/record/compression.ts';
 import { grantsOf } from '../../src/security/token-grants.ts';
@@ -31,6 +32,7 @@ import { sessionModules } from '../unit/gateway/session-modules.ts';
 import { GATEWAY_PORT, openGateway } from './resuming-reader.ts';
 import { inWorld, pause, type World } from './sim-broker.ts';
 import { clientIn } from './sim-clients.ts';
+import type { TinyMemories } from './tiny-memory.ts';
 import { gunzipSync, gzipSync } from 'node:zlib';
 
 export const TOPIC = 'orders';
@@ -78,6 +80,7 @@ interface WorldOptions {
   readonly settings?: Record<string, number>;
   readonly keyCache?: KeyCacheOptions;
   readonly subscriptionsMax?: number;
+  readonly memories?: TinyMemories | undefined;
 }
 
 export class FeedWorld implements World {
@@ -216,7 +219,12 @@ export class FeedWorld implements World {
     const modules: SessionModules = {
       ...usual,
       metadataCaughtUp: () => broker.own.metadataCaughtUp(),
-      fanOut: new FanOut(broker, clock, options.keyCache),
+      fanOut: new FanOut(
+        broker,
+        clock,
+        options.keyCache,
+        options.memories?.open(simulation, host, clock).responses,
+      ),
       allowance: new Allowance(options.subscriptionsMax ?? 100_000),
       authentication: acceptTokens(clock),
       authorizer: refuseWhileSet(this),
@@ -318,6 +326,11 @@ function serveText(modules: SessionModules, socket: Connection): void {
   const { clock, logger } = modules;
   const guard = new ConnectionGuard(logger, 'client', () => socket.close('failed'));
   let call: ClientCall | undefined;
+  const flow = new Condition(clock);
+  const outbox = new SendQueue(socket, { clock, memory: modules.fanOut.memory }, modules.limits, {
+    giveUp: (reason) => socket.close(reason),
+    flowed: () => flow.notifyAll(),
+  });
   const serve = async (feed: Feed): Promise<void> => {
     const context = { listener: {} as ListenerContext, guard };
     call = new ClientCall(
@@ -337,7 +350,8 @@ function serveText(modules: SessionModules, socket: Connection): void {
         isResumed: true,
         send: async (text, authorize) => {
           if (feed.delayMs) await sleep(clock, feed.delayMs).then(authorize);
-          if (text !== '') socket.send([Buffer.from(text)]);
+          await call!.sendTo(outbox, text, authorize);
+          await flow.wait({ until: () => outbox.isEmpty, signal: call!.signal });
         },
       },
     );
@@ -347,16 +361,24 @@ function serveText(modules: SessionModules, socket: Connection): void {
     } catch (error) {
       const { errorName = String(error), retriable } = error as Partial<BrokerError>;
       const isFinal = !retriable && errorName !== 'SASL_AUTHENTICATION_FAILED';
-      if (isFinal) socket.send([Buffer.from(JSON.stringify({ error: errorName }))]);
+      if (isFinal) outbox.send([Buffer.from(JSON.stringify({ error: errorName }))]);
     } finally {
       reader.close();
       call.finish();
+      outbox.flush();
       socket.close('ended');
     }
   };
   socket.handle({
     frame: (bytes) => void serve(JSON.parse(Buffer.from(bytes).toString()) as Feed),
-    closed: () => call?.finish(),
+    written: () => {
+      outbox.written();
+      flow.notifyAll();
+    },
+    closed: () => {
+      outbox.stop();
+      call?.finish();
+    },
   });
 }
 

@@ -6,6 +6,8 @@ import { Kafka } from '../../src/client/kafka.ts';
 import type { KafkaConfig } from '../../src/client/types/config.ts';
 import type { Clock } from '../../src/platform/clock.ts';
 import type { Address, Connection } from '../../src/platform/network.ts';
+import type { ResponseMemory } from '../../src/gateway/response-memory.ts';
+import { FanOut } from '../../src/gateway/ws/fan-out.ts';
 import { hostOf } from '../../src/sim/sim-cluster.ts';
 import { recordingLogger } from '../unit/gateway/broker.ts';
 import { sessionModules } from '../unit/gateway/session-modules.ts';
@@ -20,10 +22,12 @@ export async function openGatewayOf(
   { simulation, cluster }: World,
   id: number,
   broker: BrokerApi = cluster.broker(id),
+  memory?: ResponseMemory,
 ): Promise<void> {
   const clock = simulation.clock(hostOf(id));
   const modules = sessionModules(broker, clock, recordingLogger());
-  await openGateway(simulation.network.node(hostOf(id)), modules);
+  const fanOut = new FanOut(broker, clock, {}, memory);
+  await openGateway(simulation.network.node(hostOf(id)), { ...modules, fanOut });
 }
 
 interface ClientOptions {

@@ -53,7 +53,10 @@ export async function openSimulated(
   const connection = await network.connect({ host: hostOf(broker.id), port: PORT });
   const closed = new Promise<void>((resolve) =>
     connection.handle({
-      frame: (bytes) => receive(JSON.parse(Buffer.from(bytes).toString()) as JsonFrame),
+      frame: (bytes) => {
+        const lines = Buffer.from(bytes).toString().trimEnd().split('\n');
+        for (const line of lines) receive(JSON.parse(line) as JsonFrame);
+      },
       closed: () => resolve(),
     }),
   );
@@ -81,8 +84,6 @@ function listen(
     },
   });
   const upgrade = (connection: Connection, url: string): void => {
-    const send = connection.send.bind(connection);
-    connection.send = (chunks) => chunks.map((chunk) => send([chunk])).every(Boolean);
     const request = { url, headers: {}, socket: {} } as IncomingMessage;
     accept({ request, listener: LISTENER, connection, offers: [], respond: () => undefined });
   };

@@ -22,7 +22,6 @@ import type { Replica } from '../../partition/replica.ts';
 import { readShared } from '../../partition/shared-read.ts';
 import type { Waiter } from '../../partition/delayed-fetches.ts';
 import type { Clock } from '../../platform/clock.ts';
-import type { Random } from '../../platform/random.ts';
 import type { FetchResult } from '../../api/broker-api.ts';
 import type {
   Divergence,
@@ -49,8 +48,6 @@ export interface MultiPartitionReadsModules {
   readonly rights?: ReaderRights | undefined;
   /** If undefined, the reader always waits alone. */
   readonly polls?: SharedPolls | undefined;
-  /** Needed only by reads that can wait for memory. */
-  readonly random?: Random | undefined;
 }
 
 /** The state of one long poll, that is, one call of `read`. */
@@ -251,6 +248,7 @@ export class MultiPartitionReads implements PersistentReader {
       await this.check(poll);
       const leftMs = deadlineMs - clock.monotonic();
       if (isEnough(poll) || leftMs <= 0 || limits.signal.aborted || this.isStopped) break;
+      if (poll.bytes > 0) limits.room?.offer(() => this.wake?.());
       if (this.due.length === 0) await this.untilDue(leftMs, limits.signal);
       // Repeat only if a partition needs to be checked again. Otherwise, return the results so far.
     } while (this.due.length > 0);
@@ -322,15 +320,10 @@ export class MultiPartitionReads implements PersistentReader {
     }
   }
 
-  private async readRecords(behind: readonly Cursor[], poll: Poll): Promise<void> {
+  private async readRecords(cursors: readonly Cursor[], poll: Poll): Promise<void> {
     const { bytesMax, room, signal } = poll.limits;
-    const admission = room?.admit(poll.deadlineMs - this.modules.clock.monotonic(), signal) ?? true;
+    const admission = room?.admit(signal) ?? true;
     let isFull = admission !== true && !(await admission);
-    // After a wait for memory, only a small first batch may be kept, so each partition must get to
-    // go first. A rotation alone would not ensure that, because librdkafka's own cancels it.
-    const first =
-      admission === true ? 0 : (this.modules.random?.integer(0, behind.length - 1) ?? 0);
-    const cursors = first === 0 ? behind : [...behind.slice(first), ...behind.slice(0, first)];
     const wanted = cursors.reduce((sum, { read }) => sum + Math.max(read.bytesMax, 0), poll.bytes);
     const granted = room?.take(Math.min(bytesMax, wanted)) ?? bytesMax;
     const outcomes: ReadOutcome[] = [];
@@ -347,12 +340,8 @@ export class MultiPartitionReads implements PersistentReader {
       if (isResult(outcome)) firstBatchBytes ??= outcome.batches[0]?.length;
       isFull ||= bytes >= granted || (isResult(outcome) && outcome.batches.length === 0);
     }
-    const isKept = room?.keep(bytes, firstBatchBytes) ?? true;
-    for (const [at, outcome] of outcomes.entries()) {
-      this.found(cursors[at]!, isKept ? outcome : emptied(outcome), poll);
-    }
-    // A session that pauses between fetches is admitted without a wait, so it gets no random start.
-    if (!isKept) poll.visited.push(...poll.visited.splice(poll.visited.indexOf(cursors[0]!), 1));
+    room?.keep(bytes, firstBatchBytes);
+    for (const [at, outcome] of outcomes.entries()) this.found(cursors[at]!, outcome, poll);
   }
 
   private found(cursor: Cursor, outcome: ReadOutcome, poll: Poll): void {
@@ -459,10 +448,6 @@ async function readOne(
   } catch (error) {
     return rejection(error);
   }
-}
-
-export function emptied(outcome: ReadOutcome): ReadOutcome {
-  return isResult(outcome) ? { ...outcome, batches: [] } : outcome;
 }
 
 function rejection(error: unknown): BrokerError {

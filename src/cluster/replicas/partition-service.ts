@@ -4,7 +4,6 @@
  */
 import type { BrokerConfig } from '../../config/resolved-config.ts';
 import type { Clock } from '../../platform/clock.ts';
-import type { Random } from '../../platform/random.ts';
 import { BrokerError, type ErrorName } from '../../model/errors.ts';
 import { offset, type Offset } from '../../model/ids.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
@@ -139,7 +138,6 @@ const RESERVE_SHARE = 0.5;
 export class PartitionService {
   readonly waiting: WaitingWrites;
   private readonly clock: Clock;
-  private readonly random: Random | undefined;
   private readonly limits: PartitionServiceLimits;
   private readonly observer: FetchObserver;
   private readonly validator: BatchValidator;
@@ -154,9 +152,7 @@ export class PartitionService {
     observer: FetchObserver,
     admit: Admit,
     latestDate = (): number => clock.now(),
-    random?: Random,
   ) {
-    this.random = random;
     this.latestDate = latestDate;
     this.clock = clock;
     this.verifier = new TransactionVerifier(clock, admit);
@@ -380,7 +376,7 @@ export class PartitionService {
     request: ReadRequest,
     replicaOf: MultiPartitionReadsModules['replicaOf'],
   ): Promise<readonly ReadOutcome[]> {
-    const modules = { replicaOf, clock: this.clock, random: this.random };
+    const modules = { replicaOf, clock: this.clock };
     return readPartitions(request, modules).then((outcomes) => this.counted(outcomes));
   }
 
@@ -393,8 +389,8 @@ export class PartitionService {
     replicaOf: MultiPartitionReadsModules['replicaOf'],
     rights: ReaderRights | undefined,
   ): PersistentReader {
-    const { clock, polls, random } = this;
-    const reader = new MultiPartitionReads({ replicaOf, clock, rights, polls, random });
+    const { clock, polls } = this;
+    const reader = new MultiPartitionReads({ replicaOf, clock, rights, polls });
     return {
       follow: (read) => reader.follow(read),
       move: (partition, read) => reader.move(partition, read),

@@ -7,7 +7,7 @@ import { mapConcurrently } from '../../base/map-concurrently.ts';
 import { DownloadCache } from './format/download-cache.ts';
 import { bytesOf } from './format/partition-manifest.ts';
 import { ArchiveDamage, StoredPartition } from './format/stored-partition.ts';
-import { ConcurrencyLimiter } from './format/concurrency-limiter.ts';
+import { ConcurrencyLimiter } from '../../base/concurrency-limiter.ts';
 import { messageOf } from '../../base/error-message.ts';
 import { shellOperand } from '../../base/shell-quoting.ts';
 import { showDuration, countOf } from '../../base/format-units.ts';

@@ -31,7 +31,7 @@ export interface StreamService {
    * Opens a reader for a long poll or for Server-Sent Events. It fails like `read` if the stream or
    * the position does not exist. The stream's TTL does not run out while the reader is waiting.
    */
-  openReader(request: Omit<ReadStreamRequest, 'isStrict'>): Promise<StreamReader>;
+  openReader(request: ReadStreamRequest): Promise<StreamReader>;
   /** Lists streams in the order of their names. */
   list(request: ListStreamsRequest): Promise<StreamList>;
 }
@@ -133,23 +133,18 @@ export interface StreamInfo {
   readonly writtenMs?: number | undefined;
 }
 
-export interface PageSize {
-  /**
-   * The target size of a page of results. Appends are never split, so the last one can take the
-   * page past this size. The default and the maximum are both 1 MiB.
-   */
-  readonly bytesMax?: number | undefined;
-  /** If true, only a page with a single append can exceed `bytesMax`. */
-  readonly isStrict?: boolean;
-}
-
-export interface ReadStreamRequest extends PageSize {
+export interface ReadStreamRequest {
   readonly name: string;
   /**
    * Where to start reading: a stream position, `-1` for the start of the stream (the default), or
    * `now` for its end.
    */
   readonly from?: string | undefined;
+  /**
+   * The target size of a page of results. Appends are never split, so the last one can take the
+   * page past this size. The default and the maximum are both 1 MiB.
+   */
+  readonly bytesMax?: number | undefined;
 }
 
 export interface StreamPage {
@@ -185,13 +180,12 @@ export interface StreamReader {
   readonly contentType: string;
   /**
    * Returns the next page. At the end of an open stream, the call waits up to `waitMs` for new data
-   * or for the stream to close. If no data arrives, the page is empty. `size` replaces the reader's
-   * own for a page that is read from the log.
+   * or for the stream to close. If no data arrives, the page is empty.
    *
    * Fails with `not-found` once the stream is deleted or has expired. Only one call is allowed to
    * be pending at a time.
    */
-  next(waitMs: number, size?: PageSize): Promise<StreamPage>;
+  next(waitMs: number): Promise<StreamPage>;
   /** Makes a waiting `next` return an empty page at once. Always call this when the client is gone. */
   close(): void;
 }

@@ -7,7 +7,7 @@ import { pageOf, type PartitionReads } from './partition-reads.ts';
 import { unavailable, withRetries } from './retry-stream-operation.ts';
 import { notFound, offsetOfPosition } from './client-input-validation.ts';
 import type { StreamRow } from './stream-state-transitions.ts';
-import type { PageSize, StreamPage, StreamReader } from './durable-streams-interface.ts';
+import type { StreamPage, StreamReader } from './durable-streams-interface.ts';
 import type { NewData } from './stream-table.ts';
 import { NO_DATA } from './stream-record-format.ts';
 import { isText, TAIL_BYTES } from './text.ts';
@@ -47,8 +47,8 @@ export class LiveReader implements StreamReader {
     if (!isText(row.contentType)) this.tail = NO_DATA;
   }
 
-  async next(waitMs: number, size: PageSize = { bytesMax: this.bytesMax }): Promise<StreamPage> {
-    const page = await this.nextPage(waitMs, size);
+  async next(waitMs: number): Promise<StreamPage> {
+    const page = await this.nextPage(waitMs);
     this.offset = offsetOfPosition(page.next);
     return page;
   }
@@ -58,7 +58,7 @@ export class LiveReader implements StreamReader {
     this.wake?.();
   }
 
-  private async nextPage(waitMs: number, size: PageSize): Promise<StreamPage> {
+  private async nextPage(waitMs: number): Promise<StreamPage> {
     const { reads, name, offset } = this;
     const { partition } = reads;
     const { clock } = partition.modules;
@@ -70,7 +70,9 @@ export class LiveReader implements StreamReader {
       const leftMs = deadlineMs - clock.monotonic();
       if (row.endOffset > offset || row.closed !== '' || leftMs <= 0 || this.isClosed) {
         if (row.endOffset > offset && isText(row.contentType)) this.tail = undefined;
-        return withRetries(clock, isStopped, () => reads.readPage(name, row, offset, size));
+        return withRetries(clock, isStopped, () =>
+          reads.readPage(name, row, offset, this.bytesMax),
+        );
       }
       // Fail the read if this broker is isolated. Otherwise its readers would keep waiting while
       // new data is appended on other brokers.

@@ -11,7 +11,7 @@ import { invalid, joinData, notFound, resolvePosition } from './client-input-val
 import type { StreamPartition } from './stream-partition.ts';
 import { NO_DATA } from './stream-record-format.ts';
 import { positionAt, type StreamRow } from './stream-state-transitions.ts';
-import { StreamError, type PageSize, type StreamPage } from './durable-streams-interface.ts';
+import { StreamError, type StreamPage } from './durable-streams-interface.ts';
 import { sendWrite } from './write-forwarding.ts';
 import { isTouchDue } from './write-rules.ts';
 import { incompleteBytes, isText, isUtf8Text } from './text.ts';
@@ -22,7 +22,6 @@ import { incompleteBytes, isText, isUtf8Text } from './text.ts';
  * unavailable.
  */
 const REFRESH_MS_MAX = 2000;
-const PAGE_BYTES_MAX = 1024 * 1024;
 const CARRIAGE_RETURN = 0x0d;
 const encoder = new TextEncoder();
 
@@ -108,12 +107,10 @@ export class PartitionReads {
     name: string,
     row: StreamRow,
     from: number,
-    { bytesMax, isStrict }: PageSize,
+    bytesMax: number,
   ): Promise<StreamPage> {
     const tail = await this.textBefore(name, row, from);
-    // The page may begin with the bytes of a character that the previous one held back.
-    const bytes = pageBytes(bytesMax) - (isStrict ? tail.length : 0);
-    const found = this.spanReader().read(encoder.encode(name), row, from, bytes, isStrict);
+    const found = this.spanReader().read(encoder.encode(name), row, from, bytesMax);
     return pageOf(row, from, tail, await found.catch(rethrowAsGone));
   }
 
@@ -144,10 +141,6 @@ export class PartitionReads {
     }
     return this.spans;
   }
-}
-
-export function pageBytes(requested = PAGE_BYTES_MAX): number {
-  return Math.min(requested, PAGE_BYTES_MAX);
 }
 
 function rethrowAsGone(error: unknown): never {

@@ -73,15 +73,9 @@ export class SpanReader {
 
   /**
    * Returns the stream's data starting at offset `from`. The result has at least one record unless
-   * the stream has no more data. The last record may exceed `bytesMax`, unless `isStrict` is set.
+   * the stream has no more data.
    */
-  async read(
-    key: Uint8Array,
-    row: StreamRow,
-    from: number,
-    bytesMax: number,
-    isStrict = false,
-  ): Promise<FoundData> {
+  async read(key: Uint8Array, row: StreamRow, from: number, bytesMax: number): Promise<FoundData> {
     const found: FoundData = { values: [], nextOffset: from };
     if (from >= row.endOffset) return found;
     let [foundBytes, scannedBytes] = [0, 0];
@@ -107,8 +101,6 @@ export class SpanReader {
             const offset = baseOffset + cursor.offsetDelta;
             if (offset < next || offset >= end || cursor.valueLength <= 0) continue;
             if (!hasKey(cursor, key)) continue;
-            if (isStrict && foundBytes > 0 && foundBytes + cursor.valueLength > bytesMax)
-              return found;
             found.values.push(copyIfSmallView(cursor.value()!));
             found.nextOffset = offset + 1;
             foundBytes += cursor.valueLength;

@@ -2,7 +2,7 @@
 import { BrokerError } from '../../model/errors.ts';
 import { partitionForKey } from '../../record/murmur2.ts';
 import { LiveReader } from './live-reader.ts';
-import { pageBytes, type PartitionReads } from './partition-reads.ts';
+import type { PartitionReads } from './partition-reads.ts';
 import { withRetries } from './retry-stream-operation.ts';
 import type { StreamModules } from './context.ts';
 import { StreamHost } from './stream-host.ts';
@@ -23,6 +23,7 @@ import { sendWrite } from './write-forwarding.ts';
 import type { WriteCommand, WriteOutcome } from './write-rules.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 
+const PAGE_BYTES_MAX = 1024 * 1024;
 const LISTED_MAX = 1000;
 /** The last time that RFC 3339 can express. A longer retention counts as unlimited. */
 const DATE_MS_MAX = Date.UTC(9999, 11, 31);
@@ -86,10 +87,10 @@ export class Streams implements api.StreamService {
     });
   }
 
-  read({ name, from, ...size }: api.ReadStreamRequest): Promise<api.StreamPage> {
+  read({ name, from, bytesMax }: api.ReadStreamRequest): Promise<api.StreamPage> {
     return this.inPartition(name, false, async (reads) => {
       const row = await reads.find(name, true);
-      return reads.readPage(name, row, await reads.resolve(row, from), size);
+      return reads.readPage(name, row, await reads.resolve(row, from), pageBytes(bytesMax));
     });
   }
 
@@ -236,4 +237,8 @@ export class Streams implements api.StreamService {
 
 function notServing(): BrokerError {
   return new BrokerError('LEADER_NOT_AVAILABLE', 'This broker is not serving streams.');
+}
+
+function pageBytes(requested = PAGE_BYTES_MAX): number {
+  return Math.min(requested, PAGE_BYTES_MAX);
 }

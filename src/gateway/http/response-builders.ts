@@ -1,6 +1,7 @@
 /** Helpers that build HTTP responses. */
 import { BrokerError, type ErrorName } from '../../model/errors.ts';
 import type { Logger } from '../../platform/logger.ts';
+import type { UnsentFrame } from '../unsent-frames.ts';
 
 export type HttpHeaders = Readonly<Record<string, string>>;
 
@@ -9,6 +10,8 @@ export interface HttpResponse<Json = unknown> {
   /** The response's Content-Type, or an empty string if it has none. */
   readonly type: string;
   readonly body: string | Uint8Array;
+  /** Replaces `body`. It comes from the request's `SendQueue`, so that it can move to a file. */
+  readonly parked?: UnsentFrame;
   readonly headers?: HttpHeaders;
   /** Never set. config/tooling/openapi/ derives the schema of a JSON body from this type. */
   readonly jsonType?: Json;

@@ -3,6 +3,7 @@
  * messages form a byte stream, so one message may contain part of a frame or several frames. Large
  * responses are split into several messages.
  */
+import { splitChunks } from '../../base/bytes.ts';
 import { FrameAssembler, frameHeader, FrameTooLong } from '../../base/frame-assembler.ts';
 import type { FrameBudget } from '../../base/frame-budget.ts';
 import { FrameWatch } from '../../base/frame-watch.ts';
@@ -65,8 +66,8 @@ export class ByteStream implements SessionConnection {
           const timer = clock.setTimer(afterMs, guard.wrap(fire));
           return () => timer.cancel();
         },
-        stuck: (reason) => this.reject(new Error(reason), CLOSE.policy),
-        goOn: () => this.resumeReading(),
+        stuck: guard.wrap((reason) => this.reject(new Error(reason), CLOSE.policy)),
+        goOn: () => this.goOn(),
       },
     );
   }
@@ -109,10 +110,15 @@ export class ByteStream implements SessionConnection {
   send(chunks: readonly Uint8Array[]): boolean {
     const bytes = chunks.reduce((sum, chunk) => sum + chunk.length, 0);
     let hasRoom = true;
-    for (const message of cut([frameHeader(bytes), ...chunks])) {
+    for (const message of splitChunks([frameHeader(bytes), ...chunks], MESSAGE_BYTES_MAX)) {
       hasRoom = this.messages.send(message) && hasRoom;
     }
     return hasRoom;
+  }
+
+  sendPart(part: Uint8Array, at: number, frameBytes: number): void {
+    this.messages.send(at === 0 ? [frameHeader(frameBytes), part] : [part]);
+    this.messages.uncork?.();
   }
 
   limitFrames(bytesMax: number): void {
@@ -128,7 +134,11 @@ export class ByteStream implements SessionConnection {
   resume(): void {
     if (!this.isPaused) return;
     this.isPaused = false;
-    // Deliver asynchronously, because the caller does not expect a frame to arrive inside `resume`.
+    this.goOn();
+  }
+
+  /** Delivers asynchronously, because no caller expects a frame to arrive inside its call. */
+  private goOn(): void {
     Promise.resolve()
       .then(() => {
         this.deliver();
@@ -146,17 +156,16 @@ export class ByteStream implements SessionConnection {
   private received(message: Uint8Array): void {
     if (this.isClosed) return;
     this.assembler.push(message);
-    this.deliver();
+    this.deliver(true);
   }
 
-  private deliver(): void {
+  private deliver(hasRead = false): void {
     if (this.isDelivering) return;
     this.isDelivering = true;
     try {
       while (!this.isPaused && !this.isClosed) {
-        const frame = this.assembler.next();
+        const frame = this.watch.next();
         if (frame === undefined) break;
-        this.watch.ended();
         this.handlers!.frame(frame);
       }
     } catch (error) {
@@ -166,21 +175,22 @@ export class ByteStream implements SessionConnection {
       this.isDelivering = false;
     }
     this.reportClose();
-    this.updateFrameWatch();
+    this.updateFrameWatch(hasRead);
   }
 
   private reportClose(): void {
     const { closeReason } = this;
-    if (closeReason === undefined || (this.isPaused && !this.isClosed)) return;
+    if (closeReason === undefined || ((this.isPaused || this.watch.isRestoring) && !this.isClosed))
+      return;
     this.closeReason = undefined;
     this.isClosed = true;
     this.watch.ended();
     this.handlers!.closed(closeReason);
   }
 
-  private updateFrameWatch(): void {
+  private updateFrameWatch(hasRead = false): void {
     if (this.isClosed) return;
-    this.hasRoom = this.watch.update(!this.isPaused);
+    this.hasRoom = this.watch.update(!this.isPaused, hasRead);
     if (!this.hasRoom) this.messages.pause();
   }
 
@@ -194,23 +204,4 @@ export class ByteStream implements SessionConnection {
     this.handlers?.refused?.(why);
     this.close(why.message, code);
   }
-}
-
-/** Splits bytes into messages of at most MESSAGE_BYTES_MAX. */
-function cut(chunks: readonly Uint8Array[]): Uint8Array[][] {
-  const messages: Uint8Array[][] = [];
-  let message: Uint8Array[] = [];
-  let bytesLeft = MESSAGE_BYTES_MAX;
-  for (let chunk of chunks) {
-    while (chunk.length > bytesLeft) {
-      messages.push([...message, chunk.subarray(0, bytesLeft)]);
-      chunk = chunk.subarray(bytesLeft);
-      message = [];
-      bytesLeft = MESSAGE_BYTES_MAX;
-    }
-    message.push(chunk);
-    bytesLeft -= chunk.length;
-  }
-  messages.push(message);
-  return messages;
 }

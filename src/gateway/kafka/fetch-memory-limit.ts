@@ -1,23 +1,14 @@
-/**
- * Tracks how much of the broker's memory for responses (response-memory.ts) one Kafka connection
- * uses, and sizes its fetches.
- */
-import { onAbort } from '../../base/abort-signal-listeners.ts';
+/** Sizes the fetches of one Kafka connection, within the broker's memory for responses. */
 import type { ReadBudget } from '../../cluster/local-broker.ts';
-import type { Clock } from '../../platform/clock.ts';
-import { OWN_BYTES, ReaderMemory, type Reservation } from '../reader-memory.ts';
-import type { ResponseMemory } from '../response-memory.ts';
+import { abortable } from '../../platform/timers.ts';
+import type { Reservation, ResponseMemory } from '../response-memory.ts';
 import type { KafkaLimits } from './limits.ts';
-
-/** How long a closed connection may keep sending its buffered data. */
-const LINGER_MS = 1000;
-/** A client repeats an empty fetch at once, so even one that wants no wait waits this long. */
-const WAIT_MS_MIN = 100;
 
 export interface ConnectionMemoryModules {
   readonly memory: ResponseMemory;
   readonly limits: KafkaLimits;
-  readonly clock: Clock;
+  /** The connection's response bytes that have not been written to the network yet. */
+  readonly unsentBytes: () => number;
   /** Called when a fetch's byte limit is reduced because the shared memory is exhausted. */
   readonly cutShort: () => void;
 }
@@ -28,21 +19,11 @@ export interface FetchReservation extends ReadBudget {
 
 export class ConnectionMemory {
   private readonly modules: ConnectionMemoryModules;
-  private readonly reader: ReaderMemory;
   /** Bytes reserved for fetches that have no response yet. */
   private reading = 0;
-  /** Response bytes that have not been written to the network yet. */
-  private waiting = 0;
 
   constructor(modules: ConnectionMemoryModules) {
     this.modules = modules;
-    this.reader = new ReaderMemory(modules.memory);
-  }
-
-  /** Sets the total number of bytes that are waiting to be sent. */
-  wait(bytes: number): void {
-    this.reader.hold(bytes);
-    this.waiting = bytes;
   }
 
   /**
@@ -50,69 +31,48 @@ export class ConnectionMemory {
    * Close the reservation when the response is ready.
    */
   openReservation(most: () => number): FetchReservation {
+    const { memory, cutShort } = this.modules;
     let own = 0;
     /** Covers the first batch, which may exceed `own`. */
     let turn: Reservation | undefined;
+    let offered: (() => void) | undefined;
     const resize = (bytes: number): number => {
+      if (offered) memory.withdraw(offered);
       this.reading += bytes - own;
-      this.modules.memory.change(bytes - own);
-      own = bytes;
-      return bytes;
+      memory.change(bytes - own);
+      return (own = bytes);
     };
-    const close = (): void => {
+    const keep = (bytes: number, firstBatchBytes?: number): void => {
+      if (firstBatchBytes !== undefined) memory.sawBatch(firstBatchBytes);
       turn?.close();
       turn = undefined;
-      resize(0);
+      resize(bytes);
     };
     return {
-      admit: (waitMs, signal) => {
-        turn ??= this.reader.tryReserve();
-        return turn !== undefined || this.awaitTurn(waitMs, signal, (one) => (turn = one));
+      admit: (signal) => {
+        turn ??= memory.tryReserve();
+        // A fetch that has records must not wait, because the others may be waiting for it.
+        if (turn !== undefined || own > 0) return turn !== undefined;
+        cutShort();
+        const waiting = abortable<Reservation>((admitted) => memory.wait(admitted), signal);
+        return waiting.then((one) => Boolean((turn = one))).catch(() => false);
       },
       take: (wanted) => {
         resize(0);
-        return resize(this.shareOf(Math.min(wanted, most(), turn?.isTrial ? OWN_BYTES : Infinity)));
+        return resize(this.shareOf(Math.min(wanted, most())));
       },
-      keep: (bytes, firstBatchBytes) => {
-        resize(0);
-        const isKept = turn?.keep(bytes, firstBatchBytes) ?? this.reader.accepts(bytes);
-        close();
-        if (isKept) resize(bytes);
-        return isKept;
+      keep,
+      offer: (respond) => {
+        resize(own);
+        memory.offerIfFull((offered = respond));
       },
-      close,
+      close: () => keep(0),
     };
   }
 
-  stop(): void {
-    if (this.waiting === 0) this.reader.close();
-    else this.modules.clock.setTimer(LINGER_MS, () => this.reader.close());
-  }
-
-  private awaitTurn(
-    waitMs: number,
-    signal: AbortSignal,
-    admitted: (turn: Reservation) => void,
-  ): Promise<boolean> {
-    if (signal.aborted) return Promise.resolve(false);
-    this.modules.cutShort();
-    return new Promise((resolve) => {
-      const end = (turn?: Reservation): void => {
-        if (turn) admitted(turn);
-        leave();
-        timer.cancel();
-        unlisten();
-        resolve(turn !== undefined);
-      };
-      const leave = this.reader.wait(end);
-      const timer = this.modules.clock.setTimer(Math.max(waitMs, WAIT_MS_MIN), () => end());
-      const unlisten = onAbort(signal, () => end());
-    });
-  }
-
   private shareOf(wanted: number): number {
-    const { memory, limits, cutShort } = this.modules;
-    const own = limits.fetchBytesInFlight - this.reading - this.waiting;
+    const { memory, limits, unsentBytes, cutShort } = this.modules;
+    const own = limits.fetchBytesInFlight - this.reading - unsentBytes();
     const most = Math.min(wanted, limits.fetchBytesMax, Math.max(own, limits.fetchBytesLeast));
     const share = Math.min(most, Math.max(memory.roomFor(most), limits.fetchBytesLeast));
     if (share < most) cutShort();

@@ -115,6 +115,10 @@ export class KafkaSessions {
     return this.modules.broker.connectivity();
   }
 
+  get memory(): KafkaSessionModules['memory'] {
+    return this.modules.memory;
+  }
+
   get limits(): KafkaLimits {
     return this.modules.limits;
   }

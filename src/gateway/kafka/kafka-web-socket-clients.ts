@@ -151,11 +151,12 @@ export class KafkaWebSocketClients {
       ...(login === undefined ? {} : { login }),
     };
     const { tunnel, opened } = others.tunnels.open(broker, client);
-    const { stallMsMax } = sessions.limits;
+    const { limits, memory } = sessions;
     return new Relay(connection, tunnel, {
       clock,
       opened,
-      stallMsMax,
+      limits,
+      memory,
       guard: sessions.guardOf(connection),
     });
   }

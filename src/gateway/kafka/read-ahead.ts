@@ -9,10 +9,10 @@
  */
 import type { FetchResult } from '../../api/broker-api.ts';
 import type { PartitionRead, ReadOutcome, ReadRequest } from '../../cluster/local-broker.ts';
-import { emptied, isResult } from '../../cluster/replicas/multi-partition-reads.ts';
+import { isResult } from '../../cluster/replicas/multi-partition-reads.ts';
 import { BrokerError, type ErrorName } from '../../model/errors.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
-import { endFor } from '../../partition/reader.ts';
+import { endFor, sizeOf } from '../../partition/reader.ts';
 import type { Isolation } from '../../model/isolation-level.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
 import { baseOffsetAt, lastOffsetDeltaAt } from '../../record/batch-header.ts';
@@ -173,18 +173,21 @@ export class ReadAhead {
     this.forget?.cancel();
     for (;;) {
       const needsTurn = memory.isUsedUp && this.heldBytes === 0 && cursors.some(wantsTurn);
-      const admission = needsTurn && (room?.admit(deadlineMs - clock.monotonic(), signal) ?? true);
+      const admission = needsTurn && (room?.admit(signal) ?? true);
       const isAdmitted = typeof admission === 'boolean' ? admission : await admission;
       const hasSkipped = this.pollAll(cursors, { isAdmitted, mayOmit });
       // A fetch that only waits for new records needs no memory.
       if (this.heldBytes + this.askedBytes === 0) room?.keep(0);
       const nowMs = clock.monotonic();
       const untilMs = Math.max(
-        isEnough(cursors, request) ? 0 : deadlineMs,
+        isEnough(cursors, request) || (memory.waitingReaders > 0 && this.heldBytes > 0)
+          ? 0
+          : deadlineMs,
         dueMs(cursors, startMs),
       );
       if (untilMs <= nowMs || signal.aborted) break;
       const waitMs = Math.min(untilMs - nowMs, hasSkipped ? SLOW_PARTITION_MS : Infinity);
+      if (this.heldBytes > 0) room?.offer(() => this.wakeAll());
       await this.untilMoved(waitMs, signal);
     }
     this.readers -= 1;
@@ -207,11 +210,10 @@ export class ReadAhead {
     const granted = room?.take(Math.min(bytesMax, held)) ?? bytesMax;
     const outcomes = takeFrom(cursors, { ...request, bytesMax: granted });
     const bytes = outcomes.reduce((sum, one) => sum + (isResult(one) ? sizeOf(one.batches) : 0), 0);
-    const isKept = room?.keep(bytes) ?? true;
+    room?.keep(bytes);
     this.count();
     if (memory.isUsedUp) this.drop();
-    // The client then asks for the same offsets again, which resets the cursors.
-    return isKept ? outcomes : outcomes.map(emptied);
+    return outcomes;
   }
 
   private clear(): void {
@@ -364,6 +366,10 @@ export class ReadAhead {
 
   private polled(cursor: Cursor): void {
     cursor.isPolled = false;
+    this.wakeAll();
+  }
+
+  private wakeAll(): void {
     for (const wake of this.waiting) wake();
   }
 
@@ -508,8 +514,4 @@ function takeFromOne(
 function endOf(batches: readonly Uint8Array[]): number | undefined {
   const last = batches.at(-1);
   return last && baseOffsetAt(last) + lastOffsetDeltaAt(last) + 1;
-}
-
-function sizeOf(batches: readonly Uint8Array[]): number {
-  return batches.reduce((sum, batch) => sum + batch.length, 0);
 }

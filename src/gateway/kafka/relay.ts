@@ -8,10 +8,15 @@ import type { ConnectionGuard } from '../../platform/connection-guard.ts';
 import type { Tunnel } from '../../host/peers/tunnel.ts';
 import { CLOSE } from '../websocket-close-codes.ts';
 import type { SessionConnection } from '../session-connection-type.ts';
-import { SlowReaderDetector } from '../slow-reader-detector.ts';
+import type { ResponseMemory } from '../response-memory.ts';
+import { type OutboxLimits, SendQueue } from '../send-queue.ts';
+
+const PUSH_BYTES_MAX = 1024 * 1024;
 
 export interface RelayOptions {
-  readonly stallMsMax: number;
+  readonly clock: Clock;
+  readonly memory: ResponseMemory;
+  readonly limits: Omit<OutboxLimits, 'pushBytesMax'>;
   /** Closes the client's connection, which in turn closes the tunnel. */
   readonly guard: ConnectionGuard;
   /**
@@ -24,25 +29,21 @@ export interface RelayOptions {
 export class Relay {
   private readonly client: SessionConnection;
   private readonly tunnel: Tunnel;
-  private readonly stallMsMax: number;
-  private readonly stall: SlowReaderDetector;
+  private readonly outbox: SendQueue;
 
   constructor(
     client: SessionConnection,
     tunnel: Tunnel,
-    { clock, stallMsMax, opened, guard }: RelayOptions & { readonly clock: Clock },
+    { clock, memory, limits, opened, guard }: RelayOptions,
   ) {
     this.client = client;
     this.tunnel = tunnel;
-    this.stall = new SlowReaderDetector(guard.clock(clock), {
-      // This number must grow as long as the client keeps reading. If the connection has no
-      // `takenBytes` counter, use the negative of its send buffer size. That works because the
-      // relay adds nothing to the buffer while the client is behind. For example, when the buffer
-      // shrinks from 900 to 400 bytes, the number grows from -900 to -400.
-      takenBytes: () => client.takenBytes ?? -client.bufferedBytes,
-      giveUp: (reason) => this.end(reason, CLOSE.tryAgainLater),
-    });
-    this.stallMsMax = stallMsMax;
+    this.outbox = new SendQueue(
+      client,
+      { clock: guard.clock(clock), memory },
+      { ...limits, pushBytesMax: PUSH_BYTES_MAX },
+      { giveUp: (reason) => this.end(reason, CLOSE.tryAgainLater), flowed: () => this.flowed() },
+    );
     this.join(guard);
     client.pause();
     opened.then(
@@ -66,18 +67,19 @@ export class Relay {
   }
 
   private join(guard: ConnectionGuard): void {
-    const { client, tunnel } = this;
+    const { client, tunnel, outbox } = this;
     client.handle(
       guard.handlers({
         frame: (message) => {
           if (!tunnel.send([message])) client.pause();
         },
+        written: () => this.flowed(),
         drained: () => {
-          this.stall.stop();
-          tunnel.resume();
+          outbox.drained();
+          this.flowed();
         },
         closed: (reason) => {
-          this.stall.stop();
+          outbox.stop();
           tunnel.close(reason);
         },
       }),
@@ -85,9 +87,10 @@ export class Relay {
     tunnel.handle(
       guard.handlers({
         frame: (bytes) => {
-          if (client.send([bytes])) return;
+          outbox.send([bytes]);
+          if (outbox.hasCapacityWith(0)) return;
           tunnel.pause();
-          this.stall.start(this.stallMsMax);
+          outbox.awaitCapacity();
         },
         drained: () => client.resume(),
         closed: (reason) => this.end(reason, tunnel.closeCode ?? CLOSE.tryAgainLater),
@@ -95,8 +98,14 @@ export class Relay {
     );
   }
 
+  private flowed(): void {
+    this.outbox.written();
+    if (this.outbox.hasCapacityWith(0)) this.tunnel.resume();
+  }
+
   private end(reason: string, code: number): void {
-    this.stall.stop();
+    this.outbox.flush();
+    this.outbox.stop();
     this.client.close(reason, code);
     this.tunnel.close(reason, code);
   }

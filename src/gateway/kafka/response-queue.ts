@@ -2,6 +2,9 @@
  * Sends the responses of one connection in request order: a response that is ready early waits for
  * the earlier responses. The session limits the number and size of the waiting responses.
  */
+import type { SendQueue } from '../send-queue.ts';
+import type { UnsentFrame } from '../unsent-frames.ts';
+
 type Chunks = readonly Uint8Array[];
 
 interface Slot {
@@ -9,18 +12,16 @@ interface Slot {
    * The encoded response, or 'none' if the request has no response. Undefined while the request is
    * still being handled.
    */
-  answer: Chunks | 'none' | undefined;
-  /** The size of the response while it waits for an earlier response. */
-  heldBytes: number;
+  answer: UnsentFrame | 'none' | undefined;
 }
 
 export class ResponseQueue {
-  private readonly send: (chunks: Chunks) => void;
+  private readonly outbox: Pick<SendQueue, 'send' | 'park'>;
   private readonly slots: Slot[] = [];
   private held = 0;
 
-  constructor(send: (chunks: Chunks) => void) {
-    this.send = send;
+  constructor(outbox: Pick<SendQueue, 'send' | 'park'>) {
+    this.outbox = outbox;
   }
 
   /** The number of requests whose response has not been sent yet. */
@@ -38,28 +39,26 @@ export class ResponseQueue {
    * response. Call that function exactly once. Pass 'none' if the request has no response.
    */
   open(): (response: Chunks | 'none') => void {
-    const slot: Slot = { answer: undefined, heldBytes: 0 };
+    const slot: Slot = { answer: undefined };
     this.slots.push(slot);
     return (response) => {
-      slot.answer = response;
-      if (slot === this.slots[0]) this.sendReady();
-      else this.hold(slot, response);
+      if (response !== 'none' && slot !== this.slots[0]) {
+        slot.answer = this.outbox.park(response);
+        this.held += slot.answer.bytes;
+        return;
+      }
+      slot.answer = 'none';
+      if (response !== 'none') this.outbox.send(response);
+      this.sendReady();
     };
   }
 
-  private hold(slot: Slot, response: Chunks | 'none'): void {
-    if (response === 'none') return;
-    for (const { length } of response) slot.heldBytes += length;
-    this.held += slot.heldBytes;
-  }
-
   private sendReady(): void {
-    let first = this.slots[0];
-    while (first?.answer !== undefined) {
+    for (let answer; (answer = this.slots[0]?.answer) !== undefined;) {
       this.slots.shift();
-      this.held -= first.heldBytes;
-      if (first.answer !== 'none') this.send(first.answer);
-      first = this.slots[0];
+      if (answer === 'none') continue;
+      this.held -= answer.bytes;
+      this.outbox.send(answer);
     }
   }
 }

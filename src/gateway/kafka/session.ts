@@ -17,6 +17,7 @@ import { guarded } from '../../broker/access-control/authorize.ts';
 import { fetchWhole } from '../../broker/access-control/authorize-keys.ts';
 import type { ClientQuotas } from '../../broker/access-control/quotas/client-quotas.ts';
 import type { LocalBroker } from '../../cluster/local-broker.ts';
+import { sizeOf } from '../../partition/reader.ts';
 import type { Clock } from '../../platform/clock.ts';
 import { ConnectionGuard, INTERNAL_ERROR } from '../../platform/connection-guard.ts';
 import type { Logger } from '../../platform/logger.ts';
@@ -242,16 +243,17 @@ export class KafkaSession implements ConnectionHandlers {
       user: () => this.access.principal.name,
     });
     const outboxLimits = { ...limits, pushBytesMax: 0 };
-    this.outbox = new SendQueue(connection, clock, outboxLimits, {
+    this.outbox = new SendQueue(connection, { clock, memory: modules.memory }, outboxLimits, {
+      flowed: this.proceed,
       giveUp: (reason) => this.end(reason, CLOSE.tryAgainLater),
       tookToSend: (seconds) => modules.meter.tookToSend(seconds),
     });
     this.order = new RequestOrder(modules.broker.own);
-    this.replies = new ResponseQueue((chunks) => this.send(chunks));
+    this.replies = new ResponseQueue(this.outbox);
     this.responses = new ConnectionMemory({
-      clock,
       limits,
       memory: modules.memory,
+      unsentBytes: () => this.replies.heldBytes + this.outbox.unsentBytes,
       cutShort: () => modules.meter.cutShort(),
     });
     const { isUnauthenticated } = this.login;
@@ -308,12 +310,11 @@ export class KafkaSession implements ConnectionHandlers {
 
   written(): void {
     this.outbox.written();
-    this.countResponses();
+    if (this.isPaused) this.updateFlow();
   }
 
   drained(): void {
     this.outbox.drained();
-    this.countResponses();
     this.updateFlow();
   }
 
@@ -377,7 +378,7 @@ export class KafkaSession implements ConnectionHandlers {
         apiKeys: [{ apiKey: key, minVersion: min, maxVersion: max }],
       },
     );
-    this.replies.open()(response);
+    this.replies.open()(this.frameOf(response));
   }
 
   /** Like Kafka, responds with the throttle time, and reads no more until it has passed (KIP-219). */
@@ -439,7 +440,6 @@ export class KafkaSession implements ConnectionHandlers {
       this.modules.budget.giveBack(bytes);
       if (this.state === 'ended') return finished?.();
       respond();
-      this.countResponses();
       const { rejectedBecause } = this.login;
       if (rejectedBecause !== undefined && this.requests === 0)
         this.end(rejectedBecause, CLOSE.policy);
@@ -449,7 +449,7 @@ export class KafkaSession implements ConnectionHandlers {
     };
     answered
       .then(
-        (response) => finish(() => reply(response ?? 'none')),
+        (response) => finish(() => reply(response ? this.frameOf(response) : 'none')),
         (error: unknown) => finish(() => failed(error)),
       )
       .catch(this.guard.fail);
@@ -506,12 +506,6 @@ export class KafkaSession implements ConnectionHandlers {
     };
   }
 
-  private countResponses(): void {
-    if (this.state !== 'ended') {
-      this.responses.wait(this.replies.heldBytes + this.outbox.unsentBytes);
-    }
-  }
-
   private fail({ name, version }: Pick<KafkaRequest, 'name' | 'version'>, error: unknown): void {
     if (!(error instanceof Disconnect) && !(error instanceof BrokerError)) {
       this.modules.logger.error('kafka-request-failed', { api: name, version, error });
@@ -521,10 +515,9 @@ export class KafkaSession implements ConnectionHandlers {
   }
 
   /** Strips the size prefix, because the connection adds its own. */
-  private send(chunks: readonly Uint8Array[]): void {
-    const [first, ...others] = chunks;
-    const bytes = this.outbox.send([first!.subarray(SIZE_BYTES), ...others]);
-    this.modules.meter.sent(bytes + SIZE_BYTES);
+  private frameOf(response: readonly Uint8Array[]): readonly Uint8Array[] {
+    this.modules.meter.sent(sizeOf(response));
+    return [response[0]!.subarray(SIZE_BYTES), ...response.slice(1)];
   }
 
   private updateFlow(): void {
@@ -556,6 +549,7 @@ export class KafkaSession implements ConnectionHandlers {
   private end(reason: string, code: number = CLOSE.normal): void {
     if (this.state === 'ended') return;
     // The connection must close even if the cleanup throws.
+    this.guard.run(() => this.outbox.flush());
     this.guard.run(() => this.leave());
     this.modules.meter.ended();
     this.modules.logger.debug('kafka-client-closed', { reason, remote: this.connection.remote });
@@ -582,7 +576,6 @@ export class KafkaSession implements ConnectionHandlers {
     this.reads.stop();
     this.fetchSession.end();
     this.outbox.stop();
-    this.responses.stop();
     this.throttle.stop();
     this.modules.budget.cancel(this.proceed);
   }

@@ -1,19 +1,19 @@
 /** Runs the `fetch` requests of one connection within the broker's memory for responses. */
 import type { BrokerApi, FetchRequest, FetchResult } from '../../api/broker-api.ts';
-import { endFor, sizeOf } from '../../partition/reader.ts';
+import { endFor } from '../../partition/reader.ts';
 import { baseOffsetAt, lastOffsetDeltaAt } from '../../record/batch-header.ts';
-import type { ReaderMemory } from '../reader-memory.ts';
+import type { ResponseMemory } from '../response-memory.ts';
 
 /** A long poll that takes longer is probably waiting for records, for which it needs no memory. */
 const POLL_RESERVED_MS = 100;
 
 export class BudgetedFetches {
-  private readonly memory: ReaderMemory;
+  private readonly memory: ResponseMemory;
   private readonly signal: AbortSignal;
   /** True if the last fetch reached the end of its log, so that the next one will probably wait. */
   private isAtEnd = false;
 
-  constructor(memory: ReaderMemory, signal: AbortSignal) {
+  constructor(memory: ResponseMemory, signal: AbortSignal) {
     this.memory = memory;
     this.signal = signal;
   }
@@ -30,15 +30,12 @@ export class BudgetedFetches {
       return result;
     };
     const isPoll = request.waitMsMax > 0;
-    if (isPoll && this.isAtEnd) {
-      const result = await read(memory.shareOf(request.bytesMax));
-      if (memory.accepts(sizeOf(result.batches))) return result;
-    }
     return memory.read({
       wantedBytes: request.bytesMax,
       read,
       chunksOf: ({ batches }) => batches,
       signal,
+      mayTakeLong: isPoll && this.isAtEnd,
       ...(isPoll && { reservedMs: POLL_RESERVED_MS }),
     });
   }

@@ -9,7 +9,6 @@ import { KeyCache, type KeyCacheOptions } from '../key-filters/key-cache.ts';
 import type { FilterModules } from '../key-filters/partition-tail.ts';
 import { SharedScans } from '../key-filters/shared-scans.ts';
 import { ListedOffsets } from '../listed-offsets.ts';
-import { ReaderMemory } from '../reader-memory.ts';
 import { ResponseMemory } from '../response-memory.ts';
 import { SearchQueue } from '../search-queue.ts';
 import { fetchInTime, fetchKey, type FetchReceiver, type FetchSource } from '../shared-fetches.ts';
@@ -21,7 +20,7 @@ import { sizeOf } from './execute-request.ts';
 /** What a session needs to read for its subscriptions. */
 export type Fetcher = Pick<
   FanOut,
-  'fetch' | 'frames' | 'filters' | 'timers' | 'starts' | 'searches' | 'memory' | 'firstReads'
+  'fetch' | 'frames' | 'filters' | 'timers' | 'starts' | 'searches' | 'memory'
 >;
 
 export class FanOut {
@@ -31,11 +30,6 @@ export class FanOut {
   readonly starts: StartPacer;
   readonly searches: SearchQueue;
   readonly memory: ResponseMemory;
-  /**
-   * Reserves for the first read of every subscription. It holds no responses, so a subscribe request
-   * gets its answer even while the client's records have to wait.
-   */
-  readonly firstReads: ReaderMemory;
   private readonly broker: Pick<BrokerApi, 'fetch'>;
   private readonly clock: Clock;
   private readonly inFlight = new Map<string, FetchReceiver[]>();
@@ -53,7 +47,6 @@ export class FanOut {
     memory = new ResponseMemory(clock),
   ) {
     this.memory = memory;
-    this.firstReads = new ReaderMemory(memory);
     this.broker = broker;
     this.clock = clock;
     this.deliveries = new DeliveryQueue(clock);

@@ -26,7 +26,7 @@ export interface JsonSocketModules extends SessionModules {
 export interface JsonUpgrade {
   readonly request: IncomingMessage;
   readonly listener: ListenerContext;
-  /** Sends each chunk as one message. */
+  /** A frame consists of whole lines, each of which is sent as one message. */
   readonly connection: SessionConnection;
   /** The subprotocols that the client has offered. */
   readonly offers: readonly string[];
@@ -37,12 +37,33 @@ export interface JsonUpgrade {
 export type AcceptJsonSocket = (upgrade: JsonUpgrade) => ClientSession;
 export type LoadJsonSockets = (modules: JsonSocketModules) => Promise<AcceptJsonSocket>;
 
-/** Sends each chunk as a text message, and accepts both text and binary ones. */
+const NEWLINE = 0x0a;
+
+/** Sends each line as a text message, and accepts both text and binary ones. */
 export class TextConnection extends WsConnection {
   protected override readonly takesText = true;
+  /** The start of a line that a part has cut. Simple clients expect a small message in one piece. */
+  private start: Uint8Array | undefined;
 
-  protected override write(chunks: readonly Uint8Array[]): number {
-    for (const chunk of chunks) this.socket.send(chunk, { binary: false }, this.written);
-    return chunks.length;
+  sendPart(part: Uint8Array): void {
+    this.send([part]);
+    this.uncork();
+  }
+
+  protected override write([chunk]: readonly Uint8Array[]): number {
+    let text = this.start ? Buffer.concat([this.start, chunk!]) : chunk!;
+    let writes = 0;
+    for (
+      let end;
+      (end = Buffer.prototype.indexOf.call(text, NEWLINE) as number) >= 0;
+      writes += 1
+    ) {
+      this.socket.send(text.subarray(0, end), { binary: false }, this.written);
+      text = text.subarray(end + 1);
+    }
+    const isLong = text.length >= chunk!.length;
+    if (isLong) this.socket.send(text, { binary: false, fin: false }, this.written);
+    this.start = isLong || text.length === 0 ? undefined : text;
+    return isLong ? writes + 1 : writes;
   }
 }

@@ -55,6 +55,13 @@ export class ServerConnection extends WsConnection {
     super.close(reason, code);
   }
 
+  sendPart(part: Uint8Array, at: number, frameBytes: number): void {
+    if (!this.isOpen) return;
+    this.sends += 1;
+    this.socket.send(part, { binary: true, fin: at + part.length === frameBytes }, this.written);
+    this.uncork();
+  }
+
   /**
    * Writes a small message straight to the socket, bypassing `ws`. Messages stay in order, because
    * `ws` queues nothing when compression is off.

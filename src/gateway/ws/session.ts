@@ -63,7 +63,6 @@ import {
   type ResponseChunks,
 } from './execute-request.ts';
 import { asBrokerError, isOfLogin, NO_LOGIN, REFUSALS } from './session-errors.ts';
-import { ReaderMemory } from '../reader-memory.ts';
 import { SendQueue } from '../send-queue.ts';
 import { SessionAccess } from '../session-access.ts';
 import { ShareCalls } from './share-calls.ts';
@@ -150,7 +149,6 @@ const PACED: ReadonlySet<RequestKind> = new Set([
 
 export class Session implements ConnectionHandlers, SubscriptionSession, WatchingSession {
   readonly guard: ConnectionGuard;
-  readonly memory: ReaderMemory;
   private readonly modules: SessionModules;
   private readonly connection: SessionConnection;
   private readonly access: SessionAccess<BrokerApi>;
@@ -194,8 +192,8 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
     );
     const clock = this.guard.clock(modules.clock);
     const { budget, limits, isEncrypted = false } = modules;
-    this.memory = new ReaderMemory(modules.fanOut.memory);
-    this.budgetedFetches = new BudgetedFetches(this.memory, this.lifetime);
+    const { memory } = modules.fanOut;
+    this.budgetedFetches = new BudgetedFetches(memory, this.lifetime);
     this.inFlight = new InFlightRequests(limits, {
       clock,
       budget,
@@ -253,9 +251,10 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
       signal: this.disconnected.signal,
       host: remote.host,
       waitMsMax: limits.waitMsMax,
-      fetchShare: (bytes) => this.memory.shareOf(this.fetchShare(bytes)),
+      fetchShare: (bytes) => memory.shareOf(this.fetchShare(bytes)),
     });
-    this.outbox = new SendQueue(connection, clock, limits, {
+    this.outbox = new SendQueue(connection, { clock, memory }, limits, {
+      flowed: this.guard.wrap(() => this.written()),
       giveUp: (reason) => this.end(CLOSE.tryAgainLater, reason),
       tookToSend: (seconds) => modules.meter.tookToSend(seconds),
     });
@@ -290,15 +289,17 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
 
   drained(): void {
     this.outbox.drained();
-    this.memory.hold(this.outbox.unsentBytes);
-    this.subscriptions.resume();
-    this.resumeReading();
+    this.flowed();
   }
 
   written(): void {
     this.outbox.written();
-    this.memory.hold(this.outbox.unsentBytes);
+    this.flowed();
+  }
+
+  private flowed(): void {
     this.subscriptions.resume();
+    if (this.isPaused) this.resumeReading();
   }
 
   closed(reason: string): void {
@@ -338,7 +339,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
     this.noticeTimer = this.guard.clock(this.modules.clock).setTimer(BUSY_NOTICE_MS, () => {
       this.noticeTimer = undefined;
       // A client that does not read must not make the send queue grow.
-      if (!this.hasSent && this.connection.bufferedBytes === 0) {
+      if (!this.hasSent && this.outbox.unsentBytes === 0) {
         this.send(encodeResponse(0, { onTheWay: {} }));
       }
       if (this.isPaused || this.writes?.isDelaying || this.fetches?.isDelaying) this.busy();
@@ -680,7 +681,6 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
     if (bytes >= PROGRESS_NOTICE_BYTES_MIN)
       this.outbox.send(encodeResponse(0, { onTheWay: { bytes } }));
     this.modules.meter.sent(this.outbox.send(response));
-    this.memory.hold(this.outbox.unsentBytes);
   }
 
   /**
@@ -717,6 +717,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
   private end(code: number, reason: string): void {
     if (this.state === 'ended') return;
     // The connection must close even if the cleanup throws.
+    this.guard.run(() => this.outbox.flush());
     this.guard.run(() => this.leave());
     this.modules.meter.ended(code);
     this.modules.logger.debug('client-closed', { code, reason, remote: this.connection.remote });
@@ -731,7 +732,6 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
     this.noticeTimer?.cancel();
     this.login.stop();
     this.outbox.stop();
-    this.memory.close();
     this.throttle.stop();
     this.requestThrottle.stop();
     this.writes?.stop();

@@ -35,9 +35,9 @@ import { recordsCountAt } from '../../record/batch-header.ts';
 import {
   READ_MS_MAX,
   reservedMsAfter,
-  type ReaderMemory,
   type Reservation,
-} from '../reader-memory.ts';
+  type ResponseMemory,
+} from '../response-memory.ts';
 import type { FetchReceiver } from '../shared-fetches.ts';
 import { readStateOf } from './push-frames.ts';
 import type { ReadPosition } from './read-position.ts';
@@ -47,8 +47,7 @@ import { StallTracker } from './stall-tracker.ts';
 /** A subscription's interface to the connection and to the session's other subscriptions. */
 export interface SubscriptionOutput {
   readonly guard: ConnectionGuard;
-  readonly memory: Pick<ReaderMemory, 'accepts'>;
-  readonly firstReads: Pick<ReaderMemory, 'read'>;
+  readonly memory: Pick<ResponseMemory, 'accepts' | 'read'>;
   /** True if no subscription is queued for a read and the connection has buffer space. */
   readonly isFree: boolean;
   /** True if other subscriptions are queued for a read, or the connection's buffer is full. */
@@ -147,6 +146,8 @@ export class Subscription implements FetchReceiver {
   turnMs = TURN_MS_MIN;
   /** How long a read keeps its memory for responses once its turn is over. */
   reservedMs = READ_MS_MAX;
+  /** True if the last result had no room in that memory, so that the next read must reserve some. */
+  wasRefused = false;
   private readonly from: SubscriptionFrom;
   private readonly clock: Clock;
   private readonly output: SubscriptionOutput;
@@ -327,12 +328,12 @@ export class Subscription implements FetchReceiver {
     for (let reads = 1; ; reads += 1) {
       try {
         if (this.startsEmpty) return await this.position.fetch(wantedBytes, true);
-        return await this.output.firstReads.read({
+        return await this.output.memory.read({
           wantedBytes,
           read: (bytes) => this.position.fetch(bytes),
           // `run` decides whether the records are kept.
           chunksOf: () => [],
-          isFiltered: this.position.isFiltered,
+          mayTakeLong: this.position.isFiltered,
         });
       } catch (error) {
         const remedy = await this.position.repair(error);
@@ -417,7 +418,9 @@ export class Subscription implements FetchReceiver {
 
   private fits({ batches }: FetchResult, reservation: Reservation | undefined): boolean {
     const bytes = sizeOf(batches);
-    return reservation?.keep(bytes, batches[0]!.length) ?? this.output.memory.accepts(bytes);
+    const fits = reservation?.keep(bytes, batches[0]!.length) ?? this.output.memory.accepts(bytes);
+    this.wasRefused = !fits;
+    return fits;
   }
 
   private push(result: FetchResult): void {

@@ -22,7 +22,7 @@ import type { flotilla } from '../../protocol/generated/flotilla.js';
 import type { Allowance, SessionLimits } from './limits.ts';
 import type { ResponseChunks } from './execute-request.ts';
 import { ConnectionReaders } from '../key-filters/connection-readers.ts';
-import type { ReaderMemory, Reservation } from '../reader-memory.ts';
+import type { Reservation, ResponseMemory } from '../response-memory.ts';
 import { IdleNotices, type NotifiedSession } from './idle-notices.ts';
 import { ReadPosition } from './read-position.ts';
 import type { Fetcher } from './fan-out.ts';
@@ -44,7 +44,6 @@ export interface SubscriptionModules {
 
 /** What the subscriptions need from their session. */
 export interface SubscriptionSession extends NotifiedSession {
-  readonly memory: ReaderMemory;
   readonly quotaBytesPerSecond: number;
   /**
    * Whether the connection's send buffer has space for `bytes` more, in addition to the data that
@@ -89,8 +88,8 @@ export class Subscriptions implements SubscriptionOutput {
   private searches: { readonly queued: Set<Subscription>; running: number } | undefined;
   /** The send buffer space that is reserved for the results of the log reads in flight. */
   private reservedBytes = 0;
-  /** True while the next read waits for the broker's memory for responses. */
-  private lacksMemory = false;
+  /** Set while the next read waits for the broker's memory for responses. */
+  private stopWaiting: (() => void) | undefined;
   private notices: IdleNotices | undefined;
 
   constructor(modules: SubscriptionModules, session: SubscriptionSession) {
@@ -189,6 +188,7 @@ export class Subscriptions implements SubscriptionOutput {
   }
 
   stop(): void {
+    this.stopWaiting?.();
     this.searches?.queued.clear();
     for (const subscription of this.active.values()) {
       subscription.end();
@@ -200,12 +200,8 @@ export class Subscriptions implements SubscriptionOutput {
     return this.session.guard;
   }
 
-  get memory(): ReaderMemory {
-    return this.session.memory;
-  }
-
-  get firstReads(): ReaderMemory {
-    return this.modules.fanOut.firstReads;
+  get memory(): ResponseMemory {
+    return this.modules.fanOut.memory;
   }
 
   get pushBytes(): number {
@@ -312,13 +308,14 @@ export class Subscriptions implements SubscriptionOutput {
     while (this.session.hasBufferSpace(this.reservedBytes)) {
       // A quota or a lack of memory delays only the records. A delayed response would make the
       // request time out.
-      const mayPush = !this.lacksMemory && this.session.hasCapacityWith(0);
+      const mayPush = !this.stopWaiting && this.session.hasCapacityWith(0);
       const [next] = mayPush ? this.waiting.keys() : this.starting;
       if (next === undefined) break;
       const isStarting = this.starting.has(next);
       const { isFiltered } = next.position;
       let reservation: Reservation | undefined;
-      if (!isStarting && !(isFiltered && this.memory.expectsSmallResults)) {
+      // A search usually finds little, and takes too long to hold memory that others wait for.
+      if (!isStarting && (!isFiltered || next.wasRefused)) {
         reservation = admitted ?? this.reserve();
         admitted = undefined;
         if (reservation === undefined) continue;
@@ -338,10 +335,9 @@ export class Subscriptions implements SubscriptionOutput {
   private reserve(): Reservation | undefined {
     const reservation = this.memory.tryReserve();
     if (reservation !== undefined) return reservation;
-    this.lacksMemory = true;
-    this.memory.wait(
+    this.stopWaiting = this.memory.wait(
       this.guard.wrap((admitted: Reservation) => {
-        this.lacksMemory = false;
+        this.stopWaiting = undefined;
         this.takeTurns(admitted);
       }),
     );

@@ -75,7 +75,7 @@ export class WsConnection implements Connection {
    * next message.
    */
   wholeBytes = 0;
-  private sends = 0;
+  protected sends = 0;
   private sendsOfEarlierTicks = 0;
   private sendsWhileBackedUp = 0;
   private receivedBefore = 0;
@@ -102,8 +102,9 @@ export class WsConnection implements Connection {
     this.remote = remote;
   }
 
+  /** Pings and pongs alone do not count, because `written` is not called for them. */
   get bufferedBytes(): number {
-    return this.socket.bufferedAmount;
+    return this.writes === this.sends ? 0 : this.socket.bufferedAmount;
   }
 
   get isBackedUp(): boolean {
@@ -156,6 +157,10 @@ export class WsConnection implements Connection {
     return receivedBytes > receivedBefore;
   }
 
+  protected get isOpen(): boolean {
+    return !this.isClosing && this.socket.readyState === this.socket.OPEN;
+  }
+
   get isPaused(): boolean {
     return this.socket.isPaused;
   }
@@ -183,7 +188,7 @@ export class WsConnection implements Connection {
   }
 
   send(chunks: readonly Uint8Array[]): boolean {
-    if (this.isClosing || this.socket.readyState !== this.socket.OPEN) return true;
+    if (!this.isOpen) return true;
     this.cork();
     const writes = this.write(chunks);
     this.sends += writes;

@@ -1,6 +1,7 @@
 // Goal: push subscribers see the whole log once and in order, through any broker, while leaders
 // crash, are cut off and return. They are notified of records that retention removed.
-// Method: simulated brokers, with real sessions and clients over the network.
+// Method: simulated brokers, with real sessions and clients over the network. Some seeds have a tiny
+// memory for responses, so that records pass through the spill file.
 import { describe, expect, test } from 'vitest';
 import { BrokerClient } from '../../../src/client/connection/broker-client.ts';
 import type { BrokerError } from '../../../src/model/errors.ts';
@@ -16,6 +17,7 @@ import {
   readAll,
   type World,
 } from '../../support/sim-broker.ts';
+import { TinyMemories } from '../../support/tiny-memory.ts';
 
 const CLIENT = { clientName: 'client', requestTimeoutMs: 3000, silenceMsMax: 5000 };
 const TOPIC = 'orders';
@@ -46,12 +48,21 @@ async function writeAnywhere({ cluster }: World, value: string): Promise<void> {
     .catch(() => undefined);
 }
 
-async function prepare(world: World, configs: Record<string, string> = {}): Promise<void> {
+function openWith(world: World, id: number, memories?: TinyMemories): Promise<void> {
+  const memory = memories?.open(world.simulation, hostOf(id)).responses;
+  return openGatewayOf(world, id, world.cluster.broker(id), memory);
+}
+
+async function prepare(
+  world: World,
+  configs: Record<string, string> = {},
+  memories?: TinyMemories,
+): Promise<void> {
   await world.cluster
     .broker(1)
     .createTopic({ name: TOPIC, partitionCount: 1, replicationFactor: 3, configs });
   await pause(world.simulation, 1000);
-  for (const id of world.cluster.ids) await openGatewayOf(world, id);
+  for (const id of world.cluster.ids) await openWith(world, id, memories);
 }
 
 function valuesOf(batch: Uint8Array): string[] {
@@ -71,22 +82,26 @@ async function whenAllRead(world: World, readers: readonly ResumingReader[]): Pr
 }
 
 describe('subscriptions on real brokers', () => {
-  for (const seed of [1, 2, 3]) {
+  for (const seed of [1, 2, 3, 4, 5]) {
+    const isDiskFailing = seed === 5;
+    const memories = seed > 3 ? new TinyMemories({ isDiskFailing }) : undefined;
+    const valueOf = (round: number, i: number): string =>
+      `${round}-${i}`.padEnd(memories && i % 4 === 0 ? 30_000 : 0, `${i}.`);
     test(`readers see every record once, in order, while leaders are killed (seed ${seed})`, async () => {
       await inWorld({ brokers: 3, seed, virtualMsMax: 200_000 }, async (world) => {
         const { simulation, cluster } = world;
-        await prepare(world);
+        await prepare(world, {}, memories);
         const readers = cluster.ids.map((id) => readerOf(world, id));
         for (const reader of readers) void reader.run();
         for (let round = 0; round < 6; round += 1) {
-          for (let i = 0; i < 20; i += 1) await writeAnywhere(world, `${round}-${i}`);
+          for (let i = 0; i < 20; i += 1) await writeAnywhere(world, valueOf(round, i));
           const leader = await leaderOf(cluster.broker(1), TOPIC);
           if (leader === undefined) continue;
           if (round % 2 === 0) {
             cluster.kill(leader, 'power');
             for (let i = 0; i < 20; i += 1) await writeAnywhere(world, `${round}-without-${i}`);
             await cluster.startBroker(leader);
-            await openGatewayOf(world, leader);
+            await openWith(world, leader, memories);
           } else {
             const others = cluster.ids.filter((id) => id !== leader);
             for (const id of others) simulation.network.partition(hostOf(leader), hostOf(id));
@@ -103,6 +118,9 @@ describe('subscriptions on real brokers', () => {
           expect(reader.gaps).toEqual([]);
           expect(reader.values).toEqual(values);
         }
+        if (memories === undefined) return;
+        expect([memories.wrongSlices, memories.diskFaults > 0]).toEqual([0, isDiskFailing]);
+        expect(memories.comparedBytes).toBeGreaterThan(100_000);
       });
     });
   }

@@ -3,7 +3,6 @@
 // Method: a broker's Kafka gateway in virtual time. Its clients disconnect at random, including in
 // the middle of a Fetch.
 import { expect, test } from 'vitest';
-import { listenerMemory } from '../../../src/gateway/listener-memory.ts';
 import { startKafkaGateway } from '../../../src/gateway/kafka/tcp-listener.ts';
 import { KafkaSessions } from '../../../src/gateway/kafka/kafka-sessions.ts';
 import { nodeId } from '../../../src/model/ids.ts';
@@ -14,6 +13,7 @@ import { RawKafkaClient } from '../../../src/sim/raw-kafka-client.ts';
 import { SimRandom } from '../../../src/sim/sim-random.ts';
 import { SILENT } from '../../support/log-entries.ts';
 import { batchOf, inWorld, pause, type World } from '../../support/sim-broker.ts';
+import { TinyMemories } from '../../support/tiny-memory.ts';
 
 const SEEDS = Array.from({ length: Number(process.env['MEMORY_SEEDS'] ?? 1) }, (_, at) => at + 1);
 const TOPIC = 't';
@@ -102,7 +102,7 @@ test.each(SEEDS)(
       const sessions = new KafkaSessions(
         {
           autoCreatesTopics: false,
-          memory: listenerMemory(clock, { responses: 8000, responseOverflow: 4000 }),
+          memory: new TinyMemories({ isDiskFailing: false }).open(simulation, PLACE.host),
           drainMs: 1000,
           limits: LIMITS,
         },

@@ -1,7 +1,8 @@
 // Goal: a reader with a key filter or a key-limited token gets exactly what an unfiltered read,
 // filtered afterwards, would give.
 // Method: readers of all kinds follow simulated brokers through transactions, compaction, trims,
-// new tokens, cut connections, leader changes and restarts. Set FEED_SEEDS=1..1000 to run a range.
+// new tokens, cut connections, leader changes and restarts. Half of the seeds have a tiny memory for
+// responses, and half of those a spill file that fails. Set FEED_SEEDS=1..1000 to run a range.
 import { expect, test } from 'vitest';
 import type { Producer } from '../../../src/client/types/producer.ts';
 import { nodeId } from '../../../src/model/ids.ts';
@@ -15,6 +16,7 @@ import {
   type Keys,
 } from '../../support/feed-world.ts';
 import { seeded } from '../../support/seeded.ts';
+import { TinyMemories } from '../../support/tiny-memory.ts';
 
 const [FIRST_SEED = 1, LAST_SEED = 4] = process.env['FEED_SEEDS']?.split('..').map(Number) ?? [];
 const SEEDS = Array.from({ length: LAST_SEED - FIRST_SEED + 1 }, (_, at) => FIRST_SEED + at);
@@ -234,13 +236,19 @@ function without(names: readonly string[], records: readonly FeedRecord[]): stri
 
 test.each(SEEDS)('filtered readers get exactly their records under faults (seed %i)', (seed) => {
   const isCompacted = seed % 2 === 0;
+  const isDiskFailing = seed % 4 === 3;
+  const memories = seed % 4 >= 2 ? new TinyMemories({ isDiskFailing }) : undefined;
   const options = {
     seed,
+    memories,
     brokers: seed % 5 === 0 ? 5 : 3,
     configs: isCompacted ? COMPACTED : {},
     keyCache: CACHES[(seed + (seed >> 3)) % CACHES.length]!,
   };
-  return seeded(seed, `FEED_SEEDS=${seed}..${seed} npm test -- test/sim/feeds/swarm`, () =>
-    FeedWorld.run(options, (world) => new Run(world, isCompacted).play()),
-  );
+  return seeded(seed, `FEED_SEEDS=${seed}..${seed} npm test -- test/sim/feeds/swarm`, async () => {
+    await FeedWorld.run(options, (world) => new Run(world, isCompacted).play());
+    if (memories === undefined) return;
+    expect([memories.wrongSlices, memories.diskFaults > 0]).toEqual([0, isDiskFailing]);
+    expect(memories.comparedBytes).toBeGreaterThan(0);
+  });
 });

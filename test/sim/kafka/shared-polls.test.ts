@@ -159,7 +159,7 @@ describe.each([
           return Math.min(bytes, bytesMax);
         };
         const outcomes = await poll(world, [READ], {
-          room: { admit: () => true, take, keep: () => true },
+          room: { admit: () => true, take, keep() {}, offer() {} },
         });
         // Even a read alone returns its first batch, whatever the budget.
         expect(counts(outcomes)).toEqual([1]);

@@ -2,11 +2,15 @@
 // frame eventually completes. A size prefix alone reserves no memory.
 // Method: simulated connections receive their frames piece by piece in random order, and pause when
 // the memory budget tells them to.
+import { randomBytes } from 'node:crypto';
 import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { FrameAssembler, frameHeader } from '../../../src/base/frame-assembler.ts';
 import { FrameBudget, type BudgetHolder } from '../../../src/base/frame-budget.ts';
 import { FrameWatch, PROGRESS_BYTES_MIN } from '../../../src/base/frame-watch.ts';
+import { SpillFile } from '../../../src/storage/disk/spill-file.ts';
+import { simulatedWorld, sleep } from '../../support/worlds.ts';
+import { ManualClock } from '../gateway/recording-connection.ts';
 
 const MIB = 1024 * 1024;
 
@@ -17,7 +21,17 @@ class Sender implements BudgetHolder {
   goOn(): void {
     this.mayProceed = true;
   }
+
+  takeArrived(): never {
+    throw new Error('There is no file.');
+  }
+
+  stalled(): never {
+    throw new Error('No time passes.');
+  }
 }
+
+const NO_TIME = { clock: new ManualClock() };
 
 describe('the memory budget for frames', () => {
   it('is exceeded by only a limited amount and never deadlocks, whatever the order in which bytes arrive', () => {
@@ -27,7 +41,7 @@ describe('the memory budget for frames', () => {
         fc.integer({ min: 1, max: 12 }),
         fc.array(fc.nat(), { minLength: 1, maxLength: 60 }),
         (count, order) => {
-          const room = new FrameBudget(bytesMax);
+          const room = new FrameBudget(bytesMax, NO_TIME);
           const senders = Array.from({ length: count }, () => new Sender());
           let whole = 0;
           for (let turn = 0; whole < count; turn += 1) {
@@ -44,7 +58,8 @@ describe('the memory budget for frames', () => {
             }
             const partial = senders.filter(({ bytes }) => bytes < frameBytes);
             const held = partial.reduce((sum, { bytes }) => sum + bytes, 0);
-            expect(held).toBeLessThanOrEqual(bytesMax + count * step + frameBytes);
+            const shares = senders.reduce((sum, _, at) => sum + bytesMax / (at + 1), 0);
+            expect(held).toBeLessThanOrEqual(shares + count * step + frameBytes);
           }
         },
       ),
@@ -52,7 +67,7 @@ describe('the memory budget for frames', () => {
   });
 
   it('lets only the oldest incomplete frame keep receiving data while the budget is exceeded', () => {
-    const room = new FrameBudget(10);
+    const room = new FrameBudget(10, NO_TIME);
     const [first, second, third] = [new Sender(), new Sender(), new Sender()];
     expect(room.hold(first, 6)).toBe(true);
     second.mayProceed = room.hold(second, 6);
@@ -64,6 +79,118 @@ describe('the memory budget for frames', () => {
     expect([second.mayProceed, third.mayProceed]).toEqual([true, false]);
     room.release(second);
     expect(third.mayProceed).toBe(true);
+  });
+
+  it('never pauses a frame below its equal share', () => {
+    const room = new FrameBudget(100, NO_TIME);
+    const [large, small] = [new Sender(), new Sender()];
+    room.hold(large, 500);
+    expect([room.hold(small, 49), room.hold(small, 50)]).toEqual([true, false]);
+  });
+});
+
+describe('uploads that share a budget of 4 MiB', () => {
+  const FRAME = randomBytes(6 * MIB);
+  const PIECE_BYTES = 50_000;
+
+  async function uploads({ hasFile = true } = {}) {
+    const { simulation, clock, run } = simulatedWorld();
+    const disk = simulation.disk('broker');
+    await run(() => disk.makeDirectory('/data'));
+    const file = new SpillFile({ disk, clock, directory: '/data' });
+    const room = new FrameBudget(4 * MIB, { clock, file: hasFile ? file : undefined });
+    /** Resolves with 'intact', or with why it was closed. `pauseMs` gives the pause after a piece. */
+    const upload = async (pauseMs: (sentBytes: number) => number = () => 0): Promise<string> => {
+      const assembler = new FrameAssembler(100 * MIB);
+      let wake = (): void => undefined;
+      let reason: string | undefined;
+      const stuck = (why: string): void => ((reason = why), watch.ended(), wake());
+      const setTimer = (afterMs: number, fire: () => void) => {
+        const timer = clock.setTimer(afterMs, fire);
+        return () => timer.cancel();
+      };
+      const watch = new FrameWatch(
+        { frameMsMax: 30_000, room },
+        { assembler, setTimer, stuck, goOn: () => wake() },
+      );
+      assembler.push(frameHeader(FRAME.length));
+      for (let at = 0; ; at += PIECE_BYTES) {
+        if (reason !== undefined) return reason;
+        assembler.push(FRAME.subarray(at, at + PIECE_BYTES));
+        const frame = watch.next();
+        if (frame) return FRAME.equals(frame) ? 'intact' : 'damaged';
+        if (!watch.update(true, true)) await new Promise<void>((resolve) => (wake = resolve));
+        await sleep(clock, pauseMs(at));
+      }
+    };
+    const timed = async (): Promise<[string, boolean]> => {
+      const startedMs = clock.monotonic();
+      return [await run(upload), clock.monotonic() - startedMs < 2000];
+    };
+    const pass = (ms: number) => run(() => sleep(clock, ms));
+    return {
+      disk,
+      file,
+      upload,
+      timed,
+      pass,
+      end: (one: Promise<string>) => simulation.run(one, 1e6),
+    };
+  }
+
+  const stalls = (sentBytes: number): number => (sentBytes > 5 * MIB ? 20_000 : 0);
+  const thin = (sentBytes: number): number => (sentBytes > 5 * MIB ? 3000 : 0);
+
+  it('a fast one does not wait for thin ones, which finish too', async () => {
+    const { file, upload, timed, pass, end } = await uploads();
+    const slow = [upload(thin), upload(thin), upload(thin)];
+    await pass(2000);
+    expect(await timed()).toEqual(['intact', true]);
+    for (const one of slow) expect(await end(one)).toBe('intact');
+    await pass(2000);
+    expect(file.bytes).toBe(0);
+  });
+
+  it('fast ones take turns without the file', async () => {
+    const { disk, upload, end } = await uploads();
+    const operations: string[] = [];
+    disk.onOperation(({ operation }) => void operations.push(operation));
+    for (const one of [upload(), upload(), upload()]) expect(await end(one)).toBe('intact');
+    expect(operations).toEqual([]);
+  });
+
+  it.each([true, false])(
+    'a stalled one is closed once another waits (file: %s)',
+    async (hasFile) => {
+      const { upload, timed, pass, end } = await uploads({ hasFile });
+      const stalled = upload(stalls);
+      await pass(6000);
+      expect(await timed()).toEqual(['intact', true]);
+      expect(await end(stalled)).toContain('while others waited');
+    },
+  );
+
+  it('a stalled one finishes if no other waits', async () => {
+    const { upload, end } = await uploads();
+    expect(await end(upload((sentBytes) => (sentBytes === 5_500_000 ? 20_000 : 0)))).toBe('intact');
+  });
+
+  it('one whose write fails waits for its turn, and loses nothing', async () => {
+    const { disk, upload, pass, end } = await uploads();
+    const slow = upload(thin);
+    await pass(2000);
+    disk.failNext('write', 'spill', 'io', 3);
+    expect([await end(upload()), await end(slow)]).toEqual(['intact', 'intact']);
+  });
+
+  it('one that cannot be read back is closed', async () => {
+    const { disk, file, upload, pass, end } = await uploads();
+    void upload(thin);
+    await pass(2000);
+    disk.failNext('read', 'spill', 'io', 3);
+    expect(await end(upload())).toContain('simulated io');
+    await pass(2000);
+    expect(file.bytes).toBe(0);
   });
 });
 
@@ -93,7 +220,7 @@ describe('an incomplete frame', () => {
   }
 
   it('reserves no memory for bytes that a frame header declares but that have not arrived yet', () => {
-    const room = new FrameBudget(4 * MIB);
+    const room = new FrameBudget(4 * MIB, NO_TIME);
     const announcing = Array.from({ length: 50 }, () => watched(room));
     for (const { receive } of announcing) expect(receive(frameHeader(100 * MIB))).toBe(true);
     const sending = watched(room);

@@ -4,6 +4,7 @@ import { IncomingMessage, ServerResponse } from 'node:http';
 import { Socket } from 'node:net';
 import { expect, it } from 'vitest';
 import { BodyReader } from '../../../src/gateway/http/request-handling/body-reader.ts';
+import type { HttpError } from '../../../src/gateway/http/response-builders.ts';
 import { listenerMemory } from '../../../src/gateway/listener-memory.ts';
 import { ManualClock, settle } from './recording-connection.ts';
 
@@ -38,6 +39,45 @@ it('lets uploads wait for each other when they exceed the budget together', asyn
     return length;
   });
   expect(await Promise.all(uploads)).toEqual([200, 200, 200, 200, 200]);
+});
+
+function upload(bodies: BodyReader, declaredBytes: number) {
+  const request = new IncomingMessage(new Socket());
+  request.headers = { 'content-length': String(declaredBytes) };
+  request.complete = true;
+  const outcome = bodies.receive(new ServerResponse(request), declaredBytes).then(
+    ({ length }) => length,
+    ({ response }: HttpError) => response,
+  );
+  const send = (bytes: number | null): Promise<void> => {
+    request.push(bytes && Buffer.alloc(bytes));
+    return settle();
+  };
+  return { outcome, send };
+}
+
+it('answers a stalled upload with a retriable error once another waits for its memory', async () => {
+  const clock = new ManualClock();
+  const limits = { frameBytesMax: 1000, bodyMsMax: 30_000 };
+  const bodies = new BodyReader(listenerMemory(clock, { requests: 200 }), clock, limits);
+  const [stalled, next] = [upload(bodies, 200), upload(bodies, 100)];
+  await stalled.send(150);
+  for (const bytes of [60, 40, null]) await next.send(bytes);
+  for (let tick = 0; tick < 50; tick += 1) clock.pass(100);
+  expect(await stalled.outcome).toMatchObject({ status: 503, headers: { Connection: 'close' } });
+  expect(await next.outcome).toBe(100);
+});
+
+it('lets a thin upload outlast the time limit as long as it keeps sending', async () => {
+  const clock = new ManualClock();
+  const limits = { frameBytesMax: 1e7, bodyMsMax: 30_000 };
+  const { outcome, send } = upload(new BodyReader(listenerMemory(clock), clock, limits), 900_000);
+  for (let part = 0; part < 3; part += 1) {
+    await send(300_000);
+    clock.pass(30_000);
+  }
+  await send(null);
+  expect(await outcome).toBe(900_000);
 });
 
 it('a session with tiny requests is not paused by a write that exceeds the budget', () => {

@@ -105,7 +105,7 @@ it('a relayed connection and its tunnel are closed if forwarding a message throw
   const clients = new KafkaWebSocketClients({
     self: nodeId(1),
     clock,
-    frameBudget: new FrameBudget(1e6),
+    frameBudget: new FrameBudget(1e6, { clock: new ManualClock() }),
     sessions: new KafkaSessions(
       { autoCreatesTopics: false, drainMs: 0 },
       { broker: localBroker(), clock, logger, meter: silentMeter },

@@ -5,6 +5,7 @@ import { connect, type Socket } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
 import { systemClock } from '../../../src/client/system-clock.ts';
 import { startHttpGateway, type HttpGateway } from '../../../src/gateway/http/server.ts';
+import { ResponseMemory } from '../../../src/gateway/response-memory.ts';
 import { SendQueue } from '../../../src/gateway/send-queue.ts';
 import { SESSION_LIMITS } from '../../../src/gateway/ws/limits.ts';
 import type { Clock } from '../../../src/platform/clock.ts';
@@ -129,8 +130,9 @@ describe('a slow reader', () => {
       new RecordingConnection(),
       [] as string[],
     ];
-    const owner = { giveUp: (why: string) => void ended.push(why), tookToSend: () => undefined };
-    const outbox = new SendQueue(connection, clock, SESSION_LIMITS, owner);
+    const owner = { giveUp: (why: string) => void ended.push(why), flowed: () => undefined };
+    const memory = new ResponseMemory(clock);
+    const outbox = new SendQueue(connection, { clock, memory }, SESSION_LIMITS, owner);
     connection.hasRoom = false;
     connection.bufferedBytes = 10_000_000;
     outbox.send([new Uint8Array(10_000_000)]);

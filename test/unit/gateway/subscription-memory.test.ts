@@ -19,7 +19,7 @@ const READERS = 30;
 class World {
   readonly clock = new ManualClock();
   readonly log = new LogBroker(this.clock);
-  readonly memory = new ResponseMemory(this.clock, { bytesMax: MIB, overflowBytes: 2 * MIB });
+  readonly memory = new ResponseMemory(this.clock, { bytesMax: MIB, reserveBytes: 2 * MIB });
   private readonly fanOut: FanOut;
 
   constructor(readMs: number) {

@@ -8,6 +8,7 @@ import { Duplex } from 'node:stream';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, test } from 'vitest';
 import { WebSocketServer, type WebSocket } from 'ws';
+import { ResponseMemory } from '../../../src/gateway/response-memory.ts';
 import { SendQueue } from '../../../src/gateway/send-queue.ts';
 import { SESSION_LIMITS } from '../../../src/gateway/ws/limits.ts';
 import { ServerConnection } from '../../../src/gateway/ws/server-connection.ts';
@@ -56,8 +57,10 @@ async function connect() {
     new WebSocketServer({ noServer: true }).handleUpgrade(request, line, Buffer.alloc(0), resolve),
   );
   const connection = new ServerConnection(socket, line, { host: '', port: 0 });
-  const owner = { giveUp: () => expect.unreachable(), tookToSend: () => {} };
-  const outbox = new SendQueue(connection, new ManualClock(), SESSION_LIMITS, owner);
+  const owner = { giveUp: () => expect.unreachable(), flowed: () => {} };
+  const clock = new ManualClock();
+  const memory = new ResponseMemory(clock);
+  const outbox = new SendQueue(connection, { clock, memory }, SESSION_LIMITS, owner);
   connection.handle({ frame: () => {}, closed: () => {}, drained: () => outbox.drained() });
   const answer = (): void => void outbox.send(encodeResponse(1, { produce: { baseOffset: 7 } }));
   const answerWhile = async (mayProceed: () => boolean): Promise<void> => {
@@ -67,7 +70,7 @@ async function connect() {
       await nextTurn();
     }
   };
-  return { line, outbox, answer, answerWhile };
+  return { line, socket, outbox, answer, answerWhile };
 }
 
 test('a backlog of small responses triggers backpressure before it uses much memory', async () => {
@@ -93,6 +96,12 @@ test('the gateway leaves send buffer space for responses, even if thousands of s
   expect([outbox.hasCapacityWith(0), outbox.isCongested]).toEqual([false, false]);
   answer();
   expect(outbox.isCongested).toBe(true);
+});
+
+test('a ping that is still buffered does not count as unsent, because nothing reports its end', async () => {
+  const { socket, outbox } = await connect();
+  socket.ping();
+  expect([socket.bufferedAmount > 0, outbox.unsentBytes]).toEqual([true, 0]);
 });
 
 test('3,000 responses in one turn of the event loop trigger no backpressure if the client is reading them', async () => {

@@ -5,6 +5,7 @@ import { createConnection, createServer, type AddressInfo, type Socket } from 'n
 import { once } from 'node:events';
 import { afterEach, describe, expect, it } from 'vitest';
 import { frameHeader } from '../../../src/base/frame-assembler.ts';
+import { systemClock } from '../../../src/client/system-clock.ts';
 import { FrameBudget } from '../../../src/base/frame-budget.ts';
 import { NodeClock } from '../../../src/nodejs/node-clock.ts';
 import type { Address, Listener } from '../../../src/platform/network.ts';
@@ -206,7 +207,10 @@ describe('TcpNetwork', () => {
 
   it('reads the large frames of many connections one at a time when their shared memory budget is low', async () => {
     const MIB = 1 << 20;
-    const options = { frameMsMax: 60_000, frameBudget: new FrameBudget(4 * MIB) };
+    const options = {
+      frameMsMax: 60_000,
+      frameBudget: new FrameBudget(4 * MIB, { clock: systemClock }),
+    };
     const { recorders, connect } = await listening(options);
     const sockets = await Promise.all(Array.from({ length: 6 }, connect));
     await until(clock, () => recorders.length === 6);
@@ -218,7 +222,10 @@ describe('TcpNetwork', () => {
 
   it('tells that a large frame is incomplete, but not a small one', async () => {
     const MIB = 1 << 20;
-    const options = { frameMsMax: 60_000, frameBudget: new FrameBudget(4 * MIB) };
+    const options = {
+      frameMsMax: 60_000,
+      frameBudget: new FrameBudget(4 * MIB, { clock: systemClock }),
+    };
     const { recorders, connect } = await listening(options);
     const socket = await connect();
     socket.write(Buffer.concat([frame('small'), frame('cut short').subarray(0, 7)]));

@@ -10,7 +10,7 @@ import { backoffMs } from '../../../platform/timers.ts';
 import type { Clock, Timer } from '../../../platform/clock.ts';
 import type { Random } from '../../../platform/random.ts';
 import { ObjectStoreError } from '../../../platform/object-store.ts';
-import type { ConcurrencyLimiter } from './concurrency-limiter.ts';
+import type { ConcurrencyLimiter } from '../../../base/concurrency-limiter.ts';
 
 export interface Download<Value> {
   readonly key: string;

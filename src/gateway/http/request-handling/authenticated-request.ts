@@ -6,18 +6,16 @@
 import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http';
 import type { WriteOrigin } from '../../../api/broker-api.ts';
 import type { Principal } from '../../../model/principal.ts';
-import { abortable } from '../../../platform/timers.ts';
 import type { Timer } from '../../../platform/clock.ts';
 import type { ConnectionGuard } from '../../../platform/connection-guard.ts';
-import { ReaderMemory } from '../../reader-memory.ts';
 import type { ResponseMemory } from '../../response-memory.ts';
 import type { ListenerContext } from '../../ws/client-session.ts';
 import type { HttpHeaders } from '../response-builders.ts';
 import { browserHeaders, CACHE_CONTROL } from './browser-policy.ts';
 import { ENDED, type BodyReader } from './body-reader.ts';
 import { ClientCall, type ClientCallModules } from './client-call.ts';
+import { ResponseStream } from './response-stream.ts';
 import { EVENT_STREAM, KEEP_ALIVE_COMMENT } from './server-sent-events.ts';
-import { watchSlowReader } from './slow-reader.ts';
 
 export interface AuthenticatedRequestModules extends ClientCallModules {
   readonly bodies: BodyReader;
@@ -51,6 +49,7 @@ export class AuthenticatedRequest extends ClientCall {
   isEventStream = false;
   private readonly modules: AuthenticatedRequestModules;
   private readonly exchange: HttpExchange;
+  private output: ResponseStream | undefined;
   private keepAlive: Timer | undefined;
   private bodyBytes = 0;
 
@@ -147,13 +146,14 @@ export class AuthenticatedRequest extends ClientCall {
     this.endWithLogin();
   }
 
-  /** Opens the request's part of the memory for responses, which lasts until its response is sent. */
-  openMemory(): ReaderMemory {
-    const memory = new ReaderMemory(this.modules.responses);
-    const { response } = this.exchange;
-    if (response.destroyed) memory.close();
-    else response.once('close', () => memory.close());
-    return memory;
+  get memory(): ResponseMemory {
+    return this.modules.responses;
+  }
+
+  /** Every body that has records goes through this. */
+  get stream(): ResponseStream {
+    const { exchange, modules } = this;
+    return (this.output ??= new ResponseStream(exchange.response, this, modules.limits));
   }
 
   /** Sends the headers of a streamed 200 response. */
@@ -179,34 +179,16 @@ export class AuthenticatedRequest extends ClientCall {
    * Writes part of a streamed response, and resolves when the caller can write the next part. A
    * client that stops reading is disconnected.
    */
-  send(text: string, authorize: () => void): Promise<void> {
-    // Node would keep a string in memory beside its encoded copy, and so would an async method.
-    return this.sendBytes(Buffer.from(text), authorize);
-  }
-
-  private async sendBytes(bytes: Buffer, authorize: () => void): Promise<void> {
-    await this.quota.throttleChunk(bytes.length, authorize);
-    this.signal.throwIfAborted();
-    if (bytes.length > 0 && !this.exchange.response.write(bytes)) await this.drained();
-  }
-
-  private drained(): Promise<void> {
-    const { response } = this.exchange;
-    return abortable((resolve) => {
-      const stop = watchSlowReader(response, this.clock, this.modules.limits.stallMsMax);
-      response.once('drain', () => {
-        stop();
-        resolve();
-      });
-      return stop;
-    }, this.signal);
+  send(text: string, authorize: () => void): Promise<unknown> {
+    const { stream, signal } = this;
+    return this.sendTo(stream.outbox, text, authorize).then(() => stream.untilRoom(signal));
   }
 
   /** Writes `filler` at intervals, because proxies close a response that stays silent. */
   keepAliveWith(filler: string): void {
-    const { response } = this.exchange;
+    const { outbox } = this.stream;
     this.keepAlive = this.clock.setTimer(this.modules.limits.pingMs, () => {
-      if (response.writableLength === 0) response.write(filler);
+      if (outbox.unsentBytes === 0) outbox.send([Buffer.from(filler)]);
       this.keepAliveWith(filler);
     });
   }

@@ -6,13 +6,14 @@
  * Otherwise, slow uploads could use all of the limit, and no request could proceed.
  */
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import type { Clock } from '../../../platform/clock.ts';
+import { PROGRESS_BYTES_MIN } from '../../../base/frame-watch.ts';
+import type { Clock, Timer } from '../../../platform/clock.ts';
 import type { ListenerMemory } from '../../listener-memory.ts';
 import { HttpError } from '../response-builders.ts';
 
 export interface BodyLimits {
   readonly frameBytesMax: number;
-  /** How long a client may take to send a request body. */
+  /** How long a client may take to send a request body, or `PROGRESS_BYTES_MIN` more of it. */
   readonly bodyMsMax: number;
 }
 
@@ -73,13 +74,20 @@ export class BodyReader {
       const merged: Buffer[] = [];
       const chunks: Buffer[] = [];
       let size = 0;
+      /** What has moved to the budget's file. */
+      let takenBytes = 0;
       let hasWaited = false;
       const pause = (): void => {
         hasWaited = true;
         request.pause();
       };
       const resume = (): void => void request.resume();
-      const holder = { goOn: resume, declaredBytes: declaredBytes || limit };
+      const takeArrived = (): Buffer[] => {
+        takenBytes = size;
+        return [...merged.splice(0), ...chunks.splice(0)];
+      };
+      const stalled = (stalledMs: number): void => fail(holdsOthersUp(stalledMs));
+      const holder = { goOn: resume, declaredBytes: declaredBytes || limit, takeArrived, stalled };
       const stop = (): void => {
         timer.cancel();
         response.off('close', onClose);
@@ -93,21 +101,31 @@ export class BodyReader {
         stop();
         reject(error);
       };
-      const onEnd = (): void => {
+      const complete = ({ buffer, byteOffset }: Uint8Array): void => {
+        if (response.destroyed) return fail(ENDED);
         budget.take(size);
         stop();
-        resolve(Buffer.concat([...merged, ...chunks], size));
+        resolve(Buffer.from(buffer, byteOffset, size));
+      };
+      const onEnd = (): void => {
+        timer.cancel();
+        const restoring = frames.restore(holder, [...merged, ...chunks]);
+        if (restoring) restoring.then(complete, () => fail(tooManyUploads()));
+        else complete(Buffer.concat([...merged, ...chunks], size));
       };
       const onData = (chunk: Buffer): void => {
         if (size + chunk.length > limit) return fail(tooLarge(limit));
         if (chunks.push(chunk) === CHUNKS_MAX) merged.push(Buffer.concat(chunks.splice(0)));
         size += chunk.length;
         // A body's last chunk never waits, so stalled uploads do not block a small body.
-        if (size !== declaredBytes && !frames.hold(holder, size)) pause();
+        if (size !== declaredBytes && !frames.hold(holder, size - takenBytes)) pause();
       };
-      const timer = clock.setTimer(limits.bodyMsMax, () =>
-        fail(hasWaited ? tooManyUploads() : tooSlow(limits.bodyMsMax)),
-      );
+      const watch = (sizeBefore: number): Timer =>
+        clock.setTimer(limits.bodyMsMax, () => {
+          if (size - sizeBefore >= PROGRESS_BYTES_MIN) timer = watch(size);
+          else fail(hasWaited ? tooManyUploads() : tooSlow(limits.bodyMsMax));
+        });
+      let timer = watch(0);
       const onClose = (): void => fail(ENDED);
       response.on('close', onClose);
       request.on('data', onData).on('end', onEnd);
@@ -143,6 +161,11 @@ function tooLarge(limit: number): HttpError {
 function tooSlow(timeoutMs: number): HttpError {
   const reason = `The request body did not arrive within ${timeoutMs} ms. Nothing was written.`;
   return new HttpError(408, 'BODY_TIMED_OUT', reason, { Connection: 'close' });
+}
+
+function holdsOthersUp(stalledMs: number): HttpError {
+  const reason = `The request body made no progress for ${stalledMs} ms while other requests waited for its memory. Nothing was written; try again.`;
+  return new HttpError(503, 'BROKER_BUSY', reason, { Connection: 'close' });
 }
 
 function tooManyUploads(): HttpError {

@@ -9,6 +9,7 @@ import { BrokerError } from '../../../model/errors.ts';
 import type { Principal } from '../../../model/principal.ts';
 import type { Clock } from '../../../platform/clock.ts';
 import type { ConnectionGuard } from '../../../platform/connection-guard.ts';
+import type { SendQueue } from '../../send-queue.ts';
 import { SessionAccess } from '../../session-access.ts';
 import type { ListenerContext } from '../../ws/client-session.ts';
 import { ENDED } from './body-reader.ts';
@@ -70,6 +71,18 @@ export class ClientCall {
   abort(reason: unknown): void {
     this.abortReason ??= reason;
     this.lifetime?.abort(reason);
+  }
+
+  /**
+   * Sends the text once the client's quota allows it. This must not be async, or it would keep the
+   * text in memory while it waits.
+   */
+  sendTo(outbox: SendQueue, text: string, authorize: () => void): Promise<void> {
+    const frame = outbox.park([Buffer.from(text)]);
+    return this.quota.throttleChunk(frame.bytes, authorize).then(() => {
+      this.signal.throwIfAborted();
+      outbox.send(frame);
+    });
   }
 
   /** Releases everything that the call holds. */

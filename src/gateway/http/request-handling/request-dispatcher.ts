@@ -20,8 +20,8 @@ import {
   type AuthenticatedRequestModules,
   type HttpExchange,
 } from './authenticated-request.ts';
+import { ResponseStream } from './response-stream.ts';
 import { namedEvent } from './server-sent-events.ts';
-import { watchSlowReader } from './slow-reader.ts';
 import { refusalIn } from '../../../broker/access-control/authorizer-types.ts';
 import { awaitPermissions } from '../topics/topic-lookup.ts';
 
@@ -165,13 +165,13 @@ export class RequestDispatcher {
       );
       if (refusalIn(() => call!.access.checkCurrent?.())) await awaitPermissions(call);
       const reply = await handler(call);
-      if (reply === undefined) response.end();
-      else this.respond(exchange, reply);
+      if (reply === undefined) call.stream.whenSent(() => response.end());
+      else this.respond(exchange, reply, call);
     } catch (error) {
       const reply = errorResponse(error, logger);
       if (!response.headersSent)
         this.respond(exchange, route.onError?.(request, reply, error) ?? reply);
-      else endWithError(exchange, call?.isEventStream === true, error === STOPPING, reply);
+      else if (call) endWithError(exchange, call, error === STOPPING, reply);
     } finally {
       call?.finish();
       this.requests.add(1, { api: route.api, status: String(response.statusCode) });
@@ -179,7 +179,8 @@ export class RequestDispatcher {
     }
   }
 
-  private respond(exchange: HttpExchange, { status, type, body, headers }: HttpResponse): void {
+  private respond(exchange: HttpExchange, reply: HttpResponse, call?: AuthenticatedRequest): void {
+    const { status, type, body, parked, headers } = reply;
     const { request, response, listener } = exchange;
     // One object for `writeHead` costs much less than a `setHeader` call for each header.
     const all: OutgoingHttpHeaders = Object.assign({}, browserHeaders(request.headers, listener));
@@ -188,15 +189,18 @@ export class RequestDispatcher {
     if (this.isStopping) all['Connection'] = 'close';
     if (type !== '') all['Content-Type'] = type;
     const hasBody = status !== 204 && status !== 304 && request.method !== 'HEAD';
-    if (hasBody) all['Content-Length'] = Buffer.byteLength(body);
-    response.writeHead(status, Object.assign(all, headers)).end(hasBody ? body : undefined);
+    if (hasBody) all['Content-Length'] = parked?.bytes ?? Buffer.byteLength(body);
+    response.writeHead(status, Object.assign(all, headers));
+    if (!hasBody || parked === undefined) return void response.end(hasBody ? body : undefined);
+    call!.stream.outbox.send(parked);
+    call!.stream.whenSent(() => response.end());
   }
 
   /** Disconnects a client that does not read the end of its response. */
   private closeIfUnread({ response }: HttpExchange): void {
     if (response.destroyed || response.writableFinished) return;
-    const { clock, limits } = this.modules;
-    response.once('close', watchSlowReader(response, clock, limits.stallMsMax));
+    const { clock, responses: memory, limits } = this.modules;
+    new ResponseStream(response, { clock, memory }, limits).outbox.awaitCapacity();
   }
 
   private admitReader(call: AuthenticatedRequest): () => void {
@@ -224,17 +228,16 @@ function otherMethod({ methods }: DataRoute, { method, headers }: IncomingMessag
 /** Reports an error in a response whose status has already been sent. */
 function endWithError(
   { response }: HttpExchange,
-  isEventStream: boolean,
+  { isEventStream, stream }: AuthenticatedRequest,
   isShutdown: boolean,
   { body }: HttpResponse,
 ): void {
   if (response.destroyed) return;
-  if (isEventStream) {
+  stream.whenSent(() => {
     // SSE clients reconnect by themselves, so a shutdown is not an error for them.
-    response.end(isShutdown ? undefined : namedEvent('error', String(body).trimEnd()));
-    return;
-  }
-  // Close the connection without the terminating chunk of the chunked encoding, so that the client
-  // cannot mistake the response for a complete one.
-  response.write(body, () => response.socket?.destroySoon());
+    if (isEventStream) response.end(isShutdown ? '' : namedEvent('error', String(body).trimEnd()));
+    // Close the connection without the terminating chunk of the chunked encoding, so that the client
+    // cannot mistake the response for a complete one.
+    else response.write(body, () => response.socket?.destroySoon());
+  });
 }

@@ -2,14 +2,12 @@
 import type { IncomingMessage } from 'node:http';
 import {
   StreamError,
-  type PageSize,
   type StreamPage,
   type StreamReader,
   type StreamService,
 } from '../../../features/streams/durable-streams-interface.ts';
 import { charsetOf, isText } from '../../../features/streams/text.ts';
 import { BrokerError } from '../../../model/errors.ts';
-import type { ReaderMemory } from '../../reader-memory.ts';
 import type { AuthenticatedRequest } from '../request-handling/authenticated-request.ts';
 import { EVENT_STREAM, namedEvent } from '../request-handling/server-sent-events.ts';
 import {
@@ -55,27 +53,20 @@ export async function readStream(
   // An EventSource gives up after a 429, so its events are only delayed.
   if (live !== 'sse') call.quota.check('consumer_byte_rate');
   const bytesMax = call.quota.readBytes(live === 'sse' ? EVENT_PAGE_BYTES : PAGE_BYTES);
-  const memory = call.openMemory();
-  const { signal } = call;
   if (live === undefined) {
-    const read = (size: PageSize) => streams.read({ name, from, ...size });
-    const page = await readBudgeted(read, { memory, signal, bytesMax });
-    memory.hold(page.body.length);
+    const read = (granted: number) => streams.read({ name, from, bytesMax: granted });
+    const page = await readBudgeted(call, bytesMax, read);
     return pageResponse(call, page, headersOf(page), from !== 'now');
   }
   // The Last-Event-ID header takes precedence over the offset in the URL, because an EventSource
   // reuses its original URL when it reconnects.
   const lastEventId = live === 'sse' ? call.headers['last-event-id']?.toString() : undefined;
   // A broker shutdown aborts the signal too, so a waiting long poll gets an empty 204 response.
-  const reader = await openBudgeted(lastEventId || from, {
-    memory,
-    signal,
-    bytesMax,
-    open: (start) => streams.openReader({ name, from: start, bytesMax }),
-  });
-  if (live === 'sse') return sendEvents(call, { reader, memory }, cursor, authorize);
+  const reader = await openBudgeted(call, { from: lastEventId || from, bytesMax }, (start) =>
+    streams.openReader({ name, from: start, bytesMax }),
+  );
+  if (live === 'sse') return sendEvents(call, reader, cursor, authorize);
   const page = await reader.next(WAIT_MS);
-  memory.hold(page.body.length);
   authorize();
   const headers = { ...headersOf(page), 'Stream-Cursor': nextCursor(call, cursor) };
   return page.isEmpty ? noContent(headers) : pageResponse(call, page, headers, from !== 'now');
@@ -103,12 +94,13 @@ function headersOf({ next, isUpToDate, isClosed }: StreamPage): HttpHeaders {
   };
 }
 
-async function pageResponse(
+/** This must not be async, or it would keep the page in memory while it waits for the quota. */
+function pageResponse(
   call: AuthenticatedRequest,
   { contentType: type, body, start, next, isUpToDate, isClosed }: StreamPage,
   pageHeaders: HttpHeaders,
   isCacheable: boolean,
-): Promise<HttpResponse> {
+): Promise<HttpResponse> | HttpResponse {
   // The ETag must change whenever the Stream-Closed or Stream-Up-To-Date header changes. Otherwise,
   // a cache would get a 304 and could keep serving a header that is no longer true.
   const tag = `"${start}:${next}${isClosed ? ':closed' : isUpToDate ? ':end' : ''}"`;
@@ -117,8 +109,9 @@ async function pageResponse(
   if (isCacheable && call.headers['if-none-match']?.includes(tag) === true) {
     return { status: 304, type: '', body: '', headers };
   }
-  await call.quota.throttlePage(body.length);
-  return { status: 200, type, body, headers };
+  const parked = call.stream.outbox.park([body]);
+  const response = { status: 200, type, body: '', parked, headers };
+  return call.quota.throttlePage(parked.bytes).then(() => response);
 }
 
 /**
@@ -133,36 +126,30 @@ function nextCursor({ clock }: AuthenticatedRequest, previous: number): string {
 
 async function sendEvents(
   call: AuthenticatedRequest,
-  { reader, memory }: { reader: Omit<StreamReader, 'close'>; memory: ReaderMemory },
+  reader: Omit<StreamReader, 'close'>,
   cursor: number,
   authorize: () => void,
 ): Promise<undefined> {
   const decode = decoderFor(reader.contentType);
   let hasStarted = false;
-  let wasUpToDate = false;
-  // Sends one page of stream data, and returns whether the stream is closed.
-  //
-  // This function is deliberately not async. An async function would keep `page` in memory for as
-  // long as it waits for the client to read the data.
-  const send = (page: StreamPage): Promise<boolean> | boolean => {
-    const { isClosed, isEmpty } = page;
+  const last = { isUpToDate: false, isClosed: false };
+  // Neither this function nor a callback of it may wait, or `page` would stay in memory for as long
+  // as the client takes to read the data.
+  const send = (page: StreamPage): Promise<unknown> | undefined => {
     authorize();
     if (!hasStarted) {
       call.startResponse(EVENT_STREAM, decode ? {} : { 'Stream-SSE-Data-Encoding': 'base64' });
       hasStarted = true;
     }
-    if (isEmpty && wasUpToDate && !isClosed) return false;
-    wasUpToDate = page.isUpToDate;
+    if (page.isEmpty && last.isUpToDate && !page.isClosed) return undefined;
+    last.isUpToDate = page.isUpToDate;
+    last.isClosed = page.isClosed;
     const events = call.quota.timed(() => eventsOf(page, decode, nextCursor(call, cursor)));
-    memory.hold(events.length);
-    return call.send(events, authorize).then(() => {
-      memory.hold(0);
-      return isClosed;
-    });
+    return call.send(events, authorize);
   };
   try {
-    let isClosed = await reader.next(0).then(send);
-    while (!isClosed && !call.signal.aborted) isClosed = await reader.next(WAIT_MS).then(send);
+    await reader.next(0).then(send);
+    while (!last.isClosed && !call.signal.aborted) await reader.next(WAIT_MS).then(send);
   } catch (error) {
     // Once the response has started, just end it, because the protocol has no error event. The
     // client reconnects and then gets the error as an HTTP status.

@@ -24,7 +24,6 @@ import { READ_BYTES_MAX } from '../../../record/batch-cursor.ts';
 import { jsonLineOf } from '../../../record/json-line.ts';
 import { iterateRecords } from '../../../record/iterate-records.ts';
 import { ConnectionReaders } from '../../key-filters/connection-readers.ts';
-import { OWN_BYTES, ReaderMemory } from '../../reader-memory.ts';
 import type { Fetcher } from '../../ws/fan-out.ts';
 import type { Allowance } from '../../ws/limits.ts';
 import { ReadPosition } from '../../ws/read-position.ts';
@@ -61,7 +60,7 @@ export interface RecordSink {
   /** True if the offsets come from an event id. */
   readonly isResumed: boolean;
   /** Resolves when it can take more. It calls `authorize` during a long wait. */
-  send(text: string, authorize: () => void): Promise<void>;
+  send(text: string, authorize: () => void): Promise<unknown>;
 }
 
 interface PartitionCursor {
@@ -144,7 +143,6 @@ export class TopicReader {
   private readonly cursors: PartitionCursor[] = [];
   private subscriptions = 0;
   private readonly filtered: ConnectionReaders;
-  private readonly memory: ReaderMemory;
   private sentId = '';
   /** Set until the position has been sent, so that a slow client queues at most one. */
   private positionTimer: Timer | undefined;
@@ -168,7 +166,6 @@ export class TopicReader {
     this.options = options;
     this.modules = modules;
     this.sink = sink;
-    this.memory = new ReaderMemory(modules.fanOut.memory);
     this.filtered = new ConnectionReaders(modules.fanOut, call.access);
   }
 
@@ -229,7 +226,6 @@ export class TopicReader {
   close(): void {
     this.isClosed = true;
     this.positionTimer?.cancel();
-    this.memory.close();
     for (const { position } of this.cursors) position.close();
     for (; this.subscriptions > 0; this.subscriptions -= 1) this.modules.allowance.giveBack();
   }
@@ -349,17 +345,16 @@ export class TopicReader {
   private catchUp(cursor: PartitionCursor): Promise<boolean> {
     return this.exclusively(async () => {
       this.call.signal.throwIfAborted();
-      let chunkBytes = CHUNK_BYTES;
       // Do not await the result here, or it would stay in memory while the client reads.
-      return this.memory
+      return this.modules.fanOut.memory
         .read({
           wantedBytes: CHUNK_BYTES,
-          read: (bytesMax) => this.fetchChunk(cursor.position, (chunkBytes = bytesMax)),
+          read: (bytesMax) => this.fetchChunk(cursor.position, bytesMax),
           chunksOf: ({ batches }) => batches,
           signal: this.call.signal,
-          isFiltered: cursor.position.isFiltered,
+          mayTakeLong: cursor.position.isFiltered,
         })
-        .then((result) => this.write(cursor, result, chunkBytes));
+        .then((result) => this.write(cursor, result));
     });
   }
 
@@ -389,9 +384,10 @@ export class TopicReader {
     }
     // If another partition is using the HTTP response, or there is no memory, discard these records.
     // Returning true makes the caller fetch them again in this partition's turn.
-    if (this.queued > 0 || !this.memory.accepts(sizeOf(result.batches))) return true;
-    const chunkBytes = this.memory.hasRoom ? CHUNK_BYTES : OWN_BYTES;
-    return this.exclusively(async () => this.write(cursor, result, chunkBytes));
+    if (this.queued > 0 || !this.modules.fanOut.memory.accepts(sizeOf(result.batches))) return true;
+    // Write at once, so that the records count before the poll's next reader asks for memory.
+    const written = this.write(cursor, result);
+    return this.exclusively(() => written);
   }
 
   /** Tells a filtered reader how far it has got without a record, so that it resumes from there. */
@@ -424,36 +420,24 @@ export class TopicReader {
    * Writes the fetched records to the HTTP response, and resolves with true if the partition has
    * more records.
    *
-   * Do not make this method async. An async method would keep the fetched batches in memory while
-   * it waits for the client to read the response.
+   * Neither this method nor a callback of it may wait. That would keep the fetched batches in memory,
+   * uncounted, for as long as the client takes to read the response.
    */
-  private write(
-    cursor: PartitionCursor,
-    result: FetchResult,
-    chunkBytes: number,
-  ): Promise<boolean> {
-    const { call } = this;
-    const bytesMax = call.quota.readBytes(chunkBytes);
-    const text = call.quota.timed(() => this.encode(cursor, result.batches, bytesMax));
-    const isBehind = cursor.position.next < endFor(result, cursor.position);
-    return Promise.all([
-      this.send(text),
-      // Yield to the event loop between chunks, so that a client that reads a backlog quickly
-      // cannot delay Raft messages.
-      isBehind && nextEventLoopTurn(),
-    ]).then(() => isBehind);
+  private write(cursor: PartitionCursor, result: FetchResult): Promise<boolean> {
+    const { quota } = this.call;
+    const bytesMax = quota.readBytes(CHUNK_BYTES);
+    const text = quota.timed(() => this.encode(cursor, result.batches, bytesMax));
+    return afterSending(this.send(text), cursor.position.next < endFor(result, cursor.position));
   }
 
-  private send(text: string): Promise<void> {
+  private send(text: string): Promise<unknown> {
     const { call, topic } = this;
-    this.memory.hold(text.length);
-    const sent = this.sink.send(text, () => {
+    return this.sink.send(text, () => {
       const refusal = refusalOf(call.access, 'read', topicOf({ topic }));
       // The records were authorized when they were fetched, and the position has passed them. A
       // retry would skip them.
       if (refusal && !refusal.retriable) throw refusal;
     });
-    return sent.finally(() => this.memory.hold(0));
   }
 
   /** Encodes about `bytesMax` of records and advances the position past them. */
@@ -518,6 +502,11 @@ export class TopicReader {
   private position(): string {
     return this.cursors.map(({ partition, position }) => `${partition}:${position.next}`).join(',');
   }
+}
+
+/** Yields between chunks, so that a client that reads a backlog quickly cannot delay Raft. */
+function afterSending(sent: Promise<unknown>, isBehind: boolean): Promise<boolean> {
+  return Promise.all([sent, isBehind && nextEventLoopTurn()]).then(() => isBehind);
 }
 
 export function toBase64({ buffer, byteOffset, length }: Uint8Array): string {

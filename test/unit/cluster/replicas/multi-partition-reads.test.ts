@@ -5,7 +5,6 @@
 import { describe, expect, test } from 'vitest';
 import type {
   PartitionRead,
-  ReadBudget,
   ReaderRights,
   ReadOutcome,
 } from '../../../../src/cluster/local-broker.ts';
@@ -16,7 +15,6 @@ import {
 } from '../../../../src/cluster/replicas/multi-partition-reads.ts';
 import { BrokerError } from '../../../../src/model/errors.ts';
 import { baseOffsetAt } from '../../../../src/record/batch-header.ts';
-import { SimRandom } from '../../../../src/sim/sim-random.ts';
 import type { Log } from '../../../../src/storage/log.ts';
 import { singleReplica, type SingleReplica } from '../../../support/single-replica.ts';
 import { batchOf } from '../../../support/sim-broker.ts';
@@ -221,60 +219,6 @@ test('a reader that follows several partitions rechecks only those that have cha
   expect(followed.filter(({ outcome }) => isResult(outcome))).toEqual([]);
   reader.stop();
   expect(rigs.map(({ replica }) => replica.waiters.queueLength.length)).toEqual([0, 0]);
-});
-
-describe('a large batch in the first partition, when only a small one fits into memory', () => {
-  const partitions = [0, 1].map((partition) => ({
-    topic: 'orders',
-    partition,
-    offset: 0,
-    bytesMax: 1000,
-  }));
-
-  async function largeAndSmall(admit: ReadBudget['admit']) {
-    const rigs = [await singleReplica(), await singleReplica()] as const;
-    for (const [partition, rig] of rigs.entries()) {
-      void rig.append(partition === 0 ? 50 : 1);
-      await rig.sync();
-    }
-    const replicaOf = ({ partition }: PartitionRead) => rigs[partition]!.replica;
-    const room: ReadBudget = {
-      admit,
-      take: () => BATCH_BYTES,
-      keep: (bytes) => bytes <= BATCH_BYTES,
-    };
-    const { signal } = new AbortController();
-    return {
-      modules: { replicaOf, clock: rigs[0].clock, random: new SimRandom(1, 'reads') },
-      limits: { bytesMin: 1, bytesMax: 1000, waitMsMax: 0, room, signal },
-    };
-  }
-
-  test('a fetch that waits for memory gets its small partition', async () => {
-    const { modules, limits } = await largeAndSmall(async () => true);
-    const results = new Set<string>();
-    for (let fetch = 0; fetch < 20; fetch += 1) {
-      const outcomes = await readPartitions({ ...limits, first: 0, partitions }, modules);
-      results.add(
-        outcomes
-          .filter(isResult)
-          .map(({ batches }) => batches.length)
-          .join(),
-      );
-    }
-    expect(results).toEqual(new Set(['0,0', '0,1']));
-  });
-
-  test('a fetch session that never has to wait gets its small partition in the next fetch', async () => {
-    const { modules, limits } = await largeAndSmall(() => true);
-    const reader = new MultiPartitionReads(modules);
-    for (const read of partitions) reader.follow(read);
-    const served = async (): Promise<number[]> =>
-      (await reader.read(limits)).flatMap(({ read, outcome }) =>
-        isResult(outcome) && outcome.batches.length > 0 ? read.partition : [],
-      );
-    expect([await served(), await served()]).toEqual([[], [1]]);
-  });
 });
 
 describe('polls at the same offset', () => {

@@ -17,7 +17,7 @@ class World {
     {
       frameBytesMax: 100_000,
       frameMsMax: 1000,
-      frameBudget: new FrameBudget(1e6),
+      frameBudget: new FrameBudget(1e6, { clock: new ManualClock() }),
     },
     new ConnectionGuard(undefined, 'client', () => expect.fail('the stream threw')),
   );

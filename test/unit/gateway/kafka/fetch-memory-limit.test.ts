@@ -9,7 +9,6 @@ import {
   type FetchReservation,
 } from '../../../../src/gateway/kafka/fetch-memory-limit.ts';
 import { KAFKA_LIMITS } from '../../../../src/gateway/kafka/limits.ts';
-import { OWN_BYTES } from '../../../../src/gateway/reader-memory.ts';
 import { ResponseMemory } from '../../../../src/gateway/response-memory.ts';
 import { batchOf, fetchResult } from '../broker.ts';
 import { ManualClock, settle } from '../recording-connection.ts';
@@ -62,13 +61,13 @@ describe('many clients that fetch and do not read', () => {
     expect(sizes.at(-1)).toBeLessThan(LEAST + 100);
     const unread = sizes.reduce((sum, size) => sum + size, 0);
     expect(unread).toBeLessThan(ALL + clients.length * (LEAST + 100));
-    expect(memory.usedBytes).toBe(unread - clients.length * OWN_BYTES);
+    expect(memory.usedBytes).toBe(unread - clients.length * memory.sliceBytes);
   });
 
   it('release the memory of their responses when they resume reading, or shortly after they disconnect', async () => {
     const [first, ...others] = clients;
     const before = memory.usedBytes;
-    const own = first!.connection.bufferedBytes - OWN_BYTES;
+    const own = first!.connection.bufferedBytes - memory.sliceBytes;
     first!.connection.drain();
     expect(memory.usedBytes).toBe(before - own);
     for (const client of others) {
@@ -90,20 +89,24 @@ it('a Fetch request that is waiting for records reserves no response memory', as
   expect(memory.usedBytes).toBe(0);
 });
 
-it('the tracked fetch response memory equals the bytes buffered by all connections, and returns to zero after they close', () => {
+it('the tracked fetch response memory equals the bytes reserved by all connections, and returns to zero after they close', () => {
   const action = fc.record({
-    kind: fc.constantFrom('open', 'take', 'keep', 'close', 'wait'),
+    kind: fc.constantFrom('open', 'take', 'keep', 'close'),
     at: fc.nat(3),
     bytes: fc.nat(2 * WANTED),
   });
   fc.assert(
     fc.property(fc.array(action, { maxLength: 60 }), (actions) => {
-      const clock = new ManualClock();
       const memory = new ResponseMemory(new ManualClock(), { bytesMax: ALL });
       const limits = { ...KAFKA_LIMITS, fetchBytesLeast: LEAST };
       const connections = Array.from({ length: 4 }, () => {
-        const answers = new ConnectionMemory({ memory, limits, clock, cutShort: () => undefined });
-        return { answers, rooms: [] as { room: FetchReservation; bytes: number }[], waiting: 0 };
+        const answers = new ConnectionMemory({
+          memory,
+          limits,
+          unsentBytes: () => 0,
+          cutShort: () => undefined,
+        });
+        return { answers, rooms: [] as { room: FetchReservation; bytes: number }[] };
       });
       for (const { kind, at, bytes } of actions) {
         const connection = connections[at]!;
@@ -113,9 +116,6 @@ it('the tracked fetch response memory equals the bytes buffered by all connectio
             room: connection.answers.openReservation(() => Infinity),
             bytes: 0,
           });
-        } else if (kind === 'wait') {
-          connection.answers.wait(bytes);
-          connection.waiting = Math.max(bytes - OWN_BYTES, 0);
         } else if (last !== undefined) {
           if (kind === 'take') {
             last.bytes = last.room.take(bytes);
@@ -128,17 +128,10 @@ it('the tracked fetch response memory equals the bytes buffered by all connectio
             connection.rooms.pop();
           }
         }
-        const held = connections.flatMap(({ rooms, waiting }) => [
-          waiting,
-          ...rooms.map((room) => room.bytes),
-        ]);
+        const held = connections.flatMap(({ rooms }) => rooms.map((room) => room.bytes));
         expect(memory.usedBytes).toBe(held.reduce((sum, some) => sum + some, 0));
       }
-      for (const { answers, rooms } of connections) {
-        answers.stop();
-        for (const { room } of rooms) room.close();
-      }
-      clock.pass(LINGER_MS);
+      for (const { rooms } of connections) for (const { room } of rooms) room.close();
       expect(memory.usedBytes).toBe(0);
     }),
   );

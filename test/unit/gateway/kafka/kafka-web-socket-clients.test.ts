@@ -6,7 +6,6 @@ import { FrameBudget } from '../../../../src/base/frame-budget.ts';
 import { expect, test } from 'vitest';
 import { ByteWriter } from '../../../../src/base/byte-writer.ts';
 import { frameHeader } from '../../../../src/base/frame-assembler.ts';
-import { OWN_BYTES } from '../../../../src/gateway/reader-memory.ts';
 import { KafkaSessions } from '../../../../src/gateway/kafka/kafka-sessions.ts';
 import {
   KafkaWebSocketClients,
@@ -70,7 +69,7 @@ class World {
       self: nodeId(1),
       sessions,
       clock,
-      frameBudget: new FrameBudget(1e6),
+      frameBudget: new FrameBudget(1e6, { clock: new ManualClock() }),
       others: {
         isKnown: (broker) => broker <= 3,
         isConnected: (broker) => this.connected.has(broker),
@@ -321,7 +320,7 @@ test('the memory reserved for a response to a relayed client is released once th
   const tunnel = new Tunnel({ host: '198.51.100.7', port: 5 }, quiet);
   world.arrive(tunnel);
   tunnel.attach(world.far);
-  world.far.bufferedBytes = OWN_BYTES + 500;
+  world.far.bufferedBytes = 32 * 1024 + 500;
   world.far.deliver(Buffer.concat([Buffer.of(0), framed('ApiVersions')]));
   await settle();
   expect(world.memoryUsed()).toBe(500);

@@ -20,7 +20,7 @@ import { brokerWith } from '../broker.ts';
  */
 const WAIT_MS = 1000;
 const POLL_MS = 5000;
-const ONE_BYTE: ReadBudget = { admit: () => true, take: () => 1, keep: () => true };
+const ONE_BYTE: ReadBudget = { admit: () => true, take: () => 1, keep() {}, offer() {} };
 
 class World {
   readonly clock = new ManualClock();

@@ -2,7 +2,7 @@
 // Method: 100 readers of different blocks, on a simulated clock.
 import { expect, test } from 'vitest';
 import { DownloadCache } from '../../../../../src/features/archive/format/download-cache.ts';
-import { ConcurrencyLimiter } from '../../../../../src/features/archive/format/concurrency-limiter.ts';
+import { ConcurrencyLimiter } from '../../../../../src/base/concurrency-limiter.ts';
 import { sleep } from '../../../../../src/platform/timers.ts';
 import { simulatedWorld } from '../../../../support/worlds.ts';
 

@@ -1,0 +1,75 @@
+/** Sends the body of an HTTP response through a `SendQueue`, as if the response were a connection. */
+import type { ServerResponse } from 'node:http';
+import { takenBytesOf, type WritingSocket } from '../../../base/socket-write-progress.ts';
+import type { Clock } from '../../../platform/clock.ts';
+import { Condition } from '../../../platform/timers.ts';
+import type { ResponseMemory } from '../../response-memory.ts';
+import { type OutboxLimits, type OutgoingConnection, SendQueue } from '../../send-queue.ts';
+
+export class ResponseStream implements OutgoingConnection {
+  readonly remote: OutgoingConnection['remote'];
+  readonly outbox: SendQueue;
+  private readonly response: ServerResponse;
+  private readonly flow: Condition;
+  private writes = 0;
+
+  constructor(
+    response: ServerResponse,
+    modules: { readonly clock: Clock; readonly memory: ResponseMemory },
+    { stallMsMax }: Pick<OutboxLimits, 'stallMsMax'>,
+  ) {
+    this.response = response;
+    this.remote = { host: response.req.socket.remoteAddress };
+    this.flow = new Condition(modules.clock);
+    // A handler sends nothing more until there is room, so it needs no limit on unsent bytes.
+    const limits = {
+      stallMsMax,
+      unsentBytesMax: Infinity,
+      pushBytesMax: modules.memory.sliceBytes,
+    };
+    this.outbox = new SendQueue(this, modules, limits, {
+      giveUp: () => response.destroy(),
+      flowed: () => this.flow.notifyAll(),
+    });
+    if (response.destroyed) this.outbox.stop();
+    else response.once('close', () => this.outbox.stop());
+  }
+
+  get bufferedBytes(): number {
+    return this.writes === 0 ? 0 : this.response.writableLength;
+  }
+
+  get takenBytes(): number {
+    return takenBytesOf(this.response.req.socket as WritingSocket);
+  }
+
+  send(chunks: readonly Uint8Array[]): boolean {
+    for (const chunk of chunks) this.sendPart(chunk);
+    return true;
+  }
+
+  sendPart(part: Uint8Array): void {
+    this.writes += 1;
+    this.response.write(part, this.written);
+  }
+
+  /** Returns undefined if there is room already. Disconnects a client that stops reading. */
+  untilRoom(signal: AbortSignal): Promise<unknown> | undefined {
+    if (this.outbox.hasCapacityWith(0)) return undefined;
+    this.outbox.awaitCapacity();
+    return this.flow.wait({ until: () => this.outbox.hasCapacityWith(0), signal });
+  }
+
+  /** Calls `end` when the response has been given everything, unless it closes first. */
+  whenSent(end: () => void): void {
+    if (this.outbox.isEmpty) return end();
+    void this.flow.wait({ until: () => this.outbox.isEmpty }).then(end);
+  }
+
+  private readonly written = (error?: Error | null): void => {
+    this.writes -= 1;
+    if (error) return this.outbox.stop();
+    this.outbox.written();
+    this.flow.notifyAll();
+  };
+}

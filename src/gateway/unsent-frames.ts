@@ -1,0 +1,167 @@
+/**
+ * The frames that wait for a client and have not been given to its socket. When the memory for
+ * responses runs short, the oldest ones move to the spill file. If that fails, the connections that
+ * have held most for longest are closed.
+ */
+import { joinChunks, splitChunks } from '../base/bytes.ts';
+import { messageOf } from '../base/error-message.ts';
+import type { Clock } from '../platform/clock.ts';
+import { DiskFault } from '../platform/disk.ts';
+import type { Logger } from '../platform/logger.ts';
+import { sleep } from '../platform/timers.ts';
+import type { Extent, SpillFile } from '../storage/disk/spill-file.ts';
+
+/** A client that keeps up takes a frame within this time, so that it never needs the file. */
+const SPILL_AFTER_MS = 20;
+/** The same for closing a connection, which must not hit a client that is merely far away. */
+const CLOSE_AFTER_MS = 250;
+const LOG_INTERVAL_MS = 10_000;
+
+export interface FrameOwner {
+  readonly host: string | undefined;
+  /** Closes the connection, and discards its frames at once. */
+  evict(reason: string): void;
+}
+
+interface FrameMemory {
+  readonly clock: Clock;
+  readonly sliceBytes: number;
+  readonly isShort: boolean;
+  readonly isFull: boolean;
+  change(bytes: number): void;
+}
+
+export interface Spill {
+  readonly file: SpillFile;
+  readonly logger: Logger;
+}
+
+export interface UnsentFrame {
+  readonly owner: FrameOwner;
+  readonly bytes: number;
+  readonly sinceMs: number;
+  sentBytes: number;
+  /** The whole frame, until it moves to the file or is discarded. */
+  chunks: readonly Uint8Array[];
+  /** The same bytes by slice, once any is needed. */
+  slices?: Uint8Array[][] | undefined;
+  /** The end of the frame, from a slice on. */
+  extent?: Extent | undefined;
+}
+
+export class UnsentFrames {
+  private readonly memory: FrameMemory;
+  private readonly spill: Spill | undefined;
+  /** Oldest first. Tiny frames are in neither set, and each `SendQueue` limits their number. */
+  private readonly inMemory = new Set<UnsentFrame>();
+  private readonly inFile = new Set<UnsentFrame>();
+  private isMoving = false;
+  private evictions = 0;
+  private logMs = -Infinity;
+
+  constructor(memory: FrameMemory, spill: Spill | undefined) {
+    this.memory = memory;
+    this.spill = spill;
+    if (spill === undefined) return;
+    spill.file.onExcess = (fault) => {
+      for (const owner of this.holdersOf(this.inFile)) {
+        if (spill.file.hasExcess) this.evict(owner, fault);
+      }
+    };
+  }
+
+  add(chunks: readonly Uint8Array[], bytes: number, owner: FrameOwner): UnsentFrame {
+    const { memory } = this;
+    const frame = { owner, bytes, sinceMs: memory.clock.monotonic(), sentBytes: 0, chunks };
+    if (bytes <= memory.sliceBytes / 8) return frame;
+    this.inMemory.add(frame);
+    memory.change(bytes);
+    return frame;
+  }
+
+  /** A copy of the next slice. A view would keep the whole batch in memory while the socket waits. */
+  nextSlice(frame: UnsentFrame): Uint8Array | Promise<Uint8Array> {
+    const { extent, sentBytes, bytes } = frame;
+    if (extent) return this.spill!.file.read(extent, extent.bytes - (bytes - sentBytes));
+    return joinChunks(this.slicesOf(frame)[sentBytes / this.memory.sliceBytes]!);
+  }
+
+  /** The unsent bytes of a frame that is in memory. */
+  restOf(frame: UnsentFrame): readonly Uint8Array[] {
+    if (frame.sentBytes === 0) return frame.chunks;
+    return this.slicesOf(frame)
+      .slice(frame.sentBytes / this.memory.sliceBytes)
+      .flat();
+  }
+
+  /** Frees the frame's memory, or its part of the file. */
+  discard(frame: UnsentFrame): void {
+    if (this.inMemory.delete(frame)) this.memory.change(-frame.bytes);
+    if (this.inFile.delete(frame)) this.spill!.file.free(frame.extent!);
+    frame.chunks = [];
+    frame.slices = undefined;
+  }
+
+  /** Called when the memory is short. */
+  relieve(): void {
+    if (this.isMoving || this.inMemory.size === 0) return;
+    this.isMoving = true;
+    void this.moveOldest();
+  }
+
+  private slicesOf(frame: UnsentFrame): Uint8Array[][] {
+    return (frame.slices ??= splitChunks(frame.chunks, this.memory.sliceBytes));
+  }
+
+  private async moveOldest(): Promise<void> {
+    const { memory } = this;
+    await sleep(memory.clock, 0);
+    while (memory.isShort && this.inMemory.size > 0) {
+      const oldest = this.inMemory.values().next().value!;
+      const waitMs = oldest.sinceMs + SPILL_AFTER_MS - memory.clock.monotonic();
+      if (waitMs > 0) await sleep(memory.clock, Math.ceil(waitMs));
+      else await this.move(oldest).catch((error: unknown) => this.moveFailed(error));
+    }
+    this.isMoving = false;
+  }
+
+  /** The frame is still sent from memory while it is being written. */
+  private async move(frame: UnsentFrame): Promise<void> {
+    if (this.spill === undefined) throw new Error('there is no spill file');
+    const extent = await this.spill.file.write(this.restOf(frame), this.memory.sliceBytes);
+    if (!this.inMemory.has(frame)) return this.spill.file.free(extent);
+    this.discard(frame);
+    frame.extent = extent;
+    this.inFile.add(frame);
+  }
+
+  private async moveFailed(error: unknown): Promise<void> {
+    const isFileFull = error instanceof DiskFault && error.kind === 'no-space';
+    const frames = isFileFull ? [...this.inFile, ...this.inMemory] : this.inMemory;
+    const [owner] = this.memory.isFull ? this.holdersOf(frames, CLOSE_AFTER_MS) : [];
+    if (owner === undefined) await sleep(this.memory.clock, CLOSE_AFTER_MS / 5);
+    else this.evict(owner, error);
+  }
+
+  /** The owners of frames of at least that age. The one that has held most for longest is first. */
+  private holdersOf(frames: Iterable<UnsentFrame>, ageMsMin = 0): FrameOwner[] {
+    const nowMs = this.memory.clock.monotonic();
+    const costs = new Map<FrameOwner, number>();
+    for (const { owner, bytes, sinceMs } of frames) {
+      const ageMs = nowMs - sinceMs;
+      if (ageMs >= ageMsMin) costs.set(owner, (costs.get(owner) ?? 0) + bytes * ageMs);
+    }
+    return [...costs].sort(([, a], [, b]) => b - a).map(([owner]) => owner);
+  }
+
+  evict(owner: FrameOwner, cause: unknown): void {
+    const nowMs = this.memory.clock.monotonic();
+    this.evictions += 1;
+    if (nowMs >= this.logMs) {
+      const fields = { remote: owner.host, reason: messageOf(cause), total: this.evictions };
+      this.spill?.logger.warn('slow-reader-closed', fields);
+      this.logMs = nowMs + LOG_INTERVAL_MS;
+    }
+    owner.evict('slow reader: the broker cannot store more unread data');
+  }
+}

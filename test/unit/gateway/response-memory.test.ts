@@ -1,0 +1,94 @@
+// Goal: readers share the memory for responses in order of arrival, and every one of them gets through.
+// Method: fake reads of whole batches, in virtual time.
+import { expect, test } from 'vitest';
+import { listenerMemory, observeListenerMemory } from '../../../src/gateway/listener-memory.ts';
+import { divideMemory, MEMORY_BYTES_LEAST } from '../../../src/config/memory-shares.ts';
+import type { Read } from '../../../src/gateway/response-memory.ts';
+import { SILENT_LOGGER } from '../../../src/platform/logger.ts';
+import { simulatedWorld, sleep } from '../../support/worlds.ts';
+import { silentMeter } from './broker.ts';
+
+const MIB = 2 ** 20;
+const range = (length: number): number[] => Array.from({ length }, (_, at) => at);
+
+function rig() {
+  const { clock, run } = simulatedWorld();
+  const all = listenerMemory(clock, { responses: MIB, responseOverflow: 2 * MIB });
+  const memory = all.responses;
+  const read = (readMs: number, bytes = MIB, options: Partial<Read<Uint8Array>> = {}) =>
+    memory.read({
+      wantedBytes: MIB,
+      read: () => sleep(clock, readMs).then(() => new Uint8Array(bytes)),
+      chunksOf: (batch) => [batch],
+      ...options,
+    });
+  return { all, memory, clock, run, read, pass: (ms: number) => run(() => sleep(clock, ms)) };
+}
+
+test('readers that do not fit wait, and are served in order', async () => {
+  const { memory, read, run } = rig();
+  const served: number[] = [];
+  const reads = range(10).map((at) => read(10).then(() => served.push(at)));
+  expect([memory.usedBytes, memory.waitingReaders]).toEqual([3 * MIB, 7]);
+  await run(() => Promise.all(reads));
+  expect([served, memory.usedBytes]).toEqual([range(10), 0]);
+});
+
+test('a long wait is logged, once a minute', async () => {
+  const { all, memory, read, pass } = rig();
+  const events: string[] = [];
+  const logger = { ...SILENT_LOGGER, warn: (event: string) => void events.push(event) };
+  observeListenerMemory({ meter: silentMeter, logger }, all, divideMemory(MEMORY_BYTES_LEAST));
+  memory.change(3 * MIB);
+  for (const _ of range(50)) {
+    void read(1);
+    await pass(1000);
+  }
+  expect(events).toEqual(['readers-waiting']);
+});
+
+test('a batch that is larger than the whole budget gets through', async () => {
+  const { read, run } = rig();
+  const batches = await run(() => Promise.all(range(5).map(() => read(1, 16 * MIB))));
+  expect(batches.map(({ length }) => length / MIB)).toEqual([16, 16, 16, 16, 16]);
+});
+
+test('a read that hangs gives up its reservation, and an aborted one its place', async () => {
+  const { memory, read, pass } = rig();
+  for (const _ of range(3)) void read(50_000);
+  const aborted = new AbortController();
+  const waiting = read(1, MIB, { signal: aborted.signal });
+  aborted.abort(new Error('gone'));
+  await expect(waiting).rejects.toThrow('gone');
+  expect([memory.usedBytes, memory.waitingReaders]).toEqual([3 * MIB, 0]);
+  await pass(1001);
+  expect(memory.usedBytes).toBe(0);
+});
+
+test('reads that outlast their reservations get through while others wait', async () => {
+  const { read, run } = rig();
+  expect(await run(() => Promise.all(range(20).map(() => read(1500))))).toHaveLength(20);
+});
+
+test('without room, a long poll returns a small result and reads a large one again in its turn', async () => {
+  const { memory, read, run, pass } = rig();
+  memory.change(3 * MIB);
+  const poll = (bytes: number) => read(1, bytes, { mayTakeLong: true });
+  expect(await run(() => poll(memory.sliceBytes))).toHaveLength(memory.sliceBytes);
+  const large = poll(memory.sliceBytes + 1);
+  await pass(100);
+  expect(memory.waitingReaders).toBe(1);
+  memory.change(-3 * MIB);
+  expect(await run(() => large)).toHaveLength(memory.sliceBytes + 1);
+});
+
+test('a fetch that waits for more records is asked to respond only if others have to wait', async () => {
+  const { memory, read, run, pass } = rig();
+  memory.change(2 * MIB);
+  memory.offerIfFull(() => memory.change(-2 * MIB));
+  await run(() => read(1));
+  await pass(100);
+  expect(memory.usedBytes).toBe(2 * MIB);
+  await run(() => Promise.all([read(100), read(100)]));
+  expect(memory.usedBytes).toBe(0);
+});
