@@ -47,9 +47,8 @@ export const slowStreams: MemoryCase = {
     const besideMs = await timeNewReader();
     await cluster.until('every stream has got records', async () => Math.min(...bytes) > 1e5);
     clearInterval(reading);
-    // The broker may close streams when its files for unsent bytes are full.
-    const closed = streams.filter(({ destroyed }) => destroyed).length;
+    assert.equal(streams.filter(({ destroyed }) => destroyed).length, 0, 'closed streams');
     for (const stream of streams) stream.destroy();
-    return `${STREAMS} slow event streams of 1 MB records, of which ${closed} saw a close; beside them, a new reader got all ${recordsOf(BACKLOG)} in ${Math.round(besideMs)} ms, ${(besideMs / aloneMs).toFixed(1)} times its ${Math.round(aloneMs)} ms alone`;
+    return `${STREAMS} slow event streams of 1 MB records; beside them, a new reader got all ${recordsOf(BACKLOG)} in ${Math.round(besideMs)} ms, ${(besideMs / aloneMs).toFixed(1)} times its ${Math.round(aloneMs)} ms alone`;
   },
 };
