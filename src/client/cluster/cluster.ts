@@ -42,11 +42,11 @@ import { Dialer, resolveBrokersWithTimeout, type DialOptions } from './dialer.ts
 import { InFlightCounter } from './in-flight-counter.ts';
 import { type ApiName, RequestObserver, type RequestListeners } from './request-observer.ts';
 import type { LeaderRoutes } from './leader-routes.ts';
-import { FROM_FALLBACK, returnToPreferred } from './preferred-broker.ts';
+import { FROM_FALLBACK, type LinkCheck, returnToPreferred } from './preferred-broker.ts';
 import { SilentBrokerFailover } from './silent-broker-failover.ts';
 import { StatusFeed } from './status-feed.ts';
 import { TopicCache } from './topic-cache.ts';
-import { openSuccessor } from './isolated-broker-failover.ts';
+import { lacksLinkOf, openSuccessor } from './isolated-broker-failover.ts';
 import { IsolatedBrokerDetector, METADATA } from './isolated-broker-detector.ts';
 
 export interface ClusterOptions extends DialOptions {
@@ -148,8 +148,8 @@ export class Cluster {
   private isRejected = false;
   /** The listed URL that the client tried first. See preferred-broker.ts. */
   private preferred: string | undefined;
-  /** The URL of the broker that the client is leaving because it seems to be cut off. */
-  private isolated: string | undefined;
+  /** The connection that the client is leaving because its broker seems to be cut off. */
+  private isolated: FlotillaConnection | undefined;
   /** How many consecutive connections ended within `STEADY_MS`. */
   private shortLivedConnections = 0;
   /** When `current` was established. */
@@ -478,7 +478,7 @@ export class Cluster {
     this.retire(connection, this.options.requestTimeoutMs);
     if (connection.url === this.preferred) this.preferred = undefined;
     this.spread?.exclude(connection.hello.nodeId);
-    this.isolated = connection.url;
+    this.isolated = connection;
     this.brokers.left(connection.url, clock.monotonic());
     void this.reconnect();
   }
@@ -523,13 +523,9 @@ export class Cluster {
   }
 
   private openNext(signal: AbortSignal): Promise<FlotillaConnection> {
-    const { current, isolated, dialer, brokers, options } = this;
+    const { isolated, dialer, brokers, options } = this;
     if (!isolated) return dialer.open(signal);
-    return openSuccessor(
-      { dialer, brokers, clock: options.platform.clock, signal },
-      isolated,
-      current,
-    );
+    return openSuccessor({ dialer, brokers, clock: options.platform.clock, signal }, isolated);
   }
 
   private createRoutes(signal: AbortSignal): LeaderRoutes | undefined {
@@ -617,7 +613,8 @@ export class Cluster {
       return this.dialer.open(signal, { urls, mayChangeCluster: true });
     };
     const adopt = (listed: FlotillaConnection): void => this.switchTo(connection, listed);
-    void returnToPreferred(platform, connection, { open, adopt }, FROM_FALLBACK);
+    const lacksLink: LinkCheck = (cluster) => lacksLinkOf(connection, cluster);
+    void returnToPreferred(platform, connection, { open, adopt, lacksLink }, FROM_FALLBACK);
   }
 
   private returnToPreferred(connection: FlotillaConnection): void {

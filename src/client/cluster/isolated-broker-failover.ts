@@ -1,15 +1,16 @@
 /** Finds the successor of a broker that seems to be cut off (isolated-broker-detector.ts). */
-import type { BrokerDescription } from '../../api/broker-api.ts';
+import type { ClusterDescription } from '../../api/broker-api.ts';
+import type { NodeId } from '../../model/ids.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { FlotillaConnection } from '../connection/open-connection.ts';
 import type { BrokerList } from './broker-list.ts';
 import type { Dialer } from './dialer.ts';
-import { keepUnlessCutOff } from './preferred-broker.ts';
+import { keepUnlessCutOff, type LinkCheck } from './preferred-broker.ts';
 
 /** A listed address may be a load balancer, which picks another broker the next time. */
 const LISTED_ATTEMPTS = 3;
-/** One of the fallbacks may be the advertised address of the broker that is cut off. */
-const FALLBACK_ATTEMPTS = 2;
+/** Two of the fallbacks may be the advertised addresses of the ends of a dead link. */
+const FALLBACK_ATTEMPTS = 3;
 
 interface Failover {
   readonly dialer: Dialer;
@@ -25,37 +26,69 @@ interface Failover {
  */
 export async function openSuccessor(
   failover: Failover,
-  isolatedUrl: string,
-  isolated: FlotillaConnection | undefined,
+  isolated: FlotillaConnection,
 ): Promise<FlotillaConnection> {
-  let brokers: readonly BrokerDescription[] = [];
-  isolated?.describeCluster().then(
-    (cluster) => (brokers = cluster.brokers),
+  const { dialer, brokers, clock, signal } = failover;
+  let otherEnds: readonly NodeId[] = [];
+  isolated.describeCluster().then(
+    (cluster) => {
+      const unlinked = disconnectedIn(cluster);
+      if (2 * unlinked.length < cluster.brokers.length) otherEnds = unlinked;
+    },
     () => undefined,
   );
-  const connection = await open(failover);
-  const unlinked = brokers.filter((one) => !one.isConnected).map((one) => one.nodeId);
-  if (2 * unlinked.length >= brokers.length || !unlinked.includes(connection.hello.nodeId))
-    return connection;
+  if (brokers.hasFallbacks()) {
+    return openListedFirst(
+      failover,
+      (cluster) =>
+        [isolated.hello.nodeId, ...otherEnds].includes(cluster.nodeId) &&
+        disconnectedIn(cluster).length > 0,
+    );
+  }
+  const connection = await dialer.open(signal);
+  if (!otherEnds.includes(connection.hello.nodeId)) return connection;
   void connection.close();
-  for (const url of [connection.url, isolatedUrl])
-    failover.brokers.left(url, failover.clock.monotonic());
-  return open(failover);
+  for (const { url } of [connection, isolated]) brokers.left(url, clock.monotonic());
+  return dialer.open(signal);
 }
 
-/** Listed addresses that keep leading to a broker without a controller count as unreachable. */
-async function open({ dialer, brokers, clock, signal }: Failover): Promise<FlotillaConnection> {
-  if (!brokers.hasFallbacks()) return dialer.open(signal);
+/**
+ * True if the broker that describes `cluster` lacks a link that the broker of `current` has. Neither
+ * reaches a broker that is down, so that does not count.
+ */
+export async function lacksLinkOf(
+  current: FlotillaConnection,
+  cluster: ClusterDescription,
+): Promise<boolean> {
+  const unlinked = disconnectedIn(cluster);
+  if (unlinked.length === 0) return false;
+  const { brokers } = await current.describeCluster();
+  return brokers.some(({ nodeId, isConnected }) => isConnected && unlinked.includes(nodeId));
+}
+
+function disconnectedIn({ brokers }: ClusterDescription): NodeId[] {
+  return brokers.filter((one) => !one.isConnected).map((one) => one.nodeId);
+}
+
+/** Listed addresses that keep leading to a broker that is cut off count as unreachable. */
+async function openListedFirst(
+  { dialer, brokers, clock, signal }: Failover,
+  lacksLink: LinkCheck,
+): Promise<FlotillaConnection> {
+  const keep = async (connection: FlotillaConnection): Promise<boolean> => {
+    if (await keepUnlessCutOff(connection, signal, lacksLink)) return true;
+    brokers.left(connection.url, clock.monotonic());
+    return false;
+  };
   for (let attempt = 0; attempt < LISTED_ATTEMPTS; attempt += 1) {
     const connection = await dialer.open(signal);
-    if (await keepUnlessCutOff(connection, signal)) return connection;
+    if (await keep(connection)) return connection;
   }
   for (let attempt = 0; attempt < FALLBACK_ATTEMPTS; attempt += 1) {
     const urls = (await brokers.urls(clock.monotonic())).filter((url) => brokers.isFallback(url));
     const connection = await dialer.open(signal, { urls }).catch(() => undefined);
     if (connection === undefined) break;
-    if (await keepUnlessCutOff(connection, signal)) return connection;
-    brokers.left(connection.url, clock.monotonic());
+    if (await keep(connection)) return connection;
   }
   return dialer.open(signal);
 }

@@ -2,6 +2,7 @@
  * Moves a client back to the broker that it chose at random when it started. Without this, a broker
  * would have no clients after its restart, and a rolling restart would leave the load uneven.
  */
+import type { ClusterDescription } from '../../api/broker-api.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { Random } from '../../platform/random.ts';
 import { sleep } from '../../platform/timers.ts';
@@ -22,17 +23,21 @@ const FOR_BALANCE: Delays = { msMin: 30_000, msMax: 300_000 };
 /** For a client on an address that it may use only while no listed one can be reached. */
 export const FROM_FALLBACK: Delays = { msMin: 250, msMax: 5000 };
 
+/** True if the broker that gave this description has a dead link that rules it out. */
+export type LinkCheck = (cluster: ClusterDescription) => boolean | Promise<boolean>;
+
 export interface ReturnAttempt {
   /** Resolves with undefined if there is no longer a broker to move to. */
   readonly open: (signal: AbortSignal) => Promise<FlotillaConnection | undefined>;
   readonly adopt: (connection: FlotillaConnection) => void;
+  readonly lacksLink?: LinkCheck;
 }
 
 /** Keeps trying to connect to the preferred broker until `current` closes. */
 export async function returnToPreferred(
   { clock, random }: { readonly clock: Clock; readonly random: Random },
   current: FlotillaConnection,
-  { open, adopt }: ReturnAttempt,
+  { open, adopt, lacksLink }: ReturnAttempt,
   { msMin, msMax } = FOR_BALANCE,
 ): Promise<void> {
   const closed = new AbortController();
@@ -43,20 +48,23 @@ export async function returnToPreferred(
       await sleep(clock, random.integer(delayMs, 2 * delayMs), signal);
       const preferred = await open(signal);
       if (preferred === undefined) return;
-      if (await keepUnlessCutOff(preferred, signal)) return adopt(preferred);
+      if (await keepUnlessCutOff(preferred, signal, lacksLink)) return adopt(preferred);
     } catch {
       // The broker is still down, or `current` has closed.
     }
   }
 }
 
-/** Closes the connection and returns false if its broker does not reach the controller. */
+/** Closes the connection and returns false if its broker lacks the controller or a link. */
 export async function keepUnlessCutOff(
   connection: FlotillaConnection,
   signal: AbortSignal,
+  lacksLink?: LinkCheck,
 ): Promise<boolean> {
-  const described = unlessAborted(connection.describeCluster(), signal);
-  if (await described.then(reachesController, () => false)) return true;
+  const isUsable = connection
+    .describeCluster()
+    .then(async (cluster) => reachesController(cluster) && !(await lacksLink?.(cluster)));
+  if (await unlessAborted(isUsable, signal).catch(() => false)) return true;
   void connection.close();
   return false;
 }

@@ -251,6 +251,69 @@ describe.each<[string, (world: TwoClusters) => Partial<KafkaConfig> & { brokers:
       expect([await broker(), await counts(world)]).toEqual([listed, [100, 0]]);
     }));
 
+  /** Points the listed address at a broker that is not the controller, and names the third one. */
+  async function startBesideController(world: TwoClusters) {
+    const { controller } = await world.clusters.ours.broker(1).describeCluster();
+    const [own, far] = IDS.filter((id) => id !== controller) as [number, number];
+    const config = configOf(world);
+    const listed = config.brokers[0] === TUNNEL ? TUNNEL : world.urlOf(own);
+    await world.point(listed, { side: 'ours', id: own });
+    const app = world.app({ ...config, brokers: [listed] });
+    return { app, listed, own, far, via: world.urlOf(controller!) };
+  }
+
+  it.each([1, 2, 3])(
+    'leaves its only broker while that has no link to a leader (seed %i)',
+    (seed) =>
+      TwoClusters.run(async (world) => {
+        const { app, listed, own, far, via } = await startBesideController(world);
+        const { send, broker } = await producerOf(world, app);
+        const read: unknown[] = [];
+        const consumer = app.kafka.consumer({ groupId: 'g' });
+        await consumer.connect();
+        await consumer.subscribe({ topic: TOPIC });
+        await consumer.run({ eachMessage: async ({ message }) => void read.push(message) });
+        await world.pause(5000);
+        world.simulation.network.partition(hostOf(own), hostOf(far));
+        const sent = send(300);
+        await world.pause(20_000);
+        expect([await broker(), read.length]).toEqual([via, 300]);
+        await sent;
+        app.dialed.length = 0;
+        await send(400);
+        expect([await broker(), new Set(app.dialed)]).toEqual([via, new Set([listed])]);
+        world.simulation.network.heal();
+        await world.pause(20_000);
+        expect(await broker()).toBe(listed);
+      }, seed),
+  );
+
+  it('does not avoid a dead link by way of another cluster', () =>
+    TwoClusters.run(async (world) => {
+      const { app, own, far, via } = await startBesideController(world);
+      const { send } = await producerOf(world, app);
+      await world.point(via, { side: 'theirs', id: 1 });
+      world.simulation.network.partition(hostOf(own), hostOf(far));
+      await Promise.all([
+        send(100),
+        world.pause(20_000).then(() => world.simulation.network.heal()),
+      ]);
+      expect(world.strays.theirs).toBeGreaterThan(0);
+      expect(await counts(world)).toEqual([100, 0]);
+    }));
+
+  it('returns to its address although another broker is down', () =>
+    TwoClusters.run(async (world) => {
+      const { listed, broker } = await start(world);
+      world.clusters.ours.kill(3);
+      await world.drop(listed);
+      await world.pause(10_000);
+      expect(await broker()).not.toBe(listed);
+      await world.point(listed, { side: 'ours', id: 1 });
+      await world.pause(11_000);
+      expect(await broker()).toBe(listed);
+    }));
+
   it('dials nothing else if its address leads past a broker that is cut off', () =>
     TwoClusters.run(async (world) => {
       const { app, listed, send } = await start(world);
