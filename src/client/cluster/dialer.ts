@@ -43,11 +43,9 @@ export interface DialOptions {
   readonly requestTimeoutMs: number;
 }
 
-/** Addresses that a client tries beside a connection that works. */
+/** Addresses that a client tries beside a connection that works. They must lead to its cluster. */
 interface Targets {
   readonly urls: string[];
-  /** Without this, even a listed address must lead to the client's cluster. */
-  readonly mayChangeCluster?: boolean;
 }
 
 interface DialHost {
@@ -150,7 +148,7 @@ export class Dialer {
     const open: OpenConnection = async (url, options) => {
       const { brokers } = this.host;
       const isListed = brokers.isListed(url);
-      const mayChangeCluster = isListed && (!only || only.mayChangeCluster);
+      const mayChangeCluster = isListed && !only;
       if (mayChangeCluster || !brokers.discovery)
         return openConnection(platform.createSocket, url, options);
       try {

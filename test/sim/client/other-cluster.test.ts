@@ -230,6 +230,32 @@ describe.each<[string, (world: TwoClusters) => Partial<KafkaConfig> & { brokers:
       expect([await broker(), await counts(world)]).toEqual([listed, [600, 0]]);
     }));
 
+  it('stays on a fallback that works if its address leads to another cluster', () =>
+    TwoClusters.run(async (world) => {
+      const { listed, send } = await start(world);
+      await world.drop(listed);
+      await world.pause(1000);
+      await world.point(listed, { side: 'theirs', id: 1 });
+      await send(400);
+      expect(world.strays.theirs).toBeGreaterThan(0);
+      expect(await counts(world)).toEqual([400, 0]);
+    }));
+
+  it('follows its address from a fallback to the cluster that replaces its own', () =>
+    TwoClusters.run(async (world) => {
+      const { app, listed, send, broker } = await start(world);
+      await world.drop(listed);
+      await send(20);
+      expect(await broker()).not.toBe(listed);
+      for (const id of IDS) world.clusters.ours.kill(id);
+      await world.pause(2000);
+      await world.pointAll('theirs');
+      await world.point(listed, { side: 'theirs', id: 1 });
+      await send(20);
+      expect([await broker(), (await world.stored('theirs')).length]).toEqual([listed, 20]);
+      expect(app.warnings.filter((line) => line.includes('another cluster'))).toHaveLength(1);
+    }));
+
   it('survives a freeze of its only broker', () =>
     TwoClusters.run(async (world) => {
       const { listed, send, broker } = await start(world);

@@ -70,8 +70,8 @@ export const CLIENT_MUTANTS: Mutants = {
     edits: [
       {
         file: 'client/cluster/dialer.ts',
-        search: 'isListed && (!only || only.mayChangeCluster);',
-        replace: '!only || only.mayChangeCluster;',
+        search: 'isListed && !only;',
+        replace: '!only;',
       },
     ],
     finders: [sim('other-cluster', 'neither writes, reads nor deletes there')],
