@@ -610,7 +610,7 @@ export class Cluster {
     const open = async (signal: AbortSignal): Promise<FlotillaConnection> => {
       const all = await this.brokers.urls(platform.clock.monotonic());
       const urls = all.filter((url) => this.brokers.isListed(url));
-      return this.dialer.open(signal, { urls });
+      return this.dialer.open(signal, { urls, reusesToken: true });
     };
     const adopt = (listed: FlotillaConnection): void => this.switchTo(connection, listed);
     const lacksLink: LinkCheck = (cluster) => lacksLinkOf(connection, cluster);

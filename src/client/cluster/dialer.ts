@@ -43,9 +43,11 @@ export interface DialOptions {
   readonly requestTimeoutMs: number;
 }
 
-/** Addresses that a client tries beside a connection that works. They must lead to its cluster. */
-interface Targets {
-  readonly urls: string[];
+interface Round {
+  /** Addresses that a client tries beside a connection that works. They must lead to its cluster. */
+  readonly urls?: string[];
+  /** Set for a probe, which may be repeated often. It avoids a call of `getToken` if it can. */
+  readonly reusesToken?: boolean;
 }
 
 interface DialHost {
@@ -90,14 +92,14 @@ export class Dialer {
     this.roundMs = options.connectionTimeoutMs;
   }
 
-  /** Connects to any broker, or to one of `only`. */
-  async open(signal: AbortSignal, only?: Targets): Promise<FlotillaConnection> {
+  /** Connects to any broker, or to one of `round.urls`. */
+  async open(signal: AbortSignal, round: Round = {}): Promise<FlotillaConnection> {
     const { logins, producerLogin } = this.options;
     for (;;) {
       const version = logins?.version;
       let connection: FlotillaConnection | undefined;
       try {
-        connection = await this.openOnce(signal, only);
+        connection = await this.openOnce(signal, round);
         const { login, hello } = connection;
         if (hello.user === undefined) return connection;
         if (version === logins?.version) {
@@ -116,13 +118,16 @@ export class Dialer {
     }
   }
 
-  private async openOnce(signal: AbortSignal, only?: Targets): Promise<FlotillaConnection> {
-    const { platform, clientId, requestTimeoutMs } = this.options;
+  private async openOnce(
+    signal: AbortSignal,
+    { urls: only, reusesToken }: Round,
+  ): Promise<FlotillaConnection> {
+    const { platform, clientId, requestTimeoutMs, logins } = this.options;
     // Getting the broker list and getting the credentials can both call application code, which may
     // be slow. Stop waiting for that code as soon as the signal aborts.
-    const urls = only?.urls ?? (await unlessAborted(this.host.urls(), signal));
+    const urls = only ?? (await unlessAborted(this.host.urls(), signal));
     const login = hasLogin(this.options.login)
-      ? await unlessAborted(this.prepareLogin(), signal)
+      ? await unlessAborted(this.prepareLogin(reusesToken), signal)
       : undefined;
     const round = new AbortController();
     const giveUp = (): void => round.abort();
@@ -181,7 +186,10 @@ export class Dialer {
       return connection;
     } catch (error) {
       if (isLoginRejected(error)) rejection = error;
-      if (rejection) throw toKafkaJSError(rejection);
+      if (rejection) {
+        if (logins) logins.reusable = undefined;
+        throw toKafkaJSError(rejection);
+      }
       const { message } = error as Error;
       if (message.includes(NO_WEB_SOCKET)) throw new KafkaJSNonRetriableError(NO_WEB_SOCKET);
       const isKafkaPort = urls.some((url) => url.endsWith(':9092'));
@@ -212,7 +220,7 @@ export class Dialer {
     return { attempts: [urls[0]!, ...urls], delaysMs, lastStartMs };
   }
 
-  private async prepareLogin(): Promise<Authenticator> {
+  private async prepareLogin(reusesToken = false): Promise<Authenticator> {
     const { login, logins, producerLogin, platform, logger } = this.options;
     const loginFailed = (error: Error): void =>
       logger.warn('Cannot reauthenticate; retrying until the login expires', {
@@ -229,13 +237,8 @@ export class Dialer {
       },
     };
     try {
-      return await Authenticator.prepare({
-        ...login,
-        clock: platform.clock,
-        logins,
-        loginFailed,
-        listener,
-      });
+      const settings = { ...login, clock: platform.clock, logins, loginFailed, listener };
+      return await Authenticator.prepare(settings, reusesToken ? logins?.reusable : undefined);
     } catch (error) {
       throw toKafkaJSError(error);
     }

@@ -81,12 +81,14 @@ async function openListedFirst(
     return false;
   };
   for (let attempt = 0; attempt < LISTED_ATTEMPTS; attempt += 1) {
-    const connection = await dialer.open(signal);
+    const connection = await dialer.open(signal, { reusesToken: attempt > 0 });
     if (await keep(connection)) return connection;
   }
   for (let attempt = 0; attempt < FALLBACK_ATTEMPTS; attempt += 1) {
     const urls = (await brokers.urls(clock.monotonic())).filter((url) => brokers.isFallback(url));
-    const connection = await dialer.open(signal, { urls }).catch(() => undefined);
+    const connection = await dialer
+      .open(signal, { urls, reusesToken: true })
+      .catch(() => undefined);
     if (connection === undefined) break;
     if (await keep(connection)) return connection;
   }

@@ -53,8 +53,8 @@ export class Authenticator {
     this.check = check;
   }
 
-  static async prepare(settings: LoginSettings): Promise<Authenticator> {
-    const first = await mechanismOf(settings);
+  static async prepare(settings: LoginSettings, known?: Mechanism): Promise<Authenticator> {
+    const first = known ?? (await mechanismOf(settings));
     settings.listener?.received(first.token);
     return new Authenticator(settings, first);
   }

@@ -23,6 +23,11 @@ export class Logins {
   sender: Writer | undefined;
   /** Set while `reauthenticate` waits for earlier sends. */
   flushing: Promise<unknown> | undefined;
+  /**
+   * The last credentials that were requested after the last `reauthenticate`, unless a broker has
+   * rejected a login since. Renewals replace them before they expire.
+   */
+  reusable: Mechanism | undefined;
   /** The last answer to a request that began after the last `reauthenticate`. */
   private session: Session;
   /** The work of the last `reauthenticate`, which takes over that of earlier calls. */
@@ -67,10 +72,14 @@ export class Logins {
     this.asking = { version, answer };
     try {
       const mechanism = await request();
+      if (version === this.version) this.reusable = mechanism;
       this.answered(mechanism.token, version);
       resolve(mechanism);
     } catch (error) {
-      if (error instanceof SessionEnded) this.answered(error, version);
+      if (error instanceof SessionEnded) {
+        this.reusable = undefined;
+        this.answered(error, version);
+      }
       reject(error);
     }
     this.asking = undefined;
@@ -89,6 +98,7 @@ export class Logins {
   async reauthenticate(flushed: Promise<unknown>, ask: () => Promise<unknown>): Promise<void> {
     this.version += 1;
     this.session = undefined;
+    this.reusable = undefined;
     const producers = this.renewProducers(flushed);
     for (const end of [...this.backoffs]) end();
     this.change = Promise.all([producers, this.renewReaders(ask())]);

@@ -126,6 +126,38 @@ it('a client whose listed broker is down still learns that its login is no longe
     await expect(send(1)).rejects.toMatchObject({ name: 'KafkaJSSASLAuthenticationError' });
   }));
 
+describe('a client on a fallback', () => {
+  async function start(world: TwoClusters) {
+    const login = { token: 'first', calls: 0 };
+    await world.pointAll('ours', login);
+    await world.point(TUNNEL, { side: 'ours', id: 1, ...login });
+    const getToken = () => ((login.calls += 1), login.token);
+    const app = world.app({ brokers: [TUNNEL], getToken });
+    const { broker } = await producerOf(world, app);
+    login.calls = 0;
+    await world.drop(TUNNEL);
+    await world.pause(30_000);
+    return { login, broker };
+  }
+
+  it('asks for no token to try its listed address', () =>
+    TwoClusters.run(async (world) => {
+      const { login, broker } = await start(world);
+      await world.point(TUNNEL, { side: 'ours', id: 1, ...login });
+      await world.pause(11_000);
+      expect([await broker(), login.calls]).toEqual([TUNNEL, 1]);
+    }));
+
+  it('asks for a new token if its listed address rejects the last one', () =>
+    TwoClusters.run(async (world) => {
+      const { login, broker } = await start(world);
+      login.token = 'second';
+      await world.point(TUNNEL, { side: 'ours', id: 1, ...login });
+      await world.pause(21_000);
+      expect([await broker(), login.calls]).toEqual([TUNNEL, 2]);
+    }));
+});
+
 it('quiet clients do not go back to a broker whose address another cluster has taken', () =>
   TwoClusters.run(async (world) => {
     const apps = Array.from({ length: 9 }, () => world.app({ brokers: [world.urlOf(1)] }));
