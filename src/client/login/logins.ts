@@ -28,6 +28,11 @@ export class Logins {
    * rejected a login since. Renewals replace them before they expire.
    */
   reusable: Mechanism | undefined;
+  /**
+   * True from a `reauthenticate` that has to wait for an earlier request until the readers are told
+   * the session. That wait may last `authenticationTimeout`, and the user may have logged out.
+   */
+  holdsReaders = false;
   /** The last answer to a request that began after the last `reauthenticate`. */
   private session: Session;
   /** The work of the last `reauthenticate`, which takes over that of earlier calls. */
@@ -99,6 +104,7 @@ export class Logins {
     this.version += 1;
     this.session = undefined;
     this.reusable = undefined;
+    if (this.asking) this.holdsReaders = true;
     const producers = this.renewProducers(flushed);
     for (const end of [...this.backoffs]) end();
     this.change = Promise.all([producers, this.renewReaders(ask())]);
@@ -141,6 +147,7 @@ export class Logins {
   }
 
   private tellReaders(): void {
+    this.holdsReaders = false;
     this.unknownVersion = this.session ? undefined : this.version;
     for (const reader of [...this.readers]) reader(this.session);
   }

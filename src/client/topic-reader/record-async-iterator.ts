@@ -60,14 +60,14 @@ export function readRecords<Item = ReadRecord>(
           if (Number(message.offset) >= end) break;
           const { key, value, timestamp, attributes, offset, headers } = message;
           if (wanted.keys && !isWanted(wanted.keys, key)) continue;
-          while (reader.isUserInDoubt()) await reader.changed(lifetime.signal);
+          while (reader.mustWait()) await reader.changed(lifetime.signal);
           if (!reader.allows(key)) continue;
           const record = { topic, partition, key, value, timestamp, attributes, offset, headers };
           let item = decode ? decode(record) : (record as Item);
           if (isPromise(item)) {
             item = await unlessAborted(item, lifetime.signal);
             // The user may have changed meanwhile.
-            while (reader.isUserInDoubt()) await reader.changed(lifetime.signal);
+            while (reader.mustWait()) await reader.changed(lifetime.signal);
             if (!reader.allows(key)) continue;
           }
           yield item;

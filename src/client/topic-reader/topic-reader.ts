@@ -180,6 +180,7 @@ export class TopicReader {
   sessionChanged(session: Session): void {
     // The reader has nothing yet, or the listener ignores tokens.
     if (this.claims === undefined) return;
+    this.change.resolve();
     if (session instanceof SessionEnded) this.revoke(toKafkaJSError(session));
     else if (!session) this.isUserUnknown = true;
     else if (this.accept(session) && this.isUserInDoubt())
@@ -187,7 +188,15 @@ export class TopicReader {
   }
 
   /** While this is true, the records that have arrived must wait. Ask again after `changed`. */
-  isUserInDoubt(): boolean {
+  mustWait(): boolean {
+    return this.isHeld() || this.isUserInDoubt();
+  }
+
+  private isHeld(): boolean {
+    return !this.failure && this.claims !== undefined && this.context.logins.holdsReaders;
+  }
+
+  private isUserInDoubt(): boolean {
     return !this.failure && (this.isUserUnknown || needsBroker(this.claims, this.servedSubject));
   }
 
@@ -358,7 +367,7 @@ export class TopicReader {
         if (this.wanted.isBounded) return;
       }
       const [next] = this.readable;
-      if (next) yield* this.take(next);
+      if (next && !this.isHeld()) yield* this.take(next);
       else await this.changed(signal);
     }
   }

@@ -301,6 +301,39 @@ it('a getToken call that hangs holds up the next one only until its timeout', ()
     expect(seen).toEqual(['a1']);
   }));
 
+it.each([
+  ['a logout', LOGGED_OUT, [REJECTED]],
+  ['the same user', undefined, ['a2']],
+])('readers get nothing while reauthenticate() waits for an earlier call: %s', (_, token, after) =>
+  withPage(async ({ world, page, write }) => {
+    const [table, seen] = [await page.table(), await page.read({ since: 'now' })];
+    page.tokenDelayMs = 600_000;
+    void page.send('c2');
+    await world.pause(100);
+    page.tokenDelayMs = 0;
+    page.token = token ?? page.token;
+    const done = page.kafka.reauthenticate();
+    await write('a2');
+    await world.pause(5000);
+    expect([seen, [...table.keys()]]).toEqual([[], ['a1']]);
+    await done;
+    await world.pause(100);
+    expect(seen).toEqual(after);
+    if (!token) expect([...table.keys()]).toEqual(['a1', 'a2']);
+  }),
+);
+
+it('readers get nothing after a logout, even if an earlier call renews their login', () =>
+  withPage(async ({ world, page, write }) => {
+    const seen = await page.read({ since: 'now' });
+    page.tokenDelayMs = 2000;
+    for (const calls = page.tokenCalls; page.tokenCalls === calls;) await world.pause(100);
+    page.token = LOGGED_OUT;
+    await Promise.all([page.kafka.reauthenticate(), write('a2')]);
+    await world.pause(100);
+    expect(seen).toEqual([REJECTED]);
+  }));
+
 it('getToken is not called after close(), not even by those who were waiting for their turn', () =>
   withPage(async ({ world, page }) => {
     await page.table();
