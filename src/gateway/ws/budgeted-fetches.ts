@@ -20,9 +20,12 @@ export class BudgetedFetches {
 
   async fetch(broker: Pick<BrokerApi, 'fetch'>, request: FetchRequest): Promise<FetchResult> {
     const { memory, signal } = this;
+    let { waitMsMax } = request;
     const read = async (bytesMax: number): Promise<FetchResult> => {
       const bytesMin = Math.min(request.bytesMin, bytesMax);
-      const result = await broker.fetch({ ...request, bytesMin, bytesMax });
+      const result = await broker.fetch({ ...request, bytesMin, bytesMax, waitMsMax });
+      // If this result has no room, the next read holds memory and must not wait again.
+      waitMsMax = 0;
       const last = result.batches.at(-1);
       this.isAtEnd =
         last === undefined ||

@@ -1,12 +1,14 @@
 // Goal: readers share the memory for responses in order of arrival, and every one of them gets through.
 // Method: fake reads of whole batches, in virtual time.
 import { expect, test } from 'vitest';
+import type { FetchRequest } from '../../../src/api/broker-api.ts';
 import { listenerMemory, observeListenerMemory } from '../../../src/gateway/listener-memory.ts';
 import { divideMemory, MEMORY_BYTES_LEAST } from '../../../src/config/memory-shares.ts';
 import type { Read } from '../../../src/gateway/response-memory.ts';
+import { BudgetedFetches } from '../../../src/gateway/ws/budgeted-fetches.ts';
 import { SILENT_LOGGER } from '../../../src/platform/logger.ts';
 import { simulatedWorld, sleep } from '../../support/worlds.ts';
-import { silentMeter } from './broker.ts';
+import { batchOf, fetchResult, silentMeter } from './broker.ts';
 
 const MIB = 2 ** 20;
 const range = (length: number): number[] => Array.from({ length }, (_, at) => at);
@@ -80,6 +82,22 @@ test('without room, a long poll returns a small result and reads a large one aga
   expect(memory.waitingReaders).toBe(1);
   memory.change(-3 * MIB);
   expect(await run(() => large)).toHaveLength(memory.sliceBytes + 1);
+});
+
+test('a long poll of the WebSocket protocol that is read again does not wait a second time', async () => {
+  const { memory, clock, run } = rig();
+  const waits: number[] = [];
+  const fetch = async ({ waitMsMax }: FetchRequest) => {
+    waits.push(waitMsMax);
+    if (waits.length === 1) memory.change(3 * MIB);
+    await sleep(clock, waitMsMax);
+    if (waits.length === 1) clock.setTimer(10, () => memory.change(-3 * MIB));
+    return fetchResult([batchOf(100_000)]);
+  };
+  const fetches = new BudgetedFetches(memory, new AbortController().signal);
+  const request = { topic: 't', partition: 0, offset: 0, bytesMin: MIB, bytesMax: MIB };
+  await run(() => fetches.fetch({ fetch }, { ...request, waitMsMax: 20_000 }));
+  expect(waits).toEqual([20_000, 0]);
 });
 
 test('a fetch that waits for more records is asked to respond only if others have to wait', async () => {
