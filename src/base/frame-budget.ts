@@ -3,10 +3,9 @@
  * have arrived count, so a client cannot reserve memory by declaring a large frame.
  *
  * When the budget is used up, the oldest frames continue, and so does each below its equal share.
- * The others are paused, but no client decides for how long: after a moment they go on into a file,
- * and a frame that holds more than its share and gets no more bytes is given up.
+ * The others are paused, but no client decides for how long. If the oldest ones arrive slowly, they go
+ * on into a file, and a frame that holds more than its share and gets no more bytes is given up.
  */
-import { joinChunks } from './bytes.ts';
 import { ConcurrencyLimiter } from './concurrency-limiter.ts';
 
 type Chunks = readonly Uint8Array[];
@@ -61,6 +60,8 @@ interface Frame {
 /** Times are counted in ticks, so that a pause of this process does not look like a client's. */
 const TICK_MS = 100;
 const FILE_AFTER_TICKS = 3;
+/** While the frames ahead arrive at 20 MB/s, a wait is as short as the way through the file. */
+const FAST_BYTES_PER_TICK = 2_000_000;
 const STALLED_AFTER_TICKS = 50;
 const BLOCK_BYTES = 64 * 1024;
 
@@ -76,6 +77,8 @@ export class FrameBudget {
   private isTicking = false;
   /** True if the next budget was exhausted in this tick. A file would not shorten that wait. */
   private wasBlocked = false;
+  /** What has arrived in this tick of the frames that others wait for. */
+  private tickBytes = 0;
 
   constructor(bytesMax: number, modules: FrameBudgetModules) {
     this.bytesMax = bytesMax;
@@ -85,13 +88,15 @@ export class FrameBudget {
   /**
    * Records that a connection (`holder`) has buffered `bytes` of an incoming frame so far. If this
    * returns false, the connection must stop reading until its `goOn` is called. `takeArrived` is
-   * called only from here, and only if `hasRead`.
+   * called only from here, and only if `readBytes` have just arrived.
    */
-  hold(holder: BudgetHolder, bytes: number, hasRead = true): boolean {
+  hold(holder: BudgetHolder, bytes: number, readBytes = 0): boolean {
     const frame = this.held.get(holder) ?? this.add(holder);
     this.resize(frame, bytes, frame.takenBytes);
-    if (hasRead) frame.idleTicks = 0;
-    if (hasRead && frame.goesToFile && bytes >= BLOCK_BYTES) this.moveToFile(holder, frame);
+    if (readBytes > 0) frame.idleTicks = 0;
+    if (this.isTicking && !frame.goesToFile && !this.isBelowShare(frame))
+      this.tickBytes += readBytes;
+    if (readBytes > 0 && frame.goesToFile && bytes >= BLOCK_BYTES) this.moveToFile(holder, frame);
     if (this.used >= this.bytesMax) this.tickLater();
     const mayProceed = this.mayProceed(holder, frame);
     if (mayProceed) this.waiting.delete(holder);
@@ -106,19 +111,14 @@ export class FrameBudget {
   restore(holder: BudgetHolder, rest: Chunks): Promise<Uint8Array> | undefined {
     const frame = this.held.get(holder);
     if (frame === undefined || frame.parts.length === 0) return undefined;
-    const { next, file } = this.modules;
+    const { next } = this.modules;
     this.waiting.delete(holder);
     frame.idleTicks = -Infinity;
     return this.restores.run(async () => {
       const parts = await Promise.all(frame.parts);
       if (next?.isExhausted) await new Promise<void>((resolve) => next.wait(resolve));
       if (this.held.get(holder) !== frame) throw new Error('the frame was abandoned');
-      const blocks = parts.flatMap((part) => {
-        if (!('bytes' in part)) return part.map(async (chunk) => chunk);
-        const length = Math.ceil(part.bytes / BLOCK_BYTES);
-        return Array.from({ length }, (_, block) => file!.read(part, block * BLOCK_BYTES));
-      });
-      const whole = joinChunks([...(await Promise.all(blocks)), ...rest]);
+      const whole = await this.join([...parts, rest]);
       if (this.held.get(holder) === frame) this.resize(frame, whole.length, 0);
       return whole;
     });
@@ -135,6 +135,31 @@ export class FrameBudget {
       void part.then((one) => 'bytes' in one && this.modules.file!.free(one));
     }
     this.wake();
+  }
+
+  /** Copies each block as it is read, so that the frame takes its memory only once. */
+  private async join(parts: readonly (Stored | Chunks)[]): Promise<Uint8Array> {
+    const pieces = parts.flatMap((part): readonly (Stored | Uint8Array)[] =>
+      'bytes' in part ? [part] : part,
+    );
+    const sizeOf = (piece: Stored | Uint8Array): number =>
+      piece instanceof Uint8Array ? piece.length : piece.bytes;
+    const whole = new Uint8Array(pieces.reduce((sum, piece) => sum + sizeOf(piece), 0));
+    const reads: Promise<void>[] = [];
+    let end = 0;
+    for (const piece of pieces) {
+      const start = end;
+      end += sizeOf(piece);
+      if (piece instanceof Uint8Array) whole.set(piece, start);
+      else {
+        for (let at = 0; at < piece.bytes; at += BLOCK_BYTES)
+          reads.push(
+            this.modules.file!.read(piece, at).then((block) => whole.set(block, start + at)),
+          );
+      }
+    }
+    await Promise.all(reads);
+    return whole;
   }
 
   private add(holder: BudgetHolder): Frame {
@@ -210,10 +235,13 @@ export class FrameBudget {
 
   private tick(): void {
     const isContended = this.waiting.size > 0 && !this.wasBlocked;
+    const isFast = this.tickBytes >= FAST_BYTES_PER_TICK;
     this.wasBlocked = this.modules.next?.isExhausted === true;
+    this.tickBytes = 0;
     for (const [holder, frame] of [...this.held]) {
       if (this.waiting.has(holder)) {
-        if (isContended && (frame.waitedTicks += 1) === FILE_AFTER_TICKS) {
+        if (isFast && frame.waitedTicks < FILE_AFTER_TICKS) frame.waitedTicks = 0;
+        else if (isContended && (frame.waitedTicks += 1) === FILE_AFTER_TICKS) {
           frame.goesToFile = this.modules.file !== undefined;
         }
       } else if (holder.isPaused !== true) frame.idleTicks += 1;

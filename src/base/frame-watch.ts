@@ -70,12 +70,12 @@ export class FrameWatch implements BudgetHolder {
 
   /**
    * Updates the receive timeout and the reserved memory for a frame that has only partly arrived.
-   * Call this after every received chunk, with `hasRead`, and when reading pauses or resumes.
+   * Call this after every received chunk, with its size, and when reading pauses or resumes.
    *
    * Returns false if there is not enough memory for the frame. The caller must then stop reading
    * until the `goOn` callback is called.
    */
-  update(isReading: boolean, hasRead = false): boolean {
+  update(isReading: boolean, readBytes = 0): boolean {
     const { assembler } = this.modules;
     this.isPaused = !isReading;
     if (this.moved !== undefined && this.moved !== 'partly') return false;
@@ -87,7 +87,7 @@ export class FrameWatch implements BudgetHolder {
     const hasRoom =
       room === undefined ||
       !this.isLarge ||
-      room.hold(this, assembler.memoryBytes, hasRead && isReading);
+      room.hold(this, assembler.memoryBytes, isReading ? readBytes : 0);
     if (!isReading || !hasRoom) this.stopTimer();
     else if (this.cancelTimer === undefined) this.startTimer();
     return hasRoom;

@@ -236,7 +236,7 @@ export class TcpConnection implements Connection {
     }
     this.handlers?.alive?.();
     this.deliver();
-    this.updateFrameWatch(true);
+    this.updateFrameWatch(bytes);
   }
 
   private watchFrames({ frameMsMax, frameBudget }: TcpConnectionOptions): FrameWatch | undefined {
@@ -255,9 +255,9 @@ export class TcpConnection implements Connection {
     );
   }
 
-  private updateFrameWatch(hasRead = false): void {
+  private updateFrameWatch(readBytes = 0): void {
     if (this.watch === undefined || this.closeReason !== undefined) return;
-    this.hasFrameBudget = this.watch.update(!this.isPaused, hasRead);
+    this.hasFrameBudget = this.watch.update(!this.isPaused, readBytes);
     if (!this.hasFrameBudget) this.socket.pause();
   }
 

@@ -156,10 +156,10 @@ export class ByteStream implements SessionConnection {
   private received(message: Uint8Array): void {
     if (this.isClosed) return;
     this.assembler.push(message);
-    this.deliver(true);
+    this.deliver(message.length);
   }
 
-  private deliver(hasRead = false): void {
+  private deliver(readBytes = 0): void {
     if (this.isDelivering) return;
     this.isDelivering = true;
     try {
@@ -175,7 +175,7 @@ export class ByteStream implements SessionConnection {
       this.isDelivering = false;
     }
     this.reportClose();
-    this.updateFrameWatch(hasRead);
+    this.updateFrameWatch(readBytes);
   }
 
   private reportClose(): void {
@@ -188,9 +188,9 @@ export class ByteStream implements SessionConnection {
     this.handlers!.closed(closeReason);
   }
 
-  private updateFrameWatch(hasRead = false): void {
+  private updateFrameWatch(readBytes = 0): void {
     if (this.isClosed) return;
-    this.hasRoom = this.watch.update(!this.isPaused, hasRead);
+    this.hasRoom = this.watch.update(!this.isPaused, readBytes);
     if (!this.hasRoom) this.messages.pause();
   }
 

@@ -119,7 +119,8 @@ describe('uploads that share a budget of 4 MiB', () => {
         assembler.push(FRAME.subarray(at, at + PIECE_BYTES));
         const frame = watch.next();
         if (frame) return FRAME.equals(frame) ? 'intact' : 'damaged';
-        if (!watch.update(true, true)) await new Promise<void>((resolve) => (wake = resolve));
+        if (!watch.update(true, PIECE_BYTES))
+          await new Promise<void>((resolve) => (wake = resolve));
         await sleep(clock, pauseMs(at));
       }
     };
@@ -155,7 +156,9 @@ describe('uploads that share a budget of 4 MiB', () => {
     const { disk, upload, end } = await uploads();
     const operations: string[] = [];
     disk.onOperation(({ operation }) => void operations.push(operation));
-    for (const one of [upload(), upload(), upload()]) expect(await end(one)).toBe('intact');
+    // Each takes 125 ms, so the last one waits for over a second.
+    const all = Array.from({ length: 12 }, () => upload(() => 1));
+    for (const one of all) expect(await end(one)).toBe('intact');
     expect(operations).toEqual([]);
   });
 

@@ -118,7 +118,8 @@ export class BodyReader {
         if (chunks.push(chunk) === CHUNKS_MAX) merged.push(Buffer.concat(chunks.splice(0)));
         size += chunk.length;
         // A body's last chunk never waits, so stalled uploads do not block a small body.
-        if (size !== declaredBytes && !frames.hold(holder, size - takenBytes)) pause();
+        if (size !== declaredBytes && !frames.hold(holder, size - takenBytes, chunk.length))
+          pause();
       };
       const watch = (sizeBefore: number): Timer =>
         clock.setTimer(limits.bodyMsMax, () => {
