@@ -10,7 +10,7 @@
  */
 import { divideMemory, MEMORY_BYTES_AMPLE } from '../config/memory-shares.ts';
 import { sizeOf } from '../partition/reader.ts';
-import type { Clock } from '../platform/clock.ts';
+import type { Clock, Timer } from '../platform/clock.ts';
 import { abortable } from '../platform/timers.ts';
 import { type Spill, UnsentFrames } from './unsent-frames.ts';
 
@@ -30,20 +30,19 @@ const BATCH_BYTES = 1024 * 1024;
 const BATCH_DECAY = 0.99;
 const LONG_WAIT_MS = 5000;
 const REPORT_MS = 60_000;
-/** A read that takes longer is waiting for a leader, and gives up its reservation. */
-export const READ_MS_MAX = 1000;
-
 /**
- * How long to reserve after a read that took `readMs`. Waiting readers take the memory of an expired
- * reservation, so with a fixed limit no slow read would ever get through.
+ * A read that takes twice as long as recent ones is waiting for a leader, and gives up its
+ * reservation. This is the range of that time.
  */
-export function reservedMsAfter(readMs: number): number {
-  return Math.max(2 * readMs, READ_MS_MAX);
-}
+const RESERVED_MS = { least: 100, most: 1000 };
+const READ_MS_DECAY = 0.8;
 
 export interface Reservation {
-  /** Resizes the reservation for a read of `wantedBytes`, and returns how many it may ask for. */
-  grant(wantedBytes: number): number;
+  /**
+   * Starts a read of `wantedBytes`, and returns how many it may ask for. `refusedMs` is how long its
+   * last attempt took if that found no room, because a slow read must get through in the end.
+   */
+  grant(wantedBytes: number, refusedMs?: number): number;
   /** Resizes the reservation to a result. Once it is closed, this is the same as `accepts`. */
   readonly keep: (bytes: number, firstBatchBytes?: number) => boolean;
   close(): void;
@@ -57,8 +56,6 @@ export interface Read<T> {
   readonly signal?: AbortSignal;
   /** True for a long poll or a search, which reserves nothing unless its result has no room. */
   readonly mayTakeLong?: boolean;
-  /** Replaces the usual limit on how long the reservation lasts. */
-  readonly reservedMs?: number;
 }
 
 export class ResponseMemory {
@@ -73,12 +70,13 @@ export class ResponseMemory {
   private used = 0;
   private socketBytes = 0;
   private largestBytes = BATCH_BYTES;
+  private slowestReadMs = 0;
   /** The callbacks that free memory when it is needed elsewhere, oldest first. */
   private readonly spare = new Set<() => void>();
   /** The callbacks that end a fetch's wait for more records, which its client has asked for. */
   private readonly lingering = new Set<() => void>();
-  /** In arrival order. The limits on connections and their requests bound it. */
-  private readonly queue = new Set<(reservation: Reservation) => void>();
+  /** With the times of arrival, in that order. The limits on connections and requests bound it. */
+  private readonly queue = new Map<(reservation: Reservation) => void, number>();
   private isAdmitting = false;
 
   constructor(clock: Clock, limits: Partial<ResponseLimits> = {}, spill?: Spill) {
@@ -110,6 +108,15 @@ export class ResponseMemory {
 
   get waitingReaders(): number {
     return this.queue.size;
+  }
+
+  get longestWaitMs(): number {
+    const [sinceMs] = this.queue.values();
+    return sinceMs === undefined ? 0 : this.clock.monotonic() - sinceMs;
+  }
+
+  get reservedMs(): number {
+    return Math.min(Math.max(2 * this.slowestReadMs, RESERVED_MS.least), RESERVED_MS.most);
   }
 
   /** What to reserve for a read whose batch size is unknown. */
@@ -182,9 +189,9 @@ export class ResponseMemory {
 
   /** Calls `admitted` in the reader's turn, unless the returned function is called first. */
   wait(admitted: (reservation: Reservation) => void): () => void {
-    this.queue.add(admitted);
-    if (this.lingering.size > 0) this.admitSoon();
     const nowMs = this.clock.monotonic();
+    this.queue.set(admitted, nowMs);
+    if (this.lingering.size > 0) this.admitSoon();
     if (nowMs >= this.reportMs) {
       this.reportMs = nowMs + REPORT_MS;
       // A short wait is ordinary under load.
@@ -199,7 +206,6 @@ export class ResponseMemory {
   async read<T>(request: Read<T>): Promise<T> {
     const { wantedBytes, read, chunksOf, signal } = request;
     const { clock } = this;
-    let { reservedMs = READ_MS_MAX } = request;
     // This function must never see a result without room, or it would keep it while it waits.
     const attempt = async (bytesMax: number, keep: Reservation['keep']) => {
       const result = await read(bytesMax);
@@ -210,17 +216,15 @@ export class ResponseMemory {
       const kept = await attempt(this.shareOf(wantedBytes), (bytes) => this.accepts(bytes));
       if (kept) return kept.result;
     }
-    for (;;) {
+    for (let refusedMs = 0; ;) {
       const reservation =
         this.tryReserve() ?? (await abortable<Reservation>((done) => this.wait(done), signal));
       const startedMs = clock.monotonic();
-      const timer = clock.setTimer(reservedMs, () => reservation.close());
       try {
-        const kept = await attempt(reservation.grant(wantedBytes), reservation.keep);
+        const kept = await attempt(reservation.grant(wantedBytes, refusedMs), reservation.keep);
         if (kept) return kept.result;
-        reservedMs = reservedMsAfter(clock.monotonic() - startedMs);
+        refusedMs = clock.monotonic() - startedMs;
       } finally {
-        timer.cancel();
         reservation.close();
       }
     }
@@ -229,27 +233,35 @@ export class ResponseMemory {
   private open(): Reservation {
     let reserved = 0;
     let isOpen = true;
+    let startedMs = 0;
+    let timer: Timer | undefined;
     const resize = (bytes: number): void => {
       if (isOpen) this.change(bytes - reserved);
       reserved = bytes;
     };
+    const close = (): void => {
+      timer?.cancel();
+      resize(0);
+      isOpen = false;
+    };
     resize(this.batchBytes);
     return {
-      grant: (wantedBytes) => {
+      grant: (wantedBytes, refusedMs = 0) => {
+        startedMs = this.clock.monotonic();
+        timer = this.clock.setTimer(Math.max(this.reservedMs, 2 * refusedMs), close);
         const freeBytes = this.roomFor(wantedBytes - reserved) + reserved;
         const bytes = Math.min(wantedBytes, Math.max(freeBytes, READ_BYTES_LEAST));
         resize(Math.max(bytes, this.batchBytes));
         return bytes;
       },
       keep: (bytes, firstBatchBytes = 0) => {
+        const readMs = bytes > 0 ? this.clock.monotonic() - startedMs : 0;
+        this.slowestReadMs = Math.max(readMs, this.slowestReadMs * READ_MS_DECAY);
         this.sawBatch(firstBatchBytes);
         resize(bytes);
         return isOpen || this.accepts(bytes);
       },
-      close: () => {
-        resize(0);
-        isOpen = false;
-      },
+      close,
     };
   }
 
@@ -264,7 +276,7 @@ export class ResponseMemory {
   private admit(): void {
     this.isAdmitting = false;
     this.roomFor(0);
-    for (const admitted of this.queue) {
+    for (const admitted of this.queue.keys()) {
       if (this.used >= this.totalBytes) break;
       this.queue.delete(admitted);
       admitted(this.open());

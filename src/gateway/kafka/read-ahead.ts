@@ -305,8 +305,9 @@ export class ReadAhead {
     // The first poll does not wait, so that the first response tells the client where the log ends.
     const waitMsMax = cursor.state === undefined ? 0 : this.pollMsOf(cursor);
     const request = { ...tp, offset: next, bytesMin: 1, bytesMax, waitMsMax };
-    this.modules.fetches
-      .fetch(request)
+    const fetching = this.modules.fetches.fetch(request);
+    if (cursor.askedBytes > 0) this.releaseIfSlow(cursor, fetching);
+    fetching
       .then(
         (result) => {
           this.arrived(cursor, result);
@@ -331,6 +332,22 @@ export class ReadAhead {
         },
       )
       .catch(this.modules.fail);
+  }
+
+  /** Other readers must not wait for a leader that hangs. */
+  private releaseIfSlow(cursor: Cursor, fetching: Promise<unknown>): void {
+    const { clock, memory } = this.modules;
+    const release = (): void => {
+      cursor.askedBytes = 0;
+      this.count();
+      this.wakeAll();
+    };
+    const timer = clock.setTimer(memory.reservedMs, () => memory.offerIfFull(release));
+    const end = (): void => {
+      timer.cancel();
+      memory.withdraw(release);
+    };
+    fetching.then(end, end);
   }
 
   /**

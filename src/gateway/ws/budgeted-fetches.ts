@@ -4,9 +4,6 @@ import { endFor } from '../../partition/reader.ts';
 import { baseOffsetAt, lastOffsetDeltaAt } from '../../record/batch-header.ts';
 import type { ResponseMemory } from '../response-memory.ts';
 
-/** A long poll that takes longer is probably waiting for records, for which it needs no memory. */
-const POLL_RESERVED_MS = 100;
-
 export class BudgetedFetches {
   private readonly memory: ResponseMemory;
   private readonly signal: AbortSignal;
@@ -32,14 +29,12 @@ export class BudgetedFetches {
         baseOffsetAt(last) + lastOffsetDeltaAt(last) + 1 >= endFor(result, request);
       return result;
     };
-    const isPoll = request.waitMsMax > 0;
     return memory.read({
       wantedBytes: request.bytesMax,
       read,
       chunksOf: ({ batches }) => batches,
       signal,
-      mayTakeLong: isPoll && this.isAtEnd,
-      ...(isPoll && { reservedMs: POLL_RESERVED_MS }),
+      mayTakeLong: request.waitMsMax > 0 && this.isAtEnd,
     });
   }
 }

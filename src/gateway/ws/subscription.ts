@@ -32,12 +32,7 @@ import type { Clock, Timer } from '../../platform/clock.ts';
 import type { ConnectionGuard } from '../../platform/connection-guard.ts';
 import { backoffMs } from '../../platform/timers.ts';
 import { recordsCountAt } from '../../record/batch-header.ts';
-import {
-  READ_MS_MAX,
-  reservedMsAfter,
-  type Reservation,
-  type ResponseMemory,
-} from '../response-memory.ts';
+import type { Reservation, ResponseMemory } from '../response-memory.ts';
 import type { FetchReceiver } from '../shared-fetches.ts';
 import { readStateOf } from './push-frames.ts';
 import type { ReadPosition } from './read-position.ts';
@@ -144,9 +139,7 @@ export class Subscription implements FetchReceiver {
    * subscriber whose reads are always slow might never receive any records.
    */
   turnMs = TURN_MS_MIN;
-  /** How long a read keeps its memory for responses once its turn is over. */
-  reservedMs = READ_MS_MAX;
-  /** True if the last result had no room in that memory, so that the next read must reserve some. */
+  /** True if the last result had no room in the memory for responses, so that the next read reserves. */
   wasRefused = false;
   private readonly from: SubscriptionFrom;
   private readonly clock: Clock;
@@ -178,6 +171,7 @@ export class Subscription implements FetchReceiver {
   /** Limits the read after a push that `pushBytes` has ended, which would drop the excess again. */
   private usefulBytes = Infinity;
   private polledAtMs = 0;
+  private readMs = 0;
   private retries = 0;
   private backoffTimer: Timer | undefined;
   private accept: (start: Start & ReadState) => void = () => {};
@@ -366,9 +360,10 @@ export class Subscription implements FetchReceiver {
     try {
       const wantedBytes = this.readBytes(BYTES_MAX[how]);
       const reservation = turn?.reservation;
-      const result = await this.position.fetch(reservation?.grant(wantedBytes) ?? wantedBytes);
+      const granted = reservation?.grant(wantedBytes, this.wasRefused ? this.readMs : 0);
+      const result = await this.position.fetch(granted ?? wantedBytes);
       if (this.state !== how) return;
-      this.reservedMs = reservedMsAfter(this.clock.monotonic() - startedAtMs);
+      this.readMs = this.clock.monotonic() - startedAtMs;
       const hasRoom = turn === undefined ? this.output.isFree : this.hasCapacityAfter(turn);
       this.take(result, { hasRoom, isEarly: false }, reservation);
     } catch (error) {

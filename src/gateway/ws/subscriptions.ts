@@ -367,10 +367,7 @@ export class Subscriptions implements SubscriptionOutput {
       this.takeTurns();
       if (isSearch) this.endSearch();
     };
-    let timer = clock.setTimer(subscription.turnMs, () => {
-      if (reservation) timer = clock.setTimer(subscription.reservedMs, () => reservation.close());
-      end();
-    });
+    const timer = clock.setTimer(subscription.turnMs, end);
     const finish = (): void => {
       timer.cancel();
       reservation?.close();

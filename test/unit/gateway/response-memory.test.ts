@@ -63,8 +63,24 @@ test('a read that hangs gives up its reservation, and an aborted one its place',
   aborted.abort(new Error('gone'));
   await expect(waiting).rejects.toThrow('gone');
   expect([memory.usedBytes, memory.waitingReaders]).toEqual([3 * MIB, 0]);
-  await pass(1001);
+  await pass(101);
   expect(memory.usedBytes).toBe(0);
+});
+
+test('reads of a leader that hangs pass through the queue quickly', async () => {
+  const { clock, read, run } = rig();
+  for (const _ of range(15)) void read(50_000);
+  const startedMs = clock.monotonic();
+  await run(() => read(1));
+  expect(clock.monotonic() - startedMs).toBeLessThan(600);
+});
+
+test('while all reads are slow, they keep their reservations', async () => {
+  const { memory, read, run, pass } = rig();
+  await run(() => read(400));
+  for (const _ of range(6)) void read(400);
+  await pass(399);
+  expect(memory.waitingReaders).toBe(3);
 });
 
 test('reads that outlast their reservations get through while others wait', async () => {

@@ -358,6 +358,16 @@ describe('when the response memory is exhausted', () => {
     expect(reads.toSorted((a, b) => a - b)).toEqual([0, 1, 1, 1, 1]);
   });
 
+  it('a leader that hangs keeps no memory from readers that wait for it', async () => {
+    const world = new World(1);
+    world.logs[0]!.api.fetch = () => new Promise(() => undefined);
+    void world.read();
+    world.memory.change(2e9 - world.memory.usedBytes);
+    world.memory.wait(() => undefined);
+    for (const ms of [100, 0]) world.clock.pass(ms);
+    expect(world.memory.usedBytes).toBe(2e9 - world.memory.batchBytes);
+  });
+
   it('the client misses no records if the read-ahead buffer is dropped during a long poll', async () => {
     const world = new World(1, 8 * BATCH_BYTES);
     world.logs[0]!.appendCopies(2, BATCH_BYTES);
