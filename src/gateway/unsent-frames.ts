@@ -13,8 +13,11 @@ import type { Extent, SpillFile } from '../storage/disk/spill-file.ts';
 
 /** A client that keeps up takes a frame within this time, so that it never needs the file. */
 const SPILL_AFTER_MS = 20;
-/** The same for closing a connection, which must not hit a client that is merely far away. */
+/** A closed client has to start its batch again, so none is closed before others wait this long. */
+const WAIT_MS_MAX = 2000;
+/** The owner of a younger frame may merely be far away. */
 const CLOSE_AFTER_MS = 250;
+const RETRY_MS = 50;
 const LOG_INTERVAL_MS = 10_000;
 
 export interface FrameOwner {
@@ -27,7 +30,7 @@ interface FrameMemory {
   readonly clock: Clock;
   readonly sliceBytes: number;
   readonly isShort: boolean;
-  readonly isFull: boolean;
+  readonly longestWaitMs: number;
   change(bytes: number): void;
 }
 
@@ -64,8 +67,8 @@ export class UnsentFrames {
     this.spill = spill;
     if (spill === undefined) return;
     spill.file.onExcess = (fault) => {
-      for (const owner of this.holdersOf(this.inFile)) {
-        if (spill.file.hasExcess) this.evict(owner, fault);
+      for (const { owner, extent } of this.inFile) {
+        if (spill.file.isExcess(extent!)) this.evict(owner, fault);
       }
     };
   }
@@ -138,20 +141,20 @@ export class UnsentFrames {
   private async moveFailed(error: unknown): Promise<void> {
     const isFileFull = error instanceof DiskFault && error.kind === 'no-space';
     const frames = isFileFull ? [...this.inFile, ...this.inMemory] : this.inMemory;
-    const [owner] = this.memory.isFull ? this.holdersOf(frames, CLOSE_AFTER_MS) : [];
-    if (owner === undefined) await sleep(this.memory.clock, CLOSE_AFTER_MS / 5);
+    const owner = this.memory.longestWaitMs >= WAIT_MS_MAX ? this.worstOf(frames) : undefined;
+    if (owner === undefined) await sleep(this.memory.clock, RETRY_MS);
     else this.evict(owner, error);
   }
 
-  /** The owners of frames of at least that age. The one that has held most for longest is first. */
-  private holdersOf(frames: Iterable<UnsentFrame>, ageMsMin = 0): FrameOwner[] {
+  /** The owner that has held most for longest. */
+  private worstOf(frames: Iterable<UnsentFrame>): FrameOwner | undefined {
     const nowMs = this.memory.clock.monotonic();
     const costs = new Map<FrameOwner, number>();
     for (const { owner, bytes, sinceMs } of frames) {
-      const ageMs = nowMs - sinceMs;
-      if (ageMs >= ageMsMin) costs.set(owner, (costs.get(owner) ?? 0) + bytes * ageMs);
+      if (nowMs - sinceMs < CLOSE_AFTER_MS) continue;
+      costs.set(owner, (costs.get(owner) ?? 0) + bytes * (nowMs - sinceMs));
     }
-    return [...costs].sort(([, a], [, b]) => b - a).map(([owner]) => owner);
+    return [...costs].sort(([, a], [, b]) => b - a)[0]?.[0];
   }
 
   evict(owner: FrameOwner, cause: unknown): void {

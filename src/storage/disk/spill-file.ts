@@ -18,7 +18,7 @@ export const SPILL = 'spill';
 const MIB = 1024 * 1024;
 const BYTES_MAX = 4096 * MIB;
 /** The file takes at most a quarter of the disk space that would otherwise be free beyond this. */
-const SPARE_BYTES = 256 * MIB;
+const SPARE_BYTES = 64 * MIB;
 const MEASURE_MS = 1000;
 const WRITE_MS_MAX = 2000;
 /** For writes, and again for reads. The logs need the other threads of the pool. */
@@ -70,8 +70,9 @@ export class SpillFile {
     return this.fileBytes;
   }
 
-  get hasExcess(): boolean {
-    return this.end > this.bytesMax;
+  /** True if the file cannot shrink to its limit until the extent is freed. */
+  isExcess(extent: Extent): boolean {
+    return endOf(extent)! > this.bytesMax;
   }
 
   /** Rejects with a DiskFault, which is of kind `no-space` at the file's limit. */
@@ -174,7 +175,7 @@ export class SpillFile {
 
   private async check(): Promise<void> {
     await this.measure();
-    if (this.hasExcess) this.onExcess(this.full());
+    if (this.end > this.bytesMax) this.onExcess(this.full());
     const { file, end } = this;
     if (end === 0) {
       [this.file, this.fileBytes] = [undefined, 0];

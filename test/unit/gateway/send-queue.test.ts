@@ -54,7 +54,8 @@ async function rig(fileBytesMax?: number) {
     client.send(bytes);
     return client;
   };
-  return { disk, file, memory, logged, connect, stuck, pass };
+  const askForMemory = () => memory.wait((reservation) => reservation.close());
+  return { askForMemory, disk, file, memory, logged, connect, stuck, pass };
 }
 
 test('in any order of frames and pauses, each client gets its bytes and all memory is freed', async () => {
@@ -114,11 +115,12 @@ test('with memory to spare, a stuck client touches no file', async () => {
 });
 
 test('at the limit of the file, the connection that has held most for longest is closed', async () => {
-  const { memory, logged, stuck, pass } = await rig(40_000);
+  const { askForMemory, memory, logged, stuck, pass } = await rig(40_000);
   const clients = [await stuck('old-small', 10_000), await stuck('old-large', 25_000)];
-  await pass(1000);
+  await pass(3000);
   clients.push(await stuck('new-large', 30_000));
-  await pass(1000);
+  askForMemory();
+  await pass(2500);
   expect(clients.map(({ closedFor }) => closedFor !== '')).toEqual([false, true, false]);
   expect(logged).toMatchObject([{ remote: 'old-large', reason: 'the spill file is at its limit' }]);
   expect(memory.isFull).toBe(false);
@@ -128,29 +130,42 @@ test.each([
   { what: 'fails', reason: 'simulated io' },
   { what: 'hangs', reason: 'took over 2000 ms' },
   { what: 'is nearly full', reason: 'no room on the disk' },
-])('if the disk $what, a stuck client is closed only when others need its memory', async (one) => {
-  const { disk, memory, logged, stuck, pass } = await rig();
-  if (one.what === 'fails') disk.failAll('write', 'spill', 'io');
-  else if (one.what === 'hangs') disk.stall(1e6);
-  else disk.limitFreeBytes(1e6);
-  const first = await stuck('first', 11_000);
-  await pass(5000);
-  expect(first.closedFor).toBe('');
-  const second = await stuck('second', 7000);
-  await pass(500);
-  expect([first.closedFor, second.closedFor]).toEqual([expect.stringContaining('slow reader'), '']);
-  expect(logged).toMatchObject([{ remote: 'first', reason: expect.stringContaining(one.reason) }]);
-  expect(memory.isFull).toBe(false);
-});
+])(
+  'if the disk $what, a stuck client is closed only when others have waited for its memory',
+  async (one) => {
+    const { askForMemory, disk, memory, logged, stuck, pass } = await rig();
+    if (one.what === 'fails') disk.failAll('write', 'spill', 'io');
+    else if (one.what === 'hangs') disk.stall(1e6);
+    else disk.limitFreeBytes(1e6);
+    const first = await stuck('first', 11_000);
+    await pass(5000);
+    const second = await stuck('second', 7000);
+    askForMemory();
+    await pass(1900);
+    expect(first.closedFor).toBe('');
+    await pass(200);
+    expect([first.closedFor, second.closedFor]).toEqual([
+      expect.stringContaining('slow reader'),
+      '',
+    ]);
+    expect(logged).toMatchObject([
+      { remote: 'first', reason: expect.stringContaining(one.reason) },
+    ]);
+    expect(memory.isFull).toBe(false);
+  },
+);
 
-test('if the disk fills up, the clients in the file are closed and its space is freed', async () => {
+test('if the disk fills up, only the clients at the end of the file are closed', async () => {
   const { disk, file, stuck, pass } = await rig();
+  const first = await stuck('first', 30_000);
+  await pass(1000);
   const client = await stuck('stuck', 20_000);
   await pass(1000);
-  expect([file.bytes > 0, client.closedFor]).toEqual([true, '']);
-  disk.limitFreeBytes(1e6);
+  expect([file.bytes > 40_000, client.closedFor]).toEqual([true, '']);
+  disk.limitFreeBytes(64 * 2 ** 20 + 4 * 35_000 - file.bytes);
   await pass(2000);
-  expect([file.bytes, client.closedFor]).toEqual([0, expect.stringContaining('slow reader')]);
+  expect([first.closedFor, client.closedFor]).toEqual(['', expect.stringContaining('slow reader')]);
+  expect(file.bytes).toBeLessThanOrEqual(30_000);
 });
 
 test('a client whose bytes cannot be read back is closed, and gets no part of the frame', async () => {

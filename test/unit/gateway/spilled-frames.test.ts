@@ -127,35 +127,40 @@ function kafkaAddress(): { host: string; port: number } {
   return { host, port: Number(port) };
 }
 
+const FETCH_CALL = { name: 'Fetch', version: 12, correlationId: 1, clientId: '' } as const;
+
+/** Waits until the chunks are a whole response. */
+async function fetchedValues(chunks: readonly Buffer[]): Promise<unknown[]> {
+  const size = () => chunks.reduce((sum, { length }) => sum + length, 0);
+  await eventually(() => expect(size()).toBe(chunks[0]!.readInt32BE() + 4));
+  const { responses } = kafka.decodeResponse('Fetch', 12, Buffer.concat(chunks).subarray(4)).body;
+  return named(valuesOf(responses[0]!.partitions[0]!.records!));
+}
+
 test('a Kafka fetch', async () => {
-  const { responses } = await throughFile(async () => {
-    const connection = await new TcpNetwork({ frameBytesMax: 32 * MIB }).connect(kafkaAddress());
-    const response = new RawKafkaClient(connection).ask('Fetch', 12, FETCH);
-    connection.pause();
-    return () => (connection.resume(), response.finally(() => connection.close('done')));
+  const values = await throughFile(async () => {
+    const socket = connect(kafkaAddress());
+    socket.write(Buffer.concat(kafka.encodeRequest(FETCH_CALL, FETCH)));
+    return () => {
+      const chunks: Buffer[] = [];
+      socket.on('data', (chunk) => chunks.push(chunk));
+      return fetchedValues(chunks).finally(() => socket.destroy());
+    };
   });
-  expect(named(valuesOf(responses[0]!.partitions[0]!.records!))).toEqual(['LARGE']);
+  expect(values).toEqual(['LARGE']);
 });
 
 test.each(['its leader', 'another broker'])('a Kafka fetch over a WebSocket to %s', async (to) => {
-  const bytes = await throughFile(async () => {
+  const values = await throughFile(async () => {
     const url = cluster.urls[to === 'its leader' ? leader - 1 : 2 - leader];
     const socket = await socketTo(`${url}/?broker=${leader}`, 'kafka');
-    const call = { name: 'Fetch', version: 12, correlationId: 1, clientId: '' } as const;
     const messages: Buffer[] = [];
     socket.on('message', (message: Buffer) => messages.push(message));
     socket.pause();
-    socket.send(Buffer.concat(kafka.encodeRequest(call, FETCH)));
-    return async () => {
-      socket.resume();
-      const size = () => messages.reduce((sum, { length }) => sum + length, 0);
-      await eventually(() => expect(size()).toBe(messages[0]!.readInt32BE() + 4));
-      socket.terminate();
-      return Buffer.concat(messages).subarray(4);
-    };
+    socket.send(Buffer.concat(kafka.encodeRequest(FETCH_CALL, FETCH)));
+    return () => (socket.resume(), fetchedValues(messages).finally(() => socket.terminate()));
   });
-  const { responses } = kafka.decodeResponse('Fetch', 12, bytes).body;
-  expect(named(valuesOf(responses[0]!.partitions[0]!.records!))).toEqual(['LARGE']);
+  expect(values).toEqual(['LARGE']);
 });
 
 const UPLOADS = {

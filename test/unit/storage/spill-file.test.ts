@@ -69,12 +69,12 @@ test('it leaves a nearly full disk to the logs, and reports when the disk fills 
   const { disk, file, write, run, pass } = await rig();
   const reasons: string[] = [];
   file.onExcess = ({ message }) => void reasons.push(message);
-  disk.limitFreeBytes(260 * MIB);
+  disk.limitFreeBytes(68 * MIB);
   await expect(run(() => write(MIB + 1))).rejects.toThrow('no room on the disk');
   await run(() => write(MIB / 2));
   await pass(3000);
   expect(reasons).toEqual([]);
-  disk.limitFreeBytes(100 * MIB);
+  disk.limitFreeBytes(50 * MIB);
   await pass(1500);
   expect(reasons[0]).toContain('no room on the disk');
 });
