@@ -105,7 +105,7 @@ interface CheckContext {
  * Checks that a broker is reachable at its advertised WebSocket address. The result includes the
  * broker's response as `answer`, if it responded.
  */
-async function examineBroker(
+export async function examineBroker(
   broker: BrokerDescription,
   { cluster, scheme, connector }: CheckContext,
 ): Promise<{ readonly check: Check; readonly answer?: QueriedBroker }> {
@@ -118,7 +118,12 @@ async function examineBroker(
   }
   const url = brokerUrl(broker, cluster, scheme);
   try {
-    const answer = await inTime(ask(url, connector));
+    const answer = await inTime(ask(url, cluster.clusterId, connector));
+    if (answer === undefined) {
+      const finding = `${url} is advertised for broker ${nodeId}, but leads to another cluster from here.`;
+      const next = `through a tunnel, run doctor on the cluster's own network; otherwise, correct ${settings} of broker ${nodeId}.`;
+      return { check: problem(where, finding, next) };
+    }
     if (answer.self.nodeId === nodeId) return { check: ok(where, `${url} is reachable.`), answer };
     const finding = `${url} is advertised for broker ${nodeId}, but broker ${answer.self.nodeId} responds there.`;
     return { check: problem(where, finding, `correct ${settings} of broker ${nodeId}.`), answer };
@@ -129,9 +134,15 @@ async function examineBroker(
   }
 }
 
-async function ask(url: string, connector: ConnectionFactory): Promise<QueriedBroker> {
+/** Returns undefined if a broker of another cluster responds. */
+async function ask(
+  url: string,
+  clusterId: string,
+  connector: ConnectionFactory,
+): Promise<QueriedBroker | undefined> {
   const connection = await connector.connect([url]);
   try {
+    if (connection.hello.clusterId !== clusterId) return undefined;
     const askedMs = Date.now();
     const self = await connection.ask(describeSelf, { metrics: NEEDED_METRICS });
     return { self, askedMs, answeredMs: Date.now() };
