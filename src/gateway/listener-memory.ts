@@ -63,7 +63,7 @@ export function observeListenerMemory(
   );
   meter.gauge(
     'flotilla_buffer_bytes',
-    'The memory that the requests in flight and the responses of all clients use.',
+    'The memory that the requests in flight and the responses of all clients use. Requests that are still arriving do not count.',
     ['share'],
     () => [
       { labels: { share: 'requests' }, value: requests.usedBytes },
