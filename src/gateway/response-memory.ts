@@ -62,6 +62,8 @@ export class ResponseMemory {
   readonly clock: Clock;
   readonly sliceBytes: number;
   readonly unsent: UnsentFrames;
+  /** What TLS sockets keep for their next writes. Nobody waits for it, so it has its own limit. */
+  tlsBytes = 0;
   /** Called at most once a minute, while readers have to wait. */
   onLongWait = (): void => undefined;
   private reportMs = 0;
@@ -146,7 +148,8 @@ export class ResponseMemory {
     else if (this.isShort) this.unsent.relieve();
   }
 
-  hasRoomInSockets(bytes: number): boolean {
+  hasRoomInSockets(bytes: number, tlsBytes: number): boolean {
+    if (tlsBytes > 0 && this.tlsBytes + tlsBytes > this.totalBytes) return false;
     return this.socketBytes + bytes <= this.totalBytes / 2;
   }
 

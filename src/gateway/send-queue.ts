@@ -48,7 +48,7 @@ const LINGER_MS = 1000;
 
 export type OutgoingConnection = Pick<
   Connection,
-  'send' | 'sendPart' | 'uncork' | 'bufferedBytes' | 'takenBytes'
+  'send' | 'sendPart' | 'uncork' | 'bufferedBytes' | 'takenBytes' | 'isEncrypted'
 > & {
   readonly remote: { readonly host: string | undefined };
   /** True if too many frames are waiting to be sent, regardless of their size. */
@@ -69,6 +69,8 @@ export class SendQueue implements FrameOwner {
   private passedBytes = 0;
   /** What the socket's buffer counts toward the memory. */
   private socketBytes = 0;
+  /** The most that `socketBytes` has been, if the socket uses TLS. */
+  private tlsBytes = 0;
   private isSocketFull = false;
   private isReading = false;
   private isStopped = false;
@@ -200,6 +202,7 @@ export class SendQueue implements FrameOwner {
     // `flush` needs the first frame.
     this.frames.splice(1);
     this.queuedBytes = 0;
+    this.memory.tlsBytes -= this.tlsBytes;
     const { socketBytes } = this;
     if (socketBytes > 0)
       this.clock.setTimer(LINGER_MS, () => this.memory.changeInSockets(-socketBytes));
@@ -218,7 +221,9 @@ export class SendQueue implements FrameOwner {
     const { connection, memory } = this;
     if (this.isSocketFull) return false;
     const excessBytes = connection.bufferedBytes + bytes - memory.sliceBytes - this.socketBytes;
-    return excessBytes <= 0 || !connection.sendPart || memory.hasRoomInSockets(excessBytes);
+    if (excessBytes <= 0 || !connection.sendPart) return true;
+    const tlsBytes = connection.isEncrypted ? this.socketBytes + excessBytes - this.tlsBytes : 0;
+    return memory.hasRoomInSockets(excessBytes, tlsBytes);
   }
 
   private pump(wasCongested: boolean): void {
@@ -284,5 +289,8 @@ export class SendQueue implements FrameOwner {
     if (bytes === this.socketBytes || this.isStopped) return;
     this.memory.changeInSockets(bytes - this.socketBytes);
     this.socketBytes = bytes;
+    if (bytes <= this.tlsBytes || !this.connection.isEncrypted) return;
+    this.memory.tlsBytes += bytes - this.tlsBytes;
+    this.tlsBytes = bytes;
   }
 }

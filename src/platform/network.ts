@@ -61,6 +61,8 @@ export interface Connection {
    * if the certificate does not need to be checked against a host name.
    */
   readonly isFor?: ((host: string) => boolean) | undefined;
+  /** True for TLS. Node then keeps a buffer as large as the largest write, until the socket closes. */
+  readonly isEncrypted?: boolean | undefined;
   /** While this is above 0, a call of `written` is still to come. */
   readonly bufferedBytes: number;
   /**

@@ -114,6 +114,10 @@ export class TcpConnection implements Connection {
     return this.options.isFor;
   }
 
+  get isEncrypted(): boolean {
+    return 'encrypted' in this.socket;
+  }
+
   get bufferedBytes(): number {
     return this.unsentBytes + this.socket.writableLength;
   }

@@ -80,6 +80,10 @@ export class ByteStream implements SessionConnection {
     return this.messages.certifiedName;
   }
 
+  get isEncrypted(): boolean | undefined {
+    return this.messages.isEncrypted;
+  }
+
   get bufferedBytes(): number {
     return this.messages.bufferedBytes;
   }

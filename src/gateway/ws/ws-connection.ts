@@ -107,6 +107,10 @@ export class WsConnection implements Connection {
     return this.writes === this.sends ? 0 : this.socket.bufferedAmount;
   }
 
+  get isEncrypted(): boolean {
+    return 'encrypted' in this.stream;
+  }
+
   get isBackedUp(): boolean {
     return this.waitingFrames > LOW_MARK_FRAMES;
   }

@@ -178,6 +178,26 @@ test('a client whose bytes cannot be read back is closed, and gets no part of th
   expect([client.received, client.closedFor]).toEqual([[], expect.stringContaining('slow reader')]);
 });
 
+test('TLS sockets get whole frames only while the buffers that they keep are within the limit', async () => {
+  const { memory, connect, pass } = await rig();
+  const clients: Awaited<ReturnType<typeof connect>>[] = [];
+  for (const at of range(3)) clients.push(await connect(`tls-${at}`));
+  for (const { far } of clients) Object.assign(far, { isEncrypted: true });
+  const getsWhole = async (at: number): Promise<boolean> => {
+    const { send, queue, sent, received } = clients[at]!;
+    send(5000);
+    const isWhole = queue.isEmpty;
+    await pass(100);
+    expect(received).toEqual(sent);
+    return isWhole;
+  };
+  const wholes = [];
+  for (const at of [0, 1, 2, 0]) wholes.push(await getsWhole(at));
+  expect([wholes, memory.usedBytes]).toEqual([[true, true, false, true], 0]);
+  clients[0]!.queue.stop();
+  expect(await getsWhole(2)).toBe(true);
+});
+
 test('a connection that closes still gets the frames that are in memory', async () => {
   const { connect, pass } = await rig();
   const client = await connect('healthy');

@@ -8,6 +8,7 @@ import { type OutboxLimits, type OutgoingConnection, SendQueue } from '../../sen
 
 export class ResponseStream implements OutgoingConnection {
   readonly remote: OutgoingConnection['remote'];
+  readonly isEncrypted: boolean;
   readonly outbox: SendQueue;
   private readonly response: ServerResponse;
   private readonly flow: Condition;
@@ -20,6 +21,7 @@ export class ResponseStream implements OutgoingConnection {
   ) {
     this.response = response;
     this.remote = { host: response.req.socket.remoteAddress };
+    this.isEncrypted = 'encrypted' in response.req.socket;
     this.flow = new Condition(modules.clock);
     // A handler sends nothing more until there is room, so it needs no limit on unsent bytes.
     const limits = {
