@@ -210,6 +210,10 @@
 # misspelled topic name causes an error.
 # auto.create.topics.enable: false
 
+# Whether topics can be deleted. If any broker has false, only a topic that sets its own
+# delete.topic.enable to true can be.
+# delete.topic.enable: true
+
 # The default replication factor for new topics. The topics of durable streams grow to it as
 # brokers join. The default in Kafka is 1.
 # default.replication.factor: 3

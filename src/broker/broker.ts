@@ -52,6 +52,7 @@ import type {
   ProgramView,
 } from './admin-operations/operation-context.ts';
 import { flushBeforeDrop } from './admin-operations/flush-archive.ts';
+import { rejectProtected } from './admin-operations/reject-protected.ts';
 import { ownLoad } from './admin-operations/list-loads.ts';
 import { retryUntilAccepted } from './admin-operations/optimistic-retry.ts';
 import type { RecentTraffic } from './diagnostics/recent-traffic.ts';
@@ -298,6 +299,7 @@ export class Broker implements LocalBroker {
   async deleteTopic(name: string): Promise<void> {
     const idOf = () => this.modules.metadata.image.topic(name)?.topicId;
     const topicId = idOf();
+    await rejectProtected(this.context, name, 'delete');
     await flushBeforeDrop(this.context, name);
     // A new topic may have taken the name during the upload.
     if (topicId !== undefined && idOf() !== topicId) {
@@ -322,9 +324,16 @@ export class Broker implements LocalBroker {
     name: string,
     changes: Readonly<Record<string, string | null>>,
   ): Promise<void> {
-    if (this.modules.settings.mayDropRecords(name, changes))
-      await flushBeforeDrop(this.context, name);
+    if (this.modules.settings.mayDropRecords(name, changes)) await this.prepareDrop(name, changes);
     return this.applied(this.modules.admin.alterTopicConfig(name, changes));
+  }
+
+  private async prepareDrop(
+    name: string,
+    changes: Readonly<Record<string, string | null>>,
+  ): Promise<void> {
+    await rejectProtected(this.context, name, new Map(Object.entries(changes)));
+    await flushBeforeDrop(this.context, name);
   }
 
   /**
@@ -345,7 +354,7 @@ export class Broker implements LocalBroker {
     return retryUntilAccepted(`The configs of ${name} change`, this.context.caughtUp, async () => {
       const changes = decide(settings.describe(name));
       const { configs } = metadata.image.topic(name)!;
-      if (settings.mayDropRecords(name, changes)) await flushBeforeDrop(this.context, name);
+      if (settings.mayDropRecords(name, changes)) await this.prepareDrop(name, changes);
       return admin.alterTopicConfigFrom(name, changes, configs);
     });
   }
@@ -586,6 +595,7 @@ export class Broker implements LocalBroker {
     rejectWriteToInternalTopic(request.topic);
     const { id, replicas } = this.placements.locate(request);
     this.modules.settings.rejectDeletion(id.topicId, request.topic);
+    await rejectProtected(this.context, request.topic, 'trim');
     const { self } = this.options;
     const { peers } = this.modules.host;
     const tp = { ...request, topicId: id.topicId };

@@ -16,6 +16,7 @@ import type { NodeId } from '../model/ids.ts';
 import type { Logger } from '../platform/logger.ts';
 import type { Meter } from '../platform/metrics.ts';
 import { BrokerError } from '../model/errors.ts';
+import { DELETE_ENABLE } from '../model/protection.ts';
 import { textIn, type BrokerQuery } from './broker-query.ts';
 
 const DELETING: readonly SettingName[] = [
@@ -29,12 +30,13 @@ const DELETING: readonly SettingName[] = [
   'transactional.id.expiration.ms',
   'group.share.delivery.count.limit',
 ];
-/** The replication factors delete nothing, so a difference is only reported. */
+/** The others are not voted on, so a difference is only reported. */
 const COMPARED: readonly SettingName[] = [
   ...DELETING,
   'default.replication.factor',
   'offsets.topic.replication.factor',
   'transaction.state.log.replication.factor',
+  DELETE_ENABLE,
 ];
 
 /** The vote of a peer that may disagree, and has not responded. */
@@ -248,13 +250,18 @@ export class ClusterDefaults {
         setting,
         value,
         others,
-        consequence: DELETING.includes(setting)
-          ? 'this broker deletes only what it and a majority of the machines would each delete'
-          : 'a new topic gets the value of whichever broker creates it',
+        consequence: consequenceOf(setting),
         next: `give all brokers the same ${setting}, and restart those that change`,
       });
     }
   }
+}
+
+function consequenceOf(setting: SettingName): string {
+  if (setting === DELETE_ENABLE) return 'topics are protected while any broker has false';
+  return DELETING.includes(setting)
+    ? 'this broker deletes only what it and a majority of the machines would each delete'
+    : 'a new topic gets the value of whichever broker creates it';
 }
 
 /** The order of a list does not matter. */

@@ -191,6 +191,11 @@ export const SETTINGS = {
     default: false,
     doc: 'Whether a missing topic is created when a client reads or writes it, using `num.partitions` and `default.replication.factor`. Kafka enables this by default. Flotilla does not, so that a misspelled topic name causes an error.',
   },
+  'delete.topic.enable': {
+    schema: z.boolean(),
+    default: true,
+    doc: 'Whether topics can be deleted. If any broker has `false`, only a topic that sets its own `delete.topic.enable` to `true` can be.',
+  },
   'default.replication.factor': {
     schema: z.int().min(1).max(0x7fff),
     default: 3,

@@ -56,7 +56,7 @@ const WITHOUT_REPLACEMENT = `
   broker.heartbeat.interval.ms broker.id.generation.enable broker.session.timeout.ms client.quota.callback.class
   compression.gzip.level compression.lz4.level compression.zstd.level config.providers connection.failed.authentication.delay.ms
   connections.max.idle.ms control.plane.listener.name controlled. controller. cordoned.log.dirs create.topic.policy.class.name
-  delegation. delete. early.start.listeners eligible.leader.replicas.enable fetch.purgatory. follower.fetch.
+  delegation. delete.records. early.start.listeners eligible.leader.replicas.enable fetch.purgatory. follower.fetch.
   group.consumer.assignor. group.consumer.assignors group.consumer.max.size group.consumer.regex. group.coordinator.
   group.share.assignment.interval.ms group.share.assignor. group.share.assignors group.share.dlq. group.share.enable
   group.share.initialize. group.share.max.assignment.interval.ms group.share.max.groups group.share.max.size

@@ -6,6 +6,7 @@ import { DONE, OUTDATED, type MetadataRequestOf } from './controller-requests.ts
 import { isManagedByStreams, rejectChangeOfStreams } from './durable-stream-topics.ts';
 import { checkTopicConfigs, topicConfigOf } from './topic-configs.ts';
 import { checkTiering } from './tiered-storage-config.ts';
+import { changeRefusal, checkProtectionLevel } from './topic-protection.ts';
 
 /**
  * Applies all of the config changes, or none if any is rejected. A change that sets a config to its
@@ -24,6 +25,7 @@ export function alterTopicConfig(
   const wanted = checkTopicConfigs(new Map(Object.entries(request.changes)), config);
   checkCleanup({ image, before: topic.configs }, wanted, config);
   checkTiering({ image, before: topic.configs }, wanted, config);
+  checkProtectionLevel(image, wanted, config);
   const changes = new Map(
     [...wanted].filter(([name, value]) => (topic.configs.get(name) ?? null) !== value),
   );
@@ -38,6 +40,8 @@ export function alterTopicConfig(
     // Keep the stored policy, because other brokers may have another default.
     changes.delete('cleanup.policy');
   }
+  const refusal = changeRefusal(topic, changes, config);
+  if (refusal !== undefined) throw refusal;
   if (changes.size === 0) return { response: DONE, records: [] };
   const { topicId } = topic;
   return { response: DONE, records: [{ kind: 'topic-config-changed', topicId, changes }] };

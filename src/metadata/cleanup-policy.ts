@@ -5,7 +5,7 @@
 import type { BrokerConfig } from '../config/resolved-config.ts';
 import { showValue } from '../config/setting-definition.ts';
 import { BrokerError } from '../model/errors.ts';
-import type { MetadataImage } from './metadata-image.ts';
+import { changedConfigs, type MetadataImage } from './metadata-image.ts';
 import { COMPACTION_LEVEL, requireLevel } from './metadata-feature-level.ts';
 import { topicConfigOf, type TopicConfig } from './topic-configs.ts';
 
@@ -18,6 +18,30 @@ export function isCompacted({ cleanupPolicy }: Cleanup): boolean {
 /** True if records are deleted by age and size. */
 export function isDeletedByRetention({ cleanupPolicy }: Cleanup): boolean {
   return cleanupPolicy.includes('delete');
+}
+
+/** Returns the lower of two limits, where a negative value means unlimited. */
+export function stricterLimit(a: number, b: number): number {
+  return a < 0 || b < 0 ? Math.max(a, b) : Math.min(a, b);
+}
+
+/** True if a topic with these configs might keep fewer records after the changes. */
+export function mayDropRecords(
+  configs: ReadonlyMap<string, string>,
+  changes: ReadonlyMap<string, string | null>,
+  brokerConfig: BrokerConfig,
+): boolean {
+  const before = topicConfigOf(configs, brokerConfig);
+  const after = topicConfigOf(changedConfigs(configs, changes), brokerConfig);
+  const limits = [
+    'retentionMs',
+    'retentionBytes',
+    ...(isCompacted(after) ? (['minCompactionLagMs', 'deleteRetentionMs'] as const) : []),
+  ] as const;
+  return (
+    limits.some((limit) => stricterLimit(before[limit], after[limit]) !== before[limit]) ||
+    after.cleanupPolicy.some((policy) => !before.cleanupPolicy.includes(policy))
+  );
 }
 
 /**

@@ -52,7 +52,7 @@ export class MetadataController {
       case 'create-topic':
         return createTopic(this.image, request, context);
       case 'delete-topic':
-        return deleteTopic(this.image, request);
+        return deleteTopic(this.image, request, context);
       case 'add-partitions':
         return addPartitions(this.image, request, context);
       case 'alter-topic-config':

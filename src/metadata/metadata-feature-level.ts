@@ -18,12 +18,13 @@
  * Level 10: data directories are marked so that no older version opens them. Older brokers would
  * accept fenced brokers, and delete dropped objects from the archive at once.
  * Level 11: share groups store delayed records in pages. Older brokers would halt on those records.
+ * Level 12: protected topics. Older brokers would delete them.
  */
 import { BrokerError, type ErrorName } from '../model/errors.ts';
 import { requireFormed, type FormingImage } from './forming.ts';
 
 /** The highest metadata level (the cluster's feature version) that this release writes. */
-export const METADATA_LEVEL = 11;
+export const METADATA_LEVEL = 12;
 
 /**
  * The first metadata level at which brokers can use the journal, a write-ahead log that their
@@ -79,12 +80,16 @@ const FORMAT_6_LEVEL = 10;
 /** From this level on, share groups store their delayed records in pages. */
 export const DELAY_PAGES_LEVEL = 11;
 
+/** From this level on, a topic can have `delete.topic.enable=false`. */
+export const PROTECTION_LEVEL = 12;
+
 /**
  * Returns the version of the data directory format that brokers use at this metadata level. Once
  * the cluster has reached the level, a broker can be downgraded only to a release that can read
  * this format. A new level needs a new format, or older brokers still start after the upgrade.
  */
 export function formatOfLevel(level: number): number {
+  if (level >= PROTECTION_LEVEL) return 8;
   if (level >= DELAY_PAGES_LEVEL) return 7;
   if (level >= FORMAT_6_LEVEL) return 6;
   if (level >= GROUPS_LEVEL) return 5;

@@ -146,6 +146,13 @@ const DEFINITIONS = {
     'log.cleaner.min.cleanable.ratio',
     'A partition is compacted when the uncompacted fraction of its closed segments exceeds this ratio.',
   ),
+  'delete.topic.enable': {
+    ...effective(
+      'delete.topic.enable',
+      'With `false`, the topic cannot be deleted. If the topic sets that itself, trims and config changes that would drop records are refused too.',
+    ),
+    isUnlisted: true,
+  },
   'errors.deadletterqueue.group.enable': {
     schema: z.boolean(),
     default: false,

@@ -381,6 +381,12 @@ export const ERRORS = {
     written: 'no',
     message: 'This is not the next request of the fetch session; send a full fetch request.',
   },
+  TOPIC_DELETION_DISABLED: {
+    code: 73,
+    retriable: false,
+    written: 'no',
+    message: 'The topic is protected.',
+  },
   FENCED_LEADER_EPOCH: {
     code: 74,
     retriable: true,
@@ -658,11 +664,9 @@ export class BrokerError extends Error {
   }
 }
 
-const NAMES: ReadonlyMap<number, ErrorName> = new Map(
-  Object.entries(ERRORS).map(([name, row]) => [row.code, name as ErrorName]),
-);
+const NAMES = Object.keys(ERRORS) as ErrorName[];
 
 /** The name of a code; codes that this version does not know are UNKNOWN_SERVER_ERROR. */
 export function errorNameOf(code: number): ErrorName {
-  return NAMES.get(code) ?? 'UNKNOWN_SERVER_ERROR';
+  return NAMES.find((name) => ERRORS[name].code === code) ?? 'UNKNOWN_SERVER_ERROR';
 }

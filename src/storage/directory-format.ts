@@ -12,6 +12,7 @@
  * - Format 5: groups other than classic groups.
  * - Format 6: fenced brokers, and the features of metadata levels 7 to 9.
  * - Format 7: pages of delayed records in `__consumer_offsets`.
+ * - Format 8: protected topics. An older release would delete them.
  */
 import type { Clock, Timer } from '../platform/clock.ts';
 import type { Disk } from '../platform/disk.ts';

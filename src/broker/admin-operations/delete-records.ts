@@ -11,6 +11,7 @@ import { targetOf } from '../access-control/acl/authorization-error.ts';
 import type { AuditedChange } from './define-admin-operation.ts';
 import type { OperationContext } from './operation-context.ts';
 import { flushBeforeDrop } from './flush-archive.ts';
+import { rejectProtected } from './reject-protected.ts';
 import { operation } from './define-admin-operation.ts';
 import { responseIn, requestIn } from './codecs.ts';
 
@@ -75,6 +76,7 @@ export const deleteRecords = operation({
     const { partitions } = request;
     await broker.caughtUp();
     rejectAnother(broker, request);
+    await rejectProtected(broker, request.topic, 'trim');
     await flushBeforeDrop(
       broker,
       request.topic,

@@ -4,6 +4,7 @@ import type { PartitionLeadership } from '../../api/broker-api.ts';
 import { reachesController } from '../../api/broker-choice.ts';
 import { messageOf } from '../../base/error-message.ts';
 import { brokerUrl, schemeOf } from '../../client/connection/broker-url.ts';
+import { DELETE_ENABLE } from '../../model/protection.ts';
 import { CliError } from '../cli-error.ts';
 import {
   ClusterClient,
@@ -144,7 +145,7 @@ export class Target<C extends Connection = Connection> {
     clearInterval(this.timer);
     for (const connection of [...this.pools.values()].flat()) void connection.close();
     try {
-      if (this.mayExist) await this.ask((broker) => broker.deleteTopic(this.topic));
+      if (this.mayExist) await this.ask((broker) => this.deleteTopic(broker));
     } catch (cause) {
       if (isUnknownTopic(cause)) return;
       const error = new CliError(
@@ -159,6 +160,17 @@ export class Target<C extends Connection = Connection> {
     } finally {
       await this.refreshing;
       await this.client.close();
+    }
+  }
+
+  /** The topic is the benchmark's own, so the brokers' `delete.topic.enable=false` must not keep it. */
+  private async deleteTopic(broker: C): Promise<void> {
+    try {
+      await broker.deleteTopic(this.topic);
+    } catch (error) {
+      if (!isBrokerError(error) || error.errorName !== 'TOPIC_DELETION_DISABLED') throw error;
+      await broker.alterTopicConfig(this.topic, { [DELETE_ENABLE]: 'true' });
+      await broker.deleteTopic(this.topic);
     }
   }
 

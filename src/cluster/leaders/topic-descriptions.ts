@@ -9,6 +9,7 @@ import type {
 import type { Topic } from '../../metadata/entities.ts';
 import type { MetadataImage } from '../../metadata/metadata-image.ts';
 import { describeTopicConfig } from '../../metadata/topic-configs.ts';
+import { withBrokersProtection } from '../../metadata/topic-protection.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { term } from '../../model/ids.ts';
 import { partitionKey } from '../../model/topic-partition.ts';
@@ -83,7 +84,8 @@ export class TopicDescriptions {
   async configs(name: string, options?: DescribeOptions): Promise<ConfigEntry[]> {
     const image = this.imageFor([name], options);
     if (image?.topic(name) === undefined) throw this.modules.placements.noSuchTopic(name);
-    return describeTopicConfig(image, name, this.modules.config);
+    const { config } = this.modules;
+    return withBrokersProtection(describeTopicConfig(image, name, config), image, config);
   }
 
   /**

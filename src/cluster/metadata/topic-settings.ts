@@ -4,7 +4,13 @@
  */
 import { needsKeys } from '../../model/write-rules.ts';
 import type { BrokerConfig } from '../../config/resolved-config.ts';
-import { checkCleanup, isCompacted, isDeletedByRetention } from '../../metadata/cleanup-policy.ts';
+import {
+  checkCleanup,
+  isCompacted,
+  isDeletedByRetention,
+  mayDropRecords,
+  stricterLimit,
+} from '../../metadata/cleanup-policy.ts';
 import type { Topic } from '../../metadata/entities.ts';
 import {
   checkTopicConfigs,
@@ -26,6 +32,11 @@ import { unknownTopic } from '../topic-errors.ts';
 import type { MetadataPartition } from './metadata-partition.ts';
 import type { WriteRules } from '../replicas/partition-service.ts';
 import { checkTiering, wantsTiering } from '../../metadata/tiered-storage-config.ts';
+import {
+  changeRefusal,
+  checkProtectionLevel,
+  withBrokersProtection,
+} from '../../metadata/topic-protection.ts';
 import { hasArchive, isArchivedTopic } from '../../metadata/archive-entries.ts';
 import type { ClusterDefaults } from '../cluster-defaults.ts';
 
@@ -55,11 +66,6 @@ interface Effective {
  */
 const TIERED_SEGMENT_BYTES_MIN = 1024 * 1024;
 const TIERED_SEGMENT_MS_MIN = 60_000;
-
-/** Returns the lower of two limits, where a negative value means unlimited. */
-function stricterLimit(a: number, b: number): number {
-  return a < 0 || b < 0 ? Math.max(a, b) : Math.min(a, b);
-}
 
 export class TopicSettings {
   private readonly metadata: MetadataPartition;
@@ -145,7 +151,8 @@ export class TopicSettings {
   describe(name: string): ConfigEntry[] {
     if (this.metadata.image.topic(name) === undefined)
       throw unknownTopic(name, this.config.streamsTopic);
-    return describeTopicConfig(this.metadata.image, name, this.config);
+    const { image } = this.metadata;
+    return withBrokersProtection(describeTopicConfig(image, name, this.config), image, this.config);
   }
 
   /** The settings of a topic that is being created, or that this broker does not know yet. */
@@ -164,22 +171,15 @@ export class TopicSettings {
     const wanted = checkTopicConfigs(new Map(Object.entries(changes)), this.config);
     checkCleanup({ image, before: topic.configs }, wanted, this.config);
     checkTiering({ image, before: topic.configs }, wanted, this.config);
+    checkProtectionLevel(image, wanted, this.config);
+    const refusal = changeRefusal(topic, wanted, this.config);
+    if (refusal !== undefined) throw refusal;
   }
 
   /** True if the topic might keep fewer records after these config changes. */
   mayDropRecords(name: string, changes: Readonly<Record<string, string | null>>): boolean {
     const configs = new Map(this.metadata.image.topic(name)?.configs);
-    const before = topicConfigOf(configs, this.config);
-    for (const [key, value] of Object.entries(changes)) {
-      if (value === null) configs.delete(key);
-      else configs.set(key, value);
-    }
-    const after = topicConfigOf(configs, this.config);
-    return (
-      stricterLimit(before.retentionMs, after.retentionMs) !== before.retentionMs ||
-      stricterLimit(before.retentionBytes, after.retentionBytes) !== before.retentionBytes ||
-      after.cleanupPolicy.some((policy) => !before.cleanupPolicy.includes(policy))
-    );
+    return mayDropRecords(configs, new Map(Object.entries(changes)), this.config);
   }
 
   describeBroker(nodeId: NodeId): ConfigEntry[] {

@@ -549,6 +549,18 @@ describe('checkpoints', () => {
       expect(await reasonOf(on(2).read({ name, from: stream.position }))).toBe('gone');
     }));
 
+  test('the checkpoints of a deleted streams topic are deleted although the brokers protect topics', () =>
+    withStreams({ limits, settings: { 'delete.topic.enable': false } }, async (world) => {
+      const broker = world.cluster.broker(1);
+      await world.on(1).create({ ...text, body: bytesOf('old') });
+      await world.sleep(3000);
+      await expect(broker.deleteTopic(STREAM_TABLE_TOPIC)).rejects.toThrow('was not deleted');
+      await broker.alterTopicConfig('streams', { 'delete.topic.enable': 'true' });
+      await broker.deleteTopic('streams');
+      await world.sleep(1000);
+      expect(await topicNames(world)).toEqual([]);
+    }));
+
   test('a deleted checkpoint topic is recreated with the state of every stream, and the streams are readable after a restart', () =>
     withStreams({ limits }, async ({ on, cluster, sleep }) => {
       await on(1).create({ ...text, body: bytesOf('a') });

@@ -13,6 +13,7 @@ import {
   type BenchModules,
   type BenchOptions,
 } from '../../../src/cli/bench/run-benchmark.ts';
+import { BrokerError } from '../../../src/model/errors.ts';
 import { NodeClock } from '../../../src/nodejs/node-clock.ts';
 import { recordsCountAt } from '../../../src/record/batch-header.ts';
 import { AdvanceableClock } from '../../../src/testing/advanceable-clock.ts';
@@ -22,13 +23,20 @@ import { MACHINE } from './machine-report.ts';
 class BenchBroker extends MemoryBroker {
   readonly topics = new Set<string>();
   readonly connectedTo: string[] = [];
+  isProtected = false;
 
   createTopic({ name }: { name: string }): Promise<void> {
     this.topics.add(name);
     return Promise.resolve();
   }
 
+  alterTopicConfig(_: string, changes: Record<string, string>): Promise<void> {
+    this.isProtected = changes['delete.topic.enable'] !== 'true';
+    return Promise.resolve();
+  }
+
   deleteTopic(name: string): Promise<void> {
+    if (this.isProtected) return Promise.reject(new BrokerError('TOPIC_DELETION_DISABLED'));
     this.topics.delete(name);
     return Promise.resolve();
   }
@@ -68,6 +76,14 @@ const OPTIONS: BenchOptions = {
 function steps(count: number, step: Step): Step[] {
   return Array.from({ length: count }, () => step);
 }
+
+test('a benchmark deletes its own topic although the brokers protect topics', async () => {
+  const broker = new BenchBroker({ partitionCount: 1 });
+  broker.isProtected = true;
+  const options = { ...OPTIONS, records: 10, batchBytes: 4096, inFlight: 1 };
+  await runBench('produce', openProduceSender, options, broker.modules());
+  expect(broker.topics.size).toBe(0);
+});
 
 test('the produce benchmark sends batches of the requested size to the leader, round-robin over all partitions', async () => {
   const broker = new BenchBroker({ partitionCount: 2 });

@@ -19,7 +19,7 @@ it.each([
   ['max.connections: 5', 'use connections.max.'],
   ['ssl.truststore.location: a.jks', 'use ssl.ca.location, with a PEM file.'],
   ['log.dirs: /data', 'use data.dir, with one directory.'],
-  ['delete.topic.enable: true', 'Flotilla does not have; remove it.'],
+  ['controlled.shutdown.enable: true', 'Flotilla does not have; remove it.'],
   [
     'controller.quorum.voters: 1@a:9093',
     'use seeds, with the host and peer port of each broker, and remove node.id or broker.id, because the cluster then assigns the ids.',

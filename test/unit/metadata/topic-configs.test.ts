@@ -23,6 +23,7 @@ describe('the config of a topic', () => {
     expect(effectiveTopicConfig(topicWith({}).image, 'demo', configOf())).toEqual({
       cleanupPolicy: ['delete'],
       minCleanableDirtyRatio: 0.5,
+      deleteTopicEnable: true,
       deleteRetentionMs: 24 * 3_600_000,
       maxMessageBytes: 1_048_588,
       messageTimestampType: 'CreateTime',

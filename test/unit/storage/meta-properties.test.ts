@@ -103,8 +103,8 @@ describe('meta.properties', () => {
     await expect(readMetaProperties(disk, '/data')).rejects.toThrow(
       'format it with: npx flotilla broker format --data /data ...',
     );
-    await put(disk, '/data/meta.properties', encodeMeta({ ...META, formatVersion: 8 }));
-    await expect(readMetaProperties(disk, '/data')).rejects.toThrow('has format version 8');
+    await put(disk, '/data/meta.properties', encodeMeta({ ...META, formatVersion: 9 }));
+    await expect(readMetaProperties(disk, '/data')).rejects.toThrow('has format version 9');
   });
 
   it('detects every flipped bit and every truncation', () => {

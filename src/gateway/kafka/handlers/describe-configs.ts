@@ -109,7 +109,12 @@ async function entriesOf(
   { broker }: CallContext,
 ): Promise<readonly AnyConfigEntry[]> {
   if (type === GROUP) return broker.ask(groupConfigs, { groupId: name });
-  if (type === TOPIC) return broker.describeTopicConfig(name);
+  if (type === TOPIC) {
+    // MirrorMaker would copy an inherited config that Kafka does not have, and Kafka would reject it.
+    return (await broker.describeTopicConfig(name)).filter(
+      (entry) => entry.source === 'topic' || TOPIC_SETTINGS[entry.name]?.isUnlisted !== true,
+    );
+  }
   if (WITHOUT_CONFIGS.includes(type)) return [];
   if (type !== BROKER) throw noSuchConfigs(type);
   // An empty name requests the cluster-wide dynamic defaults, which Flotilla does not have.
