@@ -10,6 +10,24 @@ export interface RecoveryRequest {
    * only such requests advance the recovery.
    */
   readonly lost?: readonly NodeId[] | undefined;
+  /** With `lost`: how long the survivors wait for an archive that makes no progress. */
+  readonly archiveWaitMs?: number | undefined;
+}
+
+export interface ImportStall {
+  /** How much of the wait is left. A request that is still in flight can outlast it. */
+  readonly leftMs: number;
+  readonly reason: string;
+}
+
+/** How one survivor is getting on with the archive. */
+export interface ImportStatus {
+  readonly waitMs: number;
+  /** The number of partitions that it is importing. */
+  readonly imports: number;
+  readonly stall?: ImportStall;
+  /** The imports that it has given up in the last recovery since its start, and the last reason. */
+  readonly skipped?: { readonly count: number; readonly reason: string } | undefined;
 }
 
 export interface OpenTransaction {
@@ -50,6 +68,8 @@ export interface RecoveryPlan {
   readonly isStored?: true;
   /** The lost brokers that are fenced already. Absent if there are none, or before 0.11.0. */
   readonly fenced?: readonly NodeId[];
+  /** The survivors that have an archive. Those of 0.12.0 and older are missing. */
+  readonly archives?: readonly (ImportStatus & { readonly broker: NodeId })[];
   // Only a plan has the following fields, and older brokers send none of them.
   /** The client addresses of the lost brokers that are not fenced yet. */
   readonly contacts?: readonly (BrokerAddresses & { readonly nodeId: NodeId })[];

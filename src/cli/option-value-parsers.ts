@@ -4,6 +4,7 @@
  */
 import { InvalidArgumentError } from 'commander';
 import { isUuidText } from '../base/kafka-uuid-base64url.ts';
+import { durationMsOf } from '../model/duration.ts';
 import { NODE_ID_MAX } from '../model/ids.ts';
 import { parseTime } from '../model/time.ts';
 import type { TopicPartition } from '../model/topic-partition.ts';
@@ -35,6 +36,13 @@ export function parseTimeOption(text: string): number {
   throw new InvalidArgumentError(
     'It must be a time such as 14:03 or 2026-01-31T14:03:00Z, a duration before now such as 15m, or ms since 1970.',
   );
+}
+
+/** Returns milliseconds. Only 0 needs no unit. */
+export function parseDuration(text: string): number {
+  const ms = text === '0' ? 0 : durationMsOf(text);
+  if (ms !== undefined) return Math.round(ms);
+  throw new InvalidArgumentError('It must be a duration such as 30s, 10m or 2h, or 0.');
 }
 
 /** Parses a repeatable `--config k=v` option. The value may contain `=` and may be empty. */

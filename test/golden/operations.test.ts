@@ -535,7 +535,11 @@ const CLIENTS: Readonly<Record<string, readonly Case<Broker, Answer>[]>> = {
     },
   ],
   'reset-bucket': [{ ask: (broker) => broker.ask(resetBucket, {}), answer: { changed: {} } }],
-  'recover-cluster': [{}, { lost: [nodeId(1), nodeId(2)] }].map((request) => ({
+  'recover-cluster': [
+    {},
+    { lost: [nodeId(1), nodeId(2)] },
+    { lost: [nodeId(1)], archiveWaitMs: 0 },
+  ].map((request) => ({
     ask: (broker) => broker.ask(recoverCluster, request),
     answer: {
       recoveryPlan:

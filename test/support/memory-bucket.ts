@@ -9,8 +9,11 @@ import {
 import { joinBatches } from '../../src/record/joined-batches.ts';
 
 export type Method = 'get' | 'put' | 'list' | 'delete';
-/** With `late`, the caller gets an error, and the request is executed afterwards. */
-export type Fault = 'fail' | 'lose-response' | 'late' | 'slow' | undefined;
+/**
+ * With `late`, the caller gets an error, and the request is executed afterwards. With `hang`, it gets
+ * one after the timeout of the S3 client.
+ */
+export type Fault = 'fail' | 'lose-response' | 'late' | 'slow' | 'hang' | undefined;
 
 export interface BucketLink {
   /** The calling process's clock. Its timers are canceled if that process is killed. */
@@ -24,6 +27,7 @@ export interface BucketLink {
 }
 
 const PAGE_KEYS = 20;
+const HANG_MS = 60_000;
 const HEAD_KEY = /\/head$|\/history\//;
 
 export class MemoryBucket {
@@ -95,7 +99,9 @@ export class MemoryBucket {
     const fault = this.faultOf(method, key);
     if (fault === 'late') link.later(execute);
     await sleep(link.clock, fault === 'slow' ? link.slowMs() : this.latencyMs / 2);
-    if (fault === 'fail' || fault === 'late') throw new ObjectStoreError('the request timed out');
+    if (fault === 'hang') await sleep(link.clock, HANG_MS);
+    if (fault === 'fail' || fault === 'late' || fault === 'hang')
+      throw new ObjectStoreError('the request timed out');
     const result = execute();
     await sleep(link.clock, fault === 'slow' ? link.slowMs() : this.latencyMs / 2);
     if (fault === 'lose-response') throw new ObjectStoreError('the connection was reset');

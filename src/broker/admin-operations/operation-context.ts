@@ -148,7 +148,7 @@ export interface ProgramView {
 export interface Recovery {
   readonly isUnfinished: boolean;
   /** Stores the decision to give up these brokers. Once that is stored, it reports the progress. */
-  confirm(lost: readonly NodeId[]): Promise<RecoveryPlan>;
+  confirm(lost: readonly NodeId[], archiveWaitMs?: number): Promise<RecoveryPlan>;
   /** Call this when another broker is taking the steps. */
   standBy(): void;
 }

@@ -13,11 +13,16 @@ export const recoverCluster = operation({
   needs: 'alter',
   request: requestIn(
     'recoverCluster',
-    ({ isConfirmed, lost }): RecoveryRequest => {
+    ({ isConfirmed, lost, archiveWaitMs }): RecoveryRequest => {
       if (lost?.some((id) => id > NODE_ID_MAX)) throw new MalformedBytes('a node id is too high');
-      return isConfirmed === true ? { lost: (lost ?? []).map(nodeId) } : {};
+      if (isConfirmed !== true) return {};
+      return { lost: (lost ?? []).map(nodeId), ...(archiveWaitMs != null && { archiveWaitMs }) };
     },
-    ({ lost }) => ({ isConfirmed: lost !== undefined, lost: [...(lost ?? [])] }),
+    ({ lost, archiveWaitMs }) => ({
+      isConfirmed: lost !== undefined,
+      lost: [...(lost ?? [])],
+      ...(archiveWaitMs !== undefined && { archiveWaitMs }),
+    }),
   ),
   answer: responseIn(
     'recoveryPlan',
@@ -34,6 +39,6 @@ export const recoverCluster = operation({
     return [['cluster-changed', { operation: 'recover-cluster', ...details }]];
   },
   question: recoveryQuery,
-  execute: (broker, { lost }) =>
-    lost === undefined ? planRecovery(broker) : broker.recovery.confirm(lost),
+  execute: (broker, { lost, archiveWaitMs }) =>
+    lost === undefined ? planRecovery(broker) : broker.recovery.confirm(lost, archiveWaitMs),
 });

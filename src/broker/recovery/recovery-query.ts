@@ -1,4 +1,5 @@
 /** What the broker that runs a recovery asks of each surviving broker. */
+import type { ImportStatus } from '../../api/recovery-plan.ts';
 import type { MultiRaftHost } from '../../host/multi-raft-host.ts';
 import { type NodeId, type Term, term } from '../../model/ids.ts';
 import type { ReplicaId } from '../../model/log-entry.ts';
@@ -27,6 +28,8 @@ export interface RecoveryQuery {
   readonly fences?: boolean;
   /** Stored with the fence. Older brokers neither send nor read this. */
   readonly survivors?: readonly NodeId[];
+  /** Older brokers neither send nor read this. */
+  readonly archiveWaitMs?: number | undefined;
   readonly forces?: readonly ForcedLeader[];
   readonly describes?: readonly PartitionId[];
 }
@@ -48,6 +51,8 @@ export interface RecoveryAnswer {
   readonly terms?: readonly number[];
   /** Those of `lost` that this broker has fenced. Only 0.11.0 reads this. */
   readonly fenced?: readonly NodeId[];
+  /** Absent without an archive, and from older brokers. */
+  readonly archive?: ImportStatus | undefined;
 }
 
 export const recoveryQuery: AdminQuery<RecoveryQuery, RecoveryAnswer> = {
@@ -59,10 +64,13 @@ export const recoveryQuery: AdminQuery<RecoveryQuery, RecoveryAnswer> = {
       readJson(recovery, ({ lost }: RecoveryQuery) => Array.isArray(lost)),
   },
   own: textIn('recovery'),
-  answer: async (broker, { lost, fences = false, survivors = [], forces = [], describes = [] }) => {
+  answer: async (broker, query) => {
+    const { lost, fences = false, survivors = [], forces = [], describes = [] } = query;
     const { host, clock } = broker;
     const connected = lost.find((id) => host.peers.isConnected(id));
     if (connected !== undefined) return { connected, forced: [], described: [] };
+    const { importWait } = broker.archive() ?? {};
+    if (query.archiveWaitMs !== undefined) await importWait?.choose(query.archiveWaitMs);
     if (fences) await host.fence(lost, survivors).finally(() => broker.recovery.standBy());
     const ends = await Promise.all(
       forces.map((one) => withTimeout(clock, IMPORT_WAIT_MS, force(broker, one), () => null)),
@@ -73,6 +81,7 @@ export const recoveryQuery: AdminQuery<RecoveryQuery, RecoveryAnswer> = {
       described: describes.map((id) => describe(host, id)),
       terms: describes.map((id) => host.leadership.get(partitionKey(id))?.term ?? 0),
       fenced: lost.filter((id) => host.peers.isRemoved(id)),
+      archive: importWait?.status(),
     };
   },
 };

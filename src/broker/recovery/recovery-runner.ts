@@ -32,6 +32,7 @@ export class RecoveryRunner implements Recovery {
   private isConfirmed = false;
   private unreported: LostPartition[] = [];
   private lastFailure: string | undefined;
+  private wasUnfinished = false;
   private isStopped = false;
 
   constructor(context: () => OperationContext) {
@@ -46,7 +47,15 @@ export class RecoveryRunner implements Recovery {
 
   /** Call this when the metadata has changed. */
   update(delayMs = STEP_MS): void {
-    if (this.timer !== undefined || this.isStopped || !this.isUnfinished) return;
+    if (this.isStopped) return;
+    const { isUnfinished } = this;
+    if (isUnfinished !== this.wasUnfinished) {
+      const { importWait } = this.context().archive() ?? {};
+      if (isUnfinished) importWait?.recoveryStarted();
+      else importWait?.recoveryFinished();
+      this.wasUnfinished = isUnfinished;
+    }
+    if (this.timer !== undefined || !isUnfinished) return;
     this.timer = this.context().clock.setTimer(delayMs, () => {
       this.timer = undefined;
       if (this.isUnfinished) this.nextStep().catch(() => undefined);
@@ -63,18 +72,24 @@ export class RecoveryRunner implements Recovery {
     this.timer?.cancel();
   }
 
-  async confirm(lost: readonly NodeId[]): Promise<RecoveryPlan> {
+  async confirm(lost: readonly NodeId[], archiveWaitMs?: number): Promise<RecoveryPlan> {
     const survey = new Survey(this.context());
     // This checks with every survivor that none of these brokers is running.
-    await survey.askAll({ lost });
+    await survey.askAll({ lost, ...(this.isUnfinished && { archiveWaitMs }) });
     const namesMore = survey.unfenced.some((id) => lost.includes(id));
     const plan =
-      this.isUnfinished && !namesMore ? await this.nextStep() : await this.decide(survey, lost);
+      this.isUnfinished && !namesMore
+        ? await this.nextStep()
+        : await this.decide(survey, lost, archiveWaitMs);
     const recovered = this.unreported.splice(0, PARTITIONS_AT_ONCE);
     return { ...plan, recovered, isUnfinished: plan.isUnfinished || this.unreported.length > 0 };
   }
 
-  private async decide(survey: Survey, lost: readonly NodeId[]): Promise<RecoveryPlan> {
+  private async decide(
+    survey: Survey,
+    lost: readonly NodeId[],
+    archiveWaitMs: number | undefined,
+  ): Promise<RecoveryPlan> {
     const { storedImage, changeEntries, logger } = this.context();
     const unnamed = survey.unfenced.filter((id) => !lost.includes(id));
     if (unnamed.length > 0) {
@@ -91,7 +106,7 @@ export class RecoveryRunner implements Recovery {
       examined.some(({ kind }) => ['minority', 'unopened', 'empty'].includes(kind));
     if (!isNeeded || examined[0]!.kind === 'blocked') return survey.planOf(examined, false);
     requireLevel(storedImage(), 1, 'Partitions can be recovered');
-    await survey.fence(survey.lost);
+    await survey.fence(survey.lost, archiveWaitMs);
     if (survey.unfenced.length === 0 && examined[0]!.kind === 'serving')
       await changeEntries({ set: [{ ...RECOVERY_ID, value: Uint8Array.of(1) }], removed: [] });
     const isStored = survey.unfenced.length > 0 || examined[0]!.kind === 'serving';

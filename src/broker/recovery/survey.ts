@@ -1,5 +1,5 @@
 /** Which brokers this one can reach now, and which partitions have no majority among them. */
-import type { LostPartition, RecoveryPlan } from '../../api/recovery-plan.ts';
+import type { ImportStatus, LostPartition, RecoveryPlan } from '../../api/recovery-plan.ts';
 import { METADATA_PARTITION } from '../../cluster/metadata/metadata-partition.ts';
 import { isFenced } from '../../metadata/fenced-brokers.ts';
 import { findSuccessor } from '../../metadata/find-successor.ts';
@@ -51,6 +51,7 @@ export class Survey {
   readonly fenced: readonly NodeId[];
   readonly unfenced: readonly NodeId[];
   private readonly broker: OperationContext;
+  private readonly archives = new Map<NodeId, ImportStatus>();
 
   constructor(broker: OperationContext) {
     this.broker = broker;
@@ -143,6 +144,7 @@ export class Survey {
       return obstacle === undefined && (broker === undefined || endOffset === 0) ? 2 : 3;
     };
     const rows = examined.flatMap((one) => rowOf(one) ?? []).toSorted((a, b) => rank(a) - rank(b));
+    const archives = Array.from(this.archives, ([broker, status]) => ({ broker, ...status }));
     return {
       survivors,
       lost,
@@ -151,13 +153,14 @@ export class Survey {
       recovered: [],
       isUnfinished,
       ...(fenced.length > 0 && { fenced }),
+      ...(archives.length > 0 && { archives }),
     };
   }
 
   /** Has every survivor store the fence, and which brokers remain. */
-  async fence(lost: readonly NodeId[]): Promise<void> {
+  async fence(lost: readonly NodeId[], archiveWaitMs?: number): Promise<void> {
     const survivors = [...this.survivors, ...this.lost].filter((id) => !lost.includes(id));
-    await this.askAll({ lost, fences: true, survivors });
+    await this.askAll({ lost, fences: true, survivors, archiveWaitMs });
   }
 
   askAll(query: RecoveryQuery): Promise<RecoveryAnswer[]> {
@@ -172,7 +175,8 @@ export class Survey {
         `Broker ${to} did not respond: ${result?.problem}`,
       );
     }
-    const { connected } = result.own;
+    const { connected, archive } = result.own;
+    if (archive !== undefined) this.archives.set(to, archive);
     if (connected === undefined) return result.own;
     // A broker that this one was about to give up has just joined or started.
     throw new BrokerError(

@@ -2,6 +2,7 @@
 import type { Command } from 'commander';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { LostPartition, RecoveryPlan } from '../../api/recovery-plan.ts';
+import { showImportStall } from '../../api/views/archive-wait.ts';
 import { countOf, showDuration } from '../../base/format-units.ts';
 import { recoverCluster } from '../../broker/admin-operation-registry.ts';
 import { discardAdvice } from '../../model/discard-advice.ts';
@@ -11,7 +12,7 @@ import { CliError } from '../cli-error.ts';
 import { confirm } from '../confirm.ts';
 import { withCluster, resolveBrokerUrls } from '../connect/broker-urls.ts';
 import { mayReadAgain, retrying } from '../connect/cluster-client.ts';
-import { parseInteger } from '../option-value-parsers.ts';
+import { parseDuration, parseInteger } from '../option-value-parsers.ts';
 import { addReadingOptions, readFromCluster, type ReadingOptions } from '../output-options.ts';
 import { printNotice, writeOutput } from '../output/stdout.ts';
 import { withCommandName } from '../output/command-name.ts';
@@ -25,12 +26,14 @@ interface RecoverOptions extends ReadingOptions {
   readonly yes?: boolean;
   readonly dryRun?: boolean;
   readonly lost?: readonly NodeId[];
+  readonly archiveWait?: number;
 }
 
 const POLL_MS = 200;
 const CONTACT_MS_MAX = 10_000;
-/** How long the recovery may go on without giving any partition a leader or archived records. */
+/** How long the recovery may go on without an import, and without giving any partition a leader. */
 const STALL_MS_MAX = 120_000;
+const REMINDER_MS = 60_000;
 
 const CONTINUES = 'The brokers finish a recovery that they have stored.';
 
@@ -52,6 +55,11 @@ export function registerRecover(cluster: Command): void {
         'the lost brokers, such as 1,2; fails if others are down too. Required to give up a survivor of the last recovery, or to continue from a partial copy',
         (text) => text.split(',').map((id) => nodeId(parseInteger(0, NODE_ID_MAX)(id))),
       )
+      .option(
+        '--archive-wait <duration>',
+        'how long to wait for an archive that makes no progress, such as 1h, or 0 to go on without it; also changes a recovery that is under way (default: 90s)',
+        parseDuration,
+      )
       .option('--dry-run', 'show what may be lost, and change nothing')
       .option('-y, --yes', 'skip the confirmation; required without a terminal'),
   ).action(recover);
@@ -66,7 +74,17 @@ async function recover(options: RecoverOptions): Promise<void> {
   if (isNeeded) await check();
   const objection = isNeeded ? objectionTo(plan, options.lost) : undefined;
   if (objection && options.lost) throw objection;
-  if (!isJson) await writeOutput(withCommandName(isNeeded ? showPlan(plan) : showNothing(plan)));
+  if (!isJson)
+    await writeOutput(withCommandName(isNeeded ? showPlan(plan, options) : showNothing(plan)));
+  if (isNeeded && options.archiveWait !== undefined) {
+    const others = plan.survivors.filter(
+      (id) => !plan.archives?.some(({ broker }) => broker === id),
+    );
+    if (others.length > 0)
+      printNotice(
+        `--archive-wait has no effect on ${brokersOf(others)}: it needs an archive, and a version after 0.12.0.`,
+      );
+  }
   if (!isNeeded || options.dryRun === true) {
     if (isJson) await writeOutput(renderJson(plan));
     if (objection) printNotice(`${objection.message} Next: ${objection.next}`);
@@ -91,6 +109,7 @@ async function recover(options: RecoverOptions): Promise<void> {
   await writeOutput(
     isJson ? renderJson(result) : withCommandName(showResult(result, unfencedOf(plan))),
   );
+  for (const notice of skippedImports(result)) printNotice(notice);
   if (result.partitionCount === 0) return;
   throw new CliError(
     `${countOf(result.partitionCount, 'partition')} could not be recovered.`,
@@ -146,18 +165,31 @@ function watch(lost: readonly NodeId[], options: RecoverOptions): Promise<Recove
   return withCluster(options, async (client) => {
     const recovered = new Map<string, LostPartition>();
     let endsBefore = '';
+    let archiveWaitMs = options.archiveWait;
+    const stalledAtMs = new Map<NodeId, number>();
     for (let progressMs = performance.now(); performance.now() - progressMs < STALL_MS_MAX;) {
       const plan = await retrying(
-        () => client.use((broker) => broker.ask(recoverCluster, { lost })),
+        () => client.use((broker) => broker.ask(recoverCluster, { lost, archiveWaitMs })),
         { giveUpAfterMs: STALL_MS_MAX, mayRepeat },
       );
+      // The survivors have stored it. Sending it again would undo a later command's choice.
+      archiveWaitMs = undefined;
       if (plan.isStored)
         printNotice('The recovery is stored, and the brokers finish it by themselves.');
       const before = recovered.size;
       for (const row of plan.recovered) recovered.set(showTopicPartition(row), row);
       if (!plan.isUnfinished) return { ...plan, recovered: [...recovered.values()] };
       const ends = plan.partitions.map(({ endOffset }) => endOffset).join();
-      if (recovered.size > before || ends !== endsBefore) progressMs = performance.now();
+      const { archives = [] } = plan;
+      for (const { broker, stall } of archives) {
+        const isDue = performance.now() - (stalledAtMs.get(broker) ?? -Infinity) >= REMINDER_MS;
+        if (stall === undefined || !isDue) continue;
+        printNotice(`Broker ${broker} ${oneLine(showImportStall(stall))}.`);
+        stalledAtMs.set(broker, performance.now());
+      }
+      const isImporting = archives.some(({ imports }) => imports > 0);
+      if (isImporting || recovered.size > before || ends !== endsBefore)
+        progressMs = performance.now();
       endsBefore = ends;
       await sleep(POLL_MS);
     }
@@ -187,7 +219,7 @@ function showNothing({ lost }: RecoveryPlan): string {
   return `${text}To replace ${brokersOf(lost)}: npx flotilla broker replace ${lost[0]} NEW-ID\n`;
 }
 
-function showPlan(plan: RecoveryPlan): string {
+function showPlan(plan: RecoveryPlan, { archiveWait }: RecoverOptions): string {
   const { survivors, fenced = [], partitions, partitionCount, ageMs, archiveProblem } = plan;
   const { forgottenTopics = [], forgottenConfigs = [] } = plan;
   const more = partitionCount - partitions.length;
@@ -210,12 +242,33 @@ function showPlan(plan: RecoveryPlan): string {
     archiveProblem === undefined
       ? ''
       : `\nThe archive cannot be read, so its newer records may not come back: ${oneLine(archiveProblem)}.\n`,
+    showArchiveWait(plan, archiveWait),
     '\nRecords and topics that only the unreachable brokers have are lost, even if they were acknowledged.\n',
     lost.length === 0
       ? ''
       : 'These brokers can never rejoin with their data. Start any that still has its disk instead.\n',
   ];
   return lines.join('');
+}
+
+function showArchiveWait(plan: RecoveryPlan, chosenMs: number | undefined): string {
+  const { archives: [first] = [], archiveProblem, partitionCount } = plan;
+  if (first === undefined || partitionCount === 0) return '';
+  const waitMs = chosenMs ?? first.waitMs;
+  const start = archiveProblem === undefined ? '\n' : '';
+  const how =
+    waitMs === 0
+      ? 'does not wait for an archive that makes no progress'
+      : `waits up to ${showDuration(waitMs)} for an archive that makes no progress`;
+  return `${start}The recovery ${how}, and then goes on without the records that are only there. --archive-wait changes that.\n`;
+}
+
+function skippedImports({ archives = [] }: RecoveryPlan): string[] {
+  return archives.flatMap(({ broker, skipped }) =>
+    skipped === undefined
+      ? []
+      : `Broker ${broker} recovered ${countOf(skipped.count, 'partition')} without the archive: ${oneLine(skipped.reason)}. Any newer records are still there. When the archive works, this says how to get them: npx flotilla cluster health`,
+  );
 }
 
 function showEntries({ forgottenEntries = [], keepsEntries }: RecoveryPlan): string {

@@ -14,9 +14,12 @@ import type { ArchiveRepair, ArchiveStatus, RepairMode } from '../../api/archive
 import type { EntriesChange } from '../../metadata/entries.ts';
 import type { QuerySettings } from './cleanup-defaults.ts';
 import type { ClusterContext } from '../../cluster/context.ts';
+import type { ImportStatus } from '../../api/recovery-plan.ts';
+import type { Disk } from '../../platform/disk.ts';
 import type { PartitionId } from '../../model/topic-partition.ts';
 
 export interface ArchiveHost {
+  readonly importWait: RecoveryWait;
   start(): void;
   stop(): void;
   status(): ArchiveStatus;
@@ -44,6 +47,14 @@ export interface ArchiveHost {
   compare(ids: readonly PartitionId[], image: MetadataImage): Promise<ArchiveComparison>;
 }
 
+/** How long `importInto` waits for the bucket (import-wait.ts). */
+interface RecoveryWait {
+  choose(waitMs: number): Promise<void>;
+  status(): ImportStatus;
+  recoveryStarted(): void;
+  recoveryFinished(): void;
+}
+
 export interface ForgottenEntries extends EntriesChange {
   /** False if the catalog does not say whether it is newer than the survivor. */
   readonly isCertain: boolean;
@@ -62,6 +73,7 @@ export interface ArchiveComparison {
 /** The archive has its own `limits`, and is built after the broker. */
 export interface ArchiveHostModules extends Omit<ClusterContext, 'limits' | 'broker'> {
   readonly clusterId: Uuid;
+  readonly disk: Disk;
   readonly broker: BrokerApi & ShareApi;
   /** Sends a step of a transaction cut to the given brokers, or by default to all. */
   readonly queryCut: (

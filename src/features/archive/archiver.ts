@@ -18,11 +18,7 @@ import { GROUPS_TOPIC, partitionKey, type PartitionId } from '../../model/topic-
 import type { RemoteLog } from '../../partition/remote-log.ts';
 import type { Replica } from '../../partition/replica.ts';
 import type { Timer } from '../../platform/clock.ts';
-import {
-  type ObjectStore,
-  ObjectStoreError,
-  StoreMisconfigured,
-} from '../../platform/object-store.ts';
+import type { ObjectStore } from '../../platform/object-store.ts';
 import { METADATA_PARTITION } from '../../cluster/metadata/metadata-partition.ts';
 import type { ArchiveHost, ArchiveHostModules, ArchiveComparison } from './archiver-interface.ts';
 import { ArchiveLag } from './archive-lag.ts';
@@ -36,7 +32,7 @@ import { dropArchivedSegments, exceedsRetention } from './local-retention.ts';
 import { registerArchiveMetrics } from './metrics.ts';
 import { HeadConflict, ManifestCache } from './manifest-cache.ts';
 import { PartitionUploader } from './partition-uploader.ts';
-import { PeriodicTask, retryDelayMs } from './periodic-task.ts';
+import { PeriodicTask } from './periodic-task.ts';
 import { RemoteReader, storageError, type ReadCaches } from './remote-reader.ts';
 import { SharedCleanup } from './shared-cleanup.ts';
 import type {
@@ -52,7 +48,8 @@ import { readSafeOffsets, type SafeOffsets } from './forgotten-offsets.ts';
 import { findForgottenTopics, restoreCommandOf } from './format/forgotten-topics.ts';
 import type { Term } from '../../model/ids.ts';
 import type { MetadataImage } from '../../metadata/metadata-image.ts';
-import { sleep } from '../../platform/timers.ts';
+import { showImportStall } from '../../api/views/archive-wait.ts';
+import { ImportWait } from './import-wait.ts';
 import { showPartitions } from '../../api/views/group-diagnostic-finding.ts';
 
 interface Partition {
@@ -94,9 +91,9 @@ const LOG_EVERY_MS = 60_000;
 const INTERVALS_BEHIND_MAX = 3;
 const LAG_MS_MIN = 60_000;
 const DIVERGED_SHOWN_MAX = 1000;
-const IMPORT_RETRIES_MAX = 8;
 
 export class Archiver implements ArchiveHost {
+  readonly importWait: ImportWait;
   private readonly context: ArchiveContext;
   private readonly bucket: BucketCheck;
   private readonly caches: ReadCaches;
@@ -135,6 +132,7 @@ export class Archiver implements ArchiveHost {
     const context = { ...modules, store, limits, cleanup, deleteDelay, failed, uploaded };
     this.context = context;
     this.bucket = new BucketCheck(context);
+    this.importWait = new ImportWait(context);
     this.imports = new ConcurrencyLimiter(limits.uploadsMax);
     const downloads = {
       ...modules,
@@ -165,6 +163,7 @@ export class Archiver implements ArchiveHost {
   stop(): void {
     this.isStopped = true;
     this.timer?.cancel();
+    this.importWait.stop();
     this.caches.blocks.close();
     this.caches.indexes.close();
     this.context.store.close();
@@ -196,28 +195,18 @@ export class Archiver implements ArchiveHost {
     const { topicId } = replica.options.id;
     const isGroups = !isMetadata && context.image().topicById(topicId)?.name === GROUPS_TOPIC;
     if (!isMetadata && !isGroups && !context.settings.archive(topicId)?.isCopied) return;
-    const attempt = async (): Promise<void> => {
-      const archiveImport = new ArchiveImport(replica, term, context);
-      if (isGroups) return archiveImport.importOffsets(await this.sharedSafeOffsets());
-      return isMetadata ? archiveImport.importConfigs() : archiveImport.importRecords();
-    };
-    for (let failures = 0; ; failures += 1) {
-      try {
-        return await this.imports.run(attempt);
-      } catch (error) {
-        context.failed('archive-import-failed', error, replica.options.name);
-        // The partition has to come back even without its archive, which then keeps the records.
-        const isTransient =
-          error instanceof ObjectStoreError && !(error instanceof StoreMisconfigured);
-        if (!isTransient || failures === IMPORT_RETRIES_MAX || this.isStopped) return;
-      }
-      await sleep(context.clock, retryDelayMs(failures, context));
-    }
+    await this.importWait.run(replica.options.name, (store) =>
+      this.imports.run(async () => {
+        const watched = { ...context, store };
+        const archiveImport = new ArchiveImport(replica, term, watched);
+        if (isGroups) return archiveImport.importOffsets(await this.sharedSafeOffsets(watched));
+        return isMetadata ? archiveImport.importConfigs() : archiveImport.importRecords();
+      }),
+    );
   }
 
   /** Finding them reads every head, so the partitions that are recovered together share the result. */
-  private sharedSafeOffsets(): Promise<SafeOffsets | undefined> {
-    const { context } = this;
+  private sharedSafeOffsets(context: ArchiveContext): Promise<SafeOffsets | undefined> {
     return (this.safeOffsets ??= readSafeOffsets(context, context.image()).finally(() => {
       this.safeOffsets = undefined;
     }));
@@ -302,6 +291,8 @@ export class Archiver implements ArchiveHost {
   }
 
   private problemOf({ url, lagMs, catalogAgeMs = 0 }: ArchiveStatus): ArchiveProblem | undefined {
+    const { stall } = this.importWait.status();
+    if (stall !== undefined) return { text: showImportStall(stall) };
     const { problem } = this.verification;
     if (problem !== undefined) {
       const behind =

@@ -48,6 +48,7 @@ const OWN_NAMES = new Set([
   'removed',
   'clock',
   'archive-location',
+  'archive-wait',
 ]);
 const MOVED_ASIDE = /^.{22}-\d+\.(stray|deleted)$/;
 /** These identify a partition directory, so a repeated discard needs them until the end. */

@@ -3,6 +3,7 @@
 // Method: scripted brokers.
 import { Command } from 'commander';
 import { expect, it, vi } from 'vitest';
+import type { RecoveryRequest } from '../../../src/api/recovery-plan.ts';
 import { registerRecover } from '../../../src/cli/commands/cluster-recover.ts';
 import { NoBrokerReachable } from '../../../src/cli/connect/cluster-client.ts';
 import * as stdout from '../../../src/cli/output/stdout.ts';
@@ -16,7 +17,7 @@ const PARTIAL = { ...ORDERS, broker: 4, isPartial: true };
 const PLAN = { survivors: [3], lost: [1, 2], partitions: [ORDERS], partitionCount: 1 };
 const DONE = { ...PLAN, partitions: [], partitionCount: 0, recovered: [], isUnfinished: false };
 
-type Respond = (url: string, lost: readonly number[] | undefined) => object;
+type Respond = (url: string, lost: readonly number[] | undefined, archiveWaitMs?: number) => object;
 
 async function recover(
   isUp: (url: string) => boolean,
@@ -29,7 +30,8 @@ async function recover(
     if (url === undefined) throw new Error('connect ECONNREFUSED');
     return {
       url,
-      ask: async (_: unknown, { lost }: { lost?: number[] }) => respond(url, lost),
+      ask: async (_: unknown, { lost, archiveWaitMs }: RecoveryRequest) =>
+        respond(url, lost, archiveWaitMs),
       describeCluster: async () => ({ nodeId: url === SURVIVOR ? 3 : 4, brokers: [] }),
       closed: new Promise(() => undefined),
       close: async () => undefined,
@@ -74,6 +76,27 @@ it.each([
   expect(confirmed).toEqual([]);
   await recover(isUp, respond, '--lost', '1,2,3');
   expect(confirmed).toEqual([[1, 2, 3]]);
+});
+
+it('passes --archive-wait on once, and says what the survivor waits for and went without', async () => {
+  using printNotice = vi.spyOn(stdout, 'printNotice').mockReturnValue();
+  const idle = { broker: 3, waitMs: 90_000, imports: 0 };
+  const stall = { leftMs: 60_000, reason: 'no route' };
+  const waiting = { ...DONE, isUnfinished: true, archives: [{ ...idle, imports: 1, stall }] };
+  const skipped = { count: 13, reason: 'no route' };
+  const plans = [waiting, waiting, { ...DONE, archives: [{ ...idle, skipped }] }];
+  const sent: unknown[] = [];
+  const respond: Respond = (_url, lost, archiveWaitMs) =>
+    lost === undefined
+      ? { ...PLAN, survivors: [3, 4], archives: [idle] }
+      : plans[sent.push(archiveWaitMs) - 1]!;
+  await recover((url) => url === SURVIVOR, respond, '--archive-wait', '2m');
+  expect(sent).toEqual([120_000, undefined, undefined]);
+  expect(printNotice.mock.calls.flat()).toEqual([
+    expect.stringContaining('--archive-wait has no effect on broker 4'),
+    expect.stringMatching(/Broker 3 waits for the archive.* in 60 s: no route.*--archive-wait 0/),
+    expect.stringContaining('13 partitions without the archive: no route'),
+  ]);
 });
 
 it('says that a broker without data is waiting, and not that it is down', () => {
