@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import { resolve } from 'node:path';
 import { CliError } from '../cli-error.ts';
+import { parseBrokerCount } from '../local-brokers/options.ts';
 import { withCommandName } from '../output/command-name.ts';
 import { writeOutput } from '../output/stdout.ts';
 import { renderJson } from '../output/table.ts';
@@ -11,6 +12,7 @@ const PROBLEMS_EXIT_CODE = 10;
 interface DoctorOptions extends ReadingOptions {
   readonly config?: string;
   readonly data?: string;
+  readonly brokers?: number;
 }
 
 export function registerDoctor(program: Command): void {
@@ -23,6 +25,11 @@ export function registerDoctor(program: Command): void {
     .option(
       '--data <directory>',
       "check this machine instead, using a broker's data directory; overrides data.dir",
+    )
+    .option(
+      '--brokers <n>',
+      'with --config or --data: the number of brokers that share this machine (default: as many as the data directory has)',
+      parseBrokerCount,
     );
   addReadingOptions(command).action(async (options: DoctorOptions) => {
     const checks = await examine(options);
@@ -34,8 +41,14 @@ export function registerDoctor(program: Command): void {
   });
 }
 
-async function examine({ config, data, ...cluster }: DoctorOptions) {
+async function examine({ config, data, brokers, ...cluster }: DoctorOptions) {
   if (config === undefined && data === undefined) {
+    if (brokers !== undefined) {
+      throw new CliError(
+        '--brokers needs --config or --data.',
+        "add one of them, or give a cluster's address with --broker.",
+      );
+    }
     const { examineCluster } = await import('../doctor/check-live-cluster.ts');
     return examineCluster(cluster);
   }
@@ -47,10 +60,13 @@ async function examine({ config, data, ...cluster }: DoctorOptions) {
   }
   const { examineHost } = await import('../doctor/local-machine-checks.ts');
   const { readBrokerConfig } = await import('../broker/read-broker-config.ts');
-  return examineHost(() =>
-    readBrokerConfig({
-      ...(config === undefined ? {} : { config }),
-      ...(data === undefined ? {} : { data: resolve(data) }),
-    }),
+  return examineHost(
+    (count) =>
+      readBrokerConfig({
+        brokers: count,
+        ...(config === undefined ? {} : { config }),
+        ...(data === undefined ? {} : { data: resolve(data) }),
+      }),
+    brokers,
   );
 }

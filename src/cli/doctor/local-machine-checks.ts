@@ -12,14 +12,20 @@ import type { BrokerConfig } from '../../config/resolved-config.ts';
 import { isOpenToAll, OPEN_TO_ALL } from '../../nodejs/data-directory-permissions.ts';
 import { diskSpace } from '../../nodejs/disk-space.ts';
 import { NodeDisk } from '../../nodejs/node-disk.ts';
-import { META_PROPERTIES, readMetaProperties } from '../../storage/meta-properties.ts';
+import {
+  LOCAL_BROKERS,
+  META_PROPERTIES,
+  readMetaProperties,
+  requireUnformatted,
+} from '../../storage/meta-properties.ts';
 import { examineBroker, isFor } from '../../transport/verify-broker-certificate.ts';
 import { splitStep } from '../error-hint.ts';
 import { diskSpaceCheck, expiryCheck, threadsChecks } from './per-broker-checks.ts';
 import { ok, problem, type Check } from './check-result.ts';
 import { listenersOfSilentClients, SILENT_CLIENTS } from '../../config/warnings.ts';
 import { memoryShortageOf } from '../../config/memory-shortage.ts';
-import { availableMemory } from '../../nodejs/available-memory.ts';
+import { storedBrokerCount } from '../local-brokers/data-directories.ts';
+import { availableMemory, memoryOfEach } from '../../nodejs/available-memory.ts';
 import { suspectValues } from '../../nodejs/suspect-values.ts';
 import { textOf } from '../../base/decode-text.ts';
 import { foreignFileIn } from '../../nodejs/data-directory-owner.ts';
@@ -27,11 +33,16 @@ import { firstToExpireIn } from '../../transport/pem-file-watcher.ts';
 
 const NODE_OLDEST = [20, 19] as const;
 
-export async function examineHost(readConfig: () => Promise<BrokerConfig>): Promise<Check[]> {
+/** Without `brokers`, the machine runs as many as its data directory has. */
+export async function examineHost(
+  readConfig: (brokers: number) => Promise<BrokerConfig>,
+  brokers?: number,
+): Promise<Check[]> {
   const where = { name: 'configuration' };
   let config: BrokerConfig;
   try {
-    config = await readConfig();
+    brokers ??= storedBrokerCount((await readConfig(1)).dataDir);
+    config = await readConfig(brokers);
   } catch (error) {
     return [
       problem(where, (error as Error).message, 'docs/reference/settings.md lists all settings.'),
@@ -49,13 +60,17 @@ export async function examineHost(readConfig: () => Promise<BrokerConfig>): Prom
     ...suspectValues(config).map(({ consequence, next }) =>
       problem({ name: 'setting-value' }, `${consequence}.`, next),
     ),
-    ...memory(config),
+    ...memory(config, brokers),
     ...threadsChecks(config.threads),
   ];
 }
 
-function memory(config: BrokerConfig): Check[] {
-  const shortage = memoryShortageOf(config, availableMemory());
+function memory(config: BrokerConfig, brokers: number): Check[] {
+  // `memoryOfEach` rounds down, and `memory.bytes` may be exactly the container's limit.
+  const shortage = memoryShortageOf(
+    config,
+    brokers === 1 ? availableMemory() : memoryOfEach(brokers),
+  );
   if (shortage === undefined) return [];
   return [
     problem(
@@ -76,15 +91,16 @@ function silentClients(config: BrokerConfig): Check[] {
 
 async function dataDirectory({ dataDir, nodeId, seeds }: BrokerConfig): Promise<Check[]> {
   const where = { name: 'data-directory' };
-  if (seeds.length > 0 && !existsSync(join(dataDir, META_PROPERTIES))) {
-    const finding = `${dataDir} is not formatted yet. The broker formats it when it starts.`;
-    const next = 'mount its volume, or correct --data or data.dir.';
-    // The cluster's id is set after the first start.
-    return process.env['FLOTILLA_CLUSTER_ID']
-      ? [problem(where, finding, `unless this broker or its disk is new, ${next}`)]
-      : [ok(where, `${finding} If a broker has run on this host before, first ${next}`)];
-  }
   try {
+    if (seeds.length > 0 && !existsSync(join(dataDir, META_PROPERTIES))) {
+      if (existsSync(dataDir)) await requireUnformatted(new NodeDisk(), dataDir, [LOCAL_BROKERS]);
+      const finding = `${dataDir} is not formatted yet. The broker formats it when it starts.`;
+      const next = 'mount its volume, or correct --data or data.dir.';
+      // The cluster's id is set after the first start.
+      return process.env['FLOTILLA_CLUSTER_ID']
+        ? [problem(where, finding, `unless this broker or its disk is new, ${next}`)]
+        : [ok(where, `${finding} If a broker has run on this host before, first ${next}`)];
+    }
     const foreign = foreignFileIn(dataDir);
     if (foreign !== undefined) throw new Error(foreign);
     const meta = await readMetaProperties(new NodeDisk(), dataDir);

@@ -97,6 +97,15 @@ export async function lacksFirstBroker(dataDir: string): Promise<boolean> {
   return (await Promise.all(paths.map(hasJoined))).includes(true);
 }
 
+/** The lowest value of `--brokers` that starts every broker of this directory, or 1 if it is unreadable. */
+export function storedBrokerCount(dataDir: string): number {
+  try {
+    return Math.max(1, ...formattedPositions(localDirectory(dataDir)));
+  } catch {
+    return 1;
+  }
+}
+
 export function isFormatted(directory: string): boolean {
   return existsSync(join(directory, META_PROPERTIES));
 }

@@ -18,6 +18,7 @@ export interface LocalOptions {
 }
 
 const BROKERS_MAX = 64;
+export const parseBrokerCount = parseInteger(1, BROKERS_MAX);
 /**
  * The default distance between the ports of consecutive brokers. A step of 1 would not work: the
  * third broker's peer port (9090 + 2) would collide with the first broker's Kafka port (9092).
@@ -25,19 +26,18 @@ const BROKERS_MAX = 64;
 export const PORT_STEP = 100;
 
 export function addLocalOptions(command: Command): Command {
-  const parseCount = parseInteger(1, BROKERS_MAX);
   return command
     .option(
       '--brokers <n>',
       'run this many brokers on this machine, to use more cores (docs/operate/sizing.md)',
-      parseCount,
+      parseBrokerCount,
     )
     .option(
       '--port-step <n>',
       `with --brokers: how much each additional broker adds to every port (default: ${PORT_STEP})`,
       parseInteger(1, 10_000),
     )
-    .addOption(new Option('--local-broker <n>').argParser(parseCount).hideHelp());
+    .addOption(new Option('--local-broker <n>').argParser(parseBrokerCount).hideHelp());
 }
 
 /** The options that `broker start` needs to run the same brokers again. */

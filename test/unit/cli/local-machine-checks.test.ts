@@ -1,13 +1,17 @@
 // Goal: an operator can run `doctor --config` before an upgrade to find out what the new version
 // would reject.
 // Method: the checks run against a formatted data directory and test certificates.
-import { mkdtempSync, rmSync } from 'node:fs';
+import { Command } from 'commander';
+import { cpSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import { warnOfRisks } from '../../../src/broker/diagnostics/health/startup-config-warnings.ts';
 import { suspectValues } from '../../../src/nodejs/suspect-values.ts';
 import { formatBroker } from '../../../src/cli/broker/format-data-directory.ts';
+import { registerDoctor } from '../../../src/cli/commands/doctor.ts';
+import type { Check } from '../../../src/cli/doctor/check-result.ts';
+import * as stdout from '../../../src/cli/output/stdout.ts';
 import { examineHost } from '../../../src/cli/doctor/local-machine-checks.ts';
 import { newId } from '../../../src/cli/generate-kafka-uuid.ts';
 import { resolveBrokerConfig } from '../../../src/config/broker-config.ts';
@@ -73,6 +77,37 @@ it('doctor warns that client certificates are optional when ssl.client.auth is "
 it('doctor reports a broker with too little memory', async () => {
   const settings = { 'advertised.host': HOST, 'memory.bytes': 2 ** 20 };
   expect(await problemsOf([HOST], settings)).toEqual(['memory']);
+});
+
+it('doctor reports a directory that has logs but no meta.properties', async () => {
+  const remains = join(data, '../remains');
+  const settings = { 'data.dir': remains, seeds: [`${HOST}:9090`], 'advertised.host': HOST };
+  expect(await problemsOf([HOST], settings)).toEqual([]);
+  mkdirSync(join(remains, 'brokers'), { recursive: true });
+  expect(await problemsOf([HOST], settings)).toEqual([]);
+  mkdirSync(join(remains, 'orders-0'));
+  expect(await problemsOf([HOST], settings)).toEqual(['data-directory']);
+});
+
+it("doctor divides the machine's memory among its brokers", async () => {
+  using _ = vi.spyOn(process, 'constrainedMemory').mockReturnValue(2 ** 30);
+  using writeOutput = vi.spyOn(stdout, 'writeOutput').mockResolvedValue();
+  const memoryOf = async (...words: string[]): Promise<Check | undefined> => {
+    const program = new Command();
+    registerDoctor(program);
+    await program.parseAsync(['doctor', '--json', ...words], { from: 'user' });
+    process.exitCode = undefined;
+    const { checks } = JSON.parse(String(writeOutput.mock.lastCall![0])) as { checks: Check[] };
+    return checks.find(({ name }) => name === 'memory');
+  };
+  const four = join(data, '../four');
+  cpSync(data, four, { recursive: true });
+  expect(await memoryOf('--data', four)).toBeUndefined();
+  const shortage = { isOk: false, finding: expect.stringContaining('has 240 MiB') };
+  expect(await memoryOf('--data', four, '--brokers', '4')).toMatchObject(shortage);
+  cpSync(data, join(four, 'brokers/4'), { recursive: true });
+  expect(await memoryOf('--data', four)).toMatchObject(shortage);
+  await expect(memoryOf('--brokers', '4')).rejects.toThrow('--config or --data');
 });
 
 it('both doctor and the broker log warn that the `threads` setting has no effect', async () => {
