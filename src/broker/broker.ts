@@ -497,6 +497,7 @@ export class Broker implements LocalBroker {
     return {
       obstacle,
       fullDisk: load.fullDisk,
+      recoveryDelay: load.recoveryDelay,
       uncompacted,
       archive,
       pendingGrowths,

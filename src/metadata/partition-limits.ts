@@ -2,6 +2,7 @@
 import { BrokerError } from '../model/errors.ts';
 import type { NodeId } from '../model/ids.ts';
 import type { MetadataContext } from './controller-handler-types.ts';
+import { unrecoveredBrokers } from './fenced-brokers.ts';
 import type { MetadataImage } from './metadata-image.ts';
 import type { PartitionReplicas } from './replica-placement.ts';
 
@@ -33,9 +34,14 @@ export function checkBrokerCapacity(
   const max = context.config.brokerPartitionsMax;
   for (const [nodeId, count] of countReplicas(image.allReplicas(), added)) {
     if (count > max && added.some((replicas) => replicas.some((r) => r.nodeId === nodeId))) {
+      // No broker can join during a recovery.
+      const other =
+        unrecoveredBrokers(image).length > 0
+          ? 'raise broker.partitions.max on the surviving brokers and restart them'
+          : 'add brokers';
       throw new BrokerError(
         'POLICY_VIOLATION',
-        `Broker ${nodeId} would hold ${count} partitions; the maximum is ${max} (broker.partitions.max). To make room, delete topics or add brokers.`,
+        `Broker ${nodeId} would hold ${count} partitions; the maximum is ${max} (broker.partitions.max). To make room, delete topics or ${other}.`,
       );
     }
   }

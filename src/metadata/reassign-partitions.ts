@@ -1,8 +1,9 @@
 import { BrokerError } from '../model/errors.ts';
 import type { NodeId, Uuid } from '../model/ids.ts';
-import { showTopicPartition } from '../model/topic-partition.ts';
+import { GROUPS_TOPIC, showTopicPartition } from '../model/topic-partition.ts';
 import type { MetadataContext, MetadataDecision } from './controller-handler-types.ts';
 import type { Topic } from './entities.ts';
+import { unrecoveredBrokers } from './fenced-brokers.ts';
 import type { MetadataImage } from './metadata-image.ts';
 import { requireLevel } from './metadata-feature-level.ts';
 import type { WantedMove } from './membership-requests.ts';
@@ -58,7 +59,9 @@ export function movePartitions(
     const others = changed.get(topic.topicId);
     if (others === undefined) changed.set(topic.topicId, [change]);
     else others.push(change);
-    added.push(without(target, topic.partitions[partition]!));
+    // A recovery needs the groups' offsets before it can give any other partition a leader.
+    const isExempt = topic.name === GROUPS_TOPIC && unrecoveredBrokers(image).length > 0;
+    if (!isExempt) added.push(without(target, topic.partitions[partition]!));
   }
   checkBrokerCapacity(image, added, context);
   if (validateOnly === true || changed.size === 0) return { response: DONE, records: [] };

@@ -147,6 +147,8 @@ export interface ProgramView {
 /** This broker's part in `flotilla cluster recover`. */
 export interface Recovery {
   readonly isUnfinished: boolean;
+  /** Why the last step has failed, while this broker is taking the steps. */
+  readonly delay: string | undefined;
   /** Stores the decision to give up these brokers. Once that is stored, it reports the progress. */
   confirm(lost: readonly NodeId[], archiveWaitMs?: number): Promise<RecoveryPlan>;
   /** Call this when another broker is taking the steps. */

@@ -45,6 +45,11 @@ export class RecoveryRunner implements Recovery {
     return this.isConfirmed || lost.length > 0 || hasRecoveryEntry(storedImage());
   }
 
+  get delay(): string | undefined {
+    if (this.lastFailure === undefined || !this.isUnfinished) return undefined;
+    return `The recovery is delayed. ${this.lastFailure}`;
+  }
+
   /** Call this when the metadata has changed. */
   update(delayMs = STEP_MS): void {
     if (this.isStopped) return;
@@ -64,6 +69,7 @@ export class RecoveryRunner implements Recovery {
 
   standBy(): void {
     if (this.step !== undefined) return;
+    this.lastFailure = undefined;
     this.reschedule(STANDBY_MS);
   }
 
@@ -128,6 +134,7 @@ export class RecoveryRunner implements Recovery {
     const broker = this.context();
     try {
       const plan = await takeStep(broker, this.isConfirmed);
+      this.lastFailure = undefined;
       this.unreported.push(...plan.recovered);
       for (const row of plan.recovered) {
         const { broker: leader, endOffset } = row;

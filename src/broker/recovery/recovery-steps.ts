@@ -13,6 +13,8 @@
  * permissions, and `__consumer_offsets` the archived offsets.
  */
 import type { LostPartition, RecoveryPlan } from '../../api/recovery-plan.ts';
+import { showPartitions } from '../../api/views/group-diagnostic-finding.ts';
+import { countOf } from '../../base/format-units.ts';
 import { targetOf } from '../../metadata/apply-reassignment-records.ts';
 import { BrokerLoads } from '../../metadata/broker-loads.ts';
 import {
@@ -35,6 +37,7 @@ import { RECOVERY_TERMS } from '../../model/recovery-term.ts';
 import {
   GROUPS_TOPIC,
   partitionKey,
+  showTopicPartition,
   type PartitionId,
   type PartitionKey,
 } from '../../model/topic-partition.ts';
@@ -101,6 +104,10 @@ function isSettled({ kind }: Examined): boolean {
   return kind === 'serving' || kind === 'blocked';
 }
 
+function isEmpty({ kind }: Examined): boolean {
+  return kind === 'empty';
+}
+
 function hasFencedMember(examined: Examined, { fenced }: Survey): boolean {
   if (examined.kind !== 'minority') return false;
   const { configuration } = mostComplete(examined.replicas);
@@ -123,13 +130,25 @@ async function recoverPartitions(
   survey: Survey,
   examined: readonly Examined[],
 ): Promise<LostPartition[]> {
-  const empty = examined.filter(({ kind }) => kind === 'empty');
-  if (empty.length > 0) {
-    await addEmptyReplicas(broker, survey, empty.slice(0, PARTITIONS_AT_ONCE));
+  const ofGroups = examined.filter(({ topic }) => topic === GROUPS_TOPIC);
+  if (!ofGroups.every(isSettled)) {
+    if (!ofGroups.some(isEmpty)) return force(broker, survey, ofGroups);
+    await addEmptyReplicas(broker, survey, ofGroups.filter(isEmpty));
     return [];
   }
-  const ofGroups = examined.filter(({ topic }) => topic === GROUPS_TOPIC);
-  if (!ofGroups.every(isSettled)) return force(broker, survey, ofGroups);
+  const empty = examined.filter(isEmpty);
+  try {
+    if (empty.length > 0) await addEmptyReplicas(broker, survey, empty);
+  } catch (error) {
+    if (!(error instanceof BrokerError) || error.errorName !== 'POLICY_VIOLATION') throw error;
+    // Partitions that have records must not wait for room for those that have none.
+    if (examined.every((one) => isEmpty(one) || isSettled(one))) {
+      throw new BrokerError(
+        error.errorName,
+        `There is no room for ${countOf(empty.length, 'partition')} that lost every replica: ${showPartitions(empty.map(showTopicPartition))}. The others do not wait for that. ${error.message}`,
+      );
+    }
+  }
   if (!examined.some(({ kind }) => kind === 'minority')) return [];
   const hasOffsets = ofGroups.every(({ kind }) => kind === 'serving');
   const committed = hasOffsets ? await highestCommittedOffsets(broker) : undefined;
@@ -147,7 +166,7 @@ async function addEmptyReplicas(
     placementsOf(image),
     eligibleBrokersOf(image, new Set(survey.lost)),
   );
-  const moves = partitions.map(({ topic, partition }) => {
+  const moves = partitions.slice(0, PARTITIONS_AT_ONCE).map(({ topic, partition }) => {
     const target = targetOf(image.topic(topic)!, partition).map(({ nodeId }) => nodeId);
     const next = loads.of(topic).nextFor(target);
     if (next === undefined) {

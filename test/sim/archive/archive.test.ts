@@ -434,8 +434,11 @@ describe('a restore from the archive in object storage', () => {
       await expect(world.write('copy', null, 'early')).rejects.toThrow(
         /until its restore is complete/,
       );
+      const health = async () => (await world.broker.clusterHealth()).reasons.join();
+      expect(await health()).toMatch(/copy .* restore .* run it again/);
       await world.restore(request);
       expect(await world.read('copy')).toEqual(await world.read('orders'));
+      expect(await health()).not.toContain('restore');
       await expect(world.restore({ topic: 'orders' })).rejects.toEqual(
         failsWith('TOPIC_ALREADY_EXISTS'),
       );

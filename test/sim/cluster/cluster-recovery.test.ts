@@ -369,6 +369,34 @@ describe('cluster recover', () => {
       expect(await readAll(broker, 'single')).toEqual([]);
     }));
 
+  it.each(['raises the limit', 'deletes the topic'])(
+    'recovers intact partitions if empty ones exceed broker.partitions.max, until the operator %s',
+    (remedy) =>
+      withCluster(async (world, a, b, c) => {
+        await commit(a, 'billing', 5);
+        await brokerOf(a).createTopic({ name: 'single', placed: [[1], [2], [1]] });
+        const moves = [{ topic: '__consumer_offsets', partition: 0, replicas: [1, 2] }];
+        await brokerOf(a).ask(movePartitions, { moves, reason: 'test' });
+        await pause(world.simulation, 10_000);
+        await lose(world, a, b);
+        // It has `orders`, and one of the two partitions of the groups.
+        c.settings['broker.partitions.max'] = 2;
+        await restart(world, c);
+        const advice = /3 partitions that lost every replica.*raise broker.partitions.max/s;
+        await expect(recover(brokerOf(c), world.simulation)).rejects.toThrow(advice);
+        expect(await readAll(brokerOf(c), 'orders')).toEqual(valuesUpTo(5));
+        const reasons = (await brokerOf(c).clusterHealth()).reasons.join();
+        expect(reasons).toMatch(advice);
+        expect(reasons).not.toContain('add brokers');
+        if (remedy === 'deletes the topic') await brokerOf(c).deleteTopic('single');
+        else {
+          c.settings['broker.partitions.max'] = 10;
+          await restart(world, c);
+        }
+        expect(await world.until(() => !brokerOf(c).context.recovery.isUnfinished)).toBe(true);
+      }),
+  );
+
   it('gives no new record an offset that a group has already committed', () =>
     withCluster(async (world, a, b, c) => {
       // Broker 3 has the group's commit, but not the records before it.

@@ -3,6 +3,7 @@
  * one sentence that explains why the cluster is unhealthy.
  */
 import type { LeaderBlocker, UncompactedPartition } from '../../../api/views/brokers.ts';
+import { countOf } from '../../../base/format-units.ts';
 import { shellOperand } from '../../../base/shell-quoting.ts';
 import { discardAdvice } from '../../../model/discard-advice.ts';
 import type { NodeId } from '../../../model/ids.ts';
@@ -37,7 +38,7 @@ import {
 } from './unhealthy-partitions.ts';
 import { fullDiskReasons, type LargeTopic } from './full-disk.ts';
 import type { ArchiveStatus } from '../../../api/archive-status.ts';
-import { hasArchive } from '../../../metadata/archive-entries.ts';
+import { hasArchive, isRestoring } from '../../../metadata/archive-entries.ts';
 import { placementsOf, eligibleBrokersOf } from '../../../metadata/plan-automatic-reassignments.ts';
 import { crowdedPlacements } from '../../../metadata/plan-replica-balancing.ts';
 import { brokersByMachine, type LocatedBroker } from '../../../metadata/rack-aware-placement.ts';
@@ -101,6 +102,8 @@ export interface BrokerState {
   readonly clockAheadMs?: number | undefined;
   /** The directory with the records that a recovery has removed from this broker's logs. */
   readonly setAside?: string | undefined;
+  /** Why the last step of a recovery has failed, if this broker is taking the steps. */
+  readonly recoveryDelay?: string | undefined;
   /**
    * Only the controller reports these, because its version and settings decide what will happen.
    * Otherwise a rolling restart could wait for replicas that an older controller never adds.
@@ -168,7 +171,7 @@ export async function clusterHealthOf(
   reasons.push(...(await outOfSync.faults(questions.faultOf)));
   const others = brokers.filter(({ nodeId }) => !outOfSync.isExplained(nodeId));
   reasons.push(...(await stateReasons(others, outOfSync.withFullDisk, image, questions)));
-  reasons.push(...rackReasons(image));
+  reasons.push(...restoreReasons(image), ...rackReasons(image));
   const copies = await underReplicated(
     unhealthy,
     (nodeId) => outOfSync.isExplained(nodeId),
@@ -220,6 +223,7 @@ async function stateReasons(
   const archives = new Map<NodeId, ArchiveStatus | undefined>();
   const growths: Reason[] = [];
   const copies: Reason[] = [];
+  const delays = new Set<string>();
   const overdue: Overdue[] = [];
   const disks = new Map<NodeId, readonly LargeTopic[]>();
   for (const nodeId of outOfSyncAndFull) disks.set(nodeId, (await stateOf(nodeId))?.fullDisk ?? []);
@@ -236,6 +240,7 @@ async function stateReasons(
     const { obstacle, uncompacted, clockAheadMs, pendingGrowths = [] } = state;
     growths.push(...pendingGrowths.map(growthReason));
     if (state.setAside !== undefined) copies.push(setAsideReason(nodeId, state.setAside));
+    if (state.recoveryDelay !== undefined) delays.add(state.recoveryDelay);
     if (state.fullDisk !== undefined) disks.set(nodeId, state.fullDisk);
     if (state.overdue !== undefined) overdue.push(state.overdue);
     if (clockAheadMs !== undefined) ahead.set(nodeId, clockAheadMs);
@@ -245,6 +250,7 @@ async function stateReasons(
     return uncompacted && compactionReason(nodeId, uncompacted);
   });
   return [
+    ...Array.from(delays, (text) => ({ text })),
     ...obstacles,
     ...fullDiskReasons(disks),
     ...copies,
@@ -275,6 +281,15 @@ function setAsideReason(nodeId: NodeId, directory: string): Reason {
     text: `A recovery removed records from broker ${nodeId}, which kept them in ${directory}; export those that you need, then delete that directory.`,
     command: `npx flotilla log export --data ${shellOperand(`${directory}/1`)} --topic TOPIC`,
   };
+}
+
+/** The brokers cannot tell a running restore from an interrupted one, and both keep the topic closed. */
+function restoreReasons(image: MetadataImage): Reason[] {
+  const [first, ...others] = image.topics.filter((topic) => isRestoring(image, topic));
+  if (first === undefined) return [];
+  const more = others.length === 0 ? '' : ` and ${countOf(others.length, 'other topic')}`;
+  const text = `The topic ${first.name}${more} cannot be read or written until the restore is complete; if it was interrupted or has failed, run it again.`;
+  return [{ text }];
 }
 
 function overdueReasons(all: readonly Overdue[]): Reason[] {
