@@ -20,7 +20,8 @@ const BYTES_MAX = 4096 * MIB;
 /** The file takes at most a quarter of the disk space that would otherwise be free beyond this. */
 const SPARE_BYTES = 64 * MIB;
 const MEASURE_MS = 1000;
-const WRITE_MS_MAX = 2000;
+/** A read gets longer, because its failure always closes a connection. */
+const OPERATION_MS_MAX = { write: 2000, read: 10_000 };
 /** For writes, and again for reads. The logs need the other threads of the pool. */
 const THREADS_MAX = 4;
 
@@ -30,6 +31,8 @@ export interface SpillFileOptions {
   readonly directory: string;
   readonly bytesMax?: number | undefined;
 }
+
+type Operation = keyof typeof OPERATION_MS_MAX;
 
 interface Range {
   position: number;
@@ -53,11 +56,12 @@ export class SpillFile {
   private readonly reads = new ConcurrencyLimiter(THREADS_MAX);
   /** The free ranges before `end`, in order. No two are adjacent. */
   private readonly gaps: Range[] = [];
+  /** The operations that have timed out and still hold a thread, or wait for one. */
+  private readonly overdue = { write: 0, read: 0 };
   private file: DiskFile | undefined;
   private end = 0;
   private fileBytes = 0;
   private bytesMax = 0;
-  private overdueWrites = 0;
   private timer: Timer | undefined;
 
   constructor(options: SpillFileOptions) {
@@ -77,18 +81,10 @@ export class SpillFile {
 
   /** Rejects with a DiskFault, which is of kind `no-space` at the file's limit. */
   write(chunks: readonly Uint8Array[], blockBytes: number): Promise<Extent> {
-    if (this.overdueWrites > 0) return Promise.reject(this.overdue());
-    return new Promise((resolve, reject) => {
-      const written = this.writes.run(() => this.store(chunks, blockBytes));
-      const timer = startPauseTolerantTimer(this.options.clock, WRITE_MS_MAX, () => {
-        this.overdueWrites += 1;
-        void written
-          .then((extent) => this.free(extent), ignore)
-          .finally(() => (this.overdueWrites -= 1));
-        reject(this.overdue());
-      });
-      void written.then(resolve, reject).finally(() => timer.cancel());
-    });
+    if (this.overdue.write > 0) return Promise.reject(this.timedOut('write'));
+    if (this.overdue.read > 0) return Promise.reject(this.timedOut('read'));
+    const written = this.writes.run(() => this.store(chunks, blockBytes));
+    return this.withDeadline('write', written, (extent) => this.free(extent));
   }
 
   /** Reads the block that starts `at` bytes into the extent. */
@@ -96,7 +92,10 @@ export class SpillFile {
     const { file } = this;
     const { position, bytes, blockBytes, checksums } = extent;
     return this.reads.run(async () => {
-      const block = await file!.read(position + at, Math.min(blockBytes, bytes - at));
+      if (this.overdue.read > 0) throw this.timedOut('read');
+      // The wait for a thread does not count, because a large upload queues all of its blocks.
+      const reading = file!.read(position + at, Math.min(blockBytes, bytes - at));
+      const block = await this.withDeadline('read', reading, ignore);
       if (crc32c(block) === checksums[at / blockBytes]) return block;
       throw new DiskFault('io', this.path, 'a block of the spill file has a wrong checksum');
     });
@@ -110,6 +109,21 @@ export class SpillFile {
     const gap = gaps[at]!;
     if (endOf(gap) === gaps[at + 1]?.position) gap.bytes += gaps.splice(at + 1, 1)[0]!.bytes;
     if (endOf(gap) === this.end) this.end = gaps.pop()!.position;
+  }
+
+  private withDeadline<T>(
+    operation: Operation,
+    work: Promise<T>,
+    discard: (lateResult: T) => void,
+  ): Promise<T> {
+    return new Promise((resolve, reject) => {
+      const timer = startPauseTolerantTimer(this.options.clock, OPERATION_MS_MAX[operation], () => {
+        this.overdue[operation] += 1;
+        void work.then(discard, ignore).finally(() => (this.overdue[operation] -= 1));
+        reject(this.timedOut(operation));
+      });
+      void work.then(resolve, reject).finally(() => timer.cancel());
+    });
   }
 
   private async store(chunks: readonly Uint8Array[], blockBytes: number): Promise<Extent> {
@@ -192,8 +206,9 @@ export class SpillFile {
     return new DiskFault('no-space', this.path, `the spill file ${cause}`);
   }
 
-  private overdue(): DiskFault {
-    return new DiskFault('io', this.path, `a write to the spill file took over ${WRITE_MS_MAX} ms`);
+  private timedOut(operation: Operation): DiskFault {
+    const reason = `a ${operation} of the spill file took over ${OPERATION_MS_MAX[operation]} ms`;
+    return new DiskFault('io', this.path, reason);
   }
 }
 

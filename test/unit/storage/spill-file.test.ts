@@ -106,6 +106,22 @@ test('after a write has hung, others fail at once until it ends', async () => {
   expect([file.bytes, await run(() => readAll(file, kept))]).toEqual([200, Buffer.alloc(100, 7)]);
 });
 
+test('a read that hangs fails, and so do the queued reads and the writes until it ends', async () => {
+  const { disk, file, write, run, pass } = await rig();
+  const extent = await run(() => write(1000, 7));
+  disk.stall(30_000);
+  const reads = extent.checksums.map((_, at) => file.read(extent, at * BLOCK_BYTES));
+  const reasons: string[] = [];
+  for (const read of reads) read.catch(({ message }: Error) => reasons.push(message));
+  await pass(9000);
+  expect(reasons).toEqual([]);
+  await pass(2000);
+  expect(reasons).toEqual(reads.map(() => expect.stringContaining('took over 10000 ms')));
+  await expect(write(100)).rejects.toThrow('took over 10000 ms');
+  await pass(20_000);
+  expect(await run(() => readAll(file, extent))).toEqual(Buffer.alloc(1000, 7));
+});
+
 test('a file that could not be opened is tried again', async () => {
   const { disk, write, run } = await rig();
   disk.failNext('open', 'spill', 'too-many-files');
