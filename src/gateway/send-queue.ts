@@ -12,6 +12,7 @@ import { sizeOf } from '../partition/reader.ts';
 import type { Clock, Timer } from '../platform/clock.ts';
 import type { Connection } from '../platform/network.ts';
 import type { ResponseMemory } from './response-memory.ts';
+import { TlsBuffer } from './tls-buffer.ts';
 import type { FrameOwner, UnsentFrame } from './unsent-frames.ts';
 
 export interface OutboxLimits {
@@ -53,6 +54,8 @@ export type OutgoingConnection = Pick<
   readonly remote: { readonly host: string | undefined };
   /** True if too many frames are waiting to be sent, regardless of their size. */
   readonly isBackedUp?: boolean;
+  /** Replaces `isEncrypted` if the socket outlives the queue. The connection frees it. */
+  readonly tlsBuffer?: TlsBuffer | undefined;
 };
 
 export class SendQueue implements FrameOwner {
@@ -61,6 +64,7 @@ export class SendQueue implements FrameOwner {
   private readonly memory: ResponseMemory;
   private readonly limits: OutboxLimits;
   private readonly owner: OutboxOwner;
+  private readonly tlsBuffer: TlsBuffer | undefined;
   private stallTimer: Timer | undefined;
   private frames: UnsentFrame[] = [];
   /** The frames from `park` that were not passed to `send` yet. */
@@ -69,8 +73,6 @@ export class SendQueue implements FrameOwner {
   private passedBytes = 0;
   /** What the socket's buffer counts toward the memory. */
   private socketBytes = 0;
-  /** The most that `socketBytes` has been, if the socket uses TLS. */
-  private tlsBytes = 0;
   private isSocketFull = false;
   private isReading = false;
   private isStopped = false;
@@ -88,6 +90,7 @@ export class SendQueue implements FrameOwner {
     this.memory = memory;
     this.limits = limits;
     this.owner = owner;
+    this.tlsBuffer = connection.isEncrypted ? new TlsBuffer(memory) : connection.tlsBuffer;
   }
 
   get host(): string | undefined {
@@ -202,7 +205,7 @@ export class SendQueue implements FrameOwner {
     // `flush` needs the first frame.
     this.frames.splice(1);
     this.queuedBytes = 0;
-    this.memory.tlsBytes -= this.tlsBytes;
+    if (this.tlsBuffer !== this.connection.tlsBuffer) this.tlsBuffer?.free();
     const { socketBytes } = this;
     if (socketBytes > 0)
       this.clock.setTimer(LINGER_MS, () => this.memory.changeInSockets(-socketBytes));
@@ -218,11 +221,11 @@ export class SendQueue implements FrameOwner {
   }
 
   private mayPass(bytes: number): boolean {
-    const { connection, memory } = this;
+    const { connection, memory, tlsBuffer } = this;
     if (this.isSocketFull) return false;
     const excessBytes = connection.bufferedBytes + bytes - memory.sliceBytes - this.socketBytes;
     if (excessBytes <= 0 || !connection.sendPart) return true;
-    const tlsBytes = connection.isEncrypted ? this.socketBytes + excessBytes - this.tlsBytes : 0;
+    const tlsBytes = tlsBuffer ? this.socketBytes + excessBytes - tlsBuffer.bytes : 0;
     return memory.hasRoomInSockets(excessBytes, tlsBytes);
   }
 
@@ -289,8 +292,6 @@ export class SendQueue implements FrameOwner {
     if (bytes === this.socketBytes || this.isStopped) return;
     this.memory.changeInSockets(bytes - this.socketBytes);
     this.socketBytes = bytes;
-    if (bytes <= this.tlsBytes || !this.connection.isEncrypted) return;
-    this.memory.tlsBytes += bytes - this.tlsBytes;
-    this.tlsBytes = bytes;
+    this.tlsBuffer?.growTo(bytes);
   }
 }

@@ -26,10 +26,10 @@ async function rig(fileBytesMax?: number) {
   const accepted: Connection[] = [];
   await run(() => simulation.network.node('broker').listen(address, (one) => accepted.push(one)));
   const pass = (ms: number) => run(() => sleep(clock, ms));
-  const connect = async (name: string, { isPaused = false } = {}) => {
+  const connect = async (name: string, { isPaused = false, isEncrypted = false } = {}) => {
     const socket = await run(() => simulation.network.node(name).connect(address));
     await pass(10);
-    const far = accepted.pop()!;
+    const far = Object.assign(accepted.pop()!, { isEncrypted });
     const [sent, received] = [[] as string[], [] as string[]];
     const queue = new SendQueue(far, { clock, memory }, SESSION_LIMITS, {
       giveUp: (reason) => far.close((client.closedFor = reason)),
@@ -181,8 +181,7 @@ test('a client whose bytes cannot be read back is closed, and gets no part of th
 test('TLS sockets get whole frames only while the buffers that they keep are within the limit', async () => {
   const { memory, connect, pass } = await rig();
   const clients: Awaited<ReturnType<typeof connect>>[] = [];
-  for (const at of range(3)) clients.push(await connect(`tls-${at}`));
-  for (const { far } of clients) Object.assign(far, { isEncrypted: true });
+  for (const at of range(3)) clients.push(await connect(`tls-${at}`, { isEncrypted: true }));
   const getsWhole = async (at: number): Promise<boolean> => {
     const { send, queue, sent, received } = clients[at]!;
     send(5000);

@@ -1,14 +1,19 @@
 /** Sends the body of an HTTP response through a `SendQueue`, as if the response were a connection. */
 import type { ServerResponse } from 'node:http';
+import type { Socket } from 'node:net';
 import { takenBytesOf, type WritingSocket } from '../../../base/socket-write-progress.ts';
 import type { Clock } from '../../../platform/clock.ts';
 import { Condition } from '../../../platform/timers.ts';
 import type { ResponseMemory } from '../../response-memory.ts';
 import { type OutboxLimits, type OutgoingConnection, SendQueue } from '../../send-queue.ts';
+import { TlsBuffer } from '../../tls-buffer.ts';
+
+/** A keep-alive socket keeps its buffer from one response to the next. */
+const TLS_BUFFERS = new WeakMap<Socket, TlsBuffer>();
 
 export class ResponseStream implements OutgoingConnection {
   readonly remote: OutgoingConnection['remote'];
-  readonly isEncrypted: boolean;
+  readonly tlsBuffer: TlsBuffer | undefined;
   readonly outbox: SendQueue;
   private readonly response: ServerResponse;
   private readonly flow: Condition;
@@ -21,7 +26,7 @@ export class ResponseStream implements OutgoingConnection {
   ) {
     this.response = response;
     this.remote = { host: response.req.socket.remoteAddress };
-    this.isEncrypted = 'encrypted' in response.req.socket;
+    this.tlsBuffer = tlsBufferOf(response.req.socket, modules.memory);
     this.flow = new Condition(modules.clock);
     // A handler sends nothing more until there is room, so it needs no limit on unsent bytes.
     const limits = {
@@ -74,4 +79,14 @@ export class ResponseStream implements OutgoingConnection {
     this.outbox.written();
     this.flow.notifyAll();
   };
+}
+
+function tlsBufferOf(socket: Socket, memory: ResponseMemory): TlsBuffer | undefined {
+  if (!('encrypted' in socket) || socket.destroyed) return undefined;
+  const known = TLS_BUFFERS.get(socket);
+  if (known !== undefined) return known;
+  const buffer = new TlsBuffer(memory);
+  TLS_BUFFERS.set(socket, buffer);
+  socket.once('close', () => buffer.free());
+  return buffer;
 }
