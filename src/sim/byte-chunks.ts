@@ -4,16 +4,6 @@ export function bytesIn(chunks: readonly Uint8Array[]): number {
   return chunks.reduce((sum, chunk) => sum + chunk.length, 0);
 }
 
-export function concatenate(chunks: readonly Uint8Array[]): Uint8Array {
-  const bytes = new Uint8Array(bytesIn(chunks));
-  let at = 0;
-  for (const chunk of chunks) {
-    bytes.set(chunk, at);
-    at += chunk.length;
-  }
-  return bytes;
-}
-
 /**
  * Used to detect code that modifies a buffer after passing it to the simulator. The simulator
  * computes the checksum when it receives the buffer, and checks it again when it uses the buffer.

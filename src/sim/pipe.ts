@@ -3,9 +3,10 @@
  * once, or the connection ends. While the link is blocked, the head of the queue is retried until
  * it times out.
  */
+import { joinChunks } from '../base/bytes.ts';
 import { invariant } from '../base/invariant.ts';
 import type { Bandwidth } from './bandwidth.ts';
-import { bytesIn, checksumOf, concatenate } from './byte-chunks.ts';
+import { bytesIn, checksumOf } from './byte-chunks.ts';
 import type { Link, MessageFault } from './link.ts';
 import type { SimRandom } from './sim-random.ts';
 import type { Timeline } from './timeline.ts';
@@ -132,7 +133,7 @@ export class Pipe {
   }
 
   private isMessage(chunks: readonly Uint8Array[]): boolean {
-    return this.world.isMessage(concatenate(chunks));
+    return this.world.isMessage(joinChunks(chunks));
   }
 
   /**
@@ -145,7 +146,7 @@ export class Pipe {
     const fate = link.drawFault();
     if (fate === undefined) return chunks;
     mistreated(fate);
-    const { message, rest } = splitMessage(concatenate(chunks));
+    const { message, rest } = splitMessage(joinChunks(chunks));
     if (fate !== 'lost') deliverLate(message, link.drawLateUs());
     return fate === 'repeated' ? chunks : rest;
   }
@@ -272,7 +273,7 @@ export class Pipe {
     invariant(checksumOf(chunks) === checksum, 'bytes handed to a connection do not change');
     this.parts.push(...chunks);
     if (isPart) receiver.receivedPart();
-    else receiver.received(concatenate(this.parts.splice(0)));
+    else receiver.received(joinChunks(this.parts.splice(0)));
   }
 
   private tryAgain(head: Item, sender: PipeSender): void {

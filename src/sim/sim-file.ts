@@ -1,6 +1,7 @@
+import { joinChunks } from '../base/bytes.ts';
 import { invariant } from '../base/invariant.ts';
 import { DiskFault, type DiskFile } from '../platform/disk.ts';
-import { checksumOf, concatenate } from './byte-chunks.ts';
+import { checksumOf } from './byte-chunks.ts';
 import type { DiskEngine, Work } from './disk-engine.ts';
 import type { DiskCapacity } from './disk-capacity.ts';
 import type { FileNode } from './disk-tree.ts';
@@ -51,7 +52,7 @@ export class SimFile implements DiskFile {
 
   private writeOnly(position: number, chunks: readonly Uint8Array[]): Promise<void> {
     const { random } = this.options;
-    const bytes = concatenate(chunks);
+    const bytes = joinChunks(chunks);
     const checksum = checksumOf(chunks);
     const keepPart = (): void => {
       this.writeWhatFits(position, bytes.slice(0, random.integer(0, bytes.length)));

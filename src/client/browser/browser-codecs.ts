@@ -49,6 +49,7 @@ async function pipeThroughCodec(
     }
     chunks.push(value);
   }
+  // `joinChunks` would take the core build over its size limit.
   const whole = new Uint8Array(length);
   let at = 0;
   for (const chunk of chunks) {

@@ -260,7 +260,3 @@ async function aboutTopics(
 export function errorFrame(correlationId: number, error: BrokerError): ResponseChunks {
   return encodeResponse(correlationId, { error: responses.errorResponse.toWire(error) });
 }
-
-export function sizeOf(chunks: ResponseChunks): number {
-  return chunks.reduce((sum, chunk) => sum + chunk.length, 0);
-}

@@ -3,6 +3,7 @@
  * fetch. It also holds what else the listener's readers share.
  */
 import type { BrokerApi, FetchRequest } from '../../api/broker-api.ts';
+import { sizeOf } from '../../partition/reader.ts';
 import type { Clock } from '../../platform/clock.ts';
 import { DeliveryQueue } from '../../platform/delivery-queue.ts';
 import { KeyCache, type KeyCacheOptions } from '../key-filters/key-cache.ts';
@@ -15,7 +16,6 @@ import { fetchInTime, fetchKey, type FetchReceiver, type FetchSource } from '../
 import { SharedTimers } from '../shared-timers.ts';
 import { StartPacer } from '../start-pacer.ts';
 import { PushFrames } from './push-frames.ts';
-import { sizeOf } from './execute-request.ts';
 
 /** What a session needs to read for its subscriptions. */
 export type Fetcher = Pick<

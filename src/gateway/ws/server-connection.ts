@@ -3,7 +3,7 @@
  * the broker can build a frame once and send it to many clients.
  */
 import { ReadTurns } from '../../base/read-turns.ts';
-import { sizeOf } from './execute-request.ts';
+import { sizeOf } from '../../partition/reader.ts';
 import { FRAGMENT_BYTES_MIN, WsConnection } from './ws-connection.ts';
 
 /** The first byte of a final binary frame (RFC 6455, section 5.2). */

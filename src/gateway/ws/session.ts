@@ -28,6 +28,7 @@ import { UNNAMED_LISTENER } from '../../model/advertised-listeners.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import { initialPrincipal, type Principal } from '../../model/principal.ts';
 import type { Authentication } from '../../model/sasl-authentication-interfaces.ts';
+import { sizeOf } from '../../partition/reader.ts';
 import type { Clock, Timer } from '../../platform/clock.ts';
 import { ConnectionGuard, INTERNAL_ERROR } from '../../platform/connection-guard.ts';
 import type { Logger } from '../../platform/logger.ts';
@@ -59,7 +60,6 @@ import {
   errorFrame,
   handleOperation,
   handleProduce,
-  sizeOf,
   type ResponseChunks,
 } from './execute-request.ts';
 import { asBrokerError, isOfLogin, NO_LOGIN, REFUSALS } from './session-errors.ts';

@@ -38,7 +38,7 @@ import { TOPIC } from './plan.ts';
 import { MalformedBytes } from '../../base/byte-reader.ts';
 import { readSequence } from '../../host/wire/frame-sequence.ts';
 import { decodePeerFrame, encodePeerFrame } from '../../host/wire/peer-codec.ts';
-import { concatenate } from '../byte-chunks.ts';
+import { joinChunks } from '../../base/bytes.ts';
 import type { SplitMessage } from '../pipe.ts';
 import { splitFrame } from '../../protocol/peer-frame.ts';
 import type { SimRandom } from '../sim-random.ts';
@@ -432,7 +432,7 @@ function isRaftFrame(frame: Uint8Array): boolean {
 /** Only the Raft messages are mistreated. The frame's number stays in its place, as over TCP. */
 function splitRaftFrame(frame: Uint8Array): SplitMessage {
   const sequence = readSequence(frame);
-  const message = concatenate(encodePeerFrame(decodePeerFrame(frame)));
+  const message = joinChunks(encodePeerFrame(decodePeerFrame(frame)));
   return { message, rest: sequence && encodePeerFrame([], sequence) };
 }
 

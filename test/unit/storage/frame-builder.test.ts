@@ -5,10 +5,10 @@
 // encoding each part of the write separately.
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { joinChunks } from '../../../src/base/bytes.ts';
 import { term, uuid } from '../../../src/model/ids.ts';
 import type { LogEntry } from '../../../src/model/log-entry.ts';
 import { afterBatch, afterMarker, position } from '../../../src/model/log-position.ts';
-import { concatenate } from '../../../src/sim/byte-chunks.ts';
 import { FrameBuilder } from '../../../src/storage/journal/frame-builder.ts';
 import {
   crcOfItems,
@@ -66,10 +66,10 @@ test('FrameBuilder produces the same bytes as encoding each part of a journal fr
           else frame.addItems(chunks);
           return chunks;
         });
-        const bytes = concatenate(expected).length;
+        const bytes = joinChunks(expected).length;
         const header = encodeFrameHeader({ ...PLACE, bytes, itemsCrc: crcOfItems(expected) });
-        const written = Buffer.from(concatenate(frame.finish(PLACE)));
-        expect(written.equals(concatenate([header, ...expected]))).toBe(true);
+        const written = Buffer.from(joinChunks(frame.finish(PLACE)));
+        expect(written.equals(joinChunks([header, ...expected]))).toBe(true);
       }
     }),
   );
