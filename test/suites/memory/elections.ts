@@ -10,14 +10,29 @@ import type { ClusterProcesses } from '../../support/cluster-processes.ts';
 const METRIC = 'flotilla_raft_elections_total\\{reason="election-timeout"\\}';
 const INTERVAL_MS = 5000;
 /** Brokers with ample memory have none, unless the machine is busy. */
-const INTERVALS_MAX = 2;
+const USUAL_INTERVALS_MAX = 2;
 /** Elections are expected for this long after a case has stopped or started a broker. */
 const RESTART_MS = 15_000;
 
+export interface Intervals {
+  readonly all: number;
+  readonly withElections: number;
+}
+
+/** Without `unlimited`, true means that the case must run again without a limit, to compare. */
+export function hasTooManyElections(limited: Intervals, unlimited?: Intervals): boolean {
+  // A case that fills the memory takes longer without a limit.
+  const expected = unlimited
+    ? unlimited.withElections * Math.min(limited.all / Math.max(unlimited.all, 1), 1)
+    : 0;
+  return limited.withElections > USUAL_INTERVALS_MAX + 2 * expected;
+}
+
 export class Elections implements Disposable {
+  readonly intervals = { all: 0, withElections: 0 };
   private count = 0;
-  private intervals = 0;
-  private afterRestarts = 0;
+  private atStarts = 0;
+  private isOpening = false;
   private readonly cluster: ClusterProcesses;
   /** The last value of each process's counter. */
   private readonly counters = new Map<number | undefined, number>();
@@ -30,8 +45,16 @@ export class Elections implements Disposable {
     this.pids = this.currentPids();
   }
 
-  get areTooMany(): boolean {
-    return this.intervals > INTERVALS_MAX;
+  /**
+   * Runs a step that opens thousands of replicas. Brokers do that at different speeds, whatever their
+   * memory, and a partition whose first replica is late has an election among the other two.
+   */
+  async whileOpening(step: () => Promise<void>): Promise<void> {
+    await this.sample();
+    this.isOpening = true;
+    await step();
+    await this.sample();
+    this.isOpening = false;
   }
 
   async sample(): Promise<void> {
@@ -39,16 +62,19 @@ export class Elections implements Disposable {
     const rise = rises.reduce((sum, one) => sum + one, 0);
     if (this.pids !== this.currentPids()) this.restartedMs = performance.now();
     this.pids = this.currentPids();
-    if (performance.now() - this.restartedMs < RESTART_MS) this.afterRestarts += rise;
-    else if (rise > 0) {
+    if (this.isOpening || performance.now() - this.restartedMs < RESTART_MS) this.atStarts += rise;
+    else {
       this.count += rise;
-      this.intervals += 1;
+      this.intervals.all += 1;
+      if (rise > 0) this.intervals.withElections += 1;
     }
   }
 
   show(): string {
-    const when = this.count === 0 ? '' : ` in ${this.intervals} intervals of ${INTERVAL_MS} ms`;
-    const others = this.afterRestarts === 0 ? '' : `, and ${this.afterRestarts} after restarts`;
+    const { all, withElections } = this.intervals;
+    const when =
+      this.count === 0 ? '' : ` in ${withElections} of ${all} intervals of ${INTERVAL_MS} ms`;
+    const others = this.atStarts === 0 ? '' : `, and ${this.atStarts} while replicas started`;
     return `${this.count} elections${when}${others}`;
   }
 

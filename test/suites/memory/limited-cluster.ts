@@ -1,8 +1,9 @@
 /** Three brokers with default settings, each under a real memory limit. */
+import { totalmem } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ClusterProcesses, type ClusterOptions } from '../../support/cluster-processes.ts';
 import { MemoryLimit } from '../../support/memory-limit.ts';
-import { Elections } from './elections.ts';
+import { Elections, hasTooManyElections, type Intervals } from './elections.ts';
 import type { CellSelection } from './neighbors/cells.ts';
 
 export const MIB = 2 ** 20;
@@ -14,6 +15,7 @@ interface CaseContext {
   /** In the order of the brokers. */
   readonly limits: readonly MemoryLimit[];
   readonly selection: CellSelection;
+  readonly elections: Pick<Elections, 'whileOpening'>;
 }
 
 export interface MemoryCase {
@@ -27,12 +29,28 @@ export interface MemoryCase {
   readonly run: (cluster: ClusterProcesses, context: CaseContext) => Promise<string>;
 }
 
-/** Rejects as soon as a broker runs out of memory. `FLOTILLA_MAIN` selects another build. */
+/** A case with many elections runs again without a limit, because a busy machine causes them too. */
 export async function runLimited(
-  { options, run }: MemoryCase,
+  memoryCase: MemoryCase,
   mib: number,
   selection: CellSelection,
 ): Promise<string> {
+  const limited = await runOnce(memoryCase, mib, selection);
+  if (!hasTooManyElections(limited.intervals)) return limited.figures;
+  const unlimited = await runOnce(memoryCase, Math.floor(totalmem() / MIB), selection).catch(
+    ({ message }: Error) => ({ figures: message, intervals: undefined }),
+  );
+  const figures = `${limited.figures}. Without a limit: ${unlimited.figures}`;
+  if (!hasTooManyElections(limited.intervals, unlimited.intervals)) return figures;
+  throw new Error(`Too many elections: ${figures}`);
+}
+
+/** Rejects as soon as a broker runs out of memory. `FLOTILLA_MAIN` selects another build. */
+async function runOnce(
+  { options, run }: MemoryCase,
+  mib: number,
+  selection: CellSelection,
+): Promise<{ figures: string; intervals: Intervals }> {
   const limits = [1, 2, 3].map((nodeId) => new MemoryLimit(String(nodeId), mib * MIB));
   const peaks = limits.map(() => 0);
   const sampling = setInterval(() => {
@@ -58,15 +76,14 @@ export async function runLimited(
     });
     using elections = new Elections(cluster);
     // The clients of a dead broker may fail before its exit is noticed.
-    const running = run(cluster, { limits, selection }).catch((error: Error) =>
+    const running = run(cluster, { limits, selection, elections }).catch((error: Error) =>
       sleep(EXIT_MS_MAX, error),
     );
     const result = await Promise.race([running, failed]);
     await elections.sample();
     const figures = `${elections.show()}; the brokers used at most ${peaks.map((peak) => Math.round(peak / MIB)).join(', ')} MiB`;
     if (typeof result !== 'string') throw new Error(`${result.message}; ${figures}`);
-    if (elections.areTooMany) throw new Error(`Too many elections: ${result}; ${figures}`);
-    return `${result}; ${figures}`;
+    return { figures: `${result}; ${figures}`, intervals: { ...elections.intervals } };
   } finally {
     clearInterval(sampling);
     for (const limit of limits) limit[Symbol.dispose]();

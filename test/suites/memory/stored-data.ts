@@ -85,7 +85,7 @@ const PARTITIONS_EACH = 1000;
 const ROUNDS = 10;
 
 export const manyPartitions: MemoryCase = {
-  run: async (cluster) => {
+  run: async (cluster, { elections }) => {
     await using kafka = new Kafka({ brokers: cluster.urls, logLevel: 0 });
     const producer = kafka.producer();
     await producer.connect();
@@ -94,14 +94,18 @@ export const manyPartitions: MemoryCase = {
       partition,
       value,
     }));
-    for (const topic of TOPICS) await cluster.createTopic(topic, PARTITIONS_EACH);
+    await elections.whileOpening(async () => {
+      for (const topic of TOPICS) await cluster.createTopic(topic, PARTITIONS_EACH);
+    });
     for (let round = 0; round < ROUNDS; round += 1) {
       await Promise.all(TOPICS.map((topic) => producer.send({ topic, messages })));
     }
-    await cluster.kill9All();
-    cluster.startAll();
-    await cluster.waitReady();
-    await cluster.waitLed();
+    await elections.whileOpening(async () => {
+      await cluster.kill9All();
+      cluster.startAll();
+      await cluster.waitReady();
+      await cluster.waitLed();
+    });
     for (const topic of TOPICS) {
       assert.equal(await countRecords(cluster.urls, topic), ROUNDS * PARTITIONS_EACH);
     }
