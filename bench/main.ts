@@ -20,6 +20,7 @@ const SCENARIOS: Readonly<Record<string, string>> = {
   cores: 'several brokers per machine',
   'fan-out': 'pushes to many WebSocket subscribers',
   feeds: "pages that each follow one user's records, beside NATS JetStream",
+  fleet: 'many small producers and a few groups, beside Kafka and NATS or other builds',
   'json-socket': 'JSON over a bare WebSocket, compared with the client',
   links: 'members and small writes on long, thin and lossy links, beside Kafka',
   memory: 'the throughput of brokers with a memory limit',

@@ -69,7 +69,9 @@ export function describeRun({
   machine,
   settings,
   cloudRoundTripMs,
-}: Pick<Results, 'machine' | 'settings' | 'cloudRoundTripMs'>): string {
+}: Pick<Results, 'machine' | 'cloudRoundTripMs'> & {
+  readonly settings: Pick<Results['settings'], 'rounds' | 'seconds'>;
+}): string {
   const { measuredAt, commit = 'unknown', cores, cpu, memoryGiB, node, fdatasync } = machine;
   return [
     `Measured on ${measuredAt.slice(0, 10)} at commit \`${commit}\`, on ${cores} cores (${cpu}) with ${memoryGiB} GiB and Node ${node}.`,

@@ -4,7 +4,8 @@
  */
 import { median } from '../support/statistics.ts';
 import type { CpuUse, WarmUp } from './results.ts';
-import type { Load } from './rows.ts';
+
+type CompilerUse = Pick<CpuUse, 'brokersMs' | 'compilersMs'>;
 
 export const COMPILER_SHARE_MAX = 0.05;
 /**
@@ -13,7 +14,7 @@ export const COMPILER_SHARE_MAX = 0.05;
  */
 const SAMPLES_MIN = 3;
 
-export function compilerShare(samples: readonly CpuUse[]): number {
+export function compilerShare(samples: readonly CompilerUse[]): number {
   const brokersMs = samples.reduce((sum, cpu) => sum + cpu.brokersMs, 0);
   const compilersMs = samples.reduce((sum, cpu) => sum + cpu.compilersMs, 0);
   // If the brokers used no CPU time, there is no evidence that they have warmed up. Return 1, which
@@ -32,11 +33,11 @@ export function isRising(rates: readonly number[]): boolean {
   return median(rates.slice(-RATE_WINDOW)) > before * RATE_GAIN_MIN;
 }
 
-export interface WarmUpOptions {
+export interface WarmUpOptions<Load> {
   readonly loads: readonly Load[];
   readonly secondsMax: number;
   /** Resolves with undefined if the load failed. */
-  readonly run: (load: Load) => Promise<CpuUse | undefined>;
+  readonly run: (load: Load) => Promise<CompilerUse | undefined>;
   readonly nowMs: () => number;
 }
 
@@ -46,12 +47,12 @@ export interface WarmUpOptions {
  * The brokers count as warm once JIT compilation takes less than `COMPILER_SHARE_MAX` of their CPU
  * time. This is measured over enough recent runs to include every load.
  */
-export async function warmUp(options: WarmUpOptions): Promise<Omit<WarmUp, 'side'>> {
+export async function warmUp<Load>(options: WarmUpOptions<Load>): Promise<Omit<WarmUp, 'side'>> {
   const { loads, secondsMax, run, nowMs } = options;
   const needed = Math.max(SAMPLES_MIN, loads.length);
   const startMs = nowMs();
   let state: Omit<WarmUp, 'side'> = { seconds: 0, isWarm: false };
-  let recent: CpuUse[] = [];
+  let recent: CompilerUse[] = [];
   for (let turn = 0; !state.isWarm && state.seconds < secondsMax; turn += 1) {
     const cpu = await run(loads[turn % loads.length]!);
     if (cpu !== undefined) recent = [...recent, cpu].slice(-needed);

@@ -6,7 +6,7 @@ export const BATCH_RECORDS = 500;
 
 export interface Job {
   /** Only NATS needs `create` and `delete`. The Java client manages the other systems' topics. */
-  readonly command: NodeLoad | 'lone' | 'fill' | 'create' | 'delete';
+  readonly command: NodeLoad | 'lone' | 'fleet' | 'fill' | 'create' | 'delete';
   /** Only Flotilla has these: 100 characters, an object as JSON, or the same through a typed topic. */
   readonly value?: 'string' | 'json' | 'typed' | undefined;
   readonly library: Library;
@@ -33,6 +33,6 @@ export interface Sender extends Closable {
 
 export interface Driver {
   producer(): Promise<Sender>;
-  /** Reads the topic from its start in a new group, and commits. */
+  /** Reads the topic from its start in a new group, and commits. In a `fleet`, members share it. */
   consumer(group: string, handle: (value: Uint8Array) => void): Promise<Closable>;
 }

@@ -1,29 +1,38 @@
-/** Keeps loads.ts running between jobs, so that its library stays warm. A failure restarts it. */
+/** Keeps a script running between jobs, so that its library stays warm. A failure restarts it. */
 import { spawn, type ChildProcess } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { CliError } from '../../../src/cli/cli-error.ts';
 import type { Job } from './driver.ts';
 import type { NodeFigures } from './plan.ts';
 
-const LOADS = fileURLToPath(new URL('loads.ts', import.meta.url));
+const LOADS = new URL('loads.ts', import.meta.url);
 const TIMEOUT_MS = 40_000;
 const FILL_TIMEOUT_MS = 60_000;
 
-type Response = { readonly figures: NodeFigures } | { readonly error: string };
+type Response<Figures> = { readonly figures: Figures } | { readonly error: string };
 
-export class LoadProcess implements Disposable {
+export class LoadProcess<
+  Request extends { command: string; measureMs: number } = Job,
+  Figures = NodeFigures,
+> implements Disposable {
   private readonly wrapper: readonly string[];
+  private readonly script: string;
   private child: ChildProcess | undefined;
-  private respond: (response: Response) => void = () => undefined;
+  private respond: (response: Response<Figures>) => void = () => undefined;
 
-  constructor(wrapper: readonly string[]) {
+  constructor(wrapper: readonly string[], script = LOADS) {
     this.wrapper = wrapper;
+    this.script = fileURLToPath(script);
   }
 
-  async run(job: Job): Promise<NodeFigures> {
+  get pid(): number | undefined {
+    return this.child?.pid;
+  }
+
+  async run(job: Request): Promise<Figures> {
     const timeoutMs = job.command === 'fill' ? FILL_TIMEOUT_MS : TIMEOUT_MS + 3 * job.measureMs;
     const timer = setTimeout(() => this.respond({ error: 'The load timed out.' }), timeoutMs);
-    const response = await new Promise<Response>((resolve) => {
+    const response = await new Promise<Response<Figures>>((resolve) => {
       this.respond = resolve;
       (this.child ??= this.start()).send(job);
     });
@@ -39,9 +48,9 @@ export class LoadProcess implements Disposable {
   }
 
   private start(): ChildProcess {
-    const [program, ...args] = [...this.wrapper, process.execPath, '--no-warnings', LOADS];
+    const [program, ...args] = [...this.wrapper, process.execPath, '--no-warnings', this.script];
     const child = spawn(program, args, { stdio: ['ignore', 'ignore', 'inherit', 'ipc'] });
-    const respond = (response: Response): void => {
+    const respond = (response: Response<Figures>): void => {
       if (child === this.child) this.respond(response);
     };
     child.on('message', respond);

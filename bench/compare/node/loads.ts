@@ -5,10 +5,9 @@
 import { randomBytes, randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { BATCH_RECORDS, SINGLE_SENDS, type Driver, type Job, type Message } from './driver.ts';
-import { kafkajsDriver } from './kafkajs-driver.ts';
+import { driverOf } from './drivers.ts';
 import { NatsDriver } from './nats-driver.ts';
 import { type NodeFigures, latencyFigures } from './plan.ts';
-import { platformaticDriver } from './platformatic-driver.ts';
 
 const VALUE = randomBytes(1024);
 const KEYS = Array.from({ length: 1000 }, (_, i) => Buffer.from(`key-${i}`));
@@ -42,13 +41,9 @@ async function measure(job: Job): Promise<NodeFigures> {
   if (command === 'batched') return produce(driver, BATCHED_SENDS, BATCH_RECORDS, measureMs);
   if (command === 'consume') return consume(driver, measureMs);
   if (command === 'latency') return latency(driver, measureMs);
-  await (command === 'fill' ? fill(driver) : new NatsDriver(job)[command]());
+  if (command === 'fill') await fill(driver);
+  if (command === 'create' || command === 'delete') await new NatsDriver(job)[command]();
   return {};
-}
-
-function driverOf(job: Job): Driver {
-  if (job.library === 'nats') return new NatsDriver(job);
-  return job.library === 'platformatic' ? platformaticDriver(job) : kafkajsDriver(job);
 }
 
 function messages(count: number, value = VALUE): Message[] {

@@ -86,8 +86,10 @@ export class NatsDriver implements Driver {
   }
 
   async consumer(group: string, handle: (value: Uint8Array) => void): Promise<Closable> {
-    const { topic } = this.job;
-    const config = { durable_name: group, ack_policy: 'all', max_ack_pending: -1 };
+    const { topic, command } = this.job;
+    // Members that share a consumer cannot acknowledge cumulatively.
+    const [policy, ackInterval] = command === 'fleet' ? ['explicit', 1] : ['all', BATCH_RECORDS];
+    const config = { durable_name: group, ack_policy: policy, max_ack_pending: -1 };
     await this.manage(({ consumers }) => consumers.add(topic, config));
     const connection = await this.connectToLeader();
     const consumer = await this.library.jetstream(connection).consumers.get(topic, group);
@@ -97,7 +99,7 @@ export class NatsDriver implements Driver {
       callback(message: { data: Uint8Array; ack(): void }) {
         handle(message.data);
         count += 1;
-        if (count % BATCH_RECORDS === 0) message.ack();
+        if (count % ackInterval === 0) message.ack();
       },
     });
     return { close: () => messages.close().then(() => connection.close()) };
