@@ -26,7 +26,6 @@ export const ADMINISTRATION = {
 export const OF_ONE_BROKER = [
   {
     template: '/v1/brokers/{broker}/settings',
-    path: /^\/v1\/brokers\/(\d{1,10})\/settings$/,
     routeTo: forBroker(async (id, { broker }) => {
       const responses = await broker.ask(brokerSettings, { nodeId: id });
       return json(200, { settings: onlyResult(responses) });
@@ -34,7 +33,6 @@ export const OF_ONE_BROKER = [
   },
   {
     template: '/v1/brokers/{broker}/disk',
-    path: /^\/v1\/brokers\/(\d{1,10})\/disk$/,
     routeTo: forBroker(async (id, { broker }) =>
       json(200, onlyResult(await broker.ask(brokerDisk, { nodeId: id }))),
     ),

@@ -21,6 +21,7 @@ import { explain, showGroup } from './consumer-group-response.ts';
 import { OPENAPI_PATH, openApiFile } from './openapi-route.ts';
 import type { NamedRoute, Route, RouteModules } from './route-types.ts';
 import { SCHEDULED_ROUTE } from './scheduled-records-route.ts';
+import { patternOf } from './path-template.ts';
 import { SCHEMA_ROUTE } from './schema-route.ts';
 import type { TransactionView } from '../../api/views/transactions.ts';
 import { viewTransactions } from '../../broker/diagnostics/health/list-open-transactions.ts';
@@ -96,7 +97,6 @@ export function isPublic(path: string): boolean {
 export const NAMED_ROUTES = [
   {
     template: '/v1/topics/{topic}',
-    path: /^\/v1\/topics\/([a-zA-Z0-9._-]{1,249})$/,
     routeTo:
       (topic) =>
       async ({ broker, access }) =>
@@ -107,7 +107,6 @@ export const NAMED_ROUTES = [
   },
   {
     template: '/v1/topics/{topic}/groups',
-    path: /^\/v1\/topics\/([a-zA-Z0-9._-]{1,249})\/groups$/,
     routeTo:
       (topic) =>
       async ({ broker }) =>
@@ -115,7 +114,6 @@ export const NAMED_ROUTES = [
   },
   {
     template: '/v1/topics/{topic}/transactions',
-    path: /^\/v1\/topics\/([a-zA-Z0-9._-]{1,249})\/transactions$/,
     routeTo: (topic) => async (modules) => json(200, await showTransactions(modules, topic)),
   },
   SCHEDULED_ROUTE,
@@ -123,7 +121,6 @@ export const NAMED_ROUTES = [
   SCHEMA_ROUTE,
   {
     template: `${CONSOLE}{file}`,
-    path: /^\/console\/([\w.-]{1,100})$/,
     routeTo:
       (name) =>
       ({ acceptsGzip = false }) =>
@@ -131,7 +128,6 @@ export const NAMED_ROUTES = [
   },
   {
     template: '/v1/partitions/{topic}/{partition}',
-    path: /^\/v1\/partitions\/([a-zA-Z0-9._-]{1,249})\/(\d{1,10})$/,
     routeTo:
       (topic, partition) =>
       async ({ broker }) =>
@@ -139,7 +135,6 @@ export const NAMED_ROUTES = [
   },
   {
     template: '/v1/partitions/{topic}/{partition}/raft',
-    path: /^\/v1\/partitions\/([a-zA-Z0-9._-]{1,249})\/(\d{1,10})\/raft$/,
     routeTo:
       (topic, partition) =>
       async ({ broker }) =>
@@ -147,7 +142,6 @@ export const NAMED_ROUTES = [
   },
   {
     template: '/v1/partitions/{topic}/{partition}/history',
-    path: /^\/v1\/partitions\/([a-zA-Z0-9._-]{1,249})\/(\d{1,10})\/history$/,
     routeTo: (topic, partition) => (modules) =>
       showHistory(modules, (broker, atMs) =>
         partitionHistory(broker, { topic, partition: Number(partition) }, atMs),
@@ -155,7 +149,6 @@ export const NAMED_ROUTES = [
   },
   {
     template: '/v1/groups/{group}',
-    path: /^\/v1\/groups\/([^/]+)$/,
     routeTo: (encoded) => {
       const groupId = decoded(encoded);
       if (groupId === undefined) return undefined;
@@ -168,7 +161,6 @@ export const NAMED_ROUTES = [
   },
   {
     template: '/v1/groups/{group}/explain',
-    path: /^\/v1\/groups\/([^/]+)\/explain$/,
     routeTo: (encoded) => {
       const groupId = decoded(encoded);
       if (groupId === undefined) return undefined;
@@ -180,7 +172,6 @@ export const NAMED_ROUTES = [
   },
   {
     template: '/v1/groups/{group}/history',
-    path: /^\/v1\/groups\/([^/]+)\/history$/,
     routeTo: (encoded) => {
       const groupId = decoded(encoded);
       if (groupId === undefined) return undefined;
@@ -205,13 +196,18 @@ export const PATHS: readonly string[] = [
   ...NAMED_ROUTES.map(({ template }) => template),
 ];
 
+const MATCHERS = NAMED_ROUTES.map(({ template, routeTo }) => ({
+  pattern: patternOf(template),
+  routeTo,
+}));
+
 /** Undefined if there is no such path. */
 export function findRoute(path: string): Route | undefined {
   const route = ROUTE_BY_PATH.get(path);
   if (route !== undefined) return route;
-  for (const named of NAMED_ROUTES) {
-    const match = named.path.exec(path);
-    if (match !== null) return named.routeTo(match[1]!, match[2] ?? '');
+  for (const { pattern, routeTo } of MATCHERS) {
+    const match = pattern.exec(path);
+    if (match !== null) return routeTo(match[1]!, match[2] ?? '');
   }
   return undefined;
 }

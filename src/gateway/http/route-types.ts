@@ -41,9 +41,8 @@ export type Route<Json = unknown> = (
 ) => Promise<HttpResponse<Json>> | HttpResponse<Json>;
 
 export interface NamedRoute {
-  /** The path as in the OpenAPI file, such as `/v1/topics/{topic}`. */
+  /** The path as in the OpenAPI file, such as `/v1/topics/{topic}`. See path-template.ts. */
   readonly template: string;
-  readonly path: RegExp;
   /** Returns the route for the given path parameters, or undefined if they are invalid. */
   readonly routeTo: (name: string, partition: string) => Route | undefined;
 }

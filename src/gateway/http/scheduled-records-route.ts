@@ -8,7 +8,6 @@ const decoder = new TextDecoder();
 
 export const SCHEDULED_ROUTE = {
   template: '/v1/topics/{topic}/scheduled',
-  path: /^\/v1\/topics\/([a-zA-Z0-9._-]{1,249})\/scheduled$/,
   routeTo:
     (topic) =>
     async ({ broker }) => {

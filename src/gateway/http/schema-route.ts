@@ -8,7 +8,6 @@ const SUBJECT = /^([\w.-]{1,249})-(?:key|value)$/;
 
 export const SCHEMA_ROUTE = {
   template: '/v1/schemas/{id}',
-  path: /^\/v1\/schemas\/(\d{1,10}|[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12})$/,
   routeTo:
     (name) =>
     async ({ access, schemas, query }) => {
