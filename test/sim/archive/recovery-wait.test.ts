@@ -6,7 +6,9 @@ import { recoverCluster } from '../../../src/broker/admin-operation-registry.ts'
 import { nodeId } from '../../../src/model/ids.ts';
 import { DATA_DIRECTORY, hostOf } from '../../../src/sim/sim-cluster.ts';
 import { withArchive, type ArchiveWorld } from '../../support/archive-world.ts';
+import { removeDirectory } from '../../support/directory-copy.ts';
 import { Operator } from '../../support/operator.ts';
+import { recover } from '../../support/recovery.ts';
 
 const OPTIONS = {
   brokers: 3,
@@ -54,10 +56,12 @@ const statusOf = async (world: ArchiveWorld) => (await confirm(world)).archives!
 async function finishWithin(world: ArchiveWorld, ms: number): Promise<number[]> {
   for (let left = ms; left > 0 && isUnfinished(world); left -= 1000) await world.sleep(1000);
   expect(isUnfinished(world)).toBe(false);
-  const replicas = [...world.cluster.node(3).replicas.allReplicas()];
-  return PARTITIONS.map(
-    (at) => replicas.find(({ options }) => options.name === `orders/${at}`)!.logEndOffset,
-  );
+  return PARTITIONS.map((partition) => endOf(world, partition));
+}
+
+function endOf({ cluster }: ArchiveWorld, partition: number): number {
+  const replicas = [...cluster.node(3).replicas.allReplicas()];
+  return replicas.find(({ options }) => options.name === `orders/${partition}`)!.logEndOffset;
 }
 
 test.each(['hang', 'fail'] as const)(
@@ -141,4 +145,28 @@ test('retries that only read the same heads again do not prolong the wait', () =
     world.bucket.faultOf = (method) => (method === 'put' ? 'fail' : undefined);
     await confirm(world);
     expect(await finishWithin(world, 2 * MINUTE_MS)).toEqual(NONE);
+  }));
+
+test('a recovery of damaged replicas does not finish while the last one is still importing', () =>
+  withArchive(OPTIONS, async (world) => {
+    const { cluster, simulation } = world;
+    await world.create('orders');
+    await world.sleep(3000);
+    cluster.kill(3);
+    await world.sleep(5000);
+    await world.use(() => world.fill('orders', 250));
+    await world.caughtUp('orders');
+    for (const id of LOST) {
+      await cluster.stopBroker(id);
+      await removeDirectory({
+        disk: simulation.disk(hostOf(id)),
+        path: `${DATA_DIRECTORY}/orders-0`,
+      });
+    }
+    for (const id of cluster.ids) await cluster.startBroker(id);
+    await world.sleep(20_000);
+    // Records arrive within every election timeout, so the replica seems to have a leader.
+    world.bucket.latencyMs = 200;
+    await recover(cluster.broker(3), simulation);
+    expect(endOf(world, 0)).toBe(250);
   }));

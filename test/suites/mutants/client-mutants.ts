@@ -76,6 +76,32 @@ export const CLIENT_MUTANTS: Mutants = {
     ],
     finders: [sim('other-cluster', 'neither writes, reads nor deletes there')],
   },
+  'fallback-left-for-other-cluster': {
+    what: 'a client leaves a fallback that works for a listed address that now leads to another cluster',
+    faults: ['other-cluster'],
+    edits: [
+      { file: 'client/cluster/dialer.ts', search: 'isListed && !only;', replace: 'isListed;' },
+    ],
+    finders: [sim('other-cluster', 'stays on a fallback that works')],
+  },
+  'command-in-other-cluster': {
+    what: 'a command such as bench accepts any cluster at an advertised address',
+    faults: ['other-cluster'],
+    edits: [
+      {
+        file: 'cli/connect/cluster-client.ts',
+        search: 'hello?.clusterId === this.clusterId',
+        replace: 'true',
+      },
+    ],
+    finders: [
+      {
+        kind: 'tests',
+        file: 'unit/cli/connect/cluster-client.test.ts',
+        title: 'only if it leads to the same cluster',
+      },
+    ],
+  },
   'leaders-of-old-cluster': {
     what: 'a client keeps its connections to the leaders of a cluster that it has left',
     faults: ['other-cluster'],

@@ -8,6 +8,7 @@ import { GROUP_MUTANTS } from './group-mutants.ts';
 import { KEY_FILTER_MUTANTS } from './key-filter-mutants.ts';
 import type { Mutants } from './mutant.ts';
 import { RAFT_MUTANTS } from './raft-mutants.ts';
+import { RECOVERY_MUTANTS } from './recovery-mutants.ts';
 import { SCENARIO_MUTANTS } from './scenario-mutants.ts';
 import { SHARE_MUTANTS } from './share-mutants.ts';
 import { SLAB_MUTANTS } from './slab-mutants.ts';
@@ -30,6 +31,7 @@ export const MUTANTS: Mutants = {
   ...SCENARIO_MUTANTS,
   ...FORMATION_MUTANTS,
   ...ARCHIVE_MUTANTS,
+  ...RECOVERY_MUTANTS,
   ...STREAM_MUTANTS,
   ...KEY_FILTER_MUTANTS,
 };

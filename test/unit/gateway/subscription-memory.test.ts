@@ -16,6 +16,12 @@ import { sessionModules } from './session-modules.ts';
 const MIB = 2 ** 20;
 const READERS = 30;
 
+async function subscribe(connection: RecordingConnection, id: number, offset: number) {
+  const request = { ...DEMO, offset, creditBytes: 1, creditRecords: 1 };
+  connection.deliver(encodeRequest(id, { subscribe: request }));
+  await settle();
+}
+
 class World {
   readonly clock = new ManualClock();
   readonly log = new LogBroker(this.clock);
@@ -31,18 +37,23 @@ class World {
     this.log.appendCopies(READERS, 40_000);
   }
 
+  async connect(): Promise<RecordingConnection> {
+    const modules = sessionModules(this.log.api, this.clock, recordingLogger());
+    const connection = new RecordingConnection();
+    new Session({ ...modules, fanOut: this.fanOut }, connection);
+    connection.deliver(
+      encodeRequest(1, { hello: { protocolVersionMin: 1, protocolVersionMax: 1 } }),
+    );
+    await settle();
+    return connection;
+  }
+
   /** Each reader asks for one batch, at an offset of its own. */
   async subscribeAll(): Promise<RecordingConnection[]> {
-    const modules = sessionModules(this.log.api, this.clock, recordingLogger());
-    const connections = Array.from({ length: READERS }, () => new RecordingConnection());
-    for (const [offset, connection] of connections.entries()) {
-      new Session({ ...modules, fanOut: this.fanOut }, connection);
-      const hello = { protocolVersionMin: 1, protocolVersionMax: 1 };
-      connection.deliver(encodeRequest(1, { hello }));
-      await settle();
-      const subscribe = { ...DEMO, offset, creditBytes: 1, creditRecords: 1 };
-      connection.deliver(encodeRequest(2, { subscribe }));
-      await settle();
+    const connections: RecordingConnection[] = [];
+    for (let offset = 0; offset < READERS; offset += 1) {
+      connections.push(await this.connect());
+      await subscribe(connections[offset]!, 2, offset);
     }
     return connections;
   }
@@ -74,4 +85,19 @@ test('subscribe requests that wait for a leader reserve nothing', async () => {
   await world.pass(5000);
   const started = connections.filter((one) => one.take().some((frame) => frame.subscribe));
   expect(started).toHaveLength(READERS);
+});
+
+test.each([
+  ['a backlog waits for a reservation', 0, 1],
+  ['the end of the log needs none', READERS, 0],
+])('if a subscription starts without reading records, %s', async (_, offset, waiting) => {
+  const world = new World(100);
+  const connection = await world.connect();
+  world.log.fault = 'LEADER_NOT_AVAILABLE';
+  await subscribe(connection, 2, offset);
+  world.memory.change(3 * MIB);
+  world.log.fault = undefined;
+  await world.pass(2000);
+  expect(connection.take().some((frame) => frame.subscribe)).toBe(true);
+  expect(world.memory.waitingReaders).toBe(waiting);
 });
