@@ -115,7 +115,10 @@ export function guardedApi(
       return created;
     },
     deleteTopic: (name) =>
-      change('delete', { kind: 'topic', name }, () => broker.deleteTopic(name)),
+      change('delete', { kind: 'topic', name }, () =>
+        // Delete implies Describe, unless that is denied. Kafka then refuses the deletion too.
+        allow('describe', { kind: 'topic', name }, () => broker.deleteTopic(name)),
+      ),
     addPartitions: (name, count, options) => {
       const add = (): Promise<void> => broker.addPartitions(name, count, options);
       const resource = { kind: 'topic', name } as const;

@@ -88,6 +88,19 @@ describe('a broker with authorization checks', () => {
     );
   });
 
+  it('refuses to delete a topic that the client may delete but not describe', async () => {
+    const check: Access['check'] = (operation) => {
+      if (operation === 'describe') throw new BrokerError('TOPIC_AUTHORIZATION_FAILED');
+    };
+    const deleted: string[] = [];
+    const deleteTopic = async (name: string) => void deleted.push(name);
+    const broker = guarded(localBroker({}, { deleteTopic }), { ...allowAll, check });
+    await expect(broker.deleteTopic('t')).rejects.toMatchObject({
+      errorName: 'TOPIC_AUTHORIZATION_FAILED',
+    });
+    expect(deleted).toEqual([]);
+  });
+
   const hides = accessTo((resource) => resource.kind !== 'topic' || resource.name !== 'hidden');
   const topics = ['seen', 'hidden'].map((name) => ({ name, partitions: [] }));
 
