@@ -3,8 +3,9 @@
  * everything has been read.
  */
 import { keyText } from '../../client/topic-reader/key-text.ts';
-import { LatestByKey } from '../../client/topic-reader/latest-by-key.ts';
+import { LatestByKey, SPLIT_KEY_WARNING } from '../../client/topic-reader/latest-by-key.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
+import { printNotice } from '../output/stdout.ts';
 import type { ConsumedRecord } from './output-formats.ts';
 import { RecordOutput } from './record-output.ts';
 
@@ -14,7 +15,8 @@ interface Last {
 }
 
 export class TableOutput extends RecordOutput {
-  private readonly last = new LatestByKey<Last>();
+  private hasSplitKey = false;
+  private readonly last = new LatestByKey<Last>(() => (this.hasSplitKey = true));
 
   override add(from: TopicPartition, record: ConsumedRecord): boolean {
     const { key, value, timestampMs } = record;
@@ -38,6 +40,7 @@ export class TableOutput extends RecordOutput {
       if (super.add(from, record)) await this.flush();
     }
     await super.finish();
+    if (this.hasSplitKey) printNotice(`Warning: ${SPLIT_KEY_WARNING}.`);
   }
 }
 

@@ -15,6 +15,7 @@ import {
 } from '../errors.ts';
 import { optionalDuration, optionalNumber, wholeNumber } from '../parse-numbers.ts';
 import type { Admin, ITopicConfig, ITopicMetadata } from '../types/admin.ts';
+import { fetchTopicOffsets } from './offsets.ts';
 import { checkNames, configsOf, distinctNames } from './validate-arguments.ts';
 
 const TIMEOUT_MS = 5000;
@@ -112,10 +113,29 @@ export async function createPartitions(
     throw new KafkaJSNotImplemented('The cluster assigns the replicas itself; remove assignments.');
   }
   const counts = topicPartitions.map(({ count }) => wholeNumber('number of partitions', count, 1));
-  await changeEach(cluster, names, (topic, index) =>
-    cluster.request('CreatePartitions', (broker) => broker.addPartitions(topic, counts[index]!)),
-  );
+  await changeEach(cluster, names, async (topic, index) => {
+    await cluster.request('CreatePartitions', (broker) =>
+      broker.addPartitions(topic, counts[index]!),
+    );
+    // The change has succeeded, even if this client may not describe the topic.
+    await warnIfCompacted(cluster, topic).catch(() => undefined);
+  });
   return true;
+}
+
+async function warnIfCompacted(cluster: Cluster, topic: string): Promise<void> {
+  const configs = await cluster.request(
+    'DescribeConfigs',
+    (broker) => broker.describeTopicConfig(topic),
+    { retry: false },
+  );
+  if (!configs.some(({ name, value }) => name === 'cleanup.policy' && value.includes('compact')))
+    return;
+  if ((await fetchTopicOffsets(cluster, topic)).every(({ low, high }) => low === high)) return;
+  cluster.options.logger.warn(
+    'Added partitions to a compacted topic that has records. Keys that move keep their values in the old partition, and can come back after they are deleted',
+    { topic },
+  );
 }
 
 /** Describes all topics if none is given. */

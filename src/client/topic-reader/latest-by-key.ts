@@ -14,6 +14,9 @@ interface Newest<Value> extends Stamp {
   readonly value: Value;
 }
 
+export const SPLIT_KEY_WARNING =
+  'A key has records in two partitions, so it can come back after it is deleted. Send its tombstone to each of them';
+
 export class LatestByKey<Value> {
   private readonly found = new Map<string, Newest<Value>>();
   /**
@@ -21,6 +24,12 @@ export class LatestByKey<Value> {
    * arrive from another partition.
    */
   private deleted: Map<string, Stamp> | undefined = new Map();
+  private readonly onSplitKey: (partitions: readonly number[]) => void;
+
+  /** `onSplitKey` is called whenever a key is seen in a second partition. */
+  constructor(onSplitKey: (partitions: readonly number[]) => void) {
+    this.onSplitKey = onSplitKey;
+  }
 
   get size(): number {
     return this.found.size;
@@ -48,7 +57,10 @@ export class LatestByKey<Value> {
    */
   take(key: string, { partition, timestampMs }: Stamp, value: Value | undefined): boolean {
     const before = this.found.get(key) ?? this.deleted?.get(key);
-    if (before && before.partition !== partition && before.timestampMs > timestampMs) return false;
+    if (before && before.partition !== partition) {
+      this.onSplitKey([before.partition, partition]);
+      if (before.timestampMs > timestampMs) return false;
+    }
     if (value === undefined) {
       this.found.delete(key);
       this.deleted?.set(key, { partition, timestampMs });

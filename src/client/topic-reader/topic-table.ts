@@ -14,7 +14,7 @@ import type { Bytes, BytesLike } from '../types/bytes.ts';
 import type { KafkaMessage } from '../types/consumer.ts';
 import type { Table, TableChange, TableOptions } from '../types/topic-reader.ts';
 import { keyBytes, keyText } from './key-text.ts';
-import { LatestByKey } from './latest-by-key.ts';
+import { LatestByKey, SPLIT_KEY_WARNING } from './latest-by-key.ts';
 import { closedError, readerCluster, TopicReader } from './topic-reader.ts';
 import { isWanted, type WantedRecords, wantedRecords } from './read-options.ts';
 import { includes, type VisibleKeys } from './visible-keys.ts';
@@ -41,7 +41,8 @@ export class TopicTable<Value = Bytes> implements Table<Value> {
   private readonly context: ClientContext;
   private readonly cluster: ClientCluster;
   private load: Load;
-  private found = new LatestByKey<Value>();
+  private found = this.newRows();
+  private hasWarned = false;
   private readonly readers = new Set<Changes<Value>>();
   private readonly lifetime = new AbortController();
   private readonly loaded: Deferred<void> = deferred();
@@ -155,6 +156,15 @@ export class TopicTable<Value = Bytes> implements Table<Value> {
     return this.found;
   }
 
+  /** The warning omits the key, which may be personal data. */
+  private newRows(): LatestByKey<Value> {
+    return new LatestByKey((partitions) => {
+      if (this.hasWarned) return;
+      this.hasWarned = true;
+      this.context.logger.warn(SPLIT_KEY_WARNING, { topic: this.topic, partitions });
+    });
+  }
+
   private newLoad(token?: string): Load {
     const reader = new TopicReader(this.context, this.topic, this.wanted, {
       cluster: this.cluster,
@@ -185,7 +195,7 @@ export class TopicTable<Value = Bytes> implements Table<Value> {
 
   /** During a reload, the rows that are still allowed stay readable until the new ones are complete. */
   private async follow(decode: Decode<Value> | undefined): Promise<void> {
-    for (let rows = this.found; ; rows = new LatestByKey()) {
+    for (let rows = this.found; ; rows = this.newRows()) {
       const { load } = this;
       try {
         return await this.fill(rows, load, decode);
