@@ -12,6 +12,8 @@ export interface TopicSummary {
   readonly underReplicated: number;
   /** True if the topic is compacted. `records` is then only an upper bound on its record count. */
   readonly isCompacted: boolean;
+  /** Set if `delete.topic.enable` is false for the topic, so that it cannot be deleted. */
+  readonly isProtected?: true;
   /**
    * Set if the topic is known to contain transactions. `records` is then only an upper bound,
    * because transaction markers and aborted records take up offsets.

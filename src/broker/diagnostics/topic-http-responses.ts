@@ -10,6 +10,7 @@ import {
   type TopicSize,
 } from '../admin-operations/describe-topic-sizes.ts';
 import { BrokerError } from '../../model/errors.ts';
+import { protectionIn } from '../../model/protection.ts';
 import { isOwnTopic } from '../../model/topic-partition.ts';
 
 /**
@@ -44,6 +45,7 @@ export async function showTopicSummaries(broker: BrokerApi) {
       replicationFactor: Math.max(0, ...partitions.map(({ replicas }) => replicas.length)),
       ...healthOf(topic),
       isCompacted: isCompacted(configs),
+      ...(protectionIn(configs) !== undefined && { isProtected: true }),
       ...transactionsIn([size]),
       records: isKnown ? size.records : null,
       written: isKnown ? size.written : null,

@@ -9,6 +9,8 @@ import { bytes } from '../format-values.ts';
 import { CompactedBadge } from '../topics/compacted-badge.tsx';
 import { contentsOf, messagesIn } from '../topics/contents.ts';
 import { Partitions } from '../topics/partitions-table.tsx';
+import { ProtectedBadge } from '../topics/protected-badge.tsx';
+import { protectionIn } from '../../model/protection.ts';
 import { ReadBy, ReadersTable, useReaders, type Readers } from '../topics/readers.tsx';
 import { Scheduled } from '../topics/scheduled-records.tsx';
 import { Settings } from '../topics/topic-settings-view.tsx';
@@ -31,6 +33,11 @@ export function Topic({ topic: name }: { readonly topic: string }) {
           </h1>
           {!isGone && topic !== undefined && (
             <p class="quiet">
+              {protectionIn(topic.configs) !== undefined && (
+                <>
+                  <ProtectedBadge />{' '}
+                </>
+              )}
               {topic.isCompacted && (
                 <>
                   <CompactedBadge />{' '}

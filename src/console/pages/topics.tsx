@@ -12,6 +12,7 @@ import { CompactedBadge } from '../topics/compacted-badge.tsx';
 import { hasGaps } from '../topics/contents.ts';
 import { CreateTopic } from '../topics/create-topic.tsx';
 import { DeleteFromList } from '../topics/delete-from-list.tsx';
+import { ProtectedBadge } from '../topics/protected-badge.tsx';
 import { Rates } from '../topics/rates.ts';
 import { settingText } from '../topics/format-setting-value.ts';
 import type { TopicSummaries, TopicSummary } from '../topics/response-types.ts';
@@ -119,6 +120,11 @@ const COLUMNS: readonly Column<Line>[] = [
     value: ({ retentionMs }) => (retentionMs === -1 ? Infinity : retentionMs),
     cell: (topic) => (
       <>
+        {topic.isProtected && (
+          <>
+            <ProtectedBadge />{' '}
+          </>
+        )}
         {topic.isCompacted && (
           <>
             <CompactedBadge />{' '}
@@ -136,7 +142,7 @@ const COLUMNS: readonly Column<Line>[] = [
     cell: (topic) => (
       <>
         <Health {...topic} />
-        {!topic.isInternal && <DeleteFromList {...topic} />}
+        {!topic.isInternal && !topic.isProtected && <DeleteFromList {...topic} />}
       </>
     ),
     weight: 1.3,

@@ -1,5 +1,6 @@
 /** The actions that apply to a whole topic. */
 import { useSignal } from '@preact/signals';
+import { liftCommand, protectionIn } from '../../model/protection.ts';
 import { Menu } from '../components/menu.tsx';
 import { blockedReason, type BlockedReason } from '../broker-client/permission-denied-reasons.ts';
 import { AddPartitions } from './add-partitions.tsx';
@@ -14,6 +15,11 @@ export function TopicActions({ topic }: { readonly topic: TopicView }) {
   const open = useSignal<Action | undefined>(undefined);
   const { name, partitions, allowed } = topic;
   const whyBlocked = (operation: string) => blockedReason(operation, `topic ${name}`, allowed);
+  const protection = protectionIn(topic.configs);
+  const ifProtected: BlockedReason | undefined = protection && {
+    text: 'This topic is protected. To lift the protection, set its delete.topic.enable to true:',
+    command: liftCommand(name),
+  };
   const onClose = (): void => void (open.value = undefined);
   return (
     <div>
@@ -28,19 +34,26 @@ export function TopicActions({ topic }: { readonly topic: TopicView }) {
           {
             label: 'Empty topic',
             isDestructive: true,
-            whyNot: whyBlocked('delete') ?? compactedReason(topic),
+            whyNot:
+              whyBlocked('delete') ??
+              (protection === 'topic' ? ifProtected : compactedReason(topic)),
             onSelect: () => (open.value = 'empty'),
           },
           {
             label: 'Delete topic',
             isDestructive: true,
-            whyNot: whyBlocked('delete'),
+            whyNot: whyBlocked('delete') ?? ifProtected,
             onSelect: () => (open.value = 'delete'),
           },
         ]}
       />
       {open.value === 'add-partitions' && (
-        <AddPartitions topic={name} partitionCount={partitions.length} onClose={onClose} />
+        <AddPartitions
+          topic={name}
+          partitionCount={partitions.length}
+          hasCompactedRecords={topic.isCompacted && contentsOf(topic).records !== 0}
+          onClose={onClose}
+        />
       )}
       {open.value === 'empty' && <EmptyTopic topic={topic} onClose={onClose} />}
       {open.value === 'delete' && (

@@ -91,6 +91,33 @@ export const cases: ConsoleCases = (rig) => {
     await rig().check(page);
   });
 
+  it('marks a protected topic, and says how to lift the protection', async () => {
+    const configs = { 'delete.topic.enable': 'false', 'cleanup.policy': 'compact' };
+    await client.createTopic({ name: 'ledger', configs });
+    const records = toBatch([{ key: 'a', value: 'b' }]);
+    await client.produce({ topic: 'ledger', partition: 0, acks: -1, timeoutMs: 30_000, records });
+    const page = await open('/topics');
+    await page
+      .getByRole('row', { name: /ledger/ })
+      .getByText('protected')
+      .waitFor();
+    expect(
+      await page.getByRole('button', { name: 'Delete ledger', includeHidden: true }).count(),
+    ).toBe(0);
+    await page.evaluate('location.hash = "/topics/ledger"');
+    await page.getByRole('button', { name: 'Actions' }).press('Enter');
+    await page.getByText('protected', { exact: true }).waitFor();
+    await page.getByRole('button', { name: 'Add partitions' }).press('Enter');
+    await page.getByText('can come back after you delete it').waitFor();
+    await page.keyboard.press('Escape');
+    await page.getByRole('button', { name: 'Actions' }).press('Enter');
+    await page.getByRole('button', { name: 'Delete topic' }).press('Enter');
+    await page.getByText('topic config ledger --set delete.topic.enable=true').waitFor();
+    await rig().check(page);
+    await client.alterTopicConfig('ledger', { 'delete.topic.enable': 'true' });
+    await client.deleteTopic('ledger');
+  });
+
   it('the console adds partitions to a topic, lists the groups that read the topic, deletes its records, and deletes the topic', async () => {
     await write(0, { value: 'a' }, { value: 'b' });
     const member = { groupId: 'billing', generationId: -1, memberId: '' };
