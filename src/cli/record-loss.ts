@@ -1,5 +1,6 @@
-/** What deleting a topic, or changing its configs, would delete. The results are for confirmations. */
+/** What deleting, growing or reconfiguring a topic would cost. The results are for confirmations. */
 import type { BrokerApi } from '../api/broker-api.ts';
+import { shellWord } from '../base/shell-quoting.ts';
 import { countOf, showBytes, showCompactDuration } from '../base/format-units.ts';
 import { brokerSettings } from '../broker/admin-operations/describe-broker-settings.ts';
 import {
@@ -10,6 +11,8 @@ import { successesIn } from '../cluster/query-result.ts';
 import { TOPIC_SETTINGS } from '../metadata/topic-configs.ts';
 import { isBrokerError } from './connect/cluster-client.ts';
 import { findTopic } from './find-topic.ts';
+import { isCompacted } from './format-compaction-progress.ts';
+import { oneLine } from './output/table.ts';
 
 type Changes = Readonly<Record<string, string | null>>;
 type Configs = ReadonlyMap<string, string>;
@@ -24,6 +27,7 @@ const POLICIES = {
 type Limit = keyof typeof POLICIES;
 
 const UNKNOWN = 'may delete records, which could not be counted';
+const GROUPS_NAMED_MAX = 10;
 
 /** Such as `up to 1,000 records`. Markers and compacted records take up offsets too. */
 export async function describeRecords(broker: BrokerApi, topic: string): Promise<string> {
@@ -36,6 +40,31 @@ export async function countRecords(broker: BrokerApi, topic: string): Promise<nu
   await findTopic(broker, topic);
   const sizes = await sizesOf(broker, topic).catch(unknownIfRefused);
   return sizes && recordsIn(sizes);
+}
+
+/** A line that names the groups that read the topic and have members. Empty if none is known. */
+export async function describeRunningGroups(broker: BrokerApi, topic: string): Promise<string> {
+  const listed = await broker
+    .group<'list'>({ kind: 'list', withLag: true, allowsPartial: true, topic })
+    .catch(unknownIfRefused);
+  const running = (listed?.groups ?? []).filter(({ members = 0 }) => members > 0);
+  if (running.length === 0) return '';
+  const names = running.map(({ groupId }) => oneLine(groupId)).toSorted();
+  const more = names.splice(GROUPS_NAMED_MAX).length;
+  return `Running groups that read it: ${names.join(', ')}${more > 0 ? ` and ${more} more` : ''}.\n`;
+}
+
+/** Undefined unless this would add partitions to a compacted topic that may have records. */
+export async function describeStrandedKeys(
+  broker: BrokerApi,
+  topic: string,
+  partitionCount: number,
+): Promise<string | undefined> {
+  const { partitions } = await findTopic(broker, topic);
+  if (partitionCount <= partitions.length) return undefined;
+  const configs = await broker.describeTopicConfig(topic).catch(unknownIfRefused);
+  if (!isCompacted(configs ?? []) || (await countRecords(broker, topic)) === 0) return undefined;
+  return `Topic ${topic} is compacted and has records. With more partitions, keys move, and compaction never removes their values from the old partition, so a key that you delete later can come back. To avoid that, copy the records to a new topic, which you create with: npx flotilla topic create NEW --like=${shellWord(topic)} --partitions ${partitionCount}`;
 }
 
 /** Such as `deletes up to 5 of 9 records`. Undefined if the changes would delete nothing now. */

@@ -5,6 +5,7 @@ import { countOf, showBytes } from '../../base/format-units.ts';
 import { deleteRecords } from '../../broker/admin-operation-registry.ts';
 import { partitionSizes } from '../../broker/admin-operations/describe-topic-sizes.ts';
 import { parsePosition } from '../../model/position.ts';
+import { protectionIn } from '../../model/protection.ts';
 import { dateInUtc } from '../../model/time.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import { CliError } from '../cli-error.ts';
@@ -22,6 +23,7 @@ import {
   type ReadingOptions,
 } from '../output-options.ts';
 import { printNotice } from '../output/stdout.ts';
+import { protectedError } from '../protection.ts';
 import { prepareUndo } from '../restore/undo.ts';
 import { renderTable, type Column } from '../output/table.ts';
 
@@ -112,6 +114,7 @@ async function run(name: string, options: TrimOptions): Promise<void> {
 async function plan(broker: BrokerApi, name: string, { before, partition }: TrimOptions) {
   const topic = await findTopic(broker, name, partition);
   const entries = await broker.describeTopicConfig(name);
+  if (protectionIn(entries) === 'topic') throw protectedError(name, 'topic');
   const configs = new Map(entries.map((entry) => [entry.name, entry.value]));
   if (configs.get('cleanup.policy') === 'compact') {
     throw new CliError(

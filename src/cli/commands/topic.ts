@@ -24,6 +24,7 @@ import {
 import { printNotice, writeOutput } from '../output/stdout.ts';
 import { renderJson, renderTable, type Column } from '../output/table.ts';
 import { prepareUndo } from '../restore/undo.ts';
+import { protectedError, protectionOf } from '../protection.ts';
 import { findTopic } from '../find-topic.ts';
 import { COMPACTION_COLUMNS, compactionRows, isCompacted } from '../format-compaction-progress.ts';
 import { LEADER_COLUMNS, type LeaderRow } from './leaders.ts';
@@ -81,25 +82,39 @@ function registerCreate(topic: Command): void {
       'number of replicas (default: default.replication.factor of the broker)',
       parseCount,
     )
-    .option('--config <name=value>', 'topic config; may be repeated', collectSetting);
+    .option('--config <name=value>', 'topic config; may be repeated', collectSetting)
+    .option(
+      '--like <topic>',
+      'take the configs, partition count and replication factor of this topic; the other options override them',
+    );
   type Options = ReadingOptions & {
+    like?: string;
     partitions?: number;
     replicationFactor?: number;
     config?: Settings;
   };
   addReadingOptions(command).action(async (name: string, options: Options) => {
+    const { like, partitions, replicationFactor, config = {} } = options;
+    const model =
+      like === undefined
+        ? undefined
+        : await readFromCluster(options, (broker) => shapeOf(broker, like));
+    const configs = { ...model?.configs, ...withoutUnits(config) };
     const created = await changeCluster(options, (broker) =>
       broker
         .createTopic({
           name,
-          ...(options.partitions === undefined ? {} : { partitionCount: options.partitions }),
-          ...(options.replicationFactor === undefined
-            ? {}
-            : { replicationFactor: options.replicationFactor }),
-          ...(options.config === undefined ? {} : { configs: withoutUnits(options.config) }),
+          ...model,
+          ...(partitions === undefined ? {} : { partitionCount: partitions }),
+          ...(replicationFactor === undefined ? {} : { replicationFactor }),
+          configs,
         })
-        .catch((error: unknown) => explainExisting(broker, name, options.partitions, error)),
+        .catch((error: unknown) => explainExisting(broker, name, partitions, error)),
     );
+    if (model !== undefined) {
+      const shown = Object.entries(configs).map((entry) => entry.join('='));
+      printNotice(`Configs: ${shown.join(' ') || "the brokers' defaults"}`);
+    }
     for (const warning of created.warnings) printNotice(`Warning: ${warning}`);
     await printResult(
       options,
@@ -107,6 +122,19 @@ function registerCreate(topic: Command): void {
       `Created topic ${created.name}: ${countOf(created.partitionCount, 'partition')}, replication factor ${created.replicationFactor}.`,
     );
   });
+}
+
+/** Only the topic's own configs are taken, so that the new topic follows the same defaults. */
+async function shapeOf(broker: BrokerApi, name: string) {
+  const { partitions } = await findTopic(broker, name);
+  const own = (await broker.describeTopicConfig(name)).filter(({ source }) => source === 'topic');
+  // While a partition moves, its replicas include both the old and the new ones.
+  const { replicas, target = replicas } = partitions[0]!;
+  return {
+    partitionCount: partitions.length,
+    replicationFactor: target.length,
+    configs: Object.fromEntries(own.map((entry) => [entry.name, entry.value])),
+  };
 }
 
 /** A client that ran first may have created the topic, with the default number of partitions. */
@@ -197,15 +225,20 @@ function registerDelete(topic: Command): void {
   type Options = ReadingOptions & ConfirmOptions;
   addReadingOptions(addYesOption(command)).action(async (name: string, options: Options) => {
     const { partitions } = await readFromCluster(options, (broker) => findTopic(broker, name));
+    const protection = await readFromCluster(options, (broker) => protectionOf(broker, name));
+    if (protection !== undefined) throw protectedError(name, protection);
     const what = `topic ${name} with its ${countOf(partitions.length, 'partition')}`;
     const all = partitions.map(({ partition }) => partition);
     printNotice(
       await readFromCluster(options, (broker) => prepareUndo(broker, name, all, 'delete')),
     );
     await confirm(async () => {
-      const { describeRecords } = await import('../record-loss.ts');
+      const { describeRecords, describeRunningGroups } = await import('../record-loss.ts');
       const records = await readFromCluster(options, (broker) => describeRecords(broker, name));
-      return `Permanently delete ${what} and ${records}?`;
+      const groups = await readFromCluster(options, (broker) =>
+        describeRunningGroups(broker, name),
+      );
+      return `${groups}Permanently delete ${what} and ${records}?`;
     }, options);
     await changeCluster(options, (broker) => broker.deleteTopic(name));
     await printResult(options, { name }, `Deleted topic ${name}.`);
@@ -218,12 +251,20 @@ function registerAddPartitions(topic: Command): void {
     .description('add partitions to a topic; keys may map to other partitions afterwards')
     .argument('<name>')
     .requiredOption('--to <n>', 'new total number of partitions', parseCount);
-  addReadingOptions(command).action(
-    async (name: string, options: ReadingOptions & { to: number }) => {
-      await changeCluster(options, async (broker) => {
-        await findTopic(broker, name);
-        await broker.addPartitions(name, options.to);
-      });
+  addReadingOptions(addYesOption(command)).action(
+    async (name: string, options: ReadingOptions & ConfirmOptions & { to: number }) => {
+      const { describeStrandedKeys } = await import('../record-loss.ts');
+      const warning = await readFromCluster(options, (broker) =>
+        describeStrandedKeys(broker, name, options.to),
+      );
+      if (warning !== undefined) {
+        printNotice(`Warning: ${warning}`);
+        await confirm(
+          `Keys that you delete from ${name} can come back. Add the partitions anyway?`,
+          { ...options, refused: 'Nothing was changed.' },
+        );
+      }
+      await changeCluster(options, (broker) => broker.addPartitions(name, options.to));
       await printResult(
         options,
         { name, partitionCount: options.to },
@@ -265,6 +306,8 @@ async function questionFor(
   changes: ReturnType<typeof changesOf>,
 ): Promise<string | undefined> {
   const all = (await findTopic(broker, name)).partitions.map(({ partition }) => partition);
+  // The broker refuses every change that would lose records.
+  if ((await protectionOf(broker, name)) === 'topic') return undefined;
   const { describeLoss } = await import('../record-loss.ts');
   const loss = await describeLoss(broker, name, changes);
   if (loss === undefined) return undefined;

@@ -43,6 +43,11 @@ describe.runIf(spawnSync('script', ['-qec', 'true', '/dev/null']).status === 0)(
       await producer.connect();
       await producer.schedule({ topic: 'orders', messages: [{ value: 'later' }], delay: '1h' });
       await producer.disconnect();
+      await run('topic create prices --config cleanup.policy=compact');
+      await run('topic create no-prices --like prices');
+      await run('produce prices -k tea', '3\n');
+      await run('topic create ledger --like orders --config delete.topic.enable=false');
+      await run('produce ledger', 'a\n');
       await run('user add ann', 'a long password');
     });
     afterAll(() => cluster.stop());
@@ -53,6 +58,7 @@ describe.runIf(spawnSync('script', ['-qec', 'true', '/dev/null']).status === 0)(
       ['topic config orders --unset retention.ms', 'up to 3 records older than'],
       ['topic config orders --set retention.bytes=10', 'the oldest of 3 records'],
       ['topic config orders --set cleanup.policy=compact', 'every record without a key'],
+      ['topic add-partitions prices --to 2', 'can come back'],
       ['topic set-replication-factor orders 1', 'Delete 2 replicas'],
       ['topic reassign orders --to 0:1', 'Delete 2 replicas'],
       ['scheduled cancel orders --all', '1 scheduled record'],
@@ -68,10 +74,48 @@ describe.runIf(spawnSync('script', ['-qec', 'true', '/dev/null']).status === 0)(
     it.each([
       'topic config orders --set retention.ms=7d --set retention.bytes=1.5GiB',
       'topic config empty --set cleanup.policy=compact',
+      'topic add-partitions no-prices --to 2',
+      'topic add-partitions ledger --to 2',
+      'topic add-partitions prices --to 2 --yes',
       'scheduled cancel empty --all',
       'user remove ann --yes',
     ])('%s asks nothing', async (line) => {
       expect(await type(line, 'n')).toEqual({ code: 0, screen: '' });
+    });
+
+    it.each([
+      'topic delete ledger',
+      'topic trim ledger --before end',
+      'topic config ledger --set retention.ms=1',
+    ])('%s is refused without a question, and says how to lift the protection', async (line) => {
+      expect(await type(line, 'y')).toEqual({ code: 1, screen: '' });
+      const { stderr } = await flotilla([...line.split(' '), '--broker', cluster.urls[0]!]);
+      expect(stderr).toContain('topic config ledger --set delete.topic.enable=true');
+      expect(stderr).not.toContain('undone');
+    });
+
+    it('a script grows a compacted topic, and is warned', async () => {
+      const line = `topic add-partitions prices --to 3 --broker ${cluster.urls[0]}`;
+      const { code, stderr } = await flotilla(line.split(' '));
+      expect(code).toBe(0);
+      expect(stderr).toMatch(/Warning: .* can come back/);
+    });
+
+    it('the question before a deletion names the groups that have members', async () => {
+      await run('consume orders -g stopped -n 1');
+      await using kafka = new Kafka({ brokers: cluster.urls });
+      for (const [topic, groupId] of [
+        ['orders', 'billing'],
+        ['ledger', 'audit'],
+      ] as const) {
+        const consumer = kafka.consumer({ groupId });
+        await consumer.subscribe({ topic, fromBeginning: true });
+        await new Promise((resolve, reject) => {
+          consumer.run({ eachMessage: async (payload) => resolve(payload) }).catch(reject);
+        });
+      }
+      const { screen } = await type('topic delete orders', 'n');
+      expect(screen).toContain('Running groups that read it: billing.');
     });
 
     it('the topic stays as it was until the answer is yes', async () => {
