@@ -110,7 +110,8 @@ function olderBrokers(image: MetadataImage): number[] {
   if (image.level >= PROTECTION_LEVEL) return [];
   return unfencedBrokers(image)
     .filter(({ level = 0 }) => level < PROTECTION_LEVEL)
-    .map(({ nodeId }) => nodeId);
+    .map(({ nodeId }) => nodeId)
+    .toSorted((a, b) => a - b);
 }
 
 /** The brokers delete these themselves, once the streams topic is gone. */
