@@ -130,9 +130,12 @@ test('a refusal uploads nothing, and a trimmed topic is restored with its protec
     const { broker, bucket } = world;
     await broker.createTopic({ name: 'orders' });
     await world.fill('orders', 5);
+    // A broker uploads nothing until it has verified the bucket.
+    await world.sleep(10_000);
     await broker.deleteRecords({ ...TP, beforeOffset: 2 });
     await broker.alterTopicConfig('orders', PROTECTED);
     await world.fill('orders', 1);
+    expect((await world.head('orders')).end).toBe(5);
     const prefix = await world.prefix('orders');
     const uploads: string[] = [];
     bucket.changed = (key) => void (key.startsWith(prefix) && uploads.push(key));
