@@ -14,22 +14,13 @@ const USUAL_INTERVALS_MAX = 2;
 /** Elections are expected for this long after a case has stopped or started a broker. */
 const RESTART_MS = 15_000;
 
-export interface Intervals {
-  readonly all: number;
-  readonly withElections: number;
-}
-
-/** Without `unlimited`, true means that the case must run again without a limit, to compare. */
-export function hasTooManyElections(limited: Intervals, unlimited?: Intervals): boolean {
-  // A case that fills the memory takes longer without a limit.
-  const expected = unlimited
-    ? unlimited.withElections * Math.min(limited.all / Math.max(unlimited.all, 1), 1)
-    : 0;
-  return limited.withElections > USUAL_INTERVALS_MAX + 2 * expected;
+/** Takes the intervals with elections under the limit, and in a second run without one. */
+export function hasTooManyElections(limited: number, unlimited = 0): boolean {
+  return limited > USUAL_INTERVALS_MAX + 2 * unlimited;
 }
 
 export class Elections implements Disposable {
-  readonly intervals = { all: 0, withElections: 0 };
+  intervals = 0;
   private count = 0;
   private atStarts = 0;
   private isOpening = false;
@@ -49,12 +40,13 @@ export class Elections implements Disposable {
    * Runs a step that opens thousands of replicas. Brokers do that at different speeds, whatever their
    * memory, and a partition whose first replica is late has an election among the other two.
    */
-  async whileOpening(step: () => Promise<void>): Promise<void> {
+  async whileOpening<T>(step: () => Promise<T>): Promise<T> {
     await this.sample();
     this.isOpening = true;
-    await step();
+    const result = await step();
     await this.sample();
     this.isOpening = false;
+    return result;
   }
 
   async sample(): Promise<void> {
@@ -63,17 +55,14 @@ export class Elections implements Disposable {
     if (this.pids !== this.currentPids()) this.restartedMs = performance.now();
     this.pids = this.currentPids();
     if (this.isOpening || performance.now() - this.restartedMs < RESTART_MS) this.atStarts += rise;
-    else {
+    else if (rise > 0) {
       this.count += rise;
-      this.intervals.all += 1;
-      if (rise > 0) this.intervals.withElections += 1;
+      this.intervals += 1;
     }
   }
 
   show(): string {
-    const { all, withElections } = this.intervals;
-    const when =
-      this.count === 0 ? '' : ` in ${withElections} of ${all} intervals of ${INTERVAL_MS} ms`;
+    const when = this.count === 0 ? '' : ` in ${this.intervals} intervals of ${INTERVAL_MS} ms`;
     const others = this.atStarts === 0 ? '' : `, and ${this.atStarts} while replicas started`;
     return `${this.count} elections${when}${others}`;
   }

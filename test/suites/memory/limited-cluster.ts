@@ -3,7 +3,7 @@ import { totalmem } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ClusterProcesses, type ClusterOptions } from '../../support/cluster-processes.ts';
 import { MemoryLimit } from '../../support/memory-limit.ts';
-import { Elections, hasTooManyElections, type Intervals } from './elections.ts';
+import { Elections, hasTooManyElections } from './elections.ts';
 import type { CellSelection } from './neighbors/cells.ts';
 
 export const MIB = 2 ** 20;
@@ -21,6 +21,8 @@ interface CaseContext {
 export interface MemoryCase {
   /** The case runs in a network namespace, whose settings it may change. */
   readonly hasOwnNetwork?: true;
+  /** Its run without a limit keeps `memory.bytes`, or it would store many times as much. */
+  readonly fillsState?: true;
   /** Settings that the case cannot do without, and a wrapper that runs inside the limit. */
   readonly options?: () => Pick<ClusterOptions, 'settings' | 'settingsOf'> & {
     wrapper?: readonly string[];
@@ -37,8 +39,9 @@ export async function runLimited(
 ): Promise<string> {
   const limited = await runOnce(memoryCase, mib, selection);
   if (!hasTooManyElections(limited.intervals)) return limited.figures;
-  const unlimited = await runOnce(memoryCase, Math.floor(totalmem() / MIB), selection).catch(
-    ({ message }: Error) => ({ figures: message, intervals: undefined }),
+  const kept = memoryCase.fillsState && { 'memory.bytes': mib * MIB };
+  const unlimited = await runOnce(memoryCase, Math.floor(totalmem() / MIB), selection, kept).catch(
+    ({ message }: Error) => ({ figures: message, intervals: 0 }),
   );
   const figures = `${limited.figures}. Without a limit: ${unlimited.figures}`;
   if (!hasTooManyElections(limited.intervals, unlimited.intervals)) return figures;
@@ -50,7 +53,8 @@ async function runOnce(
   { options, run }: MemoryCase,
   mib: number,
   selection: CellSelection,
-): Promise<{ figures: string; intervals: Intervals }> {
+  extraSettings?: ClusterOptions['settings'],
+): Promise<{ figures: string; intervals: number }> {
   const limits = [1, 2, 3].map((nodeId) => new MemoryLimit(String(nodeId), mib * MIB));
   const peaks = limits.map(() => 0);
   const sampling = setInterval(() => {
@@ -60,10 +64,11 @@ async function runOnce(
   const failed = new Promise<never>((_, reject) => (fail = reject));
   failed.catch(() => undefined);
   const main = process.env['FLOTILLA_MAIN'];
-  const { wrapper = [], ...settings } = options?.() ?? {};
+  const { wrapper = [], settings, ...others } = options?.() ?? {};
   try {
     await using cluster = await ClusterProcesses.start({
-      ...settings,
+      ...others,
+      settings: { ...settings, ...extraSettings },
       waitMsMax: WAIT_MS_MAX,
       environmentOf: (nodeId) => ({ wrapper: [...limits[nodeId - 1]!.wrapper, ...wrapper] }),
       onEnded: (nodeId, how) => {
@@ -83,7 +88,7 @@ async function runOnce(
     await elections.sample();
     const figures = `${elections.show()}; the brokers used at most ${peaks.map((peak) => Math.round(peak / MIB)).join(', ')} MiB`;
     if (typeof result !== 'string') throw new Error(`${result.message}; ${figures}`);
-    return { figures: `${result}; ${figures}`, intervals: { ...elections.intervals } };
+    return { figures: `${result}; ${figures}`, intervals: elections.intervals };
   } finally {
     clearInterval(sampling);
     for (const limit of limits) limit[Symbol.dispose]();

@@ -105,7 +105,9 @@ class Bystander {
 
 function filling(...names: readonly FillerName[]): MemoryCase {
   const fillers: StateFiller[] = names.map((name) => STATE_FILLERS[name]);
-  const run = async (cluster: ClusterProcesses): Promise<string> => {
+  const run: MemoryCase['run'] = async (cluster, { elections }) => {
+    const openingIf = <T>(hasManyReplicas: boolean, step: () => Promise<T>): Promise<T> =>
+      hasManyReplicas ? elections.whileOpening(step) : step();
     await cluster.createTopic(FILLED_TOPIC.name, FILLED_TOPIC.partitionCount);
     await cluster.createTopic(BYSTANDER.topic);
     let client = await cluster.client(1);
@@ -115,9 +117,9 @@ function filling(...names: readonly FillerName[]): MemoryCase {
     for (const filler of fillers) {
       const end = filler.kind === 'producers' ? PRODUCERS_MAX / filler.entriesPerStep : Infinity;
       const options = { atOnce: atOnceFor(filler), end, pause: sleep };
-      fills.push(
-        await bystander.during(client, fillState(filler, await targetOf(cluster), options)),
-      );
+      const fill = async () =>
+        bystander.during(client, fillState(filler, await targetOf(cluster), options));
+      fills.push(await openingIf(filler.kind === 'partitions', fill));
     }
     await addNewcomers(client, names, 'before');
     await leadAllCoordinators(cluster, client);
@@ -130,8 +132,11 @@ function filling(...names: readonly FillerName[]): MemoryCase {
         return ended;
       }),
     );
-    cluster.startAll();
-    await cluster.waitReady();
+    await openingIf(names.includes('partitions'), async () => {
+      cluster.startAll();
+      await cluster.waitReady();
+      if (names.includes('partitions')) await cluster.waitLed();
+    });
     client = await cluster.client(1);
     await leadAllCoordinators(cluster, client);
     await bystander.check(client);
@@ -144,7 +149,7 @@ function filling(...names: readonly FillerName[]): MemoryCase {
   };
   // A group waits three seconds for further members, which would only make the case slower.
   const settings = names.includes('members') ? { 'group.initial.rebalance.delay.ms': 0 } : {};
-  return { run, options: () => ({ settings }) };
+  return { run, fillsState: true, options: () => ({ settings }) };
 }
 
 function atOnceFor({ entriesPerStep }: StateFiller): number {
