@@ -13,10 +13,12 @@ import { outOfOrder, type Sequence } from './producer-table.ts';
 
 /** If more producers than this wait for their first append, the oldest is rejected once more. */
 const PRODUCERS_MAX = 1000;
+/** An idempotent producer has at most this many batches in flight behind its first. */
+const LATER_BATCHES_MAX = 4;
 
 export class UnknownProducers {
   /** The lowest sequence that has arrived from each producer. Only the leader has this state. */
-  private readonly lowest = new Map<number, Sequence>();
+  private readonly lowest = new Map<number, Sequence & { laterBatches: number }>();
 
   /** Throws a BrokerError unless the batch may be the producer's first in this log. */
   admit(wanted: Sequence, isEarliest: boolean): void {
@@ -24,15 +26,15 @@ export class UnknownProducers {
     const seen = this.lowest.get(producerId);
     const lowest = seen?.producerEpoch === producerEpoch ? seen.baseSequence : undefined;
     if (lowest !== undefined && isBefore(lowest, baseSequence)) {
-      throw outOfOrder(wanted, lowest);
+      // After a topic has vanished, librdkafka takes an out-of-order error for fatal. A producer that
+      // goes on sending later batches has given up the lowest, and needs that error to start over.
+      const hasGivenUp = isEarliest || (seen!.laterBatches += 1) > LATER_BATCHES_MAX;
+      throw hasGivenUp ? outOfOrder(wanted, lowest) : resend(wanted);
     }
-    this.lowest.set(producerId, wanted);
+    this.lowest.set(producerId, { ...wanted, laterBatches: 0 });
     if (this.lowest.size > PRODUCERS_MAX) this.lowest.delete(this.lowest.keys().next().value!);
     if (isEarliest || baseSequence === 0 || baseSequence === lowest) return;
-    throw new BrokerError(
-      'NOT_ENOUGH_REPLICAS',
-      `Producer ${producerId} is new to this partition but starts at sequence ${baseSequence}; resend earlier batches first, then this one.`,
-    );
+    throw resend(wanted);
   }
 
   written(producerId: number): void {
@@ -42,6 +44,13 @@ export class UnknownProducers {
   clear(): void {
     this.lowest.clear();
   }
+}
+
+function resend({ producerId, baseSequence }: Sequence): BrokerError {
+  return new BrokerError(
+    'NOT_ENOUGH_REPLICAS',
+    `Producer ${producerId} is new to this partition but starts at sequence ${baseSequence}; resend earlier batches first, then this one.`,
+  );
 }
 
 /** Sequence numbers wrap around, so a number is earlier only if it is behind by less than half. */

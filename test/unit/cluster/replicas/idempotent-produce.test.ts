@@ -237,9 +237,15 @@ describe('a producer whose topic may have been deleted and re-created', () => {
 
   test('has its first batch rejected if the sequence number is nonzero, and accepted when it resends that batch', async () => {
     const { send } = await makeRounds();
-    expect(await send(90, 91)).toEqual([again, gap]);
+    expect(await send(90, 91)).toEqual([again, again]);
     expect(await send(90, 91)).toEqual([0, 1]);
     expect(await send(91, 92)).toEqual([1, 2]);
+  });
+
+  test('gets OUT_OF_ORDER_SEQUENCE_NUMBER once it has evidently given up its first batch', async () => {
+    const { send } = await makeRounds();
+    expect(await send(90, 91, 92, 93, 94)).toEqual(Array(5).fill(again));
+    expect(await send(91)).toEqual([gap]);
   });
 
   test('gets its batches appended in order, even if its first batch is lost and resent', async () => {
@@ -247,7 +253,7 @@ describe('a producer whose topic may have been deleted and re-created', () => {
     // Simulate the loss of the batch with sequence 90 in a leader change, by sending sequence 91
     // first.
     expect(await send(91)).toEqual([again]);
-    expect(await send(90, 91)).toEqual([again, gap]);
+    expect(await send(90, 91)).toEqual([again, again]);
     expect(await send(90, 91)).toEqual([0, 1]);
   });
 
