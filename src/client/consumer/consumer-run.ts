@@ -319,6 +319,7 @@ export class ConsumerRun {
           context.logger.info('Starting at the end of the partition', { ...tp, offset });
           topicRun?.startedAtEnd(tp, offset);
         },
+        storedStarts: async (tp) => this.ownership.offsets?.fetch([tp], () => this.isRunning),
         startOffsets: this.startOffsets,
         fetchEvents: this.fetchEvents,
         graceOver: this.deadline.grace.signal,

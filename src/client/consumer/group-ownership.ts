@@ -63,7 +63,7 @@ export abstract class GroupOwnership<Session extends ActiveSession>
   isStopRequested = false;
   protected readonly context: ConsumerContext;
   protected readonly host: OwnershipHost;
-  protected readonly offsets: GroupOffsets;
+  readonly offsets: GroupOffsets;
   protected readonly firstAssignment = deferred<void>();
   protected abstract readonly member: GroupMembership;
   protected stopping: Promise<void> | undefined;

@@ -50,6 +50,8 @@ export interface OwnedPartitionsOptions {
   readonly commitsEveryStart: boolean;
   /** Called when a partition without a committed offset starts at its end. */
   readonly startedAtEnd: (tp: TopicPartition, offset: number) => void;
+  /** Fetches the group's offset of one partition. */
+  readonly storedStarts: (tp: TopicPartition) => Promise<readonly PartitionStart[] | undefined>;
   readonly startOffsets?: StartOffsets | undefined;
   readonly fetchEvents: FetchEvents;
   /** Ends every wait for running handlers. */
@@ -400,13 +402,20 @@ export class OwnedPartitions {
     this.waitTimers.delete(timer);
   }
 
+  /** A restored topic comes with the group's offset, which no commit may overwrite meanwhile. */
   private pauseRecreated(tp: TopicPartition): void {
     if (this.recreated.has(tp)) return;
     this.recreated.add(tp);
+    this.positions.lend(tp, this);
     const timer = this.context.platform.clock.setTimer(RECREATED_WAIT_MS, () => {
       this.waitTimers.delete(timer);
-      this.recreated.delete(tp);
-      this.workers.get(tp)?.wake();
+      this.options.storedStarts(tp).then(([stored] = []) => {
+        if (stored?.topicId && stored.topicId === this.positions.topicIdOf(tp))
+          this.seek(tp, stored.start);
+        this.positions.takeBack(tp, this, undefined);
+        this.recreated.delete(tp);
+        this.workers.get(tp)?.wake();
+      }, this.options.failed);
     });
     this.waitTimers.add(timer);
   }

@@ -61,6 +61,10 @@ export interface OwnershipHost {
 export interface Ownership {
   /** The object that fetches and processes the partitions that this consumer currently owns. */
   readonly consumption: OwnedPartitions | undefined;
+  /** Undefined for partitions that the application has assigned itself. */
+  readonly offsets?: {
+    fetch(partitions: TopicPartition[], isWanted: () => boolean): Promise<PartitionStart[]>;
+  };
   /** Resolves after the first assignment, or when it is clear that none will come. */
   start(): Promise<void>;
   /**
