@@ -12,6 +12,7 @@ import {
   LeaderBalancer,
   type LeaderBalancerModules,
 } from '../cluster/reassignments/leader-balancer.ts';
+import { ClosureExpiry } from '../cluster/metadata/closure-expiry.ts';
 import { QuorumReconciler } from '../cluster/metadata/quorum-reconciler.ts';
 import { ReassignmentExecutor } from '../cluster/reassignments/reassignment-executor.ts';
 import {
@@ -37,6 +38,7 @@ export class BackgroundTasks {
   readonly automatic: AutomaticReassignments;
   readonly connectivity: ConnectivityTracker;
   private readonly deletions: DeletionPropagation;
+  private readonly closures: ClosureExpiry;
   private readonly moves: ReassignmentExecutor;
   private readonly members: QuorumReconciler;
   private readonly renewal: ReplicaReplacer;
@@ -65,6 +67,7 @@ export class BackgroundTasks {
     );
     this.connectivity = new ConnectivityTracker(modules);
     this.deletions = new DeletionPropagation(modules);
+    this.closures = new ClosureExpiry(modules);
     this.moves = new ReassignmentExecutor({
       ...modules,
       caughtUp: () => modules.metadataCaughtUp(),
@@ -97,6 +100,7 @@ export class BackgroundTasks {
     const { balance, deletions, members, renewal, automatic, moves } = this;
     for (const task of [balance, deletions, members, renewal, automatic, moves]) task.stop();
     this.connectivity.stop();
+    this.closures.stop();
   }
 
   peerOpened(peer: NodeId): void {
@@ -117,6 +121,7 @@ export class BackgroundTasks {
     if (format > 1) host.raiseFormat(format);
     else if (level >= JOURNAL_LEVEL) host.useJournal();
     this.automatic.metadataChanged();
+    this.closures.metadataChanged();
     this.moves.update();
   }
 }

@@ -51,6 +51,7 @@ import type {
   AdminQuery,
   ProgramView,
 } from './admin-operations/operation-context.ts';
+import { findArchivedTopic, TopicDeletion } from './admin-operations/topic-deletion.ts';
 import { flushBeforeDrop } from './admin-operations/flush-archive.ts';
 import { rejectProtected } from './admin-operations/reject-protected.ts';
 import { ownLoad } from './admin-operations/list-loads.ts';
@@ -292,20 +293,18 @@ export class Broker implements LocalBroker {
     return this.own.listOffsets(request);
   }
 
-  createTopic(request: api.CreateTopicRequest): Promise<api.CreatedTopic> {
+  async createTopic(request: api.CreateTopicRequest): Promise<api.CreatedTopic> {
+    // The client may have heard of a deletion before this broker has.
+    if (request.isAutomatic && this.modules.archive() && this.context.image().topic(request.name))
+      await this.context.caughtUp();
     return this.applied(this.modules.admin.createTopic(request));
   }
 
   async deleteTopic(name: string): Promise<void> {
-    const idOf = () => this.modules.metadata.image.topic(name)?.topicId;
-    const topicId = idOf();
     await rejectProtected(this.context, name, 'delete');
-    await flushBeforeDrop(this.context, name);
-    // A new topic may have taken the name during the upload.
-    if (topicId !== undefined && idOf() !== topicId) {
-      throw new BrokerError('UNKNOWN_TOPIC_OR_PARTITION', `The topic ${name} was already deleted.`);
-    }
-    return this.applied(this.modules.admin.deleteTopic(name));
+    const archived = await findArchivedTopic(this.context, name);
+    if (archived === undefined) return this.applied(this.modules.admin.deleteTopic(name));
+    await this.applied(new TopicDeletion(this.context, archived).run());
   }
 
   addPartitions(

@@ -1,5 +1,6 @@
 /**
- * Logs the topics that clients keep asking to create while `auto.create.topics.enable` is false.
+ * Logs the topics that clients keep asking to create while `auto.create.topics.enable` is false,
+ * or while a deleted topic of that name can be restored.
  * Some producers drop their records in that case without telling anyone. Clients choose the names,
  * so both the names that are counted and the lines that are logged have a limit.
  */
@@ -26,8 +27,12 @@ export class MissingTopicLog {
     this.logger = modules.logger;
   }
 
-  /** `client` is undefined if the caller does not know who asked. */
-  requested(name: string, client?: { readonly clientId: string; readonly host: string }): void {
+  /** `client` is undefined if the caller does not know who asked. `deletion` says how to undo one. */
+  requested(
+    name: string,
+    client?: { readonly clientId: string; readonly host: string },
+    deletion?: string,
+  ): void {
     const nowMs = this.clock.monotonic();
     if (nowMs >= this.windowEndMs) {
       this.windowEndMs = nowMs + WINDOW_MS;
@@ -44,8 +49,8 @@ export class MissingTopicLog {
     this.logger.warn('topic-missing', {
       topic,
       ...(client && { client: client.clientId.slice(0, CHARACTERS_MAX), remote: client.host }),
-      reason: 'Clients keep asking to create this topic, but auto.create.topics.enable is false.',
-      next: 'Create the topic, or correct its name in the clients.',
+      reason: `Clients keep asking to create this topic, but ${deletion === undefined ? 'auto.create.topics.enable is false' : 'it was deleted'}.`,
+      next: deletion ?? 'Create the topic, or correct its name in the clients.',
     });
   }
 }

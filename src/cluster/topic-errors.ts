@@ -1,4 +1,6 @@
 import { shellOperand } from '../base/shell-quoting.ts';
+import { deletedTopicError } from '../metadata/deleted-topics.ts';
+import type { MetadataImage } from '../metadata/metadata-image.ts';
 import { BrokerError } from '../model/errors.ts';
 import { METADATA_TOPIC, STREAM_TABLE_TOPIC, topicNameFault } from '../model/topic-partition.ts';
 import { GROUPS_TOPIC, SCHEDULE_TOPIC, TRANSACTIONS_TOPIC } from '../model/topic-partition.ts';
@@ -14,7 +16,13 @@ const FIRST_USES: ReadonlyMap<string, string> = new Map([
   [STREAM_TABLE_TOPIC, 'checkpoint of durable streams'],
 ]);
 
-export function unknownTopic(name: string, streamsTopic?: string): BrokerError {
+export function unknownTopic(
+  image: Pick<MetadataImage, 'entries'>,
+  name: string,
+  streamsTopic?: string,
+): BrokerError {
+  const deleted = deletedTopicError(image, name);
+  if (deleted !== undefined) return deleted;
   const firstUse = FIRST_USES.get(name);
   if (firstUse !== undefined) {
     return new BrokerError(

@@ -6,7 +6,7 @@
 import type { Uuid } from '../model/ids.ts';
 import { isOwnTopic, SCHEDULE_TOPIC } from '../model/topic-partition.ts';
 import type { Topic } from './entities.ts';
-import type { EntriesChange, Entry, EntryId } from './entries.ts';
+import type { Entry, EntryId } from './entries.ts';
 import type { MetadataImage } from './metadata-image.ts';
 
 type Entries = Pick<MetadataImage, 'entries'>;
@@ -26,13 +26,6 @@ export const RESTORED = 'restored';
 /** How far an archive's users, ACLs and quotas have been restored, keyed by its cluster id. */
 export const RESTORED_ACCESS = 'restored-access';
 export const ACCESS_STAGES = { none: 0, started: 1, complete: 2 } as const;
-
-/**
- * The maximum number of deleted topics that are waiting to be removed from the archive. The limit
- * is reached only if archiving is disabled or failing for a long time. The objects of any further
- * deleted topics stay in the bucket.
- */
-const DELETED_TOPICS_MAX = 100_000;
 
 /**
  * The internal topics that are archived. The other internal topics do not need to be. Each is
@@ -55,8 +48,27 @@ export interface Ownership {
   readonly isStored: boolean;
 }
 
+export type ArchivedPart = 'records' | 'scheduled records' | 'group offsets';
+
+/** The result of the upload that precedes a topic's deletion. */
+export interface LastUpload {
+  readonly name: string;
+  /** A time after the upload, by the archive's clock. */
+  readonly deletedMs: number;
+  /** The parts whose upload failed, so that the archive may lack the newest of them. */
+  readonly missing: readonly ArchivedPart[];
+  /** True if a leader could not close its partition, and may have acknowledged later records. */
+  readonly hadOlderLeader?: boolean;
+  /** True if the topic never had a record, and none was scheduled. */
+  readonly isEmpty?: boolean;
+  /** Where `__flotilla_scheduled` ended before the deletion removed the topic's records from it. */
+  readonly schedule?: { readonly topicId: Uuid; readonly ends: readonly number[] };
+}
+
 export interface DeletedTopic {
   readonly partitionCount: number;
+  /** Undefined once the objects are deleted, or if an older version has handled the deletion. */
+  readonly upload?: LastUpload;
   /**
    * When the controller first noticed that the topic was deleted. The topic's archived objects are
    * kept for a grace period from this time.
@@ -82,14 +94,11 @@ interface AccessMark {
   readonly stage: number;
 }
 
-export function jsonEntry(
-  id: EntryId,
-  value: Ownership | DeletedTopic | RestoreMark | AccessMark,
-): Entry {
+export function jsonEntry(id: EntryId, value: object | string): Entry {
   return { ...id, value: new TextEncoder().encode(JSON.stringify(value)) };
 }
 
-function readJson(image: Entries, { kind, key }: EntryId): unknown {
+export function readJson(image: Entries, { kind, key }: EntryId): unknown {
   const bytes = image.entries(kind).get(key);
   return bytes && JSON.parse(new TextDecoder().decode(bytes));
 }
@@ -140,21 +149,4 @@ export function restoreSourceOf(
   if (!isRestoring(image, topic)) return undefined;
   const [cluster, topicId] = restoreMarkOf(image, RESTORING, topic.name)!.source.split('/');
   return cluster === clusterId ? topicId : undefined;
-}
-
-/**
- * Returns the metadata changes to make when a topic is deleted. They clear the topic's restore
- * status. If the cluster has an archive, they also add the topic to the list of deleted topics,
- * unless that list is full.
- */
-export function entriesAfterDeletion(image: Entries, topic: Topic): EntriesChange {
-  const { name, topicId } = topic;
-  const deleted = { partitionCount: topic.partitions.length };
-  const isArchived = hasArchive(image) && image.entries(DELETED_TOPICS).size < DELETED_TOPICS_MAX;
-  return {
-    set: isArchived ? [jsonEntry({ kind: DELETED_TOPICS, key: topicId }, deleted)] : [],
-    removed: [RESTORING, RESTORED]
-      .filter((kind) => image.entries(kind).has(name))
-      .map((kind) => ({ kind, key: name })),
-  };
 }

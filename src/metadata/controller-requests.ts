@@ -3,6 +3,7 @@
  * responses. Brokers forward their clients' requests to the controller, so these types have a wire
  * encoding (ForwardRequest.metadata_request in peer.proto).
  */
+import type { ArchivedDeletion } from './deleted-topics.ts';
 import { MalformedBytes } from '../base/byte-reader.ts';
 import type { NodeId, Uuid } from '../model/ids.ts';
 import type {
@@ -52,7 +53,7 @@ export type MetadataRequest =
       /** True for an internal topic. Never set for a client's request. */
       readonly isInternal?: boolean;
     })
-  | { readonly kind: 'delete-topic'; readonly name: string }
+  | { readonly kind: 'delete-topic'; readonly name: string; readonly archived?: ArchivedDeletion }
   | (AddPartitionsOptions & {
       readonly kind: 'add-partitions';
       readonly name: string;
@@ -129,7 +130,10 @@ function requestToWire(request: MetadataRequest): Parameters<typeof v1.MetadataR
       };
     }
     case 'delete-topic':
-      return { deleteTopic: request.name };
+      return {
+        deleteTopic: request.name,
+        ...(request.archived && { archivedDeletion: JSON.stringify(request.archived) }),
+      };
     case 'add-partitions':
       return {
         addPartitions: {
@@ -182,7 +186,12 @@ export function decodeMetadataRequest(bytes: Uint8Array): MetadataRequest {
       ...placedFromWire(placed),
     };
   }
-  if (wire.deleteTopic != null) return { kind: 'delete-topic', name: wire.deleteTopic };
+  if (wire.deleteTopic != null) {
+    const { deleteTopic: name, archivedDeletion: text } = wire;
+    if (!text) return { kind: 'delete-topic', name };
+    const parse = (): ArchivedDeletion => JSON.parse(text) as ArchivedDeletion;
+    return { kind: 'delete-topic', name, archived: decodeAs('a deletion', parse, bytes) };
+  }
   if (wire.addPartitions != null) {
     const { name, partitionCount, placed, validateOnly } = wire.addPartitions;
     return {

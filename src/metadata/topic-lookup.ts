@@ -1,6 +1,7 @@
 import { BrokerError } from '../model/errors.ts';
 import { isOwnTopic, SCHEDULE_TOPIC, STREAM_TABLE_TOPIC } from '../model/topic-partition.ts';
 import type { MetadataImage } from './metadata-image.ts';
+import { deletedTopicError } from './deleted-topics.ts';
 import type { Topic } from './entities.ts';
 import { SCHEDULING_LEVEL } from './metadata-feature-level.ts';
 
@@ -22,7 +23,10 @@ export function existingTopic(image: MetadataImage, name: string): Topic {
   }
   const topic = image.topic(name);
   if (topic === undefined) {
-    throw new BrokerError('UNKNOWN_TOPIC_OR_PARTITION', `There is no topic "${shown}".`);
+    throw (
+      deletedTopicError(image, name) ??
+      new BrokerError('UNKNOWN_TOPIC_OR_PARTITION', `There is no topic "${shown}".`)
+    );
   }
   return topic;
 }

@@ -38,6 +38,8 @@ import {
   finishRestore,
   markAccessRestore,
   importRecords,
+  deleteEmptyTopic,
+  describeDeletedTopic,
   flushArchive,
   repairArchive,
   resetArchive,
@@ -515,6 +517,18 @@ const CLIENTS: Readonly<Record<string, readonly Case<Broker, Answer>[]>> = {
     ask: (broker) => broker.ask(markAccessRestore, { source: 'cluster', stage }),
     answer: { accessRestoreStage: stage },
   })),
+  'describe-deleted-topic': [
+    {
+      ask: (broker) => broker.ask(describeDeletedTopic, { topic: 'orders' }),
+      answer: { deletedTopic: 'null' },
+    },
+  ],
+  'delete-empty-topic': [
+    {
+      ask: (broker) => broker.ask(deleteEmptyTopic, { topic: 'orders' }),
+      answer: { wasDeleted: true },
+    },
+  ],
   'flush-archive': [
     {
       ask: (broker) => broker.ask(flushArchive, { topic: 'orders', partitions: [0, 2] }),

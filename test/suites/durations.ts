@@ -103,6 +103,7 @@ export const DURATIONS: readonly (readonly [file: string, seconds: number, stays
     ['sim/archive/archive', 38, 'mutant'],
     ['sim/archive/cost', 125],
     ['sim/archive/defaults', 26],
+    ['sim/archive/deletion-seeds', 20],
     ['sim/archive/history', 31],
     ['sim/archive/recovery', 32],
     ['sim/archive/recovery-wait', 16, 'mutant'],

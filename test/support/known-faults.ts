@@ -10,6 +10,7 @@ export const KNOWN_FAULTS = {
   'two-majorities': 'During a membership change, two majorities decide independently.',
   'second-cluster': 'Brokers that lost their disks form a second cluster, or reuse an old ID.',
   'lossy-recovery': 'A recovery gives up records that a survivor or the archive still has.',
+  'lossy-undo': 'The undo of a deletion loses or repeats records.',
   'blocked-change': 'A membership change leaves no working majority.',
   'old-term-commit': 'A leader commits an entry of an earlier term by counting replicas.',
   'unverified-entries': 'A follower commits or acknowledges what its leader did not verify.',

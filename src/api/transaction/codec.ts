@@ -110,7 +110,10 @@ function requestFromWire(wire: WireRequest): TransactionRequest {
     const raisesEpoch = end.raisesEpoch ?? false;
     return { kind: 'end', ...producerOf(end), outcome, raisesEpoch, ...numberOf(end) };
   }
-  if (terminate) return { kind: 'terminate', ...nameOf(terminate) };
+  if (terminate) {
+    const { topicId } = terminate;
+    return { kind: 'terminate', ...nameOf(terminate), ...(topicId ? { topicId } : {}) };
+  }
   if (describe) return { kind: 'describe', ...nameOf(describe) };
   if (list) {
     const phases = (list.phases ?? []).map(phaseOf);

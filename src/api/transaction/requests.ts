@@ -70,6 +70,7 @@ export interface EndRequest extends TransactionalProducer {
 export interface TerminateRequest {
   readonly kind: 'terminate';
   readonly transactionalId: string;
+  readonly topicId?: string;
 }
 
 export interface DescribeRequest {

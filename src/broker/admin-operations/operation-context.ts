@@ -109,10 +109,10 @@ export interface OperationContext extends StreamWriteContext {
     request: TopicPartition & { readonly beforeOffset: number },
   ) => Promise<unknown>;
   /**
-   * Lists or describes transactions at their coordinators, without checking the client's
+   * Lists, describes or aborts transactions at their coordinators, without checking the client's
    * permissions.
    */
-  readonly transaction: <Kind extends 'list' | 'describe'>(
+  readonly transaction: <Kind extends 'list' | 'describe' | 'terminate'>(
     request: TransactionRequestOf<Kind>,
   ) => Promise<TransactionResponseOf<Kind>>;
   /** Queries the given brokers, or by default all brokers in the cluster. */

@@ -17,6 +17,8 @@ import {
   RESTORING,
   type RestoreMark,
 } from '../../metadata/archive-entries.ts';
+import { restorableTopicOf, undoCommandOf } from '../../metadata/deleted-topics.ts';
+import type { MetadataImage } from '../../metadata/metadata-image.ts';
 import { entriesBefore } from '../../metadata/entries.ts';
 import { ARCHIVE_LEVEL, requireLevel } from '../../metadata/metadata-feature-level.ts';
 import { STREAMS_CONFIG, STREAMS_LOG } from '../../metadata/durable-stream-topics.ts';
@@ -137,10 +139,7 @@ async function begin(
         await markOffsets(broker, name, mark.topicId, true);
       return { topicId: mark.topicId, isComplete, ...cutOf(mark), ...omittedOf(mark) };
     }
-    throw new BrokerError(
-      'TOPIC_ALREADY_EXISTS',
-      `The topic ${name} already exists; delete it, or restore it under another name with --topic and --as.`,
-    );
+    throw nameTaken(image(), name, source);
   }
   if (hasOffsets) throw notRestoring(name);
   // Mark the topic as being restored before creating it, so that it never exists without the mark.
@@ -168,6 +167,16 @@ function markOffsets(
     if (mark?.topicId !== topicId) throw notRestoring(name);
     return { set: [markEntry(RESTORING, name, { ...mark, hasOffsets })], removed: [] };
   });
+}
+
+function nameTaken(image: MetadataImage, name: string, source: string): BrokerError {
+  const deleted = restorableTopicOf(image, name);
+  // A restore to a time is a copy of an existing topic.
+  const next =
+    deleted === undefined || source.split('/').length > 2
+      ? 'restore it under another name with --topic and --as, or delete the existing topic and its records.'
+      : `restore it under another name with --topic and --as, or restore the last deleted topic of that name with: ${undoCommandOf(deleted.topicId)}`;
+  return new BrokerError('TOPIC_ALREADY_EXISTS', `The topic ${name} already exists; ${next}`);
 }
 
 function notRestoring(name: string): BrokerError {

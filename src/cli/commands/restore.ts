@@ -6,6 +6,8 @@ import { countOf, showBytes } from '../../base/format-units.ts';
 import { dateInUtc, EPOCH_SECONDS_MIN, parseTime } from '../../model/time.ts';
 import { collectSetting } from '../option-value-parsers.ts';
 import { CliError } from '../cli-error.ts';
+import { listLoads } from '../../broker/admin-operation-registry.ts';
+import { archiveUrlIn } from '../restore/undo.ts';
 import { withCluster } from '../connect/broker-urls.ts';
 import {
   mayReadAgain,
@@ -29,9 +31,15 @@ import {
   withStore,
   type SourceOptions,
 } from '../restore/archive-location-options.ts';
-import { addReadingOptions, printResult, type ReadingOptions } from '../output-options.ts';
+import {
+  addReadingOptions,
+  printResult,
+  readFromCluster,
+  type ReadingOptions,
+} from '../output-options.ts';
 
-interface RestoreOptions extends ReadingOptions, SourceOptions {
+interface RestoreOptions extends ReadingOptions, Omit<SourceOptions, 'from'> {
+  readonly from?: string;
   readonly topic?: string;
   readonly as?: string;
   readonly catalog?: number;
@@ -63,6 +71,7 @@ export function registerRestore(program: Command): void {
       program
         .command('restore')
         .description('copy a backup into a running cluster, with the same offsets'),
+      "with --topic, the cluster's own",
     )
       .option('--topic <name>', 'restore only this topic, by name or ID; it may have been deleted')
       .option('--as <name>', 'give that topic another name')
@@ -132,7 +141,8 @@ async function run(options: RestoreOptions): Promise<void> {
     skipsDamaged: options.skipDamaged,
     usesNewestOffsets: options.newestOffsets,
   };
-  const result = await withStore(options, (store) =>
+  const from = options.from ?? (await ownArchiveUrl(options));
+  const result = await withStore({ ...options, from }, (store) =>
     withCluster(options, async (client) => {
       const { clusterId } = await retrying(
         () => client.use((broker) => broker.describeCluster()),
@@ -151,12 +161,27 @@ async function run(options: RestoreOptions): Promise<void> {
   );
   const text = 'partitions' in result ? showPreview(result) : showSummary(result);
   await printResult(options, result, text);
+  if (!('partitions' in result) && result.mayLack !== undefined) {
+    throw new CliError(
+      `The restore has finished, but it may be incomplete. ${result.mayLack}`,
+      'send again what the applications wrote last.',
+    );
+  }
   const isChosenTime = (options.at ?? catalogMs) !== undefined;
   if ('partitions' in result || result.omittedRecords === 0 || isChosenTime) return;
   throw new CliError(
     `The restore has finished, but the archive holds ${countOf(result.omittedRecords, 'record')} of later transactions that it left out.`,
     'use the topics as they are, or copy those records too with: --topic NAME --as NAME-all --partial-transactions',
   );
+}
+
+async function ownArchiveUrl(options: RestoreOptions): Promise<string> {
+  const next = 'name the archive with --from.';
+  if (options.topic === undefined)
+    throw new CliError('A restore of all topics needs --from.', next);
+  const url = archiveUrlIn(await readFromCluster(options, (broker) => broker.ask(listLoads, {})));
+  if (url !== undefined) return url;
+  throw new CliError('This cluster has no remote.storage.url.', next);
 }
 
 /** Every request of a restore is safe to repeat. One that takes long says what it is waiting for. */
@@ -202,7 +227,7 @@ function showSummary(summary: RestoreSummary): string {
   const access = showAccess(summary);
   const lost = `Skipped ${countOf(summary.skippedRanges, 'damaged range')}; the warnings list the offsets.\n`;
   return (
-    `Restored ${countOf(topics, 'topic')} (${showBytes(bytes)}), the offsets of ${countOf(groups, 'group')} ` +
+    `Restored ${countOf(topics, 'topic')}${summary.as === undefined ? '' : ` as ${summary.as}`} (${showBytes(bytes)}), the offsets of ${countOf(groups, 'group')} ` +
     `and ${countOf(scheduledRecords, 'scheduled record')} from the catalog of ${new Date(catalogMs).toISOString()}.\n` +
     (access === undefined ? '' : `Added ${access}.\n`) +
     (topics > 0 && (groups > 0 || summary.omittedRecords > 0) ? showPoint(summary) : '') +

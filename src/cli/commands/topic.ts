@@ -23,7 +23,7 @@ import {
 } from '../output-options.ts';
 import { printNotice, writeOutput } from '../output/stdout.ts';
 import { renderJson, renderTable, type Column } from '../output/table.ts';
-import { prepareUndo } from '../restore/undo.ts';
+import { checkUndo, prepareUndo } from '../restore/undo.ts';
 import { protectedError, protectionOf } from '../protection.ts';
 import { findTopic } from '../find-topic.ts';
 import { COMPACTION_COLUMNS, compactionRows, isCompacted } from '../format-compaction-progress.ts';
@@ -224,7 +224,9 @@ function registerDelete(topic: Command): void {
     .argument('<name>');
   type Options = ReadingOptions & ConfirmOptions;
   addReadingOptions(addYesOption(command)).action(async (name: string, options: Options) => {
-    const { partitions } = await readFromCluster(options, (broker) => findTopic(broker, name));
+    const { partitions, topicId } = await readFromCluster(options, (broker) =>
+      findTopic(broker, name),
+    );
     const protection = await readFromCluster(options, (broker) => protectionOf(broker, name));
     if (protection !== undefined) throw protectedError(name, protection);
     const what = `topic ${name} with its ${countOf(partitions.length, 'partition')}`;
@@ -241,6 +243,11 @@ function registerDelete(topic: Command): void {
       return `${groups}Permanently delete ${what} and ${records}?`;
     }, options);
     await changeCluster(options, (broker) => broker.deleteTopic(name));
+    // The topic is gone, so a failure of this check must not look like one of the deletion.
+    const gap = await readFromCluster(options, (broker) => checkUndo(broker, topicId!)).catch(
+      () => undefined,
+    );
+    if (gap !== undefined) printNotice(`Warning: ${gap}`);
     await printResult(options, { name }, `Deleted topic ${name}.`);
   });
 }

@@ -330,3 +330,11 @@ export function outcomeOf(error: unknown): RequestOutcome {
   if (!isBrokerError(error) || error.written === 'maybe') return 'unknown';
   return error.retriable ? 'not-done' : 'refused';
 }
+
+/** Returns undefined if the user may not make the request, or if the broker is too old for it. */
+export function unlessRefused<T>(response: Promise<T>): Promise<T | undefined> {
+  return response.catch((error: unknown) => {
+    if (isBrokerError(error) && !error.retriable) return undefined;
+    throw error;
+  });
+}

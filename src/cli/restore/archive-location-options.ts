@@ -1,5 +1,5 @@
 /** The options that say where an archive is. */
-import { InvalidArgumentError, type Command } from 'commander';
+import { InvalidArgumentError, Option, type Command } from 'commander';
 import { NewerFormat } from '../../features/archive/format/metadata-file-format.ts';
 import { ArchiveDamage } from '../../features/archive/format/stored-partition.ts';
 import { ENDPOINT_FORMAT, isEndpoint } from '../../config/archive-settings.ts';
@@ -24,11 +24,15 @@ export interface SourceOptions {
 const RETRY_MS_MAX = 120_000;
 const FIRST_RETRY_MS_MAX = 1000;
 
-export function addSourceOptions(command: Command): Command {
+/** `fromDefault` describes what the command uses without `--from`, which is otherwise required. */
+export function addSourceOptions(command: Command, fromDefault?: string): Command {
+  const from = 'the remote.storage.url of the archive: s3://... or file:///...';
   return command
-    .requiredOption(
-      '--from <url>',
-      'the remote.storage.url of the archive: s3://... or file:///...',
+    .addOption(
+      new Option(
+        '--from <url>',
+        fromDefault === undefined ? from : `${from} (default: ${fromDefault})`,
+      ).makeOptionMandatory(fromDefault === undefined),
     )
     .option(
       '--endpoint <url>',

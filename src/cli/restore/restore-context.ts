@@ -23,6 +23,8 @@ export interface RestoreJob {
 export interface ArchivedTopic extends TopicHeads {
   /** The time that the heads are as of. Undefined for the current ones. */
   readonly atMs: number | undefined;
+  /** True if the topic was closed and uploaded for its deletion, so that the heads are its whole log. */
+  readonly isWhole?: boolean;
 }
 
 export interface RestoredTopic extends ArchivedTopic {

@@ -1,5 +1,6 @@
 /** Restores the offsets of consumer groups and share groups, as of the restore point. */
 import type { GroupPlan, Offset } from '../../features/archive/format/safe-offsets.ts';
+import type { BrokerApi } from '../../api/broker-api.ts';
 import { mapConcurrently } from '../../base/map-concurrently.ts';
 import { countOf } from '../../base/format-units.ts';
 import { BrokerError } from '../../model/errors.ts';
@@ -36,6 +37,23 @@ export function warnOfRewinds({ warn }: RestoreJob, groups: readonly GroupPlan[]
   warn(`That affects ${countOf(rewound.length, 'group')} in all; --dry-run lists them.`);
 }
 
+/** A backup has only a queue's first unfinished job of each partition, such as a postponed one. */
+export function warnOfQueues(
+  { warn }: RestoreJob,
+  groups: readonly GroupPlan[],
+  topics: readonly RestoredTopic[],
+): void {
+  const endOf = ({ topic, partition }: Offset): number =>
+    topics.find(({ name }) => name === topic)?.heads[partition]?.end ?? 0;
+  for (const { groupId, isShareGroup, offsets } of groups) {
+    const later = offsets.reduce((sum, one) => sum + Math.max(0, endOf(one) - one.offset - 1), 0);
+    if (!isShareGroup || later === 0) continue;
+    warn(
+      `The queue ${groupId} starts again at its first unfinished job in each partition, so it repeats those of the ${countOf(later, 'later job')} that it had finished.`,
+    );
+  }
+}
+
 /** Returns the number of groups whose offsets were restored. */
 export async function restoreGroups(
   job: RestoreJob,
@@ -48,9 +66,23 @@ export async function restoreGroups(
   );
   const running = groups.filter((_, at) => results[at] === 'has-members');
   if (running.length === 0) return results.filter((result) => result === 'set').length;
+  await job.use((broker) => requireTopics(broker, ids));
   throw new CliError(
     `The restore has not finished, because these groups have members: ${running.map(({ groupId }) => groupId).join(', ')}.`,
     'stop their consumers, and run the same command again.',
+  );
+}
+
+/** A coordinator treats the offsets of a deleted topic like any others, so its error misleads. */
+async function requireTopics(broker: BrokerApi, ids: ReadonlyMap<string, Uuid>): Promise<void> {
+  const described = await broker.describeTopics([...ids.keys()]);
+  const gone = described.find(({ name, topicId, error }) =>
+    error === undefined ? topicId !== ids.get(name) : error.name === 'UNKNOWN_TOPIC_OR_PARTITION',
+  );
+  if (gone === undefined) return;
+  throw new CliError(
+    `The topic ${gone.name} was deleted during its restore.`,
+    'run the same command again.',
   );
 }
 
@@ -74,8 +106,10 @@ async function setOffsets(
               { waitsForCoordinator: true },
             ));
         const error = partitions.find((one) => one.error !== undefined)?.error;
-        if (error !== undefined)
-          throw new BrokerError(typeof error === 'string' ? error : error.name);
+        if (error === undefined) return;
+        const errorName = typeof error === 'string' ? error : error.name;
+        if (errorName === 'UNKNOWN_TOPIC_OR_PARTITION') await requireTopics(broker, ids);
+        throw new BrokerError(errorName);
       });
     }
     return 'set';

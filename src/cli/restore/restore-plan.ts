@@ -4,7 +4,12 @@ import type { Catalog, CatalogRef } from '../../features/archive/format/catalog.
 import { EMPTY_HEAD, type Head } from '../../features/archive/format/partition-manifest.ts';
 import { ArchiveDamage } from '../../features/archive/format/stored-partition.ts';
 import { targetOf } from '../../metadata/apply-reassignment-records.ts';
-import { DELETED_TOPICS, restoreSourceOf, deletedTopicOf } from '../../metadata/archive-entries.ts';
+import {
+  DELETED_TOPICS,
+  restoreSourceOf,
+  deletedTopicOf,
+  type LastUpload,
+} from '../../metadata/archive-entries.ts';
 import type { Topic } from '../../metadata/entities.ts';
 import { isOwnTopic, SCHEDULE_TOPIC } from '../../model/topic-partition.ts';
 import { CliError } from '../cli-error.ts';
@@ -12,7 +17,9 @@ import { orDamage } from './partition-reader.ts';
 import type { ArchivedTopic, RestoreJob } from './restore-context.ts';
 import { headAt, requireRestorableTime } from './restore-time.ts';
 import { readTargetDefaults, topicConfigsOf } from './topic-configs.ts';
-import { beginRestore } from '../../broker/admin-operation-registry.ts';
+import { unlessRefused } from '../connect/cluster-client.ts';
+import type { DeletionDescription } from '../../broker/admin-operations/deleted-topics.ts';
+import { beginRestore, describeDeletedTopic } from '../../broker/admin-operation-registry.ts';
 import { uuid } from '../../model/ids.ts';
 
 export interface RestoreRequest {
@@ -47,6 +54,10 @@ export interface RestorePlan extends Omit<Selection, 'archived'> {
   readonly topics: readonly ArchivedTopic[];
   /** The internal topic that holds the scheduled records, if the cluster had any. */
   readonly schedule: ArchivedTopic | undefined;
+  /** Set if the plan restores one deleted topic as it was at its deletion, and that is known. */
+  readonly lastUpload: LastUpload | undefined;
+  /** In a dry run, true if an empty topic has the name, and would be deleted. */
+  readonly replacesEmpty?: boolean;
 }
 
 const REQUESTS_AT_ONCE = 16;
@@ -55,26 +66,83 @@ const REPLICAS = 3;
 export async function planRestore(job: RestoreJob, request: RestoreRequest): Promise<RestorePlan> {
   const { atMs } = request;
   if (atMs !== undefined) await requireRestorableTime(job, atMs, request.as ?? request.topic);
-  const selection = await selectTopics(job, request);
-  if (request.topic !== undefined) await warnOfEarlierTopics(job, selection);
+  const isLatest = atMs === undefined && request.catalogMs === undefined;
+  const named = isLatest ? await findDeletion(job, request.topic) : undefined;
+  const selection = await selectTopics(
+    job,
+    { ...request, topic: named?.topicId ?? request.topic },
+    named,
+  );
   const { newest, catalogs, archived } = selection;
+  const only = request.topic === undefined ? undefined : archived[0]!;
+  if (only !== undefined && only.name === request.topic) await warnOfEarlierTopics(job, selection);
+  const deletion = named ?? (isLatest ? await findDeletion(job, only?.topicId) : undefined);
+  const lastUpload = deletion?.upload ?? (isLatest ? selection.lastUpload : undefined);
+  const isWhole =
+    lastUpload !== undefined &&
+    !lastUpload.missing.includes('records') &&
+    !lastUpload.hadOlderLeader;
   const read = async (topic: Topic, name: string): Promise<ArchivedTopic> => ({
     archived: topic,
     name,
     atMs,
     ...(await readHeads(job, topic, selection, atMs)),
   });
-  const topics = await mapConcurrently(archived, 1, (one) => read(one, request.as ?? one.name));
-  if (atMs !== undefined && request.topic !== undefined) requireRecords(newest, topics[0]!);
-  const schedule = newest.image.topic(SCHEDULE_TOPIC);
-  const isUncut = selection.isUncut || request.keepsPartialTransactions === true;
-  return {
-    newest,
-    catalogs,
-    topics,
-    isUncut,
-    schedule: schedule && (await read(schedule, schedule.name)),
+  const topics = await mapConcurrently(archived, 1, async (one) => ({
+    ...(await read(one, request.as ?? one.name)),
+    isWhole,
+  }));
+  if (only !== undefined && (atMs !== undefined || isWhole)) requireRecords(newest, topics[0]!);
+  const store = newest.image.topic(SCHEDULE_TOPIC);
+  const schedule =
+    (lastUpload && (await readScheduleBefore(job, lastUpload))) ??
+    (store && (await read(store, store.name)));
+  // Every transaction of a whole topic had ended, and none can be partly archived.
+  const isUncut = selection.isUncut || isWhole || request.keepsPartialTransactions === true;
+  return { newest, catalogs, topics, isUncut, schedule, lastUpload };
+}
+
+/** The cluster knows of a deletion at once, but its archive only from the next catalog on. */
+async function findDeletion(
+  { source, use }: RestoreJob,
+  topic: string | undefined,
+): Promise<DeletionDescription | undefined> {
+  if (topic === undefined || source.generation !== undefined) return undefined;
+  const { clusterId } = await use((broker) => broker.describeCluster());
+  if (clusterId !== source.clusterId) return undefined;
+  return (
+    (await unlessRefused(use((broker) => broker.ask(describeDeletedTopic, { topic })))) ?? undefined
+  );
+}
+
+/** Reads the scheduled records up to a deletion, which then removed those of its topic. */
+async function readScheduleBefore(
+  { source }: RestoreJob,
+  { schedule, deletedMs: atMs }: LastUpload,
+): Promise<ArchivedTopic | undefined> {
+  if (schedule === undefined) return undefined;
+  const { topicId, ends } = schedule;
+  const headDamage = new Map<number, string>();
+  const heads = await mapConcurrently(
+    [...ends.entries()],
+    REQUESTS_AT_ONCE,
+    async ([partition, end]) => {
+      const head = await orDamage(source.partition({ topicId, partition }).readHeadAt(atMs));
+      if (head instanceof ArchiveDamage) {
+        headDamage.set(partition, head.message);
+        return EMPTY_HEAD;
+      }
+      const entries = head.entries.filter(({ from }) => from < end);
+      return { ...head, end: Math.min(head.end, end), entries };
+    },
+  );
+  const archived = {
+    topicId,
+    name: SCHEDULE_TOPIC,
+    partitions: ends.map(() => []),
+    configs: new Map(),
   };
+  return { archived, name: SCHEDULE_TOPIC, atMs, heads, headDamage };
 }
 
 /** A restore to a relative time continues an interrupted one with the time of its first run. */
@@ -150,6 +218,8 @@ interface Selection {
   readonly archived: readonly Topic[];
   /** True if every archived transaction is restored, because no catalog has a cut for the last ones. */
   readonly isUncut: boolean;
+  /** That of the selected topic's deletion, if the archive's newest catalog has it. */
+  readonly lastUpload?: LastUpload | undefined;
 }
 
 /**
@@ -160,11 +230,15 @@ interface Selection {
 async function selectTopics(
   { source, warn }: RestoreJob,
   request: RestoreRequest,
+  deletion: DeletionDescription | undefined,
 ): Promise<Selection> {
   const catalogs = await source.catalogs(request.atMs ?? request.catalogMs);
   let unfinished: { readonly selection: Selection; readonly sourceId: string } | undefined;
   let first: Selection | undefined;
-  const partitionCount = await source.partitionCountOf(request.topic);
+  const partitionCount = Math.max(
+    await source.partitionCountOf(request.topic),
+    deletion?.partitionCount ?? 0,
+  );
   for (const [at, ref] of catalogs.entries()) {
     const newest = await orDamage(source.readCatalog(ref));
     if (newest instanceof ArchiveDamage) {
@@ -179,14 +253,22 @@ async function selectTopics(
     const archived = topics.filter(({ name, topicId }) =>
       [name, topicId].includes(request.topic ?? name),
     );
-    const selection = { newest, catalogs: catalogs.slice(at), archived, isUncut: false };
+    const deleted =
+      archived[0] && deletedTopicOf((first?.newest ?? newest).image, archived[0].topicId);
+    const lastUpload = deleted?.upload;
+    const selection: Selection = {
+      newest,
+      catalogs: catalogs.slice(at),
+      archived,
+      isUncut: false,
+      lastUpload,
+    };
     first ??= selection;
     if (request.topic === undefined) return selection;
     const [topic] = archived;
     if (topic === undefined) continue;
     const isListed = first.newest.image.topicById(topic.topicId) !== undefined;
-    const isDeleted = deletedTopicOf(first.newest.image, topic.topicId) !== undefined;
-    if ((!isListed && !isDeleted) || partitionCount > topic.partitions.length) {
+    if ((!isListed && deleted === undefined) || partitionCount > topic.partitions.length) {
       return { ...selection, archived: [withPartitions(topic, partitionCount)], isUncut: true };
     }
     if (unfinished !== undefined) {
@@ -199,9 +281,16 @@ async function selectTopics(
   }
   if (unfinished !== undefined) return unfinished.selection;
   if (first !== undefined && partitionCount > 0) {
-    // The metadata was lost before a catalog listed the topic, so its name and configs are unknown.
-    const [name, partitions] = [request.topic!, [first.newest.image.brokers.slice(0, REPLICAS)]];
-    const topic = { topicId: uuid(name), name, partitions, configs: new Map() };
+    // No catalog has listed the topic, so its configs are unknown, and maybe its name.
+    const [topicId, partitions] = [
+      uuid(request.topic!),
+      [first.newest.image.brokers.slice(0, REPLICAS)],
+    ];
+    const name = deletion?.upload?.name ?? topicId;
+    warn(
+      `No catalog has the configs of ${name}, so it gets the defaults; change them with --config.`,
+    );
+    const topic = { topicId, name, partitions, configs: new Map() };
     return { ...first, archived: [withPartitions(topic, partitionCount)], isUncut: true };
   }
   throw new CliError(
@@ -234,7 +323,7 @@ async function warnOfEarlierTopics(
     for (const topic of catalog.image.topics) {
       if (!deleted.delete(topic.topicId) || topic.name !== name) continue;
       warn(
-        `An earlier topic named ${name} was deleted. To restore that one, add --catalog ${new Date(ref.timeMs).toISOString()}.`,
+        `An earlier topic named ${name} was deleted. To restore that one, use --topic=${topic.topicId}.`,
       );
     }
   }

@@ -48,6 +48,11 @@ export async function findRestorePoint(
   plan: RestorePlan,
   ignoresLag: boolean,
 ): Promise<RestorePoint> {
+  if (isWhole(plan)) {
+    const { newest: catalog, catalogs } = plan;
+    const { timeMs } = catalogs[0]!;
+    return { catalog, timeMs, hasCut: false, isRewound: false, heldBackBy: [], incomplete: [] };
+  }
   const dueAt = countRecentCatalogs(plan.catalogs, plan.newest, HEALTHY_LAG_INTERVALS);
   const due = await readCatalog(job, plan, plan.catalogs[dueAt]);
   const lagging = due === undefined ? [] : partitionsBehind(due, plan);
@@ -69,6 +74,11 @@ export async function findRestorePoint(
     if (isOldFormat || uncut.length > (ignoresLag ? 0 : UNCUT_CATALOGS_MAX)) break;
   }
   return uncut[0] ?? oldest!;
+}
+
+/** The archive then has all that any catalog's groups have read or written in the restored topic. */
+function isWhole({ topics }: RestorePlan): boolean {
+  return topics[0]?.isWhole === true;
 }
 
 /** The point that an interrupted restore has used, unless its catalog is gone. */
@@ -140,9 +150,11 @@ export function usesTransactions({ image }: Catalog): boolean {
 
 export function warnOfRestorePoint(
   { warn }: RestoreJob,
-  { newest, topics }: RestorePlan,
+  plan: RestorePlan,
   { catalog, timeMs, hasCut, isRewound, heldBackBy, incomplete }: RestorePoint,
 ): void {
+  if (isWhole(plan)) return;
+  const { newest, topics } = plan;
   const hasTransactions = usesTransactions(newest);
   if (isRewound) {
     const what = hasTransactions && hasCut ? 'group offsets and transactions' : 'group offsets';

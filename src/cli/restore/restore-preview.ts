@@ -13,6 +13,8 @@ import {
   type RestoreRequest,
   withResumedTime,
 } from './restore-plan.ts';
+import { isNameTaken, withFreeName } from './taken-name.ts';
+import { gapOf } from './undo.ts';
 import { countOmitted, findRestorePoint, warnOfRestorePoint } from './restore-point.ts';
 import { beginRestore } from '../../broker/admin-operation-registry.ts';
 import { isBrokerError } from '../connect/cluster-client.ts';
@@ -50,7 +52,11 @@ export async function previewRestore(
   asked: RestoreRequest,
 ): Promise<RestorePreview> {
   const request = await withResumedTime(job, asked);
-  const plan = await planRestore(job, request);
+  const plan = await withFreeName(job, await planRestore(job, request), request, {
+    isDryRun: true,
+  });
+  const gap = plan.lastUpload && gapOf(plan.lastUpload);
+  if (gap !== undefined) job.warn(gap);
   const { requests } = await beginRequests(job, plan, request);
   const earlier = await mapConcurrently(requests, REQUESTS_AT_ONCE, async (one) => {
     try {
@@ -59,7 +65,8 @@ export async function previewRestore(
       return { isComplete };
     } catch (error) {
       if (!isBrokerError(error) || !OBSTACLES.has(error.errorName)) throw error;
-      job.warn(`The restore would fail. ${error.message}`);
+      if (!(isNameTaken(error) && plan.replacesEmpty))
+        job.warn(`The restore would fail. ${error.message}`);
       return { isComplete: false };
     }
   });

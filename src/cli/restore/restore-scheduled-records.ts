@@ -1,19 +1,22 @@
 /** Replays the archive of the internal schedule topic, and schedules its pending records again. */
 import { scheduleRecords } from '../../broker/admin-operation-registry.ts';
 import {
+  decodeClaim,
   decodeStored,
   isClaimKey,
   messageOf,
   partitionOfClaim,
   topicIdOf,
+  type Claim,
   type Stored,
 } from '../../features/scheduling/records.ts';
 import { mapConcurrently } from '../../base/map-concurrently.ts';
 import { SCHEDULE_TOPIC } from '../../model/topic-partition.ts';
 import { iterateRecords } from '../../record/iterate-records.ts';
+import { producerEpochAt, producerIdAt } from '../../record/batch-header.ts';
 import { isBrokerError } from '../connect/cluster-client.ts';
 import type { DamageReport } from './damage-report.ts';
-import { PartitionReader } from './partition-reader.ts';
+import { orDamage, PartitionReader } from './partition-reader.ts';
 import type { ArchivedTopic, RestoredTopic, RestoreJob } from './restore-context.ts';
 
 interface Pending {
@@ -49,7 +52,7 @@ export async function restoreScheduled(
     const isRead = await damage.tolerate(`${SCHEDULE_TOPIC}/${partition}`, async (onDamage) => {
       const reason = headDamage.get(partition);
       if (reason !== undefined) onDamage({ from: 0, to: undefined, reason });
-      pending = await pendingIn(new PartitionReader(stored, { head, atMs }, onDamage), byId);
+      pending = await pendingIn(job, new PartitionReader(stored, { head, atMs }, onDamage), byId);
     });
     if (!isRead) return undefined;
     await mapConcurrently(pending, REQUESTS_AT_ONCE, (one) => schedule(job, one));
@@ -66,6 +69,7 @@ export async function restoreScheduled(
  * See features/scheduling/due-record-delivery.ts for how a delivery is recorded in the log.
  */
 async function pendingIn(
+  job: RestoreJob,
   reader: PartitionReader,
   topics: ReadonlyMap<string, RestoredTopic>,
 ): Promise<Pending[]> {
@@ -76,7 +80,15 @@ async function pendingIn(
    * the record that the scheduler writes to the schedule topic before it delivers a batch. A
    * tombstone removes the claim once the batch is in its target partition.
    */
-  const claims = new Map<string, Map<string, Pending>>();
+  const claims = new Map<
+    string,
+    { topic: RestoredTopic; claim: Claim; records: Map<string, Pending> }
+  >();
+  const delivered = (name: string): void => {
+    for (const [id, one] of claims.get(name)?.records ?? []) {
+      if (pending.get(id) === one) pending.delete(id);
+    }
+  };
   for await (const object of reader.entries()) {
     for (const batch of await reader.batchesOf(object)) {
       let claimed: Map<string, Pending> | undefined;
@@ -93,19 +105,36 @@ async function pendingIn(
           else if (claimed !== undefined && before !== undefined) claimed.set(name, before);
           else pending.delete(name);
         } else if (value !== null) {
-          claimed = claims.get(name) ?? new Map();
-          claims.set(name, claimed);
+          claimed = claims.get(name)?.records ?? new Map<string, Pending>();
+          claims.set(name, { topic, claim: decodeClaim(value.slice()), records: claimed });
         } else {
           const completeAtMs = topic.heads[partitionOfClaim(key)]?.completeAtMs ?? Infinity;
-          for (const [id, one] of claims.get(name) ?? []) {
-            if (timestampMs < completeAtMs && pending.get(id) === one) pending.delete(id);
-          }
+          if (topic.isWhole === true || timestampMs < completeAtMs) delivered(name);
           claims.delete(name);
         }
       }
     }
   }
+  for (const [name, { topic, claim }] of claims) {
+    if (topic.isWhole === true && (await orDamage(isArchived(job, topic, claim))) === true)
+      delivered(name);
+  }
   return [...pending.values()];
+}
+
+/** Searches the target partition for the batch of a claim that was unfinished at the deletion. */
+async function isArchived(
+  { source }: RestoreJob,
+  { archived: { topicId }, heads }: RestoredTopic,
+  { partition, fromOffset, batch }: Claim,
+): Promise<boolean> {
+  const stored = source.partition({ topicId, partition });
+  const isClaimed = (one: Uint8Array): boolean =>
+    producerIdAt(one) === producerIdAt(batch) && producerEpochAt(one) === producerEpochAt(batch);
+  for await (const object of stored.objectsOf(heads[partition]?.entries ?? [], fromOffset)) {
+    if ((await stored.readObject(object)).some(isClaimed)) return true;
+  }
+  return false;
 }
 
 async function schedule({ use, warn }: RestoreJob, { topic, stored }: Pending): Promise<void> {

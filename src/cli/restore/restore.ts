@@ -5,10 +5,13 @@
 import type { Catalog } from '../../features/archive/format/catalog.ts';
 import { bytesOf } from '../../features/archive/format/partition-manifest.ts';
 import { ArchiveDamage } from '../../features/archive/format/stored-partition.ts';
+import { messageOf } from '../../base/error-message.ts';
+import { isUuidText } from '../../base/kafka-uuid-base64url.ts';
 import { mapConcurrently } from '../../base/map-concurrently.ts';
 import { beginRestore, finishRestore } from '../../broker/admin-operation-registry.ts';
 import { isRestoring } from '../../metadata/archive-entries.ts';
 import { targetOf } from '../../metadata/apply-reassignment-records.ts';
+import { DELETE_ENABLE } from '../../model/protection.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
 import { warnOfDefaults } from './topic-configs.ts';
 import { DamageReport } from './damage-report.ts';
@@ -22,7 +25,9 @@ import {
   type AddedAccess,
 } from './restore-entries.ts';
 import { planGroups } from '../../features/archive/format/safe-offsets.ts';
-import { restoreGroups, warnOfRewinds } from './restore-group-offsets.ts';
+import { isNameTaken, withFreeName } from './taken-name.ts';
+import { gapOf } from './undo.ts';
+import { restoreGroups, warnOfQueues, warnOfRewinds } from './restore-group-offsets.ts';
 import type { RestoredTopic, RestoreJob } from './restore-context.ts';
 import { restoreRecords } from './restore-partition-records.ts';
 import {
@@ -59,6 +64,10 @@ export interface RestoreSummary extends AddedAccess {
   readonly groups: number;
   readonly scheduledRecords: number;
   readonly skippedRanges: number;
+  /** The name that a deleted topic got, because another topic has its own. */
+  readonly as?: string;
+  /** Says why records of a deleted topic may be missing. */
+  readonly mayLack?: string;
 }
 
 const PARTITIONS_AT_ONCE = 8;
@@ -77,8 +86,11 @@ export async function restore(job: RestoreJob, asked: RestoreRequest): Promise<R
     try {
       return await attempt(job, request, damage);
     } catch (error) {
-      if (!(error instanceof ArchiveDamage) || error.message === previous) throw error;
-      previous = error.message;
+      // An application can take the name between its check and the topic's creation.
+      const mayPass =
+        error instanceof ArchiveDamage || (isNameTaken(error) && isUuidText(asked.topic ?? ''));
+      if (!mayPass || messageOf(error) === previous) throw error;
+      previous = messageOf(error);
     }
   }
 }
@@ -90,7 +102,8 @@ async function attempt(
 ): Promise<RestoreSummary> {
   // Read the heads and validate every topic before creating any, so that a problem is found before
   // the cluster is changed.
-  const plan = await planRestore(job, request);
+  const planned = await planRestore(job, request);
+  const plan = await withFreeName(job, planned, request);
   const { newest, catalogs } = plan;
   const { requests, defaults, brokerCount } = await beginRequests(job, plan, request);
   const earlier = await mapConcurrently(requests, REQUESTS_AT_ONCE, (one) =>
@@ -112,7 +125,9 @@ async function attempt(
 
   // The offsets come first, because running consumers wait for them, also with their other topics.
   if (request.topic === undefined) await restoreGroupConfigs(job, newest.image);
-  const groups = await restoreGroups(job, planGroups(topics, newest, point.catalog), topics);
+  const groupPlans = planGroups(topics, newest, point.catalog);
+  const groups = await restoreGroups(job, groupPlans, topics);
+  if (request.topic !== undefined) warnOfQueues(job, groupPlans, topics);
   const unfinished = requests.filter((_, at) => !states[at]!.isComplete);
   await mapConcurrently(unfinished, 1, (one) =>
     job.use((broker) =>
@@ -138,7 +153,10 @@ async function attempt(
     if (added !== undefined) job.warn(`The restore is incomplete, but has added ${added}.`);
     throw damage.incomplete(topics.filter((one) => !finished.has(one)).map(({ name }) => name));
   }
+  const [name, plannedName] = [plan, planned].map((one) => one.topics[0]?.name);
   const counts = {
+    ...(name !== plannedName && { as: name! }),
+    ...reportGap(job, plan),
     ...access,
     pointMs: point.timeMs,
     ...(point.isBeforeUncut === true && { isBeforeUncut: true }),
@@ -148,6 +166,18 @@ async function attempt(
     skippedTopics: all.length - topics.length,
   };
   return { ...counts, catalogMs: catalogs[0]!.timeMs, bytes, groups, scheduledRecords };
+}
+
+/** Offsets that are too old only repeat work, and with an older leader there may be no loss at all. */
+function reportGap(
+  { warn }: RestoreJob,
+  { lastUpload }: RestorePlan,
+): Pick<RestoreSummary, 'mayLack'> {
+  const gap = lastUpload && gapOf(lastUpload);
+  if (gap === undefined) return {};
+  if (lastUpload!.missing.some((part) => part !== 'group offsets')) return { mayLack: gap };
+  warn(gap);
+  return {};
 }
 
 /** A resumed restore keeps its cut, because a live archive has a newer one by now. */
@@ -188,6 +218,8 @@ function warnOfDifferences(
     );
   }
   if (heads.length === 0) warn(`${name} is empty, because it has remote.log.copy.disable=true.`);
+  if (archived.configs.get(DELETE_ENABLE)?.trim().toLowerCase() === 'true')
+    warn(`${name} is not protected from deletion, because it has ${DELETE_ENABLE}=true.`);
   if (isRestoring(newest.image, archived))
     warn(`${name} may be incomplete, because it was itself being restored.`);
   for (const [partition, head] of heads.entries()) {

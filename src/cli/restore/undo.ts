@@ -1,8 +1,13 @@
 /** What `topic delete` and `topic trim` say about getting the records back. */
 import type { BrokerApi } from '../../api/broker-api.ts';
 import { shellOperand } from '../../base/shell-quoting.ts';
-import { flushArchive, listLoads } from '../../broker/admin-operation-registry.ts';
-import { isBrokerError } from '../connect/cluster-client.ts';
+import {
+  describeDeletedTopic,
+  flushArchive,
+  listLoads,
+} from '../../broker/admin-operation-registry.ts';
+import type { LastUpload } from '../../metadata/archive-entries.ts';
+import { isBrokerError, unlessRefused } from '../connect/cluster-client.ts';
 
 /** Has the records archived that are about to be deleted, and says how to get them back. */
 export async function prepareUndo(
@@ -16,16 +21,22 @@ export async function prepareUndo(
   if (configs?.find(({ name }) => name === 'remote.log.copy.disable')?.value === 'true')
     return 'This cannot be undone: remote.log.copy.disable keeps the topic out of the backup.';
   const loads = await unlessRefused(broker.ask(listLoads, {}));
-  const [url] = loads?.flatMap((load) => ('own' in load && load.own.archive?.url) || []) ?? [];
+  const url = loads && archiveUrlIn(loads);
   if (loads !== undefined && url === undefined)
     return 'This cannot be undone: the cluster has no backup.';
-  const restore = `npx flotilla restore --from ${url === undefined ? 'URL' : shellOperand(url)} --topic ${shellOperand(topic)}`;
+  const restore = `npx flotilla restore${url === undefined ? '' : ` --from ${shellOperand(url)}`}`;
+  // Another topic can take the name of a deleted one.
+  const topicId = (await broker.describeTopics([topic]))[0]?.topicId ?? shellOperand(topic);
   const commandAt = (atMs: number): string =>
     change === 'delete'
-      ? restore
-      : `${restore} --as ${shellOperand(`${topic}-before`)} --at ${new Date(atMs).toISOString()}`;
+      ? `${restore} --topic=${topicId}`
+      : `${restore} --topic ${shellOperand(topic)} --as ${shellOperand(`${topic}-before`)} --at ${new Date(atMs).toISOString()}`;
   try {
-    const atMs = await broker.ask(flushArchive, { topic, partitions });
+    const atMs = await broker.ask(flushArchive, {
+      topic,
+      partitions,
+      skipsOpenTransactions: change === 'delete',
+    });
     return `The backup keeps these records for remote.delete.delay.ms, a day by default. To get them back: ${commandAt(atMs)}`;
   } catch (error) {
     // The deletion may be what frees a full disk, so it has to work without the bucket.
@@ -39,9 +50,27 @@ export async function prepareUndo(
   }
 }
 
-function unlessRefused<T>(response: Promise<T>): Promise<T | undefined> {
-  return response.catch((error: unknown) => {
-    if (isBrokerError(error) && !error.retriable) return undefined;
-    throw error;
-  });
+/** Says what the undo of a finished deletion may lack. Undefined if it lacks nothing, or nobody knows. */
+export async function checkUndo(broker: BrokerApi, topicId: string): Promise<string | undefined> {
+  const deleted = await broker
+    .ask(describeDeletedTopic, { topic: topicId })
+    .catch((error: unknown) => {
+      if (isBrokerError(error)) return null;
+      throw error;
+    });
+  return deleted?.upload && gapOf(deleted.upload);
+}
+
+export function gapOf({ name, missing, hadOlderLeader }: LastUpload): string | undefined {
+  if (missing.length > 0)
+    return `The backup may lack the newest ${new Intl.ListFormat('en').format(missing)} of ${name}, because the upload before its deletion failed.`;
+  return hadOlderLeader === true
+    ? `The backup may lack the records that were written to ${name} during its deletion, because a broker ran an older version.`
+    : undefined;
+}
+
+type Loads = Awaited<ReturnType<typeof listLoads.execute>>;
+
+export function archiveUrlIn(loads: Loads): string | undefined {
+  return loads.flatMap((load) => ('own' in load && load.own.archive?.url) || [])[0];
 }

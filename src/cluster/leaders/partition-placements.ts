@@ -87,7 +87,7 @@ export class PartitionPlacements {
     const stale = gate.error();
     if (stale !== undefined) return stale;
     if (lookup.known(METADATA_PARTITION) !== undefined)
-      return unknownTopic(name, config?.streamsTopic);
+      return unknownTopic(this.modules.metadata.image, name, config?.streamsTopic);
     return new BrokerError(
       'LEADER_NOT_AVAILABLE',
       `This broker receives no updates of the cluster metadata, so it does not know whether topic "${name}" exists; try another broker, or check the cluster with: npx flotilla cluster health`,

@@ -3,6 +3,8 @@
  * applied locally if this broker leads the metadata partition, and is otherwise forwarded to the
  * leader.
  */
+import { deletedTopicError, restorableTopicOf } from '../../metadata/deleted-topics.ts';
+import type { Clock } from '../../platform/clock.ts';
 import { uuidToText } from '../../base/kafka-uuid-base64url.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { uuid, type NodeId } from '../../model/ids.ts';
@@ -45,12 +47,15 @@ export interface ControllerClientOptions {
   readonly leaderWaitMs: number;
   /** The `auto.create.topics.enable` setting. */
   readonly autoCreatesTopics: boolean;
+  /** How long a deleted topic can be restored. It is 0 without an archive. */
+  readonly undoMs: number;
 }
 
 export interface ControllerClientModules {
   readonly metadata: MetadataPartition;
   readonly lookup: LeaderLookup;
   readonly host: MultiRaftHost;
+  readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
   readonly missingTopics: MissingTopicLog;
@@ -121,11 +126,24 @@ export class ControllerClient {
   async createTopic(request: CreateTopicRequest): Promise<CreatedTopic> {
     const illegal = illegalName(request.name);
     if (illegal !== undefined) throw illegal;
-    if (request.isAutomatic && !this.options.autoCreatesTopics) {
-      this.modules.missingTopics.requested(request.name);
-      throw autoCreateDisabled(request.name);
-    }
+    if (request.isAutomatic) this.requireAutomaticCreation(request.name);
     return this.create(request, false);
+  }
+
+  /** A running client must not take the name of a deleted topic, or its undo could not use it. */
+  private requireAutomaticCreation(name: string): void {
+    const { metadata, clock, missingTopics } = this.modules;
+    const { autoCreatesTopics, undoMs } = this.options;
+    const { image } = metadata;
+    const deleted = image.topic(name) === undefined ? restorableTopicOf(image, name) : undefined;
+    if (deleted !== undefined && undoMs > 0 && clock.now() < deleted.deletedMs + undoMs) {
+      const error = deletedTopicError(image, name)!;
+      missingTopics.requested(name, undefined, error.message);
+      throw error;
+    }
+    if (autoCreatesTopics) return;
+    missingTopics.requested(name);
+    throw autoCreateDisabled(name);
   }
 
   /** Creates an internal topic, which clients may neither create nor change. */

@@ -150,7 +150,7 @@ export class TopicSettings {
 
   describe(name: string): ConfigEntry[] {
     if (this.metadata.image.topic(name) === undefined)
-      throw unknownTopic(name, this.config.streamsTopic);
+      throw unknownTopic(this.metadata.image, name, this.config.streamsTopic);
     const { image } = this.metadata;
     return withBrokersProtection(describeTopicConfig(image, name, this.config), image, this.config);
   }
@@ -167,7 +167,7 @@ export class TopicSettings {
   check(name: string, changes: Readonly<Record<string, string | null>>): void {
     const { image } = this.metadata;
     const topic = image.topic(name);
-    if (topic === undefined) throw unknownTopic(name, this.config.streamsTopic);
+    if (topic === undefined) throw unknownTopic(image, name, this.config.streamsTopic);
     const wanted = checkTopicConfigs(new Map(Object.entries(changes)), this.config);
     checkCleanup({ image, before: topic.configs }, wanted, this.config);
     checkTiering({ image, before: topic.configs }, wanted, this.config);
@@ -190,7 +190,7 @@ export class TopicSettings {
 
   private of(topicId: Uuid): Effective {
     const topic = this.metadata.image.topicById(topicId);
-    if (topic === undefined) throw unknownTopic(topicId);
+    if (topic === undefined) throw unknownTopic(this.metadata.image, topicId);
     let effective = this.known.get(topic);
     if (effective === undefined) {
       effective = this.compute(topic);

@@ -144,15 +144,21 @@ export class PartitionService {
   private readonly verifier: TransactionVerifier;
   private readonly polls: SharedPolls;
   private readonly latestDate: () => number;
+  private readonly requireOpen: (replica: Replica) => void;
 
-  /** `latestDate` is the time with which producers' timestamps are compared. */
+  /**
+   * `latestDate` is the time with which producers' timestamps are compared. `requireOpen` throws if
+   * the replica's topic is being deleted, which can begin while a write waits.
+   */
   constructor(
     clock: Clock,
     limits: PartitionServiceLimits,
     observer: FetchObserver,
     admit: Admit,
     latestDate = (): number => clock.now(),
+    requireOpen: (replica: Replica) => void = () => undefined,
   ) {
+    this.requireOpen = requireOpen;
     this.latestDate = latestDate;
     this.clock = clock;
     this.verifier = new TransactionVerifier(clock, admit);
@@ -251,6 +257,7 @@ export class PartitionService {
       while ((cause = obstacleTo(arrival) ?? this.lackOfTime(arrival)) !== undefined) yield cause;
       // Another copy of the batch may have been appended during these waits.
       if (earlier !== (sequence && replica.producers?.lastFrom(sequence))) continue;
+      this.requireOpen(replica);
       if (verified !== undefined) rejectIfTransactionChanged(replica, verified);
       return this.append(arrival, header, isOther, verified?.transactionalId);
     }

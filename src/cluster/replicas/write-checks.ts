@@ -1,5 +1,6 @@
 /** The checks that a leader runs before it appends, or serves a topic that may be in a restore. */
 import { isRestoring } from '../../metadata/archive-entries.ts';
+import { rejectWhileClosed } from '../../metadata/deleted-topics.ts';
 import type { MetadataImage } from '../../metadata/metadata-image.ts';
 import type { Uuid } from '../../model/ids.ts';
 import { BrokerError } from '../../model/errors.ts';
@@ -12,6 +13,7 @@ import type { Replica } from '../../partition/replica.ts';
  */
 export function requireWritable(replica: Replica, image: MetadataImage, replicasMin: number): void {
   rejectWhileRestoring(image, replica.options.id.topicId);
+  rejectWhileClosed(image, replica.options.id.topicId);
   refuseUnlessLeader(replica);
   rejectIfOutOfSpace(replica);
   rejectWhenTooFewInSync(replica, replicasMin);

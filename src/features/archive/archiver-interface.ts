@@ -36,8 +36,9 @@ export interface ArchiveHost {
   /**
    * Uploads the records of a partition that this broker leads, or writes a catalog if `replica` is
    * that of the metadata. Resolves with the time, by the archive's clock, at which that was done.
+   * `end` is the high watermark by default.
    */
-  flush(replica: Replica): Promise<number>;
+  flush(replica: Replica, end?: number): Promise<number>;
   /**
    * Gives a replica without a leader the archived records that it lacks. A replica of the metadata
    * gets configs and permissions instead, and one of the groups gets offsets. Never rejects.

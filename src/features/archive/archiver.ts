@@ -232,7 +232,7 @@ export class Archiver implements ArchiveHost {
     return { ends, forgotten: names, configs, entries };
   }
 
-  async flush(replica: Replica): Promise<number> {
+  async flush(replica: Replica, end?: number): Promise<number> {
     const { bucket, context } = this;
     if (!bucket.isVerified) {
       throw storageError(replica, this.verification.problem ?? 'the bucket is not verified yet');
@@ -245,7 +245,7 @@ export class Archiver implements ArchiveHost {
       });
       return controller.newest!.timeMs;
     }
-    await this.asLeader(replica, (uploader) => uploader.flush(() => this.upload(uploader)));
+    await this.asLeader(replica, (uploader) => uploader.flush(() => this.upload(uploader), end));
     return context.deleteDelay.now();
   }
 

@@ -13,6 +13,7 @@ import {
   RESTORING,
   type DeletedTopic,
 } from '../../metadata/archive-entries.ts';
+import { DELETED_NAMES, restorableTopicOf } from '../../metadata/deleted-topics.ts';
 import type { ArchiveContext } from './context.ts';
 
 /** The topics that this cluster is restoring from. Their objects, history and catalogs have to stay. */
@@ -36,6 +37,16 @@ export async function purgeDeletedTopics(context: ArchiveContext): Promise<void>
       next === undefined ? { set: [], removed: [id] } : { set: [jsonEntry(id, next)], removed: [] },
     );
   }
+  await forgetNames(context);
+}
+
+/** Removes the names of the deleted topics that can no longer be restored. */
+async function forgetNames({ image, admin }: ArchiveContext): Promise<void> {
+  for (const [key, value] of Array.from(image().entries(DELETED_NAMES))) {
+    if (restorableTopicOf(image(), key) !== undefined) continue;
+    const id = { kind: DELETED_NAMES, key };
+    await admin.changeEntriesFrom({ set: [], removed: [id] }, [{ ...id, value }]);
+  }
 }
 
 /**
@@ -50,13 +61,13 @@ async function advance(
 ): Promise<DeletedTopic | undefined> {
   const { partitionCount, sinceMs, emptyAtMs } = deleted;
 
-  if (sinceMs === undefined) return { partitionCount, sinceMs: await deleteDelay.now() };
+  if (sinceMs === undefined) return { ...deleted, sinceMs: await deleteDelay.now() };
   if (!(await deleteDelay.hasPassedSince(sinceMs))) return deleted;
   const prefix = topicPrefix(clusterId, topicId);
   if ((await store.list(prefix)).length === 0) {
     // A delayed upload may still create an object, so the cleanup is finished only after the
     // topic's key prefix has stayed empty for a while.
-    if (emptyAtMs === undefined) return { ...deleted, emptyAtMs: clusterTime.now() };
+    if (emptyAtMs === undefined) return { partitionCount, sinceMs, emptyAtMs: clusterTime.now() };
     if (clusterTime.ageOf(emptyAtMs) < limits.cleanupIntervalMs) return deleted;
     // Delete the marker objects last. A marker records that a partition was archived, so a restore
     // fails if it finds the marker without the data. If the markers were deleted first, a restore

@@ -188,11 +188,11 @@ export class PartitionUploader {
     return repair;
   }
 
-  /** Resolves when the archive has every committed record. `start` runs a round that is due. */
-  async flush(start: () => void): Promise<void> {
+  /** Resolves when the archive has the records before `end`. `start` runs a round that is due. */
+  async flush(start: () => void, end: number = this.replica.highWatermark): Promise<void> {
     const { replica, head, context } = this;
     const { clock } = context;
-    const [end, deadlineMs] = [replica.highWatermark, clock.monotonic() + FLUSH_MS_MAX];
+    const deadlineMs = clock.monotonic() + FLUSH_MS_MAX;
     const isDone = (): boolean => head.current?.hasDiverged === false && head.current.end >= end;
     if (end === 0) return;
     while (!isDone()) {

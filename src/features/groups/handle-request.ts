@@ -18,7 +18,8 @@ import type {
 import { assignedPartitions } from './state/decode-member-metadata.ts';
 import type { MetadataImage } from '../../metadata/metadata-image.ts';
 import { GROUPS_LEVEL, requireLevel } from '../../metadata/metadata-feature-level.ts';
-import { GROUPS_TOPIC } from '../../model/topic-partition.ts';
+import { isRestoring } from '../../metadata/archive-entries.ts';
+import { GROUPS_TOPIC, type TopicPartition } from '../../model/topic-partition.ts';
 import { decodeCall, onlyReads } from './state/share/coordinator-rpc-codec.ts';
 import type { GroupCallOptions } from '../../api/broker-api.ts';
 import type { Admit } from '../../cluster/replicas/transaction-verifier.ts';
@@ -123,7 +124,7 @@ export async function handleRequest(
         (await verifyTransaction(shard, request, request.transaction, modules));
       const response = await commitKnownPartitions(
         activeCoordinator,
-        commit ?? request,
+        commit ?? withRestoreFlag(request, modules.metadata.image),
         modules.metadata.image,
       );
       modules.lagHistory.committed(request.groupId, shard, activeCoordinator);
@@ -240,7 +241,7 @@ function areAssignmentsKnown(
   );
 }
 
-export async function metadataCaughtUp(modules: HandlerModules): Promise<void> {
+async function metadataCaughtUp(modules: HandlerModules): Promise<void> {
   try {
     await modules.metadataCaughtUp();
   } catch (error) {
@@ -254,7 +255,25 @@ function withTopicId(committed: CommittedOffset, image: MetadataImage): Committe
   return topicId === undefined ? committed : { ...committed, topicId };
 }
 
-export function isOfOtherTopic(
+export function isInRestore({ topic: name }: TopicPartition, image: MetadataImage): boolean {
+  const topic = image.topic(name);
+  return topic !== undefined && isRestoring(image, topic);
+}
+
+/** A restore sets the offsets of its topics although the group has members. */
+function withRestoreFlag(
+  request: GroupRequestOf<'commit-offsets'>,
+  image: MetadataImage,
+): GroupRequestOf<'commit-offsets'> & { readonly isRestore?: boolean } {
+  const { memberId, offsets } = request;
+  if (memberId !== '') return request;
+  return {
+    ...request,
+    isRestore: offsets.length > 0 && offsets.every((one) => isInRestore(one, image)),
+  };
+}
+
+function isOfOtherTopic(
   { topic, topicId }: Pick<OffsetToCommit, 'topic' | 'topicId'>,
   image: MetadataImage,
 ): boolean {

@@ -2,10 +2,9 @@
  * Lets a restore bring back a topic's offsets while the group's members are running. A member that
  * fetched its offset too early would start over, and repeat everything that the group had finished.
  */
-import { isRestoring, restoreMarkOf, RESTORING } from '../../metadata/archive-entries.ts';
+import { restoreMarkOf, RESTORING } from '../../metadata/archive-entries.ts';
 import { BrokerError } from '../../model/errors.ts';
-import type { TopicPartition } from '../../model/topic-partition.ts';
-import { handleRequest, isOfOtherTopic, metadataCaughtUp } from './handle-request.ts';
+import { handleRequest, isInRestore } from './handle-request.ts';
 
 export const handleWithRestores: typeof handleRequest = async (
   shard,
@@ -13,28 +12,13 @@ export const handleWithRestores: typeof handleRequest = async (
   modules,
   options,
 ) => {
-  const isInRestore = ({ topic: name }: TopicPartition): boolean => {
-    const { image } = modules.metadata;
-    const topic = image.topic(name);
-    return topic !== undefined && isRestoring(image, topic);
-  };
-  if (request.kind === 'commit-offsets' && request.memberId === '') {
-    // A restore names the topic that it has just created, which this broker may not know yet.
-    if (request.offsets.some((one) => isOfOtherTopic(one, modules.metadata.image)))
-      await metadataCaughtUp(modules);
-    const commit = {
-      ...request,
-      isRestore: request.offsets.length > 0 && request.offsets.every(isInRestore),
-    };
-    return handleRequest(shard, commit, modules, options);
-  }
   if (request.kind === 'fetch-offsets') {
     // The error holds up the member's other topics too, so it ends as soon as the offsets are set.
     // An older command does not say when that is. An offset of 0 then proves nothing, because the
     // coordinator commits it for new partitions.
     const missing = request.partitions?.find(
       (tp) =>
-        isInRestore(tp) &&
+        isInRestore(tp, modules.metadata.image) &&
         !restoreMarkOf(modules.metadata.image, RESTORING, tp.topic)!.hasOffsets &&
         !shard.image.offset(request.groupId, tp.topic, tp.partition)?.offset,
     );

@@ -6,6 +6,7 @@
  * producer state usually detects a duplicate. If that state has expired, the leader searches the
  * log for the batch.
  */
+import { rejectWhileClosed } from '../../metadata/deleted-topics.ts';
 import { topicConfigOf } from '../../metadata/topic-configs.ts';
 import { idFromWire, idToWire } from '../../metadata/protobuf-field-conversions.ts';
 import { BrokerError } from '../../model/errors.ts';
@@ -126,6 +127,8 @@ async function append(broker: AppendContext, request: AppendRequest): Promise<Ap
   const earlier = producers.lastFrom(sequence);
   if (earlier !== undefined) await replica.awaitWritten(earlier, wait);
   else {
+    // The topic may have been closed during the search.
+    rejectWhileClosed(broker.image(), request.topicId);
     if (config.messageTimestampType === 'LogAppendTime') {
       stampLogAppendTime(bytes, broker.clock.now());
     }

@@ -109,7 +109,7 @@ export class ScheduleRouter implements Scheduling {
   private async findTopic(name: string): Promise<Topic> {
     await this.modules.metadataCaughtUp();
     const topic = this.modules.image().topic(name);
-    if (topic === undefined) throw unknownTopic(name);
+    if (topic === undefined) throw unknownTopic(this.modules.image(), name);
     return topic;
   }
 

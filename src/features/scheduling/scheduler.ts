@@ -4,6 +4,7 @@
  */
 import { SipHash, SIP_KEY_BYTES } from '../../base/sip-hash.ts';
 import { isRestoring } from '../../metadata/archive-entries.ts';
+import { rejectWhileClosed } from '../../metadata/deleted-topics.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { AllowedKeys } from '../../model/token-permission-restrictions.ts';
 import type { Uuid } from '../../model/ids.ts';
@@ -158,6 +159,7 @@ export class Scheduler {
     const keys = new Map(messages.map(({ id }) => [id, pendingKey(topicId, id)]));
     const dueMs = 'atMs' in time ? time.atMs : (await this.startOfDelay()) + time.delayMs;
     await this.withForeignIds(keys, allowedKeys, (foreign) => {
+      this.requireOpen(topicId);
       // If this request is a retry, skip the batches that an earlier attempt already wrote. Their
       // records might have been delivered since then, so scheduling them again would create
       // duplicates.
@@ -192,6 +194,11 @@ export class Scheduler {
       }
     });
     await this.log.committed();
+  }
+
+  /** A change after the last upload of a topic that is being deleted would be lost. */
+  private requireOpen(topicId: string): void {
+    rejectWhileClosed(this.modules.image(), topicId as Uuid);
   }
 
   private async startOfDelay(): Promise<number> {
@@ -260,6 +267,7 @@ export class Scheduler {
       // retry succeeds, and the client then schedules a new record with the same id. When the
       // delayed request arrives, it must not cancel the new record.
       if (state.hasToken(requestId)) return state.cancelledBy(requestId);
+      this.requireOpen(topicId);
       const found = [...keys].filter(([id, key]) => !foreign.has(id) && state.index.find(key));
       const headers = cancelHeaders(requestId);
       if (found.length > 0) state.write(found.map(([, key]) => ({ key, value: null, headers })));

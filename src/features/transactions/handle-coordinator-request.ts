@@ -97,7 +97,9 @@ export async function handleRequest(
       return { kind: 'end', ...next };
     }
     case 'terminate': {
-      const wasOpen = await activeCoordinator.decide(id, terminate);
+      const wasOpen = await activeCoordinator.decide(id, (state, context) =>
+        terminate(state, context, request.topicId),
+      );
       await waitForMarkers();
       return { kind: 'terminate', wasOpen };
     }

@@ -3,6 +3,7 @@
  * forwarded to that broker.
  */
 import type { MultiRaftHost } from '../../host/multi-raft-host.ts';
+import { rejectWhileClosed } from '../../metadata/deleted-topics.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { NodeId } from '../../model/ids.ts';
 import {
@@ -115,6 +116,9 @@ export class MarkerSender {
     if (replica === undefined) throw new BrokerError('NOT_LEADER_OR_FOLLOWER');
     rejectWhileRestoring(this.modules.metadata.image, partition.topicId);
     const marker = request.kind === 'mark' ? request.marker : abortOf(request, replica);
+    // A marker after the last upload would take an offset that the restored topic uses again.
+    if (replica.producers?.transactions.openOf(marker.producerId) === undefined)
+      rejectWhileClosed(this.modules.metadata.image, partition.topicId);
     const deadlineMs = clock.monotonic() + this.options.commitMsMax;
     return writeMarker(replica, marker, { nowMs: clock.now(), deadlineMs });
   }

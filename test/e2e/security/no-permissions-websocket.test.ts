@@ -33,6 +33,8 @@ import {
   markAccessRestore,
   importRecords,
   recoverCluster,
+  deleteEmptyTopic,
+  describeDeletedTopic,
   flushArchive,
   repairArchive,
   resetArchive,
@@ -208,6 +210,8 @@ const CLUSTER: Readonly<Record<string, Ask>> = {
     client.ask(finishRestore, { name, topicId: BROKER.directoryId }),
   'recover-cluster': (client) => client.ask(recoverCluster, { lost: [] }),
   'mark-access-restore': (client) => client.ask(markAccessRestore, { source: 'a', stage: 2 }),
+  'describe-deleted-topic': (client, { topic }) => client.ask(describeDeletedTopic, { topic }),
+  'delete-empty-topic': (client, { topic }) => client.ask(deleteEmptyTopic, { topic }),
   'flush-archive': (client, { topic }) => client.ask(flushArchive, { topic, partitions: [0] }),
   'repair-archive': (client, names) =>
     client.ask(repairArchive, { ...partitionOf(names), mode: 'repair' }),

@@ -112,7 +112,7 @@ test('a deleted topic is kept beyond its grace period until its restore has fini
     await world.until('it is purged', () => world.bucket.keys(prefix).length === 0);
   }));
 
-test('a restore of a recreated topic names the catalog of the earlier one', () =>
+test('a restore of a recreated topic names the ID of the earlier one', () =>
   withArchive({}, async (world) => {
     await world.create('orders');
     await world.fill('orders', 5);
@@ -122,8 +122,8 @@ test('a restore of a recreated topic names the catalog of the earlier one', () =
     await world.create('orders');
     await world.sleep(2000);
     await world.restore({ topic: 'orders', as: 'new' });
-    const [, time] =
-      /earlier topic named orders .* --catalog (\S+Z)/.exec(world.warnings.join()) ?? [];
-    await world.restore({ topic: 'orders', as: 'old', catalogMs: Date.parse(time!) });
+    const [, topic] =
+      /earlier topic named orders .* --topic=([\w-]+)/.exec(world.warnings.join()) ?? [];
+    await world.restore({ topic, as: 'old' });
     expect(await world.read('old')).toHaveLength(5);
   }));

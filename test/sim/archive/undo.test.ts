@@ -134,7 +134,7 @@ test('the undo of a deletion finds its archive among those of other clusters', (
   withArchive(RARE_UPLOADS, async (world) => {
     await withUnarchived(world);
     expect(await prepareUndo(world.broker, 'jobs', [0], 'delete')).toMatch(
-      /npx flotilla restore --from \S+ --topic jobs$/,
+      /npx flotilla restore --from \S+ --topic=[\w-]{22}$/,
     );
     const store = world.bucket.store();
     await store.put(ownerKey('earlier'), [Uint8Array.of(1)]);
@@ -175,12 +175,12 @@ async function withWorker(world: ArchiveWorld, kind: WorkerKind) {
   return { worker, done };
 }
 
-// A running classic worker that has not noticed the deletion starts over, whatever its group's offset.
 test.each([
   ['queue', 'running'],
   ['queue', 'stopped'],
   ['consumer', 'running'],
   ['consumer', 'stopped'],
+  ['classic', 'running'],
   ['classic', 'stopped'],
 ] as const)(
   'a coordinator that still has the deleted topic keeps the restored offsets of a %s worker that is %s',

@@ -2,7 +2,7 @@
  * `npm run suite -- archive` runs the object store contract tests against a real S3 server (MinIO, or SeaweedFS with
  * `--store seaweedfs`), and then tests restoring a cluster from its archive. If the server is not installed, the contract
  * tests are skipped and the archive is kept in a local directory. `--drill 2000` runs only the
- * recovery drill, with 2 GB.
+ * recovery drill, with 2 GB, and `--undo` only the undo of a topic's deletion.
  */
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -16,6 +16,7 @@ import { Results } from '../interop/results.ts';
 import { runArchiveScenario } from '../../support/archive-scenario.ts';
 import { ClusterProcesses } from '../../support/cluster-processes.ts';
 import { commandLine } from '../../support/command-line.ts';
+import { runDeletionScenario } from '../../support/deletion-scenario.ts';
 import {
   INSTALL_MINIO,
   SECRET_KEY,
@@ -26,6 +27,7 @@ import {
 } from '../../support/s3-servers.ts';
 import { runInterruptedRecovery } from '../../support/interrupted-recovery-scenario.ts';
 import { runRecoveryScenario } from '../../support/recovery-scenario.ts';
+import { runDeletionDrill } from './deletion-drill.ts';
 import { runDrill, type Bucket } from './drill.ts';
 import { runRecoveryDrill } from './recovery-drill.ts';
 import { runWrongGuessScenario } from '../../support/wrong-guess-scenario.ts';
@@ -33,7 +35,7 @@ import { probeStore } from '../../../src/features/archive/format/store-check.ts'
 
 const { values } = commandLine({
   usage:
-    'npm run suite -- archive [--only CLIENT,...] [--store minio|seaweedfs] | --drill MEGABYTES | --seeds FIRST..LAST | --recovery FIRST..LAST | --wrong-guesses FIRST..LAST | --interruptions FIRST..LAST',
+    'npm run suite -- archive [--only CLIENT,...] [--store minio|seaweedfs] | --undo | --drill MEGABYTES | --seeds FIRST..LAST | --recovery FIRST..LAST | --wrong-guesses FIRST..LAST | --interruptions FIRST..LAST | --deletions FIRST..LAST',
   takesNames: false,
   options: {
     drill: { type: 'string' },
@@ -43,6 +45,8 @@ const { values } = commandLine({
     recovery: { type: 'string' },
     'wrong-guesses': { type: 'string' },
     interruptions: { type: 'string' },
+    deletions: { type: 'string' },
+    undo: { type: 'boolean' },
   },
 });
 const drillBytes = 1e6 * Number(values.drill ?? 40);
@@ -116,10 +120,13 @@ async function drill(): Promise<void> {
   try {
     await using server = await store.start(directory);
     if (server === undefined) results.skip(`${store.name}: not on this machine (${store.install})`);
-    else if (values.drill === undefined) {
+    else if (values.drill === undefined && values.undo !== true) {
       await checkContract(server);
       await checkStartup(server, directory);
     }
+    if (values.drill === undefined)
+      await runDeletionDrill(bucketOf(server, directory, 'deletion'), results);
+    if (values.undo === true) return;
     const clients = (values.only ?? 'flotilla,kafkajs,confluent,java').split(',');
     if (values.drill === undefined) await runDrill(bucketOf(server, directory), clients, results);
     await runRecoveryDrill(bucketOf(server, directory, 'recovery'), drillBytes, results);
@@ -133,8 +140,10 @@ if (values.seeds !== undefined) await simulate(values.seeds, runArchiveScenario)
 if (values.recovery !== undefined) await simulate(values.recovery, runRecoveryScenario);
 const guesses = values['wrong-guesses'];
 if (guesses !== undefined) await simulate(guesses, runWrongGuessScenario);
-const { interruptions } = values;
+const { interruptions, deletions } = values;
+if (deletions !== undefined) await simulate(deletions, runDeletionScenario);
 if (interruptions !== undefined) await simulate(interruptions, runInterruptedRecovery);
-if ((values.seeds ?? values.recovery ?? guesses ?? interruptions) === undefined) await drill();
+if ((values.seeds ?? values.recovery ?? guesses ?? interruptions ?? deletions) === undefined)
+  await drill();
 for (const line of results.summary()) console.log(line);
 process.exit(results.hasFailed ? 1 : 0);

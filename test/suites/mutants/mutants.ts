@@ -4,6 +4,7 @@ import { CLIENT_MUTANTS } from './client-mutants.ts';
 import { COMPACTION_MUTANTS } from './compaction-mutants.ts';
 import { CONSUMER_MUTANTS } from './consumer-mutants.ts';
 import { FORMATION_MUTANTS } from './formation-mutants.ts';
+import { DELETION_MUTANTS } from './deletion-mutants.ts';
 import { GROUP_MUTANTS } from './group-mutants.ts';
 import { KEY_FILTER_MUTANTS } from './key-filter-mutants.ts';
 import type { Mutants } from './mutant.ts';
@@ -32,6 +33,7 @@ export const MUTANTS: Mutants = {
   ...FORMATION_MUTANTS,
   ...ARCHIVE_MUTANTS,
   ...RECOVERY_MUTANTS,
+  ...DELETION_MUTANTS,
   ...STREAM_MUTANTS,
   ...KEY_FILTER_MUTANTS,
 };

@@ -1,4 +1,5 @@
 /** Collects everything from the cluster that may explain why a group is not consuming. */
+import { undoCommandIn } from '../../../metadata/deleted-topics.ts';
 import type { GroupExplanation } from '../../../api/views/group-description-types.ts';
 import type { JoinedHistory, Leadership } from '../../../api/views/history.ts';
 import type { TransactionView } from '../../../api/views/transactions.ts';
@@ -47,7 +48,7 @@ async function factsOf(
   ]);
   const unknownTopics = described
     .filter(({ error }) => error?.name === 'UNKNOWN_TOPIC_OR_PARTITION')
-    .map(({ name }) => name);
+    .map(({ name, error }) => ({ name, undo: undoCommandIn(error!.message) }));
   const lastEventMs = history.events.at(-1)?.atMs ?? 0;
   return {
     view,

@@ -19,7 +19,8 @@ const WITHOUT_LEADER: ReadonlySet<string | undefined> = new Set([
 ]);
 
 export interface ExplainContext {
-  readonly unknownTopics: readonly string[];
+  /** `undo` is the command that restores a deleted one. */
+  readonly unknownTopics: readonly { readonly name: string; readonly undo?: string | undefined }[];
   readonly moves: readonly MovingPartition[];
   readonly quotas: readonly Quota[];
 }
@@ -32,16 +33,24 @@ export function explainPartitions(
   const findings: (Finding | undefined)[] = [
     leaderless(partitions),
     ...partitions.map((one) => misplaced(group.groupId, one, nowMs)).slice(0, MISPLACED_MAX),
-    ...unknownTopics.map((topic): Finding => ({
-      kind: 'unknown-topic',
-      level: 'problem',
-      text: `A member subscribes to topic ${topic}, which does not exist.`,
-      next: 'Correct the name in the consumer, or create the topic.',
-      command: `npx flotilla topic create ${shellOperand(topic)}`,
-    })),
+    ...unknownTopics.map(unknownTopic),
     moving(partitions, moves),
   ];
   return findings.filter((one) => one !== undefined);
+}
+
+function unknownTopic({ name, undo }: ExplainContext['unknownTopics'][number]): Finding {
+  const finding = { kind: 'unknown-topic', level: 'problem' } as const;
+  if (undo !== undefined) {
+    const text = `A member subscribes to topic ${name}, which was deleted.`;
+    return { ...finding, text, next: 'Restore the topic, or stop the consumer.', command: undo };
+  }
+  return {
+    ...finding,
+    text: `A member subscribes to topic ${name}, which does not exist.`,
+    next: 'Correct the name in the consumer, or create the topic.',
+    command: `npx flotilla topic create ${shellOperand(name)}`,
+  };
 }
 
 /**

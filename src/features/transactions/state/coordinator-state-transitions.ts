@@ -200,11 +200,21 @@ function endInSameEpoch(
 
 /**
  * Aborts the open transaction and fences its producer. The result says whether a transaction was
- * open.
+ * open. With the ID of a topic that is being deleted, it aborts only a transaction with that topic,
+ * and as a timeout does.
  */
-export function terminate(state: TransactionState | undefined, { nowMs }: Context): Step<boolean> {
+export function terminate(
+  state: TransactionState | undefined,
+  { nowMs }: Context,
+  topicId?: string,
+): Step<boolean> {
   if (state === undefined) throw new BrokerError('TRANSACTIONAL_ID_NOT_FOUND');
   if (state.phase !== 'Ongoing') return { kind: 'answer', answer: false };
+  if (topicId !== undefined) {
+    if (!state.partitions.some((one) => one.topicId === topicId))
+      return { kind: 'answer', answer: false };
+    return { kind: 'answer', answer: true, state: expired(state, nowMs) };
+  }
   const next = { ...prepared(state, 'abort', nowMs), ...raised(state, undefined) };
   return { kind: 'answer', answer: true, state: next };
 }
@@ -329,7 +339,7 @@ function fenced(): BrokerError {
 function timedOut({ timeoutMs }: TransactionState): BrokerError {
   return new BrokerError(
     'PRODUCER_FENCED',
-    `The transaction was aborted, because it was open for longer than its timeout of ${timeoutMs} ms.`,
+    `The transaction was aborted, because it was open for longer than its timeout of ${timeoutMs} ms, or while one of its topics was being deleted.`,
   );
 }
 

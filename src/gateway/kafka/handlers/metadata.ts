@@ -3,6 +3,7 @@
  * topic that does not exist is created if auto.create.topics.enable is set and the client allows it
  * (v4+). The response then waits for the topic's leaders.
  */
+import { undoCommandIn } from '../../../metadata/deleted-topics.ts';
 import type { TopicDescription } from '../../../api/broker-api.ts';
 import { BrokerError, ERRORS } from '../../../model/errors.ts';
 import { type NodeId, type Uuid } from '../../../model/ids.ts';
@@ -54,7 +55,10 @@ export const metadata: Handler<'Metadata'> = async (request, at) => {
   const described = found.filter((one) => 'partitions' in one);
   if (body.allowAutoTopicCreation && !at.autoCreatesTopics) {
     const client = { clientId: request.clientId ?? '', host: at.client.host };
-    for (const { name } of described.filter(isUnknown)) at.missingTopics.requested(name, client);
+    for (const { name, error } of described.filter(isUnknown)) {
+      const deletion = undoCommandIn(error!.message) && error!.message;
+      at.missingTopics.requested(name, client, deletion);
+    }
   }
   if (described.some(lacksLeader)) at.redirect.respondedWithoutLeader();
   const { forwardsReads, failsOnLeaderlessPartition } = at.workarounds;
@@ -189,7 +193,7 @@ async function create(
   topics: Map<string, TopicDescription>,
 ): Promise<void> {
   try {
-    await broker.createTopic({ name });
+    await broker.createTopic({ name, isAutomatic: true });
   } catch (error) {
     if (!(error instanceof BrokerError)) throw error;
     const { errorName, message } = error;

@@ -6,6 +6,7 @@ import { CliError } from '../../../../src/cli/cli-error.ts';
 import { buildProgram, helpCommandFor } from '../../../../src/cli/command-registry.ts';
 import { renderError } from '../../../../src/cli/output/render-error.ts';
 import { invariant } from '../../../../src/base/invariant.ts';
+import { MetadataImage } from '../../../../src/metadata/metadata-image.ts';
 import { unknownTopic } from '../../../../src/cluster/topic-errors.ts';
 import { BrokerError } from '../../../../src/model/errors.ts';
 import { DiskFault } from '../../../../src/platform/disk.ts';
@@ -36,7 +37,7 @@ test('a broker error is rendered with its message and the suggested next step fo
 });
 
 test('a suggested command in a broker\'s error message is printed on its own "Next:" line, so that it can be copied', () => {
-  expect(text(unknownTopic('x'))).toBe(
+  expect(text(unknownTopic(new MetadataImage(), 'x'))).toBe(
     'Error: There is no topic "x".\nNext: create it with: npx flotilla topic create x',
   );
   const step = 'ask another broker, or see: npx flotilla cluster health';

@@ -233,9 +233,15 @@ describe('the group diagnosis', () => {
     ],
     [
       'of a topic that does not exist',
-      { members: [{}], around: { unknownTopics: ['ordres'] } },
+      { members: [{}], around: { unknownTopics: [{ name: 'ordres' }] } },
       'unknown-topic',
       /topic ordres, which does not exist/,
+    ],
+    [
+      'of a topic that was deleted',
+      { members: [{}], around: { unknownTopics: [{ name: 'orders', undo: 'restore' }] } },
+      'unknown-topic',
+      /topic orders, which was deleted/,
     ],
     [
       'that was never started',

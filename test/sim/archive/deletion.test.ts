@@ -1,0 +1,362 @@
+// Goal: the undo of a deletion returns everything that was acknowledged, whatever the applications do
+// meanwhile, and says so if it cannot. Method: simulated brokers that upload every five minutes.
+import { expect, test } from 'vitest';
+import {
+  cancelScheduled,
+  listScheduled,
+  scheduleRecords,
+} from '../../../src/broker/admin-operation-registry.ts';
+import type { Broker } from '../../../src/broker/broker.ts';
+import { previewRestore } from '../../../src/cli/restore/restore-preview.ts';
+import { restore } from '../../../src/cli/restore/restore.ts';
+import { checkUndo, prepareUndo } from '../../../src/cli/restore/undo.ts';
+import { CLOSED_MS_MAX } from '../../../src/cluster/metadata/closure-expiry.ts';
+import { CLOSED_TOPICS, DELETED_NAMES } from '../../../src/metadata/deleted-topics.ts';
+import { nodeId } from '../../../src/model/ids.ts';
+import { METADATA_TOPIC, SCHEDULE_TOPIC } from '../../../src/model/topic-partition.ts';
+import { hostOf } from '../../../src/sim/sim-cluster.ts';
+import { DELETE_DELAY_MS, withArchive, type ArchiveWorld } from '../../support/archive-world.ts';
+import { commitOf, committedOffset, joinAndSync } from '../../support/group-member.ts';
+import { BrokerClient } from '../../support/operator.ts';
+import { ScriptedProducer } from '../../support/transaction-world.ts';
+
+const JOBS = { topic: 'jobs', partition: 0 };
+const OTHER = { topic: 'other', partition: 0 };
+const SETTINGS = {
+  'remote.upload.interval.ms': 300_000,
+  'remote.delete.delay.ms': 86_400_000,
+  'auto.create.topics.enable': true,
+  'raft.tick.ms': 100,
+  'raft.heartbeat.ms': 300,
+};
+const CLOSED = { errorName: 'THROTTLING_QUOTA_EXCEEDED', retriable: true };
+
+/** `jobs` has 20 records, and none of them is archived. */
+function withJobs(
+  script: (world: ArchiveWorld, topicId: string) => Promise<unknown>,
+  { brokers = 1, settings = {} } = {},
+) {
+  return withArchive({ brokers, settings: { ...SETTINGS, ...settings } }, async (world) => {
+    await world.sleep(3000);
+    await world.create('jobs');
+    await world.create('other');
+    await world.sleep(2000);
+    await world.fill('jobs', 20);
+    await script(world, world.image.topic('jobs')!.topicId);
+  });
+}
+
+function schedule(world: ArchiveWorld, topic: string, delayMs: number, ...ids: string[]) {
+  const messages = ids.map((id) => {
+    return { id, partition: 0, key: null, value: new TextEncoder().encode(id), headers: [] };
+  });
+  return world.broker.ask(scheduleRecords, { topic, requestId: '', time: { delayMs }, messages });
+}
+
+async function pendingIds(world: ArchiveWorld): Promise<string[]> {
+  const { records } = await world.broker.ask(listScheduled, { topic: 'jobs', limit: 100 });
+  return records.map(({ id }) => id).sort();
+}
+
+/** Delays the next three requests to the bucket. */
+function slowDown({ bucket }: ArchiveWorld): void {
+  let requests = 0;
+  bucket.faultOf = () => ((requests += 1) <= 3 ? 'slow' : undefined);
+}
+
+async function valuesOf(world: ArchiveWorld, topic: string): Promise<unknown[]> {
+  return (await world.read(topic)).map(([, , value]) => value);
+}
+
+test('the undo has every record that a running producer got acknowledged', () =>
+  withJobs(
+    async (world, topic) => {
+      slowDown(world);
+      const deleted = world.broker.deleteTopic('jobs');
+      let acked = 20;
+      while (world.image.topic('jobs') !== undefined) {
+        await world.write('jobs', null, 'late').then(
+          () => (acked += 1),
+          () => undefined,
+        );
+        await world.sleep(1);
+      }
+      await deleted;
+      expect(await world.restore({ topic })).not.toHaveProperty('mayLack');
+      expect(await world.read('jobs')).toHaveLength(acked);
+    },
+    { brokers: 3 },
+  ));
+
+test('a closed topic rejects writes and schedule changes, while other topics take both', () =>
+  withJobs(async (world) => {
+    await schedule(world, 'jobs', 60_000, 'a');
+    world.bucket.faultOf = () => 'fail';
+    const deleted = world.broker.deleteTopic('jobs');
+    await world.sleep(1000);
+    await expect(world.write('jobs', null, 'late')).rejects.toMatchObject(CLOSED);
+    await expect(schedule(world, 'jobs', 0, 'b')).rejects.toMatchObject(CLOSED);
+    const cancel = { topic: 'jobs', requestId: '', ids: ['a'] };
+    await expect(world.broker.ask(cancelScheduled, cancel)).rejects.toMatchObject(CLOSED);
+    const startedMs = world.nowMs;
+    await world.write('other', null, 'x');
+    await schedule(world, 'other', 0, 'y');
+    expect(world.nowMs - startedMs).toBeLessThan(200);
+    await deleted;
+  }));
+
+test.each([0, 400_000])(
+  'the undo has the offsets and the scheduled records, %i ms after the deletion',
+  (waitMs) =>
+    withJobs(
+      async (world, topic) => {
+        await schedule(world, 'other', 3_600_000, 'x');
+        await schedule(world, 'jobs', 0, 'done');
+        await schedule(world, 'jobs', 3_600_000, 'a', 'b', 'canceled');
+        await world.broker.ask(cancelScheduled, {
+          topic: 'jobs',
+          requestId: '',
+          ids: ['canceled'],
+        });
+        await world.use((one) => one.group(commitOf('readers', 'jobs', 20)));
+        await world.sleep(1000);
+        await world.broker.deleteTopic('jobs');
+        await world.sleep(waitMs);
+        expect(await world.restore({ topic })).toMatchObject({ groups: 1, scheduledRecords: 2 });
+        expect(await committedOffset(world.broker, 'readers', 'jobs')).toBe(20);
+        expect(await pendingIds(world)).toEqual(['a', 'b']);
+        await world.sleep(2000);
+        expect([(await world.read('jobs')).length, world.warnings]).toEqual([21, []]);
+      },
+      { settings: { 'log.cleaner.backoff.ms': 30_000, 'log.retention.check.interval.ms': 30_000 } },
+    ),
+);
+
+test('a scheduled record whose delivery was not yet confirmed is not delivered again', () =>
+  withJobs(
+    async (world, topic) => {
+      await schedule(world, 'other', 3_600_000, 'x');
+      const lead = (name: string, partition: number, id: number) =>
+        world.use((one) => one.transferLeadership({ topic: name, partition }, nodeId(id)));
+      await lead('jobs', 0, 1);
+      await lead(METADATA_TOPIC, 0, 3);
+      for (const at of world.image.topic(SCHEDULE_TOPIC)!.partitions.keys())
+        await lead(SCHEDULE_TOPIC, at, 2);
+      const [replica] = world.cluster
+        .replicas(1)
+        .filter(({ options }) => options.name === 'jobs/0');
+      await schedule(world, 'jobs', 100, 'a');
+      while (replica!.logEndOffset === 20) await world.sleep(0.05);
+      world.simulation.network.stall(hostOf(1), hostOf(2), 3000);
+      await world.cluster.broker(3).deleteTopic('jobs');
+      await world.sleep(3000);
+      expect(await world.restore({ topic })).not.toHaveProperty('mayLack');
+      await world.sleep(5000);
+      expect((await valuesOf(world, 'jobs')).slice(20)).toEqual(['a']);
+    },
+    { brokers: 3 },
+  ));
+
+test('a transaction that commits within two seconds of the deletion comes back', () =>
+  withJobs(async (world, topic) => {
+    const producer = await world.use((one) => ScriptedProducer.start(one, 'writer'));
+    await producer.send(JOBS, 'in time');
+    const deleted = world.broker.deleteTopic('jobs');
+    await world.sleep(1500);
+    await producer.end('commit');
+    await deleted;
+    expect(await world.restore({ topic })).toMatchObject({ omittedRecords: 0 });
+    expect((await valuesOf(world, 'jobs')).slice(20)).toEqual(['in time']);
+  }));
+
+test('a longer one is aborted in all its topics, and keeps no other record out of the backup', () =>
+  withJobs(async (world, topic) => {
+    const start = (id: string) => world.use((one) => ScriptedProducer.start(one, id));
+    const [producer, bystander] = [await start('writer'), await start('bystander')];
+    await producer.send(JOBS, 'open');
+    await producer.send(OTHER, 'open');
+    await bystander.send(OTHER, 'unrelated');
+    await world.fill('jobs', 5);
+    expect(await prepareUndo(world.broker, 'jobs', [0], 'delete')).toMatch(/^The backup keeps/);
+    await world.broker.deleteTopic('jobs');
+    await expect(producer.end('commit')).rejects.toThrow('one of its topics was being deleted');
+    await producer.end('abort');
+    await producer.send(OTHER, 'next');
+    await Promise.all([producer.end('commit'), bystander.end('commit')]);
+    expect(await world.restore({ topic })).not.toHaveProperty('mayLack');
+    expect(await world.read('jobs')).toHaveLength(25);
+    expect(await valuesOf(world, 'other')).toEqual(['unrelated', 'next']);
+  }));
+
+test('no marker takes an offset after the last upload', () =>
+  withJobs(async (world, topic) => {
+    const producer = await world.use((one) =>
+      ScriptedProducer.start(one, 'writer', { protocol: 1 }),
+    );
+    await producer.add(JOBS);
+    slowDown(world);
+    const deleted = world.broker.deleteTopic('jobs');
+    while (world.image.entries(CLOSED_TOPICS).size === 0) await world.sleep(1);
+    await producer.end('abort');
+    await world.sleep(50);
+    expect(await world.offset('jobs', 'latest')).toBe(20);
+    await deleted;
+    await world.restore({ topic });
+    expect(await world.offset('jobs', 'latest')).toBe(20);
+  }));
+
+test('a topic whose deleting broker dies is reopened, and keeps its records', () =>
+  withJobs(
+    async (world) => {
+      world.bucket.faultOf = () => 'fail';
+      void world.cluster.broker(3).deleteTopic('jobs');
+      await world.sleep(1000);
+      world.cluster.kill(3);
+      await world.sleep(CLOSED_MS_MAX - 2000);
+      await expect(world.write('jobs', null, 'early')).rejects.toMatchObject(CLOSED);
+      await world.sleep(2000);
+      await world.write('jobs', null, 'late');
+      expect(await world.read('jobs')).toHaveLength(21);
+      expect(world.logLines.join()).toContain('topic-reopened');
+    },
+    { brokers: 3 },
+  ));
+
+test('the controller refuses a deletion whose topic was reopened after its upload', () =>
+  withJobs(async (world) => {
+    const { context } = world.broker as Broker;
+    const { topicId } = world.image.topic('jobs')!;
+    const archived = {
+      topicId,
+      token: 'expired',
+      upload: { name: 'jobs', deletedMs: 0, missing: [] },
+    };
+    await expect(
+      context.changeMetadata({ kind: 'delete-topic', name: 'jobs', archived }),
+    ).rejects.toMatchObject({ errorName: 'REQUEST_TIMED_OUT' });
+    expect(world.image.topic('jobs')).toBeDefined();
+  }));
+
+test('after a deletion without the bucket, the command and the undo say what may be missing', () =>
+  withJobs(async (world, topic) => {
+    await prepareUndo(world.broker, 'jobs', [0], 'delete');
+    await world.fill('jobs', 5);
+    world.bucket.faultOf = () => 'fail';
+    await world.broker.deleteTopic('jobs');
+    world.bucket.faultOf = () => undefined;
+    expect(world.image.entries(CLOSED_TOPICS).size).toBe(0);
+    expect(await checkUndo(world.broker, topic)).toMatch(/may lack the newest .*records/);
+    expect((await world.restore({ topic })).mayLack).toMatch(/may lack the newest .*records/);
+    expect(await world.read('jobs')).toHaveLength(20);
+  }));
+
+test('errors for a deleted name give the undo, and nothing creates it automatically', () =>
+  withJobs(async (world, topicId) => {
+    const { broker } = world;
+    await broker.deleteTopic('jobs');
+    const message = expect.stringMatching(
+      new RegExp(`was deleted .* restore --topic=${topicId}$`),
+    ) as string;
+    const error = { errorName: 'UNKNOWN_TOPIC_OR_PARTITION', message };
+    await expect(broker.createTopic({ name: 'jobs', isAutomatic: true })).rejects.toMatchObject(
+      error,
+    );
+    await expect(world.write('jobs', null, 'x')).rejects.toMatchObject(error);
+    await expect(broker.deleteTopic('jobs')).rejects.toMatchObject(error);
+    await expect(schedule(world, 'jobs', 0, 'a')).rejects.toMatchObject(error);
+    expect(await broker.describeTopics(['jobs'])).toMatchObject([{ error: { message } }]);
+    // An empty topic of the same name does not hide the earlier one.
+    await world.create('jobs');
+    await expect(world.restore({ topic: 'jobs' })).rejects.toThrow(`--topic=${topicId}`);
+    await broker.deleteTopic('jobs');
+    await expect(world.write('jobs', null, 'x')).rejects.toMatchObject(error);
+    await world.restore({ topic: 'jobs' });
+    expect(await world.read('jobs')).toHaveLength(20);
+  }));
+
+test('the name of an empty topic is free at once, and any other after the delete delay', () =>
+  withJobs(
+    async (world) => {
+      const create = (name: string) => world.broker.createTopic({ name, isAutomatic: true });
+      await world.broker.deleteTopic('other');
+      await create('other');
+      await world.broker.deleteTopic('jobs');
+      await world.sleep(DELETE_DELAY_MS - 3000);
+      await expect(create('jobs')).rejects.toThrow('was deleted');
+      await world.sleep(3500);
+      await create('jobs');
+      await world.until(
+        'the name is forgotten',
+        () => world.image.entries(DELETED_NAMES).size === 0,
+      );
+    },
+    { settings: { 'remote.delete.delay.ms': DELETE_DELAY_MS } },
+  ));
+
+test('the undo replaces an empty topic that has taken the name', () =>
+  withJobs(async (world, topic) => {
+    await world.broker.deleteTopic('jobs');
+    await world.create('jobs', {}, 3);
+    await previewRestore(await world.restoreJob(), { topic });
+    expect(world.image.topic('jobs')!.partitions).toHaveLength(3);
+    expect(await world.restore({ topic })).not.toHaveProperty('as');
+    expect(await world.read('jobs')).toHaveLength(20);
+    expect(world.warnings).toEqual(Array(2).fill(expect.stringContaining('replaces the empty')));
+    expect(await world.restore({ topic })).toMatchObject({ topics: 0, skippedTopics: 1 });
+  }));
+
+test.each(['a record', 'a scheduled record', 'a record after the first check'])(
+  'the undo goes next to a topic that has taken the name and has %s',
+  (content) =>
+    withJobs(async (world, topic) => {
+      await world.broker.deleteTopic('jobs');
+      await world.create('jobs');
+      await world.create('jobs-before');
+      if (content === 'a record') await world.write('jobs', null, 'new');
+      if (content === 'a scheduled record') await schedule(world, 'jobs', 20_000, 'new');
+      const job = await world.restoreJob();
+      const use: typeof job.use = async (call) => {
+        const result = await job.use(call);
+        const isCheck =
+          result === true &&
+          content.endsWith('check') &&
+          (await world.offset('jobs', 'latest')) === 0;
+        if (isCheck && hasSeenName) await world.write('jobs', null, 'new');
+        hasSeenName ||= Array.isArray(result);
+        return result;
+      };
+      let hasSeenName = false;
+      expect(await restore({ ...job, use }, { topic })).toMatchObject({ as: 'jobs-before-2' });
+      expect(world.warnings).toEqual([
+        expect.stringContaining('delete that topic and its records'),
+      ]);
+      await world.sleep(21_000);
+      expect(await world.read('jobs-before-2')).toHaveLength(20);
+      expect(await valuesOf(world, 'jobs')).toEqual(['new']);
+      await world.write('jobs', null, 'still open');
+    }),
+);
+
+test('the undo warns that a queue repeats the jobs behind an unfinished one', () =>
+  withJobs(async (world, topic) => {
+    const [first] = await valuesOf(world, 'jobs');
+    expect(await new BrokerClient(world, 1).work([first as string])).toHaveLength(19);
+    await world.broker.deleteTopic('jobs');
+    await world.restore({ topic });
+    expect(world.warnings).toEqual([expect.stringMatching(/queue workers .* 19 later jobs/)]);
+  }));
+
+test('a restore whose topic is deleted says so, and does not blame the members of a group', () =>
+  withJobs(async (world, topic) => {
+    await world.use((one) => one.group(commitOf('readers', 'jobs', 20)));
+    await world.broker.deleteTopic('jobs');
+    await joinAndSync(world.broker, 'readers');
+    const job = await world.restoreJob();
+    const use: typeof job.use = async (call) => {
+      if (world.image.topic('jobs') !== undefined) await world.broker.deleteTopic('jobs');
+      return job.use(call);
+    };
+    await expect(restore({ ...job, use }, { topic })).rejects.toThrow('deleted during its restore');
+    await world.restore({ topic });
+    expect(await world.read('jobs')).toHaveLength(20);
+  }));

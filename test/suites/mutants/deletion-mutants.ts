@@ -1,0 +1,70 @@
+/** Mutants of a topic's deletion and its undo. */
+import type { Mutants } from './mutant.ts';
+
+function mutant(
+  what: string,
+  edit: [file: string, search: string, replace: string],
+  title: string,
+): Mutants[string] {
+  const [file, search, replace] = edit;
+  return {
+    what,
+    faults: ['lossy-undo'],
+    edits: [{ file, search, replace }],
+    finders: [{ kind: 'tests', file: 'sim/archive/deletion.test.ts', title }],
+  };
+}
+
+export const DELETION_MUTANTS: Mutants = {
+  'closed-topic-written': mutant(
+    'a leader acknowledges records between the last upload and the deletion',
+    ['cluster/replicas/partition-service.ts', '      this.requireOpen(replica);\n', ''],
+    'every record that a running producer',
+  ),
+  'reopened-topic-deleted': mutant(
+    'the controller deletes a topic that was reopened after its last upload',
+    ['metadata/delete-topic.ts', 'archived.token === undefined ||', 'true ||'],
+    'reopened after its upload',
+  ),
+  'open-transaction-awaited': mutant(
+    'an open transaction keeps the later records of a deleted topic out of the backup',
+    [
+      'broker/admin-operations/last-upload-query.ts',
+      'await abortTransactions(broker, replica);',
+      '',
+    ],
+    'a longer one is aborted',
+  ),
+  'marker-after-last-upload': mutant(
+    'a marker takes an offset that the restored topic uses again',
+    [
+      'features/transactions/marker-sender.ts',
+      'openOf(marker.producerId) === undefined',
+      'openOf(marker.producerId) === null',
+    ],
+    'no marker takes an offset',
+  ),
+  'schedule-read-after-deletion': mutant(
+    "the undo sees the tombstones with which the deletion dropped the topic's scheduled records",
+    [
+      'cli/restore/restore-plan.ts',
+      'if (schedule === undefined) return undefined;',
+      'if (true) return undefined;',
+    ],
+    'the scheduled records, 400000 ms',
+  ),
+  'unconfirmed-claim-repeated': mutant(
+    'the undo delivers a scheduled record again, because its claim was unfinished',
+    ['cli/restore/restore-scheduled-records.ts', '.some(isClaimed)', '.some(() => false)'],
+    'not yet confirmed',
+  ),
+  'undo-replaces-records': mutant(
+    'the undo deletes a topic that has taken the name, although it has just got a record',
+    [
+      'broker/admin-operations/topic-deletion.ts',
+      'onlyIfEmpty && upload.isEmpty !== true',
+      'false',
+    ],
+    'a record after the first check',
+  ),
+};
