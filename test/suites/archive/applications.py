@@ -1,4 +1,7 @@
-"""Produces to a topic and consumes it with librdkafka until stdin closes, and prints each event."""
+"""Produces to a topic and consumes it with librdkafka and prints each event.
+
+A line on stdin stops the producer, and the end of stdin stops the program.
+"""
 import json
 import select
 import sys
@@ -44,4 +47,3 @@ while True:
     for message in consumer.consume(500, 0):
         if message.error() is None:
             report("handled", message.value().decode())
-consumer.close()

@@ -149,6 +149,6 @@ function startLibrdkafka(cluster: ClusterProcesses): Application {
     else application[kind].push(value);
   });
   application.stopProducing = async () => child.stdin.write('\n');
-  application.stop = () => (child.stdin.end(), ended);
+  application.stop = () => (child.kill('SIGKILL'), ended);
   return application;
 }
