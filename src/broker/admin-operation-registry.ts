@@ -5,7 +5,7 @@ export { changeQuotas } from './admin-operations/change-quotas.ts';
 export { changeUsers } from './admin-operations/alter-user-credentials.ts';
 export { createAcls } from './admin-operations/create-acls.ts';
 export { deleteAcls } from './admin-operations/delete-acls.ts';
-export { deleteEmptyTopic, describeDeletedTopic } from './admin-operations/deleted-topics.ts';
+export { deleteForUndo, describeDeletedTopic } from './admin-operations/deleted-topics.ts';
 export { deleteRecords } from './admin-operations/delete-records.ts';
 export { describeSelf } from './admin-operations/describe-local-broker.ts';
 export { explainAccess } from './admin-operations/explain-authorization-decision.ts';

@@ -1,6 +1,7 @@
 import { shellOperand } from '../base/shell-quoting.ts';
 import type { BrokerApi, TopicDescription } from '../api/broker-api.ts';
 import { nearestName } from '../base/nearest-name.ts';
+import { undoCommandIn } from '../metadata/deleted-topics.ts';
 import { BrokerError, type ErrorName } from '../model/errors.ts';
 import { topicNameFault, type TopicPartition } from '../model/topic-partition.ts';
 import { CliError } from './cli-error.ts';
@@ -71,8 +72,9 @@ export async function askPartition<T>(
  */
 export async function suggestTopic(
   broker: BrokerApi,
-  { topic }: UnknownTopic,
+  { topic, message }: UnknownTopic,
 ): Promise<CliError | undefined> {
+  if (undoCommandIn(message) !== undefined) return undefined;
   const names = (await broker.describeTopics()).map(({ name }) => name);
   const nearest = nearestName(
     topic,

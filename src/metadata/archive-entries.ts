@@ -69,6 +69,8 @@ export interface DeletedTopic {
   readonly partitionCount: number;
   /** Undefined once the objects are deleted, or if an older version has handled the deletion. */
   readonly upload?: LastUpload;
+  /** The IDs of the topics that an undo has replaced, and whose records it appends in this order. */
+  readonly successors?: readonly string[];
   /**
    * When the controller first noticed that the topic was deleted. The topic's archived objects are
    * kept for a grace period from this time.

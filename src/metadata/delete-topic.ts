@@ -17,7 +17,7 @@ export function deleteTopic(
   const refusal = deletionRefusal(image, topic, config);
   if (refusal !== undefined) throw refusal;
   const deleted = { kind: 'topic-deleted', topicId: topic.topicId } as const;
-  const entries = entriesAfterDeletion(image, topic, archived?.upload);
+  const entries = entriesAfterDeletion(image, topic, archived);
   if (entries.set.length + entries.removed.length === 0)
     return { response: DONE, records: [deleted] };
   return { response: DONE, records: [deleted, { kind: 'entries-changed', ...entries }] };

@@ -16,7 +16,7 @@ import {
   type LastUpload,
 } from './archive-entries.ts';
 import type { Topic } from './entities.ts';
-import type { EntriesChange } from './entries.ts';
+import type { EntriesChange, Entry } from './entries.ts';
 import type { MetadataImage } from './metadata-image.ts';
 
 type Entries = Pick<MetadataImage, 'entries'>;
@@ -46,6 +46,8 @@ export interface ArchivedDeletion {
   /** That of the closure under which the upload ran. Undefined if the topic could not be closed. */
   readonly token?: string | undefined;
   readonly upload: LastUpload;
+  /** The deleted topic of which this one becomes a successor. */
+  readonly appendsTo?: string | undefined;
 }
 
 export function closureOf(image: Entries, topicId: string): Closure | undefined {
@@ -101,18 +103,20 @@ export function deletedTopicError(image: Entries, name: string): BrokerError | u
 export function entriesAfterDeletion(
   image: Entries,
   topic: Topic,
-  upload: LastUpload | undefined,
+  { upload, appendsTo }: Partial<ArchivedDeletion> = {},
 ): EntriesChange {
   const { name, topicId } = topic;
   const isListed = hasArchive(image) && image.entries(DELETED_TOPICS).size < DELETED_TOPICS_MAX;
   const deleted = { partitionCount: topic.partitions.length, ...(upload && { upload }) };
   const nameEntry = { kind: DELETED_NAMES, key: name };
-  // An empty topic or an unfinished restore must not hide the earlier topic that people want back.
-  const keepsName = upload?.isEmpty === true || isRestoring(image, topic);
+  // These must not hide the earlier topic that people want back.
+  const keepsName =
+    upload?.isEmpty === true || appendsTo !== undefined || isRestoring(image, topic);
   const takesName = isListed && upload !== undefined && !keepsName;
   return {
     set: [
       ...(isListed ? [jsonEntry({ kind: DELETED_TOPICS, key: topicId }, deleted)] : []),
+      ...(appendsTo === undefined ? [] : [withSuccessor(image, appendsTo, topicId)]),
       ...(takesName ? [jsonEntry(nameEntry, topicId)] : []),
     ],
     removed: [
@@ -122,4 +126,12 @@ export function entriesAfterDeletion(
       ...(keepsName || takesName ? [] : [nameEntry]),
     ].filter(({ kind, key }) => image.entries(kind).has(key)),
   };
+}
+
+function withSuccessor(image: Entries, topicId: string, successor: string): Entry {
+  const deleted = deletedTopicOf(image, topicId);
+  if (deleted?.upload === undefined || image.entries(DELETED_TOPICS).size >= DELETED_TOPICS_MAX)
+    throw new BrokerError('POLICY_VIOLATION', 'The archive cannot keep both topics for the undo.');
+  const successors = [...(deleted.successors ?? []), successor];
+  return jsonEntry({ kind: DELETED_TOPICS, key: topicId }, { ...deleted, successors });
 }

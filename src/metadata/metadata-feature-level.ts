@@ -83,6 +83,9 @@ export const DELAY_PAGES_LEVEL = 11;
 /** From this level on, a topic can have `delete.topic.enable=false`. */
 export const PROTECTION_LEVEL = 12;
 
+/** From this level on, the undo of a deletion can append the records of a later topic. */
+export const SUCCESSORS_LEVEL = 12;
+
 /**
  * Returns the version of the data directory format that brokers use at this metadata level. Once
  * the cluster has reached the level, a broker can be downgraded only to a release that can read

@@ -38,7 +38,7 @@ import {
   finishRestore,
   markAccessRestore,
   importRecords,
-  deleteEmptyTopic,
+  deleteForUndo,
   describeDeletedTopic,
   flushArchive,
   repairArchive,
@@ -523,9 +523,9 @@ const CLIENTS: Readonly<Record<string, readonly Case<Broker, Answer>[]>> = {
       answer: { deletedTopic: 'null' },
     },
   ],
-  'delete-empty-topic': [
+  'delete-for-undo': [
     {
-      ask: (broker) => broker.ask(deleteEmptyTopic, { topic: 'orders' }),
+      ask: (broker) => broker.ask(deleteForUndo, { topic: 'orders', topicId: 'b', appendsTo: 'a' }),
       answer: { wasDeleted: true },
     },
   ],

@@ -51,7 +51,7 @@ class Scenario {
   private readonly workload: Workload;
   private readonly cli: GatewayClient;
   private readonly commits: Commits[] = [];
-  /** The topics that had the name for a while. The applications may have written to them. */
+  /** The topics that had the name for a while, and whose records the undo did not append. */
   private readonly takers: string[] = [];
   private readonly events: string[] = [];
   /** Nothing is promised for what was acknowledged before an undo that reported a gap. */
@@ -104,14 +104,17 @@ class Scenario {
       this.commits.push({ offsets, deletedMs: world.nowMs });
     if (random.chance(0.5)) await world.sleep(random.integer(0, 8000));
     if (random.chance(0.3)) {
-      await cli.create(TOPIC, {}, PARTITIONS.length).catch(ignoreFinal);
-      this.takers.push(await this.currentId());
+      // With another config, its records cannot be appended.
+      const configs = random.chance(0.3) ? { 'retention.ms': '-1' } : {};
+      await cli.create(TOPIC, configs, PARTITIONS.length).catch(ignoreFinal);
+      this.events.push('name taken');
       await world.sleep(random.chance(0.5) ? 0 : 2000);
     }
     const undo = () => this.restore({ topic: topicId });
     let [summary] = await Promise.all([undo(), random.chance(0.3) && this.disturb()]);
     if (summary.as !== undefined) {
-      this.events.push('name taken');
+      this.events.push('copied');
+      this.takers.push(await this.currentId());
       await this.delete(this.takers.at(-1)!, false);
       summary = await undo();
       assert.equal(summary.as, undefined);

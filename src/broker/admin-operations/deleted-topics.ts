@@ -2,10 +2,12 @@
 import { readJson } from '../../cluster/broker-query.ts';
 import {
   deletedTopicOf,
+  RESTORED,
   restoreSourceOf,
   type DeletedTopic,
 } from '../../metadata/archive-entries.ts';
 import { restorableTopicOf } from '../../metadata/deleted-topics.ts';
+import { SUCCESSORS_LEVEL } from '../../metadata/metadata-feature-level.ts';
 import { targetOf } from '../access-control/acl/authorization-error.ts';
 import { topicOf } from '../access-control/authorizer-types.ts';
 import { requestIn, responseIn } from './codecs.ts';
@@ -47,17 +49,28 @@ export const describeDeletedTopic = operation({
   },
 });
 
+interface DeleteForUndoRequest {
+  readonly topic: string;
+  readonly topicId: string;
+  /** The deleted topic to which the undo appends the records. Without it, there must be none. */
+  readonly appendsTo?: string;
+}
+
 /**
- * Deletes an archived topic unless it has ever had a record, or has a scheduled one. Returns whether
- * it was deleted. Closing the topic first makes the answer hold until the deletion.
+ * Deletes the topic that has taken the name of a deleted one, unless that would lose a record or a
+ * scheduled record. Returns whether it was deleted.
  */
-export const deleteEmptyTopic = operation({
-  name: 'delete-empty-topic',
+export const deleteForUndo = operation({
+  name: 'delete-for-undo',
   needs: 'delete',
   subjectOf: topicOf,
   request: requestIn(
-    'deleteEmptyTopic',
-    ({ topic }) => ({ topic: topic ?? '' }),
+    'deleteForUndo',
+    ({ topic, topicId, appendsTo }): DeleteForUndoRequest => ({
+      topic: topic ?? '',
+      topicId: topicId ?? '',
+      ...(appendsTo ? { appendsTo } : {}),
+    }),
     (request) => request,
   ),
   answer: responseIn(
@@ -73,6 +86,14 @@ export const deleteEmptyTopic = operation({
   execute: async (broker, request) => {
     await rejectProtected(broker, request.topic, 'delete');
     const topic = await findArchivedTopic(broker, request.topic);
-    return topic !== undefined && new TopicDeletion(broker, topic).run({ onlyIfEmpty: true });
+    if (topic?.topicId !== request.topicId) return false;
+    const image = broker.image();
+    // An older controller would not note the successor. A restored topic may have the same records.
+    const mayAppend = image.level >= SUCCESSORS_LEVEL && !image.entries(RESTORED).has(topic.name);
+    const appendsTo = mayAppend ? request.appendsTo : undefined;
+    // Its records would go to a topic on which the user has shown no permission.
+    if (appendsTo !== undefined && deletedTopicOf(image, appendsTo)?.upload?.name !== topic.name)
+      return false;
+    return new TopicDeletion(broker, topic).run({ appendsTo });
   },
 });

@@ -60,15 +60,20 @@ export class TopicDeletion {
     this.deadlineMs = broker.clock.monotonic() + UPLOAD_MS_MAX;
   }
 
-  /** Returns false if `onlyIfEmpty` has kept the topic. */
-  async run({ onlyIfEmpty = false } = {}): Promise<boolean> {
+  /**
+   * The deletion for an undo keeps a topic that has records, and returns false, unless the archive has
+   * all of them and they will be appended.
+   */
+  async run(undo?: { readonly appendsTo?: string | undefined }): Promise<boolean> {
     const { broker, topic } = this;
     const { name, topicId } = topic;
     let isDeleted = false;
     try {
       await this.attempt('records', this.close(), STEP_MS_MAX);
       const upload = await this.upload();
-      if (onlyIfEmpty && upload.isEmpty !== true) return false;
+      const appendsTo = upload.isEmpty === true ? undefined : undo?.appendsTo;
+      const isKept = appendsTo !== undefined && this.missing.size === 0 && !this.hasOlderLeader;
+      if (undo !== undefined && upload.isEmpty !== true && !isKept) return false;
       // An older controller would delete a new topic that has taken the name during the upload.
       if (broker.image().topic(name)?.topicId !== topicId) {
         throw new BrokerError(
@@ -76,7 +81,7 @@ export class TopicDeletion {
           `The topic ${name} was already deleted.`,
         );
       }
-      const archived = { topicId, token: this.token, upload };
+      const archived = { topicId, token: this.token, upload, appendsTo };
       await broker.changeMetadata({ kind: 'delete-topic', name, archived });
       isDeleted = true;
       for (const [part, reason] of this.missing) {

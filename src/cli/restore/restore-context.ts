@@ -30,4 +30,6 @@ export interface ArchivedTopic extends TopicHeads {
 export interface RestoredTopic extends ArchivedTopic {
   /** The topic's ID in the target cluster. */
   readonly topicId: Uuid;
+  /** By partition, what is added to the archived offsets of a successor (successors.ts). */
+  readonly shifts?: readonly number[];
 }

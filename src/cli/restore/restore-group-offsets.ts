@@ -43,8 +43,10 @@ export function warnOfQueues(
   groups: readonly GroupPlan[],
   topics: readonly RestoredTopic[],
 ): void {
-  const endOf = ({ topic, partition }: Offset): number =>
-    topics.find(({ name }) => name === topic)?.heads[partition]?.end ?? 0;
+  const endOf = ({ topic, partition }: Offset): number => {
+    const { heads, shifts } = topics.find(({ name }) => name === topic) ?? {};
+    return (heads?.[partition]?.end ?? 0) + (shifts?.[partition] ?? 0);
+  };
   for (const { groupId, isShareGroup, offsets } of groups) {
     const later = offsets.reduce((sum, one) => sum + Math.max(0, endOf(one) - one.offset - 1), 0);
     if (!isShareGroup || later === 0) continue;

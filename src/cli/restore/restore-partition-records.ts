@@ -9,7 +9,7 @@ import { offsetAfterRestore, STREAMS_CONFIG } from '../../metadata/durable-strea
 import { BrokerError } from '../../model/errors.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
 import { batchesWithin } from '../../partition/reader.ts';
-import { baseOffsetAt } from '../../record/batch-header.ts';
+import { baseOffsetAt, leaderEpochAt, stampBatch } from '../../record/batch-header.ts';
 import { joinBatches } from '../../record/joined-batches.ts';
 import { endOffsetOf } from '../../storage/reading/find-timestamp.ts';
 import { CliError } from '../cli-error.ts';
@@ -29,7 +29,7 @@ interface CopyOptions {
 
 export async function restoreRecords(
   { source, use, warn, now }: RestoreJob,
-  { archived, name: topic, topicId, heads, atMs }: RestoredTopic,
+  { archived, name: topic, topicId, heads, atMs, shifts }: RestoredTopic,
   partition: number,
   { cut, advanced, onDamage }: CopyOptions,
 ): Promise<void> {
@@ -37,6 +37,8 @@ export async function restoreRecords(
   const stored = source.partition({ topicId: archived.topicId, partition });
   const reader = new PartitionReader(stored, { head, atMs }, onDamage);
   const name = showTopicPartition({ topic, partition });
+  const shift = shifts?.[partition] ?? 0;
+  /** As an offset of the archived topic. */
   let logEnd = 0;
   /**
    * Appends the batches only if the log currently ends at `logEnd`. Otherwise it sets `logEnd` to
@@ -44,8 +46,14 @@ export async function restoreRecords(
    * earlier restore attempt.
    */
   const append = async (batches: readonly Uint8Array[], endOffset: number): Promise<boolean> => {
-    const request = { topic, topicId, partition, ifEndOffset: logEnd, endOffset };
-    const records = joinBatches(batches);
+    const request = {
+      topic,
+      topicId,
+      partition,
+      ifEndOffset: logEnd + shift,
+      endOffset: endOffset + shift,
+    };
+    const records = joinBatches(shift === 0 ? batches : batches.map((one) => shifted(one, shift)));
     try {
       for (const part of partsOf(records)) {
         await use((broker) => broker.ask(importRecords, { ...request, ...part }));
@@ -54,7 +62,7 @@ export async function restoreRecords(
       return true;
     } catch (error) {
       if (!isBrokerError(error) || error.errorName !== 'END_OFFSET_MISMATCH') throw error;
-      logEnd = error.logRange!.endOffset;
+      logEnd = error.logRange!.endOffset - shift;
       return false;
     }
   };
@@ -73,7 +81,8 @@ export async function restoreRecords(
     isDone = await copyObjects(reader, { name, logEnd: () => logEnd, isKept, append, report });
     isDone &&= await append([], Math.max(logEnd, end));
   }
-  if (head.start === 0) return;
+  // The start of a successor is not that of the log.
+  if (head.start === 0 || shift > 0) return;
   const partitions = [{ partition, beforeOffset: head.start }];
   await use(async (broker) => {
     const [kept] = await broker.ask(deleteRecords, { topic, topicId, partitions });
@@ -86,6 +95,12 @@ export async function restoreRecords(
     if (policy !== 'compact') throw new BrokerError('REQUEST_TIMED_OUT', kept.reason);
     warn(`${name} starts at offset 0 instead of ${head.start}: ${kept.reason}`);
   });
+}
+
+function shifted(batch: Uint8Array, shift: number): Uint8Array {
+  const copy = Uint8Array.from(batch);
+  stampBatch(copy, baseOffsetAt(batch) + shift, leaderEpochAt(batch));
+  return copy;
 }
 
 function partsOf(records: Uint8Array): Omit<BatchPart, 'ifEndOffset'>[] {

@@ -8,6 +8,7 @@ import {
   DELETED_TOPICS,
   restoreSourceOf,
   deletedTopicOf,
+  type DeletedTopic,
   type LastUpload,
 } from '../../metadata/archive-entries.ts';
 import type { Topic } from '../../metadata/entities.ts';
@@ -50,14 +51,16 @@ export interface RestoreRequest {
   readonly skipsDamaged?: boolean | undefined;
 }
 
-export interface RestorePlan extends Omit<Selection, 'archived'> {
+export interface RestorePlan extends Omit<Selection, 'archived' | 'deletion'> {
   readonly topics: readonly ArchivedTopic[];
   /** The internal topic that holds the scheduled records, if the cluster had any. */
   readonly schedule: ArchivedTopic | undefined;
   /** Set if the plan restores one deleted topic as it was at its deletion, and that is known. */
   readonly lastUpload: LastUpload | undefined;
-  /** In a dry run, true if an empty topic has the name, and would be deleted. */
-  readonly replacesEmpty?: boolean;
+  /** The plans of the topics whose records follow those of the deleted one (successors.ts). */
+  readonly successors: readonly RestorePlan[];
+  /** In a dry run, true if the restore would replace a topic that has the name. */
+  readonly replacesTopic?: boolean;
 }
 
 const REQUESTS_AT_ONCE = 16;
@@ -77,7 +80,7 @@ export async function planRestore(job: RestoreJob, request: RestoreRequest): Pro
   const only = request.topic === undefined ? undefined : archived[0]!;
   if (only !== undefined && only.name === request.topic) await warnOfEarlierTopics(job, selection);
   const deletion = named ?? (isLatest ? await findDeletion(job, only?.topicId) : undefined);
-  const lastUpload = deletion?.upload ?? (isLatest ? selection.lastUpload : undefined);
+  const lastUpload = deletion?.upload ?? (isLatest ? selection.deletion?.upload : undefined);
   const isWhole =
     lastUpload !== undefined &&
     !lastUpload.missing.includes('records') &&
@@ -99,7 +102,9 @@ export async function planRestore(job: RestoreJob, request: RestoreRequest): Pro
     (store && (await read(store, store.name)));
   // Every transaction of a whole topic had ended, and none can be partly archived.
   const isUncut = selection.isUncut || isWhole || request.keepsPartialTransactions === true;
-  return { newest, catalogs, topics, isUncut, schedule, lastUpload };
+  const later = deletion?.successors ?? (isLatest ? selection.deletion?.successors : undefined);
+  const successors = await mapConcurrently(later ?? [], 1, (topic) => planRestore(job, { topic }));
+  return { newest, catalogs, topics, isUncut, schedule, lastUpload, successors };
 }
 
 /** The cluster knows of a deletion at once, but its archive only from the next catalog on. */
@@ -218,8 +223,8 @@ interface Selection {
   readonly archived: readonly Topic[];
   /** True if every archived transaction is restored, because no catalog has a cut for the last ones. */
   readonly isUncut: boolean;
-  /** That of the selected topic's deletion, if the archive's newest catalog has it. */
-  readonly lastUpload?: LastUpload | undefined;
+  /** The selected topic's deletion, if the archive's newest catalog has it. */
+  readonly deletion?: DeletedTopic | undefined;
 }
 
 /**
@@ -255,13 +260,12 @@ async function selectTopics(
     );
     const deleted =
       archived[0] && deletedTopicOf((first?.newest ?? newest).image, archived[0].topicId);
-    const lastUpload = deleted?.upload;
     const selection: Selection = {
       newest,
       catalogs: catalogs.slice(at),
       archived,
       isUncut: false,
-      lastUpload,
+      deletion: deleted,
     };
     first ??= selection;
     if (request.topic === undefined) return selection;

@@ -65,7 +65,7 @@ export async function previewRestore(
       return { isComplete };
     } catch (error) {
       if (!isBrokerError(error) || !OBSTACLES.has(error.errorName)) throw error;
-      if (!(isNameTaken(error) && plan.replacesEmpty))
+      if (!(isNameTaken(error) && plan.replacesTopic))
         job.warn(`The restore would fail. ${error.message}`);
       return { isComplete: false };
     }

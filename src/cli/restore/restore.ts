@@ -25,6 +25,7 @@ import {
   type AddedAccess,
 } from './restore-entries.ts';
 import { planGroups } from '../../features/archive/format/safe-offsets.ts';
+import { successorsOf, withSuccessorOffsets } from './successors.ts';
 import { isNameTaken, withFreeName } from './taken-name.ts';
 import { gapOf } from './undo.ts';
 import { restoreGroups, warnOfQueues, warnOfRewinds } from './restore-group-offsets.ts';
@@ -125,9 +126,15 @@ async function attempt(
 
   // The offsets come first, because running consumers wait for them, also with their other topics.
   if (request.topic === undefined) await restoreGroupConfigs(job, newest.image);
-  const groupPlans = planGroups(topics, newest, point.catalog);
+  const successors = successorsOf(plan, topics[0]);
+  const groupPlans = withSuccessorOffsets(
+    job,
+    planGroups(topics, newest, point.catalog),
+    successors,
+  );
   const groups = await restoreGroups(job, groupPlans, topics);
-  if (request.topic !== undefined) warnOfQueues(job, groupPlans, topics);
+  if (request.topic !== undefined)
+    warnOfQueues(job, groupPlans, [successors.at(-1)?.topic ?? topics].flat());
   const unfinished = requests.filter((_, at) => !states[at]!.isComplete);
   await mapConcurrently(unfinished, 1, (one) =>
     job.use((broker) =>
@@ -135,8 +142,20 @@ async function attempt(
     ),
   );
   const cutAt = plan.isUncut ? undefined : point;
-  const { bytes, intact } = await restoreAllRecords(job, topics, cutAt, damage);
-  const scheduledRecords = await restoreScheduled(job, intact, plan.schedule, damage);
+  const first = await restoreAllRecords(job, topics, cutAt, damage);
+  const { intact } = first;
+  let { bytes } = first;
+  let scheduledRecords = await restoreScheduled(job, intact, plan.schedule, damage);
+  for (const later of successors) {
+    if (intact.length === 0 || scheduledRecords === undefined) break;
+    const copied = await restoreAllRecords(job, [later.topic], undefined, damage);
+    const scheduled = await restoreScheduled(job, copied.intact, later.plan.schedule, damage);
+    bytes += copied.bytes;
+    scheduledRecords =
+      copied.intact.length > 0 && scheduled !== undefined
+        ? scheduledRecords + scheduled
+        : undefined;
+  }
   const finished = new Set(scheduledRecords === undefined ? [] : intact);
   let omittedRecords = all.reduce((sum, one) => sum + (one.omittedRecords ?? 0), 0);
   for (const topic of finished) {

@@ -1,18 +1,37 @@
 /** Lets the undo of a deletion work although another topic has taken the name. */
-import type { BrokerApi } from '../../api/broker-api.ts';
+import type { BrokerApi, TopicDescription } from '../../api/broker-api.ts';
+import { countOf } from '../../base/format-units.ts';
 import { shellOperand } from '../../base/shell-quoting.ts';
-import { beginRestore, deleteEmptyTopic } from '../../broker/admin-operation-registry.ts';
+import { beginRestore, deleteForUndo } from '../../broker/admin-operation-registry.ts';
+import { undoCommandOf } from '../../metadata/deleted-topics.ts';
+import { STREAMS_CONFIG } from '../../metadata/durable-stream-topics.ts';
+import { DELETE_ENABLE, protectionIn } from '../../model/protection.ts';
 import { TOPIC_NAME_LENGTH_MAX } from '../../model/topic-partition.ts';
 import { isBrokerError, unlessRefused } from '../connect/cluster-client.ts';
-import type { RestoreJob } from './restore-context.ts';
-import { beginRequests, type RestorePlan, type RestoreRequest } from './restore-plan.ts';
+import type { ArchivedTopic, RestoreJob } from './restore-context.ts';
+import {
+  beginRequests,
+  planRestore,
+  type RestorePlan,
+  type RestoreRequest,
+} from './restore-plan.ts';
 
 /** How many names are tried for a copy next to a topic that has taken the name. */
 const COPY_NAMES_MAX = 9;
 
+/** The topic that has the name by now. */
+interface Holder {
+  readonly isEmpty: boolean;
+  readonly isProtected: boolean;
+  /** Its partition count and configs, where the deleted topic has others. */
+  readonly differences: readonly string[];
+  readonly hasDroppedRecords: boolean;
+}
+
 /**
  * Returns the plan under a name that the restore can use. The undo of a deletion, which names the
- * topic's ID, replaces an empty topic of the same name, and goes next to any other.
+ * topic's ID, replaces the topic that has the name, and appends its records. If they do not fit, it
+ * goes next to that topic.
  */
 export async function withFreeName(
   job: RestoreJob,
@@ -21,43 +40,36 @@ export async function withFreeName(
   { isDryRun = false } = {},
 ): Promise<RestorePlan> {
   const topic = plan.topics[0];
-  if (topic === undefined || !isUndo(plan, request)) return plan;
-  const { name } = topic;
-  const named = (as: string): RestorePlan => ({ ...plan, topics: [{ ...topic, name: as }] });
-  if (await isUsable(job, plan, request)) return plan;
-  const [holder] = await job.use((broker) => broker.describeTopics([name]));
-  if (holder!.topicId === topic.archived.topicId) return plan;
-  if (await job.use((broker) => hasNoRecords(broker, name, holder!.partitions.length))) {
-    const remove = () => job.use((broker) => broker.ask(deleteEmptyTopic, { topic: name }));
-    if (isDryRun || (await unlessRefused(remove())) === true) {
-      job.warn(`The restore replaces the empty topic that has taken the name ${name}.`);
-      if (isDryRun) return { ...plan, replacesEmpty: true };
+  if (topic === undefined || !isUndo(topic, request) || (await isUsable(job, plan, request)))
+    return plan;
+  const { name, archived } = topic;
+  const [described] = await job.use((broker) => broker.describeTopics([name]));
+  const { topicId } = described!;
+  if (topicId === undefined || topicId === archived.topicId) return plan;
+  const holder = await job.use((broker) => inspect(broker, described!, topic));
+  const mayAppend =
+    topic.isWhole === true &&
+    !archived.configs.has(STREAMS_CONFIG) &&
+    holder.differences.length === 0 &&
+    !holder.hasDroppedRecords;
+  if (!holder.isProtected && (holder.isEmpty || mayAppend)) {
+    const asked = { topic: name, topicId, ...(mayAppend && { appendsTo: archived.topicId }) };
+    if (isDryRun || (await unlessRefused(job.use((broker) => broker.ask(deleteForUndo, asked))))) {
+      warnOfReplacement(job, name, holder);
+      if (isDryRun) return { ...plan, replacesTopic: true };
     }
   }
-  if (await isUsable(job, plan, request)) return plan;
-  for (let copy = 1; copy <= COPY_NAMES_MAX; copy += 1) {
-    const suffix = copy === 1 ? '-before' : `-before-${copy}`;
-    const as = name.slice(0, TOPIC_NAME_LENGTH_MAX - suffix.length) + suffix;
-    if (!(await isUsable(job, named(as), request))) continue;
-    job.warn(
-      `Another topic is named ${name} by now, so the deleted one comes back as ${as}, which your applications do not read. To give it its name back, save the other topic's records, delete that topic and its records with \`npx flotilla topic delete ${shellOperand(name)}\`, and run this command again.`,
-    );
-    return named(as);
-  }
-  return plan;
-}
-
-function isUndo({ topics }: RestorePlan, { topic, as, atMs }: RestoreRequest): boolean {
-  return (
-    topic !== undefined &&
-    topic === topics[0]?.archived.topicId &&
-    as === undefined &&
-    atMs === undefined
-  );
+  // Only now does the cluster list the replaced topic as a successor.
+  const current = await planRestore({ ...job, warn: () => undefined }, request);
+  return (await isUsable(job, current, request)) ? current : asCopy(job, current, request, holder);
 }
 
 export function isNameTaken(error: unknown): boolean {
   return isBrokerError(error) && error.errorName === 'TOPIC_ALREADY_EXISTS';
+}
+
+function isUndo({ archived }: ArchivedTopic, { topic, as, atMs }: RestoreRequest): boolean {
+  return topic === archived.topicId && as === undefined && atMs === undefined;
 }
 
 /** True if no topic has the name, or if that topic is an earlier restore of the same one. */
@@ -76,15 +88,71 @@ async function isUsable(
   }
 }
 
-/** The broker checks this again. Asking first spares a topic in use from being closed for that. */
-async function hasNoRecords(
+/** The broker checks again whether it is empty. Asking first spares it from being closed in vain. */
+async function inspect(
   broker: BrokerApi,
-  topic: string,
-  partitionCount: number,
-): Promise<boolean> {
-  for (let partition = 0; partition < partitionCount; partition += 1) {
-    const { offset } = await broker.listOffsets({ topic, partition, at: { kind: 'latest' } });
-    if (offset !== 0) return false;
+  { name: topic, partitions }: TopicDescription,
+  { archived }: ArchivedTopic,
+): Promise<Holder> {
+  const hasOffsets = async (kind: 'earliest' | 'latest'): Promise<boolean> => {
+    for (const { partition } of partitions)
+      if ((await broker.listOffsets({ topic, partition, at: { kind } })).offset !== 0) return true;
+    return false;
+  };
+  const configs = await broker.describeTopicConfig(topic);
+  const own = configs.filter(({ name, value, source }) => {
+    return source === 'topic' && name !== DELETE_ENABLE && archived.configs.get(name) !== value;
+  });
+  return {
+    isEmpty: !(await hasOffsets('latest')),
+    hasDroppedRecords: await hasOffsets('earliest'),
+    isProtected: protectionIn(configs) !== undefined,
+    differences: [
+      ...(partitions.length === archived.partitions.length
+        ? []
+        : [countOf(partitions.length, 'partition')]),
+      ...own.map(({ name, value }) => `${name}=${value}`),
+    ],
+  };
+}
+
+function warnOfReplacement(
+  { warn }: RestoreJob,
+  name: string,
+  { isEmpty, differences }: Holder,
+): void {
+  const settings = differences.length === 0 ? '' : `, which had ${differences.join(', ')}`;
+  warn(
+    isEmpty
+      ? `The restore replaces the empty topic that has taken the name ${name}${settings}.`
+      : `Another topic has taken the name ${name}. The restore replaces it, and appends its records at new offsets.`,
+  );
+}
+
+async function asCopy(
+  job: RestoreJob,
+  plan: RestorePlan,
+  request: RestoreRequest,
+  { isProtected, differences }: Holder,
+): Promise<RestorePlan> {
+  const topic = plan.topics[0]!;
+  for (let count = 1; count <= COPY_NAMES_MAX; count += 1) {
+    const suffix = count === 1 ? '-before' : `-before-${count}`;
+    const name = topic.name.slice(0, TOPIC_NAME_LENGTH_MAX - suffix.length) + suffix;
+    const copy = { ...plan, topics: [{ ...topic, name }] };
+    if (!(await isUsable(job, copy, request))) continue;
+    const why = isProtected
+      ? 'is protected'
+      : differences.length > 0
+        ? `has ${differences.join(', ')}`
+        : 'cannot be merged with the deleted one';
+    job.warn(
+      `Another topic has taken the name ${topic.name}, and it ${why}. The deleted topic and its scheduled records come back as ${name}, which your applications do not read.`,
+    );
+    job.warn(
+      `If the other topic's records and scheduled records may go, delete both topics with \`npx flotilla topic delete ${shellOperand(topic.name)}\` and \`npx flotilla topic delete ${shellOperand(name)}\`, and then run: ${undoCommandOf(topic.archived.topicId)}`,
+    );
+    return copy;
   }
-  return partitionCount > 0;
+  return plan;
 }

@@ -21,7 +21,10 @@ export function heldTopicIds({ image, clusterId }: ArchiveContext): string[] {
   const current = image();
   return [...current.entries(RESTORING).keys()].flatMap((name) => {
     const topic = current.topic(name);
-    return (topic && restoreSourceOf(current, topic, clusterId)) ?? [];
+    const source = topic && restoreSourceOf(current, topic, clusterId);
+    return source === undefined
+      ? []
+      : [source, ...(deletedTopicOf(current, source)?.successors ?? [])];
   });
 }
 
@@ -30,11 +33,14 @@ export async function purgeDeletedTopics(context: ArchiveContext): Promise<void>
   for (const topicId of Array.from(image().entries(DELETED_TOPICS).keys())) {
     const deleted = deletedTopicOf(image(), topicId);
     if (deleted === undefined || heldTopicIds(context).includes(topicId)) continue;
+    const id = { kind: DELETED_TOPICS, key: topicId };
+    const before = [{ ...id, value: image().entries(DELETED_TOPICS).get(topicId) }];
     const next = await advance(topicId, deleted, context);
     if (next === deleted) continue;
-    const id = { kind: DELETED_TOPICS, key: topicId };
-    await admin.changeEntries(
+    // An undo may have added a successor meanwhile.
+    await admin.changeEntriesFrom(
       next === undefined ? { set: [], removed: [id] } : { set: [jsonEntry(id, next)], removed: [] },
+      before,
     );
   }
   await forgetNames(context);

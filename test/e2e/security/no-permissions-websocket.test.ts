@@ -33,7 +33,7 @@ import {
   markAccessRestore,
   importRecords,
   recoverCluster,
-  deleteEmptyTopic,
+  deleteForUndo,
   describeDeletedTopic,
   flushArchive,
   repairArchive,
@@ -211,7 +211,7 @@ const CLUSTER: Readonly<Record<string, Ask>> = {
   'recover-cluster': (client) => client.ask(recoverCluster, { lost: [] }),
   'mark-access-restore': (client) => client.ask(markAccessRestore, { source: 'a', stage: 2 }),
   'describe-deleted-topic': (client, { topic }) => client.ask(describeDeletedTopic, { topic }),
-  'delete-empty-topic': (client, { topic }) => client.ask(deleteEmptyTopic, { topic }),
+  'delete-for-undo': (client, { topic }) => client.ask(deleteForUndo, { topic, topicId: '' }),
   'flush-archive': (client, { topic }) => client.ask(flushArchive, { topic, partitions: [0] }),
   'repair-archive': (client, names) =>
     client.ask(repairArchive, { ...partitionOf(names), mode: 'repair' }),

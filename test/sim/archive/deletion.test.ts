@@ -305,31 +305,81 @@ test('the undo replaces an empty topic that has taken the name', () =>
     expect(await world.restore({ topic })).toMatchObject({ topics: 0, skippedTopics: 1 });
   }));
 
-test.each(['a record', 'a scheduled record', 'a record after the first check'])(
-  'the undo goes next to a topic that has taken the name and has %s',
+test('the undo appends the records of a topic that has taken the name, also when it is resumed', () =>
+  withJobs(async (world, topic) => {
+    const commit = (group: string, offset: number) =>
+      world.use((one) => one.group(commitOf(group, 'jobs', offset)));
+    await Promise.all([commit('done', 20), commit('behind', 15), commit('gone', 20)]);
+    await schedule(world, 'jobs', 3_600_000, 'a');
+    await world.broker.deleteTopic('jobs');
+    await world.create('jobs');
+    for (const value of ['x', 'y', 'z']) await world.write('jobs', null, value);
+    await Promise.all([commit('done', 2), commit('behind', 3), commit('new', 1)]);
+    await schedule(world, 'jobs', 3_600_000, 'b');
+    const job = await world.restoreJob();
+    // Each run gets one request further than the one before.
+    for (let requests = 1; ; requests += 1) {
+      let left = requests;
+      const use: typeof job.use = (call) =>
+        (left -= 1) < 0 ? Promise.reject(new Error('killed')) : job.use(call);
+      const error = await restore({ ...job, use }, { topic }).then(
+        () => undefined,
+        (one: Error) => one,
+      );
+      if (error === undefined) break;
+      expect(error.message).toBe('killed');
+    }
+    expect((await world.read('jobs')).slice(20)).toEqual([
+      [20, null, 'x'],
+      [21, null, 'y'],
+      [22, null, 'z'],
+    ]);
+    const groups = ['done', 'behind', 'gone', 'new'];
+    const offsets = await Promise.all(
+      groups.map((one) => committedOffset(world.broker, one, 'jobs')),
+    );
+    expect([offsets, await pendingIds(world)]).toEqual([
+      [22, 15, 20, 21],
+      ['a', 'b'],
+    ]);
+    expect(world.warnings.join()).toMatch(/group behind .* repeats up to 3 of/);
+    expect(world.image.topic('jobs-before')).toBeUndefined();
+  }));
+
+test('an earlier undo does not put its records before a later restore of the same ones', () =>
+  withJobs(async (world, first) => {
+    await world.broker.deleteTopic('jobs');
+    await world.restore({ topic: first });
+    const { topicId: second } = world.image.topic('jobs')!;
+    await world.broker.deleteTopic('jobs');
+    await world.restore({ topic: second });
+    expect(await world.restore({ topic: first })).toMatchObject({ as: 'jobs-before' });
+    expect(await world.read('jobs')).toHaveLength(20);
+  }));
+
+test.each(['a record', 'a scheduled record', 'a record after the first check', 'a protection'])(
+  'the undo goes next to a topic that has taken the name, with other configs and %s',
   (content) =>
     withJobs(async (world, topic) => {
       await world.broker.deleteTopic('jobs');
-      await world.create('jobs');
+      await world.create('jobs', {
+        'retention.ms': '-1',
+        'delete.topic.enable': `${content !== 'a protection'}`,
+      });
       await world.create('jobs-before');
       if (content === 'a record') await world.write('jobs', null, 'new');
       if (content === 'a scheduled record') await schedule(world, 'jobs', 20_000, 'new');
       const job = await world.restoreJob();
       const use: typeof job.use = async (call) => {
         const result = await job.use(call);
-        const isCheck =
-          result === true &&
-          content.endsWith('check') &&
-          (await world.offset('jobs', 'latest')) === 0;
-        if (isCheck && hasSeenName) await world.write('jobs', null, 'new');
-        hasSeenName ||= Array.isArray(result);
+        const isChecked = (result as { isEmpty?: boolean } | undefined)?.isEmpty === true;
+        if (isChecked && content !== 'a scheduled record') await world.write('jobs', null, 'new');
         return result;
       };
-      let hasSeenName = false;
       expect(await restore({ ...job, use }, { topic })).toMatchObject({ as: 'jobs-before-2' });
-      expect(world.warnings).toEqual([
-        expect.stringContaining('delete that topic and its records'),
-      ]);
+      expect(world.warnings.join()).toContain(
+        content === 'a protection' ? 'is protected' : 'has retention.ms=-1',
+      );
       await world.sleep(21_000);
       expect(await world.read('jobs-before-2')).toHaveLength(20);
       expect(await valuesOf(world, 'jobs')).toEqual(['new']);

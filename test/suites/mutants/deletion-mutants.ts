@@ -62,7 +62,7 @@ export const DELETION_MUTANTS: Mutants = {
     'the undo deletes a topic that has taken the name, although it has just got a record',
     [
       'broker/admin-operations/topic-deletion.ts',
-      'onlyIfEmpty && upload.isEmpty !== true',
+      'undo !== undefined && upload.isEmpty !== true && !isKept',
       'false',
     ],
     'a record after the first check',
