@@ -64,10 +64,10 @@ export function changeRefusal(
   if (mayDropRecords(topic.configs, changes, config))
     return violation(topic, 'its configs cannot be changed to keep fewer records');
   // AlterConfigs resets every config that it does not name, which would lift the protection unnoticed.
-  if (changes.get(DELETE_ENABLE) !== null || changes.size === 1) return undefined;
+  if (changes.get(DELETE_ENABLE) !== null) return undefined;
   return violation(
     topic,
-    `a change of other configs cannot reset that one. To keep it, name ${DELETE_ENABLE}=false in the request`,
+    `that config cannot be reset. To keep it, name ${DELETE_ENABLE}=false in the request`,
   );
 }
 

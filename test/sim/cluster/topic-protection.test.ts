@@ -59,7 +59,7 @@ test.each<[Record<string, string>, Record<string, string | null>, boolean]>([
   [{}, { 'retention.ms': '-1' }, true],
   [{}, { 'delete.retention.ms': '1' }, true],
   [{}, { ...PROTECTED, 'max.message.bytes': '2000' }, true],
-  [{}, { [NAME]: null }, true],
+  [{}, { [NAME]: null }, false],
 ])('for a protected topic with %j, the controller accepts %j: %s', (own, changes, isAccepted) => {
   const metadata = Metadata.upgraded(3);
   const configs = { ...PROTECTED, ...own };
