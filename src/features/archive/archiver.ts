@@ -90,6 +90,8 @@ const LOG_EVERY_MS = 60_000;
  */
 const INTERVALS_BEHIND_MAX = 3;
 const LAG_MS_MIN = 60_000;
+/** So many small uploads together need less memory than a full one. */
+const SMALL_UPLOADS_PER_SLOT = 8;
 const DIVERGED_SHOWN_MAX = 1000;
 
 export class Archiver implements ArchiveHost {
@@ -249,8 +251,11 @@ export class Archiver implements ArchiveHost {
     return context.deleteDelay.now();
   }
 
+  /** Someone waits for this upload, so it goes first. A small one does not even wait for a slot. */
   private upload(uploader: PartitionUploader): void {
-    if (!this.due.includes(uploader)) this.due.push(uploader);
+    const slots = this.context.limits.uploadsMax * SMALL_UPLOADS_PER_SLOT;
+    if (uploader.hasSmallBacklog && this.uploading.size < slots) return this.startUpload(uploader);
+    this.due = [...this.due.filter((one) => one !== uploader), uploader];
     this.startUploads();
   }
 
@@ -428,16 +433,27 @@ export class Archiver implements ArchiveHost {
     while (uploading.size < context.limits.uploadsMax && !this.isStopped) {
       const uploader = this.due.pop();
       if (uploader === undefined) return;
-      if (uploading.has(uploader.replica) || !uploader.isDue || !this.bucket.isVerified) continue;
-      uploading.add(uploader.replica);
-      void uploader.run().then(() => {
-        uploading.delete(uploader.replica);
-        // If enough data is left for another full archive object, upload it without waiting for the
-        // next poll.
-        if (uploader.hasFullObject) this.due.unshift(uploader);
-        this.startUploads();
-      });
+      this.startUpload(uploader);
     }
+  }
+
+  private startUpload(uploader: PartitionUploader): void {
+    const { uploading } = this;
+    if (
+      uploading.has(uploader.replica) ||
+      !uploader.isDue ||
+      !this.bucket.isVerified ||
+      this.isStopped
+    )
+      return;
+    uploading.add(uploader.replica);
+    void uploader.run().then(() => {
+      uploading.delete(uploader.replica);
+      // If enough data is left for another full archive object, upload it without waiting for the
+      // next poll.
+      if (uploader.hasFullObject) this.due.unshift(uploader);
+      this.startUploads();
+    });
   }
 
   private isRestoring({ options }: Replica): boolean {

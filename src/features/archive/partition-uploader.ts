@@ -28,6 +28,7 @@ import { sleep } from '../../platform/timers.ts';
 const SWEEP_DELETES_MAX = 200;
 const SWEEPS_PER_DELAY = 4;
 const BACKLOG_OBJECTS_MAX = 8;
+const SMALL_BACKLOG_SHARE = 1 / 16;
 const RECHECK_MS_MAX = 60_000;
 const FLUSH_MS_MAX = 10_000;
 const FLUSH_POLL_MS = 50;
@@ -115,6 +116,12 @@ export class PartitionUploader {
     return end !== undefined && this.bytesAfter(end) >= this.context.limits.objectBytes;
   }
 
+  /** A compacted log may be uploaded as a whole. */
+  get hasSmallBacklog(): boolean {
+    const from = this.settings?.isCompacted === true ? 0 : (this.head.current?.end ?? 0);
+    return this.bytesAfter(from) < this.context.limits.objectBytes * SMALL_BACKLOG_SHARE;
+  }
+
   /**
    * True if the log of a tiered partition is growing faster than it can be archived, or than local
    * retention drops what is archived.
@@ -188,12 +195,15 @@ export class PartitionUploader {
     return repair;
   }
 
-  /** Resolves when the archive has the records before `end`. `start` runs a round that is due. */
+  /** Resolves when the archive has the records before `end`, and the last trim. `start` runs a round that is due. */
   async flush(start: () => void, end: number = this.replica.highWatermark): Promise<void> {
     const { replica, head, context } = this;
     const { clock } = context;
     const deadlineMs = clock.monotonic() + FLUSH_MS_MAX;
-    const isDone = (): boolean => head.current?.hasDiverged === false && head.current.end >= end;
+    const trimmedTo = Math.min(replica.producers?.deletedBefore ?? 0, end);
+    const lacksTrim = (): boolean => (head.current?.start ?? 0) < trimmedTo;
+    const isDone = (): boolean =>
+      head.current?.hasDiverged === false && head.current.end >= end && !lacksTrim();
     if (end === 0) return;
     while (!isDone()) {
       if (this.failure?.isDamage === true) throw new Error(this.failure.reason);
@@ -206,7 +216,8 @@ export class PartitionUploader {
           `The upload of ${replica.options.name} has not finished: ${why}.`,
         );
       }
-      if (replica.lastStableOffset > (head.current?.end ?? 0)) this.roundAtMs = -Infinity;
+      if (replica.lastStableOffset > (head.current?.end ?? 0) || lacksTrim())
+        this.roundAtMs = -Infinity;
       start();
       await sleep(clock, FLUSH_POLL_MS);
     }
