@@ -71,6 +71,8 @@ export interface DeletedTopic {
   readonly upload?: LastUpload;
   /** The IDs of the topics that an undo has replaced, and whose records it appends in this order. */
   readonly successors?: readonly string[];
+  /** True once a later topic of the same name was deleted too. */
+  readonly wasNameReused?: boolean;
   /**
    * When the controller first noticed that the topic was deleted. The topic's archived objects are
    * kept for a grace period from this time.

@@ -116,7 +116,7 @@ export function entriesAfterDeletion(
   return {
     set: [
       ...(isListed ? [jsonEntry({ kind: DELETED_TOPICS, key: topicId }, deleted)] : []),
-      ...(appendsTo === undefined ? [] : [withSuccessor(image, appendsTo, topicId)]),
+      ...earlierEntries(image, topic, appendsTo),
       ...(takesName ? [jsonEntry(nameEntry, topicId)] : []),
     ],
     removed: [
@@ -128,10 +128,16 @@ export function entriesAfterDeletion(
   };
 }
 
-function withSuccessor(image: Entries, topicId: string, successor: string): Entry {
-  const deleted = deletedTopicOf(image, topicId);
-  if (deleted?.upload === undefined || image.entries(DELETED_TOPICS).size >= DELETED_TOPICS_MAX)
+/** Updates the deleted topics that had the name of `topic` before it. */
+function earlierEntries(image: Entries, topic: Topic, appendsTo: string | undefined): Entry[] {
+  const mayAppend = image.entries(DELETED_TOPICS).size < DELETED_TOPICS_MAX;
+  if (appendsTo !== undefined && !(mayAppend && deletedTopicOf(image, appendsTo)?.upload))
     throw new BrokerError('POLICY_VIOLATION', 'The archive cannot keep both topics for the undo.');
-  const successors = [...(deleted.successors ?? []), successor];
-  return jsonEntry({ kind: DELETED_TOPICS, key: topicId }, { ...deleted, successors });
+  return [...new Set([restorableTopicOf(image, topic.name)?.topicId, appendsTo])].flatMap((key) => {
+    if (key === undefined) return [];
+    const earlier = deletedTopicOf(image, key)!;
+    const successors = [...(earlier.successors ?? []), topic.topicId];
+    const changes = { wasNameReused: true, ...(key === appendsTo && { successors }) };
+    return jsonEntry({ kind: DELETED_TOPICS, key }, { ...earlier, ...changes });
+  });
 }

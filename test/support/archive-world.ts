@@ -211,7 +211,14 @@ export class ArchiveWorld extends RetryingClient implements World {
     const { clusterId } = await this.broker.describeCluster();
     const source = await ArchiveReader.find(this.bucket.store(), sourceId, clusterId);
     const warn = (sentence: string): void => void this.warnings.push(sentence);
-    return { source, use, warn, now: () => this.nowMs, progress: () => undefined };
+    return {
+      source,
+      use,
+      warn,
+      now: () => this.nowMs,
+      sleep: (ms) => this.sleep(ms),
+      progress: () => undefined,
+    };
   }
 }
 

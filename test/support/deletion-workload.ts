@@ -81,7 +81,7 @@ export class Workload {
         const transaction = await producer.transaction();
         for (const topic of [BYSTANDER, TOPIC])
           await transaction.send({ topic, messages: [{ key: value, value }] });
-        await this.world.sleep(this.random.integer(0, this.random.chance(0.8) ? 300 : 5000));
+        await this.world.sleep(this.random.integer(0, this.random.chance(0.8) ? 300 : 10_000));
         if (this.random.chance(0.2)) {
           this.aborted.add(value);
           return await transaction.abort();

@@ -214,7 +214,14 @@ export class Operator {
       bucket.objects.set(key.slice(prefix.length), world.bucket.objects.get(key)!);
     const source = await ArchiveReader.find(bucket.store());
     const ignore = (): void => undefined;
-    const job = { source, use: client.use, warn: ignore, progress: ignore, now: () => world.nowMs };
+    const job = {
+      source,
+      use: client.use,
+      warn: ignore,
+      progress: ignore,
+      now: () => world.nowMs,
+      sleep: (ms: number) => world.sleep(ms),
+    };
     const as = `copy-${(this.copies += 1)}`;
     assert.equal((await restore(job, { topic, as })).omittedRecords, 0);
     const values = await client.values(as);

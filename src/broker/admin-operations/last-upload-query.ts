@@ -16,6 +16,8 @@ export interface LastUploadRequest extends TopicPartition {
    * uploads what it can at once, which is everything before the first open transaction.
    */
   readonly closure?: { readonly topicId: Uuid; readonly token: string } | undefined;
+  /** True once open transactions have had their time to end. */
+  readonly abortsTransactions?: boolean;
 }
 
 export interface UploadedPartition {
@@ -25,10 +27,10 @@ export interface UploadedPartition {
   readonly atMs: number;
 }
 
-/** How long an open transaction may take to end before it is aborted. */
-const TRANSACTION_MS_MAX = 2000;
 /** A longer upload goes on, and the query is repeated. A frozen leader has a successor by then. */
 const QUERY_MS_MAX = 3000;
+/** Short, so that the request to abort transactions is not late. */
+const DRAIN_MS_MAX = 500;
 const POLL_MS = 10;
 
 export const lastUploadQuery: AdminQuery<LastUploadRequest, UploadedPartition> = {
@@ -38,11 +40,12 @@ export const lastUploadQuery: AdminQuery<LastUploadRequest, UploadedPartition> =
     fromWire: ({ lastUpload: text }) => (text ? readJson(text) : undefined),
   },
   own: textIn('lastUpload'),
-  answer: async (broker, { closure, ...tp }) => {
+  answer: async (broker, { closure, abortsTransactions, ...tp }) => {
     if (closure !== undefined) await requireClosure(broker, closure);
     const { archive, replica } = archivedReplica(broker, tp);
     // A deposed leader does not know the last records, and neither does one that is not serving yet.
     await replica.confirmLeadership();
+    if (abortsTransactions === true) await abortTransactions(broker, replica);
     const end = closure ? await drain(broker, replica, closure.topicId) : replica.lastStableOffset;
     return { end, atMs: await archive.flush(replica, end) };
   },
@@ -64,18 +67,18 @@ async function drain(broker: OperationContext, replica: Replica, topicId: Uuid):
   // The markers of open transactions still move the end of a closed partition.
   const end = (): number =>
     replica.options.id.topicId === topicId ? replica.logEndOffset : endBefore;
-  for (let hasAborted = false; replica.lastStableOffset < end(); await sleep(clock, POLL_MS)) {
+  for (; replica.lastStableOffset < end(); await sleep(clock, POLL_MS)) {
     replica.refuseUnlessReadable();
-    const waitedMs = clock.monotonic() - startedMs;
-    if (waitedMs > QUERY_MS_MAX) {
-      throw new BrokerError(
-        'REQUEST_TIMED_OUT',
-        `The last writes to ${replica.options.name} are not committed, or a transaction has not ended.`,
-      );
-    }
-    if (hasAborted || waitedMs < TRANSACTION_MS_MAX) continue;
-    hasAborted = true;
-    await abortTransactions(broker, replica);
+    if (clock.monotonic() - startedMs < DRAIN_MS_MAX) continue;
+    // Little time is left after an abort, so the records before the transaction go now.
+    broker
+      .archive()
+      ?.flush(replica, replica.lastStableOffset)
+      .catch(() => undefined);
+    throw new BrokerError(
+      'REQUEST_TIMED_OUT',
+      `The last writes to ${replica.options.name} are not committed, or a transaction has not ended.`,
+    );
   }
   return end();
 }

@@ -27,6 +27,8 @@ import type { OperationContext } from './operation-context.ts';
 const UPLOAD_MS_MAX = 10_000;
 /** How long the catalog waits for the records, and how long it may take itself. */
 const STEP_MS_MAX = 4500;
+/** An abort is fatal for most Kafka producers, so open transactions get all the time there is. */
+const UPLOAD_AFTER_ABORT_MS = 3000;
 const RETRY_MS = 100;
 /** Long enough for a broker that has just started to verify the bucket. Damage does not go away. */
 const STORAGE_RETRY_MS_MAX = 1500;
@@ -182,8 +184,9 @@ export class TopicDeletion {
   private async uploadOne(tp: TopicPartition): Promise<UploadedPartition> {
     const { broker, token } = this;
     const closure = token === undefined ? undefined : { topicId: this.topic.topicId, token };
+    const abortsTransactions = closure !== undefined && this.timeLeft() <= UPLOAD_AFTER_ABORT_MS;
     try {
-      return await broker.queryLeader(tp, lastUploadQuery, { ...tp, closure });
+      return await broker.queryLeader(tp, lastUploadQuery, { ...tp, closure, abortsTransactions });
     } catch (error) {
       if (!(error instanceof BrokerError) || error.errorName !== 'UNSUPPORTED_VERSION') throw error;
       this.hasOlderLeader = true;

@@ -1,4 +1,5 @@
 /** `restore`: copies an archive, or one topic of it, into a running cluster. */
+import { setTimeout as sleep } from 'node:timers/promises';
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import type { BrokerApi, ShareApi } from '../../api/broker-api.ts';
 import { messageOf } from '../../base/error-message.ts';
@@ -6,8 +7,7 @@ import { countOf, showBytes } from '../../base/format-units.ts';
 import { dateInUtc, EPOCH_SECONDS_MIN, parseTime } from '../../model/time.ts';
 import { collectSetting } from '../option-value-parsers.ts';
 import { CliError } from '../cli-error.ts';
-import { listLoads } from '../../broker/admin-operation-registry.ts';
-import { archiveUrlIn } from '../restore/undo.ts';
+import { sourceOf } from '../restore/own-archive.ts';
 import { withCluster } from '../connect/broker-urls.ts';
 import {
   mayReadAgain,
@@ -31,12 +31,7 @@ import {
   withStore,
   type SourceOptions,
 } from '../restore/archive-location-options.ts';
-import {
-  addReadingOptions,
-  printResult,
-  readFromCluster,
-  type ReadingOptions,
-} from '../output-options.ts';
+import { addReadingOptions, printResult, type ReadingOptions } from '../output-options.ts';
 
 interface RestoreOptions extends ReadingOptions, Omit<SourceOptions, 'from'> {
   readonly from?: string;
@@ -141,8 +136,7 @@ async function run(options: RestoreOptions): Promise<void> {
     skipsDamaged: options.skipDamaged,
     usesNewestOffsets: options.newestOffsets,
   };
-  const from = options.from ?? (await ownArchiveUrl(options));
-  const result = await withStore({ ...options, from }, (store) =>
+  const result = await withStore(await sourceOf(options), (store) =>
     withCluster(options, async (client) => {
       const { clusterId } = await retrying(
         () => client.use((broker) => broker.describeCluster()),
@@ -154,6 +148,7 @@ async function run(options: RestoreOptions): Promise<void> {
         use: retryingCalls(client),
         warn: (sentence) => printNotice(`Warning: ${sentence}`),
         now: Date.now,
+        sleep,
         progress: progressPrinter(),
       };
       return await (options.dryRun === true ? previewRestore : restore)(job, request);
@@ -173,15 +168,6 @@ async function run(options: RestoreOptions): Promise<void> {
     `The restore has finished, but the archive holds ${countOf(result.omittedRecords, 'record')} of later transactions that it left out.`,
     'use the topics as they are, or copy those records too with: --topic NAME --as NAME-all --partial-transactions',
   );
-}
-
-async function ownArchiveUrl(options: RestoreOptions): Promise<string> {
-  const next = 'name the archive with --from.';
-  if (options.topic === undefined)
-    throw new CliError('A restore of all topics needs --from.', next);
-  const url = archiveUrlIn(await readFromCluster(options, (broker) => broker.ask(listLoads, {})));
-  if (url !== undefined) return url;
-  throw new CliError('This cluster has no remote.storage.url.', next);
 }
 
 /** Every request of a restore is safe to repeat. One that takes long says what it is waiting for. */

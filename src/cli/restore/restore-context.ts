@@ -12,6 +12,7 @@ export interface RestoreJob {
   readonly warn: (sentence: string) => void;
   /** The wall clock. */
   readonly now: () => number;
+  readonly sleep: (ms: number) => Promise<void>;
   readonly progress: (doneBytes: number, totalBytes: number) => void;
 }
 

@@ -57,6 +57,9 @@ export interface RestorePlan extends Omit<Selection, 'archived' | 'deletion'> {
   readonly schedule: ArchivedTopic | undefined;
   /** Set if the plan restores one deleted topic as it was at its deletion, and that is known. */
   readonly lastUpload: LastUpload | undefined;
+  /** True if the topic was deleted, but no version that closes topics has recorded how. */
+  readonly isDeletionUnchecked: boolean;
+  readonly wasNameReused: boolean;
   /** The plans of the topics whose records follow those of the deleted one (successors.ts). */
   readonly successors: readonly RestorePlan[];
   /** In a dry run, true if the restore would replace a topic that has the name. */
@@ -79,8 +82,11 @@ export async function planRestore(job: RestoreJob, request: RestoreRequest): Pro
   const { newest, catalogs, archived } = selection;
   const only = request.topic === undefined ? undefined : archived[0]!;
   if (only !== undefined && only.name === request.topic) await warnOfEarlierTopics(job, selection);
-  const deletion = named ?? (isLatest ? await findDeletion(job, only?.topicId) : undefined);
-  const lastUpload = deletion?.upload ?? (isLatest ? selection.deletion?.upload : undefined);
+  const deletion =
+    isLatest && only !== undefined
+      ? (named ?? (await findDeletion(job, only.topicId)) ?? selection.deletion)
+      : undefined;
+  const lastUpload = deletion?.upload;
   const isWhole =
     lastUpload !== undefined &&
     !lastUpload.missing.includes('records') &&
@@ -102,9 +108,20 @@ export async function planRestore(job: RestoreJob, request: RestoreRequest): Pro
     (store && (await read(store, store.name)));
   // Every transaction of a whole topic had ended, and none can be partly archived.
   const isUncut = selection.isUncut || isWhole || request.keepsPartialTransactions === true;
-  const later = deletion?.successors ?? (isLatest ? selection.deletion?.successors : undefined);
-  const successors = await mapConcurrently(later ?? [], 1, (topic) => planRestore(job, { topic }));
-  return { newest, catalogs, topics, isUncut, schedule, lastUpload, successors };
+  const successors = await mapConcurrently(deletion?.successors ?? [], 1, (topic) =>
+    planRestore(job, { topic }),
+  );
+  return {
+    newest,
+    catalogs,
+    topics,
+    isUncut,
+    schedule,
+    lastUpload,
+    successors,
+    isDeletionUnchecked: deletion !== undefined && lastUpload === undefined,
+    wasNameReused: deletion?.wasNameReused === true,
+  };
 }
 
 /** The cluster knows of a deletion at once, but its archive only from the next catalog on. */

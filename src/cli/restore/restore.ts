@@ -25,9 +25,10 @@ import {
   type AddedAccess,
 } from './restore-entries.ts';
 import { planGroups } from '../../features/archive/format/safe-offsets.ts';
+import { removeStaleMembers } from './stale-members.ts';
 import { successorsOf, withSuccessorOffsets } from './successors.ts';
 import { isNameTaken, withFreeName } from './taken-name.ts';
-import { gapOf } from './undo.ts';
+import { gapOf, olderVersionGap } from './undo.ts';
 import { restoreGroups, warnOfQueues, warnOfRewinds } from './restore-group-offsets.ts';
 import type { RestoredTopic, RestoreJob } from './restore-context.ts';
 import { restoreRecords } from './restore-partition-records.ts';
@@ -132,6 +133,10 @@ async function attempt(
     planGroups(topics, newest, point.catalog),
     successors,
   );
+  const mayBeStale = plan.wasNameReused && topics.length > 0;
+  const rejoined = mayBeStale
+    ? await removeStaleMembers(job, groupPlans, topics[0]!.name)
+    : undefined;
   const groups = await restoreGroups(job, groupPlans, topics);
   if (request.topic !== undefined)
     warnOfQueues(job, groupPlans, [successors.at(-1)?.topic ?? topics].flat());
@@ -156,6 +161,7 @@ async function attempt(
         ? scheduledRecords + scheduled
         : undefined;
   }
+  await rejoined?.();
   const finished = new Set(scheduledRecords === undefined ? [] : intact);
   let omittedRecords = all.reduce((sum, one) => sum + (one.omittedRecords ?? 0), 0);
   for (const topic of finished) {
@@ -190,8 +196,10 @@ async function attempt(
 /** Offsets that are too old only repeat work, and with an older leader there may be no loss at all. */
 function reportGap(
   { warn }: RestoreJob,
-  { lastUpload }: RestorePlan,
+  { lastUpload, isDeletionUnchecked, topics }: RestorePlan,
 ): Pick<RestoreSummary, 'mayLack'> {
+  if (isDeletionUnchecked && topics[0]!.heads.length > 0)
+    warn(olderVersionGap(topics[0]!.archived.name));
   const gap = lastUpload && gapOf(lastUpload);
   if (gap === undefined) return {};
   if (lastUpload!.missing.some((part) => part !== 'group offsets')) return { mayLack: gap };

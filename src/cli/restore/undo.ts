@@ -64,9 +64,11 @@ export async function checkUndo(broker: BrokerApi, topicId: string): Promise<str
 export function gapOf({ name, missing, hadOlderLeader }: LastUpload): string | undefined {
   if (missing.length > 0)
     return `The backup may lack the newest ${new Intl.ListFormat('en').format(missing)} of ${name}, because the upload before its deletion failed.`;
-  return hadOlderLeader === true
-    ? `The backup may lack the records that were written to ${name} during its deletion, because a broker ran an older version.`
-    : undefined;
+  return hadOlderLeader === true ? olderVersionGap(name) : undefined;
+}
+
+export function olderVersionGap(name: string): string {
+  return `The backup may lack the records that were written to ${name} during its deletion, because a broker ran an older version.`;
 }
 
 type Loads = Awaited<ReturnType<typeof listLoads.execute>>;

@@ -157,12 +157,12 @@ test('a scheduled record whose delivery was not yet confirmed is not delivered a
     { brokers: 3 },
   ));
 
-test('a transaction that commits within two seconds of the deletion comes back', () =>
+test('a transaction that commits within seven seconds of the deletion comes back', () =>
   withJobs(async (world, topic) => {
     const producer = await world.use((one) => ScriptedProducer.start(one, 'writer'));
     await producer.send(JOBS, 'in time');
     const deleted = world.broker.deleteTopic('jobs');
-    await world.sleep(1500);
+    await world.sleep(6500);
     await producer.end('commit');
     await deleted;
     expect(await world.restore({ topic })).toMatchObject({ omittedRecords: 0 });
@@ -344,6 +344,65 @@ test('the undo appends the records of a topic that has taken the name, also when
     ]);
     expect(world.warnings.join()).toMatch(/group behind .* repeats up to 3 of/);
     expect(world.image.topic('jobs-before')).toBeUndefined();
+  }));
+
+test('a classic member that has read another topic of that name cannot commit its position there', () =>
+  withJobs(async (world, topic) => {
+    await world.use((one) => one.group(commitOf('readers', 'jobs', 20)));
+    await world.broker.deleteTopic('jobs');
+    await world.create('jobs');
+    // Version 0 of an assignment, with partition 0 of `jobs`.
+    const assignment = '\0\0\0\0\0\x01\0\x04jobs\0\0\0\x01\0\0\0\0';
+    const { memberId, generationId } = await joinAndSync(world.broker, 'readers', () => [
+      assignment,
+    ]);
+    await world.restore({ topic });
+    const commit = world.broker.group({
+      ...commitOf('readers', 'jobs', 0),
+      memberId,
+      generationId,
+    });
+    await expect(commit).rejects.toMatchObject({ errorName: 'UNKNOWN_MEMBER_ID' });
+    expect(await committedOffset(world.broker, 'readers', 'jobs')).toBe(20);
+    expect(world.warnings.at(-1)).toMatch(/^1 member of the group readers had to join again/);
+  }));
+
+test('the last upload does not wait behind those of other topics', () =>
+  withJobs(
+    async (world) => {
+      await world.create('wide', {}, 100);
+      world.bucket.faultOf = (_, key) => (/\/\d+\/head$/.test(key) ? 'fail' : undefined);
+      for (let partition = 0; partition < 100; partition += 1)
+        await world.fill('wide', 1, partition);
+      await world.sleep(2000);
+      await world.create('late');
+      await world.fill('late', 20);
+      const { topicId: topic } = world.image.topic('late')!;
+      world.bucket.latencyMs = 200;
+      world.bucket.faultOf = () => undefined;
+      await world.sleep(3000);
+      await world.broker.deleteTopic('late');
+      world.bucket.latencyMs = 4;
+      expect(await world.restore({ topic })).not.toHaveProperty('mayLack');
+      expect(await world.read('late')).toHaveLength(20);
+    },
+    { settings: { 'remote.upload.interval.ms': 1000 } },
+  ));
+
+test('records that were trimmed just before the deletion do not come back', () =>
+  withJobs(async (world, topic) => {
+    await world.broker.deleteRecords({ ...JOBS, beforeOffset: 5 });
+    await world.broker.deleteTopic('jobs');
+    await world.restore({ topic });
+    expect(await world.read('jobs')).toHaveLength(15);
+  }));
+
+test('the undo of a deletion that an older version has handled warns of the last records', () =>
+  withJobs(async (world, topic) => {
+    await prepareUndo(world.broker, 'jobs', [0], 'delete');
+    await (world.broker as Broker).context.changeMetadata({ kind: 'delete-topic', name: 'jobs' });
+    await world.restore({ topic });
+    expect(world.warnings).toEqual([expect.stringContaining('ran an older version')]);
   }));
 
 test('an earlier undo does not put its records before a later restore of the same ones', () =>

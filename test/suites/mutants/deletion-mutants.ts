@@ -28,11 +28,7 @@ export const DELETION_MUTANTS: Mutants = {
   ),
   'open-transaction-awaited': mutant(
     'an open transaction keeps the later records of a deleted topic out of the backup',
-    [
-      'broker/admin-operations/last-upload-query.ts',
-      'await abortTransactions(broker, replica);',
-      '',
-    ],
+    ['broker/admin-operations/last-upload-query.ts', 'abortsTransactions === true', 'false'],
     'a longer one is aborted',
   ),
   'marker-after-last-upload': mutant(
@@ -57,6 +53,25 @@ export const DELETION_MUTANTS: Mutants = {
     'the undo delivers a scheduled record again, because its claim was unfinished',
     ['cli/restore/restore-scheduled-records.ts', '.some(isClaimed)', '.some(() => false)'],
     'not yet confirmed',
+  ),
+  'stale-member-kept': mutant(
+    'a member keeps its position from a topic that had the name, and commits it over the restored offset',
+    ['cli/restore/restore.ts', 'plan.wasNameReused &&', 'false &&'],
+    'has read another topic',
+  ),
+  'last-upload-queued': mutant(
+    'the last upload of a deleted topic waits behind those of other topics',
+    [
+      'features/archive/archiver.ts',
+      'const slots = ',
+      'if (this.due.includes(uploader)) return;\n    const slots = ',
+    ],
+    'does not wait behind',
+  ),
+  'successor-forgotten': mutant(
+    'the undo deletes a topic that has taken the name, and does not append its records',
+    ['cli/restore/restore-plan.ts', 'deletion?.successors ?? []', '[]'],
+    'appends the records',
   ),
   'undo-replaces-records': mutant(
     'the undo deletes a topic that has taken the name, although it has just got a record',

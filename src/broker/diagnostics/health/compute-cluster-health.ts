@@ -38,7 +38,14 @@ import {
 } from './unhealthy-partitions.ts';
 import { fullDiskReasons, type LargeTopic } from './full-disk.ts';
 import type { ArchiveStatus } from '../../../api/archive-status.ts';
-import { hasArchive, isRestoring } from '../../../metadata/archive-entries.ts';
+import {
+  deletedTopicOf,
+  hasArchive,
+  isRestoring,
+  restoreMarkOf,
+  RESTORING,
+} from '../../../metadata/archive-entries.ts';
+import { undoCommandOf } from '../../../metadata/deleted-topics.ts';
 import { placementsOf, eligibleBrokersOf } from '../../../metadata/plan-automatic-reassignments.ts';
 import { crowdedPlacements } from '../../../metadata/plan-replica-balancing.ts';
 import { brokersByMachine, type LocatedBroker } from '../../../metadata/rack-aware-placement.ts';
@@ -289,7 +296,9 @@ function restoreReasons(image: MetadataImage): Reason[] {
   if (first === undefined) return [];
   const more = others.length === 0 ? '' : ` and ${countOf(others.length, 'other topic')}`;
   const text = `The topic ${first.name}${more} cannot be read or written until the restore is complete; if it was interrupted or has failed, run it again.`;
-  return [{ text }];
+  const [, sourceId = '', atMs] = restoreMarkOf(image, RESTORING, first.name)!.source.split('/');
+  const isUndo = atMs === undefined && deletedTopicOf(image, sourceId)?.upload?.name === first.name;
+  return [{ text, ...(isUndo && { command: undoCommandOf(sourceId) }) }];
 }
 
 function overdueReasons(all: readonly Overdue[]): Reason[] {
