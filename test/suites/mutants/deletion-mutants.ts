@@ -47,7 +47,7 @@ export const DELETION_MUTANTS: Mutants = {
       'if (schedule === undefined) return undefined;',
       'if (true) return undefined;',
     ],
-    'the scheduled records, 400000 ms',
+    'the offsets and the scheduled records',
   ),
   'unconfirmed-claim-repeated': mutant(
     'the undo delivers a scheduled record again, because its claim was unfinished',

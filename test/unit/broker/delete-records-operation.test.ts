@@ -16,7 +16,7 @@ it('if a topic is recreated while its records are being deleted, the remaining p
   const broker: Partial<OperationContext> = {
     archive: () => undefined,
     caughtUp: async () => undefined,
-    image: () => ({ topic: () => ({ topicId }) }) as unknown as MetadataImage,
+    image: () => ({ topic: () => ({ topicId, configs: new Map() }) }) as unknown as MetadataImage,
     deleteRecords: async ({ partition }) => {
       emptied.push(partition);
       await Promise.resolve();
