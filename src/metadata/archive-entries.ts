@@ -48,7 +48,9 @@ export interface Ownership {
   readonly isStored: boolean;
 }
 
-export type ArchivedPart = 'records' | 'scheduled records' | 'group offsets';
+export const ARCHIVED_PARTS = ['records', 'scheduled records', 'group offsets'] as const;
+
+export type ArchivedPart = (typeof ARCHIVED_PARTS)[number];
 
 /** The result of the upload that precedes a topic's deletion. */
 export interface LastUpload {

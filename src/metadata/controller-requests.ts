@@ -3,7 +3,7 @@
  * responses. Brokers forward their clients' requests to the controller, so these types have a wire
  * encoding (ForwardRequest.metadata_request in peer.proto).
  */
-import type { ArchivedDeletion } from './deleted-topics.ts';
+import { deletionFromWire, deletionToWire, type ArchivedDeletion } from './deleted-topics.ts';
 import { MalformedBytes } from '../base/byte-reader.ts';
 import type { NodeId, Uuid } from '../model/ids.ts';
 import type {
@@ -132,7 +132,7 @@ function requestToWire(request: MetadataRequest): Parameters<typeof v1.MetadataR
     case 'delete-topic':
       return {
         deleteTopic: request.name,
-        ...(request.archived && { archivedDeletion: JSON.stringify(request.archived) }),
+        ...(request.archived && { archivedDeletion: deletionToWire(request.archived) }),
       };
     case 'add-partitions':
       return {
@@ -187,10 +187,12 @@ export function decodeMetadataRequest(bytes: Uint8Array): MetadataRequest {
     };
   }
   if (wire.deleteTopic != null) {
-    const { deleteTopic: name, archivedDeletion: text } = wire;
-    if (!text) return { kind: 'delete-topic', name };
-    const parse = (): ArchivedDeletion => JSON.parse(text) as ArchivedDeletion;
-    return { kind: 'delete-topic', name, archived: decodeAs('a deletion', parse, bytes) };
+    const { deleteTopic: name, archivedDeletion } = wire;
+    return {
+      kind: 'delete-topic',
+      name,
+      ...(archivedDeletion && { archived: deletionFromWire(name, archivedDeletion) }),
+    };
   }
   if (wire.addPartitions != null) {
     const { name, partitionCount, placed, validateOnly } = wire.addPartitions;

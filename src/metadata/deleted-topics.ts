@@ -5,6 +5,7 @@
 import { BrokerError } from '../model/errors.ts';
 import type { Uuid } from '../model/ids.ts';
 import {
+  ARCHIVED_PARTS,
   DELETED_TOPICS,
   deletedTopicOf,
   hasArchive,
@@ -18,6 +19,7 @@ import {
 import type { Topic } from './entities.ts';
 import type { EntriesChange, Entry } from './entries.ts';
 import type { MetadataImage } from './metadata-image.ts';
+import { idFromWire, idToWire, type Properties } from './protobuf-field-conversions.ts';
 
 type Entries = Pick<MetadataImage, 'entries'>;
 
@@ -48,6 +50,48 @@ export interface ArchivedDeletion {
   readonly upload: LastUpload;
   /** The deleted topic of which this one becomes a successor. */
   readonly appendsTo?: string | undefined;
+}
+
+export function deletionToWire({
+  topicId,
+  token = '',
+  appendsTo = '',
+  upload,
+}: ArchivedDeletion): Properties<'ArchivedDeletion'> {
+  const { deletedMs, missing, hadOlderLeader = false, isEmpty = false, schedule } = upload;
+  return {
+    topicId: idToWire(topicId),
+    token,
+    appendsTo,
+    deletedMs,
+    missing: [...missing],
+    hadOlderLeader,
+    isEmpty,
+    schedule: schedule ? { topicId: idToWire(schedule.topicId), ends: [...schedule.ends] } : null,
+  };
+}
+
+export function deletionFromWire(
+  name: string,
+  wire: Properties<'ArchivedDeletion'>,
+): ArchivedDeletion {
+  const { token, appendsTo, schedule } = wire;
+  const upload = {
+    name,
+    deletedMs: wire.deletedMs ?? 0,
+    missing: ARCHIVED_PARTS.filter((part) => wire.missing?.includes(part)),
+    ...(wire.hadOlderLeader && { hadOlderLeader: true }),
+    ...(wire.isEmpty && { isEmpty: true }),
+    ...(schedule && {
+      schedule: { topicId: idFromWire(schedule.topicId), ends: schedule.ends ?? [] },
+    }),
+  };
+  return {
+    topicId: idFromWire(wire.topicId),
+    upload,
+    ...(token && { token }),
+    ...(appendsTo && { appendsTo }),
+  };
 }
 
 export function closureOf(image: Entries, topicId: string): Closure | undefined {

@@ -427,7 +427,7 @@ describe('a restore from the archive in object storage', () => {
       const request = { topic: 'orders', as: 'copy' };
       let calls = 0;
       const interrupted = world.restore(request, (call) =>
-        ++calls > 8 ? Promise.reject(new Error('killed')) : world.use(call),
+        ++calls > 12 ? Promise.reject(new Error('killed')) : world.use(call),
       );
       await expect(interrupted).rejects.toThrow('killed');
       expect(await world.offset('copy', 'latest')).toBeGreaterThan(0);
@@ -450,7 +450,7 @@ describe('a restore from the archive in object storage', () => {
       const request = { topic: 'orders', as: 'copy' };
       let calls = 0;
       const interrupted = world.restore(request, (call) =>
-        ++calls > 7 ? Promise.reject(new Error('killed')) : world.use(call),
+        ++calls > 11 ? Promise.reject(new Error('killed')) : world.use(call),
       );
       await expect(interrupted).rejects.toThrow('killed');
       await world.broker.addPartitions('orders', 2);

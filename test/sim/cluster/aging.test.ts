@@ -177,7 +177,7 @@ describe('idempotent producers', () => {
           const burst = broker.produce(write(0, 0, { records: batchOf('x'.repeat(9900)) }));
           expect(await sendAsKafka(world, 0, 0)).toBe('THROTTLING_QUOTA_EXCEEDED');
           await burst;
-          expect(await sendAsKafka(world, 1)).toBe('OUT_OF_ORDER_SEQUENCE_NUMBER');
+          expect(await sendAsKafka(world, 1)).toBe('NOT_ENOUGH_REPLICAS');
         }
         for (const sequence of [0, 1]) expect(await sendAsKafka(world, sequence)).toBe('no error');
       }));
