@@ -3,6 +3,7 @@ import { scheduleRecords } from '../../broker/admin-operation-registry.ts';
 import {
   decodeClaim,
   decodeStored,
+  idOfPending,
   isClaimKey,
   messageOf,
   partitionOfClaim,
@@ -31,15 +32,44 @@ const REQUESTS_AT_ONCE = 32;
  */
 const REJECTED: ReadonlySet<string> = new Set(['MESSAGE_TOO_LARGE', 'INVALID_RECORD']);
 
+interface Schedule {
+  readonly topics: readonly RestoredTopic[];
+  readonly store: ArchivedTopic | undefined;
+}
+
+/** The IDs of scheduled records in a topic's successors (successors.ts), which replace its own. */
+interface Ids {
+  readonly later: ReadonlySet<string>;
+  /** Collects those of the topic, unless nothing precedes it. */
+  readonly own: Set<string> | undefined;
+}
+
 /**
  * Schedules the archived pending records again, and returns how many there were. They keep their
  * ids, so repeating the restore replaces them instead of creating duplicates. Returns undefined if
  * damage has stopped it, which may concern any of the topics.
  */
-export async function restoreScheduled(
+export async function restoreSchedules(
   job: RestoreJob,
-  topics: readonly RestoredTopic[],
-  store: ArchivedTopic | undefined,
+  [first, ...successors]: readonly [Schedule, ...Schedule[]],
+  damage: DamageReport,
+): Promise<number | undefined> {
+  const later = new Set<string>();
+  let total = 0;
+  for (const one of [...successors.toReversed(), first]) {
+    const own = one === first ? undefined : new Set<string>();
+    const count = await restoreScheduled(job, one, { later, own }, damage);
+    if (count === undefined) return undefined;
+    total += count;
+    for (const id of own ?? []) later.add(id);
+  }
+  return total;
+}
+
+async function restoreScheduled(
+  job: RestoreJob,
+  { topics, store }: Schedule,
+  ids: Ids,
   damage: DamageReport,
 ): Promise<number | undefined> {
   if (topics.length === 0 || store === undefined) return 0;
@@ -52,7 +82,12 @@ export async function restoreScheduled(
     const isRead = await damage.tolerate(`${SCHEDULE_TOPIC}/${partition}`, async (onDamage) => {
       const reason = headDamage.get(partition);
       if (reason !== undefined) onDamage({ from: 0, to: undefined, reason });
-      pending = await pendingIn(job, new PartitionReader(stored, { head, atMs }, onDamage), byId);
+      pending = await pendingIn(
+        job,
+        new PartitionReader(stored, { head, atMs }, onDamage),
+        byId,
+        ids,
+      );
     });
     if (!isRead) return undefined;
     await mapConcurrently(pending, REQUESTS_AT_ONCE, (one) => schedule(job, one));
@@ -72,6 +107,7 @@ async function pendingIn(
   job: RestoreJob,
   reader: PartitionReader,
   topics: ReadonlyMap<string, RestoredTopic>,
+  { later, own }: Ids,
 ): Promise<Pending[]> {
   const decoder = new TextDecoder();
   const pending = new Map<string, Pending>();
@@ -98,6 +134,8 @@ async function pendingIn(
         if (topic === undefined) continue;
         const name = decoder.decode(key);
         if (!isClaimKey(key)) {
+          own?.add(idOfPending(key));
+          if (later.size > 0 && later.has(idOfPending(key))) continue;
           const before = pending.get(name);
           // Copy the value, so that the buffer of the whole archive object can be garbage
           // collected.

@@ -49,7 +49,7 @@ import {
   warnOfRestorePoint,
   type RestorePoint,
 } from './restore-point.ts';
-import { restoreScheduled } from './restore-scheduled-records.ts';
+import { restoreSchedules } from './restore-scheduled-records.ts';
 
 export interface RestoreSummary extends AddedAccess {
   readonly catalogMs: number;
@@ -128,8 +128,9 @@ async function attempt(
   // The offsets come first, because running consumers wait for them, also with their other topics.
   if (request.topic === undefined) await restoreGroupConfigs(job, newest.image);
   const successors = successorsOf(plan, topics[0]);
-  const groupPlans = withSuccessorOffsets(
+  const groupPlans = await withSuccessorOffsets(
     job,
+    topics[0],
     planGroups(topics, newest, point.catalog),
     successors,
   );
@@ -147,20 +148,22 @@ async function attempt(
     ),
   );
   const cutAt = plan.isUncut ? undefined : point;
-  const first = await restoreAllRecords(job, topics, cutAt, damage);
-  const { intact } = first;
-  let { bytes } = first;
-  let scheduledRecords = await restoreScheduled(job, intact, plan.schedule, damage);
+  let { bytes, intact } = await restoreAllRecords(job, topics, cutAt, damage);
   for (const later of successors) {
-    if (intact.length === 0 || scheduledRecords === undefined) break;
+    if (intact.length === 0) break;
     const copied = await restoreAllRecords(job, [later.topic], undefined, damage);
-    const scheduled = await restoreScheduled(job, copied.intact, later.plan.schedule, damage);
     bytes += copied.bytes;
-    scheduledRecords =
-      copied.intact.length > 0 && scheduled !== undefined
-        ? scheduledRecords + scheduled
-        : undefined;
+    if (copied.intact.length === 0) intact = [];
   }
+  const appended = intact.length === 0 ? [] : successors;
+  const scheduledRecords = await restoreSchedules(
+    job,
+    [
+      { topics: intact, store: plan.schedule },
+      ...appended.map((later) => ({ topics: [later.topic], store: later.plan.schedule })),
+    ],
+    damage,
+  );
   await rejoined?.();
   const finished = new Set(scheduledRecords === undefined ? [] : intact);
   let omittedRecords = all.reduce((sum, one) => sum + (one.omittedRecords ?? 0), 0);

@@ -10,8 +10,8 @@ import type { GroupPlan } from '../../features/archive/format/safe-offsets.ts';
 import { assignedPartitions } from '../../features/groups/state/decode-member-metadata.ts';
 import type { RestoreJob } from './restore-context.ts';
 
-/** Several heartbeats of any client with default settings. */
-const REJOIN_MS_MAX = 20_000;
+/** Two heartbeats of a client with default settings. A dead member must not keep the topic closed. */
+const REJOIN_MS_MAX = 7000;
 const POLL_MS = 250;
 const GROUPS_AT_ONCE = 8;
 
@@ -47,6 +47,10 @@ export async function removeStaleMembers(
     await job.use((broker) => broker.group({ kind: 'leave', groupId, members }));
     sizes.set(groupId, all.length);
   });
+  if (sizes.size > 0)
+    job.warn(
+      `The members of ${countOf(sizes.size, 'group')} must join again. ${topic} stays closed until then, for up to ${REJOIN_MS_MAX / 1000} s.`,
+    );
   const deadlineMs = job.now() + REJOIN_MS_MAX;
   return async () => {
     for (const [groupId, size] of sizes) {

@@ -2,14 +2,15 @@
  * A successor is a topic that had the name of a deleted one until the undo replaced it. The restore
  * appends its records, so each of its offsets grows by the length of the topics before it.
  */
-import {
-  planGroups,
-  type GroupPlan,
-  type Offset,
-} from '../../features/archive/format/safe-offsets.ts';
-import { showTopicPartition } from '../../model/topic-partition.ts';
+import { planGroups, type GroupPlan } from '../../features/archive/format/safe-offsets.ts';
+import { ArchiveDamage } from '../../features/archive/format/stored-partition.ts';
+import { endOffsetOf } from '../../storage/reading/find-timestamp.ts';
+import { orDamage } from './partition-reader.ts';
 import type { RestoredTopic, RestoreJob } from './restore-context.ts';
 import type { RestorePlan } from './restore-plan.ts';
+
+/** A group that is further behind counts as unfinished, without a download. */
+const MARKERS_MAX = 16;
 
 export interface Successor {
   readonly plan: RestorePlan;
@@ -31,34 +32,65 @@ export function successorsOf(plan: RestorePlan, first: RestoredTopic | undefined
 }
 
 /** A group has one offset in a partition, so it continues at the first record that it has not read. */
-export function withSuccessorOffsets(
-  { warn }: RestoreJob,
+export async function withSuccessorOffsets(
+  job: RestoreJob,
+  first: RestoredTopic | undefined,
   groups: readonly GroupPlan[],
   successors: readonly Successor[],
-): readonly GroupPlan[] {
+): Promise<readonly GroupPlan[]> {
   const merged = new Map(groups.map((group) => [group.groupId, group]));
-  const repeats = new Map<string, number>();
-  for (const { plan, topic } of successors) {
+  /** The first topic in which each group had offsets. It has not read a partition without one. */
+  const firstTopics = new Map(groups.map(({ groupId }) => [groupId, first!]));
+  for (const [at, { plan, topic }] of successors.entries()) {
+    const previous = successors[at - 1]?.topic ?? first!;
     for (const group of planGroups([topic], plan.newest, plan.newest)) {
       const { groupId } = group;
       const earlier = merged.get(groupId);
-      const own = earlier?.isShareGroup === group.isShareGroup ? earlier.offsets : [];
-      const offsets = new Map(own.map((one): [string, Offset] => [showTopicPartition(one), one]));
+      const isNew = earlier?.isShareGroup !== group.isShareGroup;
+      if (isNew) firstTopics.set(groupId, topic);
+      const offsets = new Map((isNew ? [] : earlier.offsets).map((one) => [one.partition, one]));
+      let repeats = 0;
       for (const one of group.offsets) {
-        const [key, shift] = [showTopicPartition(one), topic.shifts[one.partition]!];
-        const offset = shift + one.offset;
-        if ((offsets.get(key)?.offset ?? shift) >= shift)
-          offsets.set(key, { ...one, offset, newest: offset });
-        else repeats.set(groupId, (repeats.get(groupId) ?? 0) + one.offset);
+        const { partition } = one;
+        const { heads, shifts } = firstTopics.get(groupId)!;
+        const before =
+          offsets.get(partition)?.offset ?? (shifts?.[partition] ?? 0) + heads[partition]!.start;
+        const hasFinished = isNew || (await isAtEnd(job, previous, partition, before));
+        const offset = hasFinished ? topic.shifts[partition]! + one.offset : before;
+        if (hasFinished || !offsets.has(partition))
+          offsets.set(partition, { ...one, offset, newest: offset });
+        if (!hasFinished) repeats += one.offset;
       }
       merged.set(groupId, { ...group, offsets: [...offsets.values()] });
+      if (isNew)
+        job.warn(
+          `The group ${groupId} had no offsets in the deleted topic, so it continues after the restored records.`,
+        );
+      if (repeats === 0) continue;
+      job.warn(
+        `The group ${groupId} had not committed the end of the deleted topic. It continues there, and then repeats up to ${repeats} of the appended records.`,
+      );
     }
   }
-  for (const [groupId, count] of repeats) {
-    if (count === 0) continue;
-    warn(
-      `The group ${groupId} had not finished the deleted topic. It does so now, and then repeats up to ${count} of the appended records.`,
-    );
-  }
   return [...merged.values()];
+}
+
+/** Some clients commit the offset of the last transaction's marker, which the archive leaves out. */
+async function isAtEnd(
+  { source }: RestoreJob,
+  { archived: { topicId }, heads, shifts }: RestoredTopic,
+  partition: number,
+  restoredOffset: number,
+): Promise<boolean> {
+  const { end, entries } = heads[partition]!;
+  const offset = restoredOffset - (shifts?.[partition] ?? 0);
+  if (offset >= end) return true;
+  if (offset < 0 || end - offset > MARKERS_MAX) return false;
+  const stored = source.partition({ topicId, partition });
+  for await (const object of stored.objectsOf(entries, offset)) {
+    const batches = await orDamage(stored.readObject(object));
+    if (batches instanceof ArchiveDamage || batches.some((one) => endOffsetOf(one) > offset))
+      return false;
+  }
+  return true;
 }

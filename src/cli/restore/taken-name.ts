@@ -5,7 +5,7 @@ import { shellOperand } from '../../base/shell-quoting.ts';
 import { beginRestore, deleteForUndo } from '../../broker/admin-operation-registry.ts';
 import { undoCommandOf } from '../../metadata/deleted-topics.ts';
 import { STREAMS_CONFIG } from '../../metadata/durable-stream-topics.ts';
-import { DELETE_ENABLE, protectionIn } from '../../model/protection.ts';
+import { DELETE_ENABLE, liftCommand, protectionIn } from '../../model/protection.ts';
 import { TOPIC_NAME_LENGTH_MAX } from '../../model/topic-partition.ts';
 import { isBrokerError, unlessRefused } from '../connect/cluster-client.ts';
 import type { ArchivedTopic, RestoreJob } from './restore-context.ts';
@@ -149,9 +149,12 @@ async function asCopy(
     job.warn(
       `Another topic has taken the name ${topic.name}, and it ${why}. The deleted topic and its scheduled records come back as ${name}, which your applications do not read.`,
     );
-    job.warn(
-      `If the other topic's records and scheduled records may go, delete both topics with \`npx flotilla topic delete ${shellOperand(topic.name)}\` and \`npx flotilla topic delete ${shellOperand(name)}\`, and then run: ${undoCommandOf(topic.archived.topicId)}`,
-    );
+    const remove = (one: string): string => `\`npx flotilla topic delete ${shellOperand(one)}\``;
+    const steps =
+      isProtected && differences.length === 0
+        ? `To have the records of both in ${topic.name}, lift its protection with \`${liftCommand(topic.name)}\`, delete the copy with ${remove(name)}`
+        : `If the other topic's records and scheduled records may go, delete both topics with ${remove(topic.name)} and ${remove(name)}`;
+    job.warn(`${steps}, and then run: ${undoCommandOf(topic.archived.topicId)}`);
     return copy;
   }
   return plan;

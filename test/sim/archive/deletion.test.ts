@@ -346,6 +346,42 @@ test('the undo appends the records of a topic that has taken the name, also when
     expect(world.image.topic('jobs-before')).toBeUndefined();
   }));
 
+test('a group that lags skips no partition, and one that stopped at a marker repeats nothing', () =>
+  withJobs(async (world) => {
+    const commit = (group: string, partition: number, offset: number) =>
+      world.use((one) => one.group(commitOf(group, 'orders', offset, partition)));
+    await world.create('orders', {}, 2);
+    const { topicId: topic } = world.image.topic('orders')!;
+    await world.fill('orders', 5, 0);
+    const producer = await world.use((one) => ScriptedProducer.start(one, 'writer'));
+    await producer.send({ topic: 'orders', partition: 1 }, 'a');
+    await producer.end('commit');
+    await commit('readers', 1, 1);
+    await world.broker.deleteTopic('orders');
+    await world.create('orders', {}, 2);
+    for (const partition of [0, 1]) {
+      await world.fill('orders', 3, partition);
+      await commit('readers', partition, 3);
+    }
+    await world.restore({ topic });
+    const offsets = [0, 1].map((at) => committedOffset(world.broker, 'readers', 'orders', at));
+    expect(await Promise.all(offsets)).toEqual([0, 5]);
+  }));
+
+test('a scheduled record that the later topic has delivered replaces the one with its ID', () =>
+  withJobs(async (world, topic) => {
+    await schedule(world, 'jobs', 3_600_000, 'a', 'b');
+    await world.broker.deleteTopic('jobs');
+    await world.create('jobs');
+    await schedule(world, 'jobs', 0, 'a');
+    await world.sleep(2000);
+    await world.restore({ topic });
+    expect([await pendingIds(world), (await valuesOf(world, 'jobs')).slice(20)]).toEqual([
+      ['b'],
+      ['a'],
+    ]);
+  }));
+
 test('a classic member that has read another topic of that name cannot commit its position there', () =>
   withJobs(async (world, topic) => {
     await world.use((one) => one.group(commitOf('readers', 'jobs', 20)));

@@ -73,6 +73,15 @@ export const DELETION_MUTANTS: Mutants = {
     ['cli/restore/restore-plan.ts', 'deletion?.successors ?? []', '[]'],
     'appends the records',
   ),
+  'unread-partition-skipped': mutant(
+    'a group without an offset in a partition of the deleted topic continues after its records',
+    [
+      'cli/restore/successors.ts',
+      'const hasFinished = isNew ||',
+      'const hasFinished = !offsets.has(partition) ||',
+    ],
+    'lags skips no partition',
+  ),
   'undo-replaces-records': mutant(
     'the undo deletes a topic that has taken the name, although it has just got a record',
     [
