@@ -27,7 +27,7 @@ interface FlushRequest {
   readonly skipsOpenTransactions?: boolean;
 }
 
-export const PARTITIONS_AT_ONCE = 32;
+const PARTITIONS_AT_ONCE = 32;
 /** The brokers' estimates of the archive's clock differ by less than this. */
 export const CLOCK_SLACK_MS = 100;
 /** How long a change waits for the catalog, and then for the records. Clients wait 30 s. */

@@ -6,7 +6,7 @@
  */
 import { messageOf } from '../../base/error-message.ts';
 import { uuidToText } from '../../base/kafka-uuid-base64url.ts';
-import { mapConcurrently } from '../../base/map-concurrently.ts';
+import { ConcurrencyLimiter } from '../../base/concurrency-limiter.ts';
 import {
   isRestoring,
   jsonEntry,
@@ -19,7 +19,7 @@ import { entriesBefore } from '../../metadata/entries.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { isOwnTopic, SCHEDULE_TOPIC, type TopicPartition } from '../../model/topic-partition.ts';
 import { sleep, withTimeout } from '../../platform/timers.ts';
-import { CATALOG, CLOCK_SLACK_MS, flushOnLeader, PARTITIONS_AT_ONCE } from './flush-archive.ts';
+import { CATALOG, CLOCK_SLACK_MS, flushOnLeader } from './flush-archive.ts';
 import { lastUploadQuery, type UploadedPartition } from './last-upload-query.ts';
 import type { OperationContext } from './operation-context.ts';
 
@@ -29,6 +29,8 @@ const UPLOAD_MS_MAX = 10_000;
 const STEP_MS_MAX = 4500;
 /** An abort is fatal for most Kafka producers, so open transactions get all the time there is. */
 const UPLOAD_AFTER_ABORT_MS = 3000;
+/** Each query takes a tenth of a second or more, and all partitions are asked twice after an abort. */
+const PARTITIONS_AT_ONCE = 128;
 const RETRY_MS = 100;
 /** Long enough for a broker that has just started to verify the bucket. Damage does not go away. */
 const STORAGE_RETRY_MS_MAX = 1500;
@@ -167,9 +169,12 @@ export class TopicDeletion {
   private async uploadAll(topic: string): Promise<readonly number[]> {
     const errors: unknown[] = [];
     const partitions = [...(this.broker.image().topic(topic)?.partitions.keys() ?? [])];
-    const ends = await mapConcurrently(partitions, PARTITIONS_AT_ONCE, async (partition) => {
+    // A partition gives up its slot between attempts, so open transactions do not hold up the others.
+    const slots = new ConcurrencyLimiter(PARTITIONS_AT_ONCE);
+    const uploads = partitions.map(async (partition) => {
       try {
-        const { end, atMs } = await this.retry(() => this.uploadOne({ topic, partition }));
+        const upload = () => slots.run(() => this.uploadOne({ topic, partition }));
+        const { end, atMs } = await this.retry(upload);
         this.uploadedMs = Math.max(this.uploadedMs ?? 0, atMs);
         return end;
       } catch (error) {
@@ -177,12 +182,14 @@ export class TopicDeletion {
         return 0;
       }
     });
+    const ends = await Promise.all(uploads);
     if (errors.length > 0) throw errors[0];
     return ends;
   }
 
   private async uploadOne(tp: TopicPartition): Promise<UploadedPartition> {
     const { broker, token } = this;
+    this.requireTime();
     const closure = token === undefined ? undefined : { topicId: this.topic.topicId, token };
     const abortsTransactions = closure !== undefined && this.timeLeft() <= UPLOAD_AFTER_ABORT_MS;
     try {
@@ -216,11 +223,15 @@ export class TopicDeletion {
     });
   }
 
+  private requireTime(): void {
+    if (this.isOver || this.timeLeft() === 0)
+      throw new Error('the upload has not finished in time');
+  }
+
   private async retry<T>(call: () => Promise<T>): Promise<T> {
     const { clock } = this.broker;
     for (;;) {
-      if (this.isOver || this.timeLeft() === 0)
-        throw new Error('the upload has not finished in time');
+      this.requireTime();
       try {
         return await call();
       } catch (error) {

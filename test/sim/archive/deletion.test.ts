@@ -11,6 +11,7 @@ import { previewRestore } from '../../../src/cli/restore/restore-preview.ts';
 import { restore } from '../../../src/cli/restore/restore.ts';
 import { checkUndo, prepareUndo } from '../../../src/cli/restore/undo.ts';
 import { CLOSED_MS_MAX } from '../../../src/cluster/metadata/closure-expiry.ts';
+import { deletedTopicOf } from '../../../src/metadata/archive-entries.ts';
 import { CLOSED_TOPICS, DELETED_NAMES } from '../../../src/metadata/deleted-topics.ts';
 import { nodeId } from '../../../src/model/ids.ts';
 import { METADATA_TOPIC, SCHEDULE_TOPIC } from '../../../src/model/topic-partition.ts';
@@ -186,6 +187,22 @@ test('a longer one is aborted in all its topics, and keeps no other record out o
     expect(await world.restore({ topic })).not.toHaveProperty('mayLack');
     expect(await world.read('jobs')).toHaveLength(25);
     expect(await valuesOf(world, 'other')).toEqual(['unrelated', 'next']);
+  }));
+
+test('a transaction that is open in each of 300 partitions keeps no record out of the backup', () =>
+  withArchive({ settings: SETTINGS, archiveLimits: { objectBytes: 1 << 23 } }, async (world) => {
+    await world.use((one) => one.createTopic({ name: 'wide', partitionCount: 300 }));
+    await world.sleep(3000);
+    const producer = await world.use((one) => ScriptedProducer.start(one, 'writer'));
+    for (let partition = 0; partition < 300; partition += 1) {
+      await world.fill('wide', 1, partition);
+      await producer.send({ topic: 'wide', partition }, 'open');
+      await world.fill('wide', 1, partition);
+    }
+    const { topicId } = world.image.topic('wide')!;
+    world.bucket.latencyMs = 30;
+    await world.broker.deleteTopic('wide');
+    expect(deletedTopicOf(world.image, topicId)?.upload?.missing).toEqual([]);
   }));
 
 test('no marker takes an offset after the last upload', () =>

@@ -31,6 +31,15 @@ export const DELETION_MUTANTS: Mutants = {
     ['broker/admin-operations/last-upload-query.ts', 'abortsTransactions === true', 'false'],
     'a longer one is aborted',
   ),
+  'wide-topic-cut-short': mutant(
+    'the deletion of a topic with many partitions runs out of time after it has aborted a transaction',
+    [
+      'broker/admin-operations/topic-deletion.ts',
+      'ConcurrencyLimiter(PARTITIONS_AT_ONCE)',
+      'ConcurrencyLimiter(32)',
+    ],
+    'each of 300 partitions',
+  ),
   'marker-after-last-upload': mutant(
     'a marker takes an offset that the restored topic uses again',
     [
