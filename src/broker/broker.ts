@@ -31,6 +31,7 @@ import { deleteRecords } from '../cluster/replicas/delete-records.ts';
 import { rejectWriteToInternalTopic } from '../cluster/topic-errors.ts';
 import { entriesHere } from '../cluster/replicas/remote-entries.ts';
 import { RemoteBroker, type ForwardedOperations } from '../cluster/remote-broker.ts';
+import { RestoreActivity } from './restore-activity.ts';
 import { clusterHealthOf, type BrokerState } from './diagnostics/health/compute-cluster-health.ts';
 import type { GroupRouter } from '../features/groups/group-router.ts';
 import type { LeaderBalancer } from '../cluster/reassignments/leader-balancer.ts';
@@ -126,6 +127,7 @@ export class Broker implements LocalBroker {
   private readonly descriptions: TopicDescriptions;
   private readonly partialBatches: PartialBatches;
   private readonly forwarder: WriteForwarder;
+  private readonly restoreActivity: RestoreActivity;
 
   constructor(options: BrokerOptions, modules: BrokerModules) {
     this.options = options;
@@ -135,6 +137,7 @@ export class Broker implements LocalBroker {
     this.descriptions = new TopicDescriptions({ ...modules, placements: this.placements });
     this.partialBatches = new PartialBatches(modules.clock);
     this.forwarder = new WriteForwarder(options.self, modules, modules.partitions.waiting);
+    this.restoreActivity = new RestoreActivity(modules.clock);
     this.context = this.operationContext();
     const { peers } = modules.host;
     modules.host.onPeerChange(() =>
@@ -176,6 +179,7 @@ export class Broker implements LocalBroker {
       deleteRecords: (request) => this.deleteRecords(request, { isFlushed: true }),
       transaction: (request) => this.transaction(request),
       importRecords: (request) => this.importRecords(request),
+      restoreActivity: this.restoreActivity,
       queryLeader: async (tp, query, request) =>
         this.askBroker(await this.findLeader(this.placements.locate(tp).id, tp), query, request),
       queryEach: (query, requested, brokers = metadata.image.brokers.map(({ nodeId }) => nodeId)) =>
@@ -497,6 +501,7 @@ export class Broker implements LocalBroker {
       obstacle,
       fullDisk: load.fullDisk,
       recoveryDelay: load.recoveryDelay,
+      isRestoreIdle: load.isRestoreIdle,
       uncompacted,
       archive,
       pendingGrowths,

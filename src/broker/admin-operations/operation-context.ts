@@ -29,6 +29,7 @@ import type { AclAuthorizer } from '../access-control/acl/acl-authorizer.ts';
 import type { HistoryReader } from '../diagnostics/history/history-reader.ts';
 import type { LeaderChangeTracker } from '../diagnostics/history/leader-change-tracker.ts';
 import type { SchedulerHost } from '../../features/scheduling/requests.ts';
+import type { RestoreActivity } from '../restore-activity.ts';
 import type { RecentTraffic } from '../diagnostics/recent-traffic.ts';
 import type { BrokerResult } from '../../cluster/query-result.ts';
 import type { TransactionRouter } from '../../features/transactions/transaction-router.ts';
@@ -64,6 +65,7 @@ export interface OperationContext extends StreamWriteContext {
   readonly archive: () => ArchiveHost | undefined;
   /** Imports records into a partition. This broker does not have to be the partition's leader. */
   readonly importRecords: (request: ImportRequest) => Promise<void>;
+  readonly restoreActivity: RestoreActivity;
   readonly queryLeader: <Asked, Own>(
     tp: TopicPartition,
     query: AdminQuery<Asked, Own>,

@@ -116,6 +116,7 @@ async function begin(
   // topic.
   const isInternal = configs[STREAMS_CONFIG] === STREAMS_LOG && !isOwnTopic(name);
   const topic = { ...requested, isInternal };
+  if (!request.validateOnly) broker.restoreActivity.requested();
   await caughtUp();
   requireLevel(image(), ARCHIVE_LEVEL, 'A restore works');
   const existing = image().topic(name);
@@ -192,7 +193,10 @@ export const importRecords = operation({
   needs: 'alter',
   request: requestIn('importRecords', importFromWire, importToWire),
   answer: DONE,
-  execute: (broker, request) => broker.importRecords(request),
+  execute: (broker, request) => {
+    broker.restoreActivity.requested();
+    return broker.importRecords(request);
+  },
 });
 
 /** Ends the restore of a topic, which opens it to producers and consumers. */

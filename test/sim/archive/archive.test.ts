@@ -1,6 +1,7 @@
 // Goal: backup, restore and tiered reads follow their rules, also with a bucket that is wrong,
 // damaged or down. Method: simulated brokers with a bucket in memory.
 import { describe, expect, test } from 'vitest';
+import { RESTORE_IDLE_MS } from '../../../src/broker/restore-activity.ts';
 import type { Broker } from '../../../src/broker/broker.ts';
 import type { BrokerApi } from '../../../src/api/broker-api.ts';
 import { listCatalogs } from '../../../src/features/archive/format/catalog.ts';
@@ -435,6 +436,7 @@ describe('a restore from the archive in object storage', () => {
         /until its restore is complete/,
       );
       const health = async () => (await world.broker.clusterHealth()).reasons.join();
+      await world.sleep(RESTORE_IDLE_MS);
       expect(await health()).toMatch(/copy .* restore .* run it again/);
       await world.restore(request);
       expect(await world.read('copy')).toEqual(await world.read('orders'));

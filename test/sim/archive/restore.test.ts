@@ -3,6 +3,7 @@
 import { expect, test } from 'vitest';
 import type { ObjectRef } from '../../../src/features/archive/format/partition-manifest.ts';
 import { listAcls, scheduleRecords } from '../../../src/broker/admin-operation-registry.ts';
+import { RESTORE_IDLE_MS } from '../../../src/broker/restore-activity.ts';
 import { SCHEDULE_TOPIC } from '../../../src/model/topic-partition.ts';
 import { withArchive } from '../../support/archive-world.ts';
 import { userWith } from '../../support/guarded-users.ts';
@@ -60,6 +61,22 @@ test.each(['first object', 'last object', 'page', 'block', 'head'])(
     });
   },
 );
+
+test('health passes during a restore, however long it takes', async () => {
+  const { bucket } = await backUp();
+  await withArchive({ bucket, seed: 2, brokers: 3 }, async (world) => {
+    await world.sleep(RESTORE_IDLE_MS);
+    const reasons: string[] = [];
+    const startedMs = world.nowMs;
+    await world.restore({ topic: 'orders' }, async (call) => {
+      await world.sleep(RESTORE_IDLE_MS / 10);
+      reasons.push(...(await world.cluster.broker(3).clusterHealth()).reasons);
+      return world.use(call);
+    });
+    expect(world.nowMs - startedMs).toBeGreaterThan(RESTORE_IDLE_MS);
+    expect(reasons.join()).not.toContain('restore');
+  });
+});
 
 test('--skip-damaged gets past a damaged catalog and damaged scheduled records', async () => {
   const { bucket, schedulePrefix } = await backUp();

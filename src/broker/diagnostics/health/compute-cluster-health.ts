@@ -111,6 +111,8 @@ export interface BrokerState {
   readonly setAside?: string | undefined;
   /** Why the last step of a recovery has failed, if this broker is taking the steps. */
   readonly recoveryDelay?: string | undefined;
+  /** True if no restore has used this broker for a while. Older brokers do not know. */
+  readonly isRestoreIdle?: boolean | undefined;
   /**
    * Only the controller reports these, because its version and settings decide what will happen.
    * Otherwise a rolling restart could wait for replicas that an older controller never adds.
@@ -178,7 +180,7 @@ export async function clusterHealthOf(
   reasons.push(...(await outOfSync.faults(questions.faultOf)));
   const others = brokers.filter(({ nodeId }) => !outOfSync.isExplained(nodeId));
   reasons.push(...(await stateReasons(others, outOfSync.withFullDisk, image, questions)));
-  reasons.push(...restoreReasons(image), ...rackReasons(image));
+  reasons.push(...rackReasons(image));
   const copies = await underReplicated(
     unhealthy,
     (nodeId) => outOfSync.isExplained(nodeId),
@@ -232,6 +234,7 @@ async function stateReasons(
   const copies: Reason[] = [];
   const delays = new Set<string>();
   const overdue: Overdue[] = [];
+  const withoutRestore = new Set<NodeId>();
   const disks = new Map<NodeId, readonly LargeTopic[]>();
   for (const nodeId of outOfSyncAndFull) disks.set(nodeId, (await stateOf(nodeId))?.fullDisk ?? []);
   const obstacles = await reasonsOf(brokers, async (nodeId) => {
@@ -248,6 +251,7 @@ async function stateReasons(
     growths.push(...pendingGrowths.map(growthReason));
     if (state.setAside !== undefined) copies.push(setAsideReason(nodeId, state.setAside));
     if (state.recoveryDelay !== undefined) delays.add(state.recoveryDelay);
+    if (state.isRestoreIdle === true) withoutRestore.add(nodeId);
     if (state.fullDisk !== undefined) disks.set(nodeId, state.fullDisk);
     if (state.overdue !== undefined) overdue.push(state.overdue);
     if (clockAheadMs !== undefined) ahead.set(nodeId, clockAheadMs);
@@ -265,6 +269,7 @@ async function stateReasons(
     ...overdueReasons(overdue),
     ...clockReasons(ahead, image.brokers),
     ...archiveReasons(archives, image),
+    ...(withoutRestore.size === brokers.length ? stoppedRestoreReasons(image) : []),
   ];
 }
 
@@ -290,12 +295,12 @@ function setAsideReason(nodeId: NodeId, directory: string): Reason {
   };
 }
 
-/** The brokers cannot tell a running restore from an interrupted one, and both keep the topic closed. */
-function restoreReasons(image: MetadataImage): Reason[] {
+/** A running restore is no fault, and must not hold up a rolling restart. */
+function stoppedRestoreReasons(image: MetadataImage): Reason[] {
   const [first, ...others] = image.topics.filter((topic) => isRestoring(image, topic));
   if (first === undefined) return [];
   const more = others.length === 0 ? '' : ` and ${countOf(others.length, 'other topic')}`;
-  const text = `The topic ${first.name}${more} cannot be read or written until the restore is complete; if it was interrupted or has failed, run it again.`;
+  const text = `The topic ${first.name}${more} cannot be read or written until the restore is complete, which has stopped; run it again.`;
   const [, sourceId = '', atMs] = restoreMarkOf(image, RESTORING, first.name)!.source.split('/');
   const isUndo = atMs === undefined && deletedTopicOf(image, sourceId)?.upload?.name === first.name;
   return [{ text, ...(isUndo && { command: undoCommandOf(sourceId) }) }];
