@@ -4,7 +4,8 @@
  * machine has the node ID of its first broker.
  */
 import assert from 'node:assert/strict';
-import { listMoves } from '../../../src/broker/admin-operation-registry.ts';
+import type { TopicDescription } from '../../../src/api/broker-api.ts';
+import { listMoves, movePartitions } from '../../../src/broker/admin-operation-registry.ts';
 import type { Check } from '../../../src/cli/doctor/check-result.ts';
 import { isBalancePending } from '../../../src/cli/local-brokers/data-directories.ts';
 import type { PlannedMove } from '../../../src/metadata/plan-replica-balancing.ts';
@@ -77,8 +78,18 @@ export class Supervisors implements AsyncDisposable {
     await this.waitHealthy(from);
   }
 
-  /** Runs `cluster balance` until its moves are done. Returns a summary. */
-  async balance(command: string): Promise<string> {
+  /**
+   * Moves `topic` to the first broker of each machine, and runs `cluster balance` until its moves are
+   * done. Returns a summary.
+   */
+  async balance(command: string, { name: topic, partitions }: TopicDescription): Promise<string> {
+    const { cluster } = this;
+    const replicas = cluster.nodeIds;
+    const crowded = partitions.map(({ partition }) => ({ topic, partition, replicas }));
+    await cluster.ask((client) => client.ask(movePartitions, { moves: crowded, reason: 'uneven' }));
+    await cluster.until(`${topic} has moved`, () =>
+      cluster.ask(async (client) => (await client.ask(listMoves, {})).length === 0),
+    );
     const balance = async (option: string): Promise<PlannedMove[]> => {
       const output = await this.run(['cluster', 'balance', option, '--json'], command);
       return (JSON.parse(output) as { moves: PlannedMove[] }).moves;

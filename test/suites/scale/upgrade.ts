@@ -37,6 +37,7 @@ import { compactTable, refuseCompaction } from './compaction.ts';
 import { ConvertedGroup } from './converted-group.ts';
 import { assertNone, showCount } from './figures.ts';
 import { MixedClients } from './mixed-clients.ts';
+import { undoWithEach } from './mixed-undo.ts';
 import {
   commandOf,
   LAST_RELEASE,
@@ -149,8 +150,7 @@ async function upgradeFrom(
   });
   await using supervisors = isSupervised ? await Supervisors.of(cluster, brokersEach) : undefined;
   await using clients = isRecent ? await MixedClients.start(cluster, released) : undefined;
-  // The clients' topics are older than the additional brokers, so `cluster balance` has to move
-  // them. `numbers` is newer, so that every broker has checked records during the restarts.
+  // `numbers` is newer than the additional brokers, so that each has checked records during the restarts.
   await supervisors?.grow(released);
   await cluster.createTopic('numbers', brokers);
   const [numbers] = await cluster.waitLed('numbers');
@@ -158,7 +158,8 @@ async function upgradeFrom(
   const history = new History(cluster, 'numbers', brokers);
   await using group = await ConvertedGroup.start(cluster, 'numbers');
   const env = { FLOTILLA_BROKERS: cluster.urls.join(',') };
-  for (const command of [current, released, current]) {
+  const triesUndo = release === LAST_RELEASE && brokers === THREE_BROKERS.machines;
+  for (const [pass, command] of [current, released, current].entries()) {
     for (const nodeId of cluster.nodeIds) {
       await history.progress(300);
       const previous = commands.get(nodeId) ?? released;
@@ -171,6 +172,10 @@ async function upgradeFrom(
         await cluster.until('`cluster upgrade` reports the older brokers', async () =>
           (await flotilla(['cluster', 'upgrade'], { env })).stdout.includes('an older version'),
         );
+      }
+      if (triesUndo && pass === 0 && nodeId === 2) {
+        await undoWithEach(cluster, [released, current], archiveUrl);
+        tell('the commands of both versions have deleted and restored topics in a mixed cluster');
       }
     }
     await clients?.trim();
@@ -191,7 +196,8 @@ async function upgradeFrom(
   if (level < GROUPS_LEVEL) await group.refuseConversion();
   const finalized = await flotilla(['cluster', 'upgrade', '--finalize'], { env });
   if (finalized.code !== 0) throw new Error(finalized.stderr);
-  const balanced = supervisors === undefined ? '' : `${await supervisors.balance(current)}, `;
+  const balanced =
+    supervisors === undefined ? '' : `${await supervisors.balance(current, numbers!)}, `;
   await (await cluster.client()).ask(movePartitions, { moves: move, reason: 'shown' });
   await cluster.until('the partition has moved', async () => {
     return (await (await cluster.client()).ask(listMoves, {})).length === 0;
