@@ -125,6 +125,8 @@ export class Cluster {
   private readonly feed = new StatusFeed();
   private readonly listeners = new Set<ConnectionListener>();
   private current: FlotillaConnection | undefined;
+  /** Like `current`, but stays set after the connection has ended. */
+  private last: FlotillaConnection | undefined;
   /** Settles when the current round of connection attempts ends. */
   private next: Deferred<FlotillaConnection> = deferred();
   /**
@@ -181,6 +183,7 @@ export class Cluster {
         return urls;
       },
       isLastResort: (url) => this.isolated !== undefined && this.brokers.isAvoided(url),
+      last: () => this.last,
       listeners: this.listeners,
     });
     // A second connection stays with the broker of the first.
@@ -570,7 +573,7 @@ export class Cluster {
     if (!this.lifetime) return void connection.close();
     const { signal } = this.lifetime;
     this.enterCluster(connection, signal);
-    this.current = connection;
+    this.last = this.current = connection;
     this.isolated = undefined;
     this.connectedMs = this.options.platform.clock.monotonic();
     this.loginVersion = this.options.logins?.version;

@@ -56,6 +56,8 @@ interface DialHost {
   readonly urls: () => Promise<string[]>;
   /** True for a broker that the client has left, while it is leaving one that is cut off. */
   readonly isLastResort: (url: string) => boolean;
+  /** The current main connection, or the last one. */
+  readonly last: () => FlotillaConnection | undefined;
   readonly listeners: Iterable<{ readonly login?: LoginListener }>;
 }
 
@@ -80,6 +82,8 @@ const SAME_BROKER_MS = 1000;
  * left. A broker that is cut off is idle, so it would otherwise respond first.
  */
 const ISOLATED_BROKER_MS = 3000;
+/** The time for two attempts, each of which needs TCP, TLS, the upgrade and the handshake. */
+const RECHECK_ROUND_TRIPS = 10;
 
 export class Dialer {
   private readonly options: DialOptions;
@@ -205,19 +209,30 @@ export class Dialer {
   private schedule(urls: readonly string[], mayRepeat: boolean) {
     const { brokers, isLastResort } = this.host;
     const { roundMs } = this;
+    const listedMs = Math.min(roundMs, ROUND_MS_MAX, this.recheckMs());
     const usualCount = urls.filter((url) => !brokers.isFallback(url)).length;
     const delaysMs = urls.map((url, at): number => {
       if (at === 0) return 0;
-      // The listed addresses get their full time before the first fallback.
-      if (at === usualCount) return Math.min(roundMs, ROUND_MS_MAX);
+      if (at === usualCount) return listedMs;
       return isLastResort(url) ? ISOLATED_BROKER_MS : NEXT_BROKER_MS;
     });
     const lastStartMs = delaysMs.reduce((sum, ms) => sum + ms, 0);
     if (!mayRepeat || usualCount !== 1 || roundMs <= SAME_BROKER_MS)
       return { attempts: urls, delaysMs, lastStartMs };
-    delaysMs.splice(1, 0, SAME_BROKER_MS);
-    if (delaysMs.length > 2) delaysMs[2]! -= SAME_BROKER_MS;
+    const repeatMs = Math.min(SAME_BROKER_MS, (delaysMs[1] ?? Infinity) / 2);
+    delaysMs.splice(1, 0, repeatMs);
+    if (delaysMs.length > 2) delaysMs[2]! -= repeatMs;
     return { attempts: [urls[0]!, ...urls], delaysMs, lastStartMs };
+  }
+
+  /**
+   * A client whose broker is silent, or that was on a fallback, has already waited for a listed
+   * address. The listed ones then get only this long before the first fallback.
+   */
+  private recheckMs(): number {
+    const last = this.host.last();
+    if (!last || !(last.isSilent() || this.host.brokers.isFallback(last.url))) return Infinity;
+    return Math.max(2 * NEXT_BROKER_MS, RECHECK_ROUND_TRIPS * last.handshakeMs);
   }
 
   private async prepareLogin(reusesToken = false): Promise<Authenticator> {

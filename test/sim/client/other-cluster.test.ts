@@ -294,8 +294,31 @@ describe.each<[string, (world: TwoClusters) => Partial<KafkaConfig> & { brokers:
       world.simulation.suspendNode(hostOf(1));
       const startMs = world.simulation.now;
       await send(1);
-      expect(world.simulation.now - startMs).toBeLessThan(8000);
       expect(await broker()).not.toBe(listed);
+      // Up to three seconds pass before the client takes the broker for silent.
+      expect(world.simulation.now - startMs).toBeLessThan(4000);
+    }));
+
+  it('does not wait for its frozen broker again when it loses its fallback', () =>
+    TwoClusters.run(async (world) => {
+      const { listed, send, broker } = await start(world);
+      world.simulation.suspendNode(hostOf(1));
+      await send(100);
+      const fallback = String(await broker());
+      await world.drop(fallback);
+      await world.pause(1000);
+      expect([listed, fallback, undefined]).not.toContain(await broker());
+    }));
+
+  it('dials nothing else if its address leads past a frozen broker at the second attempt', () =>
+    TwoClusters.run(async (world) => {
+      const { app, listed, send } = await start(world);
+      world.simulation.suspendNode(hostOf(1));
+      const sent = send(100);
+      while (app.dialed.length < 2) await world.pause(10);
+      await world.point(listed, { side: 'ours', id: 2 });
+      await sent;
+      expect(app.dialed).toEqual([listed, listed, listed]);
     }));
 
   it('leaves its only broker while that is cut off from the others', () =>
