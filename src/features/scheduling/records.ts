@@ -53,6 +53,7 @@ const encoder = new TextEncoder();
 const decoder = new TextDecoder();
 const [PENDING, CLAIM] = encoder.encode('pc');
 const CANCEL_HEADER = 'cancel';
+const DELAY_HEADER = 'delay';
 const TOPIC_ID_START = 2;
 const TOPIC_ID_END = 24;
 
@@ -88,6 +89,16 @@ export function cancelHeaders(requestId: string): RecordHeader[] {
 export function cancelRequestIn(headers: readonly RecordHeader[]): string | undefined {
   const value = headers.find(({ key }) => key === CANCEL_HEADER)?.value;
   return value ? decoder.decode(value) : undefined;
+}
+
+/** The headers of a record whose due time may be too late. See late-delays.ts. */
+export function lateDelayHeaders(delayMs: number): RecordHeader[] {
+  return [{ key: DELAY_HEADER, value: encoder.encode(String(delayMs)) }];
+}
+
+export function lateDelayIn(headers: readonly RecordHeader[]): number | undefined {
+  const value = headers.find(({ key }) => key === DELAY_HEADER)?.value;
+  return value ? Number(decoder.decode(value)) : undefined;
 }
 
 export function partitionOfClaim(key: Uint8Array): number {

@@ -3,6 +3,7 @@
  * that are not committed yet.
  */
 import type { KeyedHash } from '../../base/sip-hash.ts';
+import type { Clock } from '../../platform/clock.ts';
 import { DueHeap, DueIndex, type Entry } from './pending-record-index.ts';
 import type { Change, SchedulerLog } from './scheduler-log.ts';
 import {
@@ -10,6 +11,7 @@ import {
   decodeStored,
   idOfPending,
   isClaimKey,
+  lateDelayIn,
   partitionOfClaim,
   topicIdOf,
 } from './records.ts';
@@ -43,10 +45,21 @@ export interface Target {
 const TOKENS_KEPT = 25_000;
 /** The number of cancelled ids that are remembered for the responses to retries. */
 const CANCELLED_IDS_KEPT = 10_000;
+/** Limits `lateDelays` to a few megabytes. Further records keep their late due times. */
+const LATE_DELAYS_MAX = 50_000;
+
+interface LateDelay extends Entry {
+  readonly delayMs: number;
+  /** When this leader first saw the record, on the monotonic clock. */
+  readonly sinceMs: number;
+}
 
 export class SchedulerState {
   readonly index: DueIndex;
+  /** The records whose due time may be too late, by slot. See late-delays.ts. */
+  readonly lateDelays = new Map<number, LateDelay>();
   private readonly log: SchedulerLog;
+  private readonly clock: Clock;
   private readonly topics = new Map<string, Map<number, Target>>();
   private tokens = new Set<string>();
   private olderTokens = new Set<string>();
@@ -54,7 +67,8 @@ export class SchedulerState {
   private readonly cancellations = new Map<string, string[]>();
   private cancelledCount = 0;
 
-  constructor(log: SchedulerLog, hasher: KeyedHash) {
+  constructor(log: SchedulerLog, hasher: KeyedHash, clock: Clock) {
+    this.clock = clock;
     this.log = log;
     this.index = new DueIndex(hasher);
   }
@@ -138,7 +152,10 @@ export class SchedulerState {
       target.claimOffset = value === null ? undefined : offset;
     } else if (value === null) {
       const entry = this.index.find(key);
-      if (entry !== undefined) this.index.remove(entry);
+      if (entry !== undefined) {
+        this.index.remove(entry);
+        this.lateDelays.delete(entry.slot);
+      }
       const requestId = cancelRequestIn(change.headers ?? []);
       if (requestId !== undefined) this.rememberCancelled(requestId, idOfPending(key));
     } else {
@@ -146,6 +163,17 @@ export class SchedulerState {
       const { heap } = this.target(topicIdOf(key), partition);
       this.index.set(key, heap, dueMs, offset, key.length + value.length);
       this.addToken(token);
+      this.trackDelay(change);
     }
+  }
+
+  private trackDelay({ key, headers = [] }: Change): void {
+    const { lateDelays } = this;
+    const delayMs = lateDelayIn(headers);
+    if (delayMs === undefined && lateDelays.size === 0) return;
+    const { slot, offset } = this.index.find(key)!;
+    lateDelays.delete(slot);
+    if (delayMs !== undefined && lateDelays.size < LATE_DELAYS_MAX)
+      lateDelays.set(slot, { slot, offset, delayMs, sinceMs: this.clock.monotonic() });
   }
 }

@@ -12,6 +12,7 @@ import type { Replica } from '../../partition/replica.ts';
 import { Condition } from '../../platform/timers.ts';
 import type { Random } from '../../platform/random.ts';
 import { Dispatcher, type DispatcherModules } from './dispatcher.ts';
+import { LateDelays } from './late-delays.ts';
 import type {
   CancelRequest,
   ListRequest,
@@ -25,7 +26,14 @@ import type {
 } from './requests.ts';
 import { COMMIT_MS_MAX, SchedulerLog } from './scheduler-log.ts';
 import { SchedulerState, type Target } from './scheduler-state.ts';
-import { cancelHeaders, decodeStored, encodeStored, messageOf, pendingKey } from './records.ts';
+import {
+  cancelHeaders,
+  decodeStored,
+  encodeStored,
+  lateDelayHeaders,
+  messageOf,
+  pendingKey,
+} from './records.ts';
 import { COUNT_MAX, messageBytesMax } from './validate-schedule-requests.ts';
 import { keyFilter } from '../../record/key-filter.ts';
 import { STATE_COSTS } from '../../model/state-costs.ts';
@@ -47,8 +55,8 @@ export interface SchedulerModules extends DispatcherModules {
 const BATCH_BYTES = 16 * 1024;
 const LOAD_RETRY_MS = 1000;
 /**
- * A delay is rejected if a wrong clock could add more than this to it, because a correction of the
- * clock does not change the stored time. A wrong time zone adds less.
+ * A delay is rejected if a wrong clock could add more than this to it, because late-delays.ts cannot
+ * correct every record. A wrong time zone adds less.
  */
 const LATE_MS_MAX = 24 * 3_600_000;
 /** The room beyond `recordsMax`, as a part of it, that is kept for topics with few records. */
@@ -65,6 +73,7 @@ export class Scheduler {
   private state: SchedulerState;
   /** Delivers the scheduled records when they are due. Undefined until the log is loaded. */
   private dispatcher: Dispatcher | undefined;
+  private lateDelays: LateDelays | undefined;
   private isStopped = false;
 
   constructor(replica: Replica, modules: SchedulerModules) {
@@ -101,6 +110,7 @@ export class Scheduler {
     this.isStopped = true;
     this.log.close();
     this.dispatcher?.stop();
+    this.lateDelays?.stop();
     this.loaded.notifyAll();
   }
 
@@ -129,7 +139,8 @@ export class Scheduler {
   }
 
   private emptyState(): SchedulerState {
-    return new SchedulerState(this.log, new SipHash(this.modules.random.bytes(SIP_KEY_BYTES)));
+    const { random, clock } = this.modules;
+    return new SchedulerState(this.log, new SipHash(random.bytes(SIP_KEY_BYTES)), clock);
   }
 
   private async load(): Promise<void> {
@@ -150,6 +161,10 @@ export class Scheduler {
     logger.info('scheduled-records-loaded', { partition, records: this.pending, ms });
     this.dispatcher = new Dispatcher(this.log, this.state, this.modules);
     for (const target of this.state.targets) this.dispatcher.wake(target);
+    this.lateDelays = new LateDelays(this.log, this.state, this.modules, (target) =>
+      this.dispatcher!.wake(target),
+    );
+    this.lateDelays.watch();
     this.loaded.notifyAll();
   }
 
@@ -158,6 +173,8 @@ export class Scheduler {
     const { state } = this;
     const keys = new Map(messages.map(({ id }) => [id, pendingKey(topicId, id)]));
     const dueMs = 'atMs' in time ? time.atMs : (await this.startOfDelay()) + time.delayMs;
+    const mayBeLate = !('atMs' in time) && this.modules.clusterTime.usesLaterClock;
+    const headers = mayBeLate ? lateDelayHeaders(time.delayMs) : [];
     await this.withForeignIds(keys, allowedKeys, (foreign) => {
       this.requireOpen(topicId);
       // If this request is a retry, skip the batches that an earlier attempt already wrote. Their
@@ -179,6 +196,7 @@ export class Scheduler {
         changes: batch.map((message, at) => ({
           key: keys.get(message.id)!,
           value: encodeStored({ dueMs, topic, token: at === 0 ? token : '' }, message),
+          headers,
         })),
       }));
       this.checkCapacity(
@@ -192,6 +210,7 @@ export class Scheduler {
           this.dispatcher!.wake(state.target(topicId, partition));
         }
       }
+      this.lateDelays!.watch();
     });
     await this.log.committed();
   }

@@ -2,8 +2,17 @@
 // the health report names it once.
 // Method: simulated brokers. Five of seven share a machine, or two of three.
 import { describe, expect, test } from 'vitest';
+import { listScheduled } from '../../../src/broker/admin-operation-registry.ts';
 import { hostOf } from '../../../src/sim/sim-cluster.ts';
-import { message, schedule, TOPIC, valuesIn, withMails } from '../../support/schedule-world.ts';
+import {
+  message,
+  pendingIds,
+  schedule,
+  type ScheduleWorld,
+  TOPIC,
+  valuesIn,
+  withMails,
+} from '../../support/schedule-world.ts';
 import { batchOf, inWorld, pause, readAll, type World } from '../../support/sim-broker.ts';
 
 const HOUR_MS = 3_600_000;
@@ -135,6 +144,46 @@ describe('on two machines', () => {
       await sleep(10_000);
       expect(await valuesIn(cluster.broker(1))).toHaveLength(ids.length);
     }));
+
+  describe('after one has started with a clock that is an hour ahead', () => {
+    async function startAhead({ cluster, simulation, sleep }: ScheduleWorld): Promise<void> {
+      await cluster.stopBroker(3);
+      simulation.skewOf(hostOf(3)).wallMs = HOUR_MS;
+      await cluster.startBroker(3);
+      await sleep(10_000);
+    }
+
+    test('a delay ends about on time, unless the record was replaced', () =>
+      withMails(options, async (world) => {
+        const { broker, sleep } = world;
+        await startAhead(world);
+        await schedule(broker, 20_000, [...ids, message('replaced')]);
+        await schedule(broker, DAY_MS, [message('replaced')]);
+        await sleep(19_000);
+        expect(await valuesIn(broker)).toEqual([]);
+        await sleep(6000);
+        expect(await valuesIn(broker)).toHaveLength(ids.length);
+        expect(await pendingIds(broker)).toEqual(['replaced']);
+      }));
+
+    test('due times are corrected with the clock, also by new leaders', () =>
+      withMails(options, async (world) => {
+        const { broker, cluster, simulation, sleep, now } = world;
+        await startAhead(world);
+        const dueMs = now() + DAY_MS;
+        await schedule(broker, DAY_MS, ids);
+        await cluster.stopBroker(3);
+        simulation.skewOf(hostOf(3)).wallMs = 0;
+        await cluster.startBroker(3);
+        await sleep(20_000);
+        const { records } = await broker.ask(listScheduled, { topic: TOPIC, limit: 100 });
+        expect(records).toHaveLength(ids.length);
+        for (const record of records) {
+          expect(record.dueMs - dueMs).toBeGreaterThanOrEqual(0);
+          expect(record.dueMs - dueMs).toBeLessThan(20_000);
+        }
+      }));
+  });
 
   test('a delay is rejected if a machine that starts could make it over a day late', () =>
     withMails(options, async ({ broker, cluster, simulation, sleep }) => {
