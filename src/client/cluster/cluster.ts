@@ -610,14 +610,22 @@ export class Cluster {
 
   private returnToListed(connection: FlotillaConnection): void {
     const { platform } = this.options;
-    const open = async (signal: AbortSignal): Promise<FlotillaConnection> => {
+    const open = async (signal: AbortSignal, mayMove = false): Promise<FlotillaConnection> => {
       const all = await this.brokers.urls(platform.clock.monotonic());
       const urls = all.filter((url) => this.brokers.isListed(url));
-      return this.dialer.open(signal, { urls, reusesToken: true });
+      return this.dialer.open(signal, { urls, mayMove, reusesToken: true });
     };
     const adopt = (listed: FlotillaConnection): void => this.switchTo(connection, listed);
-    const lacksLink: LinkCheck = (cluster) => lacksLinkOf(connection, cluster);
+    const lacksLink: LinkCheck = (cluster) =>
+      cluster.clusterId === connection.hello.clusterId && lacksLinkOf(connection, cluster);
     void returnToPreferred(platform, connection, { open, adopt, lacksLink }, FROM_FALLBACK);
+    // The operator may have pointed the address at a new cluster, where the clients that missed the
+    // outage already are. These attempts are rare, so that a brief mistake moves few clients.
+    void returnToPreferred(platform, connection, {
+      open: (signal) => open(signal, true),
+      adopt,
+      lacksLink,
+    });
   }
 
   private returnToPreferred(connection: FlotillaConnection): void {

@@ -46,6 +46,8 @@ export interface DialOptions {
 interface Round {
   /** Addresses that a client tries beside a connection that works. They must lead to its cluster. */
   readonly urls?: string[];
+  /** True if a listed one of `urls` may lead to another cluster after all. */
+  readonly mayMove?: boolean;
   /** Set for a probe, which may be repeated often. It avoids a call of `getToken` if it can. */
   readonly reusesToken?: boolean;
 }
@@ -124,7 +126,7 @@ export class Dialer {
 
   private async openOnce(
     signal: AbortSignal,
-    { urls: only, reusesToken }: Round,
+    { urls: only, mayMove = !only, reusesToken }: Round,
   ): Promise<FlotillaConnection> {
     const { platform, clientId, requestTimeoutMs, logins } = this.options;
     // Getting the broker list and getting the credentials can both call application code, which may
@@ -157,7 +159,7 @@ export class Dialer {
     const open: OpenConnection = async (url, options) => {
       const { brokers } = this.host;
       const isListed = brokers.isListed(url);
-      const mayChangeCluster = isListed && !only;
+      const mayChangeCluster = isListed && mayMove;
       if (mayChangeCluster || !brokers.discovery)
         return openConnection(platform.createSocket, url, options);
       try {

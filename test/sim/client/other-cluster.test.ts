@@ -273,6 +273,18 @@ describe.each<[string, (world: TwoClusters) => Partial<KafkaConfig> & { brokers:
       expect(await counts(world)).toEqual([400, 0]);
     }));
 
+  it('leaves a fallback within a minute if its address keeps leading to another cluster', () =>
+    TwoClusters.run(async (world) => {
+      const { app, listed, send } = await start(world);
+      await world.drop(listed);
+      await world.pause(1000);
+      await world.point(listed, { side: 'theirs', id: 1 });
+      await world.pause(61_000);
+      await send(20);
+      expect(await counts(world)).toEqual([0, 20]);
+      expect(app.warnings.filter((line) => line.includes('another cluster'))).toHaveLength(1);
+    }));
+
   it('follows its address from a fallback to the cluster that replaces its own', () =>
     TwoClusters.run(async (world) => {
       const { app, listed, send, broker } = await start(world);

@@ -70,19 +70,27 @@ export const CLIENT_MUTANTS: Mutants = {
     edits: [
       {
         file: 'client/cluster/dialer.ts',
-        search: 'isListed && !only;',
-        replace: '!only;',
+        search: 'isListed && mayMove;',
+        replace: 'mayMove;',
       },
     ],
     finders: [sim('other-cluster', 'neither writes, reads nor deletes there')],
   },
   'fallback-left-for-other-cluster': {
-    what: 'a client leaves a fallback that works for a listed address that now leads to another cluster',
+    what: 'a client leaves a fallback at once for a listed address that now leads to another cluster',
     faults: ['other-cluster'],
     edits: [
-      { file: 'client/cluster/dialer.ts', search: 'isListed && !only;', replace: 'isListed;' },
+      { file: 'client/cluster/dialer.ts', search: 'isListed && mayMove;', replace: 'isListed;' },
     ],
     finders: [sim('other-cluster', 'stays on a fallback that works')],
+  },
+  'fallback-kept-in-old-cluster': {
+    what: 'a client stays on a fallback for good after its listed address has moved to a new cluster',
+    faults: ['other-cluster'],
+    edits: [
+      { file: 'client/cluster/cluster.ts', search: 'open(signal, true)', replace: 'open(signal)' },
+    ],
+    finders: [sim('other-cluster', 'leaves a fallback within a minute')],
   },
   'command-in-other-cluster': {
     what: 'a command such as bench accepts any cluster at an advertised address',
