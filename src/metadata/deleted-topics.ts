@@ -98,9 +98,12 @@ export function closureOf(image: Entries, topicId: string): Closure | undefined 
   return readJson(image, { kind: CLOSED_TOPICS, key: topicId }) as Closure | undefined;
 }
 
+/** Rejects a write although the client's metadata is right. */
+export class TopicClosed extends BrokerError {}
+
 export function rejectWhileClosed(image: MetadataImage, topicId: Uuid): void {
   if (!image.entries(CLOSED_TOPICS).has(topicId)) return;
-  throw new BrokerError(
+  throw new TopicClosed(
     'THROTTLING_QUOTA_EXCEEDED',
     `The topic ${image.topicById(topicId)?.name ?? topicId} accepts no records, because it is being deleted.`,
   );

@@ -15,10 +15,13 @@ import { deletedTopicOf } from '../../../src/metadata/archive-entries.ts';
 import { CLOSED_TOPICS, DELETED_NAMES } from '../../../src/metadata/deleted-topics.ts';
 import { nodeId } from '../../../src/model/ids.ts';
 import { METADATA_TOPIC, SCHEDULE_TOPIC } from '../../../src/model/topic-partition.ts';
+import { RawKafkaClient } from '../../../src/sim/raw-kafka-client.ts';
 import { hostOf } from '../../../src/sim/sim-cluster.ts';
+import { KAFKA_PORT } from '../../../src/sim/simulated-client-listeners.ts';
 import { DELETE_DELAY_MS, withArchive, type ArchiveWorld } from '../../support/archive-world.ts';
 import { commitOf, committedOffset, joinAndSync } from '../../support/group-member.ts';
 import { BrokerClient } from '../../support/operator.ts';
+import { batchOf } from '../../support/sim-broker.ts';
 import { ScriptedProducer } from '../../support/transaction-world.ts';
 
 const JOBS = { topic: 'jobs', partition: 0 };
@@ -103,6 +106,25 @@ test('a closed topic rejects writes and schedule changes, while other topics tak
     await world.write('other', null, 'x');
     await schedule(world, 'other', 0, 'y');
     expect(world.nowMs - startedMs).toBeLessThan(200);
+    await deleted;
+  }));
+
+test("a write with acks=0 to a closed topic keeps the connection open for the producer's other topics", () =>
+  withJobs(async (world) => {
+    world.bucket.faultOf = () => 'fail';
+    const deleted = world.broker.deleteTopic('jobs');
+    await world.sleep(1000);
+    const address = { host: hostOf(1), port: KAFKA_PORT };
+    const client = new RawKafkaClient(
+      await world.simulation.network.node('client').connect(address),
+    );
+    for (const name of ['jobs', 'other']) {
+      const topicData = [{ name, partitionData: [{ index: 0, records: batchOf('late') }] }];
+      client.ask('Produce', 7, { acks: 0, timeoutMs: 1000, topicData }).catch(() => undefined);
+      await world.sleep(100);
+    }
+    expect(await valuesOf(world, 'other')).toEqual(['late']);
+    expect(await world.read('jobs')).toHaveLength(20);
     await deleted;
   }));
 

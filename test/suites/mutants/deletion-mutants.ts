@@ -21,6 +21,11 @@ export const DELETION_MUTANTS: Mutants = {
     ['cluster/replicas/partition-service.ts', '      this.requireOpen(replica);\n', ''],
     'every record that a running producer',
   ),
+  'closed-topic-disconnects': mutant(
+    "a write with acks=0 to a closed topic closes the connection, and loses other topics' records",
+    ['gateway/kafka/handlers/produce.ts', 'acks === 0 && error instanceof TopicClosed', 'false'],
+    'keeps the connection open',
+  ),
   'reopened-topic-deleted': mutant(
     'the controller deletes a topic that was reopened after its last upload',
     ['metadata/delete-topic.ts', 'archived.token === undefined ||', 'true ||'],

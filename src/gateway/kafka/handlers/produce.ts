@@ -7,6 +7,7 @@
  * transaction. From v13, topics are identified by id.
  */
 import type { Acks, ProduceReceipt } from '../../../api/broker-api.ts';
+import { TopicClosed } from '../../../metadata/deleted-topics.ts';
 import { BrokerError } from '../../../model/errors.ts';
 import type { TransactionClaim } from '../../../model/transaction-types.ts';
 import type { RequestBody, ResponseDraft } from '../../../protocol/kafka/api-registry.ts';
@@ -162,7 +163,7 @@ async function write(
   data: TopicData['partitionData'][number],
   produceContext: ProduceContext,
 ): Promise<PartitionOutcome> {
-  const { at, version, hints } = produceContext;
+  const { at, version, acks, hints } = produceContext;
   const { index: partition } = data;
   try {
     if (topic === undefined) {
@@ -179,6 +180,9 @@ async function write(
       recordErrors: [],
     };
   } catch (error) {
+    // The client would reconnect and fail again, and each time lose its writes to other topics.
+    if (acks === 0 && error instanceof TopicClosed)
+      return { index: partition, errorCode: NO_ERROR, baseOffset: -1, recordErrors: [] };
     const reported = version < IDS_FROM ? error : withoutName(error, topic, at.access);
     const rejection = kafkaError(
       forOlderVersion(reported, { fenced: false, abortable: version >= ABORTABLE_FROM }),
