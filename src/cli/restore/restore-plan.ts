@@ -6,6 +6,7 @@ import { ArchiveDamage } from '../../features/archive/format/stored-partition.ts
 import { targetOf } from '../../metadata/apply-reassignment-records.ts';
 import {
   DELETED_TOPICS,
+  isRestoring,
   restoreSourceOf,
   deletedTopicOf,
   type DeletedTopic,
@@ -73,7 +74,7 @@ export async function planRestore(job: RestoreJob, request: RestoreRequest): Pro
   const { atMs } = request;
   if (atMs !== undefined) await requireRestorableTime(job, atMs, request.as ?? request.topic);
   const isLatest = atMs === undefined && request.catalogMs === undefined;
-  const named = isLatest ? await findDeletion(job, request.topic) : undefined;
+  const named = isLatest ? await findLastDeletion(job, request.topic) : undefined;
   const selection = await selectTopics(
     job,
     { ...request, topic: named?.topicId ?? request.topic },
@@ -135,6 +136,26 @@ async function findDeletion(
   return (
     (await unlessRefused(use((broker) => broker.ask(describeDeletedTopic, { topic })))) ?? undefined
   );
+}
+
+/** If an older controller has deleted a later topic, the name still stands for the earlier one. */
+async function findLastDeletion(
+  job: RestoreJob,
+  topic: string | undefined,
+): Promise<DeletionDescription | undefined> {
+  const named = await findDeletion(job, topic);
+  if (named?.upload === undefined || named.topicId === topic) return named;
+  const { name, deletedMs } = named.upload;
+  for (const ref of await job.source.catalogs()) {
+    if (ref.timeMs <= deletedMs) break;
+    const catalog = await orDamage(job.source.readCatalog(ref));
+    if (catalog instanceof ArchiveDamage) continue;
+    const later = catalog.image.topic(name);
+    if (later === undefined || isRestoring(catalog.image, later)) continue;
+    const deletion = await findDeletion(job, later.topicId);
+    if (deletion !== undefined && deletion.upload === undefined) return deletion;
+  }
+  return named;
 }
 
 /** Reads the scheduled records up to a deletion, which then removed those of its topic. */

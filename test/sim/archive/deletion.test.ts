@@ -11,7 +11,7 @@ import { previewRestore } from '../../../src/cli/restore/restore-preview.ts';
 import { restore } from '../../../src/cli/restore/restore.ts';
 import { checkUndo, prepareUndo } from '../../../src/cli/restore/undo.ts';
 import { CLOSED_MS_MAX } from '../../../src/cluster/metadata/closure-expiry.ts';
-import { deletedTopicOf } from '../../../src/metadata/archive-entries.ts';
+import { deletedTopicOf, jsonEntry } from '../../../src/metadata/archive-entries.ts';
 import { CLOSED_TOPICS, DELETED_NAMES } from '../../../src/metadata/deleted-topics.ts';
 import { nodeId } from '../../../src/model/ids.ts';
 import { METADATA_TOPIC, SCHEDULE_TOPIC } from '../../../src/model/topic-partition.ts';
@@ -478,6 +478,22 @@ test('the undo of a deletion that an older version has handled warns of the last
     await (world.broker as Broker).context.changeMetadata({ kind: 'delete-topic', name: 'jobs' });
     await world.restore({ topic });
     expect(world.warnings).toEqual([expect.stringContaining('ran an older version')]);
+  }));
+
+test('a name means the last deleted topic, also if an older controller has deleted that one', () =>
+  withJobs(async (world, first) => {
+    const { context } = world.broker as Broker;
+    await world.broker.deleteTopic('jobs');
+    await world.sleep(5000);
+    await world.create('jobs');
+    await world.write('jobs', null, 'second');
+    await prepareUndo(world.broker, 'jobs', [0], 'delete');
+    await context.changeMetadata({ kind: 'delete-topic', name: 'jobs' });
+    // An older controller leaves this entry as it is.
+    const entry = jsonEntry({ kind: DELETED_NAMES, key: 'jobs' }, first);
+    await context.changeEntriesFrom({ set: [entry], removed: [] }, []);
+    await world.restore({ topic: 'jobs' });
+    expect(await valuesOf(world, 'jobs')).toEqual(['second']);
   }));
 
 test('an earlier undo does not put its records before a later restore of the same ones', () =>

@@ -96,6 +96,15 @@ export const DELETION_MUTANTS: Mutants = {
     ],
     'lags skips no partition',
   ),
+  'outdated-name-trusted': mutant(
+    'a restore by name brings back an earlier topic, because an older controller deleted the last one',
+    [
+      'cli/restore/restore-plan.ts',
+      'if (ref.timeMs <= deletedMs) break;',
+      'if (ref.timeMs > deletedMs) break;',
+    ],
+    'a name means the last deleted topic',
+  ),
   'undo-replaces-records': mutant(
     'the undo deletes a topic that has taken the name, although it has just got a record',
     [
