@@ -25,7 +25,7 @@ export function alterTopicConfig(
   const wanted = checkTopicConfigs(new Map(Object.entries(request.changes)), config);
   checkCleanup({ image, before: topic.configs }, wanted, config);
   checkTiering({ image, before: topic.configs }, wanted, config);
-  checkProtectionLevel(image, wanted, config);
+  checkProtectionLevel(image, wanted);
   const changes = new Map(
     [...wanted].filter(([name, value]) => (topic.configs.get(name) ?? null) !== value),
   );

@@ -40,7 +40,7 @@ export function createTopic(
   const configs = configsOf(request, context);
   checkCleanup({ image, before: new Map() }, configs, context.config);
   checkTiering({ image, before: new Map() }, configs, context.config);
-  checkProtectionLevel(image, configs, context.config);
+  checkProtectionLevel(image, configs);
   checkBrokerCapacity(image, partitions, context);
   if (request.isInternal !== true) checkBrokerMemory(image, partitions, context);
   const { topicId, name } = request;

@@ -17,7 +17,7 @@ import { STREAMS_CONFIG } from './durable-stream-topics.ts';
 import type { Topic } from './entities.ts';
 import { unfencedBrokers } from './fenced-brokers.ts';
 import { PROTECTION_LEVEL, requireLevel } from './metadata-feature-level.ts';
-import { changedConfigs, type MetadataImage } from './metadata-image.ts';
+import type { MetadataImage } from './metadata-image.ts';
 import { TOPIC_SETTINGS, topicConfigOf } from './topic-configs.ts';
 
 type Changes = ReadonlyMap<string, string | null>;
@@ -71,14 +71,13 @@ export function changeRefusal(
   );
 }
 
-/** An older broker ignores the config, so a topic can have it only once none can start again. */
-export function checkProtectionLevel(
-  image: MetadataImage,
-  changes: Changes,
-  config: BrokerConfig,
-): void {
-  if (!protectsItself(changedConfigs(new Map(), changes), config)) return;
-  requireLevel(image, PROTECTION_LEVEL, 'A topic can be protected', 'INVALID_CONFIG');
+/**
+ * An older broker ignores the config, and refuses to restore a topic that has it, whatever its value.
+ * So a topic can have it only once no such broker can start again.
+ */
+export function checkProtectionLevel(image: MetadataImage, changes: Changes): void {
+  if (typeof changes.get(DELETE_ENABLE) !== 'string') return;
+  requireLevel(image, PROTECTION_LEVEL, `A topic can set ${DELETE_ENABLE}`, 'INVALID_CONFIG');
 }
 
 /** Adds the brokers' protection to a topic's described configs, unless an older broker ignores it. */

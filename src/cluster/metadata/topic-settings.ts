@@ -171,7 +171,7 @@ export class TopicSettings {
     const wanted = checkTopicConfigs(new Map(Object.entries(changes)), this.config);
     checkCleanup({ image, before: topic.configs }, wanted, this.config);
     checkTiering({ image, before: topic.configs }, wanted, this.config);
-    checkProtectionLevel(image, wanted, this.config);
+    checkProtectionLevel(image, wanted);
     const refusal = changeRefusal(topic, wanted, this.config);
     if (refusal !== undefined) throw refusal;
   }

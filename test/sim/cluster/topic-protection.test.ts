@@ -153,7 +153,7 @@ test('a refusal uploads nothing, and a trimmed topic is restored with its protec
     await expect(broker.deleteTopic('copy')).rejects.toThrow('is protected');
   }));
 
-test('a topic cannot be protected while the cluster can roll back to a version that ignores it', () =>
+test('a topic cannot have the config while the cluster can roll back to a version that does not know it', () =>
   inWorld({ brokers: 3, metadataLevel: PROTECTION_LEVEL - 1 }, async ({ cluster }) => {
     const broker = cluster.broker(1);
     const tooEarly = { errorName: 'INVALID_CONFIG', message: expect.stringContaining('finalize') };
@@ -162,7 +162,8 @@ test('a topic cannot be protected while the cluster can roll back to a version t
     );
     await broker.createTopic({ name: 'orders' });
     await expect(broker.alterTopicConfig('orders', PROTECTED)).rejects.toMatchObject(tooEarly);
-    await broker.alterTopicConfig('orders', LIFTED);
+    await expect(broker.alterTopicConfig('orders', LIFTED)).rejects.toMatchObject(tooEarly);
+    await broker.alterTopicConfig('orders', { [NAME]: null });
   }));
 
 test("while an older broker remains, the brokers' setting is not described, and the refusal names that broker", () => {
