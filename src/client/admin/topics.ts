@@ -1,6 +1,6 @@
 import { mapConcurrently } from '../../base/map-concurrently.ts';
 import type { CreateTopicRequest, TopicDescription } from '../../api/broker-api.ts';
-import { sleep } from '../../platform/timers.ts';
+import { sleep, withTimeout } from '../../platform/timers.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { partitionMetadata, topicError } from '../cluster/topic-cache.ts';
 import { typeOf } from '../consumer/kafka-error-name.ts';
@@ -22,6 +22,8 @@ const TIMEOUT_MS = 5000;
 const POLL_MS = 100;
 /** Enough time for every broker to learn of a new topic. */
 const PROPAGATION_MS = 100;
+/** A partition without a leader must not hold up a change that has succeeded. */
+const OFFSETS_WAIT_MS = 1000;
 const CONCURRENT_CHANGES_MAX = 100;
 
 export async function listTopics(cluster: Cluster): Promise<string[]> {
@@ -131,9 +133,12 @@ async function warnIfCompacted(cluster: Cluster, topic: string): Promise<void> {
   );
   if (!configs.some(({ name, value }) => name === 'cleanup.policy' && value.includes('compact')))
     return;
-  if ((await fetchTopicOffsets(cluster, topic)).every(({ low, high }) => low === high)) return;
+  const { clock } = cluster.options.platform;
+  const fetched = fetchTopicOffsets(cluster, topic);
+  const offsets = await withTimeout(clock, OFFSETS_WAIT_MS, fetched, () => undefined);
+  if (offsets?.every(({ low, high }) => low === high)) return;
   cluster.options.logger.warn(
-    'Added partitions to a compacted topic that has records. Keys that move keep their values in the old partition, and can come back after they are deleted',
+    'Added partitions to a compacted topic that may have records. Keys that move keep their values in the old partition, and can come back after they are deleted',
     { topic },
   );
 }

@@ -3,6 +3,7 @@
 import { expect, it } from 'vitest';
 import { logLevel } from '../../../src/client/kafkajs-enums.ts';
 import { ClientWorld, TOPIC } from '../../support/client-world.ts';
+import { pause } from '../../support/sim-broker.ts';
 
 function clientOf(world: ClientWorld) {
   const warnings: string[] = [];
@@ -53,3 +54,21 @@ it.each([
       await kafka.close();
     }),
 );
+
+it('createPartitions warns without waiting for a partition that has no leader', () =>
+  ClientWorld.run({}, async (world) => {
+    const { kafka, warnings } = clientOf(world);
+    const configs = { 'cleanup.policy': 'compact' };
+    await world.cluster
+      .broker(1)
+      .createTopic({ name: 'single', partitionCount: 3, replicationFactor: 1, configs });
+    world.cluster.kill(3);
+    await pause(world.simulation, 5000);
+    const admin = kafka.admin();
+    await admin.listTopics();
+    const startedMs = world.now;
+    await admin.createPartitions({ topicPartitions: [{ topic: 'single', count: 4 }] });
+    expect(world.now - startedMs).toBeLessThan(2000);
+    expect(warnings.filter((text) => text.includes('come back'))).toHaveLength(1);
+    await kafka.close();
+  }));
