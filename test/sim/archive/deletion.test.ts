@@ -7,6 +7,8 @@ import {
   scheduleRecords,
 } from '../../../src/broker/admin-operation-registry.ts';
 import type { Broker } from '../../../src/broker/broker.ts';
+import { findTopic, suggestTopic, type UnknownTopic } from '../../../src/cli/find-topic.ts';
+import { ownSourceOf } from '../../../src/cli/restore/own-archive.ts';
 import { previewRestore } from '../../../src/cli/restore/restore-preview.ts';
 import { restore } from '../../../src/cli/restore/restore.ts';
 import { checkUndo, prepareUndo } from '../../../src/cli/restore/undo.ts';
@@ -312,6 +314,55 @@ test('errors for a deleted name give the undo, and nothing creates it automatica
     await world.restore({ topic: 'jobs' });
     expect(await world.read('jobs')).toHaveLength(20);
   }));
+
+test('a command gives the undo for a deleted name, and a similar name only for a misspelled one', () =>
+  withJobs(async (world) => {
+    const { broker } = world;
+    await world.create('jobs2');
+    await broker.deleteTopic('jobs');
+    const suggestionFor = (name: string) =>
+      findTopic(broker, name).catch((error: UnknownTopic) => suggestTopic(broker, error));
+    expect(await suggestionFor('jobs')).toBeUndefined();
+    expect(await suggestionFor('jobs3')).toHaveProperty(
+      'message',
+      expect.stringContaining('the nearest name is jobs2'),
+    );
+  }));
+
+test.each([
+  { asked: {}, hasCommand: true },
+  { asked: { as: 'copy' }, hasCommand: false },
+])(
+  'health gives the command of an interrupted restore only for an undo: %j',
+  ({ asked, hasCommand }) =>
+    withJobs(async (world, topic) => {
+      await world.broker.deleteTopic('jobs');
+      const job = await world.restoreJob();
+      const use: typeof job.use = (call) =>
+        world.image.topic(asked.as ?? 'jobs') ? Promise.reject(new Error('killed')) : job.use(call);
+      await expect(restore({ ...job, use }, { topic, ...asked })).rejects.toThrow('killed');
+      const { reasons, commands = [] } = await world.broker.clusterHealth();
+      expect(reasons.join()).toContain('until the restore is complete');
+      expect(commands.includes(`npx flotilla restore --topic=${topic}`)).toBe(hasCommand);
+    }),
+);
+
+test("the undo takes the brokers' S3 endpoint and region, unless the user names others", () => {
+  const own = { from: 's3://bucket', endpoint: 'http://store.invalid', region: 'eu-west-1' };
+  const settings = { 'remote.storage.endpoint': own.endpoint, 'remote.storage.region': own.region };
+  return withJobs(
+    async ({ broker }) => {
+      const endpoint = 'http://other.invalid';
+      expect(await ownSourceOf(broker, {}, {})).toEqual(own);
+      expect(await ownSourceOf(broker, { from: own.from }, {})).toEqual(own);
+      expect(await ownSourceOf(broker, { endpoint }, {})).toEqual({ ...own, endpoint });
+      const env = { AWS_ENDPOINT_URL: endpoint, AWS_REGION: 'us-east-1' };
+      expect(await ownSourceOf(broker, {}, env)).toEqual({ from: own.from });
+      expect(await ownSourceOf(broker, { from: 's3://other' }, {})).toEqual({ from: 's3://other' });
+    },
+    { settings },
+  );
+});
 
 test('the name of an empty topic is free at once, and any other after the delete delay', () =>
   withJobs(
