@@ -64,8 +64,8 @@ async function run(builds: string[], flags: Flags): Promise<void> {
       if (has('kafka')) await systems.addKafka();
       if (has('nats')) await systems.addNats();
       // V8 discards compiled code during a long pause, so Flotilla warms up last.
-      if (ours !== undefined) await systems.addFlotilla('Flotilla', ours);
-      for (const main of builds) await systems.addFlotilla(`\`${main}\``, main);
+      if (ours !== undefined) await systems.addFlotilla([{ name: 'Flotilla', main: ours }]);
+      await systems.addFlotilla(builds.map((main) => ({ name: `\`${main}\``, main })));
       return measureAll(systems.all, flags, log);
     };
     const rows = await unlessInterrupted(measure(), interruption());

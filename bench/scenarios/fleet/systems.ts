@@ -34,17 +34,23 @@ export class Systems implements AsyncDisposable {
     this.options = options;
   }
 
-  /** Uses the brokers and the client of the build whose command is `main`. */
-  async addFlotilla(name: string, main: string): Promise<void> {
+  /**
+   * Uses the brokers and the client of each build, whose command is `main`. They warm up in turns,
+   * because V8 discards compiled code during a long pause, which would favor the last one.
+   */
+  async addFlotilla(builds: readonly { name: string; main: string }[]): Promise<void> {
     const { directory, warmSeconds } = this.options;
-    const cluster = this.own(
-      await ClusterProcesses.start({ root: directory, commandOf: () => resolve(main) }),
-    );
-    await cluster.createTopic(TOPIC, FLEET.partitions);
-    const from = join(resolve(main), '../../../package.json');
-    const target = { library: 'flotilla', from, servers: cluster.urls, topic: TOPIC } as const;
-    const pids = (): number[] => cluster.nodeIds.flatMap((id) => cluster.pidOf(id) ?? []);
-    await this.add({ name, isSynced: true }, target, pids, (fleet) => runFor(fleet, warmSeconds));
+    for (const { name, main } of builds) {
+      const cluster = this.own(
+        await ClusterProcesses.start({ root: directory, commandOf: () => resolve(main) }),
+      );
+      await cluster.createTopic(TOPIC, FLEET.partitions);
+      const from = join(resolve(main), '../../../package.json');
+      const target = { library: 'flotilla', from, servers: cluster.urls, topic: TOPIC } as const;
+      const pids = (): number[] => cluster.nodeIds.flatMap((id) => cluster.pidOf(id) ?? []);
+      await this.add({ name, isSynced: true }, target, pids, () => Promise.resolve());
+    }
+    await runFor(this.all.slice(this.all.length - builds.length), warmSeconds);
   }
 
   /** The topic that syncs is on the same brokers, because they take minutes to warm up. */
@@ -74,7 +80,7 @@ export class Systems implements AsyncDisposable {
       );
       log(this.notes.at(-1)!);
     };
-    const warmClients = (fleet: Fleet) => runFor(fleet, warmSeconds * CLIENTS_WARM_UP_SHARE);
+    const warmClients = (fleet: Fleet) => runFor([fleet], warmSeconds * CLIENTS_WARM_UP_SHARE);
     for (const isSynced of [false, true]) {
       const topic = isSynced ? `${TOPIC}-synced` : TOPIC;
       const target = peerTarget('platformatic', cluster.servers.split(','), topic);
@@ -97,7 +103,7 @@ export class Systems implements AsyncDisposable {
         { name: 'NATS', isSynced },
         peerTarget('nats', cluster.servers, TOPIC),
         () => cluster.pids(),
-        (fleet) => runFor(fleet, warmSeconds * CLIENTS_WARM_UP_SHARE),
+        (fleet) => runFor([fleet], warmSeconds * CLIENTS_WARM_UP_SHARE),
       );
     }
   }
@@ -137,10 +143,11 @@ function peerTarget(library: 'platformatic' | 'nats', servers: string[], topic: 
   return { library, from: libraryRoot(library), servers, topic };
 }
 
-async function runFor(fleet: Fleet, seconds: number): Promise<void> {
+/** Each system gets `seconds` of load. */
+async function runFor(systems: readonly Pick<System, 'measure'>[], seconds: number): Promise<void> {
   const { rates, measureMs } = WARM_UP;
-  const endMs = performance.now() + seconds * 1000;
+  const endMs = performance.now() + systems.length * seconds * 1000;
   for (let turn = 0; performance.now() < endMs; turn += 1) {
-    await fleet.measure(rates[turn % rates.length]!, measureMs);
+    for (const system of systems) await system.measure(rates[turn % rates.length]!, measureMs);
   }
 }
