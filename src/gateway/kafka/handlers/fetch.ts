@@ -39,6 +39,8 @@ const READ_COMMITTED = 1;
 const HINTS_FROM = 12;
 const SESSIONS_FROM = 7;
 const IDS_FROM = 13;
+/** The golden ratio spreads its multiples evenly, and shares no period with a client's rotation. */
+const IRRATIONAL_STEP = (Math.sqrt(5) - 1) / 2;
 
 export const fetch: Handler<'Fetch'> = async (request, at) => {
   // As on Kafka, a throttled fetch continues a session, but does not start one.
@@ -143,6 +145,14 @@ function limitsOf(body: Body, at: CallContext): ReadLimits {
   };
 }
 
+/**
+ * The index of the partition that a fetch reads first, and may be the only one that has room. Steps
+ * of one would add up with librdkafka's own rotation, and never reach every other partition.
+ */
+function firstOf(fetches: number, partitions: number): number {
+  return Math.floor(((fetches * IRRATIONAL_STEP) % 1) * partitions);
+}
+
 /** Reads all partitions and returns them in request order. */
 async function readAll(request: Request, at: CallContext): Promise<readonly ResponseTopic[]> {
   const { version, body } = request;
@@ -171,7 +181,7 @@ async function readAll(request: Request, at: CallContext): Promise<readonly Resp
     partitions,
     // An unknown topic id is reported immediately, so do not wait for records.
     waitMsMax: names.includes(undefined) ? 0 : waitMsMax,
-    first: client.fetches % Math.max(partitions.length, 1),
+    first: firstOf(client.fetches, partitions.length),
   };
   const reading = forwards ? at.reads.read(wanted, failsOnFetchError) : at.broker.own.read(wanted);
   // A forwarded fetch reports no error for an unreachable leader, so the client would stay here.

@@ -80,6 +80,31 @@ describe('many clients that fetch and do not read', () => {
   });
 });
 
+// librdkafka rotates its partitions by one with each fetch, and other clients keep their order.
+it.each([0, 1, -1])(
+  'each partition soon goes first in a fetch, if the client rotates them by %i',
+  async (step) => {
+    for (const count of [2, 3, 4, 6, 12]) {
+      const firsts = new Set<number>();
+      const read = async ({ partitions, first }: ReadRequest): Promise<ReadOutcome[]> => {
+        firsts.add(partitions[first]!.partition);
+        return partitions.map(() => fetchResult([]));
+      };
+      const client = new SessionWorld(localBroker({ read }));
+      for (let fetch = 0; fetch < 5 * count; fetch += 1) {
+        const partitions = Array.from({ length: count }, (_, at) => ({
+          partition: (at + fetch * (count + step)) % count,
+          fetchOffset: 0,
+          partitionMaxBytes: 1e6,
+        }));
+        client.ask('Fetch', 12, { ...FETCH, topics: [{ topic: 't', partitions }] });
+        await settle();
+      }
+      expect(firsts.size).toBe(count);
+    }
+  },
+);
+
 it('a Fetch request that is waiting for records reserves no response memory', async () => {
   const memory = new ResponseMemory(new ManualClock(), { bytesMax: ALL });
   const read = (): Promise<never> => new Promise(() => undefined);
