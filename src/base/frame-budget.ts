@@ -216,9 +216,11 @@ export class FrameBudget {
     if (frame.goesToFile) return frame.takenBytes === 0;
     // The shares exceed the limit only by a factor that grows with the logarithm of their number.
     if (this.used < this.bytesMax || this.isBelowShare(frame)) return true;
-    // As many of the oldest frames continue as fit.
+    // As many of the oldest frames continue as fit. If those in the file counted, each new frame
+    // would wait for their slow way, and follow them into the file.
     let bytes = 0;
-    for (const older of this.held.keys()) {
+    for (const [older, { goesToFile }] of this.held) {
+      if (goesToFile) continue;
       const isOldest = bytes === 0;
       bytes += older.declaredBytes ?? Infinity;
       if (!isOldest && bytes > this.bytesMax) return false;

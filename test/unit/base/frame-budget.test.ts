@@ -162,6 +162,19 @@ describe('uploads that share a budget of 4 MiB', () => {
     expect(operations).toEqual([]);
   });
 
+  it('a fast one does not follow an older one into the file', async () => {
+    const { disk, file, upload, pass, end } = await uploads();
+    const first = upload((sentBytes) => (sentBytes === 5_500_000 ? 1000 : 0));
+    await pass(200);
+    void upload(thin);
+    await pass(1500);
+    expect([await end(first), file.bytes > 0]).toEqual(['intact', true]);
+    const operations: string[] = [];
+    disk.onOperation(({ operation }) => void operations.push(operation));
+    expect(await end(upload(() => 1))).toBe('intact');
+    expect(operations).toEqual([]);
+  });
+
   it.each([true, false])(
     'a stalled one is closed once another waits (file: %s)',
     async (hasFile) => {
