@@ -13,6 +13,13 @@ import type { Extent, SpillFile } from '../storage/disk/spill-file.ts';
 
 /** A client that keeps up takes a frame within this time, so that it never needs the file. */
 const SPILL_AFTER_MS = 20;
+/**
+ * A frame stays in memory while it leaves at 20 MB/s. From the file, it would get only one slice in
+ * each turn of the event loop, which is much less on a busy broker.
+ */
+const FAST_BYTES_PER_MS = 20_000;
+/** How long such a frame may pause, because the kernel takes its bytes in bursts. */
+const PAUSE_MS_MAX = 100;
 /** A closed client has to start its batch again, so none is closed before others wait this long. */
 const WAIT_MS_MAX = 2000;
 /** The owner of a younger frame may merely be far away. */
@@ -43,6 +50,8 @@ export interface UnsentFrame {
   readonly owner: FrameOwner;
   readonly bytes: number;
   readonly sinceMs: number;
+  /** When it may move to the file. */
+  dueMs: number;
   sentBytes: number;
   /** The whole frame, until it moves to the file or is discarded. */
   chunks: readonly Uint8Array[];
@@ -75,7 +84,8 @@ export class UnsentFrames {
 
   add(chunks: readonly Uint8Array[], bytes: number, owner: FrameOwner): UnsentFrame {
     const { memory } = this;
-    const frame = { owner, bytes, sinceMs: memory.clock.monotonic(), sentBytes: 0, chunks };
+    const sinceMs = memory.clock.monotonic();
+    const frame = { owner, bytes, sinceMs, dueMs: sinceMs + SPILL_AFTER_MS, sentBytes: 0, chunks };
     if (bytes <= memory.sliceBytes / 8) return frame;
     this.inMemory.add(frame);
     memory.change(bytes);
@@ -86,7 +96,10 @@ export class UnsentFrames {
   nextSlice(frame: UnsentFrame): Uint8Array | Promise<Uint8Array> {
     const { extent, sentBytes, bytes } = frame;
     if (extent) return this.spill!.file.read(extent, extent.bytes - (bytes - sentBytes));
-    return joinChunks(this.slicesOf(frame)[sentBytes / this.memory.sliceBytes]!);
+    const { clock, sliceBytes } = this.memory;
+    const dueMs = frame.dueMs + sliceBytes / FAST_BYTES_PER_MS;
+    frame.dueMs = Math.min(dueMs, clock.monotonic() + PAUSE_MS_MAX);
+    return joinChunks(this.slicesOf(frame)[sentBytes / sliceBytes]!);
   }
 
   /** The unsent bytes of a frame that is in memory. */
@@ -120,12 +133,23 @@ export class UnsentFrames {
     const { memory } = this;
     await sleep(memory.clock, 0);
     while (memory.isShort && this.inMemory.size > 0) {
-      const oldest = this.inMemory.values().next().value!;
-      const waitMs = oldest.sinceMs + SPILL_AFTER_MS - memory.clock.monotonic();
-      if (waitMs > 0) await sleep(memory.clock, Math.ceil(waitMs));
-      else await this.move(oldest).catch((error: unknown) => this.moveFailed(error));
+      const frame = this.nextDue();
+      const waitMs = frame.dueMs - memory.clock.monotonic();
+      if (waitMs > 0) await sleep(memory.clock, Math.min(Math.ceil(waitMs), SPILL_AFTER_MS));
+      else await this.move(frame).catch((error: unknown) => this.moveFailed(error));
     }
     this.isMoving = false;
+  }
+
+  /** The oldest frame that is due, or else the one that will be first. */
+  private nextDue(): UnsentFrame {
+    const nowMs = this.memory.clock.monotonic();
+    let next: UnsentFrame | undefined;
+    for (const frame of this.inMemory) {
+      if (frame.dueMs <= nowMs) return frame;
+      if (next === undefined || frame.dueMs < next.dueMs) next = frame;
+    }
+    return next!;
   }
 
   /** The frame is still sent from memory while it is being written. */

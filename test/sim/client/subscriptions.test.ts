@@ -86,7 +86,7 @@ describe('subscriptions on real brokers', () => {
     const isDiskFailing = seed === 5;
     const memories = seed > 3 ? new TinyMemories({ isDiskFailing }) : undefined;
     const valueOf = (round: number, i: number): string =>
-      `${round}-${i}`.padEnd(memories && i % 4 === 0 ? 30_000 : 0, `${i}.`);
+      `${round}-${i}`.padEnd(memories && i % 4 === 0 ? 40_000 : 0, `${i}.`);
     test(`readers see every record once, in order, while leaders are killed (seed ${seed})`, async () => {
       await inWorld({ brokers: 3, seed, virtualMsMax: 200_000 }, async (world) => {
         const { simulation, cluster } = world;

@@ -1,7 +1,7 @@
 // Goal: whatever a client does with its frames, it gets them intact and others get their memory.
 // Method: queues on the simulated network, with a spill file on a simulated disk, in virtual time.
 import fc from 'fast-check';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { ResponseMemory } from '../../../src/gateway/response-memory.ts';
 import { SendQueue } from '../../../src/gateway/send-queue.ts';
 import { SESSION_LIMITS } from '../../../src/gateway/ws/limits.ts';
@@ -11,16 +11,17 @@ import { SpillFile } from '../../../src/storage/disk/spill-file.ts';
 import { simulatedWorld, sleep } from '../../support/worlds.ts';
 
 const LIMITS = { bytesMax: 8000, reserveBytes: 4000, sliceBytes: 512 };
+const REAL_SLICES = { bytesMax: 4e6, reserveBytes: 4e6, sliceBytes: 32 * 1024 };
 const range = (length: number): number[] => Array.from({ length }, (_, at) => at);
 
-async function rig(fileBytesMax?: number) {
+async function rig(fileBytesMax?: number, limits = LIMITS) {
   const { simulation, clock, run } = simulatedWorld();
   const disk = simulation.disk('broker');
   await run(() => disk.makeDirectory('/data'));
   const file = new SpillFile({ disk, clock, directory: '/data', bytesMax: fileBytesMax });
   const logged: { remote?: string; reason?: string }[] = [];
   const logger = { ...SILENT_LOGGER, warn: (_: string, fields = {}) => void logged.push(fields) };
-  const memory = new ResponseMemory(clock, LIMITS, { file, logger });
+  const memory = new ResponseMemory(clock, limits, { file, logger });
   const random = simulation.random('frames');
   const address = { host: 'broker', port: 1 };
   const accepted: Connection[] = [];
@@ -55,7 +56,8 @@ async function rig(fileBytesMax?: number) {
     return client;
   };
   const askForMemory = () => memory.wait((reservation) => reservation.close());
-  return { askForMemory, disk, file, memory, logged, connect, stuck, pass };
+  const { network } = simulation;
+  return { askForMemory, network, disk, file, memory, logged, connect, stuck, pass };
 }
 
 test('in any order of frames and pauses, each client gets its bytes and all memory is freed', async () => {
@@ -93,18 +95,45 @@ test('in any order of frames and pauses, each client gets its bytes and all memo
 });
 
 test('a client that keeps up touches no file, although others have filled the sockets', async () => {
-  const { disk, connect, stuck, pass } = await rig();
+  const { file, connect, stuck, pass } = await rig();
   for (const at of range(10)) await stuck(`stuck-${at}`, 3000);
   await pass(500);
   const client = await connect('healthy');
-  const operations: string[] = [];
-  disk.onOperation(({ operation }) => void operations.push(operation));
+  const reads = vi.spyOn(file, 'read');
   for (const _ of range(20)) {
     client.send(1500);
     await pass(50);
   }
   expect(client.received).toEqual(client.sent);
-  expect(operations).not.toContain('read');
+  expect(reads).not.toHaveBeenCalled();
+});
+
+test.each([
+  { bytesPerSecond: 50e6, usesFile: false },
+  { bytesPerSecond: 5e6, usesFile: true },
+])(
+  'a frame above the memory moves to the file only if it leaves slowly ($bytesPerSecond B/s)',
+  async ({ bytesPerSecond, usesFile }) => {
+    const { network, file, connect, pass } = await rig(undefined, REAL_SLICES);
+    const { queue, received } = await connect('client');
+    network.link('broker', 'client').bytesPerSecondMax = bytesPerSecond;
+    queue.send([new Uint8Array(16e6)]);
+    await pass(200);
+    expect(file.bytes > 0).toBe(usesFile);
+    await pass(5000);
+    expect(received.length).toBe(1);
+  },
+);
+
+test('a client that was fast and then stops frees its memory soon', async () => {
+  const { network, memory, connect, pass } = await rig(undefined, REAL_SLICES);
+  const { queue, socket } = await connect('client');
+  network.link('broker', 'client').bytesPerSecondMax = 100e6;
+  queue.send([new Uint8Array(24e6)]);
+  await pass(100);
+  socket.pause();
+  await pass(200);
+  expect([queue.isEmpty, memory.isShort]).toEqual([false, false]);
 });
 
 test('with memory to spare, a stuck client touches no file', async () => {
