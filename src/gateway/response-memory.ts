@@ -22,9 +22,10 @@ export interface ResponseLimits {
 }
 
 const AMPLE = divideMemory(MEMORY_BYTES_AMPLE);
-/** What a read may ask for when the memory is used up. */
-const READ_BYTES_LEAST = 256 * 1024;
-/** The default size limit of a batch. A read returns a whole batch, however little it asks for. */
+/**
+ * The default size limit of a batch. A read returns a whole batch, however little it asks for, so it
+ * may ask for this much even when the memory is used up.
+ */
 const BATCH_BYTES = 1024 * 1024;
 /** After a larger batch, the expected size falls by this factor with each read. */
 const BATCH_DECAY = 0.99;
@@ -177,7 +178,7 @@ export class ResponseMemory {
 
   /** How much a read that has no reservation may ask for. */
   shareOf(wantedBytes: number): number {
-    return Math.min(wantedBytes, Math.max(this.roomFor(wantedBytes), READ_BYTES_LEAST));
+    return Math.min(wantedBytes, Math.max(this.roomFor(wantedBytes), BATCH_BYTES));
   }
 
   /** False if a result that was read without a reservation must be read again with one. */
@@ -253,7 +254,7 @@ export class ResponseMemory {
         startedMs = this.clock.monotonic();
         timer = this.clock.setTimer(Math.max(this.reservedMs, 2 * refusedMs), close);
         const freeBytes = this.roomFor(wantedBytes - reserved) + reserved;
-        const bytes = Math.min(wantedBytes, Math.max(freeBytes, READ_BYTES_LEAST));
+        const bytes = Math.min(wantedBytes, Math.max(freeBytes, BATCH_BYTES));
         resize(Math.max(bytes, this.batchBytes));
         return bytes;
       },

@@ -76,7 +76,7 @@ export const KAFKA_LIMITS: KafkaLimits = {
   bytesInFlightMax: SETTINGS['connection.inflight.max.bytes'].default,
   fetchBytesMax: SETTINGS['fetch.max.bytes'].default,
   fetchBytesInFlight: 55 * MIB,
-  fetchBytesLeast: 256 * KIB,
+  fetchBytesLeast: MIB,
   fetchSessionsMax: SETTINGS['max.incremental.fetch.session.cache.slots'].default,
   fetchSessionPartitionsMax: 250_000,
   shareSessionsMax: SETTINGS['group.share.max.share.sessions'].default,

@@ -36,6 +36,12 @@ test('readers that do not fit wait, and are served in order', async () => {
   expect([served, memory.usedBytes]).toEqual([range(10), 0]);
 });
 
+test('a read may ask for all that it reserves, also when the memory is used up', () => {
+  const { memory } = rig();
+  memory.change(MIB);
+  expect([memory.shareOf(8 * MIB), memory.tryReserve()!.grant(8 * MIB)]).toEqual([MIB, MIB]);
+});
+
 test('a long wait is logged, once a minute', async () => {
   const { all, memory, read, pass } = rig();
   const events: string[] = [];
