@@ -2,6 +2,9 @@
 import type { ReplicaOptions } from '../partition/replica-options.ts';
 import type { HostOptions, PartitionSpec } from './multi-raft-options.ts';
 
+/** Half the time between a consumer's automatic commits, so that one never delays the next. */
+const DEFERRAL_MS_MAX = 50;
+
 export interface HostedReplica {
   readonly spec: PartitionSpec;
   readonly name: string;
@@ -21,6 +24,7 @@ export function replicaOptions(
     lagTicksMax: options.lagTicksMax,
     uncommittedBytesMax: limits.uncommittedBytesMax,
     waitersMax: limits.waitersPerPartitionMax,
+    defersWrites: options.tickMs <= DEFERRAL_MS_MAX,
     snapshotEveryBytes: limits.snapshotEveryBytes,
     raft: {
       electionTicksMin,

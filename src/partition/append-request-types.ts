@@ -47,6 +47,11 @@ export interface Append {
    * the monotonic clock. Undefined if the caller does not wait for the commit.
    */
   readonly wait: { readonly deadlineMs: number; readonly replicasMin: number } | undefined;
+  /**
+   * True if the write and its replication may wait for the broker's next append, whose sync and
+   * messages they then share. The next Raft tick or `Replica.hurry` ends the wait too.
+   */
+  readonly mayWait?: boolean;
   /** An optional tracer that is notified as the batch passes each stage of the append. */
   readonly trace?: BatchTrace | undefined;
 }

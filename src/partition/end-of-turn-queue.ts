@@ -5,12 +5,24 @@
  */
 export class EndOfTurnQueue {
   private tasks: (() => void)[] = [];
+  private readonly deferred = new Set<() => void>();
   private done = 0;
   private isScheduled = false;
 
   atEnd(task: () => void): void {
     this.tasks.push(task);
     if (!this.isScheduled) this.schedule();
+  }
+
+  /** Keeps a task until the next call of `runDeferred`. */
+  defer(task: () => void): void {
+    this.deferred.add(task);
+  }
+
+  runDeferred(): void {
+    if (this.deferred.size === 0) return;
+    for (const task of this.deferred) task();
+    this.deferred.clear();
   }
 
   private schedule(): void {

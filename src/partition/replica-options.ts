@@ -43,6 +43,8 @@ export interface ReplicaOptions {
    */
   readonly uncommittedBytesMax: number;
   readonly waitersMax: number;
+  /** True if the ticks are frequent enough to limit the wait of `Append.mayWait`. */
+  readonly defersWrites?: boolean;
   readonly snapshotEveryBytes: number;
 }
 

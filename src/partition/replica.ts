@@ -245,7 +245,7 @@ export class Replica {
     else if (!this.stopped) this.scheduleEffects();
   }
 
-  private stepNow(input: Input): void {
+  private stepNow(input: Input, mayWait = false): void {
     if (this.fault !== undefined || this.stopped) return;
     if (input.kind === 'received' && this.setAside.blocks(this.raft, input.message)) return;
     if (input.kind === 'peer-disconnected') this.sender.discard(input.peer);
@@ -265,8 +265,14 @@ export class Replica {
     // Skip scheduling for a periodic input without effects. Most have none, and a broker can have
     // many partitions.
     const isPeriodic = input.kind === 'tick' || input.kind === 'disk-responded';
-    if (!isPeriodic || this.raft.hasEffects) this.scheduleEffects();
+    if (mayWait) this.modules.turn.defer(this.hurry);
+    else if (!isPeriodic || this.raft.hasEffects) this.scheduleEffects();
   }
+
+  /** Ends the wait of the batches that were appended with `mayWait`. */
+  readonly hurry = (): void => {
+    if (!this.stopped) this.scheduleEffects();
+  };
 
   /**
    * Notifies the Raft core if the disk has become full or too slow, or has recovered. Runs before
@@ -336,7 +342,12 @@ export class Replica {
     const start = raft.lastPosition;
     const term = raft.currentTerm;
     stampBatch(request.bytes, start.nextOffset, term);
-    this.step({ kind: 'proposed', offsetCount: request.offsetCount, bytes: request.bytes });
+    const mayWait = request.mayWait === true && this.options.defersWrites === true;
+    this.stepNow(
+      { kind: 'proposed', offsetCount: request.offsetCount, bytes: request.bytes },
+      mayWait,
+    );
+    if (!mayWait) this.modules.turn.runDeferred();
     if (this.fault !== undefined) throw storageError(this);
     const end = raft.lastPosition;
     // Add the batch to the producer table now, before it reaches the log, because the next batch in

@@ -213,6 +213,7 @@ function commitToWire(
     member: identityToWire(request),
     transaction: request.transaction ?? null,
     predatesEpochs: request.predatesEpochs ?? null,
+    mayWait: request.mayWait || null,
     offsets: request.offsets.map(
       ({ topic, partition, offset, leaderEpoch, metadata, onlyForward, topicId }) => ({
         topic,
@@ -242,6 +243,7 @@ function commitFromWire(
       ...topicIdOf(committed),
     })),
     ...(wire.predatesEpochs ? { predatesEpochs: true } : {}),
+    ...(wire.mayWait ? { mayWait: true } : {}),
     ...(wire.transaction && {
       transaction: {
         transactionalId: text(wire.transaction.transactionalId),

@@ -163,6 +163,7 @@ export interface CommitOffsetsRequest extends MemberIdentity {
   readonly offsets: readonly OffsetToCommit[];
   readonly transaction?: TransactionClaim & ProducerIdentity;
   readonly predatesEpochs?: true;
+  readonly mayWait?: boolean;
 }
 
 export interface OffsetToCommit extends TopicPartition {

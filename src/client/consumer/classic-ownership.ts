@@ -116,7 +116,7 @@ export class ClassicOwnership extends GroupOwnership<Session> {
     const consumption = host.consume(partitions, () => this.session?.committer.soon());
     const { positions } = consumption;
     const committer = offsets.committer(positions, {
-      commit: (some) => this.commitInGeneration(generation, some),
+      commit: (some, mayWait) => this.commitInGeneration(generation, some, mayWait),
       failed: (error) => this.commitFailed(error),
     });
     this.session = {
@@ -209,11 +209,13 @@ export class ClassicOwnership extends GroupOwnership<Session> {
   private async commitInGeneration(
     generation: Generation,
     offsets: readonly OffsetToCommit[],
+    mayWait = false,
   ): Promise<void> {
     const isCurrent = (): boolean =>
       this.member.generation?.generationId === generation.generationId;
     try {
-      await this.offsets.send(offsets, () => (isCurrent() ? identityOf(generation) : undefined));
+      const member = () => (isCurrent() ? identityOf(generation) : undefined);
+      await this.offsets.send(offsets, member, mayWait);
     } catch (error) {
       this.rejected(generation, error);
       throw error;

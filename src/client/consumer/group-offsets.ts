@@ -113,14 +113,28 @@ export class GroupOffsets {
       intervalMs: this.intervalMs,
       threshold: this.threshold,
       paceMs: isExplicit ? 0 : COMMIT_PACE_MS,
-      commit: (offsets) =>
-        commit(offsets).catch((error: unknown) => {
+      commit: (offsets, mayWait) =>
+        commit(offsets, mayWait).catch((error: unknown) => {
           // The commit metadata lists the records that are already processed, and may exceed the
           // broker's size limit. That list only avoids repeated work after a crash, so commit
           // without it.
           if (typeOf(error) !== 'OFFSET_METADATA_TOO_LARGE') throw error;
-          return commit(offsets.map((one) => ({ ...one, metadata: '' })));
+          return commit(
+            offsets.map((one) => ({ ...one, metadata: '' })),
+            false,
+          );
         }),
+      // A read of offsets waits for all earlier writes, so the coordinator holds them no longer.
+      hurry: (partitions) => {
+        const request = {
+          kind: 'fetch-offsets',
+          groupId: this.options.config.groupId!,
+          partitions,
+        } as const;
+        this.options.context.cluster
+          .request('OffsetFetch', (broker) => broker.group(request), { retry: false })
+          .catch(() => undefined);
+      },
       failed,
     });
   }
@@ -132,6 +146,7 @@ export class GroupOffsets {
   async send(
     offsets: readonly OffsetToCommit[],
     member: () => MemberIdentity | undefined,
+    mayWait = false,
   ): Promise<void> {
     const { cluster, emitter } = this.options.context;
     let identity: MemberIdentity | undefined;
@@ -147,6 +162,7 @@ export class GroupOffsets {
         kind: 'commit-offsets',
         ...identity,
         offsets,
+        mayWait,
       });
       const rejected = response.partitions.find(({ error }) => error !== undefined);
       if (rejected) throw itemError(rejected.error!, 'read', rejected.topic);

@@ -19,7 +19,10 @@ export interface OffsetCommitterOptions {
   readonly threshold: number | undefined;
   /** The minimum time from one commit to the next background commit. */
   readonly paceMs: number;
-  readonly commit: (offsets: readonly OffsetToCommit[]) => Promise<void>;
+  /** With `mayWait`, the coordinator may hold the commit briefly, to write it with other records. */
+  readonly commit: (offsets: readonly OffsetToCommit[], mayWait: boolean) => Promise<void>;
+  /** Makes the coordinator write such a commit now. */
+  readonly hurry: (offsets: readonly OffsetToCommit[]) => void;
   /** Called when an automatic commit fails permanently. */
   readonly failed: (error: unknown) => void;
 }
@@ -28,6 +31,11 @@ export class OffsetCommitter {
   private readonly options: OffsetCommitterOptions;
   private last: Promise<void> = Promise.resolve();
   private queued: Promise<void> | undefined;
+  /** True if somebody waits for the queued commit, or for its turn. */
+  private isAwaited = false;
+  /** The offsets of the commit in flight, if the coordinator may be holding it. */
+  private held: readonly OffsetToCommit[] | undefined;
+  private lastCommitTookMs = Infinity;
   private lastCommitMs: number;
   private timer: Timer | undefined;
   private pacedUntilMs = -Infinity;
@@ -60,7 +68,7 @@ export class OffsetCommitter {
     const { isAutomatic, clock, failed } = this.options;
     if (!isAutomatic || this.isClosed || this.paceTimer) return;
     const waitMs = Math.ceil(this.pacedUntilMs - clock.monotonic());
-    if (waitMs <= 0) return void this.all().catch(failed);
+    if (waitMs <= 0) return void this.enqueue().catch(failed);
     this.paceTimer = clock.setTimer(waitMs, () => {
       this.paceTimer = undefined;
       this.soon();
@@ -72,18 +80,14 @@ export class OffsetCommitter {
    * the commit request is sent.
    */
   all(): Promise<void> {
-    if (this.queued) return this.queued;
-    const commit = this.last.then(() => {
-      this.queued = undefined;
-      return this.send();
-    });
-    this.queued = commit;
-    this.last = commit.catch(() => undefined);
+    const commit = this.enqueue();
+    this.hurry();
     return commit;
   }
 
   /** Resolves when all commits requested so far have completed. */
   settled(): Promise<void> {
+    this.hurry();
     return this.last;
   }
 
@@ -98,7 +102,7 @@ export class OffsetCommitter {
    * partitions are revoked.
    */
   flush(): Promise<void> {
-    return this.options.isAutomatic ? this.all() : this.last;
+    return this.options.isAutomatic ? this.all() : this.settled();
   }
 
   /** No commits are sent after this. */
@@ -118,12 +122,35 @@ export class OffsetCommitter {
     return intervalMs !== undefined && clock.monotonic() - this.lastCommitMs >= intervalMs;
   }
 
+  private enqueue(): Promise<void> {
+    if (this.queued) return this.queued;
+    this.isAwaited = false;
+    const commit = this.last.then(() => {
+      this.queued = undefined;
+      return this.send();
+    });
+    this.queued = commit;
+    this.last = commit.catch(() => undefined);
+    return commit;
+  }
+
+  private hurry(): void {
+    this.isAwaited = true;
+    if (this.held) this.options.hurry(this.held);
+    this.held = undefined;
+  }
+
   private async send(): Promise<void> {
     const { clock, positions, commit, paceMs } = this.options;
     const offsets = this.isClosed ? [] : positions.toCommit();
     if (offsets.length > 0) {
-      this.pacedUntilMs = clock.monotonic() + paceMs;
-      await commit(offsets);
+      const sentMs = clock.monotonic();
+      this.pacedUntilMs = sentMs + paceMs;
+      // The wait must not delay the next commit, or a crash would repeat more.
+      const mayWait = !this.isAwaited && this.lastCommitTookMs < paceMs / 2;
+      if (mayWait) this.held = offsets;
+      await commit(offsets, mayWait).finally(() => (this.held = undefined));
+      this.lastCommitTookMs = clock.monotonic() - sentMs;
       positions.committed(offsets);
     }
     this.lastCommitMs = clock.monotonic();

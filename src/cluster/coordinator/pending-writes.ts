@@ -39,14 +39,14 @@ export class PendingWrites<Write> {
   }
 
   /** Appends the batches of one write. There must be at least one. */
-  append(batches: Iterable<Uint8Array>, write: Write): void {
+  append(batches: Iterable<Uint8Array>, write: Write, mayWait = false): void {
     if (this.isClosed) return;
     const { replica, onFailure } = this.modules;
     let baseOffset: Offset | undefined;
     try {
       for (const bytes of batches) {
         const offsetCount = recordsCountAt(bytes);
-        ({ baseOffset } = replica.append({ bytes, offsetCount, wait: undefined }));
+        ({ baseOffset } = replica.append({ bytes, offsetCount, wait: undefined, mayWait }));
         // An append can end the leadership synchronously, which closes this queue.
         if (this.isClosed) return;
       }

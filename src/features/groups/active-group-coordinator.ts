@@ -197,7 +197,8 @@ export class ActiveGroupCoordinator {
     if (isHeartbeat && this.retryReports.concerns(request)) {
       response.then(() => this.retryReports.note(request)).catch(() => undefined);
     }
-    this.decide((nowMs) => this.coordinator.handle(request, token, nowMs));
+    const mayWait = request.kind === 'commit-offsets' && request.mayWait === true;
+    this.decide((nowMs) => this.coordinator.handle(request, token, nowMs), mayWait);
     if (!this.waiting.has(token)) return response;
     if (!UNTIMED_REQUESTS.has(request.kind))
       return this.withCommitTimeout(response, token, deadlineMs);
@@ -324,7 +325,7 @@ export class ActiveGroupCoordinator {
     return refusalOfAppend(this.replica, Math.min(batchBytesMax, uncommittedBytesMax / 2));
   }
 
-  private decide(decision: (nowMs: number) => Outcome): void {
+  private decide(decision: (nowMs: number) => Outcome, mayWait = false): void {
     if (this.isClosed) return;
     let outcome: Outcome;
     try {
@@ -332,23 +333,25 @@ export class ActiveGroupCoordinator {
     } catch (error) {
       return this.fail(`the coordinator failed: ${String(error)}`);
     }
-    this.execute(outcome);
+    this.execute(outcome, mayWait);
     this.tasks.setTimer();
   }
 
-  private execute({ replies, records, transactional, events }: Outcome): void {
-    if (records.length > 0) this.append(batchOf(records, this.nowMs()));
+  private execute({ replies, records, transactional, events }: Outcome, mayWait: boolean): void {
+    if (records.length > 0) this.append(batchOf(records, this.nowMs()), mayWait);
     if (transactional !== undefined) this.append(transactionalBatchOf(transactional, this.nowMs()));
     if (this.isClosed) return;
     const { last } = this.writes;
     if (last === undefined) return this.complete({ replies, events });
-    last.replies.push(...replies.filter((reply) => !isIndependentOfLog(reply)));
+    const dependent = replies.filter((reply) => !isIndependentOfLog(reply));
+    if (dependent.length > 0 && !mayWait) this.replica.hurry();
+    last.replies.push(...dependent);
     for (const event of events) last.events.push(event);
     this.complete({ replies: replies.filter(isIndependentOfLog), events: [] });
   }
 
-  private append(batch: Uint8Array): void {
-    this.writes.append([batch], { replies: [], events: [] });
+  private append(batch: Uint8Array, mayWait = false): void {
+    this.writes.append([batch], { replies: [], events: [] }, mayWait);
   }
 
   private complete({ replies, events }: Pick<Outcome, 'replies' | 'events'>): void {

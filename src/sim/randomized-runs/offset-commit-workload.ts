@@ -42,6 +42,7 @@ async function commit(world: SwarmWorld, ledger: CommitLedger): Promise<void> {
     generationId: -1,
     memberId: '',
     offsets: [{ topic: TOPIC, partition: 0, offset, metadata: '' }],
+    mayWait: offset % 2 === 0,
   } as const;
   const outcome = await within(
     world,

@@ -125,7 +125,7 @@ export class IncrementalOwnership extends GroupOwnership<Session> {
       hasSettled: false,
       isReported: false,
       committer: this.offsets.committer(positions, {
-        commit: (offsets) => this.sendCommit(session, offsets),
+        commit: (offsets, mayWait) => this.sendCommit(session, offsets, mayWait),
         failed: (error) => {
           if (!MEMBER_ERRORS.has(typeOf(error))) this.fail(asKafkaJSError(error));
         },
@@ -236,15 +236,18 @@ export class IncrementalOwnership extends GroupOwnership<Session> {
    * Commits the offsets, and retries after STALE_MEMBER_EPOCH. That error can be temporary, because
    * the member's new epoch may be in a heartbeat response that has not arrived yet.
    */
-  protected async sendCommit(session: Session, offsets: readonly OffsetToCommit[]): Promise<void> {
+  protected async sendCommit(
+    session: Session,
+    offsets: readonly OffsetToCommit[],
+    mayWait = false,
+  ): Promise<void> {
     const grants = offsets.map((tp) => session.grants.get(tp));
     const isSame = (): boolean =>
       this.session === session && offsets.every((tp, at) => session.grants.get(tp) === grants[at]);
     for (let retries = 0; ; retries += 1) {
       try {
-        return await this.offsets.send(offsets, () =>
-          isSame() ? this.member.identity : undefined,
-        );
+        const member = () => (isSame() ? this.member.identity : undefined);
+        return await this.offsets.send(offsets, member, mayWait);
       } catch (error) {
         const isStale = typeOf(error) === 'STALE_MEMBER_EPOCH';
         void session.rejected(error);

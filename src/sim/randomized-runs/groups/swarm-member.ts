@@ -86,6 +86,7 @@ export abstract class SwarmMember {
       ...this.identity,
       generationId: epoch,
       offsets,
+      mayWait: epoch % 2 === 0,
     });
     if (answer === undefined || this.hasStragglers) return;
     judge(typeof answer === 'string' ? answer : (answer.partitions[0]!.error ?? 'done'));
