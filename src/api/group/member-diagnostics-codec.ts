@@ -39,7 +39,7 @@ export function inspectedFromWire(wire: Wire): GroupResponseOf<'inspect'> {
 }
 
 function signsFromWire(wire: WireSigns): MemberSigns {
-  const { joinedAtMs, awaitedSinceMs, connection } = wire;
+  const { joinedAtMs, awaitedSinceMs, connection, expiresAtMs } = wire;
   return {
     memberId: text(wire.memberId),
     ...(typeof joinedAtMs === 'number' ? { joinedAtMs } : {}),
@@ -51,6 +51,7 @@ function signsFromWire(wire: WireSigns): MemberSigns {
     ...(connection
       ? { connection: { how: connectionEnd(connection.how), atMs: connection.atMs ?? 0 } }
       : {}),
+    ...(typeof expiresAtMs === 'number' ? { expiresAtMs } : {}),
     topics: list(wire.topics, text),
     ...retryingOf(wire),
   };

@@ -340,6 +340,8 @@ export interface MemberSigns {
   readonly isAwaited: boolean;
   readonly awaitedSinceMs?: number;
   readonly connection?: { readonly how: ConnectionEnd; readonly atMs: number };
+  /** Set together with `connection`, whose end can shorten the session. */
+  readonly expiresAtMs?: number;
   readonly topics: readonly string[];
   readonly retrying?: RetriedRecord;
 }

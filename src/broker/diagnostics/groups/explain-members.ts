@@ -77,8 +77,8 @@ function explainConnection(member: Present, nowMs: number): Finding | undefined 
   const { connection, who, heardAtMs, sessionTimeoutMs } = member;
   if (connection === undefined) return undefined;
   const at = clockTime(connection.atMs, nowMs);
-  const until = clockTime(heardAtMs + sessionTimeoutMs, nowMs);
-  const wait = `Its partitions stay assigned to it until ${until}, when its session of ${showDuration(sessionTimeoutMs)} expires.`;
+  const until = clockTime(member.expiresAtMs ?? heardAtMs + sessionTimeoutMs, nowMs);
+  const wait = `Its partitions stay assigned to it until ${until}, when its session expires.`;
   if (connection.how === 'closed') {
     return {
       kind: 'process-ended',

@@ -22,7 +22,7 @@ export function signsOf(group: Group): MemberSigns[] {
       sessionTimeoutMs,
       rebalanceTimeoutMs,
       isAwaited: isPreparing && !member.isJoining,
-      ...(connection && { connection }),
+      ...(connection && { connection, expiresAtMs: Math.ceil(member.sessionDeadlineMs) }),
       topics: subscribedTo(member),
     };
   });

@@ -65,7 +65,7 @@ export function signsOfConsumers(group: ConsumerGroup): MemberSigns[] {
       isAwaited: awaited !== undefined && awaited.kind !== 'sync',
       ...(awaited &&
         awaited.kind !== 'sync' && { awaitedSinceMs: awaited.byMs - rebalanceTimeoutMs }),
-      ...(connection && { connection }),
+      ...(connection && { connection, expiresAtMs: Math.ceil(member.sessionDeadlineMs) }),
       topics: sortedNames(group.topicsOf(member)),
     };
   });

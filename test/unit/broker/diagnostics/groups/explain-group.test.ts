@@ -123,6 +123,15 @@ describe('the group diagnosis', () => {
       /disconnected at 14:04:58Z .* stay assigned to it until 14:05:29Z/,
     ],
     [
+      'whose session was shortened when it was killed',
+      {
+        members: [{ connection: { how: 'closed', atMs: NOW - 2000 }, expiresAtMs: NOW + 8000 }],
+        partitions: [BEHIND],
+      },
+      'process-ended',
+      /stay assigned to it until 14:05:08Z/,
+    ],
+    [
       'whose connection timed out',
       { partitions: WAITING, events: [LOST, { kind: 'connection-ended', connection: 'silent' }] },
       'network-lost',

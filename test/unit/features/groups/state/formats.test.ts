@@ -358,7 +358,11 @@ const anyResponse = fc.oneof(
           rebalanceTimeoutMs: fc.nat(),
           topics: fc.array(text),
         },
-        { joinedAtMs: fc.nat(), connection: fc.record({ how, atMs: fc.nat() }) },
+        {
+          joinedAtMs: fc.nat(),
+          expiresAtMs: fc.nat(),
+          connection: fc.record({ how, atMs: fc.nat() }),
+        },
       ),
       { maxLength: 2 },
     ),

@@ -2,6 +2,7 @@
 // Method: a coordinator with a manually advanced clock. The events are those that go into the
 // group's history.
 import { describe, expect, it } from 'vitest';
+import type { MemberSigns } from '../../../../../src/api/group/requests.ts';
 import type { GroupEvent } from '../../../../../src/features/groups/state/coordinator-result.ts';
 import type { ConnectionEnd, GroupResponseOf } from '../../../../../src/api/group/requests.ts';
 import { GroupRig, SECOND, START_MS, subscription } from './rig.ts';
@@ -60,6 +61,7 @@ describe('a coordinator', () => {
         ...signs,
         heardAtMs: START_MS,
         connection: { how: 'closed', atMs: START_MS + 3 * SECOND },
+        expiresAtMs: START_MS + TIMES.sessionTimeoutMs,
       },
     ]);
     rig.ask({ kind: 'heartbeat', groupId: 'g', memberId, generationId });
@@ -150,6 +152,9 @@ describe('a coordinator', () => {
       const { memberId } = member;
       beatTwice(rig, member, 3);
       rig.ask({ kind: 'client-gone', groupId: 'g', memberId, ...ended });
+      const [{ connection, expiresAtMs }] = rig.coordinator.signsOf('g') as [MemberSigns];
+      const announcedSeconds = (expiresAtMs! - connection!.atMs) / SECOND;
+      expect(Math.abs(announcedSeconds - (seconds - 1))).toBeLessThanOrEqual(1);
       rig.advance((seconds - 2) * SECOND);
       expect(last(rig, 'member-removed')).toBeUndefined();
       rig.advance(2 * SECOND);
