@@ -124,7 +124,7 @@ export class GroupOffsets {
             false,
           );
         }),
-      // A read of offsets waits for all earlier writes, so the coordinator holds them no longer.
+      // A read of offsets confirms leadership, and that Raft step also sends the held commit.
       hurry: (partitions) => {
         const request = {
           kind: 'fetch-offsets',
