@@ -41,7 +41,7 @@ export function observeReplicas(
   );
   const commit = meter.histogram(
     'flotilla_commit_duration_seconds',
-    'Time from the append on the leader to the commit on a majority. It is the sum of the queue, sync and replicate phases.',
+    'Time from the append on the leader to the commit on a majority. It is the sum of the queue, sync and replicate phases. All four leave out automatic offset commits that may wait for another write.',
     LATENCY_BUCKETS_SECONDS,
   );
   const phase = (name: string, help: string) =>

@@ -353,7 +353,7 @@ export class Replica {
     // Add the batch to the producer table now, before it reaches the log, because the next batch in
     // this event loop turn must be checked against it.
     this.producers?.appended(request.bytes);
-    this.uncommitted.add(end, request.bytes.length);
+    this.uncommitted.add(end, request.bytes.length, mayWait);
     // Count the batch now, because many waiting writes may be appended before the end of the turn.
     this.modules.backlog?.add(request.bytes);
     this.modules.observer.appended(request.bytes, request.offsetCount, this.options.name);

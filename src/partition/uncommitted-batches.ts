@@ -33,6 +33,8 @@ interface UncommittedBatch {
   /** The uncommitted bytes just after its append. */
   readonly queuedBytes: number;
   readonly sinceMs: number;
+  /** True if its write may wait on purpose. Its latency would then look like a slow disk. */
+  readonly mayWait: boolean;
   writingMs: number;
   syncedMs: number;
 }
@@ -185,14 +187,22 @@ export class UncommittedBatches {
     return this.bytes > bytesMax * BUSY_SHARE ? bytesMax / 4 : bytesMax;
   }
 
-  add(end: Position, bytes: number): void {
+  add(end: Position, bytes: number, mayWait = false): void {
     const last = this.batches.at(-1);
     invariant(last === undefined || isAtOrBefore(last.end, end), 'batches are added in log order');
     const never = Infinity;
     const sinceMs = this.modules.clock.monotonic();
     this.total += bytes;
     const queuedBytes = this.total;
-    this.batches.push({ end, bytes, queuedBytes, sinceMs, writingMs: never, syncedMs: never });
+    this.batches.push({
+      end,
+      bytes,
+      queuedBytes,
+      sinceMs,
+      mayWait,
+      writingMs: never,
+      syncedMs: never,
+    });
   }
 
   /** Called when everything up to `end` is being written to disk. */
@@ -231,7 +241,7 @@ export class UncommittedBatches {
       if (batch.queuedBytes === batch.bytes) {
         this.idleCommitsMs = [this.idleCommitsMs[1], this.lastCommitMs];
       }
-      this.modules.observer.committedAfter(phasesOf(batch, nowMs));
+      if (!batch.mayWait) this.modules.observer.committedAfter(phasesOf(batch, nowMs));
       settled += 1;
     }
     this.batches.splice(0, settled);

@@ -2,6 +2,7 @@
 // Method: one simulated broker, whose commits are timed at several phases of the Raft tick.
 import { expect, test } from 'vitest';
 import type { BrokerApi } from '../../../src/api/broker-api.ts';
+import { PrometheusMeter } from '../../../src/nodejs/prometheus-meter.ts';
 import { commitOf, committedOffset } from '../../support/group-member.ts';
 import { GROUP, TOPIC, withCoordinator } from '../../support/group-world.ts';
 import { batchOf, inWorld, pause } from '../../support/sim-broker.ts';
@@ -60,4 +61,26 @@ test.each<[string, Follower]>([
   ['a read of offsets', (broker) => committedOffset(broker, GROUP, TOPIC)],
 ])('%s ends the wait', async (_, next) => {
   expect(await longestMs(50, true, next)).toBeLessThan((await longestMs(50, false, next)) + 2);
+});
+
+test('the wait does not count as write latency or as a slow disk', () => {
+  const meter = new PrometheusMeter({ processMetrics: false });
+  const totalsMs = async (): Promise<number[]> => {
+    const sums = /^flotilla_(?:commit|produce_queue)_duration_seconds_sum (.+)$/gm;
+    return Array.from((await meter.metricsText()).matchAll(sums), ([, sum]) => 1000 * Number(sum));
+  };
+  return inWorld({ brokers: 1, meterOf: () => meter }, async (world) => {
+    await withCoordinator(world);
+    const addedMs = async (mayWait: boolean): Promise<number> => {
+      const before = await totalsMs();
+      for (let offset = 1; offset <= 10; offset += 1) {
+        await pause(world.simulation, 307);
+        await world.cluster.broker(1).group({ ...commitOf(GROUP, TOPIC, offset), mayWait });
+      }
+      return Math.max(...(await totalsMs()).map((ms, at) => ms - before[at]!));
+    };
+    const immediateMs = await addedMs(false);
+    expect(immediateMs).toBeGreaterThan(0);
+    expect(await addedMs(true)).toBeLessThan(2 * immediateMs);
+  });
 });
