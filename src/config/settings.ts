@@ -517,7 +517,7 @@ export const SETTINGS = {
     schema: z.int().min(MIB),
     ...defaultOf('responses'),
     unit: 'bytes',
-    doc: 'The memory for records on their way to consumers, on all listeners. When slow or numerous consumers exhaust it, each read gets only 1 MiB, or one batch if that is larger. Those reads have a reserve from `memory.bytes`, and what slow consumers have not read moves to a temporary file, so that the others need not wait for them. The metric `flotilla_buffer_bytes` shows current usage.',
+    doc: 'The memory for records on their way to consumers, on all listeners. When slow or numerous consumers exhaust it, each read gets at most 1 MiB, or one batch if that is larger. Those reads have a reserve from `memory.bytes`, and what slow consumers have not read moves to a temporary file, so that the others need not wait for them. The metric `flotilla_buffer_bytes` shows current usage.',
   },
   'fetch.max.bytes': {
     schema: bytes,

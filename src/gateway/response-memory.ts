@@ -24,9 +24,11 @@ export interface ResponseLimits {
 const AMPLE = divideMemory(MEMORY_BYTES_AMPLE);
 /**
  * The default size limit of a batch. A read returns a whole batch, however little it asks for, so it
- * may ask for this much even when the memory is used up.
+ * reserves this much, and may ask for it even when the memory is used up.
  */
 const BATCH_BYTES = 1024 * 1024;
+/** What a read without a reservation may ask for then. */
+const UNRESERVED_BYTES = 256 * 1024;
 /** After a larger batch, the expected size falls by this factor with each read. */
 const BATCH_DECAY = 0.99;
 const LONG_WAIT_MS = 5000;
@@ -178,7 +180,7 @@ export class ResponseMemory {
 
   /** How much a read that has no reservation may ask for. */
   shareOf(wantedBytes: number): number {
-    return Math.min(wantedBytes, Math.max(this.roomFor(wantedBytes), BATCH_BYTES));
+    return Math.min(wantedBytes, Math.max(this.roomFor(wantedBytes), UNRESERVED_BYTES));
   }
 
   /** False if a result that was read without a reservation must be read again with one. */

@@ -36,10 +36,10 @@ test('readers that do not fit wait, and are served in order', async () => {
   expect([served, memory.usedBytes]).toEqual([range(10), 0]);
 });
 
-test('a read may ask for all that it reserves, also when the memory is used up', () => {
+test('a read may ask for all that it reserves, and otherwise for less, when the memory is used up', () => {
   const { memory } = rig();
   memory.change(MIB);
-  expect([memory.shareOf(8 * MIB), memory.tryReserve()!.grant(8 * MIB)]).toEqual([MIB, MIB]);
+  expect([memory.shareOf(8 * MIB), memory.tryReserve()!.grant(8 * MIB)]).toEqual([MIB / 4, MIB]);
 });
 
 test('a long wait is logged, once a minute', async () => {
