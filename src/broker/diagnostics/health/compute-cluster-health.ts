@@ -300,7 +300,7 @@ function stoppedRestoreReasons(image: MetadataImage): Reason[] {
   const [first, ...others] = image.topics.filter((topic) => isRestoring(image, topic));
   if (first === undefined) return [];
   const more = others.length === 0 ? '' : ` and ${countOf(others.length, 'other topic')}`;
-  const text = `The topic ${first.name}${more} cannot be read or written until the restore is complete, which has stopped; run it again.`;
+  const text = `The topic ${first.name}${more} cannot be read or written until the restore is complete, and no records have arrived for a while; if it has stopped, run it again.`;
   const [, sourceId = '', atMs] = restoreMarkOf(image, RESTORING, first.name)!.source.split('/');
   const isUndo = atMs === undefined && deletedTopicOf(image, sourceId)?.upload?.name === first.name;
   return [{ text, ...(isUndo && { command: undoCommandOf(sourceId) }) }];
