@@ -208,7 +208,8 @@ describe.each([
     const before = new Date().toISOString();
     await sh('npx flotilla topic trim orders --before 2 --yes');
     expect(await read()).toBe('');
-    await sh(typed('backup#Undo a mistake', 'restore').replace(/--at \S+/, `--at ${before}`));
+    const restore = typed('backup#Undo a mistake', 'restore --from');
+    await sh(restore.replace(/--at \S+/, `--at ${before}`));
     expect(await read('orders-before')).toBe(written);
 
     await untilPrints('npx flotilla archive reset orders-before/0 --dry-run', 'offsets 0 to 1');
