@@ -10,13 +10,11 @@ import { DiskFault } from '../platform/disk.ts';
 import type { Logger } from '../platform/logger.ts';
 import { sleep } from '../platform/timers.ts';
 import type { Extent, SpillFile } from '../storage/disk/spill-file.ts';
+import { SpillReadAhead } from './spill-read-ahead.ts';
 
 /** A client that keeps up takes a frame within this time, so that it never needs the file. */
 const SPILL_AFTER_MS = 20;
-/**
- * A frame stays in memory while it leaves at 20 MB/s. From the file, it would get only one slice in
- * each turn of the event loop, which is much less on a busy broker.
- */
+/** A frame stays in memory while it leaves at 20 MB/s, because the file would only slow it down. */
 const FAST_BYTES_PER_MS = 20_000;
 /** How long such a frame may pause, because the kernel takes its bytes in bursts. */
 const PAUSE_MS_MAX = 100;
@@ -64,6 +62,7 @@ export interface UnsentFrame {
 export class UnsentFrames {
   private readonly memory: FrameMemory;
   private readonly spill: Spill | undefined;
+  private readonly readAhead: SpillReadAhead | undefined;
   /** Oldest first. Tiny frames are in neither set, and each `SendQueue` limits their number. */
   private readonly inMemory = new Set<UnsentFrame>();
   private readonly inFile = new Set<UnsentFrame>();
@@ -75,6 +74,7 @@ export class UnsentFrames {
     this.memory = memory;
     this.spill = spill;
     if (spill === undefined) return;
+    this.readAhead = new SpillReadAhead(spill.file, memory.clock);
     spill.file.onExcess = (fault) => {
       for (const { owner, extent } of this.inFile) {
         if (spill.file.isExcess(extent!)) this.evict(owner, fault);
@@ -95,7 +95,7 @@ export class UnsentFrames {
   /** A copy of the next slice. A view would keep the whole batch in memory while the socket waits. */
   nextSlice(frame: UnsentFrame): Uint8Array | Promise<Uint8Array> {
     const { extent, sentBytes, bytes } = frame;
-    if (extent) return this.spill!.file.read(extent, extent.bytes - (bytes - sentBytes));
+    if (extent) return this.readAhead!.sliceAt(extent, extent.bytes - (bytes - sentBytes));
     const { clock, sliceBytes } = this.memory;
     const dueMs = frame.dueMs + sliceBytes / FAST_BYTES_PER_MS;
     frame.dueMs = Math.min(dueMs, clock.monotonic() + PAUSE_MS_MAX);

@@ -41,13 +41,14 @@ export class TinyMemories {
     };
     unsent.nextSlice = (frame) => {
       const [at, next] = [frame.sentBytes, nextSlice(frame)];
-      if (next instanceof Uint8Array) return next;
-      return next.then((slice) => {
+      if (frame.extent === undefined) return next;
+      const compared = (slice: Uint8Array): Uint8Array => {
         const expected = originals.get(frame)!.subarray(at, at + SIZES.sliceBytes);
         this.comparedBytes += slice.length;
         if (!areSameBytes(slice, expected)) this.wrongSlices += 1;
         return slice;
-      });
+      };
+      return next instanceof Uint8Array ? compared(next) : next.then(compared);
     };
     return memory;
   }

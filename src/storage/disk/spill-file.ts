@@ -87,16 +87,19 @@ export class SpillFile {
     return this.withDeadline('write', written, (extent) => this.free(extent));
   }
 
-  /** Reads the block that starts `at` bytes into the extent. */
-  read(extent: Extent, at: number): Promise<Uint8Array> {
+  /** Reads up to `count` blocks, of which the first starts `at` bytes into the extent. */
+  read(extent: Extent, at: number, count = 1): Promise<Uint8Array> {
     const { file } = this;
     const { position, bytes, blockBytes, checksums } = extent;
     return this.reads.run(async () => {
       if (this.overdue.read > 0) throw this.timedOut('read');
       // The wait for a thread does not count, because a large upload queues all of its blocks.
-      const reading = file!.read(position + at, Math.min(blockBytes, bytes - at));
-      const block = await this.withDeadline('read', reading, ignore);
-      if (crc32c(block) === checksums[at / blockBytes]) return block;
+      const length = Math.min(count * blockBytes, bytes - at);
+      const result = await this.withDeadline('read', file!.read(position + at, length), ignore);
+      const isIntact = splitChunks([result], blockBytes).every(
+        ([block], index) => crc32c(block!) === checksums[at / blockBytes + index],
+      );
+      if (isIntact && result.length === length) return result;
       throw new DiskFault('io', this.path, 'a block of the spill file has a wrong checksum');
     });
   }
