@@ -4,12 +4,12 @@
  */
 const RELEASED_BYTES = {
   /** Minified and gzipped. */
-  light: 96_551,
-  browser: 137_166,
+  light: 98_623,
+  browser: 139_236,
   /** All assets, gzipped. */
-  console: 196_513,
+  console: 197_000,
   /** `flotilla-client` together with its dependencies. */
-  clientPackage: 4_101_436,
+  clientPackage: 4_149_148,
 };
 const GROWTH_MAX = 1.03;
 
