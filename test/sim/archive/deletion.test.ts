@@ -8,6 +8,7 @@ import {
 } from '../../../src/broker/admin-operation-registry.ts';
 import type { Broker } from '../../../src/broker/broker.ts';
 import { findTopic, suggestTopic, type UnknownTopic } from '../../../src/cli/find-topic.ts';
+import { beginRestore } from '../../../src/broker/admin-operations/restore.ts';
 import { ownSourceOf } from '../../../src/cli/restore/own-archive.ts';
 import { previewRestore } from '../../../src/cli/restore/restore-preview.ts';
 import { restore } from '../../../src/cli/restore/restore.ts';
@@ -70,6 +71,16 @@ function slowDown({ bucket }: ArchiveWorld): void {
   bucket.faultOf = () => ((requests += 1) <= 3 ? 'slow' : undefined);
 }
 
+async function writeWithoutAcks(world: ArchiveWorld, topics: readonly string[]): Promise<void> {
+  const address = { host: hostOf(1), port: KAFKA_PORT };
+  const client = new RawKafkaClient(await world.simulation.network.node('client').connect(address));
+  for (const name of topics) {
+    const topicData = [{ name, partitionData: [{ index: 0, records: batchOf('late') }] }];
+    client.ask('Produce', 7, { acks: 0, timeoutMs: 1000, topicData }).catch(() => undefined);
+    await world.sleep(100);
+  }
+}
+
 async function valuesOf(world: ArchiveWorld, topic: string): Promise<unknown[]> {
   return (await world.read(topic)).map(([, , value]) => value);
 }
@@ -116,18 +127,20 @@ test("a write with acks=0 to a closed topic keeps the connection open for the pr
     world.bucket.faultOf = () => 'fail';
     const deleted = world.broker.deleteTopic('jobs');
     await world.sleep(1000);
-    const address = { host: hostOf(1), port: KAFKA_PORT };
-    const client = new RawKafkaClient(
-      await world.simulation.network.node('client').connect(address),
-    );
-    for (const name of ['jobs', 'other']) {
-      const topicData = [{ name, partitionData: [{ index: 0, records: batchOf('late') }] }];
-      client.ask('Produce', 7, { acks: 0, timeoutMs: 1000, topicData }).catch(() => undefined);
-      await world.sleep(100);
-    }
+    await writeWithoutAcks(world, ['jobs', 'other']);
     expect(await valuesOf(world, 'other')).toEqual(['late']);
     expect(await world.read('jobs')).toHaveLength(20);
     await deleted;
+  }));
+
+test('a write with acks=0 to a topic in a restore keeps the connection open too', () =>
+  withJobs(async (world) => {
+    await world.broker.deleteTopic('jobs');
+    const topic = { name: 'jobs', partitionCount: 1, replicationFactor: 1, configs: {} };
+    await world.broker.ask(beginRestore, { ...topic, source: 'x', validateOnly: false });
+    await world.sleep(2000);
+    await writeWithoutAcks(world, ['jobs', 'other']);
+    expect(await valuesOf(world, 'other')).toEqual(['late']);
   }));
 
 test.each([0, 400_000])(

@@ -26,6 +26,11 @@ export const DELETION_MUTANTS: Mutants = {
     ['gateway/kafka/handlers/produce.ts', 'acks === 0 && error instanceof TopicClosed', 'false'],
     'keeps the connection open',
   ),
+  'restoring-topic-disconnects': mutant(
+    "a write with acks=0 to a topic in a restore closes the connection, and loses other topics' records",
+    ['cluster/replicas/write-checks.ts', 'throw new TopicClosed(', 'throw new BrokerError('],
+    'in a restore keeps the connection open',
+  ),
   'reopened-topic-deleted': mutant(
     'the controller deletes a topic that was reopened after its last upload',
     ['metadata/delete-topic.ts', 'archived.token === undefined ||', 'true ||'],
