@@ -235,7 +235,7 @@ export class SendQueue implements FrameOwner {
       if (frame.sentBytes === 0 && !frame.extent && this.mayPass(frame.bytes)) this.passFirst();
       else if (this.connection.bufferedBytes > 0) break;
       else {
-        const slice = this.memory.unsent.nextSlice(frame);
+        const slice = this.memory.unsent.nextSlice(frame, (bytes) => this.mayPass(bytes));
         if (slice instanceof Uint8Array) this.passSlice(slice);
         else this.awaitSlice(slice);
       }

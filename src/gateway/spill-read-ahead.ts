@@ -1,76 +1,104 @@
 /**
- * Reads the slices of frames back from the spill file. A read takes a turn of the event loop, so one
- * slice per read would limit a client to a few MB/s on a busy broker.
+ * Reads frames back from the spill file. A read takes a turn of the event loop, and so does a write
+ * to a TLS socket, so one slice at a time would limit a client to a few MB/s on a busy broker.
  *
- * A read therefore gets twice as many slices as the client took from the last one. Those that it does
- * not take soon are dropped, and are read again later.
+ * The reads of a frame therefore double while the client takes all of them. The socket gets a whole
+ * read if it has room, and otherwise single slices. Those that it does not take soon are dropped.
  */
 import { joinChunks } from '../base/bytes.ts';
 import type { Clock, Timer } from '../platform/clock.ts';
 import type { Extent, SpillFile } from '../storage/disk/spill-file.ts';
 
-/** The slices that are read ahead, for one frame and for the whole broker. */
-const AHEAD_MAX = { frame: 15, total: 120 };
+const READ_SLICES_MAX = 16;
+/** For all reads of more than one slice together. */
+const HELD_SLICES_MAX = 128;
 const KEEP_MS = 20;
+/** After a drop, this many reads do not grow, or a slow client would cause every byte to be read twice. */
+const STEADY_READS = 16;
 
-interface LastRead {
+export type HasRoom = (bytes: number) => boolean;
+
+interface Reader {
+  nextSlices: number;
+  steadyReads: number;
+  /** What the last read counts toward the limit, and how much of it the client has taken. */
+  heldSlices: number;
   takenSlices: number;
-  /** What it counts toward the broker's limit. */
-  aheadSlices: number;
-  /** The bytes after those that were taken. */
-  rest: Uint8Array | undefined;
-  timer: Timer | undefined;
+  rest?: Uint8Array | undefined;
+  timer?: Timer;
 }
 
 export class SpillReadAhead {
   private readonly file: SpillFile;
   private readonly clock: Clock;
-  private readonly lastReads = new WeakMap<Extent, LastRead>();
-  private aheadSlices = 0;
+  private readonly readers = new WeakMap<Extent, Reader>();
+  private heldSlices = 0;
 
   constructor(file: SpillFile, clock: Clock) {
     this.file = file;
     this.clock = clock;
   }
 
-  /** The slices of an extent must be asked for in order, and one at a time. */
-  sliceAt(extent: Extent, at: number): Uint8Array | Promise<Uint8Array> {
-    const last = this.lastReads.get(extent);
-    if (last?.rest) return this.take(last, last.rest, extent.blockBytes);
-    const aheadSlices = Math.min(
-      last ? 2 * last.takenSlices - 1 : 0,
-      Math.ceil((extent.bytes - at) / extent.blockBytes) - 1,
-      AHEAD_MAX.frame,
-      AHEAD_MAX.total - this.aheadSlices,
-    );
-    const read: LastRead = { takenSlices: 0, aheadSlices, rest: undefined, timer: undefined };
-    this.aheadSlices += aheadSlices;
-    this.lastReads.set(extent, read);
-    return this.file.read(extent, at, aheadSlices + 1).then(
+  /** One or more slices. An extent must be read in order, with one call at a time. */
+  read(extent: Extent, at: number, hasRoom: HasRoom): Uint8Array | Promise<Uint8Array> {
+    const { blockBytes } = extent;
+    const reader = this.readerOf(extent);
+    if (reader.rest) return this.take(reader, reader.rest, blockBytes);
+    const leftSlices = Math.ceil((extent.bytes - at) / blockBytes);
+    const freeSlices = Math.max(HELD_SLICES_MAX - this.heldSlices, 1);
+    const slices = Math.min(reader.nextSlices, leftSlices, freeSlices);
+    reader.takenSlices = 0;
+    reader.heldSlices = slices > 1 ? slices : 0;
+    this.heldSlices += reader.heldSlices;
+    return this.file.read(extent, at, slices).then(
       (bytes) => {
-        if (aheadSlices > 0) read.timer = this.clock.setTimer(KEEP_MS, () => this.drop(read));
-        return this.take(read, bytes, extent.blockBytes);
+        if (slices === 1 || hasRoom(bytes.length)) {
+          this.tookAll(reader);
+          return bytes;
+        }
+        reader.timer = this.clock.setTimer(KEEP_MS, () => this.drop(reader));
+        return this.take(reader, bytes, blockBytes);
       },
       (error: unknown) => {
-        this.drop(read);
+        this.release(reader);
         throw error;
       },
     );
   }
 
-  /** Returns a copy, because a view would keep the whole read in memory while the socket waits. */
-  private take(read: LastRead, bytes: Uint8Array, sliceBytes: number): Uint8Array {
-    const slice = read.aheadSlices === 0 ? bytes : joinChunks([bytes.subarray(0, sliceBytes)]);
-    read.takenSlices += 1;
-    if (bytes.length > sliceBytes) read.rest = bytes.subarray(sliceBytes);
-    else this.drop(read);
-    return slice;
+  private readerOf(extent: Extent): Reader {
+    let reader = this.readers.get(extent);
+    if (reader === undefined) {
+      reader = { nextSlices: 1, steadyReads: 0, heldSlices: 0, takenSlices: 0 };
+      this.readers.set(extent, reader);
+    }
+    return reader;
   }
 
-  private drop(read: LastRead): void {
-    read.timer?.cancel();
-    this.aheadSlices -= read.aheadSlices;
-    read.aheadSlices = 0;
-    read.rest = undefined;
+  /** Returns a copy, because a view would keep the whole read in memory while the socket waits. */
+  private take(reader: Reader, bytes: Uint8Array, sliceBytes: number): Uint8Array {
+    reader.takenSlices += 1;
+    if (bytes.length > sliceBytes) reader.rest = bytes.subarray(sliceBytes);
+    else this.tookAll(reader);
+    return joinChunks([bytes.subarray(0, sliceBytes)]);
+  }
+
+  private tookAll(reader: Reader): void {
+    if (reader.steadyReads > 0) reader.steadyReads -= 1;
+    else reader.nextSlices = Math.min(2 * reader.nextSlices, READ_SLICES_MAX);
+    this.release(reader);
+  }
+
+  private drop(reader: Reader): void {
+    reader.nextSlices = reader.takenSlices;
+    reader.steadyReads = STEADY_READS;
+    this.release(reader);
+  }
+
+  private release(reader: Reader): void {
+    reader.timer?.cancel();
+    this.heldSlices -= reader.heldSlices;
+    reader.heldSlices = 0;
+    reader.rest = undefined;
   }
 }

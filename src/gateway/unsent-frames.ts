@@ -10,7 +10,7 @@ import { DiskFault } from '../platform/disk.ts';
 import type { Logger } from '../platform/logger.ts';
 import { sleep } from '../platform/timers.ts';
 import type { Extent, SpillFile } from '../storage/disk/spill-file.ts';
-import { SpillReadAhead } from './spill-read-ahead.ts';
+import { type HasRoom, SpillReadAhead } from './spill-read-ahead.ts';
 
 /** A client that keeps up takes a frame within this time, so that it never needs the file. */
 const SPILL_AFTER_MS = 20;
@@ -92,10 +92,13 @@ export class UnsentFrames {
     return frame;
   }
 
-  /** A copy of the next slice. A view would keep the whole batch in memory while the socket waits. */
-  nextSlice(frame: UnsentFrame): Uint8Array | Promise<Uint8Array> {
+  /**
+   * A copy of the next slice, or several from the file if the socket has room for them. A view would
+   * keep the whole batch in memory while the socket waits.
+   */
+  nextSlice(frame: UnsentFrame, hasRoom: HasRoom): Uint8Array | Promise<Uint8Array> {
     const { extent, sentBytes, bytes } = frame;
-    if (extent) return this.readAhead!.sliceAt(extent, extent.bytes - (bytes - sentBytes));
+    if (extent) return this.readAhead!.read(extent, extent.bytes - (bytes - sentBytes), hasRoom);
     const { clock, sliceBytes } = this.memory;
     const dueMs = frame.dueMs + sliceBytes / FAST_BYTES_PER_MS;
     frame.dueMs = Math.min(dueMs, clock.monotonic() + PAUSE_MS_MAX);

@@ -39,11 +39,11 @@ export class TinyMemories {
       originals.set(frame, joinChunks(chunks));
       return frame;
     };
-    unsent.nextSlice = (frame) => {
-      const [at, next] = [frame.sentBytes, nextSlice(frame)];
+    unsent.nextSlice = (frame, hasRoom) => {
+      const [at, next] = [frame.sentBytes, nextSlice(frame, hasRoom)];
       if (frame.extent === undefined) return next;
       const compared = (slice: Uint8Array): Uint8Array => {
-        const expected = originals.get(frame)!.subarray(at, at + SIZES.sliceBytes);
+        const expected = originals.get(frame)!.subarray(at, at + slice.length);
         this.comparedBytes += slice.length;
         if (!areSameBytes(slice, expected)) this.wrongSlices += 1;
         return slice;

@@ -136,6 +136,29 @@ test('a client that was fast and then stops frees its memory soon', async () => 
   expect([queue.isEmpty, memory.isShort]).toEqual([false, false]);
 });
 
+test.each([
+  { stuckClients: 0, largestPart: 16 * 32 * 1024 },
+  { stuckClients: 1, largestPart: 32 * 1024 },
+])(
+  'a TLS socket gets whole reads of the file only if the sockets have room: %j',
+  async ({ stuckClients, largestPart }) => {
+    const { file, connect, pass } = await rig(undefined, REAL_SLICES);
+    for (const at of range(stuckClients))
+      (await connect(`stuck-${at}`, { isPaused: true })).queue.send([
+        new Uint8Array(4e6 + REAL_SLICES.sliceBytes),
+      ]);
+    const { queue, far, received } = await connect('client', { isEncrypted: true });
+    const parts = vi.spyOn(far, 'sendPart');
+    const frame = queue.park([new Uint8Array(7e6)]);
+    await pass(200);
+    expect(file.bytes).toBe(7e6);
+    queue.send(frame);
+    await pass(5000);
+    expect(received.length).toBe(1);
+    expect(Math.max(...parts.mock.calls.map(([part]) => part.length))).toBe(largestPart);
+  },
+);
+
 test('with memory to spare, a stuck client touches no file', async () => {
   const { file, memory, stuck, pass } = await rig();
   await stuck('stuck', 8000);

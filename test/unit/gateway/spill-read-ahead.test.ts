@@ -22,7 +22,7 @@ async function rig() {
     const slices: Uint8Array[] = [];
     const take = async (count: number, pauseMs = 0): Promise<void> => {
       for (let left = count; left > 0; left -= 1) {
-        slices.push(await readAhead.sliceAt(extent, slices.length * SLICE_BYTES));
+        slices.push(await readAhead.read(extent, slices.length * SLICE_BYTES, () => false));
         if (pauseMs > 0) await sleep(clock, pauseMs);
       }
     };
@@ -42,12 +42,12 @@ test('the reads of a fast client grow, and no slice keeps more than its own byte
   expect(Math.max(...slices.slice(1).map(({ buffer }) => buffer.byteLength))).toBe(SLICE_BYTES);
 });
 
-test('what a client does not take soon is read again, in smaller reads', async () => {
+test('what a client does not take soon is read again, and its reads seldom grow after that', async () => {
   const { open, counts, run } = await rig();
-  const { sent, slices, take } = await open(2000);
+  const { sent, slices, take } = await open(5000);
   await run(() => take(15));
-  await run(() => take(5, 30));
-  expect(counts()).toEqual([1, 2, 4, 8, 5, 2, 2, 2, 1]);
+  await run(() => take(35, 30));
+  expect(counts()).toEqual([1, 2, 4, 8, 16, ...Array(17).fill(1), 2, ...Array(16).fill(1)]);
   expect(Buffer.concat(slices)).toEqual(sent);
 });
 
@@ -60,15 +60,15 @@ test('clients that stop share one limit, and give it back', async () => {
   await run(() => Promise.all(clients.map(({ take }) => take(1))));
   expect(counts()).toEqual([16, 16, 16, 16, 16, 16, 16, 16, 1, 1]);
   await pass(30);
-  await run(() => clients[9]!.take(14));
-  expect(counts()).toEqual([2, 4, 8]);
+  await run(() => clients[9]!.take(16));
+  expect(counts()).toEqual([16]);
 });
 
 test('damage in any block of a read is found, and failed reads give the limit back', async () => {
   const { disk, open, counts, run } = await rig();
   for (let at = 0; at < 10; at += 1) {
     const { take } = await open(5000);
-    disk.corrupt('/data/spill', at * 5000 + 3050);
+    disk.corrupt('/data/spill', at * 5000 + 1550 + at * 160);
     await run(() => take(15));
     await expect(run(() => take(1))).rejects.toThrow('wrong checksum');
     expect(counts()).toEqual([1, 2, 4, 8, 16]);

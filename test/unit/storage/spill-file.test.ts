@@ -95,6 +95,14 @@ test('a block that has changed on the disk is not returned', async () => {
   await expect(run(() => file.read(extent, 100))).rejects.toThrow('wrong checksum');
 });
 
+test('a read of several blocks fails if the file ends between two of them', async () => {
+  const { disk, file, write, run } = await rig();
+  disk.failAll('remove', 'spill', 'io');
+  const extent = await run(() => write(300));
+  await run(async () => (await disk.open('/data/spill', 'write')).truncate(200));
+  await expect(run(() => file.read(extent, 0, 3))).rejects.toThrow('wrong checksum');
+});
+
 test('after a write has hung, others fail at once until it ends', async () => {
   const { disk, file, write, run, pass } = await rig();
   const kept = await run(() => write(100, 7));
