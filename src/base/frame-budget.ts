@@ -3,8 +3,8 @@
  * have arrived count, so a client cannot reserve memory by declaring a large frame.
  *
  * When the budget is used up, the oldest frames continue, and so does each below its equal share.
- * The others are paused, but no client decides for how long. If the oldest ones arrive slowly, they go
- * on into a file, and a frame that holds more than its share and gets no more bytes is given up.
+ * The others are paused, but no client decides for how long. If the oldest ones arrive slowly, the
+ * others go on into a file. A frame that holds more than its share and gets no more bytes is given up.
  */
 import { ConcurrencyLimiter } from './concurrency-limiter.ts';
 

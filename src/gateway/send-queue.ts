@@ -2,7 +2,7 @@
  * The outgoing frames of one client, on any protocol.
  *
  * A frame goes to the socket whole while the sockets' part of the memory for responses has room.
- * Otherwise it waits here, where it can move to a file, and the socket gets one slice at a time.
+ * Otherwise it waits here, where it can move to a file, and the socket gets it in slices.
  *
  * A client that reads nothing for too long, or leaves too much unread, is disconnected. A client
  * that reads slowly but steadily is not.
@@ -229,13 +229,18 @@ export class SendQueue implements FrameOwner {
     return memory.hasRoomInSockets(excessBytes, tlsBytes);
   }
 
+  /** Only TLS needs several slices in one write. Other sockets take many writes in a turn. */
+  private takesSlices(bytes: number): boolean {
+    return this.tlsBuffer !== undefined && this.mayPass(bytes);
+  }
+
   private pump(wasCongested: boolean): void {
     while (!this.isEmpty && !this.isSocketFull && !this.isReading && !this.isStopped) {
       const frame = this.frames[0]!;
       if (frame.sentBytes === 0 && !frame.extent && this.mayPass(frame.bytes)) this.passFirst();
       else if (this.connection.bufferedBytes > 0) break;
       else {
-        const slice = this.memory.unsent.nextSlice(frame, (bytes) => this.mayPass(bytes));
+        const slice = this.memory.unsent.nextSlice(frame, (bytes) => this.takesSlices(bytes));
         if (slice instanceof Uint8Array) this.passSlice(slice);
         else this.awaitSlice(slice);
       }

@@ -2,8 +2,8 @@
  * Reads frames back from the spill file. A read takes a turn of the event loop, and so does a write
  * to a TLS socket, so one slice at a time would limit a client to a few MB/s on a busy broker.
  *
- * The reads of a frame therefore double while the client takes all of them. The socket gets a whole
- * read if it has room, and otherwise single slices. Those that it does not take soon are dropped.
+ * The reads of a frame therefore double while the client takes all of them. A socket gets a whole
+ * read or single slices, as its queue decides. Those that it does not take soon are dropped.
  */
 import { joinChunks } from '../base/bytes.ts';
 import type { Clock, Timer } from '../platform/clock.ts';

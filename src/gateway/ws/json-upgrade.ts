@@ -3,6 +3,7 @@
  * client inside the broker, and is loaded when the first such socket opens.
  */
 import type { IncomingMessage } from 'node:http';
+import { joinChunks } from '../../base/bytes.ts';
 import type { Random } from '../../platform/random.ts';
 import type { RejectionLog } from '../rejection-log.ts';
 import type { SessionConnection } from '../session-connection-type.ts';
@@ -38,6 +39,8 @@ export type AcceptJsonSocket = (upgrade: JsonUpgrade) => ClientSession;
 export type LoadJsonSockets = (modules: JsonSocketModules) => Promise<AcceptJsonSocket>;
 
 const NEWLINE = 0x0a;
+/** The kept start of a line counts toward no limit, so a longer one is sent as a fragment. */
+const START_BYTES_MAX = 32 * 1024;
 
 /** Sends each line as a text message, and accepts both text and binary ones. */
 export class TextConnection extends WsConnection {
@@ -61,9 +64,10 @@ export class TextConnection extends WsConnection {
       this.socket.send(text.subarray(0, end), { binary: false }, this.written);
       text = text.subarray(end + 1);
     }
-    const isLong = text.length >= chunk!.length;
+    const isLong = text.length >= Math.min(chunk!.length, START_BYTES_MAX);
     if (isLong) this.socket.send(text, { binary: false, fin: false }, this.written);
-    this.start = isLong || text.length === 0 ? undefined : text;
+    // A view would keep the whole part in memory.
+    this.start = isLong || text.length === 0 ? undefined : joinChunks([text]);
     return isLong ? writes + 1 : writes;
   }
 }

@@ -137,17 +137,18 @@ test('a client that was fast and then stops frees its memory soon', async () => 
 });
 
 test.each([
-  { stuckClients: 0, largestPart: 16 * 32 * 1024 },
-  { stuckClients: 1, largestPart: 32 * 1024 },
+  { isEncrypted: true, stuckClients: 0, largestPart: 16 * 32 * 1024 },
+  { isEncrypted: false, stuckClients: 0, largestPart: 32 * 1024 },
+  { isEncrypted: true, stuckClients: 1, largestPart: 32 * 1024 },
 ])(
-  'a TLS socket gets whole reads of the file only if the sockets have room: %j',
-  async ({ stuckClients, largestPart }) => {
+  'only a TLS socket gets whole reads of the file, if the sockets have room: %j',
+  async ({ isEncrypted, stuckClients, largestPart }) => {
     const { file, connect, pass } = await rig(undefined, REAL_SLICES);
     for (const at of range(stuckClients))
       (await connect(`stuck-${at}`, { isPaused: true })).queue.send([
         new Uint8Array(4e6 + REAL_SLICES.sliceBytes),
       ]);
-    const { queue, far, received } = await connect('client', { isEncrypted: true });
+    const { queue, far, received } = await connect('client', { isEncrypted });
     const parts = vi.spyOn(far, 'sendPart');
     const frame = queue.park([new Uint8Array(7e6)]);
     await pass(200);
