@@ -142,7 +142,7 @@ export class SendQueue implements FrameOwner {
     const isParked = 'owner' in frame;
     const bytes = isParked ? frame.bytes : sizeOf(frame);
     if (isParked) this.parked?.delete(frame);
-    if (this.isStopped || bytes === 0) return bytes;
+    if (this.isStopped) return bytes;
     const wasCongested = this.isCongested;
     this.sendingSinceMs ??= this.clock.monotonic();
     if (!isParked && this.isEmpty && this.mayPass(bytes)) this.pass(frame, bytes);

@@ -64,7 +64,7 @@ test('in any order of frames and pauses, each client gets its bytes and all memo
   const step = fc.record({
     client: fc.nat(3),
     kind: fc.constantFrom('send', 'send', 'park', 'pause', 'resume'),
-    sizes: fc.array(fc.constantFrom(1, 60, 511, 512, 513, 3000), { minLength: 1, maxLength: 4 }),
+    sizes: fc.array(fc.constantFrom(0, 1, 60, 511, 512, 513, 3000), { minLength: 1, maxLength: 4 }),
     ms: fc.constantFrom(0, 0, 1, 30, 1200),
   });
   let fileRuns = 0;

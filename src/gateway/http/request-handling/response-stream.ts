@@ -51,7 +51,7 @@ export class ResponseStream implements OutgoingConnection {
   }
 
   send(chunks: readonly Uint8Array[]): boolean {
-    for (const chunk of chunks) this.sendPart(chunk);
+    for (const chunk of chunks) if (chunk.length > 0) this.sendPart(chunk);
     return true;
   }
 

@@ -44,7 +44,7 @@ function nameOnlyAuthentication(clock: () => Clock, lastsMs?: number): Authentic
                 throw new BrokerError('NETWORK_EXCEPTION', 'Too early.');
               const expires = lastsMs === undefined ? {} : { expiresAtMs: clock().now() + lastsMs };
               const principal = { name, shownBy: 'password' as const, ...client, ...expires };
-              return { reply: utf8(`hello ${name}`), principal };
+              return { reply: utf8(name === 'quiet' ? '' : `hello ${name}`), principal };
             },
           },
   };
@@ -168,6 +168,14 @@ describe('a login', () => {
     world.ask('DescribeCluster', 0, ASK_CLUSTER);
     await settle();
     expect(world.take()).toHaveLength(1);
+  });
+
+  it('gets an empty raw frame if the mechanism has no reply, as PLAIN and OAUTHBEARER', async () => {
+    const world = worldRequiringLogin();
+    world.ask('SaslHandshake', 0, { mechanism: 'NAME' });
+    await settle();
+    world.take();
+    expect(await say(world, 'quiet')).toEqual(['']);
   });
 
   it('that fails gets an error with the reason, and the connection is closed', async () => {
