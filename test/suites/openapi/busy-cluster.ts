@@ -25,7 +25,15 @@ const CLOSED_STREAM = 'finished';
 
 /** Values of path parameters that exist, for hooks.py. */
 export const NAMES = {
-  topic: ['orders', 'orders', 'prices', 'mails', 'moving', '__cluster_metadata'],
+  topic: [
+    'orders',
+    'orders',
+    'prices',
+    'mails',
+    'moving',
+    '__cluster_metadata',
+    '__flotilla_scheduled',
+  ],
   partition: [0, 0, 1],
   group: ['billing', 'shipping', 'mailer', 'stopped'],
   broker: [1, 2, 3],

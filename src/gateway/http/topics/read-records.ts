@@ -14,6 +14,7 @@ import type { FetchResult, ListOffsetsRequest, TopicDescription } from '../../..
 import { partitionCountOf } from '../../../api/partition-count.ts';
 import { listenForAbort } from '../../../base/abort-signal-listeners.ts';
 import { refusalOf, topicOf } from '../../../broker/access-control/authorizer-types.ts';
+import { rejectReadOfScheduleTopic } from '../../../cluster/topic-errors.ts';
 import { BrokerError } from '../../../model/errors.ts';
 import { offset } from '../../../model/ids.ts';
 import { endFor, sizeOf } from '../../../partition/reader.ts';
@@ -101,6 +102,8 @@ export async function readRecords(
   modules: ReadModules,
 ): Promise<HttpResponse | undefined> {
   call.access.check('read', topicOf({ topic }));
+  // The first fetch would refuse it only after the status 200 has been sent.
+  rejectReadOfScheduleTopic(topic);
   const lastEventId = call.headers['last-event-id']?.toString();
   const options = parseReadOptions(call.query, lastEventId, call.clock.now());
   call.becomeReader();

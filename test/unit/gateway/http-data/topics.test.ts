@@ -2,6 +2,7 @@
 // Method: send HTTP requests to an in-process cluster.
 import { once } from 'node:events';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { Kafka } from '../../../../src/client/index.ts';
 import { CompressionTypes } from '../../../../src/client/kafkajs-enums.ts';
 import { partitionForKey } from '../../../../src/record/murmur2.ts';
 import { startCluster, type TestCluster } from '../../../../src/testing/index.ts';
@@ -106,6 +107,14 @@ it('a POST creates a missing topic, and the topic can be written and read throug
     { topic: 'orders', partition: 0, offset: 0, key: 'ann', value: 'tea', headers: [] },
     { offset: 1, key: null, valueBase64: '/w==' },
   ]);
+});
+
+it('a GET of the topic of scheduled records is refused before the response starts', async () => {
+  const kafka = new Kafka({ brokers: [...cluster.urls] });
+  await kafka.topic('marked').schedule({ id: 'later', value: {} }, { delay: '24h' });
+  await kafka.close();
+  const request = fetch(recordsUrl('__flotilla_scheduled', 'until=now'));
+  expect(await failureOf(request)).toBe('403 TOPIC_AUTHORIZATION_FAILED');
 });
 
 it('a POST to the records of a nonexistent topic with the reserved name "streams" returns 404 instead of creating the topic', async () => {
