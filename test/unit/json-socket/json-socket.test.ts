@@ -1,6 +1,7 @@
 // Goal: a bare WebSocket can write, read and be a member of a group, under the same rules as other
 // clients, and every mistake gets one sentence. Method: real sockets to an in-process cluster.
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { WebSocket } from 'ws';
 import { listenerMemory } from '../../../src/gateway/listener-memory.ts';
 import { NodeClock } from '../../../src/nodejs/node-clock.ts';
 import { groupHistory } from '../../../src/broker/admin-operations/describe-group-history.ts';
@@ -172,6 +173,16 @@ describe('a reader', () => {
           .toSorted((a, b) => a - b),
       );
     }
+  });
+
+  // Python's websockets reports a close inside an unfinished message as a protocol error.
+  it('gets no start of a message from a fetch that has no record for it', async () => {
+    const topic = await newTopic(1, 3);
+    using sends = vi.spyOn(WebSocket.prototype, 'send');
+    using reader = await jsonClient(urlOf(topic, '?since=beginning&until=now&key=absent'));
+    expect(await endOf(reader)).toBe('1000');
+    expect(reader.frames).toEqual([]);
+    expect(sends.mock.calls.filter(([, options]) => options?.fin === false)).toEqual([]);
   });
 
   it('opens only when "now" is fixed, and gets only records unless it asks', async () => {

@@ -78,10 +78,11 @@ export class ClientCall {
    * text in memory while it waits.
    */
   sendTo(outbox: SendQueue, text: string, authorize: () => void): Promise<void> {
-    const frame = outbox.park([Buffer.from(text)]);
-    return this.quota.throttleChunk(frame.bytes, authorize).then(() => {
+    // On a JSON socket, an empty frame would begin a message that may never end.
+    const frame = text === '' ? undefined : outbox.park([Buffer.from(text)]);
+    return this.quota.throttleChunk(frame?.bytes ?? 0, authorize).then(() => {
       this.signal.throwIfAborted();
-      outbox.send(frame);
+      if (frame) outbox.send(frame);
     });
   }
 
