@@ -113,16 +113,20 @@ export class ByteStream implements SessionConnection {
 
   send(chunks: readonly Uint8Array[]): boolean {
     const bytes = chunks.reduce((sum, chunk) => sum + chunk.length, 0);
-    let hasRoom = true;
-    for (const message of splitChunks([frameHeader(bytes), ...chunks], MESSAGE_BYTES_MAX)) {
-      hasRoom = this.messages.send(message) && hasRoom;
-    }
-    return hasRoom;
+    return this.sendSplit([frameHeader(bytes), ...chunks]);
   }
 
   sendPart(part: Uint8Array, at: number, frameBytes: number): void {
-    this.messages.send(at === 0 ? [frameHeader(frameBytes), part] : [part]);
+    this.sendSplit(at === 0 ? [frameHeader(frameBytes), part] : [part]);
     this.messages.uncork?.();
+  }
+
+  private sendSplit(chunks: readonly Uint8Array[]): boolean {
+    let hasRoom = true;
+    for (const message of splitChunks(chunks, MESSAGE_BYTES_MAX)) {
+      hasRoom = this.messages.send(message) && hasRoom;
+    }
+    return hasRoom;
   }
 
   limitFrames(bytesMax: number): void {

@@ -58,6 +58,12 @@ test('sent frames get their size prefix and are split into messages within the s
   expect(Buffer.concat(sent).equals(framed(Buffer.concat(chunks)))).toBe(true);
 });
 
+test('the rest of a frame, which a closing session sends as one part, is split too', () => {
+  const world = new World();
+  world.stream.sendPart(Buffer.alloc(MESSAGE_BYTES_MAX + 1), 10, MESSAGE_BYTES_MAX + 11);
+  expect(world.connection.sent.map(({ length }) => length)).toEqual([MESSAGE_BYTES_MAX, 1]);
+});
+
 test('sending a frame as three WebSocket messages reports backpressure if only the second message hits it', () => {
   const world = new World();
   const answers = [true, false, true];
