@@ -46,6 +46,7 @@ const PROGRESS_BYTES_MIN = 64 * 1024;
 const CONGESTED = { bytes: 8 * 1024 * 1024, frames: 256 };
 /** How long a closed connection may keep sending its buffered data. */
 const LINGER_MS = 1000;
+const CLOSE_RETRY_MS = 10;
 
 export type OutgoingConnection = Pick<
   Connection,
@@ -66,6 +67,8 @@ export class SendQueue implements FrameOwner {
   private readonly owner: OutboxOwner;
   private readonly tlsBuffer: TlsBuffer | undefined;
   private stallTimer: Timer | undefined;
+  private closeTimer: Timer | undefined;
+  private closeByMs: number | undefined;
   private frames: UnsentFrame[] = [];
   /** The frames from `park` that were not passed to `send` yet. */
   private parked: Set<UnsentFrame> | undefined;
@@ -183,6 +186,19 @@ export class SendQueue implements FrameOwner {
   }
 
   /**
+   * True if an orderly close must wait, because `flush` cannot send the frames in the file. It then
+   * calls `retry` shortly. The client has as long for them as for the data in a closed socket.
+   */
+  delaysClose(retry: () => void): boolean {
+    if (this.isStopped || !this.frames.some(({ extent }) => extent)) return false;
+    const nowMs = this.clock.monotonic();
+    if (nowMs >= (this.closeByMs ??= nowMs + LINGER_MS)) return false;
+    this.closeTimer?.cancel();
+    this.closeTimer = this.clock.setTimer(CLOSE_RETRY_MS, retry);
+    return true;
+  }
+
+  /**
    * Gives the socket what is in memory, which it has a moment to send while it closes. Returns false
    * if the socket is left in the middle of a frame, so that no other may follow.
    */
@@ -201,6 +217,7 @@ export class SendQueue implements FrameOwner {
     if (this.isStopped) return;
     this.isStopped = true;
     this.endStall();
+    this.closeTimer?.cancel();
     for (const frame of [...this.frames, ...(this.parked ?? [])]) this.memory.unsent.discard(frame);
     // `flush` needs the first frame.
     this.frames.splice(1);

@@ -93,7 +93,7 @@ export class Relay {
           outbox.awaitCapacity();
         },
         drained: () => client.resume(),
-        closed: (reason) => this.end(reason, tunnel.closeCode ?? CLOSE.tryAgainLater),
+        closed: (reason) => this.endWhenSent(reason, tunnel.closeCode ?? CLOSE.tryAgainLater),
       }),
     );
   }
@@ -101,6 +101,10 @@ export class Relay {
   private flowed(): void {
     this.outbox.written();
     if (this.outbox.hasCapacityWith(0)) this.tunnel.resume();
+  }
+
+  private endWhenSent(reason: string, code: number): void {
+    if (!this.outbox.delaysClose(() => this.endWhenSent(reason, code))) this.end(reason, code);
   }
 
   private end(reason: string, code: number): void {

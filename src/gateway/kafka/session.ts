@@ -543,7 +543,8 @@ export class KafkaSession implements ConnectionHandlers {
     // those can be dropped safely. But if a completed response is still queued behind one of them,
     // wait until that response has been sent.
     const isAnswered = this.requests === this.waits && this.replies.heldBytes === 0;
-    if (this.state === 'draining' && isAnswered) this.stop();
+    if (this.state !== 'draining' || !isAnswered) return;
+    if (!this.outbox.delaysClose(() => this.stopWhenDrained())) this.stop();
   }
 
   private end(reason: string, code: number = CLOSE.normal): void {

@@ -666,7 +666,8 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
 
   private stopWhenDrained(): void {
     const isIdle = this.inFlight.promised === 0 && this.pendingFrames.size === 0 && !this.isPaced;
-    if (this.state === 'draining' && isIdle && !this.shares.mayHoldRecords) this.stop();
+    if (this.state !== 'draining' || !isIdle || this.shares.mayHoldRecords) return;
+    if (!this.outbox.delaysClose(() => this.stopWhenDrained())) this.stop();
   }
 
   private fail(kind: Envelope['kind'], correlationId: number, cause: unknown): void {
