@@ -110,6 +110,11 @@ export class SendQueue implements FrameOwner {
     return this.frames.length === 0;
   }
 
+  /** True once `delaysClose` has delayed one. */
+  get isClosing(): boolean {
+    return this.closeByMs !== undefined;
+  }
+
   get unsentBytes(): number {
     return this.queuedBytes + this.connection.bufferedBytes;
   }

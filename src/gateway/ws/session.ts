@@ -423,7 +423,8 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
   }
 
   private receive(message: ClientMessage): void {
-    if (this.state === 'ended') return;
+    // A request that starts while the connection closes might get no response.
+    if (this.state === 'ended' || this.outbox.isClosing) return;
     this.modules.meter.received(message.size);
     if (!this.isPaused && !this.isFull()) return this.read(message);
     if (this.pendingFrames.offer(message)) this.updateFlow();

@@ -1,7 +1,8 @@
 // Goal: a connection that drains still gets the responses in the spill file, and a client that does
 // not read them cannot keep it open.
 // Method: a fake connection that takes nothing until its response has moved to a simulated disk.
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
+import type { BrokerApi } from '../../../src/api/broker-api.ts';
 import { Relay } from '../../../src/gateway/kafka/relay.ts';
 import { ResponseMemory } from '../../../src/gateway/response-memory.ts';
 import { FanOut } from '../../../src/gateway/ws/fan-out.ts';
@@ -13,7 +14,7 @@ import { SILENT_LOGGER } from '../../../src/platform/logger.ts';
 import { encodeRequest } from '../../../src/protocol/client-frame.ts';
 import { SpillFile } from '../../../src/storage/disk/spill-file.ts';
 import { simulatedWorld, sleep } from '../../support/worlds.ts';
-import { brokerWith } from './broker.ts';
+import { batchOf, brokerWith } from './broker.ts';
 import { localBroker, SessionWorld } from './kafka/session-world.ts';
 import { ManualClock, RecordingConnection, settle } from './recording-connection.ts';
 import { sessionModules } from './session-modules.ts';
@@ -24,6 +25,8 @@ interface Served {
   readonly ask: () => void;
   readonly drain: () => void;
 }
+
+const produce = vi.fn<BrokerApi['produce']>();
 
 const PROTOCOLS: Record<string, (memory: ResponseMemory) => Served> = {
   Kafka(memory) {
@@ -36,7 +39,7 @@ const PROTOCOLS: Record<string, (memory: ResponseMemory) => Served> = {
     const [connection, clock, broker] = [
       new RecordingConnection(),
       new ManualClock(),
-      brokerWith(),
+      brokerWith({ produce }),
     ];
     const fanOut = new FanOut(broker, clock, {}, memory);
     const modules = { ...sessionModules(broker, clock, SILENT_LOGGER), fanOut };
@@ -61,37 +64,37 @@ const PROTOCOLS: Record<string, (memory: ResponseMemory) => Served> = {
   },
 };
 
+async function draining(serve: (memory: ResponseMemory) => Served) {
+  const { simulation, clock, run } = simulatedWorld();
+  const disk = simulation.disk('broker');
+  await run(() => disk.makeDirectory('/data'));
+  const file = new SpillFile({ disk, clock, directory: '/data' });
+  const limits = { bytesMax: 8, reserveBytes: 0, sliceBytes: 16 };
+  const memory = new ResponseMemory(clock, limits, { file, logger: SILENT_LOGGER });
+  const served = serve(memory);
+  const parts = { sentBytes: 0, frameBytes: Infinity };
+  const sendPart = (part: Uint8Array, _at: number, frameBytes: number): void => {
+    parts.sentBytes += part.length;
+    parts.frameBytes = frameBytes;
+  };
+  Object.assign(served.connection, { bufferedBytes: 1, sendPart });
+  const pass = async (ms: number): Promise<void> => {
+    await settle();
+    await run(() => sleep(clock, ms));
+    served.clock.pass(ms);
+  };
+  served.ask();
+  await pass(100);
+  expect([memory.usedBytes, parts.sentBytes]).toEqual([0, 0]);
+  served.drain();
+  return { connection: served.connection, parts, pass };
+}
+
 describe.each(Object.entries(PROTOCOLS))(
   'a %s connection with a response in the file',
   (_, serve) => {
-    async function draining() {
-      const { simulation, clock, run } = simulatedWorld();
-      const disk = simulation.disk('broker');
-      await run(() => disk.makeDirectory('/data'));
-      const file = new SpillFile({ disk, clock, directory: '/data' });
-      const limits = { bytesMax: 8, reserveBytes: 0, sliceBytes: 16 };
-      const memory = new ResponseMemory(clock, limits, { file, logger: SILENT_LOGGER });
-      const served = serve(memory);
-      const parts = { sentBytes: 0, frameBytes: Infinity };
-      const sendPart = (part: Uint8Array, _at: number, frameBytes: number): void => {
-        parts.sentBytes += part.length;
-        parts.frameBytes = frameBytes;
-      };
-      Object.assign(served.connection, { bufferedBytes: 1, sendPart });
-      const pass = async (ms: number): Promise<void> => {
-        await settle();
-        await run(() => sleep(clock, ms));
-        served.clock.pass(ms);
-      };
-      served.ask();
-      await pass(100);
-      expect([memory.usedBytes, parts.sentBytes]).toEqual([0, 0]);
-      served.drain();
-      return { connection: served.connection, parts, pass };
-    }
-
     it('closes after that response', async () => {
-      const { connection, parts, pass } = await draining();
+      const { connection, parts, pass } = await draining(serve);
       connection.bufferedBytes = 0;
       connection.write();
       await pass(200);
@@ -100,7 +103,7 @@ describe.each(Object.entries(PROTOCOLS))(
     });
 
     it('closes after a second if the client does not read', async () => {
-      const { connection, pass } = await draining();
+      const { connection, pass } = await draining(serve);
       await pass(900);
       expect(connection.closes).toEqual([]);
       await pass(100);
@@ -108,3 +111,12 @@ describe.each(Object.entries(PROTOCOLS))(
     });
   },
 );
+
+it('a write that arrives meanwhile is not appended, because it might get no response', async () => {
+  const { connection, pass } = await draining(PROTOCOLS['WebSocket']!);
+  const write = { topic: 'demo', partition: 0, timeoutMs: 5, records: batchOf(100) };
+  connection.deliver(encodeRequest(2, { produce: write }));
+  await pass(100);
+  expect(produce).not.toHaveBeenCalled();
+  expect(connection.closes).toEqual([]);
+});
