@@ -110,11 +110,6 @@ export class SendQueue implements FrameOwner {
     return this.frames.length === 0;
   }
 
-  /** True once `delaysClose` has delayed one. */
-  get isClosing(): boolean {
-    return this.closeByMs !== undefined;
-  }
-
   get unsentBytes(): number {
     return this.queuedBytes + this.connection.bufferedBytes;
   }

@@ -139,6 +139,7 @@ const PROGRESS_NOTICE_BYTES_MIN = 32 * 1024;
 const BUSY_NOTICE_MS = 500;
 /** A broker that cannot reach the controller answers from its own metadata after this long. */
 const CATCH_UP_MS_MAX = 500;
+const STOPPING = 'the broker is stopping';
 /** The requests that readers send in bulk when they start or stop. See start-pacer.ts. */
 const PACED: ReadonlySet<RequestKind> = new Set([
   'describeTopics',
@@ -168,6 +169,8 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
   private readonly disconnected = new AbortController();
   private readonly pendingFrames = new BoundedQueue<ClientMessage>(HELD_FRAMES_MAX);
   private state: 'greeting' | 'open' | 'draining' | 'ended' = 'greeting';
+  /** True while an ended session keeps its connection open for frames in the spill file. */
+  private isCloseDelayed = false;
   private isPaused = false;
   /** True while a request waits for the `StartPacer`. Later requests wait behind it. */
   private isPaced = false;
@@ -212,7 +215,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
         limits,
         authentication: modules.authentication,
         setPrincipal: (principal) => this.setPrincipal(principal),
-        over: this.guard.wrap((reason) => this.end(CLOSE.loginExpired, reason)),
+        over: this.guard.wrap((reason) => this.end(CLOSE.loginExpired, reason, { mayWait: true })),
       },
       known,
     );
@@ -298,11 +301,14 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
   }
 
   private flowed(): void {
+    if (this.state === 'ended') return;
     this.subscriptions.resume();
     if (this.isPaused) this.resumeReading();
   }
 
   closed(reason: string): void {
+    this.isCloseDelayed = false;
+    this.outbox.stop();
     if (this.state === 'ended') return;
     this.modules.logger.debug('client-gone', { reason, remote: this.connection.remote });
     this.leave(connectionEndOf(reason));
@@ -325,7 +331,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
 
   /** Closes the connection because the broker is stopping. Requests in flight get no response. */
   stop(): void {
-    this.end(CLOSE.goingAway, 'the broker is stopping');
+    this.end(CLOSE.goingAway, STOPPING);
   }
 
   /**
@@ -423,8 +429,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
   }
 
   private receive(message: ClientMessage): void {
-    // A request that starts while the connection closes might get no response.
-    if (this.state === 'ended' || this.outbox.isClosing) return;
+    if (this.state === 'ended') return;
     this.modules.meter.received(message.size);
     if (!this.isPaused && !this.isFull()) return this.read(message);
     if (this.pendingFrames.offer(message)) this.updateFlow();
@@ -668,7 +673,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
   private stopWhenDrained(): void {
     const isIdle = this.inFlight.promised === 0 && this.pendingFrames.size === 0 && !this.isPaced;
     if (this.state !== 'draining' || !isIdle || this.shares.mayHoldRecords) return;
-    if (!this.outbox.delaysClose(() => this.stopWhenDrained())) this.stop();
+    this.end(CLOSE.goingAway, STOPPING, { mayWait: true });
   }
 
   private fail(kind: Envelope['kind'], correlationId: number, cause: unknown): void {
@@ -678,6 +683,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
   }
 
   private send(response: ResponseChunks): void {
+    if (this.state === 'ended') return;
     this.hasSent = true;
     const bytes = this.sendsProgressNotices ? sizeOf(response) : 0;
     if (bytes >= PROGRESS_NOTICE_BYTES_MIN)
@@ -716,13 +722,19 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
     else this.connection.resume();
   }
 
-  private end(code: number, reason: string): void {
-    if (this.state === 'ended') return;
-    // The connection must close even if the cleanup throws.
+  /** The session ends at once, so that nothing starts whose response the client might not get. */
+  private end(code: number, reason: string, { mayWait = false } = {}): void {
+    if (this.state !== 'ended') {
+      // The connection must close even if the cleanup throws.
+      this.guard.run(() => this.leave());
+      this.modules.meter.ended(code);
+      this.modules.logger.debug('client-closed', { code, reason, remote: this.connection.remote });
+    } else if (!this.isCloseDelayed) return;
+    const retry = (): void => this.end(code, reason, { mayWait });
+    this.isCloseDelayed = mayWait && this.outbox.delaysClose(retry);
+    if (this.isCloseDelayed) return;
     this.guard.run(() => this.outbox.flush());
-    this.guard.run(() => this.leave());
-    this.modules.meter.ended(code);
-    this.modules.logger.debug('client-closed', { code, reason, remote: this.connection.remote });
+    this.guard.run(() => this.outbox.stop());
     this.connection.close(reason, code);
   }
 
@@ -733,7 +745,6 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
     this.helloTimer.cancel();
     this.noticeTimer?.cancel();
     this.login.stop();
-    this.outbox.stop();
     this.throttle.stop();
     this.requestThrottle.stop();
     this.writes?.stop();

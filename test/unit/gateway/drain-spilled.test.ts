@@ -24,6 +24,7 @@ interface Served {
   readonly clock: ManualClock;
   readonly ask: () => void;
   readonly drain: () => void;
+  readonly session?: Session;
 }
 
 const produce = vi.fn<BrokerApi['produce']>();
@@ -46,7 +47,7 @@ const PROTOCOLS: Record<string, (memory: ResponseMemory) => Served> = {
     const session = new Session(modules, connection);
     const hello = { clientName: 'test', protocolVersionMin: 1, protocolVersionMax: 1 };
     const ask = () => connection.deliver(encodeRequest(1, { hello }));
-    return { connection, clock, ask, drain: () => session.drain(5000) };
+    return { connection, clock, ask, drain: () => session.drain(5000), session };
   },
   relayed(memory) {
     const [connection, far] = [new RecordingConnection(), new RecordingConnection()];
@@ -87,7 +88,7 @@ async function draining(serve: (memory: ResponseMemory) => Served) {
   await pass(100);
   expect([memory.usedBytes, parts.sentBytes]).toEqual([0, 0]);
   served.drain();
-  return { connection: served.connection, parts, pass };
+  return { ...served, parts, pass };
 }
 
 describe.each(Object.entries(PROTOCOLS))(
@@ -119,4 +120,11 @@ it('a write that arrives meanwhile is not appended, because it might get no resp
   await pass(100);
   expect(produce).not.toHaveBeenCalled();
   expect(connection.closes).toEqual([]);
+});
+
+it('its fetches end meanwhile, so that they acquire no records, and a stop does not wait', async () => {
+  const { connection, session } = await draining(PROTOCOLS['WebSocket']!);
+  expect([session!.lifetime.aborted, connection.closes]).toEqual([true, []]);
+  session!.stop();
+  expect(connection.closes).toEqual([{ code: 1001, reason: 'the broker is stopping' }]);
 });
