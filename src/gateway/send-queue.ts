@@ -46,12 +46,12 @@ const PROGRESS_BYTES_MIN = 64 * 1024;
 const CONGESTED = { bytes: 8 * 1024 * 1024, frames: 256 };
 /** How long a closed connection may keep sending its buffered data. */
 const LINGER_MS = 1000;
-const CLOSE_RETRY_MS = 10;
 
 export type OutgoingConnection = Pick<
   Connection,
   'send' | 'sendPart' | 'uncork' | 'bufferedBytes' | 'takenBytes' | 'isEncrypted'
 > & {
+  readonly resume?: Connection['resume'];
   readonly remote: { readonly host: string | undefined };
   /** True if too many frames are waiting to be sent, regardless of their size. */
   readonly isBackedUp?: boolean;
@@ -68,7 +68,8 @@ export class SendQueue implements FrameOwner {
   private readonly tlsBuffer: TlsBuffer | undefined;
   private stallTimer: Timer | undefined;
   private closeTimer: Timer | undefined;
-  private closeByMs: number | undefined;
+  /** Set once `close` was called. */
+  private closeConnection: ((isBetweenFrames: boolean) => void) | undefined;
   private frames: UnsentFrame[] = [];
   /** The frames from `park` that were not passed to `send` yet. */
   private parked: Set<UnsentFrame> | undefined;
@@ -135,7 +136,7 @@ export class SendQueue implements FrameOwner {
   /** Keeps a frame that must not be sent yet. Like a queued one, it can move to the file. */
   park(chunks: readonly Uint8Array[]): UnsentFrame {
     const frame = this.memory.unsent.add(chunks, sizeOf(chunks), this);
-    if (this.isStopped) this.memory.unsent.discard(frame);
+    if (!this.takesFrames) this.memory.unsent.discard(frame);
     else (this.parked ??= new Set()).add(frame);
     return frame;
   }
@@ -144,8 +145,8 @@ export class SendQueue implements FrameOwner {
   send(frame: readonly Uint8Array[] | UnsentFrame): number {
     const isParked = 'owner' in frame;
     const bytes = isParked ? frame.bytes : sizeOf(frame);
+    if (!this.takesFrames) return bytes;
     if (isParked) this.parked?.delete(frame);
-    if (this.isStopped) return bytes;
     const wasCongested = this.isCongested;
     this.sendingSinceMs ??= this.clock.monotonic();
     if (!isParked && this.isEmpty && this.mayPass(bytes)) this.pass(frame, bytes);
@@ -186,40 +187,62 @@ export class SendQueue implements FrameOwner {
   }
 
   /**
-   * True if an orderly close must wait, because `flush` cannot send the frames in the file. It then
-   * calls `retry` shortly. The client has as long for them as for the data in a closed socket.
+   * Sends what is queued, stops, and calls `closeConnection`. Unless `isBetweenFrames`, the socket is
+   * in the middle of a frame, and no other may follow. This takes time only if frames are in the
+   * file. The client has as long to read them as it has for the data in a closed socket.
    */
-  delaysClose(retry: () => void): boolean {
-    if (this.isStopped || !this.frames.some(({ extent }) => extent)) return false;
-    const nowMs = this.clock.monotonic();
-    if (nowMs >= (this.closeByMs ??= nowMs + LINGER_MS)) return false;
-    this.closeTimer?.cancel();
-    this.closeTimer = this.clock.setTimer(CLOSE_RETRY_MS, retry);
-    return true;
+  close(closeConnection: (isBetweenFrames: boolean) => void): void {
+    if (this.closeConnection) return;
+    if (this.isStopped) return closeConnection(this.isBetweenFrames);
+    this.closeConnection = closeConnection;
+    if (!this.hasFramesInFile) return this.flushAndStop();
+    this.closeTimer = this.clock.setTimer(LINGER_MS, () => this.flushAndStop());
+    // A client that is blocked in a write reads nothing. The ended session discards its input.
+    this.connection.resume?.();
   }
 
-  /**
-   * Gives the socket what is in memory, which it has a moment to send while it closes. Returns false
-   * if the socket is left in the middle of a frame, so that no other may follow.
-   */
-  flush(): boolean {
-    while (!this.isEmpty && !this.isStopped && !this.isSocketFull && !this.frames[0]!.extent) {
-      const frame = this.frames[0]!;
-      const rest = this.memory.unsent.restOf(frame);
-      if (frame.sentBytes === 0) this.passFirst();
-      else this.passSlice(joinChunks(rest));
-    }
-    this.countSocket();
-    return (this.frames[0]?.sentBytes ?? 0) === 0;
-  }
-
+  /** Drops what is queued. A `close` then waits no longer. */
   stop(): void {
     if (this.isStopped) return;
     this.isStopped = true;
+    try {
+      this.release();
+    } finally {
+      this.closeConnection?.(this.isBetweenFrames);
+    }
+  }
+
+  private get takesFrames(): boolean {
+    return !this.isStopped && this.closeConnection === undefined;
+  }
+
+  private get hasFramesInFile(): boolean {
+    return this.frames.some(({ extent }) => extent);
+  }
+
+  private get isBetweenFrames(): boolean {
+    return (this.frames[0]?.sentBytes ?? 0) === 0;
+  }
+
+  /** Gives the socket what is in memory, which it has a moment to send while it closes. */
+  private flushAndStop(): void {
+    try {
+      while (!this.isEmpty && !this.isStopped && !this.isSocketFull && !this.frames[0]!.extent) {
+        const frame = this.frames[0]!;
+        if (frame.sentBytes === 0) this.passFirst();
+        else this.passSlice(joinChunks(this.memory.unsent.restOf(frame)));
+      }
+      this.countSocket();
+    } finally {
+      this.stop();
+    }
+  }
+
+  private release(): void {
     this.endStall();
     this.closeTimer?.cancel();
     for (const frame of [...this.frames, ...(this.parked ?? [])]) this.memory.unsent.discard(frame);
-    // `flush` needs the first frame.
+    // `isBetweenFrames` needs the first frame.
     this.frames.splice(1);
     this.queuedBytes = 0;
     if (this.tlsBuffer !== this.connection.tlsBuffer) this.tlsBuffer?.free();
@@ -263,6 +286,7 @@ export class SendQueue implements FrameOwner {
       }
     }
     this.countSocket();
+    if (this.closeConnection && !this.hasFramesInFile) return this.flushAndStop();
     if (this.isCongested === wasCongested) return;
     this.endStall();
     if (!wasCongested) this.awaitCapacity();

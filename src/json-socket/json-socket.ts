@@ -271,14 +271,14 @@ export class JsonSocket implements ClientSession, RoleHost {
       modules.logger.error('connection-failed', { remote: connection.remote.host, error });
     }
     this.upgrade.respond();
-    if (!this.isGone) {
-      if (outbox.flush() && !isSent && error !== ENDED) {
+    if (!this.isGone) modules.meter.ended(code);
+    outbox.close((isBetweenFrames) => {
+      if (this.isGone) return;
+      if (isBetweenFrames && !isSent && error !== ENDED) {
         connection.send([Buffer.from(`${errorFrame(error)}\n`)]);
       }
-      modules.meter.ended(code);
       connection.close(message, code);
-    }
-    outbox.stop();
+    });
     this.openTimer.cancel();
     this.endPendingLogin();
     modules.memory.remove(this);

@@ -365,8 +365,7 @@ function serveText(modules: SessionModules, socket: Connection): void {
     } finally {
       reader.close();
       call.finish();
-      outbox.flush();
-      socket.close('ended');
+      outbox.close(() => socket.close('ended'));
     }
   };
   socket.handle({

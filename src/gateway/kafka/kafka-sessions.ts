@@ -166,7 +166,7 @@ export class KafkaSessions {
     return true;
   }
 
-  /** Starts a session for the connection. `ended` is called once, when the session ends. */
+  /** Starts a session for the connection. `ended` is called once, when it closes. */
   accept(
     connection: SessionConnection,
     route: KafkaClientRoute,
@@ -185,7 +185,10 @@ export class KafkaSessions {
     return session;
   }
 
-  /** Stops accepting clients, and finishes the requests in flight for up to `drainMs`. */
+  /**
+   * Stops accepting clients, and finishes the requests in flight for up to `drainMs`. Responses in
+   * the spill file get another second.
+   */
   async close(): Promise<void> {
     this.isClosing = true;
     this.stopRedirecting();

@@ -93,7 +93,7 @@ export class Relay {
           outbox.awaitCapacity();
         },
         drained: () => client.resume(),
-        closed: (reason) => this.endWhenSent(reason, tunnel.closeCode ?? CLOSE.tryAgainLater),
+        closed: (reason) => this.end(reason, tunnel.closeCode ?? CLOSE.tryAgainLater),
       }),
     );
   }
@@ -103,14 +103,8 @@ export class Relay {
     if (this.outbox.hasCapacityWith(0)) this.tunnel.resume();
   }
 
-  private endWhenSent(reason: string, code: number): void {
-    if (!this.outbox.delaysClose(() => this.endWhenSent(reason, code))) this.end(reason, code);
-  }
-
   private end(reason: string, code: number): void {
-    this.outbox.flush();
-    this.outbox.stop();
-    this.client.close(reason, code);
+    this.outbox.close(() => this.client.close(reason, code));
     this.tunnel.close(reason, code);
   }
 }

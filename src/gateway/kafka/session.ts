@@ -168,7 +168,7 @@ export class KafkaSession implements ConnectionHandlers {
   private readonly proceed = (): void => this.guard.run(() => this.updateFlow());
   private readonly notifyEnded: () => void;
 
-  /** `route.ended` is called once, when the session ends. */
+  /** `route.ended` is called once, when the connection closes. */
   constructor(
     modules: KafkaSessionModules,
     connection: SessionConnection,
@@ -319,9 +319,14 @@ export class KafkaSession implements ConnectionHandlers {
   }
 
   closed(reason: string): void {
-    if (this.state === 'ended') return;
+    if (this.state === 'ended') return this.outbox.stop();
     this.modules.logger.debug('kafka-client-gone', { reason, remote: this.connection.remote });
-    this.leave(connectionEndOf(reason));
+    try {
+      this.leave(connectionEndOf(reason));
+    } finally {
+      this.notifyEnded();
+      this.outbox.stop();
+    }
   }
 
   /** Stops reading, and closes the connection once the requests already read have been answered. */
@@ -543,31 +548,27 @@ export class KafkaSession implements ConnectionHandlers {
     // those can be dropped safely. But if a completed response is still queued behind one of them,
     // wait until that response has been sent.
     const isAnswered = this.requests === this.waits && this.replies.heldBytes === 0;
-    if (this.state !== 'draining' || !isAnswered) return;
-    if (!this.outbox.delaysClose(() => this.stopWhenDrained())) this.stop();
+    if (this.state === 'draining' && isAnswered) this.stop();
   }
 
   private end(reason: string, code: number = CLOSE.normal): void {
     if (this.state === 'ended') return;
     // The connection must close even if the cleanup throws.
-    this.guard.run(() => this.outbox.flush());
-    this.guard.run(() => this.leave());
-    this.modules.meter.ended();
-    this.modules.logger.debug('kafka-client-closed', { reason, remote: this.connection.remote });
-    this.connection.close(reason, code);
+    this.guard.run(() => {
+      this.leave();
+      this.modules.meter.ended();
+      this.modules.logger.debug('kafka-client-closed', { reason, remote: this.connection.remote });
+    });
+    const close = (): void => {
+      // A shutdown waits for this call.
+      this.guard.run(this.notifyEnded);
+      this.connection.close(reason, code);
+    };
+    this.guard.run(() => this.outbox.close(close));
   }
 
   private leave(how?: ConnectionEnd): void {
     this.state = 'ended';
-    try {
-      this.release(how);
-    } finally {
-      // A shutdown waits for this call.
-      this.notifyEnded();
-    }
-  }
-
-  private release(how?: ConnectionEnd): void {
     this.order.close();
     this.endPendingLogin();
     this.leaving.abort();
@@ -576,7 +577,6 @@ export class KafkaSession implements ConnectionHandlers {
     this.login.stop();
     this.reads.stop();
     this.fetchSession.end();
-    this.outbox.stop();
     this.throttle.stop();
     this.modules.budget.cancel(this.proceed);
   }

@@ -169,8 +169,6 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
   private readonly disconnected = new AbortController();
   private readonly pendingFrames = new BoundedQueue<ClientMessage>(HELD_FRAMES_MAX);
   private state: 'greeting' | 'open' | 'draining' | 'ended' = 'greeting';
-  /** True while an ended session keeps its connection open for frames in the spill file. */
-  private isCloseDelayed = false;
   private isPaused = false;
   /** True while a request waits for the `StartPacer`. Later requests wait behind it. */
   private isPaced = false;
@@ -215,7 +213,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
         limits,
         authentication: modules.authentication,
         setPrincipal: (principal) => this.setPrincipal(principal),
-        over: this.guard.wrap((reason) => this.end(CLOSE.loginExpired, reason, { mayWait: true })),
+        over: this.guard.wrap((reason) => this.end(CLOSE.loginExpired, reason)),
       },
       known,
     );
@@ -307,7 +305,6 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
   }
 
   closed(reason: string): void {
-    this.isCloseDelayed = false;
     this.outbox.stop();
     if (this.state === 'ended') return;
     this.modules.logger.debug('client-gone', { reason, remote: this.connection.remote });
@@ -673,7 +670,7 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
   private stopWhenDrained(): void {
     const isIdle = this.inFlight.promised === 0 && this.pendingFrames.size === 0 && !this.isPaced;
     if (this.state !== 'draining' || !isIdle || this.shares.mayHoldRecords) return;
-    this.end(CLOSE.goingAway, STOPPING, { mayWait: true });
+    this.stop();
   }
 
   private fail(kind: Envelope['kind'], correlationId: number, cause: unknown): void {
@@ -723,19 +720,13 @@ export class Session implements ConnectionHandlers, SubscriptionSession, Watchin
   }
 
   /** The session ends at once, so that nothing starts whose response the client might not get. */
-  private end(code: number, reason: string, { mayWait = false } = {}): void {
-    if (this.state !== 'ended') {
-      // The connection must close even if the cleanup throws.
-      this.guard.run(() => this.leave());
-      this.modules.meter.ended(code);
-      this.modules.logger.debug('client-closed', { code, reason, remote: this.connection.remote });
-    } else if (!this.isCloseDelayed) return;
-    const retry = (): void => this.end(code, reason, { mayWait });
-    this.isCloseDelayed = mayWait && this.outbox.delaysClose(retry);
-    if (this.isCloseDelayed) return;
-    this.guard.run(() => this.outbox.flush());
-    this.guard.run(() => this.outbox.stop());
-    this.connection.close(reason, code);
+  private end(code: number, reason: string): void {
+    if (this.state === 'ended') return;
+    // The connection must close even if the cleanup throws.
+    this.guard.run(() => this.leave());
+    this.modules.meter.ended(code);
+    this.modules.logger.debug('client-closed', { code, reason, remote: this.connection.remote });
+    this.guard.run(() => this.outbox.close(() => this.connection.close(reason, code)));
   }
 
   private leave(how?: ConnectionEnd): void {

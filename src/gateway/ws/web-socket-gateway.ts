@@ -292,10 +292,15 @@ export class WebSocketGateway {
     const gone = [...this.clients].map(
       ({ socket }) => new Promise<void>((resolve) => socket.once('close', () => resolve())),
     );
-    const { drainMs } = this.limits;
+    const { drainMs, closeMsMax } = this.limits;
     for (const { session, guard } of this.clients) guard.run(() => session.drain(drainMs));
-    const deadline = this.modules.clock.setTimer(drainMs, () => {
+    const { clock } = this.modules;
+    let deadline = clock.setTimer(drainMs, () => {
       for (const { session, guard } of this.clients) guard.run(() => session.stop());
+      // A connection that first sends its responses from the spill file would close later.
+      deadline = clock.setTimer(closeMsMax, () => {
+        for (const { connection } of this.clients) connection.giveUp();
+      });
     });
     await Promise.all(gone);
     deadline.cancel();

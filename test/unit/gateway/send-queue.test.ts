@@ -255,9 +255,10 @@ test('a connection that closes still gets the frames that are in memory', async 
   const client = await connect('healthy');
   client.send(7000);
   client.send(10);
-  expect([client.queue.isEmpty, client.queue.flush()]).toEqual([false, true]);
-  client.queue.stop();
-  client.far.close('the broker is stopping');
+  expect(client.queue.isEmpty).toBe(false);
+  const close = vi.fn(() => client.far.close('the broker is stopping'));
+  client.queue.close(close);
+  expect(close.mock.calls).toEqual([[true]]);
   await pass(1000);
   expect(client.received).toEqual(client.sent);
 });
