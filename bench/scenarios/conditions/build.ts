@@ -17,6 +17,10 @@ const SOURCE = join(ROOT, 'src');
 /** The rest of `sim/` is the world. These files assemble a broker, so they belong to its release. */
 const ASSEMBLY =
   /^sim[/\\](?:sim-cluster|simulated-client-listeners|web-socket-gateway|observers)\.ts$/;
+/** The world takes these from this checkout, because a release may lack a function that it calls. */
+const HELPERS = /^base[/\\]bytes\.ts$/;
+
+const isWorld = (file: string): boolean => /^sim[/\\]/.test(file) && !ASSEMBLY.test(file);
 
 /** Results are kept until the bundled code changes, because virtual time has no noise. */
 export async function measure(
@@ -70,14 +74,14 @@ function productFrom(source: string): Plugin {
   return {
     name: 'product',
     setup: (bundler) =>
-      bundler.onResolve({ filter: /^\./ }, ({ path, resolveDir }) => {
+      bundler.onResolve({ filter: /^\./ }, ({ path, resolveDir, importer }) => {
         const target = resolve(resolveDir, path);
         const file = [source, SOURCE]
           .map((root) => relative(root, target))
           .find((name) => !name.startsWith('..'));
         if (file === undefined) return undefined;
-        const isWorld = /^sim[/\\]/.test(file) && !ASSEMBLY.test(file);
-        return { path: join(isWorld ? SOURCE : source, file) };
+        const isOwn = isWorld(file) || (HELPERS.test(file) && isWorld(relative(SOURCE, importer)));
+        return { path: join(isOwn ? SOURCE : source, file) };
       }),
   };
 }
