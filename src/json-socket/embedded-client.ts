@@ -8,6 +8,7 @@ import { nodePlatform } from '../client/node/node-platform.ts';
 import type { ClientPlatform } from '../client/platform-interface.ts';
 import { CLIENT_ID } from '../gateway/http/request-handling/request-quota.ts';
 import { InProcessConnection } from '../gateway/in-process-connection.ts';
+import type { StartPacer } from '../gateway/start-pacer.ts';
 import { Session } from '../gateway/ws/session.ts';
 import { BrokerError } from '../model/errors.ts';
 import { MemberFetcher } from './member-fetcher.ts';
@@ -25,6 +26,7 @@ const WRITER = { isolatedMs: Infinity, isolated() {}, leased() {} };
 export class EmbeddedClient {
   readonly context: ClientContext;
   private readonly host: RoleHost;
+  private readonly starts: StartPacer;
   /** The session's end of the first connection. A member writes dead letters on a second one. */
   private far: InProcessConnection | undefined;
   private hasDisconnected = false;
@@ -33,6 +35,7 @@ export class EmbeddedClient {
   constructor(host: RoleHost, embedded: NonNullable<ClientPlatform['embedded']> = WRITER) {
     const { modules, call, guard } = host;
     this.host = host;
+    this.starts = embedded === WRITER ? modules.writerLookups : modules.fanOut.starts;
     this.context = contextOf(
       { brokers: ['ws://embedded'], clientId: CLIENT_ID, logLevel: logLevel.NOTHING },
       {
@@ -100,7 +103,7 @@ export class EmbeddedClient {
     new Session(
       {
         ...modules,
-        fanOut: new MemberFetcher(host),
+        fanOut: new MemberFetcher(host, this.starts),
         meter: { ...modules.meter, ...UNMETERED },
         limits: { ...modules.limits, pushBytesMax: PUSH_BYTES_MAX, stallMsMax: STALL_MS_MAX },
         clientRoute: { listener, pathPrefix },

@@ -45,13 +45,13 @@ export class MemberFetcher implements Fetcher {
   private readonly host: RoleHost;
   private readonly cursors = new Map<string, Cursor>();
 
-  constructor(host: RoleHost) {
+  constructor(host: RoleHost, starts: Fetcher['starts']) {
     this.host = host;
     const { fanOut } = host.modules;
     this.frames = fanOut.frames;
     this.filters = fanOut.filters;
     this.timers = fanOut.timers;
-    this.starts = fanOut.starts;
+    this.starts = starts;
     this.searches = fanOut.searches;
     this.memory = new ResponseMemory(fanOut.memory.clock);
   }

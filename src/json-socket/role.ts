@@ -1,5 +1,6 @@
 /** The interface between a JSON socket and its writer, reader or member. */
 import type { ClientCall } from '../gateway/http/request-handling/client-call.ts';
+import type { StartPacer } from '../gateway/start-pacer.ts';
 import type { JsonSocketModules } from '../gateway/ws/json-upgrade.ts';
 import type { ConnectionGuard } from '../platform/connection-guard.ts';
 import type { DeliveryQueue } from '../platform/delivery-queue.ts';
@@ -28,6 +29,8 @@ export interface RoleHost {
     readonly cache: SliceCache;
     /** Thousands of members can acknowledge at once, and each is then sent its next record. */
     readonly acks: DeliveryQueue;
+    /** A writer looks up its topic every second, and must not wait behind readers that start. */
+    readonly writerLookups: StartPacer;
   };
   readonly call: ClientCall;
   readonly guard: ConnectionGuard;

@@ -72,6 +72,19 @@ describe('a writer', () => {
     ]);
   });
 
+  it('does not wait behind readers that are starting', async () => {
+    const topic = await newTopic(1, 1);
+    using fetches = vi.spyOn(FanOut.prototype, 'fetch');
+    using member = await jsonClient(urlOf(topic, `?group=${topic}`));
+    await eventually(() => expect(member.frames).toHaveLength(1));
+    const { starts } = fetches.mock.contexts.at(-1) as FanOut;
+    using _full = vi.spyOn(starts, 'admit').mockReturnValue(false);
+    using _stuck = vi.spyOn(starts, 'wait').mockReturnValue();
+    using writer = await jsonClient(urlOf(topic));
+    writer.send({ value: 'a' });
+    await eventually(() => expect(writer.frames).toEqual([{ partition: 0, offset: 1 }]));
+  });
+
   it('gets the receipts of earlier frames before an error, and later frames are dropped', async () => {
     const topic = await newTopic();
     using writer = await jsonClient(urlOf(topic));
