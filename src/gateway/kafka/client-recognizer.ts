@@ -88,7 +88,7 @@ export interface Workarounds {
    */
   readonly writesToTwoLeaders?: true;
   /** Whose reactions a broker expects if its metadata may be out of date (referral.ts). */
-  readonly atStaleBroker?: 'kafkajs' | 'librdkafka' | 'java';
+  readonly atStaleBroker?: 'kafkajs' | 'librdkafka' | 'java' | 'aiokafka';
 }
 
 const KAFKAJS_ADMIN_OR_SARAMA: Workarounds = { failsOnLeaderlessPartition: true };
@@ -117,6 +117,7 @@ const KAFKA_PYTHON_2_0: Workarounds = { emptyBatchAs: 'earlier-record', exposesM
 const LIBRDKAFKA: Workarounds = { retriesUnsupportedVersion: true, atStaleBroker: 'librdkafka' };
 const LIBRDKAFKA_2_10: Workarounds = { ...LIBRDKAFKA, seesLostBrokers: true };
 const JAVA: Workarounds = { writesToTwoLeaders: true, atStaleBroker: 'java' };
+const AIOKAFKA_REFRESH: Workarounds = { atStaleBroker: 'aiokafka' };
 const TAKEN_FOR_KAFKAJS: Workarounds = { forwardsReads: 'if-misdirected' };
 const KAFKA_GO_READER: Workarounds = { ...TAKEN_FOR_KAFKAJS, emptyBatchAs: 'earlier-record' };
 const NO_WORKAROUNDS: Workarounds = {};
@@ -198,6 +199,7 @@ const LIBRDKAFKA_NAMES = /rdkafka|^confluent-kafka/;
 const OTHER_NAMES = /^(sarama|kafka-python|aiokafka)/;
 const LIBRDKAFKA_HANDSHAKE_VERSION = 3;
 const LIBRDKAFKA_2_10_METADATA_VERSION = 13;
+const AIOKAFKA_METADATA_VERSION = 5;
 const KAFKA_PYTHON_FETCH_VERSION = 4;
 /**
  * The Fetch version that kafka-go's `Reader` and `Conn` use. A connection is treated as kafka-go if
@@ -243,6 +245,7 @@ export class ClientRecognizer {
     if (name === 'Fetch' && version === KAFKA_GO_FETCH_VERSION && this.handshakeVersion === 0) {
       return KAFKA_GO_READER;
     }
+    if (this.handshakeVersion === 0 && isAiokafkaRefresh(request)) return AIOKAFKA_REFRESH;
     return mayFollowMetadata6(request) ? TAKEN_FOR_KAFKAJS : NO_WORKAROUNDS;
   }
 
@@ -297,6 +300,11 @@ function isKafkajsFetch({ sessionEpoch, topics }: RequestBody<'Fetch'>): boolean
  */
 function isSaramaBootstrap({ name, body }: KafkaRequest): boolean {
   return name === 'Metadata' && body.topics === null && !body.allowAutoTopicCreation;
+}
+
+/** Its admin client asks only one broker for all topics, so that request is left out. */
+function isAiokafkaRefresh({ name, version, body }: KafkaRequest): boolean {
+  return name === 'Metadata' && version === AIOKAFKA_METADATA_VERSION && body.topics !== null;
 }
 
 /**

@@ -72,6 +72,9 @@ const REFERRALS = {
   kafkajs: referKafkajs,
   librdkafka: referLibrdkafka,
   java: referJava,
+  // It learns the brokers from a request without topics. After a topic error it forgets the
+  // partitions, and a group's leader assigns none until its next periodic refresh.
+  aiokafka: (): Referral => undefined,
   other: referNewClient,
 };
 

@@ -101,6 +101,17 @@ describe('a broker that is cut off from its peers', () => {
       await expect(metadata(running)).rejects.toThrow('closed');
     }));
 
+  // After a topic error, a group's leader would assign no partitions for five minutes.
+  test('gives aiokafka the brokers, and disconnects it when it asks for a topic', () =>
+    split(async ({ cut, wait, connect }) => {
+      cut(1, 2, 3);
+      await wait(5000);
+      const { raw } = await connect('aiokafka');
+      expect((await raw.ask('Metadata', 5, { topics: [] })).brokers).toHaveLength(3);
+      await expect(metadata(await connect('aiokafka'))).rejects.toThrow('closed');
+      expect((await metadata(await connect('aiokafka'), LOCAL)).leaders).toEqual([1]);
+    }));
+
   test('gives kcat, which reads only the first entry, an error and no partition count', () =>
     split(async ({ cut, wait, connect }) => {
       cut(1, 2, 3);
