@@ -20,6 +20,8 @@ const START_MS = 15;
 const HANDSHAKE_BYTES = 20_000;
 const THIN_BYTES_PER_SECOND = 40_000;
 const HANDLER_MS = 3000;
+/** For all handlers together. With more, the gaps would measure the speed of the machine. */
+const HANDLED_PER_SECOND_MAX = 20;
 const RETRY_MS = 200;
 const NO_PROGRESS_MS_MAX = 15_000;
 /** Two socket buffers, and what the link itself reads ahead. */
@@ -108,8 +110,9 @@ class SlowClient {
   }
 
   private async read(target: Target): Promise<void> {
-    const { fault, protocol, valueBytes, partitions, records, holdMs } = this.job.cell;
-    const handlerMs = Math.max(HANDLER_MS, (2 * holdMs) / records);
+    const { fault, protocol, valueBytes, partitions, records, holdMs, count } = this.job.cell;
+    const turnMs = (1000 * count) / HANDLED_PER_SECOND_MAX;
+    const handlerMs = Math.max(HANDLER_MS, turnMs, (2 * holdMs) / records);
     const { signal } = this.restored;
     const isOrdered = partitions === 1;
     for await (const value of PROTOCOLS[protocol].read(target, isOrdered ? this.done : 0)) {
