@@ -67,6 +67,7 @@ export class SaslAuthenticator {
   private rejection: string | undefined;
   private unauthenticatedBytes = 0;
   private deferredClose: Timer | undefined;
+  private hasWaitedToClose = false;
   private endWatch: (() => void) | undefined;
 
   constructor(client: ClientOrigin, modules: SaslAuthenticatorModules) {
@@ -84,8 +85,11 @@ export class SaslAuthenticator {
    * closes during the exchange for a wrong password, and its consumer stops for good.
    */
   defers(close: () => void): boolean {
-    if (this.attempt === undefined || this.deferredClose !== undefined) return false;
-    this.deferredClose = this.modules.clock.setTimer(CLOSE_DELAY_MS, close);
+    if (this.attempt === undefined || this.hasWaitedToClose) return false;
+    this.deferredClose ??= this.modules.clock.setTimer(CLOSE_DELAY_MS, () => {
+      this.hasWaitedToClose = true;
+      close();
+    });
     return true;
   }
 

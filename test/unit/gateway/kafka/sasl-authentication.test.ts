@@ -368,6 +368,8 @@ describe.each([
 
   it.each(['ann', 'more'])('has a second to send "%s" to a stopping broker', async (message) => {
     const world = await after(0, 'more');
+    // Over a WebSocket, both the HTTP listener and the Kafka sessions ask for the drain.
+    world.session.drain();
     world.session.drain();
     world.ask('SaslAuthenticate', 1, { authBytes: utf8(message) });
     await settle();
