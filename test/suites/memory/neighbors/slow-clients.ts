@@ -122,7 +122,9 @@ class SlowClient {
       this.seen.add(index);
       if (fault === 'slow-handler') {
         this.isHandling = true;
-        await sleep(handlerMs, undefined, { signal }).catch(() => undefined);
+        // Otherwise, none of many handlers would finish during the hold.
+        const share = this.done === 0 && turnMs > HANDLER_MS ? (this.index + 1) / count : 1;
+        await sleep(share * handlerMs, undefined, { signal }).catch(() => undefined);
       }
       this.advance(1);
       if (this.isFinished) return;
