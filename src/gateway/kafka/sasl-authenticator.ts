@@ -93,6 +93,10 @@ export class SaslAuthenticator {
     return true;
   }
 
+  get hasDeferredClose(): boolean {
+    return this.deferredClose !== undefined;
+  }
+
   get isUnauthenticated(): boolean {
     return this.modules.authentication !== undefined && this.known === undefined;
   }
