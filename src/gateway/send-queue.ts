@@ -49,7 +49,7 @@ const LINGER_MS = 1000;
 
 export type OutgoingConnection = Pick<
   Connection,
-  'send' | 'sendPart' | 'uncork' | 'bufferedBytes' | 'takenBytes' | 'isEncrypted'
+  'send' | 'sendPart' | 'uncork' | 'bufferedBytes' | 'takenBytes' | 'isEncrypted' | 'discardInput'
 > & {
   readonly resume?: Connection['resume'];
   readonly remote: { readonly host: string | undefined };
@@ -197,8 +197,9 @@ export class SendQueue implements FrameOwner {
     this.closeConnection = closeConnection;
     if (!this.hasFramesInFile) return this.flushAndStop();
     this.closeTimer = this.clock.setTimer(LINGER_MS, () => this.flushAndStop());
-    // A client that is blocked in a write reads nothing. The ended session discards its input.
-    this.connection.resume?.();
+    // A client that is blocked in a write reads nothing.
+    if (this.connection.discardInput) this.connection.discardInput();
+    else this.connection.resume?.();
   }
 
   /** Drops what is queued. A `close` then waits no longer. */

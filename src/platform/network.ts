@@ -105,6 +105,8 @@ export interface Connection {
   limitFrames?(bytesMax: number): void;
   pause(): void;
   resume(): void;
+  /** Reads and drops all further input unparsed, so that no frame can close the connection. */
+  discardInput?(): void;
   close(reason: string): void;
   /** Like `close`, but the peer sees a socket error, unless it uses TLS. Absent if the transport cannot do that. */
   closeWithReset?(reason: string): void;

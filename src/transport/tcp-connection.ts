@@ -61,6 +61,8 @@ export class TcpConnection implements Connection {
   private wantsDrained = false;
   private isPaused = false;
   private isDelivering = false;
+  /** False once the connection is closed, or discards its input. */
+  private takesInput = true;
   /** False while large frames on other connections use all of the shared frame memory. */
   private hasFrameBudget = true;
   /** Why the connection was closed, or undefined while it is open. */
@@ -95,7 +97,7 @@ export class TcpConnection implements Connection {
     if (reads === undefined) socket.on('data', (piece) => this.received(plainBytes(piece)));
     else
       reads.readBy({
-        room: () => (this.closeReason === undefined ? this.assembler.room() : undefined),
+        room: () => (this.takesInput ? this.assembler.room() : undefined),
         filled: (count) => this.filled(count),
         received: (piece) => this.received(piece),
       });
@@ -181,6 +183,13 @@ export class TcpConnection implements Connection {
     this.goOn();
   }
 
+  discardInput(): void {
+    this.takesInput = false;
+    this.isPaused = false;
+    this.watch?.ended();
+    this.socket.resume();
+  }
+
   /** Delivers asynchronously, because no caller expects a frame to arrive inside its call. */
   private goOn(): void {
     queueMicrotask(() => {
@@ -222,13 +231,13 @@ export class TcpConnection implements Connection {
   }
 
   private received(piece: Uint8Array): void {
-    if (this.closeReason !== undefined) return;
+    if (!this.takesInput) return;
     this.assembler.push(piece);
     this.afterRead(piece.length);
   }
 
   private filled(count: number): void {
-    if (this.closeReason !== undefined) return;
+    if (!this.takesInput) return;
     this.assembler.filled(count);
     this.afterRead(count);
   }
@@ -260,7 +269,7 @@ export class TcpConnection implements Connection {
   }
 
   private updateFrameWatch(readBytes = 0): void {
-    if (this.watch === undefined || this.closeReason !== undefined) return;
+    if (this.watch === undefined || !this.takesInput) return;
     this.hasFrameBudget = this.watch.update(!this.isPaused, readBytes);
     if (!this.hasFrameBudget) this.socket.pause();
   }
@@ -275,7 +284,7 @@ export class TcpConnection implements Connection {
     if (this.isDelivering) return;
     this.isDelivering = true;
     try {
-      while (!this.isPaused && this.closeReason === undefined) {
+      while (!this.isPaused && this.takesInput) {
         const frame = this.nextFrame();
         if (frame === undefined) break;
         this.handlers!.frame(frame);
@@ -342,6 +351,7 @@ export class TcpConnection implements Connection {
   private ended(reason: string): void {
     if (this.closeReason !== undefined) return;
     this.closeReason = reason;
+    this.takesInput = false;
     this.watch?.ended();
     this.unsent = [];
     this.unsentBytes = 0;

@@ -36,7 +36,8 @@ export class ByteStream implements SessionConnection {
   private handlers: ConnectionHandlers | undefined;
   private isPaused = false;
   private isDelivering = false;
-  private isClosed = false;
+  /** False once the stream is closed, or discards its input. */
+  private takesInput = true;
   /**
    * Why the WebSocket has closed, until the session is told. A paused session gets the remaining
    * frames first, because a producer with acks=0 closes as soon as it has sent them.
@@ -155,14 +156,20 @@ export class ByteStream implements SessionConnection {
       .catch(this.guard.fail);
   }
 
+  discardInput(): void {
+    this.takesInput = false;
+    this.watch.ended();
+    this.messages.resume();
+  }
+
   close(reason: string, code?: number): void {
-    this.isClosed = true;
+    this.takesInput = false;
     this.watch.ended();
     this.messages.close(reason, code);
   }
 
   private received(message: Uint8Array): void {
-    if (this.isClosed) return;
+    if (!this.takesInput) return;
     this.assembler.push(message);
     this.deliver(message.length);
   }
@@ -171,7 +178,7 @@ export class ByteStream implements SessionConnection {
     if (this.isDelivering) return;
     this.isDelivering = true;
     try {
-      while (!this.isPaused && !this.isClosed) {
+      while (!this.isPaused && this.takesInput) {
         const frame = this.watch.next();
         if (frame === undefined) break;
         this.handlers!.frame(frame);
@@ -188,22 +195,22 @@ export class ByteStream implements SessionConnection {
 
   private reportClose(): void {
     const { closeReason } = this;
-    if (closeReason === undefined || ((this.isPaused || this.watch.isRestoring) && !this.isClosed))
+    if (closeReason === undefined || ((this.isPaused || this.watch.isRestoring) && this.takesInput))
       return;
     this.closeReason = undefined;
-    this.isClosed = true;
+    this.takesInput = false;
     this.watch.ended();
     this.handlers!.closed(closeReason);
   }
 
   private updateFrameWatch(readBytes = 0): void {
-    if (this.isClosed) return;
+    if (!this.takesInput) return;
     this.hasRoom = this.watch.update(!this.isPaused, readBytes);
     if (!this.hasRoom) this.messages.pause();
   }
 
   private resumeReading(): void {
-    if (this.isPaused || this.isClosed) return;
+    if (this.isPaused || !this.takesInput) return;
     this.updateFrameWatch();
     if (this.hasRoom) this.messages.resume();
   }

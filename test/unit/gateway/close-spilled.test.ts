@@ -14,6 +14,7 @@ import { JsonSocket } from '../../../src/json-socket/json-socket.ts';
 import { SharedMemory } from '../../../src/json-socket/shared-memory.ts';
 import { ConnectionGuard } from '../../../src/platform/connection-guard.ts';
 import { SILENT_LOGGER } from '../../../src/platform/logger.ts';
+import type { Connection } from '../../../src/platform/network.ts';
 import { encodeRequest } from '../../../src/protocol/client-frame.ts';
 import { SpillFile } from '../../../src/storage/disk/spill-file.ts';
 import { simulatedWorld, sleep } from '../../support/worlds.ts';
@@ -95,7 +96,7 @@ const PROTOCOLS: Record<string, (memory: ResponseMemory) => Served> = {
   },
 };
 
-async function ending(protocol: string, end: string) {
+async function ending(protocol: string, end: string, transport: Partial<Connection> = {}) {
   const { simulation, clock, run } = simulatedWorld();
   const disk = simulation.disk('broker');
   await run(() => disk.makeDirectory('/data'));
@@ -108,7 +109,7 @@ async function ending(protocol: string, end: string) {
     parts.sentBytes += part.length;
     parts.frameBytes = frameBytes;
   };
-  Object.assign(served.connection, { bufferedBytes: 1, sendPart });
+  Object.assign(served.connection, { bufferedBytes: 1, sendPart }, transport);
   const pass = async (ms: number): Promise<void> => {
     await settle();
     await run(() => sleep(clock, ms));
@@ -196,4 +197,10 @@ it('a JSON socket sends its error after the response', async () => {
   expect(connection.sent.map((frame) => Buffer.from(frame).toString())).toEqual([
     expect.stringContaining('stopping'),
   ]);
+});
+
+it('the transport discards its input meanwhile, so that a bad frame cannot end the wait', async () => {
+  const discardInput = vi.fn<() => void>();
+  await ending('Kafka', 'drain', { discardInput });
+  expect(discardInput).toHaveBeenCalledOnce();
 });

@@ -66,3 +66,18 @@ it.each(['turn', 'session'])(
     await expect.poll(() => received).toEqual([1, 2]);
   },
 );
+
+it('still sends after an oversized frame, if it discards its input', async () => {
+  const { peer, socket } = await socketPair();
+  const connection = new TcpConnection(socket, OPTIONS);
+  const frame = vi.fn<() => void>();
+  connection.handle({ frame, closed: () => undefined });
+  connection.pause();
+  const input = Buffer.concat([frameOf(1), frameHeader(2048), Buffer.alloc(1_000_000)]);
+  peer.write(input);
+  connection.discardInput();
+  await expect.poll(() => socket.bytesRead).toBe(input.length);
+  connection.send([Uint8Array.of(7)]);
+  expect((await once(peer, 'data'))[0]).toEqual(frameOf(7));
+  expect(frame).not.toHaveBeenCalled();
+});

@@ -141,3 +141,14 @@ test('if the client closes while the stream is paused, its frames are delivered 
   }
   expect(events).toEqual([1, 2, 'done']);
 });
+
+test('a stream that discards its input reads on, and stays open whatever arrives', async () => {
+  const { clock, connection, frames, stream } = new World();
+  connection.deliver(frameHeader(5));
+  stream.pause();
+  stream.discardInput();
+  await settle();
+  connection.deliver(Buffer.concat([Buffer.alloc(5), frameHeader(200_000)]));
+  clock.pass(2000);
+  expect([frames, connection.closes, connection.isPaused]).toEqual([[], [], false]);
+});
