@@ -93,10 +93,6 @@ export class SaslAuthenticator {
     return true;
   }
 
-  get hasDeferredClose(): boolean {
-    return this.deferredClose !== undefined;
-  }
-
   get isUnauthenticated(): boolean {
     return this.modules.authentication !== undefined && this.known === undefined;
   }

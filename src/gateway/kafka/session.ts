@@ -279,9 +279,6 @@ export class KafkaSession implements ConnectionHandlers {
     try {
       if (this.login.takesBareMessage) this.readBareMessage(frame);
       else this.read(frame);
-      // After its login, the client may send the request that it connected for. Later ones would
-      // still be in flight when the broker stops.
-      if (this.login.hasDeferredClose) this.drain(this.drainReason);
     } catch (error) {
       if (!(error instanceof MalformedBytes) && !(error instanceof Disconnect)) throw error;
       // If the login has expired, finish the requests in flight before closing the connection.
@@ -335,9 +332,9 @@ export class KafkaSession implements ConnectionHandlers {
   /** Stops reading, and closes the connection once the requests already read have been answered. */
   drain(reason = STOPPING): void {
     if (this.state !== 'open') return;
-    this.drainReason = reason;
     if (this.login.defers(() => this.drain(reason))) return;
     this.state = 'draining';
+    this.drainReason = reason;
     this.leaving.abort();
     this.updateFlow();
     this.stopWhenDrained();

@@ -377,16 +377,4 @@ describe.each([
     world.clock.pass(1000);
     expect(world.isEnded).toBe(true);
   });
-
-  it('gets one response after that login, and then the stopping broker closes', async () => {
-    const world = await after(0, 'more');
-    world.session.drain();
-    world.ask('SaslAuthenticate', 1, { authBytes: utf8('ann') });
-    await settle();
-    expect([world.take().length, world.isEnded]).toEqual([3, false]);
-    world.ask('ApiVersions', 0, {});
-    world.ask('ApiVersions', 0, {});
-    await settle();
-    expect([world.take().length, world.isEnded]).toEqual([1, true]);
-  });
 });
