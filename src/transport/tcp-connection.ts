@@ -188,6 +188,8 @@ export class TcpConnection implements Connection {
     this.isPaused = false;
     this.watch?.ended();
     this.socket.resume();
+    // Reports a close that arrived during a pause.
+    this.goOn();
   }
 
   /** Delivers asynchronously, because no caller expects a frame to arrive inside its call. */

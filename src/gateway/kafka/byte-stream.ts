@@ -160,6 +160,8 @@ export class ByteStream implements SessionConnection {
     this.takesInput = false;
     this.watch.ended();
     this.messages.resume();
+    // Reports a close that arrived during a pause.
+    this.goOn();
   }
 
   close(reason: string, code?: number): void {

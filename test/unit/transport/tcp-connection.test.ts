@@ -81,3 +81,15 @@ it('still sends after an oversized frame, if it discards its input', async () =>
   expect((await once(peer, 'data'))[0]).toEqual(frameOf(7));
   expect(frame).not.toHaveBeenCalled();
 });
+
+it('reports a close that arrived during a pause, once it discards its input', async () => {
+  const { peer, socket } = await socketPair();
+  peer.end(Buffer.concat([1, 2].map(frameOf)));
+  const connection = new TcpConnection(socket, OPTIONS);
+  const closed = vi.fn<(reason: string) => void>();
+  connection.handle({ frame: () => connection.pause(), closed });
+  await once(socket, 'close');
+  connection.discardInput();
+  await new Promise(setImmediate);
+  expect(closed).toHaveBeenCalledWith('the peer closed the connection');
+});

@@ -22,9 +22,13 @@ class World {
     new ConnectionGuard(undefined, 'client', () => expect.fail('the stream threw')),
   );
   readonly frames: Uint8Array[] = [];
+  readonly closes: string[] = [];
 
   constructor() {
-    this.stream.handle({ frame: (frame) => this.frames.push(frame), closed: () => undefined });
+    this.stream.handle({
+      frame: (frame) => this.frames.push(frame),
+      closed: (reason) => this.closes.push(reason),
+    });
   }
 }
 
@@ -151,4 +155,15 @@ test('a stream that discards its input reads on, and stays open whatever arrives
   connection.deliver(Buffer.concat([Buffer.alloc(5), frameHeader(200_000)]));
   clock.pass(2000);
   expect([frames, connection.closes, connection.isPaused]).toEqual([[], [], false]);
+});
+
+test('discarding the input reports a close that arrived during a pause', async () => {
+  const { closes, connection, stream } = new World();
+  stream.pause();
+  connection.close('the client has left');
+  await settle();
+  expect(closes).toEqual([]);
+  stream.discardInput();
+  await settle();
+  expect(closes).toEqual(['the client has left']);
 });
