@@ -2,6 +2,10 @@
 import { PARTITIONS } from './commands.ts';
 
 const LOG_LINES_MAX = 12;
+/** The kafkajs probe logs this and the broker's address for each FindCoordinator. */
+export const LOOKUP = 'asked for its coordinator at';
+/** The longest default backoff of kafkajs, which is the delay of a restart, with its jitter. */
+const BACKOFF_MS_MAX = 12_000;
 
 interface Outcome {
   readonly kind: 'committed' | 'aborted';
@@ -21,6 +25,7 @@ export class ClientHistory {
   log: readonly string[] = [];
   /** The messages of the whole log. */
   readonly messages: string[] = [];
+  private readonly joinSteps: { readonly text: string; readonly atMs: number }[] = [];
   private readonly progressMs = PARTITIONS.map((): number[] => []);
 
   add(event: string, words: readonly string[]): void {
@@ -40,6 +45,8 @@ export class ClientHistory {
         this.stopped = { error: text, idleMs: Date.now() - lastMs };
       }
       this.messages.push(text);
+      if (text.startsWith(LOOKUP) || text.startsWith('Consumer has joined'))
+        this.joinSteps.push({ text, atMs: Date.now() });
       const line = `${new Date().toISOString().slice(11)} ${event} ${text}`;
       this.log = [...this.log, line].slice(-LOG_LINES_MAX);
     }
@@ -47,6 +54,14 @@ export class ClientHistory {
 
   countLogged(message: RegExp): number {
     return this.messages.filter((one) => message.test(one)).length;
+  }
+
+  /** Adds up the time from each lookup at that address to the next lookup, or to the join. */
+  misledMs(address: string, sinceMs: number): number {
+    return this.joinSteps.reduce((sum, { text, atMs }, at, all) => {
+      if (atMs < sinceMs || text !== `${LOOKUP} ${address}`) return sum;
+      return sum + Math.min((all[at + 1]?.atMs ?? Date.now()) - atMs, BACKOFF_MS_MAX);
+    }, 0);
   }
 
   /** Whether the client has made progress in every partition since that time. */

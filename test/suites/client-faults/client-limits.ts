@@ -3,7 +3,7 @@
  * excuses one outcome, up to a bound, and only if the client's own error or history shows the cause.
  */
 import { PARTITIONS } from './commands.ts';
-import type { Problem } from './problems.ts';
+import { GAP_MS_MAX, type Problem } from './problems.ts';
 
 export interface ClientLimit {
   readonly name: string;
@@ -89,6 +89,17 @@ export const CLIENT_LIMITS: readonly ClientLimit[] = [
       const isLogin = problem.error.includes('authentication failed: Closed connection');
       return isLogin && calls <= logins * PARTITIONS.length;
     },
+  },
+  // A logged error response would be the broker's fault, because it must always name a coordinator.
+  {
+    name: 'kafkajs keeps picking a cut-off broker to ask for its coordinator',
+    manual: 'asks a random broker for its coordinator',
+    library: /^kafkajs$/,
+    fault: CUT_OFF,
+    excuses: (problem) =>
+      problem.kind === 'gap' &&
+      (problem.gapMs ?? Infinity) - (problem.misledMs ?? 0) <= GAP_MS_MAX &&
+      problem.client.history.countLogged(/^Response GroupCoordinator/) === 0,
   },
   // The consumer must still recover after the repair, and read every record.
   {

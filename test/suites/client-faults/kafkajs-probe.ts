@@ -1,6 +1,7 @@
 /** The probe (see probe.ts) for the libraries with the API of kafkajs. Its argument names one. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Kafka, KafkaConfig, LogEntry } from 'kafkajs';
+import { LOOKUP } from './client-history.ts';
 import { PARTITIONS, PAUSE_MS, repeat, serve, untilDone, type Run } from './commands.ts';
 
 async function load(library?: string): Promise<(config: KafkaConfig) => Kafka> {
@@ -49,6 +50,9 @@ const consume: Run = async (command, report) => {
   const consumer = clientOf(command, report).consumer({ groupId: command.clientId });
   consumer.on(consumer.events.CRASH, ({ payload }) => {
     if (!payload.restart) report('stopped', payload.error);
+  });
+  consumer.on(consumer.events.REQUEST, ({ payload: { apiName, broker } }) => {
+    if (apiName === 'GroupCoordinator') report('log', LOOKUP, broker);
   });
   await untilDone(async () => {
     await consumer.connect();

@@ -9,8 +9,9 @@ import { inNamespaces, missingPrograms } from '../../support/namespaces.ts';
 import { FAULTS, SHORT_FAULTS } from './faults.ts';
 import { LIBRARIES, type Library } from './libraries.ts';
 import { Matrix } from './matrix.ts';
+import { GAP_MS_MAX } from './problems.ts';
 import { startTestBed } from './test-bed.ts';
-import { CONTROLLER_MOVE_MS_MAX, CUT_MS, GAP_MS_MAX, RECOVERY_MS_MAX, Trial } from './trial.ts';
+import { CONTROLLER_MOVE_MS_MAX, CUT_MS, RECOVERY_MS_MAX, Trial } from './trial.ts';
 import { Workload } from './workload.ts';
 
 const SHORT_LIBRARIES = ['kafkajs', 'kcat'];

@@ -2,6 +2,8 @@
 import type { ClientHistory } from './client-history.ts';
 import type { Role } from './commands.ts';
 
+export const GAP_MS_MAX = 15_000;
+
 export interface Client {
   readonly library: string;
   readonly clientId: string;
@@ -15,8 +17,14 @@ export interface Client {
 export type Problem = { readonly client: Client } & (
   | { readonly kind: 'stopped'; readonly error: string }
   | { readonly kind: 'failed-send'; readonly error: string; readonly count: number }
-  /** `gapMs` is undefined if the run checks no times, and the client made no progress at all. */
-  | { readonly kind: 'gap'; readonly gapMs: number | undefined; readonly isAtCutOffBroker: boolean }
+  | {
+      readonly kind: 'gap';
+      /** Undefined if the run checks no times, and the client made no progress at all. */
+      readonly gapMs: number | undefined;
+      readonly isAtCutOffBroker: boolean;
+      /** The time that it lost by asking the cut-off broker for its coordinator. */
+      readonly misledMs?: number;
+    }
   | { readonly kind: 'stalled'; readonly when: 'before the fault' | 'after the repair' }
   /** Records that were acknowledged to this producer, and are not in the partition. */
   | { readonly kind: 'lost'; readonly records: readonly string[] }

@@ -3,12 +3,11 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { findLimit } from './client-limits.ts';
 import { ROLES } from './commands.ts';
 import { FAULTS, type Brokers } from './faults.ts';
-import type { Client, Problem } from './problems.ts';
+import { GAP_MS_MAX, type Client, type Problem } from './problems.ts';
 import { NODE_IDS, type TestBed } from './test-bed.ts';
 import type { Workload } from './workload.ts';
 
 export const RECOVERY_MS_MAX = 60_000;
-export const GAP_MS_MAX = 15_000;
 export const CUT_MS = 25_000;
 /** The manual says that the controller moves after about 7 seconds. */
 export const CONTROLLER_MOVE_MS_MAX = 15_000;
@@ -96,11 +95,13 @@ export class Trial {
     const clients = this.workloads.flatMap((workload) =>
       workload.clients.filter(({ topic }) => topic === workload.topic),
     );
+    const address = cutOff === undefined ? undefined : this.bed.cluster.kafkaAddresses[cutOff - 1];
     const gap = (client: Client, gapMs?: number): Problem => ({
       client,
       kind: 'gap',
       gapMs,
       isAtCutOffBroker: client.firstBroker === cutOff,
+      misledMs: address === undefined ? 0 : client.history.misledMs(address, sinceMs),
     });
     if (this.isTimed) await sleep(Math.max(0, sinceMs + CUT_MS - Date.now()));
     else return this.waitForProgress(clients, (client) => gap(client));

@@ -2,7 +2,7 @@
 // Method: made-up reports of a probe and contents of partitions go through the real checks.
 import { readFileSync } from 'node:fs';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { ClientHistory } from '../../suites/client-faults/client-history.ts';
+import { ClientHistory, LOOKUP } from '../../suites/client-faults/client-history.ts';
 import {
   CLIENT_LIMITS,
   findLimit,
@@ -153,6 +153,26 @@ it.each([
     expect(verdictOf('link', [{ client, kind: 'failed-send', error, count }])).toBe(verdict);
   },
 );
+
+it.each([
+  ['asked one, asked one, asked two', 'limit'],
+  ['asked one, asked two, asked two', 'FAILED'],
+  ['asked one, Consumer has joined, Stopped', 'FAILED'],
+  ['asked one, Starting, Starting, Starting, Starting', 'FAILED'],
+  ['asked one, asked one, asked one, Response GroupCoordinator', 'FAILED'],
+])('a gap of kafkajs while broker one is cut off, after "%s", is %s', (steps, verdict) => {
+  vi.useFakeTimers();
+  const client = clientOf('kafkajs', 'consume', `log ${LOOKUP} one`);
+  vi.advanceTimersByTime(60_000);
+  const sinceMs = Date.now();
+  for (const step of steps.split(', ')) {
+    report(client, `log ${step.replace('asked', LOOKUP)}`);
+    vi.advanceTimersByTime(7000);
+  }
+  const misledMs = client.history.misledMs('one', sinceMs);
+  const gap = { client, kind: 'gap', gapMs: 28_000, isAtCutOffBroker: false, misledMs } as const;
+  expect(verdictOf('isolated', [gap])).toBe(verdict);
+});
 
 describe('Platformatic', () => {
   it.each([
