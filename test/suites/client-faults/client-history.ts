@@ -4,8 +4,13 @@ import { PARTITIONS } from './commands.ts';
 const LOG_LINES_MAX = 12;
 /** The kafkajs probe logs this and the broker's address for each FindCoordinator. */
 export const LOOKUP = 'asked for its coordinator at';
-/** The longest default backoff of kafkajs, which is the delay of a restart, with its jitter. */
+/** The most that one lookup can excuse. kafkajs restarts a consumer after about 10 seconds. */
 const BACKOFF_MS_MAX = 12_000;
+
+interface Gap {
+  readonly fromMs: number;
+  readonly toMs: number;
+}
 
 interface Outcome {
   readonly kind: 'committed' | 'aborted';
@@ -56,11 +61,13 @@ export class ClientHistory {
     return this.messages.filter((one) => message.test(one)).length;
   }
 
-  /** Adds up the time from each lookup at that address to the next lookup, or to the join. */
-  misledMs(address: string, sinceMs: number): number {
-    return this.joinSteps.reduce((sum, { text, atMs }, at, all) => {
-      if (atMs < sinceMs || text !== `${LOOKUP} ${address}`) return sum;
-      return sum + Math.min((all[at + 1]?.atMs ?? Date.now()) - atMs, BACKOFF_MS_MAX);
+  /** The part of the gap that follows repeated lookups at that address, each until the next step. */
+  misledMs(address: string, gap: Gap): number {
+    const isThere = (at: number): boolean => this.joinSteps[at]?.text === `${LOOKUP} ${address}`;
+    return this.joinSteps.reduce((sum, { atMs }, at, all) => {
+      if (!isThere(at) || !(isThere(at - 1) || isThere(at + 1))) return sum;
+      const toMs = Math.min(all[at + 1]?.atMs ?? Infinity, atMs + BACKOFF_MS_MAX, gap.toMs);
+      return sum + Math.max(0, toMs - Math.max(atMs, gap.fromMs));
     }, 0);
   }
 
@@ -70,12 +77,14 @@ export class ClientHistory {
   }
 
   /** The longest time between `sinceMs` and `endMs` without progress in one of the partitions. */
-  longestGapMs(sinceMs: number, endMs: number): number {
+  longestGap(sinceMs: number, endMs: number): Gap {
     const startMs = Math.max(sinceMs, this.startMs);
     const gaps = this.progressMs.flatMap((all) => {
       const times = [startMs, ...all.filter((ms) => ms > startMs && ms < endMs), endMs];
-      return times.slice(1).map((ms, at) => ms - times[at]!);
+      return times.slice(1).map((toMs, at) => ({ fromMs: times[at]!, toMs }));
     });
-    return gaps.reduce((longest, gap) => Math.max(longest, gap));
+    return gaps.reduce((longest, gap) =>
+      gap.toMs - gap.fromMs > longest.toMs - longest.fromMs ? gap : longest,
+    );
   }
 }

@@ -96,19 +96,21 @@ export class Trial {
       workload.clients.filter(({ topic }) => topic === workload.topic),
     );
     const address = cutOff === undefined ? undefined : this.bed.cluster.kafkaAddresses[cutOff - 1];
-    const gap = (client: Client, gapMs?: number): Problem => ({
+    const gap = (client: Client, gapMs?: number, misledMs = 0): Problem => ({
       client,
       kind: 'gap',
       gapMs,
       isAtCutOffBroker: client.firstBroker === cutOff,
-      misledMs: address === undefined ? 0 : client.history.misledMs(address, sinceMs),
+      misledMs,
     });
     if (this.isTimed) await sleep(Math.max(0, sinceMs + CUT_MS - Date.now()));
     else return this.waitForProgress(clients, (client) => gap(client));
     for (const client of clients.filter(isAlive)) {
-      const gapMs = client.history.longestGapMs(sinceMs, Date.now());
+      const longest = client.history.longestGap(sinceMs, Date.now());
+      const gapMs = longest.toMs - longest.fromMs;
+      const misledMs = address === undefined ? 0 : client.history.misledMs(address, longest);
       this.gapsMs.set(client, gapMs);
-      if (gapMs > GAP_MS_MAX) this.problems.push(gap(client, gapMs));
+      if (gapMs > GAP_MS_MAX) this.problems.push(gap(client, gapMs, misledMs));
     }
   }
 

@@ -162,15 +162,19 @@ it.each([
   ['asked one, asked one, asked one, Response GroupCoordinator', 'FAILED'],
 ])('a gap of kafkajs while broker one is cut off, after "%s", is %s', (steps, verdict) => {
   vi.useFakeTimers();
-  const client = clientOf('kafkajs', 'consume', `log ${LOOKUP} one`);
+  const client = clientOf(
+    'kafkajs',
+    'consume',
+    ...['one', 'one', 'two'].map((host) => `log ${LOOKUP} ${host}`),
+  );
   vi.advanceTimersByTime(60_000);
-  const sinceMs = Date.now();
+  const fromMs = Date.now();
   for (const step of steps.split(', ')) {
     report(client, `log ${step.replace('asked', LOOKUP)}`);
     vi.advanceTimersByTime(7000);
   }
-  const misledMs = client.history.misledMs('one', sinceMs);
-  const gap = { client, kind: 'gap', gapMs: 28_000, isAtCutOffBroker: false, misledMs } as const;
+  const misledMs = client.history.misledMs('one', { fromMs, toMs: fromMs + 25_000 });
+  const gap = { client, kind: 'gap', gapMs: 25_000, isAtCutOffBroker: false, misledMs } as const;
   expect(verdictOf('isolated', [gap])).toBe(verdict);
 });
 
