@@ -93,8 +93,12 @@ export class FrameWatch implements BudgetHolder {
     return hasRoom;
   }
 
+  get isReceiving(): boolean {
+    return this.moved !== undefined || this.modules.assembler.hasPartialFrame;
+  }
+
   /** True once the partial frame counts against the budget, so that it may have to wait. */
-  get isLarge(): boolean {
+  private get isLarge(): boolean {
     return this.moved !== undefined || this.modules.assembler.memoryBytes > SMALL_FRAME_BYTES;
   }
 

@@ -81,10 +81,10 @@ export interface Connection {
    */
   readonly showsOnlyFrames?: boolean;
   /**
-   * True while a large frame is arriving or waits for memory. The transport closes the connection if
-   * the sender stops.
+   * True while a frame is arriving or waits for memory. The transport closes the connection if the
+   * sender stops.
    */
-  readonly isReceivingLargeFrame?: boolean;
+  readonly isReceivingFrame?: boolean;
   /**
    * Sets the handlers. New handlers replace the old ones and receive all events not delivered yet.
    */

@@ -128,8 +128,8 @@ export class TcpConnection implements Connection {
     return takenBytesOf(this.socket as WritingSocket);
   }
 
-  get isReceivingLargeFrame(): boolean {
-    return this.watch?.isLarge === true;
+  get isReceivingFrame(): boolean {
+    return this.watch?.isReceiving === true;
   }
 
   handle(handlers: ConnectionHandlers): void {

@@ -93,8 +93,8 @@ export class ByteStream implements SessionConnection {
     return this.messages.takenBytes;
   }
 
-  get isReceivingLargeFrame(): boolean {
-    return this.watch.isLarge;
+  get isReceivingFrame(): boolean {
+    return this.watch.isReceiving;
   }
 
   handle(handlers: ConnectionHandlers): void {

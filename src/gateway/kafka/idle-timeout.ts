@@ -14,7 +14,7 @@ export interface SilenceModules {
 export interface SilentClient {
   /** Whether the client still has to log in. */
   readonly isUnauthenticated: boolean;
-  /** True while the client is waiting for a response or sending a large request. It is not idle then. */
+  /** True while the client is waiting for a response or sending a request. It is not idle then. */
   readonly isWaiting: () => boolean;
   readonly end: (reason: string, code?: number) => void;
 }

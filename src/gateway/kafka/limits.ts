@@ -17,7 +17,7 @@ export interface KafkaLimits extends AddressLimitsOptions, FetchSessionLimits, S
    * stay below this limit.
    */
   readonly requestBytesMax: number;
-  /** A connection that sends no request within this time is closed. */
+  /** A connection that starts no request within this time is closed. */
   readonly firstRequestMsMax: number;
   /** The maximum number of connections that have yet to log in. */
   readonly pendingLoginsMax: number;

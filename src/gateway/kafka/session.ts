@@ -261,7 +261,7 @@ export class KafkaSession implements ConnectionHandlers {
       { ...modules, clock },
       {
         isUnauthenticated,
-        isWaiting: () => this.requests > 0 || connection.isReceivingLargeFrame === true,
+        isWaiting: () => this.requests > 0 || connection.isReceivingFrame === true,
         end: (reason, code) => this.end(reason, code),
       },
     );

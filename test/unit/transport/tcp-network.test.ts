@@ -220,7 +220,7 @@ describe('TcpNetwork', () => {
     expect(recorders.every(({ frames }) => body.equals(frames[0]!))).toBe(true);
   });
 
-  it('tells that a large frame is incomplete, but not a small one', async () => {
+  it('tells that a frame of any size is incomplete', async () => {
     const MIB = 1 << 20;
     const options = {
       frameMsMax: 60_000,
@@ -231,13 +231,15 @@ describe('TcpNetwork', () => {
     socket.write(Buffer.concat([frame('small'), frame('cut short').subarray(0, 7)]));
     await until(clock, () => recorders[0]?.frames.length === 1);
     const { connection, frames } = recorders[0]!;
-    expect(connection.isReceivingLargeFrame).toBe(false);
+    expect(connection.isReceivingFrame).toBe(true);
     socket.write(frame('cut short').subarray(7));
+    await until(clock, () => frames.length === 2);
+    expect(connection.isReceivingFrame).toBe(false);
     socket.write(Buffer.concat([frameHeader(8 * MIB), Buffer.alloc(6 * MIB)]));
-    await until(clock, () => connection.isReceivingLargeFrame === true);
+    await until(clock, () => connection.isReceivingFrame === true);
     socket.write(Buffer.alloc(2 * MIB));
     await until(clock, () => frames.length === 3);
-    expect(connection.isReceivingLargeFrame).toBe(false);
+    expect(connection.isReceivingFrame).toBe(false);
   });
 
   it('reports that the peer closed in the middle of a frame, and drops the partial frame', async () => {

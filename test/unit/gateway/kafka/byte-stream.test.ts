@@ -167,3 +167,11 @@ test('discarding the input reports a close that arrived during a pause', async (
   await settle();
   expect(closes).toEqual(['the client has left']);
 });
+
+test('a stream tells that a small frame is incomplete', () => {
+  const { connection, stream } = new World();
+  connection.deliver(frameHeader(5));
+  expect(stream.isReceivingFrame).toBe(true);
+  connection.deliver(Buffer.alloc(5));
+  expect(stream.isReceivingFrame).toBe(false);
+});

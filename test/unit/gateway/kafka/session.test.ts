@@ -225,13 +225,13 @@ describe('a client', () => {
     expect(world.isEnded).toBe(true);
   });
 
-  it('whose first request is large may wait for memory, and is disconnected if it gives up', () => {
+  it('whose first request is still arriving stays, and is disconnected if it gives up', () => {
     const world = new SessionWorld(localBroker());
-    const connection = Object.assign(world.connection, { isReceivingLargeFrame: true });
+    const connection = Object.assign(world.connection, { isReceivingFrame: true });
     world.clock.pass(10_000);
     world.clock.pass(600_000);
     expect(world.closeReason).toBeUndefined();
-    connection.isReceivingLargeFrame = false;
+    connection.isReceivingFrame = false;
     world.clock.pass(600_000);
     expect(world.closeReason).toMatch(/idle for 600000 ms/);
   });
