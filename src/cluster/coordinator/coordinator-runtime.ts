@@ -103,21 +103,33 @@ export class CoordinatorRuntime<Shard extends CoordinatorShard> {
    * that is told of none backs off for longer after each attempt, and may ask the same broker again.
    */
   async findCoordinator(partition: PartitionId, connectivity: Connectivity): Promise<NodeId> {
-    try {
-      return connectivity.unlinkedLeader(partition)?.leader ?? (await this.awaitLeader(partition));
-    } catch (error) {
-      const reported = connectivity.unlinkedLeader(partition);
-      if (reported === undefined) throw error;
-      return reported.leader;
-    }
+    const { leaderWaitMs } = this.options;
+    const reported = () => connectivity.unlinkedLeader(partition)?.leader;
+    const findWithin = async (waitMs: number): Promise<NodeId> => {
+      try {
+        return reported() ?? (await this.awaitLeader(partition, waitMs));
+      } catch (error) {
+        const leader = reported();
+        if (leader === undefined) throw error;
+        return leader;
+      }
+    };
+    // Until the peers have reported, a coordinator behind a closed link looks like none. Only a
+    // lookup that would fail waits for them.
+    const furtherMs = connectivity.reportDueInMs() - leaderWaitMs;
+    const found = findWithin(leaderWaitMs);
+    return furtherMs > 0 ? found.catch(() => findWithin(furtherMs)) : found;
   }
 
   /** Waits briefly if an election is in progress. */
-  private async awaitLeader(partition: PartitionId): Promise<NodeId> {
+  private async awaitLeader(
+    partition: PartitionId,
+    waitMs = this.options.leaderWaitMs,
+  ): Promise<NodeId> {
     const { lookup, topic } = this.modules;
     const name = showTopicPartition({ topic: topic.name, partition: partition.partition });
     try {
-      return await lookup.find(partition, this.options.leaderWaitMs, name);
+      return await lookup.find(partition, waitMs, name);
     } catch (error) {
       throw asCoordinatorError(error);
     }

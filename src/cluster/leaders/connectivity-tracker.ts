@@ -41,6 +41,8 @@ const POLLS_MIN = 3;
 /** While no peer reaches more than this broker does, a poll asks only this many, in turn. */
 const POLLED_PEERS_MAX = 8;
 const REPORT_MS_MAX = 3 * POLL_MS;
+/** An allowance for late timers and a peer's response to a poll. */
+const RESPONSE_MS = 200;
 
 export const linksQuery: BrokerQuery<Links, LinksResponse, { connectivity: ConnectivityTracker }> =
   {
@@ -157,6 +159,12 @@ export class ConnectivityTracker implements Connectivity {
     const { leader, inSync } = row;
     const report = this.recentReports().find(({ reached }) => reached.includes(leader));
     return report && { leader, inSync, via: report.from };
+  }
+
+  reportDueInMs(): number {
+    const pollsLeft = POLLS_MIN - this.pollsWithoutLink;
+    if (pollsLeft <= 0 || this.unlinked().length === 0 || this.linked().length === 1) return 0;
+    return pollsLeft * POLL_MS + RESPONSE_MS;
   }
 
   lacksController(): boolean {

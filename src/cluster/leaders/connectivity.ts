@@ -45,6 +45,11 @@ export interface Connectivity {
   leaderOf(tp: TopicPartition): NodeId | undefined;
   /** The leader that a peer has reported, if this broker has no link to a leader itself. */
   unlinkedLeader(id: PartitionId): UnlinkedLeader | undefined;
+  /**
+   * The time until the peers should have reported on a link that has just closed. It is 0 if all
+   * links or none are up, or if this broker is already polling its peers.
+   */
+  reportDueInMs(): number;
   lacksController(): boolean;
   /** Returns the description with `isConnected` set for every broker that may serve clients. */
   completeCluster(cluster: ClusterDescription): ClusterDescription;

@@ -247,6 +247,35 @@ describe('with one broken link', () => {
       expect(raw.isClosed).toBe(true);
     }));
 
+  // kafkajs sends its only EndTxn to the broker that is named. The delay shifts the cut against the
+  // broker's polls of its peers.
+  test.each([0, 125, 250, 375])(
+    'a broker names an unreachable coordinator from the moment of the cut, at +%i ms',
+    (delayMs) =>
+      split(async ({ cut, wait, connect, cluster }) => {
+        const { controller } = await cluster.broker(1).describeCluster();
+        const [coordinator, asked] = cluster.ids.filter((id) => id !== controller);
+        await cluster.broker(1).findTransactionCoordinator('any');
+        await wait(5000);
+        const keys = Array.from({ length: 20 }, (_, at) => `producer-${at}`);
+        const found = await Promise.all(
+          keys.map((key) => cluster.broker(1).findTransactionCoordinator(key)),
+        );
+        const key = keys[found.findIndex((one) => one.nodeId === coordinator)]!;
+        const clients: ProfiledClient[] = [];
+        while (clients.length < 100) clients.push(await connect('kafkajs', asked));
+        await wait(delayMs);
+        cut(coordinator!, asked!);
+        const lookups = [];
+        for (const { raw } of clients) {
+          lookups.push(raw.ask('FindCoordinator', 2, { key, keyType: 1 }));
+          await wait(50);
+        }
+        const named = (await Promise.all(lookups)).map((one) => one.nodeId);
+        expect(new Set(named)).toEqual(new Set([coordinator]));
+      }),
+  );
+
   test.each([
     [1, 2, 3],
     [1, 3, 2],

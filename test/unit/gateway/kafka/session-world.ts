@@ -40,6 +40,7 @@ export const FULL_CONNECTIVITY: Connectivity = {
   lacksLeader: () => false,
   leaderOf: () => undefined,
   unlinkedLeader: () => undefined,
+  reportDueInMs: () => 0,
   lacksController: () => false,
   completeCluster: (cluster) => cluster,
   completeTopic: (topic) => topic,
