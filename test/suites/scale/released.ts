@@ -32,6 +32,7 @@ const RELEASES: readonly Release[] = [
   { version: '0.10.0', commit: '538792593', level: 11 },
   { version: '0.11.0', commit: '8962e53a5', level: 11 },
   { version: '0.12.0', commit: 'b2e23a786', level: 11 },
+  { version: '0.13.0', commit: 'dfbe82f82', level: 12 },
 ];
 
 /** The upgrade suites run these with the clients of both versions. */
