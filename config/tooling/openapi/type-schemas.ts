@@ -11,7 +11,7 @@ import {
   type Symbol as TypeSymbol,
   type Type,
   type TypeReference,
-} from 'typescript/unstable/sync';
+} from 'typescript/sync';
 import type { BodyTypes } from './body-types.ts';
 
 export type Schema = Readonly<Record<string, unknown>>;
@@ -41,8 +41,8 @@ export class TypeSchemas implements Disposable {
 
   constructor() {
     const { checker, program } = this.api
-      .updateSnapshot({ openProjects: [PROJECT] })
-      .getProject(PROJECT)!;
+      .createSnapshot({ openProjects: [PROJECT] })
+      .getConfiguredProject(PROJECT)!;
     const module = checker.getSymbolAtLocation(program.getSourceFile(BODY_TYPES)!)!;
     this.checker = checker;
     this.bodyTypes = checker.getDeclaredTypeOfSymbol(

@@ -72,22 +72,22 @@ const CHECKS: Readonly<Record<string, Check>> = {
   nest: {
     installs: [
       `kafkajs@file:${CLIENT}`,
-      ...['common', 'core', 'microservices'].map((name) => `@nestjs/${name}@12.6.3`),
-      'typescript@7.0.2',
+      ...['common', 'core', 'microservices'].map((name) => `@nestjs/${name}@12.9.0`),
+      'typescript@7.1.2',
       '@types/node@20.19.9',
     ],
     run: checkNest,
   },
   alias: { installs: ['kafkajs@2.2.4', 'kafkajs-async-retry@1.0.0'], run: checkAlias },
   jest: {
-    installs: [FULL, 'jest@30.5.2', 'kafkajs@2.2.4', 'snappy@7.4.3'],
+    installs: [FULL, 'jest@30.5.2', 'kafkajs@2.2.4', 'snappy@7.4.4'],
     run: (project) => project.run('jest'),
   },
   vitest: { installs: [FULL, 'vitest@4.1.12'], run: (project) => project.run('vitest', 'run') },
-  types: { installs: [FULL, CLIENT, 'typescript@7.0.2', '@types/node@20.19.9'], run: checkTypes },
+  types: { installs: [FULL, CLIENT, 'typescript@7.1.2', '@types/node@20.19.9'], run: checkTypes },
   script: { installs: [FULL], run: ({ directory }) => checkStaticPage(directory) },
   vite: {
-    installs: [CLIENT, 'vite@8.3.8'],
+    installs: [CLIENT, 'vite@8.4.6'],
     async run(project) {
       await project.run('vite', 'build');
       await checkStaticPage(join(project.directory, 'dist'));
@@ -95,7 +95,7 @@ const CHECKS: Readonly<Record<string, Check>> = {
   },
   'next-dev': { installs: [CLIENT, ...NEXT], run: checkHotReload },
   function: { installs: [CLIENT, ESBUILD], run: checkFrozenFunction },
-  workerd: { installs: [CLIENT, ESBUILD, 'workerd@1.20261211.1'], run: checkWorker },
+  workerd: { installs: [CLIENT, ESBUILD, 'workerd@1.20270101.1'], run: checkWorker },
   next: {
     installs: [CLIENT, ...NEXT],
     async run(project) {
@@ -104,7 +104,7 @@ const CHECKS: Readonly<Record<string, Check>> = {
     },
   },
   bun: runtime('bun@1.5.0', 'bun'),
-  deno: runtime('deno@2.9.6', 'deno', 'run', '--allow-all'),
+  deno: runtime('deno@2.9.10', 'deno', 'run', '--allow-all'),
   // This installs the last commit, without uncommitted changes.
   git: { installs: [`git+${pathToFileURL(ROOT).href.replace(/\/$/, '')}`], run: checkFull },
 };
