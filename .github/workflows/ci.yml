@@ -18,12 +18,12 @@ jobs:
     timeout-minutes: 60
     # .ci/run installs Debian packages as root, and some of them do not exist on Ubuntu.
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       # Tests create network namespaces and mount loop devices, and killed brokers need reaping.
       options: --privileged --init
     steps:
       - uses: actions/checkout@v5
-      # .ci/run gets PostgreSQL and the newest Node from conda-forge.
+      # .ci/run gets PostgreSQL and other versions of Node from conda-forge.
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
