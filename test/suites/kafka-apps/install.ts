@@ -20,8 +20,8 @@ const FLINK_POM = fileURLToPath(new URL('flink/pom.xml', import.meta.url));
 const ENVIRONMENT = join(homedir(), '.cache/flotilla-kafka-apps');
 export const APPS_PYTHON = join(ENVIRONMENT, 'bin/python');
 
-/** aiokafka is pinned because this version of Faust does not start with a newer one. */
-const PIP = ['faust-streaming==0.15.3', 'aiokafka==0.14.0', 'quixstreams==3.28.1'];
+/** aiokafka is pinned because Faust does not start with every version of it. */
+const PIP = ['faust-streaming==0.15.6', 'aiokafka==0.15.0', 'quixstreams==3.28.2'];
 
 export function installApps(tell: (line: string) => void): Promise<number> {
   const steps = [
