@@ -3,7 +3,7 @@
  * brokers. Schemathesis is not given the file's servers, only a loopback URL. No route takes an
  * address, and the only one that leaves the cluster asks the schema registry, which is a local mock.
  */
-import { spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -56,6 +56,10 @@ async function test(busy: BusyCluster): Promise<string[]> {
   const file = join(cluster.directory, 'openapi.json');
   const responsesPath = join(cluster.directory, 'responses.txt');
   const problems: string[] = [];
+  // pyenv picks the version by directory, and the packages were installed from this one.
+  const interpreter = execFileSync('python3', ['-c', 'import sys; print(sys.executable, end="")'], {
+    encoding: 'utf8',
+  });
   const python = async (what: string, args: readonly string[]): Promise<void> => {
     console.log(`\n== ${what}`);
     const env = {
@@ -67,7 +71,7 @@ async function test(busy: BusyCluster): Promise<string[]> {
       RESPONSES_PATH: responsesPath,
     };
     const options = { cwd: cluster.directory, env, stdio: 'inherit' } as const;
-    const [code] = await once(spawn('python3', ['-m', ...args], options), 'exit');
+    const [code] = await once(spawn(interpreter, ['-m', ...args], options), 'exit');
     if (code !== 0) problems.push(`failed: ${what}`);
   };
   const schemathesis = (what: string, url: string, share: number, ...more: string[]) =>
