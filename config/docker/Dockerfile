@@ -6,7 +6,7 @@
 #
 # Every setting can come from the environment: http.port is FLOTILLA_CONFIG_HTTP_PORT. compose.yaml has three brokers.
 
-FROM node:24-bookworm-slim AS build
+FROM node:26-bookworm-slim AS build
 WORKDIR /app
 COPY package.json package-lock.json tsconfig.json ./
 COPY config/tooling config/tooling
@@ -25,7 +25,7 @@ RUN peers='@aws-sdk/credential-provider-node bufferutil' \
 # The other folders of dist/ are intermediate output.
 RUN mkdir shipped && cd dist && mv browser command console library openapi.json proto types ../shipped
 
-FROM node:24-bookworm-slim
+FROM node:26-bookworm-slim
 WORKDIR /app
 COPY LICENSE ./
 COPY --from=build /app/package.json ./

@@ -2,7 +2,7 @@
 import type { Figure, Figures } from '../rows.ts';
 
 /** The major version in config/docker/Dockerfile. */
-export const NODE_MAJOR = 24;
+export const NODE_MAJOR = 26;
 
 export type NodeLoad = 'single' | 'batched' | 'consume' | 'latency';
 export type Library = 'flotilla' | 'kafkajs' | 'platformatic' | 'confluent' | 'nats';

@@ -10,21 +10,33 @@ import { run } from './programs.ts';
 
 export const IMAGE = 'localhost/flotilla:latest';
 
-const BASE = 'docker.io/library/node:24-bookworm-slim';
+const NODE = 26;
+const BASE = `docker.io/library/node:${NODE}-bookworm-slim`;
 const DEBIAN = 'http://deb.debian.org/debian';
 
 /** The only part of the suite that uses the network. */
 export async function download(cache: string): Promise<void> {
-  const [root, node] = [join(cache, 'debian'), join(cache, 'node')];
+  const [root, node] = [join(cache, 'debian'), join(cache, `node-${NODE}`)];
   await once(cache, 'debian', async () => {
     rmSync(root, { recursive: true, force: true });
     await run('debootstrap', '--variant=minbase', 'bookworm', root, DEBIAN);
   });
-  await once(cache, 'node', async () => {
-    await run('micromamba', 'create', '-y', '-q', '-p', node, '-c', 'conda-forge', 'nodejs=24');
+  await once(cache, `node-${NODE}`, async () => {
+    await run(
+      'micromamba',
+      'create',
+      '-y',
+      '-q',
+      '-p',
+      node,
+      '-c',
+      'conda-forge',
+      `nodejs=${NODE}`,
+    );
   });
-  await once(cache, 'base', async () => {
+  await once(cache, `base-${NODE}`, async () => {
     const script = `cd "$1"; mkdir -p "$2/usr/local/bin" "$2/usr/local/lib"
+rm -rf "$2/usr/local/lib/node_modules"
 cp -a bin/node bin/npm bin/npx "$2/usr/local/bin"; cp -a lib/*.so* lib/node_modules "$2/usr/local/lib"
 chroot "$2" sh -ec 'ldconfig; id node || useradd -m -u 1000 node'`;
     await run('sh', '-ec', script, 'sh', node, root);
