@@ -3,11 +3,12 @@
  * resolved. Members with the same regex share the result, so it includes only topics that all of
  * them have permission to describe.
  */
+import { BrokerError } from '../../../../model/errors.ts';
 import type { CoordinatorStep } from '../coordinator-step.ts';
 import { isStateFull, partBytesMax } from './size-limits.ts';
 import { raiseEpoch, setResolved } from './changes.ts';
 import type { ConsumerGroup, ConsumerMember, Resolution } from './consumer-group-state.ts';
-import { compilePattern } from './compile-subscription-regex.ts';
+import { compilePattern, type Pattern } from './compile-subscription-regex.ts';
 import type { TopicFilter } from './coordinator-context.ts';
 
 /**
@@ -112,7 +113,7 @@ function continueSearch(
   step.hasSearched = true;
   if (resolution.search === undefined) {
     resolution.search = {
-      pattern: compilePattern(regex),
+      pattern: patternOf(step, group, regex),
       names: group.cluster.topicNames(),
       matched: [],
       next: 0,
@@ -132,6 +133,22 @@ function continueSearch(
   if (search.next < names.length) return;
   resolution.search = undefined;
   found(step, group, regex, matched);
+}
+
+/**
+ * The broker that accepted a stored regex may have had another version of re2js. If this one
+ * rejects it, the regex keeps its topics, because an error would stop the whole coordinator.
+ */
+function patternOf(step: CoordinatorStep, group: ConsumerGroup, regex: string): Pattern {
+  try {
+    return compilePattern(regex);
+  } catch (error) {
+    if (!(error instanceof BrokerError)) throw error;
+    const reason = `a stored regex matches no new topics. ${error.message}`;
+    step.note({ kind: 'rebalance-began', groupId: group.id, reason });
+    const known = new Set(group.resolved.get(regex)?.topics);
+    return { size: 1, matches: (name) => known.has(name) };
+  }
 }
 
 function found(

@@ -1,4 +1,5 @@
-import { expect, test } from 'vitest';
+import { RE2JS, RE2JSSyntaxException } from 're2js';
+import { expect, test, vi } from 'vitest';
 import { SECOND } from '../rig.ts';
 import { Consumer, consumers, ModernRig, settle } from './rig.ts';
 
@@ -91,4 +92,21 @@ test.each([
 test('a subscription regex with hundreds of alternative topic names is accepted', () => {
   const names = Array.from({ length: 300 }, (_, at) => `orders-${at}`);
   expect(withRegex([...names, '(?i)LOGS-[a-c]{1,3}'].join('|')).a.owned).toEqual(['logs-a/0']);
+});
+
+test('a subscription regex with hundreds of nested alternatives is accepted', () => {
+  const names = Array.from({ length: 300 }, (_, at) => `o${at}`);
+  const regex = names.reduce((inner, name) => `(${inner}|${name})`, 'logs-a');
+  expect(withRegex(regex).a.owned).toEqual(['logs-a/0']);
+});
+
+test('a stored regex that no longer compiles keeps its topics, and the coordinator keeps working', () => {
+  const { rig, a } = withRegex('logs-.');
+  using compile = vi.spyOn(RE2JS, 'compile').mockImplementation(() => {
+    throw new RE2JSSyntaxException('expression nests too deeply');
+  });
+  rig.setTopic('logs-b', 1);
+  rig.advance(10 * SECOND);
+  expect(compile).toHaveBeenCalled();
+  expect(settle(a)).toEqual([['logs-a/0']]);
 });
