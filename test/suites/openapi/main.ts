@@ -3,7 +3,7 @@
  * brokers. Schemathesis is not given the file's servers, only a loopback URL. No route takes an
  * address, and the only one that leaves the cluster asks the schema registry, which is a local mock.
  */
-import { execFileSync, spawn } from 'node:child_process';
+import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -40,13 +40,20 @@ It needs Python 3.11 or later, and installs ${PIP.join(' and ')} from PyPI.`,
   takesNames: false,
 });
 
+/** pyenv picks the version by directory, and the packages work only with the one that installed them. */
+const PYTHON =
+  spawnSync('python3', ['-c', 'import sys; print(sys.executable, end="")'], {
+    encoding: 'utf8',
+  }).stdout || 'python3';
+
 async function install(): Promise<boolean> {
   const marker = join(PACKAGES, 'installed');
-  if (existsSync(marker)) return true;
+  const wanted = [PYTHON, ...PIP].join(' ');
+  if (existsSync(marker) && readFileSync(marker, 'utf8') === wanted) return true;
   const args = ['-m', 'pip', 'install', '--quiet', '--upgrade', '--target', PACKAGES, ...PIP];
-  const step = { what: PIP.join(' and '), command: 'python3', args };
+  const step = { what: PIP.join(' and '), command: PYTHON, args };
   if ((await runSteps([step], console.log)) !== 0) return false;
-  writeFileSync(marker, '');
+  writeFileSync(marker, wanted);
   return true;
 }
 
@@ -56,10 +63,6 @@ async function test(busy: BusyCluster): Promise<string[]> {
   const file = join(cluster.directory, 'openapi.json');
   const responsesPath = join(cluster.directory, 'responses.txt');
   const problems: string[] = [];
-  // pyenv picks the version by directory, and the packages were installed from this one.
-  const interpreter = execFileSync('python3', ['-c', 'import sys; print(sys.executable, end="")'], {
-    encoding: 'utf8',
-  });
   const python = async (what: string, args: readonly string[]): Promise<void> => {
     console.log(`\n== ${what}`);
     const env = {
@@ -71,7 +74,7 @@ async function test(busy: BusyCluster): Promise<string[]> {
       RESPONSES_PATH: responsesPath,
     };
     const options = { cwd: cluster.directory, env, stdio: 'inherit' } as const;
-    const [code] = await once(spawn(interpreter, ['-m', ...args], options), 'exit');
+    const [code] = await once(spawn(PYTHON, ['-m', ...args], options), 'exit');
     if (code !== 0) problems.push(`failed: ${what}`);
   };
   const schemathesis = (what: string, url: string, share: number, ...more: string[]) =>
