@@ -14,7 +14,8 @@ COPY config/tooling config/tooling
 RUN npm ci --ignore-scripts --no-audit --no-fund
 COPY src src
 RUN npm run build
-# The image keeps two optional peers at their locked versions: one for IAM roles, and one that speeds up WebSockets.
+# The image keeps two optional peers at their locked versions: one for IAM roles, and one that speeds up WebSockets
+# if the base image is older than Node 26.12.
 RUN peers='@aws-sdk/credential-provider-node bufferutil' \
   && for peer in $peers; do \
     npm pkg set "dependencies.$peer=*" \

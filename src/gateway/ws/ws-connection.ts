@@ -133,7 +133,7 @@ export class WsConnection implements Connection {
    * The number of outgoing frames that are still queued from earlier event loop iterations.
    *
    * Frames from the current iteration do not count, because the client has had no chance to read
-   * them yet. Those frames use little memory, since they are packed into shared 8 KiB buffers.
+   * them yet. Those frames use little memory, since they are packed into shared pooled blocks.
    */
   private get waitingFrames(): number {
     return this.sendsOfEarlierTicks - this.writes;
