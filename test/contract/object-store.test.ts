@@ -163,28 +163,27 @@ describe('the S3 client', () => {
     expect(own).toMatchObject({ bucketUrl: 'https://own.test/bucket' });
   });
 
-  test.skipIf(!process.allowedNodeEnvironmentFlags.has('--use-env-proxy'))(
-    'uses the proxy of NODE_USE_ENV_PROXY',
-    async () => {
-      const originOf = async (name: string): Promise<string> =>
-        new URL((await storeAt((_, response) => response.end(name))).bucketUrl).origin;
-      const [endpoint, proxy] = [await originOf('direct'), await originOf('proxy')];
-      const factory = new URL('../../src/nodejs/object-stores/store-factory.ts', import.meta.url);
-      const script = `
+  test('uses the proxy of NODE_USE_ENV_PROXY, if Node supports that variable', async () => {
+    const originOf = async (name: string): Promise<string> =>
+      new URL((await storeAt((_, response) => response.end(name))).bucketUrl).origin;
+    const [endpoint, proxy] = [await originOf('direct'), await originOf('proxy')];
+    const factory = new URL('../../src/nodejs/object-stores/store-factory.ts', import.meta.url);
+    const script = `
         const { openObjectStore } = await import(${JSON.stringify(factory)});
         const store = openObjectStore({ url: 's3://bucket', endpoint: '${endpoint}' }, process.env);
         process.stdout.write((await store.get('a')).bytes);
         store.close();`;
-      const keys = { AWS_ACCESS_KEY_ID: 'a', AWS_SECRET_ACCESS_KEY: 'b' };
-      const env = { ...keys, AWS_EC2_METADATA_DISABLED: 'true', HTTP_PROXY: proxy };
-      const read = async (more = {}): Promise<string> => {
-        const args = ['--import', 'tsx', '--input-type=module', '-e', script];
-        const options = { env: { ...env, ...more } };
-        return (await promisify(execFile)(process.execPath, args, options)).stdout;
-      };
-      expect([await read(), await read({ NODE_USE_ENV_PROXY: '1' })]).toEqual(['direct', 'proxy']);
-    },
-  );
+    const keys = { AWS_ACCESS_KEY_ID: 'a', AWS_SECRET_ACCESS_KEY: 'b' };
+    const env = { ...keys, AWS_EC2_METADATA_DISABLED: 'true', HTTP_PROXY: proxy };
+    const read = async (more = {}): Promise<string> => {
+      const args = ['--import', 'tsx', '--input-type=module', '-e', script];
+      const options = { env: { ...env, ...more } };
+      return (await promisify(execFile)(process.execPath, args, options)).stdout;
+    };
+    const isSupported = process.allowedNodeEnvironmentFlags.has('--use-env-proxy');
+    expect(await read()).toBe('direct');
+    expect(await read({ NODE_USE_ENV_PROXY: '1' })).toBe(isSupported ? 'proxy' : 'direct');
+  });
 
   test('lets a purge finish on a server that fails every third request, but not without permission', async () => {
     let [requests, isDenied] = [0, false];
