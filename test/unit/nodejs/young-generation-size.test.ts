@@ -17,7 +17,10 @@ async function spaceMebibytes(isLimited: boolean): Promise<number> {
       if (n % 5000 === 0) await new Promise((turn) => setImmediate(turn));
     }
     console.log(getHeapSpaceStatistics().find((one) => one.space_name === 'new_space').space_size);`;
-  const args = ['--import', 'tsx', '--input-type=module', '--eval', program];
+  // After an early major collection, V8 may allocate these objects directly in the old generation.
+  // The young generation would then stay small even without the limit.
+  const flag = '--no-allocation-site-pretenuring';
+  const args = [flag, '--import', 'tsx', '--input-type=module', '--eval', program];
   const { stdout } = await promisify(execFile)(process.execPath, args);
   return Number(stdout) / 2 ** 20;
 }
