@@ -267,7 +267,7 @@
 
 # Segments whose newest record is older than this are deleted, for topics without retention.ms. -1
 # means no limit.
-# log.retention.ms: 604800000
+# log.retention.ms: -1
 
 # The oldest segment of a partition is deleted if the others still have this size, for topics
 # without retention.bytes. -1 means no limit.
@@ -289,7 +289,7 @@
 # log.cleaner.min.compaction.lag.ms: 0
 
 # The maximum time that a record remains uncompacted, for topics without max.compaction.lag.ms.
-# log.cleaner.max.compaction.lag.ms: 9223372036854775807
+# log.cleaner.max.compaction.lag.ms: 604800000
 
 # How long tombstones are retained, for topics without delete.retention.ms.
 # log.cleaner.delete.retention.ms: 86400000

@@ -26,7 +26,7 @@ export const LOG_SETTINGS = {
   },
   'log.retention.ms': {
     schema: unlimited,
-    default: 7 * DAY_MS,
+    default: -1,
     unit: 'ms',
     doc: 'Segments whose newest record is older than this are deleted, for topics without `retention.ms`. -1 means no limit.',
   },
@@ -60,7 +60,7 @@ export const LOG_SETTINGS = {
   },
   'log.cleaner.max.compaction.lag.ms': {
     schema: z.int().min(1),
-    default: Number.MAX_SAFE_INTEGER,
+    default: 7 * DAY_MS,
     unit: 'ms',
     doc: 'The maximum time that a record remains uncompacted, for topics without `max.compaction.lag.ms`.',
   },

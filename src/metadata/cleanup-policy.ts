@@ -7,7 +7,7 @@ import { showValue } from '../config/setting-definition.ts';
 import { BrokerError } from '../model/errors.ts';
 import { changedConfigs, type MetadataImage } from './metadata-image.ts';
 import { COMPACTION_LEVEL, requireLevel } from './metadata-feature-level.ts';
-import { topicConfigOf, type TopicConfig } from './topic-configs.ts';
+import { isSet, topicConfigOf, type TopicConfig } from './topic-configs.ts';
 
 type Cleanup = Pick<TopicConfig, 'cleanupPolicy'>;
 
@@ -62,10 +62,10 @@ export function checkCleanup(
     else after.set(name, value);
   }
   const config = topicConfigOf(after, brokerConfig);
-  const isSet = typeof changes.get('cleanup.policy') === 'string';
+  const setsPolicy = typeof changes.get('cleanup.policy') === 'string';
   // An older broker supports only the `delete` policy. It would replace any other policy with its
   // default and delete records by age, so the whole cluster must be upgraded first.
-  if (isSet && (isCompacted(config) || !isDeletedByRetention(config))) {
+  if (setsPolicy && (isCompacted(config) || !isDeletedByRetention(config))) {
     // Fail with INVALID_CONFIG instead of UNSUPPORTED_VERSION. Kafka Connect would continue after
     // UNSUPPORTED_VERSION and let its topics be created without a cleanup policy.
     const what = 'A topic can have a cleanup.policy other than delete';
@@ -76,6 +76,8 @@ export function checkCleanup(
   // Check the two compaction lags only if one of them changes. Earlier versions stored them without
   // validation, and an invalid pair must not block an unrelated change.
   if (!isAboutLags || most >= least) return;
+  // A longer minimum overrides the built-in maximum, which nobody has chosen.
+  if (!isSet('max.compaction.lag.ms', after, brokerConfig)) return;
   throw new BrokerError(
     'INVALID_CONFIG',
     `max.compaction.lag.ms is ${showValue(most)}; it must be at least min.compaction.lag.ms, which is ${showValue(least)}.`,

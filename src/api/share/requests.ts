@@ -14,10 +14,7 @@ import type { Uuid } from '../../model/ids.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import type { Permits, PermitsWanted } from './rate-window.ts';
 
-/**
- * The maximum retry delay. It is limited because the record must remain in its topic during the
- * delay, and the default retention is only a week.
- */
+/** The maximum retry delay. The record must remain in its topic during the delay. */
 export const RETRY_AFTER_MS_MAX = 86_400_000;
 /**
  * How long a record lock stays valid without a renewal after the member's connection closes or the

@@ -69,9 +69,18 @@ function inheritedConfigs(own: Configs, { source = {}, target }: Defaults): Conf
   const excluded = Number(least) > Number(most) ? COMPACTION_LAGS : [];
   return Object.fromEntries(
     Object.entries(source).filter(
-      ([name]) => own[name] === undefined && !excluded.includes(name) && differs(name),
+      ([name, value]) =>
+        own[name] === undefined &&
+        !excluded.includes(name) &&
+        !isUnlimitedLag(name, value) &&
+        differs(name),
     ),
   );
+}
+
+/** Catalogs up to 0.13.0 have this default. It would keep the values of deleted keys on disk. */
+function isUnlimitedLag(name: string, value: string): boolean {
+  return name === 'max.compaction.lag.ms' && Number(value) >= Number.MAX_SAFE_INTEGER;
 }
 
 export function warnOfDefaults(

@@ -220,7 +220,7 @@ const SUCCESSFUL_CALLS: readonly (readonly [
       const entries = resources.flatMap(({ configEntries }) => configEntries);
       return entries.map(({ configName, configValue }) => `${configName} ${configValue}`).sort();
     },
-    ['num.partitions 1', 'retention.ms 604800000'],
+    ['num.partitions 1', 'retention.ms -1'],
   ],
   [
     'alterConfigs',

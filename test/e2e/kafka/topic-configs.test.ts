@@ -422,7 +422,11 @@ describe('topic configs that control retention', () => {
 
   it('delete records only if cleanup.policy contains "delete"', async () => {
     await withGateway(async (gateway) => {
-      const limits = { 'segment.bytes': '1024', 'retention.bytes': '2500' };
+      const limits = {
+        'segment.bytes': '1024',
+        'retention.bytes': '2500',
+        'retention.ms': String(7 * DAY_MS),
+      };
       const starts = new Map([
         ['delete', 7],
         ['compact,delete', 7],
@@ -438,7 +442,7 @@ describe('topic configs that control retention', () => {
       const read = () => Promise.all(topics.map((topic) => gateway.start(topic)));
       await gateway.advance(RETENTION_CHECK_MS);
       await expect.poll(read).toEqual([...starts.values()]);
-      // Move past the default retention time of seven days. Only the two topics whose policy
+      // Move past the retention time. Only the two topics whose policy
       // contains "delete" lose their records. Then change the compacted topic's policy to "delete",
       // after which it loses its records too.
       await gateway.advance(8 * DAY_MS);
@@ -462,8 +466,10 @@ describe('topic configs that control retention', () => {
       await gateway.alter(topic, { 'retention.ms': String(8.5 * DAY_MS) });
       await gateway.advance(RETENTION_CHECK_MS);
       await expect.poll(() => gateway.start(topic)).toBe(2);
-      // Reset retention.ms to its default of seven days.
+      // The default is no limit.
       await gateway.alter(topic, { 'retention.ms': null });
+      await gateway.advance(30 * DAY_MS);
+      await gateway.alter(topic, { 'retention.ms': String(36.5 * DAY_MS) });
       await gateway.advance(RETENTION_CHECK_MS);
       await expect.poll(() => gateway.start(topic)).toBe(4);
     });

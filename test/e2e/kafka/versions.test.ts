@@ -343,7 +343,7 @@ const CASES: Cases = {
     check: ({ results }, version) => {
       expect(results.map(({ errorCode }) => errorCode)).toEqual([0, 0, 3]);
       const [retention] = results[0]!.configs;
-      expect([retention!.value, retention!.readOnly]).toEqual(['604800000', false]);
+      expect([retention!.value, retention!.readOnly]).toEqual(['-1', false]);
       expect([retention!.configSource, retention!.synonyms.length]).toEqual([5, 1]);
       expect(retention!.synonyms[0]!.name).toBe('log.retention.ms');
       expect(results[1]!.configs[0]!.readOnly).toBe(true);

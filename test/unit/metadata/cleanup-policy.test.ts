@@ -52,4 +52,10 @@ describe('min.compaction.lag.ms and max.compaction.lag.ms', () => {
     );
     metadata.handle(alter({ 'min.compaction.lag.ms': null, 'max.compaction.lag.ms': '1' }));
   });
+
+  it('accept a minimum above the built-in maximum', () => {
+    const metadata = Metadata.upgraded(3);
+    metadata.create('demo', 1, 3, { 'min.compaction.lag.ms': '2592000000' });
+    expect(metadata.image.topic('demo')?.configs.get('min.compaction.lag.ms')).toBe('2592000000');
+  });
 });
