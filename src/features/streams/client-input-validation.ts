@@ -1,5 +1,5 @@
 /** Validates the input of clients, and converts JSON messages to and from their stored form. */
-import { NO_DATA, changeSchema, type StreamChange } from './stream-record-format.ts';
+import { NO_DATA, changeSchema, type StreamChange } from '../../record/stream-record.ts';
 import type { StreamRow } from './stream-state-transitions.ts';
 import { StreamError } from './durable-streams-interface.ts';
 

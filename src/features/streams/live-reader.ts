@@ -9,7 +9,7 @@ import { notFound, offsetOfPosition } from './client-input-validation.ts';
 import type { StreamRow } from './stream-state-transitions.ts';
 import type { StreamPage, StreamReader } from './durable-streams-interface.ts';
 import type { NewData } from './stream-table.ts';
-import { NO_DATA } from './stream-record-format.ts';
+import { NO_DATA } from '../../record/stream-record.ts';
 import { isText, TAIL_BYTES } from './text.ts';
 
 /**

@@ -9,7 +9,7 @@ import { baseOffsetAt, recordsCountAt } from '../../record/batch-header.ts';
 import { SpanReader, type FoundData } from './span-reader.ts';
 import { invalid, joinData, notFound, resolvePosition } from './client-input-validation.ts';
 import type { StreamPartition } from './stream-partition.ts';
-import { NO_DATA } from './stream-record-format.ts';
+import { NO_DATA } from '../../record/stream-record.ts';
 import { positionAt, type StreamRow } from './stream-state-transitions.ts';
 import { StreamError, type StreamPage } from './durable-streams-interface.ts';
 import { sendWrite } from './write-forwarding.ts';

@@ -7,7 +7,7 @@
  * for every stream.
  */
 import type { StreamTuning } from './context.ts';
-import type { StreamChange } from './stream-record-format.ts';
+import type { StreamChange } from '../../record/stream-record.ts';
 import type { StreamRow } from './stream-state-transitions.ts';
 
 type Tuning = Pick<StreamTuning, 'spanGapBytes' | 'spansPerSkip'>;

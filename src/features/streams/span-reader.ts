@@ -14,7 +14,7 @@ import type { RecordCursor } from '../../record/record-cursor.ts';
 import { DECOMPRESSED_BYTES_MAX, openRecords } from '../../record/batch-cursor.ts';
 import { iterateRecords } from '../../record/iterate-records.ts';
 import { endOffsetOf } from '../../storage/reading/find-timestamp.ts';
-import { decodeStreamRecord, type StreamChange } from './stream-record-format.ts';
+import { decodeStreamRecord, type StreamChange } from '../../record/stream-record.ts';
 import type { StreamRow } from './stream-state-transitions.ts';
 import { isContinuation, TAIL_BYTES } from './text.ts';
 import { copyIfSmallView } from '../../base/bytes.ts';

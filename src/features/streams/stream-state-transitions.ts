@@ -3,7 +3,7 @@
  * table of streams stores each row as one flat string, which takes half the memory of an object and
  * is much cheaper for the garbage collector.
  */
-import type { StreamRecord } from './stream-record-format.ts';
+import type { StreamRecord } from '../../record/stream-record.ts';
 import type { StreamInfo, StreamPosition, StreamProducer } from './durable-streams-interface.ts';
 
 export const DEFAULT_CONTENT_TYPE = 'application/octet-stream';

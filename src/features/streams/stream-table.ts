@@ -5,7 +5,7 @@
 import { iterateRecords } from '../../record/iterate-records.ts';
 import { endOffsetOf } from '../../storage/reading/find-timestamp.ts';
 import { ProducerTable } from './producer-table.ts';
-import { decodeStreamRecord, type StreamRecord } from './stream-record-format.ts';
+import { decodeStreamRecord, type StreamRecord } from '../../record/stream-record.ts';
 import { decodeRow, encodeRow, nextRow, type StreamRow } from './stream-state-transitions.ts';
 import type { StreamPage, StreamProducer } from './durable-streams-interface.ts';
 import { outcomeOf, type WriteOutcome } from './write-rules.ts';

@@ -12,7 +12,7 @@ import { BatchBuilder } from '../../record/batch-builder.ts';
 import type { GroupCommit } from './group-commit.ts';
 import { SpanPlanner } from './span-planner.ts';
 import type { StreamPartition } from './stream-partition.ts';
-import { encodeStreamRecord, NO_DATA, type StreamChange } from './stream-record-format.ts';
+import { encodeStreamRecord, NO_DATA, type StreamChange } from '../../record/stream-record.ts';
 import { decodeRow, nextRow, type StreamRow } from './stream-state-transitions.ts';
 import { StreamError, type StreamProducer } from './durable-streams-interface.ts';
 import { needsRecord, outcomeOf, type WriteCommand, type WriteOutcome } from './write-rules.ts';

@@ -13,7 +13,7 @@ import {
   notFound,
   storedData,
 } from './client-input-validation.ts';
-import { NO_DATA } from './stream-record-format.ts';
+import { NO_DATA } from '../../record/stream-record.ts';
 import { DEFAULT_CONTENT_TYPE, describeStream } from './stream-state-transitions.ts';
 import type * as api from './durable-streams-interface.ts';
 import { StreamError } from './durable-streams-interface.ts';

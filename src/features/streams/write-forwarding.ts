@@ -15,7 +15,7 @@ import { partitionKey } from '../../model/topic-partition.ts';
 import { Backoff, sleep } from '../../platform/timers.ts';
 import { RETRY_BACKOFF } from './retry-stream-operation.ts';
 import type { StreamPartition } from './stream-partition.ts';
-import { NO_DATA, parseChange } from './stream-record-format.ts';
+import { NO_DATA, parseChange } from '../../record/stream-record.ts';
 import { StreamError } from './durable-streams-interface.ts';
 import { COMMIT_MS_MAX } from './stream-writer.ts';
 import type { WriteCommand, WriteOutcome, WriteRequest, WriteResponse } from './write-rules.ts';

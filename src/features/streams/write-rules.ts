@@ -4,7 +4,7 @@
  */
 import type { PartitionId } from '../../model/topic-partition.ts';
 import { invalid, mediaTypeOf, notFound } from './client-input-validation.ts';
-import type { StreamChange } from './stream-record-format.ts';
+import type { StreamChange } from '../../record/stream-record.ts';
 import {
   DEFAULT_CONTENT_TYPE,
   describeStream,

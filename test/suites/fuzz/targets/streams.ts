@@ -12,7 +12,7 @@ import {
 import {
   decodeStreamRecord,
   NO_DATA,
-} from '../../../../src/features/streams/stream-record-format.ts';
+} from '../../../../src/record/stream-record.ts';
 import {
   decodeRow,
   encodeRow,

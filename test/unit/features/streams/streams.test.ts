@@ -16,7 +16,7 @@ import {
   encodeStreamRecord,
   NO_DATA,
   type StreamChange,
-} from '../../../../src/features/streams/stream-record-format.ts';
+} from '../../../../src/record/stream-record.ts';
 import {
   encodeRow,
   isEncodedRow,

@@ -3,8 +3,8 @@
  * appended data, and the header `stream` describes the change as JSON (docs/internals/streams.md).
  */
 import { z } from 'zod';
-import type { NewRecord } from '../../record/batch-builder.ts';
-import type { RecordView } from '../../record/iterate-records.ts';
+import type { NewRecord } from './batch-builder.ts';
+import type { RecordView } from './iterate-records.ts';
 
 const HEADER = 'stream';
 const encoder = new TextEncoder();
