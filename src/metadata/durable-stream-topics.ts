@@ -13,6 +13,12 @@ import type { Topic } from './entities.ts';
 export const STREAMS_CONFIG = 'flotilla.streams';
 export const STREAMS_LOG = 'log';
 
+/**
+ * How long the record that ends a stream stays after all replicas have removed the stream's other
+ * records. A replay of the topic that takes longer could see the creation and miss the end.
+ */
+export const STREAM_END_RETENTION_MS = 86_400_000;
+
 /** A partition of the streams topic has offsets from here on only after a restore. */
 export const RESTORED_OFFSET_MIN = 1e13;
 const OFFSETS_PER_MS = 100;
@@ -33,6 +39,10 @@ export function offsetAfterRestore(archivedEnd: number, nowMs: number): number {
 /** True for the streams topic and its checkpoint topic. */
 export function isManagedByStreams(topic: Topic | undefined): boolean {
   return topic?.configs.has(STREAMS_CONFIG) === true;
+}
+
+export function isStreamsLog(topic: Topic | undefined): boolean {
+  return topic?.configs.get(STREAMS_CONFIG) === STREAMS_LOG;
 }
 
 export function rejectWriteToStreams(topic: Topic | undefined): void {

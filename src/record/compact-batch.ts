@@ -38,7 +38,15 @@ import { isInTransaction, isTransactionMarker } from './transaction-marker.ts';
 /** The largest timestamp delta that is still a safe integer after zigzag encoding. */
 const DELTA_MS_MAX = 2 ** 52;
 
+/**
+ * For a log in which the records of a key add up instead of replacing each other. Only a record for
+ * which this returns true is a tombstone, and only a tombstone supersedes the earlier records of its
+ * key. Records without a key stay.
+ */
+export type EndsKey = (cursor: RecordCursor) => boolean;
+
 export interface CompactionRules {
+  readonly endsKey?: EndsKey | undefined;
   /** Records at or after this offset are left unchanged. */
   readonly before: number;
   /**
@@ -193,11 +201,12 @@ class BatchCompactor {
     const { rules, cursor } = this;
     const offset = this.baseOffset + cursor.offsetDelta;
     if (offset >= rules.before) return true;
-    if (cursor.keyLength < 0) return false;
+    if (cursor.keyLength < 0) return rules.endsKey !== undefined;
     const { bytes, keyStart } = cursor;
     const newest = rules.newestOf(bytes, keyStart, keyStart + cursor.keyLength);
     if (newest !== undefined && newest > offset) return false;
-    if (cursor.valueLength >= 0) return true;
+    const isTombstone = rules.endsKey?.(cursor) ?? cursor.valueLength < 0;
+    if (!isTombstone) return true;
     const isOver = this.horizonMs !== undefined && rules.hasPassed(this.horizonMs);
     if (isOver && offset < rules.cleanEverywhere) return false;
     this.hasDeletion = true;

@@ -5,6 +5,7 @@
 import { z } from 'zod';
 import type { NewRecord } from './batch-builder.ts';
 import type { RecordView } from './iterate-records.ts';
+import type { RecordCursor, RecordHeader } from './record-cursor.ts';
 
 const HEADER = 'stream';
 const encoder = new TextEncoder();
@@ -80,12 +81,22 @@ export function encodeStreamRecord({ name, change, data, timestampMs }: StreamRe
  * this version of Flotilla knows.
  */
 export function decodeStreamRecord(record: RecordView): StreamRecord | undefined {
-  const header = record.headers.find(({ key }) => key === HEADER)?.value;
-  const change = header == null ? undefined : parseChange(decoder.decode(header));
+  const change = changeIn(record.headers);
   if (change === undefined || (record.key === null) !== (change.op === 'trim')) return undefined;
   const name = record.key === null ? '' : decoder.decode(record.key);
   const { offset, timestampMs } = record;
   return { name, change, data: record.value ?? NO_DATA, offset, timestampMs };
+}
+
+/** True if the cursor's record deletes its stream. */
+export function endsStream(cursor: RecordCursor): boolean {
+  const op = cursor.valueLength < 0 ? changeIn(cursor.headers())?.op : undefined;
+  return op === 'delete' || op === 'expire';
+}
+
+function changeIn(headers: readonly RecordHeader[]): StreamChange | undefined {
+  const header = headers.find(({ key }) => key === HEADER)?.value;
+  return header == null ? undefined : parseChange(decoder.decode(header));
 }
 
 export function parseChange(json: string): StreamChange | undefined {

@@ -11,6 +11,7 @@ import {
   mayDropRecords,
   stricterLimit,
 } from '../../metadata/cleanup-policy.ts';
+import { isStreamsLog, STREAM_END_RETENTION_MS } from '../../metadata/durable-stream-topics.ts';
 import type { Topic } from '../../metadata/entities.ts';
 import {
   checkTopicConfigs,
@@ -24,6 +25,7 @@ import { COMPACTION_LEVEL } from '../../metadata/metadata-feature-level.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { NodeId, Uuid } from '../../model/ids.ts';
 import type { CompactionSettings } from '../../partition/compaction/compaction-priority.ts';
+import { endsStream } from '../../record/stream-record.ts';
 import type { LogSettings, Retention } from '../../storage/log.ts';
 import type { ConfigEntry } from '../../api/broker-api.ts';
 import { describeBrokerConfig } from '../effective-configs.ts';
@@ -66,6 +68,8 @@ interface Effective {
  */
 const TIERED_SEGMENT_BYTES_MIN = 1024 * 1024;
 const TIERED_SEGMENT_MS_MIN = 60_000;
+/** By default, consumers of the streams topic have this long to read an ended stream's records. */
+const ENDED_STREAM_LAG_MS = 7 * 86_400_000;
 
 export class TopicSettings {
   private readonly metadata: MetadataPartition;
@@ -234,9 +238,10 @@ export class TopicSettings {
     );
     const segmentMs = limited(config.segmentMs, localRetentionMs, TIERED_SEGMENT_MS_MIN);
     const { retentionMs, retentionBytes } = config;
+    const compaction = compactionOf(topic, config);
     const archive = {
       isCopied: !config.remoteLogCopyDisable,
-      isCompacted: isCompacted(config),
+      isCompacted: compaction !== undefined,
       isTiered,
       retention: { retentionMs, retentionBytes },
       localRetention: {
@@ -267,7 +272,7 @@ export class TopicSettings {
       // archived records before it have not. Deleting that segment before it is uploaded would
       // leave a gap in the partition.
       tieredLog: isTiered ? { ...log, retentionMs: -1 } : undefined,
-      compaction: isCompacted(config) ? config : undefined,
+      compaction,
       writes: {
         batchBytesMax: config.maxMessageBytes,
         minInSyncReplicas: config.minInsyncReplicas,
@@ -279,4 +284,21 @@ export class TopicSettings {
       },
     };
   }
+}
+
+/**
+ * The streams topic is compacted by a rule of its own, which removes the records of ended streams.
+ * Deleting from the log's start would not do, because one old stream would keep all later records.
+ */
+function compactionOf(topic: Topic, config: TopicConfig): CompactionSettings | undefined {
+  if (!isStreamsLog(topic)) return isCompacted(config) ? config : undefined;
+  // This does not depend on the broker's own archive setting, which may be wrong.
+  if (wantsTiering(config)) return undefined;
+  const hasOwnLag = topic.configs.has('min.compaction.lag.ms');
+  return {
+    ...config,
+    minCompactionLagMs: hasOwnLag ? config.minCompactionLagMs : ENDED_STREAM_LAG_MS,
+    deleteRetentionMs: STREAM_END_RETENTION_MS,
+    endsKey: endsStream,
+  };
 }

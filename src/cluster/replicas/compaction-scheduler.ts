@@ -254,6 +254,7 @@ export class CompactionScheduler {
       memoryBytes: this.options.memoryBytes,
       deleteRetentionMs: settings.deleteRetentionMs,
       batchBytesMax: settings.maxMessageBytes,
+      endsKey: settings.endsKey,
     };
     const shouldContinue = (): boolean => this.shouldContinue(replica);
     this.hash ??= new SipHash(random.bytes(SIP_KEY_BYTES));

@@ -1,5 +1,7 @@
 /** The retention and compaction that the brokers agree on (cleanup-defaults.ts). */
 import { isCompacted, isDeletedByRetention } from '../../metadata/cleanup-policy.ts';
+import { isStreamsLog } from '../../metadata/durable-stream-topics.ts';
+import { wantsTiering } from '../../metadata/tiered-storage-config.ts';
 import { topicConfigOf } from '../../metadata/topic-configs.ts';
 import type { Uuid } from '../../model/ids.ts';
 import type { Retention } from '../../storage/log.ts';
@@ -56,7 +58,7 @@ export class SharedCleanup {
     const shared = topicConfigOf(new Map([...Object.entries(defaults), ...topic.configs]), config);
     const { retentionMs = -1, retentionBytes = -1 } = isDeletedByRetention(shared) ? shared : {};
     return {
-      isCompacted: isCompacted(shared),
+      isCompacted: isCompacted(shared) || (isStreamsLog(topic) && !wantsTiering(shared)),
       retention: { retentionMs, retentionBytes },
       isOwnRetention: own.retentionMs === retentionMs && own.retentionBytes === retentionBytes,
     };

@@ -63,6 +63,7 @@ export async function runRound(settings: ArchiveSettings, modules: RoundModules)
     if (isDropDue) await applyRetention(base.head, update, modules);
   });
   if (isDropDue) await mergeObjects(update, settings.retention, modules);
+  if (settings.isTiered && !update.next.isTiered) await replaceIfCompacted(update, modules);
   update.next.isTiered ||= settings.isTiered;
   // Never upload a tiered topic as a compacted one, because such an upload replaces records that
   // are already archived. A tiered topic's settings can still say that it is compacted, for example
@@ -257,6 +258,17 @@ async function upload(
     );
   }
   return end >= before;
+}
+
+/**
+ * Readers of a tiered topic begin in the archive and continue in the log. So before a topic becomes
+ * tiered, the archive must lose the values whose tombstones compaction has removed from the log.
+ */
+async function replaceIfCompacted(update: ManifestUpdate, modules: RoundModules): Promise<void> {
+  const { log, lastStableOffset } = modules.replica;
+  const hasAll = update.next.start >= log.logStartOffset && update.next.end <= lastStableOffset;
+  if (hasAll && log.rewriter.compacted.passedTo > 0)
+    await replaceAll(update, lastStableOffset, modules);
 }
 
 /** False if this broker's log may lack archived records that the other brokers keep. */

@@ -15,6 +15,7 @@ import { DECOMPRESSED_BYTES_MAX, openRecords } from '../../record/batch-cursor.t
 import { iterateRecords } from '../../record/iterate-records.ts';
 import { endOffsetOf } from '../../storage/reading/find-timestamp.ts';
 import { decodeStreamRecord, type StreamChange } from '../../record/stream-record.ts';
+import { notFound } from './client-input-validation.ts';
 import type { StreamRow } from './stream-state-transitions.ts';
 import { isContinuation, TAIL_BYTES } from './text.ts';
 import { copyIfSmallView } from '../../base/bytes.ts';
@@ -91,6 +92,8 @@ export class SpanReader {
         const wanted = Math.min((end - next - 1) * TYPICAL_RECORD_BYTES + 1, FETCH_BYTES_MAX);
         const batches = await this.fetchSome(next, wanted).catch(endPageOrThrow);
         if (batches === undefined) return found;
+        // A span ends with a record of its stream. Only an ended stream can have lost that one.
+        if (baseOffsetAt(batches[0]!) >= end) throw notFound();
         for (const batch of batches) {
           const baseOffset = baseOffsetAt(batch);
           if (baseOffset >= end) break;

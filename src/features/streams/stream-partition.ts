@@ -4,6 +4,7 @@
  */
 import type { FetchResult, ListedOffset } from '../../api/broker-api.ts';
 import { messageOf } from '../../base/error-message.ts';
+import { STREAM_END_RETENTION_MS } from '../../metadata/durable-stream-topics.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { Uuid } from '../../model/ids.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
@@ -64,6 +65,9 @@ export class StreamPartition {
   private readonly interrupts = new Set<(error: BrokerError) => void>();
   /** False until the checkpoint has been restored and `follow` has started. */
   private isFollowing = false;
+  /** The table that is being built to replace `table`. */
+  private replay: StreamTable | undefined;
+  private replayStartedMs = -Infinity;
   private leaderEpoch = 0;
   private lastResponseMs = 0;
   private runningQuery: Promise<unknown> = Promise.resolve();
@@ -194,19 +198,20 @@ export class StreamPartition {
    */
   async follow(): Promise<void> {
     const { clock, logger } = this.modules;
-    const { table } = this;
     const backoff = new Backoff(BACKOFF);
     this.isFollowing = true;
     while (!this.isStopped) {
       this.progress.notifyAll();
       const { leaderEpoch } = this;
+      const table = this.replay ?? this.table;
       const from = table.nextOffset;
       try {
         const { batches, highWatermark } = await this.fetch(from, FETCH_BYTES, POLL_MS);
-        table.apply(batches);
-        this.lastResponseMs = clock.monotonic();
+        this.apply(batches);
+        if (this.replay === undefined) this.lastResponseMs = clock.monotonic();
         backoff.reset();
-        if (batches.length > 0 && table.nextOffset >= highWatermark) await this.pauseWhileUnused();
+        if (batches.length > 0 && this.table.nextOffset >= highWatermark)
+          await this.pauseWhileUnused();
       } catch (error) {
         if (!(error instanceof BrokerError)) {
           logger.error('stream-table-failed', { partition: this.name, reason: messageOf(error) });
@@ -218,6 +223,27 @@ export class StreamPartition {
         await this.leaderChange.wait({ until, timeoutMs: backoff.next() });
       }
     }
+  }
+
+  /**
+   * Compaction removes the record that ends a stream, so a table that skips a gap could keep that
+   * stream for good. Only a recent replay from the log's start may skip gaps. Any other table is
+   * replaced by such a replay, and requests wait for it.
+   */
+  private apply(batches: readonly Uint8Array[]): void {
+    const { table, replay } = this;
+    const nowMs = this.modules.clusterTime.now();
+    const isRecent = nowMs - this.replayStartedMs < STREAM_END_RETENTION_MS;
+    if (!isRecent && (replay ?? table).hasGapIn(batches)) {
+      this.replay = new StreamTable();
+      this.replayStartedMs = nowMs;
+      return;
+    }
+    (replay ?? table).apply(batches);
+    // The table must not move back, or live readers would get records twice.
+    if (replay === undefined || replay.nextOffset < table.nextOffset) return;
+    table.replace(replay);
+    this.replay = undefined;
   }
 
   /**

@@ -2,9 +2,10 @@
  * The in-memory table of all streams in one partition, as of an offset of its log. Each row holds
  * the state of one stream. Every broker builds the same table by applying the same records.
  */
+import { baseOffsetAt, recordsCountAt } from '../../record/batch-header.ts';
 import { iterateRecords } from '../../record/iterate-records.ts';
 import { endOffsetOf } from '../../storage/reading/find-timestamp.ts';
-import { ProducerTable } from './producer-table.ts';
+import { parseStoredProducer, ProducerTable } from './producer-table.ts';
 import { decodeStreamRecord, type StreamRecord } from '../../record/stream-record.ts';
 import { decodeRow, encodeRow, nextRow, type StreamRow } from './stream-state-transitions.ts';
 import type { StreamPage, StreamProducer } from './durable-streams-interface.ts';
@@ -41,8 +42,8 @@ export class StreamTable {
    */
   trimmedBefore = 0;
   /**
-   * The number of calls to `reset`, which clears the table and restarts it at a given offset. A
-   * caller that sees this number change knows that the table might have skipped records.
+   * The number of calls to `reset` and `replace`. A caller that sees this number change knows that
+   * the table might have skipped records.
    */
   resets = 0;
   /**
@@ -87,6 +88,18 @@ export class StreamTable {
       this.rowBytes += name.length + text.length;
     }
     this.changedKeys?.add(name);
+  }
+
+  /** True if the batches lack a record from `nextOffset` on, which may have ended a stream. */
+  hasGapIn(batches: readonly Uint8Array[]): boolean {
+    let next = this.nextOffset;
+    for (const batch of batches) {
+      const [baseOffset, endOffset] = [baseOffsetAt(batch), endOffsetOf(batch)];
+      if (endOffset <= next) continue;
+      if (baseOffset > next || baseOffset + recordsCountAt(batch) < endOffset) return true;
+      next = endOffset;
+    }
+    return false;
   }
 
   /** Applies committed batches. Records below `nextOffset` are skipped. */
@@ -146,10 +159,20 @@ export class StreamTable {
    * contains the next record to apply (`nextOffset`).
    */
   reset(offset: number): void {
+    this.replace(Object.assign(new StreamTable(), { nextOffset: offset, firstOffset: offset }));
+  }
+
+  /** Takes the contents of another table, and keeps the watchers and pending requests. */
+  replace(other: StreamTable): void {
     for (const name of this.rows.keys()) this.delete(name);
-    this.nextOffset = offset;
-    this.firstOffset = offset;
-    this.trimmedBefore = 0;
+    for (const [name, text] of other.rows) this.set(name, text);
+    for (const [key, value] of other.producers.checkpointEntries()) {
+      const { createOffset, producer } = parseStoredProducer(key, value)!;
+      this.producers.set(createOffset, producer);
+    }
+    this.nextOffset = other.nextOffset;
+    this.firstOffset = other.firstOffset;
+    this.trimmedBefore = other.trimmedBefore;
     this.resets += 1;
     this.notifyAll();
   }

@@ -7,7 +7,7 @@ import { isRestoring } from '../../metadata/archive-entries.ts';
 import type { Topic } from '../../metadata/entities.ts';
 import { requireFormed } from '../../metadata/forming.ts';
 import { CONDITIONAL_APPEND_LEVEL } from '../../metadata/metadata-feature-level.ts';
-import { STREAMS_CONFIG, STREAMS_LOG } from '../../metadata/durable-stream-topics.ts';
+import { isStreamsLog, STREAMS_CONFIG, STREAMS_LOG } from '../../metadata/durable-stream-topics.ts';
 import type { Uuid } from '../../model/ids.ts';
 import { STREAM_TABLE_TOPIC } from '../../model/topic-partition.ts';
 import { StateTopic } from '../../cluster/coordinator/state-topic.ts';
@@ -47,7 +47,7 @@ export class StreamsTopics {
    */
   get known(): Topic | undefined {
     const topic = this.log.known;
-    if (topic?.configs.get(STREAMS_CONFIG) !== STREAMS_LOG) return undefined;
+    if (topic === undefined || !isStreamsLog(topic)) return undefined;
     return isRestoring(this.modules.metadata.image, topic) ? undefined : topic;
   }
 
@@ -71,7 +71,7 @@ export class StreamsTopics {
     requireFormed(image, 'Streams work');
     if (image.level < CONDITIONAL_APPEND_LEVEL) throw disabled(NOT_FINALIZED);
     const topic = await this.log.ensure();
-    if (topic.configs.get(STREAMS_CONFIG) === STREAMS_LOG) return topic;
+    if (isStreamsLog(topic)) return topic;
     // An ordinary topic already has the name of the streams topic. Do not take it over even if it
     // is empty, because a producer could write to it at any moment.
     throw disabled(

@@ -12,7 +12,7 @@ import { offset } from '../../model/ids.ts';
 import { earlier, isBefore, ORIGIN, type Position } from '../../model/log-position.ts';
 import type { Clock } from '../../platform/clock.ts';
 import { baseOffsetAt } from '../../record/batch-header.ts';
-import { compactBatch, type CompactionRules } from '../../record/compact-batch.ts';
+import { compactBatch, type CompactionRules, type EndsKey } from '../../record/compact-batch.ts';
 import { findKey, type KeyLocation } from '../../record/find-record-key.ts';
 import { isTransactionMarker } from '../../record/transaction-marker.ts';
 import { endOffsetOf } from '../../storage/reading/find-timestamp.ts';
@@ -29,6 +29,7 @@ export interface PassOptions {
   readonly memoryBytes: number;
   readonly deleteRetentionMs: number;
   readonly batchBytesMax: number;
+  readonly endsKey?: EndsKey | undefined;
 }
 
 export interface PassModules {
@@ -125,11 +126,12 @@ export class CompactionPass {
       openInBases,
     );
     const { clock, time } = this.modules;
-    const { batchBytesMax, deleteRetentionMs } = this.options;
+    const { batchBytesMax, deleteRetentionMs, endsKey } = this.options;
     const nowMs = time.now();
     const left = await this.copy(end, newest, {
       before,
       batchBytesMax,
+      endsKey,
       isMarkerNeeded,
       newestOf: (bytes, keyStart, keyEnd) => newest.get(bytes, keyStart, keyEnd),
       hasPassed: (horizonMs) => hasPassed(horizonMs, deleteRetentionMs, time.ageOf),
@@ -190,7 +192,9 @@ export class CompactionPass {
             const place = baseOffset + offsetDelta;
             return place < from || newest.set(plain, keyStart, keyEnd, place);
           };
-          const fullAt = await rate.work(() => findKey(batch, remember, () => this.pause(0)));
+          const fullAt = await rate.work(() =>
+            findKey(batch, remember, () => this.pause(0), this.options.endsKey),
+          );
           if (fullAt !== undefined) return baseOffset + fullAt;
         }
         if (!(await this.pause(batch.length))) return undefined;

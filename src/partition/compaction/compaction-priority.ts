@@ -2,6 +2,7 @@
 import type { CompactionStatus } from '../../model/compaction-status.ts';
 import type { Offset } from '../../model/ids.ts';
 import { isAtOrBefore, type Position } from '../../model/log-position.ts';
+import type { EndsKey } from '../../record/compact-batch.ts';
 import type { Rewriter, SegmentView } from '../../storage/log.ts';
 
 /** The topic's compaction settings, as in Kafka. */
@@ -12,6 +13,7 @@ export interface CompactionSettings {
   readonly deleteRetentionMs: number;
   readonly segmentMs: number;
   readonly maxMessageBytes: number;
+  readonly endsKey?: EndsKey;
 }
 
 export interface CompactionInput {

@@ -28,10 +28,11 @@ const FAULTS = 3;
 const CLIENT_TIMEOUT_MS = 3000;
 const OPTIONS = {
   brokers: 3,
-  settings: { 'streams.num.partitions': PARTITIONS },
+  settings: { 'streams.num.partitions': PARTITIONS, 'log.cleaner.backoff.ms': 300 },
   // Use small limits, so that even a short run splits each stream into many offset ranges (spans).
   // They also make checkpoint writes frequent, so that faults are likely to interrupt some of them.
   limits: {
+    swapIntervalMs: 100,
     streams: {
       spanGapBytes: 250,
       spansPerSkip: 3,
@@ -40,6 +41,13 @@ const OPTIONS = {
       checkpointFromRecords: 1,
     },
   },
+};
+
+/** With an even seed, the records of ended streams are removed during the run. */
+const COMPACTED_AT_ONCE = {
+  'min.compaction.lag.ms': '0',
+  'min.cleanable.dirty.ratio': '0',
+  'max.compaction.lag.ms': '500',
 };
 
 /**
@@ -253,10 +261,11 @@ function contentOf({ rows }: StreamTable): string {
     .join('\n\n');
 }
 
-async function run(world: StreamWorld): Promise<void> {
+async function run(world: StreamWorld, isCompacted: boolean): Promise<void> {
   const scenario = new Scenario(world);
   const { sleep } = world;
   await Promise.all(NAMES.map((name) => world.on(1).create({ name, contentType: TEXT })));
+  if (isCompacted) await world.cluster.broker(1).alterTopicConfig('streams', COMPACTED_AT_ONCE);
   const injectFaults = async (): Promise<void> => {
     for (let count = 0; count < FAULTS; count += 1) {
       await sleep(scenario.random(500, 1300));
@@ -281,6 +290,12 @@ async function run(world: StreamWorld): Promise<void> {
     expect(followed[at], 'a live reader receives the whole stream').toBe(text);
   }
   await Promise.all(world.cluster.nodes.map(({ streams }) => streams.list({})));
+  if (isCompacted) {
+    await sleep(2000);
+    expect(world.logLines.some((line) => /log-compacted.*streams\//.test(line))).toBe(true);
+    // A replay lacks the streams that have ended since a sample was taken.
+    scenario.tables.clear();
+  }
   scenario.sampleTables();
   await scenario.checkTables();
   expect(world.logLines.filter((line) => line.includes('stream-table-failed'))).toEqual([]);
@@ -290,6 +305,6 @@ test.each(SEEDS)(
   'durable streams survive broker kills, restarts and network partitions (seed %i)',
   (seed) =>
     seeded(seed, `STREAM_SEEDS=${seed}..${seed} npm test -- test/sim/streams/failover`, () =>
-      withStreams({ ...OPTIONS, seed }, run),
+      withStreams({ ...OPTIONS, seed }, (world) => run(world, seed % 2 === 0)),
     ),
 );
