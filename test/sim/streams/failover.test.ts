@@ -291,7 +291,6 @@ async function run(world: StreamWorld, isCompacted: boolean): Promise<void> {
   }
   await Promise.all(world.cluster.nodes.map(({ streams }) => streams.list({})));
   if (isCompacted) {
-    await sleep(2000);
     expect(world.logLines.some((line) => /log-compacted.*streams\//.test(line))).toBe(true);
     // A replay lacks the streams that have ended since a sample was taken.
     scenario.tables.clear();
@@ -303,8 +302,12 @@ async function run(world: StreamWorld, isCompacted: boolean): Promise<void> {
 
 test.each(SEEDS)(
   'durable streams survive broker kills, restarts and network partitions (seed %i)',
-  (seed) =>
-    seeded(seed, `STREAM_SEEDS=${seed}..${seed} npm test -- test/sim/streams/failover`, () =>
-      withStreams({ ...OPTIONS, seed }, (world) => run(world, seed % 2 === 0)),
-    ),
+  (seed) => {
+    const isCompacted = seed % 2 === 0;
+    // Compaction would have to wait for the records to leave the journal.
+    const settings = { ...OPTIONS.settings, ...(isCompacted && { 'journal.bytes': 0 }) };
+    return seeded(seed, `STREAM_SEEDS=${seed}..${seed} npm test -- test/sim/streams/failover`, () =>
+      withStreams({ ...OPTIONS, settings, seed }, (world) => run(world, isCompacted)),
+    );
+  },
 );
