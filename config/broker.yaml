@@ -389,10 +389,9 @@
 # gets REQUEST_TIMED_OUT; the commit may still succeed.
 # offsets.commit.timeout.ms: 5000
 
-# How long the committed offsets of a group are kept after its last member leaves. For a group
-# that never had members, the time starts at each commit. The broker logs the event
-# offsets-expire-soon before it deletes them.
-# offsets.retention.minutes: 10080
+# How long the committed offsets of a consumer group are kept after its last member or commit. -1
+# means no limit.
+# offsets.retention.minutes: -1
 
 # How often a coordinator checks for expired offsets.
 # offsets.retention.check.interval.ms: 600000
@@ -413,8 +412,8 @@
 # group.initial.rebalance.delay.ms: 300
 
 # The maximum number of consumer groups in one partition of __consumer_offsets, including empty
-# groups whose offsets have not expired. Share groups are counted separately. Members of further
-# groups get COORDINATOR_NOT_AVAILABLE and retry.
+# ones. Share groups are counted separately. Members of further groups get
+# COORDINATOR_NOT_AVAILABLE and retry.
 # coordinator.groups.max: 10000
 
 # The maximum number of members in a group. Kafka has no limit by default.

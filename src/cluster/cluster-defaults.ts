@@ -44,7 +44,7 @@ const KEEP_ALL = {
   logCleanupPolicy: [],
   logRetentionMs: -1,
   logRetentionBytes: -1,
-  offsetsRetentionMinutes: 2 ** 31,
+  offsetsRetentionMinutes: -1,
   producerIdExpirationMs: Number.MAX_SAFE_INTEGER,
   transactionalIdExpirationMs: Number.MAX_SAFE_INTEGER,
 } satisfies Partial<BrokerConfig>;

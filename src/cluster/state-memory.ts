@@ -4,6 +4,9 @@
  *
  * A follower cannot refuse what its leader has written, and may have less memory or other replicas.
  * So a broker with little room reports its usage to its peers, which then refuse on its behalf.
+ *
+ * Idle groups count toward no refusal. Instead, a broker whose state exceeds the limit with them
+ * has all coordinators delete the longest-idle ones.
  */
 import type { MultiRaftHost } from '../host/multi-raft-host.ts';
 import type { NodeId } from '../model/ids.ts';
@@ -33,11 +36,27 @@ export interface StateMemoryModules {
 
 interface Report extends StateUsage {
   readonly broker: NodeId;
+  /** Asks for the deletion of the idle groups that were last used at or before this date. */
+  readonly evictUntilMs?: number | undefined;
+}
+
+/** A part of the kind `groups`. */
+export interface EvictableState {
+  bytes(): number;
+  /** The date up to which groups must be evicted to free `bytes`. Undefined if none is idle. */
+  cutoffFor(bytes: number): number | undefined;
+  evict(usedUntilMs: number): void;
 }
 
 /** A broker with more room than this cannot fill it before its next housekeeping. */
 const REPORTED_ROOM_BYTES = 256 * 1024 * 1024;
 const CHECK_MS = 500;
+/** Eviction goes this part below the limit, so that it does not sort all groups for each new one. */
+const EVICTED_RATIO = 1 / 256;
+/** State that grows by this part of the limit is checked at once, so that eviction keeps up. */
+const BURST_RATIO = 1 / 16;
+/** If eviction cannot keep up, idle groups count again once the state is this multiple of the limit. */
+const OVERRUN_RATIO_MAX = 1.25;
 /** A smaller change, as a part of the limit, waits for `REPORT_MS`. */
 const REPORTED_CHANGE_RATIO = 1 / 256;
 const REPORT_MS = 20_000;
@@ -64,6 +83,11 @@ export class StateMemory implements StateLimit {
   private readonly own: { readonly bytesMax: number; readonly bytes: Record<string, number> };
   private readonly received = new Map<NodeId, { report: Report; atMs: number }>();
   private readonly sent = new Map<NodeId, { totalBytes: number; atMs: number }>();
+  private idleGroups: EvictableState | undefined;
+  /** What `own` leaves out. */
+  private idleBytes = 0;
+  /** The total of `own` at the last check. */
+  private checkedBytes = 0;
   private timer: Timer | undefined;
   private isStopped = false;
 
@@ -92,9 +116,18 @@ export class StateMemory implements StateLimit {
     this.readers.set(kind, bytes);
   }
 
+  trackIdleGroups(idleGroups: EvictableState): void {
+    this.idleGroups = idleGroups;
+  }
+
   /** Call this when a kind may have changed by much at once. */
   read(kind: StateKind): void {
-    this.own.bytes[kind] = this.readers.get(kind)?.() ?? 0;
+    const bytes = this.readers.get(kind)?.() ?? 0;
+    this.own.bytes[kind] = bytes;
+    if (kind !== 'groups') return;
+    const isOverrun = totalOf(this.own) >= OVERRUN_RATIO_MAX * this.bytesMax;
+    this.idleBytes = isOverrun ? 0 : Math.min(this.idleGroups?.bytes() ?? 0, bytes);
+    this.own.bytes[kind] -= this.idleBytes;
   }
 
   usage(): StateUsage {
@@ -104,7 +137,9 @@ export class StateMemory implements StateLimit {
 
   refusal(kind: StateKind, addition?: Addition): string | undefined {
     this.read(kind);
-    if (this.timer === undefined && this.hasLittleRoom) this.check();
+    const grownBytes = this.idleBytes > 0 ? totalOf(this.own) - this.checkedBytes : 0;
+    const isBurst = grownBytes >= BURST_RATIO * this.bytesMax;
+    if (isBurst || (this.timer === undefined && this.hasLittleRoom)) this.check();
     let refusal = refusalBy(this.modules.self, this.own, kind, addition);
     for (const { report } of this.received.values())
       refusal ??= refusalBy(report.broker, report, kind, addition);
@@ -124,6 +159,7 @@ export class StateMemory implements StateLimit {
   reported(report: Report): void {
     if (!this.modules.brokers().includes(report.broker)) return;
     this.received.set(report.broker, { report, atMs: this.modules.clock.monotonic() });
+    if (report.evictUntilMs !== undefined) this.idleGroups?.evict(report.evictUntilMs);
   }
 
   /** The peer may have restarted, with more memory and without this broker's report. */
@@ -141,9 +177,10 @@ export class StateMemory implements StateLimit {
     for (const [peer, { atMs }] of this.received)
       if (clock.monotonic() - atMs >= REPORT_EXPIRY_MS) this.received.delete(peer);
     const usage = this.usage();
+    this.checkedBytes = totalOf(usage);
     if (this.hasLittleRoom) this.timer = clock.setTimer(CHECK_MS, () => this.check());
     else if (this.sent.size === 0) return;
-    this.report(usage);
+    this.report(usage, this.evictSurplus());
     if (!this.hasLittleRoom) this.sent.clear();
   }
 
@@ -153,10 +190,20 @@ export class StateMemory implements StateLimit {
   }
 
   private get hasLittleRoom(): boolean {
-    return this.bytesMax - totalOf(this.own) < REPORTED_ROOM_BYTES;
+    return this.bytesMax - totalOf(this.own) - this.idleBytes < REPORTED_ROOM_BYTES;
   }
 
-  private report(usage: StateUsage): void {
+  /** Returns the date up to which idle groups must go, or undefined if none must. */
+  private evictSurplus(): number | undefined {
+    const { idleGroups, bytesMax } = this;
+    const surplusBytes = totalOf(this.own) + this.idleBytes - bytesMax;
+    if (surplusBytes < 0 || !idleGroups?.bytes()) return undefined;
+    const usedUntilMs = idleGroups.cutoffFor(surplusBytes + EVICTED_RATIO * bytesMax);
+    if (usedUntilMs !== undefined) idleGroups.evict(usedUntilMs);
+    return usedUntilMs;
+  }
+
+  private report(usage: StateUsage, evictUntilMs: number | undefined): void {
     const { self, clock, host, brokers, askBroker } = this.modules;
     const now = { totalBytes: totalOf(usage), atMs: clock.monotonic() };
     // Far from the limit, the peers need only a rough figure.
@@ -168,6 +215,7 @@ export class StateMemory implements StateLimit {
       if (peer === self || !host.peers.isConnected(peer)) continue;
       const last = this.sent.get(peer);
       const isCurrent =
+        evictUntilMs === undefined &&
         last !== undefined &&
         now.atMs - last.atMs < REPORT_MS &&
         Math.abs(now.totalBytes - last.totalBytes) < changeBytes &&
@@ -175,12 +223,14 @@ export class StateMemory implements StateLimit {
       if (isCurrent) continue;
       this.sent.set(peer, now);
       // Older brokers reject the report, and a lost one is repeated after `REPORT_MS`.
-      askBroker(peer, stateReport, { ...usage, broker: self }).catch(() => undefined);
+      askBroker(peer, stateReport, { ...usage, broker: self, evictUntilMs }).catch(() => undefined);
     }
   }
 }
 
-function isReport({ broker, bytesMax, bytes }: Report): boolean {
+function isReport({ broker, bytesMax, bytes, evictUntilMs = 0 }: Report): boolean {
   const isObject = typeof bytes === 'object' && bytes !== null;
-  return isObject && [broker, bytesMax, ...Object.values(bytes)].every(Number.isFinite);
+  return (
+    isObject && [broker, bytesMax, evictUntilMs, ...Object.values(bytes)].every(Number.isFinite)
+  );
 }

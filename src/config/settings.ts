@@ -281,9 +281,14 @@ export const SETTINGS = {
     doc: 'How long a coordinator waits for a majority to store an offset commit. After that the client gets REQUEST_TIMED_OUT; the commit may still succeed.',
   },
   'offsets.retention.minutes': {
-    schema: z.int().min(1).max(INT32_MAX),
-    default: 7 * 24 * 60,
-    doc: 'How long the committed offsets of a group are kept after its last member leaves. For a group that never had members, the time starts at each commit. The broker logs the event `offsets-expire-soon` before it deletes them.',
+    schema: z
+      .int()
+      .min(-1)
+      .max(INT32_MAX)
+      .refine((minutes) => minutes !== 0)
+      .describe(`-1, or a whole number from 1 to ${INT32_MAX}`),
+    default: -1,
+    doc: 'How long the committed offsets of a consumer group are kept after its last member or commit. -1 means no limit.',
   },
   'offsets.retention.check.interval.ms': {
     schema: milliseconds,
@@ -318,7 +323,7 @@ export const SETTINGS = {
   'coordinator.groups.max': {
     schema: z.int().min(1).max(1_000_000),
     default: 10_000,
-    doc: 'The maximum number of consumer groups in one partition of `__consumer_offsets`, including empty groups whose offsets have not expired. Share groups are counted separately. Members of further groups get COORDINATOR_NOT_AVAILABLE and retry.',
+    doc: 'The maximum number of consumer groups in one partition of `__consumer_offsets`, including empty ones. Share groups are counted separately. Members of further groups get COORDINATOR_NOT_AVAILABLE and retry.',
   },
   'group.max.size': {
     schema: z.int().min(1).max(10_000),

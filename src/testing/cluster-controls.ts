@@ -220,7 +220,7 @@ export abstract class ClusterControls {
    * `advance('7d')`.
    *
    * The clock jumps, as it does when a machine wakes from sleep. Work that became due during the
-   * skipped time then runs once, so retention deletes old records and offsets expire. Group members
+   * skipped time then runs once, so a retention that is set deletes old records. Group members
    * have sent no heartbeats in that time, so they are removed from their groups and rejoin.
    */
   async advance(duration: Duration): Promise<void> {

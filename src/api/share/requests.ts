@@ -42,6 +42,8 @@ export const DEAD_LETTER_HEADERS = {
 } as const;
 /** The timestamp of the record that a dead letter is a copy of. Kafka has no such header. */
 export const SOURCE_TIMESTAMP_HEADER = '__dlq.source.timestamp';
+/** The header of a receipt. Its value lists the offsets of the settled dead letters, with commas. */
+export const SETTLED_HEADER = '__dlq.settled.offsets';
 
 export interface ShareMember {
   readonly groupId: string;

@@ -3,6 +3,7 @@
  * and several groups may share it. Retrying or deleting a dead letter settles it by appending a
  * receipt (receipt-writer.ts).
  */
+import { SETTLED_HEADER } from '../../api/share/requests.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import {
   hasLetterHeaders,
@@ -19,9 +20,6 @@ import {
   type Reader,
   type ScanOptions,
 } from './scan-partition-records.ts';
-
-/** The header of a receipt. Its value lists the offsets of the settled dead letters, with commas. */
-export const SETTLED_HEADER = '__dlq.settled.offsets';
 
 export interface DeadLetterQueue extends Pick<ScanOptions, 'decompress'> {
   /** Undefined selects the dead letters of all groups of that type. */

@@ -9,11 +9,12 @@
  * ensures.
  */
 import type { BrokerApi } from '../../api/broker-api.ts';
+import { SETTLED_HEADER } from '../../api/share/requests.ts';
 import { BrokerError, type ErrorName } from '../../model/errors.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import { BatchBuilder, type NewRecord } from '../../record/batch-builder.ts';
 import { shortIdOf, type DeadLetter } from './formats.ts';
-import { SETTLED_HEADER, type DeadLetterQueue } from './list-dead-letters.ts';
+import type { DeadLetterQueue } from './list-dead-letters.ts';
 import { writeBatch } from './ordered-batches.ts';
 import { recordsOf, type Reader } from './scan-partition-records.ts';
 

@@ -38,11 +38,21 @@ export async function* recordsOf(
   { from = 0, decompress }: ScanOptions,
 ): AsyncGenerator<RecordView, void, undefined> {
   const end = (await broker.listOffsets({ ...tp, at: { kind: 'latest' } })).offset ?? 0;
-  const start = (await broker.listOffsets({ ...tp, at: { kind: 'earliest' } })).offset ?? end;
-  let offset = Math.max(start, from < 0 ? end + from : from);
+  const logStart = async (): Promise<number> =>
+    (await broker.listOffsets({ ...tp, at: { kind: 'earliest' } })).offset ?? end;
+  let offset = Math.max(await logStart(), from < 0 ? end + from : from);
   while (offset < end) {
     const request = { ...tp, offset, bytesMin: 0, bytesMax: FETCH_BYTES, waitMsMax: 0 };
-    const { batches } = await retryIfThrottled(() => broker.fetch(request));
+    let batches: readonly Uint8Array[];
+    try {
+      ({ batches } = await retryIfThrottled(() => broker.fetch(request)));
+    } catch (error) {
+      // The brokers may delete settled dead letters during the scan.
+      const isGone = error instanceof BrokerError && error.errorName === 'OFFSET_OUT_OF_RANGE';
+      if (isGone) offset = await logStart();
+      if (offset > request.offset) continue;
+      throw error;
+    }
     if (batches.length === 0) return;
     for (const batch of batches) {
       const plain = decompress === undefined ? batch : await decompress(batch);

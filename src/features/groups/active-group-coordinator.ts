@@ -215,6 +215,11 @@ export class ActiveGroupCoordinator {
     this.tasks.setTimer();
   }
 
+  evictIdle(usedUntilMs: number): void {
+    this.coordinator.evictIdle(usedUntilMs);
+    this.tasks.setTimer();
+  }
+
   topicDeleted(topic: string): void {
     this.topicDeletions += 1;
     this.tasks.submit(topic, (nowMs) => this.coordinator.topicDeleted(topic, nowMs));

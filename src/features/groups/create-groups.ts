@@ -1,6 +1,5 @@
 /** Wires up the consumer group components with this broker's settings. */
 import type { ConsumerGroupContext } from './state/consumer-protocol/coordinator-context.ts';
-import type { GroupImage } from './state/group-image.ts';
 import type { GroupEvent } from './state/coordinator-result.ts';
 import type { GroupSettings } from './state/coordinator-settings.ts';
 import type { ShareGroupContext } from './state/share/share-step.ts';
@@ -15,7 +14,9 @@ import { LogStarts } from './log-starts.ts';
 import { observeGroups, registerGroupGauges } from './metrics.ts';
 import { GroupShard } from './group-shard.ts';
 import { GroupRouter } from './group-router.ts';
+import { IdleGroupUsage } from './idle-group-usage.ts';
 import { LagHistory } from './lag-history.ts';
+import { TopicCleaner } from './topic-cleaner.ts';
 import { StateTopic } from '../../cluster/coordinator/state-topic.ts';
 import { LogEnds, type LogEndsModules } from '../../cluster/replicas/log-ends.ts';
 import type { LimitMonitor } from '../../cluster/limit-monitor.ts';
@@ -54,7 +55,12 @@ export function createGroups(modules: GroupModules): GroupRouter {
   const retries = new RetryTopics(modules);
   const partitionCountOf = (name: string) => metadata.image.topic(name)?.partitions.length ?? 0;
   const date = () => modules.clusterTime.date();
-  const router = new GroupRouter(
+  const idle = new IdleGroupUsage(
+    modules,
+    coordinatorOptions.settings,
+    () => router.runtime.shards,
+  );
+  const router: GroupRouter = new GroupRouter(
     {
       self,
       leaderWaitMs,
@@ -73,6 +79,8 @@ export function createGroups(modules: GroupModules): GroupRouter {
         modules.stateMemory.bytesMax,
       ),
       retries,
+      idle,
+      cleaner: new TopicCleaner(modules, retries),
       topic: new StateTopic(
         {
           name: GROUPS_TOPIC,
@@ -103,9 +111,10 @@ export function createGroups(modules: GroupModules): GroupRouter {
   registerGroupGauges(
     meter,
     router,
-    new GroupLagView(router, { logs, tails, retries, clock, partitionCountOf, date }),
+    new GroupLagView(router, { logs, tails, retries, idle, clock, partitionCountOf, date }),
   );
-  watchLimits(modules.limits, router, coordinatorOptions.settings);
+  watchLimits(modules.limits, router, idle, coordinatorOptions.settings);
+  modules.stateMemory.trackIdleGroups(idle);
   for (const kind of ['groups', 'share-groups'] as const) {
     modules.stateMemory.track(kind, () =>
       router.runtime.shards.reduce((sum, shard) => sum + shard.memoryBytes(kind), 0),
@@ -115,23 +124,28 @@ export function createGroups(modules: GroupModules): GroupRouter {
 }
 
 /** Every replica reports its shard, because any of them can become the coordinator. */
-function watchLimits(limits: LimitMonitor, router: GroupRouter, settings: GroupSettings): void {
-  const fullest = (used: (image: GroupImage) => number) => () =>
-    Math.max(0, ...router.runtime.shards.map(({ image }) => used(image)));
+function watchLimits(
+  limits: LimitMonitor,
+  router: GroupRouter,
+  idle: IdleGroupUsage,
+  settings: GroupSettings,
+): void {
+  const fullest = (used: (shard: GroupShard) => number) => () =>
+    Math.max(0, ...router.runtime.shards.map(used));
   limits.watch(
     'groups',
     settings.groupsMax,
-    fullest((image) => image.groupIds.size),
+    fullest((shard) => shard.image.groupIds.size - idle.of(shard).groupIds.size),
   );
   limits.watch(
     'share-groups',
     settings.groupsMax,
-    fullest((image) => image.shares.groupCount),
+    fullest(({ image }) => image.shares.groupCount),
   );
   limits.watch(
     'group-state',
     settings.stateBytesMax,
-    fullest((image) => image.sizeBytes),
+    fullest((shard) => shard.image.sizeBytes - idle.of(shard).sizeBytes),
   );
 }
 
@@ -197,7 +211,8 @@ function groupSettingsOf({ config, defaults, stateMemory }: ClusterContext): Gro
     groupSizeMax: config.groupMaxSize,
     offsetMetadataBytesMax: config.offsetMetadataMaxBytes,
     get offsetsRetentionMs() {
-      return defaults.config.offsetsRetentionMinutes * 60_000;
+      const minutes = defaults.config.offsetsRetentionMinutes;
+      return minutes < 0 ? Infinity : minutes * 60_000;
     },
     offsetsRetentionCheckMs: config.offsetsRetentionCheckIntervalMs,
     groupsMax: config.coordinatorGroupsMax,

@@ -1,11 +1,16 @@
-/** The lag of the groups that this broker coordinates, for its metrics. */
+/**
+ * The lag of the groups that this broker coordinates, for its metrics. Idle groups are left out:
+ * their lag would grow for ever, keep alerts firing, and displace the groups that are in use.
+ */
 import { retryDelayOf } from '../../model/retry-topic.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { LogEnds } from '../../cluster/replicas/log-ends.ts';
 import type { EmptyTails } from './empty-tails.ts';
 import { RecordAgeEstimator } from './record-age-estimator.ts';
+import type { GroupShard } from './group-shard.ts';
 import type { GroupRouter } from './group-router.ts';
+import type { IdleGroupUsage } from './idle-group-usage.ts';
 import type { RetryTopics } from './retry-topics.ts';
 import { lagAt, sharePositionsOf, type Delivered } from './share-group-lag.ts';
 import {
@@ -43,6 +48,7 @@ interface GroupLagModules {
   readonly logs: LogEnds;
   readonly tails: Pick<EmptyTails, 'lag'>;
   readonly retries: Pick<RetryTopics, 'dueEnd' | 'ofSources'>;
+  readonly idle: Pick<IdleGroupUsage, 'of'>;
   readonly clock: Clock;
   /** The cluster's time. */
   readonly date: () => number;
@@ -55,6 +61,7 @@ export class GroupLagView {
   private readonly logs: LogEnds;
   private readonly tails: Pick<EmptyTails, 'lag'>;
   private readonly retries: Pick<RetryTopics, 'dueEnd' | 'ofSources'>;
+  private readonly idle: Pick<IdleGroupUsage, 'of'>;
   private readonly clock: Clock;
   private readonly date: () => number;
   private readonly times = new RecordAgeEstimator(SHOWN_MAX);
@@ -63,6 +70,7 @@ export class GroupLagView {
   constructor(groups: GroupRouter, modules: GroupLagModules) {
     const { logs, tails, retries, clock, partitionCountOf } = modules;
     this.retries = retries;
+    this.idle = modules.idle;
     this.partitionCountOf = partitionCountOf;
     this.groups = groups;
     this.logs = logs;
@@ -114,16 +122,17 @@ export class GroupLagView {
       });
       if (found.length >= 2 * SHOWN_MAX) keepHighest();
     };
-    for (const position of storedPositions(this.groups, this.date)) examine(position);
+    for (const position of storedPositions(this.groups, this.idle, this.date)) examine(position);
     // Next, compute the lag of the partitions that have no committed offset. There can be many of
     // them, so they come last and have their own limit. For example, if a group has committed to
     // only one partition of a 1,000-partition topic, the other 999 are all checked here.
     let remaining = UNCOMMITTED_MAX;
-    for (const { activeCoordinator, image } of this.groups.runtime.shards) {
+    for (const shard of this.groups.runtime.shards) {
+      const { activeCoordinator, image } = shard;
       if (activeCoordinator === undefined) continue;
       const { partitionCountOf, retries } = this;
       const sources = { image, activeCoordinator, partitionCountOf, retries };
-      for (const groupId of image.groupIds) {
+      for (const groupId of groupsInUse(shard, this.idle)) {
         if (remaining <= 0) {
           omitted += countUncommitted(groupId, sources);
           continue;
@@ -156,14 +165,21 @@ interface Position extends TopicPartition, Delivered {
   readonly offset: number | undefined;
 }
 
+function groupsInUse(shard: GroupShard, idle: GroupLagModules['idle']): string[] {
+  const { groupIds: idleIds } = idle.of(shard);
+  return [...shard.image.groupIds].filter((groupId) => !idleIds.has(groupId));
+}
+
 /** Yields the committed offsets of consumer groups and the positions of share groups. */
 function* storedPositions(
   groups: GroupRouter,
+  idle: GroupLagModules['idle'],
   date: () => number,
 ): Generator<Position, void, undefined> {
-  for (const { activeCoordinator, image } of groups.runtime.shards) {
+  for (const shard of groups.runtime.shards) {
+    const { activeCoordinator, image } = shard;
     if (activeCoordinator === undefined) continue;
-    yield* image.allOffsets();
+    for (const groupId of groupsInUse(shard, idle)) yield* image.offsetsOf(groupId);
     for (const groupId of image.shares.groupIds) {
       for (const position of sharePositionsOf(image.shares, groupId, date))
         yield { ...position, groupId };

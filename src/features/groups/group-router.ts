@@ -35,6 +35,7 @@ import type { HandlerModules } from './handle-request.ts';
 import { handleWithRestores } from './restoring-topics.ts';
 import { fanOut, isMultiGroupRequest, type Coordinators } from './multi-group-requests.ts';
 import type { GroupShard } from './group-shard.ts';
+import type { TopicCleaner } from './topic-cleaner.ts';
 import type { MetadataPartition } from '../../cluster/metadata/metadata-partition.ts';
 import type { LogEnds } from '../../cluster/replicas/log-ends.ts';
 
@@ -51,6 +52,7 @@ export interface GroupRouterOptions extends CoordinatorRuntimeOptions {
 export interface GroupRouterModules extends HandlerModules, CoordinatorRuntimeModules<GroupShard> {
   readonly metadata: MetadataPartition;
   readonly logs: Pick<LogEnds, 'stop'>;
+  readonly cleaner: TopicCleaner;
 }
 
 /**
@@ -88,6 +90,10 @@ export class GroupRouter {
     this.modules.logs.stop();
   }
 
+  cleanTopics(): void {
+    void this.modules.cleaner.cleanIfDue(this.runtime.shards);
+  }
+
   pruneLagHistory(): void {
     this.modules.lagHistory.prune();
   }
@@ -98,6 +104,7 @@ export class GroupRouter {
    * if a topic with the same name is then created.
    */
   metadataChanged(): void {
+    this.modules.cleaner.metadataChanged();
     const { image } = this.modules.metadata;
     const topics = new Map(image.topics.map(({ name, topicId }) => [name, topicId]));
     const deleted: string[] = [];

@@ -24,6 +24,7 @@ import { decodeCall, onlyReads } from './state/share/coordinator-rpc-codec.ts';
 import type { GroupCallOptions } from '../../api/broker-api.ts';
 import type { Admit } from '../../cluster/replicas/transaction-verifier.ts';
 import { deadGroup } from './multi-group-requests.ts';
+import type { IdleGroupUsage } from './idle-group-usage.ts';
 import type { LagHistory } from './lag-history.ts';
 import type { RetryTopics } from './retry-topics.ts';
 import type { LogStarts } from './log-starts.ts';
@@ -41,6 +42,7 @@ export interface HandlerModules {
     'committed' | 'load' | 'list' | 'listForTopic' | 'describe' | 'prune'
   >;
   readonly retries: Pick<RetryTopics, 'refresh' | 'deleteFinished'>;
+  readonly idle: Pick<IdleGroupUsage, 'of'>;
   readonly admit: Admit;
 }
 
@@ -176,26 +178,37 @@ async function verifyTransaction(
 async function list(
   shard: GroupShard,
   request: GroupRequestOf<'list'>,
-  { lagHistory, retries }: HandlerModules,
+  { lagHistory, retries, idle }: HandlerModules,
 ): Promise<GroupResponse> {
   const activeCoordinator = await shard.leadership.confirmActive();
   const response = (await activeCoordinator.handle(request)) as GroupResponseOf<'list'>;
   const { topic } = request;
   if (request.withLag !== true && topic === undefined) return response;
   const ids = response.groups.map(({ groupId }) => groupId);
+  const { groupIds: idleIds } = idle.of(shard);
+  // One call measures only so many partitions, and idle groups must not delay the others.
+  const parts = [true, false].map((isIdle) => ids.filter((id) => idleIds.has(id) === isIdle));
   await Promise.all([
     retries.refresh(shard.image, ids),
-    lagHistory.load(ids, shard, activeCoordinator, topic),
+    ...parts.map((part) => lagHistory.load(part, shard, activeCoordinator, topic)),
   ]);
-  const lags =
-    topic === undefined
-      ? lagHistory.list(ids, shard, activeCoordinator)
-      : lagHistory.listForTopic(topic, ids, shard, activeCoordinator);
+  const lags = new Map(
+    parts.flatMap((part) => [
+      ...(topic === undefined
+        ? lagHistory.list(part, shard, activeCoordinator)
+        : lagHistory.listForTopic(topic, part, shard, activeCoordinator)),
+    ]),
+  );
   const members = activeCoordinator.memberCounts();
   const listed = response.groups.filter(({ groupId }) => lags.has(groupId));
   const groups = listed.map((group) => {
     const { groupId } = group;
     const measured = { ...group, members: members.get(groupId) ?? 0, ...lags.get(groupId) };
+    if (group.state === 'Empty' && idleIds.has(groupId)) {
+      // With a trend, the console would warn about every abandoned group for ever.
+      const { trend: _, ...withoutTrend } = measured;
+      return withoutTrend;
+    }
     // Set the lag trend to `unread` if nobody is consuming for this group. A share group without
     // members is always unread. A consumer group without members can still have consumers that
     // commit offsets without joining. Such a group keeps its measured trend if that trend is

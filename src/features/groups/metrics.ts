@@ -47,7 +47,7 @@ export function registerGroupGauges(meter: Meter, groups: GroupRouter, lags: Gro
     lags.read().shown.map((lag) => ({ labels: labels(lag), value: value(lag) }));
   meter.gauge(
     'flotilla_group_lag',
-    'Records between the committed offset and the high watermark, for groups that this broker coordinates. If a partition has no committed offset, all its records count. For a share group, this is the number of unfinished records. Retries count only once they are due.',
+    'Records between the committed offset and the high watermark, for groups that this broker coordinates, except idle ones. If a partition has no committed offset, all its records count. For a share group, this is the number of unfinished records. Retries count only once they are due.',
     ['group', 'topic', 'partition', 'partition_index'],
     perPartition(flotillaLabels, ({ records }) => records),
   );

@@ -1,7 +1,8 @@
 /**
  * A group's retry topics (model/retry-topic.ts) are part of its state, and differ from other topics
  * in two ways. A retry is lag only once it is due. And the retries that the group has finished are
- * deleted before its offsets are, because the next consumer would repeat them.
+ * deleted: regularly (retry-cleaner.ts), and before its offsets are, because the next consumer would
+ * repeat them.
  */
 import type { BrokerApi } from '../../api/broker-api.ts';
 import { MalformedBytes } from '../../base/byte-reader.ts';
@@ -12,6 +13,7 @@ import { RETRY_SOURCE_HEADER, retryDelayOf } from '../../model/retry-topic.ts';
 import { showTopicPartition, type TopicPartition } from '../../model/topic-partition.ts';
 import type { Clock } from '../../platform/clock.ts';
 import { withTimeout } from '../../platform/timers.ts';
+import { CodecMissing } from '../../record/compression.ts';
 import { iterateRecords } from '../../record/iterate-records.ts';
 import type { GroupShard } from './group-shard.ts';
 import type { GroupImage } from './state/group-image.ts';
@@ -85,16 +87,24 @@ export class RetryTopics {
 
   /** Rejects with a retriable BrokerError if a partition is unavailable. */
   async deleteFinished(image: GroupImage, groupId: string): Promise<void> {
-    for (const { topic, partition, offset } of [...retryOffsetsOf(image, groupId)]) {
-      try {
-        if (offset === 0 || !(await this.isRetry({ topic, partition }, offset - 1))) continue;
-        await this.modules.deleteRecords({ topic, partition, beforeOffset: offset });
-      } catch (error) {
-        // The records may be gone already, or the topic may not allow their deletion.
-        if (error instanceof MalformedBytes) continue;
-        if (!(error instanceof BrokerError)) throw error;
-        if (error.retriable) throw new BrokerError('COORDINATOR_NOT_AVAILABLE', error.message);
-      }
+    for (const { offset, ...tp } of [...retryOffsetsOf(image, groupId)]) {
+      await this.deleteBefore(tp, offset);
+    }
+  }
+
+  /** Rejects with a retriable BrokerError if the partition is unavailable. */
+  async deleteBefore({ topic, partition }: TopicPartition, offset: number): Promise<void> {
+    const topicId = () => this.modules.metadata.image.topic(topic)?.topicId;
+    const idBefore = topicId();
+    try {
+      if (offset === 0 || !(await this.isRetry({ topic, partition }, offset - 1))) return;
+      if (topicId() !== idBefore) return;
+      await this.modules.deleteRecords({ topic, partition, beforeOffset: offset });
+    } catch (error) {
+      // The records may be gone already, or the topic may not allow their deletion.
+      if (error instanceof MalformedBytes || error instanceof CodecMissing) return;
+      if (!(error instanceof BrokerError)) throw error;
+      if (error.retriable) throw new BrokerError('COORDINATOR_NOT_AVAILABLE', error.message);
     }
   }
 
@@ -153,7 +163,7 @@ export function firstWaitingRetry(nowMs: number, delayMs: number) {
   return { kind: 'timestamp', timestampMs: Math.max(Math.floor(nowMs) - delayMs + 1, 0) } as const;
 }
 
-function* retryOffsetsOf(image: GroupImage, groupId: string) {
+export function* retryOffsetsOf(image: GroupImage, groupId: string) {
   for (const topic of image.topicsOf(groupId)) {
     const delayMs = retryDelayOf(groupId, topic);
     if (delayMs === undefined) continue;

@@ -4,10 +4,8 @@
 // fails at a chosen write.
 import { expect, it } from 'vitest';
 import type { BrokerApi } from '../../../src/api/broker-api.ts';
-import {
-  listDeadLetters,
-  SETTLED_HEADER,
-} from '../../../src/client/dead-letters/list-dead-letters.ts';
+import { SETTLED_HEADER } from '../../../src/api/share/requests.ts';
+import { listDeadLetters } from '../../../src/client/dead-letters/list-dead-letters.ts';
 import { discard, putBack, type Step } from '../../../src/client/dead-letters/actions.ts';
 import type { DeadLetter } from '../../../src/client/dead-letters/formats.ts';
 import { checkRetry } from '../../../src/cli/dead-letters/change.ts';

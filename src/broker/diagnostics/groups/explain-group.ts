@@ -104,7 +104,7 @@ function expired({ events, view, nowMs }: GroupFacts): Finding[] {
       kind: 'offsets-expired',
       level: 'problem',
       atMs: last.atMs,
-      text: `${countOf(last.offsets ?? 0, 'committed offset')} of the group expired at ${clockTime(last.atMs, nowMs)}, because it had no members for offsets.retention.minutes. Its next consumer starts wherever its reset policy says (auto.offset.reset, fromBeginning).`,
+      text: `${countOf(last.offsets ?? 0, 'committed offset')} of the group expired at ${clockTime(last.atMs, nowMs)}, because it had no members for offsets.retention.minutes, or was idle when a limit was reached. Its next consumer starts wherever its reset policy says (auto.offset.reset, fromBeginning).`,
       next: 'Set the offsets explicitly. This command previews the change.',
       command: `npx flotilla group seek ${shellOperand(view.group.groupId, '-t TOPIC --to start')}`,
     },

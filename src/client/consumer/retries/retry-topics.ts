@@ -8,13 +8,10 @@ import { KafkaJSNonRetriableError } from '../../errors.ts';
 import { ReadableDelays } from './readable-delays.ts';
 import { parkedTopicOf } from './retry-headers.ts';
 
-/**
- * A retry topic retains records for its delay plus this long, because the group may be offline for
- * a while.
- */
-const AWAY_MS_MAX = 30 * 86_400_000;
+/** The brokers delete a retry once the group has finished it. */
+const NO_RETENTION = { 'retention.ms': '-1' };
 /** The configs of a dead-letter topic. */
-const APPEND_ONLY = { 'cleanup.policy': 'delete', 'retention.ms': '-1' };
+const APPEND_ONLY = { 'cleanup.policy': 'delete', ...NO_RETENTION };
 
 export interface WantedTopics {
   readonly groupId: string;
@@ -106,13 +103,10 @@ async function create(
   bytesMax: number | undefined,
 ): Promise<void> {
   const delayMs = retryDelayOf(groupId, topic);
-  const retention = delayMs === undefined ? APPEND_ONLY : { 'retention.ms': delayMs + AWAY_MS_MAX };
+  const retention = delayMs === undefined ? APPEND_ONLY : NO_RETENTION;
   const configs = { ...retention, ...sizeConfigFor(bytesMax) };
   try {
-    const configEntries = Object.entries(configs).map(([name, value]) => ({
-      name,
-      value: String(value),
-    }));
+    const configEntries = Object.entries(configs).map(([name, value]) => ({ name, value }));
     await createTopics(cluster, { topics: [{ topic, configEntries }] });
   } catch (error) {
     const { message, retriable, type } = error as Error & { retriable?: boolean; type?: string };

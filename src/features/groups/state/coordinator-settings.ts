@@ -18,7 +18,7 @@ export interface GroupSettings {
   readonly groupSizeMax: number;
   /** offset.metadata.max.bytes, at most 32,767. Kafka's default is 4,096. */
   readonly offsetMetadataBytesMax: number;
-  /** offsets.retention.minutes, converted to milliseconds. Kafka's default is 7 days. */
+  /** offsets.retention.minutes, in milliseconds. Infinite unless it is set. */
   readonly offsetsRetentionMs: number;
   /** offsets.retention.check.interval.ms. Kafka's default is 600,000. */
   readonly offsetsRetentionCheckMs: number;

@@ -190,9 +190,8 @@ export class CoordinatorStep implements Outcome {
    * Throws if the coordinator has no room for another group. `groupCount` is the current number of
    * groups of the new group's kind. Share groups are counted separately from other groups.
    *
-   * The error is retriable, so that consumers start by themselves once groups have expired or were
-   * deleted. The coordinator does not make room by dropping offsets early, because a group that
-   * returns would then skip or repeat records.
+   * The error is retriable, so that consumers start by themselves once there is room. Idle groups
+   * have made room already (evict-groups.ts).
    */
   requireCapacityForGroup(kind: 'groups' | 'share-groups', groupCount: number): void {
     const refusal = this.settings.stateLimit?.refusal(kind);

@@ -1,7 +1,7 @@
 /**
- * Deletes expired committed offsets. An offset expires when it is older than
- * `offsets.retention.minutes`, and its group has also been empty for that long. The coordinator
- * issues a warning before it deletes a group's offsets.
+ * Deletes expired committed offsets. If `offsets.retention.minutes` is set, an offset expires when
+ * it is older than that, and its group has also been empty for that long. The coordinator issues a
+ * warning before it deletes a group's offsets.
  */
 import { removeGroup } from './delete-groups.ts';
 import type { Group } from './group.ts';

@@ -20,6 +20,7 @@ import { commitInTransaction, commitOffsets, type AdmittedCommit } from './commi
 import { deleteGroups } from './delete-groups.ts';
 import { deleteOffsets } from './delete-offsets.ts';
 import { describeGroups, listGroups } from './describe.ts';
+import { GroupEviction } from './evict-groups.ts';
 import { dropTopic, expireOffsets } from './expire-offsets.ts';
 import { heartbeat } from './classic-heartbeat-handler.ts';
 import type { GroupImage } from './group-image.ts';
@@ -122,6 +123,16 @@ const TASKS_AT_ONCE = 200;
  */
 const TOPICS_SETTLE_MS = 50;
 
+/** The requests that can meet a limit on the coordinator's state. */
+const ADDING_REQUESTS: ReadonlySet<CoordinatorRequest['kind']> = new Set([
+  'join',
+  'sync',
+  'consumer-heartbeat',
+  'commit-offsets',
+  'commit-in-transaction',
+  'share',
+]);
+
 /** Every request needs a group id, except a commit without a member id. */
 function needsGroupId(request: CoordinatorRequest): boolean {
   return request.kind !== 'commit-offsets' || request.memberId !== '';
@@ -133,6 +144,7 @@ export class GroupCoordinator {
   private retentionCheckAtMs: number;
   private topicsCheckAtMs = Number.POSITIVE_INFINITY;
   private readonly alarms = new DeadlineQueue();
+  private readonly eviction = new GroupEviction();
 
   constructor(options: CoordinatorOptions) {
     const { image, settings, randomId, addedAtMs, nowMs } = options;
@@ -176,6 +188,10 @@ export class GroupCoordinator {
       if ('groupId' in request) checkGroupId(request.groupId, needsGroupId(request));
       if ('groupId' in request) this.state.shares.rejectOthers(request);
       if ('offsets' in request) this.dropFirst(step, request.groupId);
+      if ('groupId' in request && ADDING_REQUESTS.has(request.kind)) {
+        const mayCreate = request.kind !== 'sync' && request.kind !== 'share';
+        this.eviction.makeRoom(step, request.groupId, mayCreate);
+      }
       dispatch(step, request, token);
     } catch (error) {
       if (!(error instanceof BrokerError)) throw error;
@@ -222,8 +238,14 @@ export class GroupCoordinator {
         this.tasks.push({ kind: 'expire-offsets', groupId });
       }
     }
+    this.eviction.run(step);
     this.workOff(step);
     return this.finish(step);
+  }
+
+  /** Makes the next ticks delete the idle groups that were last used at or before this date. */
+  evictIdle(usedUntilMs: number): void {
+    this.eviction.request(usedUntilMs);
   }
 
   /**
@@ -231,7 +253,7 @@ export class GroupCoordinator {
    * can change after any call to the coordinator.
    */
   nextDeadlineMs(): number {
-    if (this.tasks.length > 0) return 0;
+    if (this.tasks.length > 0 || this.eviction.hasWork) return 0;
     return Math.min(
       this.alarms.nextMs,
       this.retentionCheckAtMs,

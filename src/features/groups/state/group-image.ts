@@ -221,6 +221,35 @@ export class GroupImage {
     ]);
   }
 
+  /** When the group last had a member or a commit. Infinite while it has a member or a transaction. */
+  usedAtMs(groupId: string): number {
+    const generation = this.generation(groupId);
+    const hasMembers = Boolean(generation?.members.length) || this.consumers.hasMembers(groupId);
+    if (hasMembers || this.pending.hasGroup(groupId)) return Infinity;
+    const assignedAtMs = this.consumers.get('assignment', groupId)?.atMs;
+    let atMs = Math.max(generation?.stateSinceMs ?? 0, assignedAtMs ?? 0);
+    for (const ofTopic of this.offsets.get(groupId)?.values() ?? []) {
+      for (const { value } of ofTopic.values()) atMs = Math.max(atMs, value.committedAtMs);
+    }
+    return atMs;
+  }
+
+  /** What a group without pending offsets adds to `sizeBytes` and `memoryBytes`. */
+  costOf(groupId: string): { sizeBytes: number; memoryBytes: number } {
+    const generation = this.generations.get(groupId);
+    const cost = this.consumers.costOf(groupId);
+    cost.sizeBytes += generation?.size ?? 0;
+    cost.memoryBytes += STATE_COSTS.group + memoryOfGeneration(generation);
+    for (const [topic, ofTopic] of this.offsets.get(groupId) ?? []) {
+      cost.memoryBytes += memoryOfTopic(groupId, topic);
+      for (const offset of ofTopic.values()) {
+        cost.sizeBytes += offset.size;
+        cost.memoryBytes += memoryOfOffset(offset);
+      }
+    }
+    return cost;
+  }
+
   /** Returns the group's stored generation, or undefined if the group never had members. */
   generation(groupId: string): RecordedGeneration | undefined {
     return this.generations.get(groupId)?.value;
@@ -273,7 +302,7 @@ export class GroupImage {
     return [...committed, ...pending];
   }
 
-  /** The offsets of every group. Used for the lag in metrics, and to find offsets of deleted topics. */
+  /** The offsets of every group. Used to find offsets of deleted topics. */
   *allOffsets(): Generator<CommittedPosition, void, undefined> {
     for (const groupId of this.offsets.keys()) yield* this.offsetsOf(groupId);
   }
@@ -300,12 +329,14 @@ export class GroupImage {
     const hadTopic = ofTopic.size > 0;
     this.memory += memoryOfOffset(offset) - memoryOfOffset(ofTopic.get(partition));
     this.size += put(ofTopic, partition, offset);
-    const topicBytes =
-      STATE_COSTS.groupTopic + (groupId.length + topic.length) * STATE_COSTS.storedByte;
-    this.memory += (Number(ofTopic.size > 0) - Number(hadTopic)) * topicBytes;
+    this.memory += (Number(ofTopic.size > 0) - Number(hadTopic)) * memoryOfTopic(groupId, topic);
     keepUnlessEmpty(ofGroup, topic, ofTopic);
     keepUnlessEmpty(this.offsets, groupId, ofGroup);
   }
+}
+
+function memoryOfTopic(groupId: string, topic: string): number {
+  return STATE_COSTS.groupTopic + (groupId.length + topic.length) * STATE_COSTS.storedByte;
 }
 
 function memoryOfOffset(offset: Sized<RecordedOffset> | null | undefined): number {

@@ -136,9 +136,9 @@ describeInBoth('a record whose handler fails', () => {
     });
     await world.until(() => recordsOf('g.parked').length === 1);
     expect(made).toEqual([
-      ['g.retry.10ms', { 'retention.ms': String(30 * 86_400_000 + 10) }],
+      ['g.retry.10ms', { 'retention.ms': '-1' }],
       ['g.parked', { 'cleanup.policy': 'delete', 'retention.ms': '-1' }],
-      ['g.retry.0ms', { 'retention.ms': String(30 * 86_400_000) }],
+      ['g.retry.0ms', { 'retention.ms': '-1' }],
     ]);
   });
 

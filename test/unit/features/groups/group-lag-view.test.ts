@@ -12,18 +12,18 @@ import {
 import { ShareImage } from '../../../../src/features/groups/state/share/share-image.ts';
 
 const clock = { now: () => 0, monotonic: () => 0, setTimer: () => ({ cancel: () => undefined }) };
+const NO_IDLE_GROUPS = { of: () => ({ groupIds: new Set() }) as never };
 
-function viewOf(groups: number): GroupLagView {
+function viewOf(groups: number, idle = NO_IDLE_GROUPS): GroupLagView {
   const image = {
     shares: new ShareImage(),
-    groupIds: [],
-    *allOffsets() {
-      for (let n = 0; n < groups; n += 1) {
-        yield { groupId: `group-${n}`, topic: 'orders', partition: 0, offset: groups - n };
-      }
-    },
+    groupIds: Array.from({ length: groups }, (_, n) => `group-${n}`),
+    topicsOf: () => [],
+    offsetsOf: (groupId: string) => [
+      { groupId, topic: 'orders', partition: 0, offset: groups - Number(groupId.slice(6)) },
+    ],
   };
-  const shards = [{ activeCoordinator: {}, image }];
+  const shards = [{ activeCoordinator: { assignedTo: () => [] }, image }];
   const logs = { watch: () => groups } as unknown as LogEnds;
   const tails = { lag: (_: unknown, from: number, end: number) => end - from };
   return new GroupLagView({ runtime: { shards } } as unknown as GroupRouter, {
@@ -32,6 +32,7 @@ function viewOf(groups: number): GroupLagView {
     retries: { dueEnd: (_groupId, _tp, { end }) => end, ofSources: () => [] },
     date: () => 0,
     clock,
+    idle,
     partitionCountOf: () => 1,
   });
 }
@@ -81,9 +82,16 @@ test('when there are too many partitions to report lag for, those with a committ
     retries: { dueEnd: (_groupId, _tp, { end }) => end, ofSources: () => [] },
     date: () => 0,
     clock,
+    idle: NO_IDLE_GROUPS,
     partitionCountOf: (topic) => (topic === 'wide' ? 1000 : 1),
   }).read();
   expect.soft(shown[0]).toMatchObject({ groupId: 'billing', records: 7 });
   expect.soft(lookups).toBeLessThan(60_000);
   expect(shown.length + omitted).toBe(500 * 1000 + 1);
+});
+
+test('an idle group has no lag metric, and does not count as omitted', () => {
+  const idle = { of: () => ({ groupIds: new Set(['group-1']) }) as never };
+  const { shown, omitted } = viewOf(3, idle).read();
+  expect([shown.map(({ groupId }) => groupId), omitted]).toEqual([['group-0', 'group-2'], 0]);
 });

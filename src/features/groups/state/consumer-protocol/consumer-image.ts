@@ -70,7 +70,20 @@ export class ConsumerImage {
   }
 
   get memoryBytes(): number {
-    return this.recordCount * STATE_COSTS.consumerRecord + this.size * STATE_COSTS.consumerByte;
+    return memoryOf(this.recordCount, this.size);
+  }
+
+  costOf(groupId: string): { sizeBytes: number; memoryBytes: number } {
+    const entries = [...(this.groups.get(groupId)?.values() ?? [])];
+    const sizeBytes = entries.reduce((sum, { key, value }) => sum + key.length + value.length, 0);
+    return { sizeBytes, memoryBytes: memoryOf(entries.length, sizeBytes) };
+  }
+
+  hasMembers(groupId: string): boolean {
+    for (const { kind } of this.groups.get(groupId)?.values() ?? []) {
+      if (kind === 'profile') return true;
+    }
+    return false;
   }
 
   get groupIds(): Iterable<string> {
@@ -120,6 +133,10 @@ export class ConsumerImage {
       for (const { key, value } of entries.values()) yield { key, value };
     }
   }
+}
+
+function memoryOf(recordCount: number, sizeBytes: number): number {
+  return recordCount * STATE_COSTS.consumerRecord + sizeBytes * STATE_COSTS.consumerByte;
 }
 
 function slotOf({ kind, name }: Omit<ConsumerKey, 'groupId'>): string {
