@@ -337,6 +337,8 @@ export interface ListedOffset {
   readonly offset: Offset | undefined;
   readonly timestampMs: number | undefined;
   readonly leaderEpoch: Term;
+  /** For a `timestamp`: every deleted record is older than this. Undefined if that is not known. */
+  readonly expiredBeforeMs?: number | undefined;
 }
 
 export interface PartitionDescription extends TopicPartition {

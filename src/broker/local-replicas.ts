@@ -165,12 +165,14 @@ export class LocalReplicas implements OwnReplicas {
   }
 
   async listOffsets({ at, ...tp }: OwnListOffsetsRequest): Promise<ListedOffset> {
-    const { partitions } = this.modules;
+    const { partitions, settings } = this.modules;
     const replica = this.leader(tp);
     if (at.kind === 'tier') return partitions.findTierOffset(replica, at.offset);
     if (at.kind === 'latest-timestamp')
       return partitions.findLatestTimestamp(replica, tp.readCommitted);
-    return partitions.listOffsets(replica, { ...tp, at });
+    const listed = await partitions.listOffsets(replica, { ...tp, at });
+    const retention = at.kind === 'timestamp' && settings.retention(replica.options.id.topicId);
+    return retention ? { ...listed, ...partitions.expiryOf(replica, retention) } : listed;
   }
 
   async endOfEpoch(tp: TopicPartition & LeaderCheck, epoch: number): Promise<EpochEnd | undefined> {

@@ -163,7 +163,12 @@ export function contextOf(config: KafkaConfig, defaults: ClientPlatform): Client
     requestTimeoutMs: optionalDuration(config, 'requestTimeout', REQUEST_TIMEOUT_MS),
     probeIntervalMs: optionalDuration(config, 'probeIntervalMs', PROBE_INTERVAL_MS, 100),
     retry: retryOptions(config.retry),
-    members: { running: new Set(), histories: new Set(), hasTransactions: false },
+    members: {
+      running: new Set(),
+      histories: new Set(),
+      transactions: new Set(),
+      hasTransactions: false,
+    },
     lifecycle: new Lifecycle(clock, 'The Kafka object'),
   };
 }

@@ -38,6 +38,7 @@ export {
   FlotillaBufferFull,
   FlotillaOutcomeUnknown,
 } from './errors.ts';
+export { FlotillaOpenTransaction } from './topic-reader/open-transactions.ts';
 export { FlotillaGrantsChanged } from './topic-reader/visible-keys.ts';
 export { CompressionCodecs, type CompressionCodec } from './codecs/compression-codecs.ts';
 export type * from './types.ts';

@@ -141,7 +141,7 @@ export class RemoteBroker implements Omit<ForwardedOperations, 'connectionClosed
     const { response } = await this.ask({
       listOffsets: requests.listOffsetsRequest.toWire(request),
     });
-    return responses.listedOffset.fromWire(present(response.listOffsets));
+    return responses.listedOffsetFromWire(present(response.listOffsets));
   }
 
   async describeReplica(tp: TopicPartition): Promise<ReplicaState> {
@@ -311,7 +311,7 @@ async function execute(
     const found = await operations.listOffsets(
       requests.listOffsetsRequest.fromWire(request.listOffsets),
     );
-    return encode({ listOffsets: responses.listedOffset.toWire(found) });
+    return encode({ listOffsets: responses.listedOffsetToWire(found) });
   }
   if (request.describeReplica) {
     const state = await operations.describeReplica(

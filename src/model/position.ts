@@ -39,6 +39,15 @@ export function parseSince(text: string, nowMs: number): Position | undefined {
   return parsePosition(isTime ? `@${text}` : text, nowMs);
 }
 
+/** Allows for a time that was rounded up to the second. */
+const UNTIL_AHEAD_MS_MAX = 1000;
+
+/** A read can end now, or at a time in the past. A later one would look complete too early. */
+export function isValidUntil(until: Position | undefined, nowMs: number): boolean {
+  if (until?.kind === 'time') return until.timestampMs <= nowMs + UNTIL_AHEAD_MS_MAX;
+  return until?.kind === 'end';
+}
+
 /** Parses `0:17,1:4`. */
 export function parseOffsets(text: string): ReadonlyMap<number, number> | undefined {
   const offsets = new Map<number, number>();

@@ -20,16 +20,19 @@ export interface SeekStep extends Pick<SeekPartition, 'topic' | 'partition' | 'f
 }
 
 /**
- * An offset before the log start becomes the log start. One beyond the end is refused, because a
- * typo would skip every record, except in a shorter partition in which the group has not committed.
+ * An offset before the log start is refused, unless `allowsGaps` is set. So is one beyond the end, because a typo would skip
+ * every record, except in a shorter partition in which the group has not committed.
  */
 export function planOffsets(
   partitions: readonly SeekPartition[],
   target: SeekTarget,
+  allowsGaps = false,
 ): { readonly steps: SeekStep[]; readonly refusal?: string } {
   if (target.kind === 'offset') {
     const short = partitions.filter(({ end }) => target.offset > end);
-    const one = short.find(({ from }) => from !== undefined || short.length === partitions.length);
+    const one =
+      short.find(({ from }) => from !== undefined || short.length === partitions.length) ??
+      partitions.find(({ start }) => target.offset < start && !allowsGaps);
     if (one !== undefined) {
       const refusal = `${showTopicPartition(one)} has offsets from ${one.start} up to but not including ${one.end}; ${target.offset} is out of range.`;
       return { steps: [], refusal };

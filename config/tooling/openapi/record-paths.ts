@@ -103,7 +103,11 @@ const CONSUME: Operation = {
       '`beginning` (the default), `now`, a duration such as `24h`, a time such as `2026-01-31T08:00:00Z`, seconds or milliseconds since 1970, or the next offset of each partition, such as `0:17,1:4`.',
       { ...STRING, examples: ['beginning', '24h', '0:1'] },
     ),
-    query('until', 'Ends the response after the existing records.', { ...STRING, enum: ['now'] }),
+    query('gapPolicy', '`continue` skips deleted records, which otherwise are `OFFSET_OUT_OF_RANGE`.', {
+      ...STRING,
+      enum: ['continue', 'fail'],
+    }),
+    query('until', 'Ends the response after every acknowledged record.', { ...STRING, enum: ['now'] }),
     query('key', 'Only records with this key. It cannot be combined with `keyPrefix`.'),
     query('keyPrefix', 'Only records whose key starts with this prefix.'),
     query('partition', 'Only this partition.', PARTITION),

@@ -119,19 +119,24 @@ export const fetchHeader = {
   },
 };
 
-export const listedOffset = {
-  toWire(listed: ListedOffset): flotilla.v1.ListOffsetsResponse.$Properties {
-    const { offset, timestampMs, leaderEpoch } = listed;
-    return { offset: offset ?? null, timestampMs: timestampMs ?? null, leaderEpoch };
-  },
-  fromWire(wire: flotilla.v1.ListOffsetsResponse.$Properties): ListedOffset {
-    return {
-      offset: typeof wire.offset === 'number' ? offsetOf(wire.offset) : undefined,
-      timestampMs: wire.timestampMs ?? undefined,
-      leaderEpoch: termOf(wire.leaderEpoch),
-    };
-  },
-};
+/** It is a function of its own so that the client's bundles can leave it out. */
+export function listedOffsetToWire(
+  listed: ListedOffset,
+): flotilla.v1.ListOffsetsResponse.$Properties {
+  const { offset = null, timestampMs = null, leaderEpoch, expiredBeforeMs = null } = listed;
+  return { offset, timestampMs, leaderEpoch, expiredBeforeMs };
+}
+
+export function listedOffsetFromWire(
+  wire: flotilla.v1.ListOffsetsResponse.$Properties,
+): ListedOffset {
+  return {
+    offset: typeof wire.offset === 'number' ? offsetOf(wire.offset) : undefined,
+    timestampMs: wire.timestampMs ?? undefined,
+    leaderEpoch: termOf(wire.leaderEpoch),
+    expiredBeforeMs: wire.expiredBeforeMs ?? undefined,
+  };
+}
 
 export const clusterDescription = {
   toWire(cluster: ClusterDescription): flotilla.v1.DescribeClusterResponse.$Properties {

@@ -14,7 +14,14 @@ import {
 import { runGroupConsume } from '../consume/group-consumer.ts';
 import { runConsume } from '../consume/run.ts';
 import { runShareConsume } from '../consume/share-consumer.ts';
-import { parseStartAt, type StartAt } from '../consume/parse-offset-option.ts';
+import type { Position } from '../../model/position.ts';
+import {
+  gapPolicyOption,
+  type GapPolicy,
+  parseUntil,
+  parseStartAt,
+  type StartAt,
+} from '../consume/parse-offset-option.ts';
 import { interruption } from '../shutdown-signals.ts';
 import { addFormatOption } from '../output-options.ts';
 import type { WantedKeys } from '../../client/topic-reader/read-options.ts';
@@ -26,6 +33,8 @@ interface Options extends BrokerOption {
   readonly key?: string;
   readonly keyPrefix?: string;
   readonly exitAtEnd?: boolean;
+  readonly until?: Position;
+  readonly gapPolicy?: GapPolicy;
   readonly table?: boolean;
   readonly raw?: boolean;
   readonly uncommitted?: boolean;
@@ -71,6 +80,18 @@ export function registerConsume(program: Command): void {
       ).conflicts('key'),
     )
     .option('-e, --exit-at-end', 'stop at the current end of the topic')
+    .addOption(
+      new Option('--until <time>', 'like -e, but only records before this time')
+        .argParser(parseUntil)
+        .implies({ exitAtEnd: true })
+        .conflicts(['group', 'shareGroup']),
+    )
+    .addOption(
+      gapPolicyOption('skip deleted records, or fail as -e does').conflicts([
+        'group',
+        'shareGroup',
+      ]),
+    )
     .option('--table', 'print the last value of each key, sorted by key, and stop')
     .option('--uncommitted', 'also print the records of open and aborted transactions')
     .option('--raw', 'do not decode keys and values with the schema registry')
@@ -91,6 +112,8 @@ export function registerConsume(program: Command): void {
         options: {
           startAt: options.offset,
           keys: keysOf(options),
+          until: options.until,
+          gapPolicy: options.gapPolicy,
           ...(options.count === undefined ? {} : { count: options.count }),
           ...(options.partition === undefined ? {} : { partition: options.partition }),
           ...(options.exitAtEnd === undefined ? {} : { exitAtEnd: options.exitAtEnd }),

@@ -15,7 +15,12 @@ import type { ErrorName } from '../../model/errors.ts';
 import { collectName, parsePartition } from '../option-value-parsers.ts';
 import { CliError } from '../cli-error.ts';
 import { addYesOption, confirm, type ConfirmOptions } from '../confirm.ts';
-import { parseStartAt, type StartAt } from '../consume/parse-offset-option.ts';
+import {
+  gapPolicyOption,
+  type GapPolicy,
+  parseStartAt,
+  type StartAt,
+} from '../consume/parse-offset-option.ts';
 import {
   describeGroup,
   groupPartitions,
@@ -375,6 +380,7 @@ interface SeekOptions extends ReadingOptions {
   readonly to: StartAt;
   readonly topic?: readonly string[];
   readonly partition?: number;
+  readonly gapPolicy?: GapPolicy;
   readonly execute?: boolean;
   readonly share?: boolean;
 }
@@ -400,6 +406,7 @@ function registerSeek(group: Command): void {
       collectName,
     )
     .option('-p, --partition <n>', 'move only this partition of the topic', parsePartition)
+    .addOption(gapPolicyOption('whether a deleted position means the start, or fails'))
     .option('--share', 'if the group does not exist yet, make it a share group')
     .option('--execute', 'apply the change');
   addReadingOptions(command).action(async (groupId: string, options: SeekOptions) => {
@@ -411,6 +418,7 @@ function registerSeek(group: Command): void {
       planSeek(broker, {
         groupId,
         to,
+        allowsGaps: options.gapPolicy === 'continue',
         ...(topics === undefined ? {} : { topics }),
         ...(partition === undefined ? {} : { partition }),
       }),

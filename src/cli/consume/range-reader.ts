@@ -2,6 +2,7 @@
  * Adapts the client's topic reader for `flotilla consume`. The reader consumes the offset ranges
  * that the command has resolved, reports deleted records, and keeps track of unreadable partitions.
  */
+import { deletedMessage } from '../../api/read-range.ts';
 import type { KafkaBatch } from '../../client/consumer/kafka-batch.ts';
 import type { FeedLink, FeedListener } from '../../client/consumer/partition-fetcher.ts';
 import type { ClientContext } from '../../client/client-context.ts';
@@ -9,16 +10,29 @@ import type { Span } from '../../client/topic-reader/offset-range.ts';
 import { TopicReader } from '../../client/topic-reader/topic-reader.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import { iterateRecords } from '../../record/iterate-records.ts';
+import { CliError } from '../cli-error.ts';
 import { isBrokerError } from '../connect/cluster-client.ts';
 import type { DecodeRecord } from './decode-record.ts';
 import type { RecordOutput } from './record-output.ts';
-import type { ReadRange } from './resolve-offset-range.ts';
-import { isWanted, type WantedKeys } from '../../client/topic-reader/read-options.ts';
+import { deletedError, type ReadRange } from './resolve-offset-range.ts';
+import type { GapPolicy } from './parse-offset-option.ts';
+import {
+  isWanted,
+  isWithin,
+  type TimeRange,
+  type WantedKeys,
+} from '../../client/topic-reader/read-options.ts';
 
 export interface RangeReaderOptions {
   readonly topic: string;
   readonly ranges: ReadonlyMap<number, ReadRange>;
+  /** Set by `-p`. Otherwise a reader without an end follows the partitions that are added. */
+  readonly partition?: number | undefined;
+  /** The partitions that had no leader at the start. The command adds them itself. */
+  readonly unavailable?: readonly TopicPartition[];
   readonly keys?: WantedKeys | undefined;
+  readonly times?: TimeRange | undefined;
+  readonly gapPolicy?: GapPolicy | undefined;
   /** Stop at the end of the ranges instead of waiting for new records. */
   readonly exitAtEnd: boolean;
   readonly readUncommitted: boolean;
@@ -51,7 +65,8 @@ export class RangeReader extends TopicReader {
       since: { kind: 'offsets', of: () => 'earliest' },
       marksNow: options.exitAtEnd,
       isBounded: options.exitAtEnd,
-      partition: options.ranges.size === 1 ? [...options.ranges.keys()][0] : undefined,
+      partition: options.partition,
+      gapPolicy: options.gapPolicy,
       keys: options.keys,
     });
     this.options = options;
@@ -75,7 +90,7 @@ export class RangeReader extends TopicReader {
       // Unwrap the broker's error from its kafkajs-style wrapper, because the CLI suggests a next
       // step only for the unwrapped error.
       const { cause } = error as Error;
-      throw isBrokerError(cause) ? cause : error;
+      throw isBrokerError(cause) || cause instanceof CliError ? cause : error;
     }
   }
 
@@ -102,12 +117,13 @@ export class RangeReader extends TopicReader {
    * `KafkaBatch.records` would take a third more CPU time.
    */
   private async print(batch: KafkaBatch, signal: AbortSignal): Promise<void> {
-    const { output, decode, keys } = this.options;
+    const { output, decode, keys, times } = this.options;
     const end = this.endOf(batch.partition);
     for (const { bytes, from } of batch.taken.batches) {
       for (const record of iterateRecords(bytes)) {
         if (record.offset >= end || output.isComplete || signal.aborted) return;
         if (record.offset < from || (keys && !isWanted(keys, record.key))) continue;
+        if (times && !isWithin(times, record.timestampMs)) continue;
         const decoded = decode === undefined ? record : decode(record, batch.partition);
         const isFull = output.add(batch, decoded instanceof Promise ? await decoded : decoded);
         if (isFull) await output.flush();
@@ -122,11 +138,23 @@ export class RangeReader extends TopicReader {
     ]);
   }
 
-  /**
-   * Do not check for new partitions, because the command reads only the partitions that existed
-   * when it started.
-   */
-  protected override scheduleRefresh(): void {}
+  protected override isNew(partition: number): boolean {
+    const { unavailable = [] } = this.options;
+    return super.isNew(partition) && !unavailable.some((tp) => tp.partition === partition);
+  }
+
+  /** The command does this itself, because it can look up the transactional id. */
+  protected override async watchTransactions(): Promise<void> {}
+
+  protected override deletedError(tp: TopicPartition, from: number, to: number): Error {
+    return deletedError(deletedMessage(tp, from, to));
+  }
+
+  protected override skipped({ topic, partition }: TopicPartition, from: number, to: number): void {
+    this.options.printNotice(
+      `${topic}/${partition}: retention has deleted the offsets ${from} to ${to - 1}; reading continues at ${to}.`,
+    );
+  }
 
   protected override withOptions(plain: FeedLink | undefined): FeedLink | undefined {
     const link = super.withOptions(plain);
@@ -136,7 +164,7 @@ export class RangeReader extends TopicReader {
 
   protected override listenerFor(tp: TopicPartition): FeedListener {
     const listener = super.listenerFor(tp);
-    const { topic, partition } = tp;
+    const { partition } = tp;
     return {
       ...listener,
       started: (end, offset) => {
@@ -151,14 +179,6 @@ export class RangeReader extends TopicReader {
         const sinceMs = this.outages.get(partition)?.sinceMs ?? startedMs;
         this.outages.set(partition, { tp, error, sinceMs });
         listener.refused(error, startedMs);
-      },
-      gap: (gap) => {
-        if (gap.kind === 'gap') {
-          this.options.printNotice(
-            `${topic}/${partition}: retention has deleted the offsets ${gap.from} to ${gap.to - 1}; reading continues at ${gap.to}.`,
-          );
-        }
-        listener.gap(gap);
       },
     };
   }

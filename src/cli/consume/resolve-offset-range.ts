@@ -1,20 +1,25 @@
-import type { BrokerApi, ListOffsetsRequest } from '../../api/broker-api.ts';
+import type { BrokerApi } from '../../api/broker-api.ts';
+import { deletedMessage, findRetainedTime, type ListOffset } from '../../api/read-range.ts';
+import { BrokerError } from '../../model/errors.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import type { Isolation } from '../../model/isolation-level.ts';
 import { CliError } from '../cli-error.ts';
-import type { StartAt } from './parse-offset-option.ts';
+import type { GapPolicy, StartAt } from './parse-offset-option.ts';
 
 export interface ReadRange {
   readonly start: number;
   /**
-   * The partition's end offset (exclusive) at the time of the request. This is the last stable
-   * offset, or the high watermark with `readUncommitted`.
+   * The partition's end offset (exclusive) at the time of the request. This is the high watermark
+   * with `exitAtEnd` or `readUncommitted`, and otherwise the last stable offset.
    */
   readonly end: number;
-  /**
-   * Number of offsets after `end` that an open transaction holds back. Absent if there are none.
-   */
-  readonly heldBack?: number;
+  /** The first offset of the oldest open transaction. Absent if there is none. */
+  readonly blockedAt?: number;
+}
+
+interface RangeOptions extends Isolation {
+  readonly exitAtEnd?: boolean;
+  readonly gapPolicy?: GapPolicy | undefined;
 }
 
 /** Resolves the start offset for reading a partition, and the partition's current end offset. */
@@ -22,20 +27,20 @@ export async function resolveRange(
   broker: BrokerApi,
   partition: TopicPartition,
   startAt: StartAt,
-  { readUncommitted = false }: Isolation = {},
+  { readUncommitted = false, exitAtEnd = false, gapPolicy }: RangeOptions = {},
 ): Promise<ReadRange> {
-  const list = async (at: ListOffsetsRequest['at'], readCommitted = !readUncommitted) =>
-    (await broker.listOffsets({ ...partition, at, readCommitted })).offset;
+  const lookUp: ListOffset = (at, readCommitted = !readUncommitted && !exitAtEnd) =>
+    broker.listOffsets({ ...partition, at, readCommitted });
+  const list = async (...request: Parameters<ListOffset>) => (await lookUp(...request)).offset;
   // The earliest offset of a tiered topic is in the archive, which may be unreachable.
   const earliest = startAt.kind === 'end' ? 0 : ((await list({ kind: 'earliest' })) ?? 0);
   // Query the high watermark first and the last stable offset second. The gap between them is
   // reported as held back by an open transaction. In the opposite order, records produced between
   // the two requests would be counted in that gap.
   const latest = (await list({ kind: 'latest' }, false)) ?? earliest;
-  const end = readUncommitted
-    ? latest
-    : Math.min(latest, (await list({ kind: 'latest' })) ?? latest);
-  const ending = end < latest ? { end, heldBack: latest - end } : { end };
+  const stable = readUncommitted ? latest : ((await list({ kind: 'latest' }, true)) ?? latest);
+  const end = exitAtEnd ? latest : Math.min(latest, stable);
+  const ending = stable < latest ? { end, blockedAt: stable } : { end };
   switch (startAt.kind) {
     case 'start':
       return { start: earliest, ...ending };
@@ -44,11 +49,13 @@ export async function resolveRange(
     case 'last':
       return { start: Math.max(earliest, end - startAt.count), ...ending };
     case 'time': {
-      const found = await list({ kind: 'timestamp', timestampMs: startAt.timestampMs });
+      const allowsGaps = gapPolicy === undefined ? !exitAtEnd : gapPolicy === 'continue';
+      const found = await findTime(lookUp, partition, startAt.timestampMs, allowsGaps);
       return { start: found ?? end, ...ending };
     }
     case 'offset':
-      if (startAt.offset < earliest || startAt.offset > latest) {
+      if (gapPolicy !== 'continue') checkRetained(partition, startAt.offset, earliest);
+      if (startAt.offset > latest) {
         throw new CliError(
           `${partition.topic}/${partition.partition} has offsets from ${earliest} up to but not including ${latest}; ${startAt.offset} is out of range.`,
           'read from the start with: -o start',
@@ -56,4 +63,28 @@ export async function resolveRange(
       }
       return { start: startAt.offset, ...ending };
   }
+}
+
+export async function findTime(
+  list: ListOffset,
+  tp: TopicPartition,
+  timestampMs: number,
+  allowsGaps: boolean,
+): Promise<number | undefined> {
+  if (allowsGaps) return (await list({ kind: 'timestamp', timestampMs })).offset;
+  return findRetainedTime(list, tp, timestampMs).catch((error: unknown) => {
+    const isDeleted = error instanceof BrokerError && error.errorName === 'OFFSET_OUT_OF_RANGE';
+    throw isDeleted ? deletedError(error.message) : error;
+  });
+}
+
+export function checkRetained(tp: TopicPartition, offset: number, logStart: number): void {
+  if (offset < logStart) throw deletedError(deletedMessage(tp, offset, logStart));
+}
+
+export function deletedError(sentence: string): CliError {
+  return new CliError(
+    `OFFSET_OUT_OF_RANGE: ${sentence}`,
+    'use what is left with: --gap-policy continue',
+  );
 }

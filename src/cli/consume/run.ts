@@ -18,14 +18,15 @@ import type { RecordWriter } from './output-formats.ts';
 import { RecordOutput } from './record-output.ts';
 import {
   awaitOffsets,
-  openTransactionNotice,
+  limitTransactionWait,
   watchOutages,
   watchTransactions,
 } from './stall-notices.ts';
 import { TableOutput } from './table-output.ts';
-import type { StartAt } from './parse-offset-option.ts';
+import type { GapPolicy, StartAt } from './parse-offset-option.ts';
 import { resolveRange, type ReadRange } from './resolve-offset-range.ts';
-import type { WantedKeys } from '../../client/topic-reader/read-options.ts';
+import type { Position } from '../../model/position.ts';
+import { timeRangeOf, type WantedKeys } from '../../client/topic-reader/read-options.ts';
 import { PartialResult, readAvailable } from '../partial-result.ts';
 import { partitionsIn, unavailableNotice } from '../../api/views/unavailable-partitions.ts';
 import { leaderlessIn } from '../../record/keyless-partition.ts';
@@ -37,6 +38,8 @@ export interface ConsumeOptions {
   readonly keys?: WantedKeys | undefined;
   readonly count?: number;
   readonly exitAtEnd?: boolean;
+  readonly until?: Position | undefined;
+  readonly gapPolicy?: GapPolicy | undefined;
   /** Print only the last record of each key. */
   readonly isTable?: boolean;
   /** Print keys and values undecoded, even if the brokers know their schemas. */
@@ -62,7 +65,7 @@ export async function runConsume(run: ConsumeRun): Promise<void> {
   const lookUp = () =>
     readAvailable(
       client,
-      (broker) => resolveRanges(broker, topic, options),
+      (broker) => resolveRanges(broker, topic, { ...options, exitAtEnd }),
       (found) => unavailableNotice(found.unavailable),
     );
   const resolving = awaitOffsets(
@@ -82,7 +85,11 @@ export async function runConsume(run: ConsumeRun): Promise<void> {
   const reader = await createReader(run, {
     topic,
     ranges,
+    partition: options.partition,
+    unavailable,
     keys: options.keys,
+    times: timeRangeOf(options.startAt, options.until),
+    gapPolicy: options.gapPolicy,
     exitAtEnd,
     readUncommitted,
     output,
@@ -113,6 +120,15 @@ export async function runConsume(run: ConsumeRun): Promise<void> {
       new Promise((_, reject) => void Promise.all(unavailable.map(addLater)).catch(reject)),
     );
   }
+  if (exitAtEnd) {
+    const limit = async (): Promise<void> => {
+      for (const [partition, { start, end, blockedAt }] of ranges) {
+        if (blockedAt === undefined || start >= end) continue;
+        await limitTransactionWait((call) => client.use(call), { topic, partition }, end, notices);
+      }
+    };
+    watchers.push(new Promise((_, reject) => void limit().catch(reject)));
+  }
   if (!exitAtEnd && !readUncommitted) {
     const atEnd = { ...options, startAt: { kind: 'end' } } as const;
     watchers.push(
@@ -134,11 +150,6 @@ export async function runConsume(run: ConsumeRun): Promise<void> {
     // Skip `finish` after Ctrl-C, because `--table` would print an incomplete table without any
     // warning.
     if (run.interrupted.aborted) return;
-    // Print a notice if an open transaction holds back records, because the output would otherwise
-    // look complete.
-    const held = [...ranges].find(([, { heldBack }]) => heldBack !== undefined);
-    if (held && !output.isComplete)
-      printNotice(openTransactionNotice({ topic, partition: held[0] }, held[1].end));
     const hasEnough = output.isComplete;
     await output.finish();
     if (exitAtEnd && missing !== undefined) {

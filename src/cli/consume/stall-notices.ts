@@ -1,5 +1,15 @@
 /** Tells the user why `flotilla consume` prints nothing: an outage or an open transaction. */
-import { OVERDUE_MS } from '../../broker/diagnostics/health/list-open-transactions.ts';
+import {
+  awaitTransactions,
+  type ListOffset,
+  openTransactionMessage,
+  TRANSACTION_WAIT_MS,
+} from '../../api/read-range.ts';
+import { CliError } from '../cli-error.ts';
+import {
+  findTransactionalId,
+  OVERDUE_MS,
+} from '../../broker/diagnostics/health/list-open-transactions.ts';
 import type { KafkaConfig } from '../../client/types/config.ts';
 import { logLevel } from '../../client/kafkajs-enums.ts';
 import { BrokerError } from '../../model/errors.ts';
@@ -11,7 +21,7 @@ import { splitStep } from '../error-hint.ts';
 import { NOTICE_AGAIN_MS, NOTICE_MS } from '../stall-timeouts.ts';
 import type { Outage } from './range-reader.ts';
 import type { ReadRange } from './resolve-offset-range.ts';
-import type { TopicDescription } from '../../api/broker-api.ts';
+import type { BrokerApi, TopicDescription } from '../../api/broker-api.ts';
 import { unavailableIn } from '../find-topic.ts';
 import { showPartitions } from '../../api/views/group-diagnostic-finding.ts';
 
@@ -100,8 +110,8 @@ export async function watchTransactions(
     const ranges = await currentRanges().catch(() => new Map<number, ReadRange>());
     signal.throwIfAborted();
     const nowMs = clock.monotonic();
-    for (const [partition, { end: offset, heldBack }] of ranges) {
-      if (heldBack === undefined) continue;
+    for (const [partition, { blockedAt: offset }] of ranges) {
+      if (offset === undefined) continue;
       if (blocked.get(partition)?.offset !== offset) {
         blocked.set(partition, { offset, noticeAtMs: nowMs + OVERDUE_MS });
       }
@@ -116,10 +126,42 @@ export async function watchTransactions(
   }
 }
 
-export function openTransactionNotice(
-  { topic, partition }: TopicPartition,
-  offset: number,
-): string {
+/**
+ * Rejects if a transaction holds back a part of the range for longer than a crashed producer's
+ * would. The reader's subscription does the waiting.
+ */
+export async function limitTransactionWait(
+  use: <T>(call: (broker: BrokerApi) => Promise<T>) => Promise<T>,
+  tp: TopicPartition,
+  end: number,
+  { clock, printNotice, signal }: NoticeContext,
+): Promise<void> {
+  const startMs = clock.monotonic();
+  let hasTold = false;
+  const list: ListOffset = (at, readCommitted) =>
+    use((broker) => broker.listOffsets({ ...tp, at, readCommitted })).catch(async () => {
+      // `watchOutages` reports the error.
+      await sleep(clock, OUTAGE_CHECK_MS, signal);
+      return list(at, readCommitted);
+    });
+  await awaitTransactions(list, end, async (offset, delayMs) => {
+    const waitedMs = clock.monotonic() - startMs;
+    if (waitedMs >= TRANSACTION_WAIT_MS) {
+      const id = await use((broker) => findTransactionalId(broker, tp, offset));
+      throw new CliError(
+        openTransactionMessage(tp, offset, id),
+        'try again when it has ended; see it with: npx flotilla txn list',
+      );
+    }
+    if (waitedMs >= NOTICE_MS && !hasTold) {
+      hasTold = true;
+      printNotice(openTransactionNotice(tp, offset));
+    }
+    await sleep(clock, delayMs, signal);
+  });
+}
+
+function openTransactionNotice({ topic, partition }: TopicPartition, offset: number): string {
   return `${topic}/${partition}: an open transaction blocks the records from offset ${offset} on. Print them with --uncommitted, or see which it is: npx flotilla txn list`;
 }
 

@@ -19,11 +19,11 @@ export class TableOutput extends RecordOutput {
   private readonly last = new LatestByKey<Last>(() => (this.hasSplitKey = true));
 
   override add(from: TopicPartition, record: ConsumedRecord): boolean {
-    const { key, value, timestampMs } = record;
+    const { key, value, offset, timestampMs } = record;
     if (key === null) return false;
     const { partition } = from;
     const kept = value === null ? undefined : { from, record: copyOf(record) };
-    this.last.take(keyText(key), { partition, timestampMs }, kept);
+    this.last.take(keyText(key), { partition, offset, timestampMs }, kept);
     return false;
   }
 

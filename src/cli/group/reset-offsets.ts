@@ -3,7 +3,8 @@
  * commits it only on request.
  */
 import { shellOperand } from '../../base/shell-quoting.ts';
-import type { BrokerApi, ListOffsetsRequest } from '../../api/broker-api.ts';
+import type { BrokerApi } from '../../api/broker-api.ts';
+import type { ListOffset } from '../../api/read-range.ts';
 import { countOf } from '../../base/format-units.ts';
 import { sharesOf } from '../../broker/diagnostics/groups/describe-share-group.ts';
 import { retryDelayOf } from '../../model/retry-topic.ts';
@@ -11,6 +12,7 @@ import { byTopicAndPartition, type TopicPartition } from '../../model/topic-part
 import { CliError } from '../cli-error.ts';
 import { UnknownGroup } from './unknown-group.ts';
 import type { StartAt } from '../consume/parse-offset-option.ts';
+import { checkRetained, findTime } from '../consume/resolve-offset-range.ts';
 import { planOffsets, type SeekStep } from '../../model/seek-plan.ts';
 import { findTopic } from '../find-topic.ts';
 import { describeGroup, eachOf } from './group-offsets.ts';
@@ -26,6 +28,8 @@ export interface SeekRequest {
   readonly topics?: readonly string[];
   /** Move only this partition. Requires `topics` to name exactly one topic. */
   readonly partition?: number;
+  /** Move to the log start if `to` has been deleted. */
+  readonly allowsGaps?: boolean;
 }
 
 /**
@@ -33,7 +37,7 @@ export interface SeekRequest {
  * would continue from their own positions and overwrite the new offsets.
  */
 export async function planSeek(broker: BrokerApi, request: SeekRequest): Promise<SeekStep[]> {
-  const { groupId, to } = request;
+  const { groupId, to, allowsGaps = false } = request;
   const group = await describeGroup(broker, groupId);
   if (group === undefined && request.topics === undefined) throw new UnknownGroup(groupId);
   if (group !== undefined && group.members.length > 0) {
@@ -57,15 +61,16 @@ export async function planSeek(broker: BrokerApi, request: SeekRequest): Promise
   const partitions = await partitionsOf(broker, topics, request.partition);
   const ranges = await eachOf(partitions.toSorted(byTopicAndPartition), async (tp) => {
     // The consumers' isolation level is unknown, so the end is the one that `group describe` shows.
-    const list = async (at: ListOffsetsRequest['at']) =>
-      (await broker.listOffsets({ ...tp, at, readCommitted: false })).offset;
+    const list: ListOffset = (at) => broker.listOffsets({ ...tp, at, readCommitted: false });
     // The earliest offset of a tiered topic is in the archive, which may be unreachable.
-    const start = to.kind === 'end' ? 0 : ((await list({ kind: 'earliest' })) ?? 0);
-    const end = (await list({ kind: 'latest' })) ?? start;
-    const atTime = to.kind === 'time' ? await list({ ...to, kind: 'timestamp' }) : undefined;
+    const start = to.kind === 'end' ? 0 : ((await list({ kind: 'earliest' })).offset ?? 0);
+    const end = (await list({ kind: 'latest' })).offset ?? start;
+    if (to.kind === 'offset' && !allowsGaps) checkRetained(tp, to.offset, start);
+    const atTime =
+      to.kind === 'time' ? await findTime(list, tp, to.timestampMs, allowsGaps) : undefined;
     return { ...tp, from: committed.get(`${tp.topic}/${tp.partition}`), start, end, atTime };
   });
-  const { steps, refusal } = planOffsets(ranges, to);
+  const { steps, refusal } = planOffsets(ranges, to, allowsGaps);
   if (refusal === undefined) return steps;
   throw new CliError(refusal, 'use --to end, or choose one partition with -t and -p.');
 }

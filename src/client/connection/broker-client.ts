@@ -282,7 +282,7 @@ export class BrokerClient implements api.BrokerApi {
 
   async listOffsets(request: api.ListOffsetsRequest): Promise<api.ListedOffset> {
     const listOffsets = requests.listOffsetsRequest.toWire(request);
-    return responses.listedOffset.fromWire(await this.call('listOffsets', { listOffsets }));
+    return responses.listedOffsetFromWire(await this.call('listOffsets', { listOffsets }));
   }
 
   async createTopic(request: api.CreateTopicRequest): Promise<api.CreatedTopic> {

@@ -81,6 +81,8 @@ export interface FeedListener {
   started(end: 'earliest' | 'latest' | undefined, at: number): void;
   /** Called after `started` with the id of the topic that is being read from offset `at`. */
   identified?(topicId: Uuid, at: number): void;
+  /** Called with the log start offset of each response. */
+  logStartsAt?(offset: number): void;
   /** Called when records are available. */
   readable(): void;
   /**
@@ -358,7 +360,9 @@ export class PartitionFetcher {
   private noteEnd({
     highWatermark,
     lastStableOffset = highWatermark,
+    logStartOffset,
   }: RecordsInfo | SubscriptionStart): void {
+    this.listener.logStartsAt?.(logStartOffset);
     this.highWatermark = highWatermark;
     this.readableEnd = this.options.readUncommitted ? highWatermark : lastStableOffset;
   }

@@ -4,7 +4,15 @@ import type { ReadOptions, TableOptions } from '../types/topic-reader.ts';
 
 export const READ = knownOptions<ReadOptions>(
   'read()',
-  { since: PLAIN, until: PLAIN, key: PLAIN, keyPrefix: PLAIN, partition: PLAIN, signal: PLAIN },
+  {
+    since: PLAIN,
+    until: PLAIN,
+    gapPolicy: PLAIN,
+    key: PLAIN,
+    keyPrefix: PLAIN,
+    partition: PLAIN,
+    signal: PLAIN,
+  },
   { isStrict: true },
 );
 

@@ -47,6 +47,7 @@ interface SharedParts {
   /** Set, like `accumulator`, for the sender of one transaction. */
   readonly buffer?: SendBuffer;
   readonly accumulator?: Pick<RecordAccumulatorOptions, 'identify'>;
+  readonly topics?: Set<string>;
   /** Set if typed topics share the producer. Each topic then has its own buffer too. */
   readonly connections?: TopicConnections | undefined;
 }
@@ -66,6 +67,8 @@ export class RecordSender implements DeliveryOwner {
   /** With `connections`, the buffers in use. A stalled topic leaves room for the others. */
   private readonly buffers = new Map<string, SendBuffer>();
   private readonly deliveries = new Set<Delivery>();
+  /** Collects the topics of a transaction. */
+  private readonly topics: Set<string> | undefined;
   /** Aborted by `close`. */
   private lifetime = new AbortController();
 
@@ -78,6 +81,7 @@ export class RecordSender implements DeliveryOwner {
     this.cluster = cluster;
     this.settings = settings;
     this.partitioner = partitioner;
+    this.topics = given?.topics;
     const { toBytes } = cluster.options.platform;
     this.buffer = given?.buffer ?? this.newBuffer();
     const connections = (this.connections = given?.connections);
@@ -107,7 +111,7 @@ export class RecordSender implements DeliveryOwner {
    * The sender calls the `writes` callback before it sends the first batch to each partition. This
    * notifies the caller that the transaction has started writing.
    */
-  inEpoch(identity: ProducerIdentity, writes: () => void): RecordSender {
+  inEpoch(identity: ProducerIdentity, writes: () => void, topics: Set<string>): RecordSender {
     const { cluster, settings, partitioner, buffer } = this;
     const identify = async (spentId: number | undefined): Promise<ProducerIdentity> => {
       writes();
@@ -116,7 +120,11 @@ export class RecordSender implements DeliveryOwner {
         'Earlier records of this transaction have failed; abort it.',
       );
     };
-    return new RecordSender(cluster, settings, partitioner, { buffer, accumulator: { identify } });
+    return new RecordSender(cluster, settings, partitioner, {
+      buffer,
+      topics,
+      accumulator: { identify },
+    });
   }
 
   /**
@@ -143,6 +151,7 @@ export class RecordSender implements DeliveryOwner {
     const nowMs = clock.now();
     const records = messages.map((message) => encodeMessage(message, nowMs));
     const bytes = bytesMaxOf(records);
+    this.topics?.add(topic);
     if (options.compression !== 0 && bytes > DECOMPRESSED_BYTES_MAX) {
       records.forEach((record, at) => checkReadable(record, topic, at));
     }

@@ -7,6 +7,7 @@
  */
 interface Stamp {
   readonly partition: number;
+  readonly offset: number;
   readonly timestampMs: number;
 }
 
@@ -24,6 +25,8 @@ export class LatestByKey<Value> {
    * arrive from another partition.
    */
   private deleted: Map<string, Stamp> | undefined = new Map();
+  /** The log start offset of each partition. */
+  private readonly starts = new Map<number, number>();
   private readonly onSplitKey: (partitions: readonly number[]) => void;
 
   /** `onSplitKey` is called whenever a key is seen in a second partition. */
@@ -55,7 +58,10 @@ export class LatestByKey<Value> {
    * Stores the value of a key, or deletes the key if `value` is undefined. Returns false, and
    * changes nothing, if the key already has a newer record from another partition.
    */
-  take(key: string, { partition, timestampMs }: Stamp, value: Value | undefined): boolean {
+  take(key: string, stamp: Stamp, value: Value | undefined): boolean {
+    const { partition, offset, timestampMs } = stamp;
+    // The record was on its way when it was deleted.
+    if (offset < (this.starts.get(partition) ?? 0)) return false;
     const before = this.found.get(key) ?? this.deleted?.get(key);
     if (before && before.partition !== partition) {
       this.onSplitKey([before.partition, partition]);
@@ -63,12 +69,25 @@ export class LatestByKey<Value> {
     }
     if (value === undefined) {
       this.found.delete(key);
-      this.deleted?.set(key, { partition, timestampMs });
+      this.deleted?.set(key, stamp);
     } else {
-      this.found.set(key, { partition, timestampMs, value });
+      this.found.set(key, { partition, offset, timestampMs, value });
       this.deleted?.delete(key);
     }
     return true;
+  }
+
+  /** Deletes the keys whose newest record is before the partition's log start, and returns them. */
+  deleteBefore(partition: number, start: number): string[] {
+    const keys: string[] = [];
+    if (start <= (this.starts.get(partition) ?? 0)) return keys;
+    this.starts.set(partition, start);
+    for (const [key, row] of this.found) {
+      if (row.partition !== partition || row.offset >= start) continue;
+      this.found.delete(key);
+      keys.push(key);
+    }
+    return keys;
   }
 
   /**

@@ -1,5 +1,5 @@
 /** The validated options of `kafka.read()`. */
-import { parseSince, type Position } from '../../model/position.ts';
+import { isValidUntil, parseSince, type Position } from '../../model/position.ts';
 import { dateInUtc, epochMsOf, EPOCH_SECONDS_MIN, valueOf } from '../../model/time.ts';
 import { startOf } from '../consumer/validate-offset-arguments.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
@@ -20,9 +20,17 @@ export interface WantedRecords {
   readonly marksNow: boolean;
   /** True if reading stops after the records that existed when the read began. */
   readonly isBounded: boolean;
+  /** If set, a bounded read delivers only the records with a timestamp in this range. */
+  readonly times?: TimeRange | undefined;
+  readonly gapPolicy?: ReadOptions['gapPolicy'];
   /** The partition to read, or undefined to read all partitions. */
   readonly partition: number | undefined;
   readonly keys: WantedKeys | undefined;
+}
+
+export interface TimeRange {
+  readonly startMs: number;
+  readonly endMs: number;
 }
 
 export interface WantedKeys {
@@ -36,22 +44,52 @@ export interface WantedKeys {
  * invalid. `null` is treated as unset.
  */
 export function wantedRecords(options: ReadOptions, nowMs: number): WantedRecords {
-  const { since, until, partition } = options;
-  if ((until ?? 'now') !== 'now') {
+  const { partition } = options;
+  const since = sinceOf(options.since ?? 'beginning', partition ?? 0, nowMs);
+  const until = options.until ?? undefined;
+  const gapPolicy = options.gapPolicy ?? undefined;
+  if (![undefined, 'continue', 'fail'].includes(gapPolicy)) {
     throw new KafkaJSNonRetriableError(
-      `Invalid until '${String(until)}': it must be 'now', or left out to wait for more.`,
+      `Invalid gapPolicy '${gapPolicy}': it must be 'continue' or 'fail'.`,
+    );
+  }
+  const end = until === undefined ? undefined : positionOf(until, nowMs);
+  if (until !== undefined && !isValidUntil(end, nowMs)) {
+    throw new KafkaJSNonRetriableError(
+      `Invalid until '${String(valueOf(until))}': it must be 'now' or a time in the past, or left out to wait for more.`,
     );
   }
   return {
-    since: sinceOf(since ?? 'beginning', partition ?? 0, nowMs),
-    marksNow: until === 'now',
-    isBounded: until === 'now',
+    since,
+    marksNow: until !== undefined,
+    isBounded: until !== undefined,
+    times: timeRangeOf(since, end),
+    gapPolicy,
     partition:
       partition === undefined || partition === null
         ? undefined
         : wholeNumber('partition', partition, 0),
     keys: keysOf(options),
   };
+}
+
+/**
+ * Timestamps need not grow with the offsets, so a read until a time runs to the end of the log and
+ * filters. Ending at the first later record would miss late ones.
+ */
+export function timeRangeOf(since: Since | Position, until?: Position): TimeRange | undefined {
+  if (until?.kind !== 'time') return undefined;
+  const startMs = since.kind === 'time' ? since.timestampMs : -Infinity;
+  return { startMs, endMs: until.timestampMs };
+}
+
+export function isWithin({ startMs, endMs }: TimeRange, timestampMs: number): boolean {
+  return timestampMs >= startMs && timestampMs < endMs;
+}
+
+/** True if any deleted part of the range fails the read, and not only a deleted start offset. */
+export function failsOnGaps({ gapPolicy, isBounded }: WantedRecords): boolean {
+  return gapPolicy === undefined ? isBounded : gapPolicy === 'fail';
 }
 
 function sinceOf(since: ReadSince, partition: number, nowMs: number): Since {

@@ -9,7 +9,7 @@ import { throwIfAborted, unlessAborted } from '../retry.ts';
 import { isPromise, type MaybePromise } from '../topic/maybe-promise.ts';
 import type { ReadOptions, ReadRecord, ReadStart } from '../types/topic-reader.ts';
 import { closedError, TopicReader } from './topic-reader.ts';
-import { isWanted, wantedRecords } from './read-options.ts';
+import { isWanted, isWithin, wantedRecords } from './read-options.ts';
 import { READ } from '../options/reader.ts';
 
 /** Nothing runs until the first record is requested, or `ready` is used. */
@@ -60,6 +60,7 @@ export function readRecords<Item = ReadRecord>(
           if (Number(message.offset) >= end) break;
           const { key, value, timestamp, attributes, offset, headers } = message;
           if (wanted.keys && !isWanted(wanted.keys, key)) continue;
+          if (wanted.times && !isWithin(wanted.times, Number(timestamp))) continue;
           while (reader.mustWait()) await reader.changed(lifetime.signal);
           if (!reader.allows(key)) continue;
           const record = { topic, partition, key, value, timestamp, attributes, offset, headers };

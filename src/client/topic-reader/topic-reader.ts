@@ -3,6 +3,8 @@
  * new ones. Each partition is read by a `PartitionFetcher`, a subscription that survives reconnects.
  * The caller pulls batches, so memory use stays within the subscriptions' flow-control limits.
  */
+import { deletedMessage } from '../../api/read-range.ts';
+import { listenForAbort } from '../../base/abort-signal-listeners.ts';
 import { OTHER_USER } from '../../model/parsed-messages.ts';
 import type { Uuid } from '../../model/ids.ts';
 import { isGranted } from '../../model/token-permission-restrictions.ts';
@@ -21,11 +23,7 @@ import {
 } from '../consumer/partition-fetcher.ts';
 import { type ClientContext, createParts } from '../client-context.ts';
 import { type Deferred, deferred } from '../deferred.ts';
-import {
-  KafkaJSNonRetriableError,
-  KafkaJSNumberOfRetriesExceeded,
-  KafkaJSOffsetOutOfRange,
-} from '../errors.ts';
+import { KafkaJSNonRetriableError, KafkaJSNumberOfRetriesExceeded } from '../errors.ts';
 import { protocolError, toKafkaJSError } from '../error-mapping.ts';
 import type { LoginListener } from '../login/authenticator.ts';
 import { isLoginRejected } from '../login/is-authentication-error.ts';
@@ -33,8 +31,9 @@ import { type Session, SessionEnded } from '../login/sasl-exchange.ts';
 import { claimsOf, type TokenClaims } from '../login/token-claims.ts';
 import { pauseBefore, throwIfAborted, unlessAborted } from '../retry.ts';
 import type { Logger } from '../types/config.ts';
-import { type Span, spanOf } from './offset-range.ts';
-import type { WantedRecords } from './read-options.ts';
+import { GAP_ADVICE, listerOf, outOfRange, type Span, spanOf } from './offset-range.ts';
+import { watchTransactions } from './open-transactions.ts';
+import { failsOnGaps, type WantedRecords } from './read-options.ts';
 import {
   areSameKeys,
   FlotillaGrantsChanged,
@@ -52,6 +51,7 @@ interface ReaderOptions {
     readonly reload: (token: string | undefined, kept: VisibleKeys) => void;
     /** The reader has failed, because the user may read nothing. */
     readonly revoke: (error: Error) => void;
+    readonly logStartsAt: (partition: number, offset: number) => void;
   };
   /** The token to assume until a broker has accepted one. */
   readonly token?: string | undefined;
@@ -119,6 +119,8 @@ export class TopicReader {
   /** True from a `reauthenticate` that got no token until there is one. */
   private isUserUnknown = false;
   private isOver = false;
+  /** Aborted when the reader has caught up or ended. */
+  private readonly catchingUp = new AbortController();
   /** The partitions whose start is not fixed yet. */
   private readonly starting = new Set<number>();
   private topicId: Uuid | undefined;
@@ -158,6 +160,11 @@ export class TopicReader {
     let unlisten = (): void => undefined;
     try {
       await this.start(signal);
+      for (const state of this.behind) {
+        this.watchTransactions(state, this.catchingUp.signal).catch((error: unknown) => {
+          if (this.behind.has(state)) this.fail(error);
+        });
+      }
       unlisten = this.cluster.onConnection({
         connected: (link) => {
           if (this.accept(link.login?.token)) this.attach(link);
@@ -169,6 +176,7 @@ export class TopicReader {
       yield* this.follow(signal);
     } finally {
       this.isOver = true;
+      this.catchingUp.abort();
       unlisten();
       this.timer?.cancel();
       for (const { feed } of this.states.values()) feed.close();
@@ -223,12 +231,30 @@ export class TopicReader {
   async sync(signal: AbortSignal): Promise<void> {
     const { syncs } = this;
     await unlessAborted(this.addNewPartitions(), signal);
+    const synced = new AbortController();
+    const unlisten = listenForAbort(signal, () => synced.abort(signal.reason));
     const waits = [...this.states.values()].map(async (state) => {
       const end = await this.latestOffset(state.tp, signal);
       if (end <= (state.position ?? 0)) return;
-      await unlessAborted(new Promise<void>((done) => syncs.add({ state, end, done })), signal);
+      const { promise, resolve, reject } = deferred<void>();
+      const sync = { state, end, done: resolve };
+      syncs.add(sync);
+      this.watchTransactions({ tp: state.tp, end }, synced.signal).catch(reject);
+      await unlessAborted(promise, synced.signal).finally(() => syncs.delete(sync));
     });
-    await Promise.all([...waits, unlessAborted(this.requireSameTopic(), signal)]);
+    try {
+      await Promise.all([...waits, unlessAborted(this.requireSameTopic(), signal)]);
+    } finally {
+      unlisten();
+      synced.abort();
+    }
+  }
+
+  protected watchTransactions(
+    range: Pick<PartitionState, 'tp' | 'end'>,
+    signal: AbortSignal,
+  ): Promise<void> {
+    return watchTransactions(this.context, this.cluster, range, signal);
   }
 
   /**
@@ -363,6 +389,7 @@ export class TopicReader {
       if (this.failure) throw this.failure;
       if (!isCurrent && this.behind.size === 0) {
         isCurrent = true;
+        this.catchingUp.abort();
         yield 'current';
         if (this.wanted.isBounded) return;
       }
@@ -423,14 +450,14 @@ export class TopicReader {
       );
     }
     return Promise.all(
-      partitions.map(async (partition) => [
-        partition,
-        await spanOf(cluster, { topic, partition }, wanted, signal),
-      ]),
+      partitions.map(async (partition) => {
+        const tp = { topic, partition };
+        return [partition, await spanOf(listerOf(cluster, tp, signal), tp, wanted)];
+      }),
     );
   }
 
-  protected scheduleRefresh(): void {
+  private scheduleRefresh(): void {
     const { clock } = this.context.platform;
     this.timer = clock.setTimer(NEW_PARTITIONS_MS, () => {
       if (this.reportedCount === this.states.size) return this.scheduleRefresh();
@@ -443,10 +470,12 @@ export class TopicReader {
   /** Refreshes the topic's metadata, and starts reading any new partitions from their beginning. */
   private async addNewPartitions(): Promise<void> {
     for (const { partitionId } of await this.cluster.topics.renewed(this.topic)) {
-      if (this.isOver || this.states.has(partitionId) || this.wanted.partition !== undefined)
-        continue;
-      this.addPartition(partitionId, 'earliest');
+      if (!this.isOver && this.isNew(partitionId)) this.addPartition(partitionId, 'earliest');
     }
+  }
+
+  protected isNew(partition: number): boolean {
+    return !this.states.has(partition) && this.wanted.partition === undefined;
   }
 
   /** Adds a partition to a read that has begun, and that has no end. */
@@ -523,13 +552,20 @@ export class TopicReader {
         this.servedSubject = this.claims?.subject;
         this.change.resolve();
         advanceTo(at);
-        if (this.starting.delete(tp.partition) && this.starting.size === 0) this.given.started?.();
       },
-      identified: (topicId) => void (this.topicId ??= topicId),
+      identified: (topicId) => {
+        this.topicId ??= topicId;
+        // Only now is it known that the start offset is not gone.
+        const isLast = this.starting.delete(tp.partition) && this.starting.size === 0;
+        if (isLast && !this.failure) this.given.started?.();
+      },
+      logStartsAt: (offset) => this.given.table?.logStartsAt(tp.partition, offset),
       received: () => cluster.pushed(about),
       gap: (gap) => {
         if (gap.kind !== 'gap') return this.fail(logChangedError(tp, gap));
-        this.logger.warn('Records were deleted before they were read', { ...tp, ...gap });
+        if (gap.from >= this.endOf(tp.partition)) return;
+        if (this.failsOn(tp, gap)) return this.fail(this.deletedError(tp, gap.from, gap.to));
+        this.skipped(tp, gap.from, gap.to);
         state().gapEnd = gap.to;
         advanceTo(gap.to);
       },
@@ -543,6 +579,22 @@ export class TopicReader {
       },
       failed: (error) => this.fail(asKafkaJSError(error)),
     };
+  }
+
+  private failsOn({ partition }: TopicPartition, { from }: Gap): boolean {
+    const { since, gapPolicy } = this.wanted;
+    const start = since.kind === 'offsets' && since.of(partition);
+    const isStartGone = typeof start === 'object' && start.offset === from;
+    return failsOnGaps(this.wanted) || (isStartGone && gapPolicy === undefined);
+  }
+
+  protected deletedError(tp: TopicPartition, from: number, to: number): Error {
+    return outOfRange(tp, deletedMessage(tp, from, to) + GAP_ADVICE);
+  }
+
+  protected skipped(tp: TopicPartition, from: number, to: number): void {
+    const gap = { kind: 'gap', from, to };
+    this.logger.warn('Records were deleted before they were read', { ...tp, ...gap });
   }
 
   private fail(error: unknown): void {
@@ -571,11 +623,8 @@ export function closedError(what: string): Error {
  * new topic.
  */
 function logChangedError(tp: TopicPartition, { from }: Gap): Error {
-  return new KafkaJSOffsetOutOfRange(
-    protocolError(
-      'OFFSET_OUT_OF_RANGE',
-      `${showTopicPartition(tp)} has no offset ${from}: the log is shorter, or the topic was recreated; read it again from its beginning.`,
-    ),
+  return outOfRange(
     tp,
+    `${showTopicPartition(tp)} has no offset ${from}: the log is shorter, or the topic was recreated; read it again from its beginning.`,
   );
 }

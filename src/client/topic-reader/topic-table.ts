@@ -7,6 +7,7 @@ import { checkName } from '../admin/validate-arguments.ts';
 import type { ClientCluster } from '../cluster/client-cluster.ts';
 import { asKafkaJSError } from '../consumer/consumer-context.ts';
 import { type Deferred, deferred } from '../deferred.ts';
+import { KafkaJSNonRetriableError } from '../errors.ts';
 import type { Resource } from '../lifecycle.ts';
 import { encodeText } from '../producer/encode-message.ts';
 import { throwIfAborted, unlessAborted } from '../retry.ts';
@@ -29,7 +30,8 @@ type Decode<Value> = (
 ) => Promise<Value>;
 
 /** One read of the topic from its start, with one set of keys. */
-interface Load {
+interface Load<Value> {
+  readonly rows: LatestByKey<Value>;
   readonly reader: TopicReader;
   /** Aborted when another load replaces this one, or the table ends. */
   readonly lifetime: AbortController;
@@ -40,8 +42,10 @@ export class TopicTable<Value = Bytes> implements Table<Value> {
   readonly topic: string;
   private readonly context: ClientContext;
   private readonly cluster: ClientCluster;
-  private load: Load;
+  private load: Load<Value>;
+  /** Empty until the first load is complete. */
   private found = this.newRows();
+  private isLoaded = false;
   private hasWarned = false;
   private readonly readers = new Set<Changes<Value>>();
   private readonly lifetime = new AbortController();
@@ -153,7 +157,10 @@ export class TopicTable<Value = Bytes> implements Table<Value> {
   /** A table that has failed no longer follows its topic, so its values may be stale. */
   private current(): LatestByKey<Value> {
     if (this.failure) throw this.failure;
-    return this.found;
+    if (this.isLoaded) return this.found;
+    throw new KafkaJSNonRetriableError(
+      `The table of ${this.topic} has not loaded; await its ready.`,
+    );
   }
 
   /** The warning omits the key, which may be personal data. */
@@ -165,7 +172,8 @@ export class TopicTable<Value = Bytes> implements Table<Value> {
     });
   }
 
-  private newLoad(token?: string): Load {
+  private newLoad(token?: string): Load<Value> {
+    const rows = this.newRows();
     const reader = new TopicReader(this.context, this.topic, this.wanted, {
       cluster: this.cluster,
       token,
@@ -180,9 +188,13 @@ export class TopicTable<Value = Bytes> implements Table<Value> {
           this.load.lifetime.abort(error);
           if (!this.lifetime.signal.aborted) this.failure ??= error;
         },
+        logStartsAt: (partition, offset) => {
+          for (const key of this.found.deleteBefore(partition, offset)) this.changed(key);
+          rows.deleteBefore(partition, offset);
+        },
       },
     });
-    return { reader, lifetime: new AbortController(), caughtUp: deferred() };
+    return { rows, reader, lifetime: new AbortController(), caughtUp: deferred() };
   }
 
   private keepOnly(keys: VisibleKeys): void {
@@ -195,10 +207,10 @@ export class TopicTable<Value = Bytes> implements Table<Value> {
 
   /** During a reload, the rows that are still allowed stay readable until the new ones are complete. */
   private async follow(decode: Decode<Value> | undefined): Promise<void> {
-    for (let rows = this.found; ; rows = this.newRows()) {
+    for (;;) {
       const { load } = this;
       try {
-        return await this.fill(rows, load, decode);
+        return await this.fill(load, decode);
       } catch (error) {
         if (load !== this.load && !this.lifetime.signal.aborted) continue;
         await this.cluster.disconnect();
@@ -207,11 +219,8 @@ export class TopicTable<Value = Bytes> implements Table<Value> {
     }
   }
 
-  private async fill(
-    rows: LatestByKey<Value>,
-    load: Load,
-    decode: Decode<Value> | undefined,
-  ): Promise<void> {
+  private async fill(load: Load<Value>, decode: Decode<Value> | undefined): Promise<void> {
+    const { rows } = load;
     const { signal } = load.lifetime;
     const { keys } = this.wanted;
     for await (const batch of load.reader.batches(signal)) {
@@ -223,7 +232,7 @@ export class TopicTable<Value = Bytes> implements Table<Value> {
       }
       const { partition } = batch;
       for (const message of batch.iterate()) {
-        const { key, value, timestamp } = message;
+        const { key, value, offset, timestamp } = message;
         if (key === null || (keys && !isWanted(keys, key))) continue;
         // Copy the value, because the message is a view that would keep its whole batch alive.
         const copy = value && this.context.platform.toBytes(new Uint8Array(value));
@@ -232,7 +241,7 @@ export class TopicTable<Value = Bytes> implements Table<Value> {
         // The key may have been forbidden while its value was decoded.
         if (signal.aborted) break;
         const text = keyText(key);
-        const stamp = { partition, timestampMs: Number(timestamp) };
+        const stamp = { partition, offset: Number(offset), timestampMs: Number(timestamp) };
         const isNewest = rows.take(text, stamp, (stored ?? undefined) as Value | undefined);
         if (isNewest && rows === this.found) this.changed(text);
       }
@@ -242,8 +251,9 @@ export class TopicTable<Value = Bytes> implements Table<Value> {
   private publish(rows: LatestByKey<Value>): void {
     const before = this.found;
     this.found = rows;
+    this.isLoaded = true;
     rows.loaded();
-    if (before !== rows) for (const key of [...before.keys(), ...rows.keys()]) this.changed(key);
+    for (const key of [...before.keys(), ...rows.keys()]) this.changed(key);
     this.loaded.resolve();
   }
 

@@ -8,8 +8,16 @@ export interface ReadOptions {
    * @default 'beginning'
    */
   since?: ReadSince;
-  /** `'now'` ends the loop after the existing records. Without it, the loop waits for new ones. */
-  until?: 'now';
+  /**
+   * `'now'` ends the loop after every acknowledged record. A time in the past keeps only the
+   * timestamps from `since` up to it. Without it, the loop waits for new records.
+   */
+  until?: 'now' | (string & NonNullable<unknown>) | Date | number;
+  /**
+   * `'continue'` skips deleted records, and `'fail'` throws `OFFSET_OUT_OF_RANGE`. By default, only
+   * a read with `until` or from a deleted offset throws.
+   */
+  gapPolicy?: 'continue' | 'fail';
   /** Only records with this key. */
   key?: BytesLike;
   /** Only records whose key starts with this prefix. */
@@ -62,14 +70,14 @@ export interface TableOptions {
 /**
  * The latest value of each key of a topic, as a Map that stays up to date. It keeps a copy of every
  * key and value in memory. If a key occurs in several partitions, the newest timestamp wins.
- * Records without a key are ignored.
+ * Records without a key are ignored. Reading it throws until `ready` has resolved.
  */
 export interface Table<Value = Bytes>
   extends Iterable<[key: string, value: Value]>, AsyncDisposable {
   readonly topic: string;
   /**
-   * Resolves when all records that existed at the start are loaded. Rejects if the table fails or
-   * is closed before that.
+   * Resolves when all records that were acknowledged before the start are loaded. Rejects if the
+   * table fails or is closed before that.
    */
   readonly ready: Promise<void>;
   /**
@@ -84,14 +92,13 @@ export interface Table<Value = Bytes>
   values(): IterableIterator<Value>;
   entries(): IterableIterator<[key: string, value: Value]>;
   /**
-   * Yields every change from now on. A slow reader gets only the newest value of a key, not the
+   * Yields every change from now on, and every key when the table has loaded. A slow reader gets only the newest value of a key, not the
    * intermediate ones. The iteration ends when the table is closed. If the table fails, the
    * iteration throws that error.
    */
   changes(): AsyncIterableIterator<TableChange<Value>>;
   /**
-   * Resolves when the table has every record that was acknowledged before this call. It waits for
-   * open transactions on the topic, so do not call it during one that writes to the topic.
+   * Resolves when the table has every record that was acknowledged before this call.
    */
   sync(): Promise<void>;
   /** Closes the connection. The loaded data stays readable. */

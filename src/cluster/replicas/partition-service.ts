@@ -63,6 +63,7 @@ import {
   MultiPartitionReads,
   type MultiPartitionReadsModules,
 } from './multi-partition-reads.ts';
+import type { Retention } from '../../storage/log.ts';
 import { confirmedStart, readableStart } from '../../partition/remote-log.ts';
 import { SharedPolls } from './shared-polls.ts';
 import { BatchValidator } from './batch-validator.ts';
@@ -433,6 +434,19 @@ export class PartitionService {
     if (at.kind === 'record') return this.recordFrom(replica, at.from, end, request.readCommitted);
     const found = await findCommitted(replica, at.timestampMs, end);
     return found === undefined ? listed(replica, undefined) : listedRecord(found);
+  }
+
+  /** Says how old the deleted records are, if only `retention.ms` can have moved the log start. */
+  expiryOf(
+    replica: Replica,
+    { retentionMs, retentionBytes }: Retention,
+  ): Pick<ListedOffset, 'expiredBeforeMs'> {
+    const { log, producers, remoteLog } = replica;
+    const isTrimmed = (producers?.deletedBefore ?? -1) >= readableStart(replica);
+    // `retention.bytes` leaves a log of at least about that size.
+    const mayBeFull = remoteLog !== undefined || 2 * log.sizeBytes >= retentionBytes;
+    if (retentionMs < 0 || isTrimmed || (retentionBytes >= 0 && mayBeFull)) return {};
+    return { expiredBeforeMs: Math.max(Math.ceil(this.clock.now() - retentionMs), 0) };
   }
 
   private async recordFrom(

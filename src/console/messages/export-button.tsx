@@ -8,7 +8,7 @@ import { Failure, Incomplete } from '../components/states.tsx';
 import { bytes as sizeOf } from '../format-values.ts';
 import { matcherOf } from './filter/match-filter.ts';
 import { exportLines, type ExportEnd } from './reader/export-json-lines.ts';
-import { findPositions } from './reader/resolve-start-offsets.ts';
+import { findExportPositions } from './reader/resolve-start-offsets.ts';
 import { retryingSource } from './reader/retry-broker-reads.ts';
 import { saveFile } from './save-file.ts';
 import type { Search } from './record-search-query.ts';
@@ -61,7 +61,7 @@ function ExportDialog({
         linesMax: LINES_MAX,
         bytesMax: BYTES_MAX,
         signal: stop.current.signal,
-        positions: await findPositions(source, partitions, position),
+        positions: await findExportPositions(source, partitions, position),
         matches: matcherOf(filter),
         write: (text) => void parts.push(text),
         onProgress: ({ scanned, left }) => (state.value = { kind: 'running', scanned, left }),

@@ -37,6 +37,7 @@ export class FilteredReader implements FetchSource, ScanningReader, WaitingReade
   readonly options: ReaderOptions;
   request!: FetchRequest;
   patterns: readonly KeyPattern[] = [];
+  logStartOffset = 0;
   private readonly modules: FilterModules;
   private readonly access: Access;
   private accessVersion: unknown;
@@ -118,6 +119,7 @@ export class FilteredReader implements FetchSource, ScanningReader, WaitingReade
     // A client that has just started, or has waited for a leader, may want to reach the log end.
     if (result.leaderEpoch !== this.leaderEpoch) this.awaitOffset(result.highWatermark);
     this.leaderEpoch = result.leaderEpoch;
+    this.logStartOffset = result.logStartOffset;
     this.takeReceiver()?.fetched(result);
   }
 

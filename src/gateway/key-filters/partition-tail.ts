@@ -39,6 +39,8 @@ export interface WaitingReader {
   readonly patterns: readonly KeyPattern[];
   /** True if its poll must complete as soon as the tail has passed its offset. */
   readonly needsProgress: boolean;
+  /** As of its last result. Its poll completes if the log start moves, which a table must learn. */
+  readonly logStartOffset: number;
   /** Called on removal. Nothing before the offset of `scanned` matches. */
   removed(scanned: FetchRequest): void;
   complete(result: FetchResult): void;
@@ -71,6 +73,8 @@ export class PartitionTail implements FetchReceiver {
   /** The last result, without its batches. */
   private state: FetchResult | undefined;
   private isBehind = false;
+  /** The lowest log start offset that a waiting reader may have. */
+  private toldStart = -1;
 
   constructor(modules: FilterModules, request: FetchRequest, leaderEpoch: Term) {
     this.modules = modules;
@@ -96,6 +100,7 @@ export class PartitionTail implements FetchReceiver {
 
   add(reader: WaitingReader): void {
     this.readers.add(reader);
+    this.toldStart = Math.min(this.toldStart, reader.logStartOffset);
     this.index.add(reader, reader.patterns);
     if (reader.needsProgress) this.needingProgress.add(reader);
   }
@@ -117,7 +122,8 @@ export class PartitionTail implements FetchReceiver {
 
   fetched(result: FetchResult): void {
     const { cache, clock, deliveries } = this.modules;
-    const isTrimmed = result.logStartOffset > (this.state?.logStartOffset ?? -1);
+    const isTrimmed = result.logStartOffset > this.toldStart;
+    this.toldStart = result.logStartOffset;
     // Readers back off after a poll that returns early for no reason, so leave that case to them.
     const isEarly = this.dueMs - clock.monotonic() > this.request.waitMsMax / 2;
     const isFutile = isEarly && result.batches.length === 0 && !isTrimmed;
@@ -130,13 +136,14 @@ export class PartitionTail implements FetchReceiver {
     for (const reader of woken.keys()) this.remove(reader);
     const state = this.advance(result, batches.at(-1));
     const { request } = this;
-    const ahead: WaitingReader[] = [];
+    const unserved: WaitingReader[] = [];
     for (const reader of isTrimmed || this.isBehind ? this.readers : this.needingProgress) {
       const { offset } = reader.request;
       // A reader that reconnected with an offset below the log start would report a gap.
-      const isDue = reader.needsProgress || offset < state.logStartOffset;
+      const isUntold = Math.min(offset, reader.logStartOffset) < state.logStartOffset;
+      const isDue = reader.needsProgress || isUntold;
       if (isDue && offset < request.offset) woken.set(reader, NO_BATCHES);
-      else if (this.isBehind && offset > request.offset) ahead.push(reader);
+      else if (isUntold || (this.isBehind && offset > request.offset)) unserved.push(reader);
       else continue;
       this.remove(reader);
     }
@@ -147,7 +154,7 @@ export class PartitionTail implements FetchReceiver {
       else reader.complete(resultFor(reader.request, own, request, state));
     };
     deliveries.add(this.name, [...woken], complete, Math.min(sizeOf(batches), POLL_BYTES));
-    deliveries.add(this.name, ahead, (reader) => reader.read());
+    deliveries.add(this.name, unserved, (reader) => reader.read());
   }
 
   failed(error: unknown): void {

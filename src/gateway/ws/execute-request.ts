@@ -84,7 +84,7 @@ export async function handleOperation(
       const listed = await broker.listOffsets(request);
       if (request.at.kind === 'latest') context.readers?.awaitOffset(request, listed.offset ?? 0);
       return encodeResponse(frame.correlationId, {
-        listOffsets: responses.listedOffset.toWire(listed),
+        listOffsets: responses.listedOffsetToWire(listed),
       });
     }
     case 'describeCluster': {

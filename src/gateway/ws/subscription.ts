@@ -166,6 +166,11 @@ export class Subscription implements FetchReceiver {
    * notified of such stalls.
    */
   private readonly stall: StallTracker | undefined;
+  /**
+   * The log start offset that a reader without a group was last told, because a table forgets the
+   * keys before it. Infinity for other subscribers.
+   */
+  private toldStart: number;
   private startsEmpty = false;
   private lastBatchBytes = 0;
   /** Limits the read after a push that `pushBytes` has ended, which would drop the excess again. */
@@ -183,7 +188,7 @@ export class Subscription implements FetchReceiver {
    */
   constructor(
     id: number,
-    wanted: Pick<SubscribeRequest, 'from' | 'credit' | 'tellStalls'>,
+    wanted: Pick<SubscribeRequest, 'from' | 'credit' | 'tellStalls' | 'keepAliveMs'>,
     position: ReadPosition,
     modules: { readonly clock: Clock; readonly output: SubscriptionOutput },
   ) {
@@ -191,6 +196,7 @@ export class Subscription implements FetchReceiver {
     this.from = wanted.from;
     this.credit = { ...wanted.credit };
     this.stall = wanted.tellStalls ? new StallTracker() : undefined;
+    this.toldStart = wanted.keepAliveMs === undefined ? Infinity : 0;
     this.position = position;
     this.clock = modules.clock;
     this.output = modules.output;
@@ -307,6 +313,7 @@ export class Subscription implements FetchReceiver {
       const result = await this.firstRead(isLed);
       if (this.state !== 'starting') return;
       this.first = result;
+      this.toldStart = Math.max(this.toldStart, result.logStartOffset);
       const { next: startOffset, topicId } = this.position;
       this.accept({ startOffset, topicId, ...readStateOf(result, this.position.takeContinuity()) });
     } catch (error) {
@@ -422,7 +429,9 @@ export class Subscription implements FetchReceiver {
     const continuity = this.position.takeContinuity();
     const batches = this.withinCredit(result.batches);
     const wasStalled = this.stall?.takeReported() === true;
-    const hasChanged = wasStalled || continuity.kind !== 'contiguous';
+    const isTrimmed = result.logStartOffset > this.toldStart;
+    if (isTrimmed) this.toldStart = result.logStartOffset;
+    const hasChanged = wasStalled || isTrimmed || continuity.kind !== 'contiguous';
     if (batches.length === 0 && !hasChanged) return;
     this.output.push(this, result, continuity, batches);
   }

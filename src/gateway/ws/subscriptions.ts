@@ -110,13 +110,8 @@ export class Subscriptions implements SubscriptionOutput {
     id: number,
     wire: flotilla.v1.SubscribeRequest.$Properties,
   ): Promise<ResponseChunks> {
-    const {
-      partition,
-      keyPrefix,
-      isExactKey = false,
-      keepAliveMs,
-      ...wanted
-    } = subscribeRequestFromWire(wire);
+    const wanted = subscribeRequestFromWire(wire);
+    const { partition, keyPrefix, isExactKey = false, keepAliveMs } = wanted;
     const { allowance, broker, clock, fanOut, limits } = this.modules;
     if (this.active.size >= limits.subscriptionsMax) {
       throw new BrokerError(

@@ -29,12 +29,8 @@ async function paste(line: string): Promise<string> {
   return (await promisify(execFile)('sh', ['-c', command], { env })).stdout;
 }
 
-it('`flotilla consume` stops at an open transaction, and reports that the transaction blocks later records', async () => {
-  const committed = await run('consume orders -e');
-  expect(committed.out).toBe('a=committed\n');
-  expect(committed.err).toContain('an open transaction blocks the records from offset 4 on');
-  expect((await run('consume orders -e -o -4')).out).toBe('a=committed\n');
-  expect((await run('consume orders --table')).out).toBe('a\ta=committed\n');
+it('`flotilla consume` can read before an open transaction, and past it with --uncommitted', async () => {
+  expect((await run('consume orders -e -n 1')).out).toBe('a=committed\n');
   const all = await run('consume orders -e --uncommitted');
   expect(all.out).toBe('a=committed\na=aborted\na=open\nplain\n');
   expect(all.err).not.toContain('open transaction');
@@ -65,9 +61,7 @@ it('`flotilla txn` lists open transactions, and the commands that it suggests ab
   );
   expect(await paste(lines[1]!)).toContain('Its producer is fenced');
   expect(await paste(lines[1]!)).toContain('has no transaction to abort.');
-  // The abort marker might not be written yet. So wait for two records with -n 2, rather than
-  // stopping at the current end with -e.
-  expect((await run('consume orders -n 2')).out).toBe('a=committed\nplain\n');
+  expect((await run('consume orders -e')).out).toBe('a=committed\nplain\n');
   expect((await run('consume refunds -e')).out).toBe('plain\n');
   expect(JSON.parse((await run('txn list --all --format json')).out)).toMatchObject([
     { transactionalId: ID, state: 'CompleteAbort' },

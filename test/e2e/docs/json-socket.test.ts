@@ -1,5 +1,6 @@
 // Goal: a browser and Python can write, read and commit with nothing but a WebSocket, as in the guide.
 // Method: runs the guide's programs against a test cluster; the browser logs in over TLS.
+import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { startCluster } from '../../../src/testing/index.ts';
 import type { TestCluster } from '../../../src/testing/test-cluster.ts';
@@ -7,6 +8,7 @@ import { TestAuthority } from '../../support/certificates.ts';
 import { chromiumPath } from '../../support/chromium.ts';
 import { eventually } from '../../support/eventually.ts';
 import { addAcls, startListener } from '../../support/http-data.ts';
+import { codeBlocks } from '../../support/code-blocks.ts';
 import { example, hasPython, openPage, runPython } from '../../support/json-socket-guide.ts';
 import { jsonClient } from '../../support/json-socket.ts';
 
@@ -87,3 +89,34 @@ it.runIf(chromiumPath)("the guide's page runs unchanged on a broker without logi
   writer.send({ value: 'tea' });
   await eventually(() => expect(printed).toContain('tea'));
 });
+
+it.runIf(chromiumPath).each(['json-socket', 'http'])(
+  'the page of the %s guide reconnects after a trim, beside an open transaction',
+  async (guide) => {
+    await using cluster = await startCluster({ brokers: 1, topics: { drinks: 1 } });
+    const origin = cluster.url.replace('ws', 'http');
+    const { page, printed } = await openPage(`${origin}/livez`);
+    const text = readFileSync(new URL(`../../../docs/guides/${guide}.md`, import.meta.url), 'utf8');
+    const content = codeBlocks(text)
+      .find(({ code }) => code.includes('function follow'))!
+      .code.replace('127.0.0.1:8081', new URL(origin).host)
+      .replace('snacks', 'drinks')
+      .replace("'now'", "'0:0'");
+    const kafka = cluster.kafka();
+    const [producer, admin] = [kafka.producer({ transactionalId: 'other' }), kafka.admin()];
+    await Promise.all([producer.connect(), admin.connect()]);
+    await kafka.topic('drinks').send({ value: 0 });
+    const transaction = await producer.transaction();
+    await kafka.topic('drinks').send([{ value: 1 }, { value: 2 }], { transaction });
+    await page.addScriptTag({ content });
+    await eventually(() => expect(printed).toEqual(['0']));
+    await admin.deleteTopicRecords({
+      topic: 'drinks',
+      partitions: [{ partition: 0, offset: '2' }],
+    });
+    await cluster.stop(1);
+    await cluster.restart(1);
+    await transaction.commit();
+    await eventually(() => expect(printed).toEqual(['0', '2']));
+  },
+);

@@ -37,7 +37,7 @@ async function bundleGuide(): Promise<string> {
 }
 
 it.skipIf(chromiumPath === undefined)(
-  "the guide's page shows the right rows through changed grants and users, a 502 and a killed broker",
+  "the guide's page shows the right rows through changed grants and users, a 502, a killed broker, an open transaction and a trim",
   async () => {
     // Short logins make the page ask for tokens. A short token could expire before it is checked.
     const { cluster, sign } = await startWithTokens(3, { 'connections.max.reauth.ms': 5000 });
@@ -79,7 +79,7 @@ it.skipIf(chromiumPath === undefined)(
         .toEqual(texts.sort());
     const listOf = (...rows: string[]) => [`Orders: ${rows.length}`, ...rows, 'Log out'];
 
-    await shows('Offline', ...listOf());
+    await shows('Offline', 'Log out');
     backend.status = 401;
     await shows('Log in');
     await page.click('button');
@@ -107,8 +107,22 @@ it.skipIf(chromiumPath === undefined)(
     await shows('Log in');
     await expect.poll(open).toEqual([]);
     Object.assign(backend, { user: 'shop', prefixes: ['ann/'] });
+    const other = kafka.producer({ transactionalId: 'other' });
+    await other.connect();
+    const transaction = await other.transaction();
+    await transaction.send({ topic: 'orders', messages: [{ key: 'ann/3', value: 'ann/3' }] });
     await page.click('button');
-    await shows(...listOf('ann/1', 'ann/2'));
+    await shows('Log out');
+    await transaction.commit();
+    await shows(...listOf('ann/1', 'ann/2', 'ann/3'));
+
+    const admin = kafka.admin();
+    await admin.connect();
+    const partitions = [0, 1, 2].map((partition) => ({ partition, offset: '-1' }));
+    await admin.deleteTopicRecords({ topic: 'orders', partitions });
+    await shows(...listOf());
+    await write('ann/4');
+    await shows(...listOf('ann/4'));
     expect(errors).toEqual([]);
   },
 );

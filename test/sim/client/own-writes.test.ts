@@ -156,11 +156,12 @@ describe('if the last records are deleted while earlier ones are being processed
     await admin.deleteTopicRecords({ topic: TOPIC, partitions: [{ partition: 0, offset: '-1' }] });
   }
 
-  it('a read until now ends', () =>
+  it('a read until now that allows gaps ends', () =>
     ClientWorld.run({ virtualMsMax: 60_000 }, async (world) => {
       await fill(world, 12);
       let count = 0;
-      for await (const { offset } of world.kafka().read(TOPIC, { until: 'now' })) {
+      const records = world.kafka().read(TOPIC, { until: 'now', gapPolicy: 'continue' });
+      for await (const { offset } of records) {
         await world.pause(300);
         if (offset === '0') await deleteAll(world);
         count += 1;
@@ -176,6 +177,6 @@ describe('if the last records are deleted while earlier ones are being processed
       await fill(world, 12);
       await deleteAll(world);
       await table.sync();
-      expect(table.size).toBe(6);
+      expect(table.size).toBe(0);
     }));
 });

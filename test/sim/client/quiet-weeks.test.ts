@@ -163,3 +163,23 @@ it('a renewal disturbs neither an open transaction nor one that begins during it
     await cluster.advance('1h');
     expect(await bill()).toHaveLength(1);
   }));
+
+it("the browser guide's page survives a trim that passes an open transaction", () =>
+  simulate({ brokers: 1, topics: { news: 1 } }, async (cluster) => {
+    const kafka = cluster.kafka();
+    const [producer, admin] = [kafka.producer({ transactionalId: 'other' }), kafka.admin()];
+    await Promise.all([producer.connect(), admin.connect()]);
+    const trim = (offset: string) =>
+      admin.deleteTopicRecords({ topic: 'news', partitions: [{ partition: 0, offset }] });
+    await kafka.topic('news').send([{ value: 0 }, { value: 1 }]);
+    await trim('1');
+    const transaction = await producer.transaction();
+    await kafka.topic('news').send([{ value: 2 }, { value: 3 }], { transaction });
+    const lines: string[] = [];
+    start(cluster, 'guides/browsers', 'news.mjs', lines);
+    await cluster.sleep('10s');
+    await trim('3');
+    await transaction.commit();
+    await cluster.sleep('10s');
+    expect(lines).toEqual(['[object Object]', '[object Object]']);
+  }));

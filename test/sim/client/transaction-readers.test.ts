@@ -134,7 +134,7 @@ test("a consumer that starts at the latest offset while a transaction is open re
     expect(seen).toEqual(['open', 'plain']);
   }, ONE));
 
-test('read(), table() and the admin client stop at the start of an open transaction, and continue past it once it is aborted', () =>
+test('the admin client stops at the start of an open transaction, and read() and table() pass it once it is aborted', () =>
   withTopics(async (world) => {
     const { kafka } = world;
     const read = async (options: ReadOptions = {}): Promise<string[]> => {
@@ -146,21 +146,17 @@ test('read(), table() and the admin client stop at the start of an open transact
     const open = await withOpenTransaction(world);
     const admin = kafka.admin();
     await admin.connect();
-    const table = kafka.table('out');
-    await table.ready;
-    expect([...table.keys()]).toEqual(['kept']);
-    expect(await read()).toEqual(['kept']);
-    expect(await read({ since: '1h' })).toEqual(['kept']);
-    expect(await read({ since: { 0: '1' } })).toEqual([]);
-    expect(await read({ key: 'aborted' })).toEqual([]);
     expect(await admin.fetchTopicOffsets('out')).toMatchObject([{ offset: '4', high: '4' }]);
     expect(await admin.fetchTopicOffsetsByTimestamp('out')).toEqual([
       { partition: 0, offset: '4' },
     ]);
+    const table = kafka.table('out');
+    const reads = [{}, { since: '1h' }, { since: { 0: '1' } }, { key: 'aborted' }].map(read);
+    await pause(world.simulation, 500);
     await open.abort();
-    expect(await read()).toEqual(['kept', 'plain']);
+    expect(await Promise.all(reads)).toEqual([['kept', 'plain'], ['kept', 'plain'], ['plain'], []]);
     expect(await read({ key: 'kept' })).toEqual(['kept']);
-    await until(world, () => table.has('plain'));
+    await table.ready;
     expect([...table.keys()]).toEqual(['kept', 'plain']);
     expect(await admin.fetchTopicOffsets('out')).toMatchObject([{ high: '7' }]);
   }, ONE));

@@ -6,6 +6,10 @@ import { compileFormat } from '../../../src/cli/consume/output-formats.ts';
 import { RecordOutput } from '../../../src/cli/consume/record-output.ts';
 import { resolveRange } from '../../../src/cli/consume/resolve-offset-range.ts';
 import { BatchBuilder } from '../../../src/record/batch-builder.ts';
+import { startCluster } from '../../../src/testing/index.ts';
+import { contextOf } from '../../../src/client/client-context.ts';
+import { nodePlatform } from '../../../src/client/node/node-platform.ts';
+import { nodeOf } from '../../support/http-data.ts';
 import { MemoryBroker } from './memory-broker.ts';
 import { contextFor } from './memory-socket.ts';
 import { eventually } from '../../support/eventually.ts';
@@ -125,11 +129,11 @@ test('transient errors cause no lost or duplicate records', async () => {
   expect(reading.text()).toBe(expected(0, 50));
 });
 
-test('the consume command prints one notice and skips ahead when retention has deleted all of its unread records', async () => {
+test('the consume command prints one notice and skips ahead when retention has deleted all of its unread records, but fails if it has an end', async () => {
   const broker = await filled(7);
   broker.logStartOffset = 7;
   const toEnd = read(broker, { start: 3, end: 7 });
-  await toEnd.done;
+  await expect(toEnd.done).rejects.toThrow('OFFSET_OUT_OF_RANGE: The offsets 3 to 6');
   const following = read(broker, { start: 3 });
   await eventually(() => expect(following.notices).toHaveLength(1));
   const builder = new BatchBuilder();
@@ -139,7 +143,28 @@ test('the consume command prints one notice and skips ahead when retention has d
   following.stop.abort();
   await following.done;
   const notice = expect.stringContaining('deleted the offsets 3 to 6; reading continues at 7');
-  expect([toEnd.text(), toEnd.notices, following.notices]).toEqual(['', [notice], [notice]]);
+  expect([toEnd.text(), toEnd.notices, following.notices]).toEqual(['', [], [notice]]);
+});
+
+test('the consume command follows a partition that is added to a topic with one', async () => {
+  await using cluster = await startCluster({ brokers: 1, topics: { demo: 1 } });
+  const write = async (): Promise<void> => undefined;
+  const output = new RecordOutput({ recordsMax: 2, format: compileFormat('%o'), write });
+  const done = new RangeReader(contextOf({ brokers: [cluster.url] }, nodePlatform), {
+    topic: 'demo',
+    ranges: new Map([[0, { start: 0, end: 0 }]]),
+    exitAtEnd: false,
+    readUncommitted: false,
+    output,
+    printNotice: () => undefined,
+  }).run(new AbortController().signal);
+  await cluster.kafka().topic('demo').send({ value: 0 });
+  await eventually(() => expect(output.records).toBe(1));
+  await nodeOf(cluster).broker.addPartitions('demo', 2);
+  await cluster.kafka().topic('demo').send({ value: 1, partition: 1 });
+  await cluster.advance('5s');
+  await done;
+  expect(output.records).toBe(2);
 });
 
 test('a permanent error stops the reader', async () => {

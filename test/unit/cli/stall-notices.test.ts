@@ -1,10 +1,13 @@
 import { expect, test } from 'vitest';
+import type { BrokerApi } from '../../../src/api/broker-api.ts';
 import {
   limitNotices,
+  limitTransactionWait,
   watchOutages,
   watchTransactions,
 } from '../../../src/cli/consume/stall-notices.ts';
 import { BrokerError } from '../../../src/model/errors.ts';
+import { ClientWorld } from '../../support/client-world.ts';
 import { FeedWorld, TOPIC } from '../../support/feed-world.ts';
 import { clientIn } from '../../support/sim-clients.ts';
 import { ManualClock, settle } from '../gateway/recording-connection.ts';
@@ -39,7 +42,7 @@ test('the CLI reports an unreadable partition after 3 s and then every 30 s, and
 test('an open transaction that blocks the reader is reported once, and only if it stays open for 15 s', async () => {
   const { context, lines, pass } = fixture();
   let end = 4;
-  const ranges = async () => new Map([[0, { start: end, end, heldBack: 1 }]]);
+  const ranges = async () => new Map([[0, { start: end, end, blockedAt: end }]]);
   void watchTransactions('demo', ranges, context);
   await pass(10_000);
   end = 9;
@@ -72,4 +75,23 @@ test('a member of a group says that it waits at the limit on subscriptions', () 
     await consumer.run({ eachMessage: async () => undefined });
     await world.pause(10_000);
     expect(lines).toEqual([expect.stringMatching(/^Waiting to read orders.*subscriptions.max/)]);
+  }));
+
+test('an export waits for an open transaction for 90 s, and then names it', () =>
+  ClientWorld.run({ settings: { 'transaction.state.log.num.partitions': 1 } }, async (world) => {
+    const producer = world
+      .kafka()
+      .producer({ transactionalId: 'pay', transactionTimeout: 600_000 });
+    await producer.connect();
+    const transaction = await producer.transaction();
+    await transaction.send({ topic: TOPIC, messages: [{ value: 'open' }] });
+    const { context, lines } = fixture();
+    const use = <T>(call: (broker: BrokerApi) => Promise<T>) => call(world.cluster.broker(1));
+    const notices = { ...context, clock: world.simulation.clock('client') };
+    const wait = () => limitTransactionWait(use, { topic: TOPIC, partition: 0 }, 1, notices);
+    const startMs = world.now;
+    await expect(wait()).rejects.toThrow('transaction "pay" at offset 0 of orders/0');
+    expect(world.now - startMs).toBeGreaterThanOrEqual(90_000);
+    expect(lines).toHaveLength(1);
+    await Promise.all([wait(), transaction.commit()]);
   }));

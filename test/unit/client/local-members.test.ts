@@ -15,7 +15,12 @@ function membersOf(hasTransactions: boolean): LocalMembers {
       partition === 0 ? [Promise.resolve()] : [];
     return { groupId, handlersOf } as unknown as LocalMember;
   });
-  return { running: new Set(running), histories: new Set(), hasTransactions };
+  return {
+    running: new Set(running),
+    histories: new Set(),
+    transactions: new Set(),
+    hasTransactions,
+  };
 }
 
 test.each([

@@ -6,7 +6,7 @@ import { mapConcurrently } from '../../../base/map-concurrently.ts';
 import type { SilentBroker } from '../../../api/views/brokers.ts';
 import type { OpenInPartition, TransactionView } from '../../../api/views/transactions.ts';
 import { BrokerError } from '../../../model/errors.ts';
-import { showTopicPartition } from '../../../model/topic-partition.ts';
+import { showTopicPartition, type TopicPartition } from '../../../model/topic-partition.ts';
 import type { TransactionListing } from '../../../api/transaction/requests.ts';
 import type { BrokerApi } from '../../../api/broker-api.ts';
 import { successesIn, failuresIn } from '../../../cluster/query-result.ts';
@@ -42,6 +42,18 @@ const DESCRIBED_AT_ONCE = 50;
  * queries.
  */
 const UNKNOWN_AFTER_MS = 1000;
+
+/** Names the transaction that is open at an offset, unless the caller may not see its id. */
+export async function findTransactionalId(
+  broker: TransactionViewApi,
+  { topic, partition }: TopicPartition,
+  offset: number,
+): Promise<string | undefined> {
+  const view = await viewTransactions(broker, topic).catch(orElse(undefined));
+  return view?.transactions.find(({ holds }) =>
+    holds.some((one) => one.partition === partition && one.firstOffset <= offset),
+  )?.transactionalId;
+}
 
 /** If `topic` is set, returns only the transactions that have records in it. */
 export async function viewTransactions(

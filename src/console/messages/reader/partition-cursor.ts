@@ -94,7 +94,8 @@ export class PartitionCursor<Item extends Kept> {
     try {
       await (this.options.direction === 'newer' ? this.readNewer() : this.readOlder());
     } catch (error) {
-      if (!isOutOfRange(error)) throw error;
+      // A read with an end must not skip records.
+      if (!isOutOfRange(error) || this.options.stopAt !== undefined) throw error;
       await this.returnToLog();
     }
   }

@@ -1,3 +1,12 @@
+import {
+  awaitTransactions,
+  deletedMessage,
+  findRetainedTime,
+  type ListOffset,
+  openTransactionMessage,
+  SHORT_TRANSACTION_WAIT_MS,
+} from '../../../api/read-range.ts';
+import { BrokerError } from '../../../model/errors.ts';
 import type { Position } from '../parse-start-position.ts';
 import { forEach, type Range, type TopicSource } from './broker-fetch-interface.ts';
 
@@ -42,4 +51,32 @@ export async function findPositions(
       return { partition, start, end, at };
     }),
   );
+}
+
+/**
+ * Like `findPositions`, but for an export, which must be complete. It ends at the high watermark,
+ * waits for open transactions, and fails if `position` has been deleted.
+ */
+export async function findExportPositions(
+  { topic, use }: TopicSource,
+  partitions: readonly number[],
+  position: Position,
+): Promise<PartitionPosition[]> {
+  const deadlineMs = performance.now() + SHORT_TRANSACTION_WAIT_MS;
+  return forEach(partitions, async (partition) => {
+    const tp = { topic, partition };
+    const list: ListOffset = (at, readCommitted) =>
+      use((broker) => broker.listOffsets({ ...tp, at, readCommitted }));
+    const { offset: end = 0 } = await list({ kind: 'latest' });
+    await awaitTransactions(list, end, (offset, delayMs) => {
+      if (performance.now() >= deadlineMs) throw new Error(openTransactionMessage(tp, offset));
+      return new Promise((resolve) => setTimeout(resolve, delayMs));
+    });
+    const { offset: start = 0 } = await list({ kind: 'earliest' });
+    let at = position.kind === 'offset' ? position.offset : start;
+    if (at < start) throw new BrokerError('OFFSET_OUT_OF_RANGE', deletedMessage(tp, at, start));
+    if (position.kind === 'time')
+      at = (await findRetainedTime(list, tp, position.timestampMs)) ?? end;
+    return { partition, start, end, at: Math.min(at, end) };
+  });
 }

@@ -17,7 +17,7 @@ const CREDENTIALS = /^(?:(?:proxy-)?authorization|cookie)$/;
 const REASON_LENGTH_MAX = 300;
 const JSON_LINES_TYPE = /^application\/(?:x-ndjson|ndjson|jsonl)\s*(?:;|$)/i;
 
-export const READ_PARAMETERS = ['since', 'until', 'key', 'keyPrefix', 'partition'];
+export const READ_PARAMETERS = ['since', 'until', 'key', 'keyPrefix', 'partition', 'gapPolicy'];
 export const WRITE_PARAMETERS = ['key', 'partition', 'headers'];
 
 export type Since = Extract<Position, { kind: 'end' | 'time' | 'offsets' }>;
@@ -26,6 +26,8 @@ export interface ReadOptions {
   readonly since: Since;
   /** True if the response ends after the records that existed when the request began. */
   readonly isBounded: boolean;
+  /** The default is `fail`, except that a read without an end may start at any time. */
+  readonly gapPolicy: 'continue' | 'fail' | undefined;
   readonly partition: number | undefined;
   readonly keyPrefix: Buffer | undefined;
   /** True if a record's key must equal `keyPrefix`, instead of only starting with it. */
@@ -45,6 +47,10 @@ export function parseReadOptions(
   if (query.has('key') && query.has('keyPrefix')) {
     throw invalidRequest('"key" and "keyPrefix" cannot be combined; use one of them.');
   }
+  const gapPolicy = query.get('gapPolicy') ?? undefined;
+  if (gapPolicy !== undefined && gapPolicy !== 'continue' && gapPolicy !== 'fail') {
+    throw invalidRequest('"gapPolicy" must be continue or fail.');
+  }
   const partition = partitionOf(query);
   const since = lastEventId
     ? resumeAfter(lastEventId)
@@ -53,6 +59,7 @@ export function parseReadOptions(
   return {
     since,
     isBounded: query.has('until'),
+    gapPolicy,
     partition,
     keyPrefix: key === null ? undefined : Buffer.from(key),
     isExactKey: query.has('key'),

@@ -10,7 +10,8 @@
  */
 import { setImmediate as nextEventLoopTurn } from 'node:timers/promises';
 import { MalformedBytes } from '../../../base/byte-reader.ts';
-import type { FetchResult, ListOffsetsRequest, TopicDescription } from '../../../api/broker-api.ts';
+import type { FetchResult, TopicDescription } from '../../../api/broker-api.ts';
+import type { ListOffset } from '../../../api/read-range.ts';
 import { partitionCountOf } from '../../../api/partition-count.ts';
 import { listenForAbort } from '../../../base/abort-signal-listeners.ts';
 import { refusalOf, topicOf } from '../../../broker/access-control/authorizer-types.ts';
@@ -34,6 +35,7 @@ import type { ClientCall } from '../request-handling/client-call.ts';
 import { EVENT_STREAM, namedEvent } from '../request-handling/server-sent-events.ts';
 import { HttpError, invalidRequest, noContent, type HttpResponse } from '../response-builders.ts';
 import { parseReadOptions, type ReadOptions, type Since } from './parse-request.ts';
+import { deletedError, findRange } from './partition-range.ts';
 import {
   checkPartition,
   describeTopic,
@@ -69,6 +71,8 @@ interface PartitionCursor {
   readonly position: ReadPosition;
   /** The offset at which a bounded read stops. Infinity for other reads. */
   readonly end: number;
+  /** The log start, if a read without an end began there. It may move until a record is sent. */
+  readonly beginning: number | undefined;
 }
 
 const CHUNK_BYTES = 256 * 1024;
@@ -282,10 +286,9 @@ export class TopicReader {
     since: Since,
   ): Promise<PartitionCursor> {
     const { call, topic, options, modules } = this;
-    const list = async (at: ListOffsetsRequest['at'], readCommitted = true) => {
+    const list: ListOffset = (at, readCommitted) => {
       const request = { topic, partition, at, readCommitted };
-      const attempt = () => modules.fanOut.starts.run(() => call.broker.listOffsets(request));
-      return (await retryDuringFailover(call, attempt)).offset;
+      return modules.fanOut.starts.run(() => call.broker.listOffsets(request));
     };
     const tp = { topic, partition };
     const filter = options.keyPrefix && { bytes: options.keyPrefix, isExact: options.isExactKey };
@@ -296,21 +299,22 @@ export class TopicReader {
     });
     const position = new ReadPosition(tp, call.broker, reads);
     await position.find(description);
-    // If the timestamp lookup below finds no record, reading starts at `end`. Get `end` before that
-    // lookup, so that a record written between the two requests is not skipped.
-    const end = (await list({ kind: 'latest' }))!;
+    const { start, end } = await findRange(call, list, tp, { ...options, since });
     if (options.isBounded) this.filtered.awaitOffset(tp, end);
-    if (since.kind === 'end') position.next = end;
-    else if (since.kind === 'time') {
-      position.next = (await list({ kind: 'timestamp', timestampMs: since.timestampMs })) ?? end;
-    } else {
-      position.next = offset(since.offsets.get(partition) ?? (await list({ kind: 'earliest' }))!);
-      if (position.next > end && position.next > (await list({ kind: 'latest' }, false))!) {
-        const reason = `Offset ${position.next} is beyond the end of partition ${partition}.`;
-        throw new BrokerError('OFFSET_OUT_OF_RANGE', reason);
-      }
+    position.next = offset(start);
+    const isFromBeginning = since.kind === 'offsets' && !since.offsets.has(partition);
+    const beginning = isFromBeginning && !options.isBounded ? start : undefined;
+    return { partition, position, end, beginning };
+  }
+
+  /** Throws if the position has moved past records that the client expects. */
+  private checkContinuity({ position, end, beginning }: PartitionCursor): void {
+    const jump = position.takeContinuity();
+    if (jump.kind === 'truncated' && end !== Infinity) {
+      throw new BrokerError('OFFSET_OUT_OF_RANGE', 'The log was truncated during the read.');
     }
-    return { partition, position, end: options.isBounded ? end : Infinity };
+    if (jump.kind !== 'gap' || jump.from === beginning) return;
+    if (this.options.gapPolicy !== 'continue') throw deletedError(position.tp, jump.from, jump.to);
   }
 
   private async follow(cursor: PartitionCursor): Promise<void> {
@@ -328,6 +332,7 @@ export class TopicReader {
         signal.throwIfAborted();
         const remedy = await position.repair(error);
         if (remedy.kind === 'none') throw remedy.error;
+        this.checkContinuity(cursor);
         if (end !== Infinity && clock.monotonic() - progressMs > FAILOVER_MS_MAX) throw error;
         // Retry with `poll` instead of `catchUp`. Only one partition at a time can run `catchUp`,
         // so a partition without a leader would block the other partitions.

@@ -4,7 +4,8 @@ import type { DataHandler, DataRoute } from '../request-handling/route-handler-t
 import { readRecords, type ReadModules } from './read-records.ts';
 import { writeRecords, type WriteModules } from './produce-records-handler.ts';
 import { EVENT_STREAM, namedEvent } from '../request-handling/server-sent-events.ts';
-import type { HttpResponse } from '../response-builders.ts';
+import { HttpError, type HttpResponse } from '../response-builders.ts';
+import { OPEN_TRANSACTION } from './partition-range.ts';
 import { hasName } from './topic-lookup.ts';
 
 const PATH = /^\/v1\/topics\/([a-zA-Z0-9._-]{1,249})\/records$/;
@@ -27,7 +28,9 @@ function keepEventSource(
   reply: HttpResponse,
   error: unknown,
 ): HttpResponse {
-  if (headers.accept !== EVENT_STREAM || !hasName(error, 'LEADER_NOT_AVAILABLE')) return reply;
+  const isBlocked = error instanceof HttpError && error.errorName === OPEN_TRANSACTION;
+  const mayPass = isBlocked || hasName(error, 'LEADER_NOT_AVAILABLE');
+  if (headers.accept !== EVENT_STREAM || !mayPass) return reply;
   const body = namedEvent('error', String(reply.body).trimEnd());
   return { status: 200, type: EVENT_STREAM, body, headers: { Connection: 'close' } };
 }

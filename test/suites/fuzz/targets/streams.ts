@@ -9,10 +9,7 @@ import {
   resolvePosition,
   storedData,
 } from '../../../../src/features/streams/client-input-validation.ts';
-import {
-  decodeStreamRecord,
-  NO_DATA,
-} from '../../../../src/record/stream-record.ts';
+import { decodeStreamRecord, NO_DATA } from '../../../../src/record/stream-record.ts';
 import {
   decodeRow,
   encodeRow,

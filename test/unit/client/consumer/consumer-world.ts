@@ -182,7 +182,12 @@ export class ConsumerWorld {
       probeIntervalMs: 2000,
       requestTimeoutMs: 30_000,
       retry: { initialRetryTime: 100, retries: 3 },
-      members: { running: new Set(), histories: new Set(), hasTransactions: false },
+      members: {
+        running: new Set(),
+        histories: new Set(),
+        transactions: new Set(),
+        hasTransactions: false,
+      },
       logins: new Logins(),
       readersStatus: new CombinedStatus(),
       lifecycle: new Lifecycle(clock, 'The client'),

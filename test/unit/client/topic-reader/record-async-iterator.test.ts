@@ -52,7 +52,8 @@ describe("a read with until: 'now'", () => {
   });
 
   it('ends without returning any records if retention has deleted all records of the topic', async () => {
-    await simulate({ brokers: 1, topics: { orders: 1 } }, async (cluster) => {
+    const config = { 'log.retention.ms': 604_800_000 };
+    await simulate({ brokers: 1, topics: { orders: 1 }, config }, async (cluster) => {
       const kafka = cluster.kafka();
       await send(kafka, 'orders', ['ann', 'old']);
       await cluster.advance('8d');

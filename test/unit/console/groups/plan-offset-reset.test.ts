@@ -15,12 +15,17 @@ function row(offset: number | null, [logStartOffset, highWatermark]: readonly [n
 
 describe('the preview of an offset reset', () => {
   const at = 1_770_000_000_000;
+  it('refuses an offset that has been deleted', () => {
+    const { refusal } = planMoves([row(8, [5, 20])], { kind: 'offset', count: 1 });
+    expect(refusal).toContain('1 is out of range');
+  });
+
   it.each([
     [{ kind: 'start' } as const, 5, 'rereads 3', 'start'],
     [{ kind: 'end' } as const, 20, 'skips 12', 'end'],
     [{ kind: 'last', count: 2 } as const, 18, 'skips 10', '-2'],
     [{ kind: 'offset', count: 8 } as const, 8, 'stays', '8'],
-    [{ kind: 'offset', count: 1 } as const, 5, 'rereads 3', '1'],
+    [{ kind: 'offset', count: 5 } as const, 5, 'rereads 3', '5'],
     [
       { kind: 'time', timestampMs: at, found: new Map([['orders/0', 6]]) } as const,
       ...([6, 'rereads 2', '@2026-02-02T02:40:00.000Z'] as const),

@@ -10,7 +10,10 @@ import {
   MessageWindow,
   WINDOW_ROWS_MAX,
 } from '../../../../src/console/messages/reader/message-window.ts';
-import { findPositions } from '../../../../src/console/messages/reader/resolve-start-offsets.ts';
+import {
+  findExportPositions,
+  findPositions,
+} from '../../../../src/console/messages/reader/resolve-start-offsets.ts';
 import type { Row } from '../../../../src/console/messages/reader/read-record.ts';
 import { parseJsonRecord } from '../../../../src/gateway/json-record.ts';
 import { MemoryTopic } from './memory-topic.ts';
@@ -143,6 +146,20 @@ describe("the sliding window over a topic's records", () => {
 });
 
 describe('an export', () => {
+  it('fails if its start has been deleted, or if a deletion overtakes it', async () => {
+    const topic = topicOf([{ partition: 0, count: 300 }]);
+    const find = (position: Position) => findExportPositions(topic.source, [0], position);
+    const positions = await find({ kind: 'start' });
+    topic.deleteBefore(0, 100);
+    const gone = { errorName: 'OFFSET_OUT_OF_RANGE' };
+    await expect(find({ kind: 'offset', offset: 99 })).rejects.toMatchObject(gone);
+    await expect(find({ kind: 'time', timestampMs: 1 })).rejects.toMatchObject(gone);
+    const limits = { linesMax: 1e6, bytesMax: 1e9, matches: undefined, write: () => undefined };
+    await expect(exportLines({ source: topic.source, positions, ...limits })).rejects.toMatchObject(
+      gone,
+    );
+  });
+
   it('contains the matching records that existed when the export began, in the input format of the produce command', async () => {
     const topic = topicOf([
       { partition: 0, count: 300 },

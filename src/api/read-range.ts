@@ -1,0 +1,71 @@
+/**
+ * The checks that keep a read with an end from returning less than it was asked for. The client,
+ * HTTP, the CLI and the console share them.
+ */
+import { BrokerError } from '../model/errors.ts';
+import { showTopicPartition, type TopicPartition } from '../model/topic-partition.ts';
+import type { ListedOffset, ListOffsetsRequest } from './broker-api.ts';
+
+/** Looks up an offset of one partition. */
+export type ListOffset = (
+  at: ListOffsetsRequest['at'],
+  readCommitted?: boolean,
+) => Promise<ListedOffset>;
+
+/** Long enough for the broker to abort a crashed producer's transaction with the default timeout. */
+export const TRANSACTION_WAIT_MS = 90_000;
+/** The wait of a request that a person or a proxy would give up on sooner. */
+export const SHORT_TRANSACTION_WAIT_MS = 20_000;
+const POLL_MS_MIN = 20;
+const POLL_MS_MAX = 500;
+
+/**
+ * Resolves when no transaction that began before the offset `end` is open. `pause` is called between
+ * the lookups with the first offset of the oldest one, and throws to give up.
+ */
+export async function awaitTransactions(
+  list: ListOffset,
+  end: number,
+  pause: (firstOffset: number, delayMs: number) => Promise<void>,
+): Promise<void> {
+  for (let delayMs = POLL_MS_MIN; ; delayMs = Math.min(2 * delayMs, POLL_MS_MAX)) {
+    const { offset = end } = await list({ kind: 'latest' }, true);
+    if (offset >= end) return;
+    await pause(offset, delayMs);
+  }
+}
+
+export function openTransactionMessage(
+  tp: TopicPartition,
+  firstOffset: number,
+  transactionalId?: string,
+): string {
+  const name = transactionalId === undefined ? '' : ` "${transactionalId}"`;
+  return `The open transaction${name} at offset ${firstOffset} of ${showTopicPartition(tp)} blocks the read.`;
+}
+
+/**
+ * Finds the first record at or after a time, and throws if deleted records may be that new. Their
+ * timestamps are gone, so the time is safe only if the log begins with an older record, or if the
+ * broker knows that only older ones have expired.
+ */
+export async function findRetainedTime(
+  list: ListOffset,
+  tp: TopicPartition,
+  timestampMs: number,
+): Promise<number | undefined> {
+  const { offset, expiredBeforeMs = Infinity } = await list({ kind: 'timestamp', timestampMs });
+  if (timestampMs === 0 || timestampMs >= expiredBeforeMs) return offset;
+  const { offset: start = 0 } = await list({ kind: 'earliest' });
+  if (start === 0) return offset;
+  const { timestampMs: firstMs = Infinity } = await list({ kind: 'timestamp', timestampMs: 0 });
+  if (firstMs < timestampMs) return offset;
+  throw new BrokerError(
+    'OFFSET_OUT_OF_RANGE',
+    `The records of ${showTopicPartition(tp)} before offset ${start} were deleted, and may include some since ${new Date(timestampMs).toISOString()}.`,
+  );
+}
+
+export function deletedMessage(tp: TopicPartition, from: number, to: number): string {
+  return `The offsets ${from} to ${to - 1} of ${showTopicPartition(tp)} were deleted.`;
+}
