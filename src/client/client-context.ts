@@ -8,6 +8,7 @@ import { ClientCluster } from './cluster/client-cluster.ts';
 import type { ClusterOptions } from './cluster/cluster.ts';
 import { CombinedStatus } from './cluster/combined-status.ts';
 import { Logins, ProducerLogin } from './login/logins.ts';
+import { TokenOwner } from './login/token-owner.ts';
 import { logLevel } from './kafkajs-enums.ts';
 import { KafkaJSNonRetriableError, KafkaJSNotImplemented } from './errors.ts';
 import { clientEvents, EventEmitter } from './instrumentation-events.ts';
@@ -38,6 +39,8 @@ export interface ClientContext {
   readonly isSecure: boolean;
   readonly login: LoginOptions;
   readonly logins: Logins;
+  /** Set for a read or a table. Each other client gets its own when it is created. */
+  readonly tokenOwner?: TokenOwner;
   readonly readersStatus: CombinedStatus;
   readonly connectionTimeoutMs: number;
   /** How long each attempt of an admin request waits for a connection. */
@@ -105,6 +108,9 @@ export function createParts<Namespace extends string, Payloads extends object = 
     // waiting for a connection.
     ...(namespace === 'admin' ? { connectionWaitMsMax: context.adminWaitMs } : {}),
     hasControlConnection: isConsumer && !platform.embedded,
+    // All senders share one producer, whose user follows `reauthenticate`.
+    tokenOwner:
+      namespace === 'producer' ? new TokenOwner() : (context.tokenOwner ?? newTokenOwner(context)),
     producerLogin: namespace === 'producer' ? new ProducerLogin(context.logins) : undefined,
     combinedStatus: namespace === 'reader' ? context.readersStatus : undefined,
     listeners: {
@@ -119,6 +125,11 @@ export function createParts<Namespace extends string, Payloads extends object = 
     logger,
     emitter: emitter as unknown as ClientParts<Namespace, Payloads>['emitter'],
   };
+}
+
+/** Binds calls of `getToken` to the current asynchronous context. */
+export function newTokenOwner({ platform }: ClientContext): TokenOwner {
+  return new TokenOwner(platform.captureContext?.());
 }
 
 /** Throws if the config is invalid. */

@@ -2,7 +2,7 @@
  * The part of the Kafka class that every build has: configuration, logger, producers, and reading
  * without a group.
  */
-import { type ClientContext, contextOf } from './client-context.ts';
+import { type ClientContext, contextOf, newTokenOwner } from './client-context.ts';
 import { CLOSE } from './options/client.ts';
 import { optionalDuration } from './parse-numbers.ts';
 import type { ClientPlatform } from './platform-interface.ts';
@@ -57,10 +57,14 @@ export class KafkaCore {
    */
   reauthenticate(): Promise<void> {
     const { logins, login, lifecycle, platform } = this.context;
-    return logins.reauthenticate(lifecycle.flush(), async () => {
+    return logins.reauthenticate(lifecycle.flush(), async (owner = newTokenOwner(this.context)) => {
       // Once `close` is called, only a connection that needs a token asks for one.
       lifecycle.checkOpen('handlers');
-      await mechanismOf({ ...login, logins, clock: platform.clock });
+      await mechanismOf({
+        ...login,
+        clock: platform.clock,
+        ask: (request) => logins.ask(request, owner),
+      });
     });
   }
 

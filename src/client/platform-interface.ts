@@ -4,6 +4,7 @@ import type { Random } from '../platform/random.ts';
 import type { BrokerSpread } from './cluster/broker-spread.ts';
 import type { LeaderRoutes } from './cluster/leader-routes.ts';
 import type { CreateSocket } from './connection/open-connection.ts';
+import type { RunInContext } from './login/token-owner.ts';
 import type { Bytes } from './types/bytes.ts';
 import type { logCreator } from './types/config.ts';
 
@@ -38,6 +39,8 @@ export interface ClientPlatform {
    * their timers are slow, and get a microtask instead.
    */
   readonly atEndOfTurn?: ((work: () => void) => unknown) | undefined;
+  /** `AsyncLocalStorage.snapshot`. Browsers have no such contexts. */
+  readonly captureContext?: (() => RunInContext) | undefined;
   /** Takes an unexpected error of background work, which is otherwise an unhandled rejection. */
   readonly onBug?: (error: unknown) => void;
   /**

@@ -1,4 +1,5 @@
 /** Connects the production client to simulated brokers. */
+import { AsyncLocalStorage } from 'node:async_hooks';
 import type { BrokerApi } from '../../src/api/broker-api.ts';
 import { BrokerSpread } from '../../src/client/cluster/broker-spread.ts';
 import { LeaderRoutes } from '../../src/client/cluster/leader-routes.ts';
@@ -84,6 +85,7 @@ export function clientIn(
       LeaderRoutes: isBrowser ? undefined : LeaderRoutes,
       BrokerSpread: isBrowser ? undefined : BrokerSpread,
       atEndOfTurn: isBrowser ? undefined : (work) => clock.setTimer(0, work),
+      captureContext: isBrowser ? undefined : () => AsyncLocalStorage.snapshot(),
       logCreator: () => () => undefined,
       toBytes: (bytes) => Buffer.from(bytes),
     },

@@ -20,9 +20,10 @@ import {
 } from '../connection/open-connection.ts';
 import { toKafkaJSError } from '../error-mapping.ts';
 import { KafkaJSConnectionError, KafkaJSNonRetriableError } from '../errors.ts';
-import { Authenticator, type LoginListener } from '../login/authenticator.ts';
+import { Authenticator, type LoginListener, type LoginSettings } from '../login/authenticator.ts';
 import { isLoginRejected } from '../login/is-authentication-error.ts';
 import type { Logins, ProducerLogin } from '../login/logins.ts';
+import { TokenOwner } from '../login/token-owner.ts';
 import type { ClientPlatform } from '../platform-interface.ts';
 import { unlessAborted } from '../retry.ts';
 import { transactionCodec } from '../transaction-protocol-codec.ts';
@@ -37,6 +38,8 @@ export interface DialOptions {
   readonly clientId: string;
   readonly login: LoginOptions;
   readonly logins?: Logins;
+  /** Shared by all connections of one client. */
+  readonly tokenOwner?: TokenOwner | undefined;
   /** Shared by all connections of one producer. */
   readonly producerLogin?: ProducerLogin | undefined;
   readonly connectionTimeoutMs: number;
@@ -90,11 +93,13 @@ const RECHECK_ROUND_TRIPS = 10;
 export class Dialer {
   private readonly options: DialOptions;
   private readonly host: DialHost;
+  private readonly owner: TokenOwner;
   private roundMs: number;
 
   constructor(options: DialOptions, host: DialHost) {
     this.options = options;
     this.host = host;
+    this.owner = options.tokenOwner ?? new TokenOwner();
     this.roundMs = options.connectionTimeoutMs;
   }
 
@@ -128,12 +133,12 @@ export class Dialer {
     signal: AbortSignal,
     { urls: only, mayMove = !only, reusesToken }: Round,
   ): Promise<FlotillaConnection> {
-    const { platform, clientId, requestTimeoutMs, logins } = this.options;
+    const { platform, clientId, requestTimeoutMs } = this.options;
     // Getting the broker list and getting the credentials can both call application code, which may
     // be slow. Stop waiting for that code as soon as the signal aborts.
     const urls = only ?? (await unlessAborted(this.host.urls(), signal));
     const login = hasLogin(this.options.login)
-      ? await unlessAborted(this.prepareLogin(reusesToken), signal)
+      ? await unlessAborted(this.prepareLogin(signal, reusesToken), signal)
       : undefined;
     const round = new AbortController();
     const giveUp = (): void => round.abort();
@@ -193,7 +198,7 @@ export class Dialer {
     } catch (error) {
       if (isLoginRejected(error)) rejection = error;
       if (rejection) {
-        if (logins) logins.reusable = undefined;
+        this.owner.reusable = undefined;
         throw toKafkaJSError(rejection);
       }
       const { message } = error as Error;
@@ -237,7 +242,7 @@ export class Dialer {
     return Math.max(2 * NEXT_BROKER_MS, RECHECK_ROUND_TRIPS * last.handshakeMs);
   }
 
-  private async prepareLogin(reusesToken = false): Promise<Authenticator> {
+  private async prepareLogin(signal: AbortSignal, reusesToken = false): Promise<Authenticator> {
     const { login, logins, producerLogin, platform, logger } = this.options;
     const loginFailed = (error: Error): void =>
       logger.warn('Cannot reauthenticate; retrying until the login expires', {
@@ -254,8 +259,12 @@ export class Dialer {
       },
     };
     try {
-      const settings = { ...login, clock: platform.clock, logins, loginFailed, listener };
-      return await Authenticator.prepare(settings, reusesToken ? logins?.reusable : undefined);
+      const { owner } = this;
+      const ask: LoginSettings['ask'] =
+        logins && ((request, until) => logins.ask(request, owner, until));
+      const settings = { ...login, clock: platform.clock, ask, loginFailed, listener };
+      const known = reusesToken ? owner.reusableIn(logins?.version) : undefined;
+      return await Authenticator.prepare(settings, known, signal);
     } catch (error) {
       throw toKafkaJSError(error);
     }

@@ -28,7 +28,9 @@ export interface LoginListener {
 export interface LoginSettings extends LoginOptions {
   readonly listener?: LoginListener;
   /** See `Logins.ask`. */
-  readonly logins?: { ask(request: () => Promise<Mechanism>): Promise<Mechanism> } | undefined;
+  readonly ask?:
+    | ((request: () => Promise<Mechanism>, signal?: AbortSignal) => Promise<Mechanism>)
+    | undefined;
   readonly clock: Clock;
   /**
    * Called when re-authentication fails. The client keeps retrying for as long as the old login is
@@ -53,8 +55,12 @@ export class Authenticator {
     this.check = check;
   }
 
-  static async prepare(settings: LoginSettings, known?: Mechanism): Promise<Authenticator> {
-    const first = known ?? (await mechanismOf(settings));
+  static async prepare(
+    settings: LoginSettings,
+    known?: Mechanism,
+    signal?: AbortSignal,
+  ): Promise<Authenticator> {
+    const first = known ?? (await mechanismOf(settings, signal));
     settings.listener?.received(first.token);
     return new Authenticator(settings, first);
   }
@@ -172,9 +178,9 @@ function msOf(given: Duration | undefined, usualMs: number): number {
  * out, the error is retriable, because the failure might be temporary. The application ends
  * its session with an error that has `retriable: false`.
  */
-export function mechanismOf(settings: LoginSettings): Promise<Mechanism> {
+export function mechanismOf(settings: LoginSettings, signal?: AbortSignal): Promise<Mechanism> {
   const request = (): Promise<Mechanism> => chooseInTime(settings);
-  return settings.logins?.ask(request) ?? request();
+  return settings.ask?.(request, signal) ?? request();
 }
 
 async function chooseInTime(settings: LoginSettings): Promise<Mechanism> {

@@ -2,9 +2,9 @@
 import { isGranted } from '../../model/token-permission-restrictions.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { FlotillaConnection } from '../connection/open-connection.ts';
-import { deferred } from '../deferred.ts';
 import { type Mechanism, type Session, SessionEnded } from './sasl-exchange.ts';
 import { claimsOf } from './token-claims.ts';
+import type { TokenOwner } from './token-owner.ts';
 
 /** Who records are written as. A part that is unknown is undefined. */
 interface Writer {
@@ -16,6 +16,14 @@ interface Writer {
   readonly version: number;
 }
 
+type Ask = (owner?: TokenOwner) => Promise<unknown>;
+
+interface Reader {
+  readonly tell: (session: Session) => void;
+  /** The last `Logins.version` whose session was unknown when the reader was told. */
+  unknownVersion?: number | undefined;
+}
+
 export class Logins {
   /** Counts the calls of `reauthenticate`. A login that began before the last one is discarded. */
   version = 0;
@@ -24,26 +32,19 @@ export class Logins {
   /** Set while `reauthenticate` waits for earlier sends. */
   flushing: Promise<unknown> | undefined;
   /**
-   * The last credentials that were requested after the last `reauthenticate`, unless a broker has
-   * rejected a login since. Renewals replace them before they expire.
-   */
-  reusable: Mechanism | undefined;
-  /**
-   * True from a `reauthenticate` that has to wait for an earlier request until the readers are told
-   * the session. That wait may last `authenticationTimeout`, and the user may have logged out.
+   * True from a `reauthenticate` until the readers are told their sessions. Each call of `getToken`
+   * may last `authenticationTimeout`, and the user may have logged out.
    */
   holdsReaders = false;
   /** The last answer to a request that began after the last `reauthenticate`. */
   private session: Session;
   /** The work of the last `reauthenticate`, which takes over that of earlier calls. */
   private change: Promise<unknown> | undefined;
-  /** The last `version` whose session was unknown when the readers were told. */
-  private unknownVersion: number | undefined;
-  /** The request to the application that is in flight, and the `version` in which it began. */
-  private asking: { readonly version: number; readonly answer: Promise<Mechanism> } | undefined;
+  /** Settles when the last queued request to the application has ended. */
+  private asking: Promise<unknown> = Promise.resolve();
   private isClosed = false;
   private readonly connections = new Map<FlotillaConnection, ProducerLogin | undefined>();
-  private readonly readers = new Set<(session: Session) => void>();
+  private readonly readers = new Map<TokenOwner, Reader>();
   private readonly backoffs = new Set<() => void>();
 
   add(connection: FlotillaConnection, producer: ProducerLogin | undefined): void {
@@ -52,42 +53,42 @@ export class Logins {
   }
 
   /**
-   * Calls `reader` in each `reauthenticate`, once no reader's connection has an earlier token. If
-   * the session is unknown then, it calls again with the first answer. The result removes `reader`.
+   * Calls `tell` with the owner's session in each `reauthenticate`, once no reader's connection has
+   * an earlier token. If the session is unknown then, it calls again with the owner's first answer.
+   * The result ends the calls.
    */
-  onSession(reader: (session: Session) => void): () => void {
-    this.readers.add(reader);
-    return () => void this.readers.delete(reader);
+  onSession(owner: TokenOwner, tell: Reader['tell']): () => void {
+    this.readers.set(owner, { tell });
+    return () => void this.readers.delete(owner);
   }
 
   /**
    * Makes one request to the application at a time, because it may exchange a refresh token that is
-   * valid once. Callers share the request in flight, unless it began before the last
-   * `reauthenticate` and may return the previous user's token. They then wait for it to end.
+   * valid once. A request whose `signal` aborts before its turn is not made.
    */
-  async ask(request: () => Promise<Mechanism>): Promise<Mechanism> {
-    while (this.asking) {
-      if (this.asking.version === this.version) return this.asking.answer;
-      await this.asking.answer.catch(() => undefined);
-    }
-    if (this.isClosed) throw new SessionEnded('The Kafka object is closed.');
-    const { version } = this;
-    const { promise: answer, resolve, reject } = deferred<Mechanism>();
-    // Set this first, because the application may call the client from `getToken`.
-    this.asking = { version, answer };
-    try {
-      const mechanism = await request();
-      if (version === this.version) this.reusable = mechanism;
-      this.answered(mechanism.token, version);
-      resolve(mechanism);
-    } catch (error) {
-      if (error instanceof SessionEnded) {
-        this.reusable = undefined;
-        this.answered(error, version);
+  ask(
+    request: () => Promise<Mechanism>,
+    owner: TokenOwner,
+    signal?: AbortSignal,
+  ): Promise<Mechanism> {
+    const answer = this.asking.then(async () => {
+      if (this.isClosed) throw new SessionEnded('The Kafka object is closed.');
+      if (signal?.aborted) throw signal.reason;
+      const { version } = this;
+      try {
+        const mechanism = await owner.run(request);
+        owner.reusable = mechanism;
+        this.answered(owner, mechanism.token, version);
+        return mechanism;
+      } catch (error) {
+        if (error instanceof SessionEnded) {
+          owner.reusable = undefined;
+          this.answered(owner, error, version);
+        }
+        throw error;
       }
-      reject(error);
-    }
-    this.asking = undefined;
+    });
+    this.asking = answer.catch(() => undefined);
     return answer;
   }
 
@@ -97,17 +98,16 @@ export class Logins {
   }
 
   /**
-   * `flushed` resolves when the sends so far have succeeded or failed. `ask` requests a token, which
-   * perhaps no connection is about to do.
+   * `flushed` resolves when the sends so far have succeeded or failed. `ask` requests a token for a
+   * reader or, without one, for the caller. Perhaps no connection is about to do that.
    */
-  async reauthenticate(flushed: Promise<unknown>, ask: () => Promise<unknown>): Promise<void> {
+  async reauthenticate(flushed: Promise<unknown>, ask: Ask): Promise<void> {
     this.version += 1;
     this.session = undefined;
-    this.reusable = undefined;
-    if (this.asking) this.holdsReaders = true;
+    this.holdsReaders = true;
     const producers = this.renewProducers(flushed);
     for (const end of [...this.backoffs]) end();
-    this.change = Promise.all([producers, this.renewReaders(ask())]);
+    this.change = Promise.all([producers, this.renewReaders(ask)]);
     for (let change; change !== this.change;) await (change = this.change);
   }
 
@@ -129,7 +129,8 @@ export class Logins {
     };
   }
 
-  private answered(answer: Session, version: number): void {
+  private answered(owner: TokenOwner, answer: Session, version: number): void {
+    owner.last = { version, answer };
     const writer = writerOf(answer, version);
     if (!writer && !(answer instanceof SessionEnded)) return;
     this.sender ??= writer;
@@ -137,19 +138,26 @@ export class Logins {
     if (version !== this.version) return;
     this.session = answer;
     if (writer && !this.flushing) this.sender = writer;
-    if (this.unknownVersion === version) this.tellReaders();
+    const reader = this.readers.get(owner);
+    if (reader?.unknownVersion === version) this.tell(owner, reader);
   }
 
-  private async renewReaders(asked: Promise<unknown>): Promise<void> {
-    const { version } = this;
-    await Promise.allSettled([asked, this.renew(false)]);
-    if (version === this.version) this.tellReaders();
-  }
-
-  private tellReaders(): void {
+  private async renewReaders(ask: Ask): Promise<void> {
+    const { version, readers } = this;
+    await Promise.allSettled([ask(), this.renew(false)]);
+    for (const owner of [...readers.keys()]) {
+      const isDue = version === this.version && readers.has(owner) && !owner.sessionIn(version);
+      if (isDue) await ask(owner).catch(() => undefined);
+    }
+    if (version !== this.version) return;
     this.holdsReaders = false;
-    this.unknownVersion = this.session ? undefined : this.version;
-    for (const reader of [...this.readers]) reader(this.session);
+    for (const [owner, reader] of [...readers]) this.tell(owner, reader);
+  }
+
+  private tell(owner: TokenOwner, reader: Reader): void {
+    const session = owner.sessionIn(this.version);
+    reader.unknownVersion = session ? undefined : this.version;
+    reader.tell(session);
   }
 
   private async renewProducers(flushed: Promise<unknown>): Promise<void> {

@@ -1,3 +1,4 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { randomBytes } from 'node:crypto';
 import { uniformInteger } from '../../base/uniform-random-integer.ts';
 import { atEndOfTurn } from '../../gateway/ws/end-of-turn.ts';
@@ -33,6 +34,7 @@ export const nodePlatform: ClientPlatform = {
   LeaderRoutes,
   BrokerSpread,
   atEndOfTurn,
+  captureContext: () => AsyncLocalStorage.snapshot(),
   logCreator: consoleLog,
   toBytes: ({ buffer, byteOffset, length }) => Buffer.from(buffer, byteOffset, length),
 };

@@ -1,7 +1,7 @@
 /** Implements `kafka.read`, as in `for await (const record of kafka.read('orders'))`. */
 import { listenForAbort } from '../../base/abort-signal-listeners.ts';
 import { checkName } from '../admin/validate-arguments.ts';
-import type { ClientContext } from '../client-context.ts';
+import { newTokenOwner, type ClientContext } from '../client-context.ts';
 import { deferred } from '../deferred.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 import type { Resource } from '../lifecycle.ts';
@@ -24,6 +24,7 @@ export function readRecords<Item = ReadRecord>(
   context.checker.check(READ, options);
   const wanted = wantedRecords(options, context.platform.clock.now());
   const { signal } = options;
+  const tokenOwner = newTokenOwner(context);
   const lifetime = new AbortController();
   const started = deferred<void>();
   let hasBegun = false;
@@ -47,8 +48,12 @@ export function readRecords<Item = ReadRecord>(
     const giveUp = (): void => lifetime.abort(signal?.reason);
     const unlisten = listenForAbort(signal, giveUp);
     if (signal?.aborted) giveUp();
-    const reader = new TopicReader(context, topic, wanted, { started: started.resolve });
-    const unwatch = context.logins.onSession((session) => reader.sessionChanged(session));
+    const reader = new TopicReader({ ...context, tokenOwner }, topic, wanted, {
+      started: started.resolve,
+    });
+    const unwatch = context.logins.onSession(tokenOwner, (session) =>
+      reader.sessionChanged(session),
+    );
     try {
       context.lifecycle.add(resource);
       for await (const batch of reader.batches(lifetime.signal)) {

@@ -2,7 +2,7 @@
  * Implements `kafka.table('settings')`: an in-memory map with the current value of each key of a
  * topic. When a new token allows other keys, the table loads again on the same connection.
  */
-import type { ClientContext } from '../client-context.ts';
+import { newTokenOwner, type ClientContext } from '../client-context.ts';
 import { checkName } from '../admin/validate-arguments.ts';
 import type { ClientCluster } from '../cluster/client-cluster.ts';
 import { asKafkaJSError } from '../consumer/consumer-context.ts';
@@ -67,13 +67,16 @@ export class TopicTable<Value = Bytes> implements Table<Value> {
     context.checker.check(TABLE, options);
     const wanted = wantedRecords(options, context.platform.clock.now());
     this.wanted = { ...wanted, marksNow: true };
-    this.cluster = readerCluster(context);
+    const tokenOwner = newTokenOwner(context);
+    this.cluster = readerCluster({ ...context, tokenOwner });
     this.load = this.newLoad();
     listenForAbort(this.lifetime.signal, () => this.load.lifetime.abort());
     const resource: Resource = { stage: 'calls', stop: () => this.close() };
     context.lifecycle.add(resource);
     const unlisten = listenForAbort(options.signal, () => this.lifetime.abort());
-    const unwatch = context.logins.onSession((session) => this.load.reader.sessionChanged(session));
+    const unwatch = context.logins.onSession(tokenOwner, (session) =>
+      this.load.reader.sessionChanged(session),
+    );
     if (options.signal?.aborted) this.lifetime.abort();
     this.following = this.follow(decode)
       .catch((error: unknown) => this.end(error))
