@@ -41,6 +41,7 @@ function parseAll(text: string, references: Files): protobuf.Root {
     if (builtIn !== undefined) parse(builtIn);
     else root.addJSON(protobuf.common.get(name)?.nested ?? {});
   }
+  qualifyTypes(root);
   try {
     root.resolveAll();
   } catch {
@@ -49,6 +50,34 @@ function parseAll(text: string, references: Files): protobuf.Root {
     // `resolveAll` applies before it throws.
   }
   return root;
+}
+
+/**
+ * Gives each field the full name of its type. protobufjs would also search inside nested and
+ * neighboring messages, and try the root before the enclosing message.
+ */
+function qualifyTypes(parent: protobuf.NamespaceBase): void {
+  const fields = parent instanceof protobuf.Type ? parent.fieldsArray : [];
+  for (const one of [...fields, ...parent.nestedArray]) {
+    if (one instanceof protobuf.Namespace) qualifyTypes(one);
+    if (!(one instanceof protobuf.Field) || Object.hasOwn(protobuf.types.basic, one.type)) continue;
+    // An extension's names belong to the scope that declares it, not to the message that it extends.
+    one.type = findType((one.declaringField ?? one).parent, one.type) ?? one.type;
+  }
+}
+
+/** As in protoc, the innermost scope that has the name's first part decides. */
+function findType(innermost: protobuf.NamespaceBase | null, name: string): string | undefined {
+  const [first = '', ...rest] = name.split('.');
+  for (let scope = innermost; scope !== null && first !== ''; scope = scope.parent) {
+    const found = scope.nested?.[first];
+    const isMatch =
+      rest.length > 0
+        ? found instanceof protobuf.Namespace
+        : found instanceof protobuf.Type || found instanceof protobuf.Enum;
+    if (isMatch) return [found!.fullName, ...rest].join('.');
+  }
+  return undefined;
 }
 
 /**

@@ -40,6 +40,27 @@ it.each<[string, string, string, unknown]>([
     '00',
     { b: 0, c: 0 },
   ],
+  [
+    'a type of the package, with a namesake in a nested message',
+    `package shop; message Order { message Payment { enum Status { UNPAID = 0; PAID = 1; REFUNDED = 2; } Status status = 1; }
+      Status status = 1; Payment payment = 2; } enum Status { DRAFT = 0; PLACED = 1; SHIPPED = 2; }`,
+    '00 0802 12020801',
+    { status: 'SHIPPED', payment: { status: 'PAID' } },
+  ],
+  [
+    'a type of the package, with a namesake in a neighboring message',
+    `package shop; message Order { message Line { Amount amount = 1; } message Stock { message Amount { int32 pieces = 1; } }
+      Line line = 1; map<string, Amount> taxes = 2; } message Amount { int32 cents = 1; }`,
+    '00 0a04 0a020805 1207 0a0161 12020802',
+    { line: { amount: { cents: 5 } }, taxes: { a: { cents: 2 } } },
+  ],
+  [
+    'a type of the enclosing message, with a namesake at the top',
+    `message Trip { enum Kind { WALK = 0; TRAIN = 1; } message Leg { Kind kind = 1; } Leg leg = 1; }
+      enum Kind { PRIVATE = 0; BUSINESS = 1; }`,
+    '00 0a020801',
+    { leg: { kind: 'TRAIN' } },
+  ],
   ['a float', 'message M { float price = 1; }', '00 0d85eb9f41', { price: 19.99 }],
   [
     'a proto2 group',
