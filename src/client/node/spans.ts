@@ -50,11 +50,6 @@ const CONSUMER: SpanKind.CONSUMER = 4;
 const ERROR: SpanStatusCode.ERROR = 2;
 /** The OpenTelemetry SDK's default limit on links per span. */
 const LINKS_MAX = 128;
-/**
- * A record key is truncated to this length before it is added to a span. Keys can be very large,
- * and by default the SDK does not limit attribute values.
- */
-const KEY_LENGTH_MAX = 256;
 const ROOT_CONTEXT = contextOf(new Map());
 const utf8 = new TextDecoder('utf-8', { fatal: true });
 
@@ -276,9 +271,9 @@ function linksTo(messages: readonly (Message | KafkaMessage)[]): Link[] {
   return [...links.values()];
 }
 
-function attributesOf({ key, value }: Message | KafkaMessage): Attributes {
+/** The key is left out, because it is often personal data. */
+function attributesOf({ value }: Message | KafkaMessage): Attributes {
   return {
-    'messaging.kafka.message.key': textOf(key)?.slice(0, KEY_LENGTH_MAX),
     'messaging.kafka.message.tombstone': value === null ? true : undefined,
   };
 }

@@ -115,7 +115,6 @@ it.each([
         'server.port': expect.any(Number) as number,
         'messaging.destination.name': 'orders',
         'messaging.destination.partition.id': '0',
-        'messaging.kafka.message.key': 'ann',
         'messaging.kafka.offset': 0,
       });
       expect([send.kind, process.kind]).toEqual([SpanKind.PRODUCER, SpanKind.CONSUMER]);
@@ -314,7 +313,7 @@ it('the span of a job ends with the outcome of its attempt', () =>
     });
     await cluster.sleep('2s');
     const outcomes = spans('process orders').map(({ attributes, status }) => [
-      attributes['messaging.kafka.message.key'],
+      keys[Number(attributes['messaging.kafka.offset'])],
       status.code === SpanStatusCode.ERROR && attributes['error.type'],
     ]);
     expect(Object.fromEntries(outcomes)).toEqual({
