@@ -2,7 +2,7 @@
  * Builds the platform-specific shell commands that the CLI suggests in its hints. The Windows
  * commands work in both PowerShell and cmd.exe, unless stated otherwise.
  */
-import { shellWord, SINGLE_QUOTES } from '../../base/shell-quoting.ts';
+import { posixWord, SINGLE_QUOTES, withoutUnquotable } from '../../base/shell-quoting.ts';
 
 export interface Shell {
   /** Formats a path as one word of a command. */
@@ -18,12 +18,12 @@ export interface Shell {
 }
 
 const POSIX: Shell = {
-  path: shellWord,
+  path: posixWord,
   count: (last) => `seq 1 ${last}`,
   findListener: (port) => `lsof -i :${port}`,
   setPaths: (variables) =>
     `export ${Object.entries(variables)
-      .map(([name, path]) => `${name}=${shellWord(path)}`)
+      .map(([name, path]) => `${name}=${posixWord(path)}`)
       .join(' ')}`,
 };
 
@@ -40,7 +40,9 @@ const WINDOWS: Shell = {
     if (/^[\w.:/-]+$/.test(slashed)) return slashed;
     // Prefer double quotes, the only kind that cmd.exe supports. Use PowerShell's single quotes if
     // the shell would interpret part of the path inside double quotes.
-    return NEEDS_SINGLE_QUOTES.test(slashed) ? powerShellString(slashed) : `"${slashed}"`;
+    return NEEDS_SINGLE_QUOTES.test(slashed)
+      ? powerShellString(withoutUnquotable(slashed))
+      : `"${slashed}"`;
   },
   count: (last) => `node -e "for (let i = 1; i <= ${last}; i++) console.log(i)"`,
   findListener: (port) => `netstat -ano | findstr :${port}`,

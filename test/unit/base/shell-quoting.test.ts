@@ -15,3 +15,13 @@ test.each(['plain', '-x', '--help', '$(id)', "it's -a b"])(
     expect([command.args, command.opts()]).toEqual([[name], { set: 'a=1' }]);
   },
 );
+
+test.each([
+  ['a&calc', `'a?calc'`],
+  ['a|b>c<d', `'a?b?c?d'`],
+  ['a\\', `'a?'`],
+  [`a\\';calc`, `'a?'"'"';calc'`],
+  ['DOMAIN\\ann', `'DOMAIN\\ann'`],
+])('a name keeps nothing that cmd.exe or fish would run inside quotes (%s)', (name, word) => {
+  expect(shellOperand(name)).toBe(word);
+});
