@@ -70,7 +70,9 @@ async function recover(options: RecoverOptions): Promise<void> {
   const { survivorUrl, plan, cluster } = await readPlan(options);
   const isNeeded = plan.partitionCount > 0 || plan.isUnfinished;
   const check = () =>
-    requireLost(plan, cluster, resolveBrokerUrls(options).urls, (url) => identify(url, options));
+    requireLost(plan, cluster, resolveBrokerUrls(options).urls, (url) =>
+      identify(url, cluster.clusterId, options),
+    );
   if (isNeeded) await check();
   const objection = isNeeded ? objectionTo(plan, options.lost) : undefined;
   if (objection && options.lost) throw objection;
@@ -132,10 +134,16 @@ function isUnderWay(plan: RecoveryPlan): boolean {
   return plan.isUnfinished && unfencedOf(plan).length === 0;
 }
 
-async function identify(url: string, options: RecoverOptions): ReturnType<Identify> {
+async function identify(
+  url: string,
+  clusterId: string,
+  options: RecoverOptions,
+): ReturnType<Identify> {
   const factory = new ConnectionFactory(options);
   // A broker without a controller cannot check a password, but it still rejects having none.
-  const opening = factory.connect([url]).catch(() => factory.connectWithoutLogin(url));
+  const opening = factory
+    .connect([url], () => clusterId)
+    .catch(() => factory.connectWithoutLogin(url));
   const describing = opening.then(
     (connection) => connection.describeCluster(),
     (error: unknown) => (isLoginRejected(error) ? ('rejected' as const) : undefined),

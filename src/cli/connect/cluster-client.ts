@@ -9,6 +9,7 @@ import { systemClock } from '../../client/system-clock.ts';
 import type { BrokerError } from '../../model/errors.ts';
 import { retry, withTimeout } from '../../platform/timers.ts';
 import { CliError } from '../cli-error.ts';
+import type { ClusterAt } from './connect-to-cluster.ts';
 import { isLoginRejected } from './connection-factory.ts';
 import { tlsFaultIn } from './tls.ts';
 import { ISOLATION_ERRORS, reachesController } from '../../api/broker-choice.ts';
@@ -23,7 +24,10 @@ export interface Connection extends BrokerApi {
   close(): Promise<void>;
 }
 
-export type Connect = (urls: readonly string[]) => Promise<Connection>;
+export type Connect<C extends Connection = Connection> = (
+  urls: readonly string[],
+  clusterAt?: ClusterAt,
+) => Promise<C>;
 
 /** No broker accepted the connection. Nothing was sent, so any operation may be retried. */
 export class NoBrokerReachable extends CliError {
@@ -86,7 +90,7 @@ const SEARCH_PAUSE_MS = 3000;
 
 export class ClusterClient<C extends Connection = Connection> {
   readonly urls: readonly string[];
-  private readonly connectAny: (urls: readonly string[]) => Promise<C>;
+  private readonly connectAny: Connect<C>;
   private link: Link<C> | undefined;
   /** The URLs in the order in which they are tried. */
   private order: readonly string[];
@@ -94,7 +98,7 @@ export class ClusterClient<C extends Connection = Connection> {
   /** The cluster that an address of the user led to last. */
   private clusterId: string | undefined;
 
-  constructor(urls: readonly string[], connect: (urls: readonly string[]) => Promise<C>) {
+  constructor(urls: readonly string[], connect: Connect<C>) {
     this.urls = urls;
     this.order = urls;
     this.connectAny = connect;
@@ -110,14 +114,12 @@ export class ClusterClient<C extends Connection = Connection> {
    * leads to another cluster, as `localhost` may at the near end of a tunnel.
    */
   async connect(urls: readonly string[]): Promise<C> {
-    const connection = await this.connectAny(urls);
-    const { url, hello } = connection;
-    if (this.urls.includes(url)) this.clusterId = hello?.clusterId;
-    if (hello?.clusterId === this.clusterId) return connection;
-    void connection.close();
-    const others = urls.filter((other) => other !== url);
-    if (others.length === 0) throw new Error(`${url} leads to another cluster.`);
-    return await this.connect(others);
+    const isNamed = (url: string): boolean => this.urls.includes(url);
+    const connection = await this.connectAny(urls, (url) =>
+      isNamed(url) ? undefined : this.clusterId,
+    );
+    if (isNamed(connection.url)) this.clusterId = connection.hello?.clusterId;
+    return connection;
   }
 
   /**

@@ -1,6 +1,7 @@
 import { NEW_PASSWORD } from '../../model/parsed-messages.ts';
 import type { FlotillaConnection } from '../../client/connection/open-connection.ts';
 import type { LoginOptions } from '../../client/types/authentication-options.ts';
+import type { ClusterAt } from './connect-to-cluster.ts';
 import { loginsOf, type LoginFlags } from './read-credentials.ts';
 import { tlsOptions } from './tls.ts';
 
@@ -28,13 +29,17 @@ export class ConnectionFactory {
     return connectAny([url], { ssl: tlsOptions([url]) });
   }
 
-  readonly connect = async (urls: readonly string[]): Promise<FlotillaConnection> => {
-    const { connectAny } = await import('../../client/connection/node-connection.ts');
+  /** A token is sent to an address that must lead to a cluster only once a broker has responded. */
+  readonly connect = async (
+    urls: readonly string[],
+    clusterAt?: ClusterAt,
+  ): Promise<FlotillaConnection> => {
+    const { connectToCluster } = await import('./connect-to-cluster.ts');
     const logins = (this.logins ??= await loginsOf(this.flags));
     let failure: unknown;
     for (const [at, login] of logins.entries()) {
       try {
-        const connection = await connectAny(urls, { ...login, ssl: tlsOptions(urls) });
+        const connection = await connectToCluster(urls, login, clusterAt);
         this.logins = logins.slice(at);
         return connection;
       } catch (error) {

@@ -83,7 +83,12 @@ export function contentsOf(sources: BundleSources): BundledFile[] {
     ...brokers.map((broker) => ({
       name: `broker-${broker.nodeId}.txt`,
       about: `version, settings and metrics of broker ${broker.nodeId}`,
-      read: () => readBroker(brokerUrl(broker, cluster!, sources.scheme), sources.connector),
+      read: () =>
+        readBroker(
+          brokerUrl(broker, cluster!, sources.scheme),
+          cluster!.clusterId,
+          sources.connector,
+        ),
     })),
     ...logs.map((path, at) => ({
       name: `log-${at + 1}-${basename(path)
@@ -115,8 +120,12 @@ async function readHistories(broker: BrokerApi): Promise<unknown> {
   return histories;
 }
 
-async function readBroker(url: string, connector: ConnectionFactory): Promise<string> {
-  const connection = await connector.connect([url]);
+async function readBroker(
+  url: string,
+  clusterId: string,
+  connector: ConnectionFactory,
+): Promise<string> {
+  const connection = await connector.connect([url], () => clusterId);
   try {
     const { metrics, settings, ...self } = await connection.ask(describeSelf, { metrics: METRICS });
     const shown = settings.map(({ name, value }) => [name, isSecretName(name) ? '' : value]);

@@ -19,6 +19,7 @@ import { systemClock } from '../../client/system-clock.ts';
 import { withTimeout } from '../../platform/timers.ts';
 import { resolveBrokerUrls, withCluster, type BrokerOption } from '../connect/broker-urls.ts';
 import { isBrokerError } from '../connect/cluster-client.ts';
+import { OtherCluster } from '../../client/cluster/open-in-cluster.ts';
 import type { ConnectionFactory } from '../connect/connection-factory.ts';
 import { findKafkaPort } from '../detect-kafka-listener.ts';
 import { readUpgradeState } from '../rolling-upgrade-progress.ts';
@@ -140,9 +141,11 @@ async function ask(
   clusterId: string,
   connector: ConnectionFactory,
 ): Promise<QueriedBroker | undefined> {
-  const connection = await connector.connect([url]);
+  const connection = await connector
+    .connect([url], () => clusterId)
+    .catch((error: unknown) => (error instanceof OtherCluster ? undefined : Promise.reject(error)));
+  if (connection === undefined) return undefined;
   try {
-    if (connection.hello.clusterId !== clusterId) return undefined;
     const askedMs = Date.now();
     const self = await connection.ask(describeSelf, { metrics: NEEDED_METRICS });
     return { self, askedMs, answeredMs: Date.now() };

@@ -4,7 +4,6 @@
  * taken it over.
  */
 import { BrokerError } from '../../model/errors.ts';
-import type { Uuid } from '../../model/ids.ts';
 import {
   type CreateSocket,
   type FlotillaConnection,
@@ -12,15 +11,17 @@ import {
   type TimedConnectOptions,
 } from '../connection/open-connection.ts';
 
+export class OtherCluster extends BrokerError {}
+
 export async function openInCluster(
-  clusterId: Uuid,
+  clusterId: string,
   createSocket: CreateSocket,
   url: string,
   options: TimedConnectOptions,
 ): Promise<FlotillaConnection> {
   const check = (found: string): void => {
     if (found === clusterId) return;
-    throw new BrokerError('NETWORK_EXCEPTION', `It leads to cluster ${found}, not ${clusterId}.`);
+    throw new OtherCluster('NETWORK_EXCEPTION', `It leads to cluster ${found}, not ${clusterId}.`);
   };
   const login = options.login?.afterCheck(check);
   const connection = await openConnection(createSocket, url, { ...options, login });

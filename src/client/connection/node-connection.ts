@@ -26,7 +26,7 @@ const CONNECT = knownOptions<ConnectOptions>('connect()', {
   ...CONNECTION_RULES,
   ssl: { fields: SSL },
 });
-const USUAL = { clock: systemClock, transactionCodec, askShare };
+export const NODE_OPTIONS = { clock: systemClock, transactionCodec, askShare };
 
 /**
  * Connects to the broker at `url`, which is `ws://host:port`, `wss://host:port`, `http://host:port`
@@ -35,7 +35,7 @@ const USUAL = { clock: systemClock, transactionCodec, askShare };
 export function connect(url: string, options: ConnectOptions = {}): Promise<FlotillaConnection> {
   connectionChecker.check(CONNECT, options);
   const { createSocket = socketsWith(options.ssl) } = options;
-  return openConnection(createSocket, secured(url, options), { ...USUAL, ...options });
+  return openConnection(createSocket, secured(url, options), { ...NODE_OPTIONS, ...options });
 }
 
 /** Connects to the first broker in the list that responds. */
@@ -47,7 +47,7 @@ export function connectAny(
   const { createSocket = socketsWith(options.ssl) } = options;
   const all = urls.map((url) => secured(url, options));
   return openAnyConnection((url, own) => openConnection(createSocket, url, own), all, {
-    ...USUAL,
+    ...NODE_OPTIONS,
     ...options,
   });
 }

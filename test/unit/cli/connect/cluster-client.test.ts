@@ -66,29 +66,6 @@ test('a connection error lists the broker addresses, and the next call attempts 
   expect(await client.use(async (broker) => broker)).toBe(connection);
 });
 
-test('an address that the user did not name is used only if it leads to the same cluster', async () => {
-  const clusterIds: Record<string, string> = { named: 'ours', taken: 'theirs', other: 'ours' };
-  const made: HandMade[] = [];
-  const client = new ClusterClient(['named'], async (urls) => {
-    const url = urls.find((one) => one in clusterIds);
-    if (url === undefined) throw new Error('ECONNREFUSED');
-    made.push(handMade());
-    return Object.assign(made.at(-1)!.connection, { url, hello: { clusterId: clusterIds[url] } });
-  });
-  const urlAfterLossOf = async (url: string) => {
-    delete clusterIds[url];
-    made.at(-1)!.lose();
-    await turn();
-    return client.use(async (broker) => broker.url);
-  };
-  await client.use(nothing);
-  client.addFallbacks(['taken', 'other']);
-  await expect(client.connect(['taken'])).rejects.toThrow('another cluster');
-  made.pop();
-  expect(await urlAfterLossOf('named')).toBe('other');
-  await expect(urlAfterLossOf('other')).rejects.toThrow('No broker is responding at named');
-});
-
 /**
  * Creates a client that gets a new fake connection on every connection attempt. `order` lists the
  * URLs that it connected to, and `closed` lists the URLs whose connections it closed.
