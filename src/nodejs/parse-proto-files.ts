@@ -68,8 +68,9 @@ function qualifyTypes(parent: protobuf.NamespaceBase): void {
 
 /** As in protoc, the innermost scope that has the name's first part decides. */
 function findType(innermost: protobuf.NamespaceBase | null, name: string): string | undefined {
+  if (name.startsWith('.')) return name;
   const [first = '', ...rest] = name.split('.');
-  for (let scope = innermost; scope !== null && first !== ''; scope = scope.parent) {
+  for (let scope = innermost; scope !== null; scope = scope.parent) {
     const found = scope.nested?.[first];
     const isMatch =
       rest.length > 0
