@@ -189,8 +189,9 @@
 # The allowed clock difference between this broker and the token issuer.
 # sasl.oauthbearer.clock.skew.seconds: 30
 
-# Rejects tokens without a flotilla_grants claim, which would have all permissions of their user.
-# sasl.oauthbearer.grants.required: false
+# Rejects tokens without a flotilla_grants claim. With false, such a token has all permissions of
+# its user.
+# sasl.oauthbearer.grants.required: true
 
 # Users who bypass all ACLs, written as User:alice;User:bob or as a YAML list. You need one to
 # create the first ACLs.

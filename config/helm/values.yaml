@@ -75,6 +75,8 @@ tls:
 auth:
   # A Secret with one key for each user, whose value is the password. Requires tls.secret.
   usersSecret: ''
+  # Allows an installation without usersSecret. Every pod that can reach the brokers may then do everything.
+  none: false
   # These users may do everything. Grant permissions to the others with "flotilla acl add".
   superUsers: []
   # The subject of the certificate in tls.secret. The CLI inside the pods authenticates with it as an administrator.

@@ -5,6 +5,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { calculateJwkThumbprint, exportJWK, generateKeyPair, importJWK, SignJWT } from 'jose';
 
 const [user, grants] = process.argv.slice(2);
+if (grants === undefined) throw new Error('Give a user and a list of grants.');
 
 if (!existsSync('issuer.key')) {
   const { publicKey, privateKey } = await generateKeyPair('ES256', { extractable: true });
@@ -18,7 +19,7 @@ if (!existsSync('issuer.key')) {
   );
 }
 const key = JSON.parse(readFileSync('issuer.key', 'utf8'));
-const token = new SignJWT(grants === undefined ? {} : { flotilla_grants: JSON.parse(grants) })
+const token = new SignJWT({ flotilla_grants: JSON.parse(grants) })
   .setProtectedHeader({ alg: 'ES256', kid: key.kid })
   .setIssuer('https://login.example.org')
   .setAudience('flotilla')

@@ -5,7 +5,7 @@
  */
 import { isLoopback } from './classify-listener-addresses.ts';
 import { ConfigError, type ConfigLayer, DEFAULT_ORIGIN, oneLine, yamlLayer } from './layers.ts';
-import { checkListeners } from './listeners.ts';
+import { checkListeners, loginsOf } from './listeners.ts';
 import {
   connectionsMaxAt,
   divideMemory,
@@ -80,7 +80,9 @@ export function resolveBrokerConfig(layers: readonly ConfigLayer[]): BrokerConfi
     shares,
   } as unknown as BrokerConfig;
   checkRelatedSettings(resolved);
-  return Object.freeze(resolved);
+  const isSecured = loginsOf(resolved).size > 0;
+  const isDefault = origins.get('anonymous.access') === DEFAULT_ORIGIN;
+  return Object.freeze(isSecured && isDefault ? { ...resolved, anonymousAccess: 'acl' } : resolved);
 }
 
 /** The settings whose default depends on `memory.bytes`. */

@@ -4,7 +4,7 @@
  * combinations are rejected before the broker starts.
  */
 import { type ListenerKind, UNNAMED_LISTENER } from '../model/advertised-listeners.ts';
-import type { SecurityProtocol } from '../model/security-protocol.ts';
+import { authenticates, type SecurityProtocol } from '../model/security-protocol.ts';
 import type { BrokerConfig } from './resolved-config.ts';
 import { isAnyAddress, isHost, isLoopback } from './classify-listener-addresses.ts';
 import { ConfigError, oneLine } from './layers.ts';
@@ -75,6 +75,20 @@ export function listenersOf(config: BrokerConfig, door: ListenerKind): readonly 
       advertised: told === undefined ? undefined : { host: told.host, port: told.port },
     };
   });
+}
+
+/** The ways in which clients can log in on any of the listeners. */
+export function loginsOf(config: BrokerConfig): ReadonlySet<'certificate' | 'password' | 'token'> {
+  const listeners = [...listenersOf(config, 'http'), ...listenersOf(config, 'kafka')];
+  const sasl = config.saslEnabledMechanisms.map((one) =>
+    one === 'OAUTHBEARER' ? 'token' : 'password',
+  );
+  return new Set(
+    listeners.flatMap(({ protocol }) => {
+      if (authenticates(protocol)) return sasl;
+      return protocol === 'SSL' && config.sslClientAuth !== 'none' ? ['certificate' as const] : [];
+    }),
+  );
 }
 
 /** Validates all listener settings. Throws a ConfigError with a one-sentence message. */

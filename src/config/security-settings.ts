@@ -82,8 +82,8 @@ export const SECURITY_SETTINGS = {
   },
   'sasl.oauthbearer.grants.required': {
     schema: z.boolean(),
-    default: false,
-    doc: 'Rejects tokens without a `flotilla_grants` claim, which would have all permissions of their user.',
+    default: true,
+    doc: 'Rejects tokens without a `flotilla_grants` claim. With `false`, such a token has all permissions of its user.',
   },
 
   'super.users': {
@@ -97,6 +97,7 @@ export const SECURITY_SETTINGS = {
   'anonymous.access': {
     schema: z.enum(['all', 'acl']),
     default: 'all',
+    defaultDoc: '`acl` if any listener authenticates clients, and otherwise `all`',
     doc: 'The access that clients have on a listener without authentication. `all` allows everything, and `acl` applies the ACLs of `User:ANONYMOUS`.',
   },
 } as const satisfies Record<string, Setting>;

@@ -1,6 +1,7 @@
 /** Settings that are valid, but that the broker and `doctor` warn about. */
 import { showUser } from '../model/acl.ts';
 import { ANONYMOUS } from '../model/principal.ts';
+import { DEFAULT_ORIGIN } from './layers.ts';
 import { listenersOf } from './listeners.ts';
 import { superUsersOf } from './super-users.ts';
 import type { BrokerConfig } from './resolved-config.ts';
@@ -24,8 +25,9 @@ export function ignoredThreads(threads: number): { consequence: string; next: st
  * have no permissions at all.
  */
 export function listenersOfSilentClients(config: BrokerConfig): readonly string[] {
-  const { anonymousAccess, sslClientAuth, superUsers } = config;
-  if (sslClientAuth !== 'requested' || anonymousAccess === 'acl') return [];
+  const { anonymousAccess, sslClientAuth, superUsers, origins } = config;
+  const isChosen = anonymousAccess === 'acl' && origins['anonymous.access'] !== DEFAULT_ORIGIN;
+  if (sslClientAuth !== 'requested' || isChosen) return [];
   if (superUsersOf(superUsers).includes(showUser(ANONYMOUS))) return [];
   const listeners = [...listenersOf(config, 'http'), ...listenersOf(config, 'kafka')];
   return listeners.filter(({ protocol }) => protocol === 'SSL').map(({ name }) => name);

@@ -79,7 +79,7 @@ class Tokens {
       const grants = grantsOf(payload);
       if (grants === undefined && config.saslOauthbearerGrantsRequired) {
         throw refused(
-          `The token has no claim "${GRANTS_CLAIM}", and sasl.oauthbearer.grants.required is set.`,
+          `The token has no claim "${GRANTS_CLAIM}"; add it, or set sasl.oauthbearer.grants.required=false on the brokers if ACLs alone decide.`,
         );
       }
       return { name, shownBy: 'token', expiresAtMs, ...(grants && { grants }) };

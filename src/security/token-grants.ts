@@ -59,6 +59,8 @@ function readGrant(grant: unknown): Grant {
   if (!('operations' in grant)) throw rejected('has a grant without operations');
   if ('key' in grant && 'keyPrefix' in grant)
     throw rejected('has a grant with both key and keyPrefix');
+  if ('keyPrefix' in grant && grant.keyPrefix === '')
+    throw rejected('has an empty keyPrefix; leave it out to allow all keys');
   return grant as Grant;
 }
 

@@ -1,4 +1,7 @@
 {{- /* The rules that values.schema.json cannot express with a helpful message. */}}
+{{- if not (or .Values.auth.usersSecret .Values.auth.none) }}
+  {{- fail "Without users, every pod could read and delete everything. Set auth.usersSecret, or auth.none=true." }}
+{{- end }}
 {{- if and .Values.auth.usersSecret (not .Values.tls.secret) }}
   {{- fail "auth.usersSecret requires tls.secret, because passwords must not be sent in plaintext." }}
 {{- end }}

@@ -4,6 +4,9 @@
  * broker, which checks that client's permissions. A client without permission to see a topic or
  * group gets the same response whether or not the resource exists.
  */
+import type { UsersChange } from '../../model/scram-user-credentials.ts';
+import { changeUsers } from '../admin-operations/alter-user-credentials.ts';
+import { listUsers } from '../admin-operations/list-users.ts';
 import { BrokerError } from '../../model/errors.ts';
 import { showTopicPartition } from '../../model/topic-partition.ts';
 import { definitionOf } from '../admin-operations/define-admin-operation.ts';
@@ -145,7 +148,10 @@ export function guardedApi(
     ask: async (admin, request) => {
       const operation = definitionOf(admin);
       const subject = operation.subjectOf?.(request) ?? CLUSTER;
-      access.check(operation.needs, subject);
+      const isFirstUser =
+        access.allowsFirstUser?.() === true &&
+        (await addsFirstUser(access, broker, operation.name, request));
+      if (!isFirstUser) access.check(operation.needs, subject);
       if (operation.name === changeGroupConfigs.name) {
         await checkDeadLetterChange(access, broker, request as GroupConfigsChange);
       }
@@ -175,6 +181,22 @@ export function guardedApi(
         return broker.share(allowed, options);
       }),
   };
+}
+
+/** True for the two requests of `flotilla user add`, if it may add the cluster's first user. */
+async function addsFirstUser(
+  access: Access,
+  broker: Pick<LocalBroker, 'ask'>,
+  name: string,
+  request: unknown,
+): Promise<boolean> {
+  if (name !== listUsers.name && name !== changeUsers.name) return false;
+  // This catches up with the controller. A broker that has just started knows of no user either.
+  await broker.ask(listUsers, {});
+  const set = name === changeUsers.name ? (request as UsersChange).set : [];
+  return [undefined, ...set.map(({ user }) => user)].every((user) =>
+    access.allowsFirstUser?.(user),
+  );
 }
 
 function guardedOwn(own: OwnReplicas, access: Access): OwnReplicas {

@@ -39,6 +39,8 @@ export interface Authorizer {
    * checked.
    */
   isUnrestricted?(principal: Principal): boolean;
+  /** See users/first-user.ts. Without `user`, it asks whether there may be any such user. */
+  allowsFirstUser?(principal: Principal, user?: string): boolean;
   /** Changes whenever the access rules change. Undefined if the rules never change. */
   readonly version?: unknown;
   /** The audit log, which records logins and changes. */
@@ -56,6 +58,7 @@ export interface Access {
   check(operation: Operation, resource: Resource): void;
   allows(operation: Operation, resource: Resource): boolean;
   checkCurrent?(): void;
+  allowsFirstUser?(user?: string): boolean;
   /** Writes an audit log entry for a change that the client made. */
   changed(event: AuditEvent, details: AuditDetails): void;
   /**
@@ -108,6 +111,10 @@ class PrincipalAccess implements Access {
 
   checkCurrent(): void {
     this.authorizer.checkCurrent?.(this.principal());
+  }
+
+  allowsFirstUser(user?: string): boolean {
+    return this.authorizer.allowsFirstUser?.(this.principal(), user) === true;
   }
 
   readonly changed: Access['changed'] = (event, details) =>

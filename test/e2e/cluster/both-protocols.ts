@@ -16,6 +16,7 @@ export function bothProtocols({ host, httpPort, kafkaPort }: BrokerPlace) {
     'kafka.port': null,
     'http.listeners': `LOCAL://${host}:${httpPort},WEB://${host}:${kafkaPort}`,
     'listener.security.protocol.map': 'LOCAL:PLAINTEXT,WEB:SASL_PLAINTEXT',
+    'anonymous.access': 'all',
   };
 }
 

@@ -40,6 +40,7 @@ it('both clients get the same result from each mechanism, with right and wrong c
       'kafka.port': null,
       'http.host': null,
       'http.port': null,
+      'anonymous.access': 'all',
       listeners: `LOCAL://${HOST}:${kafkaPort},SASL_SSL://${HOST}:${tcpPort}`,
       'http.listeners': `LOCAL://${HOST}:${httpPort},SASL_SSL://${HOST}:${wsPort}`,
     }),
@@ -62,6 +63,7 @@ it('both clients get the same result from each mechanism, with right and wrong c
       oauthBearerProvider: async () => {
         const token = new SignJWT({
           sub: 'ada',
+          flotilla_grants: [{ operations: ['all'] }],
           iss: 'issuer',
           aud: isRight ? 'flotilla' : 'other',
         });

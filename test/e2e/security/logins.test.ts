@@ -45,6 +45,7 @@ beforeAll(async () => {
     settingsOf: ({ kafkaPort }) => ({
       'kafka.host': null,
       'kafka.port': null,
+      'anonymous.access': 'all',
       listeners: `LOCAL://${HOST}:${kafkaPort},SASL_PLAINTEXT://${HOST}:${open},SASL_SSL://${HOST}:${encrypted}`,
     }),
   });
@@ -130,7 +131,7 @@ describe('SASL/OAUTHBEARER', () => {
   const withToken = (audience: string): SASLOptions => ({
     mechanism: 'oauthbearer',
     oauthBearerProvider: async () => {
-      const token = new SignJWT({ sub: 'ada' })
+      const token = new SignJWT({ sub: 'ada', flotilla_grants: [{ operations: ['all'] }] })
         .setProtectedHeader({ alg: 'ES256', kid: 'one' })
         .setIssuer(ISSUER)
         .setAudience(audience)

@@ -38,6 +38,7 @@ beforeAll(async () => {
       'ssl.key.location': broker.keyFile,
       'ssl.ca.location': authority.caFile,
       'ssl.client.auth': 'requested',
+      'anonymous.access': 'all',
       'ssl.principal.mapping.rules': 'RULE:^CN=([^,]+)$/$1/',
       'listener.security.protocol.map': 'PLAINTEXT:SSL,SECURE:SSL',
       'super.users': 'User:alice',

@@ -37,6 +37,7 @@ beforeAll(async () => {
       'sasl.oauthbearer.expected.issuer': ISSUER,
       'sasl.oauthbearer.expected.audience': AUDIENCE,
       'sasl.oauthbearer.clock.skew.seconds': 0,
+      'sasl.oauthbearer.grants.required': false,
     },
     settingsOf: bothProtocols,
   });

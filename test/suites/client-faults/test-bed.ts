@@ -59,6 +59,7 @@ export async function startTestBed(
       'kafka.port': null,
       'http.host': null,
       'http.port': null,
+      'anonymous.access': 'all',
       listeners: `SASL_PLAINTEXT://${host}:${kafkaPort}`,
       'http.listeners': `ADMIN://${host}:${httpPort},SASL_PLAINTEXT://${host}:${LOGIN_PORT}`,
     }),

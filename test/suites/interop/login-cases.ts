@@ -95,6 +95,7 @@ async function startCluster(
       'kafka.port': null,
       'http.host': null,
       'http.port': null,
+      'anonymous.access': 'all',
       listeners: `SASL_SSL://${HOST}:${kafkaPort}`,
       'http.listeners': `LOCAL://${HOST}:${httpPort},SASL_SSL://${HOST}:${webPort}`,
     }),
@@ -121,7 +122,7 @@ async function issueTokens(directory: string): Promise<(audience: string) => Pro
   const key = { ...(await exportJWK(publicKey)), kid: 'one' };
   writeFileSync(keysIn(directory), JSON.stringify({ keys: [key] }));
   return (audience) =>
-    new SignJWT({ sub: USER })
+    new SignJWT({ sub: USER, flotilla_grants: [{ operations: ['all'] }] })
       .setProtectedHeader({ alg: 'RS256', kid: 'one' })
       .setIssuer(ISSUER)
       .setAudience(audience)

@@ -109,11 +109,20 @@ function exposeToPods({ hostname, port }: URL): void {
 async function checkValues(): Promise<void> {
   checkTemplates();
   const install = (values: string) =>
-    run('helm', 'install', 'trial', 'config/helm', '--dry-run=server', '--set', values);
+    run(
+      'helm',
+      'install',
+      'trial',
+      'config/helm',
+      '--dry-run=server',
+      '--set',
+      `auth.none=true,${values}`,
+    );
   await install('replicas=1');
   await install(
     'external.enabled=true,external.domain=example.org,external.allowUnauthenticated=true',
   );
+  await assert.rejects(install('auth.none=false'), /auth.usersSecret, or auth.none/);
   await assert.rejects(install('replica=3'), /replica/);
   await assert.rejects(install('config.seeds=a:1'), /schema/);
   await assert.rejects(install('auth.usersSecret=users'), /requires tls.secret/);

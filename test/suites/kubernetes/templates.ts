@@ -29,7 +29,7 @@ interface Container {
 
 function render(values: object) {
   const text = execFileSync('helm', ['template', 'flotilla', 'config/helm', '--values', '-'], {
-    input: JSON.stringify(values),
+    input: JSON.stringify({ auth: { none: true }, ...values }),
     encoding: 'utf8',
     stdio: 'pipe',
   });

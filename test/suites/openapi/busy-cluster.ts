@@ -176,7 +176,7 @@ export class BusyCluster implements AsyncDisposable {
 }
 
 function tokenFrom(cwd: string): string {
-  const args = [join(ROOT, 'docs/examples/token.mjs'), 'shop'];
+  const args = [join(ROOT, 'docs/examples/token.mjs'), 'shop', '[{"operations":["all"]}]'];
   return execFileSync(process.execPath, args, { cwd, encoding: 'utf8' }).trim();
 }
 

@@ -10,6 +10,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { exportJWK, generateKeyPair, SignJWT, UnsecuredJWT, type JWTPayload } from 'jose';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
+import { parseBrokerConfig } from '../../../src/config/broker-config.ts';
 import type { CheckToken } from '../../../src/security/bearer-exchange.ts';
 import { openTokens } from '../../../src/security/jwt-verifier.ts';
 import { recordingLogger } from '../gateway/broker.ts';
@@ -127,6 +128,12 @@ it('a wrong issuer or audience is reported with the actual and the expected valu
 
 describe('the grants of a token', () => {
   const grants = [{ operations: ['read'], topic: 'orders' }];
+
+  it('are required by default, and may not have an empty keyPrefix', async () => {
+    expect(parseBrokerConfig('', 'broker.yaml').saslOauthbearerGrantsRequired).toBe(true);
+    const token = await sign({ ...GOOD, flotilla_grants: [{ ...grants[0], keyPrefix: '' }] });
+    await expect(check(token)).rejects.toThrow('empty keyPrefix');
+  });
 
   it.each([
     ['https://example.org/flotilla_grants', grants],

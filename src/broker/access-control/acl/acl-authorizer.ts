@@ -12,6 +12,7 @@ import type { Audit } from '../audit.ts';
 import type { AccessDecision, AccessQuery } from './access-query.ts';
 import { AclRules, type EntrySource } from './acl-rules.ts';
 import { notGranted, refusal, targetOf } from './authorization-error.ts';
+import { mayAddFirstUser } from '../users/first-user.ts';
 import type { MetadataGate } from '../../../cluster/metadata/metadata-gate.ts';
 import type { BrokerError } from '../../../model/errors.ts';
 
@@ -20,6 +21,7 @@ export interface AclAuthorizerOptions {
   readonly superUsers: readonly string[];
   /** True if clients on a listener without authentication may do everything. */
   readonly trustsAnonymous: boolean;
+  readonly mayAddFirstUser?: (principal: Principal) => boolean;
   /** Records denied requests. */
   readonly audit?: Pick<Audit, 'tell'>;
   readonly gate?: MetadataGate;
@@ -38,6 +40,7 @@ export function authorizerFor(
     {
       superUsers: superUsersOf(config.superUsers),
       trustsAnonymous,
+      mayAddFirstUser: (principal) => mayAddFirstUser(config, image(), principal),
       audit,
       gate,
       allowsStale: config.allowStaleLogins,
@@ -53,10 +56,12 @@ export class AclAuthorizer implements Authorizer {
   private readonly rules: AclRules;
   private readonly gate: MetadataGate | undefined;
   private readonly allowsStale: boolean;
+  private readonly mayAddFirstUser: AclAuthorizerOptions['mayAddFirstUser'];
 
   constructor(options: AclAuthorizerOptions, rules: AclRules) {
     const { superUsers, trustsAnonymous, audit, gate, allowsStale = false } = options;
     this.gate = gate;
+    this.mayAddFirstUser = options.mayAddFirstUser;
     this.allowsStale = allowsStale;
     this.superUsers = new Set(superUsers);
     this.trustsAnonymous = trustsAnonymous;
@@ -81,7 +86,8 @@ export class AclAuthorizer implements Authorizer {
     }
     if (!isGranted(principal.grants, operation, resource)) throw notGranted(operation, resource);
     const isDenied = this.decidingAcl(principal, operation, resource) !== undefined;
-    throw refusal(principal, { operation, resource, isDenied });
+    const needsFirstUser = this.allowsFirstUser(principal);
+    throw refusal(principal, { operation, resource, isDenied, needsFirstUser });
   }
 
   checkCurrent(principal: Principal): void {
@@ -110,6 +116,11 @@ export class AclAuthorizer implements Authorizer {
     const rules = this.rules.of(principal);
     if (resource.kind === 'any-topic') return rules.allowsSomewhere(operation, 'topic');
     return rules.allows(operation, resource.kind, nameOf(resource));
+  }
+
+  allowsFirstUser(principal: Principal, user?: string): boolean {
+    if (this.mayAddFirstUser?.(principal) !== true) return false;
+    return user === undefined || this.isSuperUser(user);
   }
 
   isUnrestricted(principal: Principal): boolean {

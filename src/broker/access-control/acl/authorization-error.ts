@@ -9,6 +9,8 @@ export interface Refused {
   readonly resource: Resource;
   /** True if an ACL explicitly denies the operation, so adding a permission would not help. */
   readonly isDenied: boolean;
+  /** True if nobody can log in yet, and this client may change that. */
+  readonly needsFirstUser?: boolean;
 }
 
 const ERROR_NAMES: Readonly<Record<Resource['kind'], ErrorName>> = {
@@ -32,6 +34,10 @@ export function refusal(principal: Principal, rejected: Refused): BrokerError {
   const user = shellWord(showUser(principal.name));
   const target = resource.kind === 'cluster' ? 'the cluster' : targetOf(resource);
   const line = `${user} ${operation} ${targetOf(resource)}`;
+  if (rejected.needsFirstUser === true) {
+    const next = 'list a name in super.users, and log in after: npx flotilla user add NAME';
+    return new BrokerError(errorName, `${user} may only add the first super user; ${next}`);
+  }
   if (line.length > LINE_LENGTH_MAX || hasWildcardName(principal, resource)) {
     return new BrokerError(errorName);
   }
@@ -45,9 +51,10 @@ export function refusal(principal: Principal, rejected: Refused): BrokerError {
   const instead = isLookup
     ? ' (instead of describe, use write for a producer, or read for a consumer)'
     : '';
+  const logIn = principal.shownBy === 'none' ? 'log in on another listener, or ' : '';
   const next = isDenied
     ? `this names the rule that denies it: npx flotilla acl why ${line}`
-    : `to allow it${instead}: npx flotilla acl add ${line}`;
+    : `${logIn}to allow it${instead}: npx flotilla acl add ${line}`;
   return new BrokerError(errorName, `${user} may not ${operation} ${target}; ${next}`);
 }
 

@@ -67,7 +67,13 @@ it('tokens expire on time on a broker with a wrong clock, and after a sleep', as
   const post = async (wrongMs: number, leftMs: number): Promise<number> => {
     now.mockImplementation(() => Date.now() + wrongMs);
     const exp = Math.floor((Date.now() + leftMs) / 1000);
-    const token = await new SignJWT({ iss: 'issuer', aud: 'flotilla', sub: 'shop', exp })
+    const token = await new SignJWT({
+      iss: 'issuer',
+      aud: 'flotilla',
+      sub: 'shop',
+      exp,
+      flotilla_grants: [{ operations: ['all'] }],
+    })
       .setProtectedHeader({ alg: 'ES256' })
       .sign(privateKey);
     const request = { method: 'POST', body: 'x', headers: { authorization: `Bearer ${token}` } };
