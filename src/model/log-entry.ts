@@ -39,6 +39,11 @@ export type LogEntry =
        * from then on.
        */
       readonly bytes: Uint8Array;
+      /**
+       * When the leader wrote the batch, or a little later. Retention counts from then, so every
+       * copy keeps this time. The log sets it for a new batch, and for one from an older broker.
+       */
+      readonly writtenMs?: number | undefined;
     })
   | (EntryBounds & { readonly kind: 'term-start' })
   | (EntryBounds & { readonly kind: 'configuration'; readonly configuration: Configuration })

@@ -280,10 +280,10 @@ export interface SegmentView extends LogRange {
   readonly bytes: number;
   /** The wall-clock time of the first write to the segment. */
   readonly createdMs: number;
-  /** The highest record timestamp in the segment, or -1 if no record has a timestamp. */
+  /** An upper bound of the record timestamps, or -1 if no record has a timestamp. */
   readonly maxTimestampMs: number;
-  /** When a batch without a timestamp was last written, or -1 if none is known. */
-  readonly untimedMs: number;
+  /** An upper bound of the times at which the leader wrote the batches, or -1 if none is known. */
+  readonly writtenMs: number;
 }
 
 /**

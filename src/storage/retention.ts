@@ -83,14 +83,19 @@ export interface RetentionInput {
   readonly settings: LogSettings;
 }
 
-type SegmentTimes = Pick<SegmentView, 'createdMs' | 'maxTimestampMs' | 'untimedMs'>;
+type SegmentTimes = Pick<SegmentView, 'createdMs' | 'maxTimestampMs' | 'writtenMs'>;
+
+/** A record ages from the later of its timestamp and its write. -1 if neither is known. */
+export function agesFromMs({ maxTimestampMs, writtenMs }: SegmentTimes): number {
+  return Math.max(maxTimestampMs, writtenMs);
+}
 
 /**
- * The time of a segment's newest record. That of a record without a timestamp is the time of its
- * write. If that is not known, it was written before the next segment was created.
+ * The time from which a segment's newest record ages. If that is not known, it was written before
+ * the next segment was created.
  */
 export function newestMsOf(segment: SegmentTimes, next: SegmentTimes | undefined): number {
-  const newestMs = Math.max(segment.maxTimestampMs, segment.untimedMs);
+  const newestMs = agesFromMs(segment);
   return newestMs >= 0 ? newestMs : (next ?? segment).createdMs;
 }
 
@@ -129,22 +134,29 @@ export function segmentsBelow(
   return kept === -1 ? segments.length : kept;
 }
 
-/** Returns an offset in the log's first segment below which all records are past retention. */
-export function expiredBefore(
+/**
+ * Returns an offset in the log's first segment below which all records are past retention.
+ * `writtenBefore` lowers an offset until the records below it were written before a date.
+ */
+export async function expiredBefore(
   { segment, index }: { readonly segment: Segment; readonly index: SparseIndex },
   logBytes: number,
   { nowMs, skippedSince = () => 0, settings }: RetentionInput,
-): number {
+  writtenBefore: (dateMs: number, offset: number) => Promise<number>,
+): Promise<number> {
   const { retentionMs, retentionBytes } = settings;
   const keptFromMs = nowMs - retentionMs - skippedSince(0);
   // An index that an older version wrote leaves out the records without a timestamp.
-  const byAge =
+  const byTimestamp =
     retentionMs < 0 || segment.untimedMs >= Math.max(keptFromMs, 0)
       ? 0
-      : index.offsetBefore(keptFromMs);
+      : (index.offsetBefore(keptFromMs) ?? 0);
   const bySize =
-    retentionBytes < 0 ? 0 : index.offsets[index.floorOfFilePosition(logBytes - retentionBytes)];
-  return Math.max(byAge ?? 0, bySize ?? 0);
+    retentionBytes < 0
+      ? 0
+      : (index.offsets[index.floorOfFilePosition(logBytes - retentionBytes)] ?? 0);
+  if (byTimestamp <= bySize) return bySize;
+  return Math.max(await writtenBefore(keptFromMs, byTimestamp), bySize);
 }
 
 /**

@@ -52,6 +52,7 @@ import { LogRepairer } from './recovery/log-repairer.ts';
 import { listOrMakeDirectory } from './recovery/directory-repair.ts';
 import { FileHandleCache } from './reading/file-handle-cache.ts';
 import { LogTailCache } from './reading/log-tail-cache.ts';
+import { isUntimed } from './recovery/scan-segment.ts';
 import { recoverDirectory, type RecoveredDirectory } from './recovery/recover-partition-log.ts';
 import {
   expiredBefore,
@@ -229,7 +230,7 @@ export class SegmentedLog implements Log {
     if (this.journal === undefined) return;
     const files = { end: this.last, term: this.outline.lastTerm };
     const entries = this.journal.attach(files, () => this.settleSoon());
-    for (const entry of entries) this.trackEntry(entry);
+    for (const entry of entries) this.trackEntry(entry, writtenMsOf(entry));
   }
 
   /**
@@ -254,10 +255,10 @@ export class SegmentedLog implements Log {
     void this.writer.settleInBackground().catch(report);
   }
 
-  private trackEntry(entry: LogEntry): LogEntry {
+  private trackEntry(entry: LogEntry, writtenMs: number | undefined): LogEntry {
     this.outline.add(entry);
     this.last = entry.end;
-    return this.tailCache.add(entry);
+    return this.tailCache.add(entry, writtenMs);
   }
 
   /**
@@ -325,10 +326,13 @@ export class SegmentedLog implements Log {
 
   append(entries: readonly LogEntry[]): void {
     if (this.isClosedOrFailed || entries.length === 0) return;
+    const nowMs = Math.floor(this.options.clock.now());
     const pooled = entries.map((entry) => {
       invariant(isSamePosition(entry.prev, this.last), 'new entries start where the log ends');
       this.unsynced += entryBytesOf(entry);
-      return this.trackEntry(entry);
+      // An older version may have lost the write time of a batch, which is all that one without a
+      // timestamp has. Its copy therefore ages from now.
+      return this.trackEntry(entry, isUntimed(entry) ? nowMs : (writtenMsOf(entry) ?? nowMs));
     });
     this.queue.append(pooled);
     this.execute();
@@ -400,8 +404,14 @@ export class SegmentedLog implements Log {
   }
 
   async findTimestamp(timestampMs: number, before: Offset): Promise<FoundTimestamp | undefined> {
-    const from = Math.max(await this.files.offsetBefore(timestampMs), this.logStartOffset);
-    return findTimestampIn(this, { timestampMs, from: offset(from), before });
+    for (let next: number = this.logStartOffset; next < before;) {
+      const range = await this.files.rangeToSearch(timestampMs, next);
+      next = Math.min(range.before, before);
+      const from = offset(Math.max(range.from, this.logStartOffset));
+      const found = await findTimestampIn(this, { timestampMs, from, before: offset(next) });
+      if (found !== undefined) return found;
+    }
+    return undefined;
   }
 
   endOfEpoch(epoch: Term): { readonly epoch: Term; readonly endOffset: Offset } {
@@ -471,9 +481,15 @@ export class SegmentedLog implements Log {
     if (found === undefined) return false;
     const { segment, index } = found;
     const limit = earlier(committed, this.synced);
+    const writtenBefore = async (dateMs: number, end: number): Promise<number> =>
+      // The search reads the segment, so skip it if even the furthest cut frees too little.
+      (await this.mayRewrite(segment, segment.floor(index, positionOf(end, 0)), 0))
+        ? files.writtenBefore(segment, end, dateMs)
+        : 0;
+    const query = { nowMs, skippedSince, limit, settings };
     const expired =
       settings.followsRetention === true || isDiskFull
-        ? expiredBefore(found, files.bytes, { nowMs, skippedSince, limit, settings })
+        ? await expiredBefore(found, files.bytes, query, writtenBefore)
         : 0;
     let cut = segment.floor(index, earlier(positionOf(expired, 0), limit));
     // Keep the base below the log start offset, or `isTrimmed` would become false.
@@ -782,4 +798,8 @@ export class SegmentedLog implements Log {
       await this.files.close();
     }
   }
+}
+
+function writtenMsOf(entry: LogEntry): number | undefined {
+  return entry.kind === 'batch' ? entry.writtenMs : undefined;
 }

@@ -71,6 +71,8 @@ export class EntryMaker {
       end: afterBatch(this.position, records),
       term: this.term,
       bytes,
+      // Before any timestamp, so that the timestamps decide about retention.
+      writtenMs: 1,
     });
   }
 

@@ -14,7 +14,6 @@ import { NoRecord, parseJsonRecord } from '../../gateway/json-record.ts';
 import type { LineProducer } from './line-producer.ts';
 import { LineSplitter } from './line-splitter.ts';
 import type { ProduceReport } from './produce-report.ts';
-import { shellOperand } from '../../base/shell-quoting.ts';
 
 export type InputFormat = 'text' | 'json';
 
@@ -39,9 +38,6 @@ export interface ReadInputOptions {
    */
   readonly isCompressed: boolean;
   readonly stopsOnError: boolean;
-  readonly topic: string;
-  /** The topic's `retention.ms`, or -1. */
-  readonly retentionMs: number;
   readonly printNotice: (line: string) => void;
 }
 
@@ -173,10 +169,9 @@ function takeJson(
   producer: LineProducer,
   report: ProduceReport,
 ): TakeLine {
-  const { partitionCount, headers, topic, printNotice } = options;
+  const { partitionCount, headers } = options;
   const append = appendIfFits(options, producer, report);
   let isFirst = true;
-  let ageMsMax = options.retentionMs < 0 ? Infinity : options.retentionMs;
   return (bytes, line, nowMs) => {
     if (isBlank(bytes)) return report.blankLine();
     if (isFirst) rejectJsonDocument(bytes);
@@ -190,12 +185,6 @@ function takeJson(
       ) {
         throw new NoRecord(
           `it names partition ${partition}, but the last partition is ${partitionCount - 1}; omit "partition" to choose it by key`,
-        );
-      }
-      if (nowMs - record.timestampMs > ageMsMax) {
-        ageMsMax = Infinity;
-        printNotice(
-          `Warning: line ${line} has a timestamp older than the topic's retention.ms, so such records expire within minutes. To keep them: npx flotilla topic config ${shellOperand(topic)} --set retention.ms=-1`,
         );
       }
       const added = headers.length > 0 && { headers: [...(record.headers ?? []), ...headers] };

@@ -85,8 +85,10 @@ export async function runProduce(run: ProduceRun): Promise<number> {
     );
   }
   const compress = await compressorOf(options.compression ?? 'none');
-  const { partitionCount, leaderless, messageBytesMax, needsKeys, retentionMs } =
-    await unlessInterrupted(readLimits(run, partition), interrupted);
+  const { partitionCount, leaderless, messageBytesMax, needsKeys } = await unlessInterrupted(
+    readLimits(run, partition),
+    interrupted,
+  );
   if (needsKeys && format === 'text' && !hasKeys) {
     throw new CliError(
       `Topic "${topic}" is compacted, so each record needs a key.`,
@@ -139,8 +141,6 @@ export async function runProduce(run: ProduceRun): Promise<number> {
       messageBytesMax,
       isCompressed: compress !== undefined,
       stopsOnError: options.stopOnError === true,
-      topic,
-      retentionMs,
       printNotice: printAboveProgress,
     };
     await Promise.race([readInput(pumping, producer, report), watch.givenUp]);
@@ -181,8 +181,6 @@ function avoidLeaderless(
 interface Rules {
   readonly messageBytesMax: number;
   readonly needsKeys: boolean;
-  /** -1 if records do not expire, or if the config cannot be read. */
-  readonly retentionMs: number;
 }
 
 async function readLimits(
@@ -210,14 +208,11 @@ async function readRules(broker: BrokerApi, topic: string): Promise<Rules> {
     if (error instanceof BrokerError && error.errorName === 'TOPIC_AUTHORIZATION_FAILED') return [];
     throw error;
   });
-  const valueOf = (name: string) => configs.find((config) => config.name === name)?.value;
   const { bytesMax, needsKeys } = writeRulesIn(configs);
-  const isDeleted = valueOf('cleanup.policy')?.includes('delete') === true;
-  const retentionMs = isDeleted ? Number(valueOf('retention.ms') ?? -1) : -1;
-  if (bytesMax !== undefined) return { messageBytesMax: bytesMax, needsKeys, retentionMs };
+  if (bytesMax !== undefined) return { messageBytesMax: bytesMax, needsKeys };
   // Loaded lazily, because the module is slow to load.
   const { SETTINGS } = await import('../../config/settings.ts');
-  return { messageBytesMax: SETTINGS['message.max.bytes'].default, needsKeys, retentionMs };
+  return { messageBytesMax: SETTINGS['message.max.bytes'].default, needsKeys };
 }
 
 const CLEAR_LINE = '\r\u001b[K';

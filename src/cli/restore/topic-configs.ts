@@ -57,7 +57,7 @@ export function topicConfigsOf(
 
 /**
  * The source's defaults that applied to the topic, and that a target broker does not share. A shorter
- * retention is left out, because it could expire an old backup as soon as it is restored.
+ * retention is left out, so that a restore deletes nothing that the target cluster would keep.
  */
 function inheritedConfigs(own: Configs, { source = {}, target }: Defaults): Configs {
   const wanted = (name: string, one: CleanupDefaults): string | undefined =>

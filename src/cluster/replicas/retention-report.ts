@@ -3,6 +3,7 @@ import type { Replica, RetentionBlocker } from '../../partition/replica.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { Logger } from '../../platform/logger.ts';
 import type { LogSettings, SegmentView } from '../../storage/log.ts';
+import { agesFromMs } from '../../storage/retention.ts';
 
 interface RetentionReportModules {
   readonly clock: Clock;
@@ -89,7 +90,7 @@ function blockingSegment(
 ): RetentionBlocker | undefined {
   if (first === undefined || retentionMs < 0) return undefined;
   const isOld = nowMs - first.createdMs > retentionMs;
-  return isOld ? blockerOf(first.maxTimestampMs, first.to.nextOffset, nowMs) : undefined;
+  return isOld ? blockerOf(agesFromMs(first), first.to.nextOffset, nowMs) : undefined;
 }
 
 /** Undefined unless the newest timestamp of a segment or an archived object is far in the future. */

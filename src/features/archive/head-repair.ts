@@ -55,7 +55,8 @@ export async function repairHead(
     : undefined;
   if (!validateOnly) {
     await generation?.write(head.stored, from);
-    if (builder.bytes > 0) await update.upload(builder);
+    const cut = entries.filter((one) => one.from < offset && offset < one.to);
+    if (builder.bytes > 0) await update.uploadAgain(builder, cut);
     await head.commit(update);
   }
   return { kind: 'cut', from, to: end, bytes, ...(generation && { generation: generation.url }) };

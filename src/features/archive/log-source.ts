@@ -21,6 +21,8 @@ export interface LogPart {
   /** False if compaction has removed records from this part. */
   readonly isIntact: boolean;
   readonly lastBatch: BatchChecksum | undefined;
+  /** No batch of this part was written later. */
+  readonly writtenMs: number;
 }
 
 /**
@@ -40,7 +42,10 @@ export async function readLogPart(
   let lastBatch: BatchChecksum | undefined;
   while (end < before && builder.bytes < objectBytes) {
     const { batches, aborted } = await readBatches(replica, { from: end, before }, blockBytes / 2);
-    if (batches.length === 0) return { builder, end: before, isIntact: false, lastBatch };
+    if (batches.length === 0) {
+      [end, isIntact] = [before, false];
+      break;
+    }
     for (const batch of batches) {
       const [baseOffset, count] = [baseOffsetAt(batch), recordsCountAt(batch)];
       if (baseOffset > end || baseOffset + count < endOffsetOf(batch)) isIntact = false;
@@ -52,7 +57,17 @@ export async function readLogPart(
     }
     lastBatch = checksumOf(batches.at(-1)!) ?? lastBatch;
   }
-  return { builder, end, isIntact, lastBatch };
+  return { builder, end, isIntact, lastBatch, writtenMs: latestWriteMs(replica.log, from, end) };
+}
+
+/** Infinite if a part of the range is in no segment, as the newest records are only in the journal. */
+function latestWriteMs(log: Log, from: number, end: number): number {
+  const segments = segmentsOf(log).filter(
+    (one) => one.to.nextOffset > from && one.from.nextOffset < end,
+  );
+  if ((segments.at(-1)?.to.nextOffset ?? -1) < end) return Infinity;
+  const writtenMs = segments.reduce((max, one) => Math.max(max, one.writtenMs), -1);
+  return writtenMs < 0 ? Infinity : writtenMs;
 }
 
 async function readBatches(

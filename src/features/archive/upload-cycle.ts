@@ -207,9 +207,7 @@ async function dropExpired(
   const [first] = update.entries;
   const hasAgeLimit = (retention?.retentionMs ?? -1) >= 0 && limit === Infinity;
   replica.archiveBlocker =
-    hasAgeLimit && first
-      ? blockerOf(first.maxTimestampMs, first.to, context.clock.now())
-      : undefined;
+    hasAgeLimit && first ? blockerOf(agesFromMs(first), first.to, context.clock.now()) : undefined;
   if (first === undefined) return;
   if (first.kind === 'object' && !isExpired(first, bytesOf(update.entries) - first.bytes)) return;
   const defaults = await cleanup.defaults();
@@ -329,8 +327,12 @@ export async function uploadRange(
   { replica, context }: RoundModules,
 ): Promise<void> {
   for (let next = from; next < before;) {
-    const { builder, end } = await readLogPart(replica, { from: next, before }, context.limits);
-    if (builder.bytes > 0) await update.upload(builder);
+    const { builder, end, writtenMs } = await readLogPart(
+      replica,
+      { from: next, before },
+      context.limits,
+    );
+    if (builder.bytes > 0) await update.upload(builder, writtenMs);
     context.uploaded(builder.bytes);
     // The end of an empty archive can lie inside a batch, if DeleteRecords has set it.
     if (end > update.next.end) Object.assign(update.next, { end, term: 0 });
@@ -340,11 +342,11 @@ export async function uploadRange(
 
 async function append(
   update: ManifestUpdate,
-  { builder, end, lastBatch }: LogPart,
+  { builder, end, lastBatch, writtenMs }: LogPart,
   { replica, context }: RoundModules,
 ): Promise<void> {
   const term = replica.termAt(position(end, 0)) ?? 0;
-  if (builder.bytes > 0) await update.upload(builder);
+  if (builder.bytes > 0) await update.upload(builder, writtenMs);
   context.uploaded(builder.bytes);
   Object.assign(update.next, { end, term, lastBatch: lastBatch ?? update.next.lastBatch });
 }

@@ -109,8 +109,9 @@ function readBatch(fields: Fields, prev: Position, payloads: ByteReader): LogEnt
   const end = readPosition(fields, TAGS.entry.end);
   const term = decodeTerm(fields.uint32(TAGS.entry.term));
   const size = fields.uint32(TAGS.entry.size);
+  const writtenMs = fields.uint(TAGS.entry.writtenMs) || undefined;
   fields.leave(outer);
-  return takeBatch(payloads, size, { prev, end, term });
+  return takeBatch(payloads, size, { prev, end, term, writtenMs });
 }
 
 function readResponse(fields: Fields): Message {

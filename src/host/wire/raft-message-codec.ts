@@ -103,7 +103,13 @@ function encodeEntry(entry: LogEntry, payloads: Uint8Array[]): WireEntry {
   switch (entry.kind) {
     case 'batch':
       payloads.push(entry.bytes);
-      return { kind: BATCH, end, term: entryTerm, size: entry.bytes.length };
+      return {
+        kind: BATCH,
+        end,
+        term: entryTerm,
+        size: entry.bytes.length,
+        writtenMs: entry.writtenMs ?? 0,
+      };
     case 'term-start':
       return { kind: TERM_START, end, term: entryTerm };
     case 'configuration':
@@ -243,7 +249,10 @@ function decodeEntry(
   const end = decodePosition(wire.end);
   const entryTerm = decodeTerm(wire.term);
   const kind: number = wire.kind;
-  if (kind === BATCH) return takeBatch(payloads, wire.size, { prev, end, term: entryTerm });
+  if (kind === BATCH) {
+    const writtenMs = wire.writtenMs > 0 ? wire.writtenMs : undefined;
+    return takeBatch(payloads, wire.size, { prev, end, term: entryTerm, writtenMs });
+  }
   if (kind === GAP) {
     if (!spansGap(prev, end)) throw new MalformedBytes('a gap does not span offsets');
     return { kind: 'gap', prev, end, term: entryTerm };
@@ -262,12 +271,12 @@ function decodeEntry(
 export function takeBatch(
   payloads: ByteReader,
   size: number,
-  entry: { readonly prev: Position; readonly end: Position; readonly term: Term },
+  entry: Omit<Extract<LogEntry, { kind: 'batch' }>, 'kind' | 'bytes'>,
 ): LogEntry {
   const bytes = payloads.bytes(size);
   checkBatch(bytes, entry);
-  const { prev, end, term: entryTerm } = entry;
-  return { kind: 'batch', prev, end, term: entryTerm, bytes };
+  const { prev, end, term: entryTerm, writtenMs } = entry;
+  return { kind: 'batch', prev, end, term: entryTerm, bytes, writtenMs };
 }
 
 /**

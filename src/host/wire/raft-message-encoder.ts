@@ -87,7 +87,10 @@ function writeRequest(writer: BackwardWriter, request: AppendEntriesRequest): vo
 
 function writeEntry(writer: BackwardWriter, entry: LogEntry): void {
   const end = writer.length;
-  writer.uint(TAGS.entry.size, entry.kind === 'batch' ? entry.bytes.length : 0);
+  if (entry.kind === 'batch') {
+    writer.uint(TAGS.entry.writtenMs, entry.writtenMs ?? 0);
+    writer.uint(TAGS.entry.size, entry.bytes.length);
+  }
   writer.uint(TAGS.entry.term, entry.term);
   writePosition(writer, TAGS.entry.end, entry.end);
   writer.uint(TAGS.entry.kind, KINDS[entry.kind]);

@@ -39,6 +39,7 @@ export const TAGS = {
     end: tag(2, BYTES),
     term: tag(3, VARINT),
     size: tag(4, VARINT),
+    writtenMs: tag(6, VARINT),
   },
   response: { term: tag(1, VARINT), readContext: tag(2, VARINT), matchIndex: tag(3, BYTES) },
   position: { nextOffset: tag(1, VARINT), ordinal: tag(2, VARINT) },

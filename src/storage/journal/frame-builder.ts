@@ -75,7 +75,10 @@ export class FrameBuilder {
     const sealAt = this.reserve(SEAL_BYTES);
     const before = this.bytes;
     let headersCrc = 0;
+    let writtenMs = -1;
     for (const entry of entries) {
+      if (entry.kind === 'batch')
+        writtenMs = Math.max(writtenMs, entry.writtenMs ?? this.writtenMs);
       const bytes = entryBytes(entry, this.lease);
       headersCrc = sealHeader(headersCrc, bytes);
       this.add(bytes);
@@ -86,7 +89,7 @@ export class FrameBuilder {
       prevTerm,
       synced: prev,
       isMarkOfJournal: false,
-      writtenMs: this.writtenMs,
+      writtenMs: writtenMs < 0 ? this.writtenMs : writtenMs,
       entryCount: entries.length,
       entriesBytes: this.bytes - before,
       headersCrc,

@@ -12,9 +12,15 @@ export class PooledEntry {
   readonly prev: Position;
   readonly end: Position;
   readonly term: Term;
+  readonly writtenMs: number | undefined;
   readonly pooled: PooledBytes;
 
-  constructor({ prev, end, term, bytes }: Extract<LogEntry, { kind: 'batch' }>, pool: SlabPool) {
+  constructor(
+    { prev, end, term, bytes }: Extract<LogEntry, { kind: 'batch' }>,
+    pool: SlabPool,
+    writtenMs?: number,
+  ) {
+    this.writtenMs = writtenMs;
     this.prev = prev;
     this.end = end;
     this.term = term;

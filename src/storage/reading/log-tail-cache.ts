@@ -106,8 +106,8 @@ export class LogTailCache {
   }
 
   /** Returns the entry to write in place of `given`, whose buffer can then be freed. */
-  add(given: LogEntry): LogEntry {
-    const entry = given.kind === 'batch' ? new PooledEntry(given, this.pool) : given;
+  add(given: LogEntry, writtenMs?: number): LogEntry {
+    const entry = given.kind === 'batch' ? new PooledEntry(given, this.pool, writtenMs) : given;
     const bytes = entryBytesOf(entry);
     this.totalBytes += bytes;
     this.unreadBytes += bytes;
@@ -298,7 +298,7 @@ function copiesOf(entries: readonly TailEntry[]): LogEntry[] {
   return entries.map((entry) => {
     if (entry.kind !== 'batch') return entry;
     const { prev, end, term } = entry;
-    return { kind: 'batch', prev, end, term, bytes: copies[next++]! };
+    return { kind: 'batch', prev, end, term, bytes: copies[next++]!, writtenMs: entry.writtenMs };
   });
 }
 

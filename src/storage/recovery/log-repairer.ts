@@ -265,7 +265,7 @@ export class LogRepairer implements Repairer {
         // Record in the header that all earlier entries are synced. If the repaired range is at the
         // end of the log, recovery needs this field to distinguish corruption from a torn write.
         synced: prev,
-        writtenMs: place.segment.createdMs,
+        writtenMs: place.segment.latestWriteMs,
       });
       for (const chunk of chunks) {
         bytes.set(chunk, at);

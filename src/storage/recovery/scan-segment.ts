@@ -115,7 +115,8 @@ class Scanner {
       prev: seal.prev,
       filePosition: run.filePosition,
       maxTimestampMs: maxTimestampOf(entries),
-      untimedMs: entries.some(isUntimed) ? seal.writtenMs : -1,
+      writtenMs: entries.some(({ kind }) => kind === 'batch') ? seal.writtenMs : -1,
+      hasUntimed: entries.some(isUntimed),
     });
     segment.end = entries.at(-1)?.end ?? segment.end;
     segment.bytes = run.filePosition + SEAL_BYTES + run.bytes.length;

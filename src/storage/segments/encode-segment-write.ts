@@ -29,8 +29,10 @@ export interface RunLocation {
    * -1 if no batch has a timestamp.
    */
   readonly maxTimestampMs: number;
-  /** The time of the write if one of the batches has no timestamp, and otherwise -1. */
-  readonly untimedMs: number;
+  /** When the newest of the batches was first written, or -1 if the run has no batch. */
+  readonly writtenMs: number;
+  /** True if one of the batches has no timestamp. */
+  readonly hasUntimed: boolean;
 }
 
 export interface EncodedRuns {
@@ -54,6 +56,7 @@ export interface RunContext {
    * are durable.
    */
   readonly journaledTo?: Position | undefined;
+  /** Stands in for a batch without its own `writtenMs`, and dates a run without batches. */
   readonly writtenMs: number;
   /**
    * Identifies the replica that wrote the entries. It is set only for writes to the journal, the
@@ -88,7 +91,8 @@ export function encodeRuns(
     let entriesBytes = 0;
     let headersCrc = 0;
     let maxTimestampMs = -1;
-    let untimedMs = -1;
+    let writtenMs = -1;
+    let hasUntimed = false;
     while (next < entries.length) {
       const entry = entries[next]!;
       const bytes = entryBytes(entry, lease);
@@ -98,7 +102,8 @@ export function encodeRuns(
       if (entry.kind === 'batch') {
         const timestampMs = maxTimestampAt(bytes);
         maxTimestampMs = Math.max(maxTimestampMs, timestampMs);
-        if (timestampMs < 0) untimedMs = Math.floor(context.writtenMs);
+        writtenMs = Math.max(writtenMs, entry.writtenMs ?? Math.floor(context.writtenMs));
+        hasUntimed ||= timestampMs < 0;
       }
       chunks.push(bytes);
       entriesBytes += bytes.length;
@@ -110,13 +115,13 @@ export function encodeRuns(
       prevTerm,
       synced: mark,
       isMarkOfJournal: mark !== context.synced,
-      writtenMs: Math.floor(context.writtenMs),
+      writtenMs: writtenMs < 0 ? Math.floor(context.writtenMs) : writtenMs,
       entryCount: next - first,
       entriesBytes,
       headersCrc,
       replica: context.replica ?? 0,
     });
-    runs.push({ prev, filePosition, maxTimestampMs, untimedMs });
+    runs.push({ prev, filePosition, maxTimestampMs, writtenMs, hasUntimed });
     filePosition += SEAL_BYTES + entriesBytes;
     prevTerm = entries[next - 1]!.term;
     first = next;

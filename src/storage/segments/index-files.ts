@@ -79,8 +79,8 @@ export function encodeIndex(
  * One field holds both times. If there are timestamps, it is an upper bound of them. Otherwise it
  * is negative, which older versions read as "no timestamp".
  */
-function timeFieldOf({ maxTimestampMs, untimedMs }: Segment): number {
-  return maxTimestampMs < 0 ? -2 - untimedMs : Math.max(maxTimestampMs, untimedMs);
+function timeFieldOf({ maxTimestampMs, writtenMs }: Segment): number {
+  return maxTimestampMs < 0 ? -2 - writtenMs : Math.max(maxTimestampMs, writtenMs);
 }
 
 export function encodeTimeIndex(identity: Uint8Array, index: SparseIndex): Uint8Array {
@@ -205,6 +205,7 @@ function readSummary(body: ByteReader, indexIntervalBytes: number): SegmentSumma
   const time = body.int64();
   segment.maxTimestampMs = Math.max(time, -1);
   if (time < -1) segment.untimedMs = -2 - time;
+  segment.writtenMs = Math.max(time, segment.untimedMs);
   const runs: TermRun[] = [];
   let from = segment.start;
   for (let count = body.uint32(); count > 0; count -= 1) {

@@ -148,7 +148,7 @@ export function openRun(run: SealedRun): LogEntry[] {
     }
     const headerAt = entries.length * SEALED_HEADER_BYTES;
     for (let i = 0; i < SEALED_HEADER_BYTES; i += 1) headers[headerAt + i] = bytes[at + i]!;
-    const entry = decodeEntry(bytes.subarray(at, at + size), prev);
+    const entry = decodeEntry(bytes.subarray(at, at + size), prev, seal.writtenMs);
     if (entry.term < prevTerm)
       throw new LogDamage('has an entry of an earlier term than the one before');
     entries.push(entry);
@@ -169,7 +169,7 @@ export function openRun(run: SealedRun): LogEntry[] {
  * Decodes one log entry, and throws LogDamage if it is malformed. The CRC of a record batch is
  * checked separately, by `entryIsIntact`.
  */
-export function decodeEntry(bytes: Uint8Array, prev: Position): LogEntry {
+export function decodeEntry(bytes: Uint8Array, prev: Position, writtenMs?: number): LogEntry {
   if (magicAt(bytes) !== MAGIC_V2)
     throw new LogDamage('has an entry that is not a record batch v2');
   if (baseOffsetAt(bytes) !== prev.nextOffset || leaderEpochAt(bytes) < 0) {
@@ -190,7 +190,7 @@ export function decodeEntry(bytes: Uint8Array, prev: Position): LogEntry {
     throw new LogDamage('has a batch after the last possible offset');
   }
   const end = afterBatch(prev, lastOffsetDelta + 1);
-  return { kind: 'batch', prev, end, term: term(leaderEpochAt(bytes)), bytes };
+  return { kind: 'batch', prev, end, term: term(leaderEpochAt(bytes)), bytes, writtenMs };
 }
 
 /**

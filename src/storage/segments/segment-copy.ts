@@ -43,6 +43,8 @@ export class SegmentCopy {
   private readonly modules: SegmentCopyModules;
   private readonly segment: Segment;
   private readonly path: string;
+  /** For the batches that a repair has fetched from other replicas. */
+  private readonly writtenMs: number;
   private file: DiskFile | undefined;
   private crc = 0;
   /**
@@ -60,6 +62,7 @@ export class SegmentCopy {
     this.modules = modules;
     this.segment = new Segment(first.start, modules.indexIntervalBytes);
     this.segment.createdMs = first.createdMs;
+    this.writtenMs = first.latestWriteMs;
     this.path = newSegmentPath(modules.directory, first.name);
   }
 
@@ -154,7 +157,7 @@ export class SegmentCopy {
       filePosition: segment.bytes,
       prevTerm: this.modules.files.termAt(first.prev)!,
       synced: first.prev,
-      writtenMs: segment.createdMs,
+      writtenMs: this.writtenMs,
     });
     for (const chunk of chunks) this.crc = crc32c(chunk, this.crc);
     for (const run of runs) segment.addRun(run);

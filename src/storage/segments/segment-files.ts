@@ -44,10 +44,11 @@ import {
   type LogStart,
 } from '../log-files.ts';
 import type { JournalMember } from '../journal/journal-member.ts';
-import { SEGMENT_BYTES_FLOOR, segmentBytesMax } from '../retention.ts';
+import { agesFromMs, SEGMENT_BYTES_FLOOR, segmentBytesMax } from '../retention.ts';
 import { SegmentDeletionLock } from '../segment-deletion-lock.ts';
 import type { Compacted, LogSettings, LogRange } from '../log.ts';
 import type { NewestSegment } from './newest-segment.ts';
+import { findWrittenBefore } from '../reading/find-write-time.ts';
 import { ReadWriteLock } from '../reading/read-write-lock.ts';
 import type { FileHandleCache } from '../reading/file-handle-cache.ts';
 import { isOutOfSpace, type SpaceWaiter } from '../disk/space-waiter.ts';
@@ -155,8 +156,8 @@ export class SegmentFiles {
     this.indexes = new SegmentIndexes(this, options, modules);
     // An older version did not note when it wrote batches without a timestamp.
     const last = this.segments.at(-1);
-    if (last?.spansAnOffset === true && Math.max(last.maxTimestampMs, last.untimedMs) < 0)
-      last.untimedMs = Math.max(last.createdMs, Math.floor(modules.clock.now()));
+    if (last?.spansAnOffset === true && agesFromMs(last) < 0)
+      last.writtenMs = last.untimedMs = Math.max(last.createdMs, Math.floor(modules.clock.now()));
   }
 
   has(segment: Segment): boolean {
@@ -217,17 +218,46 @@ export class SegmentFiles {
   }
 
   /**
-   * Returns the offset at which to start searching for `timestampMs`. All records before that
-   * offset have earlier timestamps.
+   * Returns the next range in which to search for `timestampMs`. The records between `from` and its
+   * start have earlier timestamps. A range ends with its segment, whose `maxTimestampMs` may be the
+   * time of an import of much older records.
    */
-  async offsetBefore(timestampMs: number): Promise<number> {
+  async rangeToSearch(
+    timestampMs: number,
+    from: number,
+  ): Promise<{ from: number; before: number }> {
     // Take the end now. Records that are written during the wait have not been checked.
     const { end } = this;
     const found = await this.findIndexed((all) =>
-      all.find((one) => one.maxTimestampMs >= timestampMs),
+      all.find((one) => one.end.nextOffset > from && one.maxTimestampMs >= timestampMs),
     );
-    if (found === undefined) return end.nextOffset;
-    return found.index.offsetBefore(timestampMs) ?? found.segment.start.nextOffset;
+    if (found === undefined) return { from: Math.max(from, end.nextOffset), before: Infinity };
+    const { segment, index } = found;
+    return {
+      from: Math.max(from, index.offsetBefore(timestampMs) ?? segment.start.nextOffset),
+      before: segment.end.nextOffset,
+    };
+  }
+
+  /** See `findWrittenBefore`. Returns 0 if the files change during the search. */
+  async writtenBefore(segment: Segment, offsetMax: number, dateMs: number): Promise<number> {
+    if (segment.writtenMs < dateMs) return offsetMax;
+    const { generation } = this.gate;
+    const hasChanged = (): boolean => generation !== this.gate.generation || !this.has(segment);
+    const search = async (): Promise<number> => {
+      const index = await this.indexes.of(segment);
+      return this.read(segment, (file) => {
+        const source = { file, fileBytes: segment.bytes, identity: this.options.identity };
+        return findWrittenBefore(source, { index, offsetMax }, dateMs);
+      });
+    };
+    try {
+      const found = await this.gate.read(search);
+      return hasChanged() ? 0 : found;
+    } catch (error) {
+      if (hasChanged()) return 0;
+      throw error;
+    }
   }
 
   /**

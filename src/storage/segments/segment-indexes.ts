@@ -165,7 +165,7 @@ export class SegmentIndexes {
         }
         index.add(prev, run.filePosition, maxTimestampMs ?? -1);
         if (maxTimestampMs !== undefined) {
-          // The seals of a rewritten segment do not have the time of the original write.
+          // The seals of a segment that an older version rewrote lack the time of the write.
           const untimedMs = entries.some(isUntimed) ? segment.maxTimestampMs : -1;
           maxTimestampMs = Math.max(maxTimestampMs, maxTimestampOf(entries), untimedMs);
         }

@@ -1,5 +1,6 @@
 /** Decides which adjacent segments compaction merges into one. */
 import type { LogSettings } from '../log.ts';
+import { agesFromMs } from '../retention.ts';
 import type { Segment } from './segment.ts';
 
 /** Segments are merged only if their ages differ by at most this fraction of `retention.ms`. */
@@ -26,13 +27,13 @@ export function mayMerge(
 
 /**
  * Returns the age difference between two segments. It compares both their creation times and the
- * timestamps of their newest records, and returns the larger difference.
+ * ages of their newest records, and returns the larger difference.
  *
  * Creation times alone are not enough, because a new replica creates all of its segments at about
- * the same time. Record timestamps alone are not enough either, because earlier merges might have
+ * the same time. Record ages alone are not enough either, because earlier merges might have
  * added newer records to `first`, which makes it look younger.
  */
 function ageDifferenceMs(first: Segment, next: Segment): number {
-  const byRecords = first.maxTimestampMs < 0 ? 0 : next.maxTimestampMs - first.maxTimestampMs;
+  const byRecords = agesFromMs(first) < 0 ? 0 : agesFromMs(next) - agesFromMs(first);
   return Math.max(next.createdMs - first.createdMs, byRecords);
 }

@@ -240,10 +240,11 @@ export class SegmentRewriter implements Rewriter {
       const isUnchanged = copy.bytes === 0;
       if (!isUnchanged) {
         const finished = await copy.finish(sources);
-        // The copy's headers have only the time at which its first source was created.
+        // A copy that an older version made has only its creation time in its headers.
         if (finished.segment.untimedMs >= 0) {
           const untimedMs = Math.max(...sources.map(({ segment }) => untimedBound(segment)));
           finished.segment.untimedMs = untimedMs;
+          finished.segment.writtenMs = Math.max(finished.segment.writtenMs, untimedMs);
           finished.segment.index!.dropTimesBefore(untimedMs);
         }
         isSwapped = await this.swap(finished);
@@ -371,8 +372,8 @@ function untimedBound({ untimedMs, maxTimestampMs }: Segment): number {
   return untimedMs < 0 ? maxTimestampMs : untimedMs;
 }
 
-function viewOf({ start, end, bytes, createdMs, maxTimestampMs, untimedMs }: Segment): SegmentView {
-  return { from: start, to: end, bytes, createdMs, maxTimestampMs, untimedMs };
+function viewOf({ start, end, bytes, createdMs, maxTimestampMs, writtenMs }: Segment): SegmentView {
+  return { from: start, to: end, bytes, createdMs, maxTimestampMs, writtenMs };
 }
 
 function compactedEntryOf(

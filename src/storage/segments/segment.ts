@@ -28,11 +28,16 @@ export class Segment {
   /** The same on the monotonic clock, if this process made that write. */
   openedMs = -Infinity;
   /**
-   * The highest record timestamp in the segment, or -1 if no batch has one. After a truncation, it
-   * is only an upper bound.
+   * The highest record timestamp in the segment, or -1 if no batch has one. After a truncation, or
+   * if it comes from an index file, it is only an upper bound.
    */
   maxTimestampMs = -1;
-  /** When a batch without a timestamp was last written, or -1 if none is known. */
+  /**
+   * When the leader wrote the newest batch, or -1 if none is known. An index file has only the later
+   * of this and `maxTimestampMs`.
+   */
+  writtenMs = -1;
+  /** The same for the batches without a timestamp, for which the time index has this time. */
   untimedMs = -1;
   /**
    * Undefined while the index is only on disk, which is normal for a closed segment. Use
@@ -63,10 +68,16 @@ export class Segment {
     return this.start.nextOffset < this.end.nextOffset;
   }
 
+  /** The write time for a batch of this segment whose own is lost. */
+  get latestWriteMs(): number {
+    return this.writtenMs < 0 ? this.createdMs : this.writtenMs;
+  }
+
   addRun(run: RunLocation): void {
     invariant(this.index !== undefined, 'the index of a growing segment is in memory');
     this.index.add(run.prev, run.filePosition, Math.max(this.maxTimestampMs, this.untimedMs));
-    this.untimedMs = Math.max(this.untimedMs, run.untimedMs);
+    this.writtenMs = Math.max(this.writtenMs, run.writtenMs);
+    if (run.hasUntimed) this.untimedMs = Math.max(this.untimedMs, run.writtenMs);
     this.maxTimestampMs = Math.max(this.maxTimestampMs, run.maxTimestampMs);
   }
 

@@ -68,9 +68,13 @@ export class SparseIndex {
     this.addedSinceThinning += 1;
     this.offsets.push(prev.nextOffset);
     this.filePositions.push(filePosition);
-    if (maxTimestampMs > (this.timestamps.at(-1) ?? -1)) {
+    const lastMs = this.timestamps.at(-1);
+    if (maxTimestampMs > (lastMs ?? -1)) {
       this.timestamps.push(maxTimestampMs);
       this.timeOffsets.push(prev.nextOffset);
+    } else if (maxTimestampMs === lastMs) {
+      // A search for a later time can skip these records too.
+      this.timeOffsets[this.timeOffsets.length - 1] = prev.nextOffset;
     }
   }
 

@@ -99,3 +99,29 @@ test('archived records without a timestamp expire while the topic is still writt
     expect(offset).toBeGreaterThan(15);
     expect(offset).toBeLessThanOrEqual(40);
   }));
+
+const YEAR_MS = 365 * 86_400_000;
+
+test.each([
+  ['a tiered topic', TIERED],
+  ['a backup', {}],
+])('old records stay in the archive of %s for retention.ms after their write', (_, configs) =>
+  withArchive({}, async (world) => {
+    await world.create('orders', { ...configs, 'retention.ms': '60000' });
+    const request = { topic: 'orders', partition: 0, acks: -1, timeoutMs: 2000 } as const;
+    for (let second = 0; second < 20; second += 1) {
+      const builder = new BatchBuilder();
+      builder.append({ key: null, value: new Uint8Array(500), timestampMs: YEAR_MS });
+      await world.broker.produce({ ...request, records: builder.finish() });
+      await world.sleep(1000);
+    }
+    await world.sleep(35_000);
+    expect(await world.read('orders')).toHaveLength(20);
+    await world.restore({ topic: 'orders', as: 'copy' });
+    await world.sleep(50_000);
+    expect(await world.read('orders')).toEqual([]);
+    expect(await world.read('copy')).toHaveLength(20);
+    await world.sleep(35_000);
+    expect(await world.read('copy')).toEqual([]);
+  }),
+);

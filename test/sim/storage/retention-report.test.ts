@@ -34,14 +34,14 @@ function logged(event: string): string[] {
   return lines.filter((line) => line.includes(`${event} `));
 }
 
-test('a deletion is logged with its offsets, the limit and the newest timestamp', () =>
+test('a deletion is logged with its offsets, the limit and the time of the last write', () =>
   inWorld(OPTIONS, async (world) => {
     await create(world);
     await Promise.all([write(world, 1_735_689_600), write(world, 1_735_689_601)]);
     await pause(world.simulation, 15_000);
     expect(logged('retention-deleted')).toEqual([
       expect.stringMatching(
-        /t\/0.*firstOffset\W+0.*lastOffset\W+1.*retention.ms=5000.*1970-01-21T02:08:09.601Z/,
+        /t\/0.*firstOffset\W+0.*lastOffset\W+1.*retention.ms=5000.*2025-01-01T00:00:00/,
       ),
     ]);
   }));

@@ -21,11 +21,17 @@ async function create({ cluster }: World, configs = {}): Promise<void> {
   await cluster.broker(1).createTopic({ name: 't', placed: [cluster.ids], configs });
 }
 
-async function write({ cluster, simulation }: World, bytes: number, everyMs = 0): Promise<void> {
+async function write(
+  { cluster, simulation }: World,
+  bytes: number,
+  everyMs = 0,
+  dateMs?: number,
+): Promise<void> {
   for (let left = bytes; left > 0; left -= RECORD_BYTES) {
     const builder = new BatchBuilder();
     const value = new Uint8Array(Math.min(left, RECORD_BYTES));
-    builder.append({ key: null, value, timestampMs: Math.floor(simulation.clock('cli').now()) });
+    const timestampMs = dateMs ?? Math.floor(simulation.clock('cli').now());
+    builder.append({ key: null, value, timestampMs });
     await cluster
       .broker(1)
       .produce({ ...TP, acks: -1, records: builder.finish(), timeoutMs: 3000 });
@@ -154,6 +160,21 @@ test('the command that health gives for a full disk frees it, and keeps the newe
     await write(world, MIB);
     expect((await cluster.broker(1).clusterHealth()).reasons).toEqual([]);
     expect(await countFrom(world, 60)).toBeGreaterThanOrEqual(24);
+  });
+});
+
+test('a retention.ms that is set on a full disk frees the older part of an import', async () => {
+  await inWorld(ONE, async (world) => {
+    const { cluster, simulation } = world;
+    await create(world);
+    await write(world, 60 * RECORD_BYTES, 2000, 1000);
+    simulation.disk(hostOf(1)).isFull = true;
+    await expect(write(world, 10 * MIB)).rejects.toThrow();
+    await cluster.broker(1).alterTopicConfig('t', { 'retention.ms': '30000' });
+    await pause(simulation, 5000);
+    expect(largest(world)).toBeLessThan(30 * RECORD_BYTES);
+    expect(logsOf(world)[0]!.logStartOffset).toBeLessThanOrEqual(50);
+    await write(world, MIB);
   });
 });
 

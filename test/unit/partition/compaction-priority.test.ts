@@ -18,7 +18,7 @@ const SETTINGS = {
 
 function segment(from: number, to: number, maxTimestampMs: number): SegmentView {
   const place = { from: position(from, 0), to: position(to, 0) };
-  return { ...place, bytes: 1000, createdMs: maxTimestampMs, maxTimestampMs, untimedMs: -1 };
+  return { ...place, bytes: 1000, createdMs: maxTimestampMs, maxTimestampMs, writtenMs: -1 };
 }
 
 it('expired tombstones do not trigger compaction until their segments are older than min.compaction.lag.ms', () => {

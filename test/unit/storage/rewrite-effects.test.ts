@@ -151,15 +151,15 @@ describe('recovering a compacted log after a crash', () => {
 });
 
 describe('a rewritten segment', () => {
-  it('keeps the creation time of its first source segment, even after a restart', async () => {
+  it('keeps the creation time of its first source segment, or after a crash that of its first write', async () => {
     const { disk, rig, log } = await filled(1200, 20);
-    const { createdMs } = log.rewriter.closed[0]!;
+    const { createdMs, writtenMs } = log.rewriter.closed[0]!;
     expect(createdMs).toBeGreaterThan(0);
     await rewrite(rig, everyOther);
     const reopened = await openLog(disk.clone('power'));
     expect([log, reopened].map(({ rewriter }) => rewriter.closed[0]!.createdMs)).toEqual([
       createdMs,
-      createdMs,
+      writtenMs,
     ]);
   });
 

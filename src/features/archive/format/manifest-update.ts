@@ -82,15 +82,24 @@ export class ManifestUpdate {
     return hasNewValue || !hasSameEntries;
   }
 
-  /** Adds an object, whose offsets must not overlap those of an entry. */
-  async upload(builder: ObjectBuilder, untimedMs?: number): Promise<void> {
+  /**
+   * Adds an object, whose offsets must not overlap those of an entry. None of its batches was
+   * written to the log after `writtenMs`.
+   */
+  async upload(builder: ObjectBuilder, writtenMs = Infinity): Promise<void> {
     const { ref: built, chunks } = builder.finish(newObjectName(this.version, this.modules.random));
-    const ref = builder.hasUntimed
-      ? { ...built, untimedMs: untimedMs ?? (await this.modules.now()) }
-      : built;
+    const untimedMs = Math.min(writtenMs, await this.modules.now());
+    const ref = { ...built, untimedMs };
     await this.write(() => this.modules.stored.writeObject(ref.name, chunks));
     this.uploads += 1;
     this.entries.splice(this.entries.findLastIndex(({ from }) => from < ref.from) + 1, 0, ref);
+  }
+
+  /** Adds an object with batches from `sources`, which keep their age. */
+  uploadAgain(builder: ObjectBuilder, sources: readonly HeadEntry[]): Promise<void> {
+    // An older broker's objects may have no write time, and then age from their timestamps.
+    const { untimedMs = builder.hasUntimed ? Infinity : 0 } = untimedIn(sources);
+    return this.upload(builder, untimedMs);
   }
 
   /**
@@ -114,7 +123,7 @@ export class ManifestUpdate {
     // Retained heads name the old objects, and a restore may be reading them.
     this.causes.add('merge');
     this.entries.splice(this.entries.indexOf(objects[0]!), objects.length);
-    await this.upload(builder, untimedIn(objects).untimedMs);
+    await this.uploadAgain(builder, objects);
   }
 
   /** Ends the archive at `end`, and drops the objects that reach beyond it. */

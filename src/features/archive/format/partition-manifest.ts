@@ -24,8 +24,8 @@ const RANGE = {
   bytes: count,
   maxTimestampMs: z.int().min(-1),
   /**
-   * When the latest batch without a timestamp was first uploaded. An older broker drops this when
-   * it writes the head.
+   * When the latest batch was written to the log. Version 0.13.0 sets it only for batches without a
+   * timestamp, but honors it for all. Still older brokers drop it when they write the head.
    */
   untimedMs: count.optional(),
 };
@@ -151,7 +151,7 @@ export function pageRefOf(name: string, objects: readonly ObjectRef[]): PageRef 
 }
 
 /** The latest `untimedMs` of the objects, as a field to spread. */
-export function untimedIn(objects: readonly ObjectRef[]): Pick<ObjectRef, 'untimedMs'> {
+export function untimedIn(objects: readonly HeadEntry[]): Pick<ObjectRef, 'untimedMs'> {
   const untimedMs = objects.reduce((max, one) => Math.max(max, one.untimedMs ?? -1), -1);
   return untimedMs < 0 ? {} : { untimedMs };
 }

@@ -32,7 +32,7 @@ function fakeReplica(name: string, passedTo = 0) {
     bytes: 1000,
     createdMs: 0,
     maxTimestampMs: 0,
-    untimedMs: -1,
+    writtenMs: -1,
   });
   const rewriter = {
     closed: [0, 10, 20, 30].map(segmentAt),

@@ -156,7 +156,7 @@ test.each([
   'a replica with expired records deletes none until a late peer reports the time: %s',
   async (_, hasBeenAway, deletionCount) => {
     const replica = fakeReplica();
-    replica.log.rewriter.closed.push({ createdMs: 0, maxTimestampMs: 0, untimedMs: -1 });
+    replica.log.rewriter.closed.push({ createdMs: 0, maxTimestampMs: 0, writtenMs: -1 });
     const { clock, clusterTime, retention, pass } = start(replica);
     const poll = async (): Promise<void> => {
       clock.pass(50);

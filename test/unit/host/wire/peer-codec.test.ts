@@ -31,7 +31,10 @@ function batchEntry(prev: typeof START, values: readonly string[]): LogEntry {
   }
   const bytes = builder.finish();
   stampBatch(bytes, prev.nextOffset, 6);
-  return { kind: 'batch', prev, end: afterBatch(prev, values.length), term: term(6), bytes };
+  const end = afterBatch(prev, values.length);
+  // An older broker sends no write time.
+  const writtenMs = values.length > 1 ? 1_800_000_000_000 : undefined;
+  return { kind: 'batch', prev, end, term: term(6), bytes, writtenMs };
 }
 
 function entries(): LogEntry[] {

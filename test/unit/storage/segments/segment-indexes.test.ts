@@ -11,10 +11,11 @@ import {
   writeWholeFile,
 } from '../../../../src/storage/disk/checksummed-binary-file.ts';
 import { CacheBudget } from '../../../../src/storage/reading/cache-budget.ts';
+import { agesFromMs } from '../../../../src/storage/retention.ts';
 import { SparseIndex } from '../../../../src/storage/segments/sparse-index.ts';
 import { EntryMaker, SETTINGS, SILENT } from '../../../support/log-entries.ts';
 import { LogRecorder } from '../../../support/log-recorder.ts';
-import { DIRECTORY, openLog, type OpenOptions } from '../../../support/log-rig.ts';
+import { DIRECTORY, FAKE_CLOCK, openLog, type OpenOptions } from '../../../support/log-rig.ts';
 
 const FIRST = `${DIRECTORY}/00000000000000000000`;
 const OPTIONS = { settings: { ...SETTINGS, segmentBytes: 30_000 }, tailCacheBytes: 0 };
@@ -99,16 +100,18 @@ describe('startup', () => {
   });
 
   it('does not trust a summary with a flipped bit', async () => {
-    const { disk } = await stored(2);
+    const { disk } = await stored(2, { clock: { ...FAKE_CLOCK, now: () => 1 } });
     const sound = await openLog(disk.clone('process'), OPTIONS);
+    // A summary has the later of two times, and a scan finds both.
+    const summaryOf = ({ recovered, rewriter }: typeof sound) => [
+      recovered,
+      rewriter.closed.map((one) => ({ ...one, writtenMs: agesFromMs(one) })),
+    ];
     for (let at = 0; at < 112; at += 1) {
       const copy = disk.clone('process');
       copy.corrupt(`${FIRST}.index`, at, 1 << (at % 8));
       const log = await openLog(copy, OPTIONS);
-      expect([log.recovered, log.rewriter.closed], `byte ${at}`).toEqual([
-        sound.recovered,
-        sound.rewriter.closed,
-      ]);
+      expect(summaryOf(log), `byte ${at}`).toEqual(summaryOf(sound));
     }
   });
 });

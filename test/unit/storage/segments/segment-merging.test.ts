@@ -6,7 +6,7 @@ import { mayMerge } from '../../../../src/storage/segments/segment-merging.ts';
 import type { Segment } from '../../../../src/storage/segments/segment.ts';
 
 const segment = (fields: Partial<Segment> = {}) =>
-  ({ bytes: 1, createdMs: 5000, maxTimestampMs: 5000, ...fields }) as Segment;
+  ({ bytes: 1, createdMs: 5000, maxTimestampMs: 5000, writtenMs: -1, ...fields }) as Segment;
 const settings = (retentionMs: number) => ({ segmentBytes: 1000, retentionMs }) as LogSettings;
 
 it.each([
@@ -28,6 +28,7 @@ it.each([
   [1000, { createdMs: 5100, maxTimestampMs: 5100 }, true],
   [1000, { createdMs: 5101 }, false],
   [1000, { maxTimestampMs: 5101 }, false],
+  [1000, { writtenMs: 5101 }, false],
   [0, { createdMs: 5001 }, false],
   [-1, { createdMs: 1e9, maxTimestampMs: 1e9 }, true],
 ])(
