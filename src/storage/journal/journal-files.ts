@@ -77,6 +77,8 @@ interface JournalFile extends JournalFileName {
    * unknown.
    */
   hasFailed?: boolean;
+  /** The file is not reused, so that its contents leave the disk. */
+  isExpired?: boolean;
 }
 
 /** The delay before retrying a failed file removal. */
@@ -258,6 +260,27 @@ export class JournalFiles {
     if (this.next !== undefined) await removeIfThere(disk, this.pathOf(journalFileName(this.next)));
   }
 
+  /** True if the journal's directory has no file, not even a spare. */
+  get isEmpty(): boolean {
+    return this.files.length === 0 && this.spareBytes === 0;
+  }
+
+  /**
+   * Ends the current file and deletes the spare. Every present file is deleted as soon as it is not
+   * needed. Call this between two writes.
+   */
+  async expire(): Promise<void> {
+    for (const file of this.files) file.isExpired = true;
+    try {
+      await this.closeFile();
+      if (this.spareBytes === 0) return;
+      await removeIfThere(this.options.disk, this.pathOf(SPARE));
+      this.spareBytes = 0;
+    } finally {
+      this.removeUnused();
+    }
+  }
+
   private async begin(): Promise<OpenFile> {
     const { disk, drawSalt } = this.options;
     const last = this.files.at(-1);
@@ -320,7 +343,7 @@ export class JournalFiles {
 
   private async releaseFile(file: JournalFile): Promise<void> {
     await this.bounds?.set({ from: this.secondFirst });
-    const isOfUse = this.spareBytes === 0 && !this.isClosing;
+    const isOfUse = this.spareBytes === 0 && !this.isClosing && file.isExpired !== true;
     await (isOfUse ? this.retire(file) : this.remove(file));
   }
 

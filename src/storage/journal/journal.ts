@@ -109,6 +109,11 @@ const SETTLE_EARLY_SHARE = 1 / 8;
  * fraction of a file.
  */
 const COPY_FILE_SHARE = 0.5;
+/**
+ * Files are replaced this often even if they are not full, because they keep the bytes of records
+ * that have since been deleted, trimmed or compacted away.
+ */
+const EXPIRE_EVERY_MS = 3_600_000;
 
 export class Journal implements JournalLink {
   private readonly options: JournalOptions;
@@ -122,6 +127,9 @@ export class Journal implements JournalLink {
   /** For how many more writes the disk counts as fast. */
   private fastWritesLeft = 0;
   private timer: Timer | undefined;
+  private expiryTimer: Timer | undefined;
+  private isExpiryDue = false;
+  private isClosing = false;
 
   private constructor(options: JournalOptions, found: FoundJournal) {
     this.options = options;
@@ -155,6 +163,7 @@ export class Journal implements JournalLink {
     await disk.syncDirectory(directory);
     const journal = new Journal(options, found);
     if (options.hasBounds === true) await journal.keepBounds();
+    journal.expireLater();
     return journal;
   }
 
@@ -287,7 +296,9 @@ export class Journal implements JournalLink {
    * for recovery at the next start.
    */
   async close(): Promise<void> {
+    this.isClosing = true;
     this.timer?.cancel();
+    this.expiryTimer?.cancel();
     await this.writing;
     await this.files.close();
   }
@@ -296,7 +307,8 @@ export class Journal implements JournalLink {
     // Yield briefly, so that entries that other logs append in this turn of the event loop are
     // included in the first write.
     for (let hops = 0; hops < 4; hops += 1) await Promise.resolve();
-    while (this.waiting.length > 0) {
+    while (this.waiting.length > 0 || this.isExpiryDue) {
+      if (this.isExpiryDue) await this.expire();
       const { newest, hasFailedFile } = this.files;
       const writes: JournalWrite[] = [];
       let failure: { readonly error: unknown } | undefined;
@@ -317,6 +329,25 @@ export class Journal implements JournalLink {
       if (newest !== this.files.newest) this.settleBefore(this.files.newest);
     }
     this.writing = undefined;
+    this.expireLater();
+  }
+
+  private expireLater(): void {
+    if (this.expiryTimer !== undefined || this.isClosing || this.files.isEmpty) return;
+    this.expiryTimer = this.options.clock.setTimer(EXPIRE_EVERY_MS, () => {
+      this.isExpiryDue = true;
+      this.writing ??= this.writeAll();
+    });
+  }
+
+  private async expire(): Promise<void> {
+    this.isExpiryDue = false;
+    await this.files.expire().catch((error: unknown) => {
+      this.options.logger.warn('journal-file-not-removed', { reason: String(error) });
+    });
+    this.copyUnopened(Number.POSITIVE_INFINITY);
+    this.expiryTimer = undefined;
+    this.expireLater();
   }
 
   /**
