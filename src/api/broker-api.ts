@@ -352,6 +352,12 @@ export type ReplicaDescription =
   | ({ readonly nodeId: NodeId; readonly isReachable: true } & ReplicaState)
   | { readonly nodeId: NodeId; readonly isReachable: false; readonly reason: string };
 
+export interface HealthWarning {
+  readonly text: string;
+  /** A command that deals with it. */
+  readonly command: string;
+}
+
 export interface ClusterHealth {
   readonly isHealthy: boolean;
   /** Why the cluster is unhealthy, one sentence per reason. */
@@ -361,6 +367,8 @@ export interface ClusterHealth {
    * Older brokers omit this field.
    */
   readonly commands?: readonly string[];
+  /** What needs attention soon, but leaves the cluster healthy. Absent if there is nothing. */
+  readonly warnings?: readonly HealthWarning[];
   readonly brokersConnected: number;
   readonly brokersKnown: number;
   readonly partitions: number;

@@ -500,6 +500,7 @@ export class Broker implements LocalBroker {
     return {
       obstacle,
       fullDisk: load.fullDisk,
+      fillingDisk: load.fillingDisk,
       recoveryDelay: load.recoveryDelay,
       isRestoreIdle: load.isRestoreIdle,
       uncompacted,

@@ -276,13 +276,19 @@ export const clusterHealth = {
       ...health,
       reasons: [...health.reasons],
       commands: [...(health.commands ?? [])],
+      warnings: [...(health.warnings ?? [])],
     };
   },
   fromWire(wire: flotilla.v1.ClusterHealthResponse.$Properties): ClusterHealth {
+    const warnings = wire.warnings?.map((one) => ({
+      text: one.text ?? '',
+      command: one.command ?? '',
+    }));
     return {
       isHealthy: wire.isHealthy ?? false,
       reasons: wire.reasons ?? [],
       ...(wire.commands?.length ? { commands: wire.commands } : {}),
+      ...(warnings?.length ? { warnings } : {}),
       brokersConnected: count(wire.brokersConnected),
       brokersKnown: count(wire.brokersKnown),
       partitions: count(wire.partitions),

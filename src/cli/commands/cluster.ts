@@ -112,9 +112,10 @@ export function renderHealth(
   state: ClusterHealth,
   { behind = [], options = {} }: HealthContext = {},
 ): string {
-  const { reasons, commands = [] } = state;
+  const { reasons, commands = [], warnings = [] } = state;
   const lines = [
     ...reasons.map((reason, at) => ({ finding: reason, next: commands[at] ?? '' })),
+    ...warnings.map(({ text, command }) => ({ finding: text, next: command })),
     ...behind,
   ].map(({ finding, next = '' }) =>
     withNext(finding, options.broker === undefined ? next : withBroker(next, options.broker)),

@@ -67,6 +67,9 @@ export async function examineCluster(options: BrokerOption): Promise<Check[]> {
     const found = asked.flatMap(({ answer }) => (answer === undefined ? [] : [answer]));
     const checks = [
       ...healthChecks(health),
+      ...(health.warnings ?? []).map(({ text, command }) =>
+        problem({ name: 'health' }, text, command),
+      ),
       ...groupChecks(groups),
       ...(await client
         .use((broker) => stuckGroupChecks(broker, groups))

@@ -19,12 +19,13 @@ const SIGNS = { unknown: '?', good: '✓', wait: '!', bad: '!' };
 /** Shows whether the cluster is healthy, with the reasons and fixes if not, and any warnings. */
 export function Health({
   health,
-  warnings,
+  warnings: others,
 }: {
   readonly health: ClusterView['health'];
   readonly warnings: readonly Warning[];
 }) {
   const { isHealthy, reasons, commands } = health;
+  const warnings = [...(health.warnings ?? []), ...others];
   const { brokersConnected, brokersKnown, partitionsWithoutLeader } = health;
   const { partitions, partitionsUnderReplicated } = health;
   // Show the health as unknown while the console is disconnected from the broker, because the last
@@ -112,12 +113,13 @@ function List({
   );
 }
 
-function WarningRow({ warning: { text, page } }: { readonly warning: Warning }) {
+function WarningRow({ warning: { text, page, command } }: { readonly warning: Warning }) {
   return (
     <li>
       <span>
         <UserText text={text} />
       </span>
+      {command ? <Command line={forThisCluster(command, location)} /> : null}
       {page && <a href={`#/${page.map(encodeURIComponent).join('/')}`}>Details</a>}
     </li>
   );

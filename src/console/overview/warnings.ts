@@ -20,6 +20,7 @@ export interface Warning {
   readonly text: string;
   /** The path segments of the console page that shows the details. */
   readonly page?: readonly string[];
+  readonly command?: string;
 }
 
 /** Has no count if the dead-letter topic could not be read. */

@@ -21,7 +21,7 @@ import {
 import type { MultiRaftHost } from '../../../host/multi-raft-host.ts';
 import type { MetadataImage } from '../../../metadata/metadata-image.ts';
 import type { Growth } from '../../../metadata/internal-topic-growth.ts';
-import type { ClusterHealth } from '../../../api/broker-api.ts';
+import type { ClusterHealth, HealthWarning } from '../../../api/broker-api.ts';
 import type { Connectivity } from '../../../cluster/leaders/connectivity.ts';
 import { METADATA_PARTITION } from '../../../cluster/metadata/metadata-partition.ts';
 import { pendingVoterChanges } from '../../../cluster/metadata/pending-voter-changes.ts';
@@ -36,7 +36,12 @@ import {
   type Reason,
   type ReplicaQueries,
 } from './unhealthy-partitions.ts';
-import { fullDiskReasons, type LargeTopic } from './full-disk.ts';
+import {
+  fillingDiskWarnings,
+  fullDiskReasons,
+  type FillingDisk,
+  type LargeTopic,
+} from './full-disk.ts';
 import type { ArchiveStatus } from '../../../api/archive-status.ts';
 import {
   deletedTopicOf,
@@ -102,6 +107,7 @@ export interface BrokerState {
   readonly obstacle?: LeaderBlocker | undefined;
   /** The broker's largest topics, if its disk is full. */
   readonly fullDisk?: readonly LargeTopic[] | undefined;
+  readonly fillingDisk?: FillingDisk | undefined;
   /** Set if a partition on this broker cannot be compacted. Names the partition and the reason. */
   readonly uncompacted?: UncompactedPartition | undefined;
   readonly archive?: ArchiveStatus | undefined;
@@ -179,7 +185,13 @@ export async function clusterHealthOf(
   for (const { tp, missing } of unhealthy) outOfSync.add(missing, tp);
   reasons.push(...(await outOfSync.faults(questions.faultOf)));
   const others = brokers.filter(({ nodeId }) => !outOfSync.isExplained(nodeId));
-  reasons.push(...(await stateReasons(others, outOfSync.withFullDisk, image, questions)));
+  const { problems, warnings } = await stateReasons(
+    others,
+    outOfSync.withFullDisk,
+    image,
+    questions,
+  );
+  reasons.push(...problems);
   reasons.push(...rackReasons(image));
   const copies = await underReplicated(
     unhealthy,
@@ -196,6 +208,7 @@ export async function clusterHealthOf(
     isHealthy: reasons.length === 0,
     reasons: shown.map(({ text }) => text),
     ...(shown.length === 0 ? {} : { commands: shown.map(({ command = '' }) => command) }),
+    ...(warnings.length > 0 && { warnings: warnings.slice(0, REASONS_MAX) }),
     brokersConnected: brokers.length - away.length,
     brokersKnown: brokers.length,
     partitions: image.partitionCount,
@@ -227,7 +240,8 @@ async function stateReasons(
   outOfSyncAndFull: readonly NodeId[],
   image: MetadataImage,
   { stateOf }: HealthQueries,
-): Promise<Reason[]> {
+): Promise<{ problems: Reason[]; warnings: HealthWarning[] }> {
+  const filling = new Map<NodeId, FillingDisk>();
   const ahead = new Map<NodeId, number>();
   const archives = new Map<NodeId, ArchiveStatus | undefined>();
   const growths: Reason[] = [];
@@ -253,6 +267,10 @@ async function stateReasons(
     if (state.recoveryDelay !== undefined) delays.add(state.recoveryDelay);
     if (state.isRestoreIdle === true) withoutRestore.add(nodeId);
     if (state.fullDisk !== undefined) disks.set(nodeId, state.fullDisk);
+    // The reason for a full disk may already have a command, which also frees space.
+    const largest = state.fullDisk?.[0];
+    if (state.fillingDisk !== undefined && (largest?.limit ?? largest?.expiredBefore) === undefined)
+      filling.set(nodeId, state.fillingDisk);
     if (state.overdue !== undefined) overdue.push(state.overdue);
     if (clockAheadMs !== undefined) ahead.set(nodeId, clockAheadMs);
     // Report the reason for rejected writes first, because a full disk also explains why compaction
@@ -260,7 +278,7 @@ async function stateReasons(
     if (obstacle !== undefined) return faultReason(nodeId, obstacle);
     return uncompacted && compactionReason(nodeId, uncompacted);
   });
-  return [
+  const problems = [
     ...Array.from(delays, (text) => ({ text })),
     ...obstacles,
     ...fullDiskReasons(disks),
@@ -271,6 +289,7 @@ async function stateReasons(
     ...archiveReasons(archives, image),
     ...(withoutRestore.size === brokers.length ? stoppedRestoreReasons(image) : []),
   ];
+  return { problems, warnings: fillingDiskWarnings(filling) };
 }
 
 async function reasonsOf(
