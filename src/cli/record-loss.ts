@@ -1,6 +1,5 @@
-/** What deleting, growing or reconfiguring a topic would cost. The results are for confirmations. */
+/** What deleting or reconfiguring a topic would cost. The results are for confirmations. */
 import type { BrokerApi } from '../api/broker-api.ts';
-import { shellWord } from '../base/shell-quoting.ts';
 import { countOf, showBytes, showCompactDuration } from '../base/format-units.ts';
 import { brokerSettings } from '../broker/admin-operations/describe-broker-settings.ts';
 import {
@@ -11,7 +10,6 @@ import { successesIn } from '../cluster/query-result.ts';
 import { TOPIC_SETTINGS } from '../metadata/topic-configs.ts';
 import { isBrokerError } from './connect/cluster-client.ts';
 import { findTopic } from './find-topic.ts';
-import { isCompacted } from './format-compaction-progress.ts';
 import { oneLine } from './output/table.ts';
 
 type Changes = Readonly<Record<string, string | null>>;
@@ -52,19 +50,6 @@ export async function describeRunningGroups(broker: BrokerApi, topic: string): P
   const names = running.map(({ groupId }) => oneLine(groupId)).toSorted();
   const more = names.splice(GROUPS_NAMED_MAX).length;
   return `Running groups that read it: ${names.join(', ')}${more > 0 ? ` and ${more} more` : ''}.\n`;
-}
-
-/** Undefined unless this would add partitions to a compacted topic that may have records. */
-export async function describeStrandedKeys(
-  broker: BrokerApi,
-  topic: string,
-  partitionCount: number,
-): Promise<string | undefined> {
-  const { partitions } = await findTopic(broker, topic);
-  if (partitionCount <= partitions.length) return undefined;
-  const configs = await broker.describeTopicConfig(topic).catch(unknownIfRefused);
-  if (!isCompacted(configs ?? []) || (await countRecords(broker, topic)) === 0) return undefined;
-  return `Topic ${topic} is compacted and has records. With more partitions, keys move, and compaction never removes their values from the old partition, so a key that you delete later can come back. To avoid that, copy the records to a new topic, which you create with: npx flotilla topic create NEW --like=${shellWord(topic)} --partitions ${partitionCount}`;
 }
 
 /** Such as `deletes up to 5 of 9 records`. Undefined if the changes would delete nothing now. */

@@ -1,7 +1,8 @@
-import type { Command } from 'commander';
+import { Option, type Command } from 'commander';
 import type { BrokerApi, PartitionLeadership, TopicDescription } from '../../api/broker-api.ts';
 import { countOf, showBytes } from '../../base/format-units.ts';
 import { shellOperand } from '../../base/shell-quoting.ts';
+import { retentionText } from '../../model/retention-text.ts';
 import { CliError } from '../cli-error.ts';
 import { collectSetting, parseCount } from '../option-value-parsers.ts';
 import {
@@ -116,10 +117,15 @@ function registerCreate(topic: Command): void {
       printNotice(`Configs: ${shown.join(' ') || "the brokers' defaults"}`);
     }
     for (const warning of created.warnings) printNotice(`Warning: ${warning}`);
+    // The topic exists, even if this user may not read its configs.
+    const entries = await readFromCluster(options, (broker) =>
+      broker.describeTopicConfig(name),
+    ).catch(() => []);
+    const retention = retentionText((config) => entries.find((one) => one.name === config)?.value);
     await printResult(
       options,
       created,
-      `Created topic ${created.name}: ${countOf(created.partitionCount, 'partition')}, replication factor ${created.replicationFactor}.`,
+      `Created topic ${created.name}: ${countOf(created.partitionCount, 'partition')}, replication factor ${created.replicationFactor}.${retention ? ` ${retention}` : ''}`,
     );
   });
 }
@@ -257,20 +263,11 @@ function registerAddPartitions(topic: Command): void {
     .command('add-partitions')
     .description('add partitions to a topic; keys may map to other partitions afterwards')
     .argument('<name>')
-    .requiredOption('--to <n>', 'new total number of partitions', parseCount);
-  addReadingOptions(addYesOption(command)).action(
-    async (name: string, options: ReadingOptions & ConfirmOptions & { to: number }) => {
-      const { describeStrandedKeys } = await import('../record-loss.ts');
-      const warning = await readFromCluster(options, (broker) =>
-        describeStrandedKeys(broker, name, options.to),
-      );
-      if (warning !== undefined) {
-        printNotice(`Warning: ${warning}`);
-        await confirm(
-          `Keys that you delete from ${name} can come back. Add the partitions anyway?`,
-          { ...options, refused: 'Nothing was changed.' },
-        );
-      }
+    .requiredOption('--to <n>', 'new total number of partitions', parseCount)
+    // Scripts for 0.13.0, which could ask a question, pass this.
+    .addOption(new Option('-y, --yes').hideHelp());
+  addReadingOptions(command).action(
+    async (name: string, options: ReadingOptions & { to: number }) => {
       await changeCluster(options, (broker) => broker.addPartitions(name, options.to));
       await printResult(
         options,

@@ -1,6 +1,6 @@
 import { mapConcurrently } from '../../base/map-concurrently.ts';
 import type { CreateTopicRequest, TopicDescription } from '../../api/broker-api.ts';
-import { sleep, withTimeout } from '../../platform/timers.ts';
+import { sleep } from '../../platform/timers.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { partitionMetadata, topicError } from '../cluster/topic-cache.ts';
 import { typeOf } from '../consumer/kafka-error-name.ts';
@@ -15,15 +15,12 @@ import {
 } from '../errors.ts';
 import { optionalDuration, optionalNumber, wholeNumber } from '../parse-numbers.ts';
 import type { Admin, ITopicConfig, ITopicMetadata } from '../types/admin.ts';
-import { fetchTopicOffsets } from './offsets.ts';
 import { checkNames, configsOf, distinctNames } from './validate-arguments.ts';
 
 const TIMEOUT_MS = 5000;
 const POLL_MS = 100;
 /** Enough time for every broker to learn of a new topic. */
 const PROPAGATION_MS = 100;
-/** A partition without a leader must not hold up a change that has succeeded. */
-const OFFSETS_WAIT_MS = 1000;
 const CONCURRENT_CHANGES_MAX = 100;
 
 export async function listTopics(cluster: Cluster): Promise<string[]> {
@@ -119,28 +116,8 @@ export async function createPartitions(
     await cluster.request('CreatePartitions', (broker) =>
       broker.addPartitions(topic, counts[index]!),
     );
-    // The change has succeeded, even if this client may not describe the topic.
-    await warnIfCompacted(cluster, topic).catch(() => undefined);
   });
   return true;
-}
-
-async function warnIfCompacted(cluster: Cluster, topic: string): Promise<void> {
-  const configs = await cluster.request(
-    'DescribeConfigs',
-    (broker) => broker.describeTopicConfig(topic),
-    { retry: false },
-  );
-  if (!configs.some(({ name, value }) => name === 'cleanup.policy' && value.includes('compact')))
-    return;
-  const { clock } = cluster.options.platform;
-  const fetched = fetchTopicOffsets(cluster, topic);
-  const offsets = await withTimeout(clock, OFFSETS_WAIT_MS, fetched, () => undefined);
-  if (offsets?.every(({ low, high }) => low === high)) return;
-  cluster.options.logger.warn(
-    'Added partitions to a compacted topic that may have records. Keys that move keep their values in the old partition, and can come back after they are deleted',
-    { topic },
-  );
 }
 
 /** Describes all topics if none is given. */

@@ -32,6 +32,7 @@ import { illegalName } from '../topic-errors.ts';
 import type { MissingTopicLog } from '../missing-topic-log.ts';
 import { RemoteBroker } from '../remote-broker.ts';
 import type { LeaderLookup } from '../leaders/leader-lookup.ts';
+import { rejectGrowthOfCompacted, type GrowthModules } from './compacted-growth.ts';
 import {
   METADATA_PARTITION,
   type MetadataPartition,
@@ -51,7 +52,7 @@ export interface ControllerClientOptions {
   readonly undoMs: number;
 }
 
-export interface ControllerClientModules {
+export interface ControllerClientModules extends GrowthModules {
   readonly metadata: MetadataPartition;
   readonly lookup: LeaderLookup;
   readonly host: MultiRaftHost;
@@ -207,19 +208,28 @@ export class ControllerClient {
 
   /** Handles a forwarded change on the leader of the metadata partition. */
   async changeHere(request: Uint8Array): Promise<Uint8Array> {
-    return encodeMetadataResponse(
-      await this.modules.metadata.change(decodeMetadataRequest(request)),
-    );
+    return encodeMetadataResponse(await this.changeAsController(decodeMetadataRequest(request)));
+  }
+
+  private async changeAsController(request: MetadataRequest): Promise<MetadataResponse> {
+    const { metadata } = this.modules;
+    if (request.kind === 'add-partitions') {
+      // This also brings the image up to date. The leaders are asked outside the controller's
+      // queue, so that one which is down delays no other change.
+      await metadata.change({ ...request, validateOnly: true });
+      await rejectGrowthOfCompacted(metadata.image, request, this.modules);
+    }
+    return metadata.change(request);
   }
 
   async change(request: MetadataRequest): Promise<MetadataResponse> {
-    const { lookup, metadata, host } = this.modules;
+    const { lookup, host } = this.modules;
     const leader = await lookup.find(
       METADATA_PARTITION,
       this.options.leaderWaitMs,
       'The metadata partition',
     );
-    if (leader === this.options.self) return metadata.change(request);
+    if (leader === this.options.self) return this.changeAsController(request);
     const remote = new RemoteBroker(host.peers, leader, CHANGE_MS_MAX);
     return decodeMetadataResponse(await remote.changeMetadata(encodeMetadataRequest(request)));
   }

@@ -6,12 +6,10 @@ import { write } from '../broker-client/send-mutating-request.ts';
 export function AddPartitions({
   topic,
   partitionCount,
-  hasCompactedRecords,
   onClose,
 }: {
   readonly topic: string;
   readonly partitionCount: number;
-  readonly hasCompactedRecords: boolean;
   readonly onClose: () => void;
 }) {
   const wanted = useSignal(String(partitionCount + 1));
@@ -40,12 +38,6 @@ export function AddPartitions({
         records may go to a different partition than earlier records with the same key, so ordering
         between them is lost.
       </p>
-      {hasCompactedRecords && (
-        <p>
-          This topic is compacted. A key that moves keeps its value in the old partition, and can
-          come back after you delete it. To avoid that, copy the records to a larger topic instead.
-        </p>
-      )}
     </FormDialog>
   );
 }

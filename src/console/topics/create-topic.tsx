@@ -1,9 +1,13 @@
 import { useSignal } from '@preact/signals';
+import { retentionText } from '../../model/retention-text.ts';
 import { Button } from '../components/button.tsx';
 import { FormDialog } from '../components/form-dialog.tsx';
 import { blockedReason } from '../broker-client/permission-denied-reasons.ts';
 import { useRights } from '../broker-client/cluster-permissions.ts';
 import { write } from '../broker-client/send-mutating-request.ts';
+import { useView } from '../broker-client/use-api-subscription.ts';
+import { textsIn } from '../form-field-reader.ts';
+import type { ClusterView } from '../response-types.ts';
 import { href } from '../router.ts';
 import { topicFrom } from './create-topic-request.ts';
 
@@ -27,6 +31,27 @@ export function CreateTopic() {
 const DAY_MS = 86_400_000;
 
 function CreateDialog({ onClose }: { readonly onClose: () => void }) {
+  const controller = useView<ClusterView>('/v1/cluster').value.value?.controller;
+  const defaults = useView<{ readonly settings: readonly { name: string; value: string }[] }>(
+    controller == null ? undefined : `/v1/brokers/${controller}/settings`,
+    60_000,
+  ).value.value?.settings;
+  const chosen = useSignal<Readonly<Record<string, string>>>({});
+  const retention = retentionText(
+    (config) =>
+      chosen.value[config] ?? defaults?.find(({ name }) => name === `log.${config}`)?.value,
+  );
+  const onInput = ({
+    currentTarget: { form },
+  }: {
+    currentTarget: { form: HTMLFormElement | null };
+  }) => {
+    try {
+      chosen.value = topicFrom(textsIn(form!)).configs ?? {};
+    } catch {
+      // A setting is only half typed. Submitting it shows the error.
+    }
+  };
   return (
     <FormDialog
       title="New topic"
@@ -60,7 +85,7 @@ function CreateDialog({ onClose }: { readonly onClose: () => void }) {
         </label>
         <label>
           Retention
-          <select name="retention.ms">
+          <select name="retention.ms" onInput={onInput}>
             <option value="">broker default</option>
             <option value={DAY_MS / 24}>1 hour</option>
             <option value={DAY_MS}>1 day</option>
@@ -72,7 +97,7 @@ function CreateDialog({ onClose }: { readonly onClose: () => void }) {
         </label>
         <label>
           Cleanup policy{' '}
-          <select name="cleanup.policy">
+          <select name="cleanup.policy" onInput={onInput}>
             <option value="">broker default</option>
             <option value="delete">delete old records</option>
             <option value="compact">compact: keep the latest record for each key</option>
@@ -80,6 +105,7 @@ function CreateDialog({ onClose }: { readonly onClose: () => void }) {
           </select>
         </label>
       </div>
+      {retention && <p class="quiet">{retention}</p>}
       <details>
         <summary>Other settings</summary>
         <label>
@@ -87,6 +113,7 @@ function CreateDialog({ onClose }: { readonly onClose: () => void }) {
           <textarea
             name="configs"
             rows={3}
+            onInput={onInput}
             spellcheck={false}
             placeholder="max.message.bytes = 2000000"
           />

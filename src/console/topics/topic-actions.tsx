@@ -48,12 +48,7 @@ export function TopicActions({ topic }: { readonly topic: TopicView }) {
         ]}
       />
       {open.value === 'add-partitions' && (
-        <AddPartitions
-          topic={name}
-          partitionCount={partitions.length}
-          hasCompactedRecords={topic.isCompacted && contentsOf(topic).records !== 0}
-          onClose={onClose}
-        />
+        <AddPartitions topic={name} partitionCount={partitions.length} onClose={onClose} />
       )}
       {open.value === 'empty' && <EmptyTopic topic={topic} onClose={onClose} />}
       {open.value === 'delete' && (

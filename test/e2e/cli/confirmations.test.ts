@@ -58,7 +58,6 @@ describe.runIf(spawnSync('script', ['-qec', 'true', '/dev/null']).status === 0)(
       ['topic config orders --unset retention.ms', 'up to 3 records older than'],
       ['topic config orders --set retention.bytes=10', 'the oldest of 3 records'],
       ['topic config orders --set cleanup.policy=compact', 'every record without a key'],
-      ['topic add-partitions prices --to 2', 'can come back'],
       ['topic set-replication-factor orders 1', 'Delete 2 replicas'],
       ['topic reassign orders --to 0:1', 'Delete 2 replicas'],
       ['scheduled cancel orders --all', '1 scheduled record'],
@@ -76,7 +75,6 @@ describe.runIf(spawnSync('script', ['-qec', 'true', '/dev/null']).status === 0)(
       'topic config empty --set cleanup.policy=compact',
       'topic add-partitions no-prices --to 2',
       'topic add-partitions ledger --to 2',
-      'topic add-partitions prices --to 2 --yes',
       'scheduled cancel empty --all',
       'user remove ann --yes',
     ])('%s asks nothing', async (line) => {
@@ -94,11 +92,11 @@ describe.runIf(spawnSync('script', ['-qec', 'true', '/dev/null']).status === 0)(
       expect(stderr).not.toContain('undone');
     });
 
-    it('a script grows a compacted topic, and is warned', async () => {
+    it('a compacted topic with records gets no more partitions', async () => {
       const line = `topic add-partitions prices --to 3 --broker ${cluster.urls[0]}`;
       const { code, stderr } = await flotilla(line.split(' '));
-      expect(code).toBe(0);
-      expect(stderr).toMatch(/Warning: .* can come back/);
+      expect(code).toBe(1);
+      expect(stderr).toContain('topic create NEW --like=prices --partitions 3');
     });
 
     it('the question before a deletion names the groups that have members', async () => {

@@ -108,7 +108,8 @@ export const cases: ConsoleCases = (rig) => {
     await page.getByRole('button', { name: 'Actions' }).press('Enter');
     await page.getByText('protected', { exact: true }).waitFor();
     await page.getByRole('button', { name: 'Add partitions' }).press('Enter');
-    await page.getByText('can come back after you delete it').waitFor();
+    await page.getByRole('button', { name: 'Add 1 partition' }).press('Enter');
+    await page.getByText('is compacted and has records').waitFor();
     await page.keyboard.press('Escape');
     await page.getByRole('button', { name: 'Actions' }).press('Enter');
     await page.getByRole('button', { name: 'Delete topic' }).press('Enter');
@@ -170,7 +171,9 @@ export const cases: ConsoleCases = (rig) => {
     const page = await open('/topics');
     await page.getByRole('button', { name: 'New topic' }).click();
     await page.getByRole('textbox', { name: 'Name' }).fill('set');
+    await page.getByText('Keeps records forever.').waitFor();
     await page.getByRole('combobox', { name: /^Retention/ }).selectOption('1 day');
+    await page.getByText('Keeps records for 24 h.').waitFor();
     await page.getByText('Other settings').click();
     const others = page.getByRole('textbox', { name: 'One per line' });
     await others.fill('max.message.bytes');

@@ -86,7 +86,7 @@ it('the commands in the security guide set up users and tokens on a new broker',
     [
       'Added the user alice.',
       'Added the user bob.',
-      'Created topic orders: 1 partition, replication factor 1.',
+      'Created topic orders: 1 partition, replication factor 1. Keeps records forever.',
       'Added: User:alice write topic orders',
       'Added: User:bob read topic orders',
       'exit code 0',

@@ -39,36 +39,41 @@ it('a table warns once about keys in two partitions', () =>
   }));
 
 it.each([
-  { policy: 'compact', hasRecords: true, count: 1 },
-  { policy: 'compact', hasRecords: false, count: 0 },
-  { policy: 'delete', hasRecords: true, count: 0 },
-])(
-  'createPartitions warns only for a compacted topic with records: %j',
-  ({ policy, hasRecords, count }) =>
-    ClientWorld.run({}, async (world) => {
-      const { kafka, warnings, send } = clientOf(world);
-      await world.cluster.broker(1).alterTopicConfig(TOPIC, { 'cleanup.policy': policy });
-      if (hasRecords) await send(['a', 0]);
-      await kafka.admin().createPartitions({ topicPartitions: [{ topic: TOPIC, count: 2 }] });
-      expect(warnings.filter((text) => text.includes('come back'))).toHaveLength(count);
-      await kafka.close();
-    }),
+  { policy: 'compact', hasRecords: true, isRefused: true },
+  { policy: 'compact,delete', hasRecords: true, isRefused: true },
+  { policy: 'compact', hasRecords: false, isRefused: false },
+  { policy: 'delete', hasRecords: true, isRefused: false },
+])('only a compacted topic with records gets no more partitions: %j', (example) =>
+  ClientWorld.run({ partitions: 2 }, async (world) => {
+    const { kafka, send } = clientOf(world);
+    const { cluster } = world;
+    await cluster.broker(1).alterTopicConfig(TOPIC, { 'cleanup.policy': example.policy });
+    if (example.hasRecords) await send(['a', 1]);
+    const growing = kafka
+      .admin()
+      .createPartitions({ topicPartitions: [{ topic: TOPIC, count: 3 }] });
+    if (example.isRefused) {
+      await expect(growing).rejects.toThrow(`topic create NEW --like=${TOPIC} --partitions 3`);
+      for (const id of cluster.ids) {
+        await expect(
+          cluster.broker(id).addPartitions(TOPIC, 3, { validateOnly: id === 2 }),
+        ).rejects.toMatchObject({ errorName: 'POLICY_VIOLATION' });
+      }
+    } else await growing;
+    const [topic] = await cluster.broker(1).describeTopics([TOPIC]);
+    expect(topic!.partitions).toHaveLength(example.isRefused ? 2 : 3);
+    await kafka.close();
+  }),
 );
 
-it('createPartitions warns without waiting for a partition that has no leader', () =>
-  ClientWorld.run({}, async (world) => {
-    const { kafka, warnings } = clientOf(world);
+it('a compacted topic gets no more partitions while one of them has no leader', () =>
+  ClientWorld.run({}, async ({ cluster, simulation }) => {
     const configs = { 'cleanup.policy': 'compact' };
-    await world.cluster
-      .broker(1)
-      .createTopic({ name: 'single', partitionCount: 3, replicationFactor: 1, configs });
-    world.cluster.kill(3);
-    await pause(world.simulation, 5000);
-    const admin = kafka.admin();
-    await admin.listTopics();
-    const startedMs = world.now;
-    await admin.createPartitions({ topicPartitions: [{ topic: 'single', count: 4 }] });
-    expect(world.now - startedMs).toBeLessThan(2000);
-    expect(warnings.filter((text) => text.includes('come back'))).toHaveLength(1);
-    await kafka.close();
+    await cluster.broker(1).createTopic({ name: 'single', placed: [[1], [3]], configs });
+    cluster.kill(3);
+    await pause(simulation, 5000);
+    await expect(cluster.broker(1).addPartitions('single', 3)).rejects.toMatchObject({
+      errorName: 'POLICY_VIOLATION',
+      message: expect.stringContaining('cannot be checked now'),
+    });
   }));
