@@ -20,7 +20,7 @@ export async function retentionChecks(broker: Pick<BrokerApi, 'ask'>): Promise<C
     return problem(
       { name: 'retention' },
       `retention.ms deletes nothing in ${partition}, because one of its oldest records is dated ${timestamp}.`,
-      `correct the producer's timestamps. Then delete that record's whole segment, once its other records are no longer needed: npx flotilla topic trim ${trim}`,
+      `correct the clock of the producer or the broker. Then delete that record's whole segment, once its other records are no longer needed: npx flotilla topic trim ${trim}`,
     );
   });
   const silent = failuresIn(loads).map(({ nodeId, reason }) =>

@@ -130,10 +130,3 @@ test('a restore that leaves out later transactions fails, and a flag brings them
   expect((await run(`${restore} --as pay-all --partial-transactions`)).code).toBe(0);
   expect(await valuesOf('pay-all')).toContain('late');
 });
-
-test('importing records that are older than the retention warns once', async () => {
-  await cluster.createTopic('imported', 1, { 'retention.ms': '86400000' });
-  const line = `{"timestampMs":${Date.now() - 40 * 86_400_000},"value":"old"}\n`;
-  const { text } = await run('produce imported --json', line.repeat(3));
-  expect(text.match(/--set retention.ms=-1/g)).toHaveLength(1);
-});

@@ -747,7 +747,7 @@ describe('a tiered topic', () => {
       expect(await world.read('orders')).toHaveLength(60);
     }));
 
-  test('keeps archiving if records with old timestamps expire before they are uploaded', () =>
+  test('keeps records with old timestamps until they are uploaded', () =>
     withArchive({}, async (world) => {
       const configs = { 'local.retention.ms': '0', 'retention.ms': '3600000' };
       await world.create('orders', { ...TIERED, ...configs });
@@ -756,8 +756,8 @@ describe('a tiered topic', () => {
       await world.until('all segments are dropped', () => world.localStart('orders') === 10);
       await world.broker.alterTopicConfig('orders', { 'message.timestamp.type': 'CreateTime' });
       world.bucket.faultOf = (method) => (method === 'put' ? 'fail' : undefined);
-      // With CreateTime, these records keep their timestamps from 1970, so they are already older
-      // than `retention.ms`.
+      // With CreateTime, these records keep their timestamps from 1970, which are older than
+      // `retention.ms`.
       await world.fill('orders', 10);
       await world.sleep(3000);
       world.bucket.faultOf = () => undefined;

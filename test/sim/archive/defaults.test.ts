@@ -1,5 +1,5 @@
 // Goal: the defaults of one broker, or of the cluster that a backup is restored into, delete no
-// archived records. Method: simulated brokers with different settings. The records are from 1970.
+// archived records. Method: simulated brokers with different settings.
 import { beforeEach, expect, test, vi } from 'vitest';
 import { decodeCatalog, encodeCatalog } from '../../../src/features/archive/format/catalog.ts';
 import { encodeHead } from '../../../src/features/archive/format/partition-manifest.ts';
@@ -25,6 +25,7 @@ beforeEach(() => {
 });
 
 const WEEK = { 'log.retention.ms': 604_800_000 };
+const SECOND = { 'log.retention.ms': 1000 };
 const COMPACTING = { 'log.cleanup.policy': 'compact', 'log.cleaner.max.compaction.lag.ms': 1000 };
 
 async function lead(world: ArchiveWorld, id: number): Promise<void> {
@@ -44,8 +45,8 @@ async function archiveWithoutThird(world: ArchiveWorld, configs: Record<string, 
 }
 
 test.each([
-  ['a tiered topic', 'retention', TIERED, WEEK],
-  ['a plain topic', 'retention', SMALL_SEGMENTS, WEEK],
+  ['a tiered topic', 'retention', TIERED, SECOND],
+  ['a plain topic', 'retention', SMALL_SEGMENTS, SECOND],
   ['a plain topic', 'compaction', SMALL_SEGMENTS, COMPACTING],
 ])('the archive of %s ignores the %s that only its leader has', (_, __, configs, settings) =>
   withArchive({ brokers: 3, settingsOf: (id) => (id === 3 ? settings : {}) }, async (world) => {
@@ -57,7 +58,7 @@ test.each([
 );
 
 test('a backup keeps what the other replicas have after the misconfigured broker is corrected', () => {
-  let settings: Record<string, unknown> = WEEK;
+  let settings: Record<string, unknown> = SECOND;
   const settingsOf = (id: number) => (id === 3 ? settings : {});
   return withArchive({ brokers: 3, settingsOf }, async (world) => {
     await archiveWithoutThird(world, SMALL_SEGMENTS);
