@@ -19,13 +19,13 @@ export const LOGS = 5;
 export class Process {
   readonly logs: SegmentedLog[] = [];
   readonly recorders: LogRecorder[] = [];
-  private readonly timers: (() => void)[] = [];
+  private timers: { readonly dueMs: number; readonly fire: () => void }[] = [];
   private readonly flush = new FlushScheduler(2);
   private readonly clock = {
     now: () => 5000,
     monotonic: () => this.nowMs,
-    setTimer: (_ms: number, fire: () => void) => {
-      this.timers.push(fire);
+    setTimer: (ms: number, fire: () => void) => {
+      this.timers.push({ dueMs: ms > 60_000 ? this.nowMs + ms : 0, fire });
       return { cancel: () => undefined };
     },
   };
@@ -87,10 +87,12 @@ export class Process {
 
   nowMs = 0;
 
-  /** Advances the clock and fires the timers. */
+  /** Advances the clock and fires the timers. Only those of over a minute wait for their time. */
   later(ms: number): void {
     this.nowMs += ms;
-    for (const fire of this.timers.splice(0)) fire();
+    const due = this.timers.filter(({ dueMs }) => dueMs <= this.nowMs);
+    this.timers = this.timers.filter(({ dueMs }) => dueMs > this.nowMs);
+    for (const { fire } of due) fire();
   }
 
   async appendToEach(makers: readonly EntryMaker[], { batches = 2 } = {}): Promise<void> {

@@ -122,7 +122,7 @@ async function liveRound(
     log.append(entries);
   }
   await Promise.all(recorders.map((recorder) => recorder.synced()));
-  if (random.chance(0.1)) running.later(random.chance(0.5) ? 1000 : 10_000);
+  if (random.chance(0.1)) running.later([1000, 10_000, 3_600_000][random.integer(0, 2)]!);
   if (random.chance(0.1)) await settle();
   const n = random.integer(0, logs.length - 1);
   if (random.chance(0.05)) await cut(logs[n]!, models[n]!, random);
