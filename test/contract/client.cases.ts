@@ -333,7 +333,6 @@ export function clientCases(
         await admin.alterConfigs({ resources, validateOnly: false });
         const after = await read();
         expect(after['segment.bytes']).toBe('20971520');
-        expect(after['retention.ms']).not.toBe('60000');
       });
 
       it('lists the low and high offsets of each partition, and looks up offsets by timestamp', async () => {

@@ -51,7 +51,7 @@ export async function describeConfigs(
   return { resources: described, throttleTime: 0 };
 }
 
-/** Works like Kafka's AlterConfigs: settings that are not named return to their defaults. */
+/** Unlike Kafka's AlterConfigs, this leaves the configs that are not named as they are. */
 export async function alterConfigs(
   cluster: Cluster,
   { resources, validateOnly = false }: Parameters<Admin['alterConfigs']>[0],
@@ -60,16 +60,11 @@ export async function alterConfigs(
   if (validateOnly)
     throw new KafkaJSNotImplemented('validateOnly is not supported yet for configurations.');
   for (const { type, name, configEntries } of resources) {
-    const wanted = configsOf(name, configEntries);
+    const changes = configsOf(name, configEntries);
     if (type === GROUP) {
-      const { replaceGroupConfigs } = await import('./group-configs.ts');
-      await replaceGroupConfigs(cluster, name, wanted);
-      continue;
-    }
-    const set = (await topicEntries(cluster, name)).filter(({ source }) => source === 'topic');
-    const defaults = Object.fromEntries(set.map((entry) => [entry.name, null]));
-    const changes = { ...defaults, ...wanted };
-    await cluster.request('AlterConfigs', (broker) => broker.alterTopicConfig(name, changes));
+      await (await import('./group-configs.ts')).changeGroupConfigs(cluster, name, changes);
+    } else
+      await cluster.request('AlterConfigs', (broker) => broker.alterTopicConfig(name, changes));
   }
   return {
     resources: resources.map(({ type, name }) => ({

@@ -15,42 +15,14 @@ export async function groupEntries(cluster: Cluster, groupId: string): Promise<G
   return JSON.parse(groupConfigs?.configs ?? '[]') as GroupConfigEntry[];
 }
 
-/** With `replacesAll`, settings that are not in `configs` return to their defaults. */
+/** A null value resets its config. */
 export async function changeGroupConfigs(
   cluster: Cluster,
   groupId: string,
-  configs: Readonly<Record<string, string>>,
-  { replacesAll = false } = {},
+  configs: Readonly<Record<string, string | null>>,
 ): Promise<void> {
   const changes = Object.entries(configs).map(([name, value]) => ({ name, value }));
-  const change = { groupId, changes, replacesAll };
+  const change = { groupId, changes };
   const request = ClusterRequest.encode({ changeGroupConfigs: change }).finish();
   await cluster.request('AlterConfigs', (broker) => broker.administer(request));
-}
-
-/**
- * The group configs that share consumers set automatically. `replaceGroupConfigs` preserves them,
- * because the application does not know about them and would not pass them in. Resetting them would
- * make the group drop failed jobs.
- */
-const SET_BY_WORKERS = /^(?:errors\.deadletterqueue\.|share\.isolation\.level$)/;
-
-/**
- * Replaces the group's configs with `configs`, and resets all others to their defaults. The configs
- * that share consumers set automatically (SET_BY_WORKERS) are not reset.
- */
-export async function replaceGroupConfigs(
-  cluster: Cluster,
-  groupId: string,
-  configs: Readonly<Record<string, string>>,
-): Promise<void> {
-  const kept = (await groupEntries(cluster, groupId))
-    .filter(({ name, source }) => source === 'group' && SET_BY_WORKERS.test(name))
-    .map(({ name, value }) => [name, value]);
-  await changeGroupConfigs(
-    cluster,
-    groupId,
-    { ...Object.fromEntries(kept), ...configs },
-    { replacesAll: true },
-  );
 }

@@ -171,7 +171,12 @@ function toRequest(topic: ITopicConfig, validateOnly: boolean): CreateTopicReque
       'The cluster assigns the replicas itself; set numPartitions and replicationFactor instead.',
     );
   }
-  const configs = configEntries && configsOf(topic.topic, configEntries);
+  const given = configEntries && Object.entries(configsOf(topic.topic, configEntries));
+  const configs =
+    given &&
+    Object.fromEntries(
+      given.flatMap(([name, value]) => (value === null ? [] : [[name, value] as const])),
+    );
   return {
     name: topic.topic,
     validateOnly,

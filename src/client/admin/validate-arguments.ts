@@ -27,16 +27,16 @@ export function checkNames(what: string, names: unknown): asserts names is strin
  * Converts config entries to a record keyed by name. A null value means the default, as if the
  * entry were omitted.
  */
-export function configsOf(topic: string, entries: unknown): Record<string, string> {
+/** A null value asks for the default. */
+export function configsOf(topic: string, entries: unknown): Record<string, string | null> {
   if (!Array.isArray(entries)) {
     throw new KafkaJSNonRetriableError(`The configEntries of ${topic} must be an array.`);
   }
-  const configs: Record<string, string> = {};
+  const configs: Record<string, string | null> = {};
   for (const entry of entries as { name?: unknown; value?: unknown }[]) {
     const { name, value } = entry;
     checkName('name of a configuration', name);
-    if (value === null) continue;
-    if (typeof value !== 'string') {
+    if (value !== null && typeof value !== 'string') {
       throw new KafkaJSNonRetriableError(
         `The value of ${name} is of type ${typeof value}; it must be a string.`,
       );

@@ -123,7 +123,8 @@ export interface AlterConfigsResponse {
 export interface IResourceConfig {
   type: ConfigResourceTypes | typeof ConfigResourceTypes.GROUP;
   name: string;
-  configEntries: IResourceConfigEntry[];
+  /** Only these configs change. A null value resets one to its default. */
+  configEntries: { name: string; value: string | null }[];
 }
 
 export type SeekEntry = PartitionOffset;

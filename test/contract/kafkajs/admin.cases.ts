@@ -203,6 +203,28 @@ export const ADMIN = [
     },
   ),
 
+  program(
+    'alters one config after another',
+    async (t) => {
+      await t.fill(0);
+      const admin = await t.admin();
+      const resource = { type: t.lib.ConfigResourceTypes.TOPIC, name: t.topic };
+      for (const name of ['retention.ms', 'segment.ms']) {
+        const configEntries = [{ name, value: '86400000' }];
+        await admin.alterConfigs({
+          validateOnly: false,
+          resources: [{ ...resource, configEntries }],
+        });
+      }
+      const { resources } = await admin.describeConfigs({
+        includeSynonyms: false,
+        resources: [{ ...resource, configNames: ['retention.ms'] }],
+      });
+      return { isKept: resources[0]!.configEntries[0]!.configValue === '86400000' };
+    },
+    { '`alterConfigs`': { isKept: [false, true] } },
+  ),
+
   program('lists, describes and deletes a group', async (t) => {
     await t.fill(1);
     const [admin, c, { topic, groupId }] = [await t.admin(), await t.consumer(), t];
