@@ -65,7 +65,6 @@ export class Member implements Role {
       heartbeatInterval: 2000,
       // The socket's own deadline ends first, even if each record of the window takes all of it.
       rebalanceTimeout: Math.ceil(window * ackMsMax) + 60_000,
-      gapPolicy: 'continue',
       maxBytes,
       maxBytesPerPartition: maxBytes,
       allowAutoTopicCreation: false,
@@ -157,7 +156,6 @@ export class Member implements Role {
         deadLetters: options.hasDeadLetters,
         isPaused: () => this.isFinishing,
         started() {},
-        startedAtEnd() {},
       },
     });
     await consumer.closed.promise;

@@ -5,7 +5,6 @@ const BANK = process.env.BANK ?? 'http://127.0.0.1:3001';
 const receipts = kafka.topic('receipts');
 const payments = kafka.topic('orders').consumer({
   groupId: 'payments',
-  fromBeginning: true,
   concurrency: 50,
   retryLater: { delays: ['1s', '5s', '30s'] },
 });

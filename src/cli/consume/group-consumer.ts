@@ -75,9 +75,7 @@ async function createConsumer({ client, connector, options }: GroupConsumeRun): 
   const { Kafka } = await import('../../client/node/kafka.ts');
   const config = await kafkaConfig(client, connector, 'flotilla-consume');
   const kafka = new Kafka({ ...config, ...limitNotices(printNotice) });
-  // With another policy, an offset of 0 in a partition without a leader delays all the others.
-  const gaps = options.isFromStart && ({ gapPolicy: 'continue' } as const);
-  const consumer = kafka.consumer({ groupId, readUncommitted, ...gaps });
+  const consumer = kafka.consumer({ groupId, readUncommitted });
   consumer.on(consumer.events.GROUP_JOIN, ({ payload }) => {
     const count = Object.values(payload.memberAssignment).flat().length;
     printNotice(`Joined group ${groupId} as ${payload.memberId}: ${countOf(count, 'partition')}.`);

@@ -98,7 +98,7 @@ function settingsOf(config: ConsumerConfig): ConsumerSettings {
       `heartbeatInterval (${heartbeatInterval}) must be lower than sessionTimeout (${sessionTimeout}); use about a third of it.`,
     );
   }
-  const gapPolicy = config.gapPolicy ?? 'reset';
+  const gapPolicy = config.gapPolicy ?? 'continue';
   if (!['reset', 'continue', 'fail'].includes(gapPolicy)) {
     throw new KafkaJSNonRetriableError(
       `Invalid gapPolicy '${gapPolicy}': it must be 'reset', 'continue' or 'fail'.`,

@@ -15,6 +15,7 @@ import type { ConsumerConfig } from '../types/consumer.ts';
 import type { Offsets } from '../types/producer.ts';
 import { EachBatchInvoker, reportBatch, type RunConfig } from './each-batch-invoker.ts';
 import type { ConsumerContext } from './consumer-context.ts';
+import { earlierRetryTopics } from './earlier-retry-topics.ts';
 import { FetchEvents } from './fetch-events.ts';
 import { OwnedPartitions, type PartitionStart } from './owned-partitions.ts';
 import { commitsOf } from './validate-offset-arguments.ts';
@@ -223,10 +224,12 @@ export class ConsumerRun {
     const { context, config, run, topics } = this.options;
     const { invoker, deadline } = this;
     topics.setRetryTopics(undefined);
-    if (!isByRecord(run) && !run.retryLater) return;
+    const wanted = run.retryLater
+      ? retryTopicsOf(run.retryLater, config.groupId)
+      : await earlierRetryTopics(this.options);
+    if (!isByRecord(run) && !wanted) return;
     const { createRecordWorkers, RetryTopicRouter } = await import('./lazy-features.ts');
-    if (run.retryLater) {
-      const wanted = retryTopicsOf(run.retryLater, config.groupId);
+    if (wanted) {
       invoker.retries = new RetryTopicRouter({ context, topics, deadline }, wanted);
       const opened = await invoker.retries.open();
       // A newer run may need other retry topics.
@@ -301,7 +304,9 @@ export class ConsumerRun {
     const { context, config, run, topics, handlers } = this.options;
     const { topicRun } = run;
     // An offset beyond the end of the log is from another log, so all records of this one are new.
-    const resetsToStart = topicRun !== undefined && context.settings.gapPolicy === 'continue';
+    // Only a kafkajs program that seeks there has asked for something else.
+    const resetsToStart = (isCommitted: boolean): boolean =>
+      context.settings.gapPolicy === 'continue' && (isCommitted || topicRun !== undefined);
     return new OwnedPartitions(
       context,
       {
@@ -313,12 +318,9 @@ export class ConsumerRun {
           return worker;
         },
         isUrgent: (topic) => this.invoker.retries?.isOwn(topic) === true,
-        resetTo: (topic) => (resetsToStart ? 'earliest' : topics.startOf(topic)),
+        resetTo: (topic, isCommitted) =>
+          resetsToStart(isCommitted) ? 'earliest' : topics.startOf(topic),
         commitsEveryStart: topicRun !== undefined,
-        startedAtEnd: (tp, offset) => {
-          context.logger.info('Starting at the end of the partition', { ...tp, offset });
-          topicRun?.startedAtEnd(tp, offset);
-        },
         storedStarts: async (tp) => this.ownership.offsets?.fetch([tp], () => this.isRunning),
         startOffsets: this.startOffsets,
         fetchEvents: this.fetchEvents,

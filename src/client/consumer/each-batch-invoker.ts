@@ -1,5 +1,4 @@
 /** Passes one batch to the application's `eachMessage` or `eachBatch` handler, as kafkajs does. */
-import type { TopicPartition } from '../../model/topic-partition.ts';
 import { wholeNumber } from '../parse-numbers.ts';
 import type { ConsumerRunConfig, EachBatchPayload } from '../types/consumer.ts';
 import type { ConsumerContext } from './consumer-context.ts';
@@ -35,8 +34,6 @@ export interface TopicRun {
   readonly isPaused: () => boolean;
   /** Called when each of the member's partitions has a committed offset. */
   readonly started: () => void;
-  /** Called when a partition without a committed offset skips the records before `offset`. */
-  readonly startedAtEnd: (tp: TopicPartition, offset: number) => void;
   /** A failed record is retried in place and then is a dead letter, whatever `retryLater` says. */
   readonly deadLetters: boolean;
   /** Set with `startAt`, which excludes `concurrency` and retry topics. */

@@ -45,11 +45,9 @@ export interface OwnedPartitionsOptions {
   /** True for the consumer's retry topics, whose partitions are served before the others. */
   readonly isUrgent: (topic: string) => boolean;
   /** Where to continue if the requested offset no longer exists. */
-  readonly resetTo: (topic: string) => 'earliest' | 'latest';
+  readonly resetTo: (topic: string, isCommitted: boolean) => 'earliest' | 'latest';
   /** If true, a start at the beginning is committed too, so that later deletions are noticed. */
   readonly commitsEveryStart: boolean;
-  /** Called when a partition without a committed offset starts at its end. */
-  readonly startedAtEnd: (tp: TopicPartition, offset: number) => void;
   /** Fetches the group's offset of one partition. */
   readonly storedStarts: (tp: TopicPartition) => Promise<readonly PartitionStart[] | undefined>;
   readonly startOffsets?: StartOffsets | undefined;
@@ -431,6 +429,8 @@ export class OwnedPartitions {
     const nodeId = (): number => cluster.connectionFor(tp)?.hello.nodeId ?? -1;
     /** The start of a gap, until the subscription has restarted somewhere else. */
     let gapFrom: number | undefined;
+    const isCommitted =
+      typeof start !== 'string' && start.offset === this.positions.committedOf(tp);
     const feed = new PartitionFetcher(
       {
         tp,
@@ -439,7 +439,7 @@ export class OwnedPartitions {
         creditBytes,
         creditRecords: CREDIT_RECORDS,
         gapPolicy: context.settings.gapPolicy,
-        resetTo: options.resetTo(tp.topic),
+        resetTo: options.resetTo(tp.topic, isCommitted),
         readUncommitted: context.settings.readUncommitted,
         clock: platform.clock,
         onBug: platform.onBug,
@@ -455,7 +455,7 @@ export class OwnedPartitions {
             const skipped = { ...tp, from: gapFrom, to: at };
             logger.warn('Skipped to the end of the partition, as fromBeginning is false', skipped);
           } else if (end === 'latest' && !this.positions.hasCommitted(tp)) {
-            options.startedAtEnd(tp, at);
+            logger.info('Starting at the end of the partition', { ...tp, offset: at });
           }
           gapFrom = undefined;
           if (end === undefined) return;

@@ -36,7 +36,7 @@ export const CONSUMER = knownOptions<ConsumerConfig>(
       ...flag(false, /^isolation(?:level)?$/),
       usual: /^(?:false|read.?committed)$/i,
     },
-    gapPolicy: decisive(undefined, /^reset$/),
+    gapPolicy: decisive(undefined, /^continue$/),
     retry: RETRY,
     groupProtocol: PLAIN,
     groupInstanceId: PLAIN,

@@ -3,7 +3,6 @@
  * worker. The loop of `topic.consume()` runs on it too.
  */
 import { onAbort } from '../../base/abort-signal-listeners.ts';
-import type { TopicPartition } from '../../model/topic-partition.ts';
 import { sleep } from '../../platform/timers.ts';
 import type { ClientContext } from '../client-context.ts';
 import { Closed } from '../closed.ts';
@@ -24,7 +23,7 @@ import { STOP } from '../options/queue.ts';
 import { optionalDuration, wholeNumber } from '../parse-numbers.ts';
 import { isRetriable, throwIfAborted, unlessAborted } from '../retry.ts';
 import type { CloseOptions, Logger } from '../types/config.ts';
-import type { AttemptPayload, ConsumerConfig, RetryLater } from '../types/consumer.ts';
+import type { AttemptPayload, RetryLater } from '../types/consumer.ts';
 import { BatchHandler, type BatchHandlerOptions } from './batch-handler.ts';
 import { FlotillaInvalidRecord, type RemedyFacts, withRemedy } from './errors.ts';
 import { isPromise, type MaybePromise } from './maybe-promise.ts';
@@ -53,7 +52,6 @@ interface Run {
   unlisten?: () => void;
   stopped?: Promise<void>;
   failure?: Error | undefined;
-  hasWarned?: boolean;
   hasWarnedOfStop?: boolean;
   /** True if a record can overtake earlier ones of its partition. */
   isConcurrent?: boolean;
@@ -75,7 +73,7 @@ export class TypedConsumer<Value> implements TopicConsumer<Value> {
   readonly core: FlotillaConsumer;
   private readonly parts: TypedConsumerParts<Value>;
   private readonly groupId: string;
-  private readonly fromBeginning: boolean | undefined;
+  private readonly fromBeginning: boolean;
   private readonly concurrency: number | undefined;
   private readonly retryLater: RetryLater | undefined;
   private readonly deadLetters: boolean;
@@ -87,17 +85,16 @@ export class TypedConsumer<Value> implements TopicConsumer<Value> {
   private isPaused = false;
 
   constructor(parts: TypedConsumerParts<Value>, options: TopicConsumerOptions) {
-    const { fromBeginning, deadLetters, concurrency, retryLater, signal, startAt, ...given } =
+    const { fromBeginning, deadLetters, concurrency, retryLater, signal, startAt, ...config } =
       options;
-    const config: ConsumerConfig = { ...given, gapPolicy: given.gapPolicy ?? 'continue' };
     checkProtocol(config);
-    if (retryLater) retryTopicsOf(retryLater, given.groupId);
+    if (retryLater) retryTopicsOf(retryLater, config.groupId);
     if (retryLater && deadLetters === false) {
       throw new KafkaJSNonRetriableError('retryLater ends in dead letters; remove deadLetters.');
     }
     this.parts = parts;
-    this.groupId = given.groupId;
-    this.fromBeginning = checkBoolean('fromBeginning', fromBeginning);
+    this.groupId = config.groupId;
+    this.fromBeginning = checkBoolean('fromBeginning', fromBeginning) ?? true;
     this.concurrency = concurrency == null ? undefined : wholeNumber('concurrency', concurrency, 1);
     this.deadLetters = checkBoolean('deadLetters', deadLetters) === true && !retryLater;
     // This retry topic is only for the dead letters that an operator retries.
@@ -254,7 +251,7 @@ export class TypedConsumer<Value> implements TopicConsumer<Value> {
 
   /** Rejects as soon as the run is ending, so that nothing connects again after that. */
   private async join(run: Run, handlers: RunConfig): Promise<void> {
-    const { core, retryLater, deadLetters, startAt, fromBeginning = false } = this;
+    const { core, retryLater, deadLetters, startAt, fromBeginning } = this;
     const { signal } = run.ending;
     await this.context.cluster.untilReachable(async () => {
       throwIfAborted(signal);
@@ -268,7 +265,6 @@ export class TypedConsumer<Value> implements TopicConsumer<Value> {
       startOffsets: startAt && ((invoker) => new StartOffsets(this.context, invoker, startAt)),
       isPaused: () => this.isPaused,
       started: started.resolve,
-      startedAtEnd: (tp: TopicPartition, offset: number) => this.startedAtEnd(run, tp, offset),
     };
     core.closed.promise.catch((error: Error) => this.end(run, error));
     const config = { ...handlers, ...(retryLater && { retryLater }), topicRun };
@@ -287,15 +283,6 @@ export class TypedConsumer<Value> implements TopicConsumer<Value> {
       );
     });
     await stopped.finally(() => timer.cancel());
-  }
-
-  private startedAtEnd(run: Run, tp: TopicPartition, offset: number): void {
-    if (this.fromBeginning !== undefined || offset === 0 || run.hasWarned) return;
-    run.hasWarned = true;
-    this.logger().warn(
-      `Group ${this.groupId} has no committed offset, so it skips the existing records of ${tp.topic}; set fromBeginning to true to read them, or to false to hide this warning`,
-      { ...tp, offset },
-    );
   }
 
   private decode(run: Run, record: AttemptedRecord): MaybePromise<DecodedRecord<Value>> {

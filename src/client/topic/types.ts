@@ -2,13 +2,7 @@
 import type { Duration } from '../../model/duration.ts';
 import type { Bytes, BytesLike, GivenNumber } from '../types/bytes.ts';
 import type { Abortable, CloseOptions } from '../types/config.ts';
-import type {
-  Consumer,
-  ConsumerConfig,
-  GapPolicy,
-  MessageHeaders,
-  RetryLater,
-} from '../types/consumer.ts';
+import type { Consumer, ConsumerConfig, MessageHeaders, RetryLater } from '../types/consumer.ts';
 import type {
   Message,
   ProducerConfig,
@@ -104,7 +98,7 @@ export interface ConsumeOptions extends Abortable, ConsumerConfig {
   groupId: string;
   /**
    * Start at the oldest record if the group has no committed offset.
-   * @default false
+   * @default true
    */
   fromBeginning?: boolean;
   /**
@@ -113,12 +107,6 @@ export interface ConsumeOptions extends Abortable, ConsumerConfig {
    * @default false
    */
   deadLetters?: boolean;
-  /**
-   * What to do when unread records have been deleted. By default, the consumer reports them and
-   * continues at the oldest record that exists.
-   * @default 'continue'
-   */
-  gapPolicy?: GapPolicy;
   /**
    * Returns the offset of the next record to handle, or `undefined` for the group's offset. It is
    * awaited each time the member gets a partition, and is retried like a handler if it throws.

@@ -68,10 +68,10 @@ export interface ConsumerConfig {
    */
   maxBytesPerPartition?: number;
   /**
-   * What to do when unread records have been deleted: `'reset'` restarts according to
-   * `fromBeginning`, `'continue'` skips to the next available record, and `'fail'` stops with an
-   * error. All three emit `consumer.gap`.
-   * @default 'reset'
+   * What to do when unread records have been deleted: `'continue'` goes on at the oldest record,
+   * `'reset'` follows `fromBeginning`, and `'fail'` stops with an error. All three emit
+   * `consumer.gap`.
+   * @default 'continue'
    */
   gapPolicy?: GapPolicy;
   /**

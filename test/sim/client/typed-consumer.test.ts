@@ -439,13 +439,15 @@ it('runBatch fills its batches up to maxRecords', () =>
   }));
 
 describe.each(['classic', 'consumer'] as const)('with the %s protocol', (groupProtocol) => {
-  it('a new group that starts at the end says so, and misses nothing sent after run', () =>
+  it('a new group that starts at the end misses nothing sent after run', () =>
     ClientWorld.run({}, async (world) => {
       await fill(world, range(3));
       const logs: string[] = [];
-      await ordersOn(world, logs).consumer({ groupId: 'g', groupProtocol }).run(String);
+      await ordersOn(world, logs)
+        .consumer({ groupId: 'g', groupProtocol, fromBeginning: false })
+        .run(String);
       world.simulation.killNode('client');
-      expect(logs).toEqual([expect.stringMatching(/skips the existing records.*"offset":3/)]);
+      expect(logs).toEqual([]);
       expect(await committed(world)).toBe(3);
     }));
 
@@ -500,7 +502,9 @@ describe.each(['classic', 'consumer'] as const)('with the %s protocol', (groupPr
       const broker = world.cluster.broker(1);
       const seen: unknown[] = [];
       const run = async (topic: Pick<Topic<{ id: unknown }>, 'consumer'>, deadLetters: boolean) => {
-        const consumer = topic.consumer({ ...GROUP, groupProtocol, deadLetters });
+        // A consumer with `startAt` reads no retry topic.
+        const options = deadLetters ? { deadLetters } : { startAt: () => undefined };
+        const consumer = topic.consumer({ ...GROUP, groupProtocol, ...options });
         await consumer.run(({ value }) => seen.push(value.id));
         await world.pause(20_000);
         return consumer;
@@ -546,7 +550,9 @@ it('a consumer that resets to the end after a trim logs the whole range that it 
       await admin.deleteTopicRecords(at('2'));
     });
     const logs: string[] = [];
-    await ordersOn(world, logs).consumer({ groupId: 'g', gapPolicy: 'reset' }).run(String);
+    await ordersOn(world, logs)
+      .consumer({ groupId: 'g', gapPolicy: 'reset', fromBeginning: false })
+      .run(String);
     await world.pause(1000);
     expect(logs.at(-1)).toMatch(/Skipped to the end.*"from":1,"to":100/);
   }));

@@ -239,7 +239,7 @@ function unreadRetries(view: GroupView): Finding[] {
       level: 'problem',
       partitions: names,
       text: `${countOf(lag, 'record')} ${lag === 1 ? 'is' : 'are'} waiting for a retry in ${showPartitions(names)}, which no member subscribes to.`,
-      next: "Run a consumer of the records' own topic in this group, with deadLetters or retryLater. Other consumers do not read retry topics.",
+      next: "Run a consumer of the records' own topic in this group, with deadLetters or retryLater, and allow it to read the retry topics.",
     },
   ];
 }

@@ -106,9 +106,9 @@ export class RetryTopicRouter {
 
   /** Creates any missing retry topics, and returns those that the consumer must read. */
   async open(): Promise<RetryTopics> {
-    const { groupId, parkIn } = this.options;
+    const { groupId, parkIn, delaysMs: own } = this.options;
     const { topics } = this.modules;
-    if (topics.named.includes(parkIn)) {
+    if (own.length > 0 && topics.named.includes(parkIn)) {
       throw new KafkaJSNonRetriableError(
         `This consumer cannot subscribe to ${parkIn}: its own parked records would come back to it.`,
       );

@@ -15,6 +15,7 @@ const APPEND_ONLY = { 'cleanup.policy': 'delete', ...NO_RETENTION };
 
 export interface WantedTopics {
   readonly groupId: string;
+  /** Empty if the consumer only reads the retry topics that exist. */
   readonly delaysMs: readonly number[];
   readonly parkIn: string;
 }
@@ -30,6 +31,8 @@ export async function openRetryTopics(
 ): Promise<ReadableDelays> {
   const { groupId, delaysMs, parkIn } = wanted;
   const existing = await listTopics(cluster);
+  const found = [...delaysMs, ...existing.flatMap((name) => retryDelayOf(groupId, name) ?? [])];
+  if (delaysMs.length === 0) return readable(cluster, wanted, found);
   const isMissing = (name: string): boolean => !existing.includes(name);
   // Retried dead letters have a topic without a delay, so that they wait behind no other retry.
   const immediate = retryTopicOf(groupId, 0);
@@ -40,7 +43,6 @@ export async function openRetryTopics(
   if (!isMissing(parkIn) && parkIn !== parkedTopicOf(groupId)) {
     await stopCompaction(cluster, parkIn);
   }
-  const found = [...delaysMs, ...existing.flatMap((name) => retryDelayOf(groupId, name) ?? [])];
   if (isMissing(immediate) && !needed.has(immediate)) {
     // The application may have permissions only for the topics of its own delays.
     await create(cluster, wanted, immediate, bytesMax).then(
@@ -48,6 +50,14 @@ export async function openRetryTopics(
       () => undefined,
     );
   }
+  return readable(cluster, wanted, found);
+}
+
+async function readable(
+  cluster: Cluster,
+  { groupId, delaysMs }: WantedTopics,
+  found: readonly number[],
+): Promise<ReadableDelays> {
   const optional = [...new Set(found)].filter((ms) => !delaysMs.includes(ms));
   const delays = new ReadableDelays(cluster, groupId, delaysMs, optional);
   await delays.check();

@@ -140,7 +140,7 @@ describeInBoth('concurrent record processing', (classicOnly) => {
   it('resumes committing offsets after retention deleted unread records and the consumer was reset to the log end', async () => {
     await worldWith(['a']);
     const { seen, eachMessage } = slowly();
-    const consumer = world.consumer();
+    const consumer = world.consumer({ groupId: 'g', gapPolicy: 'reset' });
     await world.sim.run(consumer.connect());
     await world.sim.run(consumer.subscribe({ topics: ['t'] }));
     await world.sim.run(consumer.run({ eachMessage, concurrency: 10 }));

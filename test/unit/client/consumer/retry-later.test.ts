@@ -265,7 +265,7 @@ describeInBoth('a record whose handler fails', () => {
     await world.until(() => tries.length === 3, 6000);
   });
 
-  it('is not retried by a consumer that runs without retryLater', async () => {
+  it('does not give a later run the retry topics that a stopped run was still creating', async () => {
     await worldWith([]);
     const { api } = world.broker;
     const createTopic = api.createTopic.bind(api);
@@ -283,7 +283,7 @@ describeInBoth('a record whose handler fails', () => {
     await world.sim.run(consumer.run({ eachMessage }));
     await world.until(() => world.broker.topics.has('g.parked'));
     await world.sim.runFor(1000);
-    const other = await world.running({ eachMessage });
+    const other = await world.running({ eachBatch: eachMessage });
     await world.sim.runFor(5000);
     const { members } = await world.sim.run(other.describeGroup());
     const topics = members.flatMap(
