@@ -447,7 +447,7 @@ it.each(['shop', 'other'])('a group member and its transaction continue as user 
     const producer = page.kafka.producer({ transactionalId: 'copy' });
     await producer.connect();
     const seen: unknown[] = [];
-    await topic.consumer({ groupId: 'copy' }).run(async ({ key }) => {
+    await topic.consumer({ groupId: 'copy', fromBeginning: false }).run(async ({ key }) => {
       if (seen.push(key) > 1) return;
       await producer.transaction(async (transaction) => {
         void topic.send({ key: 'before', value: 1, partition: 0 }, { transaction });

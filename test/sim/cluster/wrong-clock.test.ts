@@ -54,7 +54,10 @@ test('a clock that jumps ahead does not make retention delete records, whether t
 });
 
 test("committed offsets do not expire if the broker's clock is weeks ahead at startup and is corrected later", async () => {
-  const settingsOf = () => ({ 'offsets.retention.check.interval.ms': 1000 });
+  const settingsOf = () => ({
+    'offsets.retention.minutes': 7 * 24 * 60,
+    'offsets.retention.check.interval.ms': 1000,
+  });
   await inWorld({ brokers: 1, settingsOf }, async (world) => {
     const { cluster, simulation } = world;
     const wait = (ms: number) => pause(simulation, ms);

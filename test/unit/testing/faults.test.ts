@@ -131,7 +131,8 @@ describe('advancing the clock', () => {
   });
 
   it('expires the offsets of an unused group', async () => {
-    await using cluster = await startCluster({ topics: { orders: 1 } });
+    const config = { 'offsets.retention.minutes': 7 * 24 * 60 };
+    await using cluster = await startCluster({ topics: { orders: 1 }, config });
     await using admin = cluster.kafka().admin();
     await admin.connect();
     const partitions = [{ partition: 0, offset: '0' }];
