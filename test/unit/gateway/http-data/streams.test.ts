@@ -22,7 +22,7 @@ const HOUR_MS = 3_600_000;
 let cluster: TestCluster;
 
 beforeAll(async () => {
-  cluster = await startCluster();
+  cluster = await startCluster({ config: { 'log.retention.ms': 604_800_000 } });
   await addAcls(cluster, 'allow User:app read topic streams', 'allow User:app write topic streams');
   await create('first');
 });
