@@ -138,22 +138,25 @@ export function listedOffsetFromWire(
   };
 }
 
-export const clusterDescription = {
-  toWire(cluster: ClusterDescription): flotilla.v1.DescribeClusterResponse.$Properties {
-    const { clusterId, nodeId, controller, brokers, pathPrefix = null } = cluster;
-    const leader = controller ?? null;
-    return { clusterId, nodeId, controller: leader, brokers: [...brokers], pathPrefix };
-  },
-  fromWire(wire: flotilla.v1.DescribeClusterResponse.$Properties): ClusterDescription {
-    return {
-      clusterId: uuidOf(wire.clusterId),
-      nodeId: nodeIdOf(wire.nodeId),
-      controller: optionalNodeId(wire.controller),
-      brokers: (wire.brokers ?? []).map(brokerFromWire),
-      ...(wire.pathPrefix ? { pathPrefix: wire.pathPrefix } : {}),
-    };
-  },
-};
+export function clusterDescriptionToWire(
+  cluster: ClusterDescription,
+): flotilla.v1.DescribeClusterResponse.$Properties {
+  const { clusterId, nodeId, controller, brokers, pathPrefix = null } = cluster;
+  const leader = controller ?? null;
+  return { clusterId, nodeId, controller: leader, brokers: [...brokers], pathPrefix };
+}
+
+export function clusterDescriptionFromWire(
+  wire: flotilla.v1.DescribeClusterResponse.$Properties,
+): ClusterDescription {
+  return {
+    clusterId: uuidOf(wire.clusterId),
+    nodeId: nodeIdOf(wire.nodeId),
+    controller: optionalNodeId(wire.controller),
+    brokers: (wire.brokers ?? []).map(brokerFromWire),
+    ...(wire.pathPrefix ? { pathPrefix: wire.pathPrefix } : {}),
+  };
+}
 
 function brokerFromWire(wire: flotilla.v1.Broker.$Properties): BrokerDescription {
   return {
@@ -235,68 +238,77 @@ function leadershipFromWire(
   };
 }
 
-export const createdTopic = {
-  toWire(topic: CreatedTopic): flotilla.v1.CreateTopicResponse.$Properties {
-    return { ...topic, warnings: [...topic.warnings] };
-  },
-  fromWire(wire: flotilla.v1.CreateTopicResponse.$Properties): CreatedTopic {
-    return {
-      name: wire.name ?? '',
-      topicId: uuidOf(wire.topicId),
-      partitionCount: wire.partitionCount ?? 0,
-      replicationFactor: wire.replicationFactor ?? 0,
-      warnings: wire.warnings ?? [],
-    };
-  },
-};
+export function createdTopicToWire(
+  topic: CreatedTopic,
+): flotilla.v1.CreateTopicResponse.$Properties {
+  return { ...topic, warnings: [...topic.warnings] };
+}
 
-export const configEntries = {
-  toWire(entries: readonly ConfigEntry[]): flotilla.v1.DescribeTopicConfigResponse.$Properties {
-    return {
-      entries: entries.map((entry) => ({
-        ...entry,
-        source: CONFIG_SOURCES.indexOf(entry.source),
-      })),
-    };
-  },
-  fromWire(wire: flotilla.v1.DescribeTopicConfigResponse.$Properties): ConfigEntry[] {
-    return (wire.entries ?? []).map((entry) => ({
-      name: entry.name ?? '',
-      value: entry.value ?? '',
-      source: wordOf(CONFIG_SOURCES, entry.source, 'source of a setting'),
-      documentation: entry.documentation ?? '',
-      hasEffect: entry.hasEffect ?? false,
-    }));
-  },
-};
+export function createdTopicFromWire(
+  wire: flotilla.v1.CreateTopicResponse.$Properties,
+): CreatedTopic {
+  return {
+    name: wire.name ?? '',
+    topicId: uuidOf(wire.topicId),
+    partitionCount: wire.partitionCount ?? 0,
+    replicationFactor: wire.replicationFactor ?? 0,
+    warnings: wire.warnings ?? [],
+  };
+}
 
-export const clusterHealth = {
-  toWire(health: ClusterHealth): flotilla.v1.ClusterHealthResponse.$Properties {
-    return {
-      ...health,
-      reasons: [...health.reasons],
-      commands: [...(health.commands ?? [])],
-      warnings: [...(health.warnings ?? [])],
-    };
-  },
-  fromWire(wire: flotilla.v1.ClusterHealthResponse.$Properties): ClusterHealth {
-    const warnings = wire.warnings?.map((one) => ({
-      text: one.text ?? '',
-      command: one.command ?? '',
-    }));
-    return {
-      isHealthy: wire.isHealthy ?? false,
-      reasons: wire.reasons ?? [],
-      ...(wire.commands?.length ? { commands: wire.commands } : {}),
-      ...(warnings?.length ? { warnings } : {}),
-      brokersConnected: count(wire.brokersConnected),
-      brokersKnown: count(wire.brokersKnown),
-      partitions: count(wire.partitions),
-      partitionsWithoutLeader: count(wire.partitionsWithoutLeader),
-      partitionsUnderReplicated: count(wire.partitionsUnderReplicated),
-    };
-  },
-};
+export function configEntriesToWire(
+  entries: readonly ConfigEntry[],
+): flotilla.v1.DescribeTopicConfigResponse.$Properties {
+  return {
+    entries: entries.map((entry) => ({
+      ...entry,
+      source: CONFIG_SOURCES.indexOf(entry.source),
+    })),
+  };
+}
+
+export function configEntriesFromWire(
+  wire: flotilla.v1.DescribeTopicConfigResponse.$Properties,
+): ConfigEntry[] {
+  return (wire.entries ?? []).map((entry) => ({
+    name: entry.name ?? '',
+    value: entry.value ?? '',
+    source: wordOf(CONFIG_SOURCES, entry.source, 'source of a setting'),
+    documentation: entry.documentation ?? '',
+    hasEffect: entry.hasEffect ?? false,
+  }));
+}
+
+export function clusterHealthToWire(
+  health: ClusterHealth,
+): flotilla.v1.ClusterHealthResponse.$Properties {
+  return {
+    ...health,
+    reasons: [...health.reasons],
+    commands: [...(health.commands ?? [])],
+    warnings: [...(health.warnings ?? [])],
+  };
+}
+
+export function clusterHealthFromWire(
+  wire: flotilla.v1.ClusterHealthResponse.$Properties,
+): ClusterHealth {
+  const warnings = wire.warnings?.map((one) => ({
+    text: one.text ?? '',
+    command: one.command ?? '',
+  }));
+  return {
+    isHealthy: wire.isHealthy ?? false,
+    reasons: wire.reasons ?? [],
+    ...(wire.commands?.length ? { commands: wire.commands } : {}),
+    ...(warnings?.length ? { warnings } : {}),
+    brokersConnected: count(wire.brokersConnected),
+    brokersKnown: count(wire.brokersKnown),
+    partitions: count(wire.partitions),
+    partitionsWithoutLeader: count(wire.partitionsWithoutLeader),
+    partitionsUnderReplicated: count(wire.partitionsUnderReplicated),
+  };
+}
 
 function count(value: Maybe<number>): number {
   return value ?? 0;

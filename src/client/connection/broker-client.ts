@@ -243,7 +243,7 @@ export class BrokerClient implements api.BrokerApi {
   }
 
   async describeCluster(): Promise<api.ClusterDescription> {
-    return responses.clusterDescription.fromWire(
+    return responses.clusterDescriptionFromWire(
       await this.call('describeCluster', { describeCluster: {} }),
     );
   }
@@ -287,7 +287,7 @@ export class BrokerClient implements api.BrokerApi {
 
   async createTopic(request: api.CreateTopicRequest): Promise<api.CreatedTopic> {
     const createTopic = requests.createTopicRequest.toWire(request);
-    return responses.createdTopic.fromWire(await this.call('createTopic', { createTopic }));
+    return responses.createdTopicFromWire(await this.call('createTopic', { createTopic }));
   }
 
   async deleteTopic(name: string): Promise<void> {
@@ -303,7 +303,7 @@ export class BrokerClient implements api.BrokerApi {
     name: string,
     options?: api.DescribeOptions,
   ): Promise<api.ConfigEntry[]> {
-    return responses.configEntries.fromWire(
+    return responses.configEntriesFromWire(
       await this.call('describeTopicConfig', { describeTopicConfig: { name, ...options } }),
     );
   }
@@ -329,9 +329,7 @@ export class BrokerClient implements api.BrokerApi {
   }
 
   async clusterHealth(): Promise<api.ClusterHealth> {
-    return responses.clusterHealth.fromWire(
-      await this.call('clusterHealth', { clusterHealth: {} }),
-    );
+    return responses.clusterHealthFromWire(await this.call('clusterHealth', { clusterHealth: {} }));
   }
 
   /**

@@ -90,7 +90,7 @@ export async function handleOperation(
     case 'describeCluster': {
       const cluster = await broker.describeCluster();
       return encodeResponse(frame.correlationId, {
-        describeCluster: responses.clusterDescription.toWire(
+        describeCluster: responses.clusterDescriptionToWire(
           clusterThrough(cluster, context.clientRoute),
         ),
       });
@@ -110,7 +110,7 @@ export async function handleOperation(
     case 'clusterHealth': {
       const health = await broker.clusterHealth();
       return encodeResponse(frame.correlationId, {
-        clusterHealth: responses.clusterHealth.toWire(health),
+        clusterHealth: responses.clusterHealthToWire(health),
       });
     }
     case 'administer': {
@@ -227,7 +227,7 @@ async function aboutTopics(
       const request = requests.createTopicRequest.fromWire(frame.createTopic!);
       const created = await change(() => broker.createTopic(request), context);
       return encodeResponse(frame.correlationId, {
-        createTopic: responses.createdTopic.toWire(created),
+        createTopic: responses.createdTopicToWire(created),
       });
     }
     case 'deleteTopic':
@@ -244,7 +244,7 @@ async function aboutTopics(
         allowStale: allowStale === true,
       });
       return encodeResponse(frame.correlationId, {
-        describeTopicConfig: responses.configEntries.toWire(entries),
+        describeTopicConfig: responses.configEntriesToWire(entries),
       });
     }
     case 'alterTopicConfig': {

@@ -1,7 +1,7 @@
 // Goal: from 80% on, health names the largest topics without a limit, and stays healthy.
 // Method: a simulated broker that reports a chosen amount of free space.
 import { expect, test } from 'vitest';
-import { clusterHealth } from '../../../src/api/wire/responses.ts';
+import { clusterHealthFromWire, clusterHealthToWire } from '../../../src/api/wire/responses.ts';
 import { renderHealth } from '../../../src/cli/commands/cluster.ts';
 import { BatchBuilder } from '../../../src/record/batch-builder.ts';
 import { inWorld, pause } from '../../support/sim-broker.ts';
@@ -30,7 +30,7 @@ test('health names the unlimited topics of a disk that is 80% full, until they h
       let calls = 0;
       const recentDiskSpace = () => ((calls += 1) === 1 ? undefined : { size, available });
       Object.assign(cluster.nodes[0]!.broker.context, { program: { recentDiskSpace } });
-      return clusterHealth.fromWire(clusterHealth.toWire(await broker.clusterHealth()));
+      return clusterHealthFromWire(clusterHealthToWire(await broker.clusterHealth()));
     };
     expect((await healthAt(10e6, 2.1e6)).warnings).toBeUndefined();
     // Other files fill this disk.
