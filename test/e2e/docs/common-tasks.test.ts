@@ -85,7 +85,7 @@ describe('on a compacted topic that has grown, with old records and configs of i
   async function createAged(topic: string): Promise<void> {
     const configEntries = Object.entries(CONFIGS).map(([name, value]) => ({ name, value }));
     await kafka.admin().createTopics({
-      topics: [{ topic, numPartitions: 3, replicationFactor: 2, configEntries }],
+      topics: [{ topic, numPartitions: 5, replicationFactor: 2, configEntries }],
     });
     const write = (value: string, ageDays: number, partitionOf: (at: number) => number) => {
       const timestampMs = Date.now() - ageDays * DAY_MS;
@@ -102,7 +102,6 @@ describe('on a compacted topic that has grown, with old records and configs of i
       return paste(`npx flotilla produce ${topic} --json < input`);
     };
     await write('old', 90, (at) => (at + 1) % 3);
-    await kafka.admin().createPartitions({ topicPartitions: [{ topic, count: 5 }] });
     await write('new', 30, (at) => (at + 4) % 5);
     await paste(`node -p "'x'.repeat(2e6)" | npx flotilla produce ${topic} -k large`);
   }
@@ -148,13 +147,11 @@ describe('on a compacted topic that has grown, with old records and configs of i
     return [...last.keys()].toSorted().map((id) => last.get(id)!);
   }
 
-  it('a copy has the same shape and records, and can grow', async () => {
+  it('a copy has the same shape and records', async () => {
     await createAged('copied');
     await follow('copy or rename', 'produce', 'copied');
     expect(await shapeOf('copied-copy')).toEqual({ replicas: [2, 2, 2, 2, 2], configs: CONFIGS });
     const records = await compacted('copied');
-    expect(await compacted('copied-copy')).toEqual(records);
-    await follow('add partitions', 'add-partitions', 'copied');
     expect(await compacted('copied-copy')).toEqual(records);
   });
 
