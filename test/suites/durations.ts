@@ -139,6 +139,7 @@ export const DURATIONS: readonly (readonly [file: string, seconds: number, stays
     ['sim/cluster/base-from-other-leader', 16],
     ['sim/cluster/catch-up', 216],
     ['sim/cluster/cluster-recovery', 40, 'mutant'],
+    ['sim/cluster/default-year', 80, 'guarantee'],
     ['sim/cluster/formation', 15, 'mutant'],
     ['sim/cluster/gray-failures', 50],
     ['sim/cluster/metadata-gate', 25, 'guarantee'],

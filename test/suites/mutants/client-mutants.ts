@@ -98,14 +98,14 @@ export const CLIENT_MUTANTS: Mutants = {
     edits: [
       {
         file: 'cli/connect/cluster-client.ts',
-        search: 'hello?.clusterId === this.clusterId',
-        replace: 'true',
+        search: 'isNamed(url) ? undefined : this.clusterId',
+        replace: 'undefined',
       },
     ],
     finders: [
       {
         kind: 'tests',
-        file: 'unit/cli/connect/cluster-client.test.ts',
+        file: 'unit/cli/doctor-addresses.test.ts',
         title: 'only if it leads to the same cluster',
       },
     ],
