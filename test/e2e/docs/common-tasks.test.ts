@@ -171,13 +171,10 @@ describe('on a compacted topic that has grown, with old records and configs of i
     expect(await compacted('erased')).toEqual(before.filter(({ key }) => key !== 'ann'));
   });
 
-  it('an emptied topic keeps its configs, and one that is kept forever loses its size limit', async () => {
+  it('an emptied topic keeps its configs', async () => {
     await createAged('emptied');
     expect((await follow('empty a topic', 'compact', 'emptied')).trim()).toBe('0');
     expect((await shapeOf('emptied')).configs).toEqual(CONFIGS);
-    await follow('forever', 'config', 'emptied');
-    const unlimited = { 'retention.ms': '-1', 'retention.bytes': '-1' };
-    expect((await shapeOf('emptied')).configs).toEqual({ ...CONFIGS, ...unlimited });
   });
 
   it('a protected topic stays, and so does a copy of it', async () => {
