@@ -44,6 +44,8 @@ export const DEAD_LETTER_HEADERS = {
 export const SOURCE_TIMESTAMP_HEADER = '__dlq.source.timestamp';
 /** The header of a receipt. Its value lists the offsets of the settled dead letters, with commas. */
 export const SETTLED_HEADER = '__dlq.settled.offsets';
+/** The topic whose offsets a receipt names. It tells a dead-letter topic from a copy of one. */
+export const SETTLED_TOPIC_HEADER = '__dlq.settled.topic';
 
 export interface ShareMember {
   readonly groupId: string;

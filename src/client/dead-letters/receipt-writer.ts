@@ -9,7 +9,7 @@
  * ensures.
  */
 import type { BrokerApi } from '../../api/broker-api.ts';
-import { SETTLED_HEADER } from '../../api/share/requests.ts';
+import { SETTLED_HEADER, SETTLED_TOPIC_HEADER } from '../../api/share/requests.ts';
 import { BrokerError, type ErrorName } from '../../model/errors.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import { BatchBuilder, type NewRecord } from '../../record/batch-builder.ts';
@@ -104,7 +104,10 @@ export class ReceiptWriter {
     return {
       key: encoder.encode(key),
       value,
-      headers: [{ key: SETTLED_HEADER, value: encoder.encode(offsets.join(',')) }],
+      headers: [
+        { key: SETTLED_HEADER, value: encoder.encode(offsets.join(',')) },
+        { key: SETTLED_TOPIC_HEADER, value: encoder.encode(this.tp.topic) },
+      ],
       // If the local clock is behind, retention could delete the receipt before its dead letters.
       timestampMs: letters.reduce((latest, { atMs }) => Math.max(latest, atMs), now()),
     };

@@ -1,10 +1,14 @@
 /**
  * Deletes the dead letters that were retried or deleted, and their receipts, from the partitions
  * that this broker leads. A log loses records only at its start, so the deletion ends at the first
- * record that no receipt names. That also makes it harmless in a topic that only looks like a
- * dead-letter topic.
+ * record that no receipt for this topic names. That also makes it harmless in a topic that only
+ * looks like a dead-letter topic, such as a copy of one.
  */
-import { DEAD_LETTER_HEADERS, SETTLED_HEADER } from '../../api/share/requests.ts';
+import {
+  DEAD_LETTER_HEADERS,
+  SETTLED_HEADER,
+  SETTLED_TOPIC_HEADER,
+} from '../../api/share/requests.ts';
 import { MalformedBytes } from '../../base/byte-reader.ts';
 import type { ClusterContext } from '../../cluster/context.ts';
 import { isRestoring } from '../../metadata/archive-entries.ts';
@@ -74,8 +78,13 @@ export class DeadLetterCleaner {
     }
     const open = new Set<number>();
     let untracked = end;
+    let hasDefaultName = name.endsWith('.parked');
     for await (const record of this.recordsOf(tp, start, end)) {
-      const settled = settledBy(record);
+      hasDefaultName ||= name === `dlq.${textOf(record, DEAD_LETTER_HEADERS.group)}`;
+      const receipt = receiptIn(record);
+      // The receipts of 0.13.0 name no topic.
+      const isOwn = receipt?.topic === undefined ? hasDefaultName : receipt.topic === name;
+      const settled = isOwn ? receipt?.offsets : undefined;
       if (settled === undefined && record.offset < untracked) {
         if (isDeadLetter(record) && open.size < TRACKED_MAX) open.add(record.offset);
         else untracked = record.offset;
@@ -93,7 +102,7 @@ export class DeadLetterCleaner {
   }
 
   private async hasReceipt(tp: TopicPartition, from: number, end: number): Promise<boolean> {
-    for await (const record of this.recordsOf(tp, from, end)) if (settledBy(record)) return true;
+    for await (const record of this.recordsOf(tp, from, end)) if (receiptIn(record)) return true;
     return false;
   }
 
@@ -129,9 +138,22 @@ function isDeadLetter({ headers }: RecordView): boolean {
 }
 
 /** Undefined unless the record is a receipt. A dead letter keeps its record's headers, so it has more. */
-function settledBy({ headers }: RecordView): number[] | undefined {
-  const [header] = headers;
-  if (headers.length !== 1 || header?.key !== SETTLED_HEADER || !header.value) return undefined;
-  const offsets = decoder.decode(header.value).split(',');
-  return offsets.filter((text) => /^\d{1,15}$/.test(text)).map(Number);
+function receiptIn(
+  record: RecordView,
+): { offsets: number[]; topic: string | undefined } | undefined {
+  const [offsets, topic] = [SETTLED_HEADER, SETTLED_TOPIC_HEADER].map((key) => textOf(record, key));
+  if (offsets === undefined || record.headers.length > (topic === undefined ? 1 : 2))
+    return undefined;
+  return {
+    offsets: offsets
+      .split(',')
+      .filter((text) => /^\d{1,15}$/.test(text))
+      .map(Number),
+    topic,
+  };
+}
+
+function textOf({ headers }: RecordView, name: string): string | undefined {
+  const value = headers.find(({ key }) => key === name)?.value;
+  return value ? decoder.decode(value) : undefined;
 }

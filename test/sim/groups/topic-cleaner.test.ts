@@ -108,6 +108,35 @@ it.each(['g.parked', 'failed', 'dlq.g'])(
     }),
 );
 
+it.each([
+  ['history', true, 0],
+  ['copy.parked', true, 0],
+  ['history', false, 0],
+  ['dlq.g-history', false, 0],
+  ['dlq.g', false, 2],
+])(
+  'a copy of dlq.g named %s, whose receipt names a topic: %s, starts at %i',
+  (topic, isNamed, start) =>
+    simulate({ seed: 1 }, async (cluster) => {
+      const admin = await adminOf(cluster);
+      const configEntries = [{ name: 'errors.deadletterqueue.group.enable', value: 'true' }];
+      await admin.createTopics({ topics: [{ topic, configEntries }] });
+      const headers = {
+        '__dlq.settled.offsets': '0',
+        ...(isNamed && { '__dlq.settled.topic': 'dlq.g' }),
+      };
+      await cluster
+        .kafka()
+        .topic(topic)
+        .send([
+          { value: 0, headers: { '__dlq.errors.group': 'g' } },
+          { value: 1, headers },
+        ]);
+      await pass(cluster, '1d');
+      expect(await rangeOf(admin, topic)).toEqual([start, 2]);
+    }),
+);
+
 it("a topic that only has a retry or dead-letter topic's name keeps its records", () =>
   simulate({ seed: 1, topics: { 'g.parked': 1, 'g.retry.5s': 1 } }, async (cluster) => {
     const admin = await adminOf(cluster);
