@@ -40,8 +40,9 @@ export class Logins {
   private session: Session;
   /** The work of the last `reauthenticate`, which takes over that of earlier calls. */
   private change: Promise<unknown> | undefined;
-  /** Settles when the last queued request to the application has ended. */
-  private asking: Promise<unknown> = Promise.resolve();
+  private isAsking = false;
+  private readonly others: (() => void)[] = [];
+  private readonly newReaders: (() => void)[] = [];
   private isClosed = false;
   private readonly connections = new Map<FlotillaConnection, ProducerLogin | undefined>();
   private readonly readers = new Map<TokenOwner, Reader>();
@@ -64,32 +65,38 @@ export class Logins {
 
   /**
    * Makes one request to the application at a time, because it may exchange a refresh token that is
-   * valid once. A request whose `signal` aborts before its turn is not made.
+   * valid once. A request whose `signal` aborts before its turn is not made. The first requests of
+   * reads take turns with all others, so that a burst of reads holds up no send or renewal.
    */
-  ask(
+  async ask(
     request: () => Promise<Mechanism>,
     owner: TokenOwner,
     signal?: AbortSignal,
   ): Promise<Mechanism> {
-    const answer = this.asking.then(async () => {
+    const { newReaders, others } = this;
+    const [queue, otherQueue] =
+      this.readers.has(owner) && !owner.last ? [newReaders, others] : [others, newReaders];
+    if (this.isAsking) await new Promise<void>((resolve) => queue.push(resolve));
+    this.isAsking = true;
+    const { version } = this;
+    try {
       if (this.isClosed) throw new SessionEnded('The Kafka object is closed.');
       if (signal?.aborted) throw signal.reason;
-      const { version } = this;
-      try {
-        const mechanism = await owner.run(request);
-        owner.reusable = mechanism;
-        this.answered(owner, mechanism.token, version);
-        return mechanism;
-      } catch (error) {
-        if (error instanceof SessionEnded) {
-          owner.reusable = undefined;
-          this.answered(owner, error, version);
-        }
-        throw error;
+      const mechanism = await owner.run(request);
+      owner.reusable = mechanism;
+      this.answered(owner, mechanism.token, version);
+      return mechanism;
+    } catch (error) {
+      if (error instanceof SessionEnded && !this.isClosed) {
+        owner.reusable = undefined;
+        this.answered(owner, error, version);
       }
-    });
-    this.asking = answer.catch(() => undefined);
-    return answer;
+      throw error;
+    } finally {
+      const next = otherQueue.shift() ?? queue.shift();
+      if (next) next();
+      else this.isAsking = false;
+    }
   }
 
   /** The application gets no further request. */

@@ -67,3 +67,12 @@ it.each(['a renewal', 'a reconnect', 'reauthenticate()', 'reauthenticate() while
       expect(calls.runningMax).toBe(1);
     }),
 );
+
+it('a send does not wait for the tokens of many new reads', () =>
+  withPage(async ({ page, world }) => {
+    page.tokenDelayMs = 200;
+    for (let count = 0; count < 30; count += 1) void page.read();
+    await world.pause(100);
+    expect(await page.send('a2')).toBe('sent');
+    expect(page.tokenCalls).toBeLessThan(5);
+  }));
