@@ -6,8 +6,9 @@ import { expect, it, vi } from 'vitest';
 import type { RecoveryRequest } from '../../../src/api/recovery-plan.ts';
 import { registerRecover } from '../../../src/cli/commands/cluster-recover.ts';
 import { NoBrokerReachable } from '../../../src/cli/connect/cluster-client.ts';
+import * as connections from '../../../src/cli/connect/connect-to-cluster.ts';
 import * as stdout from '../../../src/cli/output/stdout.ts';
-import * as connections from '../../../src/client/connection/node-connection.ts';
+import * as nodeConnections from '../../../src/client/connection/node-connection.ts';
 import { BrokerError } from '../../../src/model/errors.ts';
 
 const REPLACEMENT = 'ws://replacement.invalid';
@@ -25,7 +26,7 @@ async function recover(
   ...options: string[]
 ): Promise<void> {
   using writeOutput = vi.spyOn(stdout, 'writeOutput').mockResolvedValue();
-  using _ = vi.spyOn(connections, 'connectAny').mockImplementation(async (urls) => {
+  const connect = async (urls: readonly string[]) => {
     const url = urls.find(isUp);
     if (url === undefined) throw new Error('connect ECONNREFUSED');
     return {
@@ -36,7 +37,9 @@ async function recover(
       closed: new Promise(() => undefined),
       close: async () => undefined,
     } as never;
-  });
+  };
+  using _withLogin = vi.spyOn(connections, 'connectToCluster').mockImplementation(connect);
+  using _withoutLogin = vi.spyOn(nodeConnections, 'connectAny').mockImplementation(connect);
   const cluster = new Command();
   registerRecover(cluster);
   const words = ['recover', '--yes', '--broker', `${REPLACEMENT},${SURVIVOR}`, ...options];

@@ -75,12 +75,12 @@ describe('log dump', () => {
         2 @258 ok
         below 2 no later than 1001
       /data/log/00000000000000000000.log
-      @0 seal (0,0)^0 entries 2 bytes 178 synced (0,0) written 1970-01-01T00:00:05.000Z
+      @0 seal (0,0)^0 entries 2 bytes 178 synced (0,0) written 1970-01-01T00:00:00.001Z
         marker term-start (0,1)^1
         batch 0..1^1 records 2 bytes 115 time 1970-01-01T00:00:01.001Z crc ok
           0 time 1970-01-01T00:00:01.000Z key null value "0^1 xxxxxxxxxxxxxxxx"
           1 time 1970-01-01T00:00:01.001Z key null value "1^1 xxxxxxxxxxxxxxxx"
-      @258 seal (2,0)^1 entries 3 bytes 408 synced (2,0) written 1970-01-01T00:00:05.000Z
+      @258 seal (2,0)^1 entries 3 bytes 408 synced (2,0) written 1970-01-01T00:00:00.001Z
         marker configuration (2,1)^1 voters 1,2
         batch 2..2^1 records 1 bytes 150 time 1970-01-01T00:00:01.000Z crc ok
           2 time 1970-01-01T00:00:01.000Z key null value "2^1 xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx"... (80 bytes)
