@@ -55,7 +55,7 @@ export class Logins {
 
   /**
    * Calls `tell` with the owner's session in each `reauthenticate`, once no reader's connection has
-   * an earlier token. If the session is unknown then, it calls again with the owner's first answer.
+   * an earlier token. If the session is unknown then, it calls again once it is known.
    * The result ends the calls.
    */
   onSession(owner: TokenOwner, tell: Reader['tell']): () => void {
@@ -82,7 +82,7 @@ export class Logins {
     try {
       if (this.isClosed) throw new SessionEnded('The Kafka object is closed.');
       if (signal?.aborted) throw signal.reason;
-      const mechanism = await owner.run(request);
+      const mechanism = await (owner.run?.(request) ?? request());
       owner.reusable = mechanism;
       this.answered(owner, mechanism.token, version);
       return mechanism;
@@ -145,15 +145,16 @@ export class Logins {
     if (version !== this.version) return;
     this.session = answer;
     if (writer && !this.flushing) this.sender = writer;
-    const reader = this.readers.get(owner);
-    if (reader?.unknownVersion === version) this.tell(owner, reader);
+    for (const [one, reader] of [...this.readers]) {
+      if (reader.unknownVersion === version && this.sessionOf(one)) this.tell(one, reader);
+    }
   }
 
   private async renewReaders(ask: Ask): Promise<void> {
     const { version, readers } = this;
     await Promise.allSettled([ask(), this.renew(false)]);
     for (const owner of [...readers.keys()]) {
-      const isDue = version === this.version && readers.has(owner) && !owner.sessionIn(version);
+      const isDue = version === this.version && readers.has(owner) && !this.sessionOf(owner);
       if (isDue) await ask(owner).catch(() => undefined);
     }
     if (version !== this.version) return;
@@ -161,8 +162,14 @@ export class Logins {
     for (const [owner, reader] of [...readers]) this.tell(owner, reader);
   }
 
+  /** A page has one user, so any token tells its tables which rows to drop. */
+  private sessionOf({ run, last }: TokenOwner): Session {
+    if (!run) return this.session;
+    return last?.version === this.version ? last.answer : undefined;
+  }
+
   private tell(owner: TokenOwner, reader: Reader): void {
-    const session = owner.sessionIn(this.version);
+    const session = this.sessionOf(owner);
     reader.unknownVersion = session ? undefined : this.version;
     reader.tell(session);
   }

@@ -9,9 +9,9 @@ export type RunInContext = <T>(work: () => T) => T;
 export class TokenOwner {
   /**
    * Runs `getToken` in the context in which the owner was created. A renewal or reconnect may start
-   * in any other.
+   * in any other. Undefined in a browser, where all owners have the same user.
    */
-  readonly run: RunInContext;
+  readonly run: RunInContext | undefined;
   /** The last answer, and the `Logins.version` in which it was requested. */
   last: { readonly version: number; readonly answer: Session } | undefined;
   /**
@@ -20,12 +20,8 @@ export class TokenOwner {
    */
   reusable: Mechanism | undefined;
 
-  constructor(run: RunInContext = (work) => work()) {
+  constructor(run?: RunInContext) {
     this.run = run;
-  }
-
-  sessionIn(version: number): Session {
-    return this.last?.version === version ? this.last.answer : undefined;
   }
 
   reusableIn(version: number | undefined): Mechanism | undefined {

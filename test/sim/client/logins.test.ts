@@ -288,8 +288,8 @@ it('reauthenticate() waits for the getToken call in flight, and then makes one o
     const table = page.table();
     await world.pause(100);
     await Promise.all([page.logIn('c'), page.logIn('b')]);
-    // One for each reauthenticate(), and the table's own before, during and after them.
-    expect([page.tokenCalls, page.tokenCallsAtOnceMax]).toEqual([5, 1]);
+    // One for each reauthenticate(), and the table's own before and after them.
+    expect([page.tokenCalls, page.tokenCallsAtOnceMax]).toEqual([4, 1]);
     expect(await keysOf(await table)).toBe('b1');
   }));
 

@@ -197,7 +197,9 @@ function keysIn(table: Table): string[] {
   }
 }
 
-const SEEDS = Array.from({ length: LAST_SEED - FIRST_SEED + 1 }, (_, at) => FIRST_SEED + at);
+const RANGE = Array.from({ length: LAST_SEED - FIRST_SEED + 1 }, (_, at) => FIRST_SEED + at);
+/** With seed 64, a table's own call for a token fails after another connection's has succeeded. */
+const SEEDS = [...new Set([...RANGE, 64])];
 
 it.each(SEEDS)('no user gets the records of the previous one (seed %i)', (seed) =>
   withPage(async (rig) => {
