@@ -145,7 +145,8 @@ describe('subscriptions on real brokers', () => {
       expect(reader.violations).toEqual([]);
       // The gap starts after the last record that the reader received. That offset is not fixed,
       // because records that were in flight when the network partition began are still delivered.
-      expect(reader.gaps).toMatchObject([{ kind: 'gap', from: reader.values.length }]);
+      const skipped = reader.gaps.map((gap) => gap.kind === 'gap' && gap.to - gap.from);
+      expect(skipped).toEqual([61 - reader.values.length]);
       expect(reader.next).toBe(61);
     });
   });

@@ -46,7 +46,7 @@ test.each<[Record<string, string>, Record<string, string | null>, boolean]>([
   [{}, { 'retention.ms': '1000' }, false],
   [{}, { 'retention.bytes': '1000' }, false],
   [{}, { 'cleanup.policy': 'compact' }, false],
-  [{ 'retention.ms': '-1' }, { 'retention.ms': null }, false],
+  [{ 'retention.ms': '1000' }, { 'retention.ms': null }, true],
   [{ 'cleanup.policy': 'compact' }, { 'cleanup.policy': 'compact,delete' }, false],
   [{ 'cleanup.policy': 'compact' }, { 'delete.retention.ms': '1' }, false],
   [
