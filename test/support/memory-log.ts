@@ -128,7 +128,7 @@ export class MemoryLog implements Log {
         'new entries start where the log ends',
       );
       this.outline.add(entry);
-      this.entries.add(entry);
+      this.entries.add(entry, entry.kind === 'batch' ? entry.writtenMs : undefined);
     }
     this.syncSoon();
   }
