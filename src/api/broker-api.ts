@@ -337,8 +337,10 @@ export interface ListedOffset {
   readonly offset: Offset | undefined;
   readonly timestampMs: number | undefined;
   readonly leaderEpoch: Term;
-  /** For a `timestamp`: every deleted record is older than this. Undefined if that is not known. */
-  readonly expiredBeforeMs?: number | undefined;
+  /** For a `timestamp`: true if a record of that time or later is known to be deleted. */
+  readonly isPartial?: boolean | undefined;
+  /** For `earliest`: set if only transaction markers were between this offset and the log start. */
+  readonly deletedEnd?: number | undefined;
 }
 
 export interface PartitionDescription extends TopicPartition {

@@ -45,25 +45,25 @@ export function openTransactionMessage(
 }
 
 /**
- * Finds the first record at or after a time, and throws if deleted records may be that new. Their
- * timestamps are gone, so the time is safe only if the log begins with an older record, or if the
- * broker knows that only older ones have expired.
+ * Finds the first record at or after a time, and throws if a deleted record was that new. The time 0
+ * means the beginning.
  */
 export async function findRetainedTime(
   list: ListOffset,
   tp: TopicPartition,
   timestampMs: number,
 ): Promise<number | undefined> {
-  const { offset, expiredBeforeMs = Infinity } = await list({ kind: 'timestamp', timestampMs });
-  if (timestampMs === 0 || timestampMs >= expiredBeforeMs) return offset;
-  const { offset: start = 0 } = await list({ kind: 'earliest' });
-  if (start === 0) return offset;
-  const { timestampMs: firstMs = Infinity } = await list({ kind: 'timestamp', timestampMs: 0 });
-  if (firstMs < timestampMs) return offset;
+  const { offset, isPartial } = await list({ kind: 'timestamp', timestampMs });
+  if (!isPartial || timestampMs === 0) return offset;
   throw new BrokerError(
     'OFFSET_OUT_OF_RANGE',
-    `The records of ${showTopicPartition(tp)} before offset ${start} were deleted, and may include some since ${new Date(timestampMs).toISOString()}.`,
+    `Records of ${showTopicPartition(tp)} since ${new Date(timestampMs).toISOString()} were deleted.`,
   );
+}
+
+/** True if a read from the offset `from` would miss records, given the partition's earliest offset. */
+export function isDeleted(earliest: ListedOffset, from: number): boolean {
+  return from < (earliest.deletedEnd ?? earliest.offset ?? 0);
 }
 
 export function deletedMessage(tp: TopicPartition, from: number, to: number): string {

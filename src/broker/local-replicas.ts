@@ -165,14 +165,12 @@ export class LocalReplicas implements OwnReplicas {
   }
 
   async listOffsets({ at, ...tp }: OwnListOffsetsRequest): Promise<ListedOffset> {
-    const { partitions, settings } = this.modules;
+    const { partitions } = this.modules;
     const replica = this.leader(tp);
     if (at.kind === 'tier') return partitions.findTierOffset(replica, at.offset);
     if (at.kind === 'latest-timestamp')
       return partitions.findLatestTimestamp(replica, tp.readCommitted);
-    const listed = await partitions.listOffsets(replica, { ...tp, at });
-    const retention = at.kind === 'timestamp' && settings.retention(replica.options.id.topicId);
-    return retention ? { ...listed, ...partitions.expiryOf(replica, retention) } : listed;
+    return partitions.listOffsets(replica, { ...tp, at });
   }
 
   async endOfEpoch(tp: TopicPartition & LeaderCheck, epoch: number): Promise<EpochEnd | undefined> {

@@ -177,7 +177,6 @@ export function contextOf(config: KafkaConfig, defaults: ClientPlatform): Client
     members: {
       running: new Set(),
       histories: new Set(),
-      transactions: new Set(),
       hasTransactions: false,
     },
     lifecycle: new Lifecycle(clock, 'The Kafka object'),

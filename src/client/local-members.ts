@@ -18,17 +18,8 @@ export interface LocalMembers {
    * abort.
    */
   readonly histories: Set<Map<MemberSession, LocalMember>>;
-  /** The transactions that have not begun to commit or abort. A read must not wait for its own. */
-  readonly transactions: Set<LocalTransaction>;
   /** Whether the Kafka object has created a transactional producer. */
   hasTransactions: boolean;
-}
-
-export interface LocalTransaction {
-  readonly transactionalId: string;
-  /** The topics that it has written to. */
-  readonly topics: ReadonlySet<string>;
-  readonly isSending: boolean;
 }
 
 export interface LocalMember {

@@ -41,6 +41,8 @@ export interface ClientPlatform {
   readonly atEndOfTurn?: ((work: () => void) => unknown) | undefined;
   /** `AsyncLocalStorage.snapshot`. Browsers have no such contexts. */
   readonly captureContext?: (() => RunInContext) | undefined;
+  /** An `AsyncLocalStorage` of the transactions whose callbacks the running code is in. */
+  readonly ownTransactions?: TransactionScope | undefined;
   /** Takes an unexpected error of background work, which is otherwise an unhandled rejection. */
   readonly onBug?: (error: unknown) => void;
   /**
@@ -48,4 +50,16 @@ export interface ClientPlatform {
    * them.
    */
   readonly toBytes: (bytes: Uint8Array) => Bytes;
+}
+
+interface TransactionScope {
+  getStore(): readonly OwnTransaction[] | undefined;
+  run<Result>(store: readonly OwnTransaction[], work: () => Result): Result;
+}
+
+interface OwnTransaction {
+  readonly transactionalId: string;
+  /** The topics that it has written to. */
+  readonly topics: ReadonlySet<string>;
+  readonly isActive: () => boolean;
 }

@@ -65,6 +65,18 @@ export interface LogBase {
 }
 
 /**
+ * What is known of the records before a log start offset. Records that an older version has deleted
+ * count in `endOffset`, but may be missing from `maxTimestampMs`.
+ */
+export interface DeletedRecords {
+  readonly logStartOffset: number;
+  /** Their highest timestamp, or -1. */
+  readonly maxTimestampMs: number;
+  /** No record was at this offset or after it, only transaction markers. */
+  readonly endOffset: number;
+}
+
+/**
  * A range of consecutive log entries that have the same term. `from` is exclusive and `to` is
  * inclusive.
  */

@@ -64,8 +64,8 @@ export class EntrySender {
   }
 
   sendSnapshot(to: NodeId, term: Term): void {
-    const { base, baseState: state, logStartOffset } = this.modules.log;
-    this.send(to, { kind: 'install-snapshot', term, base, logStartOffset, state });
+    const { base, baseState: state, logStartOffset, deleted } = this.modules.log;
+    this.send(to, { kind: 'install-snapshot', term, base, logStartOffset, state, deleted });
   }
 
   sendEntries(effect: SendEntries): void {

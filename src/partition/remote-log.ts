@@ -12,6 +12,8 @@ export interface RemoteLog {
    * downloaded.
    */
   readonly startOffset: number;
+  /** The highest timestamp of the records before `startOffset`, if it is known. */
+  readonly deletedTimestampMs?: number | undefined;
   /** Resolves when `startOffset` and `endOffset` are current, or rejects with a retriable error. */
   loaded(): Promise<void>;
   /** The archive has the records before this offset. */

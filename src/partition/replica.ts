@@ -568,7 +568,7 @@ export class Replica {
       if (!(error instanceof MalformedBytes)) throw error;
       return this.fail(`the snapshot from the leader is unusable: ${error.message}`);
     }
-    this.log.reset(effect.base, offset(effect.logStartOffset), effect.state);
+    this.log.reset(effect.base, offset(effect.logStartOffset), effect.state, effect.deleted);
     this.compaction.startOver();
   }
 

@@ -5,7 +5,7 @@
  * depends on is durable ('hard-state-persisted', 'persisted').
  */
 import type { NodeId, Term } from '../model/ids.ts';
-import type { HardState, LogBase, LogEntry } from '../model/log-entry.ts';
+import type { DeletedRecords, HardState, LogBase, LogEntry } from '../model/log-entry.ts';
 import type { Position } from '../model/log-position.ts';
 import type { AppendEntriesRequest, Message } from './messages.ts';
 
@@ -30,6 +30,7 @@ export type Effect =
       readonly kind: 'reset-log';
       readonly base: LogBase;
       readonly logStartOffset: number;
+      readonly deleted?: DeletedRecords | undefined;
       readonly state: Uint8Array;
     }
   | { readonly kind: 'send'; readonly to: NodeId; readonly message: Message }

@@ -46,7 +46,7 @@ export function handleInstallSnapshotRequest(
     text: `the log has no ${showPosition(base.position)}^${base.term} -> begin anew there`,
   });
   role.resetting = { base, term: raft.currentTerm };
-  raft.outbox.resetLog(base, request.logStartOffset, request.state);
+  raft.outbox.resetLog(base, request.logStartOffset, request.state, request.deleted);
 }
 
 /**

@@ -6,7 +6,7 @@
  * entry" (prevLogIndex) and "B is the next entry to send" (nextIndex).
  */
 import type { NodeId, Offset, Term } from '../model/ids.ts';
-import type { LogBase, LogEntry } from '../model/log-entry.ts';
+import type { DeletedRecords, LogBase, LogEntry } from '../model/log-entry.ts';
 import { isAtOrBefore, type Position } from '../model/log-position.ts';
 
 export type Message =
@@ -97,6 +97,7 @@ export interface InstallSnapshotRequest {
   readonly term: Term;
   readonly base: LogBase;
   readonly logStartOffset: number;
+  readonly deleted?: DeletedRecords | undefined;
   /** The snapshot data, which is opaque to the Raft core. */
   readonly state: Uint8Array;
 }

@@ -8,7 +8,7 @@
  * campaign in the same term, and count votes that were granted for its longer log.
  */
 import type { NodeId } from '../model/ids.ts';
-import type { HardState, LogBase, LogEntry } from '../model/log-entry.ts';
+import type { DeletedRecords, HardState, LogBase, LogEntry } from '../model/log-entry.ts';
 import type { Position } from '../model/log-position.ts';
 import type { Effect } from './effects.ts';
 import type { Message } from './messages.ts';
@@ -72,9 +72,14 @@ export class Outbox {
     this.emit({ kind: 'truncate', to });
   }
 
-  resetLog(base: LogBase, logStartOffset: number, state: Uint8Array): void {
+  resetLog(
+    base: LogBase,
+    logStartOffset: number,
+    state: Uint8Array,
+    deleted?: DeletedRecords,
+  ): void {
     this.appending = undefined;
-    this.emit({ kind: 'reset-log', base, logStartOffset, state });
+    this.emit({ kind: 'reset-log', base, logStartOffset, state, ...(deleted && { deleted }) });
   }
 
   /**

@@ -9,12 +9,13 @@
  *   `clean-stop`      marks a clean shutdown: the log is synced and the indexes are complete
  *   `compacted`       the progress of compaction; without this file, compaction starts over
  *   `trimmed`         a log start offset that DeleteRecords has set; see `Log.isTrimmed`
+ *   `deleted`         what is known of the records before the log start; see `Log.deleted`
  *   `producer-state`  a cache of the producer state derived from the log up to some offset
  */
 import { ByteWriter } from '../base/byte-writer.ts';
 import { MalformedBytes, type ByteReader } from '../base/byte-reader.ts';
 import { offset, term, type Offset } from '../model/ids.ts';
-import type { Configuration, LogBase } from '../model/log-entry.ts';
+import type { DeletedRecords, Configuration, LogBase } from '../model/log-entry.ts';
 import { ORIGIN, type Position } from '../model/log-position.ts';
 import { readConfiguration, writeConfiguration } from '../record/raft-control-batch.ts';
 import type { Compacted } from './log.ts';
@@ -36,6 +37,7 @@ export const CLEAN_STOP = 'clean-stop';
 export const PRODUCER_STATE = 'producer-state';
 export const COMPACTED = 'compacted';
 export const TRIMMED = 'trimmed';
+export const DELETED = 'deleted';
 
 export const LOG_START_FILE: FrameKind = {
   magic: 'FLLS',
@@ -62,6 +64,7 @@ const COMPACTED_FILE: FrameKind = {
 };
 
 const TRIMMED_FILE: FrameKind = { magic: 'FLTR', version: 1, name: 'the trim mark' };
+const DELETED_FILE: FrameKind = { magic: 'FLDR', version: 1, name: 'the deleted records' };
 
 export interface LogStart {
   readonly base: LogBase;
@@ -189,6 +192,24 @@ export function decodeTrimmed(identity: Uint8Array, bytes: Uint8Array): Offset {
   return decodeBody(TRIMMED_FILE, bytes, (body) => {
     checkIdentity(body, identity);
     return readOffset(body);
+  });
+}
+
+export function encodeDeleted(identity: Uint8Array, rows: readonly DeletedRecords[]): Uint8Array {
+  const body = new ByteWriter(128).bytes(identity).uint8(rows.length);
+  for (const row of rows)
+    body.int64(row.logStartOffset).int64(row.maxTimestampMs).int64(row.endOffset);
+  return encodeFrame(DELETED_FILE, body);
+}
+
+export function decodeDeleted(identity: Uint8Array, bytes: Uint8Array): DeletedRecords[] {
+  return decodeBody(DELETED_FILE, bytes, (body) => {
+    checkIdentity(body, identity);
+    return Array.from({ length: body.uint8() }, () => ({
+      logStartOffset: readOffset(body),
+      maxTimestampMs: body.int64(),
+      endOffset: readOffset(body),
+    }));
   });
 }
 

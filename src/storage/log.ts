@@ -11,7 +11,13 @@
  * later changes.
  */
 import { offset, type Offset, type Term } from '../model/ids.ts';
-import type { Configuration, LogBase, LogEntry, RecoveredLog } from '../model/log-entry.ts';
+import type {
+  DeletedRecords,
+  Configuration,
+  LogBase,
+  LogEntry,
+  RecoveredLog,
+} from '../model/log-entry.ts';
 import type { Position } from '../model/log-position.ts';
 
 export interface LogListener {
@@ -54,6 +60,8 @@ export interface Log {
    * repeat such a deletion, so this survives a restart.
    */
   readonly isTrimmed: boolean;
+  /** It always belongs to `logStartOffset`. */
+  readonly deleted?: DeletedRecords;
   /**
    * The snapshot that replaces the records before the start of the log (`base`). `reset` installs a
    * new one.
@@ -90,7 +98,7 @@ export interface Log {
    * lie between two entries or inside a gap left by compaction.
    */
   truncate(to: Position): void;
-  reset(base: LogBase, logStartOffset: Offset, state: Uint8Array): void;
+  reset(base: LogBase, logStartOffset: Offset, state: Uint8Array, deleted?: DeletedRecords): void;
 
   /**
    * False if `position` is in a closed segment whose index is not in memory. `boundaryAtOrBefore`

@@ -14,7 +14,13 @@
 import { invariant } from '../base/invariant.ts';
 import { messageOf } from '../base/error-message.ts';
 import { offset, type Offset, type Term } from '../model/ids.ts';
-import type { Configuration, LogBase, LogEntry, RecoveredLog } from '../model/log-entry.ts';
+import type {
+  DeletedRecords,
+  Configuration,
+  LogBase,
+  LogEntry,
+  RecoveredLog,
+} from '../model/log-entry.ts';
 import {
   earlier,
   isAtOrBefore,
@@ -73,6 +79,7 @@ import { SegmentFiles } from './segments/segment-files.ts';
 import { SegmentRewriter } from './segments/segment-rewriter.ts';
 import { unless } from './disk/optional-step.ts';
 import { priorityDiskOf, type SegmentedLogOptions } from './segmented-log-options.ts';
+import { addDeleted, unknownBefore } from './deleted-records.ts';
 import { LogOutline } from './log-outline.ts';
 
 export type { SegmentedLogOptions } from './segmented-log-options.ts';
@@ -94,6 +101,7 @@ export class SegmentedLog implements Log {
   readonly repairer: LogRepairer;
   readonly rewriter: SegmentRewriter;
   newestExpiredMs: number | undefined;
+  deleted: DeletedRecords;
 
   private start: LogStart;
   private trimmedTo: Offset | undefined;
@@ -155,6 +163,7 @@ export class SegmentedLog implements Log {
     );
     this.start = recovered.start;
     this.trimmedTo = recovered.trimmedTo;
+    this.deleted = recovered.deleted ?? unknownBefore(0);
     this.checkpoint = recovered.checkpoint;
     this.outline.moveBase(this.start.base);
     this.last = later(this.files.end, this.start.base.position);
@@ -222,7 +231,23 @@ export class SegmentedLog implements Log {
     const recovered = await recoverDirectory(found);
     const log = new SegmentedLog(options, recovered, journal);
     await log.files.lock.run(() => log.files.storeIndexes());
+    if (log.deleted.logStartOffset < log.logStartOffset) await log.recoverDeleted();
     return log;
+  }
+
+  /** An older version has moved the log start. The first segment may still have some of the records. */
+  private async recoverDeleted(): Promise<void> {
+    const { maxTimestampMs } = this.deleted;
+    const base = { ...unknownBefore(this.base.position.nextOffset), maxTimestampMs };
+    const found = await this.deletedUpTo(Math.min(this.logStartOffset, this.last.nextOffset), base);
+    this.deleted =
+      found.logStartOffset === this.logStartOffset
+        ? found
+        : { ...unknownBefore(this.logStartOffset), maxTimestampMs: found.maxTimestampMs };
+  }
+
+  private deletedUpTo(to: number, known = this.deleted): Promise<DeletedRecords> {
+    return addDeleted({ log: this, files: this.files }, known, to, this.options.clock.now());
   }
 
   /** Loads the entries that an earlier process had written only to the journal. */
@@ -350,12 +375,18 @@ export class SegmentedLog implements Log {
     this.execute();
   }
 
-  reset(base: LogBase, logStartOffset: Offset, state: Uint8Array): void {
+  reset(
+    base: LogBase,
+    logStartOffset: Offset,
+    state: Uint8Array,
+    deleted = unknownBefore(logStartOffset),
+  ): void {
     if (this.isClosedOrFailed) return;
     invariant(base.position.nextOffset <= logStartOffset, 'records below the base are gone');
     this.writer.resets += 1;
     this.rewriter.reset();
     this.trimmedTo = undefined;
+    this.deleted = deleted;
     this.start = { base, logStartOffset, state };
     this.outline = new LogOutline(base);
     this.tailCache.restart(base.position);
@@ -638,15 +669,27 @@ export class SegmentedLog implements Log {
     const { resets } = this.writer;
     const logStartOffset = offset(Math.max(this.logStartOffset, startOffset));
     const start = { base, logStartOffset, state };
+    const isDeletion =
+      logStartOffset > this.logStartOffset && this.options.hasStateMachine !== true;
+    const deleted = isDeletion
+      ? await this.deletedUpTo(logStartOffset)
+      : { ...this.deleted, logStartOffset };
+    // A crash may leave either log start, so the file has a row for each. On a full disk, the
+    // checkpoint may need the last free block.
+    const rows = [this.deleted, deleted];
+    const isStored =
+      !isDeletion || (this.obstacle === undefined && (await this.files.storeDeleted(rows)));
     await this.files.storeBase(start);
     // The log was reset in the meantime. The reset stores its own start position and deletes all
     // segments, so there is nothing left to do.
     if (resets !== this.writer.resets) return;
     this.start = start;
+    this.deleted = deleted;
     this.outline.moveBase(base);
     this.tailCache.dropThrough(base.position);
     this.listener?.baseMoved(base, logStartOffset);
     await this.files.dropBelowBase();
+    if (!isStored) await this.files.storeDeleted([deleted]);
   }
 
   private execute(): void {
@@ -695,6 +738,7 @@ export class SegmentedLog implements Log {
       await this.writer.cut(change.to);
     } else {
       const { resets } = this.writer;
+      if (this.deleted.maxTimestampMs >= 0) await this.files.storeDeleted([this.deleted]);
       await this.writer.startOver(change.start);
       if (resets === this.writer.resets) this.listener?.reset(change.start.base);
     }

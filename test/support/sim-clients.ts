@@ -86,6 +86,7 @@ export function clientIn(
       BrokerSpread: isBrowser ? undefined : BrokerSpread,
       atEndOfTurn: isBrowser ? undefined : (work) => clock.setTimer(0, work),
       captureContext: isBrowser ? undefined : () => AsyncLocalStorage.snapshot(),
+      ownTransactions: isBrowser ? undefined : new AsyncLocalStorage(),
       logCreator: () => () => undefined,
       toBytes: (bytes) => Buffer.from(bytes),
     },

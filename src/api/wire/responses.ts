@@ -123,8 +123,14 @@ export const fetchHeader = {
 export function listedOffsetToWire(
   listed: ListedOffset,
 ): flotilla.v1.ListOffsetsResponse.$Properties {
-  const { offset = null, timestampMs = null, leaderEpoch, expiredBeforeMs = null } = listed;
-  return { offset, timestampMs, leaderEpoch, expiredBeforeMs };
+  const {
+    offset = null,
+    timestampMs = null,
+    leaderEpoch,
+    isPartial = null,
+    deletedEnd = null,
+  } = listed;
+  return { offset, timestampMs, leaderEpoch, isPartial, deletedEnd };
 }
 
 export function listedOffsetFromWire(
@@ -134,7 +140,8 @@ export function listedOffsetFromWire(
     offset: typeof wire.offset === 'number' ? offsetOf(wire.offset) : undefined,
     timestampMs: wire.timestampMs ?? undefined,
     leaderEpoch: termOf(wire.leaderEpoch),
-    expiredBeforeMs: wire.expiredBeforeMs ?? undefined,
+    isPartial: wire.isPartial ?? undefined,
+    deletedEnd: wire.deletedEnd ?? undefined,
   };
 }
 

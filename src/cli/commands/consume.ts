@@ -104,6 +104,7 @@ export function registerConsume(program: Command): void {
   addBrokerOption(command).action(async (topic: string, options: Options) => {
     const group = options.group ?? options.shareGroup;
     if (group !== undefined) return await consumeInGroup(topic, group, options);
+    checkOrder(options);
     await withCluster(options, (client, connector) =>
       runConsume({
         client,
@@ -126,6 +127,13 @@ export function registerConsume(program: Command): void {
       }),
     );
   });
+}
+
+function checkOrder({ offset, until }: Options): void {
+  if (until?.kind !== 'time') return;
+  if (offset.kind === 'end' || (offset.kind === 'time' && offset.timestampMs > until.timestampMs)) {
+    throw new CliError('-o is later than --until.', 'give the earlier time to -o.');
+  }
 }
 
 function keysOf({ key, keyPrefix }: Options): WantedKeys | undefined {

@@ -1,5 +1,10 @@
-import type { BrokerApi } from '../../api/broker-api.ts';
-import { deletedMessage, findRetainedTime, type ListOffset } from '../../api/read-range.ts';
+import type { ListedOffset, BrokerApi } from '../../api/broker-api.ts';
+import {
+  isDeleted,
+  deletedMessage,
+  findRetainedTime,
+  type ListOffset,
+} from '../../api/read-range.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { TopicPartition } from '../../model/topic-partition.ts';
 import type { Isolation } from '../../model/isolation-level.ts';
@@ -33,7 +38,8 @@ export async function resolveRange(
     broker.listOffsets({ ...partition, at, readCommitted });
   const list = async (...request: Parameters<ListOffset>) => (await lookUp(...request)).offset;
   // The earliest offset of a tiered topic is in the archive, which may be unreachable.
-  const earliest = startAt.kind === 'end' ? 0 : ((await list({ kind: 'earliest' })) ?? 0);
+  const logStart = startAt.kind === 'end' ? undefined : await lookUp({ kind: 'earliest' });
+  const earliest = logStart?.offset ?? 0;
   // Query the high watermark first and the last stable offset second. The gap between them is
   // reported as held back by an open transaction. In the opposite order, records produced between
   // the two requests would be counted in that gap.
@@ -54,7 +60,7 @@ export async function resolveRange(
       return { start: found ?? end, ...ending };
     }
     case 'offset':
-      if (gapPolicy !== 'continue') checkRetained(partition, startAt.offset, earliest);
+      if (gapPolicy !== 'continue') checkRetained(partition, startAt.offset, logStart!);
       if (startAt.offset > latest) {
         throw new CliError(
           `${partition.topic}/${partition.partition} has offsets from ${earliest} up to but not including ${latest}; ${startAt.offset} is out of range.`,
@@ -73,13 +79,13 @@ export async function findTime(
 ): Promise<number | undefined> {
   if (allowsGaps) return (await list({ kind: 'timestamp', timestampMs })).offset;
   return findRetainedTime(list, tp, timestampMs).catch((error: unknown) => {
-    const isDeleted = error instanceof BrokerError && error.errorName === 'OFFSET_OUT_OF_RANGE';
-    throw isDeleted ? deletedError(error.message) : error;
+    const isGone = error instanceof BrokerError && error.errorName === 'OFFSET_OUT_OF_RANGE';
+    throw isGone ? deletedError(error.message) : error;
   });
 }
 
-export function checkRetained(tp: TopicPartition, offset: number, logStart: number): void {
-  if (offset < logStart) throw deletedError(deletedMessage(tp, offset, logStart));
+export function checkRetained(tp: TopicPartition, offset: number, earliest: ListedOffset): void {
+  if (isDeleted(earliest, offset)) throw deletedError(deletedMessage(tp, offset, earliest.offset!));
 }
 
 export function deletedError(sentence: string): CliError {

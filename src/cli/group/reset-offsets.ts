@@ -63,14 +63,16 @@ export async function planSeek(broker: BrokerApi, request: SeekRequest): Promise
     // The consumers' isolation level is unknown, so the end is the one that `group describe` shows.
     const list: ListOffset = (at) => broker.listOffsets({ ...tp, at, readCommitted: false });
     // The earliest offset of a tiered topic is in the archive, which may be unreachable.
-    const start = to.kind === 'end' ? 0 : ((await list({ kind: 'earliest' })).offset ?? 0);
+    const earliest = to.kind === 'end' ? undefined : await list({ kind: 'earliest' });
+    const start = earliest?.offset ?? 0;
     const end = (await list({ kind: 'latest' })).offset ?? start;
-    if (to.kind === 'offset' && !allowsGaps) checkRetained(tp, to.offset, start);
+    if (to.kind === 'offset' && !allowsGaps) checkRetained(tp, to.offset, earliest!);
     const atTime =
       to.kind === 'time' ? await findTime(list, tp, to.timestampMs, allowsGaps) : undefined;
     return { ...tp, from: committed.get(`${tp.topic}/${tp.partition}`), start, end, atTime };
   });
-  const { steps, refusal } = planOffsets(ranges, to, allowsGaps);
+  // `checkRetained` has refused an offset from which records are gone.
+  const { steps, refusal } = planOffsets(ranges, to, true);
   if (refusal === undefined) return steps;
   throw new CliError(refusal, 'use --to end, or choose one partition with -t and -p.');
 }

@@ -35,6 +35,7 @@ export const nodePlatform: ClientPlatform = {
   BrokerSpread,
   atEndOfTurn,
   captureContext: () => AsyncLocalStorage.snapshot(),
+  ownTransactions: new AsyncLocalStorage(),
   logCreator: consoleLog,
   toBytes: ({ buffer, byteOffset, length }) => Buffer.from(buffer, byteOffset, length),
 };

@@ -39,12 +39,12 @@ export class FlotillaOpenTransaction extends KafkaJSNonRetriableError {
 /** Most reads end sooner, and need no lookup. */
 const FIRST_CHECK_MS = 1000;
 /**
- * A transaction of the same client that sends nothing for this long is taken to be waiting for the
- * read. It cannot be told from another handler's, so the read does not fail at once.
+ * A read inside a transaction's callback fails after this long. The callback may commit without
+ * awaiting the read, so it does not fail at once. Outside a callback, or in a browser, the caller's
+ * transaction cannot be told from another handler's, and its timeout ends the wait.
  */
-const OWN_IDLE_MS_MAX = 3000;
-const OWN_ADVICE =
-  'It belongs to this client; read before it writes to the topic, or after it has ended.';
+const OWN_WAIT_MS = 3000;
+const OWN_ADVICE = 'The read is inside it; read before it writes to the topic, or after it.';
 const DESCRIBED_MAX = 20;
 
 /** `retries: Infinity` is clamped to this. Such a client asks never to give up. */
@@ -55,14 +55,12 @@ const ENDLESS_RETRIES = Number.MAX_SAFE_INTEGER;
  * subscription does the waiting, so the reader need not await this.
  */
 export async function watchTransactions(
-  { platform: { clock }, members, retry }: ClientContext,
+  { platform: { clock, ownTransactions }, retry }: ClientContext,
   cluster: Cluster,
   { tp, end }: { readonly tp: TopicPartition; readonly end: number },
   signal: AbortSignal,
 ): Promise<void> {
   const startMs = clock.monotonic();
-  const own = [...members.transactions].filter(({ topics }) => topics.has(tp.topic));
-  const busyMs = own.map(() => startMs);
   await sleep(clock, FIRST_CHECK_MS, signal);
   // The subscription outlasts an outage, and reports any other error itself.
   const list = listerOf(cluster, tp, signal);
@@ -72,13 +70,14 @@ export async function watchTransactions(
       return listOrWait(...request);
     });
   await awaitTransactions(listOrWait, end, async (offset, delayMs) => {
-    const nowMs = clock.monotonic();
-    own.forEach((one, at) => {
-      if (one.isSending || !members.transactions.has(one)) busyMs[at] = nowMs;
-      if (nowMs - busyMs[at]! < OWN_IDLE_MS_MAX) return;
-      throw new FlotillaOpenTransaction(tp, offset, one.transactionalId, OWN_ADVICE);
-    });
-    if (nowMs - startMs >= TRANSACTION_WAIT_MS && (retry.retries ?? 0) < ENDLESS_RETRIES) {
+    const waitedMs = clock.monotonic() - startMs;
+    const own = ownTransactions
+      ?.getStore()
+      ?.find((one) => one.isActive() && one.topics.has(tp.topic));
+    if (own && waitedMs >= OWN_WAIT_MS) {
+      throw new FlotillaOpenTransaction(tp, offset, own.transactionalId, OWN_ADVICE);
+    }
+    if (waitedMs >= TRANSACTION_WAIT_MS && (retry.retries ?? 0) < ENDLESS_RETRIES) {
       const id = await findOldest(cluster, tp).catch(() => undefined);
       throw new FlotillaOpenTransaction(tp, offset, id);
     }

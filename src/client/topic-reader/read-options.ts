@@ -59,11 +59,15 @@ export function wantedRecords(options: ReadOptions, nowMs: number): WantedRecord
       `Invalid until '${String(valueOf(until))}': it must be 'now' or a time in the past, or left out to wait for more.`,
     );
   }
+  const times = timeRangeOf(since, end);
+  if (times && (options.since === 'now' || times.startMs > times.endMs)) {
+    throw new KafkaJSNonRetriableError('Invalid since: it must not be later than until.');
+  }
   return {
     since,
     marksNow: until !== undefined,
     isBounded: until !== undefined,
-    times: timeRangeOf(since, end),
+    times,
     gapPolicy,
     partition:
       partition === undefined || partition === null

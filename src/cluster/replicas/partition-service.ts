@@ -63,7 +63,6 @@ import {
   MultiPartitionReads,
   type MultiPartitionReadsModules,
 } from './multi-partition-reads.ts';
-import type { Retention } from '../../storage/log.ts';
 import { confirmedStart, readableStart } from '../../partition/remote-log.ts';
 import { SharedPolls } from './shared-polls.ts';
 import { BatchValidator } from './batch-validator.ts';
@@ -427,26 +426,20 @@ export class PartitionService {
     const { at } = request;
     if (at.kind === 'earliest') {
       replica.refuseUnlessReadable();
-      return listed(replica, await confirmedStart(replica));
+      const start = await confirmedStart(replica);
+      const { deleted } = replica.log;
+      const hasMarkers = deleted?.logStartOffset === start && deleted.endOffset < start;
+      return { ...listed(replica, start), ...(hasMarkers && { deletedEnd: deleted.endOffset }) };
     }
     const end = await confirmedEnd(replica, request.readCommitted);
     if (at.kind === 'latest') return listed(replica, end);
     if (at.kind === 'record') return this.recordFrom(replica, at.from, end, request.readCommitted);
     const found = await findCommitted(replica, at.timestampMs, end);
-    return found === undefined ? listed(replica, undefined) : listedRecord(found);
-  }
-
-  /** Says how old the deleted records are, if only `retention.ms` can have moved the log start. */
-  expiryOf(
-    replica: Replica,
-    { retentionMs, retentionBytes }: Retention,
-  ): Pick<ListedOffset, 'expiredBeforeMs'> {
-    const { log, producers, remoteLog } = replica;
-    const isTrimmed = (producers?.deletedBefore ?? -1) >= readableStart(replica);
-    // `retention.bytes` leaves a log of at least about that size.
-    const mayBeFull = remoteLog !== undefined || 2 * log.sizeBytes >= retentionBytes;
-    if (retentionMs < 0 || isTrimmed || (retentionBytes >= 0 && mayBeFull)) return {};
-    return { expiredBeforeMs: Math.max(Math.ceil(this.clock.now() - retentionMs), 0) };
+    const deletedMs = deletedTimestampOf(replica);
+    return {
+      ...(found === undefined ? listed(replica, undefined) : listedRecord(found)),
+      ...(deletedMs >= at.timestampMs && { isPartial: true }),
+    };
   }
 
   private async recordFrom(
@@ -671,6 +664,13 @@ export function emptyReceipt(leaderEpoch: ProduceReceipt['leaderEpoch']): Produc
     logStartOffset: offset(0),
     waitedFor: 'sent',
   };
+}
+
+/** The highest timestamp of the records that no reader can get any longer, or -1. */
+function deletedTimestampOf(replica: Replica): number {
+  const { log, remoteLog } = replica;
+  if (readableStart(replica) < log.logStartOffset) return remoteLog?.deletedTimestampMs ?? -1;
+  return log.deleted?.maxTimestampMs ?? -1;
 }
 
 function listedRecord({ offset: at, timestampMs, term: leaderEpoch }: FoundRecord): ListedOffset {

@@ -78,6 +78,10 @@ export class RemoteReader implements RemoteLog {
     return current.isTiered ? current.start : Infinity;
   }
 
+  get deletedTimestampMs(): number | undefined {
+    return this.head.current?.deletedTimestampMs;
+  }
+
   get endOffset(): number {
     return this.head.current?.end ?? 0;
   }

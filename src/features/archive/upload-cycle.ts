@@ -62,6 +62,10 @@ export async function runRound(settings: ArchiveSettings, modules: RoundModules)
     await update.advanceStart(replica.producers?.deletedBefore ?? 0, 'delete-records');
     if (isDropDue) await applyRetention(base.head, update, modules);
   });
+  // The archive may never have had these records, or has dropped only a part of an object.
+  const { deleted } = replica.log;
+  if (deleted !== undefined && deleted.logStartOffset <= update.next.start)
+    update.noteDeleted(deleted.maxTimestampMs);
   if (isDropDue) await mergeObjects(update, settings.retention, modules);
   if (settings.isTiered && !update.next.isTiered) await replaceIfCompacted(update, modules);
   update.next.isTiered ||= settings.isTiered;

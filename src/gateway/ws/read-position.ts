@@ -12,6 +12,7 @@ import type {
   TopicDescription,
 } from '../../api/broker-api.ts';
 import { partitionCountOf } from '../../api/partition-count.ts';
+import { isDeleted } from '../../api/read-range.ts';
 import type { SubscriptionFrom } from '../../api/wire/partition-subscription-codec.ts';
 import { CONTIGUOUS, type Continuity } from '../../model/offset-gaps.ts';
 import { BrokerError, ERRORS, type ErrorName, type LogRange } from '../../model/errors.ts';
@@ -48,6 +49,8 @@ export class ReadPosition {
   private topic: Uuid | undefined;
   private lastEpoch: Term | undefined;
   private continuity: Continuity = CONTIGUOUS;
+  /** True if `continuity` is a gap that had only transaction markers. */
+  private isGapEmpty = false;
   /**
    * True if the partition's leadership has been confirmed since the last fetch response.
    *
@@ -161,11 +164,13 @@ export class ReadPosition {
 
   /**
    * Returns whether the next records directly follow the previous ones, or come after a gap or a
-   * truncation. Each gap or truncation is returned only once.
+   * truncation. Each gap or truncation is returned only once. A caller that reports the new position
+   * in another way can leave out a gap without records.
    */
-  takeContinuity(): Continuity {
-    const { continuity } = this;
+  takeContinuity(hidesEmptyGap = false): Continuity {
+    const continuity = hidesEmptyGap && this.isGapEmpty ? CONTIGUOUS : this.continuity;
     this.continuity = CONTIGUOUS;
+    this.isGapEmpty = false;
     return continuity;
   }
 
@@ -194,11 +199,12 @@ export class ReadPosition {
     return error.retriable ? RETRY_LATER : { kind: 'none', error };
   }
 
-  private moveInto(range: LogRange, error: BrokerError): RecoveryAction {
+  private async moveInto(range: LogRange, error: BrokerError): Promise<RecoveryAction> {
     const { startOffset, truncatedTo } = range;
     if (truncatedTo !== undefined) {
       this.move(truncatedTo, { kind: 'truncated', from: truncatedTo });
     } else if (this.next < startOffset) {
+      const earliest = await this.list('earliest').catch(() => undefined);
       const from = this.continuity.kind === 'gap' ? this.continuity.from : this.next;
       // If the client has not been told about an earlier truncation yet, keep reporting that
       // truncation instead of replacing it with this retention gap.
@@ -207,6 +213,8 @@ export class ReadPosition {
         startOffset,
         wasTruncated ? this.continuity : { kind: 'gap', from, to: startOffset },
       );
+      this.isGapEmpty =
+        !wasTruncated && earliest?.offset === startOffset && !isDeleted(earliest, from);
     } else {
       return { kind: 'none', error };
     }
@@ -248,6 +256,7 @@ export class ReadPosition {
     this.next = to;
     this.lastEpoch = undefined;
     this.continuity = continuity;
+    this.isGapEmpty = false;
     this.isLeaderConfirmed = false;
   }
 

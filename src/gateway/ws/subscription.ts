@@ -315,7 +315,10 @@ export class Subscription implements FetchReceiver {
       this.first = result;
       this.toldStart = Math.max(this.toldStart, result.logStartOffset);
       const { next: startOffset, topicId } = this.position;
-      this.accept({ startOffset, topicId, ...readStateOf(result, this.position.takeContinuity()) });
+      // A client that resumes may still hold records, and then learns its position only from the gap.
+      const isResumed = this.from.kind === 'offset' && this.from.lastEpoch !== undefined;
+      const continuity = this.position.takeContinuity(!isResumed);
+      this.accept({ startOffset, topicId, ...readStateOf(result, continuity) });
     } catch (error) {
       this.reject(error);
     }

@@ -153,6 +153,8 @@ function encodeInstallSnapshot(
     logStartOffset: message.logStartOffset,
     stateSize: state.length,
     stateCrc32c: crc32c(state),
+    deletedMaxTimestampMs: message.deleted?.maxTimestampMs ?? null,
+    deletedEndOffset: message.deleted?.endOffset ?? null,
   };
 }
 
@@ -336,12 +338,19 @@ function decodeInstallSnapshot(
   const state = payloads.bytes(wire.stateSize);
   if (crc32c(state) !== wire.stateCrc32c) throw new MalformedBytes('a snapshot fails its checksum');
   if (!wire.base) throw new MalformedBytes('a snapshot has no base');
+  const {
+    logStartOffset,
+    deletedMaxTimestampMs: maxTimestampMs,
+    deletedEndOffset: endOffset,
+  } = wire;
+  const isKnown = typeof maxTimestampMs === 'number' && typeof endOffset === 'number';
   return {
     kind: 'install-snapshot',
     term: decodeTerm(wire.term),
     base: decodeBase(wire.base as flotilla.peer.v1.LogBase),
-    logStartOffset: wire.logStartOffset,
+    logStartOffset,
     state,
+    ...(isKnown && { deleted: { logStartOffset, maxTimestampMs, endOffset } }),
   };
 }
 

@@ -18,6 +18,8 @@ import { holdsEvents, textOfLine } from '../event-files.ts';
 import { readWholeFile, TEMPORARY_SUFFIX } from '../disk/checksummed-binary-file.ts';
 import { decodeHardStateFile } from '../hard-state-file.ts';
 import {
+  decodeDeleted,
+  DELETED,
   CLEAN_STOP,
   COMPACTED,
   decodeCleanStop,
@@ -174,6 +176,7 @@ function dumpSmallFile(name: string, path: string, bytes: Uint8Array, output: Du
     else if (name === CLEAN_STOP) dumpCleanStop(bytes, output);
     else if (name === COMPACTED) dumpCompacted(bytes, output);
     else if (name === TRIMMED) dumpTrimmed(bytes, output);
+    else if (name === DELETED) dumpDeleted(bytes, output);
     else if (name === PRODUCER_STATE) dumpProducerState(bytes, output);
     else if (name === HARD_STATE) dumpHardState(bytes, path, output);
     else if (name === META_PROPERTIES) dumpMeta(bytes, path, output);
@@ -242,6 +245,16 @@ function dumpCleanStop(bytes: Uint8Array, output: DumpOutput): void {
 function dumpTrimmed(bytes: Uint8Array, output: DumpOutput): void {
   const before = decodeTrimmed(identityIn(bytes), bytes);
   output.line('state', `trimmed before ${before}`, { before });
+}
+
+function dumpDeleted(bytes: Uint8Array, output: DumpOutput): void {
+  for (const row of decodeDeleted(identityIn(bytes), bytes)) {
+    output.line(
+      'state',
+      `deleted before ${row.logStartOffset}: records end at ${row.endOffset}, max timestamp ${row.maxTimestampMs}`,
+      { ...row },
+    );
+  }
 }
 
 function dumpCompacted(bytes: Uint8Array, output: DumpOutput): void {

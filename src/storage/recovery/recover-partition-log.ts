@@ -14,6 +14,7 @@
  * clean, so a second sync would succeed without writing them.
  */
 import type { Offset } from '../../model/ids.ts';
+import type { DeletedRecords } from '../../model/log-entry.ts';
 import { position, type Position } from '../../model/log-position.ts';
 import type { Disk } from '../../platform/disk.ts';
 import {
@@ -26,6 +27,8 @@ import {
 } from './directory-repair.ts';
 import { readWholeFile, replaceFile, TEMPORARY_SUFFIX } from '../disk/checksummed-binary-file.ts';
 import {
+  decodeDeleted,
+  DELETED,
   CLEAN_STOP,
   COMPACTED,
   decodeCleanStop,
@@ -60,6 +63,8 @@ export interface RecoveredDirectory {
   readonly checkpoint: Uint8Array | undefined;
   readonly compacted: Compacted;
   readonly trimmedTo: Offset | undefined;
+  /** It is for an earlier log start if an older version has deleted records since. */
+  readonly deleted: DeletedRecords | undefined;
   readonly segments: Segment[];
   /**
    * An index of the log's Raft terms and configurations. It begins at the first segment, which may
@@ -125,10 +130,16 @@ export async function recoverDirectory(options: RecoveryOptions): Promise<Recove
     decodeTrimmed,
     'log-trimmed-unreadable',
   ]);
+  const rows = await loadOptional(options, names, [
+    DELETED,
+    decodeDeleted,
+    'log-deleted-unreadable',
+  ]);
+  const deleted = rows?.findLast(({ logStartOffset }) => logStartOffset <= start.logStartOffset);
   const end = segments.at(-1)?.end ?? start.base.position;
   const isBeyondLog = end.nextOffset < passedWithin(stored, start).nextOffset;
   const compacted = isBeyondLog ? await discardCompacted(options) : stored;
-  return { start, checkpoint, compacted, trimmedTo, segments, outline, newest: naming };
+  return { start, checkpoint, compacted, trimmedTo, deleted, segments, outline, newest: naming };
 }
 
 /**

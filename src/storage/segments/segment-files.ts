@@ -8,7 +8,7 @@
  */
 import { invariant } from '../../base/invariant.ts';
 import type { Offset, Term } from '../../model/ids.ts';
-import type { LogEntry } from '../../model/log-entry.ts';
+import type { DeletedRecords, LogEntry } from '../../model/log-entry.ts';
 import { isAtOrBefore, isBefore, isSamePosition, type Position } from '../../model/log-position.ts';
 import type { Clock } from '../../platform/clock.ts';
 import type { Disk, DiskFile } from '../../platform/disk.ts';
@@ -27,6 +27,8 @@ import { encodeRuns, type EncodedRuns } from './encode-segment-write.ts';
 import type { FlushScheduler } from '../disk/flush-scheduler.ts';
 import { encodeIndex, encodeTimeIndex } from './index-files.ts';
 import {
+  DELETED,
+  encodeDeleted,
   CLEAN_STOP,
   COMPACTED,
   encodeCleanStop,
@@ -464,6 +466,19 @@ export class SegmentFiles {
     const { directory, identity } = this.options;
     const bytes = encodeTrimmed(identity, before);
     await replaceFile(this.modules.priorityDisk, directory, TRIMMED, bytes);
+  }
+
+  /** Returns false if the disk is full, which must not keep a deletion from freeing space. */
+  async storeDeleted(rows: readonly DeletedRecords[]): Promise<boolean> {
+    const { priorityDisk: disk } = this.modules;
+    const { directory, identity } = this.options;
+    try {
+      await replaceFile(disk, directory, DELETED, encodeDeleted(identity, rows));
+      return true;
+    } catch (error) {
+      if (!isOutOfSpace(error)) throw error;
+      return false;
+    }
   }
 
   /**

@@ -122,6 +122,14 @@ export class SparseIndex {
     return this.timeOffsets[floorOf(this.timestamps, timestampMs - 1)];
   }
 
+  /** The last entry of the time index that covers no record at or after `offset`. */
+  timeAtOrBefore(offset: number): { offset: number; timestampMs: number } | undefined {
+    const at = floorOf(this.timeOffsets, offset);
+    return at < 0
+      ? undefined
+      : { offset: this.timeOffsets[at]!, timestampMs: this.timestamps[at]! };
+  }
+
   dropTimesBefore(timestampMs: number): void {
     const count = floorOf(this.timestamps, timestampMs - 1) + 1;
     this.timestamps.splice(0, count);

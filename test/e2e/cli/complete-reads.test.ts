@@ -12,7 +12,7 @@ import { flotilla } from '../../support/run-command.ts';
 let cluster: TestCluster;
 
 beforeAll(async () => {
-  cluster = await startCluster({ brokers: 1, topics: { aged: 1, blocked: 1 } });
+  cluster = await startCluster({ brokers: 1, topics: { aged: 1, blocked: 1, marked: 1 } });
   const records = [40, 30, 10, 25].map((age) => ({
     value: age,
     timestamp: String(Date.now() - age * 3_600_000),
@@ -42,6 +42,30 @@ it.each([
 it('consume --until prints the records of the period, also a late one', async () => {
   expect(await run('consume aged --until 20h')).toMatchObject({ code: 0, out: '30\n25\n' });
   expect(await run('consume aged -o 27h --until 20h')).toMatchObject({ code: 0, out: '25\n' });
+});
+
+it.each(['consume aged -e -o 35h', 'group seek recent -t aged --to 35h'])(
+  '%s succeeds, because only older records are gone',
+  async (command) => expect(await run(command)).toMatchObject({ code: 0 }),
+);
+
+it('consume refuses a start that is later than --until', async () => {
+  const stderr: unknown = expect.stringContaining('later than --until');
+  expect(await run('consume aged -o 20h --until 27h')).toMatchObject({ code: 1, out: '', stderr });
+});
+
+it('consume and group seek accept an offset at which only a marker was deleted', async () => {
+  const kafka = cluster.kafka();
+  const producer = kafka.producer({ transactionalId: 'marked' });
+  await producer.connect();
+  await producer.transaction((transaction) =>
+    kafka.topic('marked').send({ value: 0 }, { transaction }),
+  );
+  expect(await run('consume marked -e')).toMatchObject({ out: '0\n' });
+  await kafka.topic('marked').send({ value: 2 });
+  await nodeOf(cluster).broker.deleteRecords({ topic: 'marked', partition: 0, beforeOffset: 2 });
+  expect(await run('consume marked -e -o 1')).toMatchObject({ code: 0, out: '2\n' });
+  expect(await run('group seek marked -t marked --to 1')).toMatchObject({ code: 0 });
 });
 
 it('consume -e waits for an open transaction, and prints the records behind it', async () => {

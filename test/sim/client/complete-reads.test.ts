@@ -1,8 +1,9 @@
 // Goal: a read with an end and a table return every record that they were asked for, or fail.
 // Method: simulated clients, beside open transactions, trims and retention.
 import { describe, expect, it } from 'vitest';
+import { deferred } from '../../../src/client/deferred.ts';
 import type { Kafka } from '../../../src/client/kafka.ts';
-import type { ReadOptions } from '../../../src/client/types.ts';
+import type { ReadOptions, Transaction } from '../../../src/client/types.ts';
 import { ClientWorld, TOPIC } from '../../support/client-world.ts';
 
 const GONE = { type: 'OFFSET_OUT_OF_RANGE', topic: TOPIC, partition: 0 };
@@ -83,19 +84,121 @@ describe('an open transaction', () => {
       const kafka = world.kafka({ config: { retry: { retries: Infinity } } });
       const table = kafka.topic(TOPIC).table();
       await table.ready;
-      const transaction = await openTransaction(kafka);
-      const startMs = world.now;
-      const named = { name: 'FlotillaOpenTransaction', transactionalId: 'orders-tx' };
-      const waits = [valuesOf(kafka), kafka.table(TOPIC).ready, table.sync()];
-      await Promise.all(waits.map((wait) => expect(wait).rejects.toMatchObject(named)));
-      expect(world.now - startMs).toBeLessThan(5000);
-      await transaction.commit();
+      const producer = kafka.producer({ transactionalId: 'orders-tx' });
+      await producer.connect();
+      await producer.transaction(async (transaction) => {
+        await kafka.topic(TOPIC).send({ key: 'a', value: 'open' }, { transaction });
+        const startMs = world.now;
+        const named = { name: 'FlotillaOpenTransaction', transactionalId: 'orders-tx' };
+        const waits = [valuesOf(kafka), kafka.table(TOPIC).ready, table.sync()];
+        await Promise.all(waits.map((wait) => expect(wait).rejects.toMatchObject(named)));
+        expect(world.now - startMs).toBeLessThan(5000);
+      });
       await table.sync();
-      expect(table.size).toBe(2);
+      expect(table.size).toBe(1);
+    }));
+
+  it.each(['callback', 'object'])('of another handler, in the %s form, delays a read', (form) =>
+    ClientWorld.run(TRANSACTIONS, async (world) => {
+      const kafka = world.kafka();
+      const producer = kafka.producer({ transactionalId: 'orders-tx' });
+      await producer.connect();
+      const written = deferred<void>();
+      const work = async (transaction: Transaction): Promise<void> => {
+        await kafka.topic(TOPIC).send({ key: 'a', value: 'slow' }, { transaction });
+        written.resolve();
+        await world.pause(10_000);
+        await transaction.commit();
+      };
+      const handler =
+        form === 'callback' ? producer.transaction(work) : producer.transaction().then(work);
+      await written.promise;
+      const table = kafka.topic(TOPIC).table();
+      const [values] = await Promise.all([valuesOf(kafka), table.ready, handler]);
+      expect([values, table.size]).toEqual([['slow'], 1]);
+    }),
+  );
+
+  it('of the caller, in the object form, delays a read only until its timeout', () =>
+    ClientWorld.run(TRANSACTIONS, async (world) => {
+      const kafka = world.kafka({ config: { retry: { retries: Infinity } } });
+      const transaction = await openTransaction(kafka, 20_000);
+      expect(await valuesOf(kafka)).toEqual(['plain']);
+      await expect(transaction.commit()).rejects.toThrow(/abort|timeout|fenced/i);
     }));
 });
 
 describe('deleted records', () => {
+  it('fail a read from a time only if one of them is that new, on every leader', () =>
+    ClientWorld.run({}, async (world) => {
+      const kafka = world.kafka();
+      const check = async (): Promise<void> => {
+        expect(await valuesOf(kafka, { since: '250m', until: '1m' })).toEqual([200, 100]);
+        await expect(valuesOf(kafka, { since: '350m' })).rejects.toMatchObject(GONE);
+      };
+      await sendAged(world, 300, 400, 200, 100);
+      await trim(world, 2);
+      await check();
+      await sendAged(world, 9000);
+      for (const id of world.cluster.ids) {
+        await world.stop(id);
+        await check();
+        await world.start(id);
+        await world.pause(5000);
+      }
+      await check();
+    }));
+
+  it('that expired fail a read from their time after the retention is raised', () =>
+    ClientWorld.run({ settings: { 'log.retention.check.interval.ms': 1000 } }, async (world) => {
+      const broker = world.cluster.broker(1);
+      await broker.alterTopicConfig(TOPIC, { 'retention.ms': '20000' });
+      await sendAged(world, 30);
+      await world.pause(40_000);
+      await broker.alterTopicConfig(TOPIC, { 'retention.ms': '86400000' });
+      await sendAged(world, 10);
+      await expect(valuesOf(world.kafka(), { since: '1h' })).rejects.toMatchObject(GONE);
+      expect(await valuesOf(world.kafka(), { since: '20m' })).toEqual([10]);
+    }));
+
+  it('fail a read from their time on a replica that was added later', () =>
+    ClientWorld.run({}, async (world) => {
+      const broker = world.cluster.broker(1);
+      const tp = { topic: 'moved', partition: 0 };
+      await broker.createTopic({ name: 'moved', placed: [[1]] });
+      const topic = world.kafka().topic('moved');
+      await topic.send({ value: 1, timestamp: String(Math.floor(nowOf(world)) - 30 * MINUTE) });
+      await broker.deleteRecords({ ...tp, beforeOffset: 1 });
+      const admin = world.kafka().admin();
+      await admin.connect();
+      const partitionAssignment = [{ partition: 0, replicas: [2] }];
+      await admin.alterPartitionReassignments({
+        topics: [{ topic: 'moved', partitionAssignment }],
+      });
+      await world.pause(30_000);
+      expect((await broker.describeTopics(['moved']))[0]!.partitions[0]!.leader).toBe(2);
+      const read = (since: string) => topic.read({ since, until: 'now' }).next();
+      expect(await read('20m')).toMatchObject({ done: true });
+      await expect(read('1h')).rejects.toMatchObject({ type: GONE.type });
+    }));
+
+  it.each([{}, { keyPrefix: 'k' }])('fail no read with %j from a deleted marker', (options) =>
+    ClientWorld.run(TRANSACTIONS, async (world) => {
+      const kafka = world.kafka();
+      const producer = kafka.producer({ transactionalId: 'orders-tx' });
+      await producer.connect();
+      await producer.transaction((transaction) =>
+        kafka.topic(TOPIC).send({ value: 'read' }, { transaction }),
+      );
+      await world.pause(1000);
+      await trim(world, 2);
+      expect(await valuesOf(kafka, { ...options, since: { 0: '1' } })).toEqual([]);
+      await sendAged(world, 1);
+      expect(await valuesOf(kafka, { ...options, since: { 0: '1' } })).toEqual([1]);
+      await expect(valuesOf(kafka, { ...options, since: { 0: '0' } })).rejects.toMatchObject(GONE);
+    }),
+  );
+
   it('fail a read from their offset, but not one from the beginning', () =>
     ClientWorld.run({}, async (world) => {
       const kafka = world.kafka();
@@ -186,4 +289,7 @@ it('until a time returns the records of the period, also a late one', () =>
     const until = new Date(nowOf(world) - 35 * MINUTE);
     expect(await valuesOf(kafka, { until })).toEqual([40, 50]);
     expect(() => kafka.read(TOPIC, { until: nowOf(world) + MINUTE })).toThrow('in the past');
+    for (const since of ['10m', 'now']) {
+      expect(() => kafka.read(TOPIC, { since, until: '20m' })).toThrow('later than until');
+    }
   }));

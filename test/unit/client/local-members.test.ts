@@ -18,7 +18,6 @@ function membersOf(hasTransactions: boolean): LocalMembers {
   return {
     running: new Set(running),
     histories: new Set(),
-    transactions: new Set(),
     hasTransactions,
   };
 }

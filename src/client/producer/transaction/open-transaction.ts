@@ -9,7 +9,7 @@
  */
 import type { ProducerIdentity } from '../../../model/transaction-types.ts';
 import { FlotillaOutcomeUnknown, KafkaJSNonRetriableError } from '../../errors.ts';
-import type { LocalMembers, LocalTransaction } from '../../local-members.ts';
+import type { LocalMembers } from '../../local-members.ts';
 import type { Sender, Transaction } from '../../types/producer.ts';
 import { ValidatingSender, type ValidatingSenderOptions } from '../validating-sender.ts';
 import type { RecordSender } from '../record-sender.ts';
@@ -31,7 +31,7 @@ export function openTransactionOf(transaction: Transaction): OpenTransaction {
   );
 }
 
-export class OpenTransaction implements LocalTransaction {
+export class OpenTransaction {
   /**
    * The transaction's public methods. As in kafkajs, they do not use `this`, so an application can
    * destructure them.
@@ -42,7 +42,6 @@ export class OpenTransaction implements LocalTransaction {
   state: 'open' | 'committing' | 'in-doubt' | 'ended' = 'open';
   /** Resolves when all `commit` and `abort` calls so far have succeeded or failed. */
   settled: Promise<unknown> = Promise.resolve();
-  private readonly members: LocalMembers;
   private readonly link: CoordinatorClient;
   private readonly offsets: OffsetCommits;
   private readonly checked: ValidatingSender;
@@ -58,7 +57,6 @@ export class OpenTransaction implements LocalTransaction {
     const transaction = { transactionalId: link.transactionalId, addsPartition: true };
     this.link = link;
     this.sender = options.sender.inEpoch(identity, () => link.use(), this.topics);
-    this.members = options.members;
     this.offsets = new OffsetCommits(link, { ...transaction, ...identity }, options.members);
     const checked = new ValidatingSender({ ...options, sender: this.sender, transaction });
     this.checked = checked;
@@ -71,15 +69,6 @@ export class OpenTransaction implements LocalTransaction {
       isActive: () => this.state === 'open',
     };
     byMethods.set(this.methods, this);
-    this.members.transactions.add(this);
-  }
-
-  get transactionalId(): string {
-    return this.link.transactionalId;
-  }
-
-  get isSending(): boolean {
-    return this.inFlight.size > 0;
   }
 
   /**
@@ -140,7 +129,6 @@ export class OpenTransaction implements LocalTransaction {
 
   private async ending(work: Promise<void>): Promise<void> {
     this.offsets.close();
-    this.members.transactions.delete(this);
     this.settled = Promise.allSettled([this.settled, work]).then(() => undefined);
     await work;
   }

@@ -89,8 +89,13 @@ export class Transactions {
     work: (transaction: Transaction) => Result | Promise<Result>,
   ): Promise<Result> {
     const transaction = await this.begin();
+    const { cluster, transactionalId } = this.options;
+    const scope = cluster.options.platform.ownTransactions;
+    const own = { transactionalId, topics: this.last!.topics, isActive: transaction.isActive };
     try {
-      const result = await work(transaction);
+      const result = await (scope
+        ? scope.run([...(scope.getStore() ?? []), own], () => work(transaction))
+        : work(transaction));
       // If a producer shutdown has aborted the transaction (`interrupted`), call `commit` anyway.
       // The call rejects, so the caller learns that nothing was committed.
       if (transaction.isActive() || transaction === this.interrupted) await transaction.commit();

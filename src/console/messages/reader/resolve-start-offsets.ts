@@ -1,4 +1,5 @@
 import {
+  isDeleted,
   awaitTransactions,
   deletedMessage,
   findRetainedTime,
@@ -72,11 +73,13 @@ export async function findExportPositions(
       if (performance.now() >= deadlineMs) throw new Error(openTransactionMessage(tp, offset));
       return new Promise((resolve) => setTimeout(resolve, delayMs));
     });
-    const { offset: start = 0 } = await list({ kind: 'earliest' });
+    const earliest = await list({ kind: 'earliest' });
+    const { offset: start = 0 } = earliest;
     let at = position.kind === 'offset' ? position.offset : start;
-    if (at < start) throw new BrokerError('OFFSET_OUT_OF_RANGE', deletedMessage(tp, at, start));
+    if (isDeleted(earliest, at))
+      throw new BrokerError('OFFSET_OUT_OF_RANGE', deletedMessage(tp, at, start));
     if (position.kind === 'time')
       at = (await findRetainedTime(list, tp, position.timestampMs)) ?? end;
-    return { partition, start, end, at: Math.min(at, end) };
+    return { partition, start, end, at: Math.min(Math.max(at, start), end) };
   });
 }

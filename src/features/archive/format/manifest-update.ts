@@ -18,6 +18,7 @@
  */
 import { invariant } from '../../../base/invariant.ts';
 import type { Random } from '../../../platform/random.ts';
+import { maxTimestampBefore } from '../../../storage/deleted-records.ts';
 import {
   bytesOf,
   encodePage,
@@ -150,6 +151,7 @@ export class ManifestUpdate {
   /** Removes all objects from the manifest, so that the log can be uploaded again from `start`. */
   clear(start: number, cause: DropCause): void {
     this.causes.add(cause);
+    this.dropBefore(start);
     this.entries = [];
     Object.assign(this.next, { start, end: start, term: 0, lastBatch: undefined });
   }
@@ -161,9 +163,30 @@ export class ManifestUpdate {
     if (offset > this.next.end) return this.clear(offset, cause);
     this.causes.add(cause);
     // A page that is dropped as a whole is not read, because it might be damaged.
-    this.entries = this.entries.filter(({ to }) => to > offset);
+    this.dropBefore(offset);
     await this.dropWhile(({ to }) => to <= offset, cause);
     this.next.start = offset;
+    const [first] = this.entries;
+    if (!this.next.isTiered || first?.kind !== 'object' || first.from >= offset) return;
+    try {
+      for (const batch of await this.modules.stored.readObject(first))
+        this.noteDeleted(maxTimestampBefore(batch, offset));
+    } catch {
+      // A damaged object must be deletable too.
+      this.noteDeleted(first.maxTimestampMs);
+    }
+  }
+
+  /** Records that a record before `start` had this timestamp. */
+  noteDeleted(timestampMs: number): void {
+    if (timestampMs > (this.next.deletedTimestampMs ?? -1))
+      this.next.deletedTimestampMs = timestampMs;
+  }
+
+  private dropBefore(offset: number): void {
+    for (const { to, maxTimestampMs } of this.entries)
+      if (to <= offset) this.noteDeleted(maxTimestampMs);
+    this.entries = this.entries.filter(({ to }) => to > offset);
   }
 
   /**
@@ -182,6 +205,7 @@ export class ManifestUpdate {
         bytes -= first.bytes;
         if (!isExpired(first, bytes)) return;
         this.entries.shift();
+        this.noteDeleted(first.maxTimestampMs);
         this.next.start = Math.max(this.next.start, first.to);
         this.causes.add(cause);
       }
@@ -199,6 +223,9 @@ export class ManifestUpdate {
       if (!(await this.write(() => this.modules.stored.retainHead(this.base, timeMs))))
         return undefined;
       this.retainedAtMs = timeMs;
+      // A record from a wrong clock must not fail the reads of years to come.
+      if ((this.next.deletedTimestampMs ?? -1) > timeMs)
+        this.next.deletedTimestampMs = Math.floor(timeMs);
     }
     const gaps = this.next.gaps?.filter(({ to }) => to > this.next.start);
     const fields = { ...this.next, gaps: gaps?.length ? gaps : undefined };

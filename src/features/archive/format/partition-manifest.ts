@@ -65,6 +65,8 @@ const HEAD = z
      * last copy of a record. An older broker drops this when it writes the head.
      */
     deletedBefore: count.optional(),
+    /** The highest timestamp before `start`. An older broker drops this when it writes the head. */
+    deletedTimestampMs: count.optional(),
     /** The archive has every committed record from `start` up to this offset, except for `gaps`. */
     end: count,
     /** The Raft term at `end`, or 0 if it is not known. */

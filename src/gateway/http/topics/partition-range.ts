@@ -1,5 +1,6 @@
 /** Finds the offsets that a reader of the HTTP API or a JSON socket reads from one partition. */
 import {
+  isDeleted,
   awaitTransactions,
   deletedMessage,
   findRetainedTime,
@@ -44,8 +45,8 @@ export async function findRange(
     }
     if (given !== undefined && given < end && gapPolicy !== 'continue') {
       // The lookup needs the archive of a tiered topic. If it fails, the first fetch finds the gap.
-      const logStart = (await listOnce({ kind: 'earliest' }).catch(() => undefined))?.offset ?? 0;
-      if (given < logStart) throw deletedError(tp, given, logStart);
+      const earliest = await listOnce({ kind: 'earliest' }).catch(() => undefined);
+      if (earliest && isDeleted(earliest, given)) throw deletedError(tp, given, earliest.offset!);
     }
   }
   if (!isBounded) return { start, end: Infinity };

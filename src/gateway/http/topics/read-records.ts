@@ -309,7 +309,7 @@ export class TopicReader {
 
   /** Throws if the position has moved past records that the client expects. */
   private checkContinuity({ position, end, beginning }: PartitionCursor): void {
-    const jump = position.takeContinuity();
+    const jump = position.takeContinuity(true);
     if (jump.kind === 'truncated' && end !== Infinity) {
       throw new BrokerError('OFFSET_OUT_OF_RANGE', 'The log was truncated during the read.');
     }

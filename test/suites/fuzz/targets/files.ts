@@ -15,6 +15,8 @@ import {
   encodeTimeIndex,
 } from '../../../../src/storage/segments/index-files.ts';
 import {
+  decodeDeleted,
+  encodeDeleted,
   decodeCleanStop,
   decodeCompacted,
   decodeLogStart,
@@ -127,6 +129,9 @@ const KINDS: readonly FileKind[] = [
     Uint8Array.of(5, 6, 7),
   ]),
   fileKind('trimmed', { decode: decodeTrimmed, encode: encodeTrimmed }, [offset(900)]),
+  fileKind('deleted', { decode: decodeDeleted, encode: encodeDeleted }, [
+    [{ logStartOffset: offset(900), maxTimestampMs: 5000, endOffset: offset(899) }],
+  ]),
   fileKind('compacted', { decode: decodeCompacted, encode: encodeCompacted }, [
     NOT_COMPACTED,
     {

@@ -185,7 +185,6 @@ export class ConsumerWorld {
       members: {
         running: new Set(),
         histories: new Set(),
-        transactions: new Set(),
         hasTransactions: false,
       },
       logins: new Logins(),

@@ -89,6 +89,8 @@ export class MemoryTopic {
     return {
       offset: isFound ? offset(found) : undefined,
       timestampMs: isFound ? times[found] : undefined,
+      isPartial:
+        at.kind === 'timestamp' && times.slice(0, start).some((ms) => ms >= at.timestampMs),
       leaderEpoch: term(1),
     };
   }

@@ -8,11 +8,19 @@ import { endOf, jsonClient } from '../../../support/json-socket.ts';
 
 const GONE = /^400 OFFSET_OUT_OF_RANGE/;
 let cluster: TestCluster;
+let kafka: ReturnType<TestCluster['kafka']>;
 
 beforeAll(async () => {
-  cluster = await startCluster({ brokers: 1, topics: { trimmed: 1, blocked: 1, overtaken: 1 } });
+  cluster = await startCluster({
+    brokers: 1,
+    topics: { trimmed: 1, blocked: 1, overtaken: 1, marked: 1 },
+  });
+  kafka = cluster.kafka();
 });
-afterAll(() => cluster[Symbol.asyncDispose]());
+afterAll(async () => {
+  await kafka[Symbol.asyncDispose]();
+  await cluster[Symbol.asyncDispose]();
+});
 
 const urlOf = (topic: string, query: string): string =>
   `${httpUrlOf(cluster)}/v1/topics/${topic}/records?${query}`;
@@ -28,7 +36,6 @@ function trim(topic: string, beforeOffset: number): Promise<unknown> {
 }
 
 async function openTransaction(topic: string) {
-  const kafka = cluster.kafka();
   const producer = kafka.producer({ transactionalId: `${topic}-tx` });
   await producer.connect();
   const transaction = await producer.transaction();
@@ -38,10 +45,7 @@ async function openTransaction(topic: string) {
 }
 
 it('a position that is gone is OFFSET_OUT_OF_RANGE, unless gapPolicy allows it', async () => {
-  await cluster
-    .kafka()
-    .topic('trimmed')
-    .send([0, 1, 2].map((value) => ({ value })));
+  await kafka.topic('trimmed').send([0, 1, 2].map((value) => ({ value })));
   await trim('trimmed', 2);
   expect(await failureOf(fetch(urlOf('trimmed', 'since=0:1')))).toMatch(GONE);
   expect(await failureOf(fetch(urlOf('trimmed', 'since=1h&until=now')))).toMatch(GONE);
@@ -57,6 +61,20 @@ it('a position that is gone is OFFSET_OUT_OF_RANGE, unless gapPolicy allows it',
   ]) {
     expect(await valuesOf('trimmed', query)).toEqual(['2']);
   }
+});
+
+it('a position at which only a marker was deleted is not gone', async () => {
+  const producer = kafka.producer({ transactionalId: 'marked-tx' });
+  await producer.connect();
+  await producer.transaction((transaction) =>
+    kafka.topic('marked').send({ value: 0 }, { transaction }),
+  );
+  expect(await valuesOf('marked')).toEqual(['0']);
+  await trim('marked', 2);
+  expect(await valuesOf('marked', 'since=0:1')).toEqual([]);
+  await kafka.topic('marked').send({ value: 2 });
+  expect(await valuesOf('marked', 'since=0:1')).toEqual(['2']);
+  expect(await failureOf(fetch(urlOf('marked', 'since=0:0')))).toMatch(GONE);
 });
 
 it('a read until now names a transaction that stays open, and waits for one that ends', async () => {
@@ -76,7 +94,7 @@ it('a read until now names a transaction that stays open, and waits for one that
 });
 
 it('a reader that a trim overtakes gets the error', async () => {
-  await cluster.kafka().topic('overtaken').send({ value: -1 });
+  await kafka.topic('overtaken').send({ value: -1 });
   const transaction = await openTransaction('overtaken');
   const socket = await jsonClient(urlOf('overtaken', 'since=beginning').replace('http', 'ws'));
   await eventually(() => expect(socket.frames).toHaveLength(1));
