@@ -12,7 +12,14 @@ export interface Field {
 /** Ends the path of a value that cannot be compared. */
 export const HIDDEN = '#hidden';
 
+/** V8 makes this free in a `for in` loop, which is then the fastest way to visit an object. */
+// oxlint-disable-next-line typescript/unbound-method -- it is called with its object
+export const { hasOwnProperty } = Object.prototype;
+
 export function tagOf(value: unknown): string {
+  // `send` asks several times for each object of a value, and these two answers cost much less.
+  if (Array.isArray(value)) return 'Array';
+  if (typeof value === 'object' && value?.constructor === Object) return 'Object';
   return Object.prototype.toString.call(value).slice('[object '.length, -1);
 }
 

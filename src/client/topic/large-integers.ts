@@ -45,7 +45,7 @@ export class LargeIntegers {
     });
   }
 
-  private withBigInts(tokens: readonly string[]): unknown {
+  withBigInts(tokens: readonly string[]): unknown {
     if (tokens.length === 0) return this.rounded;
     const wanted = new Set(tokens);
     const quoted = this.text.replace(STRING_OR_NUMBER, (token) =>

@@ -7,8 +7,17 @@
  * field set, to see whether it takes the field as input.
  */
 import { InvalidValue } from './errors.ts';
-import { type Field, isSame, kindOf, type Path, tagOf, valueAt, withFields } from './fields.ts';
+import {
+  type Field,
+  hasOwnProperty,
+  isSame,
+  type Path,
+  tagOf,
+  valueAt,
+  withFields,
+} from './fields.ts';
 import { all, andThen, type MaybePromise } from './maybe-promise.ts';
+import { Verdicts } from './verdicts.ts';
 
 export interface SchemaRuns {
   /** Returns the schema's output. */
@@ -19,16 +28,11 @@ export interface SchemaRuns {
   readonly unstable: (field: string) => void;
 }
 
-/** Only a transform that invents names adds more kinds of fields than this. */
-const KINDS_MAX = 1000;
-/** The keys on the way to a field may be data, so further paths to one name share a verdict. */
-const PATHS_MAX = 16;
 const NO_VALUE = Symbol('no value');
 
 export class SchemaDefaults {
   private readonly runs: SchemaRuns;
-  /** By depth and name, and then by path. */
-  private readonly verdicts = new Map<string, Map<string, MaybePromise<boolean>>>();
+  private readonly verdicts = new Verdicts();
 
   constructor(runs: SchemaRuns) {
     this.runs = runs;
@@ -45,22 +49,8 @@ export class SchemaDefaults {
   }
 
   private classify(input: unknown, field: Field): MaybePromise<boolean> {
-    const { verdicts } = this;
     const kind = `${field.path.length} ${String(field.path.at(-1))}`;
-    if (!verdicts.has(kind) && verdicts.size < KINDS_MAX) verdicts.set(kind, new Map());
-    const isDefault = verdicts.get(kind);
-    if (isDefault === undefined) return false;
-    const own = kindOf(field.path);
-    const path = isDefault.has(own) || isDefault.size < PATHS_MAX ? own : '';
-    if (!isDefault.has(path)) {
-      const verdict = this.test(input, field);
-      isDefault.set(path, verdict);
-      verdict.then(
-        (known) => isDefault.set(path, known),
-        () => isDefault.delete(path),
-      );
-    }
-    return isDefault.get(path)!;
+    return this.verdicts.of(kind, field.path, () => this.test(input, field)) ?? false;
   }
 
   private async test(input: unknown, { path, value }: Field): Promise<boolean> {
@@ -96,8 +86,10 @@ function collectAdded(input: unknown, output: unknown, path: Path, added: Field[
   if (tag !== tagOf(output) || (tag !== 'Object' && tag !== 'Array')) return;
   const [before, after] = [input, output] as Record<string, unknown>[];
   if (tag === 'Array' && before!['length'] !== after!['length']) return;
-  for (const [key, value] of Object.entries(after!)) {
-    const given = Object.hasOwn(before!, key) ? before![key] : undefined;
+  for (const key in after) {
+    if (!hasOwnProperty.call(after, key)) continue;
+    const value = after[key];
+    const given = hasOwnProperty.call(before, key) ? before![key] : undefined;
     if (given === undefined && value !== undefined) added.push({ path: [...path, key], value });
     else if (typeof given === 'object') collectAdded(given, value, [...path, key], added);
   }

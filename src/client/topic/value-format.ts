@@ -9,6 +9,7 @@ import { keyText } from '../topic-reader/key-text.ts';
 import type { Bytes, BytesLike } from '../types/bytes.ts';
 import type { KafkaMessage } from '../types/consumer.ts';
 import { DefaultFiller, type Encoded } from './default-filler.ts';
+import { DroppedFields } from './dropped-fields.ts';
 import { FlotillaInvalidRecord, InvalidValue, temporaryError } from './errors.ts';
 import { differences, type Field, tagOf, valueAt } from './fields.ts';
 import { decodeJson, decodeJsonExactly, encodeJson } from './json-codec.ts';
@@ -38,6 +39,7 @@ export class ValueFormat<Value> {
   private readonly codec: TopicCodec | undefined;
   private readonly defaults: SchemaDefaults;
   private readonly filler: DefaultFiller;
+  private readonly dropped: DroppedFields;
   private readonly hasTombstones: boolean;
 
   constructor(topic: string, options: TopicOptions, context: ClientContext) {
@@ -59,6 +61,7 @@ export class ValueFormat<Value> {
       readBack: (input) => andThen(this.readBack(input), ({ output }) => output),
       unstable,
     });
+    this.dropped = new DroppedFields(this.validate);
     this.filler = new DefaultFiller({
       readBack: (input) => this.readBack(input),
       decode: (bytes, given) =>
@@ -83,11 +86,15 @@ export class ValueFormat<Value> {
         return this.tombstone();
       }
       if (this.validator === undefined) return this.bytesOf(value);
-      return andThen(this.readBack(value), (plain) =>
-        andThen(this.defaults.find(plain.input, plain.output), (fields) =>
-          this.filler.fill(value, plain, fields),
-        ),
-      );
+      const read = this.readBack(value);
+      return andThen(read, (plain) => {
+        const decode = () => this.schemaInputOf(plain.bytes);
+        // The caller may have changed the value while an asynchronous schema ran.
+        const given = isPromise(read) && this.codec === undefined ? decode() : value;
+        const checked = this.dropped.check(given, plain.input, plain.output, decode);
+        const found = andThen(checked, () => this.defaults.find(plain.input, plain.output));
+        return andThen(found, (fields) => this.filler.fill(value, plain, fields));
+      });
     }, this.fail);
   }
 
@@ -132,6 +139,12 @@ export class ValueFormat<Value> {
     // The value may be a view of these bytes, which the handler could then change for its retry.
     const { toBytes } = this.context.platform;
     return this.codec.decode(mayBeRetried ? toBytes(new Uint8Array(bytes)) : bytes);
+  }
+
+  private schemaInputOf(bytes: BytesLike): MaybePromise<unknown> {
+    return afterCall(this.inputOf(this.context.platform.toBytes(encodeText(bytes))), (decoded) =>
+      decoded instanceof LargeIntegers ? decoded.withBigInts(decoded.foreign) : decoded,
+    );
   }
 
   private losslessInput(bytes: Bytes, given: unknown): MaybePromise<unknown> {

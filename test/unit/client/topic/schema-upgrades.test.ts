@@ -5,6 +5,8 @@ import * as v from 'valibot';
 import { expect, it } from 'vitest';
 import { z } from 'zod';
 import type { ClientContext } from '../../../../src/client/client-context.ts';
+import type { FlotillaInvalidRecord } from '../../../../src/client/topic/errors.ts';
+import { valueAt } from '../../../../src/client/topic/fields.ts';
 import type { StandardSchema, TopicCodec } from '../../../../src/client/topic/types.ts';
 import { ValueFormat } from '../../../../src/client/topic/value-format.ts';
 import type { KafkaMessage } from '../../../../src/client/types/consumer.ts';
@@ -94,7 +96,10 @@ it.each([
         const value = { root: row, field: { row }, array: [row, ...all] }[chosen.place];
         const result = await schema['~standard'].validate(value);
         if (result.issues) continue;
-        const stored = await send(value);
+        const stored = await send(value).catch((error: Error) => {
+          expect(error.message).toContain('The schema drops this field');
+        });
+        if (stored === undefined) continue;
         if (String(stored) !== JSON.stringify(value)) withDefaults += 1;
         expect(await read(stored)).toEqual(result.value);
       }
@@ -236,7 +241,7 @@ function typed(depth: number): fc.Arbitrary<Typed> {
     .tuple(inner, inner, leaf, keyOf(STEPS), keyOf(STEPS))
     .map(([a, b, c, before, after]): Typed => [
       z
-        .preprocess(STEPS[before], z.object({ a: a[0], b: b[0], c: c[0] }))
+        .preprocess(STEPS[before], z.looseObject({ a: a[0], b: b[0], c: c[0] }))
         .transform((output) => STEPS[after](output as Row))
         .optional(),
       fc.record({ a: a[1], b: b[1], c: c[1], extra: leafValue }, { requiredKeys: [] }),
@@ -264,11 +269,19 @@ it('send only adds absent fields, and changes no value that the caller gave', as
   const property = fc.asyncProperty(cases, async ([topic, values]) => {
     const { send } = topic();
     for (const value of values) {
-      const given = JSON.stringify(value);
-      const stored = await send(value).then(String, (error: Error) => {
-        expect(error.name).toBe('FlotillaInvalidRecord');
-        return given;
-      });
+      let given = JSON.stringify(value);
+      const attempt = (): Promise<string> =>
+        send(value).then(String, (error: FlotillaInvalidRecord) => {
+          expect(error.name).toBe('FlotillaInvalidRecord');
+          if (!error.message.includes('The schema drops this field')) return given;
+          const path = error.field!.split('.');
+          delete (valueAt(value, path.slice(0, -1)) as Row | undefined)?.[path.at(-1)!];
+          // The path is ambiguous if a generated name has a dot.
+          if (JSON.stringify(value) === given) return given;
+          given = JSON.stringify(value);
+          return attempt();
+        });
+      const stored = await attempt();
       expect(JSON.stringify(value)).toBe(given);
       expect(JSON.stringify(withoutAdded(JSON.parse(stored), JSON.parse(given)))).toBe(given);
       if (stored !== given) filled += 1;
@@ -377,7 +390,7 @@ const { rawJSON } = JSON as { rawJSON?: (text: string) => unknown };
 it.runIf(rawJSON).each(['1.10', '0.12345678901234567890123', '12345678901234567891'])(
   'the raw JSON %s keeps its digits beside a default',
   async (text) => {
-    const { send } = topicWith(z.object({ id }));
+    const { send } = topicWith(z.object({ id, raw: z.unknown() }));
     expect(String(await send({ raw: [rawJSON!(text)] }))).toContain(`{"raw":[${text}],"id":"id-`);
   },
 );

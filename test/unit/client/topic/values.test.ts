@@ -38,18 +38,16 @@ describe('defaults', () => {
         .object({ items: z.array(z.object({ id: z.string().default(nextId) })) })
         .refine(async () => true),
     ],
-  ])('of %s are stored, beside the fields that it strips', (_, schema) =>
+  ])('of %s are stored', (_, schema) =>
     withKafka(async (kafka) => {
       const orders = kafka.topic('orders', { schema });
-      const value = { items: [{}, { id: 'mine' }, {}], card: '4111' };
+      const value = { items: [{}, { id: 'mine' }, {}] };
       await Promise.all([orders.send({ value }), orders.send({ value })]);
       await orders.send({ value });
       const values = await read(orders);
       expect(await read(orders)).toEqual(values);
       expect(new Set(values.flatMap(({ items }) => items.map(({ id }) => id))).size).toBe(7);
-      expect(await read(kafka.topic('orders'))).toEqual(
-        values.map((one) => ({ ...one, card: '4111' })),
-      );
+      expect(await read(kafka.topic('orders'))).toEqual(values);
       expect(value.items[0]).toEqual({});
     }),
   );
