@@ -5,5 +5,6 @@ const LONE_SURROGATE = /\p{Surrogate}/u;
  * U+FFFD, so two different strings that contain them could encode to the same bytes.
  */
 export function isWellFormed(text: string): boolean {
-  return !LONE_SURROGATE.test(text);
+  // The method need not scan a Latin-1 string, but older browsers lack it.
+  return (text as { isWellFormed?(): boolean }).isWellFormed?.() ?? !LONE_SURROGATE.test(text);
 }

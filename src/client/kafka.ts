@@ -6,7 +6,7 @@ import { createShareConsumer } from './share/consumer.ts';
 import { SharedProducers } from './topic/shared-producers.ts';
 import type { Tracer } from './topic/tracer.ts';
 import { type TopicParts, TypedTopic } from './topic/typed-topic.ts';
-import type { Topic, TopicOptions } from './topic/types.ts';
+import type { JsonForm, JsonTopicOptions, Topic, TopicOptions } from './topic/types.ts';
 import type { Admin, AdminConfig } from './types/admin.ts';
 import type { Consumer, ConsumerConfig } from './types/consumer.ts';
 import type { ShareConsumer, ShareConsumerConfig } from './types/share.ts';
@@ -14,15 +14,22 @@ import type { ShareConsumer, ShareConsumerConfig } from './types/share.ts';
 export class Kafka extends KafkaCore {
   private topicParts: TopicParts | undefined;
 
+  /** A topic without a schema and with tombstones, whose value is `null`. */
+  topic<Input = unknown>(
+    name: string,
+    options: JsonTopicOptions & { tombstones: true },
+  ): Topic<JsonForm<Input> | null, Input | JsonForm<Input> | null>;
+  /** `topic<Order>('orders')` declares the type of a topic's JSON values, and nothing checks it. */
+  topic<Input = unknown>(
+    name: string,
+    options?: JsonTopicOptions & { tombstones?: false },
+  ): Topic<JsonForm<Input>, Input | JsonForm<Input>>;
   /** A typed topic with tombstones, whose value is `null`. */
   topic<Input = unknown, Value = Input>(
     name: string,
     options: TopicOptions<Input, Value> & { tombstones: true },
   ): Topic<Value | null, Input | null>;
-  /**
-   * A topic with typed values, which are JSON on the wire. `topic('orders', { schema: Order })`
-   * validates them, and `topic<Order>('orders')` only declares their type.
-   */
+  /** `topic('orders', { schema: Order })` validates a topic's values, which are JSON on the wire. */
   topic<Input = unknown, Value = Input>(
     name: string,
     options?: TopicOptions<Input, Value> & { tombstones?: false },

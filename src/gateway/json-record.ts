@@ -4,6 +4,7 @@
  */
 import { isUtf8 } from 'node:buffer';
 import { nearestName } from '../base/nearest-name.ts';
+import { isWellFormed } from '../base/well-formed-unicode.ts';
 import type { NewRecord } from '../record/batch-builder.ts';
 import type { RecordHeader } from '../record/record-cursor.ts';
 
@@ -42,7 +43,7 @@ const FIELDS: ReadonlySet<string> = new Set([
 ]);
 const HEADER_FIELDS: ReadonlySet<string> = new Set(['key', 'value', 'valueBase64']);
 /**
- * This regex does not check that the length is a multiple of four, so the caller does. Matching
+ * This regex does not check that the length is a multiple of four, so `isBase64` does. Matching
  * groups of four characters here would overflow the stack on a value of several megabytes.
  */
 const BASE64 = /^[A-Za-z0-9+/]*={0,2}$/;
@@ -158,15 +159,17 @@ function sourceOfValue(line: Uint8Array): Uint8Array {
   return source;
 }
 
+export function isBase64(text: string): boolean {
+  return text.length % 4 === 0 && BASE64.test(text);
+}
+
 /** Returns undefined if neither the text field nor the Base64 field is present. */
 function bytesOf(fields: Fields, name: 'key' | 'value'): Uint8Array | null | undefined {
   const text = fields[name];
   const base64 = fields[`${name}Base64`];
   if (base64 !== undefined) {
     if (text !== undefined) throw new NoRecord(`it has both "${name}" and "${name}Base64"`);
-    if (typeof base64 === 'string' && base64.length % 4 === 0 && BASE64.test(base64)) {
-      return Buffer.from(base64, 'base64');
-    }
+    if (typeof base64 === 'string' && isBase64(base64)) return Buffer.from(base64, 'base64');
     throw new NoRecord(`its "${name}Base64" is not Base64`);
   }
   if (text === undefined || text === null) return text;
@@ -175,7 +178,7 @@ function bytesOf(fields: Fields, name: 'key' | 'value'): Uint8Array | null | und
     throw new NoRecord(`its "${name}" must be a string${example}`);
   }
   // A lone surrogate cannot be encoded as UTF-8.
-  if (!(text as string & { isWellFormed(): boolean }).isWellFormed()) throw wrong(name, text);
+  if (!isWellFormed(text)) throw wrong(name, text);
   return Buffer.from(text);
 }
 
@@ -195,6 +198,7 @@ function headerOf(header: Fields): RecordHeader {
   const { key } = header;
   if (key === undefined) throw new NoRecord('one of its headers has no "key"');
   if (typeof key !== 'string') throw new NoRecord('the "key" of each header must be a string');
+  if (!isWellFormed(key)) throw wrong('headers', key);
   try {
     checkNames(header, HEADER_FIELDS, 'header');
     return { key, value: bytesOf(header, 'value') ?? null };

@@ -19,14 +19,7 @@ export function jsonLineOf(
   record: RecordView & { readonly decoded?: Decoded },
   toBase64: (bytes: Uint8Array) => string,
 ): string {
-  const field = (name: string, bytes: Uint8Array | null): Record<string, string | null> => {
-    if (bytes === null) return { [name]: null };
-    try {
-      return { [name]: decoder.decode(bytes) };
-    } catch {
-      return { [`${name}Base64`]: toBase64(bytes) };
-    }
-  };
+  const field = (name: string, bytes: Uint8Array | null) => bytesField(name, bytes, toBase64);
   const line = JSON.stringify({
     topic: from.topic,
     partition: from.partition,
@@ -39,6 +32,20 @@ export function jsonLineOf(
   if (record.decoded === undefined) return line;
   const { key, value } = record.decoded;
   return `${line.slice(0, -1)}${jsonField('keyDecoded', key)}${jsonField('valueDecoded', value)}}`;
+}
+
+/** Returns the field `name` with the bytes as text, or `nameBase64` if they are not UTF-8. */
+export function bytesField(
+  name: string,
+  bytes: Uint8Array | null,
+  toBase64: (bytes: Uint8Array) => string,
+): Record<string, string | null> {
+  if (bytes === null) return { [name]: null };
+  try {
+    return { [name]: decoder.decode(bytes) };
+  } catch {
+    return { [`${name}Base64`]: toBase64(bytes) };
+  }
 }
 
 /**

@@ -12,6 +12,7 @@ import { DURATIONS, GATE_SECONDS } from './durations.ts';
  * separate suite.
  */
 const SMOKE_TESTS: ReadonlySet<string> = new Set([
+  'test/e2e/client/unchanged-values.test.ts',
   'test/e2e/kafka/responses.test.ts',
   'test/e2e/kafka/listener.test.ts',
   'test/e2e/cluster/listeners.test.ts',

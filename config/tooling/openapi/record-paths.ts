@@ -110,6 +110,7 @@ const CONSUME: Operation = {
     query('until', 'Ends the response after every acknowledged record.', { ...STRING, enum: ['now'] }),
     query('key', 'Only records with this key. It cannot be combined with `keyPrefix`.'),
     query('keyPrefix', 'Only records whose key starts with this prefix.'),
+    query('keyBase64', 'Instead of `key`, for a key that is not UTF-8.'),
     query('partition', 'Only this partition.', PARTITION),
     header('Last-Event-ID', 'Resumes after this event, and takes precedence over `since`.', {
       ...STRING,

@@ -14,6 +14,7 @@ import {
 import { runGroupConsume } from '../consume/group-consumer.ts';
 import { runConsume } from '../consume/run.ts';
 import { runShareConsume } from '../consume/share-consumer.ts';
+import { isBase64 } from '../../gateway/json-record.ts';
 import type { Position } from '../../model/position.ts';
 import {
   gapPolicyOption,
@@ -32,6 +33,7 @@ interface Options extends BrokerOption {
   readonly partition?: number;
   readonly key?: string;
   readonly keyPrefix?: string;
+  readonly keyBase64?: string;
   readonly exitAtEnd?: boolean;
   readonly until?: Position;
   readonly gapPolicy?: GapPolicy;
@@ -78,6 +80,12 @@ export function registerConsume(program: Command): void {
         '--key-prefix <text>',
         'print only the records whose key begins with this text',
       ).conflicts('key'),
+    )
+    .addOption(
+      new Option('--key-base64 <key>', 'like --key, for a binary key').conflicts([
+        'key',
+        'keyPrefix',
+      ]),
     )
     .option('-e, --exit-at-end', 'stop at the current end of the topic')
     .addOption(
@@ -136,7 +144,14 @@ function checkOrder({ offset, until }: Options): void {
   }
 }
 
-function keysOf({ key, keyPrefix }: Options): WantedKeys | undefined {
+function keysOf({ key, keyPrefix, keyBase64 }: Options): WantedKeys | undefined {
+  if (keyBase64 !== undefined) {
+    if (isBase64(keyBase64)) return { prefix: Buffer.from(keyBase64, 'base64'), isWhole: true };
+    throw new CliError(
+      '--key-base64 is not Base64.',
+      'copy "keyBase64" from the output of --json.',
+    );
+  }
   const text = key ?? keyPrefix;
   return text === undefined ? undefined : { prefix: Buffer.from(text), isWhole: key !== undefined };
 }

@@ -2,6 +2,8 @@
 import type { Command } from 'commander';
 import { cancelScheduled, listScheduled } from '../../broker/admin-operations/scheduled-records.ts';
 import { COUNT_MAX } from '../../features/scheduling/validate-schedule-requests.ts';
+import { bytesField } from '../../record/json-line.ts';
+import { base64Of } from '../consume/output-formats.ts';
 import { parseInteger } from '../option-value-parsers.ts';
 import { CliError } from '../cli-error.ts';
 import { newId } from '../generate-kafka-uuid.ts';
@@ -28,6 +30,7 @@ interface Row {
   readonly due: string;
   readonly partition: number;
   readonly key: string | null;
+  readonly keyBase64?: string;
   readonly valueBytes: number;
 }
 
@@ -35,7 +38,7 @@ const COLUMNS: readonly Column<Row>[] = [
   { head: 'ID', cell: (row) => row.id },
   { head: 'DUE', cell: (row) => row.due },
   { head: 'PARTITION', cell: (row) => row.partition },
-  { head: 'KEY', cell: (row) => row.key ?? undefined },
+  { head: 'KEY', cell: (row) => row.key ?? row.keyBase64 },
   { head: 'BYTES', cell: (row) => row.valueBytes },
 ];
 
@@ -67,12 +70,12 @@ async function list(topic: string, options: ReadingOptions & { limit: number }):
 }
 
 async function printList({ total, records }: PendingList, options: FormatOption): Promise<void> {
-  const decoder = new TextDecoder();
   const rows = records.map(({ id, dueMs, partition, key, valueBytes }) => ({
     id,
     due: new Date(dueMs).toISOString(),
     partition,
-    key: key && decoder.decode(key),
+    key: null,
+    ...bytesField('key', key, base64Of),
     valueBytes,
   }));
   await printRows(options.format, COLUMNS, rows);

@@ -1,8 +1,10 @@
 /** Converts the application's messages to records for the batch builder. */
+import { isWellFormed } from '../../base/well-formed-unicode.ts';
 import type { NewRecord } from '../../record/batch-builder.ts';
 import type { RecordHeader } from '../../record/record-cursor.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 import { wholeNumber } from '../parse-numbers.ts';
+import { keyBytes, NO_TEXT } from '../topic-reader/key-text.ts';
 import type { Bytes, BytesLike } from '../types/bytes.ts';
 import type { IHeaders, Message, PartitionerArgs } from '../types/producer.ts';
 
@@ -18,6 +20,17 @@ export function encodeText(value: BytesLike): Uint8Array {
   // kafkajs accepts numbers as keys, although its types forbid them. They work here too, because
   // `encode` converts them to strings.
   return encoder.encode(value as string);
+}
+
+/** Also accepts the text that a table or a typed topic returns for a binary key. */
+export function encodeKey(key: BytesLike): Uint8Array {
+  return typeof key === 'string' && key[0] === NO_TEXT ? keyBytes(key) : encodeText(key);
+}
+
+/** UTF-8 would replace a lone surrogate with U+FFFD. */
+function wellFormed<T>(value: T): T {
+  if (typeof value !== 'string' || isWellFormed(value)) return value;
+  throw new KafkaJSNonRetriableError('A key, value or header has a lone surrogate.');
 }
 
 /**
@@ -47,8 +60,8 @@ function checkText(value: { toString(): string }): void {
 export function encodeMessage(message: Message, nowMs: number): NewRecord {
   const { key, value, headers, timestamp } = message;
   const record = {
-    key: key === null || key === undefined ? null : encodeText(key),
-    value: value === null ? null : encodeText(value),
+    key: key === null || key === undefined ? null : encodeKey(wellFormed(key)),
+    value: value === null ? null : encodeText(wellFormed(value)),
     timestampMs: timestampOf(timestamp) ?? nowMs,
   };
   return headers ? { ...record, headers: encodeHeaders(headers) } : record;
@@ -67,8 +80,8 @@ function encodeHeaders(headers: IHeaders): RecordHeader[] {
   return Object.entries(headers).flatMap(([key, value]) => {
     const values = Array.isArray(value) ? value : [value];
     return values.map((one) => ({
-      key,
-      value: one === undefined || one === null ? null : encodeText(one),
+      key: wellFormed(key),
+      value: one === undefined || one === null ? null : encodeText(wellFormed(one)),
     }));
   });
 }

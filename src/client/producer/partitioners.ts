@@ -11,7 +11,7 @@ import type {
   PartitionerArgs,
   PartitionMetadata,
 } from '../types/producer.ts';
-import { encodeText } from './encode-message.ts';
+import { encodeKey } from './encode-message.ts';
 
 /**
  * A function that chooses the partition for a message. It receives the message exactly as the
@@ -71,7 +71,7 @@ function partitionerOf(hash: (key: Uint8Array) => number, random: Random): Parti
     if (named !== undefined) return named;
     const { key } = message;
     if (key !== null && key !== undefined) {
-      return (hash(encodeText(key)) & POSITIVE_MASK) % partitionMetadata.length;
+      return (hash(encodeKey(key)) & POSITIVE_MASK) % partitionMetadata.length;
     }
     const turn = nextTurn(topic);
     const choice = partitionMetadata.every(hasLeader) ? partitionMetadata : led(partitionMetadata);

@@ -4,7 +4,7 @@ import { dateInUtc, epochMsOf, EPOCH_SECONDS_MIN, valueOf } from '../../model/ti
 import { startOf } from '../consumer/validate-offset-arguments.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 import { wholeNumber } from '../parse-numbers.ts';
-import { encodeText } from '../producer/encode-message.ts';
+import { encodeKey } from '../producer/encode-message.ts';
 import type { FeedStart } from '../consumer/partition-fetcher.ts';
 import type { ReadOptions, ReadSince } from '../types/topic-reader.ts';
 
@@ -143,7 +143,7 @@ function keysOf(options: ReadOptions): WantedKeys | undefined {
   if (given === undefined) {
     throw new KafkaJSNonRetriableError(`${name} has no value; omit it to read all keys.`);
   }
-  return { prefix: encodeText(given), isWhole: name === 'key' };
+  return { prefix: encodeKey(given), isWhole: name === 'key' };
 }
 
 export function isWanted(wanted: WantedKeys, key: Uint8Array | null): boolean {

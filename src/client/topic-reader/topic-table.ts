@@ -9,7 +9,7 @@ import { asKafkaJSError } from '../consumer/consumer-context.ts';
 import { type Deferred, deferred } from '../deferred.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 import type { Resource } from '../lifecycle.ts';
-import { encodeText } from '../producer/encode-message.ts';
+import { encodeKey } from '../producer/encode-message.ts';
 import { throwIfAborted, unlessAborted } from '../retry.ts';
 import type { Bytes, BytesLike } from '../types/bytes.ts';
 import type { KafkaMessage } from '../types/consumer.ts';
@@ -100,7 +100,7 @@ export class TopicTable<Value = Bytes> implements Table<Value> {
   }
 
   get(key: BytesLike): Value | undefined {
-    return this.current().get(keyText(encodeText(key)));
+    return this.current().get(keyText(encodeKey(key)));
   }
 
   has(key: BytesLike): boolean {

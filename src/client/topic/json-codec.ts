@@ -1,56 +1,102 @@
 /** The default codec of a typed topic. It rejects what JSON would silently change or drop. */
 import type { Bytes } from '../types/bytes.ts';
 import { InvalidValue } from './errors.ts';
-import { type Field, tagOf } from './fields.ts';
-import { LargeIntegers } from './large-integers.ts';
+import { type Field, hasOwnProperty, tagOf } from './fields.ts';
+import { isLarge, isReadAsBigInt, LargeIntegers } from './large-integers.ts';
 
 const strictUtf8 = new TextDecoder('utf-8', { fatal: true });
-/** An integer with fewer digits is exact as a number. */
-const LARGE_DIGITS = 16;
+/** Node 20 and older browsers lack these. */
+const { rawJSON, isRawJSON } = JSON as {
+  rawJSON?: (source: string) => unknown;
+  isRawJSON?: (value: unknown) => boolean;
+};
 
-/** A bigint is rejected, unless the caller collects them. It is then written as a string. */
-export function encodeJson(value: unknown, bigInts?: Field[]): string {
+/** How the bigints of a value are written for a schema, which may convert a string back. */
+export interface BigInts {
+  /** Receives all of them. */
+  readonly found: Field[];
+  /** These are written as integers, and the others as strings. */
+  readonly unquoted: readonly unknown[];
+}
+
+/**
+ * Without a schema, only the text tells a reader the type. So a bigint must be large enough to be
+ * read as one, and a number of that size gets an exponent.
+ */
+export function encodeJson(value: unknown, bigInts?: BigInts): string {
   const json = jsonOf(value, []);
   // Every reader would reject the text `null`.
   if (json === null) throw new InvalidValue('Its toJSON returns null.');
-  checkJson(json, [], [], bigInts);
-  if (!bigInts?.length) return JSON.stringify(value);
-  return JSON.stringify(value, (_, one: unknown) => (typeof one === 'bigint' ? String(one) : one));
+  return checkJson(json, [], [], bigInts) ? JSON.stringify(value) : print(json, bigInts);
 }
 
-/** Returns the value, or `LargeIntegers`. */
 export function decodeJson(bytes: Bytes): unknown {
   const lenient = bytes.toString();
   if (lenient === '') throw new InvalidValue('The value is empty, which is not JSON.');
   // `toString` is faster than the strict decoder, but replaces invalid bytes with U+FFFD.
-  const text = lenient.includes('\ufffd') ? strictUtf8.decode(bytes) : lenient;
+  return parseJson(lenient.includes('\ufffd') ? strictUtf8.decode(bytes) : lenient);
+}
+
+/** Returns the value, or `LargeIntegers`. */
+export function parseJson(text: string): unknown {
   const parsed = JSON.parse(text) as unknown;
-  return hasManyDigits(bytes) ? (LargeIntegers.in(text, parsed) ?? parsed) : parsed;
+  return hasLargeNumber(parsed, []) ? (LargeIntegers.in(text, parsed) ?? parsed) : parsed;
 }
 
 /** Returns a value that is encoded as `text` again, even if `JSON.rawJSON` wrote a part of that. */
 export function decodeJsonExactly(text: string): unknown {
   const parsed = JSON.parse(text) as unknown;
-  const { rawJSON } = JSON as { rawJSON?: (source: string) => unknown };
-  if (rawJSON === undefined || JSON.stringify(parsed) === text) return parsed;
+  if (JSON.stringify(parsed) === text) return parsed;
+  if (rawJSON === undefined) return LargeIntegers.in(text, parsed)?.forSchema() ?? parsed;
   return JSON.parse(text, (_, value: unknown, { source }: { source?: string } = {}) =>
     source === undefined || source === JSON.stringify(value) ? value : rawJSON(source),
   );
 }
 
-/** Looks at one byte in 16, which is several times faster than a regular expression. */
-function hasManyDigits(bytes: Uint8Array): boolean {
-  for (let end = LARGE_DIGITS; end <= bytes.length;) {
-    let digits = 0;
-    while (digits < LARGE_DIGITS && isDigit(bytes[end - digits - 1]!)) digits += 1;
-    if (digits === LARGE_DIGITS) return true;
-    end += LARGE_DIGITS - digits;
+/** Throws if one has overflowed. */
+function hasLargeNumber(value: unknown, path: PropertyKey[]): boolean {
+  if (typeof value === 'number') {
+    if (Number.isFinite(value)) return isLarge(value);
+    throw new InvalidValue('The number overflows.', path);
   }
-  return false;
+  let found = false;
+  forEachField(value, (key, inner) => {
+    path.push(key);
+    found = hasLargeNumber(inner, path) || found;
+    path.pop();
+  });
+  return found;
 }
 
-function isDigit(byte: number): boolean {
-  return byte >= 0x30 && byte <= 0x39;
+/** Leaves out the strings of an object, which are most fields and need no check. */
+function forEachField(value: unknown, visit: (key: PropertyKey, inner: unknown) => void): void {
+  if (Array.isArray(value)) {
+    for (let at = 0; at < value.length; at += 1) visit(at, value[at]);
+  } else if (typeof value === 'object') {
+    for (const key in value) {
+      const inner = (value as Record<string, unknown>)[key];
+      if (typeof inner !== 'string' && hasOwnProperty.call(value, key)) visit(key, inner);
+    }
+  }
+}
+
+/** Like `JSON.stringify`, for a checked value with a number that it would change or reject. */
+function print(json: unknown, bigInts: BigInts | undefined): string {
+  if (typeof json === 'bigint') {
+    return bigInts && !bigInts.unquoted.includes(json) ? `"${json}"` : String(json);
+  }
+  if (Object.is(json, -0)) return '-0';
+  if (typeof json === 'number' && !bigInts && isLarge(json)) return json.toExponential();
+  if (typeof json !== 'object' || json === null || isRawJSON?.(json)) return JSON.stringify(json);
+  const isArray = Array.isArray(json);
+  const parts = [];
+  for (const key of isArray ? json.keys() : Object.keys(json)) {
+    const inner = jsonOf((json as Record<PropertyKey, unknown>)[key], [key]);
+    if (inner !== undefined) {
+      parts.push((isArray ? '' : `${JSON.stringify(key)}:`) + print(inner, bigInts));
+    }
+  }
+  return isArray ? `[${parts.join()}]` : `{${parts.join()}}`;
 }
 
 /** Applies `toJSON` as `JSON.stringify` does. Bytes are left for `checkJson` to reject. */
@@ -62,32 +108,40 @@ function jsonOf(value: unknown, path: readonly PropertyKey[]): unknown {
   return json;
 }
 
+/** Returns false if the value needs `print`. */
 function checkJson(
   value: unknown,
   path: PropertyKey[],
-  parents: object[],
-  bigInts?: Field[],
-): void {
-  const type = typeof value;
-  if (value === null || type === 'string' || type === 'boolean' || Number.isFinite(value)) return;
-  if (typeof value === 'number' || value === undefined) throw notJson(String(value), path);
-  if (type === 'bigint') {
-    if (bigInts) return void bigInts.push({ path: [...path], value });
-    throw notJson('a BigInt without a schema that converts it, such as z.coerce.bigint()', path);
+  parents: unknown[],
+  bigInts?: BigInts,
+): boolean {
+  if (value === null || typeof value === 'string' || typeof value === 'boolean') return true;
+  if (typeof value === 'number' && Number.isFinite(value)) {
+    return !Object.is(value, -0) && (bigInts !== undefined || !isLarge(value));
   }
-  const object = value as Record<PropertyKey, unknown>;
+  if (typeof value === 'number' || value === undefined) throw notJson(String(value), path);
+  if (typeof value === 'bigint') {
+    if (bigInts) bigInts.found.push({ path: [...path], value });
+    else if (!isReadAsBigInt(value)) {
+      throw notJson('this bigint without a schema such as z.coerce.bigint()', path);
+    }
+    return false;
+  }
   const tag = tagOf(value);
   if (tag !== 'Object' && tag !== 'Array') throw notJson(`a value of type ${tag}`, path);
-  if (parents.includes(object)) throw notJson('a circular reference', path);
-  parents.push(object);
-  for (const key of Array.isArray(value) ? value.keys() : Object.keys(object)) {
+  if (parents.includes(value)) throw notJson('a circular reference', path);
+  parents.push(value);
+  let isPlain = true;
+  forEachField(value, (key, inner) => {
     path.push(key);
-    const json = jsonOf(object[key], path);
+    const json = jsonOf(inner, path);
     // An omitted property is read as undefined again, but an array element would become null.
-    if (json !== undefined || tag === 'Array') checkJson(json, path, parents, bigInts);
+    const isOmitted = json === undefined && tag !== 'Array';
+    if (!isOmitted && !checkJson(json, path, parents, bigInts)) isPlain = false;
     path.pop();
-  }
+  });
   parents.pop();
+  return isPlain;
 }
 
 function notJson(what: string, path: readonly PropertyKey[]): InvalidValue {

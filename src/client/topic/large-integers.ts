@@ -1,35 +1,54 @@
 /**
- * A JSON text with integers that a number cannot hold exactly, such as another language's 64-bit
+ * A JSON text with integers beyond the safe range of a number, such as another language's 64-bit
  * IDs. `JSON.parse` rounds them in silence.
  */
 import { andThen, type MaybePromise } from './maybe-promise.ts';
 
 const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
-const LARGE_INTEGER = /^-?\d{16,300}$/;
+const LARGE_INTEGER = /^-?\d{16,}$/;
+
+export function isLarge(number: number): boolean {
+  return Math.abs(number) > Number.MAX_SAFE_INTEGER;
+}
+
+/** True if a reader without a schema gets this bigint from its digits. */
+export function isReadAsBigInt(value: bigint): boolean {
+  return isLarge(Number(value)) && Number.isFinite(Number(value));
+}
 
 export class LargeIntegers {
   /** The value as `JSON.parse` returns it. */
-  readonly rounded: unknown;
+  private readonly rounded: unknown;
   /** The integers that no JavaScript number is written as. */
-  readonly foreign: readonly string[];
+  private readonly foreign: readonly string[];
   private readonly text: string;
   /** The others may be how JavaScript writes a number, such as a time in nanoseconds. */
   private readonly ambiguous: readonly string[];
 
-  private constructor(text: string, rounded: unknown, inexact: readonly string[]) {
+  private constructor(text: string, rounded: unknown, large: readonly string[]) {
     const isAmbiguous = (token: string): boolean => String(Number(token)) === token;
     this.text = text;
     this.rounded = rounded;
-    this.foreign = inexact.filter((token) => !isAmbiguous(token));
-    this.ambiguous = inexact.filter(isAmbiguous);
+    this.foreign = large.filter((token) => !isAmbiguous(token));
+    this.ambiguous = large.filter(isAmbiguous);
   }
 
-  /** Returns undefined if `parsed` is exact. */
+  /** Returns undefined if the text has no such integer. */
   static in(text: string, parsed: unknown): LargeIntegers | undefined {
-    const inexact = (text.match(STRING_OR_NUMBER) ?? []).filter(
-      (token) => LARGE_INTEGER.test(token) && BigInt(Number(token)) !== BigInt(token),
+    const large = (text.match(STRING_OR_NUMBER) ?? []).filter(
+      (token) => LARGE_INTEGER.test(token) && isLarge(Number(token)),
     );
-    return inexact.length === 0 ? undefined : new LargeIntegers(text, parsed, inexact);
+    return large.length === 0 ? undefined : new LargeIntegers(text, parsed, large);
+  }
+
+  /** The value for a reader without a schema. */
+  exact(): unknown {
+    return this.withBigInts([...this.foreign, ...this.ambiguous]);
+  }
+
+  /** The value that `validate` passes to the schema first. */
+  forSchema(): unknown {
+    return this.withBigInts(this.foreign);
   }
 
   /**
@@ -37,7 +56,7 @@ export class LargeIntegers {
    * them. It gets an ambiguous one as a bigint only if it has made a bigint of the rounded number.
    */
   validate(validate: (input: unknown) => MaybePromise<unknown>): MaybePromise<unknown> {
-    return andThen(validate(this.withBigInts(this.foreign)), (output) => {
+    return andThen(validate(this.forSchema()), (output) => {
       const contents = contentsOf(output);
       const misread = this.ambiguous.filter((token) => contents.has(BigInt(Number(token))));
       if (misread.length === 0) return output;
@@ -45,7 +64,7 @@ export class LargeIntegers {
     });
   }
 
-  withBigInts(tokens: readonly string[]): unknown {
+  private withBigInts(tokens: readonly string[]): unknown {
     if (tokens.length === 0) return this.rounded;
     const wanted = new Set(tokens);
     const quoted = this.text.replace(STRING_OR_NUMBER, (token) =>
@@ -65,7 +84,7 @@ function restore(quoted: unknown, rounded: unknown): unknown {
 }
 
 /** The value and everything in it, at any depth. */
-function contentsOf(root: unknown): Set<unknown> {
+export function contentsOf(root: unknown): Set<unknown> {
   const contents = new Set([root]);
   for (const value of contents) {
     if (typeof value !== 'object' || value === null) continue;

@@ -203,7 +203,7 @@ export class TypedTopic<Value, Input> implements Topic<Value, Input> {
         // The caller may change the message while it waits for the connection or the validator.
         const copy = snapshotOf(message);
         const value = this.format.encode(message.value, message.key != null);
-        encoded.push(andThen(value, (bytes) => ({ ...copy, value: bytes })));
+        encoded.push(andThen(value, (bytes) => ((copy.value = bytes), copy as Message)));
       }
     } catch (error) {
       // An earlier message's validator may still reject, which must not go unhandled.
@@ -240,7 +240,7 @@ function rejectHandler(call: string, extra: unknown, instead = call): void {
   );
 }
 
-function snapshotOf(message: TopicMessage<unknown>): Omit<Message, 'value'> {
+function snapshotOf(message: TopicMessage<unknown>): TopicMessage<unknown> {
   const { key, headers } = message;
   const copy = { ...message };
   if (key) copy.key = copyIfBytes(key);

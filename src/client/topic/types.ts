@@ -52,6 +52,33 @@ export interface TopicOptions<Input = unknown, Value = Input> {
   producer?: Omit<ProducerConfig, 'transactionalId' | 'transactionTimeout'>;
 }
 
+type Json = string | number | bigint | boolean | null | readonly Json[] | { [name: string]: Json };
+
+/** What a reader gets from JSON for a `T`: a `Date` is a string, and methods are gone. */
+export type JsonForm<T> = unknown extends T
+  ? T
+  : T extends Json
+    ? T
+    : T extends { toJSON(): infer Converted }
+      ? Converted
+      : T extends readonly unknown[]
+        ? { [At in keyof T]: JsonForm<T[At]> }
+        : T extends object
+          ? { [Name in keyof T as DataName<Name, T[Name]>]: JsonForm<T[Name]> }
+          : T;
+
+type DataName<Name, Value> = unknown extends Value
+  ? Name
+  : Value extends (...args: never[]) => unknown
+    ? never
+    : Name;
+
+/** The options of a topic that has neither a schema nor a codec. */
+export interface JsonTopicOptions extends TopicOptions {
+  schema?: undefined;
+  codec?: undefined;
+}
+
 export interface TopicMessage<Input> extends Omit<Message, 'value'> {
   value: Input;
 }
@@ -83,7 +110,7 @@ export interface TopicRecord<Value> {
   readonly topic: string;
   readonly partition: number;
   readonly offset: string;
-  /** The key as UTF-8 text. */
+  /** The key as text. One that is not UTF-8 is escaped, and can be passed back as it is. */
   readonly key: string | null;
   readonly value: Value;
   readonly headers: MessageHeaders;

@@ -12,8 +12,14 @@ import { DefaultFiller, type Encoded } from './default-filler.ts';
 import { DroppedFields } from './dropped-fields.ts';
 import { FlotillaInvalidRecord, InvalidValue, temporaryError } from './errors.ts';
 import { differences, type Field, tagOf, valueAt } from './fields.ts';
-import { decodeJson, decodeJsonExactly, encodeJson } from './json-codec.ts';
-import { LargeIntegers } from './large-integers.ts';
+import {
+  type BigInts,
+  decodeJson,
+  decodeJsonExactly,
+  encodeJson,
+  parseJson,
+} from './json-codec.ts';
+import { contentsOf, isReadAsBigInt, LargeIntegers } from './large-integers.ts';
 import { andThen, isPromise, type MaybePromise, orElse } from './maybe-promise.ts';
 import { SchemaDefaults } from './schema-defaults.ts';
 import type {
@@ -88,7 +94,7 @@ export class ValueFormat<Value> {
       if (this.validator === undefined) return this.bytesOf(value);
       const read = this.readBack(value);
       return andThen(read, (plain) => {
-        const decode = () => this.schemaInputOf(plain.bytes);
+        const decode = () => afterCall(this.decodeOwn(plain.bytes), schemaInputOf);
         // The caller may have changed the value while an asynchronous schema ran.
         const given = isPromise(read) && this.codec === undefined ? decode() : value;
         const checked = this.dropped.check(given, plain.input, plain.output, decode);
@@ -125,7 +131,7 @@ export class ValueFormat<Value> {
     }
   }
 
-  private bytesOf(value: unknown, bigInts?: Field[]): MaybePromise<BytesLike> {
+  private bytesOf(value: unknown, bigInts?: BigInts): MaybePromise<BytesLike> {
     if (this.codec === undefined) return encodeJson(value, bigInts);
     return afterCall(this.codec.encode(value), (encoded) => {
       // The codec may reuse its buffer for the next value, before the producer has this one.
@@ -141,10 +147,10 @@ export class ValueFormat<Value> {
     return this.codec.decode(mayBeRetried ? toBytes(new Uint8Array(bytes)) : bytes);
   }
 
-  private schemaInputOf(bytes: BytesLike): MaybePromise<unknown> {
-    return afterCall(this.inputOf(this.context.platform.toBytes(encodeText(bytes))), (decoded) =>
-      decoded instanceof LargeIntegers ? decoded.withBigInts(decoded.foreign) : decoded,
-    );
+  /** Decodes what `bytesOf` has returned. JSON text needs no trip through UTF-8. */
+  private decodeOwn(bytes: BytesLike): unknown {
+    if (this.codec === undefined) return parseJson(bytes as string);
+    return this.inputOf(this.context.platform.toBytes(encodeText(bytes)));
   }
 
   private losslessInput(bytes: Bytes, given: unknown): MaybePromise<unknown> {
@@ -170,19 +176,22 @@ export class ValueFormat<Value> {
    * The schema validates the decoded bytes instead of `value`, so it rejects what a reader would
    * reject, such as a Date that JSON has turned into a string.
    */
-  private readBack(value: unknown): MaybePromise<Encoded> {
-    const bigInts: Field[] = [];
-    const verify = (bytes: Uint8Array, decoded: unknown): MaybePromise<Encoded> =>
+  private readBack(value: unknown, unquoted: readonly unknown[] = []): MaybePromise<Encoded> {
+    const found: Field[] = [];
+    const verify = (bytes: BytesLike, decoded: unknown): MaybePromise<Encoded> =>
       andThen(this.validateDecoded(decoded), (output) => {
-        for (const { path, value: big } of bigInts) {
-          const read = valueAt(output, path) ?? big;
-          if (typeof read !== 'bigint') throw InvalidValue.storedAsText(big, path);
-        }
-        return { bytes, output, input: roundedInput(decoded) };
+        const lost = lostBigInts(found, output);
+        if (lost.length === 0) return { bytes, output, input: schemaInputOf(decoded) };
+        // A schema that passes a field through, as a loose one does, reads a large integer exactly.
+        const bad = lost.find((one) => unquoted.length > 0 || !isReadAsBigInt(one.value as bigint));
+        if (bad) throw InvalidValue.storedAsText(bad.value, bad.path);
+        return this.readBack(
+          value,
+          lost.map((one) => one.value),
+        );
       });
-    return andThen(this.bytesOf(value, bigInts), (encoded) => {
-      const bytes = encodeText(encoded);
-      const decoded = this.inputOf(this.context.platform.toBytes(bytes));
+    return andThen(this.bytesOf(value, { found, unquoted }), (bytes) => {
+      const decoded = this.decodeOwn(bytes);
       return orElse(
         () => afterCall(decoded, (input) => verify(bytes, input)),
         (error) => {
@@ -198,13 +207,7 @@ export class ValueFormat<Value> {
 
   private readonly validateDecoded = (decoded: unknown): MaybePromise<unknown> => {
     if (!(decoded instanceof LargeIntegers)) return this.validate(decoded);
-    if (this.validator) return decoded.validate(this.validate);
-    if (decoded.foreign.length > 0) {
-      this.warnOnce(
-        `A record of ${this.topic} has an integer that was rounded; to read it exactly, use a schema with z.coerce.bigint().`,
-      );
-    }
-    return decoded.rounded;
+    return this.validator ? decoded.validate(this.validate) : decoded.exact();
   };
 
   private readonly validate = (input: unknown): MaybePromise<unknown> => {
@@ -278,8 +281,22 @@ function afterCall<T, Next>(
   });
 }
 
-function roundedInput(decoded: unknown): unknown {
-  return decoded instanceof LargeIntegers ? decoded.rounded : decoded;
+/** The bigints that a reader would get as another type. */
+function lostBigInts(bigInts: readonly Field[], output: unknown): Field[] {
+  let contents: Set<unknown> | undefined;
+  return bigInts.filter(({ path, value }) => {
+    const read = valueAt(output, path);
+    // A number is exact if it is written with the same digits.
+    if (typeof read === 'number') return Number.isSafeInteger(read) || `${read}` !== String(value);
+    if (read != null) return typeof read !== 'bigint';
+    // A transform has moved the field.
+    contents ??= contentsOf(output);
+    return contents.has(String(value)) && !contents.has(value);
+  });
+}
+
+function schemaInputOf(decoded: unknown): unknown {
+  return decoded instanceof LargeIntegers ? decoded.forSchema() : decoded;
 }
 
 /** Equals `keyText(key)`, whose TextDecoder is several times slower than a Buffer's `toString`. */

@@ -20,6 +20,7 @@ interface Row {
   readonly dueMs: number;
   readonly partition: number;
   readonly key: string | null;
+  readonly keyBase64?: string;
   readonly valueBytes: number;
 }
 
@@ -37,7 +38,7 @@ const COLUMNS: readonly Column<Row>[] = [
     cell: ({ dueMs }) => <Time ms={dueMs} />,
     weight: 2,
   },
-  { title: 'Key', value: ({ key }) => key ?? '', weight: 2, isExtra: true },
+  { title: 'Key', value: ({ key, keyBase64 }) => key ?? keyBase64 ?? '', weight: 2, isExtra: true },
   { title: 'Partition', value: ({ partition }) => partition, isNumber: true, isExtra: true },
   {
     title: 'Size',

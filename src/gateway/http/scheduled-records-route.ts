@@ -1,10 +1,10 @@
 /** /v1/topics/TOPIC/scheduled: the scheduled records of a topic that are due next. */
 import { listScheduled } from '../../broker/admin-operations/scheduled-records.ts';
+import { bytesField } from '../../record/json-line.ts';
 import { json } from './response-builders.ts';
 import type { NamedRoute } from './route-types.ts';
 
 const LIMIT = 100;
-const decoder = new TextDecoder();
 
 export const SCHEDULED_ROUTE = {
   template: '/v1/topics/{topic}/scheduled',
@@ -19,10 +19,11 @@ export const SCHEDULED_ROUTE = {
       return json(200, {
         total,
         ...(unlisted && { unlisted }),
-        records: records.map((record) => ({
-          ...record,
-          key: record.key && decoder.decode(record.key),
-        })),
+        records: records.map((record) => ({ ...record, ...keyFieldsOf(record.key) })),
       });
     },
 } as const satisfies NamedRoute;
+
+function keyFieldsOf(key: Uint8Array | null): { key: string | null; keyBase64?: string } {
+  return { key: null, ...bytesField('key', key, (bytes) => Buffer.from(bytes).toString('base64')) };
+}

@@ -79,7 +79,9 @@ export function toHeaders(facts: RetryFacts): Record<string, string> {
   const headers = Object.fromEntries(
     entries.map(([field, value]) => [NAMES[field as keyof RetryFacts], String(value)]),
   );
-  return { ...headers, [NAMES.reason]: facts.reason.slice(0, REASON_LENGTH_MAX) };
+  // The producer rejects a lone surrogate, such as the half of a pair that is cut here.
+  const reason = facts.reason.slice(0, REASON_LENGTH_MAX).replace(/\p{Surrogate}/gu, '\ufffd');
+  return { ...headers, [NAMES.reason]: reason };
 }
 
 /**

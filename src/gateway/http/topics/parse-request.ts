@@ -2,7 +2,7 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import { parseOffsets, parseSince, type Position } from '../../../model/position.ts';
 import type { RecordHeader } from '../../../record/record-cursor.ts';
-import { NoRecord, parseJsonRecord, type JsonRecord } from '../../json-record.ts';
+import { isBase64, NoRecord, parseJsonRecord, type JsonRecord } from '../../json-record.ts';
 import { HttpError, invalidRequest } from '../response-builders.ts';
 
 /**
@@ -17,7 +17,9 @@ const CREDENTIALS = /^(?:(?:proxy-)?authorization|cookie)$/;
 const REASON_LENGTH_MAX = 300;
 const JSON_LINES_TYPE = /^application\/(?:x-ndjson|ndjson|jsonl)\s*(?:;|$)/i;
 
-export const READ_PARAMETERS = ['since', 'until', 'key', 'keyPrefix', 'partition', 'gapPolicy'];
+const KEY_FILTERS = ['key', 'keyPrefix', 'keyBase64'];
+
+export const READ_PARAMETERS = ['since', 'until', ...KEY_FILTERS, 'partition', 'gapPolicy'];
 export const WRITE_PARAMETERS = ['key', 'partition', 'headers'];
 
 export type Since = Extract<Position, { kind: 'end' | 'time' | 'offsets' }>;
@@ -44,8 +46,12 @@ export function parseReadOptions(
   if ((query.get('until') ?? 'now') !== 'now') {
     throw invalidRequest('"until" must be "now". Omit it to wait for new records.');
   }
-  if (query.has('key') && query.has('keyPrefix')) {
-    throw invalidRequest('"key" and "keyPrefix" cannot be combined; use one of them.');
+  const [filter, other] = KEY_FILTERS.filter((name) => query.has(name));
+  if (other) {
+    throw invalidRequest(`"${filter}" and "${other}" cannot be combined; use one of them.`);
+  }
+  if (!isBase64(query.get('keyBase64') ?? '')) {
+    throw invalidRequest('"keyBase64" must be Base64, with each + written as %2B.');
   }
   const gapPolicy = query.get('gapPolicy') ?? undefined;
   if (gapPolicy !== undefined && gapPolicy !== 'continue' && gapPolicy !== 'fail') {
@@ -55,14 +61,14 @@ export function parseReadOptions(
   const since = lastEventId
     ? resumeAfter(lastEventId)
     : sinceOf(query.get('since') ?? 'beginning', partition, nowMs);
-  const key = query.get('key') ?? query.get('keyPrefix');
+  const encoding = filter === 'keyBase64' ? 'base64' : 'utf8';
   return {
     since,
     isBounded: query.has('until'),
     gapPolicy,
     partition,
-    keyPrefix: key === null ? undefined : Buffer.from(key),
-    isExactKey: query.has('key'),
+    keyPrefix: filter === undefined ? undefined : Buffer.from(query.get(filter)!, encoding),
+    isExactKey: filter === 'key' || filter === 'keyBase64',
   };
 }
 

@@ -80,3 +80,26 @@ export function declarations(kafka: Kafka): void {
   // @ts-expect-error The codec cannot encode the schema's input.
   kafka.topic('orders', { schema: zodOrder, codec: text });
 }
+
+interface Invoice {
+  at: Date;
+  lines: { due?: Date | null; id: bigint }[];
+  pair: [Date, number];
+  next?: Invoice;
+}
+
+export async function withoutSchema(kafka: Kafka, invoice: Invoice): Promise<void> {
+  const invoices = kafka.topic<Invoice>('invoices');
+  await invoices.send({ value: invoice });
+  for await (const { value } of invoices.read()) {
+    expectTypeOf(value.at).toBeString();
+    expectTypeOf(value.lines).toEqualTypeOf<{ due?: string | null; id: bigint }[]>();
+    expectTypeOf(value.pair).toEqualTypeOf<[string, number]>();
+    expectTypeOf(value.next!.at).toBeString();
+    await invoices.send({ value });
+  }
+  const dates = kafka.topic<Date>('dates', { tombstones: true });
+  expectTypeOf(dates.table().get('a')).toEqualTypeOf<string | undefined>();
+  const codec = { encode: (at: Date) => at.toISOString(), decode: () => new Date() };
+  expectTypeOf(kafka.topic<Date>('dates', { codec })).toEqualTypeOf<Topic<Date>>();
+}

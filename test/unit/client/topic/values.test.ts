@@ -157,15 +157,84 @@ describe("another language's 64-bit integers", () => {
       expect(await read(kafka.topic('orders', { schema }))).toEqual(exact);
     }));
 
-  it('are invalid as numbers, and cause a warning without a schema', () =>
-    withKafka(async (kafka, logs) => {
+  it('are invalid as numbers, and bigints without a schema', () =>
+    withKafka(async (kafka) => {
       await write(kafka);
       const orders = kafka.topic('orders', { schema: z.object({ id: z.number() }) });
       await expect(read(orders)).rejects.toThrow(/offset 0 .*field id.*z\.coerce\.bigint\(\)/);
-      expect(await read(kafka.topic('orders'))).toHaveLength(4);
-      expect(logs).toEqual([expect.stringContaining('was rounded')]);
+      expect(await read(kafka.topic('orders'))).toEqual(
+        ids.map((id) => ({ id: id === 5n ? 5 : id, s: `"${id}`, nanos: 1798532820968000000n })),
+      );
+    }));
+
+  it.each([
+    ['no schema', undefined],
+    ['a loose schema', z.looseObject({})],
+    ['a schema with a default', z.looseObject({ tag: z.string().default('a') })],
+  ])('are sent on as they were, with %s', (name, schema) =>
+    withKafka(async (kafka) => {
+      const text = `{"all":[${[...ids, 2n ** 60n, 10n ** 305n + 1n].join()},-0]}`;
+      await textOf(kafka).send({ value: text });
+      const orders: Topic<unknown> = kafka.topic('orders', { schema });
+      const { all } = (await read(orders))[0] as { all: unknown };
+      await orders.send({ value: { all } });
+      const sent = name.endsWith('default') ? text.replace('}', ',"tag":"a"}') : text;
+      expect(await read(textOf(kafka))).toEqual([text, sent]);
+    }),
+  );
+});
+
+describe('a number', () => {
+  it.each([
+    ['{"a":[1e400]}', 'a.0'],
+    ['-1.5E+400', undefined],
+    [`{"a":${'9'.repeat(400)}}`, 'a'],
+  ])('that overflows makes the record invalid (%#)', (value, field) =>
+    withKafka(async (kafka) => {
+      await textOf(kafka).send({ value });
+      for (const schema of [undefined, z.unknown()]) {
+        const error = { name: 'FlotillaInvalidRecord', offset: '0', field };
+        await expect(read(kafka.topic('orders', { schema }))).rejects.toMatchObject(error);
+      }
+    }),
+  );
+
+  it('with a fraction or an exponent is the nearest double, and any double stays one', () =>
+    withKafka(async (kafka) => {
+      await textOf(kafka).send({
+        value: '[12345678901234.567891,9007199254740993.0,1e18,"1e400"]',
+      });
+      await kafka.topic('orders').send({ value: [2 ** 60, -0, new Date(0)] });
+      expect(await read(kafka.topic('orders'))).toEqual([
+        [12345678901234.568, 2 ** 53, 1e18, '1e400'],
+        [2 ** 60, -0, '1970-01-01T00:00:00.000Z'],
+      ]);
     }));
 });
+
+it('a text key is read as it was sent, even if it looks like an escaped one', () =>
+  withKafka(async (kafka) => {
+    const keys = ['a\ufffd', '\ufffd', '\ufffda', '\ufffd€', '\ufffdÿ', '\ufffdï¿½Ã¿', '\ufeffa'];
+    await kafka.topic('orders').send(keys.map((key) => ({ key, value: 1 })));
+    await using table = kafka.topic('orders').table();
+    await table.ready;
+    expect([...table.keys()]).toEqual(keys);
+    expect(keys.filter((key) => !table.has(key))).toEqual([]);
+  }));
+
+it('a record becomes a dead letter although its error has a lone surrogate', () =>
+  withKafka(async (kafka) => {
+    await kafka.topic('orders').send({ value: 1 });
+    const loop = kafka.topic('orders', {
+      schema: z.number().refine((n) => n > 1, '\ud83d'),
+    });
+    await loop.send({ value: 2 });
+    const { value: record } = await loop.consume({ groupId: 'g', deadLetters: true }).next();
+    expect(record.value).toBe(2);
+    await using admin = kafka.admin();
+    await admin.connect();
+    expect(await admin.listDeadLetters({ groupId: 'g' })).toHaveLength(1);
+  }));
 
 describe('a zod schema', () => {
   // Vitest fails the run if a promise is abandoned and rejects.
