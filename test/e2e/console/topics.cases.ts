@@ -57,7 +57,7 @@ export const cases: ConsoleCases = (rig) => {
     await page.getByText('3 of 3').first().waitFor();
     await page.getByRole('tab', { name: 'Settings' }).click();
     await page.getByText('this topic', { exact: true }).waitFor();
-    await page.getByText('default 7 d').waitFor();
+    await page.getByText('default no limit').waitFor();
     await rig().check(page);
   });
 
@@ -186,8 +186,8 @@ export const cases: ConsoleCases = (rig) => {
     await page.getByRole('tab', { name: 'Settings' }).click();
     await page.getByRole('button', { name: 'Change retention.ms' }).click();
     await page.getByRole('textbox', { name: 'New value' }).fill('3600000');
-    await page.getByText('7 d → 1 h').waitFor();
+    await page.getByText('no limit → 1 h').waitFor();
     await page.getByRole('button', { name: 'Change', exact: true }).click();
-    await page.getByText('default 7 d').waitFor();
+    await page.getByText('default no limit').waitFor();
   });
 };

@@ -20,11 +20,6 @@ import { Results } from './results.ts';
 import { runTransactionCases } from './transaction-cases.ts';
 
 const WAIT_MS_MAX = 90_000;
-/**
- * Disables retention. The test records have old timestamps, so retention could delete them before
- * they are read.
- */
-const KEEPS_RECORDS = { 'log.retention.ms': -1 };
 
 /**
  * Long election timeouts keep a busy test machine from causing a leader change. After a leader
@@ -54,7 +49,7 @@ async function main(): Promise<number> {
   }
   const results = new Results(tell);
   await using cluster = await ClusterProcesses.start({
-    settings: { ...COMPACTS_OFTEN, ...KEEPS_RECORDS, ...KEEPS_LEADERS },
+    settings: { ...COMPACTS_OFTEN, ...KEEPS_LEADERS },
     waitMsMax: WAIT_MS_MAX,
   });
   const clients = await startClients(only, cluster, results);

@@ -44,6 +44,16 @@ export const KNOWN_DIFFERENCES: readonly KnownDifference[] = [
     sentence: '`log.retention.ms` always has a value',
     where: /^DescribeConfigs .*log\.retention\.ms(\.value)?$/,
   },
+  {
+    sentence: 'Records and offsets stay until you set a retention',
+    where: /configs\.retention\.ms\.value$/,
+    kafka: '604800000',
+  },
+  {
+    sentence: 'Compaction runs at least weekly',
+    where: /configs\.max\.compaction\.lag\.ms\.value$/,
+    kafka: '9223372036854775807',
+  },
   { sentence: STATIC_SETTINGS, where: /^DescribeConfigs .*a broker: .*readOnly$/ },
   { sentence: STATIC_SETTINGS, where: /^IncrementalAlterConfigs .*without a number:/ },
   {
