@@ -1,4 +1,4 @@
-import { Option, type Command } from 'commander';
+import type { Command } from 'commander';
 import type { BrokerApi, PartitionLeadership, TopicDescription } from '../../api/broker-api.ts';
 import { countOf, showBytes } from '../../base/format-units.ts';
 import { shellOperand } from '../../base/shell-quoting.ts';
@@ -263,9 +263,7 @@ function registerAddPartitions(topic: Command): void {
     .command('add-partitions')
     .description('add partitions to a topic; keys may map to other partitions afterwards')
     .argument('<name>')
-    .requiredOption('--to <n>', 'new total number of partitions', parseCount)
-    // Scripts for 0.13.0, which could ask a question, pass this.
-    .addOption(new Option('-y, --yes').hideHelp());
+    .requiredOption('--to <n>', 'new total number of partitions', parseCount);
   addReadingOptions(command).action(
     async (name: string, options: ReadingOptions & { to: number }) => {
       await changeCluster(options, (broker) => broker.addPartitions(name, options.to));
