@@ -85,7 +85,6 @@ function print(json: unknown, bigInts: BigInts | undefined): string {
   if (typeof json === 'bigint') {
     return bigInts && !bigInts.unquoted.includes(json) ? `"${json}"` : String(json);
   }
-  if (Object.is(json, -0)) return '-0';
   if (typeof json === 'number' && !bigInts && isLarge(json)) return json.toExponential();
   if (typeof json !== 'object' || json === null || isRawJSON?.(json)) return JSON.stringify(json);
   const isArray = Array.isArray(json);
@@ -117,7 +116,7 @@ function checkJson(
 ): boolean {
   if (value === null || typeof value === 'string' || typeof value === 'boolean') return true;
   if (typeof value === 'number' && Number.isFinite(value)) {
-    return !Object.is(value, -0) && (bigInts !== undefined || !isLarge(value));
+    return bigInts !== undefined || !isLarge(value);
   }
   if (typeof value === 'number' || value === undefined) throw notJson(String(value), path);
   if (typeof value === 'bigint') {

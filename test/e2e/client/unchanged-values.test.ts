@@ -31,8 +31,9 @@ const largeInteger = fc
 const { json } = fc.letrec((tie) => ({
   json: fc.oneof(
     { maxDepth: 3 },
-    fc.constantFrom(true, -0, 2 ** 60, 2n ** 60n, 1152921504606847000n, '\ud800'),
-    fc.double({ noNaN: true, noDefaultInfinity: true }),
+    fc.constantFrom(true, 2 ** 60, 2n ** 60n, 1152921504606847000n, '\ud800'),
+    // JSON.stringify writes -0 as 0, which is equal to it.
+    fc.double({ noNaN: true, noDefaultInfinity: true }).map((number) => number + 0),
     largeInteger,
     text,
     fc.array(fc.option(tie('json')), { maxLength: 3 }),
@@ -54,7 +55,6 @@ type Fields = Record<string, unknown>;
 /** A large integer has plain digits, and a double of that size has an exponent. */
 function print(value: unknown): string {
   if (typeof value === 'bigint') return String(value);
-  if (Object.is(value, -0)) return '-0';
   if (typeof value === 'number' && Math.abs(value) >= 2 ** 53) return value.toExponential();
   if (Array.isArray(value)) return `[${value.map(print).join()}]`;
   if (typeof value !== 'object' || value === null) return JSON.stringify(value);
