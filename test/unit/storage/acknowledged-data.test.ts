@@ -145,7 +145,7 @@ describe('a missing segment', () => {
     rig.truncate(position(6, 0));
     await rig.recorder.synced();
     await rig.log.compactTo(rig.baseAt(position(6, 0)), new Uint8Array(0));
-    expect(await namesIn(rig.disk)).toEqual(['log-start']);
+    expect(await namesIn(rig.disk)).toEqual(['deleted', 'log-start']);
     expect(images.length).toBeGreaterThan(30);
     for (const image of images) await openLog(image);
   });
