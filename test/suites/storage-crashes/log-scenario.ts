@@ -13,6 +13,7 @@ import { isAtOrBefore, isSamePosition, showPosition } from '../../../src/model/l
 import { SimDisk } from '../../../src/sim/sim-disk.ts';
 import { SimRandom } from '../../../src/sim/sim-random.ts';
 import { recoverDirectory } from '../../../src/storage/recovery/recover-partition-log.ts';
+import { agesFromMs } from '../../../src/storage/retention.ts';
 import { readIndexFiles } from '../../../src/storage/segments/index-files.ts';
 import { encodePartitionIdentity } from '../../../src/storage/segments/segment-block-header.ts';
 import type { SegmentedLog } from '../../../src/storage/segmented-log.ts';
@@ -245,6 +246,11 @@ async function checkIndexes(disk: SimDisk, figures: Figures): Promise<void> {
   }
   // Thinning both indexes resets their count of recent entries, which is not stored.
   for (const { index } of [...indexed.segments, ...rebuilt.segments]) index?.thin();
+  // An index file stores only the later of a segment's timestamp and its write time.
+  for (const one of [...indexed.segments, ...rebuilt.segments]) one.writtenMs = agesFromMs(one);
+  // A rebuilt segment dates from the leader's write of its first batch, and not from this replica's.
+  for (const [at, one] of indexed.segments.entries())
+    one.createdMs = Math.min(one.createdMs, rebuilt.segments[at]?.createdMs ?? Infinity);
   assert.deepEqual(rebuilt.segments, indexed.segments);
   assert.deepEqual(rebuilt.outline.runs, indexed.outline.runs);
   assert.deepEqual(rebuilt.outline.configurations, indexed.outline.configurations);
