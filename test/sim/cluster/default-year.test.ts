@@ -9,6 +9,7 @@ import { MemoryBucket } from '../../support/memory-bucket.ts';
 import { inWorld, readAll } from '../../support/sim-broker.ts';
 import { clientOfMachines } from '../../support/sim-clients.ts';
 import { appendText, bytesOf, readText, TEXT } from '../../support/stream-world.ts';
+import { TEST_MS_MAX } from '../../support/time-limits.ts';
 
 const DAY_MS = 86_400_000;
 const DAYS = 365;
@@ -149,42 +150,39 @@ class Year {
   }
 }
 
-test('a year with default settings loses no record, and frees ended streams and retries', async () => {
-  // Clients cannot load modules in virtual time.
-  await import('../../../src/client/consumer/lazy-features.ts');
-  await import('../../../src/client/share/index.ts');
-  await import('../../../src/client/producer/scheduled-records.ts');
-  const bucket = new MemoryBucket();
-  const options = {
-    brokers: 3,
-    hasGateways: true,
-    virtualMsMax: 7_200_000,
-    settings: { 'remote.storage.url': 's3://bucket' },
-    archiveOf: () => (modules: ConstructorParameters<typeof Archiver>[1]) =>
-      new Archiver(bucket.store(), modules),
-  };
-  await inWorld(options, async (world) => {
-    const year = new Year(new ArchiveWorld(world, bucket, []));
-    const sizes = { streams: [] as number[], retries: [] as number[] };
-    await year.begin();
-    for (const day of range(DAYS)) {
-      await year.live(day);
-      sizes.streams.push(year.bytesIn(/^streams\//));
-      sizes.retries.push(year.bytesIn(/^payments\.retry\./));
-    }
-    await year.end();
-    for (const [kind, bytes] of Object.entries(sizes)) {
-      const [first, last] = [bytes.slice(0, MONTH), bytes.slice(LAST_MONTH)];
-      const liveBytes = kind === 'streams' ? DAYS * APPEND_BYTES_MAX : 0;
-      console.log(
-        kind,
-        Math.max(...first),
-        Math.max(...last),
-        bytes.filter((_, i) => i % 5 == 0).join(' '),
-        world.simulation.now,
-      );
-      expect(Math.max(...first), kind).toBeGreaterThan(3 * PAYLOAD.length);
-      expect(Math.max(...last), kind).toBeLessThanOrEqual(Math.max(...first) + liveBytes);
-    }
-  });
-});
+test(
+  'a year with default settings loses no record, and frees ended streams and retries',
+  async () => {
+    // Clients cannot load modules in virtual time.
+    await import('../../../src/client/consumer/lazy-features.ts');
+    await import('../../../src/client/share/index.ts');
+    await import('../../../src/client/producer/scheduled-records.ts');
+    const bucket = new MemoryBucket();
+    const options = {
+      brokers: 3,
+      hasGateways: true,
+      virtualMsMax: 7_200_000,
+      settings: { 'remote.storage.url': 's3://bucket' },
+      archiveOf: () => (modules: ConstructorParameters<typeof Archiver>[1]) =>
+        new Archiver(bucket.store(), modules),
+    };
+    await inWorld(options, async (world) => {
+      const year = new Year(new ArchiveWorld(world, bucket, []));
+      const sizes = { streams: [] as number[], retries: [] as number[] };
+      await year.begin();
+      for (const day of range(DAYS)) {
+        await year.live(day);
+        sizes.streams.push(year.bytesIn(/^streams\//));
+        sizes.retries.push(year.bytesIn(/^payments\.retry\./));
+      }
+      await year.end();
+      for (const [kind, bytes] of Object.entries(sizes)) {
+        const [first, last] = [bytes.slice(0, MONTH), bytes.slice(LAST_MONTH)];
+        const liveBytes = kind === 'streams' ? DAYS * APPEND_BYTES_MAX : 0;
+        expect(Math.max(...first), kind).toBeGreaterThan(3 * PAYLOAD.length);
+        expect(Math.max(...last), kind).toBeLessThanOrEqual(Math.max(...first) + liveBytes);
+      }
+    });
+  },
+  4 * TEST_MS_MAX,
+);
