@@ -339,8 +339,8 @@
 
 # The address of an S3-compatible server. For a server that needs the bucket in its host name,
 # write https://{bucket}.host. If it is not set, the broker uses AWS_ENDPOINT_URL_S3 or
-# AWS_ENDPOINT_URL, and otherwise Amazon's S3. With NODE_USE_ENV_PROXY=1, Node 24 and later use
-# the proxy variables.
+# AWS_ENDPOINT_URL, and otherwise Amazon's S3. With NODE_USE_ENV_PROXY=1, Node uses the proxy
+# variables.
 # remote.storage.endpoint:
 
 # The region of the bucket. If it is not set, the broker uses AWS_REGION or AWS_DEFAULT_REGION,

@@ -44,13 +44,12 @@ import { installBackgroundCodecs } from './nodejs/thread-pool-compression.ts';
 import { NodeClock } from './nodejs/node-clock.ts';
 import { isOpenToAll, OPEN_TO_ALL } from './nodejs/data-directory-permissions.ts';
 import { NodeDisk } from './nodejs/node-disk.ts';
-import { installRecordCodecs } from './nodejs/compression-codecs.ts';
 import { cachedDiskSpace, diskSpace, observeDiskSpace } from './nodejs/disk-space.ts';
 import { createLogger } from './nodejs/logger.ts';
 import { withinOpenFiles } from './nodejs/file-descriptor-limit.ts';
 import { EventLoopLag } from './nodejs/event-loop-lag.ts';
 import { type MetricDescription, PrometheusMeter } from './nodejs/prometheus-meter.ts';
-import { useNativeCrc32c } from './nodejs/native-crc32c.ts';
+import { installNatives } from './nodejs/natives.ts';
 import { NodeRandom } from './nodejs/node-random.ts';
 import { packageVersion } from './nodejs/package-version.ts';
 import { DiskFault, type DiskLock } from './platform/disk.ts';
@@ -115,7 +114,7 @@ export async function startBroker(
   localBrokers = 1,
 ): Promise<RunningBroker> {
   const root = createLogger({ level: config.logLevel, pretty: process.stdout.isTTY });
-  await installNatives(root);
+  installNatives();
   installBackgroundCodecs();
   const disk = new NodeDisk();
   const lost = (reason: string): void => {
@@ -528,15 +527,6 @@ export async function closeGateways({ http, kafka, kafkaSessions }: Gateways): P
     ...kafka.map((gateway) => gateway.close()),
     kafkaSessions.close(),
   ]);
-}
-
-/**
- * Installs the native code that the platform-independent layers cannot load themselves. Runs once
- * per process, before the first broker starts.
- */
-export async function installNatives(logger: Logger): Promise<void> {
-  await useNativeCrc32c(logger);
-  installRecordCodecs();
 }
 
 export async function lockData(

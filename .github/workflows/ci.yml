@@ -23,7 +23,7 @@ jobs:
       options: --privileged --init
     steps:
       - uses: actions/checkout@v5
-      # .ci/run gets PostgreSQL and other versions of Node from conda-forge.
+      # .ci/run gets PostgreSQL from conda-forge.
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none

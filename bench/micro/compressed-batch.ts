@@ -2,7 +2,7 @@
  * Measures how long the leader takes to validate a compressed batch, compared with an uncompressed
  * batch of the same records. Run it with `npm run bench -- micro compressed-batch`.
  */
-import { crc32c } from '@node-rs/crc32';
+import zlib from 'node:zlib';
 import { installNativeCrc32c } from '../../src/base/crc32c.ts';
 import { compressBatch } from '../../src/client/codecs/batch-compression.ts';
 import type { CompressionTypes } from '../../src/client/kafkajs-enums.ts';
@@ -14,7 +14,7 @@ import { COMPRESSION_NAMES } from '../../src/record/compression.ts';
 import { validateIncomingBatch } from '../../src/record/validate-produced-batch.ts';
 import { measure } from '../support/micro.ts';
 
-installNativeCrc32c(crc32c);
+installNativeCrc32c(zlib);
 installRecordCodecs();
 installCodecs();
 

@@ -3,7 +3,7 @@
  * Usage: `npm run bench -- micro log-append [directory]`.
  */
 import { remove } from 'fs-extra/esm';
-import { crc32c } from '@node-rs/crc32';
+import zlib from 'node:zlib';
 import { mkdtemp } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -20,7 +20,7 @@ import { FlushScheduler } from '../../src/storage/disk/flush-scheduler.ts';
 import { SegmentedLog } from '../../src/storage/segmented-log.ts';
 import { measureAsync } from '../support/micro.ts';
 
-installNativeCrc32c(crc32c);
+installNativeCrc32c(zlib);
 
 const BYTES_A_ROUND = 64 * 1024 * 1024;
 const IN_FLIGHT_BYTES = 4 * 1024 * 1024;

@@ -1,6 +1,6 @@
 /** CPU time of reading one segmented log from the disk, from its start to its end. `npm run bench -- micro log-read [directory]` */
 import { remove } from 'fs-extra/esm';
-import { crc32c } from '@node-rs/crc32';
+import zlib from 'node:zlib';
 import { mkdtemp } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -15,7 +15,7 @@ import { baseOffsetAt, lastOffsetDeltaAt, stampBatch } from '../../src/record/ba
 import { FlushScheduler } from '../../src/storage/disk/flush-scheduler.ts';
 import { SegmentedLog } from '../../src/storage/segmented-log.ts';
 
-installNativeCrc32c(crc32c);
+installNativeCrc32c(zlib);
 
 const MIB = 1024 * 1024;
 const LOG_BYTES = 32 * MIB;

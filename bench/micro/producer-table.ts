@@ -3,7 +3,7 @@
  * comparison, it also measures the validation of a batch. Usage: `npm run bench --
  * micro producer-table`
  */
-import { crc32c } from '@node-rs/crc32';
+import zlib from 'node:zlib';
 import { installNativeCrc32c } from '../../src/base/crc32c.ts';
 import { offset } from '../../src/model/ids.ts';
 import { ProducerTable } from '../../src/partition/producer-table.ts';
@@ -16,7 +16,7 @@ import { BatchBuilder } from '../../src/record/batch-builder.ts';
 import { validateIncomingBatch } from '../../src/record/validate-produced-batch.ts';
 import { measure } from '../support/micro.ts';
 
-installNativeCrc32c(crc32c);
+installNativeCrc32c(zlib);
 
 const CLOCK = { now: () => 0 };
 const EXPIRATION_MS = 86_400_000;

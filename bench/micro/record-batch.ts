@@ -3,7 +3,7 @@
  * leader epoch, verifying the checksum, building a batch, and iterating over its records.
  * Run it with `npm run bench -- micro record-batch`.
  */
-import { crc32c } from '@node-rs/crc32';
+import zlib from 'node:zlib';
 import { installNativeCrc32c } from '../../src/base/crc32c.ts';
 import { BatchBuilder } from '../../src/record/batch-builder.ts';
 import {
@@ -15,7 +15,7 @@ import {
 import { iterateRecords } from '../../src/record/iterate-records.ts';
 import { measure } from '../support/micro.ts';
 
-installNativeCrc32c(crc32c);
+installNativeCrc32c(zlib);
 
 const RECORDS = 160;
 const value = new Uint8Array(100).fill(7);

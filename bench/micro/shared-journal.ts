@@ -5,7 +5,7 @@
  * Usage: `npm run bench -- micro shared-journal [directory]`
  */
 import { remove } from 'fs-extra/esm';
-import { crc32c } from '@node-rs/crc32';
+import zlib from 'node:zlib';
 import { mkdtemp } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -23,7 +23,7 @@ import { FlushScheduler } from '../../src/storage/disk/flush-scheduler.ts';
 import { Journal } from '../../src/storage/journal/journal.ts';
 import { SegmentedLog } from '../../src/storage/segmented-log.ts';
 
-installNativeCrc32c(crc32c);
+installNativeCrc32c(zlib);
 
 const RUN_MS = 2000;
 const ROUNDS = 3;

@@ -9,8 +9,8 @@ import type { Library } from '../compare/node/plan.ts';
 const CACHE = join(process.env['XDG_CACHE_HOME'] ?? join(homedir(), '.cache'), 'flotilla-bench');
 const JAVA_CLASS_PATH = join(CACHE, 'kafka.class-path');
 
-const BULLMQ_VERSION = '6.9.0';
-const IOREDIS_VERSION = '5.11.1';
+const BULLMQ_VERSION = '6.9.14';
+const IOREDIS_VERSION = '6.2.0';
 const BULLMQ = join(CACHE, 'bullmq');
 
 const DURABLE_STREAMS_VERSION = '0.3.7';
@@ -18,7 +18,7 @@ const DURABLE_STREAMS = join(CACHE, 'durable-streams');
 
 const POM = fileURLToPath(new URL('kafka/pom.xml', import.meta.url));
 
-const NATS_VERSION = '2.14.5';
+const NATS_VERSION = '2.15.4';
 export const NATS_SERVER = join(CACHE, 'nats', 'nats-server');
 
 type PeerLibrary = Exclude<Library, 'flotilla'>;
@@ -26,10 +26,10 @@ type PeerLibrary = Exclude<Library, 'flotilla'>;
 const LIBRARIES: Readonly<Record<PeerLibrary, { name: string; version: string; prefix: string }>> =
   {
     kafkajs: { name: 'kafkajs', version: '2.2.4', prefix: 'clients' },
-    platformatic: { name: '@platformatic/kafka', version: '2.15.0', prefix: 'clients' },
-    nats: { name: '@nats-io/jetstream', version: '3.4.0', prefix: 'clients' },
+    platformatic: { name: '@platformatic/kafka', version: '2.20.0', prefix: 'clients' },
+    nats: { name: '@nats-io/jetstream', version: '3.5.0', prefix: 'clients' },
     // It has native code, so a failure to install it must not affect the others.
-    confluent: { name: '@confluentinc/kafka-javascript', version: '1.9.0', prefix: 'confluent' },
+    confluent: { name: '@confluentinc/kafka-javascript', version: '1.11.1', prefix: 'confluent' },
   };
 
 const STEPS: readonly Step[] = [

@@ -15,7 +15,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
-import { installNatives } from '../../src/cli/native-modules.ts';
+import { installNatives } from '../../src/nodejs/natives.ts';
 import type { FlotillaConnection } from '../../src/client/connection/node-connection.ts';
 import { BrokerError } from '../../src/model/errors.ts';
 import { BatchBuilder } from '../../src/record/batch-builder.ts';
@@ -219,6 +219,6 @@ async function main(directory: string): Promise<void> {
   show('restore, including the start of the command', await megabytesPerSecond(restore));
 }
 
-await installNatives();
+installNatives();
 const directory = mkdtempSync(join(tmpdir(), 'flotilla-bench-archive-'));
 await main(directory).finally(() => rmSync(directory, { recursive: true, force: true }));

@@ -10,7 +10,7 @@ import { parseInteger } from '../../src/cli/option-value-parsers.ts';
 import { parseAmount } from '../../src/cli/bench/option-value-parsers.ts';
 import { buildBatches } from '../../src/cli/bench/prebuilt-batches.ts';
 import { runLoad } from '../../src/cli/bench/load-generator.ts';
-import { installNatives } from '../../src/cli/native-modules.ts';
+import { installNatives } from '../../src/nodejs/natives.ts';
 import { defaultFlushConcurrency } from '../../src/nodejs/thread-pool.ts';
 import { hostOf, SimCluster } from '../../src/sim/sim-cluster.ts';
 import { fastTurns } from '../../src/sim/seed-runner/run-pending-microtasks.ts';
@@ -35,7 +35,7 @@ const options = benchCommand('cloud-disk-simulated')
   .parse()
   .opts<{ threads: number[]; syncMs: number; megabytes: number; seconds: number }>();
 
-await installNatives();
+installNatives();
 console.log('| load | threads | MB/s | ratio | p50 ms | p99 ms |');
 console.log(`| --- |${' --: |'.repeat(5)}`);
 for (const load of Object.values(LOADS)) {

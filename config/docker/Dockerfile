@@ -14,24 +14,19 @@ COPY config/tooling config/tooling
 RUN npm ci --ignore-scripts --no-audit --no-fund
 COPY src src
 RUN npm run build
-# The image keeps two optional peers at their locked versions: one for IAM roles, and one that speeds up WebSockets
-# if the base image is older than Node 26.12.
-RUN peers='@aws-sdk/credential-provider-node bufferutil' \
-  && for peer in $peers; do \
-    npm pkg set "dependencies.$peer=*" \
-    && npm pkg delete "devDependencies.$peer" "peerDependencies.$peer" "peerDependenciesMeta.$peer" || exit; \
-  done \
+# The image keeps the optional peer for IAM roles, at its locked version.
+RUN peer=@aws-sdk/credential-provider-node \
+  && npm pkg set "dependencies.$peer=*" \
+  && npm pkg delete "devDependencies.$peer" "peerDependencies.$peer" "peerDependenciesMeta.$peer" \
   && npm prune --omit=dev --ignore-scripts --no-audit --no-fund \
-  && for peer in $peers; do test -d "node_modules/$peer" || exit; done
-# The other folders of dist/ are intermediate output.
-RUN mkdir shipped && cd dist && mv browser command console library openapi.json proto types ../shipped
+  && test -d "node_modules/$peer"
 
 FROM node:26-bookworm-slim
 WORKDIR /app
 COPY LICENSE ./
 COPY --from=build /app/package.json ./
 COPY --from=build /app/node_modules node_modules
-COPY --from=build /app/shipped dist
+COPY --from=build /app/dist dist
 RUN ln -s /app/dist/command/main.js /usr/local/bin/flotilla \
   && mkdir --mode 700 /var/lib/flotilla && chown node:node /var/lib/flotilla
 

@@ -1,7 +1,6 @@
 // Implements `npm run sim`: bundles src/sim/main.ts and its imports into one file, and runs it. The
-// bundle runs a third faster than the sources do under tsx, and each simulator process starts
-// immediately. The file is named after a hash of its content, so editing the sources does not
-// affect a run in progress.
+// bundle lets each simulator process start immediately. The file is named after a hash of its
+// content, so editing the sources does not affect a run in progress.
 import { ensureDirSync } from 'fs-extra/esm';
 import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -17,7 +16,7 @@ const { outputFiles } = await build({
   write: false,
   platform: 'node',
   format: 'esm',
-  target: 'node20',
+  target: 'node26',
   packages: 'external',
   sourcemap: 'inline',
   logLevel: 'warning',

@@ -33,7 +33,7 @@ const endToEnd = (isNamed ? allTestFiles() : quick).filter(isEndToEnd);
 const observesKafkajs = (path: string): boolean =>
   helpersOf(path).has('test/support/observed-kafkajs.ts');
 const withProcesses = {
-  // From Node 22 on, this saves a third of the time that a command or a broker takes to start.
+  // This saves a third of the time that a command or a broker takes to start.
   env: { NODE_COMPILE_CACHE: join(root, 'node_modules/.cache/node-compile') },
   globalSetup: ['test/support/build-first.ts'],
 };
@@ -51,7 +51,7 @@ export default defineConfig({
     // file must therefore restore whatever it stubs, and stop whatever it starts.
     isolate: false,
     // Cache compiled sources between runs. This halves the time that it takes to run one test file.
-    experimental: { fsModuleCache: true },
+    fsModuleCache: true,
     projects: [
       {
         extends: true,
@@ -59,7 +59,7 @@ export default defineConfig({
           name: 'in-process',
           include: isNamed ? ['test/**/*.test.ts'] : quick.filter((path) => !isEndToEnd(path)),
           exclude: [...configDefaults.exclude, 'test/e2e/**'],
-          setupFiles: ['test/support/property-seed.ts'],
+          setupFiles: ['test/support/property-seed.ts', 'test/support/native-checksum.ts'],
         },
       },
       {

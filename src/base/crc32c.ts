@@ -1,7 +1,7 @@
 /**
  * CRC-32C (Castagnoli), the checksum of record batch v2 and of all Flotilla files. A seed chains
  * chunks: `crc32c(b, crc32c(a))` equals `crc32c(a ++ b)`. The JavaScript version uses slicing-by-8.
- * At startup, `nodejs/` installs a native version that returns the same values 10 times faster.
+ * In Node, larger inputs go to `zlib.crc32c`, which is several times faster.
  */
 export type Crc32c = (bytes: Uint8Array, seed?: number) => number;
 
@@ -58,11 +58,9 @@ const NATIVE_FROM_BYTES = 128;
 
 let native: Crc32c | undefined;
 
-/**
- * Called once at startup. `crc32c` returns the same values with or without a native implementation.
- */
-export function installNativeCrc32c(implementation: Crc32c): void {
-  native = implementation;
+/** Takes `node:zlib`, which has no `crc32c` in Bun and Deno. The results are the same without it. */
+export function installNativeCrc32c(zlib: object): void {
+  native = (zlib as { readonly crc32c?: Crc32c }).crc32c;
 }
 
 export function crc32c(bytes: Uint8Array, seed = 0): number {

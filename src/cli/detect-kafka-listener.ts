@@ -29,7 +29,7 @@ async function speaksKafka(url: URL, answerMsMax: number): Promise<boolean> {
   const socket = socketTo(url);
   const answered = new Promise<boolean>((resolve) => {
     let answer = Buffer.alloc(0);
-    socket.on('data', (chunk) => {
+    socket.on('data', (chunk: Buffer) => {
       answer = Buffer.concat([answer, chunk]);
       if (answer.length >= RESPONSE_BYTES_MIN) resolve(answer.readInt32BE(4) === CORRELATION_ID);
     });

@@ -1,8 +1,8 @@
 import { fileURLToPath } from 'node:url';
 
 /**
- * The path of the CLI's entry point, which is next to this file whether it is compiled, bundled
- * (config/tooling/build/bundle-command.mjs) or run under tsx.
+ * The path of the CLI's entry point, which is next to this file in the sources and in the bundle
+ * (config/tooling/build/bundle-command.mjs).
  */
 export function mainPath(): string {
   const extension = import.meta.url.endsWith('.ts') ? 'ts' : 'js';

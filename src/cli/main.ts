@@ -1,33 +1,19 @@
 #!/usr/bin/env node
-import { endBySignal } from '../nodejs/exit-by-signal.ts';
-import { Interrupted } from './shutdown-signals.ts';
-import { buildProgram, helpCommandFor } from './command-registry.ts';
-import { renderError } from './output/render-error.ts';
-import { isOutputPending, OutputClosed, printLines } from './output/stdout.ts';
+/** The entry point of the command. It loads the rest last, because an older Node cannot parse that. */
+import { unsupportedNode } from '../nodejs/node-version.ts';
+import { poolSizeToSet } from '../nodejs/thread-pool.ts';
 
-async function main(): Promise<number> {
-  const words = process.argv.slice(2);
-  const program = await buildProgram(words[0]);
-  try {
-    await program.parseAsync(process.argv);
-    return Number(process.exitCode ?? 0);
-  } catch (error) {
-    if (error instanceof OutputClosed) return 0;
-    if (error instanceof Interrupted) return 130;
-    const { text, exitCode } = renderError(error, {
-      isDebug: process.env['FLOTILLA_DEBUG'] === '1',
-      helpCommand: helpCommandFor(program, words),
-    });
-    if (text !== '') printLines(text);
-    return exitCode;
-  }
+const unsupported = unsupportedNode(process.versions);
+if (unsupported !== undefined) {
+  console.error(unsupported);
+  process.exit(1);
 }
 
-// Ignore a closed stderr, as in `2>&1 | head`.
-process.stderr.on('error', () => undefined);
+// libuv reads this once, at the first asynchronous file operation.
+const poolSize = process.argv[2] === 'broker' ? poolSizeToSet(process) : undefined;
+if (poolSize !== undefined) process.env['UV_THREADPOOL_SIZE'] = String(poolSize);
 
-const exitCode = await main();
-// Exit explicitly, so that a client's pending timers or a blocked write cannot keep the process
-// alive.
-if (isOutputPending()) endBySignal();
-else process.exit(exitCode);
+// Source maps are off by default, because they cost a broker 10 MB and slow its start.
+if (process.env['FLOTILLA_DEBUG'] === '1') process.setSourceMapsEnabled(true);
+
+await import('./run-command.ts');

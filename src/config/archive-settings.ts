@@ -26,7 +26,7 @@ export const ARCHIVE_SETTINGS = {
   'remote.storage.endpoint': {
     schema: z.string().refine(isEndpoint).describe(ENDPOINT_FORMAT),
     default: undefined,
-    doc: "The address of an S3-compatible server. For a server that needs the bucket in its host name, write `https://{bucket}.host`. If it is not set, the broker uses `AWS_ENDPOINT_URL_S3` or `AWS_ENDPOINT_URL`, and otherwise Amazon's S3. With `NODE_USE_ENV_PROXY=1`, Node 24 and later use the proxy variables.",
+    doc: "The address of an S3-compatible server. For a server that needs the bucket in its host name, write `https://{bucket}.host`. If it is not set, the broker uses `AWS_ENDPOINT_URL_S3` or `AWS_ENDPOINT_URL`, and otherwise Amazon's S3. With `NODE_USE_ENV_PROXY=1`, Node uses the proxy variables.",
   },
   'remote.storage.region': {
     schema: z

@@ -5,17 +5,12 @@
 import * as zlib from 'node:zlib';
 import { compressLz4, decompressLz4, lz4Slices } from '../record/codecs/lz4.ts';
 import { compressSnappy, decompressSnappy, snappySlices } from '../record/codecs/snappy.ts';
-import { decompressZstd, joined, zstdFrames, zstdSlices } from '../record/codecs/zstd.ts';
 import { type Decompress, installCodec, TooManyBytes } from '../record/compression.ts';
 import { plainBytes } from '../base/bytes.ts';
 
-/** Node has had zstd since 22.15. */
-const { zstdCompressSync, zstdDecompressSync } = zlib as typeof zlib & {
-  readonly zstdCompressSync?: (bytes: Uint8Array) => Buffer;
-  readonly zstdDecompressSync?: typeof zlib.gunzipSync;
-};
+/** Without this option, zlib ignores a truncated last frame, which clients cannot read. */
+export const ZSTD_OPTIONS = { rejectGarbageAfterEnd: true };
 
-/** Called once at startup by the broker, and by every command that reads or writes records. */
 export function installRecordCodecs(): void {
   installCodec(1, {
     compress: (bytes) => plainBytes(zlib.gzipSync(bytes)),
@@ -32,37 +27,21 @@ export function installRecordCodecs(): void {
     decompressInSlices: lz4Slices,
   });
   installCodec(4, {
-    ...(zstdCompressSync && {
-      compress: (bytes: Uint8Array) => plainBytes(zstdCompressSync(bytes)),
-    }),
-    ...(zstdDecompressSync
-      ? { decompress: ofAllFrames(bounded(zstdDecompressSync)) }
-      : { decompress: decompressZstd, decompressInSlices: zstdSlices }),
+    compress: (bytes) => plainBytes(zlib.zstdCompressSync(bytes)),
+    decompress: bounded(zlib.zstdDecompressSync, ZSTD_OPTIONS),
   });
 }
 
-function bounded(decompress: typeof zlib.gunzipSync): Decompress {
+function bounded(
+  decompress: (bytes: Uint8Array, options: object) => Buffer,
+  options = {},
+): Decompress {
   return (bytes, bytesMax) => {
     try {
-      return plainBytes(decompress(bytes, { maxOutputLength: Math.max(bytesMax, 1) }));
+      return plainBytes(decompress(bytes, { ...options, maxOutputLength: Math.max(bytesMax, 1) }));
     } catch (error) {
       const isTooLong = (error as NodeJS.ErrnoException).code === 'ERR_BUFFER_TOO_LARGE';
       throw isTooLong ? new TooManyBytes(bytesMax) : error;
     }
-  };
-}
-
-/**
- * Wraps a decoder so that it reads all frames, because Node's own decoder reads only the first one.
- */
-function ofAllFrames(decompress: Decompress): Decompress {
-  return (bytes, bytesMax) => {
-    let total = 0;
-    const contents = zstdFrames(bytes).map((frame) => {
-      const content = decompress(frame, bytesMax - total);
-      total += content.length;
-      return content;
-    });
-    return joined(contents, total);
   };
 }

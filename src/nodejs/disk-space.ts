@@ -1,5 +1,4 @@
 import { statfs } from 'node:fs/promises';
-import type { StatsFs } from 'node:fs';
 import type { GaugeSample } from '../platform/metrics.ts';
 import type { PrometheusMeter } from './prometheus-meter.ts';
 
@@ -29,35 +28,12 @@ export interface DiskSpace {
   readonly free: number;
 }
 
-/**
- * The file system type that `statfs` reports for FUSE. This includes virtiofs, which Docker Desktop
- * and Colima use to mount host directories.
- */
-const FUSE = 0x65735546;
-/**
- * The largest block size (`bsize`) that is trusted on FUSE. `statfs` can report a `bsize` there
- * that is far too large. A real block is no larger than a memory page, which is at most 64 KiB.
- */
-const FUSE_UNIT_BYTES_MAX = 65_536;
-
-/**
- * Converts the block counts of a `statfs` result to bytes. The correct block size is `frsize`, but
- * older versions of Node report only `bsize`.
- *
- * The two sizes are equal except on FUSE file systems, where `bsize` can be up to 256 times larger.
- * So this returns undefined on FUSE if `frsize` is missing and `bsize` is implausibly large.
- */
-export function spaceOf(space: StatsFs & { readonly frsize?: number }): DiskSpace | undefined {
-  const { blocks, bavail, bfree, bsize, frsize, type } = space;
-  if (frsize === undefined && type === FUSE && bsize > FUSE_UNIT_BYTES_MAX) return undefined;
-  const unit = frsize ?? bsize;
-  return { size: blocks * unit, available: bavail * unit, free: bfree * unit };
-}
-
 /** Returns undefined if the operating system does not report the disk space. */
 export async function diskSpace(path: string): Promise<DiskSpace | undefined> {
   try {
-    return spaceOf(await statfs(path));
+    // The counts are in units of `frsize`. On FUSE, `bsize` can be 256 times as large.
+    const { blocks, bavail, bfree, frsize } = await statfs(path);
+    return { size: blocks * frsize, available: bavail * frsize, free: bfree * frsize };
   } catch {
     return undefined;
   }

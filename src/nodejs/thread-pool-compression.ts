@@ -5,15 +5,15 @@
  */
 import { promisify } from 'node:util';
 import * as zlib from 'node:zlib';
-import { joined, zstdFrames } from '../record/codecs/zstd.ts';
 import {
   installBackgroundCodec,
   TooManyBytes,
   type BackgroundCodec,
 } from '../record/compression.ts';
 import { plainBytes } from '../base/bytes.ts';
+import { ZSTD_OPTIONS } from './compression-codecs.ts';
 
-type Transform = typeof zlib.gunzip;
+type Transform = (bytes: Uint8Array, options: object, done: zlib.CompressCallback) => void;
 
 /**
  * The size of zlib's output chunks. It is large because each chunk costs a round trip to the thread
@@ -23,38 +23,20 @@ const CHUNK_BYTES = 64 * 1024;
 
 export function installBackgroundCodecs(): void {
   installBackgroundCodec(1, codecOf(zlib.gzip, zlib.gunzip));
-  // Node has had zstd since 22.15.
-  const { zstdCompress, zstdDecompress } = zlib as typeof zlib & {
-    readonly zstdCompress?: Transform;
-    readonly zstdDecompress?: Transform;
-  };
-  if (zstdCompress === undefined || zstdDecompress === undefined) return;
-  const { compress, decompress } = codecOf(zstdCompress, zstdDecompress);
-  installBackgroundCodec(4, {
-    compress,
-    // Decompress frame by frame, because Node's zstd decoder stops after the first frame.
-    decompress: async (bytes, bytesMax) => {
-      const contents: Uint8Array[] = [];
-      let total = 0;
-      for (const frame of zstdFrames(bytes)) {
-        const content = await decompress(frame, bytesMax - total);
-        contents.push(content);
-        total += content.length;
-      }
-      return joined(contents, total);
-    },
-  });
+  installBackgroundCodec(4, codecOf(zlib.zstdCompress, zlib.zstdDecompress, ZSTD_OPTIONS));
 }
 
-function codecOf(compress: Transform, decompress: Transform): BackgroundCodec {
+function codecOf(compress: Transform, decompress: Transform, reading = {}): BackgroundCodec {
   const run = async (transform: Transform, bytes: Uint8Array, options: zlib.ZlibOptions = {}) =>
     plainBytes(await promisify(transform)(bytes, { chunkSize: CHUNK_BYTES, ...options }));
   return {
     compress: (bytes) => run(compress, bytes),
     decompress: (bytes, bytesMax) =>
-      run(decompress, bytes, { maxOutputLength: Math.max(bytesMax, 1) }).catch((error: unknown) => {
-        const isTooLong = (error as NodeJS.ErrnoException).code === 'ERR_BUFFER_TOO_LARGE';
-        throw isTooLong ? new TooManyBytes(bytesMax) : error;
-      }),
+      run(decompress, bytes, { ...reading, maxOutputLength: Math.max(bytesMax, 1) }).catch(
+        (error: unknown) => {
+          const isTooLong = (error as NodeJS.ErrnoException).code === 'ERR_BUFFER_TOO_LARGE';
+          throw isTooLong ? new TooManyBytes(bytesMax) : error;
+        },
+      ),
   };
 }

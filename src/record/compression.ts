@@ -37,7 +37,7 @@ export interface Codec {
    * Compression is only needed for batches that the broker creates itself, and for batches that
    * compaction has rewritten.
    */
-  readonly compress?: (bytes: Uint8Array) => Uint8Array;
+  readonly compress: (bytes: Uint8Array) => Uint8Array;
   readonly decompress: Decompress;
   /** For a codec in JavaScript, which cannot run on libuv's threads. */
   readonly decompressInSlices?: (bytes: Uint8Array, bytesMax: number) => Slices;
@@ -92,31 +92,21 @@ export function compressionName(id: number): CompressionName | undefined {
 }
 
 export function compressRecords(id: CompressionId, bytes: Uint8Array): Uint8Array {
-  const { compress } = installedCodec(id);
-  if (compress === undefined) throw missing(id);
-  return compress(bytes);
+  return installedCodec(id).compress(bytes);
 }
 
-/**
- * Recompresses records with their original codec. If this process can only decompress that codec,
- * gzip is used instead, because every client can read it. The records stay uncompressed if
- * compression saves nothing.
- */
+/** Recompresses records with their original codec, unless that saves nothing. */
 export function compressAgain(id: number, records: Uint8Array): Packed {
   if (id === 0 || records.length === 0) return { bytes: records, compression: 0 };
-  return smallerOf(records, compressRecords(writableFor(id), records), writableFor(id));
+  return smallerOf(records, compressRecords(id as CompressionId, records), id);
 }
 
 /** Like `compressAgain`, but runs on another thread if the codec supports that. */
 export async function compressAgainInBackground(id: number, records: Uint8Array): Promise<Packed> {
-  const codec = id === 0 ? undefined : backgroundCodecs.get(writableFor(id));
+  const codec = backgroundCodecs.get(id);
   if (codec === undefined || records.length < BACKGROUND_BYTES_MIN)
     return compressAgain(id, records);
-  return smallerOf(records, await codec.compress(records), writableFor(id));
-}
-
-function writableFor(id: number): CompressionId {
-  return codecs.get(id)?.compress === undefined ? GZIP : (id as CompressionId);
+  return smallerOf(records, await codec.compress(records), id);
 }
 
 function smallerOf(records: Uint8Array, bytes: Uint8Array, compression: number): Packed {

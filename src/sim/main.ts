@@ -14,7 +14,8 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 import { codeIdentity } from './seed-runner/code-identity.ts';
 import { SeedSummary, showJournal } from './seed-runner/seed-summary.ts';
 import { ResultsFile, readJournal, type SeedResult } from './seed-runner/results-file.ts';
-import { useNativeChecksum } from './seed-runner/install-native-crc32c.ts';
+import zlib from 'node:zlib';
+import { installNativeCrc32c } from '../base/crc32c.ts';
 import { runSeed } from './seed-runner/run-one-seed.ts';
 import { isWorker, runSeeds, serveSeeds } from './seed-runner/seed-worker-pool.ts';
 import { SAMPLE_SEEDS_MAX, sampleSeeds, showPlan } from './randomized-runs/plan.ts';
@@ -144,7 +145,7 @@ async function main(options: Options): Promise<void> {
   process.exitCode = isGood ? 0 : 1;
 }
 
-await useNativeChecksum();
+installNativeCrc32c(zlib);
 if (isWorker()) serveSeeds();
 else {
   await new Command()

@@ -1,8 +1,7 @@
 import { randomInt } from 'node:crypto';
-import { installNatives } from '../server.ts';
 import { SimCluster } from '../sim/sim-cluster.ts';
-import { traceLogger } from '../sim/observers.ts';
 import { Simulation } from '../sim/simulation.ts';
+import { installNatives } from '../nodejs/natives.ts';
 import { millisecondsOf, type Duration } from './parse-duration.ts';
 import { rejectUnknownOptions } from './reject-unknown-options.ts';
 import {
@@ -48,7 +47,7 @@ export async function simulate(
   test: (cluster: SimulatedCluster) => Promise<void>,
 ): Promise<void> {
   rejectUnknownOptions(SIMULATE_OPTIONS, options);
-  await installNatives(traceLogger(() => undefined, {}));
+  installNatives();
   // Preload the lazily imported modules, because clients cannot load them in virtual time.
   await import('../client/admin/acls.ts');
   await import('../client/admin/delete-records.ts');

@@ -3,7 +3,7 @@
  * batch is compressed, and its send would time out. So a simulation uses the broker's codecs.
  */
 import { type CompressionCodec, CompressionCodecs } from '../client/codecs/compression-codecs.ts';
-import { CodecMissing, compressRecords, decompressRecords } from '../record/compression.ts';
+import { compressRecords, decompressRecords } from '../record/compression.ts';
 import { DECOMPRESSED_BYTES_MAX } from '../record/batch-cursor.ts';
 
 const IDS = [1, 2, 3, 4] as const;
@@ -28,16 +28,7 @@ export async function withSynchronousCodecs(simulate: () => Promise<void>): Prom
 
 function codecOf(id: (typeof IDS)[number]): CompressionCodec {
   return {
-    async compress(encoder) {
-      try {
-        return compressRecords(id, encoder.buffer);
-      } catch (error) {
-        // Before Node 22.15, only an optional package writes zstd.
-        const codec = error instanceof CodecMissing ? usual[id]?.() : undefined;
-        if (codec === undefined) throw error;
-        return codec.compress(encoder);
-      }
-    },
+    compress: async ({ buffer }) => compressRecords(id, buffer),
     decompress: async (bytes, max = DECOMPRESSED_BYTES_MAX) => decompressRecords(id, bytes, max),
   };
 }

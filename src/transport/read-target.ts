@@ -55,11 +55,6 @@ export class ReadTarget {
   }
 }
 
-interface WithHandleOption {
-  readonly handle: object;
-  readonly onread: OnReadOpts;
-}
-
 /** A socket's handle has no public property. This private one has existed since Node 0.10. */
 interface WithHandle {
   _handle?: object | null;
@@ -75,7 +70,7 @@ export function readingTo(target: ReadTarget, accepted: Socket): Socket | undefi
   const handle = old._handle;
   if (handle === undefined || handle === null) return undefined;
   const { onread } = target;
-  const options: SocketConstructorOpts & WithHandleOption = { handle, onread };
+  const options = { handle, onread } as SocketConstructorOpts;
   const socket = new Socket(options);
   if ((socket as WithHandle)._handle !== handle) return undefined;
   old._handle = null;

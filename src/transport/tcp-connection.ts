@@ -94,7 +94,7 @@ export class TcpConnection implements Connection {
     this.watch = this.watchFrames(options);
     this.remote = { host: socket.remoteAddress ?? '', port: socket.remotePort ?? 0 };
     socket.pause();
-    if (reads === undefined) socket.on('data', (piece) => this.received(plainBytes(piece)));
+    if (reads === undefined) socket.on('data', (piece: Buffer) => this.received(plainBytes(piece)));
     else
       reads.readBy({
         room: () => (this.takesInput ? this.assembler.room() : undefined),

@@ -176,7 +176,7 @@ describe('the S3 client', () => {
     const keys = { AWS_ACCESS_KEY_ID: 'a', AWS_SECRET_ACCESS_KEY: 'b' };
     const env = { ...keys, AWS_EC2_METADATA_DISABLED: 'true', HTTP_PROXY: proxy };
     const read = async (more = {}): Promise<string> => {
-      const args = ['--import', 'tsx', '--input-type=module', '-e', script];
+      const args = ['--input-type=module', '-e', script];
       const options = { env: { ...env, ...more } };
       return (await promisify(execFile)(process.execPath, args, options)).stdout;
     };

@@ -26,7 +26,7 @@ export interface Suite {
   readonly release?: { readonly args?: readonly string[]; readonly watches: readonly string[] };
 }
 
-const script = (path: string): Command => ['node', '--import', 'tsx', path];
+const script = (path: string): Command => ['node', path];
 const tests = (group: TestGroup): Command => ['npm', 'test', '--silent', '--', ...testFiles(group)];
 /**
  * Keeps a suite's network interfaces off the machine. Chromium aborts its requests whenever an
@@ -34,13 +34,10 @@ const tests = (group: TestGroup): Command => ['npm', 'test', '--silent', '--', .
  */
 const inOwnNetwork = (path: string): Command =>
   Tools.look().whyNot(['root', 'ip', 'nsenter']) === undefined
-    ? ['unshare', '--net', process.execPath, '--import', 'tsx', path]
+    ? ['unshare', '--net', process.execPath, path]
     : script(path);
 const IN_FULL = [[]];
 const KAFKA = ['src/gateway/kafka', 'src/protocol/kafka'];
-/** The other quick tests check logic that calls little of Node's API. */
-const CALLS_NODE =
-  /^test\/(?:contract|e2e|unit\/(?:base|cli|gateway|nodejs|platform|record|security|testing|transport))\//;
 
 /**
  * The slowest suites are listed first, because CI and the gate start them in this order and run
@@ -178,17 +175,6 @@ export const SUITES: Readonly<Record<string, Suite>> = {
     command: script('test/suites/memory/main.ts'),
     gate: [['kafkajs-backlog', '--mib', '512']],
     release: { watches: ['src/config', 'src/features', 'src/gateway'] },
-  },
-  runtime: {
-    finds: 'differences between versions of Node, with the quick tests that call its API',
-    takes: '2 min',
-    command: [
-      'npm',
-      'test',
-      '--silent',
-      '--',
-      ...testFiles('quick').filter((path) => CALLS_NODE.test(path)),
-    ],
   },
   'model-check': {
     finds: 'an order of events that violates Raft in a small group',

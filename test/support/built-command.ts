@@ -7,12 +7,10 @@
  * never changes.
  */
 import { copySync, removeSync } from 'fs-extra/esm';
-import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { cpSync, existsSync, readdirSync, renameSync, statSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { promisify } from 'node:util';
 
 export const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 const BUILDS = join(ROOT, 'node_modules/.cache/flotilla-tests');
@@ -82,16 +80,6 @@ function changedAt(path: string): number {
 }
 
 async function compile(dist: string): Promise<void> {
-  const tsc = join(ROOT, 'node_modules/typescript/bin/tsc');
-  try {
-    await promisify(execFile)(process.execPath, [tsc, '-p', 'tsconfig.json', '--outDir', dist], {
-      cwd: ROOT,
-    });
-  } catch (error) {
-    // Ignore type errors, which a separate check reports. tsc still emits its output files in that
-    // case, so fail only if the output is missing.
-    if (!existsSync(join(dist, 'cli/main.js'))) throw error;
-  }
   // Import the bundler lazily, because most test runs reuse an existing build and do not need it.
   const { bundleAll } = await import('../../config/tooling/build/bundle-all.mjs');
   await bundleAll(dist);

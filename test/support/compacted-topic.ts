@@ -52,7 +52,10 @@ export async function recordsOf({
     const batches = await log.readBatches(at, highWatermark, 1 << 20);
     if (batches.length === 0) break;
     for (const { key, value } of batches.flatMap((batch) => [...iterateRecords(batch)])) {
-      records.push([decoder.decode(key), value === null ? null : decoder.decode(value)]);
+      records.push([
+        decoder.decode(key ?? undefined),
+        value === null ? null : decoder.decode(value),
+      ]);
     }
     at = endOffsetOf(batches.at(-1)!);
   }

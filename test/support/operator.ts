@@ -239,7 +239,8 @@ export class Operator {
         clock: simulation.clock('cli'),
         random: simulation.random('export'),
         write: async (_from, records) => {
-          for (const { value } of records) this.saved.add(new TextDecoder().decode(value));
+          for (const { value } of records)
+            this.saved.add(new TextDecoder().decode(value ?? undefined));
         },
         notice: () => undefined,
         fault: (text) => assert.fail(text),

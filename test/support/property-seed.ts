@@ -3,7 +3,7 @@
  * not by chance. `npm run suite -- properties` tries new seeds. A failure message starts with what
  * broke and the command that reproduces it.
  */
-import fc, { type RunDetails } from 'fast-check';
+import * as fc from 'fast-check';
 import { relative } from 'node:path';
 import { expect } from 'vitest';
 import { titleOption } from '../suites/properties/report.ts';
@@ -18,18 +18,21 @@ if (seed !== undefined && !/^-?\d+$/.test(seed)) {
 fc.configureGlobal({
   seed: seed === undefined ? SEED : Number(seed),
   ...(path === undefined ? {} : { path }),
-  reporter: report,
 });
+fc.installGlobalPlugin(() => ({ onAllRunsComplete: report }));
 
-function report(details: RunDetails<unknown>): void {
+function report(details: fc.RunDetails<unknown>): void {
   if (!details.failed) return;
   const { errorInstance: error, counterexamplePath } = details;
-  const [text = ''] = (fc.defaultReportMessage(details) ?? '').split('\n\nHint: ');
-  if (!(error instanceof Error)) throw new Error(text);
+  // fast-check's own report follows, if this one does not throw.
+  if (!(error instanceof Error) || counterexamplePath === null) return;
   const { testPath = '', currentTestName = '' } = expect.getState();
   const file = relative(process.cwd(), testPath);
   const title = titleOption(currentTestName.replaceAll(' > ', ' '));
   const input = `PROPERTY_SEED=${details.seed} PROPERTY_PATH=${counterexamplePath}`;
-  sayHowToRepeat(error, `again: ${input} npm test -- ${file}${title}`, text.split('\n'));
+  sayHowToRepeat(error, `again: ${input} npm test -- ${file}${title}`, [
+    `{ seed: ${details.seed}, path: "${counterexamplePath}" }`,
+    `Counterexample: ${fc.stringify(details.counterexample)}`,
+  ]);
   throw error;
 }

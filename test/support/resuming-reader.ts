@@ -125,7 +125,7 @@ export class ResumingReader {
         if (record.offset !== this.next) {
           this.violations.push(`expected offset ${this.next}, but got ${record.offset}`);
         }
-        this.values.push(new TextDecoder().decode(record.value));
+        this.values.push(new TextDecoder().decode(record.value ?? undefined));
         this.next = record.offset + 1;
         this.lastEpoch = term(leaderEpochAt(batch));
       }

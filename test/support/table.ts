@@ -165,7 +165,7 @@ async function newestOf({ log, highWatermark }: Replica): Promise<Map<string, st
     if (batches.length === 0) break;
     for (const record of batches.flatMap((batch) => [...iterateRecords(batch)])) {
       const value = record.value === null ? null : decoder.decode(record.value);
-      newest.set(decoder.decode(record.key), value);
+      newest.set(decoder.decode(record.key ?? undefined), value);
     }
     at = endOffsetOf(batches.at(-1)!);
   }

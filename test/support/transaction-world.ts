@@ -130,7 +130,7 @@ export async function valuesIn(
     });
     for (const batch of result.batches) {
       for (const { offset, value } of iterateRecords(batch)) {
-        if (offset >= next) values.push(new TextDecoder().decode(value));
+        if (offset >= next) values.push(new TextDecoder().decode(value ?? undefined));
       }
       next = endOffsetOf(batch);
     }

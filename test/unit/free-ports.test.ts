@@ -16,7 +16,7 @@ const COUNT = 200;
 async function portsOfAnotherProcess(): Promise<number[]> {
   const module = JSON.stringify(new URL('../support/free-ports.ts', import.meta.url).href);
   const code = `const { freePorts } = await import(${module}); console.log(JSON.stringify(await freePorts(${COUNT})));`;
-  const args = ['--import', 'tsx', '--input-type=module', '--eval', code];
+  const args = ['--input-type=module', '--eval', code];
   const { stdout } = await promisify(execFile)(process.execPath, args);
   return JSON.parse(stdout) as number[];
 }

@@ -1,6 +1,6 @@
 /**
  * The process that runs the loads for one client library, one `Job` per IPC message. Any error ends
- * the process. Node runs this file without tsx, whose transform would slow the loads down.
+ * the process.
  */
 import { randomBytes, randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';

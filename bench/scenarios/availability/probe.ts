@@ -11,7 +11,7 @@ const POLL_MS = 250;
 
 export function flotillaProbeCommand(urls: readonly string[]): string[] {
   const script = join(import.meta.dirname, 'flotilla-probe.ts');
-  return [process.execPath, '--import', 'tsx', script, urls.join(',')];
+  return [process.execPath, script, urls.join(',')];
 }
 
 export class Probe implements Disposable {

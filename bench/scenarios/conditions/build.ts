@@ -55,7 +55,7 @@ async function bundle(checkout: string): Promise<string> {
     write: false,
     platform: 'node',
     format: 'esm',
-    target: 'node20',
+    target: 'node26',
     packages: 'external',
     logLevel: 'warning',
     plugins: [productFrom(join(resolve(checkout), 'src'))],

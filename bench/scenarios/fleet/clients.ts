@@ -1,6 +1,6 @@
 /**
  * The process that holds all producers of one system, or all members. Each has a client of its own.
- * Any error ends the process. Node runs this file without tsx, as it does compare/node/loads.ts.
+ * Any error ends the process.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Driver, Job, Sender } from '../../compare/node/driver.ts';

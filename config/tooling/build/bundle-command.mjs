@@ -1,10 +1,12 @@
 // Bundles the `flotilla` CLI into a few files. Without bundling, Node resolves, reads and compiles
-// hundreds of files, which takes more than half of a broker's startup time. The bundle contains
-// only our own code.
+// hundreds of files, which takes more than half of a broker's startup time. Dependencies stay
+// outside, so that users can audit and patch them.
 import { removeSync } from 'fs-extra/esm';
 import { build } from 'esbuild';
 import { chmodSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { bundledPackages, licensesOf } from './licenses.mjs';
+import { DEPENDENCIES, manifest } from './manifest.mjs';
 
 /**
  * The CLI's entry point, and the scripts that it runs as child processes
@@ -15,43 +17,27 @@ const ENTRIES = [
   'src/cli/bench/tcp-sink.ts',
   'src/cli/bench/minimal-replicated-log/replica.ts',
 ];
-const OPTIONS = { bundle: true, platform: 'node', target: 'node20', logLevel: 'warning' };
 
 export async function bundleCommand(dist) {
   const target = join(dist, 'command');
   removeSync(target);
-  await build({
-    ...OPTIONS,
+  const { metafile } = await build({
     entryPoints: ENTRIES,
     entryNames: '[name]',
     chunkNames: '[name]-[hash]',
     outdir: target,
-    outExtension: { '.js': '.mjs' },
+    bundle: true,
     splitting: true,
+    platform: 'node',
+    target: 'node26',
     format: 'esm',
-    packages: 'external',
+    external: [...DEPENDENCIES, ...Object.keys(manifest.peerDependencies)],
     sourcemap: true,
     // The package ships `src/`.
     sourcesContent: false,
+    metafile: true,
+    logLevel: 'warning',
   });
-  await bundleLauncher(target);
-}
-
-/**
- * Builds main.js, whose path is part of the released package. It must be CommonJS (see
- * src/cli/launcher.ts), so its directory gets a package.json that declares it as such.
- */
-async function bundleLauncher(target) {
-  const outfile = join(target, 'main.js');
-  const loadMainLater = ({ onResolve }) =>
-    onResolve({ filter: /^\.\/main\.ts$/ }, () => ({ path: './main.mjs', external: true }));
-  await build({
-    ...OPTIONS,
-    entryPoints: ['src/cli/launcher.ts'],
-    outfile,
-    format: 'cjs',
-    plugins: [{ name: 'main', setup: loadMainLater }],
-  });
-  chmodSync(outfile, 0o755);
-  writeFileSync(join(target, 'package.json'), '{ "type": "commonjs" }\n');
+  writeFileSync(join(target, 'LICENSES'), licensesOf(bundledPackages(Object.keys(metafile.inputs))));
+  chmodSync(join(target, 'main.js'), 0o755);
 }

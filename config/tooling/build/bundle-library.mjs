@@ -53,7 +53,8 @@ export async function bundleLibrary(dist, names = Object.keys(NODE_ENTRIES), ext
     // The client's lazy imports are meant for browsers. Here they are in the same chunk on purpose.
     checks: { ineffectiveDynamicImport: false, pluginTimings: false },
     platform: 'node',
-    transform: { target: 'node20.19' },
+    // Applications' bundlers parse this code, and not all of them know `using`.
+    transform: { target: 'es2025' },
     external: (specifier) => isIn(external, specifier),
     plugins: [optionalCodecs],
   });

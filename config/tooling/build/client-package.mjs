@@ -4,7 +4,7 @@ import { copySync, outputFileSync, outputJsonSync } from 'fs-extra/esm';
 import { readFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { bundleLibrary, NODE_ENTRIES } from './bundle-library.mjs';
-import { declarationsFrom } from './copy-types.mjs';
+import { declarationsFrom } from './write-types.mjs';
 import { AWS_CREDENTIALS, manifest } from './manifest.mjs';
 
 const README = `# flotilla-client
@@ -42,7 +42,7 @@ export async function writeClientPackage(dist, directory) {
   const bundled = await bundleLibrary(
     join(directory, 'dist'),
     Object.keys(NODE_ENTRIES).filter((name) => name !== 'testing'),
-    Object.keys({ ...clientManifest.dependencies, ...clientManifest.optionalDependencies }),
+    Object.keys(clientManifest.dependencies),
   );
   const list = bundled.map(({ id }) => `- \`${id}\`\n`).join('');
   copySync('LICENSE', join(directory, 'LICENSE'));
@@ -66,7 +66,6 @@ function manifestOfClient() {
     typesVersions: { '*': rename(manifest.typesVersions['*']) },
     exports: rename(exports),
     dependencies: { ws: dependencies.ws },
-    optionalDependencies: { '@node-rs/crc32': dependencies['@node-rs/crc32'] },
     peerDependencies: withoutAws(manifest.peerDependencies),
     peerDependenciesMeta: withoutAws(manifest.peerDependenciesMeta),
   };

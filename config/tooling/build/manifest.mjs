@@ -8,7 +8,7 @@ export const manifest = JSON.parse(
 export const DEPENDENCIES = Object.keys(manifest.dependencies);
 
 /** Native compression libraries, which the application installs if it wants them. */
-export const CODECS = ['snappy', 'lz4-napi', '@toondepauw/node-zstd'];
+export const CODECS = ['snappy', 'lz4-napi'];
 
 /** The optional peer for IAM roles, which only brokers and commands load. */
 export const AWS_CREDENTIALS = '@aws-sdk/credential-provider-node';

@@ -8,7 +8,7 @@ import { Interrupted, interruption } from '../shutdown-signals.ts';
 import type { LoginFlags } from '../connect/read-credentials.ts';
 import { printLines, printNotice, writeOutput } from '../output/stdout.ts';
 import { renderJson } from '../output/table.ts';
-import { installNatives } from '../native-modules.ts';
+import { installNatives } from '../../nodejs/natives.ts';
 import { measureCeil } from './minimal-replicated-log/measure-throughput.ts';
 import type { BenchFlags, CeilFlags, ConsumeFlags, SustainFlags } from './option-types.ts';
 import { benchConsume, renderConsumeReport, type ConsumeModules } from './consume-benchmark.ts';
@@ -179,7 +179,7 @@ export function benchOptions(
  * producers' records.
  */
 export async function nodeModules(flags: LoginFlags = {}): Promise<ConsumeModules & BenchModules> {
-  await installNatives();
+  installNatives();
   const { connect } = new ConnectionFactory(flags);
   return { connect, clock: new NodeClock(), describeMachine, progress: printNotice };
 }

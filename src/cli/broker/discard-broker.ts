@@ -21,7 +21,7 @@ import { DiskFault } from '../../platform/disk.ts';
 import { blocksFormatting, LOCAL_BROKERS } from '../../storage/meta-properties.ts';
 import { CliError } from '../cli-error.ts';
 import { confirm } from '../confirm.ts';
-import { installNatives } from '../native-modules.ts';
+import { installNatives } from '../../nodejs/natives.ts';
 import { printResult, printStep, readFromCluster, type ReadingOptions } from '../output-options.ts';
 import { oneLine, renderTable, type Column } from '../output/table.ts';
 import { judge, otherHolders, type ClusterView } from './discard-rules.ts';
@@ -110,7 +110,7 @@ async function requireConsent(
   directory: string,
   options: DiscardOptions,
 ): Promise<void> {
-  await installNatives();
+  installNatives();
   const modules = { disk, clock: new NodeClock(), random: new NodeRandom() };
   const contents = await inspectDirectory(directory, modules);
   const { view, topics } = await readFromCluster(options, readCluster).catch((error: Error) => ({

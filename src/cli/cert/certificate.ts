@@ -126,7 +126,7 @@ function signed(
   const whole = sequence(contents, algorithm(), new BitString({ valueHex: bytes(signature) }));
   return {
     certificate: pem('CERTIFICATE', Buffer.from(whole.toBER())),
-    key: ownKey.export({ type: 'pkcs8', format: 'pem' }).toString(),
+    key: ownKey.export({ type: 'pkcs8', format: 'pem' }),
   };
 }
 

@@ -54,8 +54,8 @@ async function exportTopic(data: string, topic: string): Promise<number> {
   const { NodeClock } = await import('../../nodejs/node-clock.ts');
   const { NodeDisk } = await import('../../nodejs/node-disk.ts');
   const { NodeRandom } = await import('../../nodejs/node-random.ts');
-  const { installNatives } = await import('../native-modules.ts');
-  await installNatives();
+  const { installNatives } = await import('../../nodejs/natives.ts');
+  installNatives();
   let text = '';
   let faults = 0;
   await new LogExport(data, topic, {
@@ -83,8 +83,8 @@ async function exportTopic(data: string, topic: string): Promise<number> {
 async function dump(path: string, options: DumpOptions): Promise<number> {
   const { dumpLog } = await import('../../storage/dump/dump-log-files.ts');
   const { NodeDisk } = await import('../../nodejs/node-disk.ts');
-  const { installNatives } = await import('../native-modules.ts');
-  await installNatives();
+  const { installNatives } = await import('../../nodejs/natives.ts');
+  installNatives();
   let text = '';
   let writing = Promise.resolve();
   let failure: { readonly error: unknown } | undefined;

@@ -42,10 +42,7 @@ export function registerProduce(program: Command): void {
         .default('all'),
     )
     .addOption(
-      new Option(
-        '--compression <codec>',
-        'compression of each batch; before Node 22.15, zstd needs the npm package @toondepauw/node-zstd',
-      )
+      new Option('--compression <codec>', 'compression of each batch')
         .choices(COMPRESSION_NAMES)
         .default('none'),
     )

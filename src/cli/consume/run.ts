@@ -6,7 +6,7 @@ import { systemClock } from '../../client/system-clock.ts';
 import { withTimeout } from '../../platform/timers.ts';
 import type { ConnectionFactory } from '../connect/connection-factory.ts';
 import { kafkaConfig } from '../connect/client-library-config.ts';
-import { installNatives } from '../native-modules.ts';
+import { installNatives } from '../../nodejs/natives.ts';
 import { ClusterClient, mayReadAgain, retrying } from '../connect/cluster-client.ts';
 import { unlessInterrupted } from '../shutdown-signals.ts';
 import { LAST_WRITE_MS } from '../stall-timeouts.ts';
@@ -59,7 +59,7 @@ export interface ConsumeRun {
 
 export async function runConsume(run: ConsumeRun): Promise<void> {
   const { client, topic, options } = run;
-  await installNatives();
+  installNatives();
   const startedMs = Date.now();
   const { isTable = false, exitAtEnd = isTable, readUncommitted = false } = options;
   const lookUp = () =>

@@ -31,8 +31,6 @@ import { textOf } from '../../base/decode-text.ts';
 import { foreignFileIn } from '../../nodejs/data-directory-owner.ts';
 import { firstToExpireIn } from '../../transport/pem-file-watcher.ts';
 
-const NODE_OLDEST = [20, 19] as const;
-
 /** Without `brokers`, the machine runs as many as its data directory has. */
 export async function examineHost(
   readConfig: (brokers: number) => Promise<BrokerConfig>,
@@ -46,14 +44,12 @@ export async function examineHost(
   } catch (error) {
     return [
       problem(where, (error as Error).message, 'docs/reference/settings.md lists all settings.'),
-      nodeVersion(),
     ];
   }
   return [
     ok(where, 'All settings are valid.'),
     ...(await dataDirectory(config)),
     openFiles(config),
-    nodeVersion(),
     ...(await certificate(config)),
     ...(await certificateOfBroker(config)),
     ...silentClients(config),
@@ -144,16 +140,6 @@ function openFiles({ connectionsMax }: BrokerConfig): Check {
     `A process here may open ${max} files, and connections.max allows ${connectionsMax} clients.`,
     `raise the limit to ${Math.max(65_536, 2 * connectionsMax)} (LimitNOFILE in systemd, --ulimit nofile in Docker, else ulimit -n), or lower connections.max.`,
   );
-}
-
-function nodeVersion(): Check {
-  const where = { name: 'node-version' };
-  const [major = 0, minor = 0] = process.versions.node.split('.').map(Number);
-  const [oldest, least] = NODE_OLDEST;
-  const isNewEnough = major > oldest || (major === oldest && minor >= least);
-  if (isNewEnough) return ok(where, `Node.js ${process.versions.node} is new enough.`);
-  const finding = `Node.js ${process.versions.node} is too old for Flotilla.`;
-  return problem(where, finding, `install Node.js ${oldest}.${least} or later.`);
 }
 
 async function certificate({

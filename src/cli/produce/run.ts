@@ -9,7 +9,7 @@ import { CliError } from '../cli-error.ts';
 import { ClusterClient } from '../connect/cluster-client.ts';
 import { compressorOf } from '../batch-compression.ts';
 import { unlessInterrupted } from '../shutdown-signals.ts';
-import { installNatives } from '../native-modules.ts';
+import { installNatives } from '../../nodejs/natives.ts';
 import { printNotice, printLines } from '../output/stdout.ts';
 import { findTopic } from '../find-topic.ts';
 import type { Encoding } from './stdin-encoding.ts';
@@ -68,7 +68,7 @@ export interface ProduceRun {
 /** Returns the exit code. If the run fails, prints the summary line and then throws. */
 export async function runProduce(run: ProduceRun): Promise<number> {
   const { topic, options, interrupted } = run;
-  await installNatives();
+  installNatives();
   const { format = 'text', partition } = options;
   const key = options.key === undefined ? null : new TextEncoder().encode(options.key);
   const separator = options.keySeparator ? Buffer.from(options.keySeparator) : undefined;

@@ -11,7 +11,7 @@ import {
 } from '../../platform/object-store.ts';
 import { CliError } from '../cli-error.ts';
 import { retrying } from '../connect/cluster-client.ts';
-import { installNatives } from '../native-modules.ts';
+import { installNatives } from '../../nodejs/natives.ts';
 
 export interface SourceOptions {
   readonly from: string;
@@ -62,7 +62,7 @@ export async function withStore<T>(
   if (location.endpoint !== undefined && !isEndpoint(location.endpoint)) {
     throw new CliError(`--endpoint must be ${ENDPOINT_FORMAT}.`);
   }
-  await installNatives();
+  installNatives();
   const { openObjectStore } = await import('../../nodejs/object-stores/store-factory.ts');
   let store: ObjectStore | undefined;
   try {

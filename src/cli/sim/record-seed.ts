@@ -5,7 +5,7 @@ import { around, highlights, remarkable } from '../../sim/recorder/excerpt.ts';
 import { GroupRecorder } from '../../sim/recorder/group-recorder.ts';
 import { showPlan } from '../../sim/randomized-runs/plan.ts';
 import { runSwarm } from '../../sim/randomized-runs/run-simulation.ts';
-import { installNatives } from '../native-modules.ts';
+import { installNatives } from '../../nodejs/natives.ts';
 import type { RecordedGroup } from '../../sim/recorder/recorded-group.ts';
 import { CliError } from '../cli-error.ts';
 
@@ -18,7 +18,7 @@ export interface RecordedSeed extends GroupChoice {
 }
 
 export async function recordSeed(options: RecordedSeed): Promise<GroupRecording> {
-  await installNatives();
+  installNatives();
   let recorder: GroupRecorder | undefined;
   const { outcome, plan } = await runSwarm({
     seed: options.seed,

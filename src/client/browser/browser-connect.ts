@@ -1,21 +1,16 @@
 /** Opens a low-level connection to a broker, using the browser's global WebSocket class. */
-import { BrokerError } from '../../model/errors.ts';
 import { openStandardWebSocket, type StandardWebSocketClass } from './browser-socket.ts';
 import {
   type ConnectOptions,
   type CreateSocket,
   type FlotillaConnection,
-  NO_WEB_SOCKET,
   openAnyConnection,
   openConnection,
 } from '../connection/open-connection.ts';
 import { systemClock } from '../system-clock.ts';
 
 export const openGlobalWebSocket: CreateSocket = (url, signal) => {
-  const { WebSocket } = globalThis as { WebSocket?: StandardWebSocketClass };
-  if (WebSocket === undefined) {
-    return Promise.reject(new BrokerError('NETWORK_EXCEPTION', NO_WEB_SOCKET));
-  }
+  const { WebSocket } = globalThis as unknown as { WebSocket: StandardWebSocketClass };
   return openStandardWebSocket(WebSocket, url, signal);
 };
 

@@ -13,13 +13,12 @@ import {
   type FlotillaConnection,
   hasLogin,
   NEXT_BROKER_MS,
-  NO_WEB_SOCKET,
   openAnyConnection,
   type OpenConnection,
   openConnection,
 } from '../connection/open-connection.ts';
 import { toKafkaJSError } from '../error-mapping.ts';
-import { KafkaJSConnectionError, KafkaJSNonRetriableError } from '../errors.ts';
+import { KafkaJSConnectionError } from '../errors.ts';
 import { Authenticator, type LoginListener, type LoginSettings } from '../login/authenticator.ts';
 import { isLoginRejected } from '../login/is-authentication-error.ts';
 import type { Logins, ProducerLogin } from '../login/logins.ts';
@@ -202,7 +201,6 @@ export class Dialer {
         throw toKafkaJSError(rejection);
       }
       const { message } = error as Error;
-      if (message.includes(NO_WEB_SOCKET)) throw new KafkaJSNonRetriableError(NO_WEB_SOCKET);
       const isKafkaPort = urls.some((url) => url.endsWith(':9092'));
       const hint = isKafkaPort && !message.includes('http.port') ? KAFKA_PORT_HINT : '';
       throw new KafkaJSConnectionError(message + hint, { broker: urls.join(','), cause: error });

@@ -140,8 +140,6 @@ export const REQUEST_TIMEOUT_MS = 30_000;
 const SILENCE_MS_MAX = 20_000;
 /** How long to wait for one broker before trying the next one in parallel. */
 export const NEXT_BROKER_MS = 250;
-export const NO_WEB_SOCKET =
-  'There is no global WebSocket (Node has one from version 22 on); pass createSocket.';
 
 export async function openConnection(
   createSocket: CreateSocket,

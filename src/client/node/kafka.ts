@@ -1,3 +1,5 @@
+import zlib from 'node:zlib';
+import { installNativeCrc32c } from '../../base/crc32c.ts';
 import { Kafka as IsomorphicKafka } from '../kafka.ts';
 import type { Tracer } from '../topic/tracer.ts';
 import type { KafkaConfig } from '../types/config.ts';
@@ -5,7 +7,6 @@ import type { Consumer, ConsumerConfig } from '../types/consumer.ts';
 import type { Producer, ProducerConfig } from '../types/producer.ts';
 import type { ShareConsumer, ShareConsumerConfig } from '../types/share.ts';
 import { installCodecs } from './load-compression-codecs.ts';
-import { wantNativeChecksum } from './native-checksum.ts';
 import { nodePlatform } from './node-platform.ts';
 import { isTracing, Spans } from './spans.ts';
 import { SSL } from './ssl-options.ts';
@@ -13,6 +14,7 @@ import { traceConsumer, traceHandlers, traceProducer, traceQueue, traceSender } 
 import { socketsWith } from './web-socket.ts';
 
 installCodecs();
+installNativeCrc32c(zlib);
 
 /**
  * The client. Create it with `new Kafka({ brokers: ['ws://127.0.0.1:8081'] })`, and use it like
@@ -24,7 +26,6 @@ export class Kafka extends IsomorphicKafka {
   constructor(config: KafkaConfig) {
     super(withCertificates(config), nodePlatform);
     this.context.checker.check(SSL, config.ssl);
-    wantNativeChecksum();
     this.spans =
       config.tracing === false ? undefined : new Spans(this.context.clientId, this.context.brokers);
   }

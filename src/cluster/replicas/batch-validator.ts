@@ -15,7 +15,7 @@ import {
   COMPRESSION_MASK,
   type BatchHeader,
 } from '../../record/batch-header.ts';
-import { zstdBytesMax } from '../../record/codecs/zstd.ts';
+import { zstdBytesMax } from '../../record/codecs/zstd-frames.ts';
 import { compressionName, TooManyBytes } from '../../record/compression.ts';
 import { RecordChecks, type BatchLimits } from '../../record/validate-produced-batch.ts';
 import type { Steps, WaitingWrites } from './waiting-writes.ts';

@@ -31,10 +31,10 @@ export interface ConsoleStart {
 
 const START = 'start.json';
 /**
- * The candidate paths of the console's directory. They are relative to the three places from which
- * this code can run: the bundled CLI, dist/gateway/http and src/gateway/http.
+ * The candidate paths of the console's directory. They are relative to the two places from which
+ * this code can run: a bundle and src/gateway/http.
  */
-const DIRECTORIES = ['../console/', '../../console/', '../../../dist/console/'];
+const DIRECTORIES = ['../console/', '../../../dist/console/'];
 const TYPES: Readonly<Record<string, string>> = {
   js: 'text/javascript; charset=utf-8',
   css: 'text/css; charset=utf-8',

@@ -8,8 +8,8 @@ import { httpError, JSON_TYPE, type HttpResponse } from './response-builders.ts'
 /** At the root, so that the file's relative server URL is right behind any proxy. */
 export const OPENAPI_PATH = '/openapi.json';
 
-/** Where the file is if this code runs from src/gateway/http, a bundle or dist/gateway/http. */
-const DIRECTORIES = ['./', '../', '../../'];
+/** Where the file is if this code runs from src/gateway/http or a bundle. */
+const DIRECTORIES = ['./', '../'];
 /** The file says nothing about the cluster, so an API viewer on any site may load it. */
 const HEADERS = { 'Access-Control-Allow-Origin': '*' };
 

@@ -34,9 +34,7 @@ export const OUTAGES = [
   program('is killed while it writes the rows that it has resolved', async (t) => {
     await t.fill(1000);
     const args: CollectorArguments = [t.name, t.topic, ...t.brokers];
-    const child = fork(new URL('collector.ts', import.meta.url), args, {
-      execArgv: ['--import', 'tsx'],
-    });
+    const child = fork(new URL('collector.ts', import.meta.url), args);
     try {
       await once(child, 'message', { signal: AbortSignal.timeout(WAIT_MS_MAX) });
     } finally {

@@ -90,7 +90,7 @@ it('produce, e2e and consume keep their figures and clean up after a killed lead
     expect(await bench.code, bench.stderr).toBe(130);
     expect(bench.stdout).toMatch(/^throughput[^]*\nlongest gap /);
   }
-  await expect.poll(ownTopics).toEqual([]);
+  await expect.poll(() => ownTopics()).toEqual([]);
   await cluster.restart(1);
   await cluster.waitHealthy();
 });
@@ -101,7 +101,7 @@ it('sustain plots its steps, and fails if no rate qualifies', async () => {
   );
   expect(stdout.toString()).toMatch(/^OFFERED +REACHED +P50 +P99 .*\n10 .*#\|#+>\n/);
   expect([code, stderr]).toEqual([1, expect.stringContaining('No rate qualifies')]);
-  await expect.poll(ownTopics).toEqual([]);
+  await expect.poll(() => ownTopics()).toEqual([]);
 });
 
 it('a user without permissions is advised the one rule that every run needs, and gets figures even if the topic stays', async () => {

@@ -85,9 +85,11 @@ it('the client package lists the libraries that it bundles, with their versions'
     expect(readme).toContain(`- \`${name}@${installedVersion(name)}\``);
 });
 
-it('the library of the full package bundles only jose', () => {
+it('the library of the full package bundles only fzstd and jose', () => {
   const licenses = readFileSync(join(built, 'dist/library/LICENSES'), 'utf8');
-  expect(licenses.match(/^\S+@\d\S*$/gm)).toEqual([`jose@${installedVersion('jose')}`]);
+  expect(licenses.match(/^\S+@\d\S*$/gm)).toEqual(
+    ['fzstd', 'jose'].map((name) => `${name}@${installedVersion(name)}`),
+  );
 });
 
 it.each(['flotilla/client', 'flotilla-client'])(
@@ -115,7 +117,7 @@ it.each(['flotilla/client', 'flotilla-client'])(
       platform: 'node',
       format: 'esm',
       // The full package is linked to this checkout, where the optional native codecs are installed.
-      external: ['snappy', 'lz4-napi', '@toondepauw/node-zstd'],
+      external: ['snappy', 'lz4-napi'],
       write: false,
     });
     const bundle = join(project, 'bundle.mjs');
@@ -126,13 +128,7 @@ it.each(['flotilla/client', 'flotilla-client'])(
 );
 
 it('the client package and its dependencies stay within their size limit', () => {
-  const scope = join(ROOT, 'node_modules/@node-rs');
-  const binaries = readdirSync(scope).filter((name) => name.startsWith('crc32-'));
-  const bytes =
-    bytesBelow(join(modules, 'flotilla-client')) +
-    bytesBelow(join(modules, 'ws')) +
-    bytesBelow(join(scope, 'crc32')) +
-    Math.max(0, ...binaries.map((name) => bytesBelow(join(scope, name))));
+  const bytes = bytesBelow(join(modules, 'flotilla-client')) + bytesBelow(join(modules, 'ws'));
   console.log(`The size of clientPackage is ${bytes} bytes.`);
   expect(bytes).toBeLessThan(bytesMaxOf('clientPackage'));
 });

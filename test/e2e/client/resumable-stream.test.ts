@@ -365,7 +365,7 @@ it('the stream client fails over to another broker when its broker is killed', a
   const source = newSource('one ');
   const text = textOf(await newContext().resumableStream('failover', source.make));
   await untilStored('failover', 'one ');
-  const { port } = new URL(spy.mock.lastCall![0]);
+  const { port } = new URL(spy.mock.lastCall![0] as string);
   await cluster.kill(cluster.urls.findIndex((url) => url.endsWith(`:${port}`)) + 1);
   source.controller.enqueue('two');
   source.controller.close();

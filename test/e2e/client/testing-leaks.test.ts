@@ -28,7 +28,7 @@ interface Look {
 }
 
 it('starting and stopping a hundred test clusters leaks no handles, timers, listeners, directories or memory', async () => {
-  const module = join(dirname(await builtCommand()), '../testing/index.js');
+  const module = join(dirname(await builtCommand()), '../library/testing.mjs');
   // Use a separate directory, so that it contains only this process's clusters.
   const temporary = mkdtempSync(join(tmpdir(), 'flotilla-leaks-'));
   onTestFinished(() => removeSync(temporary));
@@ -48,7 +48,7 @@ it('starting and stopping a hundred test clusters leaks no handles, timers, list
 });
 
 it('the process exits even if a failed test left clients open', async () => {
-  const module = join(dirname(await builtCommand()), '../testing/index.js');
+  const module = join(dirname(await builtCommand()), '../library/testing.mjs');
   const script = `
     import { startCluster } from ${JSON.stringify(module)};
     const cluster = await startCluster({ brokers: 1, topics: { orders: 1 } });

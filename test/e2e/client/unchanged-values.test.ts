@@ -1,7 +1,7 @@
 // Goal: no key, header or JSON value changes between any writer and any reader, or its writer
 // refuses it with the cause. Method: generated records and a real cluster. What the readers must get
 // is computed here, without the client's codec.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { deepStrictEqual } from 'node:assert';
 import { expect, it } from 'vitest';
 import type { Kafka, Topic, TopicRecord } from '../../../src/client/index.ts';
@@ -267,7 +267,7 @@ async function expectRefusals(routes: Routes, valid: Message): Promise<void> {
 
 it('keys, headers and JSON values arrive unchanged on every route, or are refused', async () => {
   const batches = fc.array(message, { minLength: 40, maxLength: 40 });
-  const property = fc.asyncProperty(batches, async (messages) => {
+  const property = fc.property(batches, async (messages) => {
     await using cluster = await startCluster({ brokers: 1, topics: TOPICS });
     const routes = new Routes(cluster);
     const { kafka } = routes;

@@ -1,4 +1,4 @@
-// Goal: the client @platformatic/kafka 1.35.0 works with Flotilla. It uses the newest API versions,
+// Goal: the client @platformatic/kafka works with Flotilla. It uses the newest API versions,
 // almost all of them flexible (KIP-482), whereas kafkajs uses old versions.
 //
 // Method: run the client against in-process brokers.
@@ -87,7 +87,7 @@ describe('@platformatic/kafka', () => {
 
   it('inspects groups, and deletes groups and topics', async () => {
     const groups = await admin.describeGroups({ groups: ['g'] });
-    expect(groups.get('g')).toMatchObject({ state: 'EMPTY', protocolType: 'consumer' });
+    expect(groups.get('g')).toMatchObject({ state: 'Empty', protocolType: 'consumer' });
     expect([...(await admin.listGroups()).keys()]).toEqual(['g']);
     await admin.deleteGroups({ groups: ['g'] });
     expect([...(await admin.listGroups()).keys()]).toEqual([]);

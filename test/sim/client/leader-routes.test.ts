@@ -185,7 +185,9 @@ it('transactions stay atomic while their route changes', () =>
       waitMsMax: 0,
     });
     const records = batches.flatMap((batch) => [...iterateRecords(batch)]);
-    expect(records.map(({ value }) => new TextDecoder().decode(value))).toEqual(values);
+    expect(records.map(({ value }) => new TextDecoder().decode(value ?? undefined))).toEqual(
+      values,
+    );
   }));
 
 it.each([

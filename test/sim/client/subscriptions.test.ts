@@ -66,7 +66,9 @@ async function prepare(
 }
 
 function valuesOf(batch: Uint8Array): string[] {
-  return [...iterateRecords(batch)].map(({ value }) => new TextDecoder().decode(value));
+  return [...iterateRecords(batch)].map(({ value }) =>
+    new TextDecoder().decode(value ?? undefined),
+  );
 }
 
 async function whenAllRead(world: World, readers: readonly ResumingReader[]): Promise<string[]> {

@@ -653,7 +653,7 @@ async function exportSetAside(world: SeededPods, pod: Pod): Promise<string[]> {
   await new LogExport(`${DATA}/set-aside/1`, 'orders', {
     ...world.modulesOf(pod),
     write: async (_from, records) => {
-      exported.push(...records.map(({ value }) => new TextDecoder().decode(value)));
+      exported.push(...records.map(({ value }) => new TextDecoder().decode(value ?? undefined)));
     },
     notice: () => undefined,
     fault: fail,

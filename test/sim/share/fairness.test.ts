@@ -1,6 +1,6 @@
 // Goal: new jobs and due retries both progress, and retries run in the order in which they fell due.
 // Method: simulated brokers. Durations are simulated time.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { QUEUE, withQueue } from '../../support/queue-world.ts';
 import { numbered, onShareStage, seen, type Job } from '../../support/share-stage.ts';
@@ -124,7 +124,7 @@ const mix = fc.record({
 
 it('under any mix of outcomes, a due job waits only for those ahead of it, and as many of the other kind', () =>
   fc.assert(
-    fc.asyncProperty(mix, ({ jobs, batchSize, recordsMax, permits }) =>
+    fc.property(mix, ({ jobs, batchSize, recordsMax, permits }) =>
       onShareStage({ brokers: 1 }, async (queue, stage) => {
         const member = await queue.join('ann');
         const unsent = numbered(jobs.length);

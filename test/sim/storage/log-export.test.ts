@@ -21,7 +21,8 @@ async function exported({ simulation }: Stage, topic = 'orders') {
     clock: simulation.clock('export'),
     random: simulation.random('export'),
     write: async (_from, records) => {
-      for (const { value } of records) result.values.push(new TextDecoder().decode(value));
+      for (const { value } of records)
+        result.values.push(new TextDecoder().decode(value ?? undefined));
     },
     notice: (text) => result.notices.push(text),
     fault: (text) => result.faults.push(text),

@@ -1,18 +1,18 @@
 // Goal: every reader of a text stream gets the text as it was written, wherever the appends split it.
 // Method: random text is cut at random bytes, and each page is decoded on its own.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { bytesOf, reasonOf, TEXT, textOf, withStreams } from '../../support/stream-world.ts';
 
 const pieces = fc
   .tuple(
     fc.string({ unit: fc.constantFrom('a', '\r', '\n', 'é', '€', '😀'), minLength: 8 }),
-    fc.infiniteStream(fc.constantFrom(1, 1, 1, 2, 3, 7)),
+    fc.iterator(fc.constantFrom(1, 1, 1, 2, 3, 7), { minLength: Infinity }),
   )
   .map(([text, sizes]) => {
     const cut: Uint8Array[] = [];
     for (let rest = bytesOf(text); rest.length > 0; rest = rest.subarray(cut.at(-1)!.length)) {
-      cut.push(rest.subarray(0, sizes.next().value as number));
+      cut.push(rest.subarray(0, sizes.next().value));
     }
     return { text, cut };
   });
@@ -21,7 +21,9 @@ test('live pages, and reads from any position, contain only whole characters', (
   withStreams({ limits: { streams: { spanGapBytes: 300, spansPerSkip: 2 } } }, async ({ on }) => {
     const streams = on(1);
     await streams.create({ name: 'other' });
-    for (const [run, { text, cut }] of fc.sample(pieces, { numRuns: 20, seed: 1 }).entries()) {
+    for (const [run, { text, cut }] of (
+      await fc.sample(pieces, { numRuns: 20, seed: 1 })
+    ).entries()) {
       const stream = { name: `${run}`, contentType: TEXT };
       const other = { name: 'other', contentType: 'application/octet-stream' };
       await streams.create(stream);

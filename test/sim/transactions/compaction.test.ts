@@ -129,7 +129,7 @@ test('a replica does not return aborted records after it repairs its log from a 
     expect(replica(3).compaction.resets).toBeGreaterThan(0);
     const { batches } = (await cluster.broker(3).own.fetchKnown(request))!;
     const values = batches.flatMap((batch) =>
-      [...iterateRecords(batch)].map(({ value }) => new TextDecoder().decode(value)),
+      [...iterateRecords(batch)].map(({ value }) => new TextDecoder().decode(value ?? undefined)),
     );
     expect(values).toContain('first');
     expect(values).not.toContain('a=aborted');

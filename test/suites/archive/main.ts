@@ -9,7 +9,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { installNatives } from '../../../src/cli/native-modules.ts';
+import { installNatives } from '../../../src/nodejs/natives.ts';
 import { openObjectStore } from '../../../src/nodejs/object-stores/store-factory.ts';
 import { OBJECT_STORE_CASES } from '../../contract/object-store.cases.ts';
 import { Results } from '../interop/results.ts';
@@ -135,7 +135,7 @@ async function drill(): Promise<void> {
   }
 }
 
-await installNatives();
+installNatives();
 if (values.seeds !== undefined) await simulate(values.seeds, runArchiveScenario);
 if (values.recovery !== undefined) await simulate(values.recovery, runRecoveryScenario);
 const guesses = values['wrong-guesses'];

@@ -130,7 +130,7 @@ class Pipe {
     this.drawDelayMs = drawDelayMs;
     this.isHeld = isHeld;
     source.setNoDelay(true);
-    source.on('data', (bytes) => this.push(bytes));
+    source.on('data', (bytes: Buffer) => this.push(bytes));
     source.on('error', () => undefined);
     source.on('end', () => this.end());
     source.on('close', () => this.closed());

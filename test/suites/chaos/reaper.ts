@@ -30,7 +30,7 @@ export interface Reaper {
 export function startReaper(directory: string): Reaper {
   const main = fileURLToPath(new URL('reaper-main.ts', import.meta.url));
   // Detach the reaper process from the terminal, so that Ctrl-C does not kill it.
-  const child = spawn(process.execPath, ['--import', 'tsx', main, directory], {
+  const child = spawn(process.execPath, [main, directory], {
     detached: true,
     stdio: ['pipe', 'ignore', 'inherit'],
     env: { ...process.env, [MARK]: '' },

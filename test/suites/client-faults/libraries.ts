@@ -1,6 +1,6 @@
 /** The libraries of the matrix, and how to start the probe of each. */
 import { join } from 'node:path';
-import { builtGoProgram, installed, javaClassPath, platformaticPaths } from '../interop/clients.ts';
+import { builtGoProgram, installed, javaClassPath } from '../interop/clients.ts';
 import { PYTHON_PACKAGES } from '../interop/install.ts';
 
 export interface Library {
@@ -16,7 +16,7 @@ export interface Library {
 }
 
 const inFolder = (name: string): string => join(import.meta.dirname, name);
-const node = (name: string) => [process.execPath, '--import', 'tsx', inFolder(name)];
+const node = (name: string) => [process.execPath, inFolder(name)];
 const python = (name: string) => [
   'env',
   `PYTHONPATH=${installed(PYTHON_PACKAGES)}`,
@@ -30,10 +30,7 @@ const likeKafkajs = (name: string): Library => ({
 });
 const platformatic = (name: string, ...flags: string[]): Library => ({
   name,
-  command: async () => {
-    const paths = platformaticPaths();
-    return [paths.node, inFolder('platformatic-probe.ts'), paths.entry, ...flags];
-  },
+  command: async () => [...node('platformatic-probe.ts'), ...flags],
 });
 
 export const LIBRARIES: readonly Library[] = [

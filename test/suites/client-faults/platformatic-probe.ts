@@ -1,7 +1,8 @@
 /**
- * The probe (see probe.ts) for @platformatic/kafka. Its first argument is the path of the library.
+ * The probe (see probe.ts) for @platformatic/kafka.
  * With `--tuned`, it has the settings that the manual recommends against the limits of the defaults.
  */
+import { Consumer, Producer } from '@platformatic/kafka';
 import { setTimeout as sleep } from 'node:timers/promises';
 import {
   PARTITIONS,
@@ -12,10 +13,6 @@ import {
   type Command,
   type Run,
 } from './commands.ts';
-
-const { Consumer, Producer } = (await import(
-  process.argv[2]!
-)) as typeof import('@platformatic/kafka');
 
 const IS_TUNED = process.argv.includes('--tuned');
 

@@ -7,9 +7,8 @@
  */
 import { ensureDirSync } from 'fs-extra/esm';
 import { appendFileSync, readFileSync } from 'node:fs';
-import { useNativeCrc32c } from '../../../src/nodejs/native-crc32c.ts';
+import { installNatives } from '../../../src/nodejs/natives.ts';
 import { commandLine } from '../../support/command-line.ts';
-import { SILENT } from '../../support/log-entries.ts';
 import { CANARIES } from './canaries.ts';
 import { fuzz, verdictOf, type FoundInput } from './fuzz.ts';
 import { FOUND, fromHex, readKept, writeFound } from './regression-files.ts';
@@ -127,7 +126,7 @@ async function replay(name: string, input: Uint8Array): Promise<number> {
 }
 
 async function main(): Promise<number> {
-  await useNativeCrc32c(SILENT);
+  installNatives();
   if (values.replay !== undefined) {
     const { target, input } = readKept(values.replay);
     return replay(target, input);

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { installNatives } from '../../../src/cli/native-modules.ts';
+import { installNatives } from '../../../src/nodejs/natives.ts';
 import { freeBytes } from '../../../src/nodejs/disk-space.ts';
 import { startMinorGc } from '../../../src/nodejs/minor-gc-trigger.ts';
 import { Results } from '../interop/results.ts';
@@ -24,7 +24,7 @@ assert.ok(
   `${tmpdir()} needs ${showMegabytes(neededBytes)} of free space. Set TMPDIR, or lower --gb.`,
 );
 
-await installNatives();
+installNatives();
 startMinorGc();
 const results = new Results((line) => console.log(line));
 const directory = mkdtempSync(join(tmpdir(), 'flotilla-integrity-'));

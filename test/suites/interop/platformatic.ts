@@ -6,7 +6,6 @@ import type { Admin, ConsumeOptions, Message } from '@platformatic/kafka';
 import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import * as zlib from 'node:zlib';
 import {
   type Arguments,
   CODECS,
@@ -281,32 +280,16 @@ function* inSends(records: readonly InteropRecord[]): Iterable<InteropRecord[]> 
   yield send;
 }
 
-export interface PlatformaticRelease {
-  /** The module specifier to pass to `import()` to load this release. */
-  readonly library: string;
-  readonly version: string;
-}
-
-const OF_THIS_REPOSITORY = '@platformatic/kafka';
-
-export async function platformaticClient(
-  brokers: string[],
-  release: PlatformaticRelease = {
-    library: OF_THIS_REPOSITORY,
-    version: versionOf(OF_THIS_REPOSITORY),
-  },
-): Promise<InteropClient> {
-  const library = (await import(release.library)) as Library;
+export async function platformaticClient(brokers: string[]): Promise<InteropClient> {
+  const library = await import('@platformatic/kafka');
   const client = new Platformatic(library, brokers);
-  const hasZstd = 'zstdCompressSync' in zlib;
-  const codecs = CODECS.filter((codec) => codec !== 'zstd' || hasZstd);
   return localClient(
     {
       name: 'platformatic',
-      version: release.version,
-      writes: codecs,
-      reads: codecs,
-      exceptions: [NO_SNAPPY_FRAMES, ...(hasZstd ? [] : ['zstd needs Node 22.15 or newer'])],
+      version: versionOf('@platformatic/kafka'),
+      writes: CODECS,
+      reads: CODECS,
+      exceptions: [NO_SNAPPY_FRAMES],
       snappy: BARE_SNAPPY,
       close: () => client.close(),
     },

@@ -68,7 +68,8 @@ async function committedCopies(client: BrokerApi, partition: number): Promise<st
     const { batches } = await client.fetch({ topic: 'copies', partition, offset, ...limits });
     if (batches.length === 0) return values;
     for (const batch of batches) {
-      for (const { value } of iterateRecords(batch)) values.push(new TextDecoder().decode(value));
+      for (const { value } of iterateRecords(batch))
+        values.push(new TextDecoder().decode(value ?? undefined));
       offset = baseOffsetAt(batch) + lastOffsetDeltaAt(batch) + 1;
     }
   }

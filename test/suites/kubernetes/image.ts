@@ -16,29 +16,16 @@ const DEBIAN = 'http://deb.debian.org/debian';
 
 /** The only part of the suite that uses the network. */
 export async function download(cache: string): Promise<void> {
-  const [root, node] = [join(cache, 'debian'), join(cache, `node-${NODE}`)];
+  const [root, node] = [join(cache, 'debian'), join(process.execPath, '../..')];
   await once(cache, 'debian', async () => {
     rmSync(root, { recursive: true, force: true });
-    await run('debootstrap', '--variant=minbase', 'bookworm', root, DEBIAN);
+    await run('debootstrap', '--variant=minbase', '--include=libatomic1', 'bookworm', root, DEBIAN);
   });
-  await once(cache, `node-${NODE}`, async () => {
-    await run(
-      'micromamba',
-      'create',
-      '-y',
-      '-q',
-      '-p',
-      node,
-      '-c',
-      'conda-forge',
-      `nodejs=${NODE}`,
-    );
-  });
-  await once(cache, `base-${NODE}`, async () => {
+  await once(cache, `base-${process.version}`, async () => {
     const script = `cd "$1"; mkdir -p "$2/usr/local/bin" "$2/usr/local/lib"
 rm -rf "$2/usr/local/lib/node_modules"
-cp -a bin/node bin/npm bin/npx "$2/usr/local/bin"; cp -a lib/*.so* lib/node_modules "$2/usr/local/lib"
-chroot "$2" sh -ec 'ldconfig; id node || useradd -m -u 1000 node'`;
+cp -a bin/node bin/npm bin/npx "$2/usr/local/bin"; cp -a lib/node_modules "$2/usr/local/lib"
+chroot "$2" sh -ec 'id node || useradd -m -u 1000 node'`;
     await run('sh', '-ec', script, 'sh', node, root);
   });
   const lock = createHash('sha256').update(readFileSync(join(ROOT, 'package-lock.json')));

@@ -53,7 +53,7 @@ async function findByModelCheck(name: string): Promise<Finding> {
   const limits = ['--states', '1000000', '--seconds', '3600'];
   const { lines, exitCode, seconds } = await run(
     PROJECT,
-    ['--import', 'tsx', 'test/suites/model-check/main.ts', '--planted', name, ...limits],
+    ['test/suites/model-check/main.ts', '--planted', name, ...limits],
     { line: () => false },
   );
   const columns = (lines.at(-1) ?? '').split(' | ');
@@ -125,14 +125,7 @@ async function findByStorageCrashes(
 ): Promise<Finding> {
   const { lines, seconds } = await run(
     tree,
-    [
-      '--import',
-      'tsx',
-      'test/suites/storage-crashes/main.ts',
-      subject,
-      '--images',
-      String(imagesMax),
-    ],
+    ['test/suites/storage-crashes/main.ts', subject, '--images', String(imagesMax)],
     { line: (line) => line.startsWith('VIOLATION ') },
   );
   const violation = lines.find((line) => line.startsWith('VIOLATION '));

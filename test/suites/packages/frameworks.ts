@@ -122,7 +122,7 @@ export async function checkFrozenFunction(project: Project): Promise<void> {
     '--bundle',
     '--platform=node',
     '--outfile=function.cjs',
-    ...['snappy', 'lz4-napi', '@toondepauw/node-zstd'].map((name) => `--external:${name}`),
+    ...['snappy', 'lz4-napi'].map((name) => `--external:${name}`),
   );
   project.write('runtime.cjs', RUNTIME);
   await using runtime = new Server(project, process.execPath, 'runtime.cjs');

@@ -74,7 +74,7 @@ const CHECKS: Readonly<Record<string, Check>> = {
       `kafkajs@file:${CLIENT}`,
       ...['common', 'core', 'microservices'].map((name) => `@nestjs/${name}@12.9.0`),
       'typescript@7.1.2',
-      '@types/node@20.19.9',
+      '@types/node@26.6.13',
     ],
     run: checkNest,
   },
@@ -84,7 +84,7 @@ const CHECKS: Readonly<Record<string, Check>> = {
     run: (project) => project.run('jest'),
   },
   vitest: { installs: [FULL, 'vitest@4.1.12'], run: (project) => project.run('vitest', 'run') },
-  types: { installs: [FULL, CLIENT, 'typescript@7.1.2', '@types/node@20.19.9'], run: checkTypes },
+  types: { installs: [FULL, CLIENT, 'typescript@7.1.2', '@types/node@26.6.13'], run: checkTypes },
   script: { installs: [FULL], run: ({ directory }) => checkStaticPage(directory) },
   vite: {
     installs: [CLIENT, 'vite@8.4.6'],

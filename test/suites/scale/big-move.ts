@@ -180,7 +180,7 @@ async function checkAll(
       if (record.offset !== next) throw new Error(`Offset ${next} is missing.`);
       next += 1;
       if (next > filled) {
-        const value = decoder.decode(record.value);
+        const value = decoder.decode(record.value ?? undefined);
         if (!missing.delete(value)) throw new Error(`${value} is duplicated.`);
       } else if (record.value?.length !== BATCH.valueBytes)
         throw new Error(`${next - 1} is damaged.`);

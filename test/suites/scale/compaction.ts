@@ -81,7 +81,7 @@ async function readKeys(broker: BrokerApi): Promise<readonly string[]> {
     const { batches, highWatermark } = await broker.fetch(request);
     const records = batches.flatMap((batch) => [...iterateRecords(batch)]);
     for (const record of records) {
-      if (record.offset >= offset) keys.push(new TextDecoder().decode(record.key));
+      if (record.offset >= offset) keys.push(new TextDecoder().decode(record.key ?? undefined));
     }
     const last = records.at(-1)?.offset ?? highWatermark;
     if (last + 1 >= highWatermark) return keys;

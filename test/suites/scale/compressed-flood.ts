@@ -38,7 +38,7 @@ async function flood(codec: CompressionId): Promise<string> {
   const epoch = await epochOf();
   const { url, nodeId } = cluster.place(await cluster.leaderOf(TP));
   const other = await cluster.client(nodeId);
-  const child = spawn(process.execPath, ['--import', 'tsx', CLIENT, url, String(codec)], {
+  const child = spawn(process.execPath, [CLIENT, url, String(codec)], {
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   using _ = { [Symbol.dispose]: () => void child.kill('SIGKILL') };

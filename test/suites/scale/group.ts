@@ -100,7 +100,7 @@ class Group implements AsyncDisposable {
       topic: TOPIC,
     };
     const script = fileURLToPath(new URL('group-member.ts', import.meta.url));
-    const child = fork(script, [JSON.stringify(start)], { execArgv: ['--import', 'tsx'] });
+    const child = fork(script, [JSON.stringify(start)]);
     this.members.set(child, []);
     child.on('message', (news: MemberReport) => this.hear(child, news));
     child.once('exit', () => this.members.delete(child));

@@ -189,7 +189,7 @@ async function deliverWhile(
         cluster.ask((client) => client.fetch({ ...request, offset })),
       );
       for (const record of batches.flatMap((batch) => [...iterateRecords(batch)])) {
-        const id = Number(new TextDecoder().decode(record.value));
+        const id = Number(new TextDecoder().decode(record.value ?? undefined));
         if (record.timestampMs < dueMs[id]!) violations.push(`record ${id} arrived early`);
         seen[id]!.push(Date.now() - dueMs[id]!);
         offset = record.offset + 1;

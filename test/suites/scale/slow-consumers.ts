@@ -119,7 +119,7 @@ class Consumer {
       if (!this.isStopped) this.socket = this.connect();
     });
     if (this.bytesPerSecond === 0) socket.pause();
-    else socket.on('data', (piece) => this.received(piece));
+    else socket.on('data', (piece: Buffer) => this.received(piece));
     return socket;
   }
 

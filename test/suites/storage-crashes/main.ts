@@ -5,9 +5,8 @@
  *
  * Usage: `npm run suite -- storage-crashes [SUBJECT...] [--images N] [--seed S]`
  */
-import { useNativeCrc32c } from '../../../src/nodejs/native-crc32c.ts';
+import { installNatives } from '../../../src/nodejs/natives.ts';
 import { commandLine } from '../../support/command-line.ts';
-import { SILENT } from '../../support/log-entries.ts';
 import { Figures, Violation, type Subject } from './statistics.ts';
 import { SUBJECTS } from './subjects.ts';
 
@@ -45,7 +44,7 @@ async function look(name: string, subject: Subject, imagesMax: number): Promise<
 }
 
 async function main(): Promise<number> {
-  await useNativeCrc32c(SILENT);
+  installNatives();
   const all = positionals.length === 0 || positionals[0] === 'all';
   const names = all ? Object.keys(SUBJECTS) : positionals;
   const unknown = names.find((name) => SUBJECTS[name] === undefined);

@@ -21,8 +21,8 @@ function read<T>(write: (writer: ByteWriter) => unknown, take: (reader: ByteRead
 }
 
 describe('ByteWriter and ByteReader', () => {
-  it('round-trip int64 values over all safe integers', () => {
-    fc.assert(
+  it('round-trip int64 values over all safe integers', async () => {
+    await fc.assert(
       fc.property(safeInteger, (value) => {
         expect(
           read(
@@ -34,8 +34,8 @@ describe('ByteWriter and ByteReader', () => {
     );
   });
 
-  it('round-trip varints over all safe integers', () => {
-    fc.assert(
+  it('round-trip varints over all safe integers', async () => {
+    await fc.assert(
       fc.property(safeInteger, (value) => {
         expect(
           read(
@@ -73,8 +73,8 @@ describe('ByteWriter and ByteReader', () => {
     expect(new ByteReader(bytes).string()).toBe('\ufeffa');
   });
 
-  it('round-trip any sequence of values, however the buffer grows', () => {
-    fc.assert(
+  it('round-trip any sequence of values, however the buffer grows', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.oneof(safeInteger, fc.string({ unit: 'grapheme' }), fc.uint8Array())),
         (values) => {
@@ -135,14 +135,14 @@ describe('a reader', () => {
     }
   });
 
-  it('returns values or throws MalformedBytes for any input, and never reads past the end', () => {
+  it('returns values or throws MalformedBytes for any input, and never reads past the end', async () => {
     const reads = [
       (r: ByteReader) => r.varint(),
       (r: ByteReader) => r.int64(),
       (r: ByteReader) => r.string(),
       (r: ByteReader) => r.bytes(r.int32()),
     ];
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 24 }), fc.array(fc.nat(3)), (bytes, choices) => {
         const padded = Uint8Array.from([9, 9, ...bytes, 9, 9]);
         const reader = new ByteReader(padded.subarray(2, 2 + bytes.length));

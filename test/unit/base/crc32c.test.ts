@@ -1,4 +1,5 @@
 import * as fc from 'fast-check';
+import zlib from 'node:zlib';
 import { afterEach, describe, expect, it } from 'vitest';
 import { crc32c, crc32cPure, installNativeCrc32c } from '../../../src/base/crc32c.ts';
 
@@ -14,7 +15,7 @@ function crc32cByBits(bytes: Uint8Array): number {
   return (crc ^ 0xffff_ffff) >>> 0;
 }
 
-afterEach(() => installNativeCrc32c(crc32cPure));
+afterEach(() => installNativeCrc32c(zlib));
 
 describe('crc32c', () => {
   // The test vectors are from RFC 3720, appendix B.4. "123456789" is the conventional input for
@@ -39,8 +40,8 @@ describe('crc32c', () => {
     expect(crc32c(bytes)).toBe(expected);
   });
 
-  it('matches the polynomial definition for any bytes at any alignment', () => {
-    fc.assert(
+  it('matches the polynomial definition for any bytes at any alignment', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), fc.nat(7), (bytes, shift) => {
         const shifted = Uint8Array.from([...new Uint8Array(shift), ...bytes]).subarray(shift);
         expect(crc32cPure(shifted)).toBe(crc32cByBits(bytes));
@@ -48,8 +49,8 @@ describe('crc32c', () => {
     );
   });
 
-  it('can be chained over two chunks', () => {
-    fc.assert(
+  it('can be chained over two chunks', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 300 }), fc.nat(300), (bytes, cut) => {
         const [a, b] = [bytes.subarray(0, cut), bytes.subarray(cut)];
         expect(crc32c(b, crc32c(a))).toBe(crc32c(bytes));
@@ -57,12 +58,17 @@ describe('crc32c', () => {
     );
   });
 
+  it.each([zlib, {}])('gives the same checksums with and without that of zlib', (module) => {
+    installNativeCrc32c(module);
+    const bytes = Uint8Array.from({ length: 1021 }, (_, at) => at * 167).subarray(7);
+    for (const seed of [0, 77, 0xffff_fff0]) {
+      expect(crc32c(bytes, seed)).toBe(crc32cPure(bytes, seed));
+    }
+  });
+
   it('uses the native implementation only for inputs that are large enough', () => {
     const lengths: number[] = [];
-    installNativeCrc32c((bytes, seed) => {
-      lengths.push(bytes.length);
-      return crc32cPure(bytes, seed);
-    });
+    installNativeCrc32c({ crc32c: (bytes: Uint8Array) => lengths.push(bytes.length) });
     for (const length of [0, 127, 128, 1000]) crc32c(new Uint8Array(length));
     expect(lengths).toEqual([128, 1000]);
   });

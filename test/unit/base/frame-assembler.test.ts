@@ -25,9 +25,9 @@ const pieceSizes = fc.array(
 );
 
 describe('a frame assembler', () => {
-  it('returns the frames that were sent, however the stream is split', () => {
+  it('returns the frames that were sent, however the stream is split', async () => {
     const frames = fc.array(fc.uint8Array({ maxLength: 12_000 }), { maxLength: 8 });
-    fc.assert(
+    await fc.assert(
       fc.property(frames, pieceSizes, (sent, sizes) => {
         const stream = Buffer.concat(sent.flatMap((body) => [frameHeader(body.length), body]));
         const assembler = new FrameAssembler(1 << 20);
@@ -52,7 +52,7 @@ describe('a frame assembler', () => {
     expect((assembler as unknown as { pieces: unknown[] }).pieces.length).toBeLessThan(8);
   });
 
-  it('reassembles the original frames when some socket reads write directly into its buffer', () => {
+  it('reassembles the original frames when some socket reads write directly into its buffer', async () => {
     const frames = fc.array(
       fc.oneof(fc.nat(2000), fc.integer({ min: 127 * KIB, max: 129 * KIB }), fc.nat(700 * KIB)),
       { minLength: 1, maxLength: 6 },
@@ -64,7 +64,7 @@ describe('a frame assembler', () => {
       }),
       { minLength: 1, maxLength: 20 },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(frames, reads, (sizes, plan) => {
         const sent = sizes.map((size, i) =>
           new Uint8Array(size).map((_, at) => at + (at >> 8) + i),
@@ -169,8 +169,8 @@ describe('a frame assembler', () => {
 });
 
 describe('coalescing a list of byte chunks', () => {
-  it('joins small adjacent chunks without changing the byte sequence, and does not copy large chunks', () => {
-    fc.assert(
+  it('joins small adjacent chunks without changing the byte sequence, and does not copy large chunks', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.constantFrom(0, 1, 4, 100, 4096, 4097, 20_000), { maxLength: 30 }),
         (sizes) => {

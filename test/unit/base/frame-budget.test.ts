@@ -34,9 +34,9 @@ class Sender implements BudgetHolder {
 const NO_TIME = { clock: new ManualClock() };
 
 describe('the memory budget for frames', () => {
-  it('is exceeded by only a limited amount and never deadlocks, whatever the order in which bytes arrive', () => {
+  it('is exceeded by only a limited amount and never deadlocks, whatever the order in which bytes arrive', async () => {
     const [bytesMax, frameBytes, step] = [100, 60, 10];
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 12 }),
         fc.array(fc.nat(), { minLength: 1, maxLength: 60 }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { applyChange, changeBetween, type Json } from '../../../src/base/json-diff.ts';
 
@@ -18,8 +18,8 @@ const { tree } = fc.letrec<{ tree: Json }>((tie) => ({
 }));
 
 describe('a diff between two JSON values', () => {
-  it('transforms one into the other, even after a round trip through JSON', () => {
-    fc.assert(
+  it('transforms one into the other, even after a round trip through JSON', async () => {
+    await fc.assert(
       fc.property(fc.array(tree, { minLength: 2, maxLength: 5 }), (states) => {
         let [shown] = states as [Json];
         for (const next of states) {
@@ -32,8 +32,8 @@ describe('a diff between two JSON values', () => {
     );
   });
 
-  it('is undefined only for equal values', () => {
-    fc.assert(
+  it('is undefined only for equal values', async () => {
+    await fc.assert(
       fc.property(tree, (value) => {
         expect(changeBetween(value, structuredClone(value))).toBeUndefined();
       }),

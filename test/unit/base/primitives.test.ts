@@ -9,8 +9,8 @@ import { isUuidText, uuidToBytes, uuidToText } from '../../../src/base/kafka-uui
 describe('a uuid', () => {
   const uuidBytes = fc.uint8Array({ minLength: 16, maxLength: 16 });
 
-  it('round-trips through base64url text', () => {
-    fc.assert(
+  it('round-trips through base64url text', async () => {
+    await fc.assert(
       fc.property(uuidBytes, (bytes) => {
         const text = uuidToText(bytes);
         expect(text).toBe(Buffer.from(bytes).toString('base64url'));
@@ -33,9 +33,9 @@ describe('a uuid', () => {
 });
 
 describe('a bounded queue', () => {
-  it('behaves like a FIFO array, and is full when it reaches its limit', () => {
+  it('behaves like a FIFO array, and is full when it reaches its limit', async () => {
     const operations = fc.array(fc.boolean(), { maxLength: 6000, size: 'max' });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 3000 }), operations, (itemsMax, offers) => {
         const queue = new BoundedQueue<number>(itemsMax);
         const model: number[] = [];
@@ -85,10 +85,10 @@ describe('a seeded random generator', () => {
 });
 
 describe('a uniformly distributed random integer', () => {
-  it('is within its inclusive bounds', () => {
+  it('is within its inclusive bounds', async () => {
     const random = new SeededRandom(1);
     const draw = (): number => random.uint32();
-    fc.assert(
+    await fc.assert(
       fc.property(fc.maxSafeInteger(), fc.nat(2 ** 40), (low, width) => {
         const high = Math.min(low + width, Number.MAX_SAFE_INTEGER);
         const value = uniformInteger(draw, low, high);

@@ -3,9 +3,9 @@ import { describe, expect, it } from 'vitest';
 import { TimeQueue } from '../../../src/base/time-queue.ts';
 
 describe('the time-ordered heap', () => {
-  it('returns items in time order, and in insertion order for equal times', () => {
+  it('returns items in time order, and in insertion order for equal times', async () => {
     const operations = fc.array(fc.option(fc.nat(20)), { maxLength: 200 });
-    fc.assert(
+    await fc.assert(
       fc.property(operations, (pushesAndPops) => {
         const queue = new TimeQueue<number>();
         const model: { at: number; id: number }[] = [];

@@ -13,10 +13,10 @@ import {
 import { measureCeil } from '../../../src/cli/bench/minimal-replicated-log/measure-throughput.ts';
 import { NodeClock } from '../../../src/nodejs/node-clock.ts';
 
-test('frames are reassembled however the stream is split into chunks', () => {
+test('frames are reassembled however the stream is split into chunks', async () => {
   const payloads = fc.array(fc.uint8Array({ maxLength: 40 }), { minLength: 1, maxLength: 20 });
   const cuts = fc.array(fc.integer({ min: 1, max: 50 }), { minLength: 1 });
-  fc.assert(
+  await fc.assert(
     fc.property(payloads, cuts, (all, sizes) => {
       const frames = all.map((payload) => makeFrame(payload));
       const stream = Buffer.concat(frames);

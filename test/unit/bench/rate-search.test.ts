@@ -1,7 +1,7 @@
 // Goal: `bench sustain` finds the highest rate within the latency, in two to three minutes,
 // and no single stall decides the result.
 // Method: models of a queue and of a quota, without real time.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { searchRate, type Measurement, type Step } from '../../../src/cli/bench/rate-search.ts';
 
@@ -52,7 +52,7 @@ const capacities = fc.double({ min: 2.5, max: 6.5, noNaN: true }).map((power) =>
 
 test('it finds the rate at which a queue reaches the latency', () =>
   fc.assert(
-    fc.asyncProperty(capacities, fc.integer({ min: 1, max: 45 }), async (capacity, idleMs) => {
+    fc.property(capacities, fc.integer({ min: 1, max: 45 }), async (capacity, idleMs) => {
       const { found, totalMs } = await search({
         capacity,
         p99At: (rate) => idleMs / Math.max(0, 1 - rate / capacity),
@@ -66,7 +66,7 @@ test('it finds the rate at which a queue reaches the latency', () =>
 
 test("the longer step sees through a quota's burst", () =>
   fc.assert(
-    fc.asyncProperty(capacities, async (capacity) => {
+    fc.property(capacities, async (capacity) => {
       const { found } = await search({ capacity, burstS: 1, p99At: () => 5 });
       expect(found!.offered / capacity).toBeGreaterThan(0.88);
       expect(found!.offered / capacity).toBeLessThan(1.05);
@@ -85,7 +85,7 @@ async function withEachStall(model: Model, ms: number) {
 
 test('a stall in any one step leaves the result for a queue within the precision', () =>
   fc.assert(
-    fc.asyncProperty(
+    fc.property(
       capacities,
       fc.integer({ min: 1, max: 45 }),
       stallsMs,
@@ -103,7 +103,7 @@ test('a stall in any one step leaves the result for a queue within the precision
 
 test('a stall in any one step leaves the result for a quota within the precision', () =>
   fc.assert(
-    fc.asyncProperty(capacities, stallsMs, async (capacity, stallMs) => {
+    fc.property(capacities, stallsMs, async (capacity, stallMs) => {
       const model = { capacity, burstS: 1, p99At: () => 5 };
       for (const { found } of await withEachStall(model, stallMs)) {
         expect(found!.offered / capacity).toBeGreaterThan(0.88);

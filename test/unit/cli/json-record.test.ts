@@ -1,6 +1,6 @@
 // `consume --json` works as a backup, from which `produce --json` restores the same
 // records. Method: round-trips random records, then checks valid and invalid handwritten lines.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { ByteWriter } from '../../../src/base/byte-writer.ts';
 import { writeJsonLine } from '../../../src/cli/consume/output-formats.ts';
@@ -21,7 +21,7 @@ const anyBytes = fc.oneof(
 );
 
 describe('a record that consume writes as JSON', () => {
-  it('is unchanged after the produce command parses that JSON', () => {
+  it('is unchanged after the produce command parses that JSON', async () => {
     const field = fc.option(anyBytes);
     const header = fc.record({ key: fc.string({ unit: 'grapheme' }), value: field });
     const record = fc.record({
@@ -32,7 +32,7 @@ describe('a record that consume writes as JSON', () => {
       headers: fc.array(header, { maxLength: 4 }),
     });
     const given = fc.tuple(fc.nat({ max: 100 }), record);
-    fc.assert(
+    await fc.assert(
       fc.property(given, ([partition, written]: [number, RecordView]) => {
         const out = new ByteWriter(64);
         writeJsonLine(out, { topic: 't', partition }, written);
@@ -83,9 +83,9 @@ describe('a handwritten JSON input line', () => {
     expect(String(parse(line.replace('SOURCE', source)).record.value)).toBe(source);
   });
 
-  it('finds the source text among any other fields', () => {
+  it('finds the source text among any other fields', async () => {
     const value = fc.oneof(fc.array(fc.jsonValue()), fc.dictionary(fc.string(), fc.jsonValue()));
-    fc.assert(
+    await fc.assert(
       fc.property(value, fc.jsonValue(), fc.jsonValue(), (value, topic, offset) => {
         expect(String(parse({ topic, value, offset }).record.value)).toBe(JSON.stringify(value));
       }),

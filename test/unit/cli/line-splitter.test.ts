@@ -37,9 +37,9 @@ function text(input: string, lineBytesMax = 100): Seen[] {
 
 const codes = (input: string) => ({ line: [...new TextEncoder().encode(input)] });
 
-test('the same lines are produced however the input is split into chunks', () => {
+test('the same lines are produced however the input is split into chunks', async () => {
   const byte = fc.oneof(fc.constant(10), fc.constant(13), fc.integer({ min: 0, max: 255 }));
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(byte, { maxLength: 400 }),
       fc.array(fc.integer({ min: 0, max: 60 }), { maxLength: 60 }),

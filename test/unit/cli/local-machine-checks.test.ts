@@ -46,7 +46,7 @@ async function problemsOf(hosts: readonly string[], more = {}): Promise<string[]
   const checks = await examineHost(() => Promise.resolve(config));
   // Ignore the checks that can fail for unrelated reasons. The test certificates expire within an
   // hour, and the other three checks depend on the machine that runs the test.
-  const ofMachine = ['certificate', 'disk-space', 'open-files', 'node-version'];
+  const ofMachine = ['certificate', 'disk-space', 'open-files'];
   return checks
     .filter(({ isOk, name }) => !isOk && !ofMachine.includes(name))
     .map(({ name }) => name);

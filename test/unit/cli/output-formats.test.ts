@@ -56,8 +56,8 @@ test.each(['%x', '%', 'a\\', '\\q', '%-5o'])(
   },
 );
 
-test('keys and values are printed byte for byte, including binary data', () => {
-  fc.assert(
+test('keys and values are printed byte for byte, including binary data', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array(), fc.uint8Array(), (key, value) => {
       const record = { ...RECORD, key, value };
       expect([...bytesOf(writeValueLine, record)]).toEqual([...value, 10]);
@@ -81,8 +81,8 @@ test('JSON output has one line per record, with text as strings and binary data 
   });
 });
 
-test('a record value with arbitrary bytes can be restored exactly from the JSON output', () => {
-  fc.assert(
+test('a record value with arbitrary bytes can be restored exactly from the JSON output', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array(), (value) => {
       const line = new TextDecoder().decode(bytesOf(writeJsonLine, { ...RECORD, value }));
       const parsed = JSON.parse(line) as { value?: string; valueBase64?: string };

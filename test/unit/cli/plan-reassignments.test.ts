@@ -1,6 +1,6 @@
 // Goal: a reassignment plan moves every replica that has to move, and no others.
 // Method: compute plans for small handwritten clusters and for random clusters.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   planReplicationFactor,
@@ -83,10 +83,10 @@ it('changing the replication factor only adds or removes replicas, and does not 
   expect(() => plan(4)).toThrow('4 replicas need as many brokers, but there are only 3.');
 });
 
-it('the balance plan spreads replicas so evenly that a second plan has nothing to move', () => {
+it('the balance plan spreads replicas so evenly that a second plan has nothing to move', async () => {
   const brokers = ids(1, 2, 3, 4, 5);
   const anyPlace = fc.shuffledSubarray([...brokers], { minLength: 2, maxLength: 3 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(anyPlace, { minLength: 1, maxLength: 40 }), (replicas) => {
       const placements = placesOf(...replicas);
       const balanced = after(placements, planBalance(placements, eligibleBrokers(...brokers)));
@@ -140,7 +140,7 @@ describe('with racks', () => {
     expect(crowdedPlacements(placements, inRacks(racks, 1, 2))).toEqual([]);
   });
 
-  it('the balance plan gives every broker the same number of replicas, within one, if the racks have equal sizes', () => {
+  it('the balance plan gives every broker the same number of replicas, within one, if the racks have equal sizes', async () => {
     const anySize = fc.integer({ min: 1, max: 3 });
     const anyRacks = fc.tuple(fc.integer({ min: 2, max: 4 }), anySize).chain(([count, size]) => {
       const numbers = Array.from({ length: count * size }, (_, at) => at + 1);
@@ -153,7 +153,7 @@ describe('with racks', () => {
         replicas: fc.array(anyReplicas, { minLength: 1, maxLength: 30 }),
       });
     });
-    fc.assert(
+    await fc.assert(
       fc.property(anyRacks, ({ brokers, replicas }) => {
         const placements = placesOf(...replicas);
         const balanced = after(placements, planBalance(placements, brokers));

@@ -26,7 +26,7 @@ function isAlive(pid: number): boolean {
 it.runIf(process.platform === 'linux')(
   'closing the terminal stops a command gracefully',
   async () => {
-    const command = '"$NODE" --import tsx --input-type=module -e "$RUN"';
+    const command = '"$NODE" --input-type=module -e "$RUN"';
     const terminal = spawn('script', ['--quiet', '--command', command, '/dev/null'], {
       stdio: ['ignore', 'pipe', 'inherit'],
       env: { ...process.env, NODE: process.execPath, RUN },

@@ -9,7 +9,6 @@ import {
   openStandardWebSocket,
   type StandardWebSocketClass,
 } from '../../../src/client/browser/browser-socket.ts';
-import { Kafka } from '../../../src/client/light.ts';
 import { systemClock } from '../../../src/client/system-clock.ts';
 import { startHttpGateway, type HttpGateway } from '../../../src/gateway/http/server.ts';
 import { freePorts, HOST } from '../../support/free-ports.ts';
@@ -165,27 +164,6 @@ describe('the client in a browser', () => {
       await expect(connect(`ws://${HOST}:${port}`)).rejects.toThrow('no web server responds there');
     },
   );
-
-  it('explains what is missing when there is no WebSocket, as in Node 20', async () => {
-    vi.stubGlobal('WebSocket', undefined);
-    await expect(connect(`http://127.0.0.1:${gateway.address.port}`)).rejects.toThrow(
-      'There is no global WebSocket (Node has one from version 22 on); pass createSocket.',
-    );
-  });
-
-  it('does not retry when there is no WebSocket', async () => {
-    vi.stubGlobal('WebSocket', undefined);
-    const kafka = new Kafka({ brokers: [`ws://${HOST}:${gateway.address.port}`], logLevel: 0 });
-    const error = {
-      name: 'KafkaJSNonRetriableError',
-      message: expect.stringMatching(/^There is no global WebSocket/) as string,
-    };
-    await Promise.all(
-      [kafka.producer(), kafka.consumer()].map((one) =>
-        expect(one.connect()).rejects.toMatchObject(error),
-      ),
-    );
-  });
 
   it('imports nothing from Node', () => {
     const source = path.resolve(import.meta.dirname, '../../../src');

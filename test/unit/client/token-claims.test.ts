@@ -1,6 +1,6 @@
 // Goal: the client finds the same grants in a token as the broker, and no token makes it throw.
 // Method: generated claims.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { claimsOf } from '../../../src/client/login/token-claims.ts';
 import { keyBytes, keyText } from '../../../src/client/topic-reader/key-text.ts';
@@ -16,11 +16,11 @@ const orAsText = (values: fc.Arbitrary<unknown>) =>
   );
 const operations = fc.constant(['read']);
 
-it("the client reads every form of the grants' claim as the broker does", () => {
+it("the client reads every form of the grants' claim as the broker does", async () => {
   const keyPrefix = fc.string({ unit: 'grapheme', minLength: 1 });
   const grant = fc.record({ operations, topic: fc.constant('orders'), keyPrefix });
   const name = fc.constantFrom('flotilla_grants', 'https://example.org/flotilla_grants', 'other');
-  fc.assert(
+  await fc.assert(
     fc.property(name, orAsText(fc.array(orAsText(grant))), (claim, grants) => {
       const claims = { sub: 'ann', [claim]: grants };
       expect(claimsOf(tokenOf(claims))).toEqual({ subject: 'ann', grants: grantsOf(claims) });
@@ -28,7 +28,7 @@ it("the client reads every form of the grants' claim as the broker does", () => 
   );
 });
 
-it('a malformed token does not throw', () => {
+it('a malformed token does not throw', async () => {
   const any = fc.oneof(fc.jsonValue(), fc.constant('orders'), operations);
   const grant = fc.record(
     { operations: any, topic: any, key: any, keyPrefix: any },
@@ -36,7 +36,7 @@ it('a malformed token does not throw', () => {
   );
   const claims = fc.record({ flotilla_grants: fc.oneof(any, fc.array(grant, { maxLength: 2 })) });
   const tokens = fc.oneof(fc.string(), any.map(tokenOf), claims.map(tokenOf));
-  fc.assert(
+  await fc.assert(
     fc.property(tokens, (token) => {
       expect(() => visibleKeys(token, 'orders')).not.toThrow();
     }),

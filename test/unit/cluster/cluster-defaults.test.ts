@@ -1,6 +1,6 @@
 // Goal: the vote on defaults follows its rule, also with brokers that register none.
 // Method: generated limits, compared with counting the brokers that would delete.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ClusterDefaults } from '../../../src/cluster/cluster-defaults.ts';
 import { resolveBrokerConfig } from '../../../src/config/broker-config.ts';
@@ -52,7 +52,7 @@ test('something is deleted exactly if this broker and a majority would delete it
   const limit = fc.integer({ min: -1, max: 4 });
   const others = fc.array(fc.record({ limit, isOlder: fc.boolean() }), { maxLength: 6 });
   await fc.assert(
-    fc.asyncProperty(limit, others, fc.nat(5), async (own, peers, age) => {
+    fc.property(limit, others, fc.nat(5), async (own, peers, age) => {
       const deletes = (ms: number): boolean => ms >= 0 && age > ms;
       const votes = 1 + peers.filter((peer) => deletes(peer.limit)).length;
       expect(deletes(await brokerWith(own, peers).agreed())).toBe(
@@ -67,7 +67,7 @@ test('a machine votes to delete only if all of its brokers would', async () => {
   const peer = fc.record({ limit, isOlder: fc.boolean(), machine: fc.nat(3) });
   const others = fc.array(peer, { maxLength: 9 }).filter((all) => all.some((one) => one.machine));
   await fc.assert(
-    fc.asyncProperty(limit, others, fc.nat(5), async (own, peers, age) => {
+    fc.property(limit, others, fc.nat(5), async (own, peers, age) => {
       const deletes = (ms: number): boolean => ms >= 0 && age > ms;
       const all = [{ limit: own, machine: 0 }, ...peers];
       const machines = new Set(all.map(({ machine }) => machine));

@@ -47,7 +47,10 @@ class Cluster {
   queries = 0;
 
   constructor(size: number, seed = 1) {
-    this.simulation = new Simulation({ seed, settle: () => new Promise(setImmediate) });
+    this.simulation = new Simulation({
+      seed,
+      settle: () => new Promise((done) => setImmediate(done)),
+    });
     this.machines = Array.from({ length: size }, (_, at) => new Machine(at + 1));
   }
 

@@ -190,8 +190,8 @@ describe('a broker configuration is rejected', () => {
     );
   });
 
-  it('only with a ConfigError, even if the config file contains random text', () => {
-    fc.assert(
+  it('only with a ConfigError, even if the config file contains random text', async () => {
+    await fc.assert(
       fc.property(
         fc.string({ unit: 'binary' }),
         fc.constantFrom(...SETTING_NAMES),

@@ -3,7 +3,7 @@
 //
 // Method: valid frames are truncated or corrupted at every byte position, and each variant is sent
 // to a new session. Random bytes are sent as well.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { BrokerApi } from '../../../src/api/broker-api.ts';
 import { definitionOf } from '../../../src/broker/admin-operations/define-admin-operation.ts';
@@ -107,7 +107,7 @@ describe.each(Object.entries(REQUESTS))('a valid request frame (%s)', (_name, re
 describe('hostile frames', () => {
   it('that consist of random bytes either get a response or cause a disconnect', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.uint8Array({ maxLength: 200 }), async (bytes) => {
+      fc.property(fc.uint8Array({ maxLength: 200 }), async (bytes) => {
         for (const outcome of await outcomes([bytes])) expectHandledCleanly(outcome);
       }),
       { numRuns: 200 },

@@ -2,7 +2,7 @@
 // Method: reads of an in-memory log, and a count of the records that were fetched for them.
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { FetchRequest } from '../../../src/api/broker-api.ts';
 import { FanOut } from '../../../src/gateway/ws/fan-out.ts';
@@ -172,7 +172,7 @@ it('concurrent readers get exactly their records from small blocks', () => {
   });
   const keys = fc.array(key, { minLength: 300, maxLength: 300 });
   return fc.assert(
-    fc.asyncProperty(keys, fc.array(readers), keyCache, async (written, rounds, options) => {
+    fc.property(keys, fc.array(readers), keyCache, async (written, rounds, options) => {
       const { log, fanOut } = setUp(options);
       for (let n = 0; n < 150; n += 1) log.append(1 + (n % 3), 1, (offset) => written[offset]!);
       for (const round of rounds) {
@@ -193,7 +193,7 @@ it.each([
   ['single records', 4, 100_000, 1],
   ['many short logs', 3000, 2, 1],
 ])('the measured memory stays within the limit with %s', async (_, ...sizes) => {
-  const flags = ['--expose-gc', '--single-threaded-gc', '--import', 'tsx'];
+  const flags = ['--expose-gc', '--single-threaded-gc'];
   const args = [...flags, 'test/unit/gateway/key-cache-memory.ts', ...sizes.map(String)];
   const share = Number((await promisify(execFile)(process.execPath, args)).stdout);
   expect(share).toBeGreaterThan(0.4);

@@ -1,6 +1,6 @@
 // Goal: the key index finds exactly the readers of a key, and the key cache changes no result.
 // Method: random keys and patterns; filtered reads of an in-memory log with and without the cache.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { FetchRequest } from '../../../src/api/broker-api.ts';
 import { KeyIndex } from '../../../src/gateway/key-filters/key-index.ts';
@@ -15,9 +15,9 @@ import { settle } from './recording-connection.ts';
 const KEY = fc.string({ unit: fc.constantFrom('a', 'b'), maxLength: 3 });
 const PATTERN = fc.record({ text: KEY, isExact: fc.boolean() });
 
-it('the index finds the readers with a matching pattern, and none that were deleted', () => {
+it('the index finds the readers with a matching pattern, and none that were deleted', async () => {
   const reader = fc.record({ wanted: fc.array(PATTERN, { maxLength: 3 }), stays: fc.boolean() });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(reader), fc.option(KEY), (readers, key) => {
       const index = new KeyIndex<object>();
       const patternsOf = ({ wanted }: (typeof readers)[number]) =>
@@ -54,7 +54,7 @@ it('a read gives the same with and without the cache, through elections, trims a
     resumes: fc.boolean(),
   });
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(step, { maxLength: 60, size: 'max' }),
       fc.constantFrom(4000, 8000, 1e6),
       fc.constantFrom(undefined, { keys: 6, spans: 2, fingerprintBits: 2 }),

@@ -21,7 +21,7 @@ test('a minor collection frees the batches of earlier pushes', async () => {
     gc({ type: 'minor' });
     console.log((process.memoryUsage().arrayBuffers - before) / 1e6);`;
   const flags = ['--expose-gc', '--single-threaded-gc', '--min-semi-space-size=16'];
-  const args = [...flags, '--import', 'tsx', '--input-type=module', '--eval', program];
+  const args = [...flags, '--input-type=module', '--eval', program];
   const { stdout } = await promisify(execFile)(process.execPath, args);
   expect(Number(stdout)).toBeLessThan(5);
 });

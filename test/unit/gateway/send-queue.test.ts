@@ -1,6 +1,6 @@
 // Goal: whatever a client does with its frames, it gets them intact and others get their memory.
 // Method: queues on the simulated network, with a spill file on a simulated disk, in virtual time.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
 import { ResponseMemory } from '../../../src/gateway/response-memory.ts';
 import { SendQueue } from '../../../src/gateway/send-queue.ts';
@@ -69,7 +69,7 @@ test('in any order of frames and pauses, each client gets its bytes and all memo
   });
   let fileRuns = 0;
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { minLength: 20, maxLength: 40 }), async (steps) => {
+    fc.property(fc.array(step, { minLength: 20, maxLength: 40 }), async (steps) => {
       const { file, memory, connect, pass } = await rig();
       const clients: Awaited<ReturnType<typeof connect>>[] = [];
       for (const at of range(4)) clients.push(await connect(`c${at}`, { isPaused: at < 2 }));

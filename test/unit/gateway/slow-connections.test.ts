@@ -75,7 +75,7 @@ it('a client that does not answer pings stays connected while it uploads a large
   const hello = Buffer.concat(encodeRequest(1, { hello: HELLO }));
   socket.write(Buffer.concat([headerOf(hello.length), hello]));
   const noticeSizes: number[] = [];
-  socket.on('data', (bytes) => {
+  socket.on('data', (bytes: Buffer) => {
     // The broker's small frames have a two-byte header.
     for (let at = 0; at < bytes.length; at += 2 + bytes[at + 1]!) {
       if (bytes[at] !== 0x82 || bytes[at + 1]! > 125) continue;
@@ -104,7 +104,7 @@ it('the broker notifies the client that it is still receiving a large request, e
   const clock = new ManualClock();
   const socket = await upgraded(await openGateway(clock, 15_000));
   let received = Buffer.alloc(0);
-  socket.on('data', (bytes) => (received = Buffer.concat([received, bytes])));
+  socket.on('data', (bytes: Buffer) => (received = Buffer.concat([received, bytes])));
   const next = async (expectedBytes: number[]): Promise<void> => {
     await eventually(() => expect(received.includes(Buffer.from(expectedBytes))).toBe(true));
     received = Buffer.alloc(0);

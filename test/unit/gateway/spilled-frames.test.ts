@@ -143,7 +143,7 @@ test('a Kafka fetch', async () => {
     socket.write(Buffer.concat(kafka.encodeRequest(FETCH_CALL, FETCH)));
     return () => {
       const chunks: Buffer[] = [];
-      socket.on('data', (chunk) => chunks.push(chunk));
+      socket.on('data', (chunk: Buffer) => chunks.push(chunk));
       return fetchedValues(chunks).finally(() => socket.destroy());
     };
   });

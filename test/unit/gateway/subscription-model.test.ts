@@ -2,7 +2,7 @@
 // is notified of the records that were deleted.
 // Method: runs the real client and the real session over a simulated network, with random sequences
 // of appends, retention, leader outages, disconnects and network stalls.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { Simulation } from '../../../src/sim/simulation.ts';
 import { GATEWAY_PORT, openGateway, ResumingReader } from '../../support/resuming-reader.ts';
@@ -94,7 +94,7 @@ async function take(each: Step, simulation: Simulation, log: LogBroker): Promise
 describe('a reader that resumes its subscription after each disconnect', () => {
   it('receives every record once and in order, and is notified of any offsets that it misses', async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.integer({ min: 1 }),
         fc.array(step, { maxLength: 60 }),
         async (seed, steps) => {

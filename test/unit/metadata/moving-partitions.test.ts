@@ -178,8 +178,8 @@ class World {
 }
 
 describe('moving partitions', () => {
-  it('never drops a Raft voter from the replica list or ignores the latest reassignment, for any random sequence of operations', () => {
-    fc.assert(
+  it('never drops a Raft voter from the replica list or ignores the latest reassignment, for any random sequence of operations', async () => {
+    await fc.assert(
       fc.property(fc.array(anyStep, { minLength: 20, maxLength: 80 }), (steps) => {
         const world = new World();
         world.metadata.create('a', 2, 2);

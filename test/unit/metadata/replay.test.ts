@@ -112,8 +112,8 @@ function fullLog(): Uint8Array[] {
 }
 
 describe('the metadata image', () => {
-  it('is the same whether built from the whole log or from any snapshot plus the rest of the log', () => {
-    fc.assert(
+  it('is the same whether built from the whole log or from any snapshot plus the rest of the log', async () => {
+    await fc.assert(
       fc.property(fc.array(anyRequest, { maxLength: 30 }), (requests) => {
         const { image, log } = afterRequests(withOwnIds(requests));
         const expected = image.snapshot();
@@ -132,8 +132,8 @@ describe('the metadata image', () => {
     );
   });
 
-  it('returns the same topic by name and by id', () => {
-    fc.assert(
+  it('returns the same topic by name and by id', async () => {
+    await fc.assert(
       fc.property(fc.array(anyRequest, { maxLength: 30 }), (requests) => {
         const { image } = afterRequests(withOwnIds(requests));
         for (const topic of image.topics) {
@@ -240,8 +240,8 @@ describe('a record of the metadata log', () => {
 });
 
 describe('a metadata request that is forwarded to the controller', () => {
-  it('survives encoding and decoding', () => {
-    fc.assert(
+  it('survives encoding and decoding', async () => {
+    await fc.assert(
       fc.property(anyRequest, (request) => {
         expect(decodeMetadataRequest(encodeMetadataRequest(request))).toEqual(request);
       }),
@@ -265,10 +265,10 @@ describe('a metadata request that is forwarded to the controller', () => {
     }
   });
 
-  it('never causes a crash when it is empty, truncated or has flipped bits', () => {
+  it('never causes a crash when it is empty, truncated or has flipped bits', async () => {
     expect(() => decodeMetadataRequest(new Uint8Array())).toThrow(MalformedBytes);
     expect(() => decodeMetadataResponse(new Uint8Array())).toThrow(MalformedBytes);
-    fc.assert(
+    await fc.assert(
       fc.property(anyRequest, fc.nat(), (request, seed) => {
         const bytes = encodeMetadataRequest(request);
         expectNamed(() => decodeMetadataRequest(bytes.subarray(0, seed % bytes.length)));

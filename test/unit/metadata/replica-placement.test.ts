@@ -58,8 +58,8 @@ const anyCluster = fc.integer({ min: 1, max: 7 }).chain((brokers) =>
 );
 
 describe('placement', () => {
-  it('puts the replicas of a partition on different brokers', () => {
-    fc.assert(
+  it('puts the replicas of a partition on different brokers', async () => {
+    await fc.assert(
       fc.property(anyCluster, ({ brokers, topics }) => {
         for (const shape of topics) {
           const placed = place(brokers, shape);
@@ -72,8 +72,8 @@ describe('placement', () => {
     );
   });
 
-  it('balances the replicas and leaders of each topic, and the replicas of the whole cluster', () => {
-    fc.assert(
+  it('balances the replicas and leaders of each topic, and the replicas of the whole cluster', async () => {
+    await fc.assert(
       fc.property(anyCluster, ({ brokers, topics }) => {
         const cluster: PartitionReplicas[] = [];
         for (const shape of topics) {
@@ -87,8 +87,8 @@ describe('placement', () => {
     );
   });
 
-  it('spreads the leaders of many single-partition topics across the brokers', () => {
-    fc.assert(
+  it('spreads the leaders of many single-partition topics across the brokers', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 7 }), fc.integer({ min: 1, max: 40 }), (brokers, n) => {
         const cluster: PartitionReplicas[] = [];
         const shape = { partitions: 1, replicas: Math.min(3, brokers) };
@@ -100,8 +100,8 @@ describe('placement', () => {
     );
   });
 
-  it("keeps a topic's replicas and leaders balanced across brokers when partitions are added", () => {
-    fc.assert(
+  it("keeps a topic's replicas and leaders balanced across brokers when partitions are added", async () => {
+    await fc.assert(
       fc.property(anyCluster, fc.integer({ min: 1, max: 9 }), ({ brokers, topics }, more) => {
         const shape = topics[0] ?? { partitions: 1, replicas: 1 };
         const topic = place(brokers, shape);
@@ -182,8 +182,8 @@ function unevenness(placed: readonly PartitionReplicas[], racks: readonly string
 describe('placement in racks', () => {
   const anySizes = fc.array(fc.integer({ min: 1, max: 4 }), { minLength: 1, maxLength: 5 });
 
-  it('puts the replicas of a partition into different racks, and loads brokers as evenly as that allows', () => {
-    fc.assert(
+  it('puts the replicas of a partition into different racks, and loads brokers as evenly as that allows', async () => {
+    await fc.assert(
       fc.property(anySizes, anyShape, (sizes, { partitions, replicas }) => {
         const racks = racksOf(sizes);
         const shape = { partitions, replicas: Math.min(replicas, sizes.length) };
@@ -195,9 +195,9 @@ describe('placement in racks', () => {
     );
   });
 
-  it('uses equally sized racks equally, even with more replicas than racks', () => {
+  it('uses equally sized racks equally, even with more replicas than racks', async () => {
     const anyCount = fc.integer({ min: 1, max: 4 });
-    fc.assert(
+    await fc.assert(
       fc.property(anyCount, anyCount, anyShape, (count, size, { partitions, replicas }) => {
         const racks = racksOf(Array.from({ length: count }, () => size));
         const shape = { partitions, replicas: Math.min(replicas, racks.length) };

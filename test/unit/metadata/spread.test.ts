@@ -2,7 +2,7 @@
 // created, after growth and after a removal. A balance evens out the totals too. It copies little,
 // and a second one nothing.
 // Method: random clusters of racks, machines and topics, with counts taken from the plans' results.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { planToLeave } from '../../../src/cli/reassignments/plan-reassignments.ts';
 import type { EligibleBrokers, ReplicaPlacement } from '../../../src/metadata/broker-loads.ts';
@@ -117,8 +117,8 @@ const uniform = (racks: number, perRack: number, size: number): EligibleBrokers 
     racks,
   );
 
-test('a new topic is even over brokers and machines', () => {
-  fc.assert(
+test('a new topic is even over brokers and machines', async () => {
+  await fc.assert(
     fc.property(anyUniform, anyTopics, ({ racks, perRack, size }, topics) => {
       const brokers = uniform(racks, perRack, size);
       const places = create(brokers, topics);
@@ -128,8 +128,8 @@ test('a new topic is even over brokers and machines', () => {
   );
 });
 
-test('a balance makes every topic even after machines have grown or joined', () => {
-  fc.assert(
+test('a balance makes every topic even after machines have grown or joined', async () => {
+  await fc.assert(
     fc.property(anyUniform, anyUniform, anyTopics, (old, more, topics) => {
       const places = create(uniform(old.racks, old.perRack, old.size), topics);
       const brokers = uniform(old.racks, old.perRack + more.perRack - 1, old.size + more.size - 1);
@@ -174,8 +174,8 @@ const anySmallTopics = fc
   .map((counts) => counts.map((partitions) => ({ partitions, replicas: 3 })));
 const anyMachines = fc.integer({ min: 3, max: 9 });
 
-test('a balance evens out the totals of replicas and leaders after machines have grown', () => {
-  fc.assert(
+test('a balance evens out the totals of replicas and leaders after machines have grown', async () => {
+  await fc.assert(
     fc.property(anyMachines, upTo(7), anySmallTopics, (machines, more, topics) => {
       const places = create(uniform(machines, 1, 1), topics);
       const brokers = uniform(machines, 1, 1 + more);
@@ -190,8 +190,8 @@ test('a balance evens out the totals of replicas and leaders after machines have
   );
 });
 
-test('converting one machine after another leaves each partition on its machines', () => {
-  fc.assert(
+test('converting one machine after another leaves each partition on its machines', async () => {
+  await fc.assert(
     fc.property(anyMachines, upTo(7), anySmallTopics, (machines, more, topics) => {
       let places = create(uniform(machines, 1, 1), topics);
       const sizes = repeated(machines, 1);
@@ -208,9 +208,9 @@ test('converting one machine after another leaves each partition on its machines
   );
 });
 
-test('in any cluster, racks and machines come first, and a second balance moves nothing', () => {
+test('in any cluster, racks and machines come first, and a second balance moves nothing', async () => {
   const anySizes = fc.array(fc.tuple(upTo(4), fc.nat(3)), { minLength: 1, maxLength: 6 });
-  fc.assert(
+  await fc.assert(
     fc.property(anySizes, upTo(4), upTo(4), anyTopics, (sizes, oldRacks, racks, topics) => {
       const old = clusterOf(
         sizes.map(([size]) => size),
@@ -229,9 +229,9 @@ test('in any cluster, racks and machines come first, and a second balance moves 
   );
 });
 
-test('when three machines grow, only the new brokers copy, and no more than they must', () => {
+test('when three machines grow, only the new brokers copy, and no more than they must', async () => {
   const anyCounts = fc.array(upTo(40), { minLength: 1, maxLength: 8 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(upTo(8), { minLength: 3, maxLength: 3 }), anyCounts, (sizes, counts) => {
       const shapes = counts.map((partitions) => ({ partitions, replicas: 3 }));
       const places = create(clusterOf([1, 1, 1]), shapes);
@@ -245,9 +245,9 @@ test('when three machines grow, only the new brokers copy, and no more than they
   );
 });
 
-test('a removal copies only the replicas of that broker, and its machine stays even', () => {
+test('a removal copies only the replicas of that broker, and its machine stays even', async () => {
   const anyCounts = fc.array(upTo(40), { minLength: 1, maxLength: 6 });
-  fc.assert(
+  await fc.assert(
     fc.property(upTo(5), anyCounts, (others, counts) => {
       const brokers = uniform(3, 1, others + 1);
       const places = create(

@@ -1,5 +1,5 @@
 // Goal: a time or a delay means what its author meant, or is rejected.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { delayMsOf } from '../../../src/model/duration.ts';
 import { dueTimeMsOf } from '../../../src/model/time.ts';
@@ -20,8 +20,8 @@ test('a negative number of ms is no delay', () => {
   expect([-3, '90s', '-3s', Number.NaN].map(delayMsOf)).toEqual([0, 90_000, undefined, undefined]);
 });
 
-test('no value makes the parsers throw, or return an invalid number', () => {
-  fc.assert(
+test('no value makes the parsers throw, or return an invalid number', async () => {
+  await fc.assert(
     fc.property(fc.anything({ withDate: true, withNullPrototype: true }), (value) => {
       expect(dueTimeMsOf(value) ?? TIME_MS).toBeGreaterThanOrEqual(Date.UTC(2001, 0));
       expect(delayMsOf(value) ?? 0).toBeGreaterThanOrEqual(0);

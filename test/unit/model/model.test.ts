@@ -35,8 +35,8 @@ const positions = fc
   .map(([nextOffset, ordinal]) => position(nextOffset, ordinal));
 
 describe('log positions', () => {
-  it('are totally ordered, first by offset and then by the ordinal that distinguishes Raft control entries at the same offset', () => {
-    fc.assert(
+  it('are totally ordered, first by offset and then by the ordinal that distinguishes Raft control entries at the same offset', async () => {
+    await fc.assert(
       fc.property(positions, positions, positions, (a, b, c) => {
         const sign = Math.sign(comparePositions(a, b));
         expect(Math.sign(comparePositions(b, a))).toBe(sign === 0 ? 0 : -sign);
@@ -51,8 +51,8 @@ describe('log positions', () => {
     expect(isBefore(position(3, 0), position(3, 1))).toBe(true);
   });
 
-  it('advance after each record batch, and also after each Raft control entry', () => {
-    fc.assert(
+  it('advance after each record batch, and also after each Raft control entry', async () => {
+    await fc.assert(
       fc.property(positions, fc.integer({ min: 1, max: 9 }), (start, count) => {
         expect(isBefore(start, afterBatch(start, count))).toBe(true);
         expect(isBefore(start, afterMarker(start))).toBe(true);

@@ -1,6 +1,6 @@
 // Goal: a position means the same to the client, HTTP and the CLI, or is rejected with its form.
 import { Command } from 'commander';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { runInNewContext } from 'node:vm';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { registerRestore } from '../../../src/cli/commands/restore.ts';
@@ -87,10 +87,10 @@ test('"topic trim" and "restore" do not take an offset for a time', () => {
   for (const parse of restore) expect(() => parse('4000')).toThrow('It must be a time');
 });
 
-test('no text makes the parsers throw, or return an invalid number', () => {
+test('no text makes the parsers throw, or return an invalid number', async () => {
   const parts = ['2026-01-31', 'T', 'Z', ' ', ':', ',', '@', '-', '+', '.', 'w', 'ms', ' ago'];
   const part = fc.oneof(fc.constantFrom(...parts), fc.nat(70).map(String), fc.bigInt().map(String));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(part, { maxLength: 7 }), (list) => {
       for (const parse of [parsePosition, parseSince]) {
         const numbers = Object.values(parse(list.join(''), NOW_MS) ?? {})

@@ -1,7 +1,7 @@
 // Goal: `TermRuns`, which stores one term per range of log entries, returns the right term for
 // every entry. Method: apply random operations to both `TermRuns` and a plain list of entries, and
 // compare the results.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { term } from '../../../src/model/ids.ts';
 import {
@@ -99,8 +99,8 @@ function greatest(model: Model, at: Position, maxTerm: number): PositionAndTerm 
 }
 
 describe('TermRuns', () => {
-  it('returns the same results from termAt, runAfter and end as a reference model that stores every entry', () => {
-    fc.assert(
+  it('returns the same results from termAt, runAfter and end as a reference model that stores every entry', async () => {
+    await fc.assert(
       fc.property(operations, (list) => {
         const runs = new TermRuns(ROOT, []);
         const model = new Model();
@@ -113,8 +113,8 @@ describe('TermRuns', () => {
     );
   });
 
-  it('finds the last range of same-term entries that is at or below a given position and term', () => {
-    fc.assert(
+  it('finds the last range of same-term entries that is at or below a given position and term', async () => {
+    await fc.assert(
       fc.property(
         operations,
         fc.nat(40),

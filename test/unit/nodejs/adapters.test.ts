@@ -3,20 +3,16 @@
 import { removeSync } from 'fs-extra/esm';
 import { existsSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { afterAll, afterEach, describe, expect, it } from 'vitest';
-import { crc32c, crc32cPure, installNativeCrc32c } from '../../../src/base/crc32c.ts';
+import { afterAll, describe, expect, it } from 'vitest';
 import { NodeClock } from '../../../src/nodejs/node-clock.ts';
 import { createLogger } from '../../../src/nodejs/logger.ts';
 import { EventLoopLag } from '../../../src/nodejs/event-loop-lag.ts';
-import type { Logger } from '../../../src/platform/logger.ts';
 import { PrometheusMeter } from '../../../src/nodejs/prometheus-meter.ts';
-import { useNativeCrc32c } from '../../../src/nodejs/native-crc32c.ts';
 import { connectionsWithin, openFilesMax } from '../../../src/nodejs/file-descriptor-limit.ts';
 import { NodeRandom } from '../../../src/nodejs/node-random.ts';
 import { until } from '../../support/worlds.ts';
 
 const root = mkdtempSync(`${tmpdir()}/flotilla-adapters-`);
-const silent = createLogger({ level: 'silent', pretty: false });
 
 afterAll(() => removeSync(root));
 
@@ -49,34 +45,6 @@ describe('the open file limit', () => {
     expect(connectionsWithin(4096, wanted)).toBe(1024);
     expect(connectionsWithin(1_048_576, wanted)).toBe(20_000);
     expect(connectionsWithin(undefined, wanted)).toBe(20_000);
-  });
-});
-
-describe('the native CRC32C implementation', () => {
-  afterEach(() => installNativeCrc32c(crc32cPure));
-
-  it('is installed, and matches the JavaScript checksum', async () => {
-    expect(await useNativeCrc32c(silent)).toBe('native');
-    const bytes = new NodeRandom().bytes(100_001);
-    expect(crc32c(bytes)).toBe(crc32cPure(bytes));
-    expect(crc32c(bytes.subarray(3), 77)).toBe(crc32cPure(bytes.subarray(3), 77));
-  });
-});
-
-describe('an unusable native CRC32C implementation', () => {
-  it.each([
-    ['the module is missing', () => Promise.reject(new Error('Cannot find module'))],
-    ['it returns wrong checksums', () => Promise.resolve({ crc32c: () => 1 })],
-    [
-      'it ignores the initial CRC value',
-      () => Promise.resolve({ crc32c: (bytes: Uint8Array) => crc32cPure(bytes) }),
-    ],
-  ])('is not installed, and one warning is logged (case: %s)', async (_, load) => {
-    const warnings: unknown[] = [];
-    const logger = { ...silent, warn: (event: string) => warnings.push(event) };
-    expect(await useNativeCrc32c(logger as unknown as Logger, load)).toBe('pure');
-    expect(warnings).toEqual(['native-crc32c-unavailable']);
-    expect(crc32c(new TextEncoder().encode('1'.repeat(100)))).not.toBe(1);
   });
 });
 

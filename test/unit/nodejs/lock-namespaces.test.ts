@@ -164,7 +164,7 @@ it.runIf(hasNamespaces)(
       setInterval(() => {}, 1000);
       await new NodeDisk().lock(process.argv[1], () => console.log('lost'));
       console.log('got it');`;
-    const node = [process.execPath, '--import', 'tsx', '--input-type=module', '-e', script, path];
+    const node = [process.execPath, '--input-type=module', '-e', script, path];
     const child = spawn('unshare', ['--pid', '--fork', '--kill-child', '--mount-proc', ...node], {
       stdio: ['ignore', 'pipe', 'inherit'],
       cwd: fileURLToPath(new URL('../../..', import.meta.url)),

@@ -24,7 +24,7 @@ const SCRIPT = `
 it('a process that exits neither drops nor truncates log lines', async () => {
   // This test needs stdout to be a real pipe, so let the shell create one. Node's `stdio: 'pipe'`
   // option would create a socket instead.
-  const command = '"$NODE" --import tsx --input-type=module -e "$SCRIPT" | cat';
+  const command = '"$NODE" --input-type=module -e "$SCRIPT" | cat';
   const env = { ...process.env, NODE: process.execPath, SCRIPT };
   const { stdout } = await run('sh', ['-c', command], { env, maxBuffer: 1e7 });
   const expected = Array.from({ length: LINES }, (_, i) => String(i));
@@ -49,7 +49,7 @@ it.each([
       performance.now = () => laterMs;
       ${end};
     });`;
-    const args = ['--import', 'tsx', '--input-type=module', '-e', script];
+    const args = ['--input-type=module', '-e', script];
     // Standard output is a socket, as it is with journald, and nobody reads it.
     const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'ignore'] });
     const [, signal] = await once(child, 'exit');

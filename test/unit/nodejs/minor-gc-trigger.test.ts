@@ -66,7 +66,7 @@ test('allocating 600 buffers of 1 MiB triggers a minor GC about every 16 buffers
     const count = (kind) => kinds.filter((one) => one === kind).length;
     console.log(count(constants.NODE_PERFORMANCE_GC_MINOR) + ' ' + count(constants.NODE_PERFORMANCE_GC_MAJOR));`;
   const flags = ['--single-threaded-gc', '--heap-growing-percent=400'];
-  const args = [...flags, '--import', 'tsx', '--input-type=module', '--eval', program];
+  const args = [...flags, '--input-type=module', '--eval', program];
   const { stdout } = await promisify(execFile)(process.execPath, args);
   const [young, full] = stdout.split(' ').map(Number);
   expect(young).toBeGreaterThanOrEqual(30);
@@ -94,14 +94,7 @@ test('detects when V8 starts and finishes the marking phase of a major GC', asyn
     garbageCollector()();
     await turn();
     console.log(JSON.stringify([...said, isMarking()]));`;
-  const args = [
-    '--single-threaded-gc',
-    '--import',
-    'tsx',
-    '--input-type=module',
-    '--eval',
-    program,
-  ];
+  const args = ['--single-threaded-gc', '--input-type=module', '--eval', program];
   const { stdout } = await promisify(execFile)(process.execPath, args);
   expect(JSON.parse(stdout)).toEqual([false, true, false]);
 });

@@ -121,14 +121,10 @@ async function locker(path: string): Promise<{ child: ChildProcess; said: string
     import { NodeDisk } from '${new URL('../../../src/nodejs/node-disk.ts', import.meta.url).href}';
     setInterval(() => {}, 1000);
     new NodeDisk('${process.platform}').lock(process.argv[1]).then(() => console.log('got it'), (e) => console.log(e.kind));`;
-  const child = spawn(
-    process.execPath,
-    ['--import', 'tsx', '--input-type=module', '-e', script, path],
-    {
-      stdio: ['ignore', 'pipe', 'inherit'],
-      cwd: fileURLToPath(new URL('../../..', import.meta.url)),
-    },
-  );
+  const child = spawn(process.execPath, ['--input-type=module', '-e', script, path], {
+    stdio: ['ignore', 'pipe', 'inherit'],
+    cwd: fileURLToPath(new URL('../../..', import.meta.url)),
+  });
   const [line] = (await once(child.stdout, 'data')) as [Buffer];
   return { child, said: line.toString().trim() };
 }

@@ -20,7 +20,7 @@ async function spaceMebibytes(isLimited: boolean): Promise<number> {
   // After an early major collection, V8 may allocate these objects directly in the old generation.
   // The young generation would then stay small even without the limit.
   const flag = '--no-allocation-site-pretenuring';
-  const args = [flag, '--import', 'tsx', '--input-type=module', '--eval', program];
+  const args = [flag, '--input-type=module', '--eval', program];
   const { stdout } = await promisify(execFile)(process.execPath, args);
   return Number(stdout) / 2 ** 20;
 }

@@ -1,7 +1,7 @@
 // Goal: a leader reports the end of an epoch as Kafka does, including epochs whose records
 // retention has removed. Method: random elections, appends and removals on a single-voter replica,
 // compared with a simple model of Kafka's epoch list.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { PartitionService } from '../../../src/cluster/replicas/partition-service.ts';
 import { nodeId, offset, term } from '../../../src/model/ids.ts';
@@ -95,7 +95,7 @@ async function perform(step: Step, rig: SingleReplica, epochs: EpochList): Promi
 describe('the end offset of a leader epoch', () => {
   test("matches a model of Kafka's behavior after any sequence of elections, writes and record removals", async () => {
     await fc.assert(
-      fc.asyncProperty(steps, async (some) => {
+      fc.property(steps, async (some) => {
         const rig = await singleReplica();
         const epochs = new EpochList();
         epochs.elected(rig.replica.raft.currentTerm, 0);

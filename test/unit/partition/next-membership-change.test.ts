@@ -1,7 +1,7 @@
 // Goal: a partition can get from any Raft membership to any other, through a series of valid
 // membership changes.
 // Method: apply the result of `nextMembership` repeatedly until the target is reached.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { nodeId } from '../../../src/model/ids.ts';
 import type { Configuration, ReplicaId } from '../../../src/model/log-entry.ts';
@@ -83,7 +83,7 @@ describe('a membership change', () => {
     expect(nextMembership(joint, [replicaIdOf(3)], () => true)).toBeUndefined();
   });
 
-  test('always reaches its target, promotes only learners, and never lists a broker twice', () => {
+  test('always reaches its target, promotes only learners, and never lists a broker twice', async () => {
     const members = fc.uniqueArray(
       fc.record({
         node: fc.integer({ min: 1, max: 6 }),
@@ -98,7 +98,7 @@ describe('a membership change', () => {
           : { nodeId: nodeId(node), directoryId: replicaOfGeneration(generation) },
       ),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(replicas, replicas, (from, to) => {
         // Skip the case where the only replica would be replaced by a new one on the same broker.
         // The old replica must be removed first, which would leave no replica to copy the log from.

@@ -1,7 +1,7 @@
 // Tests that a produce request that is waiting for a commit gets the correct outcome: committed,
 // never written, or unknown. The tests build the different logs that can result from a leader
 // change, and check the response for each.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { BrokerError } from '../../../src/model/errors.ts';
 import { nodeId, term, uuid, type Term } from '../../../src/model/ids.ts';
@@ -162,8 +162,8 @@ describe('many waiting producers', () => {
     { maxLength: 6 },
   );
 
-  test('each get the same produce result as they would if no other producer were waiting', () => {
-    fc.assert(
+  test('each get the same produce result as they would if no other producer were waiting', async () => {
+    await fc.assert(
       fc.property(steps, (moves) => {
         const together = new PendingAcks(ELECTION_TICKS_MAX);
         const alone: PendingAcks[] = [];

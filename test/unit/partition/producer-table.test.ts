@@ -338,6 +338,6 @@ function play(steps: readonly Step[]): void {
   }
 }
 
-test('the producer state matches a full scan of the log after random retries, epoch bumps, truncations and restarts from any checkpoint', () => {
-  fc.assert(fc.property(fc.array(anyStep, { maxLength: 80 }), play), { numRuns: 1000 });
+test('the producer state matches a full scan of the log after random retries, epoch bumps, truncations and restarts from any checkpoint', async () => {
+  await fc.assert(fc.property(fc.array(anyStep, { maxLength: 80 }), play), { numRuns: 1000 });
 });

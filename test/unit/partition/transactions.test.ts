@@ -3,7 +3,7 @@
 //
 // The tests generate random logs with interleaved producers, and derive the expected records from
 // the commit and abort markers.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
 import { offset } from '../../../src/model/ids.ts';
 import {
@@ -55,7 +55,7 @@ function modelOf(steps: Steps): { stable: number; visible: number[] } {
 test('a read_committed reader receives the records of committed transactions up to the last stable offset', async () => {
   let forgetful = 0;
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       ANY_LOG,
       fc.constantFrom(1, 3, 100),
       fc.constantFrom(1, 300, 1e6),
@@ -85,9 +85,9 @@ test('a read_committed reader receives the records of committed transactions up 
   expect(forgetful).toBeGreaterThan(20);
 });
 
-test("a partition's transaction state matches its log after any truncation, and also after a restart from a checkpoint", () => {
+test("a partition's transaction state matches its log after any truncation, and also after a restart from a checkpoint", async () => {
   const clock = { now: () => 1000 };
-  fc.assert(
+  await fc.assert(
     fc.property(ANY_LOG, ANY_LOG, fc.nat(60), fc.nat(60), (kept, lost, cutAt, checkpointAt) => {
       const batches = batchesOf(kept);
       const cut = Math.min(cutAt, kept.length);

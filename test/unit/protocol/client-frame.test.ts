@@ -1,6 +1,6 @@
 // Goal: the hand-written code for flotilla.v1 frames agrees with the generated protobuf code.
 // Method: the tests compare the two for various record sizes and request types.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { MalformedBytes } from '../../../src/base/byte-reader.ts';
 import {
@@ -64,8 +64,8 @@ describe("the envelope reader, which reads only a frame's request type and corre
     },
   );
 
-  it('throws no error other than MalformedBytes when it is given random bytes', () => {
-    fc.assert(
+  it('throws no error other than MalformedBytes when it is given random bytes', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 300 }), (bytes) => {
         for (const read of [readEnvelope, decodeClientFrame, decodeServerFrame]) {
           try {

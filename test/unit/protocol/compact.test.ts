@@ -1,7 +1,7 @@
 // Goal: the table-driven protobuf codec for browsers behaves like the generated protobuf code, and
 // encodes messages to identical bytes.
 // Method: each codec encodes random messages of every type, and the other codec decodes them.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import path from 'node:path';
 import protobuf from 'protobufjs';
 import { describe, expect, it } from 'vitest';
@@ -108,10 +108,10 @@ describe.each(FILES)('%s.proto', (file, namespace, tables, generated) => {
 
   it.each(messages.map((type) => [type.name, type] as const))(
     'message %s is encoded and decoded the same way by the table-driven codec and by the generated code',
-    (name, type) => {
+    async (name, type) => {
       const table = tables[name]!;
       const code = (generated as unknown as Record<string, CompactMessage>)[name]!;
-      fc.assert(
+      await fc.assert(
         fc.property(arbitraryOf(type), (message) => {
           const theirs = code.encode(message).finish();
           const ours = table.encode(message).finish();
@@ -125,9 +125,9 @@ describe.each(FILES)('%s.proto', (file, namespace, tables, generated) => {
 });
 
 describe('when the table-driven decoder gets invalid or unusual input', () => {
-  it('it either decodes random bytes or throws a RangeError, and never throws any other error', () => {
+  it('it either decodes random bytes or throws a RangeError, and never throws any other error', async () => {
     const table = compactFlotilla.v1['ServerFrame']!;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 60 }), (bytes) => {
         try {
           table.decode(bytes);

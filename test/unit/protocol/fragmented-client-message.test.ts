@@ -1,6 +1,6 @@
 // Goal: a fragmented message decodes like the whole one, wherever it is split. Method: every split
 // of a frame into two, and random splits into several, compared with the whole.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { encodeRequest } from '../../../src/protocol/client-frame.ts';
 import {
@@ -46,8 +46,8 @@ describe('a fragmented message', () => {
     }
   });
 
-  it('decodes the same as the unfragmented message, however many fragments it has', () => {
-    fc.assert(
+  it('decodes the same as the unfragmented message, however many fragments it has', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat({ max: FRAME.length })), (cuts) => {
         const at = [0, ...cuts.toSorted((a, b) => a - b), FRAME.length];
         const pieces = at.slice(1).map((end, i) => FRAME.subarray(at[i], end));

@@ -2,7 +2,7 @@
 // values cause an error.
 // Method: encode and decode boundary values and random safe integers with the generated code, and
 // decode hand-written varints.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { flotilla } from '../../../src/protocol/generated/flotilla.js';
 import { Reader, Writer } from '../../../src/protocol/protobuf-runtime.js';
@@ -42,8 +42,8 @@ describe('64-bit fields', () => {
     }
   });
 
-  it('every safe integer survives a round trip as int64, as sint64 and, without its sign, as uint64', () => {
-    fc.assert(
+  it('every safe integer survives a round trip as int64, as sint64 and, without its sign, as uint64', async () => {
+    await fc.assert(
       fc.property(fc.maxSafeInteger(), (value) => {
         const bytes = Writer.create().int64(value).sint64(value).uint64(Math.abs(value)).finish();
         const reader = new Reader(bytes);

@@ -13,7 +13,7 @@ import {
   removeBackgroundCodecs,
   TooManyBytes,
 } from '../../../src/record/compression.ts';
-import { Encoder } from '@toondepauw/node-zstd';
+import { zstdCompressSync } from 'node:zlib';
 import { gzipSync } from 'node:zlib';
 
 const INCOMPRESSIBLE = createHash('shake256', { outputLength: 10_000 }).update('seed').digest();
@@ -29,7 +29,7 @@ afterAll(removeBackgroundCodecs);
 
 describe.each([
   { name: 'gzip', id: 1, packed: gzipSync(PLAIN) },
-  { name: 'zstd', id: 4, packed: new Encoder(3).encodeSync(PLAIN) },
+  { name: 'zstd', id: 4, packed: zstdCompressSync(PLAIN) },
 ])('background compression with $name', ({ id, packed }) => {
   it('produces smaller output that decompresses to the original records', async () => {
     const { bytes, compression } = await compressAgainInBackground(id, PLAIN);

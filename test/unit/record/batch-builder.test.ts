@@ -50,8 +50,8 @@ describe('the batch builder writes the same bytes as the golden file', () => {
 });
 
 describe('the batch builder', () => {
-  it('round-trips every record with its offset, timestamp and headers', () => {
-    fc.assert(
+  it('round-trips every record with its offset, timestamp and headers', async () => {
+    await fc.assert(
       fc.property(anyRecords, fc.constantFrom(undefined, 1 as const), (records, compression) => {
         const batch = batchOf(records, compression === undefined ? {} : { compression });
         expect(crcIsTrue(batch)).toBe(true);
@@ -73,8 +73,8 @@ describe('the batch builder', () => {
     expect(record?.value?.constructor).toBe(Uint8Array);
   });
 
-  it('reports the exact size of the batch, and no record adds more than its estimated maximum size', () => {
-    fc.assert(
+  it('reports the exact size of the batch, and no record adds more than its estimated maximum size', async () => {
+    await fc.assert(
       fc.property(anyRecords, (records) => {
         const builder = new BatchBuilder({ capacityBytes: 0 });
         for (const record of records) {

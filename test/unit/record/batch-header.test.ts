@@ -47,8 +47,8 @@ describe('a batch header', () => {
     expect(header.crcIsTrue(STAMPED.subarray(0, 60))).toBe(false);
   });
 
-  it('is stamped with a base offset and leader epoch without changing the checksum', () => {
-    fc.assert(
+  it('is stamped with a base offset and leader epoch without changing the checksum', async () => {
+    await fc.assert(
       fc.property(fc.maxSafeNat(), fc.integer({ min: 0, max: 0x7fff_ffff }), (offset, epoch) => {
         const batch = simpleBatch(3);
         const crc = header.crcAt(batch);

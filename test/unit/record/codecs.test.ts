@@ -6,14 +6,14 @@
 import * as fc from 'fast-check';
 import { compressFrameSync, decompressFrameSync } from 'lz4-napi';
 import { compressSync, uncompressSync } from 'snappy';
-import { Encoder } from '@toondepauw/node-zstd';
-import * as zlib from 'node:zlib';
+import { zstdCompressSync } from 'node:zlib';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { installRecordCodecs } from '../../../src/nodejs/compression-codecs.ts';
 import { BATCH_HEADER_BYTES } from '../../../src/record/batch-header.ts';
 import { compressLz4, decompressLz4 } from '../../../src/record/codecs/lz4.ts';
 import { compressSnappy, decompressSnappy } from '../../../src/record/codecs/snappy.ts';
-import { decompressZstd, zstdBytesMax } from '../../../src/record/codecs/zstd.ts';
+import { decompressZstd } from '../../../src/record/codecs/zstd.ts';
+import { zstdBytesMax } from '../../../src/record/codecs/zstd-frames.ts';
 import {
   type Decompress,
   decompressInBackground,
@@ -34,7 +34,7 @@ const CODECS: readonly Subject[] = [
   { name: 'lz4', compress: (plain) => compressFrameSync(plain), decompress: decompressLz4 },
   {
     name: 'zstd',
-    compress: (plain) => new Encoder(3).encodeSync(plain),
+    compress: (plain) => zstdCompressSync(plain),
     decompress: decompressZstd,
   },
 ];
@@ -64,14 +64,14 @@ describe.each([
   { name: 'snappy', write: compressSnappy, own: decompressSnappy, other: uncompressSync },
   { name: 'lz4', write: compressLz4, own: decompressLz4, other: decompressFrameSync },
 ])('data that the broker compresses with $name', ({ write, own, other }) => {
-  it('can be decompressed by both the broker and the compression library that clients use', () => {
+  it('can be decompressed by both the broker and the compression library that clients use', async () => {
     const check = (plain: Uint8Array): number => {
       const written = write(plain);
       expect(Buffer.compare(own(written, plain.length), plain)).toBe(0);
       expect(Buffer.compare(other(Buffer.from(written)) as Buffer, plain)).toBe(0);
       return written.length;
     };
-    fc.assert(
+    await fc.assert(
       fc.property(somePlain, (plain) => void check(plain)),
       { numRuns: 200, seed: 1 },
     );
@@ -92,8 +92,8 @@ describe.each(CODECS)('the $name codec', ({ name, compress, decompress }) => {
     expect(Buffer.from(plain).includes('value of record 39')).toBe(true);
   });
 
-  it('round-trips long matches, short matches and literals', () => {
-    fc.assert(
+  it('round-trips long matches, short matches and literals', async () => {
+    await fc.assert(
       fc.property(somePlain, (plain) => {
         const again = decompress(compress(plain), plain.length + MIB);
         expect(Buffer.compare(again, plain)).toBe(0);
@@ -144,16 +144,15 @@ it('a Zstandard frame is decompressed correctly even if its header declares a hu
 });
 
 it('several consecutive Zstandard frames decompress to their concatenated contents, and skippable frames are ignored', () => {
-  const frames = ['one ', 'two ', 'three'].map((text) =>
-    new Encoder(3).encodeSync(Buffer.from(text)),
-  );
+  const frames = ['one ', 'two ', 'three'].map((text) => zstdCompressSync(Buffer.from(text)));
   const skippable = Buffer.from('502a4d1803000000616263', 'hex');
   const stream = Buffer.concat([skippable, frames[0]!, frames[1]!, skippable, frames[2]!]);
-  // Also decode as the broker does, which may use Node's built-in decoder.
+  // Also decode as the broker does, with Node's built-in decoder.
   for (const read of [decompressZstd, decompressRecords.bind(undefined, 4)]) {
     expect(textOf(read(stream, 100))).toBe('one two three');
     expect(() => read(stream, 12)).toThrow('more than');
     expect(() => read(stream.subarray(0, -1), 100)).toThrow();
+    expect(() => read(Buffer.concat([stream, frames[0]!.subarray(0, 2)]), 100)).toThrow();
   }
 });
 
@@ -174,7 +173,7 @@ it.each(CODECS.map((codec, at) => ({ ...codec, id: at + 2 })))(
     const read = (bytesMax: number) => decompressInBackground(id, compressed, bytesMax, pause);
     expect(Buffer.compare(await read(plain.length), plain)).toBe(0);
     // Node's own zstd decoder has no slices. A broker runs it on another thread.
-    if (name !== 'zstd' || !('zstdDecompress' in zlib)) expect(pauses).toBeGreaterThan(1);
+    if (name !== 'zstd') expect(pauses).toBeGreaterThan(1);
     await expect(read(plain.length - 1)).rejects.toThrow('more than');
   },
 );

@@ -1,7 +1,7 @@
 // Goal: compaction keeps the newest record of each key at its offset, and tombstones for as long as
 // they are needed. Method: compare random records with a simple model, and cover cases in which
 // other systems lost data.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it, onTestFinished } from 'vitest';
 import { removeBackgroundCodecs } from '../../../src/record/compression.ts';
 import { installBackgroundCodecs } from '../../../src/nodejs/thread-pool-compression.ts';
@@ -71,7 +71,7 @@ function shown(bytes: Uint8Array | undefined): unknown[] {
 
 it('compaction retains only the newest record of each key, and leaves all fields of that record unchanged', async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(anyRecord, { minLength: 1, maxLength: 20 }),
       fc.array(fc.boolean(), { minLength: 20, maxLength: 20 }),
       fc.constantFrom(undefined, 1 as const, 2 as const, 3 as const),

@@ -128,8 +128,8 @@ describe('a corrupt batch', () => {
     }
   });
 
-  it('with random bytes after a valid header either decodes or throws MalformedBytes', () => {
-    fc.assert(
+  it('with random bytes after a valid header either decodes or throws MalformedBytes', async () => {
+    await fc.assert(
       fc.property(
         fc.uint8Array({ maxLength: 200 }),
         fc.integer({ min: -2, max: 30 }),

@@ -1,6 +1,6 @@
 // Tests that filtering a batch by key drops the records that do not match and leaves the others
 // unchanged. The main test uses random records and random key patterns.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { gzipSync } from 'node:zlib';
 import { MalformedBytes } from '../../../src/base/byte-reader.ts';
@@ -17,8 +17,8 @@ import { anyRecords, batchOf, simpleBatch } from './samples.ts';
 
 installRecordCodecs();
 
-it('filtering a batch by key preserves the offsets of the remaining records', () => {
-  fc.assert(
+it('filtering a batch by key preserves the offsets of the remaining records', async () => {
+  await fc.assert(
     fc.property(
       anyRecords,
       fc.array(fc.record({ bytes: fc.uint8Array({ maxLength: 2 }), isExact: fc.boolean() }), {

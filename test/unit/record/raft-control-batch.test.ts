@@ -78,8 +78,8 @@ describe('a Raft control batch (marker)', () => {
     expect(() => decodeMarker(simpleBatch(1), position(0, 0))).toThrow('not a marker');
   });
 
-  it('round-trips any configuration', () => {
-    fc.assert(
+  it('round-trips any configuration', async () => {
+    await fc.assert(
       fc.property(
         anyReplicas,
         anyReplicas,

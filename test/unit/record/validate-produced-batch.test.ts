@@ -86,10 +86,10 @@ describe('a batch for a compacted topic', () => {
 });
 
 describe('a valid batch', () => {
-  it('is accepted, and its header returned', () => {
+  it('is accepted, and its header returned', async () => {
     const batch = simpleBatch(3);
     expect(validateIncomingBatch(batch, LIMITS)).toEqual(readBatchHeader(batch));
-    fc.assert(
+    await fc.assert(
       fc.property(anyRecords, (records) => {
         expect(errorOf(batchOf(records))).toBeUndefined();
       }),
@@ -289,8 +289,8 @@ describe('a batch is rejected', () => {
     }
   });
 
-  it('with INVALID_RECORD or INVALID_TIMESTAMP if random bytes make its records invalid', () => {
-    fc.assert(
+  it('with INVALID_RECORD or INVALID_TIMESTAMP if random bytes make its records invalid', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ minLength: 21, maxLength: 21 }), (garbage) => {
         const batch = simpleBatch(3);
         batch.set(garbage, batch.length - garbage.length);

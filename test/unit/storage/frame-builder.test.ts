@@ -3,7 +3,7 @@
 //
 // Method: build random writes with one FrameBuilder, and compare the bytes with the result of
 // encoding each part of the write separately.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { joinChunks } from '../../../src/base/bytes.ts';
 import { term, uuid } from '../../../src/model/ids.ts';
@@ -44,9 +44,9 @@ const item = fc.record({
   sizes: fc.array(fc.constantFrom(0, 1, 900, 4000, 4100, 9000), { minLength: 1, maxLength: 4 }),
 });
 
-test('FrameBuilder produces the same bytes as encoding each part of a journal frame separately', () => {
+test('FrameBuilder produces the same bytes as encoding each part of a journal frame separately', async () => {
   const writes = fc.array(fc.array(item, { maxLength: 5 }), { maxLength: 3 });
-  fc.assert(
+  await fc.assert(
     fc.property(writes, (all) => {
       const frame = new FrameBuilder();
       for (const items of all) {

@@ -1,7 +1,7 @@
 // Goal: after any sequence of operations, the log matches the model. Method: random sequences
 // interleaved with clean restarts, process crashes and power failures, compared with the history
 // that LogRig keeps.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, it } from 'vitest';
 import { SimDisk } from '../../../src/sim/sim-disk.ts';
 import { LogRig, onSomePlatform } from '../../support/log-rig.ts';
@@ -81,7 +81,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
 describe('a log under random operations and crashes', () => {
   it('always matches a simple reference model', async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(step, { minLength: 5, maxLength: 40 }),
         fc.nat(1e6),
         async (steps, seed) => {

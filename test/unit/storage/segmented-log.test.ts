@@ -1,6 +1,6 @@
 // Goal: the log batches its writes, rolls and deletes segments at the right time, and handles disk
 // failures. A read that races with a change to the log never returns wrong data.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { offset } from '../../../src/model/ids.ts';
 import { isBefore, ORIGIN, position } from '../../../src/model/log-position.ts';
@@ -593,7 +593,7 @@ describe('reading a log through its offset index', () => {
     for (const tailCacheBytes of [0, 2000]) {
       await rig.reopen({ tailCacheBytes });
       await fc.assert(
-        fc.asyncProperty(
+        fc.property(
           fc.integer({ min: 0, max: 160 }),
           fc.integer({ min: 0, max: 5000 }),
           (from, bytesMax) => fetchAll(rig, from, bytesMax),

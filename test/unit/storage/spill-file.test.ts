@@ -1,6 +1,6 @@
 // Goal: the spill file returns what was written or fails, stays within its limits, and leaves nothing.
 // Method: a simulated disk in virtual time.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type Extent, SpillFile } from '../../../src/storage/disk/spill-file.ts';
 import { simulatedWorld, sleep } from '../../support/worlds.ts';
@@ -32,7 +32,7 @@ test('in any order of writes, frees and pauses, each extent keeps its bytes and 
     fc.record({ pauseMs: fc.nat(1500) }),
   );
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 40 }), async (steps) => {
+    fc.property(fc.array(step, { maxLength: 40 }), async (steps) => {
       const { file, run, pass } = await rig();
       const live: [Extent, Buffer][] = [];
       for (const one of steps) {

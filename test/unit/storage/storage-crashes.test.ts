@@ -3,15 +3,14 @@
 // Method: a few runs of each scenario in test/suites/storage-crashes. For more runs, use `npm run suite --
 // storage-crashes`.
 import { beforeAll, describe, expect, it } from 'vitest';
-import { useNativeCrc32c } from '../../../src/nodejs/native-crc32c.ts';
+import { installNatives } from '../../../src/nodejs/natives.ts';
 import { Figures } from '../../suites/storage-crashes/statistics.ts';
-import { SILENT } from '../../support/log-entries.ts';
 import { seeded } from '../../support/seeded.ts';
 import { SUBJECTS } from '../../suites/storage-crashes/subjects.ts';
 
 const IMAGES = 120;
 
-beforeAll(() => useNativeCrc32c(SILENT));
+beforeAll(() => installNatives());
 
 describe('a randomized storage test with crashes and disk faults', () => {
   it.each(Object.entries(SUBJECTS))(

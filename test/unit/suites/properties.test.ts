@@ -1,6 +1,6 @@
 // Goal: what `npm run suite -- properties` prints about a failure is enough to reproduce it. Method: a
-// failing property in a vitest report, with fast-check's own message.
-import fc from 'fast-check';
+// failing property in a vitest report, with the message that it throws.
+import * as fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { describeFailure, failuresIn } from '../../suites/properties/report.ts';
 
@@ -17,18 +17,16 @@ function reportOf(status: string, failureMessages: readonly string[]) {
   };
 }
 
-it('a failed fast-check property test is reported with the commands that replay it from its seed', () => {
-  const property = fc.property(fc.nat(), (n) => n < 50);
-  const details = fc.check(property, { seed: -17 });
-  const [failure, ...others] = failuresIn(
-    reportOf('failed', [fc.defaultReportMessage(details) ?? '']),
-  );
+it('a failed fast-check property test is reported with the commands that replay it from its seed', async () => {
+  const property = fc.property(fc.nat(), (n) => expect(n).toBeLessThan(50));
+  const thrown = await fc.assert(property, { seed: -17 }).catch(String);
+  const [failure, ...others] = failuresIn(reportOf('failed', [thrown!]));
   expect(others).toEqual([]);
-  expect(failure?.path).toBe(details.counterexamplePath);
+  expect(thrown).toContain(`PROPERTY_PATH=${failure?.path} `);
   const text = describeFailure(failure!, -17);
   const replay = `npm test -- ${FILE} -t 'a thing \\(in part\\) doesn'\\''t fail'`;
   expect(text).toContain(`PROPERTY_SEED=-17 ${replay}`);
-  expect(text).toContain(`PROPERTY_SEED=-17 PROPERTY_PATH=${details.counterexamplePath} ${replay}`);
+  expect(text).toContain(`PROPERTY_SEED=-17 PROPERTY_PATH=${failure?.path} ${replay}`);
 });
 
 it('a failure outside a property check is reported with the seed, but without a fast-check path for replaying it', () => {

@@ -31,6 +31,6 @@ it.each([
   (name, subject) => {
     const before = [Buffer.of(2, 1, 7), EMPTY, EMPTY, EMPTY];
     const contents = sequence(...before, Buffer.from(subject, 'base64'), EMPTY);
-    expect(principalNameOf({ raw: sequence(contents) })).toBe(name);
+    expect(principalNameOf({ raw: Buffer.from(sequence(contents)) })).toBe(name);
   },
 );

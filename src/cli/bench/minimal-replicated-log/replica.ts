@@ -6,8 +6,7 @@
  */
 import { connect, createServer, type AddressInfo } from 'node:net';
 import { WebSocketServer } from 'ws';
-import { useNativeCrc32c } from '../../../nodejs/native-crc32c.ts';
-import { SILENT_LOGGER } from '../../../platform/logger.ts';
+import { installNatives } from '../../../nodejs/natives.ts';
 import { AppendFile, type Durability } from './append-file.ts';
 import { encodeCount, majorityCount, onCounts } from './cumulative-acks.ts';
 import { FrameSplitter } from './frame-splitter.ts';
@@ -109,6 +108,7 @@ process.on('message', (command: ReplicaCommand) => {
   } else {
     const listening = (port: number): void => report({ kind: 'listening', port });
     const listen = command.leg === 'ws' ? listenWebSocket : listenTcp;
-    void useNativeCrc32c(SILENT_LOGGER).then(() => listen(command, listening));
+    installNatives();
+    listen(command, listening);
   }
 });

@@ -166,8 +166,7 @@ function decoderFor(contentType: string): Decode | undefined {
   try {
     if (SSE_CHARSET.test(charset)) {
       const decoder = new TextDecoder(charset);
-      // Without `stream`, some versions of Node decode windows-1252 as Latin-1.
-      return (bytes) => decoder.decode(bytes, { stream: true });
+      return (bytes) => decoder.decode(bytes);
     }
   } catch {
     // Node does not know the charset.

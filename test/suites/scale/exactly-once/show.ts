@@ -32,7 +32,7 @@ const NAMES = { group: 'transform', input: 'input', output: 'output' };
 
 const place = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
 const node = (...args: string[]): [string, ...string[]] => {
-  return [process.execPath, '--import', 'tsx', place('transform.ts'), ...args];
+  return [process.execPath, place('transform.ts'), ...args];
 };
 
 const CLIENTS: Readonly<Record<string, Client>> = {

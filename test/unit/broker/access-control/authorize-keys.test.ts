@@ -86,7 +86,7 @@ it('a batch is decompressed only once when many clients with different key permi
     times += 1;
     return gunzipSync(bytes);
   };
-  installCodec(GZIP, { decompress });
+  installCodec(GZIP, { compress: gzipSync, decompress });
   const read = Array.from({ length: CLIENTS }, (_, client) => offsetsFor(client, [batch]));
   expect(await Promise.all(read)).toEqual(Array.from({ length: CLIENTS }, (_, at) => [5000 + at]));
   expect(times).toBe(1);

@@ -1,7 +1,7 @@
 // Goal: compression works without the optional packages, in Node and in browsers.
 // Method: the native packages write what the client reads, and read what it writes.
 import { compressFrameSync, decompressFrameSync } from 'lz4-napi';
-import { Encoder } from '@toondepauw/node-zstd';
+import { zstdCompressSync } from 'node:zlib';
 import { runInNewContext } from 'node:vm';
 import { compressSync, uncompressSync } from 'snappy';
 import { build } from 'esbuild';
@@ -24,13 +24,13 @@ test('a browser build reads snappy, LZ4 and zstd', async () => {
   const read = await page.fromBatches([
     replaceRecords(batch, compressSync(records), 2),
     replaceRecords(batch, compressFrameSync(records), 3),
-    replaceRecords(batch, new Encoder(3).encodeSync(records), 4),
+    replaceRecords(batch, zstdCompressSync(records), 4),
   ]);
   expect(read.map(({ value }) => Buffer.from(value!).toString())).toEqual([VALUE, VALUE, VALUE]);
 });
 
 test('Node writes snappy and LZ4 without their packages', async () => {
-  const missing = ['snappy', 'lz4-napi', '@toondepauw/node-zstd'];
+  const missing = ['snappy', 'lz4-napi'];
   const contents = `
     export { CompressionCodecs } from './src/client/codecs/compression-codecs.ts';
     import { installCodecs } from './src/client/node/load-compression-codecs.ts';

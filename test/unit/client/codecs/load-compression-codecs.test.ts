@@ -2,21 +2,19 @@
 // Method: the tests compress and decompress batches, and also give the codecs data that declares a
 // wrong size.
 import { describe, expect, it } from 'vitest';
-import { gzipSync } from 'node:zlib';
+import { gzipSync, zstdCompressSync } from 'node:zlib';
 import { compressFrameSync } from 'lz4-napi';
 import { compressSync, uncompressSync } from 'snappy';
-import { Encoder } from '@toondepauw/node-zstd';
 import { installBrowserCodecs } from '../../../../src/client/browser/browser-codecs.ts';
 import { compressBatch, decompressBatch } from '../../../../src/client/codecs/batch-compression.ts';
 import { CompressionCodecs } from '../../../../src/client/codecs/compression-codecs.ts';
 import { CompressionTypes } from '../../../../src/client/kafkajs-enums.ts';
 import { installCodecs } from '../../../../src/client/node/load-compression-codecs.ts';
 import { nodePlatform } from '../../../../src/client/node/node-platform.ts';
-import { OptionalPackage } from '../../../../src/client/node/optional-package.ts';
 import { BatchBuilder } from '../../../../src/record/batch-builder.ts';
 import { crcIsTrue, replaceRecords } from '../../../../src/record/batch-header.ts';
 import { lz4BytesMax } from '../../../../src/record/codecs/lz4.ts';
-import { zstdBytesMax } from '../../../../src/record/codecs/zstd.ts';
+import { zstdBytesMax } from '../../../../src/record/codecs/zstd-frames.ts';
 import { iterateRecords } from '../../../../src/record/iterate-records.ts';
 
 const { toBytes } = nodePlatform;
@@ -69,7 +67,7 @@ describe('the upper bound on the decompressed size', () => {
   it('can be computed without decompressing, and is close to the actual size', () => {
     expect(lz4BytesMax(compressFrameSync(Buffer.from(ZEROS)))).toBeGreaterThanOrEqual(ZEROS.length);
     expect(lz4BytesMax(compressFrameSync(Buffer.from(ZEROS)))).toBeLessThan(ZEROS.length + 5e6);
-    const zstd = new Encoder(3).encodeSync(Buffer.from(ZEROS));
+    const zstd = zstdCompressSync(Buffer.from(ZEROS));
     expect(zstdBytesMax(zstd)).toBeGreaterThanOrEqual(ZEROS.length);
     expect(zstdBytesMax(zstd)).toBeLessThan(ZEROS.length + 200_000);
   });
@@ -78,10 +76,7 @@ describe('the upper bound on the decompressed size', () => {
     'cannot be computed for invalid bytes or a truncated frame',
     (max) => {
       expect(() => max(new Uint8Array([1, 2, 3, 4, 5]))).toThrow();
-      const frames = [
-        compressFrameSync(Buffer.alloc(100)),
-        new Encoder(3).encodeSync(Buffer.alloc(100)),
-      ];
+      const frames = [compressFrameSync(Buffer.alloc(100)), zstdCompressSync(Buffer.alloc(100))];
       for (const frame of frames) expect(() => max(frame.subarray(0, frame.length - 9))).toThrow();
     },
   );
@@ -91,7 +86,7 @@ it('a ZSTD batch with several frames is fully decompressed, even if the size lim
   const plain = batchOf('some text', 20_000);
   const records = plain.subarray(61);
   const halves = [records.subarray(0, 300_000), records.subarray(300_000)];
-  const frames = halves.map((half) => new Encoder(3).encodeSync(Buffer.from(half)));
+  const frames = halves.map((half) => zstdCompressSync(Buffer.from(half)));
   const batch = replaceRecords(plain, Buffer.concat(frames), CompressionTypes.ZSTD);
   const again = await decompressBatch(batch, toBytes, records.length);
   expect(Buffer.compare(again, plain)).toBe(0);
@@ -117,22 +112,6 @@ it('the snappy codec decompresses data in the snappy-java framing, as written by
   expect(chunks.length).toBeGreaterThan(5);
   const framed = replaceRecords(plain, Buffer.concat(chunks), 2);
   expect(Buffer.compare(await decompressBatch(framed, toBytes), plain)).toBe(0);
-});
-
-it("if a codec's optional npm package is missing, the error says which package to install", async () => {
-  let tries = 0;
-  const missing = new OptionalPackage('lz4-napi', () => {
-    tries += 1;
-    return Promise.reject(new Error('not found'));
-  });
-  expect(await missing.loaded()).toBeUndefined();
-  await expect(missing.needed()).rejects.toMatchObject({
-    name: 'KafkaJSNotImplemented',
-    message: expect.stringContaining('npm install lz4-napi'),
-  });
-  expect(tries).toBe(1);
-  const there = new OptionalPackage('there', () => Promise.resolve('module'));
-  expect([await there.loaded(), await there.needed()]).toEqual(['module', 'module']);
 });
 
 it('the client compresses with a custom codec that is registered in CompressionCodecs, as kafkajs does', async () => {

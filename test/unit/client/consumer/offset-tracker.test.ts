@@ -16,13 +16,13 @@ function read(records: OffsetTracker, count: number, { from = START, epoch = 7 }
   return open;
 }
 
-it('a consumer that resumes from a commit skips the records that the commit metadata lists as finished, and processes all others', () => {
+it('a consumer that resumes from a commit skips the records that the commit metadata lists as finished, and processes all others', async () => {
   const finished = fc.array(fc.boolean(), { minLength: 1, maxLength: 60 });
   // Up to four consumers run in turn, each resuming from the previous one's commit. Each reads a
   // random number of records, so it might stop before it reaches all the records that the commit
   // lists as finished.
   const readers = fc.array(fc.tuple(finished, fc.nat(80)), { minLength: 1, maxLength: 4 });
-  fc.assert(
+  await fc.assert(
     fc.property(readers, (lives) => {
       const done = new Set<number>();
       let records = new OffsetTracker({ offset: START });

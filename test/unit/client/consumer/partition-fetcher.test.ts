@@ -2,7 +2,7 @@
 // records that it missed. Its memory use stays bounded.
 // Method: the tests use a fake partition and fake connections in virtual time. A property test adds
 // random events, such as disconnects, leader changes and retention.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   type FeedOptions,
@@ -483,7 +483,7 @@ class Story {
 describe("a consumer's fetcher for one partition, under random faults", () => {
   it('delivers every record exactly once and in order, unless it reports the record as missing', async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(step, { maxLength: 80 }),
         fc.constantFrom(20, 1000),
         async (steps, creditRecords) => {

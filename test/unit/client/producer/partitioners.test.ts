@@ -1,6 +1,6 @@
 // Goal: each key maps to the same partition as in kafkajs.
 // Method: runs Flotilla's and kafkajs's partitioners on the same keys and compares the results.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Partitioners as theirs } from 'kafkajs';
 import { describe, expect, it } from 'vitest';
 import { Partitioners } from '../../../../src/client/index.ts';
@@ -17,13 +17,13 @@ const partitions = (leaders: number[]) =>
 describe.each(['DefaultPartitioner', 'LegacyPartitioner', 'JavaCompatiblePartitioner'] as const)(
   'a kafkajs-compatible partitioner (%s)',
   (name) => {
-    it('maps every key to the same partition as kafkajs', () => {
+    it('maps every key to the same partition as kafkajs', async () => {
       const [ours, other] = [Partitioners[name](), theirs[name]()];
       const keys = fc.oneof(
         fc.string(),
         fc.uint8Array({ maxLength: 70 }).map((bytes) => Buffer.from(bytes)),
       );
-      fc.assert(
+      await fc.assert(
         fc.property(keys, fc.integer({ min: 1, max: 50 }), (key, count) => {
           const message = { key, value: null };
           const args = { topic: 't', partitionMetadata: partitions(Array(count).fill(0)), message };

@@ -1,6 +1,6 @@
 // Goal: readers get what the schema makes of the value that was sent. Method: generated zod and
 // valibot schemas with defaults, transforms and unions, applied by the format of a typed topic.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import * as v from 'valibot';
 import { expect, it } from 'vitest';
 import { z } from 'zod';
@@ -89,7 +89,7 @@ it.each([
       maxLength: 4,
     });
     let withDefaults = 0;
-    const property = fc.asyncProperty(plan, rows, async (chosen, all) => {
+    const property = fc.property(plan, rows, async (chosen, all) => {
       const schema = schemaOf(chosen);
       const { send, read } = topicWith(schema);
       for (const row of all) {
@@ -266,7 +266,7 @@ it('send only adds absent fields, and changes no value that the caller gave', as
     ),
   );
   let filled = 0;
-  const property = fc.asyncProperty(cases, async ([topic, values]) => {
+  const property = fc.property(cases, async ([topic, values]) => {
     const { send } = topic();
     for (const value of values) {
       let given = JSON.stringify(value);

@@ -1,6 +1,6 @@
 // Goal: the search syntax is intuitive, and a syntax error reports its position in the query.
 // Method: example queries, plus random text, which must either parse or throw a FilterError.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   FilterError,
@@ -159,11 +159,11 @@ describe('a filter', () => {
     `);
   });
 
-  it('with random text either parses or throws a FilterError, and is taken literally when quoted', () => {
+  it('with random text either parses or throws a FilterError, and is taken literally when quoted', async () => {
     const piece = fc.constantFrom(
       ...['key', 'value', '.', ':', '=', '!=', '<', ' ', '"', "'", '\\', '-', 'OR', '4', 'offset'],
     );
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.oneof(
           fc.string(),
@@ -186,8 +186,8 @@ describe('a filter', () => {
 });
 
 describe('a JSON path lookup', () => {
-  it('returns JSON text that parses to the same value as the field in the original object', () => {
-    fc.assert(
+  it('returns JSON text that parses to the same value as the field in the original object', async () => {
+    await fc.assert(
       fc.property(fc.dictionary(fc.string(), fc.jsonValue()), (object) => {
         const text = JSON.stringify(object, null, 1);
         for (const [name, value] of Object.entries(JSON.parse(text) as object)) {

@@ -35,5 +35,5 @@ it.each([GZIP, Snappy, LZ4, ZSTD])('reads a batch with compression type %i', asy
   const records = await recordsIn(packed, { topic: 't', partition: 3 });
   expect(records).toHaveLength(2);
   expect(records[0]).toMatchObject({ partition: 3, offset: 0 });
-  expect(new TextDecoder().decode(records[0]!.value)).toBe(value);
+  expect(new TextDecoder().decode(records[0]!.value ?? undefined)).toBe(value);
 });

@@ -1,6 +1,6 @@
 // Goal: paging shows every record once, in timestamp order, from any position and in both
 // directions. Method: random in-memory topics, checked against a simple sort.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { matcherOf } from '../../../../src/console/messages/filter/match-filter.ts';
 import { parseFilter } from '../../../../src/console/messages/filter/parse-filter.ts';
@@ -61,7 +61,7 @@ describe("the sliding window over a topic's records", () => {
     const turns = fc.array(
       fc.tuple(fc.constantFrom('older', 'newer'), fc.integer({ min: 1, max: 30 })),
     );
-    const property = fc.asyncProperty(batches, fc.nat(1000), turns, async (all, at, steps) => {
+    const property = fc.property(batches, fc.nat(1000), turns, async (all, at, steps) => {
       const count = all.reduce((sum, batch) => sum + batch.count, 0);
       const timestampMs = 1010 + 10 * (at % count);
       const window = await windowAt(topicOf(all), { kind: 'time', timestampMs });

@@ -1,6 +1,6 @@
 // Goal: every value is displayed completely and unaltered. Method: checks that joining the lines
 // reproduces random texts and JSON, and then checks common cases.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   contentOf,
@@ -31,8 +31,8 @@ const seen = fc
   .filter((text) => withInvisibleCharacters(text).length < 2);
 
 describe('a JSON value in the message viewer', () => {
-  it('is laid out as JSON.stringify does it', () => {
-    fc.assert(
+  it('is laid out as JSON.stringify does it', async () => {
+    await fc.assert(
       fc.property(fc.jsonValue({ stringUnit: 'grapheme-ascii' }), (value) => {
         const wanted = JSON.stringify(value, null, 2);
         for (const text of [JSON.stringify(value), JSON.stringify(value, null, '\t')]) {
@@ -42,8 +42,8 @@ describe('a JSON value in the message viewer', () => {
     );
   });
 
-  it('loses no characters when its lines are wrapped', () => {
-    fc.assert(
+  it('loses no characters when its lines are wrapped', async () => {
+    await fc.assert(
       fc.property(fc.jsonValue(), fc.integer({ min: 30, max: 60 }), (value, columns) => {
         const text = JSON.stringify(value);
         const joined = textsOf(jsonLines(text, columns)!).map((line) => line.trimStart());
@@ -54,11 +54,11 @@ describe('a JSON value in the message viewer', () => {
     );
   });
 
-  it('is recognized as JSON if and only if JSON.parse accepts it', () => {
+  it('is recognized as JSON if and only if JSON.parse accepts it', async () => {
     const piece = fc.constantFrom(
       ...['{', '}', '[', ']', ',', ':', '"a"', '1', '-0.5e3', 'true', 'null', ' ', '01', '"\\x"'],
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(piece, { maxLength: 8 }), (pieces) => {
         const text = pieces.join('');
         let isJson = true;
@@ -118,8 +118,8 @@ describe('a JSON value in the message viewer', () => {
 });
 
 describe('a text value in the message viewer', () => {
-  it('is shown completely, including its empty lines', () => {
-    fc.assert(
+  it('is shown completely, including its empty lines', async () => {
+    await fc.assert(
       fc.property(fc.array(seen), fc.integer({ min: 2, max: 40 }), (parts, columns) => {
         const text = parts.join('\n');
         expect(textsOf(textLines(text, 1e6)).join('\n')).toBe(text);

@@ -2,7 +2,7 @@
 // state, offset index and read positions are correct.
 // Method: random logs are built in memory and compared with a simple model. The stored format is
 // checked against handwritten bytes.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { SpanPlanner } from '../../../../src/features/streams/span-planner.ts';
 import { SpanReader } from '../../../../src/features/streams/span-reader.ts';
@@ -123,7 +123,7 @@ function createdRow(change: Partial<StreamChange> = {}): StreamRow {
 describe('reading a stream whose records are interleaved with those of other streams', () => {
   test("a read from any position returns all of the stream's data from that position on, and nothing else", () =>
     fc.assert(
-      fc.asyncProperty(
+      fc.property(
         randomLog,
         fc.nat(),
         fc.integer({ min: 1, max: 500 }),
@@ -173,18 +173,23 @@ describe('the stream table (one row of state per stream)', () => {
 
   test("is restored correctly from a checkpoint whose rows already include some changes made after the checkpoint's offset", () =>
     fc.assert(
-      fc.property(randomLog, fc.nat(), fc.infiniteStream(fc.nat()), (log, at, ahead) => {
-        const { batches } = log;
-        const checkpoint = at % (batches.length + 1);
-        const restored = new StreamTable();
-        restored.nextOffset = tableOf(batches.slice(0, checkpoint)).nextOffset;
-        for (const name of log.rows.keys()) {
-          const end = checkpoint + ((ahead.next().value as number) % 20);
-          restored.set(name, tableOf(batches.slice(0, end)).rows.get(name));
-        }
-        restored.apply(batches);
-        expect(restored.rows).toEqual(tableOf(batches).rows);
-      }),
+      fc.property(
+        randomLog,
+        fc.nat(),
+        fc.iterator(fc.nat(), { minLength: Infinity }),
+        (log, at, ahead) => {
+          const { batches } = log;
+          const checkpoint = at % (batches.length + 1);
+          const restored = new StreamTable();
+          restored.nextOffset = tableOf(batches.slice(0, checkpoint)).nextOffset;
+          for (const name of log.rows.keys()) {
+            const end = checkpoint + ((ahead.next().value as number) % 20);
+            restored.set(name, tableOf(batches.slice(0, end)).rows.get(name));
+          }
+          restored.apply(batches);
+          expect(restored.rows).toEqual(tableOf(batches).rows);
+        },
+      ),
     ));
 
   test('is built from records in the stored format, and ignores unknown or malformed records', () => {
@@ -230,7 +235,7 @@ describe('the producers of a stream', () => {
     return log.batches;
   }
 
-  test('are restored from a checkpoint whose records were written at different times', () => {
+  test('are restored from a checkpoint whose records were written at different times', async () => {
     const anyStep = fc.oneof(
       { arbitrary: fc.constantFrom(0, 40, 80, 120, 160), weight: 8 },
       { arbitrary: fc.constantFrom('delete' as const, 'close' as const), weight: 1 },
@@ -239,7 +244,7 @@ describe('the producers of a stream', () => {
     const property = fc.property(
       steps,
       fc.nat(),
-      fc.infiniteStream(fc.nat(3)),
+      fc.iterator(fc.nat(3), { minLength: Infinity }),
       (all, at, ahead) => {
         const table = new StreamTable();
         const batches = logOf(all);
@@ -258,7 +263,7 @@ describe('the producers of a stream', () => {
         expect(restored.sizeBytes).toBe(table.sizeBytes);
       },
     );
-    fc.assert(property, { numRuns: 40 });
+    await fc.assert(property, { numRuns: 40 });
   });
 
   test('are read from the log if an earlier version stored only the latest 100', () => {

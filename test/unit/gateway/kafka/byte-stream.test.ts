@@ -1,5 +1,5 @@
 // Goal: WebSocket message boundaries do not affect the Kafka session. Method: a fake connection.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { frameHeader } from '../../../../src/base/frame-assembler.ts';
 import { FrameBudget } from '../../../../src/base/frame-budget.ts';
@@ -34,8 +34,8 @@ class World {
 
 const framed = (body: Uint8Array): Buffer => Buffer.concat([frameHeader(body.length), body]);
 
-test('Kafka frames are delivered whole, no matter how they are split across WebSocket messages', () => {
-  fc.assert(
+test('Kafka frames are delivered whole, no matter how they are split across WebSocket messages', async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.uint8Array({ maxLength: 20 }), { maxLength: 8 }),
       fc.array(fc.nat({ max: 15 }), { minLength: 1, maxLength: 30 }),

@@ -1,7 +1,7 @@
 // Goal: slow or numerous consumers stay within the memory limit, and each still makes progress.
 // Method: sessions that share one memory pool, clients that do not read, and random sequences of
 // accounting operations.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { ReadOutcome, ReadRequest } from '../../../../src/cluster/local-broker.ts';
 import {
@@ -114,13 +114,13 @@ it('a Fetch request that is waiting for records reserves no response memory', as
   expect(memory.usedBytes).toBe(0);
 });
 
-it('the tracked fetch response memory equals the bytes reserved by all connections, and returns to zero after they close', () => {
+it('the tracked fetch response memory equals the bytes reserved by all connections, and returns to zero after they close', async () => {
   const action = fc.record({
     kind: fc.constantFrom('open', 'take', 'keep', 'close'),
     at: fc.nat(3),
     bytes: fc.nat(2 * WANTED),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(action, { maxLength: 60 }), (actions) => {
       const memory = new ResponseMemory(new ManualClock(), { bytesMax: ALL });
       const limits = { ...KAFKA_LIMITS, fetchBytesLeast: LEAST };

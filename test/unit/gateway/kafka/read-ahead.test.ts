@@ -1,7 +1,7 @@
 // Goal: a fetch over partitions with different leaders returns every record once and in order,
 // honors its wait limits, and leaks nothing. Method: an in-memory log per partition, and a manual
 // clock.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { FetchRequest } from '../../../../src/api/broker-api.ts';
 import type { ReadOutcome, ReadBudget } from '../../../../src/cluster/local-broker.ts';
@@ -392,7 +392,7 @@ describe('when the response memory is exhausted', () => {
       bytesMax: fc.integer({ min: 1, max: 9 * BATCH_BYTES }),
     });
     await fc.assert(
-      fc.asyncProperty(fc.array(step, { maxLength: 40 }), async (steps) => {
+      fc.property(fc.array(step, { maxLength: 40 }), async (steps) => {
         const world = new World(3, 8 * BATCH_BYTES);
         let others = 0;
         const read = async (bytesMax: number, first: number): Promise<void> => {

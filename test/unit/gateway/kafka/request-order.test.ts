@@ -1,6 +1,6 @@
 // Goal: a request waits for the earlier ones that could change its result, and for no others.
 // Method: decoded requests that finish when the test says so, and a session with a fake broker.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { deferred } from '../../../../src/client/deferred.ts';
 import { isLongPoll, RequestOrder } from '../../../../src/gateway/kafka/request-order.ts';
@@ -82,10 +82,10 @@ test.each([
   expect(shown.join(' ')).toBe(script);
 });
 
-test('all requests start although no long poll or Metadata request ends, and those of one API in order', () => {
+test('all requests start although no long poll or Metadata request ends, and those of one API in order', async () => {
   const scripts = fc.array(fc.constantFrom(...(Object.keys(REQUESTS) as Label[])), { size: '+1' });
-  fc.assert(
-    fc.property(scripts, fc.infiniteStream(fc.nat()), (labels, choices) => {
+  await fc.assert(
+    fc.property(scripts, fc.iterator(fc.nat(), { minLength: Infinity }), (labels, choices) => {
       const { order, requests, started } = send(labels);
       const left = new Set(requests.filter((one) => !isLongPoll(one) && one.name !== 'Metadata'));
       for (const choice of choices) {

@@ -1,7 +1,7 @@
 // Goal: a session preserves request order, enforces its limits and, like Kafka, disconnects a
 // client that it cannot respond to. Method: frames sent to a session, with a fake broker and a
 // manual clock.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { ReadOutcome, ReadRequest } from '../../../../src/cluster/local-broker.ts';
 import type { ProduceReceipt } from '../../../../src/api/broker-api.ts';
@@ -334,7 +334,7 @@ describe('malformed or oversized frames', () => {
 
   it('never cause an internal error or leak timers or memory budget, whatever bytes they contain', async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.constantFrom(...API_NAMES),
         fc.uint8Array({ maxLength: 200 }),
         fc.nat(20),

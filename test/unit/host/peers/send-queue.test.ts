@@ -1,7 +1,7 @@
 // Goal: while a connection is behind, control messages go first, flows take turns, and no flow is
 // reordered.
 // Method: adds items without any space in the connection, and then takes them out.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { SendQueue } from '../../../../src/host/peers/send-queue.ts';
 import { raftItem, type PeerItem } from '../../../../src/host/wire/peer-item.ts';
@@ -51,14 +51,14 @@ test('a quiet partition waits for one turn of a busy one, not for its whole back
   expect(orderOf([...burst, append(1, 0, 100)])).toEqual([0, 3, 1, 2]);
 });
 
-test('every forwarded write leaves once, after the earlier writes to its partition', () => {
+test('every forwarded write leaves once, after the earlier writes to its partition', async () => {
   const step = fc.record({
     partition: fc.nat(3),
     bytes: fc.nat(MIB),
     spaceBytes: fc.integer({ min: -MIB, max: 2 * MIB }),
     takes: fc.boolean(),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
       const queue = new SendQueue();
       const taken: PeerItem[] = [];

@@ -141,9 +141,9 @@ describe('an incoming frame', () => {
     expect(() => decodeResponse('ApiVersions', 3, hex(response))).toThrow('wrong size');
   });
 
-  it('of random bytes is decoded as a request, classified as unknown, or rejected with MalformedBytes', () => {
+  it('of random bytes is decoded as a request, classified as unknown, or rejected with MalformedBytes', async () => {
     const head = fc.tuple(fc.integer({ min: -1, max: 80 }), fc.integer({ min: -1, max: 19 }));
-    fc.assert(
+    await fc.assert(
       fc.property(head, fc.uint8Array({ maxLength: 200 }), ([key, version], rest) => {
         const frame = new Uint8Array([...hex('00000000 00000007'), ...rest]);
         new DataView(frame.buffer).setInt16(0, key);

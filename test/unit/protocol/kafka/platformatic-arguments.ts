@@ -64,8 +64,8 @@ export const PLATFORMATIC_ARGUMENTS: {
     v.groupInstanceId,
     v.topics,
   ],
-  OffsetFetch: (v) => [v.groups, v.requireStable],
-  FindCoordinator: (v) => [v.keyType, v.coordinatorKeys],
+  OffsetFetch: (v, version) => [version >= 8 ? v.groups : [v], v.requireStable],
+  FindCoordinator: (v, version) => [v.keyType, version >= 4 ? v.coordinatorKeys : [v.key]],
   JoinGroup: (v) => [
     v.groupId,
     v.sessionTimeoutMs,
@@ -77,7 +77,7 @@ export const PLATFORMATIC_ARGUMENTS: {
     v.reason,
   ],
   Heartbeat: (v) => [v.groupId, v.generationId, v.memberId, v.groupInstanceId],
-  LeaveGroup: (v) => [v.groupId, v.members],
+  LeaveGroup: (v, version) => [v.groupId, version >= 3 ? v.members : [v]],
   SyncGroup: (v) => [
     v.groupId,
     v.generationId,
@@ -88,12 +88,15 @@ export const PLATFORMATIC_ARGUMENTS: {
     v.assignments,
   ],
   DescribeGroups: (v) => [v.groups, v.includeAuthorizedOperations],
-  ListGroups: (v) => [v.statesFilter, v.typesFilter],
+  ListGroups: (v) => [v.statesFilter, ['consumer']],
   SaslHandshake: (v) => [v.mechanism],
   SaslAuthenticate: (v) => [v.authBytes],
   ApiVersions: (v) => [v.clientSoftwareName, v.clientSoftwareVersion],
   CreateTopics: (v) => [v.topics, v.timeoutMs, v.validateOnly],
-  DeleteTopics: (v) => [v.topics, v.timeoutMs],
+  DeleteTopics: (v, version) => [
+    version >= 6 ? v.topics : v.topicNames.map((name: string) => ({ name })),
+    v.timeoutMs,
+  ],
   DeleteRecords: (v) => [v.topics, v.timeoutMs],
   InitProducerId: (v) => [v.transactionalId, v.transactionTimeoutMs, v.producerId, v.producerEpoch],
   OffsetForLeaderEpoch: (v) => [

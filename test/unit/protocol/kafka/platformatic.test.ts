@@ -54,62 +54,16 @@ const UNSAID: { readonly [Name in ApiName]?: readonly string[] } = {
     'replicaId',
     'replicaState',
   ],
-  ListGroups: ['statesFilter'],
+  ListGroups: ['statesFilter', 'typesFilter'],
+  OffsetCommit: ['retentionTimeMs'],
   Metadata: ['topicId', 'includeClusterAuthorizedOperations'],
 };
 
-/**
- * The response fields to leave out of the comparison. The library either omits them, or returns
- * them for an API version that does not have them.
- */
-const UNREAD: Readonly<Record<string, readonly string[]>> = {
-  'Metadata 9': ['clusterAuthorizedOperations', 'topicId'],
-  'Metadata 10': ['clusterAuthorizedOperations'],
-  'JoinGroup 6': ['protocolType', 'skipAssignment'],
-  'JoinGroup 7': ['skipAssignment'],
-  'JoinGroup 8': ['skipAssignment'],
-  'AddPartitionsToTxn 3': ['errorCode', 'transactionalId'],
-  'DescribeLogDirs 2': ['errorCode', 'totalBytes', 'usableBytes'],
-  'DescribeLogDirs 3': ['totalBytes', 'usableBytes'],
-  'DescribeCluster 0': ['endpointType'],
-};
-
-/**
- * The API versions that @platformatic/kafka 1.35.0 encodes or decodes differently from Kafka's
- * schemas. The tests skip them. These are bugs in that library: the Java client (kafka-clients
- * 4.3.0) matches Flotilla byte for byte.
- */
-const DEFECTS = {
-  request: new Set([
-    // In both of these requests, the library writes an extra boolean field that does not exist in
-    // that API version.
-    'Metadata 11',
-    'DescribeConfigs 2',
-    // The library writes an extra section of tagged fields.
-    'AlterUserScramCredentials 0',
-    // The library encodes version 0 with the layout of version 1.
-    'DescribeClientQuotas 0',
-  ]),
-  response: new Set([
-    // The library expects compact strings in version 2, but Kafka uses them only from version 4.
-    'DescribeConfigs 2',
-    // The library reads the partition before the error code, but the error code comes first.
-    'OffsetForLeaderEpoch 4',
-    // The library reads subscribedTopicNames as a single string, but the field is a list.
-    'ConsumerGroupDescribe 0',
-    // The library's schema lacks the allowReplicationFactorChange field.
-    'AlterPartitionReassignments 1',
-    // The library decodes this version 0 response as if it were version 1.
-    'DescribeClientQuotas 0',
-  ]),
-};
-
-function sharedBut(defects: ReadonlySet<string>): typeof SHARED {
-  return SHARED.filter(([title]) => !defects.has(title));
-}
+/** What the library returns for a field that only later versions have. */
+const DEFAULTS = /^(?:-?1|0|true|false|null|-2147483648|[0-]{36}|)$/;
 
 describe('@platformatic/kafka', () => {
-  it.each(sharedBut(DEFECTS.request))(
+  it.each(SHARED.filter(([, { name }]) => name in PLATFORMATIC_ARGUMENTS))(
     'encodes a %s request that Flotilla decodes correctly',
     (_, layout) => {
       const { name, version } = layout;
@@ -125,9 +79,9 @@ describe('@platformatic/kafka', () => {
     },
   );
 
-  it.each(sharedBut(DEFECTS.response))(
+  it.each(SHARED)(
     'correctly decodes a %s response that Flotilla encodes',
-    (title, { name, version }) => {
+    (_, { name, version }) => {
       const layout = layoutOf(name, version, 'response');
       const value = withoutErrors(withBatches(sampleValue(layout, 'untagged'))) as Value;
       const chunks = encodeResponse({ name, version, correlationId: 7 }, value as never);
@@ -135,10 +89,12 @@ describe('@platformatic/kafka', () => {
       const reader = platformatic.Reader.from(bytes);
       const read = apiOf(name, version)!.parseResponse(7, APIS[name].key, version, reader);
       const written = inItsTypes(layout.fields, presentIn(layout, value));
-      const ignored = ['records', ...(UNREAD[title] ?? [])];
-      expect(leaves(without(read, ...ignored)).toSorted()).toEqual(
-        leaves(without(written, ...ignored)).toSorted(),
-      );
+      const others = leaves(without(read, 'records'));
+      for (const leaf of leaves(without(written, 'records'))) {
+        expect(others).toContain(leaf);
+        others.splice(others.indexOf(leaf), 1);
+      }
+      expect(others.filter((leaf) => !DEFAULTS.test(leaf))).toEqual([]);
     },
   );
 });

@@ -49,10 +49,10 @@ function layoutsOf(name: ApiName): Layout[] {
 }
 
 describe.each(API_NAMES)('a message of the Kafka API %s', (name) => {
-  it('is unchanged after it is encoded and decoded', () => {
+  it('is unchanged after it is encoded and decoded', async () => {
     for (const layout of layoutsOf(name)) {
       const values = arbitraryValue(layout.fields, layout.version);
-      fc.assert(
+      await fc.assert(
         fc.property(values, (value) => {
           const decoded = decode(layout, encode(layout, value));
           // Try the fast comparison first. The slow one gives the better failure message.

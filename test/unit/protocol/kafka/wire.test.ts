@@ -66,9 +66,9 @@ const EVERYTHING = defineApi({
 });
 
 describe('unsigned varints', () => {
-  it('survive a round trip over all 32 bits', () => {
+  it('survive a round trip over all 32 bits', async () => {
     const edges = [0, 0x7f, 0x80, 0x3fff, 0x4000, 0xfff_ffff, 0x1000_0000, 0xffff_ffff];
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(fc.nat(0xffff_ffff), fc.constantFrom(...edges)), (value) => {
         const encoded = written((writer) => writer.unsignedVarint(value));
         expect(encoded.length).toBe(Math.max(1, Math.ceil((32 - Math.clz32(value)) / 7)));
@@ -88,8 +88,8 @@ describe('unsigned varints', () => {
 });
 
 describe('strings', () => {
-  it('survive a round trip unchanged, including a leading byte order mark', () => {
-    fc.assert(
+  it('survive a round trip unchanged, including a leading byte order mark', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: 'binary' }), fc.boolean(), (text, isCompact) => {
         const value = `\u{feff}${text}`;
         const wire = new WireReader(written((writer) => writer.text(value, isCompact)));
@@ -154,9 +154,9 @@ describe('64-bit numbers', () => {
 });
 
 describe('a codec built from a message schema', () => {
-  it('round-trips every type in every version', () => {
+  it('round-trips every type in every version', async () => {
     for (const version of [1, 2, 3, 4]) {
-      fc.assert(
+      await fc.assert(
         fc.property(arbitraryValue(EVERYTHING.request.fields, version), (value) => {
           const encoded = written((writer) =>
             EVERYTHING.request.write(writer, version, value as never),

@@ -1,6 +1,6 @@
 // Goal: no owner, reader or lease ever sees other bytes than were stored, and memory is bounded.
 // Method: random operations against a model, on a small pool that overwrites released slabs.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { InvariantViolation } from '../../../../src/base/invariant.ts';
 import { copyAll, Lease, type PooledBytes } from '../../../../src/storage/memory/slab-pool.ts';
@@ -11,7 +11,7 @@ const ACTIONS = ['store', 'store', 'release', 'unpool', 'copy', 'borrow', 'retur
 
 test('owners, copies and leases keep their bytes, and all references return to zero', () =>
   fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(fc.tuple(fc.constantFrom(...ACTIONS), fc.nat(1000)), {
         minLength: 100,
         maxLength: 200,

@@ -54,7 +54,7 @@ describe('the cleanup process of a chaos test', () => {
       spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)'], { stdio: 'ignore' });
       console.log('started');
       setInterval(() => {}, 1000);`;
-    const child = start('', ['--import', 'tsx', '--input-type=module', '-e', run]);
+    const child = start('', ['--input-type=module', '-e', run]);
     await once(child.stdout, 'data');
     await eventually(() => expect(pidsOf(directory)).toHaveLength(1));
     child.kill('SIGKILL');

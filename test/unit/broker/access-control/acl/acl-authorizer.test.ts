@@ -1,7 +1,7 @@
 // Goal: the authorizer makes the same decisions as Kafka's.
 // Method: for random ACLs, its decisions are compared with a minimal implementation of Kafka's
 // rules. Common cases also have their own tests.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
   ALLOW_ALL,
@@ -242,8 +242,8 @@ function allowedByKafka(acls: readonly Acl[], operation: Operation, name: string
 describe('random ACLs', () => {
   const operations = ['read', 'write', 'describe', 'describe-configs'] as const;
 
-  it("produce the same authorization decisions as a model of Kafka's authorizer", () => {
-    fc.assert(
+  it("produce the same authorization decisions as a model of Kafka's authorizer", async () => {
+    await fc.assert(
       fc.property(fc.array(anAcl, { maxLength: 8 }), (acls) => {
         const source = entriesOf(acls);
         const rules = new AclAuthorizer(
@@ -263,7 +263,7 @@ describe('random ACLs', () => {
     );
   });
 
-  it('pass the check for write access to some topic exactly when Kafka would allow a write to at least one topic', () => {
+  it('pass the check for write access to some topic exactly when Kafka would allow a write to at least one topic', async () => {
     const star = {
       principal: 'User:alice',
       operation: 'write',
@@ -275,7 +275,7 @@ describe('random ACLs', () => {
       { ...star, permission: 'allow', pattern: 'literal' },
       { ...star, permission: 'deny', pattern: 'prefixed' },
     ];
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(anAcl, { maxLength: 6 }), (acls) => {
         const source = entriesOf(acls);
         const rules = new AclAuthorizer(

@@ -1,7 +1,7 @@
 // Goal: a client that exceeds its quota is throttled for as long as the quota requires, and the
 // most specific quota applies.
 // Method: metadata entries and a manual clock.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import {
   ClientQuotas,
@@ -148,8 +148,8 @@ describe('with several matching quotas', () => {
     { clientId: null },
   ];
 
-  it('the most specific one applies, as in Kafka', () => {
-    fc.assert(
+  it('the most specific one applies, as in Kafka', async () => {
+    await fc.assert(
       fc.property(fc.subarray([...inOrder.keys()], { minLength: 1 }), (present) => {
         entries.clear();
         quotas = new ClientQuotas(() => source, clock);

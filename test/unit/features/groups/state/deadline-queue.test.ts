@@ -10,8 +10,8 @@ const step = fc.oneof(
   fc.record({ nowMs: fc.nat(50) }),
 );
 
-it('the deadline queue returns the group with the earliest deadline, and does not return that group again until it has a new deadline', () => {
-  fc.assert(
+it('the deadline queue returns the group with the earliest deadline, and does not return that group again until it has a new deadline', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 100 }), (steps) => {
       const alarms = new DeadlineQueue();
       const model = new Map<string, number>();

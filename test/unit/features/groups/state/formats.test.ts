@@ -1,7 +1,7 @@
 // Goal: the records of __consumer_offsets match Kafka's byte for byte, and requests and responses
 // survive a round trip. Invalid input throws only MalformedBytes or GroupLogTooNew. Method: bytes
 // written by hand from Kafka's schemas, and property tests over arbitrary requests.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { MalformedBytes } from '../../../../../src/base/byte-reader.ts';
 import {
@@ -377,8 +377,8 @@ const anyResponse = fc.oneof(
 ) as fc.Arbitrary<GroupResponse>;
 
 describe('a group coordinator request and its response', () => {
-  it('are unchanged after being encoded and decoded', () => {
-    fc.assert(
+  it('are unchanged after being encoded and decoded', async () => {
+    await fc.assert(
       fc.property(anyRequest, anyResponse, (request, response) => {
         expect(decodeGroupRequest(encodeGroupRequest(request))).toEqual(request);
         expect(decodeGroupResponse(encodeGroupResponse(response))).toEqual(response);
@@ -387,10 +387,10 @@ describe('a group coordinator request and its response', () => {
     );
   });
 
-  it('either decode or throw a known decoding error when their bytes are empty, truncated or corrupted', () => {
+  it('either decode or throw a known decoding error when their bytes are empty, truncated or corrupted', async () => {
     expect(() => decodeGroupRequest(new Uint8Array())).toThrow(MalformedBytes);
     expect(() => decodeGroupResponse(new Uint8Array())).toThrow(MalformedBytes);
-    fc.assert(
+    await fc.assert(
       fc.property(anyRequest, anyResponse, fc.nat(), (request, response, seed) => {
         const encodings = [
           [encodeGroupRequest(request), decodeGroupRequest],

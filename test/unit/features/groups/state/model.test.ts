@@ -3,7 +3,7 @@
 // uncommitted state.
 // Method: GroupWorld runs random sequences of events and checks every response against the
 // committed log. Then the faults stop, and the group must become stable.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { GroupImage } from '../../../../../src/features/groups/state/group-image.ts';
 import type { GroupSettings } from '../../../../../src/features/groups/state/coordinator-settings.ts';
@@ -145,8 +145,8 @@ const lateRefusal: [Partial<GroupSettings>, Step[]] = [
 ];
 
 describe('a consumer group that goes through random sequences of events', () => {
-  it("never violates the coordinator's invariants, and becomes stable once all members follow the protocol", () => {
-    fc.assert(
+  it("never violates the coordinator's invariants, and becomes stable once all members follow the protocol", async () => {
+    await fc.assert(
       fc.property(settings, fc.array(anyStep, { maxLength: 150, size: 'max' }), (given, steps) => {
         const world = new GroupWorld(given);
         for (const run of steps) {

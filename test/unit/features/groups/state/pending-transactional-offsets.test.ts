@@ -1,7 +1,7 @@
 // Goal: for each partition, a group's last offset commit in the log wins. Commits in open or
 // aborted transactions do not count. This rule also holds after a snapshot is loaded.
 // Method: replay random logs, and compare the resulting offsets with what the rule predicts.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { GroupImage } from '../../../../../src/features/groups/state/group-image.ts';
 import {
@@ -15,8 +15,8 @@ const ANY_STEP = fc.record({
   partition: fc.nat(1),
 });
 
-test('offset commits take effect in log order, regardless of the order in which their transactions commit', () => {
-  fc.assert(
+test('offset commits take effect in log order, regardless of the order in which their transactions commit', async () => {
+  await fc.assert(
     fc.property(fc.array(ANY_STEP, { maxLength: 25, size: 'max' }), (steps) => {
       let image = new GroupImage();
       for (const [offset, { does, producerId, partition }] of steps.entries()) {

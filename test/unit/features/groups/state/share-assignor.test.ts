@@ -1,6 +1,6 @@
 // Goal: the share group assignor gives every partition a member and every member a partition, and
 // spreads them evenly. Method: random groups.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { assignShares } from '../../../../../src/features/groups/state/share/assignor.ts';
 
@@ -17,9 +17,9 @@ function spread(counts: readonly number[]): number {
   return Math.max(...counts) - Math.min(...counts);
 }
 
-test('the share assignor spreads partitions evenly across members, and leaves no member or partition unassigned', () => {
+test('the share assignor spreads partitions evenly across members, and leaves no member or partition unassigned', async () => {
   const count = fc.integer({ min: 1, max: 30 });
-  fc.assert(
+  await fc.assert(
     fc.property(count, count, (memberCount, partitionCount) => {
       const members = Array.from(
         { length: memberCount },

@@ -2,7 +2,7 @@
 // events, and even after its state has been stored and reloaded.
 // Method: apply random operations to the tracker and to a simple model with one state per offset,
 // and compare the results.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { BrokerError } from '../../../../../src/model/errors.ts';
 import {
@@ -164,8 +164,8 @@ function modules(nowMs = () => 0): DeliveryTrackerModules {
   return { clock: { now: nowMs, monotonic: nowMs }, rules: () => RULES, ended: noop, lost: noop };
 }
 
-test('the delivery tracker agrees with a simple per-offset reference model over random sequences of operations, including reloads of its stored state', () => {
-  fc.assert(
+test('the delivery tracker agrees with a simple per-offset reference model over random sequences of operations, including reloads of its stored state', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 20, maxLength: 80 }), (steps) => {
       const pair = new Pair();
       for (const one of steps) {

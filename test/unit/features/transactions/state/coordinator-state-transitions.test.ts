@@ -2,7 +2,7 @@
 // producers use the same transactional id at once.
 // Method: the tests call the pure state transition functions directly. When a request has to wait
 // for transaction markers, the test treats them as written immediately.
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { BrokerError } from '../../../../../src/model/errors.ts';
 import type {
@@ -198,14 +198,14 @@ const ACTIONS = [
   'markers',
 ] as const;
 
-test('in any sequence of requests, replaced producers are fenced, and every acknowledged commit gets its commit markers', () => {
+test('in any sequence of requests, replaced producers are fenced, and every acknowledged commit gets its commit markers', async () => {
   const step = fc.record({
     action: fc.constantFrom(...ACTIONS),
     who: fc.nat(1),
     isAnswerLost: fc.boolean(),
   });
   const stepSequence = fc.array(step, { maxLength: 30, size: 'max' });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(0, 32_763), stepSequence, (firstEpoch, steps) => {
       const coordinator = new Coordinator();
       coordinator.init();

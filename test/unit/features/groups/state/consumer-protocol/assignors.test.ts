@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
   ASSIGNORS,
@@ -51,8 +51,8 @@ const sorted = (targets: readonly Partitions[]) => targets.map((target) => [...t
 
 test.each([...ASSIGNORS])(
   'the %s assignor gives each partition to exactly one subscriber, and moves nothing if nothing has changed',
-  (_, assign) => {
-    fc.assert(
+  async (_, assign) => {
+    await fc.assert(
       fc.property(anyGroups, ({ subscribers, counts, keys }) => {
         const targets = assign(subscribers, counts);
         expect(sorted(targets).flat().toSorted()).toEqual(keys.toSorted());
@@ -69,8 +69,8 @@ test.each([...ASSIGNORS])(
 );
 
 describe('the uniform assignor', () => {
-  test('never gives a member a partition that could go to another subscriber with at least two fewer partitions', () => {
-    fc.assert(
+  test('never gives a member a partition that could go to another subscriber with at least two fewer partitions', async () => {
+    await fc.assert(
       fc.property(anyGroups, ({ subscribers, counts }) => {
         const targets = uniform!(subscribers, counts);
         for (const target of targets) {
@@ -83,8 +83,8 @@ describe('the uniform assignor', () => {
     );
   });
 
-  test('moves the minimum number of partitions needed for balance, even if the partitions do not divide evenly among the members', () => {
-    fc.assert(
+  test('moves the minimum number of partitions needed for balance, even if the partitions do not divide evenly among the members', async () => {
+    await fc.assert(
       fc.property(groups(true), ({ subscribers, counts, keys }) => {
         const targets = uniform!(subscribers, counts);
         const kept = subscribers.flatMap(({ before }, at) =>

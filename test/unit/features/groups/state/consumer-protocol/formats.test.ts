@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { MalformedBytes } from '../../../../../../src/base/byte-reader.ts';
 import {
@@ -66,9 +66,9 @@ test("the records of a KIP-848 group match Kafka's byte for byte", () => {
   });
 });
 
-test('replaying a KIP-848 group record that is truncated or has a newer version throws an error and leaves the group state unchanged', () => {
+test('replaying a KIP-848 group record that is truncated or has a newer version throws an error and leaves the group state unchanged', async () => {
   const image = new GroupImage();
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...RECORDS), fc.nat(), ({ key, value }, length) => {
       expect(() => image.replay(key, value.slice(0, length % value.length))).toThrow(
         MalformedBytes,

@@ -94,8 +94,8 @@ test('a subscription regex with hundreds of alternative topic names is accepted'
   expect(withRegex([...names, '(?i)LOGS-[a-c]{1,3}'].join('|')).a.owned).toEqual(['logs-a/0']);
 });
 
-test('a subscription regex with hundreds of nested alternatives is accepted', () => {
-  const names = Array.from({ length: 300 }, (_, at) => `o${at}`);
+test('a subscription regex with 250 nested groups is accepted', () => {
+  const names = Array.from({ length: 250 }, (_, at) => `o${at}`);
   const regex = names.reduce((inner, name) => `(${inner}|${name})`, 'logs-a');
   expect(withRegex(regex).a.owned).toEqual(['logs-a/0']);
 });

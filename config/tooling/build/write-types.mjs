@@ -1,8 +1,10 @@
-// Copies the declaration files that the entry points import, directly or indirectly, to dist/types.
+// Writes the declaration files that the entry points import, directly or indirectly, to dist/types.
 // They are marked as CommonJS, which both CommonJS and ES modules can import. As a result,
 // TypeScript sees only one copy of each class, as Node does at run time.
-import { outputFileSync, removeSync } from 'fs-extra/esm';
-import { readFileSync } from 'node:fs';
+import { copySync, outputFileSync, removeSync } from 'fs-extra/esm';
+import { spawnSync } from 'node:child_process';
+import { globSync, mkdtempDisposableSync, readFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { dirname, join, relative } from 'node:path';
 import { BROWSER_ENTRIES } from './bundle-browser.mjs';
 import { NODE_ENTRIES } from './bundle-library.mjs';
@@ -10,14 +12,16 @@ import { NODE_ENTRIES } from './bundle-library.mjs';
 /** The public types use `Symbol.asyncDispose`, which an application's `lib` setting may not include. */
 const LIB = '/// <reference lib="esnext.disposable" />\n';
 
-export function copyTypes(dist) {
+export function writeTypes(dist) {
+  using declared = mkdtempDisposableSync(join(tmpdir(), 'flotilla-types-'));
+  declare(declared.path);
   const target = join(dist, 'types');
   removeSync(target);
   const entries = Object.values(NODE_ENTRIES).concat(Object.values(BROWSER_ENTRIES));
-  const roots = entries.map((path) => join(dist, `${path}.d.ts`));
+  const roots = entries.map((path) => join(declared.path, `${path}.d.ts`));
   for (const [file, text] of declarationsFrom(roots)) {
     const shipped = (roots.includes(file) ? LIB : '') + text;
-    outputFileSync(join(target, relative(dist, file)), shipped);
+    outputFileSync(join(target, relative(declared.path, file)), shipped);
   }
   // Write a .d.mts file for each entry point. Without it, TypeScript would allow a default import
   // from all of them.
@@ -29,6 +33,16 @@ export function copyTypes(dist) {
     outputFileSync(join(target, `browser-${name}.d.mts`), moduleOf(name, path));
   }
   outputFileSync(join(target, 'package.json'), '{ "type": "commonjs" }\n');
+}
+
+/** Type errors do not fail the build. `npm run check` reports them. */
+function declare(directory) {
+  const tsc = 'node_modules/typescript/bin/tsc';
+  const args = [tsc, '-p', 'config/tooling/tsconfig.types.json', '--outDir', directory];
+  spawnSync(process.execPath, args, { stdio: 'inherit' });
+  for (const file of globSync('protocol/**/*.d.ts', { cwd: 'src' })) {
+    copySync(join('src', file), join(directory, file));
+  }
 }
 
 /** The full client also has a default export, as kafkajs does. */

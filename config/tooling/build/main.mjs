@@ -1,4 +1,4 @@
-// The last step of `npm run build`, after tsc.
+// `npm run build`
 import { bundleAll } from './bundle-all.mjs';
 
 await bundleAll('dist');
