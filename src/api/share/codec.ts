@@ -97,6 +97,8 @@ function requestToWire(request: ShareRequest): WireRequest {
     }
     case 'release':
       return { release: { ignoresLastFetch: request.ignoresLastFetch ?? null } };
+    case 'redeliver':
+      return { redeliver: { ...request, offsets: [...request.offsets] } };
     default:
       return unreachable(request);
   }
@@ -159,6 +161,10 @@ function requestFromWire(wire: WireRequest): ShareRequest {
   }
   if (release)
     return { kind: 'release', ...member, ignoresLastFetch: release.ignoresLastFetch || undefined };
+  if (wire.redeliver) {
+    const offsets = wire.redeliver.offsets ?? [];
+    return { kind: 'redeliver', groupId, ...topicPartitionOf(wire.redeliver), offsets };
+  }
   throw new MalformedBytes('a share request is of an unknown kind');
 }
 
@@ -194,6 +200,8 @@ function responseToWire(response: ShareResponse): WireResponse {
       return { acknowledge: { ...response, partitions: response.partitions.map(outcomeToWire) } };
     case 'release':
       return { release: {} };
+    case 'redeliver':
+      return { redeliver: {} };
     default:
       return unreachable(response);
   }
@@ -243,6 +251,7 @@ function responseFromWire(wire: WireResponse): ShareResponse {
     return { kind: 'acknowledge', lockMs: acknowledge.lockMs ?? 0, partitions };
   }
   if (wire.release) return { kind: 'release' };
+  if (wire.redeliver) return { kind: 'redeliver' };
   throw new MalformedBytes('a share response is of an unknown kind');
 }
 

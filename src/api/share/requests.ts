@@ -25,6 +25,8 @@ export const LOCK_GRACE_MS = 8000;
  * The maximum length of the failure reason in an acknowledgement. The broker truncates longer ones.
  */
 export const REASON_LENGTH_MAX = 500;
+/** The most records that one RedeliverRequest may name. */
+export const REDELIVERED_MAX = 100;
 /** How many ranges of unfinished records are shown to operators for each partition. */
 export const RECORD_RANGES_SHOWN_MAX = 100;
 
@@ -361,6 +363,20 @@ export interface ReleaseRequest extends ShareMember {
   readonly ignoresLastFetch?: boolean | undefined;
 }
 
+/**
+ * Makes finished records unfinished again, with no attempts used. This is how a dead letter is
+ * retried: nothing is appended, so no other group is affected. The broker responds after it has
+ * stored the change.
+ *
+ * Fails with POLICY_VIOLATION if the partition has too many unfinished records, or if the topic
+ * could lose the records before a member receives them.
+ */
+export interface RedeliverRequest extends TopicPartition {
+  readonly kind: 'redeliver';
+  readonly groupId: string;
+  readonly offsets: readonly number[];
+}
+
 export type ShareRequest =
   | HeartbeatRequest
   | DescribeRequest
@@ -369,7 +385,8 @@ export type ShareRequest =
   | DeleteOffsetsRequest
   | FetchRequest
   | AcknowledgeRequest
-  | ReleaseRequest;
+  | ReleaseRequest
+  | RedeliverRequest;
 
 export type ShareResponse =
   | HeartbeatResponse
@@ -379,7 +396,8 @@ export type ShareResponse =
   | DeleteOffsetsResponse
   | FetchResponse
   | AcknowledgeResponse
-  | { readonly kind: 'release' };
+  | { readonly kind: 'release' }
+  | { readonly kind: 'redeliver' };
 
 export type ShareRequestKind = ShareRequest['kind'];
 export type ShareRequestOf<Kind extends ShareRequestKind> = Extract<ShareRequest, { kind: Kind }>;

@@ -96,6 +96,10 @@ async function allowed(access: Access, request: ShareRequest, ask: Ask): Promise
     case 'release':
       access.check('read', group);
       return ask<'release'>(request);
+    case 'redeliver':
+      access.check('read', group);
+      checkWholeRead(access, request);
+      return ask<'redeliver'>(request);
     default:
       return unreachable(request);
   }

@@ -66,14 +66,15 @@ export function registerDeadLetters(group: Command): void {
     });
   });
   registerShow(parent);
-  const retry = subcommand(
-    parent,
-    'retry',
-    "deliver dead letters again; those of a queue also reach the topic's other groups",
-  ).option(
-    '--trust-copies',
-    'for a queue, also retry dead letters whose original record is gone, so that their copy cannot be verified',
-  );
+  const retry = subcommand(parent, 'retry', 'deliver dead letters to their group again')
+    .option(
+      '--trust-copies',
+      'with --append-to-source, use the unverified copy in a dead letter whose original record is gone',
+    )
+    .option(
+      '--append-to-source',
+      'for a queue, append them to their source topic, where all other groups receive them too',
+    );
   addChange(retry, RETRY);
   addChange(
     subcommand(parent, 'delete', 'remove dead letters from the list without retrying them'),
@@ -161,15 +162,18 @@ function addChange(command: Command, action: Action): void {
     '--dry-run',
     'only show which records would be affected',
   );
-  type All = Options & SelectionOptions & ChangeOptions & { readonly dryRun?: boolean };
+  type All = Options &
+    SelectionOptions &
+    ChangeOptions & { readonly dryRun?: boolean; readonly appendToSource?: boolean };
   addReadingOptions(addYesOption(command)).action(
     async (groupId: string, ids: string[], options: All) => {
       const selected = selectedIds(ids, options, listCommand(groupId, options));
       const { queue, letters, warning } = await readFromCluster(options, async (broker) => {
         const found = await find(broker, groupId, options, selected);
         const isRetry = action === RETRY && found.letters.length > 0;
-        const checked = isRetry ? await checkRetry(broker, found.queue, found.letters) : undefined;
-        return { ...found, warning: checked };
+        const chosen = { ...found.queue, appendsToSource: options.appendToSource === true };
+        const checked = isRetry ? await checkRetry(broker, chosen, found.letters) : undefined;
+        return { ...found, queue: chosen, warning: checked };
       });
       if (options.dryRun === true) await printRows(options.format, COLUMNS, letters);
       if (warning !== undefined) printNotice(warning);

@@ -49,7 +49,7 @@ export async function checkRetry(
   if (foreign !== undefined) throw foreignError(queue, foreign);
   const refusal = await checkSubscribed(broker, queue, letters);
   if (refusal) throw new CliError(oneLine(refusal.problem), refusal.next);
-  return queue.groupType === 'share' ? await otherReaders(broker, queue, letters) : undefined;
+  return queue.appendsToSource ? await otherReaders(broker, queue, letters) : undefined;
 }
 
 /** Adds to `done.count` as it goes, so that the count is right even if it throws. */
@@ -151,7 +151,7 @@ function reportSkipped(skipped: Step['skipped'], { groupId = '', topic }: DeadLe
     [
       'unverified',
       `the original record is gone or not readable, and anyone who may write to ${topic} could have forged the copy`,
-      'check it with "dead-letters show", then run this command again with --trust-copies.',
+      'check it with "dead-letters show", then run this command again with --trust-copies --append-to-source. All other groups of its topic then receive it too.',
     ],
     [
       'lacking',

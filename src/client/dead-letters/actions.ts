@@ -1,7 +1,6 @@
 /**
- * Retries or deletes dead letters. A retry writes the record first, and the receipt only after that
- * record is committed. An interruption between the two writes therefore loses nothing, but the next
- * attempt writes the record again.
+ * Retries or deletes dead letters. The receipt is written only after the retry is stored. An
+ * interruption between the two therefore loses nothing, but the next attempt repeats the retry.
  */
 import type { BrokerApi, ShareApi } from '../../api/broker-api.ts';
 import { countOf } from '../../base/format-units.ts';
@@ -11,7 +10,7 @@ import type { NewRecord } from '../../record/batch-builder.ts';
 import type { RecordView } from '../../record/iterate-records.ts';
 import { partitionForKey } from '../../record/murmur2.ts';
 import { groupOfParkedTopic, toHeaders } from '../consumer/retries/retry-headers.ts';
-import { SOURCE_TIMESTAMP_HEADER } from '../../api/share/requests.ts';
+import { REDELIVERED_MAX, SOURCE_TIMESTAMP_HEADER } from '../../api/share/requests.ts';
 import { JOB_ID_HEADER, JOB_TIMESTAMP_HEADER, jobOriginOf } from '../share/job-id.ts';
 import { DeadLetterReader } from './dead-letter-reader.ts';
 import {
@@ -31,7 +30,7 @@ import { partitionCountOf, type Reader } from './scan-partition-records.ts';
  *
  * - `foreign`: the record would go to a topic that the group does not read, or that the caller may not describe.
  * - `mismatched`: its copy of the record differs from the original.
- * - `unverified`: the original is deleted or not readable, and `trustsCopies` is not set.
+ * - `unverified`: the original is deleted or not readable. The copy needs `appendsToSource` and `trustsCopies`.
  * - `lacking`: the original is gone, and the dead letter has no copy.
  */
 export type SkipReason = 'foreign' | 'mismatched' | 'unverified' | 'lacking';
@@ -42,9 +41,10 @@ export interface Step {
   readonly skipped: readonly { readonly id: string; readonly reason: SkipReason }[];
 }
 
-type Retry = { readonly tp: TopicPartition; readonly record: NewRecord } | SkipReason;
+/** A record to write, or undefined if the broker delivers the original again. */
+type Retry = { readonly tp: TopicPartition; readonly record: NewRecord } | SkipReason | undefined;
 
-const STEP_LETTERS_MAX = 100;
+const STEP_LETTERS_MAX = REDELIVERED_MAX;
 const STEP_BYTES_MAX = 512 * 1024;
 const encoder = new TextEncoder();
 
@@ -59,12 +59,13 @@ export async function* putBack(
     yield { settled: [], skipped: [...foreign].map(({ id }) => ({ id, reason: 'foreign' })) };
   }
   const retryOf =
-    queue.groupType === 'share' ? toSource(broker, queue) : toRetryTopic(broker, queue);
+    queue.groupType === 'share' ? toQueue(broker, queue) : toRetryTopic(broker, queue);
   const own = letters.filter((letter) => !foreign.has(letter));
   for (const { some, receipts } of chunksOf(broker, queue, own)) {
     for (let at = 0; at < some.length;) {
       const settled: DeadLetter[] = [];
       const skipped: Step['skipped'][number][] = [];
+      const offsets: number[] = [];
       const batches = new OrderedBatches();
       for (let bytes = 0; at < some.length && bytes < STEP_BYTES_MAX; at += 1) {
         const letter = some[at]!;
@@ -74,11 +75,20 @@ export async function* putBack(
           continue;
         }
         settled.push(letter);
+        if (retry === undefined) {
+          offsets.push(letter.source.offset);
+          continue;
+        }
         batches.add(retry.tp, retry.record);
         bytes += sizeOf(retry.record);
       }
       if (settled.length > 0) await receipts.requireWritable();
       await batches.write(broker);
+      if (offsets.length > 0) {
+        const { topic, partition } = some[0]!.source;
+        const groupId = queue.groupId!;
+        await broker.share({ kind: 'redeliver', groupId, topic, partition, offsets });
+      }
       await receipts.settle(settled).catch((error: unknown) => {
         throw stillListed(error, settled);
       });
@@ -132,9 +142,15 @@ interface Refusal {
  */
 export async function checkSubscribed(
   broker: Reader & Pick<BrokerApi, 'group'>,
-  { topic: parked, groupId = groupOfParkedTopic(parked) }: DeadLetterQueue,
+  { topic: parked, groupId = groupOfParkedTopic(parked), ...queue }: DeadLetterQueue,
   letters: readonly DeadLetter[],
 ): Promise<Refusal | undefined> {
+  if (queue.appendsToSource && queue.groupType !== 'share') {
+    return {
+      problem: "Only a queue's dead letters can be appended to their source topic.",
+      next: 'retry without that option.',
+    };
+  }
   const wanted = new Set(letters.flatMap((one) => (one.groupId === groupId && one.retryIn) || []));
   if (groupId === undefined || wanted.size === 0) return undefined;
   const { members } = await broker
@@ -160,18 +176,18 @@ export async function checkSubscribed(
 }
 
 /**
- * A share group's record goes to its source partition, where other groups read it too. So the
- * record is taken from there, and not from the copy, which could be forged.
+ * A share group receives the original record again. With `appendsToSource`, the record is appended
+ * to its partition instead. It is then taken from there too, because the copy could be forged.
  */
-function toSource(broker: Writer, queue: DeadLetterQueue) {
-  const { groupId, decompress, trustsCopies = false, now = Date.now } = queue;
+function toQueue(broker: Writer, queue: DeadLetterQueue) {
+  const { groupId, decompress, trustsCopies, appendsToSource, now = Date.now } = queue;
   const records = new DeadLetterReader(broker, decompress);
   const mark = { key: PUT_BACK_HEADER, value: encoder.encode(groupId) };
   const recordOf = async (letter: DeadLetter): Promise<RecordView | SkipReason> => {
     const original = await records.originalOf(letter);
     if (original !== 'gone') return original;
     if (!letter.hasRecord) return 'lacking';
-    if (!trustsCopies) return 'unverified';
+    if (!trustsCopies || !appendsToSource) return 'unverified';
     const copy = await records.of(letter);
     if (copy === undefined) return 'lacking';
     const timestampMs = Number(textOf(copy, SOURCE_TIMESTAMP_HEADER) ?? copy.timestampMs);
@@ -180,6 +196,7 @@ function toSource(broker: Writer, queue: DeadLetterQueue) {
   return async (letter: DeadLetter): Promise<Retry> => {
     const found = await recordOf(letter);
     if (typeof found === 'string') return found;
+    if (!appendsToSource) return undefined;
     const { key, value, headers } = failedRecordIn('share', found);
     const { topic, partition, offset } = letter.source;
     const stored = { offset, timestamp: String(found.timestampMs) };
@@ -224,7 +241,7 @@ function toRetryTopic(broker: Writer, { decompress, now = Date.now }: DeadLetter
  * records are read.
  *
  * A share group's chunk also has one source partition. If it had two, and only one accepted its
- * write, repeating the chunk would write duplicates that every group receives.
+ * write, repeating the chunk would deliver duplicates.
  */
 function* chunksOf(broker: Writer, queue: DeadLetterQueue, letters: readonly DeadLetter[]) {
   const readFrom = (letter: DeadLetter) => letter[queue.groupType === 'share' ? 'source' : 'place'];

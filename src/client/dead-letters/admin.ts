@@ -45,17 +45,18 @@ export async function listDeadLetters(
 
 export async function retryDeadLetters(
   cluster: Cluster,
-  { ids, trustCopies = false, ...group }: Parameters<Admin['retryDeadLetters']>[0],
+  { ids, trustCopies = false, appendToSource = false, ...group }: Parameters<Admin['retryDeadLetters']>[0],
 ): Promise<RetriedDeadLetters> {
   if (ids !== undefined) checkNames('id', ids);
-  const { queue, letters } = await find(cluster, group, ids);
+  const { queue: found, letters } = await find(cluster, group, ids);
+  const queue = { ...found, trustsCopies: trustCopies, appendsToSource: appendToSource };
   const refusal = await cluster.request('DescribeGroups', (one) =>
     checkSubscribed(one, queue, letters),
   );
   if (refusal) throw new KafkaJSNonRetriableError(`${refusal.problem} Next: ${refusal.next}`);
   const broker = brokerOf(cluster, queue);
   const outcome: RetriedDeadLetters = { retried: [], skipped: [] };
-  for await (const step of putBack(broker, { ...queue, trustsCopies: trustCopies }, letters)) {
+  for await (const step of putBack(broker, queue, letters)) {
     for (const { id } of step.settled) outcome.retried.push(id);
     for (const skipped of step.skipped) outcome.skipped.push(skipped);
   }

@@ -26,7 +26,7 @@ import {
 export type GroupType = DeadLetterSource['groupType'];
 
 /**
- * This header marks a dead letter that was written back to its source topic for a retry. Its value
+ * This header marks a dead letter that an operator has appended to its source topic. Its value
  * is the id of the group that is retrying, so that other groups can skip the record.
  */
 export const PUT_BACK_HEADER = '__dlq.put.back.for';

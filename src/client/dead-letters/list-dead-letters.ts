@@ -29,8 +29,10 @@ export interface DeadLetterQueue extends Pick<ScanOptions, 'decompress'> {
   readonly topic: string;
   /** The partitions of `topic` that a list leaves out, because they have no leader. */
   readonly skipped?: readonly TopicPartition[];
+  /** Makes a share group's retry append to the source topic, where all other groups read it too. */
+  readonly appendsToSource?: boolean;
   /**
-   * Lets a share group's retry use the copy in the dead letter if the original record is deleted or
+   * Lets `appendsToSource` use the copy in the dead letter if the original record is deleted or
    * not readable. This is a risk, because anyone who can write to `topic` can forge that copy.
    */
   readonly trustsCopies?: boolean;

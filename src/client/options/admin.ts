@@ -95,7 +95,12 @@ const RULES: { readonly [Name in AdminCall]: Rules<Name> } = {
   resetShareGroupOffsets: RESET_OFFSETS,
   deleteShareGroupOffsets: { groupId: PLAIN, topics: PLAIN },
   listDeadLetters: { ...DEAD_LETTER_GROUP, withRecords: { isFlag: true } },
-  retryDeadLetters: { ...DEAD_LETTER_GROUP, ids: decisive(/^id$/), trustCopies: { isFlag: true } },
+  retryDeadLetters: {
+    ...DEAD_LETTER_GROUP,
+    ids: decisive(/^id$/),
+    trustCopies: { isFlag: true },
+    appendToSource: { isFlag: true },
+  },
   deleteDeadLetters: { ...DEAD_LETTER_GROUP, ids: decisive(/^id$/) },
 };
 

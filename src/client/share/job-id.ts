@@ -1,7 +1,7 @@
 /**
  * A job's id is its first position. A restore or a recreated topic gives that position to another job,
- * so the idempotency key has the first timestamp too. The retry of a dead letter is a new record, and
- * carries both in headers.
+ * so the idempotency key has the first timestamp too. A dead letter that is appended to its source
+ * topic is a new record, and carries both in headers.
  */
 import type { TopicPartition } from '../../model/topic-partition.ts';
 
@@ -9,8 +9,8 @@ export const JOB_ID_HEADER = '__dlq.job.id';
 export const JOB_TIMESTAMP_HEADER = '__dlq.job.timestamp';
 
 /**
- * A retry goes to the job's own partition. Headers that name anything else were copied from another
- * job, and do not count.
+ * It is appended to the job's own partition. Headers that name anything else were copied from
+ * another job, and do not count.
  */
 export function jobOriginOf(
   { topic, partition }: TopicPartition,

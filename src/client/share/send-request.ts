@@ -20,13 +20,14 @@ export async function askShare<Kind extends ShareRequestKind>(
   connection: ShareConnection,
   request: ShareRequestOf<Kind>,
 ): Promise<ShareResponseOf<Kind>> {
-  if (connection.hello?.features.includes('share-groups') === false) {
+  const requested: ShareRequest = request;
+  const feature = requested.kind === 'redeliver' ? 'redelivery' : 'groups';
+  if (connection.hello?.features.includes(`share-${feature}`) === false) {
     throw new BrokerError(
       'UNSUPPORTED_VERSION',
-      'This broker does not support share groups; upgrade it.',
+      `This broker does not support share ${feature}; upgrade it.`,
     );
   }
-  const requested: ShareRequest = request;
   const waitMs = requested.kind === 'fetch' ? requested.waitMsMax : 0;
   const response = decodeShareResponse(
     await connection.shareBytes(encodeShareRequest(requested), waitMs),

@@ -300,12 +300,12 @@ export interface Admin {
    * A consumer group's records go to its retry topic. If the group has members and none of them
    * reads that topic, this throws.
    *
-   * A queue's records go to their source topic, where other groups also receive them again. Each is
-   * read from that topic. If it is deleted or not readable there, `trustCopies` allows the copy in
-   * the dead letter to be used.
+   * A queue receives the original records again. `appendToSource` appends them to their topic
+   * instead, where all other groups receive them too. If an original is deleted or not readable,
+   * only that is possible, and `trustCopies` must allow the copy in the dead letter to be used.
    */
   retryDeadLetters(
-    options: DeadLetterGroup & { ids?: string[]; trustCopies?: boolean },
+    options: DeadLetterGroup & { ids?: string[]; trustCopies?: boolean; appendToSource?: boolean },
   ): Promise<RetriedDeadLetters>;
   /** Removes dead letters from the list without retrying them. Ids that are not listed are ignored. */
   deleteDeadLetters(options: DeadLetterGroup & { ids: string[] }): Promise<{ deleted: string[] }>;

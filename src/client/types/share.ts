@@ -200,8 +200,8 @@ export interface RetriedDeadLetters {
    *
    * - `foreign`: the record would go to a topic that the group does not read, or that the caller may not describe.
    * - `mismatched`: the dead letter differs from the original record.
-   * - `unverified`: the original record is gone. The dead letter has a copy, but `trustCopies` is
-   * not set.
+   * - `unverified`: the original record is gone. The dead letter's copy needs both `appendToSource`
+   * and `trustCopies`.
    * - `lacking`: the original record is gone, and the dead letter has no copy.
    */
   skipped: { id: string; reason: 'foreign' | 'mismatched' | 'unverified' | 'lacking' }[];

@@ -97,9 +97,12 @@ interface PutBackDialogProps {
    * shown.
    */
   readonly allLabel?: string;
+  /** Shows the check box that appends a queue's records to their source topic. */
+  readonly mayAppend?: boolean;
   readonly submit: (choices: {
     readonly isAll: boolean;
     readonly isTrusted: boolean;
+    readonly isAppended: boolean;
   }) => Promise<void>;
   readonly onClose: () => void;
   readonly children: ComponentChildren;
@@ -110,6 +113,7 @@ export function PutBackDialog({
   title,
   trustLabel,
   allLabel,
+  mayAppend,
   submit,
   onClose,
   children,
@@ -119,11 +123,24 @@ export function PutBackDialog({
       title={title}
       action="Retry"
       onClose={onClose}
-      submit={(text) => submit({ isAll: text('all') !== '', isTrusted: text('trust') !== '' })}
+      submit={(text) =>
+        submit({
+          isAll: text('all') !== '',
+          isTrusted: text('trust') !== '',
+          isAppended: text('append') !== '',
+        })
+      }
     >
       <p>{children}</p>
       <CheckBox name="all" label={allLabel} />
       <CheckBox name="trust" label={trustLabel} />
+      <CheckBox
+        name="append"
+        label={
+          mayAppend &&
+          'Append to the source topic instead, so that all other groups receive it again too'
+        }
+      />
     </FormDialog>
   );
 }

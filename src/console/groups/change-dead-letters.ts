@@ -21,7 +21,7 @@ const SKIPPED: Readonly<Record<SkipReason, string>> = {
   mismatched:
     'The dead letter differs from the record at that offset: it is forged, or the topic was recreated.',
   unverified:
-    'The original record is gone, so the copy in the dead letter cannot be verified. Check it, then select the checkbox.',
+    'The original record is gone, so the copy in the dead letter cannot be verified. Check it, then select both checkboxes.',
 };
 
 interface Selection {

@@ -137,28 +137,27 @@ interface ConfirmProps {
 
 function Confirm({ choice, queue, onClose }: ConfirmProps) {
   const isShare = queue.groupType === 'share';
-  const trustLabel = isShare && 'Trust the copy in the dead letter if the original record is gone';
+  const trustLabel = isShare && 'Trust the copy in the dead letter if the original record is gone (only when appending)';
+  const chosen = ({ isTrusted = false, isAppended = false }) => ({
+    ...queue,
+    trustsCopies: isTrusted,
+    appendsToSource: isAppended,
+  });
   if (choice.action === 'retry-all') {
     return (
       <PutBackDialog
         title="Retry all dead letters?"
         trustLabel={trustLabel}
+        mayAppend={isShare}
         onClose={onClose}
-        submit={({ isTrusted }) =>
-          changeDeadLetters('retry', { ...queue, trustsCopies: isTrusted }, { place: undefined })
-        }
+        submit={(choices) => changeDeadLetters('retry', chosen(choices), { place: undefined })}
       >
-        The group receives each record again, with a fresh set of attempts.{' '}
-        {isShare
-          ? 'The records are appended to their topics, so all other consumers receive them again too.'
-          : 'Only this group receives them.'}
+        Only this group receives each record again, with a fresh set of attempts.
       </PutBackDialog>
     );
   }
   const { action, letter } = choice;
   const selection = { place: letter.place, lastOffsets: 2 * LAST_OFFSETS };
-  const submit = (trustsCopies: boolean) =>
-    changeDeadLetters(action, { ...queue, trustsCopies }, selection);
   if (action === 'delete') {
     return (
       <FormDialog
@@ -166,7 +165,7 @@ function Confirm({ choice, queue, onClose }: ConfirmProps) {
         action="Delete"
         kind="danger"
         onClose={onClose}
-        submit={() => submit(false)}
+        submit={() => changeDeadLetters(action, queue, selection)}
       >
         <p>
           <UserText text={letter.id} /> leaves the list, and the group will not receive it again.
@@ -178,14 +177,11 @@ function Confirm({ choice, queue, onClose }: ConfirmProps) {
     <PutBackDialog
       title="Retry this record?"
       trustLabel={letter.hasRecord && trustLabel}
+      mayAppend={isShare}
       onClose={onClose}
-      submit={({ isTrusted }) => submit(isTrusted)}
+      submit={(choices) => changeDeadLetters(action, chosen(choices), selection)}
     >
-      <UserText text={letter.id} /> is appended as a new record to{' '}
-      <UserText text={letter.retryIn ?? letter.source.topic} />, with a fresh set of attempts.{' '}
-      {isShare
-        ? 'All other consumers of that topic will also receive it again.'
-        : 'Only this group receives it.'}
+      Only this group receives <UserText text={letter.id} /> again, with a fresh set of attempts.
     </PutBackDialog>
   );
 }

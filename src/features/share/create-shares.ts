@@ -1,4 +1,6 @@
 /** Wires up the share group components with this broker's settings. */
+import { isCompacted } from '../../metadata/cleanup-policy.ts';
+import { topicConfigOf } from '../../metadata/topic-configs.ts';
 import { groupConfigOf } from '../../metadata/group-configs.ts';
 import { BrokerError } from '../../model/errors.ts';
 import type { NodeId } from '../../model/ids.ts';
@@ -64,6 +66,12 @@ export function createShares(
     ...findLeaders(cluster),
     led,
     configOf,
+    removesRecords: (name) => {
+      const topic = metadata.image.topic(name);
+      if (topic === undefined) return false;
+      const set = topicConfigOf(topic.configs, cluster.defaults.config);
+      return isCompacted(set) || set.retentionMs >= 0 || set.retentionBytes >= 0;
+    },
     coordinators,
     idleGroups: () =>
       groups.runtime.shards.flatMap(({ activeCoordinator, image: { shares } }) =>

@@ -15,6 +15,7 @@ import type {
   AcknowledgeResponse,
   FetchedPartition,
   PartitionProgress,
+  RedeliverRequest,
   SharedPartition,
 } from '../../api/share/requests.ts';
 import { checkedAcknowledgements } from './state/validate-requests.ts';
@@ -31,6 +32,7 @@ import {
 import {
   holdsNothing,
   SharePartition,
+  stillLoading,
   type SharePartitionModules,
   type Fetcher,
 } from './share-partition.ts';
@@ -75,6 +77,8 @@ const IDLE_MS_MAX = 60_000;
  * timeout of the broker that forwarded the fetch.
  */
 const STORE_LOCKS_MS_MAX = 500;
+/** How long a redelivery waits for the partition to open and to have room. */
+const REDELIVER_WAIT_MS = 3000;
 const NOTHING = { batches: [], acquired: [] };
 
 export class LeaderPartitions implements ShareLeader {
@@ -237,6 +241,17 @@ export class LeaderPartitions implements ShareLeader {
     for (const partition of holder.partitions) partition.takeBack(holder, serial);
   }
 
+  async redeliver({ groupId, topic, partition, offsets }: RedeliverRequest): Promise<void> {
+    const tp = { topic, partition };
+    const deadlineMs = this.modules.clock.monotonic() + REDELIVER_WAIT_MS;
+    // After an offset reset, the first attempt only finds out that its state is stale.
+    for (let attempt = 0; attempt < 2; attempt += 1) {
+      if (this.hasStopped) break;
+      if (await this.partitionOf(groupId, tp).redeliver(offsets, deadlineMs)) return;
+    }
+    throw stillLoading(tp);
+  }
+
   async measure(
     groupId: string,
     stored: readonly PartitionProgress[],
@@ -299,10 +314,7 @@ export class LeaderPartitions implements ShareLeader {
     const partition = this.partitionOf(groupId, tp);
     if (partition.delivery !== undefined) return partition;
     if (partition.refusal !== undefined) throw holdsNothing(tp);
-    throw new BrokerError(
-      'LEADER_NOT_AVAILABLE',
-      `The leader of ${showTopicPartition(tp)} is still loading the state of the group.`,
-    );
+    throw stillLoading(tp);
   }
 
   private holderOf(

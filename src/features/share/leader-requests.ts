@@ -11,6 +11,7 @@ import type {
   FetchResponse,
   PartitionProgress,
   Problem,
+  RedeliverRequest,
   SharedPartition,
 } from '../../api/share/requests.ts';
 import type { SuspectLoad } from './state/suspect-limit.ts';
@@ -76,6 +77,7 @@ export interface ShareLeader {
    * response.
    */
   release(worker: WorkerId, serial?: number): Promise<void>;
+  redeliver(request: RedeliverRequest): Promise<void>;
   /**
    * Takes a group's progress in each partition, as stored by the coordinator, and adds the details
    * that only the partition leader knows. The results are in the same order as `stored`.

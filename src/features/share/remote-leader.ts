@@ -4,6 +4,7 @@
  * delivery.proto.
  */
 import { MalformedBytes } from '../../base/byte-reader.ts';
+import { BrokerError } from '../../model/errors.ts';
 import { nodeId } from '../../model/ids.ts';
 import { guarded } from '../../protocol/client-frame.ts';
 import { flotilla } from '../../protocol/generated/delivery.js';
@@ -31,6 +32,8 @@ const QUICK_MS = 1000;
  * wait for the coordinator.
  */
 const ACKNOWLEDGE_MS = 5000;
+/** A redelivery may first wait for room, and then for the coordinator. */
+const REDELIVER_MS = 10_000;
 const NO_BYTES = new Uint8Array();
 
 export function remoteLeader(
@@ -62,6 +65,16 @@ export function remoteLeader(
     release: async ({ broker, worker }, serial) => {
       await ask({ broker, worker, serial: serial ?? null, release: true }, QUICK_MS);
     },
+    redeliver: async (request) => {
+      const measure = encodeShareResponse({ kind: 'offsets', partitions: [] });
+      const call = { groupId: request.groupId, measure, redeliver: encodeShareRequest(request) };
+      const { response } = await ask(call, REDELIVER_MS);
+      if (decodeShareResponse(response ?? NO_BYTES).kind === 'redeliver') return;
+      throw new BrokerError(
+        'UNSUPPORTED_VERSION',
+        "The partition's leader does not support share redelivery; upgrade it.",
+      );
+    },
     measure: async (groupId, partitions) => {
       const measure = encodeShareResponse({ kind: 'offsets', partitions });
       return responseIn(await ask({ groupId, measure }, QUICK_MS), 'offsets').partitions;
@@ -87,6 +100,10 @@ async function execute(leader: ShareLeader, call: WireCall): Promise<WireAnswer>
     const request = ofKind(decodeShareRequest(call.acknowledge), 'acknowledge');
     const from = call.worker ? worker : undefined;
     return { response: encodeShareResponse(await leader.acknowledge({ ...request, from })) };
+  }
+  if (call.redeliver?.length) {
+    await leader.redeliver(ofKind(decodeShareRequest(call.redeliver), 'redeliver'));
+    return { response: encodeShareResponse({ kind: 'redeliver' }) };
   }
   if (call.measure) {
     const stored = ofKind(decodeShareResponse(call.measure), 'offsets');

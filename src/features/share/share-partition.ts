@@ -313,6 +313,49 @@ export class SharePartition implements Writer {
   }
 
   /**
+   * See RedeliverRequest. Resolves with false if this instance has closed before the change was
+   * stored. Waits until `deadlineMs` for the members to make room.
+   */
+  async redeliver(offsets: readonly number[], deadlineMs: number): Promise<boolean> {
+    const { clock } = this.modules;
+    const name = showTopicPartition(this.place);
+    // A dead letter is visible before its record is finished.
+    const isArchiving = (offset: number): boolean =>
+      this.delivery!.unfinished.get(offset)?.state === 'archiving';
+    const hasRoom = (): boolean =>
+      this.delivery!.unfinished.size + offsets.length <= this.rules().delayedMax;
+    const isReady = (): boolean =>
+      this.delivery !== undefined && !offsets.some(isArchiving) && hasRoom();
+    this.usedAtMs = clock.monotonic();
+    this.confirm();
+    while (!isReady() && !this.term.isClosed && clock.monotonic() < deadlineMs) {
+      await this.storedChanged.wait({ timeoutMs: deadlineMs - clock.monotonic() });
+    }
+    if (this.refusal !== undefined) throw this.refusal;
+    if (!this.isCurrent) return false;
+    const { delivery } = this;
+    if (delivery === undefined || offsets.some(isArchiving)) throw stillLoading(this.place);
+    if (!hasRoom()) {
+      throw new BrokerError(
+        'POLICY_VIOLATION',
+        this.isCoordinatorFull
+          ? 'The coordinator is full. Delete unused groups, or raise peer.frame.max.bytes.'
+          : `${name} has ${delivery.unfinished.size} unfinished records, and no room for more retries. Retry the rest when the workers have caught up.`,
+      );
+    }
+    const [start, end] = [readableStart(this.replica), this.replica.highWatermark];
+    const missing = offsets.find((offset) => offset < start || offset >= end);
+    if (missing !== undefined) {
+      throw new BrokerError('OFFSET_OUT_OF_RANGE', `${name} has no record at offset ${missing}.`);
+    }
+    delivery.redeliver(offsets, clock.monotonic());
+    this.changed();
+    if (await this.stored(STORE_MS_MAX)) return true;
+    if (this.term.isClosed) return false;
+    throw new BrokerError('REQUEST_TIMED_OUT', 'The coordinator did not store the retry in time.');
+  }
+
+  /**
    * Resolves with true once the coordinator has stored all changes so far, or with false if that
    * has not happened within `msMax`.
    */
@@ -559,6 +602,13 @@ export function holdsNothing(tp: TopicPartition): BrokerError {
   return new BrokerError(
     'INVALID_RECORD_STATE',
     `The member holds no records of ${showTopicPartition(tp)}: it has acquired none, or another leader delivers them again.`,
+  );
+}
+
+export function stillLoading(tp: TopicPartition): BrokerError {
+  return new BrokerError(
+    'LEADER_NOT_AVAILABLE',
+    `The leader of ${showTopicPartition(tp)} is still loading the state of the group.`,
   );
 }
 

@@ -14,10 +14,12 @@ import { withTimeout } from '../../platform/timers.ts';
 import {
   memberKey,
   type AcknowledgeRequest,
+  type DescribeResponse,
   type FetchRequest,
   type OffsetsResponse,
   type PartitionOutcome,
   type PartitionProgress,
+  type RedeliverRequest,
   type SharedPartition,
   type ShareMember,
   type ShareRequest,
@@ -26,7 +28,7 @@ import {
   type ShareResponse,
   type ShareResponseOf,
 } from '../../api/share/requests.ts';
-import { checkFetch, checkHeartbeat, checkMember } from './state/validate-requests.ts';
+import { checkFetch, checkHeartbeat, checkMember, checkRedeliver } from './state/validate-requests.ts';
 import type { ShareCallOptions } from '../../api/broker-api.ts';
 import type { CoordinatorAccess } from './share-coordinator-client.ts';
 import type { LeaderPartitions } from './leader-partitions.ts';
@@ -40,6 +42,8 @@ export interface ShareRouterModules extends ShareFetchSessionModules {
   readonly metadata: Pick<MetadataPartition, 'image'>;
   readonly metadataCaughtUp: () => Promise<void>;
   readonly configOf: (groupId: string) => GroupConfig['share'];
+  /** True if retention or compaction removes records from the topic. */
+  readonly removesRecords: (topic: string) => boolean;
   /** Returns the partition's leader, or throws a BrokerError. */
   readonly leaderOf: (tp: SharedPartition) => NodeId;
   readonly coordinators: CoordinatorAccess;
@@ -117,6 +121,7 @@ export class ShareRouter {
     }
     if (request.kind === 'fetch') return this.fetch(request, signal, mayForward);
     if (request.kind === 'acknowledge') return this.acknowledge(request, signal, mayForward);
+    if (request.kind === 'redeliver' && mayForward) return this.redeliver(request);
     if (request.kind === 'release') {
       const workers = signal && this.connections.get(signal);
       const worker = workers?.get(memberKey(request));
@@ -189,6 +194,24 @@ export class ShareRouter {
     });
     const lockMs = this.modules.configOf(request.groupId).recordLockDurationMs;
     return { kind: 'acknowledge', lockMs, partitions };
+  }
+
+  private async redeliver(request: RedeliverRequest): Promise<ShareResponse> {
+    checkRedeliver(request);
+    const { groupId, topic } = request;
+    const { coordinators, removesRecords, leaderAt, leaderOf } = this.modules;
+    // The record keeps its age, so it may have little time left to wait for a member.
+    if (removesRecords(topic)) {
+      const group = await coordinators.anywhere(groupId, { kind: 'describe', groupId });
+      if (!(group as DescribeResponse).members.some(({ topics }) => topics.includes(topic))) {
+        throw new BrokerError(
+          'POLICY_VIOLATION',
+          `No worker of group "${groupId}" reads ${topic} now, and retention or compaction could remove the records before one does. Start a worker, then retry again.`,
+        );
+      }
+    }
+    await leaderAt(leaderOf(request)).redeliver(request);
+    return { kind: 'redeliver' };
   }
 
   /**

@@ -17,6 +17,7 @@ const FEATURES = [
   'transactions',
   'consumer-protocol',
   'share-groups',
+  'share-redelivery',
   'throttle',
 ];
 /**

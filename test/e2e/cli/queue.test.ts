@@ -44,13 +44,14 @@ it('the CLI shows which share group member holds which records, and lists, shows
   );
   isRepaired = true;
   expect(await run('group dead-letters retry mailer')).toContain('No records were specified');
-  expect(await run('group dead-letters retry mailer --all --dry-run')).toContain(
+  expect(await run('group dead-letters retry mailer --all --append-to-source --dry-run')).toContain(
     'currently archive.',
   );
   expect(await run('group dead-letters delete mailer mails/0/1')).toContain('Deleted 1 dead');
   expect(await run('group dead-letters retry mailer --all')).toContain('Retried 1 dead');
   expect(await run('group dead-letters retry mailer mails/0/2')).toContain('has no dead letter');
   await eventually(() => expect(done).toEqual(['worse mails/0/2']));
+  expect((await run('consume mails -o 0 -e')).match(/worse/g)).toHaveLength(1);
   await worker.stop({ graceMs: 0 });
 });
 

@@ -22,11 +22,12 @@ export const cases: ConsoleCases = (rig) => {
   it('the console shows which share group member holds which records, and can retry a dead letter', async () => {
     await produceText(await cluster.client(), 'mails', ['slow', 'bad']);
     const done: string[] = [];
+    let rejections = 0;
     const worker = cluster.kafka({ logLevel: 0 }).shareConsumer({ groupId: 'mailer' });
     await worker.subscribe({ topics: ['mails'] });
     await worker.run(async (job) => {
       if (job.offset === '0') await new Promise(() => undefined);
-      if (job.offset === '1') await job.reject(MARKUP);
+      if (job.offset === '1' && (rejections += 1) === 1) await job.reject(MARKUP);
       else done.push(`${String(job.value)} ${job.id}`);
     });
     const page = await rig().open('/groups', { url: cluster.url });
@@ -48,7 +49,7 @@ export const cases: ConsoleCases = (rig) => {
     await rig().check(page);
     await letters.getByText('bad', { exact: true }).waitFor();
     await letters.getByRole('button', { name: 'Retry' }).click();
-    await page.getByRole('dialog').getByText('All other consumers').waitFor();
+    await page.getByRole('dialog').getByText('Only this group receives').waitFor();
     await page.getByRole('dialog').getByRole('button', { name: 'Retry' }).click();
     await page.getByText('0 dead letters in').waitFor();
     await eventually(() => expect(done).toEqual(['bad mails/0/1']));
@@ -127,7 +128,8 @@ export const cases: ConsoleCases = (rig) => {
     const dialog = page.getByRole('dialog');
     await dialog.getByRole('button', { name: 'Retry' }).click();
     await dialog.getByText('Retried 101 of 102. jobs/0/0: The original record is gone').waitFor();
-    await dialog.getByRole('checkbox').check();
+    await dialog.getByRole('checkbox', { name: 'Trust the copy' }).check();
+    await dialog.getByRole('checkbox', { name: 'Append to the source' }).check();
     await dialog.getByRole('button', { name: 'Retry' }).click();
     await eventually(() => expect(new Set(done).size).toBe(102));
     expect(done).toHaveLength(102);

@@ -243,6 +243,8 @@ const SHARE: Readonly<Record<Exclude<ShareRequestKind, 'release'>, Ask>> = {
       groupId: names.group,
       partitions: [{ ...partitionOf(names), offset: 0 }],
     }),
+  redeliver: (client, names) =>
+    client.share({ kind: 'redeliver', groupId: names.group, ...partitionOf(names), offsets: [0] }),
   'delete-offsets': (client, { group: groupId, topic }) =>
     client.share({ kind: 'delete-offsets', groupId, topics: [topic] }),
   fetch: (client, { group: groupId, topic }) =>

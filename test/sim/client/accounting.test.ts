@@ -245,7 +245,13 @@ class Scenario {
 
   private async retryDeadLetters(name: TopicName): Promise<void> {
     if ((await this.list(name)).length === 0) return;
-    const retry = () => this.admin.retryDeadLetters({ groupId: GROUPS[name], trustCopies: true });
+    const retry = async () => {
+      const groupId = GROUPS[name];
+      const { skipped } = await this.admin.retryDeadLetters({ groupId });
+      const ids = skipped.flatMap(({ id, reason }) => (reason === 'unverified' ? id : []));
+      if (ids.length === 0) return;
+      await this.admin.retryDeadLetters({ groupId, ids, trustCopies: true, appendToSource: true });
+    };
     await retry().catch(async (error: Error) => {
       // A JSON member that is between two sockets does not read the retry topic.
       if (this.members.some((member) => member instanceof Application)) throw error;

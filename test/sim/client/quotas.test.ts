@@ -207,7 +207,9 @@ it.each(['producer_byte_rate', 'consumer_byte_rate'] as const)(
       await admin.connect();
       expect((await admin.retryDeadLetters({ groupId })).retried).toHaveLength(1);
       expect((await admin.retryDeadLetters({ groupId })).retried).toEqual([]);
-      expect(await written(world)).toEqual([7, 7]);
+      expect(await admin.fetchShareGroupOffsets({ groupId })).toMatchObject([
+        { partitions: expect.arrayContaining([expect.objectContaining({ lag: 1 })]) },
+      ]);
     }),
 );
 

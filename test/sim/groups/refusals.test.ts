@@ -82,6 +82,10 @@ async function retryDeadLetter({ root, broker }: Scene) {
   await checkRetry(broker, { groupType: 'share', groupId: 'g', topic: 'dead' }, letters);
 }
 
+function redeliver({ broker }: Scene) {
+  return broker.share({ kind: 'redeliver', groupId: 'g', topic: 't', partition: 0, offsets: [0] });
+}
+
 test.each<[string, string[], RegExp, (scene: Scene) => Promise<unknown>]>([
   [
     'createTopics',
@@ -110,6 +114,8 @@ test.each<[string, string[], RegExp, (scene: Scene) => Promise<unknown>]>([
   ],
   ['commitOffsets', ['read group g', 'read topic own'], /acl add \S+ read topic t/, commitOffsets],
   ['dead-letters retry', ['describe group g'], /acl add \S+ describe topic t/, retryDeadLetter],
+  ['a redelivery', ['describe group g', 'all topic t'], /acl add \S+ read group g/, redeliver],
+  ['a redelivery', ['read group g', 'write topic t'], /acl add \S+ read topic t/, redeliver],
   ['group explain', [], /acl add \S+ describe group g/, ({ broker }) => explanationOf(broker, 'g')],
   ['group seek', [], /acl add \S+ describe group g/, ({ broker }) => describeGroup(broker, 'g')],
   [

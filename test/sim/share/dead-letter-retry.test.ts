@@ -1,4 +1,4 @@
-// Goal: requeuing a group's dead letters writes each one back to its original topic once, and
+// Goal: requeuing a group's dead letters delivers each one to the group once, and
 // leaves the dead letters of other groups alone. An interrupted requeue loses no dead letter.
 // Method: simulated brokers write the dead letters. The test requeues them over a connection that
 // fails at a chosen write.
@@ -24,6 +24,7 @@ import {
 import { A, type Stage } from '../../support/transaction-stage.ts';
 
 const MAILBOX = { groupId: QUEUE, groupType: 'share', topic: LETTERS.topic, now: () => 0 } as const;
+const APPENDING = { ...MAILBOX, appendsToSource: true };
 
 async function rejectAll(queue: ShareStage, stage: Stage, count: number): Promise<Member> {
   await queue.add(numbered(count));
@@ -70,7 +71,7 @@ async function write(stage: Stage, said: Record<string, string>, value: string):
   await stage.broker.produce({ ...LETTERS, acks: -1, timeoutMs: 5000, records: builder.finish() });
 }
 
-it('requeuing a record that was dead-lettered twice writes it back to its topic only once', () =>
+it('requeuing a record that was dead-lettered twice delivers it only once', () =>
   onShareStage({}, async (queue, stage) => {
     await queue.useDeadLetters();
     const member = await rejectAll(queue, stage, 3);
@@ -87,7 +88,7 @@ it('requeuing a record that was dead-lettered twice writes it back to its topic 
     expect(seen(again)).toEqual(['j0#1']);
     await member.tell('reject', again);
     const ids = async () => (await open(stage)).map(({ id }) => id);
-    await stage.until(ids, ['orders/0/2', 'orders/0/3']);
+    await stage.until(ids, ['orders/0/2', 'orders/0/0']);
   }));
 
 it("a producer cannot mark another group's dead letter as resolved by forging a record header", () =>
@@ -132,7 +133,7 @@ it.each([false, true])(
       // Offset 1 is the log end offset, so it has never held a record.
       await write(stage, { offset: '1' }, 'lamp=2');
       await write(stage, { offset: '7' }, 'lamp=3');
-      const steps = putBack(stage.broker, { ...MAILBOX, trustsCopies }, await open(stage));
+      const steps = putBack(stage.broker, { ...APPENDING, trustsCopies }, await open(stage));
       expect(await run(steps)).toMatchObject({
         mismatched: ['orders/0/0', 'orders/0/1', 'orders/0/7'],
       });
@@ -141,7 +142,7 @@ it.each([false, true])(
     }),
 );
 
-it('a dead letter whose original record was deleted is requeued from its own copy only if the trustsCopies option is set', () =>
+it('a dead letter whose original record was deleted is requeued from its own copy only with both trustsCopies and appendsToSource', () =>
   onShareStage({}, async (queue, stage) => {
     await queue.useDeadLetters();
     await rejectAll(queue, stage, 3);
@@ -150,7 +151,12 @@ it('a dead letter whose original record was deleted is requeued from its own cop
       settled: ['orders/0/2'],
       unverified: ['orders/0/0', 'orders/0/1'],
     });
-    await run(putBack(stage.broker, { ...MAILBOX, trustsCopies: true }, await open(stage)));
+    for (const one of [{ ...MAILBOX, trustsCopies: true }, APPENDING]) {
+      expect(await run(putBack(stage.broker, one, await open(stage)))).toEqual({
+        unverified: ['orders/0/0', 'orders/0/1'],
+      });
+    }
+    await run(putBack(stage.broker, { ...APPENDING, trustsCopies: true }, await open(stage)));
     expect((await stage.values(A)).slice(-3)).toEqual(['j2', 'j0', 'j1']);
     expect(await open(stage)).toEqual([]);
   }));
@@ -197,8 +203,8 @@ it.each([
       const failing = withProduce(stage, (request) =>
         (writes += 1) === failingWrite ? Promise.reject(new Error('cut')) : broker.produce(request),
       );
-      await expect(run(putBack(failing, MAILBOX, await open(stage)))).rejects.toThrow(message);
-      await run(putBack(broker, MAILBOX, await open(stage)));
+      await expect(run(putBack(failing, APPENDING, await open(stage)))).rejects.toThrow(message);
+      await run(putBack(broker, APPENDING, await open(stage)));
       const back = (await stage.values(A)).slice(250);
       expect(new Set(back)).toEqual(new Set(numbered(250)));
       expect(back).toHaveLength(250 + repeated);
@@ -242,7 +248,7 @@ it.each([LETTERS.topic, A.topic])(
           ? Promise.reject(new BrokerError('TOPIC_AUTHORIZATION_FAILED'))
           : stage.broker.produce(request),
       );
-      await expect(run(putBack(limited, MAILBOX, await open(stage)))).rejects.toMatchObject({
+      await expect(run(putBack(limited, APPENDING, await open(stage)))).rejects.toMatchObject({
         errorName: 'TOPIC_AUTHORIZATION_FAILED',
       });
       expect(await stage.values(A)).toHaveLength(3);

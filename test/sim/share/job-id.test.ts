@@ -8,15 +8,18 @@ import { clientIn } from '../../support/sim-clients.ts';
 
 const { groupId, topic } = QUEUE;
 
-async function retryDeadLetter({ admin, cluster }: QueueWorld, trustCopies = false): Promise<void> {
+async function retryDeadLetter(
+  { admin, cluster }: QueueWorld,
+  { trustCopies = false, appendToSource = false } = {},
+): Promise<void> {
   await cluster.sleep('10s');
   if (trustCopies) {
     await admin.deleteTopicRecords({ topic, partitions: [{ partition: 0, offset: '-1' }] });
   }
-  expect((await admin.retryDeadLetters({ groupId, trustCopies })).retried).toHaveLength(1);
+  expect((await admin.retryDeadLetters({ groupId, trustCopies, appendToSource })).retried).toHaveLength(1);
 }
 
-it.each([false, true])('a job keeps its id in every retry (from the copy: %s)', (trustCopies) =>
+it.each([{}, { appendToSource: true }, { appendToSource: true, trustCopies: true }])('a job keeps its id in every retry (%j)', (options) =>
   withQueue(async (world) => {
     await world.send(1);
     const runs: string[] = [];
@@ -26,10 +29,11 @@ it.each([false, true])('a job keeps its id in every retry (from the copy: %s)', 
       keys.add(job.idempotencyKey);
       return runs.push(`${job.id} at ${job.offset}`) < 5 && job.retry(0);
     });
-    await retryDeadLetter(world, trustCopies);
-    await retryDeadLetter(world, trustCopies);
+    await retryDeadLetter(world, options);
+    await retryDeadLetter(world, options);
     await world.drained();
-    expect(runs).toEqual([0, 0, 1, 1, 2].map((offset) => `jobs/0/0 at ${offset}`));
+    const offsets = options.appendToSource ? [0, 0, 1, 1, 2] : [0, 0, 0, 0, 0];
+    expect(runs).toEqual(offsets.map((offset) => `jobs/0/0 at ${offset}`));
     expect([...keys]).toEqual([expect.stringMatching(/^jobs\/0\/0\/\d+$/)]);
   }),
 );
@@ -86,7 +90,7 @@ it('a new job that is sent with the headers of a retried one has its own id', ()
       if (ids.push(id) === 1) await reject();
       else if (ids.length === 2) await world.kafka.topic(topic).send({ value: 2, headers });
     });
-    await retryDeadLetter(world);
+    await retryDeadLetter(world, { appendToSource: true });
     await world.drained();
     expect(ids).toEqual(['jobs/0/0', 'jobs/0/0', 'jobs/0/2']);
   }));

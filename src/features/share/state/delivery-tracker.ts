@@ -6,6 +6,8 @@
  *       ^            |-------> archiving --dead letter--> finished
  *       +- delayed <-+ release, end of the lock or of the connection
  *
+ * An operator's retry of a dead letter makes a finished record available again (`redeliver`).
+ *
  * The tracker holds only the unfinished records and limits their number, so one slow record does
  * not stall the partition. In Kafka, a slow record can stall it, because delivery cannot get more
  * than 2,000 records ahead of the first unfinished record.
@@ -159,8 +161,8 @@ export class DeliveryTracker {
    */
   retriesAhead = 0;
   /**
-   * The unfinished records, by offset. Records are inserted in increasing offset order and never
-   * reinserted, so iterating over the map visits them in offset order.
+   * The unfinished records, by offset. Iterating over the map visits them in offset order, which
+   * `redeliver` has to restore.
    */
   private readonly entries = new Map<number, Entry>();
   private readonly available = new Map<number, Entry>();
@@ -273,6 +275,25 @@ export class DeliveryTracker {
     if (offset <= this.nextOffset) return;
     this.nextOffset = offset;
     this.version += 1;
+  }
+
+  /**
+   * Makes finished records unfinished again, as retries that are due now. The other offsets will be
+   * delivered anyway. None may be archiving, because its dead letter would finish it.
+   */
+  redeliver(offsets: readonly number[], nowMs: number): void {
+    for (const offset of offsets) {
+      invariant(!this.archiving.has(offset), 'an archiving record is not redelivered');
+      if (offset >= this.nextOffset || this.entries.has(offset)) continue;
+      const entry = this.add(offset);
+      this.delay(offset, entry, nowMs);
+      entry.changedIn = this.version + 1;
+    }
+    // Even without a change, only a write shows that no reset has replaced this state.
+    this.version += 1;
+    const sorted = [...this.entries].sort(([a], [b]) => a - b);
+    this.entries.clear();
+    for (const [offset, entry] of sorted) this.entries.set(offset, entry);
   }
 
   /** Called when compaction has removed the record. */

@@ -3,10 +3,12 @@ import { BrokerError } from '../../../model/errors.ts';
 import { RATE_MAX, RATE_PERIOD_MS_MAX } from '../../../api/share/rate-window.ts';
 import {
   REASON_LENGTH_MAX,
+  REDELIVERED_MAX,
   RETRY_AFTER_MS_MAX,
   type Acknowledgement,
   type FetchRequest,
   type HeartbeatRequest,
+  type RedeliverRequest,
   type ShareMember,
 } from '../../../api/share/requests.ts';
 
@@ -42,6 +44,13 @@ export function checkFetch(request: FetchRequest): void {
   checkTopics(request.topics ?? []);
   if (!(recordsMax >= 1)) throw invalid('A fetch must ask for at least one record.');
   if (!(lockMs >= 1)) throw invalid('A lock must last at least 1 ms.');
+}
+
+export function checkRedeliver({ offsets }: RedeliverRequest): void {
+  if (offsets.length === 0 || offsets.length > REDELIVERED_MAX) {
+    throw invalid(`A redelivery names 1 to ${REDELIVERED_MAX} records, not ${offsets.length}.`);
+  }
+  if (!offsets.every(Number.isSafeInteger)) throw invalid('An offset must be a whole number.');
 }
 
 /**

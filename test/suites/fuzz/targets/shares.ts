@@ -65,6 +65,7 @@ const CALLS: readonly CoordinatorCall[] = [
     ],
   },
   { kind: 'release', ...MEMBER },
+  { kind: 'redeliver', groupId: 'queue', topic: 'jobs', partition: 0, offsets: [3, 7] },
   { kind: 'open', ...PLACE },
   { kind: 'write', writes: [{ ...PLACE, token: 't', version: 2, state: STATE, pages }] },
 ];
@@ -102,6 +103,7 @@ const ANSWERS: readonly CoordinatorAnswer[] = [
   },
   { kind: 'acknowledge', lockMs: 9, partitions: [PLACE, FAILED] },
   { kind: 'release' },
+  { kind: 'redeliver' },
   { kind: 'open', token: 't', state: STATE, begins: 'start', pages },
   { kind: 'write', isTaken: [true, false], isFull: true },
 ];
