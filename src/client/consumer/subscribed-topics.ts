@@ -188,16 +188,28 @@ export class SubscribedTopics {
     }
     for (const { name, partitions } of listed) {
       const known = this.topics.get(name);
-      const isReserved = isOwnTopic(name) || this.retryTopics?.isReserved(name);
-      if ((known && !known.isMatched) || isReserved) continue;
-      const match = known ?? this.patterns.find(({ pattern }) => pattern.test(name));
-      if (match === undefined) continue;
+      if ((known && !known.isMatched) || isOwnTopic(name) || this.retryTopics?.isReserved(name))
+        continue;
+      // A pattern must name the kind of a topic in which some group keeps its failed records, or
+      // this consumer would get them twice. `GROUP.retry.0ms` tells a consumer group's topics from
+      // an application's that have similar names.
+      const [, groupId, suffix] = /^(.+)\.(retry(?=\.\d)|parked$)/.exec(name) ?? [];
+      const isOfGroup = suffix && existing.has(`${groupId}.retry.0ms`);
+      const kind = isOfGroup ? suffix : name.startsWith('dlq.') ? 'dlq' : '';
+      const match = this.patterns.find(
+        ({ pattern }) => pattern.test(name) && pattern.source.includes(kind),
+      );
+      if (!match) {
+        // A group creates its topics one by one, so an earlier list may not have shown their kind.
+        if (this.topics.delete(name)) change = 'topics';
+        continue;
+      }
       // The assignors read the cache.
       if (cache.peek(name)?.length !== partitions.length) cache.forget(name);
       if (known?.partitionCount === partitions.length) continue;
       const { fromBeginning } = match;
       this.topics.set(name, { fromBeginning, isMatched: true, partitionCount: partitions.length });
-      if (known === undefined) change = 'topics';
+      if (!known) change = 'topics';
       else if (change === 'none') change = 'partitions';
     }
     return change;

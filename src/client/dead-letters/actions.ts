@@ -142,13 +142,18 @@ interface Refusal {
  */
 export async function checkSubscribed(
   broker: Reader & Pick<BrokerApi, 'group'>,
-  { topic: parked, groupId = groupOfParkedTopic(parked), ...queue }: DeadLetterQueue,
+  {
+    topic: parked,
+    groupId = groupOfParkedTopic(parked),
+    groupType,
+    appendsToSource,
+  }: DeadLetterQueue,
   letters: readonly DeadLetter[],
 ): Promise<Refusal | undefined> {
-  if (queue.appendsToSource && queue.groupType !== 'share') {
+  if (appendsToSource && groupType !== 'share') {
     return {
-      problem: "Only a queue's dead letters can be appended to their source topic.",
-      next: 'retry without that option.',
+      problem: 'Only a queue can append to the source topic.',
+      next: 'retry without it.',
     };
   }
   const wanted = new Set(letters.flatMap((one) => (one.groupId === groupId && one.retryIn) || []));

@@ -45,7 +45,12 @@ export async function listDeadLetters(
 
 export async function retryDeadLetters(
   cluster: Cluster,
-  { ids, trustCopies = false, appendToSource = false, ...group }: Parameters<Admin['retryDeadLetters']>[0],
+  {
+    ids,
+    trustCopies = false,
+    appendToSource = false,
+    ...group
+  }: Parameters<Admin['retryDeadLetters']>[0],
 ): Promise<RetriedDeadLetters> {
   if (ids !== undefined) checkNames('id', ids);
   const { queue: found, letters } = await find(cluster, group, ids);

@@ -137,7 +137,9 @@ interface ConfirmProps {
 
 function Confirm({ choice, queue, onClose }: ConfirmProps) {
   const isShare = queue.groupType === 'share';
-  const trustLabel = isShare && 'Trust the copy in the dead letter if the original record is gone (only when appending)';
+  const trustLabel =
+    isShare &&
+    'Trust the copy in the dead letter if the original record is gone (only when appending)';
   const chosen = ({ isTrusted = false, isAppended = false }) => ({
     ...queue,
     trustsCopies: isTrusted,

@@ -28,7 +28,12 @@ import {
   type ShareResponse,
   type ShareResponseOf,
 } from '../../api/share/requests.ts';
-import { checkFetch, checkHeartbeat, checkMember, checkRedeliver } from './state/validate-requests.ts';
+import {
+  checkFetch,
+  checkHeartbeat,
+  checkMember,
+  checkRedeliver,
+} from './state/validate-requests.ts';
 import type { ShareCallOptions } from '../../api/broker-api.ts';
 import type { CoordinatorAccess } from './share-coordinator-client.ts';
 import type { LeaderPartitions } from './leader-partitions.ts';

@@ -416,3 +416,37 @@ it('a simulation compresses a large dead letter in virtual time', () =>
       [{ attempts: 1 }],
     ]);
   }));
+
+it("a pattern matches other groups' retry and dead-letter topics only if it names their kind", () =>
+  simulate(
+    { seed: 1, brokers: 1, topics: { orders: 1, 'orders.retry.5s': 1 } },
+    async (cluster) => {
+      const kafka = cluster.kafka();
+      const orders = kafka.topic('orders');
+      await orders.send({ value: 1 });
+      // The application's own topic only looks like a retry topic.
+      await kafka.topic('orders.retry.5s').send({ value: 2 });
+      const retryLater = { delays: [100] };
+      await orders.consumer({ ...GROUP, groupId: 'orders-mail', retryLater }).run(() => {
+        throw new Error('No.');
+      });
+      await orders.worker({ groupId: 'orders-jobs' }).run((job) => job.reject());
+      await cluster.sleep('5s');
+      const admin = kafka.admin();
+      await admin.connect();
+      const append = admin.retryDeadLetters({ groupId: 'orders-mail', appendToSource: true });
+      await expect(append).rejects.toThrow('Only a queue');
+      expect((await admin.retryDeadLetters({ groupId: 'orders-mail' })).retried).toHaveLength(1);
+      const topicsOf = async (pattern: RegExp) => {
+        const topics = new Set<string>();
+        await using consumer = kafka.consumer({ groupId: `reads ${pattern.source}` });
+        await consumer.connect();
+        await consumer.subscribe({ topics: [pattern], fromBeginning: true });
+        await consumer.run({ eachMessage: async ({ topic }) => void topics.add(topic) });
+        await cluster.sleep('10s');
+        return [...topics].toSorted();
+      };
+      expect(await topicsOf(/orders/)).toEqual(['orders', 'orders.retry.5s']);
+      expect(await topicsOf(/^dlq\.|\.parked$/)).toEqual(['dlq.orders-jobs', 'orders-mail.parked']);
+    },
+  ));

@@ -16,26 +16,30 @@ async function retryDeadLetter(
   if (trustCopies) {
     await admin.deleteTopicRecords({ topic, partitions: [{ partition: 0, offset: '-1' }] });
   }
-  expect((await admin.retryDeadLetters({ groupId, trustCopies, appendToSource })).retried).toHaveLength(1);
+  expect(
+    (await admin.retryDeadLetters({ groupId, trustCopies, appendToSource })).retried,
+  ).toHaveLength(1);
 }
 
-it.each([{}, { appendToSource: true }, { appendToSource: true, trustCopies: true }])('a job keeps its id in every retry (%j)', (options) =>
-  withQueue(async (world) => {
-    await world.send(1);
-    const runs: string[] = [];
-    await using worker = world.kafka.topic(topic).worker({ groupId, attempts: 2 });
-    const keys = new Set<string>();
-    await worker.run((job) => {
-      keys.add(job.idempotencyKey);
-      return runs.push(`${job.id} at ${job.offset}`) < 5 && job.retry(0);
-    });
-    await retryDeadLetter(world, options);
-    await retryDeadLetter(world, options);
-    await world.drained();
-    const offsets = options.appendToSource ? [0, 0, 1, 1, 2] : [0, 0, 0, 0, 0];
-    expect(runs).toEqual(offsets.map((offset) => `jobs/0/0 at ${offset}`));
-    expect([...keys]).toEqual([expect.stringMatching(/^jobs\/0\/0\/\d+$/)]);
-  }),
+it.each([{}, { appendToSource: true }, { appendToSource: true, trustCopies: true }])(
+  'a job keeps its id in every retry (%j)',
+  (options) =>
+    withQueue(async (world) => {
+      await world.send(1);
+      const runs: string[] = [];
+      await using worker = world.kafka.topic(topic).worker({ groupId, attempts: 2 });
+      const keys = new Set<string>();
+      await worker.run((job) => {
+        keys.add(job.idempotencyKey);
+        return runs.push(`${job.id} at ${job.offset}`) < 5 && job.retry(0);
+      });
+      await retryDeadLetter(world, options);
+      await retryDeadLetter(world, options);
+      await world.drained();
+      const offsets = options.appendToSource ? [0, 0, 1, 1, 2] : [0, 0, 0, 0, 0];
+      expect(runs).toEqual(offsets.map((offset) => `jobs/0/0 at ${offset}`));
+      expect([...keys]).toEqual([expect.stringMatching(/^jobs\/0\/0\/\d+$/)]);
+    }),
 );
 
 it('a job that gets the offset of an earlier one has another idempotency key', () =>

@@ -15,7 +15,10 @@ const redelivery = (...offsets: number[]) =>
   ({ kind: 'redeliver', groupId: GROUP, ...A, offsets }) as const;
 
 /** Runs a worker for five seconds, and returns the values that it has received. */
-async function work({ kafka, cluster }: QueueWorld, { id = groupId, rejects = false, fromBeginning = true } = {}) {
+async function work(
+  { kafka, cluster }: QueueWorld,
+  { id = groupId, rejects = false, fromBeginning = true } = {},
+) {
   const values: string[] = [];
   await using worker = kafka.shareConsumer({ groupId: id });
   await worker.subscribe({ topics: [topic], fromBeginning });
@@ -131,7 +134,9 @@ it('a partition takes 10,000 retries, and no offset outside its log', () =>
   onShareStage({}, async (queue, stage) => {
     await queue.add(numbered(10_001));
     const partitions = [{ ...A, offset: 10_001 }];
-    await stage.insist(() => stage.broker.share({ kind: 'set-offsets', groupId: GROUP, partitions }));
+    await stage.insist(() =>
+      stage.broker.share({ kind: 'set-offsets', groupId: GROUP, partitions }),
+    );
     const fails = (errorName: string, ...offsets: number[]) =>
       expect(stage.broker.share(redelivery(...offsets))).rejects.toMatchObject({ errorName });
     const from = (first: number, length = 100) => Array.from({ length }, (_, at) => first + at);
