@@ -19,12 +19,13 @@
  * accept fenced brokers, and delete dropped objects from the archive at once.
  * Level 11: share groups store delayed records in pages. Older brokers would halt on those records.
  * Level 12: protected topics. Older brokers would delete them.
+ * Level 13: scheduled records are stored by key. Older brokers would not replace or cancel them.
  */
 import { BrokerError, type ErrorName } from '../model/errors.ts';
 import { requireFormed, type FormingImage } from './forming.ts';
 
 /** The highest metadata level (the cluster's feature version) that this release writes. */
-export const METADATA_LEVEL = 12;
+export const METADATA_LEVEL = 13;
 
 /**
  * The first metadata level at which brokers can use the journal, a write-ahead log that their
@@ -86,12 +87,16 @@ export const PROTECTION_LEVEL = 12;
 /** From this level on, the undo of a deletion can append the records of a later topic. */
 export const SUCCESSORS_LEVEL = 12;
 
+/** From this level on, a scheduled record's key decides which scheduler stores it. */
+export const SCHEDULE_BY_KEY_LEVEL = 13;
+
 /**
  * Returns the version of the data directory format that brokers use at this metadata level. Once
  * the cluster has reached the level, a broker can be downgraded only to a release that can read
  * this format. A new level needs a new format, or older brokers still start after the upgrade.
  */
 export function formatOfLevel(level: number): number {
+  if (level >= SCHEDULE_BY_KEY_LEVEL) return 9;
   if (level >= PROTECTION_LEVEL) return 8;
   if (level >= DELAY_PAGES_LEVEL) return 7;
   if (level >= FORMAT_6_LEVEL) return 6;

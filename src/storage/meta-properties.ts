@@ -30,7 +30,7 @@ export const LOCAL_BROKERS = 'brokers';
  * An existing directory keeps its earlier format for as long as the cluster can still be downgraded
  * (directory-format.ts).
  */
-export const FORMAT_VERSION = 8;
+export const FORMAT_VERSION = 9;
 /**
  * An earlier release kept one write-ahead journal per thread. While the directory still contains
  * such journals, this number is added to the format version in the file, so version 5 is written as

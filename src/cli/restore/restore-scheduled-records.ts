@@ -11,6 +11,7 @@ import {
   type Claim,
   type Stored,
 } from '../../features/scheduling/records.ts';
+import { COUNT_MAX } from '../../features/scheduling/validate-schedule-requests.ts';
 import { mapConcurrently } from '../../base/map-concurrently.ts';
 import { SCHEDULE_TOPIC } from '../../model/topic-partition.ts';
 import { iterateRecords } from '../../record/iterate-records.ts';
@@ -23,9 +24,13 @@ import type { ArchivedTopic, RestoredTopic, RestoreJob } from './restore-context
 interface Pending {
   readonly topic: RestoredTopic;
   readonly stored: Stored;
+  /** The record's key in the internal topic, and the time at which it was written there. */
+  readonly name: string;
+  readonly timestampMs: number;
 }
 
 const REQUESTS_AT_ONCE = 32;
+const REQUEST_BYTES = 128 * 1024;
 /**
  * The errors that mean that the topic no longer accepts a record, for example after a config
  * change.
@@ -75,7 +80,8 @@ async function restoreScheduled(
   if (topics.length === 0 || store === undefined) return 0;
   const byId = new Map<string, RestoredTopic>(topics.map((one) => [one.archived.topicId, one]));
   const { archived, heads, headDamage, atMs } = store;
-  let count = 0;
+  // If the key of an id has changed, two partitions can have a record for it. The later one wins.
+  const writtenAtMs = new Map<string, number>();
   for (const [partition, head] of heads.entries()) {
     const stored = job.source.partition({ topicId: archived.topicId, partition });
     let pending: readonly Pending[] = [];
@@ -90,10 +96,11 @@ async function restoreScheduled(
       );
     });
     if (!isRead) return undefined;
-    await mapConcurrently(pending, REQUESTS_AT_ONCE, (one) => schedule(job, one));
-    count += pending.length;
+    const latest = pending.filter((one) => one.timestampMs >= (writtenAtMs.get(one.name) ?? 0));
+    for (const { name, timestampMs } of latest) writtenAtMs.set(name, timestampMs);
+    await mapConcurrently(byDueTime(latest), REQUESTS_AT_ONCE, (group) => schedule(job, group));
   }
-  return count;
+  return writtenAtMs.size;
 }
 
 /**
@@ -137,10 +144,13 @@ async function pendingIn(
           own?.add(idOfPending(key));
           if (later.size > 0 && later.has(idOfPending(key))) continue;
           const before = pending.get(name);
-          // Copy the value, so that the buffer of the whole archive object can be garbage
-          // collected.
-          if (value !== null) pending.set(name, { topic, stored: decodeStored(value.slice()) });
-          else if (claimed !== undefined && before !== undefined) claimed.set(name, before);
+          if (value !== null) {
+            // A replacement goes after the records that were scheduled before it.
+            pending.delete(name);
+            // Copy the value, so that the buffer of the whole archive object can be garbage
+            // collected.
+            pending.set(name, { topic, stored: decodeStored(value.slice()), name, timestampMs });
+          } else if (claimed !== undefined && before !== undefined) claimed.set(name, before);
           else pending.delete(name);
         } else if (value !== null) {
           claimed = claims.get(name)?.records ?? new Map<string, Pending>();
@@ -175,14 +185,40 @@ async function isArchived(
   return false;
 }
 
-async function schedule({ use, warn }: RestoreJob, { topic, stored }: Pending): Promise<void> {
-  const message = messageOf(stored);
-  const time = { atMs: stored.dueMs };
-  try {
-    const request = { topic: topic.name, requestId: '', time, messages: [message] };
-    await use((broker) => broker.ask(scheduleRecords, request));
-  } catch (error) {
-    if (!isBrokerError(error) || !REJECTED.has(error.errorName)) throw error;
-    warn(`The scheduled record ${message.id} of ${topic.name} was not restored: ${error.message}`);
+/** Groups the records by topic and due time, and keeps their order within each group. */
+function byDueTime(pending: readonly Pending[]): Pending[][] {
+  const groups = new Map<string, Pending[]>();
+  for (const one of pending) {
+    const name = `${one.stored.dueMs}:${one.topic.name}`;
+    if (!groups.has(name)) groups.set(name, []);
+    groups.get(name)!.push(one);
   }
+  return [...groups.values()];
+}
+
+/**
+ * Schedules records of one topic and due time, in order. If a request is too large or has a record
+ * that the topic rejects, its halves are sent one after the other.
+ */
+async function schedule(job: RestoreJob, records: readonly Pending[]): Promise<void> {
+  const { topic, stored } = records[0]!;
+  const bytes = records.reduce((sum, one) => sum + one.stored.message.length, 0);
+  if (records.length === 1 || (records.length <= COUNT_MAX && bytes <= REQUEST_BYTES)) {
+    const messages = records.map((one) => messageOf(one.stored));
+    try {
+      const request = { topic: topic.name, requestId: '', time: { atMs: stored.dueMs }, messages };
+      return await job.use((broker) => broker.ask(scheduleRecords, request));
+    } catch (error) {
+      if (!isBrokerError(error) || !REJECTED.has(error.errorName)) throw error;
+      if (records.length === 1) {
+        const { id } = messages[0]!;
+        return job.warn(
+          `The scheduled record ${id} of ${topic.name} was not restored: ${error.message}`,
+        );
+      }
+    }
+  }
+  const half = records.length >> 1;
+  await schedule(job, records.slice(0, half));
+  await schedule(job, records.slice(half));
 }

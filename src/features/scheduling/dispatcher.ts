@@ -34,7 +34,7 @@ const DELIVERIES_MAX = 32;
 const SLEEP_MS_MAX = 10_000;
 /**
  * The pause between two deliveries to the same target partition, so that scheduled records that
- * become due close together share a batch.
+ * become due close together share a batch. There is no pause after a full batch.
  */
 const LINGER_MS = 25;
 const RETRY_MS = 100;
@@ -107,12 +107,16 @@ export class Dispatcher {
   }
 
   private async run(target: Target, progress: Progress): Promise<void> {
-    const { clock, logger, image } = this.modules;
+    const { clock, clusterTime, logger, image } = this.modules;
     progress.isRunning = true;
     let pauseMs = LINGER_MS;
     try {
+      const startedMs = clusterTime.isKnown ? clusterTime.estimate().earliestMs : -Infinity;
+      const pending = target.heap.size;
       await this.step(target);
       progress.failures = 0;
+      const hasBacklog = this.state.index.nextDueMs(target.heap) <= startedMs;
+      if (hasBacklog && target.heap.size < pending) pauseMs = 0;
     } catch (error) {
       progress.failures += 1;
       pauseMs = Math.min(RETRY_MS * progress.failures, RETRY_MS_MAX);

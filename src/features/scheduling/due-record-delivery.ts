@@ -44,7 +44,7 @@ import {
   pendingKey,
   type Claim,
 } from './records.ts';
-import { messageBytesMax, rejectionOf } from './validate-schedule-requests.ts';
+import { rejectionOf } from './validate-schedule-requests.ts';
 
 export type Outcome = 'delivered' | 'dropped' | 'postponed' | 'unverified';
 
@@ -221,12 +221,19 @@ export class DueRecordDelivery {
     for (const partition of partitions) this.wake(this.state.target(topicId, partition));
   }
 
-  /** Reads as many records as fit into a batch of `bytesMax`, but at least one. */
+  /** Reads as many of the earliest records as fit into a batch of `bytesMax`, but at least one. */
   private async readDue(target: Target, untilMs: number, bytesMax: number): Promise<Due[]> {
     const { index } = this.state;
-    const entries = index.earliest([target.heap], CLAIM_RECORDS_MAX, untilMs);
-    const due: Due[] = [];
+    // Apply the limit before the read, which is in offset order and could otherwise leave out an
+    // earlier record. A record takes less space in a batch than in the internal topic.
     let bytes = BATCH_HEADER_BYTES;
+    const entries = index
+      .earliest([target.heap], CLAIM_RECORDS_MAX, untilMs)
+      .filter((entry, at) => {
+        bytes += index.bytesOf(entry);
+        return at === 0 || bytes <= bytesMax;
+      });
+    const due: Due[] = [];
     for await (const [entry, record] of this.log.read(entries)) {
       if (record?.value == null) {
         // This index entry is stale. Its record is missing from the log, which means that a later
@@ -237,8 +244,6 @@ export class DueRecordDelivery {
       // Copy the value, so that the rest of the stored batch can be garbage collected.
       const stored = decodeStored(new Uint8Array(record.value));
       const message = messageOf(stored);
-      bytes += messageBytesMax(message);
-      if (bytes > bytesMax && due.length > 0) break;
       due.push({ entry, dueMs: stored.dueMs, topic: stored.topic, message });
     }
     return due;

@@ -79,11 +79,27 @@ export interface Scheduling {
  */
 export type SchedulerCall = { readonly partition: number; readonly topicId: string } & (
   | { readonly kind: 'schedule'; readonly request: ScheduleRequest }
-  | { readonly kind: 'cancel'; readonly request: CancelRequest }
+  | { readonly kind: 'find'; readonly request: CancelRequest }
+  | {
+      readonly kind: 'cancel';
+      readonly request: CancelRequest;
+      /** If set, only records that were stored below this offset are cancelled. */
+      readonly beforeOffset?: number | undefined;
+    }
   | { readonly kind: 'list'; readonly request: ListRequest }
 );
 
+/** The records in one partition of the internal topic that a schedule request will replace. */
+export interface Found {
+  readonly ids: readonly string[];
+  /** The records were stored below this offset. */
+  readonly beforeOffset: number;
+  /** True if an attempt of the request was stored here before records were stored by key. */
+  readonly isStoredById: boolean;
+}
+
 export interface SchedulerResponse {
+  readonly found?: Found | undefined;
   readonly cancelled?: readonly string[] | undefined;
   readonly list?: PendingList | undefined;
 }

@@ -1,11 +1,16 @@
 /**
  * Validates requests about scheduled records and routes them. Scheduled records are stored in an
- * internal topic, and a record's id determines its partition in that topic.
+ * internal topic. A record's key determines its partition in that topic, so that one scheduler
+ * delivers all records of a key in order. An id can therefore be in any partition.
  */
 import type { BrokerConfig } from '../../config/resolved-config.ts';
 import type { Topic } from '../../metadata/entities.ts';
 import type { MetadataImage } from '../../metadata/metadata-image.ts';
-import { requireLevel, SCHEDULING_LEVEL } from '../../metadata/metadata-feature-level.ts';
+import {
+  requireLevel,
+  SCHEDULE_BY_KEY_LEVEL,
+  SCHEDULING_LEVEL,
+} from '../../metadata/metadata-feature-level.ts';
 import { rejectWriteToStreams } from '../../metadata/durable-stream-topics.ts';
 import { topicConfigOf } from '../../metadata/topic-configs.ts';
 import type { Clock } from '../../platform/clock.ts';
@@ -15,6 +20,7 @@ import type {
   CancelRequest,
   ListRequest,
   PendingList,
+  ScheduledMessage,
   SchedulerCall,
   ScheduleRequest,
   SchedulerResponse,
@@ -22,6 +28,8 @@ import type {
 } from './requests.ts';
 import { checkIds, checkListLimit, checkSchedule } from './validate-schedule-requests.ts';
 import { BrokerError } from '../../model/errors.ts';
+import { murmur2 } from '../../record/murmur2.ts';
+import { RequestOrder } from './request-order.ts';
 
 export interface ScheduleRouterModules {
   readonly config: BrokerConfig;
@@ -38,13 +46,14 @@ export interface ScheduleRouterModules {
 
 export class ScheduleRouter implements Scheduling {
   private readonly modules: ScheduleRouterModules;
+  private readonly order = new RequestOrder();
 
   constructor(modules: ScheduleRouterModules) {
     this.modules = modules;
   }
 
   async schedule(request: ScheduleRequest): Promise<void> {
-    const { config, clock, image, send } = this.modules;
+    const { config, clock, image } = this.modules;
     rejectWriteToInternalTopic(request.topic);
     const { topicId, partitions, configs } = await this.findTopic(request.topic);
     rejectWriteToStreams(image().topicById(topicId));
@@ -53,10 +62,82 @@ export class ScheduleRouter implements Scheduling {
     checkSchedule(request, target, clock.now());
     if (request.messages.length === 0) return;
     const store = await this.modules.store.ensure();
+    if (image().level < SCHEDULE_BY_KEY_LEVEL) return this.scheduleById(store, topicId, request);
+    // The last message with an id replaces the earlier ones.
+    const latest = new Map(request.messages.map((message) => [message.id, message]));
+    const messages = request.messages.filter((message) => latest.get(message.id) === message);
+    await this.order.run(topicId, [...latest.keys()], (inTurn) =>
+      this.scheduleByKey(store, topicId, { ...request, messages }, inTurn),
+    );
+  }
+
+  /** Until the upgrade is finalized, older brokers look for an id only in the partition of its hash. */
+  private async scheduleById(
+    store: Topic,
+    topicId: string,
+    request: ScheduleRequest,
+  ): Promise<void> {
     await allSettled(
-      divide(store, request.messages, ({ id }) => id).map(([partition, messages]) =>
-        send(store, { kind: 'schedule', partition, topicId, request: { ...request, messages } }),
+      divide(request.messages, ({ id }) => partitionOfId(store, id)).map(([partition, messages]) =>
+        this.modules.send(store, {
+          kind: 'schedule',
+          partition,
+          topicId,
+          request: { ...request, messages },
+        }),
       ),
+    );
+  }
+
+  /**
+   * Finds the records that have the request's ids, stores the new ones, and only then cancels those
+   * in other partitions. A request that is rejected or interrupted therefore loses no record.
+   */
+  private async scheduleByKey(
+    store: Topic,
+    topicId: string,
+    request: ScheduleRequest,
+    inTurn: () => Promise<void>,
+  ): Promise<void> {
+    const { send } = this.modules;
+    const { topic, requestId, allowedKeys } = request;
+    const find = { topic, requestId, allowedKeys, ids: request.messages.map(({ id }) => id) };
+    const responses = await allSettled(
+      store.partitions.map((_, partition) =>
+        send(store, { kind: 'find', partition, topicId, request: find }),
+      ),
+    );
+    const found = responses.map((response) => response.found!);
+    await inTurn();
+    // Only the partitions of the first attempt can recognize a retry.
+    if (found.some(({ isStoredById }) => isStoredById))
+      return this.scheduleById(store, topicId, request);
+    // The suffix tells these batches from those of an attempt that was stored by id.
+    const byKey = { ...request, requestId: requestId === '' ? '' : `${requestId}/k` };
+    const parts = divide(request.messages, (message) => partitionOfMessage(store, message));
+    await allSettled(
+      parts.map(async ([partition, messages]) => {
+        await send(store, {
+          kind: 'schedule',
+          partition,
+          topicId,
+          request: { ...byKey, messages },
+        });
+        const stored = new Set(messages.map(({ id }) => id));
+        await allSettled(
+          found.map(async ({ ids, beforeOffset }, other) => {
+            const replaced = { ...find, requestId: '', ids: ids.filter((id) => stored.has(id)) };
+            if (other === partition || replaced.ids.length === 0) return;
+            await send(store, {
+              kind: 'cancel',
+              partition: other,
+              topicId,
+              request: replaced,
+              beforeOffset,
+            });
+          }),
+        );
+      }),
     );
   }
 
@@ -65,12 +146,19 @@ export class ScheduleRouter implements Scheduling {
     const { topicId } = await this.findTopic(request.topic);
     const store = this.findStore();
     if (store === undefined) return [];
-    const { send } = this.modules;
-    const responses = await allSettled(
-      divide(store, request.ids, (id) => id).map(([partition, ids]) =>
-        send(store, { kind: 'cancel', partition, topicId, request: { ...request, ids } }),
-      ),
-    );
+    const { image, send } = this.modules;
+    const parts =
+      image().level < SCHEDULE_BY_KEY_LEVEL
+        ? divide(request.ids, (id) => partitionOfId(store, id))
+        : store.partitions.map((_, partition) => [partition, request.ids] as const);
+    const responses = await this.order.run(topicId, request.ids, async (inTurn) => {
+      await inTurn();
+      return allSettled(
+        parts.map(([partition, ids]) =>
+          send(store, { kind: 'cancel', partition, topicId, request: { ...request, ids } }),
+        ),
+      );
+    });
     const cancelled = new Set(responses.flatMap((response) => response.cancelled ?? []));
     return [...new Set(request.ids)].filter((id) => cancelled.has(id));
   }
@@ -119,14 +207,23 @@ export class ScheduleRouter implements Scheduling {
   }
 }
 
+function partitionOfId(store: Topic, id: string): number {
+  return partitionForKey(id, store.partitions.length);
+}
+
+function partitionOfMessage(store: Topic, { id, key }: ScheduledMessage): number {
+  if (key === null) return partitionOfId(store, id);
+  // Use other bits than the default partitioner, so that every scheduler serves every partition.
+  return (murmur2(key) >>> 16) % store.partitions.length;
+}
+
 function divide<Item>(
-  store: Topic,
   items: readonly Item[],
-  idOf: (item: Item) => string,
+  partitionOf: (item: Item) => number,
 ): [partition: number, items: Item[]][] {
   const parts = new Map<number, Item[]>();
   for (const item of items) {
-    const partition = partitionForKey(idOf(item), store.partitions.length);
+    const partition = partitionOf(item);
     const part = parts.get(partition);
     if (part === undefined) parts.set(partition, [item]);
     else part.push(item);

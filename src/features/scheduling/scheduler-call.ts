@@ -34,16 +34,30 @@ export const schedulerCall: BrokerQuery<SchedulerCall, SchedulerResponse, CallCo
     fromWire: ({ scheduler }) => (scheduler == null ? undefined : decodeCall(scheduler)),
   },
   own: {
-    toWire: ({ cancelled = [], list }) => ({
+    toWire: ({ cancelled = [], list, found }) => ({
       scheduler: WireResponse.encode({
         cancelled: [...cancelled],
         list: list === undefined ? null : listToWire(list),
+        found: found === undefined ? null : { ...found, ids: [...found.ids] },
       }).finish(),
     }),
     fromWire: ({ scheduler }) => {
       if (scheduler == null) return undefined;
-      const { cancelled, list } = guarded('a response', () => WireResponse.decode(scheduler));
-      return { cancelled, list: list == null ? undefined : listFromWire(list) };
+      const { cancelled, list, found } = guarded('a response', () =>
+        WireResponse.decode(scheduler),
+      );
+      return {
+        cancelled,
+        list: list == null ? undefined : listFromWire(list),
+        found:
+          found == null
+            ? undefined
+            : {
+                ids: found.ids ?? [],
+                beforeOffset: found.beforeOffset ?? 0,
+                isStoredById: found.isStoredById ?? false,
+              },
+      };
     },
   },
   answer: (broker, call) => broker.scheduling.handle(call),
@@ -59,13 +73,15 @@ function encodeCall(call: SchedulerCall): Uint8Array {
     exactKeys: [...(allowedKeys?.exact ?? [])],
     schedule: call.kind === 'schedule' ? scheduleToWire(call.request) : null,
     cancel: call.kind === 'cancel' ? cancelToWire(call.request) : null,
+    beforeOffset: call.kind === 'cancel' ? (call.beforeOffset ?? null) : null,
+    find: call.kind === 'find' ? cancelToWire(call.request) : null,
     list: call.kind === 'list' ? listRequestToWire(call.request) : null,
   }).finish();
 }
 
 function decodeCall(bytes: Uint8Array): SchedulerCall | undefined {
   const wire = guarded('a request', () => WireCall.decode(bytes));
-  const { partition, topicId, schedule, cancel, list } = wire;
+  const { partition, topicId, schedule, cancel, find, list } = wire;
   const allowedKeys = wire.allowsAllKeys
     ? undefined
     : { prefixes: wire.keyPrefixes, exact: wire.exactKeys };
@@ -75,7 +91,16 @@ function decodeCall(bytes: Uint8Array): SchedulerCall | undefined {
   }
   if (cancel != null) {
     const request = { ...cancelFromWire(cancel), allowedKeys };
-    return { kind: 'cancel', partition, topicId, request };
+    return {
+      kind: 'cancel',
+      partition,
+      topicId,
+      request,
+      beforeOffset: wire.beforeOffset ?? undefined,
+    };
+  }
+  if (find != null) {
+    return { kind: 'find', partition, topicId, request: { ...cancelFromWire(find), allowedKeys } };
   }
   if (list == null) return undefined;
   const request = { ...listRequestFromWire(list), allowedKeys };

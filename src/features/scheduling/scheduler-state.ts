@@ -45,6 +45,8 @@ export interface Target {
 const TOKENS_KEPT = 25_000;
 /** The number of cancelled ids that are remembered for the responses to retries. */
 const CANCELLED_IDS_KEPT = 10_000;
+/** The size of each of the two maps in which `firstSeenAt` remembers requests. */
+const FIRST_SEEN_KEPT = 5000;
 /** Limits `lateDelays` to a few megabytes. Further records keep their late due times. */
 const LATE_DELAYS_MAX = 50_000;
 
@@ -66,6 +68,8 @@ export class SchedulerState {
   /** The ids that recent cancel requests have removed, by request id, the oldest request first. */
   private readonly cancellations = new Map<string, string[]>();
   private cancelledCount = 0;
+  private firstSeen = new Map<string, number>();
+  private olderFirstSeen = new Map<string, number>();
 
   constructor(log: SchedulerLog, hasher: KeyedHash, clock: Clock) {
     this.clock = clock;
@@ -117,6 +121,25 @@ export class SchedulerState {
     if (token === '') return;
     if (this.tokens.size >= TOKENS_KEPT) [this.olderTokens, this.tokens] = [this.tokens, new Set()];
     this.tokens.add(token);
+  }
+
+  /**
+   * Returns the log end offset at the time when this leader first saw the request. A delayed attempt
+   * must not remove the records from that offset on, which later requests have scheduled.
+   */
+  firstSeenAt(requestId: string): number {
+    const known = this.firstSeen.get(requestId) ?? this.olderFirstSeen.get(requestId);
+    if (known !== undefined) return known;
+    if (this.firstSeen.size >= FIRST_SEEN_KEPT)
+      [this.olderFirstSeen, this.firstSeen] = [this.firstSeen, new Map()];
+    const { logEndOffset } = this.log.replica;
+    if (requestId !== '') this.firstSeen.set(requestId, logEndOffset);
+    return logEndOffset;
+  }
+
+  /** Whether a record with this key is pending, and was stored below `offset`. */
+  hasBefore(key: Uint8Array, offset: number): boolean {
+    return (this.index.find(key)?.offset ?? Infinity) < offset;
   }
 
   cancelledBy(requestId: string): readonly string[] {

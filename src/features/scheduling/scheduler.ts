@@ -15,6 +15,7 @@ import { Dispatcher, type DispatcherModules } from './dispatcher.ts';
 import { LateDelays } from './late-delays.ts';
 import type {
   CancelRequest,
+  Found,
   ListRequest,
   Overdue,
   PendingList,
@@ -133,7 +134,9 @@ export class Scheduler {
       );
     }
     if (call.kind === 'list') return { list: await this.list(call.topicId, call.request) };
-    if (call.kind === 'cancel') return { cancelled: await this.cancel(call.topicId, call.request) };
+    if (call.kind === 'find') return { found: await this.find(call.topicId, call.request) };
+    if (call.kind === 'cancel')
+      return { cancelled: await this.cancel(call.topicId, call.request, call.beforeOffset) };
     await this.schedule(call.topicId, call.request);
     return {};
   }
@@ -181,16 +184,11 @@ export class Scheduler {
       // records might have been delivered since then, so scheduling them again would create
       // duplicates.
       const batches = inBatches(messages)
-        .map((batch, at) => ({ batch, token: requestId === '' ? '' : `${requestId}/${at}` }))
+        .map((batch, at) => ({ batch, token: batchToken(requestId, at) }))
         .filter(({ token }) => !state.hasToken(token));
       const ids = new Set(batches.flatMap(({ batch }) => batch.map(({ id }) => id)));
       const taken = [...ids].find((id) => foreign.has(id));
-      if (taken !== undefined) {
-        throw new BrokerError(
-          'TOPIC_AUTHORIZATION_FAILED',
-          `This token may not use the id "${taken}" in ${topic}; begin ids with the token's key or key prefix.`,
-        );
-      }
+      if (taken !== undefined) throw idTaken(taken, topic);
       const writes = batches.map(({ batch, token }) => ({
         batch,
         changes: batch.map((message, at) => ({
@@ -274,7 +272,29 @@ export class Scheduler {
     );
   }
 
-  private async cancel(topicId: string, request: CancelRequest): Promise<readonly string[]> {
+  private async find(topicId: string, request: CancelRequest): Promise<Found> {
+    const { state } = this;
+    const { topic, requestId, ids, allowedKeys } = request;
+    const keys = new Map(ids.map((id) => [id, pendingKey(topicId, id)]));
+    // A deposed leader would miss the records that the new leader has accepted.
+    await this.log.replica.confirmLeadership();
+    const found = await this.withForeignIds(keys, allowedKeys, (foreign) => {
+      const beforeOffset = state.firstSeenAt(requestId);
+      const pending = ids.filter((id) => state.hasBefore(keys.get(id)!, beforeOffset));
+      const taken = pending.find((id) => foreign.has(id));
+      if (taken !== undefined) throw idTaken(taken, topic);
+      return { ids: pending, beforeOffset, isStoredById: state.hasToken(batchToken(requestId, 0)) };
+    });
+    // A record is still pending if its tombstone is lost in a failover.
+    await this.log.committed();
+    return found;
+  }
+
+  private async cancel(
+    topicId: string,
+    request: CancelRequest,
+    beforeOffset = Infinity,
+  ): Promise<readonly string[]> {
     const { state } = this;
     const { requestId, ids, allowedKeys } = request;
     const keys = new Map(ids.map((id) => [id, pendingKey(topicId, id)]));
@@ -287,7 +307,9 @@ export class Scheduler {
       // delayed request arrives, it must not cancel the new record.
       if (state.hasToken(requestId)) return state.cancelledBy(requestId);
       this.requireOpen(topicId);
-      const found = [...keys].filter(([id, key]) => !foreign.has(id) && state.index.find(key));
+      const found = [...keys].filter(
+        ([id, key]) => !foreign.has(id) && state.hasBefore(key, beforeOffset),
+      );
       const headers = cancelHeaders(requestId);
       if (found.length > 0) state.write(found.map(([, key]) => ({ key, value: null, headers })));
       state.addToken(requestId);
@@ -354,6 +376,17 @@ export class Scheduler {
     }
     return { total, records };
   }
+}
+
+function batchToken(requestId: string, batch: number): string {
+  return requestId === '' ? '' : `${requestId}/${batch}`;
+}
+
+function idTaken(id: string, topic: string): BrokerError {
+  return new BrokerError(
+    'TOPIC_AUTHORIZATION_FAILED',
+    `This token may not use the id "${id}" in ${topic}; begin ids with the token's key or key prefix.`,
+  );
 }
 
 /**

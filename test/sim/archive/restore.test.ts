@@ -8,7 +8,7 @@ import { SCHEDULE_TOPIC } from '../../../src/model/topic-partition.ts';
 import { withArchive } from '../../support/archive-world.ts';
 import { userWith } from '../../support/guarded-users.ts';
 import { MemoryBucket } from '../../support/memory-bucket.ts';
-import { evenlySpread, message } from '../../support/schedule-world.ts';
+import { bytesOf, evenlySpread, message, pendingIds, TOPIC } from '../../support/schedule-world.ts';
 
 const SKIP = { skipsDamaged: true };
 
@@ -107,6 +107,28 @@ test("one topic's limits on scheduled records do not apply to its restore", asyn
   const settings = { 'scheduled.records.max': 60, 'scheduled.topic.bytes.max': 600 };
   await withArchive({ bucket, seed: 2, settings }, async (world) => {
     expect(await world.restore()).toMatchObject({ scheduledRecords: 66 });
+  });
+});
+
+test("a restore keeps the order of one key's scheduled records", async () => {
+  const bucket = new MemoryBucket();
+  const ids = Array.from({ length: 60 }, (_, at) => `id${at}`);
+  await withArchive({ bucket }, async (world) => {
+    await world.create(TOPIC);
+    await world.fill(TOPIC, 1);
+    const time = { atMs: Math.ceil(world.nowMs) + 3_600_000 };
+    for (const part of [ids, ['id0']]) {
+      const messages = part.map((id) => message(id, { key: bytesOf('k') }));
+      await world.use((one) =>
+        one.ask(scheduleRecords, { topic: TOPIC, requestId: '', time, messages }),
+      );
+    }
+    await world.sleep(5000);
+    await world.caughtUp(TOPIC);
+  });
+  await withArchive({ bucket, seed: 2, brokers: 3 }, async (world) => {
+    await world.restore();
+    expect(await pendingIds(world.broker)).toEqual([...ids.slice(1), 'id0']);
   });
 });
 

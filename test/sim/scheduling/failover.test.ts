@@ -79,6 +79,38 @@ async function injectFault({ cluster, simulation, sleep }: ScheduleWorld, round:
   await Promise.all(victims.map((id) => cluster.startBroker(id)));
 }
 
+test.each(SEEDS)('one key keeps its order, and an ID one record, under faults (seed %i)', (seed) =>
+  withMails({ brokers: 3, seed }, async (world) => {
+    const { cluster, sleep, now } = world;
+    const key = bytesOf('k');
+    const expected: string[] = [];
+    const produce = async (): Promise<void> => {
+      for (let call = 0; call < 20; call += 1) {
+        const ids = [0, 1, 2].map((at) => `${call}-${at}`);
+        const drafts = ids.map((id) => message(id, { key: bytesOf(id), value: bytesOf('draft') }));
+        await retried(world, (broker) =>
+          schedule(broker, DAY_MS, drafts, { requestId: `d${call}` }),
+        );
+        const messages = ids.map((id) => message(id, { key }));
+        const fields = { requestId: `r${call}`, time: { atMs: Math.ceil(now()) + 1000 } };
+        await retried(world, (broker) => schedule(broker, 0, messages, fields));
+        expected.push(...ids);
+        await sleep(300);
+      }
+    };
+    const producing = produce();
+    for (let round = 0; round < 6; round += 1) {
+      await sleep(1000);
+      await untilDelivering(world);
+      await injectFault(world, round);
+    }
+    await producing;
+    await sleep(15_000);
+    expect(await valuesIn(cluster.broker(1))).toEqual(expected);
+    expect(await pendingIds(cluster.broker(1))).toEqual([]);
+  }),
+);
+
 test.each(SEEDS)(
   'scheduled records are delivered once and never early despite broker kills, power failures and network cuts (seed %i)',
   (seed) =>

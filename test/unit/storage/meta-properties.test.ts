@@ -103,8 +103,8 @@ describe('meta.properties', () => {
     await expect(readMetaProperties(disk, '/data')).rejects.toThrow(
       'format it with: npx flotilla broker format --data /data ...',
     );
-    await put(disk, '/data/meta.properties', encodeMeta({ ...META, formatVersion: 9 }));
-    await expect(readMetaProperties(disk, '/data')).rejects.toThrow('has format version 9');
+    await put(disk, '/data/meta.properties', encodeMeta({ ...META, formatVersion: 10 }));
+    await expect(readMetaProperties(disk, '/data')).rejects.toThrow('has format version 10');
   });
 
   it('detects every flipped bit and every truncation', () => {
