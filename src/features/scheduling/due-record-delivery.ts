@@ -67,7 +67,7 @@ interface Due {
 }
 
 const CLAIM_RECORDS_MAX = 500;
-const CLAIM_BYTES = 256 * 1024;
+const CLAIM_BYTES = 512 * 1024;
 /**
  * How long delivery of a record is postponed if the target topic's config has changed so that the
  * topic would reject it.
@@ -234,7 +234,7 @@ export class DueRecordDelivery {
         return at === 0 || bytes <= bytesMax;
       });
     const due: Due[] = [];
-    for await (const [entry, record] of this.log.read(entries)) {
+    for await (const [entry, record] of this.log.read(entries, Math.min(bytes, bytesMax))) {
       if (record?.value == null) {
         // This index entry is stale. Its record is missing from the log, which means that a later
         // record replaced it and compaction then removed it.

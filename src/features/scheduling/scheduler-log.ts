@@ -104,20 +104,30 @@ export class SchedulerLog {
   /**
    * Reads the records at the given offsets, in offset order. Yields each location together with its
    * record. The record is undefined if compaction has removed it.
+   *
+   * If the records are adjacent, `totalBytes` lets one read of the log return all of them.
    */
   async *read<Location extends { readonly offset: number }>(
     locations: readonly Location[],
+    totalBytes = 1,
   ): AsyncGenerator<readonly [Location, RecordView | undefined]> {
-    for (const place of locations.toSorted((a, b) => a.offset - b.offset)) {
-      yield [place, this.cache.get(place.offset) ?? (await this.load(place.offset))];
+    const sorted = locations.toSorted((a, b) => a.offset - b.offset);
+    const span = (sorted.at(-1)?.offset ?? 0) - (sorted[0]?.offset ?? 0);
+    const bytesMax = span < sorted.length ? totalBytes : 1;
+    for (const place of sorted) {
+      yield [place, this.cache.get(place.offset) ?? (await this.load(place.offset, bytesMax))];
     }
   }
 
-  /** Reads one batch at a time, so that concurrent readers of a batch share one read. */
-  private async load(offset: number): Promise<RecordView | undefined> {
+  /** Runs one read at a time, so that concurrent readers of a batch share it. */
+  private async load(offset: number, bytesMax: number): Promise<RecordView | undefined> {
     await this.committed(offset + 1);
     const record = this.lastRead.then(async () => {
-      if (!this.cache.has(offset)) this.addToCache((await this.batchesFrom(offset, 1))[0]!);
+      if (!this.cache.has(offset)) {
+        // Add the requested batch last, because adding a batch may clear the cache.
+        const batches = await this.batchesFrom(offset, bytesMax);
+        for (const batch of batches.toReversed()) this.addToCache(batch);
+      }
       return this.cache.get(offset);
     });
     this.lastRead = record.catch(() => undefined);
